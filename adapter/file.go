@@ -16,6 +16,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/infile"
 )
@@ -26,6 +27,8 @@ type File struct {
 	About string `yaml:"about"`
 	// Command starts the adapter, in the folder of the file.
 	Command command `yaml:"command"`
+	// Env has variables that the adapter gets beside those of holdfast.
+	Env map[string]string `yaml:"env"`
 	// Abilities of its leases, as [impl.Spec] has them.
 	Abilities []string `yaml:"abilities"`
 	// Quorum: the lock is kept on several independent nodes, not on one.
@@ -33,12 +36,25 @@ type File struct {
 	// Reentrant, Fair: the lock promises to be.
 	Reentrant bool `yaml:"reentrant"`
 	Fair      bool `yaml:"fair"`
+	// Readers share the lock, and one writer has it alone.
+	Readers bool `yaml:"readers"`
+	// Permits makes it a semaphore with so many.
+	Permits int `yaml:"permits"`
+	// SilentRelease: the library's release tells nothing, so that ok to it means nothing.
+	SilentRelease bool `yaml:"silent_release"`
+	// Drift is the share of the TTL that the lock takes off its guarantee.
+	Drift float64 `yaml:"drift"`
+
+	// WarmUp lets the adapter use another lock, on other nodes, before it is copied for runs.
+	WarmUp bool `yaml:"warm_up"`
 
 	// Said is told each line of the conversations as it is written, > before what the adapter
 	// is told and < before what it says; nil if nobody listens.
 	Said func(client, line string) `yaml:"-"`
 
 	name, path, dir string
+	// prepared are what the locks of the next run are copies of.
+	prepared []*virtual.Original
 }
 
 // command is a program with its arguments: a line of words, or a list where one has a space.
@@ -61,6 +77,9 @@ func IsFile(name string) bool {
 
 // mostFile is how large a lock's file may be.
 const mostFile = 1 << 20
+
+// mostPermits bounds the clients, each a process, that it takes to fill a semaphore.
+const mostPermits = 8
 
 var abilities = []string{
 	impl.AbilityFence, impl.AbilityExtend, impl.AbilityUntil, impl.AbilityLost, impl.AbilityRenews,
@@ -96,13 +115,38 @@ func (f *File) check() error {
 			return fmt.Errorf("abilities: there is no %q; there are %s", a, strings.Join(abilities, ", "))
 		}
 	}
+	switch {
+	case f.Permits < 0 || f.Permits > mostPermits:
+		return fmt.Errorf("permits: %d; from 1 to %d are wanted, since only more clients than permits contend", f.Permits, mostPermits)
+	case f.Permits > 0 && f.Readers:
+		return errors.New("permits and readers: a lock is a semaphore or has readers, not both")
+	case !(f.Drift >= 0 && f.Drift < 1):
+		return fmt.Errorf("drift: %v; a share of the TTL is wanted, such as 0.01", f.Drift)
+	}
 	return nil
+}
+
+// environment is Env as programs get it.
+func (f *File) environment() []string {
+	var env []string
+	for name, value := range f.Env {
+		env = append(env, name+"="+value)
+	}
+	slices.Sort(env)
+	return env
 }
 
 // Spec is the lock for those who play it.
 func (f *File) Spec() impl.Spec {
 	s := impl.Spec{
 		Name: f.name, File: f.path, About: f.About, New: f.build, Abilities: f.Abilities, Quorum: f.Quorum, Fair: f.Fair, OneCall: true,
+		Prepare: f.prepare, Permits: f.Permits, SilentRelease: f.SilentRelease, Drift: f.Drift,
+	}
+	switch {
+	case f.Readers:
+		s.Kind = impl.KindRW
+	case f.Permits > 0:
+		s.Kind = impl.KindSemaphore
 	}
 	if slices.Contains(f.Abilities, impl.AbilityExtend) { // the protocol always says by how much
 		s.Abilities = append(slices.Clone(f.Abilities), impl.AbilityExtendFor)

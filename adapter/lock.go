@@ -42,7 +42,7 @@ type lock struct {
 // Bounds of the two calls that come before all others. A library may want to connect at
 // once, and nodes may be down.
 const (
-	helloLimit = 10 * time.Second
+	helloLimit = 30 * time.Second
 	openLimit  = time.Minute
 )
 
@@ -51,24 +51,50 @@ func (f *File) build(env impl.Env) (impl.Lock, error) {
 	if err := env.CheckNodes(); err != nil {
 		return nil, err
 	}
-	l := &lock{file: f, env: env, host: cluster.HostOf(env.Context), turn: make(chan struct{}, 1), over: make(chan struct{}), lost: map[string]chan struct{}{}}
-	addresses, err := l.start()
+	l := f.newLock(env, cluster.HostOf(env.Context))
+	addresses, greeted, err := l.start()
 	if err != nil {
 		return nil, err
 	}
-	if err := l.open(addresses); err != nil {
+	if !greeted {
+		err = l.hello()
+	}
+	if err == nil {
+		err = l.open(addresses)
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("the adapter of %s: %w", f.name, err), l.Close())
+	}
+	if f.Readers {
+		return shared{l}, nil
 	}
 	return l, nil
 }
 
-func (l *lock) open(addresses []string) error {
+func (f *File) newLock(env impl.Env, host *cluster.Host) *lock {
+	return &lock{file: f, env: env, host: host, turn: make(chan struct{}, 1), over: make(chan struct{}), lost: map[string]chan struct{}{}}
+}
+
+// shared is a lock that has readers.
+type shared struct{ *lock }
+
+// AcquireRead implements [impl.RWLock].
+func (s shared) AcquireRead(ctx context.Context) (impl.Lease, error) {
+	return s.acquire(ctx, protocol.AcquireRead)
+}
+
+// AcquireWrite implements [impl.RWLock].
+func (s shared) AcquireWrite(ctx context.Context) (impl.Lease, error) { return s.Acquire(ctx) }
+
+func (l *lock) hello() error {
 	ctx, cancel := context.WithTimeout(context.Background(), helloLimit)
 	defer cancel()
-	if _, err := l.ask(ctx, protocol.Hello, fmt.Sprint(protocol.Version)); err != nil {
-		return err
-	}
-	ctx, cancel = context.WithTimeout(context.Background(), openLimit)
+	_, err := l.ask(ctx, protocol.Hello, fmt.Sprint(protocol.Version))
+	return err
+}
+
+func (l *lock) open(addresses []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), openLimit)
 	defer cancel()
 	a, err := l.ask(ctx, protocol.Open, append([]string{l.env.Name, protocol.Milliseconds(l.env.TTL)}, addresses...)...)
 	if err == nil && a.Word != protocol.OK {
@@ -188,7 +214,7 @@ func (l *lock) ask(ctx context.Context, verb protocol.Verb, args ...string) (pro
 		select {
 		case got <- told{a, err}:
 		case <-gone:
-			if verb == protocol.Acquire && a.Word == protocol.OK {
+			if verb.Acquires() && a.Word == protocol.OK {
 				// Nobody knows that he has it. A user of the library would find it in his
 				// hands and give it back.
 				_, _ = l.exchange(protocol.Release, a.Lease)
@@ -236,12 +262,16 @@ func (l *lock) result(verb protocol.Verb, a protocol.Answer, err error, refused 
 
 // Acquire implements [impl.Lock]. The library waits for as long as the caller does.
 func (l *lock) Acquire(ctx context.Context) (impl.Lease, error) {
+	return l.acquire(ctx, protocol.Acquire)
+}
+
+func (l *lock) acquire(ctx context.Context, verb protocol.Verb) (impl.Lease, error) {
 	asked, patience := time.Now(), l.env.TTL
 	if at, ok := ctx.Deadline(); ok {
 		patience = max(0, time.Until(at))
 	}
-	a, err := l.ask(ctx, protocol.Acquire, protocol.Milliseconds(patience))
-	if err := l.result(protocol.Acquire, a, err, impl.ErrNotObtained); err != nil {
+	a, err := l.ask(ctx, verb, protocol.Milliseconds(patience))
+	if err := l.result(verb, a, err, impl.ErrNotObtained); err != nil {
 		return nil, err
 	}
 	for _, has := range []struct {

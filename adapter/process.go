@@ -40,6 +40,7 @@ func startProcess(f *File, heard func(string), over func(error)) (*process, erro
 		p.cmd.Path, p.cmd.Err = filepath.Join(f.dir, f.Command[0]), nil
 	}
 	p.cmd.Dir, p.cmd.Stderr, p.cmd.WaitDelay = f.dir, &p.words, time.Second
+	p.cmd.Env = append(p.cmd.Environ(), f.environment()...)
 	in, err := p.cmd.StdinPipe()
 	if err != nil {
 		return nil, err

@@ -12,15 +12,29 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// start starts the adapter and gives the addresses of the nodes as it sees them.
-func (l *lock) start() (addresses []string, err error) {
+// start starts the adapter and gives the addresses of the nodes as it sees them. One that is a
+// copy has been greeted.
+func (l *lock) start() (addresses []string, greeted bool, err error) {
 	nodes := l.env.Nodes
 	if !l.file.Quorum { // as locks on one node do that are given several
 		nodes = nodes[:1]
 	}
-	if l.host.Virtual() {
-		return l.startVirtual(nodes)
+	if !l.host.Virtual() {
+		addresses, err = l.startReal(nodes)
+		return addresses, false, err
 	}
+	program, addresses := l.inVirtualTime(runNetwork, nodes)
+	var seed [8]byte
+	_, _ = rand.Read(seed[:]) // documented never to fail
+	program.Seed = int64(binary.LittleEndian.Uint64(seed[:])>>1 | 1)
+	if f := l.file; len(f.prepared) > 0 {
+		program.From, f.prepared = f.prepared[0], f.prepared[1:]
+	}
+	l.program, err = program.Start()
+	return addresses, program.From != nil, err
+}
+
+func (l *lock) startReal(nodes []impl.Node) (addresses []string, err error) {
 	p, err := startProcess(l.file, l.heard, l.broke)
 	if err != nil {
 		return nil, err
@@ -38,11 +52,19 @@ func (l *lock) start() (addresses []string, err error) {
 	return addresses, nil
 }
 
-func (l *lock) startVirtual(nodes []impl.Node) (addresses []string, err error) {
-	// In virtual time nobody listens there. A program that goes past the simulator finds a
-	// closed door on its own machine.
+// Where simulated nodes seem to be. Nobody listens there: a program that goes past the
+// simulator finds a closed door on its own machine. What a warm-up leaves running reaches no
+// node of a run.
+const (
+	runNetwork    = "127.0.77"
+	warmUpNetwork = "127.0.78"
+)
+
+// inVirtualTime is the adapter's program, and the addresses at which it finds the nodes.
+func (l *lock) inVirtualTime(network string, nodes []impl.Node) (virtual.Program, []string) {
+	var addresses []string
 	for i := range nodes {
-		addresses = append(addresses, fmt.Sprintf("127.0.77.%d:1", i+1))
+		addresses = append(addresses, fmt.Sprintf("%s.%d:1", network, i+1))
 	}
 	dial := func(ctx context.Context, addr string) (net.Conn, error) {
 		if i := slices.Index(addresses, addr); i >= 0 {
@@ -50,15 +72,8 @@ func (l *lock) startVirtual(nodes []impl.Node) (addresses []string, err error) {
 		}
 		return nil, fmt.Errorf("nobody is at %s", addr)
 	}
-	var seed [8]byte
-	_, _ = rand.Read(seed[:]) // documented never to fail
-	p, err := virtual.Program{
-		Args: l.file.Command, Dir: l.file.dir, Host: l.host, Dial: dial, Line: l.heard, Ended: l.broke,
-		Seed: int64(binary.LittleEndian.Uint64(seed[:])>>1 | 1), Slot: l.host.Slot(),
-	}.Start()
-	if err != nil {
-		return nil, err
-	}
-	l.program = p
-	return addresses, nil
+	return virtual.Program{
+		Args: l.file.Command, Dir: l.file.dir, Env: l.file.environment(),
+		Host: l.host, Slot: l.host.Slot(), Dial: dial, Line: l.heard, Ended: l.broke,
+	}, addresses
 }

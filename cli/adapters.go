@@ -55,6 +55,9 @@ func tell(io streams, file string, steps []trial.Step) error {
 	for _, s := range steps {
 		if s.Wrong == "" {
 			fmt.Fprintf(io.out, "ok     %s\n", s.What)
+			if s.Remark != "" {
+				fmt.Fprintf(io.out, "       but %s\n", s.Remark)
+			}
 			continue
 		}
 		fmt.Fprintf(io.out, "WRONG  %s:\n       %s\n", s.What, reports.Printable(s.Wrong))
@@ -70,7 +73,7 @@ func tell(io streams, file string, steps []trial.Step) error {
 }
 
 func exitOf(steps []trial.Step) int {
-	if slices.ContainsFunc(steps, func(s trial.Step) bool { return s.Wrong != "" }) {
+	if slices.ContainsFunc(steps, trial.Step.Failed) {
 		return reports.ExitViolation
 	}
 	return reports.ExitExpected

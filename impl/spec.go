@@ -52,6 +52,9 @@ type Spec struct {
 	// File is the path of the file that describes the lock, where it has one. Its code is then
 	// a program of its own, which takes a while to start.
 	File string
+	// Prepare starts such programs for a simulated run that will build so many locks, before
+	// virtual time begins. It is nil for other locks.
+	Prepare func(ctx context.Context, locks int) error
 	// Package whose code the lock is, where New only wraps the function that builds it.
 	Package string
 

@@ -23,10 +23,15 @@ const (
 	Hello   Verb = "hello"   // VERSION
 	Open    Verb = "open"    // NAME TTL_MS ADDRESS...
 	Acquire Verb = "acquire" // PATIENCE_MS
-	Extend  Verb = "extend"  // LEASE TTL_MS
-	Release Verb = "release" // LEASE
-	Close   Verb = "close"
+	// AcquireRead is for a lock that readers share; its Acquire is for a writer.
+	AcquireRead Verb = "acquire-read" // PATIENCE_MS
+	Extend      Verb = "extend"       // LEASE TTL_MS
+	Release     Verb = "release"      // LEASE
+	Close       Verb = "close"
 )
+
+// Acquires says whether ok to the verb grants a lease.
+func (v Verb) Acquires() bool { return v == Acquire || v == AcquireRead }
 
 // Call is one line to the adapter.
 type Call struct {
@@ -167,7 +172,7 @@ func (c Call) Answers(a Answer) error {
 		return fmt.Errorf("the answer to hello is ok protocol=%d", Version)
 	case c.Verb == Hello && a.Protocol != Version:
 		return fmt.Errorf("it speaks protocol %d, and this holdfast speaks %d", a.Protocol, Version)
-	case c.Verb == Acquire && a.Word == OK && a.Lease == "":
+	case c.Verb.Acquires() && a.Word == OK && a.Lease == "":
 		return fmt.Errorf("ok to acquire names the lease, as in: %d ok lease=1", c.Number)
 	}
 	return nil

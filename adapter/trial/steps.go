@@ -22,7 +22,7 @@ type step struct {
 func (t *trial) steps() []step {
 	all := []step{
 		{"it starts, speaks the protocol and opens a lock", true, t.open},
-		{"a free lock is taken", true, func() string { return t.free(0) }},
+		{"a free lock is taken", true, t.fill},
 		{"a lock that somebody else holds is refused", true, t.refused},
 	}
 	if slices.Contains(t.spec.Abilities, impl.AbilityExtend) {
@@ -33,6 +33,9 @@ func (t *trial) steps() []step {
 		step{"what was given back is free", true, func() string { return t.free(1) }},
 		step{"what was given back is not held", false, t.twice},
 	)
+	if t.file.Readers {
+		all = append(all, step{"readers share the lock", false, t.readers})
+	}
 	if !t.spec.Quorum { // one that asks several nodes knows when too few answered
 		all = append(all, step{"a connection that breaks before the answer leaves a doubt", false, t.doubt})
 	}
@@ -42,6 +45,28 @@ func (t *trial) steps() []step {
 func (t *trial) free(client int) string {
 	if _, err := t.take(client, 2*time.Second); err != nil {
 		return instead(err, "nobody holds the lock: ok with a lease= is wanted")
+	}
+	return ""
+}
+
+// fill lets all clients but the second take the lock: one, or as many as it has permits.
+func (t *trial) fill() string {
+	wrong := t.free(0)
+	for client := 2; client < len(t.locks) && wrong == ""; client++ {
+		wrong = t.free(client)
+	}
+	return wrong
+}
+
+func (t *trial) readers() string {
+	ctx, cancel := context.WithTimeout(context.Background(), ttl/2)
+	defer cancel()
+	for _, lock := range t.locks {
+		lease, err := lock.(impl.RWLock).AcquireRead(ctx) // the file says that it has readers
+		if err != nil {
+			return instead(err, "no writer holds the lock: ok to acquire-read is wanted")
+		}
+		defer func() { _ = lease.Release(ctx) }() // an earlier step was about that
 	}
 	return ""
 }
@@ -81,8 +106,8 @@ func (t *trial) twice() string {
 	if err := t.release(1); err != nil {
 		return instead(err, "the client holds the lock: ok is wanted")
 	}
-	if err := t.release(1); !errors.Is(err, impl.ErrNotHeld) {
-		return instead(err, "the lease was given back before, and the library should know: no is wanted")
+	if err := t.release(1); !errors.Is(err, impl.ErrNotHeld) && !t.spec.SilentRelease {
+		return instead(err, "the lease was given back before, and the library should know: no is wanted, or silent_release: true in the file if its release tells nothing")
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -22,6 +23,8 @@ type Step struct {
 	What string
 	// Wrong says what is wrong with the answer and what it should be; empty if nothing is.
 	Wrong string
+	// Remark is worth knowing, and nothing wrong.
+	Remark string
 	// Lines are the conversation, each with its client.
 	Lines []string
 }
@@ -37,8 +40,8 @@ type trial struct {
 	file  *adapter.File
 	world *sim.World
 	spec  impl.Spec
-	locks [2]impl.Lock
-	held  [2]impl.Lease
+	locks []impl.Lock
+	held  []impl.Lease
 	slots int64
 
 	mu    sync.Mutex
@@ -53,7 +56,8 @@ const mostLines = 40
 
 // Of tries an adapter. It stops at the first answer that leaves nothing to go on with.
 func Of(file *adapter.File) (steps []Step, err error) {
-	t := &trial{file: file, spec: file.Spec()}
+	clients := max(file.Permits, 1) + 1
+	t := &trial{file: file, spec: file.Spec(), locks: make([]impl.Lock, clients), held: make([]impl.Lease, clients)}
 	file.Said = func(client, line string) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -63,15 +67,32 @@ func Of(file *adapter.File) (steps []Step, err error) {
 	}
 	// A program that hangs is noticed by whoever waits for it, so that the bubble ends.
 	bubble := sim.Bubble(func() { steps, err = t.play() })
-	return steps, errors.Join(err, bubble)
+	if err := errors.Join(err, bubble); err != nil || slices.ContainsFunc(steps, Step.Failed) {
+		return steps, err
+	}
+	return append(steps, copied(file)), nil
+}
+
+// Failed says that something is wrong.
+func (s Step) Failed() bool { return s.Wrong != "" }
+
+// copied starts the adapter as runs do.
+func copied(file *adapter.File) Step {
+	s := Step{What: "it is ready for runs"}
+	o, err := file.Original(context.Background(), 0)
+	if err != nil {
+		s.Wrong = err.Error()
+		return s
+	}
+	defer o.Close()
+	if o.Obstacle != "" {
+		s.Remark = "each run has to start it anew, which is slow: " + o.Obstacle
+	}
+	return s
 }
 
 func (t *trial) play() ([]Step, error) {
-	topology, nodes := cluster.Single, 1
-	if t.spec.Quorum {
-		topology, nodes = cluster.Independent, 3
-	}
-	world, err := sim.New(sim.Config{Topology: topology, Nodes: nodes, Clients: len(t.locks), Seed: 1, LockNames: []string{name}})
+	world, err := t.file.World(len(t.locks))
 	if err != nil {
 		return nil, err
 	}

@@ -106,7 +106,7 @@ func compile(cc, dir string) error {
 	if err != nil {
 		return err
 	}
-	args := slices.Concat([]string{"-shared", "-fPIC", "-O2", "-o", filepath.Join(dir, turns)}, names, []string{"-ldl", "-pthread"})
+	args := slices.Concat([]string{"-shared", "-fPIC", "-O2", "-U_FORTIFY_SOURCE", "-Wl,-z,now", "-o", filepath.Join(dir, turns)}, names, []string{"-ldl", "-pthread"})
 	if out, err := exec.Command(cc, args...).CombinedOutput(); err != nil {
 		return unable("%s could not compile the library for it (%v): %s", cc, err, strings.TrimSpace(string(out)))
 	}

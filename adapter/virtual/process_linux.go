@@ -5,13 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -19,10 +16,7 @@ import (
 // Process is a program that runs.
 type Process struct {
 	Program
-	pid int
-	// The near ends of three pairs of sockets: the conversation with the library, standard
-	// input and output, and the error output.
-	library, std, errs int
+	child
 
 	ctx     context.Context // of its connections
 	close   context.CancelFunc
@@ -31,6 +25,10 @@ type Process struct {
 	unread  []byte        // of a line that has no end yet
 	words   LastWords
 	written int // bytes that it has written to its outputs
+	failure error
+
+	keepAt atomic.Int64 // of its own clock; see Keep
+	kept   bool
 
 	mu    sync.Mutex
 	input []byte
@@ -43,79 +41,19 @@ func (p Program) Start() (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	near, far, err := pairs()
+	var c child
+	if p.From != nil {
+		c, err = p.From.copy()
+	} else {
+		c, err = connected(func(far [3]int) (int, error) { return p.spawn(dir, far) })
+	}
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", p.Args[0], err)
 	}
-	defer closeAll(far[:])
-	pid, err := p.spawn(dir, far)
-	if err != nil {
-		closeAll(near[:])
-		return nil, fmt.Errorf("start %s: %w", p.Args[0], err)
-	}
-	r := &Process{
-		Program: p, pid: pid, library: near[0], std: near[1], errs: near[2],
-		wake: make(chan struct{}, 1), over: make(chan struct{}),
-	}
+	r := &Process{Program: p, child: c, wake: make(chan struct{}, 1), over: make(chan struct{})}
 	r.ctx, r.close = context.WithCancel(context.Background())
 	go r.live(filepath.Join(dir, turns))
 	return r, nil
-}
-
-// pairs makes three pairs of sockets.
-func pairs() (near, far [3]int, err error) {
-	for i := range near {
-		two, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-		if err != nil {
-			closeAll(near[:i])
-			closeAll(far[:i])
-			return near, far, err
-		}
-		near[i], far[i] = two[0], two[1]
-	}
-	// Whoever hears from the library looks up now and then.
-	wait := syscall.NsecToTimeval(int64(glance))
-	return near, far, syscall.SetsockoptTimeval(near[0], syscall.SOL_SOCKET, syscall.SO_RCVTIMEO, &wait)
-}
-
-func closeAll(fds []int) {
-	for _, fd := range fds {
-		_ = syscall.Close(fd)
-	}
-}
-
-// noRandomAddresses is ADDR_NO_RANDOMIZE of personality(2).
-const noRandomAddresses = 0x0040000
-
-// spawn starts the process: in a group of its own, with memory at the same addresses every
-// time, since programs sort by them, and so that it dies with this one. Both follow the
-// thread that starts it. Threads of the runtime stay.
-func (p *Program) spawn(library string, far [3]int) (int, error) {
-	path := p.Args[0]
-	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
-		path = filepath.Join(p.Dir, path)
-	}
-	path, err := exec.LookPath(path)
-	if err != nil {
-		return 0, err
-	}
-	env := slices.Concat(os.Environ(), p.Env, []string{
-		"HOLDFAST_SIMULATOR=3", "LD_PRELOAD=" + filepath.Join(library, turns), "PYTHONHASHSEED=0",
-		fmt.Sprint("HOLDFAST_SEED=", p.Seed),
-		"NODE_OPTIONS=" + strings.TrimSpace(os.Getenv("NODE_OPTIONS")+" --require "+filepath.Join(library, node)),
-	})
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	before, _, errno := syscall.RawSyscall(syscall.SYS_PERSONALITY, 0xffffffff, 0, 0)
-	if errno == 0 { // a container may forbid the change, and most programs repeat without it
-		_, _, _ = syscall.RawSyscall(syscall.SYS_PERSONALITY, before|noRandomAddresses, 0, 0)
-		defer func() { _, _, _ = syscall.RawSyscall(syscall.SYS_PERSONALITY, before, 0, 0) }()
-	}
-	return syscall.ForkExec(path, p.Args, &syscall.ProcAttr{
-		Dir: p.Dir, Env: env,
-		Files: []uintptr{uintptr(far[1]), uintptr(far[1]), uintptr(far[2]), uintptr(far[0])},
-		Sys:   &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL},
-	})
 }
 
 // Send writes a line to the program's standard input.
@@ -153,49 +91,62 @@ func (p *Process) rouse() {
 func (p *Process) live(library string) {
 	err := p.converse(library)
 	closed := p.ctx.Err() != nil
+	p.failure = err
 	p.end()
-	if !closed {
+	if !closed && !p.kept {
 		p.Ended(err)
 	}
 }
 
-// converse answers the library until the program ends or is closed.
+// converse answers the library until the program ends, is closed or is kept.
 func (p *Process) converse(library string) error {
-	watch := watch{pid: p.pid, library: library, busy: p.Host.Busy}
-	for {
+	watch := watch{pid: p.pid, library: library, busy: p.Host.Busy, stopped: p.Stopped}
+	for seed := p.Seed; ; {
 		q, fd, err := p.hear(&watch)
 		if err != nil {
 			return err
 		}
-		var a answer
 		switch q.what {
 		case hello:
-			a.seed = p.Seed
+			seed = p.Seed
 		case connect:
 			p.connect(q, fd)
+			continue
 		case wait:
-			// All that it has done meanwhile goes out now, and nothing comes in before: what
-			// others do at the same instant would come in now or then.
-			more, err := p.take()
-			if err != nil {
-				return err
-			}
-			if !more {
-				p.rest(q.a)
-			}
-			if p.ctx.Err() != nil {
-				return nil
-			}
-			p.Host.Step()
-			if err := p.deliver(); err != nil {
+			if err := p.await(q.a); err != nil || p.ctx.Err() != nil || p.kept {
 				return err
 			}
 		}
-		a.now = time.Now().UnixNano()
-		if err := syscall.Sendmsg(p.library, a.bytes(), nil, nil, syscall.MSG_NOSIGNAL); err != nil && !errors.Is(err, syscall.EPIPE) {
-			return fmt.Errorf("answer the program: %w", err)
+		if err := p.answer(answer{now: p.now(), seed: seed}); err != nil {
+			return err
 		}
+		seed = 0
 	}
+}
+
+// now is the program's clock.
+func (p *Process) now() int64 { return time.Now().UnixNano() - int64(p.Behind) }
+
+// await is one wait of the program. All that it has done meanwhile goes out now, and nothing
+// comes in before: what others do at the same instant would come in now or then.
+func (p *Process) await(until int64) error {
+	more, err := p.take()
+	if err != nil {
+		return err
+	}
+	if !more {
+		p.rest(until)
+	}
+	if p.ctx.Err() != nil {
+		return nil
+	}
+	if at := p.keepAt.Load(); at != 0 {
+		p.kept = p.now() >= at // or it is told the time first, and does what is due then
+		p.Behind -= time.Duration(at - p.now())
+		return nil
+	}
+	p.Host.Step()
+	return p.deliver()
 }
 
 // never is the deadline of a program that waits for something else than time.
@@ -206,7 +157,7 @@ func (p *Process) rest(until int64) {
 	var ring <-chan time.Time
 	if until < never {
 		until += 1000 - until%1000 + p.Slot
-		t := time.NewTimer(time.Duration(until - time.Now().UnixNano()))
+		t := time.NewTimer(time.Duration(until - p.now()))
 		defer t.Stop()
 		ring = t.C
 	}
@@ -224,7 +175,7 @@ func (p *Process) rest(until int64) {
 func (p *Process) pending() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return len(p.input) > 0 || slices.ContainsFunc(p.conns, (*conn).pending)
+	return len(p.input) > 0 || p.keepAt.Load() != 0 || slices.ContainsFunc(p.conns, (*conn).pending)
 }
 
 // deliver writes to the program's sockets what has come for it.
@@ -307,17 +258,13 @@ func drain(fd int) (all []byte, over bool) {
 // end takes everything down.
 func (p *Process) end() {
 	p.close()
-	p.kill()
 	p.mu.Lock()
 	for _, c := range slices.Clone(p.conns) {
 		p.drop(c)
 	}
 	p.mu.Unlock()
-	for {
-		if _, err := syscall.Wait4(p.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
-			break
-		}
+	if !p.kept {
+		p.reap()
 	}
-	closeAll([]int{p.library, p.std, p.errs})
 	close(p.over)
 }

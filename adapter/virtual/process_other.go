@@ -2,6 +2,8 @@
 
 package virtual
 
+import "time"
+
 // Process is a program that runs. None does here.
 type Process struct{}
 
@@ -16,3 +18,15 @@ func (*Process) Send(string) {}
 
 // Close does nothing.
 func (*Process) Close() {}
+
+// Keep keeps nothing.
+func (*Process) Keep(time.Time, bool) (*Original, error) { return nil, ErrUnable }
+
+// Original is a program that has started. None does here.
+type Original struct{ Obstacle string }
+
+// Spent is always so.
+func (*Original) Spent() bool { return true }
+
+// Close does nothing.
+func (*Original) Close() {}

@@ -11,6 +11,7 @@ package virtual
 import (
 	"context"
 	"net"
+	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 )
@@ -20,6 +21,14 @@ type Program struct {
 	Args []string
 	Dir  string
 	Env  []string // beside that of this process
+
+	// From is the same program when it had started; nil starts it anew.
+	From *Original
+	// Behind is by how much its clock is behind the bubble's.
+	Behind time.Duration
+	// Stopped is asked while the program computes for long, and ends it with an error; it may
+	// be nil.
+	Stopped func() error
 
 	// Host is the client's place in its world.
 	Host *cluster.Host

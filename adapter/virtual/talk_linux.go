@@ -9,12 +9,18 @@ import (
 
 // question and answer are those of library/turns.h.
 type question struct{ what, a, b int64 }
-type answer struct{ now, error, seed int64 }
+type answer struct{ now, order, seed int64 }
 
 const (
 	hello = iota + 1
 	wait
 	connect
+)
+
+// Orders that may answer wait.
+const (
+	again = iota + 1
+	keep
 )
 
 const size = int(unsafe.Sizeof(question{}))
@@ -25,7 +31,9 @@ func (a *answer) bytes() []byte   { return unsafe.Slice((*byte)(unsafe.Pointer(a
 // hear waits for what the program says next, outside the bubble's time.
 func (p *Process) hear(w *watch) (q question, fd int, err error) {
 	room := make([]byte, syscall.CmsgSpace(4))
-	w.begin()
+	if err := w.begin(); err != nil {
+		return q, -1, err
+	}
 	for {
 		n, rights, _, _, err := syscall.Recvmsg(p.library, q.bytes(), room, syscall.MSG_CMSG_CLOEXEC)
 		switch {

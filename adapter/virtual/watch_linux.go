@@ -16,11 +16,13 @@ type watch struct {
 	pid     int
 	library string
 	busy    func()
+	stopped func() error
 	heard   bool // the library has said something
 
-	idle  int // looks in a row at which nothing ran
-	spent time.Duration
-	start time.Duration // of the processor's time, when it last said something
+	questions int
+	idle      int // looks in a row at which nothing ran
+	spent     time.Duration
+	start     time.Duration // of the processor's time, when it last said something
 }
 
 const (
@@ -31,13 +33,31 @@ const (
 	// mostWork is how much processor time a program may take without a wait. The start of a
 	// JVM takes two seconds.
 	mostWork = 30 * time.Second
+	// mostInAll is the same for a whole run, and is looked at after so many questions.
+	mostInAll, questionsALook = 2 * time.Minute, 2000
 )
 
-func (w *watch) begin() { w.idle, w.start = 0, -1 }
+// begin is called before each question. A run of many takes long on a busy machine, so it is
+// bounded by the processor's time, and not by the wall clock.
+func (w *watch) begin() error {
+	w.idle, w.start = 0, -1
+	if w.questions++; w.questions%questionsALook != 0 {
+		return nil
+	}
+	if err := w.look(); err != nil || w.spent <= mostInAll {
+		return err
+	}
+	return fmt.Errorf("it has computed for %v in one run: it spins", mostInAll)
+}
 
 // look is called at each glance.
 func (w *watch) look() error {
 	w.busy()
+	if w.stopped != nil {
+		if err := w.stopped(); err != nil {
+			return err
+		}
+	}
 	asleep, others, used := w.state()
 	if w.start < 0 {
 		w.start, w.spent = used, used

@@ -11,7 +11,8 @@ type LastWords struct {
 	last []byte
 }
 
-const mostWords = 4 << 10
+// mostWords has room for a stack trace of Java or Ruby, which begins with what went wrong.
+const mostWords = 16 << 10
 
 // Write implements io.Writer.
 func (w *LastWords) Write(b []byte) (int, error) {

@@ -77,6 +77,15 @@ func (World) Missing(_ context.Context, c play.Config) (string, error) {
 func (World) Play(ctx context.Context, c play.Config) *play.Result {
 	oneAtATime.Lock()
 	defer oneAtATime.Unlock()
+	if c.Lock.Prepare != nil {
+		err := c.Lock.Prepare(ctx, c.Scenario.Clients*len(c.Scenario.Workload.Names()))
+		if ctx.Err() != nil {
+			err = play.ErrInterrupted
+		}
+		if err != nil {
+			return &play.Result{Err: err}
+		}
+	}
 	store, err := c.OpenStore(ctx)
 	if err != nil {
 		return &play.Result{Err: err}

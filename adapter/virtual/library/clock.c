@@ -4,13 +4,11 @@
 #include <time.h>
 #include <unistd.h>
 
-static struct timespec of(int64_t ns) { return (struct timespec){ns / SECOND, ns % SECOND}; }
-
 int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (!virtual() || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID)
 		return told(KERNEL(SYS_clock_gettime, clock, t));
 	if (turns()) spins();
-	*t = of(now);
+	*t = timespec_of(now);
 	return 0;
 }
 
@@ -43,7 +41,7 @@ int nanosleep(const struct timespec *t, struct timespec *left) {
 }
 
 int usleep(useconds_t us) {
-	struct timespec t = of(us * INT64_C(1000));
+	struct timespec t = timespec_of(us * INT64_C(1000));
 	return nanosleep(&t, 0);
 }
 

@@ -105,6 +105,7 @@ long syscall(long number, ...) {
 		seeded((void *)a, b);
 		return b;
 	}
+	if (number == SYS_io_uring_setup && virtual()) return told(-ENOSYS); // it would wait past this library
 	if (number == SYS_close) return close(a);
 	if (number == SYS_futex && turns()) {
 		long r = futex((int *)a, b, c, (const struct timespec *)d);

@@ -2,24 +2,21 @@
 // counter, which no library can answer for. NODE_OPTIONS loads this file first.
 'use strict'
 const crypto = require('crypto')
+const { openSync, readSync } = require('fs')
 
-let state = BigInt(process.env.HOLDFAST_SEED || 1)
-function next () { // splitmix64
-  state = BigInt.asUintN(64, state + 0x9e3779b97f4a7c15n)
-  let z = state
-  z = BigInt.asUintN(64, (z ^ (z >> 30n)) * 0xbf58476d1ce4e5b9n)
-  z = BigInt.asUintN(64, (z ^ (z >> 27n)) * 0x94d049bb133111ebn)
-  return z ^ (z >> 31n)
+const device = openSync('/dev/urandom') // the library answers for it
+const drawn = new Uint32Array(2)
+
+Math.random = () => {
+  fill(drawn)
+  return ((drawn[0] >>> 11) * 2 ** 32 + drawn[1]) / 2 ** 53
 }
-
-Math.random = () => Number(next() >> 11n) / 2 ** 53
 
 function fill (buffer, offset = 0, size = undefined) {
   const bytes = ArrayBuffer.isView(buffer)
     ? new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength)
     : new Uint8Array(buffer)
-  const end = size === undefined ? bytes.length : offset + size
-  for (let i = offset; i < end; i++) bytes[i] = Number(next() & 255n)
+  if (bytes.length) readSync(device, bytes, offset, size ?? bytes.length - offset)
   return buffer
 }
 

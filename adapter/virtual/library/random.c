@@ -1,7 +1,9 @@
 // Randomness, as the seed has it.
 #include "turns.h"
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/random.h>
@@ -27,13 +29,31 @@ ssize_t getrandom(void *buffer, size_t size, unsigned flags) {
 
 int getentropy(void *buffer, size_t size) { return getrandom(buffer, size, 0) < 0 ? -1 : 0; }
 
-// device gives a file of seeded bytes in place of a random device, or -1.
+static unsigned char devices[4096];
+
+int is_random(int fd) { return virtual() && (unsigned)fd < sizeof devices && devices[fd]; }
+
+void forget_random(int fd) {
+	if (is_random(fd)) devices[fd] = 0;
+}
+
+// The C library closes the descriptor of a stream past close.
+int fclose(FILE *f) {
+	static int (*real)(FILE *);
+	if (!real) real = dlsym(RTLD_NEXT, "fclose");
+	forget_random(f->_fileno);
+	return real(f);
+}
+
+// device stands in for a random device, or is -1. To read it has no end; streams, which the C
+// library reads by itself, find a file of seeded bytes.
 static int device(const char *path) {
 	if (!virtual() || (strcmp(path, "/dev/urandom") && strcmp(path, "/dev/random"))) return -1;
 	static char bytes[1 << 16];
 	seeded(bytes, sizeof bytes);
 	int fd = memfd_create("random", MFD_CLOEXEC);
 	KERNEL(SYS_pwrite64, fd, bytes, sizeof bytes, 0);
+	if ((unsigned)fd < sizeof devices) devices[fd] = 1;
 	return fd;
 }
 

@@ -51,10 +51,16 @@ static long epolls(void *arg) {
 	return KERNEL(SYS_epoll_pwait, e->fd, e->to, e->most, 0, 0, 8);
 }
 
+int epoll_pwait2(int fd, struct epoll_event *to, int most, const struct timespec *t, const sigset_t *mask) {
+	if (!turns()) return told(-ENOSYS); // as on older kernels: callers take epoll_pwait then
+	spins();
+	return told(await(t ? after(t, 1) : NEVER, epolls, &(struct epolled){fd, most, to}));
+}
+
 int epoll_pwait(int fd, struct epoll_event *to, int most, int ms, const sigset_t *mask) {
 	if (!turns()) return told(KERNEL(SYS_epoll_pwait, fd, to, most, ms, mask, 8));
-	spins();
-	return told(await(ms < 0 ? NEVER : now + ms * INT64_C(1000000), epolls, &(struct epolled){fd, most, to}));
+	struct timespec t = timespec_of(ms * INT64_C(1000000));
+	return epoll_pwait2(fd, to, most, ms < 0 ? 0 : &t, mask);
 }
 
 int epoll_wait(int fd, struct epoll_event *to, int most, int ms) { return epoll_pwait(fd, to, most, ms, 0); }
@@ -92,30 +98,34 @@ int select(int n, fd_set *r, fd_set *w, fd_set *e, struct timeval *t) {
 
 // blocks says that a call on one of our descriptors would wait in the kernel.
 static int blocks(int fd, int flags) {
-	return turns() && is_ours(fd) && !(flags & MSG_DONTWAIT) && !(KERNEL(SYS_fcntl, fd, F_GETFL) & O_NONBLOCK);
+	return turns() && (is_ours(fd) || is_timer(fd)) && !(flags & MSG_DONTWAIT) && !(KERNEL(SYS_fcntl, fd, F_GETFL) & O_NONBLOCK);
 }
 
-static void readable(int fd, int flags) {
+// readable waits where a read would. It is 0 if the socket's own time-out came first.
+static int readable(int fd, int flags) {
+	if (!blocks(fd, flags)) return 1;
+	struct timeval t = {0};
+	socklen_t size = sizeof t;
+	if (is_connection(fd)) KERNEL(SYS_getsockopt, fd, SOL_SOCKET, SO_RCVTIMEO, &t, &size);
+	int64_t deadline = t.tv_sec || t.tv_usec ? after(&(struct timespec){t.tv_sec, t.tv_usec * 1000}, 1) : NEVER;
 	struct pollfd p = {fd, POLLIN, 0};
-	if (blocks(fd, flags)) await(NEVER, polls, &(struct polled){&p, 1});
+	return await(deadline, polls, &(struct polled){&p, 1}) != 0;
 }
 
 ssize_t read(int fd, void *to, size_t n) {
-	readable(fd, 0);
-	return told(KERNEL(SYS_read, fd, to, n));
+	if (is_random(fd)) {
+		seeded(to, n);
+		return n;
+	}
+	return told(readable(fd, 0) ? KERNEL(SYS_read, fd, to, n) : -EAGAIN);
 }
-ssize_t readv(int fd, const struct iovec *to, int n) {
-	readable(fd, 0);
-	return told(KERNEL(SYS_readv, fd, to, n));
-}
+ssize_t readv(int fd, const struct iovec *to, int n) { return told(readable(fd, 0) ? KERNEL(SYS_readv, fd, to, n) : -EAGAIN); }
 ssize_t recvfrom(int fd, void *to, size_t n, int flags, struct sockaddr *from, socklen_t *len) {
-	readable(fd, flags);
-	return told(KERNEL(SYS_recvfrom, fd, to, n, flags, from, len));
+	return told(readable(fd, flags) ? KERNEL(SYS_recvfrom, fd, to, n, flags, from, len) : -EAGAIN);
 }
 ssize_t recv(int fd, void *to, size_t n, int flags) { return recvfrom(fd, to, n, flags, 0, 0); }
 ssize_t recvmsg(int fd, struct msghdr *m, int flags) {
-	readable(fd, flags);
-	return told(KERNEL(SYS_recvmsg, fd, m, flags));
+	return told(readable(fd, flags) ? KERNEL(SYS_recvmsg, fd, m, flags) : -EAGAIN);
 }
 
 // Under these names they are called where the compiler checks the size of buffers.
@@ -162,6 +172,15 @@ static int fill(int fd) {
 	return size;
 }
 
+// progress is the errno that tells how far a connection is.
+static int progress(int fd) {
+	struct pollfd p = {fd, POLLOUT, 0};
+	if (!polls(&(struct polled){&p, 1})) return EALREADY;
+	int error = 0;
+	getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+	return error ? error : EISCONN;
+}
+
 int connect(int fd, const struct sockaddr *to, socklen_t len) {
 	if (!turns() || (to->sa_family != AF_INET && to->sa_family != AF_INET6))
 		return told(KERNEL(SYS_connect, fd, to, len));
@@ -170,7 +189,7 @@ int connect(int fd, const struct sockaddr *to, socklen_t len) {
 	KERNEL(SYS_getsockopt, fd, SOL_SOCKET, SO_TYPE, &type, &size);
 	KERNEL(SYS_getsockopt, fd, SOL_SOCKET, SO_DOMAIN, &domain, &size);
 	if (type != SOCK_STREAM || !host(to) || fd >= MOST) return told(-ENETUNREACH);
-	if (domain == AF_UNIX) return told(-EALREADY); // it asks again
+	if (domain == AF_UNIX) return told(-progress(fd)); // it asks again
 	if (KERNEL(SYS_socketpair, AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, two) < 0) return -1;
 	int flags = KERNEL(SYS_fcntl, fd, F_GETFL), closes = KERNEL(SYS_fcntl, fd, F_GETFD) & FD_CLOEXEC, full = fill(two[0]);
 	KERNEL(SYS_dup3, two[0], fd, closes ? O_CLOEXEC : 0);
@@ -178,15 +197,13 @@ int connect(int fd, const struct sockaddr *to, socklen_t len) {
 	KERNEL(SYS_fcntl, fd, F_SETFL, flags);
 	ours[fd] = to->sa_family;
 	// The port has the same place for both families.
-	struct answer a = ask(CONNECT, (int64_t)host(to) << 16 | ntohs(((const struct sockaddr_in *)to)->sin_port), full, two[1]);
+	tell(CONNECT, (int64_t)host(to) << 16 | ntohs(((const struct sockaddr_in *)to)->sin_port), full, two[1]);
 	KERNEL(SYS_close, two[1]);
-	if (a.error) return told(-a.error);
 	if (flags & O_NONBLOCK) return told(-EINPROGRESS);
 	struct pollfd p = {fd, POLLOUT, 0};
 	await(NEVER, polls, &(struct polled){&p, 1});
-	int error = 0;
-	getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size);
-	return told(-error);
+	int error = progress(fd);
+	return error == EISCONN ? 0 : told(-error);
 }
 
 // Of TCP's options none means anything to a pair of sockets.
@@ -206,12 +223,14 @@ int getsockopt(int fd, int level, int name, void *value, socklen_t *len) {
 	return told(r);
 }
 
-// A copy of the program that is about to start another one closes what it does not need,
+// A fork of the program that is about to start another one closes what it does not need,
 // and may share its memory with this one.
 int close(int fd) {
-	static int process;
-	if (!process) process = getpid();
-	if (is_ours(fd) && getpid() == process) ours[fd] = 0;
+	if ((is_ours(fd) || is_random(fd) || is_timer(fd)) && KERNEL(SYS_getpid) == process) {
+		if (is_ours(fd)) ours[fd] = 0;
+		forget_random(fd);
+		forget_timer(fd);
+	}
 	return told(KERNEL(SYS_close, fd));
 }
 

@@ -1,37 +1,24 @@
 // The threads of the program, and their turns.
-#include "turns.h"
+#include "threads.h"
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/futex.h>
 #include <pthread.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-struct thread {
-	_Atomic int turn; // a futex
-	int ended, joined; // joined counts those that wait for its end
-	pthread_t id;
-	// What it waits for, while waits is set.
-	int waits;
-	int64_t deadline;
-	long (*ready)(void *), result;
-	void *arg;
-	// The address that it sleeps on, and since when.
-	const void *on;
-	int woken;
-	int64_t since;
-};
-
-static struct thread threads[8192];
-static int count, sleepers;
-static __thread int self = -1;
-static int simulator = -1; // the descriptor
+struct thread threads[8192];
+int count, process, simulator = -1;
+__thread int self = -1;
+static int sleepers;
 static int64_t sleeps, spun;
 static pthread_key_t leaving;
 
@@ -40,9 +27,8 @@ int64_t now;
 int virtual(void) { return simulator >= 0; }
 int turns(void) { return self >= 0; }
 
-struct answer ask(int64_t what, int64_t a, int64_t b, int fd) {
+void tell(int64_t what, int64_t a, int64_t b, int fd) {
 	struct question q = {what, a, b};
-	struct answer answer;
 	char room[CMSG_SPACE(sizeof fd)] = {0};
 	struct iovec part = {&q, sizeof q};
 	struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1};
@@ -55,31 +41,45 @@ struct answer ask(int64_t what, int64_t a, int64_t b, int fd) {
 		c->cmsg_len = CMSG_LEN(sizeof fd);
 		memcpy(CMSG_DATA(c), &fd, sizeof fd);
 	}
-	long r;
 	while (KERNEL(SYS_sendmsg, simulator, &message, MSG_NOSIGNAL) == -EINTR) {}
-	while ((r = KERNEL(SYS_recvfrom, simulator, &answer, sizeof answer, MSG_WAITALL)) == -EINTR) {}
-	if (r != sizeof answer) KERNEL(SYS_exit_group, 0); // the run is over
+}
+
+// ask tells the simulator something, and hears what time it is then.
+static void ask(int64_t what, int64_t a) {
+	struct answer answer = {0};
+	do {
+		long r;
+		tell(what, a, 0, -1);
+		while ((r = KERNEL(SYS_recvfrom, simulator, &answer, sizeof answer, MSG_WAITALL)) == -EINTR) {}
+		if (r != sizeof answer) KERNEL(SYS_exit_group, 0); // the run is over
+		if (answer.order == KEEP) keep();
+	} while (answer.order);
 	now = answer.now;
 	if (answer.seed) reseed(answer.seed);
 	spun = 0;
-	return answer;
 }
 
 static void park(void) {
 	struct thread *t = &threads[self];
-	while (!t->turn) KERNEL(SYS_futex, &t->turn, FUTEX_WAIT_PRIVATE, 0, 0);
-	t->turn = 0;
+	for (int why; (why = atomic_exchange(&t->turn, PARKED)) != RUN;) {
+		if (why == FREEZE) freeze();
+		else KERNEL(SYS_futex, &t->turn, FUTEX_WAIT_PRIVATE, PARKED, 0);
+	}
 }
 
-static void give(int to) {
-	threads[to].turn = 1;
-	KERNEL(SYS_futex, &threads[to].turn, FUTEX_WAKE_PRIVATE, 1);
+void rouse(struct thread *t, int why) {
+	int frozen = t->frozen != 0;
+	t->turn = why;
+	if (frozen) thaw(t);
+	else KERNEL(SYS_futex, &t->turn, FUTEX_WAKE_PRIVATE, 1);
 }
+
+static void give(int to) { rouse(&threads[to], RUN); }
 
 // next chooses who runs: the first behind this thread that can, or whose time has come.
 static int next(int behind) {
 	for (;;) {
-		int64_t first = NEVER;
+		int64_t first = ring_timers();
 		for (int i = 1; i <= count; i++) {
 			int k = (behind + i) % count;
 			struct thread *t = &threads[k];
@@ -90,7 +90,7 @@ static int next(int behind) {
 			}
 			if (t->deadline < first) first = t->deadline;
 		}
-		ask(WAIT, first, 0, -1);
+		ask(WAIT, first);
 	}
 }
 
@@ -220,11 +220,15 @@ int sched_yield(void) {
 	return 0;
 }
 
-// alone is called in a copy of the program: it lives in real time, like every program that
+// What the program starts ends with it, also where nobody is left to end it.
+static void follow_parent(void) { KERNEL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL); }
+
+// alone is called in a fork of the program: it lives in real time, like every program that
 // this one starts.
 static void alone(void) {
 	KERNEL(SYS_close, simulator);
 	simulator = self = -1;
+	follow_parent();
 }
 
 // The variables of the environment that lead to the simulator. A program that takes the
@@ -234,15 +238,17 @@ static void alone(void) {
 #define PROCESS "HOLDFAST_PROCESS"
 
 __attribute__((constructor)) static void begin(void) {
-	const char *fd = getenv(SIMULATOR), *process = getenv(PROCESS);
+	const char *fd = getenv(SIMULATOR), *first = getenv(PROCESS);
 	if (!fd) return;
-	if (process && atoi(process) != getpid()) {
-		KERNEL(SYS_close, atoi(fd));
-		unsetenv(SIMULATOR);
+	process = getpid();
+	if (first && atoi(first) != process) {
+		if (*fd) KERNEL(SYS_close, atoi(fd));
+		setenv(SIMULATOR, "", 1);
+		follow_parent();
 		return;
 	}
 	char id[24];
-	snprintf(id, sizeof id, "%d", getpid());
+	snprintf(id, sizeof id, "%d", process);
 	setenv(PROCESS, id, 1);
 	pthread_key_create(&leaving, leave);
 	pthread_atfork(0, 0, alone);
@@ -250,5 +256,6 @@ __attribute__((constructor)) static void begin(void) {
 	self = 0;
 	count = 1;
 	threads[0].id = pthread_self();
-	ask(HELLO, getpid(), 0, -1);
+	note_lines();
+	ask(HELLO, process);
 }

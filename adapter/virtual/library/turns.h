@@ -6,13 +6,16 @@
 // Of the program's threads one at a time has the turn and runs. It gives the turn on where
 // it would wait; when none can run, the one that has the turn asks the simulator for time.
 // So the threads run in the same order every time, and to the simulator the program has
-// one thread. simulator.go of the folder above is the other end of the conversation.
+// one thread. talk_linux.go of the folder above is the other end of the conversation.
 #pragma once
 #define _GNU_SOURCE
 #include <errno.h>
 #include <stdint.h>
 #include <sys/syscall.h>
 #include <time.h>
+
+// These names are the library's own: a program may have the same.
+#pragma GCC visibility push(hidden)
 
 #define SECOND INT64_C(1000000000)
 #define NEVER INT64_MAX
@@ -21,10 +24,14 @@
 struct question {
 	int64_t what, a, b;
 };
-enum { HELLO = 1, WAIT = 2, CONNECT = 3 };
+enum { HELLO = 1, WAIT, CONNECT, KEPT, COPIED };
+// An order may answer WAIT: to ask again, or to become an original, whose copies do.
+enum { AGAIN = 1, KEEP };
+// With KEPT comes what stands in the way of copies.
+enum obstacle { NONE, OF_KERNEL, OF_CHILD, OF_THREAD, OF_MEMORY, OF_DESCRIPTOR };
 struct answer {
 	int64_t now;   // nanoseconds of the simulator's clock
-	int64_t error; // an errno, or 0
+	int64_t order; // or 0
 	int64_t seed;  // of all randomness from here on, or 0 to go on as before
 };
 
@@ -38,8 +45,11 @@ int virtual(void);
 // turns says that the calling thread takes turns.
 int turns(void);
 
-// ask talks to the simulator, and hands it a descriptor unless that is negative.
-struct answer ask(int64_t what, int64_t a, int64_t b, int fd);
+// The descriptor that leads to the simulator, and the kernel's number of this process.
+extern int simulator, process;
+
+// tell says something to the simulator, and hands it a descriptor unless that is negative.
+void tell(int64_t what, int64_t a, int64_t b, int fd);
 
 // await lets others run until ready gives something else than 0, which is the result, or
 // until the deadline, when it is 0. Whoever has the turn calls ready.
@@ -50,6 +60,8 @@ static inline int64_t after(const struct timespec *t, int span) {
 	if (t->tv_sec > NEVER / SECOND / 2) return NEVER;
 	return (span ? now : 0) + t->tv_sec * SECOND + t->tv_nsec;
 }
+
+static inline struct timespec timespec_of(int64_t ns) { return (struct timespec){ns / SECOND, ns % SECOND}; }
 
 // Two things to be ready for.
 long ready_now(void *), ready_never(void *);
@@ -67,6 +79,27 @@ void spins(void);
 // seeded fills a buffer with random bytes that the seed decides; reseed sets the seed.
 void seeded(void *buffer, unsigned long size);
 void reseed(int64_t seed);
+
+// Descriptors that stand for a random device, and for timers.
+int is_random(int fd), is_timer(int fd);
+void forget_random(int fd), forget_timer(int fd);
+
+// ring_timers rings those that are due, and gives the instant of the next.
+int64_t ring_timers(void);
+
+// Three lines lead to the simulator: the library's, standard input and output, and the error
+// output. note_lines is called before the program can move them.
+enum { LINES = 3 };
+void note_lines(void);
+
+// list_descriptors says whether renew_descriptors can give a copy its own.
+int list_descriptors(void);
+void renew_descriptors(const int lines[LINES]);
+
+// slurp gives the text of a file of the kernel's, until it is called again.
+const char *slurp(const char *path);
+
+#pragma GCC visibility pop
 
 // The kernel's own calls, past the functions that are replaced here; they give -errno.
 static inline long kernel6(long number, long a, long b, long c, long d, long e, long f) {

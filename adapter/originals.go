@@ -1,0 +1,71 @@
+package adapter
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/holdfast-io/holdfast/adapter/virtual"
+	"github.com/holdfast-io/holdfast/cluster"
+)
+
+// CopiesVariable set to "off" in the environment starts each adapter anew for each run. The
+// histories are the same.
+const CopiesVariable = "HOLDFAST_COPIES"
+
+// originals are the started adapters of one lock, one for each client: copies of the same one
+// would draw the same tokens from generators that were seeded at its start.
+type originals struct {
+	of   string // all that decides what they are
+	each []*virtual.Original
+}
+
+// kept has those of the last locks that were played, the latest last. They end with this process.
+var kept struct {
+	sync.Mutex
+	all []*originals
+}
+
+// mostLocks keep their originals: those of a JVM take 150 MB each.
+const mostLocks = 3
+
+// prepare is [impl.Spec.Prepare].
+func (f *File) prepare(ctx context.Context, locks int) error {
+	kept.Lock()
+	defer kept.Unlock()
+	o := f.originals()
+	for len(o.each) < locks {
+		o.each = append(o.each, nil)
+	}
+	for i := range locks {
+		if o.each[i] != nil && !o.each[i].Spent() {
+			continue
+		}
+		var err error
+		if o.each[i], err = f.Original(ctx, i); err != nil {
+			return &cluster.Lost{What: fmt.Sprintf("the adapter of %s failed", f.name), Err: err}
+		}
+	}
+	f.prepared = o.each[:locks]
+	return nil
+}
+
+// originals finds those of the lock, and makes room for them. Its caller has the lock of kept.
+func (f *File) originals() *originals {
+	o := &originals{of: fmt.Sprint(f.path, f.Command, f.Env, f.Abilities, f.Quorum, f.Readers, f.WarmUp, os.Environ())}
+	if at := slices.IndexFunc(kept.all, func(k *originals) bool { return k.of == o.of }); at >= 0 {
+		o = kept.all[at]
+		kept.all = slices.Delete(kept.all, at, at+1)
+	}
+	if kept.all = append(kept.all, o); len(kept.all) > mostLocks {
+		for _, old := range kept.all[0].each {
+			if old != nil {
+				old.Close()
+			}
+		}
+		kept.all = kept.all[1:]
+	}
+	return o
+}

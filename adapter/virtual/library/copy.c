@@ -1,0 +1,155 @@
+// Copies of a program that has started, so that no run has to wait for a start.
+//
+// The kernel copies the memory of a process and one of its threads. The others are all parked
+// in this library, where they hold no lock of the C library. So each writes down where it
+// stands, and a copy makes it a thread again, on the same stack, when its turn comes.
+#include "threads.h"
+#include <dlfcn.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <ucontext.h>
+#include <unistd.h>
+
+// frozen is what the kernel knows of a thread.
+struct frozen {
+	ucontext_t context;
+	stack_t signals;
+	void *storage; // thread-local
+	int *exit;     // cleared when it ends, for pthread_join
+	_Alignas(16) char stack[2048]; // until it is back on its own
+};
+
+// original is the number of the process that this one is a copy of, or 0.
+static int original;
+
+static void *storage(void) {
+	void *p;
+#if defined(__x86_64__)
+	__asm__("mov %%fs:0, %0" : "=r"(p));
+#else
+	__asm__("mrs %0, tpidr_el0" : "=r"(p));
+#endif
+	return p;
+}
+
+__attribute__((noinline)) void freeze(void) {
+	struct frozen f = {.storage = storage()};
+	KERNEL(SYS_sigaltstack, 0, &f.signals);
+	KERNEL(SYS_prctl, PR_GET_TID_ADDRESS, &f.exit);
+	getcontext(&f.context);
+	if (*(volatile int *)&original) {
+		KERNEL(SYS_sigaltstack, &f.signals, 0);
+		return;
+	}
+	threads[self].frozen = &f;
+	for (;;) KERNEL(SYS_ppoll, 0, 0, 0, 0, 8);
+}
+
+static int resume(void *frozen) { return setcontext(&((struct frozen *)frozen)->context); }
+
+// The C library keeps the thread's old number, which its mutexes know their owners by.
+void thaw(struct thread *t) {
+	struct frozen *f = t->frozen;
+	t->frozen = 0;
+	int shares = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM;
+	if (clone(resume, f->stack + sizeof f->stack, shares | CLONE_SETTLS | CLONE_PARENT_SETTID | CLONE_CHILD_CLEARTID, f,
+	          &t->thawed, f->storage, f->exit) < 0) {
+		perror("holdfast: make a thread in a copy of the program");
+		_exit(1);
+	}
+}
+
+// A copy has the number of its original, as far as it can tell: libraries take another one
+// for a fork, and start anew.
+pid_t getpid(void) { return original && virtual() ? original : KERNEL(SYS_getpid); }
+
+int kill(pid_t to, int signal) { return told(KERNEL(SYS_kill, original && to == original ? process : to, signal)); }
+
+int pthread_kill(pthread_t id, int signal) {
+	for (int i = 0; original && turns() && i < count; i++) {
+		struct thread *t = &threads[i];
+		if (t->ended || t->id != id) continue;
+		if (t->frozen) {
+			t->turn = THAWING;
+			thaw(t);
+			while (t->turn == THAWING) KERNEL(SYS_sched_yield); // a handler needs its own stack
+		}
+		if (t->thawed) return -KERNEL(SYS_tgkill, process, t->thawed, signal);
+	}
+	return ((int (*)(pthread_t, int))dlsym(RTLD_NEXT, "pthread_kill"))(id, signal);
+}
+
+// A copy needs all of the memory; node would keep its heap out.
+int madvise(void *at, size_t size, int advice) {
+	if (virtual() && advice == MADV_DONTFORK) return 0;
+	if (virtual() && advice == MADV_WIPEONFORK) return told(-EINVAL);
+	return told(KERNEL(SYS_madvise, at, size, advice));
+}
+
+// all_take_turns waits for threads that have ended here to do so in the kernel.
+static int all_take_turns(void) {
+	int living = 0;
+	for (int i = 0; i < count; i++) living += !threads[i].ended;
+	for (int tries = 0; tries < 2000; tries++) {
+		const char *line = strstr(slurp("/proc/self/status"), "Threads:");
+		if (!line) return 0;
+		if (atoi(line + strlen("Threads:")) == living) return 1;
+		KERNEL(SYS_nanosleep, (&(struct timespec){0, 1000000}));
+	}
+	return 0;
+}
+
+static enum obstacle obstacle(void) {
+	int *exit;
+	siginfo_t child;
+	if (KERNEL(SYS_prctl, PR_GET_TID_ADDRESS, &exit)) return OF_KERNEL;
+	if (KERNEL(SYS_waitid, P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) != -ECHILD) return OF_CHILD;
+	if (!all_take_turns()) return OF_THREAD;
+	if (strstr(slurp("/proc/self/maps"), " rw-s ")) return OF_MEMORY;
+	return list_descriptors() ? NONE : OF_DESCRIPTOR;
+}
+
+// wanted waits until the simulator wants a copy, and gives the lines to it.
+static void wanted(int lines[LINES]) {
+	char byte;
+	_Alignas(struct cmsghdr) char room[CMSG_SPACE(LINES * sizeof(int))];
+	struct iovec part = {&byte, 1};
+	struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1, .msg_control = room, .msg_controllen = sizeof room};
+	long r;
+	while ((r = KERNEL(SYS_recvmsg, simulator, &message, 0)) == -EINTR) {}
+	if (r != 1 || message.msg_controllen < sizeof room) _exit(0);
+	memcpy(lines, CMSG_DATA(CMSG_FIRSTHDR(&message)), LINES * sizeof(int));
+}
+
+void keep(void) {
+	int error = errno, *exit = 0, lines[LINES];
+	enum obstacle why = obstacle();
+	errno = error;
+	tell(KEPT, why, 0, -1);
+	if (why != NONE) return;
+	for (int i = 0; i < count; i++) {
+		if (i == self || threads[i].ended) continue;
+		rouse(&threads[i], FREEZE);
+		while (!threads[i].frozen) KERNEL(SYS_sched_yield);
+	}
+	KERNEL(SYS_prctl, PR_GET_TID_ADDRESS, &exit);
+	for (;;) {
+		wanted(lines);
+		// A child of the simulator, as the original is. Handlers of fork are not to hear of it.
+		long copy = KERNEL(SYS_clone, CLONE_PARENT | SIGCHLD);
+		if (!copy) break;
+		for (int i = 0; i < LINES; i++) KERNEL(SYS_close, lines[i]);
+		tell(COPIED, copy, 0, -1);
+	}
+	original = process;
+	process = threads[self].thawed = KERNEL(SYS_set_tid_address, exit);
+	KERNEL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
+	renew_descriptors(lines);
+}

@@ -1,0 +1,207 @@
+// The descriptors of a copy. It would share with its original, and so with every later copy,
+// the place in each file and what waits in each pipe: so all are made anew.
+#include "turns.h"
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+enum kind { CLOSED, SHARED, LINE, REGULAR, PIPE, PAIR, EVENT, EPOLL };
+
+enum { MOST = 2048 };
+static struct descriptor {
+	enum kind kind;
+	int flags, closes;
+	// Descriptors of one kind with the same object are ends of one thing, or duplicates.
+	uint64_t object;
+	int end;
+	// The place in a file, the count of an event, the type of a pair.
+	int64_t state;
+} all[MOST];
+static int used;
+
+static struct watch {
+	int epoll, fd;
+	struct epoll_event event;
+} watches[MOST];
+static int watched;
+
+// The kernel does not tell whose other end a socket is. The last pairs, by their inodes.
+enum { PAIRS = 256 };
+static struct pair {
+	uint64_t end[2];
+	int type;
+} pairs[PAIRS];
+static unsigned paired;
+static uint64_t lines_then[LINES];
+
+static uint64_t inode(int fd) {
+	struct stat s = {0};
+	KERNEL(SYS_fstat, fd, &s);
+	return s.st_ino;
+}
+
+void note_lines(void) {
+	const int fds[LINES] = {simulator, 0, 2};
+	for (int i = 0; i < LINES; i++) lines_then[i] = inode(fds[i]);
+}
+
+int socketpair(int domain, int type, int protocol, int two[2]) {
+	long r = KERNEL(SYS_socketpair, domain, type, protocol, two);
+	if (!r && turns()) pairs[paired++ % PAIRS] = (struct pair){{inode(two[0]), inode(two[1])}, type};
+	return told(r);
+}
+
+// It allocates nothing, so that a copy has the heap of a program that was never copied.
+const char *slurp(const char *path) {
+	static char text[4 << 20];
+	long size = 0, fd = KERNEL(SYS_openat, AT_FDCWD, path, O_RDONLY);
+	for (long n; (n = KERNEL(SYS_read, fd, text + size, sizeof text - 1 - size)) > 0;) size += n;
+	KERNEL(SYS_close, fd);
+	text[size] = 0;
+	return text;
+}
+
+static const char *path_of(const char *folder, int fd) {
+	static char path[64];
+	snprintf(path, sizeof path, "/proc/self/%s/%d", folder, fd);
+	return path;
+}
+
+static uint64_t field(const char *text, const char *name, int base) {
+	const char *at = strstr(text, name);
+	return at ? strtoull(at + strlen(name), 0, base) : 0;
+}
+
+static int is_empty(int fd) {
+	int unread = 0;
+	return !KERNEL(SYS_ioctl, fd, FIONREAD, &unread) && !unread;
+}
+
+static enum kind of_socket(int fd, struct descriptor *d) {
+	for (d->end = 0; d->end < LINES; d->end++)
+		if (lines_then[d->end] == d->object) return LINE;
+	for (struct pair *p = pairs; p < pairs + PAIRS; p++)
+		for (d->end = 0; d->end < 2; d->end++) {
+			if (p->end[d->end] != d->object) continue;
+			d->object = p->end[0];
+			d->state = p->type;
+			return is_empty(fd) ? PAIR : CLOSED;
+		}
+	// Nothing changes any more in a connection that is over.
+	struct pollfd over = {fd, POLLRDHUP, 0};
+	KERNEL(SYS_ppoll, &over, 1, &(struct timespec){0}, 0, 8);
+	return over.revents & POLLRDHUP && is_empty(fd) ? SHARED : CLOSED;
+}
+
+static enum kind of_anonymous(int fd, struct descriptor *d) {
+	char name[64] = {0};
+	KERNEL(SYS_readlinkat, AT_FDCWD, path_of("fd", fd), name, sizeof name - 1);
+	const char *info = slurp(path_of("fdinfo", fd));
+	if (!strcmp(name, "anon_inode:[eventfd]") && strstr(info, "eventfd-id:") && !field(info, "eventfd-semaphore:", 10)) {
+		d->object = field(info, "eventfd-id:", 10);
+		d->state = field(info, "eventfd-count:", 16);
+		return EVENT;
+	}
+	if (strcmp(name, "anon_inode:[eventpoll]")) return CLOSED;
+	// All have one inode. Duplicates share their flags, so that a change of one shows them.
+	d->object = fd;
+	KERNEL(SYS_fcntl, fd, F_SETFL, d->flags ^ O_NONBLOCK);
+	for (int other = 0; other < fd; other++)
+		if (all[other].kind == EPOLL && KERNEL(SYS_fcntl, other, F_GETFL) != all[other].flags) d->object = all[other].object;
+	KERNEL(SYS_fcntl, fd, F_SETFL, d->flags);
+	for (; d->object == (uint64_t)fd && (info = strstr(info, "tfd:")); info++) {
+		if (watched == MOST) return CLOSED;
+		watches[watched++] = (struct watch){fd, field(info, "tfd:", 10), {field(info, "events:", 16), {.u64 = field(info, "data:", 16)}}};
+	}
+	return EPOLL;
+}
+
+// kind_of fills a descriptor in. One that cannot be made anew is CLOSED.
+static enum kind kind_of(int fd, const struct stat *s, struct descriptor *d) {
+	d->flags = KERNEL(SYS_fcntl, fd, F_GETFL);
+	d->closes = KERNEL(SYS_fcntl, fd, F_GETFD) & FD_CLOEXEC ? O_CLOEXEC : 0;
+	d->object = s->st_ino;
+	int writes = (d->flags & O_ACCMODE) != O_RDONLY;
+	switch (s->st_mode & S_IFMT) {
+	case S_IFCHR:
+		return SHARED;
+	case S_IFREG:
+	case S_IFDIR:
+		if (writes && !is_random(fd)) return SHARED; // a log goes on
+		d->object = fd;
+		d->state = KERNEL(SYS_lseek, fd, 0, SEEK_CUR);
+		return REGULAR;
+	case S_IFIFO:
+		d->end = writes;
+		return PIPE;
+	case S_IFSOCK:
+		return of_socket(fd, d);
+	}
+	return of_anonymous(fd, d);
+}
+
+int list_descriptors(void) {
+	for (int fd = 0, room = field(slurp("/proc/self/status"), "FDSize:", 10); fd < room; fd++) {
+		struct stat s = {0};
+		if (KERNEL(SYS_fstat, fd, &s)) continue;
+		if (fd >= MOST || (all[fd].kind = kind_of(fd, &s, &all[fd])) == CLOSED) return 0;
+		used = fd + 1;
+	}
+	return 1;
+}
+
+static void replace(int fd, int with) {
+	if (KERNEL(SYS_dup3, with, fd, all[fd].closes) < 0) {
+		dprintf(2, "holdfast: a copy of the program cannot have descriptor %d anew\n", fd);
+		KERNEL(SYS_exit_group, 1);
+	}
+	KERNEL(SYS_fcntl, fd, F_SETFL, all[fd].flags);
+	all[fd].kind = SHARED;
+}
+
+static void renew(int fd) {
+	const struct descriptor d = all[fd];
+	int ends[2] = {-1, -1};
+	switch (d.kind) {
+	case REGULAR:
+		ends[0] = KERNEL(SYS_openat, AT_FDCWD, path_of("fd", fd), d.flags & ~O_NOFOLLOW);
+		KERNEL(SYS_lseek, ends[0], d.state, SEEK_SET);
+		break;
+	case PIPE:
+		KERNEL(SYS_pipe2, ends, 0);
+		break;
+	case PAIR:
+		KERNEL(SYS_socketpair, AF_UNIX, d.state, 0, ends);
+		break;
+	case EVENT:
+		ends[0] = KERNEL(SYS_eventfd2, d.state, 0);
+		break;
+	case EPOLL:
+		ends[0] = KERNEL(SYS_epoll_create1, 0);
+		break;
+	default:
+		return;
+	}
+	for (int filled = 0; fd < used; fd++) {
+		if (all[fd].kind != d.kind || all[fd].object != d.object) continue;
+		// What waits in a pipe waits in the new one too: libuv keeps a lock there.
+		if (d.kind == PIPE && !all[fd].end && !filled++) KERNEL(SYS_tee, fd, ends[1], 1 << 20, SPLICE_F_NONBLOCK);
+		replace(fd, ends[all[fd].end]);
+	}
+	for (int i = 0; i < 2; i++) KERNEL(SYS_close, ends[i]);
+}
+
+void renew_descriptors(const int lines[LINES]) {
+	for (int fd = 0; fd < used; fd++)
+		if (all[fd].kind == LINE) replace(fd, lines[all[fd].end]);
+	for (int i = 0; i < LINES; i++) KERNEL(SYS_close, lines[i]);
+	for (int fd = 0; fd < used; fd++) renew(fd);
+	for (struct watch *w = watches; w < watches + watched; w++) KERNEL(SYS_epoll_ctl, w->epoll, EPOLL_CTL_ADD, w->fd, &w->event);
+}

@@ -1,0 +1,43 @@
+// The threads of the program, as turns.c and copy.c share them.
+#pragma once
+#include "turns.h"
+#include <pthread.h>
+#pragma GCC visibility push(hidden)
+
+// What a thread that is parked is woken for.
+enum { PARKED, RUN, FREEZE, THAWING };
+
+struct thread {
+	_Atomic int turn;  // a futex
+	int ended, joined; // joined counts those that wait for its end
+	pthread_t id;
+	// What it waits for, while waits is set.
+	int waits;
+	int64_t deadline;
+	long (*ready)(void *), result;
+	void *arg;
+	// The address that it sleeps on, and since when.
+	const void *on;
+	int woken;
+	int64_t since;
+	// In a copy of the program: what makes it a thread again, until it is one, and then its
+	// number there.
+	struct frozen *_Atomic frozen;
+	int thawed;
+};
+
+extern struct thread threads[];
+extern int count;
+extern __thread int self __attribute__((tls_model("initial-exec")));
+
+// rouse wakes a thread that is parked.
+void rouse(struct thread *, int why);
+
+// freeze stops the calling thread for good. It returns in each copy that calls thaw.
+void freeze(void), thaw(struct thread *);
+
+// keep makes this process an original. It returns in each of its copies, or here if none can
+// be made.
+void keep(void);
+
+#pragma GCC visibility pop

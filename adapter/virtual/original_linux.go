@@ -1,0 +1,128 @@
+package virtual
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"syscall"
+	"time"
+)
+
+// Original is a program that has started and stands still. Each run gets a copy of it, threads
+// and all, so that none waits for a start and none meets what another has left. One that
+// cannot be copied goes on itself, once, and does the same as a copy would.
+type Original struct {
+	// Obstacle says why it is not copied; empty if it is.
+	Obstacle string
+
+	child child
+	spent bool
+}
+
+// obstacles are those of library/turns.h.
+var obstacles = []string{
+	"",
+	"this kernel does not tell enough of threads (PR_GET_TID_ADDRESS)",
+	"it has started another program",
+	"it has a thread that was made past pthread_create",
+	"it shares memory with a file or another process",
+	"it has something open that cannot be made anew, such as a socket that listens",
+}
+
+// Keep sets the program's clock forward to an instant, and takes it out of its bubble when it
+// waits next. Its connections are closed.
+func (p *Process) Keep(at time.Time, copies bool) (*Original, error) {
+	p.keepAt.Store(at.UnixNano())
+	p.rouse()
+	<-p.over
+	if !p.kept {
+		return nil, cmp.Or(p.failure, errGone)
+	}
+	o := &Original{child: p.child}
+	var err error
+	if copies {
+		err = o.freeze()
+	} else {
+		o.Obstacle, err = "copies are switched off", o.child.answer(answer{order: again})
+	}
+	if err != nil {
+		o.Close()
+		return nil, err
+	}
+	return o, nil
+}
+
+func (o *Original) freeze() error {
+	if err := o.child.answer(answer{order: keep}); err != nil {
+		return err
+	}
+	why, err := o.hear()
+	if err == nil {
+		o.Obstacle = obstacles[why]
+	}
+	return err
+}
+
+var errGone = errors.New("the process that runs are copied from has ended, or was stopped")
+
+// hear waits for the number that an original answers with.
+func (o *Original) hear() (int64, error) {
+	var q question
+	for waited := time.Duration(0); waited < mostWork; {
+		n, err := syscall.Read(o.child.library, q.bytes())
+		switch {
+		case n == size:
+			return q.a, nil
+		case errors.Is(err, syscall.EAGAIN):
+			waited += glance
+		case !errors.Is(err, syscall.EINTR):
+			return 0, errGone
+		}
+	}
+	return 0, errGone
+}
+
+// copy gives the process for one run.
+func (o *Original) copy() (child, error) {
+	if o.spent {
+		return child{}, errGone
+	}
+	if o.Obstacle != "" {
+		o.spent = true
+		return o.child, nil
+	}
+	return connected(func(far [3]int) (int, error) {
+		var pid int64
+		err := syscall.Sendmsg(o.child.library, []byte{0}, syscall.UnixRights(far[:]...), nil, syscall.MSG_NOSIGNAL)
+		if err == nil {
+			pid, err = o.hear()
+		}
+		if err == nil && pid < 0 {
+			err = syscall.Errno(-pid)
+		}
+		if err != nil {
+			o.Close()
+			return 0, fmt.Errorf("copy it: %w", err)
+		}
+		_ = syscall.Setpgid(int(pid), int(pid)) // unless it has ended, which is seen next
+		return int(pid), nil
+	})
+}
+
+// Spent says that no more runs can be had of it: it has gone on itself, or somebody has ended it.
+func (o *Original) Spent() bool {
+	if !o.spent {
+		if _, over := drain(o.child.std); over {
+			o.Close()
+		}
+	}
+	return o.spent
+}
+
+// Close ends it. Its copies go on.
+func (o *Original) Close() {
+	if !o.spent {
+		o.spent = true
+		o.child.reap()
+	}
+}

@@ -1,0 +1,113 @@
+package adapter
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/adapter/protocol"
+	"github.com/holdfast-io/holdfast/adapter/virtual"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/sim"
+	"github.com/holdfast-io/holdfast/impl"
+)
+
+const (
+	// lead is how long before a run an adapter starts, by its own clock: longer than the calls
+	// of a warm-up may take.
+	lead = time.Hour
+
+	warmUpName = "warm-up"
+	warmUpTTL  = 2 * time.Second
+	// A warm-up opens so many locks, and takes each so often.
+	warmUpLocks, warmUpLeases = 4, 10
+)
+
+// Original starts the adapter of a run's nth lock, in a bubble of its own, and greets it. It
+// knows nothing of any run, so that each finds the same. It must be closed.
+func (f *File) Original(ctx context.Context, nth int) (o *virtual.Original, err error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	bubble := sim.Bubble(func() { o, err = f.original(ctx, nth) })
+	return o, errors.Join(err, bubble)
+}
+
+// World is the smallest simulated one for the lock.
+func (f *File) World(clients int) (*sim.World, error) {
+	if f.Quorum {
+		return sim.New(sim.Config{Topology: cluster.Independent, Nodes: 3, Clients: clients, Seed: 1})
+	}
+	return sim.New(sim.Config{Topology: cluster.Single, Nodes: 1, Clients: clients, Seed: 1})
+}
+
+func (f *File) original(ctx context.Context, nth int) (*virtual.Original, error) {
+	epoch := time.Now() // of every bubble
+	world, err := f.World(1)
+	if err != nil {
+		return nil, err
+	}
+	defer time.Sleep(warmUpTTL) // for what ends by itself
+	defer world.Close()
+	client := world.Clients()[0]
+	l := f.newLock(impl.Env{Client: client, Name: warmUpName, TTL: warmUpTTL}, &cluster.Host{
+		Step: func() {}, Slot: func() int64 { return 999 }, Busy: func() {}, Lost: func(error) {}, // its calls tell
+	})
+	program, addresses := l.inVirtualTime(warmUpNetwork, world.Endpoints(client))
+	program.Seed, program.Behind, program.Stopped = int64(nth+1), lead, ctx.Err
+	p, err := program.Start()
+	if err != nil {
+		return nil, err
+	}
+	l.program = p
+	defer l.Close()
+	if err := l.hello(); err != nil {
+		return nil, err
+	}
+	for i := 0; f.WarmUp && i < warmUpLocks; i++ {
+		if err := l.warmUp(addresses); err != nil {
+			return nil, fmt.Errorf("in its warm-up: %w", err)
+		}
+	}
+	time.Sleep(warmUpTTL) // it comes to rest
+	return p.Keep(epoch, !strings.EqualFold(os.Getenv(CopiesVariable), "off"))
+}
+
+// warmUp goes through the calls, so that their code is loaded and compiled. What the lock
+// answers is for runs to judge. The last lease is not given back: the next lock has to wait.
+func (l *lock) warmUp(addresses []string) error {
+	if err := l.open(addresses); err != nil {
+		return err
+	}
+	for i := range warmUpLeases {
+		verb := protocol.Acquire
+		if l.file.Readers && i%2 == 0 {
+			verb = protocol.AcquireRead
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), 2*warmUpTTL)
+		lease, err := l.acquire(ctx, verb)
+		if e, ok := lease.(impl.Extender); ok {
+			_ = e.Extend(ctx)
+		}
+		if i == 0 {
+			time.Sleep(warmUpTTL / 2) // it may be renewed
+		}
+		if err == nil && i < warmUpLeases-1 {
+			_ = lease.Release(ctx)
+		}
+		cancel()
+		if err != nil {
+			break
+		}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), openLimit)
+	defer cancel()
+	a, err := l.ask(ctx, protocol.Close)
+	if err == nil && a.Word != protocol.OK {
+		err = fmt.Errorf("it could not close the lock: %s %s", a.Word, a.Text)
+	}
+	return err
+}
