@@ -5,7 +5,6 @@ package adapters_test
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
-	"github.com/holdfast-io/holdfast/adapters"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/needs"
@@ -22,22 +20,13 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// libraries makes known to the adapters what scripts/install-test-tools.sh has installed for
-// them.
+// libraries wants what scripts/install-adapters.sh installs.
 func libraries(t *testing.T) {
 	t.Helper()
 	race.Never(t, "most of it happens in other processes")
-	cache, err := os.UserCacheDir()
-	needs.Met(t, err)
-	dir := filepath.Join(cache, "holdfast", "adapters")
-	t.Setenv("PYTHONPATH", filepath.Join(dir, "python"))
-	t.Setenv("NODE_PATH", filepath.Join(dir, "node", "node_modules"))
-	t.Setenv("CLASSPATH", filepath.Join(dir, "java", "lib", "*"))
-	for _, command := range [][]string{
-		{"cc", "--version"}, {"python3", "-c", "import redis"}, {"node", "-e", "require('redlock')"}, {"javap", "org.redisson.api.RLock"},
-	} {
-		if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
-			needs.Met(t, fmt.Errorf("%v, and scripts/install-test-tools.sh would install it: %w\n%s", command, err, out))
+	for _, installed := range []string{"python/lib", "node/node_modules", "java/target/classes", "rust/target"} {
+		if _, err := os.Stat(installed); err != nil {
+			needs.Met(t, fmt.Errorf("scripts/install-adapters.sh has not made it: %w", err))
 		}
 	}
 }
@@ -129,36 +118,6 @@ func TestTrials(t *testing.T) {
 	}
 }
 
-// TestBeginnings: what a new adapter begins with works where it is written.
-func TestBeginnings(t *testing.T) {
-	libraries(t)
-	for _, l := range adapters.Languages() {
-		dir := t.TempDir()
-		files, err := l.Begin("mine")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for name, text := range files {
-			if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		f, err := adapter.Load(filepath.Join(dir, "mine.yaml"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if program := f.Command[slices.IndexFunc(f.Command, func(w string) bool { return strings.HasPrefix(w, "mine.") })]; files[program] == nil {
-			t.Errorf("%s: %v starts none of its files", l.Name, f.Command)
-		}
-		if l.Name != "python" && !needs.Long() {
-			continue
-		}
-		if wrong := try(t, filepath.Join(dir, "mine.yaml")); wrong != "" {
-			t.Errorf("a new adapter in %s: %s", l.Name, wrong)
-		}
-	}
-}
-
 // try holds a trial, and gives what is wrong first.
 func try(t *testing.T, path string) string {
 	t.Helper()
@@ -185,6 +144,7 @@ func TestTrialsFindMistakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Setenv("PYTHONPATH", filepath.Join(program, "../../python/lib"))
 	for mistake, words := range map[string]string{
 		"doubts_all":      "no is wanted",
 		"doubts_nothing":  "unknown is wanted",

@@ -3,3 +3,4 @@ about: node-redlock over ioredis, a client for each of the independent nodes, as
 command: node node_redlock.js
 abilities: [extend, until]
 quorum: true
+warm_up: true

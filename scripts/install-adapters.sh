@@ -1,0 +1,47 @@
+#!/bin/sh
+# Installs the libraries behind the adapters of ./adapters, each beside its adapter and in the
+# version that its folder names, and compiles what needs it. Arguments are languages; without
+# any, all. Ruby's gem is the system's: apt-get install ruby-redis.
+set -u
+cd "$(dirname "$0")/../adapters" || exit
+
+say() { echo "install-adapters: $*" >&2; }
+
+# libraries LIST FOLDER COMMAND... fills the folder, unless it has those of the same list.
+libraries() {
+	list=$1 into=$2
+	shift 2
+	cmp -s "$list" "$into/.installed" && return
+	say "getting the libraries of adapters/$language/$list"
+	rm -rf "$into"
+	"$@" >&2 && cp "$list" "$into/.installed"
+}
+
+install() {
+	case $language in
+	python)
+		libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
+			python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt
+		;;
+	node) libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock ;;
+	java)
+		libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime &&
+			javac -proc:none -d target/classes -cp 'target/dependency/*' ./*.java
+		;;
+	rust)
+		built=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast/cargo # every clone finds the crates compiled
+		cargo build -q --locked --target-dir "$built" && mkdir -p target && cp -f "$built/debug/rslock-adapter" target
+		;;
+	ruby) ruby -r redis -e '' ;;
+	esac
+}
+
+[ $# -gt 0 ] || set -- python node java ruby rust
+status=0
+for language; do
+	(cd "$language" && install) || {
+		say "the adapters in $language cannot be had here"
+		status=1
+	}
+done
+exit $status
