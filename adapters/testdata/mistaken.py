@@ -31,4 +31,5 @@ if mistake in (doubts_all, doubts_nothing):
     builtins.print = mistake
 else:
     redis.lock.Lock.acquire = mistake
-runpy.run_path(os.path.join(os.path.dirname(__file__), "..", "python", "redis_py.py"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "..", "python"))
+runpy.run_module("redis_py")

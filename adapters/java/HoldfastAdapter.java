@@ -1,0 +1,126 @@
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Answers the calls of holdfast for a lock whose leases are of type L. Nothing here needs to be changed.
+ * https://github.com/holdfast-io/holdfast/blob/main/docs/adapters.md describes the lines.
+ *
+ * <p>One thread makes all calls. An exception leaves a call in doubt, unless {@link #refuses} knows it.
+ */
+abstract class HoldfastAdapter<L> {
+    /** Makes the lock of one client. A node is host:port, and may be down. */
+    abstract void open(String name, Duration ttl, List<String> nodes) throws Exception;
+
+    /** Gives a lease; null means no. */
+    abstract L acquire(Duration patience) throws Exception;
+
+    /** False means no. */
+    abstract boolean release(L lease) throws Exception;
+
+    /** Stops the lock's connections and threads. */
+    abstract void close() throws Exception;
+
+    /** For a lock with readers: gives a reader's lease; null means no. */
+    L acquireRead(Duration patience) throws Exception {
+        throw new Unsupported();
+    }
+
+    /** For the ability extend: false means no. */
+    boolean extend(L lease, Duration ttl) throws Exception {
+        throw new Unsupported();
+    }
+
+    /** For the ability fence: the fencing token. */
+    Long fence(L lease) {
+        return null;
+    }
+
+    /** For the ability until: for how long a lease is good that was just granted or extended. */
+    Duration remaining(L lease) {
+        return null;
+    }
+
+    /** Says whether an exception means no. */
+    boolean refuses(Exception e) {
+        return e instanceof IllegalMonitorStateException;
+    }
+
+    /** For the ability lost: tells holdfast that the library has given a lease up. Any thread may call it. */
+    final void lost(L lease) {
+        System.out.println("0 lost " + (leases.lastIndexOf(lease) + 1));
+    }
+
+    /** Answers until the input ends, and then ends the program. */
+    final void serve() throws IOException {
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
+        for (String line; (line = in.readLine()) != null; ) {
+            List<String> call = List.of(line.split(" "));
+            String answer;
+            try {
+                answer = answer(call.get(1), call.subList(2, call.size()));
+            } catch (Unsupported e) {
+                answer = "unsupported";
+            } catch (Exception e) {
+                answer = (refuses(e) ? "no " : "unknown ") + e;
+            }
+            System.out.println(call.get(0) + " " + answer.replaceAll("\\s+", " ").trim());
+        }
+        System.exit(0);
+    }
+
+    private final List<L> leases = new CopyOnWriteArrayList<>();
+
+    private static final class Unsupported extends Exception {}
+
+    private String answer(String verb, List<String> args) throws Exception {
+        long asked = System.nanoTime();
+        switch (verb) {
+        case "hello":
+            return "ok protocol=1";
+        case "open":
+            leases.clear();
+            open(args.get(0), span(args.get(1)), args.subList(2, args.size()));
+            return "ok";
+        case "acquire":
+            return granted(acquire(span(args.get(0))), asked);
+        case "acquire-read":
+            return granted(acquireRead(span(args.get(0))), asked);
+        case "extend":
+            L lease = lease(args.get(0));
+            return extend(lease, span(args.get(1))) ? "ok" + valid(lease, asked) : "no";
+        case "release":
+            return release(lease(args.get(0))) ? "ok" : "no";
+        case "close":
+            close();
+            return "ok";
+        default:
+            throw new Unsupported();
+        }
+    }
+
+    private String granted(L lease, long asked) {
+        if (lease == null) {
+            return "no";
+        }
+        leases.add(lease);
+        Long fence = fence(lease);
+        return "ok lease=" + leases.size() + (fence == null ? "" : " fence=" + fence) + valid(lease, asked);
+    }
+
+    private String valid(L lease, long asked) {
+        Duration left = remaining(lease);
+        return left == null ? "" : " valid=" + Math.max(0, left.plusNanos(System.nanoTime() - asked).toMillis());
+    }
+
+    private L lease(String name) {
+        return leases.get(Integer.parseInt(name) - 1);
+    }
+
+    private static Duration span(String ms) {
+        return Duration.ofMillis(Long.parseLong(ms));
+    }
+}

@@ -1,0 +1,89 @@
+// Answers the calls of holdfast for a lock. Nothing here needs to be changed.
+// https://github.com/holdfast-io/holdfast/blob/main/docs/adapters.md describes the lines.
+'use strict'
+const readline = require('readline')
+
+const leases = new Map()
+
+// serve answers until the input ends. Times are milliseconds, and a node is { host, port }.
+//
+// new Lock(name, ttl, nodes) is the lock of one client. It has, async or not,
+//
+//   acquire(patience)    gives a lease, which is any value; null, undefined or false means no
+//   release(lease)       false means no
+//   close()              stops its connections and timers
+//
+// and, as far as the lock's file promises them,
+//
+//   acquireRead(patience)
+//   extend(lease, ttl)   false means no
+//   fence(lease)         the fencing token
+//   remaining(lease)     for how long a lease is good that was just granted or extended
+//
+// An error leaves the call in doubt, unless the lock has refuses(error, verb) and that is true.
+function serve (Lock) {
+  let lock
+  async function hear (line) {
+    const [number, verb, ...args] = line.split(' ')
+    try {
+      if (verb === 'hello') return say(number, 'ok protocol=1')
+      if (verb !== 'open') return say(number, await answer(lock, verb, args))
+      leases.clear()
+      lock = new Lock(args[0], Number(args[1]), args.slice(2).map(node))
+      say(number, 'ok')
+    } catch (e) {
+      say(number, `${lock?.refuses?.(e, verb) ? 'no' : 'unknown'} ${e}`)
+    }
+  }
+  let turn = Promise.resolve()
+  readline.createInterface({ input: process.stdin })
+    .on('line', line => { turn = turn.then(() => hear(line)) })
+    .on('close', () => turn.then(() => process.exit()))
+}
+
+// lost tells holdfast that the library has given a lease up.
+function lost (lease) {
+  for (const [name, known] of leases) {
+    if (known === lease) say(0, `lost ${name}`)
+  }
+}
+
+async function answer (lock, verb, args) {
+  const asked = Date.now()
+  const valid = async lease =>
+    lock.remaining ? ` valid=${Math.max(0, Math.floor(Date.now() - asked + await lock.remaining(lease)))}` : ''
+  const method = verb === 'acquire-read' ? 'acquireRead' : verb
+  if (!lock[method]) return 'unsupported'
+  switch (verb) {
+    case 'acquire':
+    case 'acquire-read': {
+      const lease = await lock[method](Number(args[0]))
+      if ((lease ?? false) === false) return 'no'
+      const name = String(leases.size + 1)
+      leases.set(name, lease)
+      return `ok lease=${name}${lock.fence ? ` fence=${await lock.fence(lease)}` : ''}${await valid(lease)}`
+    }
+    case 'extend': {
+      const lease = leases.get(args[0])
+      return await lock.extend(lease, Number(args[1])) === false ? 'no' : `ok${await valid(lease)}`
+    }
+    case 'release':
+      return await lock.release(leases.get(args[0])) === false ? 'no' : 'ok'
+    case 'close':
+      await lock.close()
+      return 'ok'
+    default:
+      return 'unsupported'
+  }
+}
+
+function node (address) {
+  const colon = address.lastIndexOf(':')
+  return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) }
+}
+
+function say (number, answer) {
+  process.stdout.write(`${number} ${answer.replace(/\s+/g, ' ').trim()}\n`)
+}
+
+module.exports = { serve, lost }
