@@ -10,47 +10,21 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// suites lists what each built-in suite plays. A scenario that a careful lock
-// cannot survive (a node that forgets, a clock that jumps, a pause before the
-// write to a resource that checks nothing) is in none: ask for it by name in
-// Config.Scenarios to see it.
+// suites lists what each built-in suite plays. Ask for others by name in Config.Scenarios.
 var suites = map[string][]string{
-	SuiteLease:  oneNode,
-	SuiteFenced: append(slices.Clone(oneNode), "kleppmann-fencing"),
-	SuiteQuorum: {
-		"calm", "slow-work", "partition-holder", "partition-minority", "majority-down", "delayed-restart",
-		"pause-during-acquire", "pause-at-work", "node-stall", "holder-dies", "short-patience", "even-nodes",
-		"extend-by-minority", "extend-too-late",
-	},
-}
-
-var oneNode = []string{
-	"calm", "slow-links", "slow-work", "partition-holder", "renewal-blip", "rough-weather", "pause-during-acquire",
-	"pause-at-work", "pause-inside-release", "holder-dies", "short-patience", "node-stall", "node-refuses", "out-of-memory", "script-flush",
-	"shared-lock-object", "extend-too-late",
+	SuiteLease:  scenarios.LeaseSuite(),
+	SuiteFenced: scenarios.FencedSuite(),
+	SuiteQuorum: scenarios.QuorumSuite(),
 }
 
 // fitting adds to a suite what the lock promises beyond a mutex, and gives its
 // scenarios the workload of the lock's kind.
 func fitting(all []*scenarios.Scenario, e impl.Spec) ([]*scenarios.Scenario, error) {
-	if !slices.Contains(e.Abilities, impl.AbilityExtend) && !slices.Contains(e.Abilities, impl.AbilityExtendFor) {
-		all = slices.DeleteFunc(all, func(s *scenarios.Scenario) bool { return s.Name == "extend-too-late" })
-	}
+	all = slices.DeleteFunc(all, func(s *scenarios.Scenario) bool { return scenarios.Beyond(s.Name, e) })
 	for _, s := range all {
 		s.Suit(e)
 	}
-	var more []string
-	switch {
-	case e.Kind == impl.KindSemaphore:
-		more = []string{"permits"}
-	case e.Kind == impl.KindRW:
-		more = []string{"readers-and-writers"}
-	case e.Fair:
-		more = []string{"fair-queue-impatient", "fair-queue-crashed-waiter"}
-	case e.Promises.Reentrant == "yes":
-		more = []string{"reentry"}
-	}
-	own, err := load(more)
+	own, err := load(scenarios.Promised(e))
 	return append(all, own...), err
 }
 

@@ -31,7 +31,7 @@ holdfast run and holdfast explore to tell.`,
 		Example: `  holdfast check-adapter mylock.yaml`,
 		Args:    oneArg("file"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			if !adapter.IsFile(args[0]) {
+			if args[0] = io.has.One(args[0]); !adapter.IsFile(args[0]) {
 				return usage("holdfast check-adapter mylock.yaml", "%s is no file of a lock", args[0])
 			}
 			if _, err := io.has.catalogue.Lookup(args[0]); err != nil {

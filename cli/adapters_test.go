@@ -47,7 +47,6 @@ func TestNewAdapters(t *testing.T) {
 		{[]string{"check-adapter", "none.yaml"}, exitUsage, "none.yaml"},
 		{[]string{"run", "calm", "--lock", "none.yaml"}, exitUsage, "none.yaml"},
 		{[]string{"explore", "none.yaml"}, exitUsage, "none.yaml"},
-		{[]string{"run", "calm", "--lock", "orders"}, exitUsage, "Try: --lock orders.yaml"},
 		{[]string{"run", "orders.yaml"}, exitUsage, "orders.yaml is the file of a lock"},
 	} {
 		invoke(t, c.args...).want(t, c.code, c.word)

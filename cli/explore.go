@@ -54,7 +54,7 @@ What no lock on the topology survives is shown and does not count.`,
 			return io.has.Names, cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			x.Lock = args[0]
+			x.Lock = io.has.One(args[0])
 			if err := x.validate(cmd, io.has); err != nil {
 				return err
 			}

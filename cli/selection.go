@@ -282,9 +282,6 @@ func (h *stock) unknownLock(word string, among []string, try string) error {
 		_, err := h.catalogue.Lookup(word)
 		return usage("holdfast check-adapter "+runs.Quote(word), "%v", err)
 	}
-	if file := word + ".yaml"; h.catalogue != nil && isFile(file) {
-		return usage("--lock "+runs.Quote(file), "there is no lock %q, but there is a file %s", word, file)
-	}
 	return unknownWord("lock", word, among, try)
 }
 

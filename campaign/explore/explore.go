@@ -183,6 +183,7 @@ func (e Exploration) Run(ctx context.Context) (*Findings, error) {
 		Schema: Schema, Lock: infile.Called(e.Lock), Topology: topology, Nodes: nodes, Clients: e.Clients,
 		Seed: e.Seed, TTLNanos: int64(e.TTL), Depth: e.Depth, Groups: []Group{},
 	}}
+	defer x.crew.End()
 	plans, err := x.survey(ctx)
 	if err != nil {
 		return nil, err
@@ -222,6 +223,7 @@ type expedition struct {
 	findings *Findings
 	sorter   *sorter
 	hangs    hangs
+	crew     runs.Crew
 	// tried are the suspicions that the calm base run raised and that harmed nobody.
 	tried string
 }
@@ -352,7 +354,7 @@ func (x *expedition) playAll(ctx context.Context, plans []plan) []plan {
 	}
 	x.plan(len(plans))
 	played := x.play(ctx, jobs, func(j store.Job) plan { return plans[byName[j.Scenario]] }, runs.Runner{
-		Kit: x.Kit, Child: x.Child,
+		Kit: x.Kit, Child: x.Child, Crew: &x.crew,
 		Skip: func(j store.Job) bool { return x.hangs.enough(plans[byName[j.Scenario]].cause(), x.Runs > 0) },
 		Done: func(r reports.Run) {
 			if c, bad := verdict.Misconduct(r); bad && c.Kind == verdict.KindHang {

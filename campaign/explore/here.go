@@ -67,7 +67,7 @@ func (x *expedition) playBase(ctx context.Context, p plan) (run reports.Run, h *
 		return run, nil, err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
-	played := runs.Runner{Kit: x.Kit, Keep: runs.Keep{Root: root}, Child: x.Child}.Play(ctx, []store.Job{job})
+	played := runs.Runner{Kit: x.Kit, Keep: runs.Keep{Root: root}, Child: x.Child, Crew: &x.crew}.Play(ctx, []store.Job{job})
 	if len(played) == 0 {
 		return reports.Run{Failure: verdict.FailureInterrupted}, nil, nil
 	}

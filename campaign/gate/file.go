@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -92,7 +93,7 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 		s.Baseline = beside(path, doc.Baseline)
 	}
 	for _, it := range doc.Runs {
-		names, _ := locks.Named(it.Locks)
+		names, _ := locks.namedBeside(path, it.Locks)
 		e := Entry{
 			Locks: names, Topology: it.Topology, Seed: uint64(it.Seed), Seeds: it.Seeds, //nolint:gosec // checked to be positive
 			TTL: time.Duration(it.TTL),
@@ -130,7 +131,9 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 		}
 		numbers(p, at, it.Seed, it.Seeds, it.TTL)
 		for j, word := range it.Locks {
-			if _, wrong := locks.Named([]string{word}); wrong != "" {
+			if _, wrong := locks.namedBeside(path, []string{word}); infile.IsYAML(wrong) {
+				p.Fail(listed(p, at+"/locks", j), "%s is no file of a lock: holdfast check-adapter says why", wrong)
+			} else if wrong != "" {
 				p.Word(listed(p, at+"/locks", j), word, locks.Words())
 			}
 		}

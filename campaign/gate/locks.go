@@ -1,9 +1,12 @@
 package gate
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -38,26 +41,63 @@ func (l Locks) Words() []string {
 
 // Named turns words into the names of locks, each once. The first word that is
 // neither a lock nor a group with locks in it is returned as wrong.
-func (l Locks) Named(words []string) (names []string, wrong string) {
-	add := func(name string) {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+func (l Locks) Named(words []string) (names []string, wrong string) { return l.namedBeside("", words) }
+
+// namedBeside is Named for words that stand in a file, to which their paths are relative.
+func (l Locks) namedBeside(file string, words []string) (names []string, wrong string) {
 	for _, word := range words {
-		at := slices.IndexFunc(l.Groups, func(g Group) bool { return g.Word == word && len(g.Locks) > 0 })
-		switch {
-		case at >= 0:
-			for _, name := range l.Groups[at].Locks {
-				add(name)
+		for _, name := range l.meant(file, word) {
+			if !l.has(name) {
+				return nil, name
 			}
-		case l.has(word):
-			add(word)
-		default:
-			return nil, word
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
 		}
 	}
 	return names, ""
+}
+
+// meant are the locks that a word stands for. Those in other languages are files: one is
+// named with its ending or without, and a folder stands for all that lie in it.
+func (l Locks) meant(file, word string) []string {
+	if at := slices.IndexFunc(l.Groups, func(g Group) bool { return g.Word == word && len(g.Locks) > 0 }); at >= 0 {
+		return l.Groups[at].Locks
+	}
+	path := word
+	if file != "" {
+		path = beside(file, word)
+	}
+	switch {
+	case infile.IsYAML(word):
+		return []string{path}
+	case word == "" || l.has(word):
+		return []string{word}
+	}
+	if name := l.One(path); name != path {
+		return []string{name}
+	}
+	var all []string
+	entries, _ := os.ReadDir(path) // what is no folder is a word that is wrong
+	for _, e := range entries {
+		if infile.IsYAML(e.Name()) && e.Name() != FileName {
+			all = append(all, filepath.Join(path, e.Name()))
+		}
+	}
+	if len(all) == 0 {
+		return []string{word}
+	}
+	return all
+}
+
+// One is the word itself, or the file of that name where there is no such lock.
+func (l Locks) One(word string) string {
+	for _, file := range []string{word + ".yaml", word + ".yml"} {
+		if _, err := os.Stat(file); err == nil && !l.has(word) {
+			return file
+		}
+	}
+	return word
 }
 
 func (l Locks) has(name string) bool {

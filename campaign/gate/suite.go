@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -103,7 +104,7 @@ type Job struct {
 // Jobs lists the runs in the order of the suite. A run that stands in two
 // entries is played once.
 func (s *Suite) Jobs(locks Locks, load func(string) (*scenarios.Scenario, error)) ([]Job, error) {
-	l := &lister{suite: s, known: locks.Known, seen: map[store.Job]bool{}}
+	l := &lister{suite: s, known: locks, seen: map[store.Job]bool{}}
 	if err := l.load(load); err != nil {
 		return nil, err
 	}
@@ -125,7 +126,7 @@ type named struct {
 
 type lister struct {
 	suite     *Suite
-	known     func(*scenarios.Scenario) []string
+	known     Locks
 	scenarios [][]named // of each entry
 	jobs      []Job
 	seen      map[store.Job]bool
@@ -183,23 +184,31 @@ func (l *lister) locks(e Entry, sc named) []string {
 	only := l.suite.Only
 	switch {
 	case len(e.Locks) == 0 && len(only) == 0:
-		return l.known(sc.Scenario)
+		return l.known.Known(sc.Scenario)
 	case len(e.Locks) == 0:
-		return l.fitting(only, sc)
+		return l.fitting(only, e, sc)
 	}
 	out := e.Locks
 	if len(only) > 0 {
 		out = slices.DeleteFunc(slices.Clone(out), func(lock string) bool { return !slices.Contains(only, lock) })
 	}
 	if e.Fitting {
-		out = l.fitting(out, sc)
+		out = l.fitting(out, e, sc)
 	}
 	return out
 }
 
-// fitting are the locks that a scenario is about, and those that none is about.
-func (l *lister) fitting(locks []string, sc named) []string {
-	return slices.DeleteFunc(slices.Clone(locks), func(lock string) bool { return !sc.Knows(lock) && l.isKnown(lock) })
+// fitting are the locks that a scenario is about, and those that none is about. Unless its
+// user has chosen the scenarios, a lock in another language plays what go test would.
+func (l *lister) fitting(locks []string, e Entry, sc named) []string {
+	chosen := l.suite.File != "" && !e.Fitting
+	return slices.DeleteFunc(slices.Clone(locks), func(lock string) bool {
+		if !chosen && infile.IsYAML(lock) {
+			spec, _ := l.known.Find(lock) // one that is gone is told of by its runs
+			return !slices.Contains(scenarios.SuiteOf(spec), sc.asked)
+		}
+		return !sc.Knows(lock) && l.isKnown(lock)
+	})
 }
 
 // isKnown says whether any scenario of the suite is about a lock.

@@ -1,6 +1,7 @@
 package runs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -32,6 +34,8 @@ type Runner struct {
 	// its cores between sessions first, what else this one does cannot hold up the
 	// proxies that stand between clients and servers.
 	Apart func() *exec.Cmd
+	// Crew keeps the children for the next call of Play; nil ends them.
+	Crew *Crew
 	// Histories is a folder in which a child leaves the history of a run that is not
 	// as expected, until its next one; for who plays one at a time.
 	Histories string
@@ -64,7 +68,7 @@ const (
 func (r Runner) Play(ctx context.Context, jobs []store.Job) []reports.Run {
 	results := make([]*reports.Run, len(jobs))
 	var mu sync.Mutex
-	next := 0
+	order, next := r.order(jobs), 0
 	take := func() (int, bool) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -72,7 +76,7 @@ func (r Runner) Play(ctx context.Context, jobs []store.Job) []reports.Run {
 			return 0, false
 		}
 		next++
-		return next - 1, true
+		return order[next-1], true
 	}
 	put := func(i int, run reports.Run) {
 		mu.Lock()
@@ -94,6 +98,19 @@ func (r Runner) Play(ctx context.Context, jobs []store.Job) []reports.Run {
 		}
 	}
 	return out
+}
+
+// order is that in which jobs begin. Those of a lock in another language follow each other, so
+// that its programs start once, unless time may run out: then the caller's order decides.
+func (r Runner) order(jobs []store.Job) []int {
+	order, files := make([]int, len(jobs)), make([]string, len(jobs))
+	for i, j := range jobs {
+		if order[i] = i; r.Until.IsZero() && infile.IsYAML(j.Lock) {
+			files[i] = j.Lock
+		}
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(files[a], files[b]) })
+	return order
 }
 
 // width is how many jobs are played side by side.
@@ -147,8 +164,8 @@ func (r Runner) childFor(j store.Job) func() *exec.Cmd {
 
 // work takes jobs until there are none.
 func (r Runner) work(ctx context.Context, jobs []store.Job, take func() (int, bool), put func(int, reports.Run)) {
-	seat := Seat{Runner: r}
-	defer seat.End()
+	seat := r.Crew.take(r)
+	defer r.Crew.leave(seat)
 	for {
 		i, ok := take()
 		if !ok {

@@ -89,6 +89,7 @@ func (k Kit) play(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, j 
 		}
 		defer release()
 	}
+	s = cfg.Scenario // as it was fitted to the lock
 	cfg = cfg.WithDefaults()
 	res := play.Play(ctx, cfg)
 	saved := false

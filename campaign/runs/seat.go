@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/harness/blame"
+	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -54,7 +55,9 @@ func (s *Seat) Play(ctx context.Context, j store.Job) (reports.Run, error) {
 		run = r.died(j, err)
 	}
 	// What was left behind must not slow the next run, nor end it.
-	if _, bad := verdict.Misconduct(run); bad || len(run.Leaks) > 0 || run.Error != "" || s.strangers > 1 {
+	// A lock that is a program of its own leaves nothing here when it refuses to be built.
+	refused := run.Failure == verdict.FailureNotBuilt && infile.IsYAML(j.Lock)
+	if _, bad := verdict.Misconduct(run); bad || len(run.Leaks) > 0 || run.Error != "" && !refused || s.strangers > 1 {
 		s.End()
 	}
 	return run, nil

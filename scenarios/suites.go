@@ -1,0 +1,67 @@
+package scenarios
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/impl"
+)
+
+// LeaseSuite names the scenarios that a careful lock on one node survives. What none can (a
+// node that forgets, a clock that jumps, a pause before the write to a resource that checks
+// nothing) is in no suite.
+func LeaseSuite() []string {
+	return []string{
+		"calm", "slow-links", "slow-work", "partition-holder", "renewal-blip", "rough-weather", "pause-during-acquire",
+		"pause-at-work", "pause-inside-release", "holder-dies", "short-patience", "node-stall", "node-refuses", "out-of-memory", "script-flush",
+		"shared-lock-object", "extend-too-late",
+	}
+}
+
+// FencedSuite is [LeaseSuite] for a lock with fencing tokens.
+func FencedSuite() []string { return append(LeaseSuite(), "kleppmann-fencing") }
+
+// QuorumSuite is [LeaseSuite] for a lock on independent nodes.
+func QuorumSuite() []string {
+	return []string{
+		"calm", "slow-work", "partition-holder", "partition-minority", "majority-down", "delayed-restart",
+		"pause-during-acquire", "pause-at-work", "node-stall", "holder-dies", "short-patience", "even-nodes",
+		"extend-by-minority", "extend-too-late",
+	}
+}
+
+// SuiteOf is the suite that fits what a lock says of itself.
+func SuiteOf(lock impl.Spec) []string {
+	names := LeaseSuite()
+	if lock.Quorum {
+		names = QuorumSuite()
+	} else if slices.Contains(lock.Abilities, impl.AbilityFence) {
+		names = FencedSuite()
+	}
+	return append(slices.DeleteFunc(names, func(name string) bool { return Beyond(name, lock) }), Promised(lock)...)
+}
+
+// Beyond says that a scenario of a suite is about something that the lock does not offer.
+func Beyond(name string, lock impl.Spec) bool {
+	switch name {
+	case "extend-too-late":
+		return !slices.Contains(lock.Abilities, impl.AbilityExtend) && !slices.Contains(lock.Abilities, impl.AbilityExtendFor)
+	case "shared-lock-object":
+		return lock.OneCall
+	}
+	return false
+}
+
+// Promised names the scenarios of what a lock promises beyond a mutex.
+func Promised(lock impl.Spec) []string {
+	switch {
+	case lock.Kind == impl.KindSemaphore:
+		return []string{"permits"}
+	case lock.Kind == impl.KindRW:
+		return []string{"readers-and-writers"}
+	case lock.Fair:
+		return []string{"fair-queue-impatient", "fair-queue-crashed-waiter"}
+	case lock.Promises.Reentrant == "yes":
+		return []string{"reentry"}
+	}
+	return nil
+}
