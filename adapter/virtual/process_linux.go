@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // Process is a program that runs.
@@ -211,7 +213,15 @@ func (p *Process) take() (more bool, err error) {
 	p.mu.Lock()
 	conns := slices.Clone(p.conns)
 	p.mu.Unlock()
+	fds := append(make([]unix.PollFd, 0, 16), readable(p.std), readable(p.errs))
+	for _, c := range conns {
+		fds = append(fds, readable(c.fd))
+	}
+	poll(fds, 0)
 	for i, c := range conns {
+		if c.dialed && fds[2+i].Revents == 0 {
+			continue
+		}
 		n, over := c.take(p, time.Duration(i)*time.Microsecond)
 		more = more || n >= crowded
 		if over {
@@ -219,6 +229,9 @@ func (p *Process) take() (more bool, err error) {
 			p.drop(c)
 			p.mu.Unlock()
 		}
+	}
+	if fds[0].Revents|fds[1].Revents == 0 {
+		return more, nil
 	}
 	said, _ := drain(p.errs)
 	_, _ = p.words.Write(said)

@@ -4,7 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"syscall"
+	"time"
 	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 // question and answer are those of library/turns.h.
@@ -34,6 +37,7 @@ func (p *Process) hear(w *watch) (q question, fd int, err error) {
 	if err := w.begin(); err != nil {
 		return q, -1, err
 	}
+	p.linger()
 	for {
 		n, rights, _, _, err := syscall.Recvmsg(p.library, q.bytes(), room, syscall.MSG_CMSG_CLOEXEC)
 		switch {
@@ -51,6 +55,23 @@ func (p *Process) hear(w *watch) (q question, fd int, err error) {
 			fd, err := handed(room[:rights])
 			return q, fd, err
 		}
+	}
+}
+
+// linger waits a moment for the next question, unknown to Go's scheduler. That would hand the
+// processor to another thread and back, which takes longer than most programs do to answer.
+func (p *Process) linger() {
+	poll([]unix.PollFd{readable(p.library)}, 2*time.Millisecond)
+}
+
+func readable(fd int) unix.PollFd { return unix.PollFd{Fd: int32(fd), Events: unix.POLLIN} }
+
+// poll marks the descriptors that are worth a read: all of them where it is interrupted.
+func poll(fds []unix.PollFd, wait time.Duration) {
+	t := unix.NsecToTimespec(int64(wait))
+	_, _, errno := syscall.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(&fds[0])), uintptr(len(fds)), uintptr(unsafe.Pointer(&t)), 0, 0, 0)
+	for i := 0; errno != 0 && i < len(fds); i++ {
+		fds[i].Revents = unix.POLLIN
 	}
 }
 

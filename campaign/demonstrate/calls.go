@@ -15,6 +15,9 @@ import (
 // nameCalls puts into the violations that a run's scenario does not expect the calls that
 // sent the command in question. The run is played once more for it.
 func nameCalls(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) {
+	if lock.File != "" { // its code is in another process
+		return
+	}
 	var all map[int]trail
 	for _, r := range run.Checks {
 		if !r.Applies || r.Verdict != checker.Violation || reports.Met(r, run.Expected) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/reports"
@@ -18,7 +19,8 @@ import (
 type Seat struct {
 	Runner Runner
 
-	child *child
+	child     *child
+	leaveCore func()
 	// strangers is how many jobs in a row met something of an earlier one. After two
 	// of them every job gets a child of its own.
 	strangers int
@@ -67,17 +69,26 @@ func (s *Seat) Play(ctx context.Context, j store.Job) (reports.Run, error) {
 // none where the child has died.
 func (s *Seat) play(ctx context.Context, j store.Job) (reports.Run, error) {
 	if s.child == nil {
-		c, err := start(s.Runner.childFor(j)())
-		if err != nil {
+		if err := s.start(j); err != nil {
 			return reports.Run{}, err
 		}
-		s.child = c
 	}
 	run, err := s.child.playUntil(ctx, s.Runner.orderOf(j))
 	if err != nil {
 		s.End()
 	}
 	return run, err
+}
+
+// start starts a child for jobs like this one.
+func (s *Seat) start(j store.Job) (err error) {
+	begin := func() { s.child, err = start(s.Runner.childFor(j)()) }
+	if infile.IsYAML(j.Lock) && !cluster.World(j.World).Real() {
+		s.leaveCore = onOneCore(begin)
+	} else {
+		begin()
+	}
+	return err
 }
 
 // LastWords are what the last child that ended wrote to its standard outputs.
@@ -89,6 +100,10 @@ func (s *Seat) End() {
 		s.child.end()
 		s.said = s.child.stderr.String()
 		s.child = nil
+	}
+	if s.leaveCore != nil {
+		s.leaveCore()
+		s.leaveCore = nil
 	}
 }
 

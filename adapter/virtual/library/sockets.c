@@ -54,7 +54,7 @@ static long epolls(void *arg) {
 int epoll_pwait2(int fd, struct epoll_event *to, int most, const struct timespec *t, const sigset_t *mask) {
 	if (!turns()) return told(-ENOSYS); // as on older kernels: callers take epoll_pwait then
 	spins();
-	return told(await(t ? after(t, 1) : NEVER, epolls, &(struct epolled){fd, most, to}));
+	return told(await_readable(fd, t ? after(t, 1) : NEVER, epolls, &(struct epolled){fd, most, to}));
 }
 
 int epoll_pwait(int fd, struct epoll_event *to, int most, int ms, const sigset_t *mask) {
@@ -109,7 +109,7 @@ static int readable(int fd, int flags) {
 	if (is_connection(fd)) KERNEL(SYS_getsockopt, fd, SOL_SOCKET, SO_RCVTIMEO, &t, &size);
 	int64_t deadline = t.tv_sec || t.tv_usec ? after(&(struct timespec){t.tv_sec, t.tv_usec * 1000}, 1) : NEVER;
 	struct pollfd p = {fd, POLLIN, 0};
-	return await(deadline, polls, &(struct polled){&p, 1}) != 0;
+	return await_readable(fd, deadline, polls, &(struct polled){&p, 1}) != 0;
 }
 
 ssize_t read(int fd, void *to, size_t n) {

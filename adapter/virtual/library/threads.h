@@ -1,6 +1,7 @@
 // The threads of the program, as turns.c and copy.c share them.
 #pragma once
 #include "turns.h"
+#include <poll.h>
 #include <pthread.h>
 #pragma GCC visibility push(hidden)
 
@@ -16,6 +17,7 @@ struct thread {
 	int64_t deadline;
 	long (*ready)(void *), result;
 	void *arg;
+	struct pollfd *needs; // where ready cannot be so without it
 	// The address that it sleeps on, and since when.
 	const void *on;
 	int woken;

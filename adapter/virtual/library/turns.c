@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <poll.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
@@ -50,6 +51,8 @@ static void ask(int64_t what, int64_t a) {
 	do {
 		long r;
 		tell(what, a, 0, -1);
+		// One that waits in the read is also woken when its question is taken.
+		KERNEL(SYS_ppoll, (&(struct pollfd){simulator, POLLIN, 0}), 1, 0, 0, 8);
 		while ((r = KERNEL(SYS_recvfrom, simulator, &answer, sizeof answer, MSG_WAITALL)) == -EINTR) {}
 		if (r != sizeof answer) KERNEL(SYS_exit_group, 0); // the run is over
 		if (answer.order == KEEP) keep();
@@ -76,15 +79,26 @@ void rouse(struct thread *t, int why) {
 
 static void give(int to) { rouse(&threads[to], RUN); }
 
+// One look at the descriptors of all threads: a JVM has dozens that wait for theirs.
+static struct pollfd needed[sizeof threads / sizeof *threads];
+
+static void look(void) {
+	for (int i = 0; i < count; i++)
+		if (!threads[i].needs) needed[i].fd = -1;
+	while (KERNEL(SYS_ppoll, needed, count, &(struct timespec){0}, 0, 8) == -EINTR) {}
+}
+
 // next chooses who runs: the first behind this thread that can, or whose time has come.
 static int next(int behind) {
 	for (;;) {
 		int64_t first = ring_timers();
-		for (int i = 1; i <= count; i++) {
+		for (int i = 1, looked = 0; i <= count; i++) {
 			int k = (behind + i) % count;
 			struct thread *t = &threads[k];
 			if (!t->waits) continue;
-			if ((t->result = t->ready(t->arg)) || t->deadline <= now) {
+			if (t->needs && !looked++) look();
+			t->result = t->needs && !t->needs->revents ? 0 : t->ready(t->arg);
+			if (t->result || t->deadline <= now) {
 				t->waits = 0;
 				return k;
 			}
@@ -106,6 +120,14 @@ long await(int64_t deadline, long (*ready)(void *), void *arg) {
 		park();
 	}
 	return t->result;
+}
+
+long await_readable(int fd, int64_t deadline, long (*ready)(void *), void *arg) {
+	needed[self] = (struct pollfd){fd, POLLIN, 0};
+	threads[self].needs = &needed[self];
+	long result = await(deadline, ready, arg);
+	threads[self].needs = 0;
+	return result;
 }
 
 long ready_now(void *nothing) { return 1; }
@@ -217,6 +239,15 @@ int sched_yield(void) {
 	if (!turns()) return told(KERNEL(SYS_sched_yield));
 	spins();
 	await(NEVER, ready_now, 0);
+	return 0;
+}
+
+// The program has one processor on every machine: runtimes choose their collectors and the
+// sizes of their pools by that.
+int sched_getaffinity(pid_t of, size_t size, cpu_set_t *cores) {
+	memset(cores, 0, size);
+	if (!virtual()) return told(KERNEL(SYS_sched_getaffinity, of, size, cores)) < 0 ? -1 : 0;
+	CPU_SET_S(0, size, cores);
 	return 0;
 }
 

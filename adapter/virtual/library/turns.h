@@ -55,6 +55,9 @@ void tell(int64_t what, int64_t a, int64_t b, int fd);
 // until the deadline, when it is 0. Whoever has the turn calls ready.
 long await(int64_t deadline, long (*ready)(void *), void *arg);
 
+// await_readable is await where nothing is ready before a descriptor can be read.
+long await_readable(int fd, int64_t deadline, long (*ready)(void *), void *arg);
+
 // after is the instant of a deadline, or of a span that begins now.
 static inline int64_t after(const struct timespec *t, int span) {
 	if (t->tv_sec > NEVER / SECOND / 2) return NEVER;
