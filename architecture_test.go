@@ -87,10 +87,12 @@ var layers = map[string][]string{
 	"campaign/vary":        {"history", "nemesis", "scenarios", "reports", "store"},
 	"study":                {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},
 	"risk":                 {"impl", "cluster", "nemesis", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
+	// It goes into a web page: no processes, no store, no plots with their fonts.
+	"risk/model": {"impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
 	// It reads logs, and knows no lock.
 	"risk/pauses": {},
 	"serve":       {"history", "checker", "reports", "store"},
-	"playground":  {"impl", "cluster", "scenarios", "harness", "checker", "reports", "campaign/verdict", "internal/infile", "internal/outfile"},
+	"playground":  {"impl", "cluster", "scenarios", "harness", "checker", "reports", "campaign/verdict", "risk/model", "risk/pauses", "internal/infile", "internal/outfile"},
 	"inspect":     {},
 	".":           {"impl", "cluster", "history", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore"},
 	// What a command line needs of real servers, and of holdfast's own locks, is given to it.

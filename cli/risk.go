@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -168,7 +167,7 @@ func askRisk(ctx context.Context, io streams, f riskFlags, q risk.Question) erro
 	s := risk.Study{Kit: io.has.kit, Child: io.has.child, Seed: f.seed, Holds: f.holds, Planned: bar.planned, Done: bar.step}
 	r, err := s.Report(ctx, q, func(a *risk.Answer) {
 		if !f.quiet {
-			bar.above("so far: " + strings.Join(a.Headline(), " "))
+			bar.above(fmt.Sprintf("so far, after %d runs: %s", a.Runs, a.SoFar()))
 		}
 	})
 	bar.end()

@@ -30,9 +30,9 @@ func TestAFileSaysAll(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Setting{Question: Question{Lock: "redlock", TTL: 10 * time.Second, Use: Use{time.Minute, 2 * time.Second, 5}, Resource: "checked", Causes: Causes{
-		Restarts: Rate{2, 3 * time.Second, ""}, Failovers: Rate{0.5, 200 * time.Millisecond, ""}, Clocks: Rate{3, time.Second, ""},
-		Partitions: Rate{0, Assumed().Partitions.Size, ""},
+	want := Setting{Question: Question{Lock: "redlock", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 2 * time.Second, Clients: 5}, Resource: "checked", Causes: Causes{
+		Restarts: Rate{Yearly: 2, Size: 3 * time.Second}, Failovers: Rate{Yearly: 0.5, Size: 200 * time.Millisecond}, Clocks: Rate{Yearly: 3, Size: time.Second},
+		Partitions: Rate{Yearly: 0, Size: Assumed().Partitions.Size},
 	}}, Logs: []string{filepath.Join("here", "a.csv"), "/logs/b.csv"}, Observed: 24 * time.Hour}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
@@ -57,7 +57,7 @@ func TestMistakesInAFile(t *testing.T) {
 }
 
 func TestQuestionsThatCannotBeMeant(t *testing.T) {
-	good := Question{TTL: 10 * time.Second, Use: Use{time.Minute, 2 * time.Second, 5}}
+	good := Question{TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 2 * time.Second, Clients: 5}}
 	if err := good.Check(); err != nil {
 		t.Error(err)
 	}

@@ -12,21 +12,11 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// Curve is what a lock costs with each TTL: times a year that it fails, and the seconds
-// for which everybody waits when a holder has died.
-type Curve struct {
-	Lock   string
-	Points []CurvePoint
-	// Asked is the TTL that was asked about, and Enough the one from which on more brings
-	// nothing, or 0.
-	Enough float64
-}
-
-// CurvePoint is one TTL in seconds, with the low and the high end beside each number.
-type CurvePoint struct {
-	TTL                   float64
-	TwoHolders, LostWrite [3]float64
-}
+// What [OverTTL] draws.
+type (
+	Curve      = reports.Curve
+	CurvePoint = reports.CurvePoint
+)
 
 // OverTTL draws the harm above, and below it the wait that buys less of it.
 func OverTTL(c Curve) Plot {

@@ -1,4 +1,4 @@
-package risk
+package model
 
 import (
 	"fmt"
@@ -102,8 +102,14 @@ func (a *Answer) Headline() []string {
 	}
 }
 
-// tables are the rows of the two tables, each with its head.
-func (r *Report) tables() (causes, changes [][]string) {
+// SoFar is the answer in a line while it still narrows. It does not blame the logs for an
+// interval that is wide for want of runs.
+func (a *Answer) SoFar() string {
+	return fmt.Sprintf("two hold it at once %v times a year, a write is lost %v", a.TwoHolders, a.LostWrite)
+}
+
+// Tables are the rows of the two tables, each with its head.
+func (r *Report) Tables() (causes, changes [][]string) {
 	causes = [][]string{{"cause", "strikes a hold", "two hold it at once", "a write is lost", "how often it comes"}}
 	for _, c := range r.Causes {
 		causes = append(causes, []string{c.Cause, often(c.Strikes), c.TwoHolders.String(), c.LostWrite.String(), c.Known})
@@ -125,8 +131,8 @@ func (r *Report) tables() (causes, changes [][]string) {
 	return causes, changes
 }
 
-// remarks are what the numbers do not say.
-func (r *Report) remarks() []string {
+// Remarks are what the numbers do not say.
+func (r *Report) Remarks() []string {
 	var out []string
 	q := r.question
 	// What was not seen in a time comes less than 3.7 times in it, with 97.5 % certainty.
@@ -168,12 +174,12 @@ func (r *Report) Text(w io.Writer, columns int) error {
 	for _, line := range r.Headline() {
 		b.WriteString(line + "\n")
 	}
-	causes, changes := r.tables()
+	causes, changes := r.Tables()
 	for _, rows := range [][][]string{causes, changes} {
 		b.WriteString("\n" + table(rows))
 	}
 	b.WriteString("\n" + r.title() + "\n")
-	for _, text := range r.remarks() {
+	for _, text := range r.Remarks() {
 		b.WriteString(strings.Join(reports.Wrap("- "+text, columns, "  "), "\n") + "\n")
 	}
 	_, err := io.WriteString(w, b.String())
@@ -202,7 +208,7 @@ func table(rows [][]string) string {
 func (r *Report) Markdown(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s\n", reports.InMarkdown(r.title()), reports.InMarkdown(strings.Join(r.Headline(), " ")))
-	causes, changes := r.tables()
+	causes, changes := r.Tables()
 	for _, rows := range [][][]string{causes, changes} {
 		b.WriteString("\n")
 		for i, row := range rows {
@@ -216,7 +222,7 @@ func (r *Report) Markdown(w io.Writer) error {
 		}
 	}
 	b.WriteString("\n")
-	for _, text := range r.remarks() {
+	for _, text := range r.Remarks() {
 		b.WriteString("- " + reports.InMarkdown(text) + "\n")
 	}
 	_, err := io.WriteString(w, b.String())

@@ -1,4 +1,4 @@
-package risk
+package model
 
 import (
 	"math"
@@ -73,11 +73,16 @@ func (p *part) exposure() float64 {
 	return p.cause.rate(&q.Causes).Yearly * p.busyShare()
 }
 
+// done says that all trials are.
+func (p *part) done() bool {
+	return !slices.ContainsFunc(p.trials, func(t *trial) bool { return !t.done() })
+}
+
 // chance estimates one harm. It is false where no trial has been played.
 func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 	var played []*trial
 	for _, t := range p.trials {
-		if t.runs > 0 && t.broken == "" {
+		if t.tells && t.broken == "" {
 			played = append(played, t)
 		}
 	}
@@ -85,10 +90,10 @@ func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 		return chance{}, false
 	}
 	c := chance{low: make([]float64, resamples), high: make([]float64, resamples)}
-	if p.cause == working && !slices.ContainsFunc(played, func(t *trial) bool { return t.hi[h] != never }) {
+	if p.cause == working && p.done() && !slices.ContainsFunc(played, func(t *trial) bool { return t.hi[h] != never }) {
 		return c, true // with nothing broken all holds are alike but for when somebody asks
 	}
-	worst := p.worst(played, h)
+	worst := p.worst(h)
 	count := p.counter(played, worst, h)
 	exact := count(nil, false)
 	for i, t := range played {
@@ -105,10 +110,10 @@ func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 // worst is the trial that weighs most, with the harm that it may have done where none was
 // seen: a pause then ends no sooner than half a lease later, by when the holder has renewed
 // it or has most of it left, and no sooner than somebody else asks.
-func (p *part) worst(played []*trial, h Harm) *trial {
+func (p *part) worst(h Harm) *trial {
 	var worst *trial
 	most := 0.0
-	for _, t := range played {
+	for _, t := range p.trials { // played or not: the first few may all be light ones
 		x := &trial{part: p, weight: t.weight}
 		x.hi[h] = t.hi[h]
 		if x.hi[h] == never {

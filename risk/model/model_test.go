@@ -1,4 +1,4 @@
-package risk
+package model
 
 import (
 	"context"
@@ -55,7 +55,7 @@ func TestAsTheFormulaSays(t *testing.T) {
 		}
 	}
 	want *= float64(use.Hold) / float64(use.Every) * float64(Year) / float64(log.Observed)
-	s := Study{Kit: kit(), Seed: 1}
+	s := Study{Lock: kit().Lock, Seed: 1}
 	a, err := s.Ask(t.Context(), Question{Lock: "basic", TTL: ttl, Use: use, Causes: Causes{Pauses: log}})
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestIntervalsOfPlainCounts(t *testing.T) {
 	of := func(c *cause, q Question, harmful, n int) Estimate {
 		p := &part{cause: c, question: q, lock: lock}
 		for i := range n {
-			x := &trial{part: p, weight: 1, runs: 1, hi: [harms]time.Duration{never, never}}
+			x := &trial{part: p, weight: 1, tells: true, hi: [harms]time.Duration{never, never}}
 			if i < harmful {
 				x.hi[TwoHolders] = 5 * time.Second
 				x.lo[TwoHolders] = 5*time.Second - 1
@@ -112,13 +112,13 @@ func TestAnInterruptedStudy(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: 20 * time.Second, Hold: 3 * time.Second, Clients: 4},
 		Causes: Causes{Pauses: logOf(30*24*time.Hour, time.Second/2, 60)}}
-	s := Study{Kit: kit(), Seed: 1, Holds: 20}
+	s := Study{Lock: kit().Lock, Seed: 1, Holds: 20}
 	whole, err := s.Ask(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)
 	}
 	runs := 0
-	s = Study{Kit: kit(), Seed: 1, Holds: 20, Done: func() {
+	s = Study{Lock: kit().Lock, Seed: 1, Holds: 20, Done: func() {
 		if runs++; runs == 40 {
 			stop()
 		}
@@ -130,8 +130,32 @@ func TestAnInterruptedStudy(t *testing.T) {
 	if a, b := part[0].TwoHolders, whole[0].TwoHolders; a.High-a.Low <= b.High-b.Low || a.Low > b.Yearly || a.High < b.Yearly {
 		t.Errorf("after 40 runs %v, and in the end %v", a, b)
 	}
-	if none, err := (&Study{Kit: kit()}).Ask(ctx, q); err != nil || none[0] != nil {
+	if none, err := (&Study{Lock: kit().Lock}).Ask(ctx, q); err != nil || none[0] != nil {
 		t.Errorf("of no run: %v, %v", none, err)
+	}
+}
+
+// TestAReportNarrows: the first interval comes after one hold, and allows for the last.
+func TestAReportNarrows(t *testing.T) {
+	race.Never(t, "a hundred runs")
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 3 * time.Second, Clients: 4},
+		Causes: Causes{Pauses: logOf(30*24*time.Hour, time.Second, 60)}}
+	var told []*Report
+	s := Study{Lock: kit().Lock, Seed: 1, Holds: 16, Narrowed: func(asked bool, now func() *Report) {
+		if told = append(told, now()); !asked {
+			stop()
+		}
+	}}
+	r, err := s.Report(ctx, q)
+	if err != nil || len(told) != 6 || len(told[5].TTLs) != 7 {
+		t.Fatalf("%d reports, want those of 1, 2, 4, 8 and 16 holds and one with other TTLs: %v", len(told), err)
+	}
+	for _, early := range told[:3] {
+		if a, b := early.TwoHolders, r.TwoHolders; a.High-a.Low <= b.High-b.Low || a.Low > b.Yearly || a.High < b.Yearly {
+			t.Errorf("after %d runs %v, and in the end %v", early.Runs, a, b)
+		}
 	}
 }
 

@@ -1,4 +1,4 @@
-package risk
+package model
 
 import (
 	"fmt"
@@ -116,7 +116,7 @@ func TestAgainstBruteForce(t *testing.T) {
 			default:
 				continue
 			}
-			s := Study{Kit: kit(), Seed: 7, Holds: holds}
+			s := Study{Lock: kit().Lock, Seed: 7, Holds: holds}
 			answers, err := s.Ask(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)

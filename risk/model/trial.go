@@ -1,4 +1,4 @@
-package risk
+package model
 
 import (
 	"math"
@@ -59,7 +59,9 @@ type trial struct {
 	lo   [harms]time.Duration
 	hi   [harms]time.Duration // never: no pause that was played does harm
 	runs int
-	next time.Duration
+	// tells says that a run has shown what the fault does.
+	tells bool
+	next  time.Duration
 	// broken ends a trial whose runs say nothing.
 	broken string
 }
@@ -167,6 +169,7 @@ func (t *trial) take(r reports.Run) {
 		return
 	}
 	t.runs++
+	t.tells = !t.calm || harm[TwoHolders] || harm[LostWrite]
 	switch {
 	case t.calm:
 		// What the hold does by itself is no deed of the fault.
@@ -194,8 +197,8 @@ func (t *trial) take(r reports.Run) {
 	t.next = t.search()
 }
 
-// close is when two lengths are as good as one.
-const close = 1.03
+// alike is when two lengths are as good as one.
+const alike = 1.03
 
 // search gives the length of the next pause, or -1. Only lengths between which the log has
 // a pause make a difference.
@@ -203,7 +206,7 @@ func (t *trial) search() time.Duration {
 	log := t.part.question.Pauses
 	for h := range harms {
 		lo, hi := max(t.lo[h], t.part.least), t.hi[h]
-		if hi == never || hi <= lo || float64(hi) < close*float64(lo) {
+		if hi == never || hi <= lo || float64(hi) < alike*float64(lo) {
 			continue
 		}
 		between := log.AtLeast(lo+1) - log.AtLeast(hi)

@@ -1,4 +1,4 @@
-package risk
+package model
 
 import (
 	"context"
@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/reports/plots"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -42,21 +41,35 @@ type Change struct {
 const careful = "reference"
 
 // Report answers a question, and then the same with a fence, with another lock and with
-// other TTLs, for which it attacks fewer holds. First is called with a first answer where
-// the rest takes long; it may be nil.
-func (s *Study) Report(ctx context.Context, q Question, first func(*Answer)) (*Report, error) {
-	q.holds = s.holds()
-	answers, err := s.ask(ctx, []Question{q}, first)
+// other TTLs, for which it attacks fewer holds.
+func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
+	asked, err := s.plan([]Question{q})
 	if err != nil {
 		return nil, err
 	}
-	if answers[0] == nil {
-		if s.failure != "" {
-			return nil, fmt.Errorf("nothing can be told of %s: %s", q.Lock, reports.InLine(s.failure))
+	a := asked[0]
+	tell := func(asked bool, now func() *Report) func() {
+		return func() {
+			if s.Narrowed != nil {
+				s.Narrowed(asked, now)
+			}
+		}
+	}
+	alone := func() *Report {
+		if now := *a; now.conclude(s.Seed) {
+			return s.report(&now, nil, nil)
+		}
+		return nil
+	}
+	if err := s.narrow(ctx, asked, tell(true, alone)); err != nil {
+		return nil, err
+	}
+	if !a.conclude(s.Seed) {
+		if a.Failure != "" {
+			return nil, fmt.Errorf("nothing can be told of %s: %s", q.Lock, reports.InLine(a.Failure))
 		}
 		return nil, ErrNothing
 	}
-	r := &Report{Schema: Schema, Seed: s.Seed, Answer: answers[0]}
 	var others []Question
 	changes := s.changes(q)
 	for _, c := range changes {
@@ -71,25 +84,37 @@ func (s *Study) Report(ctx context.Context, q Question, first func(*Answer)) (*R
 	for i := range others {
 		others[i].holds = max(1, s.holds()*2/5)
 	}
-	if answers, err = s.ask(ctx, others, nil); err != nil {
+	answers, err := s.plan(others)
+	if err != nil {
 		return nil, err
 	}
-	for i, a := range answers {
-		switch {
-		case a == nil:
+	whole := func() *Report { return s.report(a, changes, answers) }
+	if err := s.narrow(ctx, answers, tell(false, whole)); err != nil {
+		return nil, err
+	}
+	r := whole()
+	r.Interrupted = ctx.Err() != nil
+	if !r.Interrupted {
+		r.Enough = enough(r.TTLs)
+	}
+	return r, nil
+}
+
+// report is what is known now. The others are the changes, and then the TTLs.
+func (s *Study) report(asked *Answer, changes []change, others []*Answer) *Report {
+	r := &Report{Schema: Schema, Seed: s.Seed, Answer: asked}
+	for i, other := range others {
+		switch a := new(*other); {
+		case !a.conclude(s.Seed):
 		case i < len(changes):
 			r.Changes = append(r.Changes, Change{What: changes[i].what, Answer: a})
 		default:
 			r.TTLs = append(r.TTLs, a)
 		}
 	}
-	i, _ := slices.BinarySearchFunc(r.TTLs, q.TTL, func(a *Answer, ttl time.Duration) int { return int(a.TTL - ttl) })
+	i, _ := slices.BinarySearchFunc(r.TTLs, asked.TTL, func(a *Answer, ttl time.Duration) int { return int(a.TTL - ttl) })
 	r.TTLs = slices.Insert(r.TTLs, i, r.Answer)
-	r.Interrupted = ctx.Err() != nil
-	if !r.Interrupted {
-		r.Enough = enough(r.TTLs)
-	}
-	return r, nil
+	return r
 }
 
 type change struct {
@@ -100,9 +125,9 @@ type change struct {
 // changes are what a team could do instead.
 func (s *Study) changes(q Question) []change {
 	var out []change
-	lock, _ := s.Kit.Lock(q.Lock) // it has been played
+	lock, _ := s.Lock(q.Lock) // it has been played
 	add := func(what, name, resource string) {
-		if _, err := s.Kit.Lock(name); err == nil && (name != q.Lock || resource != q.Resource) {
+		if _, err := s.Lock(name); err == nil && (name != q.Lock || resource != q.Resource) {
 			x := q
 			x.Lock, x.Resource = name, resource
 			out = append(out, change{what, x})
@@ -165,11 +190,11 @@ func better(a, than Estimate) bool {
 }
 
 // Curve is the report as a plot over the TTL.
-func (r *Report) Curve() plots.Curve {
-	c := plots.Curve{Lock: r.Lock, Enough: r.Enough.Seconds()}
+func (r *Report) Curve() reports.Curve {
+	c := reports.Curve{Lock: r.Lock, Enough: r.Enough.Seconds()}
 	three := func(e Estimate) [3]float64 { return [3]float64{e.Yearly, e.Low, e.High} }
 	for _, a := range r.TTLs {
-		c.Points = append(c.Points, plots.CurvePoint{TTL: a.TTL.Seconds(), TwoHolders: three(a.TwoHolders), LostWrite: three(a.LostWrite)})
+		c.Points = append(c.Points, reports.CurvePoint{TTL: a.TTL.Seconds(), TwoHolders: three(a.TwoHolders), LostWrite: three(a.LostWrite)})
 	}
 	return c
 }

@@ -1,0 +1,166 @@
+package model
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/holdfast-io/holdfast/campaign/verdict"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/harness/simulator"
+	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+// WallLimit gives a run up that hangs. Most take milliseconds, those in a JVM seconds.
+const WallLimit = time.Minute
+
+// JobName is the name of every job's scenario.
+const JobName = "risk"
+
+// Job is one run in the simulator.
+type Job struct {
+	// Scenario is the text of its file.
+	Scenario string
+	Lock     string
+	Seed     uint64
+	TTL      time.Duration
+}
+
+// Player plays a job and judges it. An error ends the study.
+type Player func(context.Context, Job) (reports.Run, error)
+
+// here plays a job in this process.
+func (s *Study) here(ctx context.Context, j Job) (reports.Run, error) {
+	scenario, err := scenarios.Parse(JobName, []byte(j.Scenario))
+	if err != nil {
+		return reports.Run{}, err
+	}
+	lock, err := s.Lock(j.Lock)
+	if err != nil {
+		return reports.Run{}, err
+	}
+	c := play.Config{Scenario: scenario, Lock: lock, World: simulator.World{}, Seed: j.Seed, TTL: j.TTL, WallLimit: WallLimit}.WithDefaults()
+	return verdict.Of(c, play.Play(ctx, c), ""), nil
+}
+
+// play plays trials to their ends. None depends on another, so it makes no difference who
+// plays which.
+func (s *Study) play(ctx context.Context, trials []*trial) error {
+	players := s.Players
+	if len(players) == 0 {
+		players = []Player{s.here}
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	left := make(chan *trial, len(trials))
+	for _, t := range trials {
+		left <- t
+	}
+	close(left)
+	var telling sync.Mutex
+	played := func(t *trial) {
+		telling.Lock()
+		defer telling.Unlock()
+		if !t.done() {
+			s.more(1)
+		}
+		if s.Done != nil {
+			s.Done()
+		}
+	}
+	var all sync.WaitGroup
+	errs := make([]error, len(players))
+	for i, player := range players {
+		all.Go(func() {
+			for t := range left {
+				if errs[i] = t.play(ctx, player, played); errs[i] != nil {
+					stop()
+					return
+				}
+			}
+		})
+	}
+	all.Wait()
+	return errors.Join(errs...)
+}
+
+// play plays the runs of a trial. That the context has ended is no error.
+func (t *trial) play(ctx context.Context, player Player, played func(*trial)) error {
+	for !t.done() && ctx.Err() == nil {
+		text, err := scenarios.Encode(t.scenario())
+		if err != nil {
+			return err
+		}
+		q := &t.part.question
+		run, err := player(ctx, Job{Scenario: string(text), Lock: q.Lock, Seed: t.seed, TTL: q.TTL})
+		if ctx.Err() != nil {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		t.take(run)
+		played(t)
+	}
+	return nil
+}
+
+// anything is expected of every check: what a run only suspects is not tried then.
+var anything = func() scenarios.Expect {
+	all := map[string]string{}
+	for _, c := range checks.All() {
+		if c.Name != checks.Conduct {
+			all[c.Name] = "any"
+		}
+	}
+	return scenarios.Expect{scenarios.Default: all}
+}()
+
+// scenario is the hold of c1 and the first that another client wants.
+func (t *trial) scenario() *scenarios.Scenario {
+	q, p := t.part.question, t.part
+	fixed := func(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
+	end := max(q.Use.Hold, t.asks)
+	s := &scenarios.Scenario{
+		Name:     JobName,
+		About:    "One hold, and somebody else who wants the lock.",
+		Topology: map[string]cluster.Topology{scenarios.Default: p.cause.topology(p.lock)},
+		Nodes:    map[cluster.Topology]int{cluster.Single: 1, cluster.Replicated: 2, cluster.Independent: voters},
+		Clients:  2,
+		Locks:    []string{p.lock.Name},
+		Final:    scenarios.Final{Wait: nemesis.TTLs(2)},
+		Expect:   anything,
+	}
+	if p.cause != working && !t.calm {
+		r := Rate{Size: t.next}
+		if p.cause.rate != nil {
+			r = *p.cause.rate(&q.Causes)
+		}
+		f, lasts := p.cause.fault(nodeName(t.node), r)
+		if p.cause != pausing { // the hold and its lease are over by then, whatever goes on
+			lasts = min(lasts, q.Use.Hold+q.TTL)
+		}
+		s.Nemesis = nemesis.Plan{{When: nemesis.Trigger{At: fixed(t.at)}, Fault: f, For: fixed(lasts)}}
+		if p.cause.before != nil && r.Size > 0 {
+			s.Nemesis = append(nemesis.Plan{{Fault: p.cause.before(r)}}, s.Nemesis...)
+		}
+		end = max(end, t.at+lasts)
+	}
+	// The others come back as often as the lock is wanted. Beyond fifty times a TTL it
+	// makes no difference to who holds it when a lease ends.
+	gap := time.Duration(float64(q.Use.Every) * float64(q.Use.Clients) / float64(q.Use.Clients-1))
+	length := end + q.Use.Hold + q.TTL/2
+	s.Length = fixed(length)
+	s.Workload = scenarios.Workload{
+		Kind: scenarios.Update, Resource: q.Resource,
+		Hold: fixed(q.Use.Hold), Think: fixed(min(max(gap-q.Use.Hold, q.TTL/50), length)),
+		Retry: nemesis.TTLs(0.025), Stagger: fixed(t.asks),
+		AcquireTimeout: nemesis.TTLs(4), CallTimeout: nemesis.TTLs(1), WriteTimeout: nemesis.TTLs(4),
+	}
+	return s
+}
