@@ -46,8 +46,8 @@ change. It plays the real lock in the simulator with the pauses of your own logs
 
 The logs may be those of the JVM (-Xlog:gc, safepoint), GODEBUG=gctrace=1,
 node --trace-gc, jHiccup, or a CSV with a column such as pause_ms. --measure
-records the stalls of this machine as such a CSV. FILE keeps all of it as YAML;
-flags win over it.
+records the stalls of this machine as such a CSV. --work takes a CSV with the
+columns time and hold_ms. FILE keeps all of it as YAML; flags win over it.
 
 What is not said is assumed, and the answer says so. Exit codes: 0 answered,
 12 interrupted or nothing played.`,
@@ -76,6 +76,7 @@ What is not said is assumed, and the answer says so. Exit codes: 0 answered,
 	fl.DurationVar(&s.TTL, "ttl", 0, "TTL of the leases")
 	fl.DurationVar(&s.Use.Every, "every", 0, "from one grant to the next on average, over all clients")
 	fl.DurationVar(&s.Use.Hold, "hold", 0, "how long the lock is held")
+	fl.StringVar(&s.Work, "work", "", "CSV with the time and length of each hold, in place of --every and --hold")
 	fl.IntVar(&s.Use.Clients, "clients", said.Use.Clients, "how many clients share it")
 	fl.StringSliceVar(&s.Logs, "pauses", nil, "logs of pauses of the clients, separated by commas")
 	fl.DurationVar(&s.Observed, "observed", 0, "how long each log went on, where it does not tell")
@@ -97,7 +98,7 @@ What is not said is assumed, and the answer says so. Exit codes: 0 answered,
 // question puts the flags over the file, and reads the logs.
 func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (risk.Question, error) {
 	const try = "holdfast risk --lock redlock --ttl 10s --every 1m --hold 2s --pauses gc.log"
-	if err := notEmpty(cmd, "lock", "pauses", "format", "png"); err != nil {
+	if err := notEmpty(cmd, "lock", "pauses", "work", "format", "png"); err != nil {
 		return risk.Question{}, err
 	}
 	if err := notZero(cmd, "ttl", "every", "hold", "observed"); err != nil {
@@ -115,6 +116,12 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 		}
 	}
 	s := &f.setting
+	if cmd.Flags().Changed("hold") {
+		if cmd.Flags().Changed("work") {
+			return risk.Question{}, usage("holdfast risk --help", "--work says how long the lock is held: give --hold or --work, not both")
+		}
+		s.Work = ""
+	}
 	for flag, rate := range map[string]*risk.Rate{"restarts": &s.Restarts, "failovers": &s.Failovers, "clock-steps": &s.Clocks, "partitions": &s.Partitions} {
 		if cmd.Flags().Changed(flag) {
 			rate.Source = ""
@@ -123,7 +130,7 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 	for _, x := range []struct {
 		missing bool
 		flag    string
-	}{{s.Lock == "", "lock"}, {s.TTL == 0, "ttl"}, {s.Use.Every == 0, "every"}, {s.Use.Hold == 0, "hold"}, {len(s.Logs) == 0, "pauses"}} {
+	}{{s.Lock == "", "lock"}, {s.TTL == 0, "ttl"}, {s.Use.Every == 0 && s.Work == "", "every"}, {s.Use.Hold == 0 && s.Work == "", "hold"}, {len(s.Logs) == 0, "pauses"}} {
 		if x.missing {
 			return risk.Question{}, usage(try, "--%s is missing: %s", x.flag, cmd.Flags().Lookup(x.flag).Usage)
 		}
@@ -131,13 +138,14 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 	if _, ok := has.Find(s.Lock); !ok {
 		return risk.Question{}, has.unknownLock(s.Lock, has.Names, "holdfast list locks")
 	}
-	if err := s.Check(); err != nil {
+	q, err := s.Load()
+	if err != nil {
+		return q, err
+	}
+	if err := q.Check(); err != nil {
 		return risk.Question{}, usage("holdfast risk --help", "%v", err)
 	}
-	if err := folderFor("--png", f.pictures); err != nil {
-		return risk.Question{}, err
-	}
-	return s.Load()
+	return q, folderFor("--png", f.pictures)
 }
 
 // over puts the flags that were given over what a file says.

@@ -27,6 +27,8 @@ type Setting struct {
 	// Logs of pauses, and for how long they went on where they do not tell.
 	Logs     []string
 	Observed time.Duration
+	// Work is a table of holds, which stands in place of the one length of Use.
+	Work string
 }
 
 // Unset is a setting in which nothing is said: the rates are assumed.
@@ -37,6 +39,15 @@ func Unset() Setting {
 // Load reads the logs and gives the question.
 func (s Setting) Load() (Question, error) {
 	q := s.Question
+	if s.Work != "" {
+		w, err := pauses.ReadWorkFile(s.Work)
+		if err != nil {
+			return q, err
+		}
+		if q = q.With(w); q.Use.Every == 0 {
+			return q, fmt.Errorf("%s does not tell how often the lock is taken: say it with --every 1m, or add a column called time", s.Work)
+		}
+	}
 	for _, path := range s.Logs {
 		log, err := pauses.ReadFile(path, s.Observed)
 		if err != nil {
@@ -53,6 +64,7 @@ type document struct {
 	TTL        duration `yaml:"ttl"`
 	Every      duration `yaml:"every"`
 	Hold       duration `yaml:"hold"`
+	Work       string   `yaml:"work"`
 	Clients    int      `yaml:"clients"`
 	Resource   string   `yaml:"resource" words:"plain,guarded,checked"`
 	Pauses     []string `yaml:"pauses"`
@@ -116,6 +128,9 @@ func Parse(path string, data []byte) (Setting, error) {
 		{"/partitions", &s.Partitions, func() lasting { return lasting(doc.Partitions) }},
 	}
 	err := scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) {
+		if p.Has("/work") && p.Has("/hold") {
+			p.Fail("/hold", "the table of work says how long the lock is held: write hold or work, not both")
+		}
 		for _, r := range rates {
 			switch said := r.said(); {
 			case !p.Has(r.name):
@@ -134,11 +149,15 @@ func Parse(path string, data []byte) (Setting, error) {
 	}
 	s.Lock, s.TTL, s.Resource, s.Observed = doc.Lock, time.Duration(doc.TTL), doc.Resource, time.Duration(doc.Observed)
 	s.Use = Use{Every: time.Duration(doc.Every), Hold: time.Duration(doc.Hold), Clients: doc.Clients}
-	for _, log := range doc.Pauses {
-		if !filepath.IsAbs(log) {
-			log = filepath.Join(filepath.Dir(path), log)
+	beside := func(name string) string {
+		if name == "" || filepath.IsAbs(name) {
+			return name
 		}
-		s.Logs = append(s.Logs, log)
+		return filepath.Join(filepath.Dir(path), name)
 	}
+	for _, log := range doc.Pauses {
+		s.Logs = append(s.Logs, beside(log))
+	}
+	s.Work = beside(doc.Work)
 	return s, nil
 }

@@ -48,8 +48,8 @@ func (a *Answer) conclude(seed uint64) bool {
 			}
 		}
 		row := Row{Cause: p.cause.name, Strikes: p.exposure(), Known: p.known()}
-		if p.cause == pausing {
-			row.Strikes *= float64(len(a.question.Pauses.Lengths))
+		if p.log() != nil {
+			row.Strikes *= float64(len(p.log().Lengths))
 		}
 		for h, e := range []*Estimate{&row.TwoHolders, &row.LostWrite} {
 			c, some := p.chance(Harm(h), rand.New(rand.NewPCG(seed, uint64(h)))) //nolint:gosec // 0 or 1

@@ -65,13 +65,10 @@ var causes = []*cause{
 // strikes says whether a cause is asked about and can happen to a lock.
 func (c *cause) strikes(q Question, lock impl.Spec) bool {
 	if c == working {
-		return q.long()
+		return q.varied() || q.long(q.Use.Hold)
 	}
 	return (c.rate == nil || c.rate(&q.Causes).Yearly > 0) && !(c.replicated && lock.Quorum)
 }
-
-// long says that a hold may outlive its lease with nothing broken.
-func (q Question) long() bool { return 2*q.Use.Hold > q.TTL }
 
 // nodesOf is how many nodes a lock has.
 func nodesOf(lock impl.Spec) int {

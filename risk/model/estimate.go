@@ -55,16 +55,16 @@ func (c chance) estimate(u Use) Estimate {
 
 // busyShare is the share of all time in which somebody holds the lock or is at it.
 func (p *part) busyShare() float64 {
-	return min(1, float64(p.busy())/float64(p.question.Use.Every))
+	return min(1, float64(p.busy(p.question.Use.Hold))/float64(p.question.Use.Every))
 }
 
-// exposure is how often a year the cause strikes a hold; of pauses, how often one of which
-// the log has a single one does.
+// exposure is how often a year the cause strikes a hold; where it has a log, how often
+// one line of it does.
 func (p *part) exposure() float64 {
 	q := p.question
 	switch {
 	case p.cause == working:
-		return float64(Year) / float64(q.Use.Every)
+		return float64(Year) / float64(q.Use.Every) / float64(max(len(q.work.Lengths), 1))
 	case p.cause == pausing:
 		return float64(Year) / float64(q.Pauses.Observed) * p.busyShare()
 	case p.cause.onNodes:
@@ -121,8 +121,8 @@ func (p *part) worst(h Harm) *trial {
 		}
 		x.lo[h] = x.hi[h] - 1
 		weighs := x.weight
-		if p.cause == pausing {
-			weighs *= float64(p.question.Pauses.AtLeast(x.hi[h]) + 1)
+		if p.log() != nil {
+			weighs *= float64(p.log().AtLeast(x.hi[h]) + 1)
 		}
 		if weighs > most {
 			worst, most = x, weighs
@@ -147,12 +147,12 @@ func world(played []*trial, worst *trial, harmful func(i int, surely bool) float
 }
 
 // counter gives, for each trial and then for the worst, how many pauses of the log would
-// have done harm in it: surely, or at most, where that is not known. Where the cause is no
-// pause it is 0 or 1. With random numbers the log is one of those that could have been;
+// have done harm in it: surely, or at most, where that is not known. Where the cause has no
+// log it is 0 or 1. With random numbers the log is one of those that could have been;
 // more adds a pause longer than all of them.
 func (p *part) counter(played []*trial, worst *trial, h Harm) func(rng *rand.Rand, more bool) func(i int, surely bool) float64 {
 	all := append(slices.Clone(played), worst)
-	if p.cause != pausing {
+	if p.log() == nil {
 		return func(*rand.Rand, bool) func(int, bool) float64 {
 			return func(i int, _ bool) float64 {
 				if all[i].hi[h] != never {
@@ -162,7 +162,7 @@ func (p *part) counter(played []*trial, worst *trial, h Harm) func(rng *rand.Ran
 			}
 		}
 	}
-	log := p.question.Pauses
+	log := p.log()
 	// How many of the log each trial is hit by, and the different numbers of them.
 	type hit struct{ surely, atMost int }
 	hits := make([]hit, len(all))

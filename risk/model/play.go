@@ -125,7 +125,11 @@ var anything = func() scenarios.Expect {
 func (t *trial) scenario() *scenarios.Scenario {
 	q, p := t.part.question, t.part
 	fixed := func(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
-	end := max(q.Use.Hold, t.asks)
+	hold, usual := t.hold, q.usual()
+	if p.cause == working && q.varied() {
+		hold = t.next
+	}
+	end := max(hold, t.asks)
 	s := &scenarios.Scenario{
 		Name:     JobName,
 		About:    "One hold, and somebody else who wants the lock.",
@@ -143,7 +147,7 @@ func (t *trial) scenario() *scenarios.Scenario {
 		}
 		f, lasts := p.cause.fault(nodeName(t.node), r)
 		if p.cause != pausing { // the hold and its lease are over by then, whatever goes on
-			lasts = min(lasts, q.Use.Hold+q.TTL)
+			lasts = min(lasts, hold+q.TTL)
 		}
 		s.Nemesis = nemesis.Plan{{When: nemesis.Trigger{At: fixed(t.at)}, Fault: f, For: fixed(lasts)}}
 		if p.cause.before != nil && r.Size > 0 {
@@ -154,13 +158,16 @@ func (t *trial) scenario() *scenarios.Scenario {
 	// The others come back as often as the lock is wanted. Beyond fifty times a TTL it
 	// makes no difference to who holds it when a lease ends.
 	gap := time.Duration(float64(q.Use.Every) * float64(q.Use.Clients) / float64(q.Use.Clients-1))
-	length := end + q.Use.Hold + q.TTL/2
+	length := end + usual + q.TTL/2
 	s.Length = fixed(length)
 	s.Workload = scenarios.Workload{
 		Kind: scenarios.Update, Resource: q.Resource,
-		Hold: fixed(q.Use.Hold), Think: fixed(min(max(gap-q.Use.Hold, q.TTL/50), length)),
+		Hold: fixed(usual), Think: fixed(min(max(gap-usual, q.TTL/50), length)),
 		Retry: nemesis.TTLs(0.025), Stagger: fixed(t.asks),
 		AcquireTimeout: nemesis.TTLs(4), CallTimeout: nemesis.TTLs(1), WriteTimeout: nemesis.TTLs(4),
+	}
+	if hold != usual { // the window is shut before the victim's second hold
+		s.Workload.Windows = []scenarios.Window{{To: fixed(hold + q.TTL/100), Client: victim, Hold: fixed(hold)}}
 	}
 	return s
 }

@@ -21,7 +21,7 @@ const Year = 365 * 24 * time.Hour
 type Use struct {
 	// Every is the time from one grant to the next on average, over all clients.
 	Every time.Duration
-	// Hold is how long it is held.
+	// Hold is how long it is held; of a table of holds, on average.
 	Hold time.Duration
 	// Clients that share it, 2 or more.
 	Clients int
@@ -53,7 +53,8 @@ type Question struct {
 	// plain.
 	Resource string
 
-	holds int // that are attacked for each cause
+	work  pauses.Log // see With
+	holds int        // that are attacked for each cause
 }
 
 // Bounds of what is believed. A run has to fit into a day, and the rest are slips of a
@@ -76,6 +77,8 @@ func (q Question) Check() error {
 		return fmt.Errorf("the lock is taken every %v: %v to %v are possible", u.Every, leastEvery, mostEvery)
 	case u.Hold <= 0 || u.Hold > mostHold:
 		return fmt.Errorf("the lock is held for %v: more than 0 and up to %v are possible", u.Hold, mostHold)
+	case q.work.Longest() > mostHold:
+		return fmt.Errorf("the longest hold takes %v: up to %v are possible", q.work.Longest(), mostHold)
 	case u.Hold > u.Every:
 		return fmt.Errorf("the lock is taken every %v and held for %v: no lock is held for longer than that by one after the other; give the time from one grant to the next", u.Every, u.Hold)
 	case u.Clients < 2 || u.Clients > mostClients:

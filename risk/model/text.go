@@ -15,6 +15,9 @@ import (
 func (p *part) known() string {
 	log := p.question.Pauses
 	switch {
+	case p.cause == working && p.question.varied():
+		work := p.log()
+		return fmt.Sprintf("%s of %s holds outlast the TTL, the longest %s", often(float64(work.AtLeast(p.question.TTL))), often(float64(len(work.Lengths))), length(work.Longest()))
 	case p.cause == working:
 		return "how long it is held"
 	case p.cause == pausing:
@@ -144,6 +147,10 @@ func (r *Report) Remarks() []string {
 		out = append(out, fmt.Sprintf("The logs cover %s of one process. A pause longer than any in them may still come up to %s times a year to each client, which the intervals allow for. Logs of more processes or days narrow them.",
 			length(q.Pauses.Observed), often(unlogged)))
 	}
+	if n := float64(len(q.work.Lengths)); n > 0 {
+		out = append(out, fmt.Sprintf("The table has %s holds. One longer than any in it may still come up to %s times a year, which the intervals allow for.",
+			often(n), often(min(unseen/n, 1)*float64(Year)/float64(q.Use.Every))))
+	}
 	switch {
 	case r.Interrupted:
 		out = append(out, "It was interrupted: this is what is known so far.")
@@ -165,7 +172,11 @@ func (r *Report) Remarks() []string {
 
 func (r *Report) title() string {
 	u := r.question.Use
-	return fmt.Sprintf("%s with a TTL of %s, taken every %s for %s by %d clients, seed %d", reports.Printable(r.Lock), length(r.TTL), length(u.Every), length(u.Hold), u.Clients, r.Seed)
+	hold := length(u.Hold)
+	if r.question.varied() {
+		hold += " on average"
+	}
+	return fmt.Sprintf("%s with a TTL of %s, taken every %s for %s by %d clients, seed %d", reports.Printable(r.Lock), length(r.TTL), length(u.Every), hold, u.Clients, r.Seed)
 }
 
 // Text writes the report for a terminal of some columns.

@@ -31,7 +31,7 @@ type part struct {
 	question Question
 	lock     impl.Spec
 	trials   []*trial
-	// cap is the longest pause that is played, and least the shortest that counts.
+	// cap is the longest length of its log that is played, and least the shortest that counts.
 	cap, least time.Duration
 }
 
@@ -50,6 +50,7 @@ type trial struct {
 	// victim asked.
 	at, asks time.Duration
 	node     int
+	hold     time.Duration
 	// weight is how much rarer such a hold is than it is played.
 	weight float64
 
@@ -78,7 +79,7 @@ func margin(lock impl.Spec) time.Duration {
 }
 
 // busy is how long a hold takes with its calls.
-func (p *part) busy() time.Duration { return p.question.Use.Hold + margin(p.lock) }
+func (p *part) busy(hold time.Duration) time.Duration { return hold + margin(p.lock) }
 
 // firstAsk is when the first of the others asks, for a share of all cases from 0 to 1. Each
 // asks once in so many grants as there are clients, at any time of it.
@@ -103,19 +104,15 @@ func (p *part) draw(seed uint64, n int) {
 	rng := rand.New(rand.NewPCG(seed, 0x7269736b)) // the same for all, so that they can be compared
 	p.cap = min(max(3*q.TTL, 2*q.Pauses.Longest()), mostPause)
 	p.least = q.TTL / 50
-	near, far := p.busy()+q.TTL, p.busy()+q.TTL
-	if p.cause == pausing {
-		far += p.cap
-	}
-	a, b := q.Use.askedBy(near), q.Use.askedBy(far)
-	late := b-a > 0.05*b // and worth half of the trials
-	if !late {
-		a = b
+	if p.cause == working {
+		p.cap, p.least = max(3*q.TTL, 2*q.work.Longest()), q.TTL/2
 	}
 	order := rng.Perm(n) // moments and askers in different orders
-	for i := range n {
-		t := &trial{part: p, seed: seed*1_000_003 + uint64(i), node: i % nodesOf(p.lock), weight: a}
-		t.at = time.Duration((float64(i) + rng.Float64()) / float64(n) * float64(p.busy()))
+	for i, hold := range p.struck(seed, n) {
+		busy := p.busy(hold)
+		a, b, late := p.askers(hold)
+		t := &trial{part: p, seed: seed*1_000_003 + uint64(i), node: i % nodesOf(p.lock), weight: a, hold: hold}
+		t.at = time.Duration((float64(i) + rng.Float64()) / float64(n) * float64(busy))
 		from, to := 0.0, a
 		if late {
 			t.weight *= 2
@@ -124,27 +121,51 @@ func (p *part) draw(seed uint64, n int) {
 			}
 		}
 		t.asks = q.Use.firstAsk(from + (to-from)*(float64(order[i])+rng.Float64())/float64(n))
-		if e := p.early(); e > 0 && e < p.busy() {
+		if e := p.early(); e > 0 && e < busy {
 			x := rng.Float64()
 			if i%2 == 0 {
 				t.at = time.Duration(x * float64(e))
-				t.weight *= 2 * float64(e) / float64(p.busy())
+				t.weight *= 2 * float64(e) / float64(busy)
 			} else {
-				t.at = e + time.Duration(x*float64(p.busy()-e))
-				t.weight *= 2 * float64(p.busy()-e) / float64(p.busy())
+				t.at = e + time.Duration(x*float64(busy-e))
+				t.weight *= 2 * float64(busy-e) / float64(busy)
 			}
 		}
 		t.at, t.asks = max(t.at, time.Microsecond).Truncate(time.Microsecond), max(t.asks, time.Microsecond).Truncate(time.Microsecond)
-		t.calm = q.long() && p.cause != working
+		t.calm = q.long(hold) && p.cause != working
 		t.hi = [harms]time.Duration{never, never}
-		if p.cause == pausing {
+		if p.cause == working {
+			t.at = 0
+		}
+		if p.log() != nil {
 			// By then the lease is over, and the other client has asked, got it and written.
-			t.next = min(p.cap, max(t.asks-t.at, q.TTL)+q.TTL+q.Use.Hold).Truncate(time.Microsecond)
+			t.next = min(p.cap, max(t.asks-t.at, q.TTL)+q.TTL+hold).Truncate(time.Microsecond)
+			if p.cause == working { // some locks renew a lease a few times only
+				t.next = max(t.next, min(q.work.Longest(), renewedFor*q.TTL))
+			}
 		}
 		p.trials = append(p.trials, t)
 	}
 	// The first few of them are to be like all.
 	rng.Shuffle(n, func(i, j int) { p.trials[i], p.trials[j] = p.trials[j], p.trials[i] })
+}
+
+// renewedFor is for how many TTLs a lease has to last to be taken as renewed for ever.
+const renewedFor = 20
+
+// askers gives the shares of all cases in which somebody asks by the end of a hold and its
+// lease, and by the end of the longest pause. Late says that those between the two are worth
+// half of the trials.
+func (p *part) askers(hold time.Duration) (near, far float64, late bool) {
+	u, end := p.question.Use, p.busy(hold)+p.question.TTL
+	near, far = u.askedBy(end), u.askedBy(end)
+	if p.log() != nil {
+		far = u.askedBy(end + p.cap)
+	}
+	if far-near > 0.05*far {
+		return near, far, true
+	}
+	return far, far, false
 }
 
 // early is for how long after a grant most of the harm is done, or 0.
@@ -178,7 +199,7 @@ func (t *trial) take(r reports.Run) {
 			t.next = -1
 		}
 		return
-	case t.part.cause != pausing:
+	case t.part.log() == nil:
 		for h := range harms {
 			if harm[h] {
 				t.hi[h] = 0
@@ -203,7 +224,7 @@ const alike = 1.03
 // search gives the length of the next pause, or -1. Only lengths between which the log has
 // a pause make a difference.
 func (t *trial) search() time.Duration {
-	log := t.part.question.Pauses
+	log := t.part.log()
 	for h := range harms {
 		lo, hi := max(t.lo[h], t.part.least), t.hi[h]
 		if hi == never || hi <= lo || float64(hi) < alike*float64(lo) {

@@ -1,6 +1,6 @@
 // Package pauses reads how long processes stood still, from the logs that they write
-// anyway. It knows the formats, and nothing of locks: what a pause does to one is package
-// risk.
+// anyway, and how long they worked. It knows the formats, and nothing of locks: what a
+// pause does to one is package risk.
 package pauses
 
 import (

@@ -102,12 +102,7 @@ func (t *table) line(line string) error {
 		return nil
 	}
 	if !t.begun {
-		t.begun, t.comma = true, ","
-		for _, c := range []string{"\t", ";"} {
-			if strings.Contains(line, c) {
-				t.comma = c
-			}
-		}
+		t.begun, t.comma = true, commaOf(line)
 		if t.head(strings.Split(line, t.comma)) {
 			return nil
 		}
@@ -146,22 +141,11 @@ func (t *table) head(names []string) bool {
 		if name == "" || name[0] >= '0' && name[0] <= '9' || name[0] == '.' || name[0] == '-' {
 			return false
 		}
-		unit := 0.0
-		words := strings.FieldsFunc(name, func(r rune) bool { return strings.ContainsRune("_ (-[", r) })
+		words := wordsOf(name)
 		if len(words) == 0 {
 			return false
 		}
-		switch words[len(words)-1] {
-		case "s", "sec", "secs", "seconds":
-			unit = 1
-		case "ms", "millis", "milliseconds":
-			unit = 1e3
-		case "us", "micros", "microseconds":
-			unit = 1e6
-		case "ns", "nanos", "nanoseconds":
-			unit = 1e9
-		}
-		units = append(units, unit)
+		units = append(units, unitOf(words))
 	}
 	last := strings.ToLower(names[len(names)-1])
 	if len(units) > 2 || units[len(units)-1] == 0 && !slices.ContainsFunc(lengths, func(w string) bool { return strings.Contains(last, w) }) {
@@ -169,6 +153,38 @@ func (t *table) head(names []string) bool {
 	}
 	t.units = units
 	return true
+}
+
+// commaOf finds what stands between the columns of a first line.
+func commaOf(line string) string {
+	for _, c := range []string{";", "\t"} {
+		if strings.Contains(line, c) {
+			return c
+		}
+	}
+	return ","
+}
+
+func wordsOf(name string) []string {
+	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return strings.ContainsRune("_ ()-[].@", r) })
+}
+
+// unitOf is how many of what the name of a column ends with make a second, or 0.
+func unitOf(words []string) float64 {
+	if len(words) == 0 {
+		return 0
+	}
+	switch words[len(words)-1] {
+	case "s", "sec", "secs", "seconds":
+		return 1
+	case "ms", "millis", "milliseconds":
+		return 1e3
+	case "us", "micros", "microseconds":
+		return 1e6
+	case "ns", "nanos", "nanoseconds":
+		return 1e9
+	}
+	return 0
 }
 
 // lengths are words by which the head of a column without a unit is known.

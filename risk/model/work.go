@@ -1,0 +1,73 @@
+package model
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/holdfast-io/holdfast/risk/pauses"
+)
+
+// With is the question with the holds of a table. How often the lock is taken comes from
+// the table too, unless the question says it.
+func (q Question) With(w pauses.Work) Question {
+	sum := 0.0
+	for _, hold := range w.Holds {
+		sum += float64(hold)
+	}
+	q.work, q.Use.Hold = pauses.Log{Lengths: w.Holds}, time.Duration(sum/float64(max(len(w.Holds), 1)))
+	if q.Use.Every == 0 {
+		q.Use.Every = w.Every
+	}
+	return q
+}
+
+// varied says that holds have the lengths of a table.
+func (q Question) varied() bool { return len(q.work.Lengths) > 0 }
+
+// long says that a hold may outlive its lease with nothing broken.
+func (q Question) long(hold time.Duration) bool { return 2*hold > q.TTL }
+
+// usual is the length of the holds around the one that is attacked. Of a table they are
+// harmless, so that all harm is that one's.
+func (q Question) usual() time.Duration {
+	if q.varied() {
+		return min(q.Use.Hold, q.TTL/2)
+	}
+	return q.Use.Hold
+}
+
+// log has the lengths of a cause that does harm from some length on: pauses, and the holds
+// of a table. Of others it is nil.
+func (p *part) log() *pauses.Log {
+	switch {
+	case p.cause == pausing:
+		return &p.question.Pauses
+	case p.cause == working && p.question.varied():
+		return &p.question.work
+	}
+	return nil
+}
+
+// struck gives the lengths of n holds that a fault strikes, in any order. One of twice the
+// length is struck twice as often, so they are spread evenly over the time for which the
+// lock is held, and not over the grants.
+func (p *part) struck(seed uint64, n int) []time.Duration {
+	q, out := p.question, make([]time.Duration, n)
+	if !q.varied() || p.cause == working {
+		for i := range out {
+			out[i] = q.usual()
+		}
+		return out
+	}
+	rng := rand.New(rand.NewPCG(seed, 0x776f726b))
+	left := q.work.Lengths
+	whole, passed := float64(len(left))*float64(p.busy(q.Use.Hold)), float64(p.busy(left[0]))
+	for i, place := range rng.Perm(n) {
+		for at := (float64(i) + rng.Float64()) / float64(n) * whole; passed < at && len(left) > 1; {
+			left = left[1:]
+			passed += float64(p.busy(left[0]))
+		}
+		out[place] = max(left[0], time.Microsecond)
+	}
+	return out
+}

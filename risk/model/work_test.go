@@ -1,0 +1,47 @@
+package model
+
+import (
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/risk/pauses"
+)
+
+// TestWorkAsTheFormulasSay: the simple lock fails where somebody else has asked by the end
+// of a hold that outlives its lease, or in which its node has forgotten it. The average of
+// these holds would show nothing of the first, and a quarter of the second.
+func TestWorkAsTheFormulasSay(t *testing.T) {
+	race.Never(t, "hundreds of runs")
+	w := pauses.Work{Every: 20 * time.Second, Holds: slices.Concat(
+		slices.Repeat([]time.Duration{100 * time.Millisecond}, 8000), slices.Repeat([]time.Duration{4 * time.Second}, 2000),
+		[]time.Duration{9 * time.Second, 12 * time.Second, 15 * time.Second, 25 * time.Second})}
+	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Clients: 4},
+		Causes: Causes{Pauses: pauses.Log{Observed: Year}, Restarts: Rate{Yearly: 1000, Size: time.Millisecond}}}.With(w)
+	observed, want := float64(len(w.Holds))*float64(w.Every), map[string]float64{}
+	for _, hold := range w.Holds {
+		if hold > q.TTL {
+			want["long work"] += q.Use.askedBy(hold) * float64(Year) / observed
+		} else {
+			want["restarts"] += q.Use.askedBy(hold) * q.Restarts.Yearly * float64(hold) / observed
+		}
+	}
+	renewed := q
+	renewed.Lock, renewed.holds = "watchdog", 4
+	a, err := (&Study{Lock: kit().Lock, Seed: 1, Holds: 60}).Ask(t.Context(), q, renewed)
+	if err != nil || len(a[0].Causes) != 3 {
+		t.Fatalf("%+v, %v", a, err)
+	}
+	for _, row := range a[0].Causes {
+		got, want := row.TwoHolders, want[row.Cause]
+		t.Logf("%s: %v a year, the formula %.3g", row.Cause, got, want)
+		if math.Abs(got.Yearly-want) > 0.25*want || got.Low > want || got.High < want {
+			t.Errorf("%s: they differ", row.Cause)
+		}
+	}
+	if row := a[1].Causes[0]; row.TwoHolders.High != 0 {
+		t.Errorf("a lease that is renewed: %+v", row)
+	}
+}
