@@ -11,7 +11,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -53,9 +52,10 @@ const (
 
 // check refuses what no control can say.
 func (c Choices) check() error {
+	if err := checkLock(c.Lock); err != nil {
+		return err
+	}
 	switch {
-	case !slices.Contains(Locks, c.Lock):
-		return fmt.Errorf("there is no lock %q here: there are %q", c.Lock, Locks)
 	case !(c.TTL >= shortestTTL && c.TTL <= longestTTL):
 		return fmt.Errorf("a TTL of %g s: %d to %d are possible", c.TTL, shortestTTL, longestTTL)
 	case !(c.Pause >= 0 && c.Pause <= longest), !(c.Jump >= 0 && c.Jump <= longest):
@@ -68,14 +68,21 @@ func (c Choices) check() error {
 	return nil
 }
 
+func checkLock(name string) error {
+	if !slices.Contains(Locks, name) {
+		return fmt.Errorf("there is no lock %q here: there are %q", name, Locks)
+	}
+	return nil
+}
+
 func seconds(s float64) time.Duration {
 	return time.Duration(s * float64(time.Second)).Round(time.Millisecond)
 }
 
 // lock finds the lock that was chosen.
 func (c Choices) lock() impl.Spec {
-	all := own.All()
-	return all[slices.IndexFunc(all, func(s impl.Spec) bool { return s.Name == c.Lock })]
+	lock, _ := ownLock(c.Lock) // it has been checked
+	return lock
 }
 
 // independent says whether five nodes vote.

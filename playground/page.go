@@ -3,6 +3,7 @@ package playground
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/json"
@@ -10,8 +11,10 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"maps"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/outfile"
@@ -30,8 +33,12 @@ var (
 	workerJS string
 	//go:embed assets/offline.js
 	offlineJS string
-
-	layout = template.Must(template.New("index").Parse(indexHTML))
+	//go:embed assets/common.js
+	commonJS string
+	//go:embed assets/risk.html
+	riskHTML string
+	//go:embed assets/risk.js
+	riskJS string
 )
 
 // story is a choice to start from, each side of the dispute in its own strongest case.
@@ -69,7 +76,7 @@ type choice struct{ Name, Says string }
 func locks() []choice {
 	says := map[string]string{
 		"basic": "one Redis", "basic+fence": "one Redis, with fencing tokens", "watchdog": "one Redis, renewed while the work lasts",
-		"redlock": "Redlock on five nodes", "reference": "holdfast's reference: tells its holder when the lease ends",
+		"redlock": "Redlock on five nodes", "reference": "holdfast's own, which tells its holder when the lease ends",
 	}
 	var all []choice
 	for _, name := range Locks {
@@ -84,11 +91,18 @@ const (
 	onServer = "server"
 )
 
-// index is the page.
-func index(engine string) []byte {
+// pages are the files that a browser needs, wherever the runs are played.
+func pages(engine string) map[string][]byte {
+	return map[string][]byte{
+		"index.html": filled(indexHTML, engine), "play.js": []byte(commonJS + playJS),
+		"risk.html": filled(riskHTML, engine), "risk.js": []byte(commonJS + riskJS),
+	}
+}
+
+func filled(layout, engine string) []byte {
 	var b bytes.Buffer
-	err := layout.Execute(&b, map[string]any{
-		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": stories, "Locks": locks(), "File": File,
+	err := template.Must(template.New("").Parse(layout)).Execute(&b, map[string]any{
+		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": stories, "Locks": locks(), "File": File, "Sliders": sliders,
 	})
 	if err != nil {
 		panic(err) // nothing in it comes from outside
@@ -108,17 +122,36 @@ const (
 
 // Handler serves the page below a path that ends with a slash. Its runs are played here.
 func Handler() http.Handler {
-	mux, seats := http.NewServeMux(), make(chan struct{}, atOnce)
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Security-Policy", policy)
-		w.Header().Set("Content-Type", "text/html; charset=utf-8")
-		_, _ = w.Write(index(onServer)) // the browser may have gone
-	})
-	mux.HandleFunc("GET /play.js", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "text/javascript; charset=utf-8")
-		_, _ = io.WriteString(w, playJS)
-	})
-	mux.HandleFunc("POST /answer", func(w http.ResponseWriter, r *http.Request) {
+	mux := http.NewServeMux()
+	for name, text := range pages(onServer) {
+		kind := "text/html"
+		if strings.HasSuffix(name, ".js") {
+			kind = "text/javascript"
+		}
+		mux.HandleFunc("GET /"+strings.Replace(name, "index.html", "{$}", 1), func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Security-Policy", policy)
+			w.Header().Set("Content-Type", kind+"; charset=utf-8")
+			_, _ = w.Write(text) // the browser may have gone
+		})
+	}
+	mux.Handle("POST /answer", seated(func(ctx context.Context, w http.ResponseWriter, request []byte) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(Play(ctx, request))
+	}))
+	mux.Handle("POST /risk", seated(func(ctx context.Context, w http.ResponseWriter, request []byte) {
+		w.Header().Set("Content-Type", "application/x-ndjson")
+		Risk(ctx, request, func(line []byte) {
+			_, _ = w.Write(append(line, '\n')) // where the browser has gone, the context ends
+			_ = http.NewResponseController(w).Flush()
+		}, nil)
+	}))
+	return http.NewCrossOriginProtection().Handler(mux)
+}
+
+// seated reads a request, and answers it when one of its own few seats is free.
+func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.HandlerFunc {
+	seats := make(chan struct{}, atOnce)
+	return func(w http.ResponseWriter, r *http.Request) {
 		request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostAsked))
 		if err != nil {
 			http.Error(w, "the choices are too long", http.StatusRequestEntityTooLarge)
@@ -130,10 +163,8 @@ func Handler() http.Handler {
 		case <-r.Context().Done():
 			return
 		}
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = w.Write(Play(r.Context(), request))
-	})
-	return http.NewCrossOriginProtection().Handler(mux)
+		answer(r.Context(), w, request)
+	}
 }
 
 // Site writes the page for any host of static files: with the simulator as WebAssembly,
@@ -150,12 +181,10 @@ func Site(dir string, program, support []byte) error {
 	if err != nil {
 		return fmt.Errorf("pack the simulator: %w", err)
 	}
-	files := map[string][]byte{
-		"index.html": index(inWorker), "play.js": []byte(playJS), "worker.js": []byte(workerJS),
-		"wasm_exec.js": support, "holdfast.wasm.gz": packed.Bytes(),
-	}
+	files := pages(inWorker)
+	files["worker.js"], files["wasm_exec.js"], files["holdfast.wasm.gz"] = []byte(workerJS), support, packed.Bytes()
 	sum := sha256.New()
-	for _, name := range []string{"index.html", "play.js", "worker.js", "wasm_exec.js", "holdfast.wasm.gz"} {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sum.Write(files[name])
 	}
 	files["offline.js"] = []byte(strings.Replace(offlineJS, "{{.Version}}", fmt.Sprintf("holdfast-%x", sum.Sum(nil)[:8]), 1))

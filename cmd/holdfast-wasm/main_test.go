@@ -26,7 +26,7 @@ func TestWebAssemblyPlaysTheSameRuns(t *testing.T) {
 	}
 	support := filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js")
 	program := filepath.Join(t.TempDir(), "holdfast.wasm")
-	build := exec.Command("go", "build", "-o", program, ".")
+	build := exec.Command("go", "build", "-trimpath", "-o", program, ".") // as the site is, or all would be compiled twice
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

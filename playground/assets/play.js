@@ -1,16 +1,8 @@
-"use strict";
 // The page sends its choices to an engine, one at a time, and shows what comes back. The
 // engine is the simulator in a worker, or the command that serves the page.
-const $ = (id) => document.getElementById(id);
-const form = $("choices");
-const file = (name) => new URL(name, document.baseURI).href;
-
 const engines = {
   worker() {
-    const worker = new Worker(file("worker.js"));
-    if ("serviceWorker" in navigator && location.protocol !== "file:") {
-      navigator.serviceWorker.register(file("offline.js")).catch(() => {}); // it works without
-    }
+    const worker = startWorker();
     return (request) => new Promise((resolve, reject) => {
       worker.onmessage = (e) => e.data.error ? reject(new Error(e.data.error)) : resolve(JSON.parse(e.data.answer));
       worker.onerror = (e) => reject(new Error(e.message || "the simulator did not start"));
@@ -18,11 +10,7 @@ const engines = {
     });
   },
   server() {
-    return async (request) => {
-      const r = await fetch(file("answer"), { method: "POST", headers: { "Content-Type": "application/json" }, body: request });
-      if (!r.ok) throw new Error((await r.text()).trim() || r.statusText);
-      return r.json();
-    };
+    return async (request) => (await post("answer", request)).json();
   },
 };
 const ask = engines[document.documentElement.dataset.engine]();
@@ -94,28 +82,20 @@ function show(a) {
   const out = $("outcome");
   out.className = a.error ? "unknown" : a.verdict;
   $("headline").textContent = a.error ? "This cannot be played: " + a.error : a.headline;
-  $("details").replaceChildren(...(a.details || []).map((text) => {
-    const p = document.createElement("p");
-    p.textContent = text;
-    return p;
-  }));
+  $("details").replaceChildren(...(a.details || []).map((text) => element("p", text)));
   $("ladder").innerHTML = a.picture || ""; // drawn and escaped by holdfast
   $("lanes").textContent = a.lanes || "";
   $("scenario").textContent = a.scenario || "";
   $("command").textContent = a.command || "";
   $("sha256").textContent = a.sha256 ? "sha256 " + a.sha256 : "";
   document.body.dataset.sha256 = a.sha256 || "";
+  performance.mark("shown");
 }
 
 form.addEventListener("input", () => { label(); play(); });
-form.addEventListener("submit", (e) => e.preventDefault());
 $("another").addEventListener("click", () => { form.elements.seed.value = Number(form.elements.seed.value) % 999999 + 1; label(); play(); });
 $("stories").addEventListener("click", (e) => {
   if (e.target.dataset.choices) { write(JSON.parse(e.target.dataset.choices)); play(); }
-});
-$("link").addEventListener("click", async () => {
-  try { await navigator.clipboard.writeText(location.href); $("copied").textContent = "Copied."; }
-  catch { $("copied").textContent = "The address of this page is the link."; }
 });
 addEventListener("hashchange", start);
 addEventListener("resize", () => { if (columns() !== fits) play(); });

@@ -10,11 +10,27 @@ const ready = (async () => {
   const { instance } = await WebAssembly.instantiateStreaming(unpacked, go.importObject);
   go.run(instance);
 })();
-onmessage = async (e) => {
+
+// Go has this thread to itself while it plays. Between runs it lets messages in, by a way
+// that browsers do not slow down in hidden tabs as they do timers.
+function breathe() {
+  return new Promise((done) => {
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = () => { port1.close(); done(); };
+    port2.postMessage(null);
+  });
+}
+
+// A message is the choices of one run, or a question of how often, with a number that its
+// answers carry.
+let newest;
+onmessage = async ({ data }) => {
+  const id = newest = data.id, tell = (answer) => postMessage({ id, answer });
   try {
     await ready;
-    postMessage({ answer: await holdfastAnswer(e.data) });
+    if (!data.risk) tell(await holdfastAnswer(data));
+    else if (id === newest) holdfastRisk(data.risk, tell, (goOn) => breathe().then(() => goOn(id === newest)));
   } catch (problem) {
-    postMessage({ error: String(problem.message || problem) });
+    postMessage({ id, error: String(problem.message || problem) });
   }
 };

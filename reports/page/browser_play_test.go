@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/playground"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -56,8 +57,13 @@ func tryPlayground(b *tab, address string, terminal func(dir, command string) (s
 		`lock.value = "basic+fence"`, `ttl.value = 20`, `pause.value = 30`, `moment.value = "work"`, `jump.value = 25`,
 		`forgets.checked = true`, `lost.checked = true`, `resource.value = "guarded"`, `seed.value = 7`,
 	} {
+		const pictures = `$("ladder").innerHTML + $("lanes").textContent`
+		before := ask[string](b, pictures)
 		ask[bool](b, `(() => { const f = document.getElementById("choices"); f.elements.%s; f.dispatchEvent(new Event("input", { bubbles: true })); return true; })()`, change)
 		last = replayed(b, last)
+		if ask[string](b, pictures) == before {
+			t.Errorf("%s changes no picture", change)
+		}
 	}
 	link := ask[string](b, `location.href`)
 	b.do(chromedp.Navigate("about:blank"))
@@ -68,14 +74,19 @@ func tryPlayground(b *tab, address string, terminal func(dir, command string) (s
 	b.visit(address, address) // the first story again
 	ask[bool](b, `(() => { document.querySelector("#stories button").click(); return true; })()`)
 	replayed(b, last)
+}
+
+// everyLook holds that a page fits a desk and a phone, and keeps its pictures.
+func everyLook(b *tab, page string, drawn func()) {
+	b.t.Helper()
 	for _, c := range []struct {
 		name, theme   string
 		width, height int64
 	}{{"wide-light", "light", 1280, 900}, {"wide-dark", "dark", 1280, 900}, {"narrow-light", "light", 390, 844}, {"narrow-dark", "dark", 390, 844}} {
 		b.look(c.theme, c.width, c.height)
-		replayed(b, "") // it is drawn anew for the width
+		drawn() // it is drawn anew for the width
 		b.fits(c.name)
-		b.picture(c.name)
+		b.picture(page + "-" + c.name)
 	}
 }
 
@@ -83,26 +94,45 @@ func tryPlayground(b *tab, address string, terminal func(dir, command string) (s
 func TestPlayground(t *testing.T) {
 	s := httptest.NewServer(playground.Handler())
 	t.Cleanup(func() { s.CloseClientConnections(); s.Close() })
-	tryPlayground(open(t), s.URL+"/", func(dir, _ string) string {
+	b := open(t)
+	tryPlayground(b, s.URL+"/", func(dir, _ string) string {
 		job := store.Job{Scenario: filepath.Join(dir, playground.File), Lock: "redlock", World: "sim", Seed: 1, TTL: 10 * time.Second}
 		run, _ := campaign.Play(t.Context(), job, "")
 		return run.HistorySHA256
 	})
+	everyLook(b, "play", func() { replayed(b, "") })
+	sliders, state := []string{"holds"}, anyEstimate
+	if needs.Long() {
+		sliders, state = append(sliders, "ttl", "every", "hold", "clients", "days", "pauses", "longest", "restarts"), "final"
+	}
+	tryRisk(b, s.URL+"/", sliders...)
+	everyLook(b, "risk", func() { estimated(b, state) })
+}
+
+func goTool(t *testing.T, args ...string) {
+	t.Helper()
+	cmd := exec.Command("go", args...)
+	cmd.Dir = filepath.Join("..", "..")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("go %q: %v\n%s", args, err, out)
+	}
+}
+
+// site serves what make site writes.
+func site(t *testing.T) *httptest.Server {
+	t.Helper()
+	dir := t.TempDir()
+	goTool(t, "run", "./cmd/holdfast-site", dir)
+	s := httptest.NewServer(http.FileServer(http.Dir(dir)))
+	t.Cleanup(func() { s.CloseClientConnections(); s.Close() })
+	return s
 }
 
 // TestPlaygroundAlone plays in the browser, and after the first visit without a network.
 func TestPlaygroundAlone(t *testing.T) {
 	b := open(t)
-	dir, program := t.TempDir(), filepath.Join(t.TempDir(), "holdfast")
-	for _, args := range [][]string{{"run", "./cmd/holdfast-site", dir}, {"build", "-o", program, "./cmd/holdfast"}} {
-		cmd := exec.Command("go", args...)
-		cmd.Dir = filepath.Join("..", "..")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("go %q: %v\n%s", args, err, out)
-		}
-	}
-	s := httptest.NewServer(http.FileServer(http.Dir(dir)))
-	t.Cleanup(func() { s.CloseClientConnections(); s.Close() })
+	s, program := site(t), filepath.Join(t.TempDir(), "holdfast")
+	goTool(t, "build", "-o", program, "./cmd/holdfast")
 	tryPlayground(b, s.URL+"/", func(dir, command string) string {
 		cmd := exec.Command(program, append(strings.Fields(command)[1:], "--format", "json", "--out", "")...)
 		cmd.Dir = dir
@@ -117,6 +147,8 @@ func TestPlaygroundAlone(t *testing.T) {
 	s.CloseClientConnections()
 	s.Close()
 	b.do(chromedp.Navigate("about:blank"))
-	b.visit(s.URL+"/", s.URL+"/")
+	b.visit(s.URL+"/index.html", s.URL+"/") // which this server sends on to /
 	replayed(b, "")
+	tryRisk(b, s.URL+"/", "holds")
+	sameInATerminal(b, program)
 }

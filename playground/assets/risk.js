@@ -1,0 +1,149 @@
+// The page asks an engine, which tells narrower estimates until the last is final. A new
+// question ends the one before it.
+const engines = {
+  worker() {
+    const worker = startWorker();
+    let last = 0, broken = null;
+    worker.addEventListener("error", (e) => fail(broken = e.message || "the simulator did not start"));
+    return (risk, signal) => {
+      if (broken) return fail(broken);
+      const id = ++last;
+      worker.onmessage = ({ data }) => {
+        if (data.id !== id || signal.aborted) return;
+        if (data.error) fail(data.error);
+        else show(JSON.parse(data.answer));
+      };
+      worker.postMessage({ id, risk });
+    };
+  },
+  server() {
+    return async (request, signal) => {
+      try {
+        const reader = (await post("risk", request, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+        for (let rest = "", e = {}; !e.final;) {
+          const { value, done } = await reader.read();
+          signal.throwIfAborted();
+          if (done) throw new Error("holdfast serve has ended");
+          const lines = (rest + value).split("\n");
+          rest = lines.pop();
+          for (const line of lines) show(e = JSON.parse(line));
+        }
+      } catch (problem) {
+        if (!signal.aborted) fail(problem.message);
+      }
+    };
+  },
+};
+const ask = engines[document.documentElement.dataset.engine]();
+
+const sliders = [...form.querySelectorAll("input[type=range]")];
+const steps = (s) => s.dataset.steps.trim().split(" ").map(Number);
+const valueOf = (s) => steps(s)[s.value];
+
+function time(s) {
+  const [of, unit] = s >= 3600 ? [3600, "h"] : s >= 120 ? [60, "min"] : [1, "s"];
+  return Number((s / of).toPrecision(3)) + " " + unit;
+}
+
+function inWords(x, unit) {
+  return unit === "s" ? time(x) : `${x} ${x === 1 ? unit.replace(/s\b/, "") : unit}`.trim();
+}
+
+let asking = new AbortController(), curve = null;
+
+// play waits for a slider that is still being moved.
+function play(moved) {
+  // No lock is held for longer than from one grant to the next: the other slider gives way.
+  while (valueOf($("hold")) > valueOf($("every"))) {
+    if (moved === $("every")) $("hold").stepDown();
+    else $("every").stepUp();
+  }
+  const lock = form.elements.lock.value, numbers = {};
+  for (const s of sliders) {
+    numbers[s.name] = valueOf(s);
+    s.setAttribute("aria-valuetext", s.previousElementSibling.value = inWords(valueOf(s), s.dataset.unit));
+  }
+  history.replaceState(null, "", "#" + new URLSearchParams({ lock, ...numbers }));
+  document.body.dataset.state = "stale";
+  $("progress").textContent = "Playing...";
+  $("copied").textContent = "";
+  asking.abort();
+  const { signal } = asking = new AbortController();
+  setTimeout(() => signal.aborted || ask(JSON.stringify({ lock, numbers }), signal), moved ? 150 : 0);
+}
+
+function fail(error) { show({ error, final: true }); }
+
+function show(e) {
+  $("outcome").className = e.error ? "unknown" : "";
+  $("headline").setAttribute("aria-busy", !e.final); // only the last is read aloud
+  $("headline").textContent = e.error ? "This cannot be played: " + e.error : e.headline.join("\n");
+  $("progress").textContent = e.error ? "" : e.final ? `From ${e.runs} runs, with 95 % intervals.`
+    : `${e.runs} runs so far. ` + (e.settled ? "Now playing other TTLs and locks..." : "The intervals still narrow...");
+  for (const name of ["causes", "changes"]) {
+    $(name).replaceChildren(...(e[name] || []).map((row, i) => element("tr", ...row.map((cell, j) => element(i && j ? "td" : "th", cell)))));
+  }
+  $("remarks").replaceChildren(...(e.remarks || []).map((text) => element("li", text)));
+  $("command").textContent = e.command || "";
+  curve = e.curve && { ...e.curve, asked: valueOf($("ttl")) };
+  draw();
+  document.body.dataset.state = e.final ? "final" : e.settled ? "settled" : "narrowing";
+  performance.mark("shown");
+}
+
+// draw plots the curve in the page's own pixels, so that its letters keep their size. Both
+// axes are logarithmic.
+function draw() {
+  const svg = $("curve"), { width, height } = svg.getBoundingClientRect();
+  svg.replaceChildren();
+  if (!curve) return;
+  const add = (tag, attributes, text = "") => {
+    const e = svg.appendChild(document.createElementNS(svg.namespaceURI, tag));
+    for (const [name, value] of Object.entries(attributes)) e.setAttribute(name, value);
+    e.textContent = text;
+  };
+  const left = 42, top = 48, bottom = height - 44, lowest = -3;
+  const highest = Math.ceil(Math.log10(Math.max(1, ...curve.Points.flatMap((p) => [p.TwoHolders[2], p.LostWrite[2]]))));
+  const x = (ttl) => left + (width - left) * (Math.log2(ttl / curve.asked) + 3.5) / 7;
+  const y = (n) => bottom - (bottom - top) * (Math.max(Math.log10(n), lowest) - lowest) / (highest - lowest);
+  add("text", { x: 0, y: top - 14 }, "times a year");
+  for (let e = lowest; e <= highest; e++) {
+    add("path", { class: "grid", d: `M${left} ${y(10 ** e)}H${width}` });
+    add("text", { x: left - 6, y: y(10 ** e) + 4, "text-anchor": "end" }, (10 ** e).toLocaleString("en", { notation: "compact" }));
+  }
+  for (let ttl = curve.asked / 8; ttl <= curve.asked * 8; ttl *= 2) {
+    const marks = [ttl === curve.asked && "yours", ttl === curve.Enough && "enough"].filter(Boolean).join(", ");
+    add("text", { x: x(ttl), y: bottom + 19, "text-anchor": "middle" }, time(ttl).replace(" ", ""));
+    if (!marks) continue;
+    add("path", { class: "grid", d: `M${x(ttl)} ${top}V${bottom}` });
+    add("text", { x: x(ttl), y: top - 3, "text-anchor": "middle" }, marks);
+  }
+  add("text", { x: width / 2, y: height - 5, "text-anchor": "middle" }, "TTL: everybody waits up to so long when a holder dies");
+  for (const [key, kind, name, aside, from] of [["TwoHolders", "two", "two hold it at once", -3, 0], ["LostWrite", "lost", "a write is lost", 3, 160]]) {
+    add("path", { class: kind + " line", d: `M${from} 10h24M` + curve.Points.map((p) => `${x(p.TTL) + aside} ${y(p[key][0])}`).join("L") });
+    add("text", { class: kind, x: from + 30, y: 14 }, name);
+    for (const p of curve.Points) {
+      add("path", { class: kind, d: `M${x(p.TTL) + aside} ${y(p[key][1])}V${y(p[key][2])}` });
+      add("circle", { class: kind, cx: x(p.TTL) + aside, cy: y(p[key][0]), r: 3 });
+    }
+  }
+}
+
+// start sets the controls as the link says, each slider to its nearest step.
+function start() {
+  const link = new URLSearchParams(location.hash.slice(1)), lock = form.elements.lock;
+  lock.value = link.get("lock");
+  if (lock.selectedIndex < 0) lock.selectedIndex = 0;
+  for (const s of sliders) {
+    const said = parseFloat(link.get(s.name));
+    const off = steps(s).map((x) => Math.abs(x - (Number.isFinite(said) ? said : s.dataset.usual)));
+    s.max = off.length - 1;
+    s.value = off.indexOf(Math.min(...off));
+  }
+  play();
+}
+
+form.addEventListener("input", (e) => play(e.target));
+addEventListener("hashchange", start);
+addEventListener("resize", draw);
+start();
