@@ -46,7 +46,8 @@ func (c chance) estimate(u Use) Estimate {
 	}
 	grants := float64(Year) / float64(u.Every)
 	at := func(x []float64, share float64) float64 {
-		x = slices.Sorted(slices.Values(x))
+		x = slices.Clone(x)
+		slices.Sort(x)
 		return min(x[int(share*float64(len(x)-1))], grants)
 	}
 	point := min(c.point, grants)
@@ -99,10 +100,11 @@ func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 	for i, t := range played {
 		c.point += t.weight * exact(i, true) / float64(len(played))
 	}
-	c.point *= p.exposure()
+	exposure := p.exposure()
+	c.point *= exposure
 	for b := range resamples {
-		c.low[b] = p.exposure() * world(played, nil, count(rng, false), true, rng)
-		c.high[b] = p.exposure() * world(played, worst, count(rng, true), false, rng)
+		c.low[b] = exposure * world(played, nil, count(rng, false), true, rng)
+		c.high[b] = exposure * world(played, worst, count(rng, true), false, rng)
 	}
 	return c, true
 }
