@@ -127,8 +127,8 @@ func NewDecoder(r io.Reader) (*Decoder, error) {
 	var s struct {
 		Schema string `json:"schema"`
 	}
-	if err := json.Unmarshal(b, &s); err != nil {
-		return nil, fmt.Errorf("line 1: the header is not readable: %w", err)
+	if err := json.NewDecoder(bytes.NewReader(b)).Decode(&s); err != nil {
+		return nil, fmt.Errorf("line 1: the header is not readable: %w", infile.InLine(b, err))
 	}
 	if s.Schema != Schema {
 		return nil, fmt.Errorf("line 1: the schema is %q, want %q", s.Schema, Schema)
@@ -240,10 +240,7 @@ func strict(b []byte, v any) error {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(v); err != nil {
-		if errors.Is(err, io.ErrUnexpectedEOF) {
-			return errors.New("the line breaks off in the middle of its JSON")
-		}
-		return err
+		return infile.InLine(b, err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
 		return errors.New("there is more on the line behind the JSON value")

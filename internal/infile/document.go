@@ -83,7 +83,7 @@ func JSON(text []byte, v any, known bool) error {
 }
 
 // inJSON gives an error of package json its line.
-func inJSON(text []byte, err error) error {
+func inJSON(text []byte, err error) *Problem {
 	at, says := 0, strings.TrimPrefix(err.Error(), "json: ")
 	var syntax *json.SyntaxError
 	var kind *json.UnmarshalTypeError
@@ -99,6 +99,20 @@ func inJSON(text []byte, err error) error {
 	}
 	at = min(max(at, 0), len(text))
 	return &Problem{lineOf(text, at), says}
+}
+
+// InLine says an error of package json in plain words, for who reads a value a line and
+// knows which line it is.
+func InLine(line []byte, err error) error {
+	var syntax *json.SyntaxError
+	switch {
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return errors.New("the line breaks off in the middle of its JSON")
+	case errors.As(err, &syntax):
+		at := min(max(int(syntax.Offset)-1, 0), len(line))
+		return fmt.Errorf("from column %d on this is no JSON: %.20q", utf8.RuneCount(line[:at])+1, line[at:])
+	}
+	return errors.New(inJSON(line, err).Says)
 }
 
 // words for what JSON can hold, by the names that package json has for it.
