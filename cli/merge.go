@@ -4,12 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/reports"
 )
+
+// mergePercent keeps the heap near what lives. Unlike the commands that play, merge keeps
+// nearly all that it reads.
+const mergePercent = 25
 
 func newMerge(io streams) *cobra.Command {
 	var told gateOutputs
@@ -45,6 +50,9 @@ Exit codes, in every format: those of holdfast gate, for the whole.`,
 			named := cmd.Flags().Changed("run-id")
 			if !named && os.Getenv(githubEvent) == "workflow_run" {
 				told.runID = "" // the shards are of the workflow that started this one
+			}
+			if os.Getenv("GOGC") == "" {
+				defer debug.SetGCPercent(debug.SetGCPercent(mergePercent))
 			}
 			g, err := joinFiles(args, told.runID, named)
 			if errors.Is(err, reports.ErrAnotherRun) {

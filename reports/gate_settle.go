@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -344,15 +345,34 @@ func (c *Case) itsOwn() error {
 // JSON writes the document, indented and in a stable order.
 func (g *Gate) JSON(w io.Writer) error {
 	out := *g
-	out.Cases = make([]Case, 0, len(g.Cases))
-	for _, c := range g.Cases {
-		if c.Run != nil {
-			r := filled(*c.Run)
-			c.Run = &r
-		}
-		out.Cases = append(out.Cases, c)
+	out.Cases = []Case{}
+	if len(g.Cases) == 0 {
+		return WriteJSON(w, out)
 	}
-	return WriteJSON(w, out)
+	// The cases come last and may be hundreds of megabytes, so they are written one by one.
+	var b bytes.Buffer
+	if err := WriteJSON(&b, out); err != nil {
+		return err
+	}
+	const indent = "\n    "
+	before := strings.TrimSuffix(b.String(), "]\n}\n")
+	for i, c := range g.Cases {
+		if c.Run != nil {
+			c.Run = new(filled(*c.Run))
+		}
+		b.Reset()
+		if err := WriteJSON(&b, c); err != nil {
+			return err
+		}
+		text := before + indent + strings.ReplaceAll(strings.TrimSpace(b.String()), "\n", indent)
+		if before = ","; i == len(g.Cases)-1 {
+			text += "\n  ]\n}\n"
+		}
+		if _, err := io.WriteString(w, text); err != nil {
+			return fmt.Errorf("writing JSON: %w", err)
+		}
+	}
+	return nil
 }
 
 // headWord says the whole in a word.

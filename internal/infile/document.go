@@ -67,6 +67,10 @@ func JSON(text []byte, v any, known bool) error {
 	if err := UTF8(text); err != nil {
 		return err
 	}
+	// A decoder copies the text, which may be large. It is needed to say what is wrong.
+	if !known && json.Unmarshal(text, v) == nil {
+		return nil
+	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	if known {
 		d.DisallowUnknownFields()
