@@ -19,6 +19,7 @@ var plain = []struct{ check, kind, says string }{
 	{checks.Ownership, "", "A client changed a lock that was not its own."},
 	{checks.TTL, checker.NoTTL, "A lock was taken without an end: if its holder dies, nobody gets it again."},
 	{checks.TTL, "", "The lock asks for another lease than it was told to."},
+	{checks.Liveness, checker.Deadlock, "Callers waited for each other: each kept a lock that another wanted. The order in which they take locks is to blame."},
 	{checks.Liveness, "", "The lock was free, and nobody could get it."},
 	{checks.Answers, "", "The lock told a caller what was not so."},
 	{checks.Orphans, "", "A key was left behind, and kept others out."},

@@ -181,6 +181,9 @@ func (d *Ladder) step(p Pen, s step, y float64) {
 	start := y - 3
 	if sent := d.y(s.sent); s.sent > 0 && sent < y-d.row/2 {
 		start = sent
+		if slices.ContainsFunc(d.steps, func(n step) bool { return n.t == s.sent && n.from == serviceLane && n.to == "" }) {
+			start = min(sent+d.row, y) - 3 // below the words of a fault, which run across the lanes
+		}
 	}
 	// The ends keep off the bars on the lanes.
 	off := float64(11)

@@ -205,12 +205,18 @@ func (s *story) about(acq int) *checker.Acquisition {
 
 // calls adds the acquire, the release, and what the holder noticed.
 func (s *story) calls(a *checker.Acquisition) {
-	granted := "ok"
+	wanted, granted := "lease", "ok"
+	for _, other := range s.holds {
+		if other.Lock != a.Lock { // or the two would look like holders of one
+			wanted = a.Lock
+			s.asksFor(a, other.Lock)
+		}
+	}
 	if a.Fence != nil {
 		granted += ", fence " + strconv.FormatUint(*a.Fence, 10)
 	}
 	s.steps = append(s.steps,
-		step{t: a.Invoked, from: a.Client, to: serviceLane, words: "get lease"},
+		step{t: a.Invoked, from: a.Client, to: serviceLane, words: "get " + wanted},
 		step{t: a.Done, from: serviceLane, to: a.Client, words: granted, reply: true})
 	if a.ReleaseIndex >= 0 {
 		words := "release"
@@ -226,6 +232,16 @@ func (s *story) calls(a *checker.Acquisition) {
 		s.steps = append(s.steps, step{t: a.BeliefEnd, from: a.Client, words: "sees that its lease is over"})
 	case checker.EndCrash:
 		s.steps = append(s.steps, step{t: a.BeliefEnd, from: a.Client, words: "dies", alarm: true})
+	}
+}
+
+// asksFor adds the moment at which a holder first wanted another lock as well.
+func (s *story) asksFor(a *checker.Acquisition, lock string) {
+	for _, b := range s.facts.Acquisitions {
+		if b.Client == a.Client && b.Lock == lock && b.Invoked >= a.Done && b.Invoked < a.BeliefEnd {
+			s.steps = append(s.steps, step{t: b.Invoked, from: a.Client, words: "asks for " + lock})
+			return
+		}
 	}
 }
 

@@ -1,0 +1,56 @@
+package plots_test
+
+import (
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/reports/ladder"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// heights is a pen that notes how far down each text first stands.
+type heights map[string]float64
+
+func (heights) Line(ladder.Ink, float64, []float64, ladder.Point, ladder.Point) {}
+func (heights) Fill(ladder.Ink, ...ladder.Point)                                {}
+func (h heights) Say(t ladder.Text) {
+	if y, said := h[t.Says]; !said || t.Y < y {
+		h[t.Says] = t.Y
+	}
+}
+
+func ladderOf(t *testing.T, scenario, lock string) (reports.Run, heights) {
+	t.Helper()
+	r, h := campaign.Play(t.Context(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
+	l, ok := ladder.Of(checker.Gather(h), r.Checks)
+	if !ok {
+		t.Fatal("there is no story")
+	}
+	pen := heights{}
+	l.Draw(pen)
+	return r, pen
+}
+
+// TestADeadlockIsToldAsOne: it looks neither like a free lock nor like two holders of one.
+func TestADeadlockIsToldAsOne(t *testing.T) {
+	r, said := ladderOf(t, "opposite-orders", "watchdog")
+	if got := reports.Plainly(r); !strings.Contains(got, "waited for each other") {
+		t.Errorf("the headline is %q", got)
+	}
+	for _, want := range []string{"get orders", "get stock", "asks for stock", "asks for orders"} {
+		if said[want] == 0 {
+			t.Errorf("%q is not among %v", want, said)
+		}
+	}
+}
+
+func TestAWriteKeepsOffTheFaultThatDelaysIt(t *testing.T) {
+	_, said := ladderOf(t, "delayed-write", "basic")
+	if fault := said["delay: c1->resource slower by 1.2 TTL"]; fault == 0 || math.Abs(said["write"]-fault) < 9 {
+		t.Errorf("one is written over the other: %v", said)
+	}
+}
