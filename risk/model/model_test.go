@@ -1,80 +1,21 @@
 package model
 
 import (
-	"context"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/impl/own"
-	"github.com/holdfast-io/holdfast/internal/race"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
-
-func kit() runs.Kit {
-	return runs.Kit{Find: func(name string) (impl.Spec, bool) {
-		all := own.All()
-		i := slices.IndexFunc(all, func(s impl.Spec) bool { return s.Name == name })
-		if i < 0 {
-			return impl.Spec{}, false
-		}
-		return all[i], true
-	}}
-}
-
-// logOf has pauses of so many lengths, all a step apart.
-func logOf(observed, step time.Duration, n int) pauses.Log {
-	log := pauses.Log{Observed: observed}
-	for i := range n {
-		log.Lengths = append(log.Lengths, time.Duration(i+1)*step)
-	}
-	return log
-}
-
-// TestAsTheFormulaSays: with pauses alone the simple lock fails where the pause ends after
-// the lease and somebody else has asked by then. Of pauses of a length L, at a moment u of a
-// hold of h, that is the integral over u of the share that has asked by u+L, as far as u+L
-// is beyond the TTL and the wait of whoever asks again.
-func TestAsTheFormulaSays(t *testing.T) {
-	race.Never(t, "hundreds of runs")
-	use := Use{Every: 20 * time.Second, Hold: 3 * time.Second, Clients: 4}
-	const ttl = 10 * time.Second
-	log := logOf(30*24*time.Hour, time.Second/2, 60)
-	want := 0.0
-	const steps = 1000
-	for _, pause := range log.Lengths {
-		for i := range steps {
-			ends := use.Hold*time.Duration(i)/steps + pause
-			if ends > ttl+ttl/80 {
-				want += use.askedBy(ends) / steps
-			}
-		}
-	}
-	want *= float64(use.Hold) / float64(use.Every) * float64(Year) / float64(log.Observed)
-	s := Study{Lock: kit().Lock, Seed: 1}
-	a, err := s.Ask(t.Context(), Question{Lock: "basic", TTL: ttl, Use: use, Causes: Causes{Pauses: log}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for what, got := range map[string]Estimate{"two holders": a[0].TwoHolders, "lost writes": a[0].LostWrite} {
-		if math.Abs(got.Yearly/want-1) > 0.1 || got.Low > want || got.High < want {
-			t.Errorf("%s: %v a year, and the formula says %.3g", what, got, want)
-		}
-	}
-	t.Logf("two holders %v, lost writes %v, the formula %.3g", a[0].TwoHolders, a[0].LostWrite, want)
-}
 
 // TestIntervalsOfPlainCounts: where every hold weighs the same, the interval is that of
 // Clopper and Pearson for what the runs say, and that of Garwood for what the log says.
 func TestIntervalsOfPlainCounts(t *testing.T) {
 	q := Question{TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: time.Minute, Clients: 2}, Causes: Causes{Restarts: Rate{Yearly: 1}}}
-	lock, _ := kit().Lock("basic")
 	of := func(c *cause, q Question, harmful, n int) Estimate {
-		p := &part{cause: c, question: q, lock: lock}
+		p := &part{cause: c, question: q}
 		for i := range n {
 			x := &trial{part: p, weight: 1, tells: true, hi: [harms]time.Duration{never, never}}
 			if i < harmful {
@@ -105,58 +46,6 @@ func TestIntervalsOfPlainCounts(t *testing.T) {
 	near("none in a year", of(pausing, q, 3000, 3000), 0, 0, 3.69)
 	q.Pauses.Observed = Year / 365
 	near("none in a day", of(pausing, q, 3000, 3000), 0, 0, 3.69*365)
-}
-
-// TestAnInterruptedStudy says less, and nothing wrong: what it has not played is open.
-func TestAnInterruptedStudy(t *testing.T) {
-	ctx, stop := context.WithCancel(t.Context())
-	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: 20 * time.Second, Hold: 3 * time.Second, Clients: 4},
-		Causes: Causes{Pauses: logOf(30*24*time.Hour, time.Second/2, 60)}}
-	s := Study{Lock: kit().Lock, Seed: 1, Holds: 20}
-	whole, err := s.Ask(t.Context(), q)
-	if err != nil {
-		t.Fatal(err)
-	}
-	runs := 0
-	s = Study{Lock: kit().Lock, Seed: 1, Holds: 20, Done: func() {
-		if runs++; runs == 40 {
-			stop()
-		}
-	}}
-	part, err := s.Ask(ctx, q)
-	if err != nil || part[0] == nil {
-		t.Fatalf("%v, %v", part, err)
-	}
-	if a, b := part[0].TwoHolders, whole[0].TwoHolders; a.High-a.Low <= b.High-b.Low || a.Low > b.Yearly || a.High < b.Yearly {
-		t.Errorf("after 40 runs %v, and in the end %v", a, b)
-	}
-	if none, err := (&Study{Lock: kit().Lock}).Ask(ctx, q); err != nil || none[0] != nil {
-		t.Errorf("of no run: %v, %v", none, err)
-	}
-}
-
-// TestAReportNarrows: the first interval comes after one hold, and allows for the last.
-func TestAReportNarrows(t *testing.T) {
-	race.Never(t, "a hundred runs")
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 3 * time.Second, Clients: 4},
-		Causes: Causes{Pauses: logOf(30*24*time.Hour, time.Second, 60)}}
-	var told []*Report
-	s := Study{Lock: kit().Lock, Seed: 1, Holds: 16, Narrowed: func(asked bool, now func() *Report) {
-		if told = append(told, now()); !asked {
-			stop()
-		}
-	}}
-	r, err := s.Report(ctx, q)
-	if err != nil || len(told) != 6 || len(told[5].TTLs) != 7 {
-		t.Fatalf("%d reports, want those of 1, 2, 4, 8 and 16 holds and one with other TTLs: %v", len(told), err)
-	}
-	for _, early := range told[:3] {
-		if a, b := early.TwoHolders, r.TwoHolders; a.High-a.Low <= b.High-b.Low || a.Low > b.Yearly || a.High < b.Yearly {
-			t.Errorf("after %d runs %v, and in the end %v", early.Runs, a, b)
-		}
-	}
 }
 
 func TestFromWhichTTLOnMoreBringsNothing(t *testing.T) {

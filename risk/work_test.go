@@ -1,4 +1,4 @@
-package model
+package risk
 
 import (
 	"math"
@@ -23,14 +23,12 @@ func TestWorkAsTheFormulasSay(t *testing.T) {
 	observed, want := float64(len(w.Holds))*float64(w.Every), map[string]float64{}
 	for _, hold := range w.Holds {
 		if hold > q.TTL {
-			want["long work"] += q.Use.askedBy(hold) * float64(Year) / observed
+			want["long work"] += askedBy(q.Use, hold) * float64(Year) / observed
 		} else {
-			want["restarts"] += q.Use.askedBy(hold) * q.Restarts.Yearly * float64(hold) / observed
+			want["restarts"] += askedBy(q.Use, hold) * q.Restarts.Yearly * float64(hold) / observed
 		}
 	}
-	renewed := q
-	renewed.Lock, renewed.holds = "watchdog", 4
-	a, err := (&Study{Lock: kit().Lock, Seed: 1, Holds: 60}).Ask(t.Context(), q, renewed)
+	a, err := (&Study{Kit: kit(), Seed: 1, Holds: 60}).Ask(t.Context(), q)
 	if err != nil || len(a[0].Causes) != 3 {
 		t.Fatalf("%+v, %v", a, err)
 	}
@@ -41,7 +39,11 @@ func TestWorkAsTheFormulasSay(t *testing.T) {
 			t.Errorf("%s: they differ", row.Cause)
 		}
 	}
-	if row := a[1].Causes[0]; row.TwoHolders.High != 0 {
+	q.Lock = "watchdog"
+	if a, err = (&Study{Kit: kit(), Seed: 1, Holds: 4}).Ask(t.Context(), q); err != nil {
+		t.Fatal(err)
+	}
+	if row := a[0].Causes[0]; row.TwoHolders.High != 0 {
 		t.Errorf("a lease that is renewed: %+v", row)
 	}
 }

@@ -1,4 +1,4 @@
-package model
+package risk
 
 import (
 	"fmt"
@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -16,21 +18,31 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
+var checkOf = [...]string{TwoHolders: checks.Exclusion, LostWrite: checks.Updates}
+
+func nodesOf(lock impl.Spec) (cluster.Topology, int) {
+	if lock.Quorum {
+		return cluster.Independent, 5
+	}
+	return cluster.Single, 1
+}
+
 // plainly plays clients that do what they always do, for hours, with a fault every minute
 // at any time, and counts the minutes in which something went wrong. It knows nothing of
 // holds, weights and thresholds.
-func plainly(t *testing.T, q Question, c *cause, seed uint64, faults int) (bad [harms]int) {
+func plainly(t *testing.T, q Question, cause string, seed uint64, faults int) (bad [2]int) {
 	t.Helper()
 	lock, err := kit().Lock(q.Lock)
 	if err != nil {
 		t.Fatal(err)
 	}
+	topology, nodes := nodesOf(lock)
 	rng := rand.New(rand.NewPCG(seed, 99))
 	fixed := func(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
 	s := &scenarios.Scenario{
-		Name: "plainly", About: "A long time.", Clients: q.Use.Clients, Locks: []string{q.Lock}, Expect: anything,
-		Topology: map[string]cluster.Topology{scenarios.Default: c.topology(lock)},
-		Nodes:    map[cluster.Topology]int{cluster.Single: 1, cluster.Replicated: 2, cluster.Independent: voters},
+		Name: "plainly", About: "A long time.", Clients: q.Use.Clients, Locks: []string{q.Lock},
+		Topology: map[string]cluster.Topology{scenarios.Default: topology},
+		Nodes:    map[cluster.Topology]int{topology: nodes},
 		Length:   fixed(time.Duration(faults+1) * time.Minute), Final: scenarios.Final{Wait: nemesis.TTLs(2)},
 		Workload: scenarios.Workload{
 			Kind: scenarios.Update, Resource: scenarios.Plain, Hold: fixed(q.Use.Hold), Retry: nemesis.TTLs(0.025),
@@ -39,21 +51,22 @@ func plainly(t *testing.T, q Question, c *cause, seed uint64, faults int) (bad [
 		},
 	}
 	for i := range faults {
-		r := Rate{}
-		if c.rate != nil {
-			r = *c.rate(&q.Causes)
-		} else {
-			r.Size = q.Pauses.Lengths[rng.IntN(len(q.Pauses.Lengths))]
+		var f nemesis.Fault
+		var lasts time.Duration
+		if cause == "pauses" {
+			lasts = q.Pauses.Lengths[rng.IntN(len(q.Pauses.Lengths))]
 		}
-		f, lasts := c.fault(nodeName(rng.IntN(nodesOf(lock))), r)
+		node := []string{fmt.Sprintf("n%d", 1+rng.IntN(nodes))}
 		client := fmt.Sprintf("c%d", 1+rng.IntN(q.Use.Clients))
-		switch x := f.(type) {
-		case nemesis.Pause:
-			x.Client, f = client, x
-		case nemesis.Cut:
-			x.From, f = []string{client}, x
-		case nemesis.Clock: // put right before the next one
-			lasts = 40 * time.Second
+		switch cause {
+		case "pauses":
+			f = nemesis.Pause{Client: client}
+		case "restarts":
+			f, lasts = nemesis.Kill{Node: node, Data: cluster.Lose}, q.Restarts.Size
+		case "clock-steps": // put right before the next one
+			f, lasts = nemesis.Clock{Node: node, Jump: fixed(q.Clocks.Size)}, 40*time.Second
+		case "partitions":
+			f, lasts = nemesis.Cut{From: []string{client}, To: []string{"nodes"}, Direction: nemesis.Both, Mode: cluster.Drop}, q.Partitions.Size
 		}
 		at := time.Duration(i+1)*time.Minute + time.Duration(rng.Float64()*float64(10*time.Second))
 		s.Nemesis = append(s.Nemesis, nemesis.Step{When: nemesis.Trigger{At: fixed(at)}, Fault: f, For: fixed(lasts)})
@@ -97,33 +110,31 @@ func TestAgainstBruteForce(t *testing.T) {
 	all.Pauses.Observed = time.Duration(len(all.Pauses.Lengths)*use.Clients) * time.Minute
 	for _, name := range locks {
 		lock, _ := kit().Lock(name)
-		for _, c := range causes {
+		for _, cause := range []string{"pauses", "restarts", "clock-steps", "partitions"} {
 			q := Question{Lock: name, TTL: 3 * time.Second, Use: use, Resource: scenarios.Plain}
-			nodes := float64(nodesOf(lock))
+			_, nodes := nodesOf(lock)
 			q.Pauses = pauses.Log{Observed: Year}
-			switch c.name {
+			switch cause {
 			case "pauses":
 				q.Pauses = all.Pauses
 			case "restarts":
-				q.Restarts = Rate{all.Restarts.Yearly / nodes, all.Restarts.Size, ""}
+				q.Restarts = Rate{Yearly: all.Restarts.Yearly / float64(nodes), Size: all.Restarts.Size}
 			case "clock-steps":
-				q.Clocks = Rate{all.Clocks.Yearly / nodes, all.Clocks.Size, ""}
+				q.Clocks = Rate{Yearly: all.Clocks.Yearly / float64(nodes), Size: all.Clocks.Size}
 			case "partitions":
 				q.Partitions = all.Partitions
 				if lock.Promises.RenewsItself == "yes" { // others are not held for so long
 					q.Use.Every, q.Use.Hold = 15*time.Second, 6*time.Second
 				}
-			default:
-				continue
 			}
-			s := Study{Lock: kit().Lock, Seed: 7, Holds: holds}
+			s := Study{Kit: kit(), Seed: 7, Holds: holds}
 			answers, err := s.Ask(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
 			}
-			var bad [harms]int
+			var bad [2]int
 			for seed := range played {
-				for h, n := range plainly(t, q, c, uint64(seed)+1, faults) {
+				for h, n := range plainly(t, q, cause, uint64(seed)+1, faults) {
 					bad[h] += n
 				}
 			}
@@ -133,9 +144,9 @@ func TestAgainstBruteForce(t *testing.T) {
 				// Three standard deviations of the count, and of no harm what may be missed.
 				off := 3*math.Sqrt(share*(1-share)/n) + 4/n
 				ok := e.Low/minutes <= share+off && e.High/minutes >= share-off
-				t.Logf("%-10s %-12s %-12s %5.1f %% by brute force, estimated %5.1f (%.1f to %.1f)", name, c.name, checkOf[h], 100*share, 100*e.Yearly/minutes, 100*e.Low/minutes, 100*e.High/minutes)
+				t.Logf("%-10s %-12s %-12s %5.1f %% by brute force, estimated %5.1f (%.1f to %.1f)", name, cause, checkOf[h], 100*share, 100*e.Yearly/minutes, 100*e.Low/minutes, 100*e.High/minutes)
 				if !ok {
-					t.Errorf("%s, %s: they differ", name, c.name)
+					t.Errorf("%s, %s: they differ", name, cause)
 				}
 			}
 		}
