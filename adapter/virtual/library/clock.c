@@ -7,7 +7,7 @@
 int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (!virtual() || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID)
 		return told(KERNEL(SYS_clock_gettime, clock, t));
-	if (turns()) spins();
+	if (turns()) spins(AT_MEMORY);
 	*t = timespec_of(now);
 	return 0;
 }

@@ -33,7 +33,7 @@ static long polls(void *arg) {
 
 int ppoll(struct pollfd *of, nfds_t n, const struct timespec *t, const sigset_t *mask) {
 	if (!turns()) return told(KERNEL(SYS_ppoll, of, n, t, mask, 8));
-	spins();
+	spins(AT_DESCRIPTORS);
 	return told(await(t ? after(t, 1) : NEVER, polls, &(struct polled){of, n}));
 }
 
@@ -53,7 +53,7 @@ static long epolls(void *arg) {
 
 int epoll_pwait2(int fd, struct epoll_event *to, int most, const struct timespec *t, const sigset_t *mask) {
 	if (!turns()) return told(-ENOSYS); // as on older kernels: callers take epoll_pwait then
-	spins();
+	spins(AT_DESCRIPTORS);
 	return told(await_readable(fd, t ? after(t, 1) : NEVER, epolls, &(struct epolled){fd, most, to}));
 }
 
@@ -84,7 +84,7 @@ int pselect(int n, fd_set *r, fd_set *w, fd_set *e, const struct timespec *t, co
 		struct timespec left = t ? *t : at_once;
 		return told(KERNEL(SYS_pselect6, n, r, w, e, t ? &left : 0, 0));
 	}
-	spins();
+	spins(AT_DESCRIPTORS);
 	long found = await(t ? after(t, 1) : NEVER, selects, &s);
 	for (int i = 0; i < 3 && found >= 0; i++)
 		if (s.of[i]) *s.of[i] = s.found[i];

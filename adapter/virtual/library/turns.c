@@ -135,8 +135,8 @@ long ready_never(void *nothing) { return 0; }
 
 // A thread that waits by looking, at a clock or at a socket, would look for ever. The
 // first looks are free: a start of the JVM has a hundred thousand.
-void spins(void) {
-	if (++spun > 1000000) await(now + 1000, ready_never, 0);
+void spins(enum look look) {
+	if ((spun += look) > 1000000) await(now + 1000, ready_never, 0);
 }
 
 static long woken(void *t) { return ((struct thread *)t)->woken; }
@@ -237,7 +237,7 @@ int pthread_join(pthread_t id, void **result) {
 
 int sched_yield(void) {
 	if (!turns()) return told(KERNEL(SYS_sched_yield));
-	spins();
+	spins(AT_MEMORY);
 	await(NEVER, ready_now, 0);
 	return 0;
 }

@@ -77,7 +77,9 @@ enum { ALL = 1 << 30 };
 int wake(const void *what, int most);
 
 // spins is called by what a thread may do again and again to wait: time has to go on then.
-void spins(void);
+// A look counts by what it costs. Netty polls through the last microseconds before a timer.
+enum look { AT_MEMORY = 1, AT_DESCRIPTORS = 2000 };
+void spins(enum look look);
 
 // seeded fills a buffer with random bytes that the seed decides; reseed sets the seed.
 void seeded(void *buffer, unsigned long size);

@@ -1,0 +1,23 @@
+package virtual
+
+import (
+	"strconv"
+	"testing"
+)
+
+// TestPollingLetsTimeGoOn: an event loop whose next timer is too near to sleep for polls until
+// then. With many threads each poll is dear.
+func TestPollingLetsTimeGoOn(t *testing.T) {
+	h := play(t, Program{Args: []string{"python3", "-c", `import select, time
+loop, polls, due = select.epoll(), 0, time.monotonic_ns() + 5000
+while time.monotonic_ns() < due:
+    loop.poll(0)
+    polls += 1
+print(polls, flush=True)`}})
+	if len(h.lines) != 1 {
+		t.Fatalf("%+v", h)
+	}
+	if polls, err := strconv.Atoi(h.lines[0]); err != nil || polls > 10_000 {
+		t.Errorf("five microseconds took %s polls", h.lines[0])
+	}
+}
