@@ -199,6 +199,7 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 		return
 	}
 	n.scripts[name], n.wrote, n.allowOOM = source, false, s.flags.has(allowOOM)
+	n.fallsBack(source, keys, argv)
 	n.runScript(peer, s, keys, argv, readOnly)
 	n.use(n.session.db) // whatever it has selected
 }

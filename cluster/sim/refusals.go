@@ -71,7 +71,7 @@ func (n *node) mood() int {
 func (n *node) look(name string, args []string, nested bool) (c shape, problem string) {
 	c, known := find(name, args)
 	if !known {
-		if what, later := fromLater(name, args); later {
+		if what, later := fromLater(name, args); later && !n.probed(what, args) {
 			return c, n.world.cannot(what)
 		}
 	}

@@ -190,7 +190,7 @@ func (n *node) set(peer *asker, args []string) {
 	key, value := args[1], args[2]
 	o, ok := parseSetOptions(args[3:], false)
 	if !ok {
-		if what, later := fromLater("SET", args); later {
+		if what, later := fromLater("SET", args); later && !n.probed(what, args) {
 			n.unsimulated(peer, what)
 			return
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -50,10 +51,47 @@ func fromLater(name string, args []string) (what string, yes bool) {
 	return name, newer[name] || strings.Contains(name, ".") && shapes[name].arity == 0
 }
 
+// probe is a compare-and-delete or compare-and-set of a later server. Some locks try it, and on
+// the error of an older server do the same with a script, as Spring Integration's does.
+type probe struct{ what, key, token string }
+
+// standIns are what a script calls that takes the place of a probe.
+var standIns = map[string]*regexp.Regexp{
+	"DELEX":    regexp.MustCompile(`(?i)['"](del|unlink)['"]`),
+	"SET IFEQ": regexp.MustCompile(`(?i)['"](set|p?expire)['"]`),
+}
+
+// probed says whether a request may be a probe, and so gets the error of Redis 7.0. It counts as
+// not simulated until a script has taken its place.
+func (n *node) probed(what string, args []string) bool {
+	at := slices.IndexFunc(args, func(arg string) bool { return strings.EqualFold(arg, "IFEQ") })
+	if standIns[what] == nil || n.session == nil || at < 2 || at == len(args)-1 {
+		return false
+	}
+	n.world.cannot(what)
+	n.session.probe = &probe{what: what, key: args[1], token: args[at+1]}
+	return true
+}
+
+// fallsBack notes a script that does what its connection has just probed for.
+func (n *node) fallsBack(source string, keys, argv []string) {
+	p := n.session.probe
+	n.session.probe = nil
+	if p == nil || !slices.Contains(keys, p.key) || !slices.Contains(argv, p.token) || !standIns[p.what].MatchString(source) {
+		return
+	}
+	w := n.world
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !slices.Contains(w.spared, p.what) {
+		w.spared = append(w.spared, p.what)
+	}
+}
+
 // Unsimulated is what clients asked for and the simulator does not know, ten at
 // most, in the order of first use. What became of a run after that proves nothing.
 func (w *World) Unsimulated() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Clone(w.unknown)
+	return slices.DeleteFunc(slices.Clone(w.unknown), func(what string) bool { return slices.Contains(w.spared, what) })
 }

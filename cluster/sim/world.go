@@ -85,6 +85,7 @@ type World struct {
 	hashes   cluster.Hashes
 	others   []string // keys of clients that the trace does not show
 	unknown  []string // what clients asked for and is not simulated
+	spared   []string // those of them that the lock does without
 	closed   bool
 }
 
