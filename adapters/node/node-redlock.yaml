@@ -3,4 +3,5 @@ about: node-redlock over ioredis, a client for each of the independent nodes, as
 command: node node_redlock.js
 abilities: [extend, until]
 quorum: true
+drift: 0.01
 warm_up: true

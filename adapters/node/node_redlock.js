@@ -9,12 +9,12 @@ serve(class {
     this.name = name
     this.ttl = ttl
     this.clients = nodes.map(node => new Redis(node).on('error', () => {})) // ioredis connects again by itself
+    this.redlock = new Redlock(this.clients).on('clientError', () => { this.unanswered = true })
   }
 
   acquire (patience) {
-    const retries = { retryCount: Math.floor(patience / 200), retryDelay: 200, retryJitter: 50 }
-    const redlock = new Redlock(this.clients, retries).on('clientError', () => { this.unanswered = true })
-    return redlock.lock(this.name, this.ttl)
+    const retryCount = Math.max(1, Math.floor(patience / this.redlock.retryDelay)) // 0 would mean the default
+    return this.redlock.lockWithOptions(this.name, this.ttl, { retryCount })
   }
 
   extend (lease, ttl) {

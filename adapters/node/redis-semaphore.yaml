@@ -1,0 +1,6 @@
+about: redis-semaphore's Semaphore with two permits, which refresh themselves and tell of a loss
+command: node redis_semaphore.js 2
+abilities: [renews, lost]
+permits: 2
+silent_release: true
+warm_up: true

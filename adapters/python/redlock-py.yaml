@@ -1,0 +1,8 @@
+about: redlock-py on independent nodes, asked again while its caller has patience
+command: python3 redlock_py.py
+env: {PYTHONPATH: lib}
+abilities: [until]
+quorum: true
+drift: 0.01
+silent_release: true
+warm_up: true
