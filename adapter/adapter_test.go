@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -102,10 +103,13 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 
 func TestFiles(t *testing.T) {
 	for text, word := range map[string]string{
-		"about: x\n":                         "command is missing",
-		"command: x\ncolour: red\n":          "colour",
-		"command: x\nabilities: [extends]\n": "there is no \"extends\"",
-		"command: {a: b}\n":                  "command",
+		"about: x\n":                              "command is missing",
+		"command: x\ncolour: red\n":               "colour",
+		"command: x\nabilities: [extends]\n":      "there is no \"extends\"",
+		"command: x\npermits: 99\n":               "from 1 to 8",
+		"command: x\npermits: 2\nreaders: true\n": "not both",
+		"command: x\ndrift: .nan\n":               "a share of the TTL",
+		"command: {a: b}\n":                       "command",
 	} {
 		path := filepath.Join(t.TempDir(), "mine.yaml")
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -117,5 +121,28 @@ func TestFiles(t *testing.T) {
 	}
 	if _, err := adapter.Load("missing.yaml"); err == nil {
 		t.Error("a file that is not there was read")
+	}
+}
+
+// TestEachClientStartsOnce for all runs, with randomness of its own.
+func TestEachClientStartsOnce(t *testing.T) {
+	path := file(t, `read -r drawn </dev/urandom; printf '%s\n' "$drawn" >>starts`+"\n"+server("acquire) echo $n no;;"))
+	if first, second := play(t, path), play(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {
+		t.Errorf("%s and %s: %s", first.HistorySHA256, second.HistorySHA256, first.Error)
+	}
+	text, err := os.ReadFile(filepath.Join(filepath.Dir(path), "starts"))
+	starts := slices.Sorted(strings.Lines(string(text)))
+	if all, different := len(starts), len(slices.Compact(starts)); err != nil || all != 5 || different != 5 {
+		t.Errorf("five clients started %d times, and drew %d different lines: %v", all, different, err)
+	}
+}
+
+func TestAWarmUpNeedsClose(t *testing.T) {
+	path := file(t, server("acquire) echo $n no;;\nclose) echo $n unsupported;;"))
+	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if r := play(t, path); !strings.Contains(r.Error, "in its warm-up: it could not close the lock") {
+		t.Errorf("the error is %q", r.Error)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -59,4 +61,18 @@ func TestSleepsTakeNoTime(t *testing.T) {
 		t.Errorf("%+v", h)
 	}
 	t.Log(time.Since(began))
+}
+
+func TestTimersAndTimeOutsOfSockets(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "waits")
+	if out, err := exec.Command("cc", "-o", program, "testdata/waits.c").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	h := play(t, Program{Args: []string{program}, Dial: func(context.Context, string) (net.Conn, error) {
+		silent, _ := net.Pipe()
+		return silent, nil
+	}})
+	if got := strings.Join(h.lines, ", "); got != "rang at 20, connected, gave up at 45, rang 3 times" {
+		t.Errorf("%s: %v", got, h.err)
+	}
 }

@@ -39,18 +39,28 @@ static struct pair {
 	int type;
 } pairs[PAIRS];
 static unsigned paired;
-static uint64_t lines_then[LINES];
+static uint64_t line_inodes[LINES];
 
+// inode of a socket; 0 for anything else.
 static uint64_t inode(int fd) {
 	struct stat s = {0};
 	KERNEL(SYS_fstat, fd, &s);
-	return s.st_ino;
+	return S_ISSOCK(s.st_mode) ? s.st_ino : 0;
 }
 
-void note_lines(void) {
-	const int fds[LINES] = {simulator, 0, 2};
-	for (int i = 0; i < LINES; i++) lines_then[i] = inode(fds[i]);
+void note_lines(const int lines[LINES]) {
+	for (int i = 0; i < LINES; i++) line_inodes[i] = inode(lines[i]);
 }
+
+// line_of is the number of a line, or -1.
+static int line_of(int fd) {
+	uint64_t its = inode(fd);
+	for (int i = 0; its && i < LINES; i++)
+		if (line_inodes[i] == its) return i;
+	return -1;
+}
+
+int is_line(int fd) { return line_of(fd) >= 0; }
 
 int socketpair(int domain, int type, int protocol, int two[2]) {
 	long r = KERNEL(SYS_socketpair, domain, type, protocol, two);
@@ -85,8 +95,7 @@ static int is_empty(int fd) {
 }
 
 static enum kind of_socket(int fd, struct descriptor *d) {
-	for (d->end = 0; d->end < LINES; d->end++)
-		if (lines_then[d->end] == d->object) return LINE;
+	if ((d->end = line_of(fd)) >= 0) return LINE;
 	for (struct pair *p = pairs; p < pairs + PAIRS; p++)
 		for (d->end = 0; d->end < 2; d->end++) {
 			if (p->end[d->end] != d->object) continue;
@@ -199,6 +208,7 @@ static void renew(int fd) {
 }
 
 void renew_descriptors(const int lines[LINES]) {
+	note_lines(lines);
 	for (int fd = 0; fd < used; fd++)
 		if (all[fd].kind == LINE) replace(fd, lines[all[fd].end]);
 	for (int i = 0; i < LINES; i++) KERNEL(SYS_close, lines[i]);

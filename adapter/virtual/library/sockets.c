@@ -11,13 +11,11 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-// ours are the descriptors at whose other end is the simulator: those of connections, with
-// the family that the program has asked for, and the three that every program begins with.
-enum { MOST = 65536, STANDARD = 1 };
-static unsigned char ours[MOST] = {STANDARD, STANDARD, STANDARD};
+// ours are the descriptors of connections, with the family that the program has asked for.
+enum { MOST = 65536 };
+static unsigned char ours[MOST];
 
-static int is_ours(int fd) { return virtual() && fd >= 0 && fd < MOST && ours[fd]; }
-static int is_connection(int fd) { return is_ours(fd) && ours[fd] != STANDARD; }
+static int is_connection(int fd) { return virtual() && fd >= 0 && fd < MOST && ours[fd]; }
 
 static const struct timespec at_once;
 
@@ -98,7 +96,8 @@ int select(int n, fd_set *r, fd_set *w, fd_set *e, struct timeval *t) {
 
 // blocks says that a call on one of our descriptors would wait in the kernel.
 static int blocks(int fd, int flags) {
-	return turns() && (is_ours(fd) || is_timer(fd)) && !(flags & MSG_DONTWAIT) && !(KERNEL(SYS_fcntl, fd, F_GETFL) & O_NONBLOCK);
+	return turns() && (is_connection(fd) || is_timer(fd) || is_line(fd)) && !(flags & MSG_DONTWAIT) &&
+	       !(KERNEL(SYS_fcntl, fd, F_GETFL) & O_NONBLOCK);
 }
 
 // readable waits where a read would. It is 0 if the socket's own time-out came first.
@@ -150,7 +149,7 @@ static ssize_t sent(int fd, const char *from, size_t n, int flags) {
 }
 
 ssize_t write(int fd, const void *from, size_t n) {
-	return is_ours(fd) && blocks(fd, 0) ? sent(fd, from, n, 0) : told(KERNEL(SYS_write, fd, from, n));
+	return blocks(fd, 0) ? sent(fd, from, n, 0) : told(KERNEL(SYS_write, fd, from, n));
 }
 ssize_t send(int fd, const void *from, size_t n, int flags) { return sent(fd, from, n, flags); }
 
@@ -226,8 +225,8 @@ int getsockopt(int fd, int level, int name, void *value, socklen_t *len) {
 // A fork of the program that is about to start another one closes what it does not need,
 // and may share its memory with this one.
 int close(int fd) {
-	if ((is_ours(fd) || is_random(fd) || is_timer(fd)) && KERNEL(SYS_getpid) == process) {
-		if (is_ours(fd)) ours[fd] = 0;
+	if ((is_connection(fd) || is_random(fd) || is_timer(fd)) && KERNEL(SYS_getpid) == process) {
+		if (is_connection(fd)) ours[fd] = 0;
 		forget_random(fd);
 		forget_timer(fd);
 	}

@@ -93,9 +93,10 @@ void forget_random(int fd), forget_timer(int fd);
 int64_t ring_timers(void);
 
 // Three lines lead to the simulator: the library's, standard input and output, and the error
-// output. note_lines is called before the program can move them.
+// output. is_line knows them wherever the program has moved them since note_lines.
 enum { LINES = 3 };
-void note_lines(void);
+void note_lines(const int lines[LINES]);
+int is_line(int fd);
 
 // list_descriptors says whether renew_descriptors can give a copy its own.
 int list_descriptors(void);
