@@ -2,7 +2,7 @@
 # Makes all that a release has, in ./dist, of the commit that is checked out: archives,
 # a bill of materials, a Debian package, a Homebrew formula, checksums and, where a Docker
 # engine answers, the container image. The same commit gives the same bytes, as long as
-# Go, git and dpkg-deb are the same.
+# Go, gcc, git and dpkg-deb are the same.
 #
 #   scripts/release.sh                                      all of it
 #   TARGETS="linux/amd64" GOFLAGS=-tags=small scripts/release.sh      a quick trial
@@ -34,9 +34,28 @@ program() { # OS/ARCH: where its program is
 	echo "$build/${1%/*}_${1#*/}/holdfast$([ "${1%/*}" != windows ] || echo .exe)"
 }
 
+# Programs for Linux bring the library for virtual time, for machines without a C compiler. An
+# overlay shows it to the go command, so that this folder stays as it is.
+library=$PWD/adapter/virtual/library
+overlay() { # OS/ARCH
+	echo "$build/${1%/*}_${1#*/}.json"
+}
+for t in $targets; do
+	echo '{}' >"$(overlay "$t")"
+	case $t in
+	linux/amd64) cc=x86_64-linux-gnu-gcc ;;
+	linux/arm64) cc=aarch64-linux-gnu-gcc ;;
+	*) continue ;;
+	esac
+	command -v $cc >/dev/null || fail "$t needs $cc: apt-get install crossbuild-essential-${t#*/}"
+	# shellcheck disable=SC2046 # a list of words
+	(cd "$library" && $cc -o "$build/${t#*/}.so" ./*.c $(cat flags))
+	printf '{"Replace": {"%s": "%s"}}\n' "$library/released.so" "$build/${t#*/}.so" >"$(overlay "$t")"
+done
+
 for t in $targets; do
 	say "$t"
-	CGO_ENABLED=0 GOOS=${t%/*} GOARCH=${t#*/} go build -trimpath -buildvcs=true -ldflags '-s -w' -o "$(program "$t")" ./cmd/holdfast
+	CGO_ENABLED=0 GOOS=${t%/*} GOARCH=${t#*/} go build -trimpath -buildvcs=true -overlay "$(overlay "$t")" -ldflags '-s -w' -o "$(program "$t")" ./cmd/holdfast
 	ending=tar.gz
 	[ "${t%/*}" != windows ] || ending=zip
 	git archive --prefix=holdfast/ --add-file="$(program "$t")" -o "dist/holdfast_${t%/*}_${t#*/}.$ending" HEAD LICENSE README.md CHANGELOG.md
@@ -108,7 +127,8 @@ fi
 
 if docker version --format '{{.Server.Version}}' >/dev/null 2>&1; then
 	say "the container image"
-	docker build -q -f deploy/image/Dockerfile ${BASE:+--build-arg "BASE=$BASE"} -t "holdfast:${version#v}" "$build"
+	docker build -q --network host -f deploy/image/Dockerfile --build-arg "TARGETARCH=$(docker version --format '{{.Server.Arch}}')" \
+		${BASE:+--build-arg "BASE=$BASE"} -t "holdfast:${version#v}" "$build"
 else
 	say "no container image: no Docker engine answers"
 fi

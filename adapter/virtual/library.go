@@ -18,6 +18,9 @@ import (
 //go:embed library
 var sources embed.FS
 
+//go:embed library/flags
+var flags string
+
 // ErrUnable says that programs cannot be held to virtual time here, or that one cannot.
 // What to do follows.
 var ErrUnable = errors.New("no virtual time for this program")
@@ -29,19 +32,23 @@ func unable(format string, args ...any) error {
 // What lies in the library's folder: the library itself, and what node has to be told
 // beside it, since its randomness does not come from the C library alone.
 const (
-	turns = "turns.so"
-	node  = "node.js"
+	turns    = "turns.so"
+	node     = "node.js"
+	released = "released.so"
 )
 
 // library gives the folder of the library that programs are started with. It is compiled
 // when it is first needed and kept in the user's cache folder.
 var library = sync.OnceValues(func() (string, error) {
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
-		return "", unable("that needs Linux on x86-64 or arm64, and this is %s on %s", runtime.GOOS, runtime.GOARCH)
+		return "", fmt.Errorf("%w: that needs Linux on x86-64 or arm64, and this is %s on %s; holdfast's container image plays it (docs/adapters.md)", ErrUnable, runtime.GOOS, runtime.GOARCH)
 	}
 	cache, err := os.UserCacheDir()
+	if err == nil {
+		err = os.MkdirAll(filepath.Join(cache, "holdfast"), 0o755)
+	}
 	if err != nil {
-		return "", unable("no folder to keep a library in (%v)", err)
+		return "", unable("there is no folder to keep a library in (%v): name one in XDG_CACHE_HOME", err)
 	}
 	return compiled(filepath.Join(cache, "holdfast", "virtual"))
 })
@@ -58,10 +65,6 @@ func compiled(among string) (string, error) {
 	if there() {
 		return dir, nil
 	}
-	cc, err := compiler()
-	if err != nil {
-		return "", err
-	}
 	if err := os.MkdirAll(among, 0o755); err != nil {
 		return "", fmt.Errorf("make the library for virtual time: %w", err)
 	}
@@ -70,7 +73,7 @@ func compiled(among string) (string, error) {
 		return "", fmt.Errorf("make the library for virtual time: %w", err)
 	}
 	defer os.RemoveAll(work)
-	if err := compile(cc, work); err != nil {
+	if err := compile(work); err != nil {
 		return "", err
 	}
 	// Whoever makes the same beside us may have been first.
@@ -93,8 +96,9 @@ func sumOfSources() (sum [sha256.Size]byte, err error) {
 	return [sha256.Size]byte(all.Sum(nil)), err
 }
 
-// compile writes the sources into a folder, and the library beside them.
-func compile(cc, dir string) error {
+// compile writes the sources into a folder, and the library beside them. A released program
+// brings one along (scripts/release.sh), for where none can be made for this machine's C library.
+func compile(dir string) error {
 	files, err := fs.Sub(sources, "library")
 	if err != nil {
 		return err
@@ -102,15 +106,26 @@ func compile(cc, dir string) error {
 	if err := os.CopyFS(dir, files); err != nil {
 		return fmt.Errorf("make the library for virtual time: %w", err)
 	}
+	if err := runCompiler(dir); err != nil && os.Rename(filepath.Join(dir, released), filepath.Join(dir, turns)) != nil {
+		return err
+	}
+	return os.Chmod(dir, 0o755) // for whoever shares the folder
+}
+
+func runCompiler(dir string) error {
+	cc, err := compiler()
+	if err != nil {
+		return err
+	}
 	names, err := filepath.Glob(filepath.Join(dir, "*.c"))
 	if err != nil {
 		return err
 	}
-	args := slices.Concat([]string{"-shared", "-fPIC", "-O2", "-U_FORTIFY_SOURCE", "-Wl,-z,now", "-o", filepath.Join(dir, turns)}, names, []string{"-ldl", "-pthread"})
+	args := slices.Concat([]string{"-o", filepath.Join(dir, turns)}, names, strings.Fields(flags))
 	if out, err := exec.Command(cc, args...).CombinedOutput(); err != nil {
 		return unable("%s could not compile the library for it (%v): %s", cc, err, strings.TrimSpace(string(out)))
 	}
-	return os.Chmod(dir, 0o755) // for whoever shares the folder
+	return nil
 }
 
 func compiler() (string, error) {

@@ -1,10 +1,14 @@
 # The container image of a release. scripts/release.sh builds it from the programs that it
 # has made: the folder given to docker has linux_amd64/holdfast and linux_arm64/holdfast.
-# The shell of the base is for jobs such as those of deploy/kubernetes.
-ARG BASE=alpine:3.22
+# Virtual time needs glibc; with the runtimes, locks in other languages play in it on any host.
+ARG BASE=debian:bookworm-slim
 FROM ${BASE}
-ARG TARGETOS=linux
-ARG TARGETARCH=amd64
-COPY ${TARGETOS}_${TARGETARCH}/holdfast /usr/local/bin/holdfast
+RUN apt-get update && apt-get install -y --no-install-recommends \
+      python3 nodejs default-jre-headless ruby redis-server libfaketime \
+ && rm -rf /var/lib/apt/lists/*
+ARG TARGETARCH
+COPY linux_${TARGETARCH}/holdfast /usr/local/bin/holdfast
+# Whichever user it is run as.
+ENV XDG_CACHE_HOME=/tmp/cache
 WORKDIR /work
 ENTRYPOINT ["/usr/local/bin/holdfast"]
