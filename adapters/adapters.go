@@ -1,51 +1,122 @@
 // Package adapters has the programs through which locks in other languages are played, one for
-// each library, in the folder of its language. Each is also what a new adapter begins with.
+// each library, in the folder of its language. One of each language is also what a new adapter
+// begins with; the folder start has its tests.
 //
 // Nothing here runs them: that is package adapter.
 package adapters
 
 import (
 	"embed"
-	"fmt"
 	"path"
+	"regexp"
 	"strings"
+	"text/template"
 )
 
-//go:embed python/*.py python/*.yaml node/*.js node/*.yaml java/*.java java/*.yaml
+//go:embed start python/*.py python/*.yaml node/*.js node/*.yaml java/*.java java/*.yaml java/pom.xml ruby
 var files embed.FS
 
 // Language is one in which an adapter can be begun.
 type Language struct {
 	Name string
-	// Install gets the libraries of the adapter that it begins with.
+	// Install gets the libraries of the adapter that it begins with, and compiles it.
 	Install string
 
-	file, program string // of that adapter
+	// That adapter: its file, its program, and the loop that all of the language share.
+	file, program, loop string
+	// Templates of what a new one calls its program, how that is started, and the same of its test.
+	its, command, test, runTest string
 }
 
 // Languages lists them.
 func Languages() []Language {
-	return []Language{
-		{"java", "export CLASSPATH='lib/*'    # the folder with redisson.jar and what it needs", "redisson.yaml", "RedissonLock.java"},
-		{"node", "npm install ioredis redlock", "node-redlock.yaml", "node_redlock.js"},
-		{"python", "pip install redis", "redis-py.yaml", "redis_py.py"},
-	}
+	return []Language{{
+		Name: "java", Install: "mvn -q dependency:copy-dependencies test-compile",
+		file: "redisson.yaml", program: "RedissonLock.java", loop: "HoldfastAdapter.java",
+		its:     "src/test/java/{{.Class}}Adapter.java",
+		command: "java -XX:TieredStopAtLevel=1 -cp target/test-classes:target/classes:target/dependency/* {{.Class}}Adapter",
+		test:    "src/test/java/{{.Class}}HoldfastTest.java", runTest: "mvn -q dependency:copy-dependencies test",
+	}, {
+		// The ending is the one that a package of ES modules takes too.
+		Name: "node", Install: "npm install ioredis redlock@4",
+		file: "node-redlock.yaml", program: "node_redlock.js", loop: "holdfast_adapter.js",
+		its: "{{.Word}}_adapter.cjs", command: "node {{.Word}}_adapter.cjs",
+		test: "{{.Word}}_holdfast.test.cjs", runTest: "node --test {{.Word}}_holdfast.test.cjs",
+	}, {
+		Name: "python", Install: "pip install redis pytest",
+		file: "redis-py.yaml", program: "redis_py.py", loop: "holdfast_adapter.py",
+		its: "{{.Word}}_adapter.py", command: "python3 {{.Word}}_adapter.py",
+		test: "test_{{.Word}}_holdfast.py", runTest: "pytest test_{{.Word}}_holdfast.py",
+	}, {
+		Name: "ruby", Install: "gem install redis",
+		file: "ruby-redis.yaml", program: "ruby_redis.rb",
+		its: "{{.Word}}_adapter.rb", command: "ruby {{.Word}}_adapter.rb",
+		test: "{{.Word}}_holdfast_test.rb", runTest: "ruby {{.Word}}_holdfast_test.rb",
+	}}
 }
 
-// Begin gives the files of a new adapter by their names: the lock's file and its program.
-func (l Language) Begin(name string) (map[string][]byte, error) {
-	file, err := files.ReadFile(path.Join(l.Name, l.file))
+// Start is a new adapter.
+type Start struct {
+	Files []File
+	// Test is the command that runs its test.
+	Test string
+}
+
+// File is one of a new adapter.
+type File struct {
+	Path, About, Text string
+	// Shared says that a project has one for all its locks: one that is there stays.
+	Shared bool
+}
+
+// names are what templates know.
+type names struct{ Name, Word, Class, Gate, Redisson string }
+
+var (
+	redissonVersion = regexp.MustCompile(`redisson</artifactId>\s*<version>(.*)<`)
+	// ofThisFolder are the lines of a kept lock's file that a new one has otherwise.
+	ofThisFolder = regexp.MustCompile(`(?m)^(#|about:|command:|env:).*\n`)
+)
+
+// Begin gives a new adapter. A name has letters, digits, - and _.
+func (l Language) Begin(name string) Start {
+	n := names{
+		Name: name, Word: strings.ReplaceAll(name, "-", "_"), Redisson: redissonVersion.FindStringSubmatch(embedded("java", "pom.xml"))[1],
+		Gate: "holdfast gate --suite standard --lock " + name + ".yaml --baseline " + name + ".baseline.json --quiet",
+	}
+	for part := range strings.FieldsFuncSeq(n.Word, func(r rune) bool { return r == '_' }) {
+		n.Class += strings.ToUpper(part[:1]) + part[1:]
+	}
+	renamed := strings.NewReplacer("RedissonLock", n.Class+"Adapter", "holdfast_adapter.js", "holdfast_adapter.cjs")
+	file := "# What is promised here is judged: https://github.com/holdfast-io/holdfast/blob/main/docs/adapters.md#the-file\n" +
+		"command: " + n.fill(l.command) + "\n" + ofThisFolder.ReplaceAllString(embedded(l.Name, l.file), "")
+	s := Start{Test: n.fill(l.runTest), Files: []File{
+		{Path: n.fill(l.its), About: "calls a lock that many use: put yours in its place", Text: renamed.Replace(embedded(l.Name, l.program))},
+		{Path: name + ".yaml", About: "says how that is started, and what the lock promises", Text: file},
+		{Path: n.fill(l.test), About: "the test", Text: n.fill(embedded("start", "test"+path.Ext(l.program)+".tmpl"))},
+		{Path: name + ".baseline.json", About: "the findings that the test accepts: none yet", Text: `{"schema": "holdfast/baseline/v1", "findings": []}` + "\n"},
+	}}
+	if l.loop != "" {
+		s.Files = append(s.Files, File{path.Join(path.Dir(l.its), renamed.Replace(l.loop)), "talks to holdfast", embedded(l.Name, l.loop), true})
+	}
+	if l.Name == "java" {
+		s.Files = append(s.Files, File{"pom.xml", "has to name Redisson and JUnit 5", n.fill(embedded("start", "pom.xml.tmpl")), true})
+	}
+	return s
+}
+
+func (n names) fill(text string) string {
+	var b strings.Builder
+	if err := template.Must(template.New("").Parse(text)).Execute(&b, n); err != nil {
+		panic(err) // a test fills them all
+	}
+	return b.String()
+}
+
+func embedded(folder, name string) string {
+	text, err := files.ReadFile(path.Join(folder, name))
 	if err != nil {
-		return nil, err
+		panic(err) // a test reads them all
 	}
-	program, err := files.ReadFile(path.Join(l.Name, l.program))
-	if err != nil {
-		return nil, err
-	}
-	its := name + path.Ext(l.program)
-	text := strings.Replace(string(file), l.program, its, 1)
-	if text == string(file) {
-		return nil, fmt.Errorf("%s does not start %s", l.file, l.program)
-	}
-	return map[string][]byte{name + ".yaml": []byte(text), its: program}, nil
+	return string(text)
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -91,13 +92,16 @@ func newNewAdapter(io streams) *cobra.Command {
 		Use:   "new-adapter LANGUAGE [NAME]",
 		Short: "Begin an adapter for a lock in another language",
 		Long: `Writes NAME.yaml and a program beside it, an adapter that works: it speaks for a
-lock that many use in that language. Put your own lock in its place.`,
+lock that many use in that language. Put your own lock in its place. With them
+comes a test for the language's own runner.
+
+Languages: ` + strings.Join(languages, ", ") + ".",
 		Example: `  holdfast new-adapter python
   holdfast new-adapter node orders`,
 		ValidArgs: languages,
 		Args:      cobra.RangeArgs(1, 2),
 		RunE: func(_ *cobra.Command, args []string) error {
-			at := slices.Index(languages, args[0])
+			at := slices.Index(languages, strings.ToLower(args[0]))
 			if at < 0 {
 				return unknownWord("language", args[0], languages, "holdfast new-adapter --help")
 			}
@@ -108,6 +112,9 @@ lock that many use in that language. Put your own lock in its place.`,
 			if !plainName.MatchString(name) {
 				return usage("holdfast new-adapter "+args[0]+" orders", "%q: a name has letters, digits, - and _", name)
 			}
+			if slices.Contains(io.has.Words(), name) || strings.EqualFold(name, "holdfast") {
+				return usage("holdfast new-adapter "+args[0]+" my-"+name, "holdfast has a use of its own for the name %s", name)
+			}
 			return begin(io, adapters.Languages()[at], name)
 		},
 	}
@@ -115,31 +122,35 @@ lock that many use in that language. Put your own lock in its place.`,
 
 // begin writes the files of a new adapter here, and over none.
 func begin(io streams, l adapters.Language, name string) error {
-	files, err := l.Begin(name)
-	if err != nil {
-		return err
-	}
-	for path := range files {
-		if _, err := os.Lstat(path); err == nil {
-			return usage("holdfast new-adapter "+l.Name+" "+name+"2", "%s is there already", path)
+	start := l.Begin(name)
+	there := func(f adapters.File) bool { _, err := os.Lstat(f.Path); return err == nil }
+	width := 0
+	for _, f := range start.Files {
+		if there(f) && !f.Shared {
+			return usage("holdfast new-adapter "+l.Name+" "+name+"2", "%s is there already", f.Path)
 		}
+		width = max(width, len(f.Path))
 	}
-	for path, text := range files {
-		if err := outfile.Write(path, text); err != nil {
+	for _, f := range start.Files {
+		if there(f) {
+			fmt.Fprintf(io.out, "kept   %-*s  %s\n", width, f.Path, f.About)
+			continue
+		}
+		if err := os.MkdirAll(filepath.Dir(f.Path), 0o755); err != nil {
 			return err
 		}
-	}
-	file := name + ".yaml"
-	program := ""
-	for path := range files {
-		if filepath.Ext(path) != ".yaml" {
-			program = path
+		if err := outfile.Write(f.Path, []byte(f.Text)); err != nil {
+			return err
 		}
+		fmt.Fprintf(io.out, "wrote  %-*s  %s\n", width, f.Path, f.About)
 	}
-	_, err = fmt.Fprintf(io.out, `%s says what the lock promises, and %s speaks for it. They work as they are:
-  %s
-  holdfast check-adapter %s
-  holdfast run kleppmann-gc-pause --lock %s
-`, file, program, l.Install, file, file)
+	_, err := fmt.Fprintf(io.out, `
+They work as they are:
+  %[1]s
+  holdfast check-adapter %[2]s.yaml
+  holdfast run kleppmann-gc-pause --lock %[2]s.yaml
+  %[3]s
+The test fails until you have mended or accepted what it finds, and says how to accept.
+`, l.Install, name, start.Test)
 	return err
 }

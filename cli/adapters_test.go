@@ -2,9 +2,15 @@ package cli
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/adapters"
+	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -41,6 +47,8 @@ func TestNewAdapters(t *testing.T) {
 		{[]string{"new-adapter", "python", "orders"}, reports.ExitExpected, "holdfast check-adapter orders.yaml"},
 		{[]string{"new-adapter", "python", "orders"}, exitUsage, "is there already"},
 		{[]string{"new-adapter", "node"}, reports.ExitExpected, "npm install"},
+		{[]string{"new-adapter", "Python", "pay-outs"}, reports.ExitExpected, "kept   holdfast_adapter.py"},
+		{[]string{"new-adapter", "ruby", "basic"}, exitUsage, "a use of its own"},
 		{[]string{"new-adapter", "pyton"}, exitUsage, `did you mean "python"?`},
 		{[]string{"new-adapter", "python", "../orders"}, exitUsage, "a name has letters"},
 		{[]string{"check-adapter", "basic"}, exitUsage, "no file"},
@@ -51,7 +59,7 @@ func TestNewAdapters(t *testing.T) {
 	} {
 		invoke(t, c.args...).want(t, c.code, c.word)
 	}
-	for _, name := range []string{"orders.yaml", "orders.py", "mylock.yaml", "mylock.js"} {
+	for _, name := range []string{"orders.yaml", "orders_adapter.py", "mylock.yaml", "mylock_adapter.cjs"} {
 		if _, err := os.Stat(name); err != nil {
 			t.Error(err)
 		}
@@ -61,10 +69,54 @@ func TestNewAdapters(t *testing.T) {
 // TestCheckAdapterThatFloods: what the adapter says is shown, in bounds and as text.
 func TestCheckAdapterThatFloods(t *testing.T) {
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, "flood.yaml"), `command: [sh, -c, 'while :; do printf "\033[31my\n"; done']`+"\n")
+	put(t, filepath.Join(dir, "flood.yaml"), `command: [sh, -c, 'while :; do printf "\033[31m%0150d\n" 0; done']`+"\n")
 	r := programIn(t, dir, nil, "check-adapter", "flood.yaml")
 	r.want(t, reports.ExitViolation, "WRONG", "more lines").lacks(t, "\x1b")
 	if len(r.out) > 10_000 {
 		t.Errorf("%d bytes of it", len(r.out))
+	}
+}
+
+// TestNewAdaptersInTheirRunners: the test of a new adapter fails with what was found, and passes
+// after the command that it names.
+func TestNewAdaptersInTheirRunners(t *testing.T) {
+	race.Never(t, "it happens in other processes")
+	kept, err := filepath.Abs("../adapters")
+	if err != nil || testing.Short() {
+		t.Skip("runs the test runners of other languages", err)
+	}
+	_, err = os.Stat(kept + "/node/node_modules")
+	needs.Met(t, err)
+	for _, l := range adapters.Languages() {
+		t.Run(l.Name, func(t *testing.T) {
+			if l.Name == "java" && !needs.Long() {
+				t.Skip("Maven and its JVMs take a minute: HOLDFAST_LONG=1")
+			}
+			dir := t.TempDir()
+			// One scenario stands in for "gate --suite standard".
+			put(t, filepath.Join(dir, "one.yaml"), "runs: [{scenarios: kleppmann-gc-pause}]\n")
+			put(t, filepath.Join(dir, "package.json"), `{"type": "module"}`)
+			wrapper := "#!/bin/sh\nshift 3; exec " + binary(t) + ` gate --config one.yaml "$@"`
+			if err := os.WriteFile(filepath.Join(dir, "holdfast"), []byte(wrapper), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			sh := func(line string) (string, error) {
+				cmd := exec.Command("sh", "-c", line)
+				cmd.Dir = dir
+				cmd.Env = append(cmd.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "PYTHONPATH="+kept+"/python/lib", "NODE_PATH="+kept+"/node/node_modules")
+				out, err := cmd.CombinedOutput()
+				return string(out), err
+			}
+			test := l.Begin("pay-outs").Test
+			programIn(t, dir, nil, "new-adapter", l.Name, "pay-outs").want(t, reports.ExitExpected, test)
+			out, err := sh(test)
+			accept := regexp.MustCompile(`To accept these findings: (holdfast .*--update-baseline)`).FindStringSubmatch(out)
+			if err == nil || accept == nil || !strings.Contains(out, "pay-outs in kleppmann-gc-pause: updates, lost-update") {
+				t.Fatalf("%s: %v\n%s", test, err, out)
+			}
+			if out, err := sh(accept[1] + " && " + test); err != nil {
+				t.Errorf("with the findings accepted: %v\n%s", err, out)
+			}
+		})
 	}
 }

@@ -64,6 +64,7 @@ missing() {
 	have_zookeeper || printf ' libzookeeper-java default-jre-headless' # no start script, no desktop
 	have_postgres || printf ' postgresql'
 	have_browser || printf ' chromium'
+	command -v pytest >/dev/null 2>&1 || printf ' python3-pytest'
 	have_pip || printf ' python3-pip'
 }
 
