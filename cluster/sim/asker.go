@@ -26,6 +26,9 @@ func newAsker(w io.Writer) *asker {
 // WriteRaw writes a reply as it is. An error is one of memory, as in all of these.
 func (a *asker) WriteRaw(s string) { _, _ = a.w.WriteString(s) }
 
+// Flush hands on what was written.
+func (a *asker) Flush() { _ = a.w.Flush() }
+
 // WriteOK writes the status OK.
 func (a *asker) WriteOK() { a.WriteRaw("+OK\r\n") }
 

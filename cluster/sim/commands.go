@@ -113,6 +113,12 @@ func counted(name string) int {
 
 // keysOf lists the keys that a request names.
 func keysOf(name string, args []string) []string {
+	c, _ := find(name, args)
+	return c.keys(name, args)
+}
+
+// keys is [keysOf] for a request of this shape.
+func (c shape) keys(name string, args []string) []string {
 	if strings.HasPrefix(name, "EVAL") {
 		keys, _, problem := scriptArgs(args)
 		if problem != "" {
@@ -130,19 +136,18 @@ func keysOf(name string, args []string) []string {
 		}
 		return keys
 	}
-	s, _ := find(name, args)
-	last := s.last
+	last := c.last
 	if last < 0 {
 		last += len(args)
 	}
-	if s.first == 0 || last < s.first || last >= len(args) {
+	if c.first == 0 || last < c.first || last >= len(args) {
 		return nil
 	}
-	if s.step == 1 {
-		return args[s.first : last+1]
+	if c.step == 1 {
+		return args[c.first : last+1]
 	}
 	var keys []string
-	for i := s.first; i <= last; i += s.step {
+	for i := c.first; i <= last; i += c.step {
 		keys = append(keys, args[i])
 	}
 	return keys
@@ -166,7 +171,7 @@ func scriptArgs(args []string) (keys, argv []string, problem string) {
 }
 
 func (n *node) eval(peer *asker, args []string, _ bool) {
-	command := strings.ToUpper(args[0])
+	command := upper(args[0])
 	bySha, readOnly := strings.HasPrefix(command, "EVALSHA"), strings.HasSuffix(command, "_RO")
 	if bySha && len(args[1]) != 40 {
 		fail(peer, errNoScript)
@@ -177,17 +182,9 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 		fail(peer, problem)
 		return
 	}
-	name := strings.ToLower(args[1])
-	source, known := n.scripts[name]
-	if !bySha {
-		source, name = args[1], sha(args[1])
-	} else if !known {
-		fail(peer, errNoScript)
-		return
-	}
-	s, err := compile(source, name)
-	if err != nil {
-		fail(peer, err.Error())
+	s, problem := n.scriptOf(args[1], bySha)
+	if problem != "" {
+		fail(peer, problem)
 		return
 	}
 	switch {
@@ -198,10 +195,31 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 		fail(peer, n.errReply)
 		return
 	}
-	n.scripts[name], n.wrote, n.allowOOM = source, false, s.flags.has(allowOOM)
-	n.fallsBack(source, keys, argv)
+	if !bySha {
+		n.scripts[s.sha] = s
+	}
+	n.wrote, n.allowOOM = false, s.flags.has(allowOOM)
+	n.fallsBack(s.source, keys, argv)
 	n.runScript(peer, s, keys, argv, readOnly)
 	n.use(n.session.db) // whatever it has selected
+}
+
+// scriptOf finds a script by its name, or compiles its source.
+func (n *node) scriptOf(word string, bySha bool) (s *script, problem string) {
+	if !bySha {
+		s, err := compile(word, sha(word))
+		if err != nil {
+			return nil, err.Error()
+		}
+		return s, ""
+	}
+	if s = n.scripts[word]; s == nil {
+		s = n.scripts[strings.ToLower(word)]
+	}
+	if s == nil {
+		return nil, errNoScript
+	}
+	return s, ""
 }
 
 const errNoScript = "NOSCRIPT No matching script. Please use EVAL."
@@ -211,13 +229,13 @@ func (n *node) script(peer *asker, args []string, _ bool) {
 	case sub == "DEBUG" || sub == "HELP":
 		n.unsimulated(peer, "SCRIPT "+sub)
 	case sub == "LOAD":
-		name := sha(args[2])
-		if _, err := compile(args[2], name); err != nil {
-			fail(peer, err.Error())
+		s, problem := n.scriptOf(args[2], false)
+		if problem != "" {
+			fail(peer, problem)
 			return
 		}
-		n.scripts[name] = args[2]
-		peer.WriteBulk(name)
+		n.scripts[s.sha] = s
+		peer.WriteBulk(s.sha)
 	case sub == "EXISTS":
 		peer.WriteLen(len(args) - 2)
 		for _, name := range args[2:] {

@@ -29,8 +29,9 @@ type conn struct {
 
 	// Under the world's lock.
 	lastUp, lastDown int64
-	cutsUp, cutsDown int  // the links' counts when it was opened
-	holed            bool // bytes were lost; only a reset can follow
+	sent             [2]string // the latest requests
+	cutsUp, cutsDown int       // the links' counts when it was opened
+	holed            bool      // bytes were lost; only a reset can follow
 	// reading: a Read is under way. duplex: there was a Write meanwhile.
 	reading, duplex atomic.Bool
 	dead            bool // the far end is gone
@@ -196,11 +197,22 @@ func (c *conn) write(b []byte, by []uintptr) (int, error) {
 		c.holed = true
 		return len(b), nil
 	}
-	chunk := string(b)
 	at := c.up.arrival(time.Now(), c.rng, c.lastUp)
 	c.lastUp = at
-	w.afterLocked(at, func() { c.arriveUp(at, chunk, by) })
+	w.network.add(delivery{at: at, on: c, chunk: c.text(b), by: by})
 	return len(b), nil
+}
+
+// text is a request as a string. Who waits for a lock sends the same one or two over and
+// over, and they are copied once.
+func (c *conn) text(b []byte) string {
+	for _, s := range c.sent {
+		if s == string(b) {
+			return s
+		}
+	}
+	c.sent[0], c.sent[1] = string(b), c.sent[0]
+	return c.sent[0]
 }
 
 // arriveUp is the moment at which a request reaches the far end.
@@ -220,7 +232,17 @@ func (c *conn) arriveUp(at int64, chunk string, by []uintptr) {
 		c.reply(c.sess.resource.feed(chunk), false, 0)
 		return
 	}
-	c.sess.node.arrive(func() { c.serve(chunk, by...) })
+	if c.sess.node.isStalled() { // only then is there a function to keep
+		c.sess.node.arrive(func() { c.serve(chunk, by...) })
+		return
+	}
+	c.serve(chunk, by...)
+}
+
+func (n *node) isStalled() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.stalled
 }
 
 // arrive runs f now, or when the stall is over.

@@ -24,9 +24,10 @@ var (
 
 // script is one that is compiled, and what its first line says.
 type script struct {
-	sha   string
-	code  *redislua.Script
-	flags scriptFlags
+	sha    string
+	source string
+	code   *redislua.Script
+	flags  scriptFlags
 }
 
 // machine is one prepared Lua state.
@@ -39,6 +40,7 @@ type machine struct {
 	node     *node
 	peer     *asker // gets the replies to its commands
 	buf      *bytes.Buffer
+	args     [8]string // of the command that it calls
 	readOnly bool
 	silent   bool // what it writes does not reach the replicas
 }
@@ -90,7 +92,7 @@ func compile(source, sha string) (*script, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ERR Error compiling script (new function): %w", err)
 	}
-	s, _ := compiled.LoadOrStore(sha, &script{sha, p, flags})
+	s, _ := compiled.LoadOrStore(sha, &script{sha, source, p, flags})
 	return s.(*script), nil
 }
 
@@ -125,7 +127,7 @@ func (n *node) runScript(peer *asker, s *script, keys, argv []string, readOnly b
 
 // forgetScripts is what SCRIPT FLUSH does.
 func (n *node) forgetScripts() {
-	n.scripts = map[string]string{}
+	n.scripts = map[string]*script{}
 	n.lua.Forget()
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
@@ -44,7 +45,7 @@ const (
 
 // call is redis.call, which raises errors, and redis.pcall, which returns them.
 func (m *machine) call(L *lua.LState, raise bool) int {
-	args := make([]string, 0, 8)
+	args := m.args[:0]
 	for i := 1; i <= L.GetTop(); i++ {
 		switch a := L.Get(i).(type) {
 		case lua.LNumber: // more digits than Lua itself would give it
@@ -60,7 +61,7 @@ func (m *machine) call(L *lua.LState, raise bool) int {
 	}
 	m.buf.Reset()
 	written := len(m.node.written)
-	m.node.command(m.peer, args, m.readOnly)
+	m.node.command(m.peer, slices.Clip(args), m.readOnly)
 	m.peer.Flush()
 	if m.silent {
 		m.node.written = m.node.written[:written]

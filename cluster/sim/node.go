@@ -5,7 +5,6 @@ import (
 	"io"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,7 +34,7 @@ type node struct {
 	clock     clock
 	began     time.Time // when it started, on its clock
 	sessions  int       // that have said something since then
-	scripts   map[string]string
+	scripts   map[string]*script
 	lua       *redislua.Memory
 	timer     *time.Timer // fires when the next deadline has passed
 	rings     int64       // the deadline that the timer is set for, in ms; 0 for none, -1 if unknown
@@ -76,6 +75,10 @@ type node struct {
 	replica  bool
 	disk     *disk // nil unless restarts as of the last fsync are wanted
 
+	// replies and events are memory for what leaves the node.
+	replies slab[byte]
+	events  slab[event]
+
 	trace   []event // of the command that runs, in order
 	called  []keyID // keys that the command named, or a script that it called
 	written []keyID // keys that the command wrote, for replication
@@ -110,7 +113,7 @@ func (n *node) wipe() {
 // boot is what a server forgets when it starts, whatever its disk has kept.
 func (n *node) boot() {
 	n.began, n.sessions = n.clock.now(time.Now()), 0
-	n.lua, n.scripts = redislua.NewMemory(), map[string]string{}
+	n.lua, n.scripts = redislua.NewMemory(), map[string]*script{}
 }
 
 // commands are those of miniredis. It takes a while to list them all, and many a
@@ -176,7 +179,7 @@ func (n *node) serve(s *nodeSession, name string, args []string) []event {
 // once for each key.
 func (n *node) run(s *nodeSession, name string, args []string, c shape, refusal string) {
 	before := s.out.Len()
-	s.declared = keysOf(name, args)
+	s.declared = c.keys(name, args)
 	n.called = n.ids(n.called[:0], s.declared)
 	if refusal != "" {
 		fail(s.peer, refusal)
@@ -213,14 +216,14 @@ func (n *node) traceCalled(s *nodeSession, name string, reply []byte) {
 // command runs a call from a script, after the checks that a server makes before
 // that.
 func (n *node) command(peer *asker, args []string, readOnly bool) {
-	name, keys := strings.ToUpper(args[0]), []string(nil)
+	name, keys := upper(args[0]), []string(nil)
 	c, problem := n.look(name, args, true)
 	switch {
 	case problem != "":
 	case readOnly && (c.flags&write != 0 || tells[name]):
 		problem = "ERR Write commands are not allowed from read-only scripts."
 	default:
-		keys = keysOf(name, args)
+		keys = c.keys(name, args)
 		n.called = n.ids(n.called, keys)
 		problem = n.refusesCall(name, args, c)
 	}
@@ -266,7 +269,7 @@ func (n *node) lacks(name string) string {
 
 // passOn lets miniredis run a command.
 func (n *node) passOn(peer *asker, name string, args, keys []string) {
-	n.dispatch(peer, name, args, keys)
+	n.dispatch(peer, name, slices.Clone(args), keys) // it may keep them
 	if shapes[name].flags&write == 0 {
 		return
 	}

@@ -132,12 +132,8 @@ func (n *node) flagsOf(name string, args []string, c shape) flags {
 	if !strings.HasPrefix(name, "EVAL") {
 		return c.flags
 	}
-	source := args[1]
-	if strings.HasPrefix(name, "EVALSHA") {
-		source = n.scripts[strings.ToLower(source)]
-	}
-	s, err := compile(source, sha(source))
-	if err != nil || !s.flags.has(declared) {
+	s, _ := n.scriptOf(args[1], strings.HasPrefix(name, "EVALSHA"))
+	if s == nil || !s.flags.has(declared) {
 		return c.flags
 	}
 	f := c.flags

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -16,14 +17,14 @@ const maxBulk = 512 << 20
 const maxHeader = 64
 
 // parseCommand takes one whole request off the front of b. It returns nil
-// arguments and no error while the request is incomplete.
-func parseCommand(b string) (args []string, rest string, err error) {
+// arguments and no error while the request is incomplete. The arguments are put
+// into room, which is not nil, if they fit.
+func parseCommand(b string, room []string) (args []string, rest string, err error) {
 	n, rest, ok, err := header(b, '*')
 	if err != nil || !ok {
 		return nil, b, err
 	}
-	var few [8]string // enough for what a lock sends
-	found := few[:0]
+	found := room[:0]
 	for range n {
 		size, after, ok, err := header(rest, '$')
 		if err != nil || !ok {
@@ -38,7 +39,26 @@ func parseCommand(b string) (args []string, rest string, err error) {
 		found = append(found, after[:size])
 		rest = after[size+2:]
 	}
-	return append(make([]string, 0, len(found)), found...), rest, nil // not nil, even if empty
+	return slices.Clip(found), rest, nil // not nil, even if empty
+}
+
+// upper is [strings.ToUpper], with no new string for the words that locks send most.
+func upper(word string) string {
+	switch word {
+	case "evalsha":
+		return "EVALSHA"
+	case "set":
+		return "SET"
+	case "get":
+		return "GET"
+	case "del":
+		return "DEL"
+	case "nx":
+		return "NX"
+	case "px":
+		return "PX"
+	}
+	return strings.ToUpper(word)
 }
 
 // header reads "*3\r\n".
@@ -48,6 +68,9 @@ func header(b string, mark byte) (n int, rest string, ok bool, err error) {
 	}
 	if b[0] != mark {
 		return 0, b, false, errProtocol
+	}
+	if len(b) >= 4 && b[1]-'0' <= 9 && b[2:4] == "\r\n" { // one digit, as most have
+		return int(b[1] - '0'), b[4:], true, nil
 	}
 	end := strings.IndexByte(b, '\n')
 	switch {

@@ -8,7 +8,7 @@ import (
 // parseAll takes requests off the front until one is incomplete or wrong.
 func parseAll(b string) (all [][]string, rest string, wrong bool) {
 	for {
-		args, after, err := parseCommand(b)
+		args, after, err := parseCommand(b, []string{})
 		if err != nil || args == nil {
 			return all, b, err != nil
 		}

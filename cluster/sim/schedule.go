@@ -21,9 +21,22 @@ type schedule struct {
 	done   chan struct{}
 }
 
+// delivery is a request on its way, as nearly all are, or else a function.
 type delivery struct {
 	at int64 // nanoseconds of the bubble's clock
 	f  func()
+
+	on    *conn
+	chunk string
+	by    []uintptr
+}
+
+func (d *delivery) arrive() {
+	if d.f != nil {
+		d.f()
+		return
+	}
+	d.on.arriveUp(d.at, d.chunk, d.by)
 }
 
 func newSchedule() *schedule {
@@ -32,17 +45,17 @@ func newSchedule() *schedule {
 	return s
 }
 
-// at runs f at an instant.
-func (s *schedule) at(at int64, f func()) {
+// add lets a delivery arrive at its instant.
+func (s *schedule) add(d delivery) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	i := len(s.queue)
-	for i > 0 && s.queue[i-1].at < at {
+	for i > 0 && s.queue[i-1].at < d.at {
 		i--
 	}
-	s.queue = slices.Insert(s.queue, i, delivery{at: at, f: f})
+	s.queue = slices.Insert(s.queue, i, d)
 	if i == len(s.queue)-1 && !s.busy {
-		s.timer.Reset(untilDue(at))
+		s.timer.Reset(untilDue(d.at))
 	}
 }
 
@@ -53,8 +66,8 @@ func (s *schedule) loop() {
 	defer close(s.done)
 	for {
 		<-s.timer.C
-		for f := s.next(); f != nil; f = s.next() {
-			f()
+		for d, due := s.next(); due; d, due = s.next() {
+			d.arrive()
 		}
 		if s.over() {
 			return
@@ -63,22 +76,22 @@ func (s *schedule) loop() {
 }
 
 // next gives what is due. If nothing is, it has set the timer.
-func (s *schedule) next() (f func()) {
+func (s *schedule) next() (d delivery, due bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.busy = len(s.queue) > 0 && !s.closed; !s.busy {
-		return nil
+		return d, false
 	}
 	last := len(s.queue) - 1
 	if wait := untilDue(s.queue[last].at); wait > 0 {
 		s.busy = false
 		s.timer.Reset(wait)
-		return nil
+		return d, false
 	}
-	f = s.queue[last].f
+	d = s.queue[last]
 	s.queue[last] = delivery{}
 	s.queue = s.queue[:last]
-	return f
+	return d, true
 }
 
 func (s *schedule) over() bool {

@@ -20,6 +20,8 @@ type nodeSession struct {
 	out    bytes.Buffer
 	peer   *asker
 	tx     transaction
+	// args has the words of the request at hand, until the next is read.
+	args [8]string
 	// executing: an EXEC of it runs.
 	executing bool
 	senders   senders
@@ -50,6 +52,20 @@ func (n *node) newSession(client string) *nodeSession {
 	return s
 }
 
+// slab is memory for many short slices, got in one piece.
+type slab[T any] []T
+
+// copyOf is [slices.Clone].
+func (s *slab[T]) copyOf(from []T) []T {
+	const piece = 32
+	if len(from) > cap(*s)-len(*s) {
+		*s = make([]T, 0, max(piece, len(from)))
+	}
+	at := len(*s)
+	*s = append(*s, from...)
+	return slices.Clip((*s)[at:])
+}
+
 // fed is what became of a chunk.
 type fed struct {
 	reply []byte
@@ -68,7 +84,7 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 	s.in += chunk
 	s.senders.add(len(chunk), by)
 	for !f.end && !s.blocked {
-		args, rest, err := parseCommand(s.in)
+		args, rest, err := parseCommand(s.in, s.args[:])
 		if err != nil {
 			fail(s.peer, err.Error())
 			s.peer.Flush()
@@ -90,7 +106,7 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 	if f.end {
 		s.over()
 	}
-	f.reply = slices.Clone(s.out.Bytes())
+	f.reply = n.replies.copyOf(s.out.Bytes())
 	s.out.Reset()
 	f.mail = n.collect()
 	return f
@@ -99,7 +115,7 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 // one executes a request, unless a blow falls on it. It says whether the
 // request is done with.
 func (s *nodeSession) one(args []string, f *fed) (done bool) {
-	name := strings.ToUpper(args[0])
+	name := upper(args[0])
 	var blow *cluster.Strike
 	if !s.delayed {
 		blow = s.struck(name)
@@ -117,7 +133,11 @@ func (s *nodeSession) one(args []string, f *fed) (done bool) {
 		}
 	}
 	before := s.out.Len()
-	f.trace = append(f.trace, s.node.serve(s, name, args)...)
+	if trace := s.node.serve(s, name, args); len(f.trace) == 0 {
+		f.trace = s.node.events.copyOf(trace)
+	} else {
+		f.trace = append(f.trace, trace...)
+	}
 	f.end = s.peer.Closed()
 	if s.waits != nil {
 		s.waits.blow = blow // there is no reply yet

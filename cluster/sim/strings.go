@@ -68,7 +68,7 @@ type setOptions struct {
 // come twice, and the last one counts; two units may not come together.
 func parseSetOptions(args []string, getEx bool) (o setOptions, ok bool) {
 	for i := 0; i < len(args); i++ {
-		switch word := strings.ToUpper(args[i]); {
+		switch word := upper(args[i]); {
 		case word == "NX" && !o.xx && !getEx:
 			o.nx = true
 		case word == "XX" && !o.nx && !getEx:

@@ -160,6 +160,16 @@ func (w *World) aliasOf(client, token string) string {
 
 // shortReply is a reply as the trace shows it.
 func shortReply(b []byte) string {
+	switch string(b) { // the usual ones need no string of their own
+	case "+OK\r\n":
+		return "OK"
+	case "_\r\n":
+		return "nil"
+	case ":0\r\n":
+		return "0"
+	case ":1\r\n":
+		return "1"
+	}
 	line, _, _ := strings.Cut(string(b[:min(len(b), 200)]), "\r\n")
 	if line == "" {
 		return ""

@@ -41,7 +41,7 @@ func (n *node) enqueue(s *nodeSession, name string, args []string) {
 		n.spoil(s, name, why)
 		return
 	}
-	s.tx.queue, s.tx.by = append(s.tx.queue, args), append(s.tx.by, s.by)
+	s.tx.queue, s.tx.by = append(s.tx.queue, slices.Clone(args)), append(s.tx.by, s.by)
 	s.peer.WriteInline("QUEUED")
 	s.peer.Flush()
 }

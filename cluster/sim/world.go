@@ -110,7 +110,7 @@ func New(cfg Config) (*World, error) {
 	}
 	w := &World{
 		cfg: cfg, start: time.Now(), byName: map[string]*node{}, clients: map[string]*client{},
-		links: map[cluster.Link]*link{}, streams: map[cluster.Link]*stream{},
+		links: make(map[cluster.Link]*link, (2*cfg.Clients+cfg.Nodes)*(cfg.Nodes+1)), streams: map[cluster.Link]*stream{},
 		aliases: map[string]string{}, tokens: map[string]int{}, counted: map[keyID]bool{},
 	}
 	for i := range cfg.Nodes {
@@ -171,7 +171,7 @@ func fnv1a(s string) uint64 {
 
 // afterLocked runs f at an instant.
 func (w *World) afterLocked(at int64, f func()) {
-	w.network.at(at, f)
+	w.network.add(delivery{at: at, f: f})
 }
 
 func (w *World) node(name string) (*node, error) {
