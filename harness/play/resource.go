@@ -3,7 +3,6 @@ package play
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -81,37 +80,19 @@ func NewResource(store Store, record func(history.Event), failed func(error)) *R
 	return &Resource{store: store, record: record, failed: failed}
 }
 
-// request and answer are the lines between a client and the value.
-type request struct {
-	F       string  `json:"f"`
-	Process int     `json:"process"`
-	Acq     int     `json:"acq"`
-	Fence   *uint64 `json:"fence,omitempty"`
-	Seen    int64   `json:"seen"`
-}
-
-type answer struct {
-	Version int64  `json:"version"`
-	Refused string `json:"refused,omitempty"`
-}
-
 // Session serves one connection of a client: a request line in, an answer line
 // out, or nil where there will be no answer.
 func (r *Resource) Session(client string) func(line []byte) []byte {
 	return func(line []byte) []byte {
-		var req request
-		if err := json.Unmarshal(line, &req); err != nil {
+		req, err := parseRequest(line)
+		if err != nil {
 			return []byte(`{"refused":"no request"}`)
 		}
 		a, ok := r.serve(client, req)
 		if !ok {
 			return nil
 		}
-		out, err := json.Marshal(a)
-		if err != nil {
-			panic(err) // two plain fields
-		}
-		return out
+		return a.line()
 	}
 }
 
@@ -188,9 +169,11 @@ type storage struct {
 // call sends a request and waits for the answer. After an error the
 // connection is given up: what was sent may still arrive.
 func (s *storage) call(ctx context.Context, timeout time.Duration, req request) (answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	a, err := s.exchange(ctx, req)
+	deadline := time.Now().Add(timeout)
+	if sooner, ok := ctx.Deadline(); ok && sooner.Before(deadline) {
+		deadline = sooner
+	}
+	a, err := s.exchange(ctx, deadline, req)
 	if err != nil {
 		s.close()
 		return answer{}, err
@@ -201,30 +184,27 @@ func (s *storage) call(ctx context.Context, timeout time.Duration, req request) 
 	return a, nil
 }
 
-func (s *storage) exchange(ctx context.Context, req request) (a answer, err error) {
+func (s *storage) exchange(ctx context.Context, deadline time.Time, req request) (a answer, err error) {
 	if s.conn == nil {
+		ctx, cancel := context.WithDeadline(ctx, deadline)
+		defer cancel()
 		if s.conn, err = s.dial(ctx); err != nil {
 			s.conn = nil
 			return a, fmt.Errorf("dial the resource: %w", err)
 		}
-		s.rd = bufio.NewReader(s.conn)
+		s.rd = bufio.NewReaderSize(s.conn, lineSize)
 	}
-	line, err := json.Marshal(req)
-	if err != nil {
-		return a, err
-	}
-	deadline, _ := ctx.Deadline()
 	if err := s.conn.SetDeadline(deadline); err != nil {
 		return a, err
 	}
-	if _, err := s.conn.Write(append(line, '\n')); err != nil {
+	if _, err := s.conn.Write(append(req.line(), '\n')); err != nil {
 		return a, err
 	}
 	reply, err := s.rd.ReadBytes('\n')
 	if err != nil {
 		return a, err
 	}
-	return a, json.Unmarshal(reply, &a)
+	return parseAnswer(reply)
 }
 
 func (s *storage) close() {
