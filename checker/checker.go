@@ -11,6 +11,7 @@ package checker
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
@@ -148,7 +149,7 @@ var rules = map[string]func(evidence) Result{
 
 // All is the table of package checks with the rule of each.
 func All() []Check {
-	var all []Check
+	all := make([]Check, 0, len(rules))
 	for _, c := range checks.All() {
 		rule := rules[c.Name]
 		all = append(all, Check{Name: c.Name, About: c.About, Run: func(f *Facts) Result { return rule(evidence{f}) }})
@@ -164,7 +165,7 @@ func Judge(h *history.History) []Result {
 
 func judge(h *history.History, all []Check) []Result {
 	f, failed := gather(h)
-	var results []Result
+	results := slices.Grow([]Result(nil), len(all))
 	for _, c := range all {
 		r := run(c, f)
 		if failed != "" && r.Verdict != Error {

@@ -189,6 +189,9 @@ func (f evidence) eternalKeys() []Found {
 	if h := &f.History.Header; h.Has("semaphore") || h.Has("permits") || f.Keys.Stays != "" {
 		return nil
 	}
+	if !slices.ContainsFunc(f.History.Events, func(e history.Event) bool { return e.Server != nil && e.Server.PTTL == -1 }) {
+		return nil
+	}
 	last := map[facts.Place]int{}
 	var order []facts.Place
 	for i := range f.History.Events {

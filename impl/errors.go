@@ -70,6 +70,7 @@ type Error struct {
 // Error gives the code, the place and the cause in one line.
 func (e *Error) Error() string {
 	var b strings.Builder
+	b.Grow(64) // enough for a refusal
 	b.WriteString(string(e.Code))
 	if e.Op != "" {
 		b.WriteString(": " + e.Op)
@@ -131,8 +132,7 @@ var table = map[Code]bool{
 // Classify maps any error to its class. An error that no lock typed is
 // unclassified and indefinite: that is always sound.
 func Classify(err error) Class {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return Class{Code: e.Code, Definite: table[e.Code] && !(e.Code == CodeScript && mayHaveRun(e.Err))}
 	}
 	return Class{Code: CodeUnclassified, Definite: false}

@@ -83,7 +83,7 @@ func TestCommandsAreNamedAtTheirLines(t *testing.T) {
 		want  map[string][]string
 	}{
 		{"basic", basic.New, map[string][]string{
-			"SET":           {`(*Lock).set: return l.client.Do(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds()).Err() < (*Lock).Acquire: return l.granted(l.set(ctx))`},
+			"SET":           {`(*Lock).set: if err := l.client.Process(ctx, set); err != nil || set.Val() { < (*Lock).Acquire: return l.granted(l.set(ctx))`},
 			"EVALSHA":       {release},
 			history.Expired: {""},
 		}},

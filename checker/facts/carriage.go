@@ -244,13 +244,13 @@ func (c *carriage) step(s *Touch) {
 	if was == s.Owner {
 		return
 	}
-	for _, token := range strings.Split(was, ",") {
+	for token := range strings.SplitSeq(was, ",") {
 		if token != "" && !Carries(s.Owner, token) {
 			c.last[token] = s
 			c.recount(token, s.Index, s.T, c.causeOf(s), doer(s))
 		}
 	}
-	for _, token := range strings.Split(s.Owner, ",") {
+	for token := range strings.SplitSeq(s.Owner, ",") {
 		if token != "" && !Carries(was, token) {
 			c.recount(token, s.Index, s.T, "", s.Client)
 		}

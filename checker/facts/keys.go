@@ -137,7 +137,7 @@ type spot struct {
 // spots gives what the trace tells of each event's place, in the order of the
 // events, and of each place.
 func (f *Facts) spots() (each []*spot, byPlace map[Place]*spot) {
-	byPlace = map[Place]*spot{}
+	each, byPlace = make([]*spot, 0, len(f.History.Events)), map[Place]*spot{}
 	for i := range f.History.Events {
 		s := f.History.Events[i].Server
 		if s == nil {

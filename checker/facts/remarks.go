@@ -35,12 +35,14 @@ func (f *Facts) findRemarks() {
 		if s.takes() || several && f.History.Header.Kind == "" {
 			others[s.Key] = true
 		}
-		goes[s.Key] = goes[s.Key] || s.Sure && s.Before != "" && s.Owner == "" && !several
+		if s.Sure && s.Before != "" && s.Owner == "" && !several {
+			goes[s.Key] = true
+		}
 	}
 	for key := range others {
 		for own := range goes {
 			both := func(lock string) bool { return f.IsOf(key, lock) && f.IsOf(own, lock) }
-			if goes[own] && !others[own] && slices.ContainsFunc(f.Locks, both) {
+			if !others[own] && slices.ContainsFunc(f.Locks, both) {
 				k.remarks[key] = true
 			}
 		}

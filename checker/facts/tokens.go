@@ -31,6 +31,9 @@ func (f *Facts) followTokens() {
 		}
 		p := Place{s.Node, s.Key}
 		was := owners[p]
+		if was == s.Owner && s.PTTL != -2 { // as after every refusal
+			continue
+		}
 		owners[p] = s.Owner
 		if s.PTTL == -2 {
 			owners[p] = ""

@@ -117,7 +117,12 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 // raw SET, since SetNX sends EX for whole seconds and the TTL is to go out in
 // milliseconds.
 func (l *Lock) set(ctx context.Context) error {
-	return l.client.Do(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds()).Err()
+	// A refusal is false and no error, so that go-redis does not look whether to try again.
+	set := redis.NewBoolCmd(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds())
+	if err := l.client.Process(ctx, set); err != nil || set.Val() {
+		return err
+	}
+	return redis.Nil
 }
 
 // granted turns the reply to a SET NX into a lease or an error.

@@ -74,7 +74,12 @@ func (l *Lock) twinAcquire(ctx context.Context) (impl.Lease, error) {
 }
 
 func (l *Lock) twinSet(ctx context.Context) error {
-	return l.client.Do(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds()).Err()
+
+	set := redis.NewBoolCmd(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds())
+	if err := l.client.Process(ctx, set); err != nil || set.Val() {
+		return err
+	}
+	return redis.Nil
 }
 
 func (l *Lock) granted(err error) (impl.Lease, error) {
