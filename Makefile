@@ -10,7 +10,8 @@ export GORACE ?= atexit_sleep_ms=20
 export GOFLAGS ?= -trimpath
 STATICCHECK = $(GO) tool staticcheck
 
-.PHONY: quick test test-all test-servers test-worlds test-computing unit vet race bench mutants long screenshots site install-test-tools image build release clean help
+.PHONY: test-all test-servers test-worlds test-servers-race test-cli-race test-cli test-computing test-vet test-race test-plain test-timed
+.PHONY: quick test unit vet race bench mutants long screenshots site install-test-tools image build release clean help
 
 help: ## what can be made
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
@@ -18,39 +19,67 @@ help: ## what can be made
 test: install-test-tools ## install what the tests need, then run everything
 	@./scripts/with-docker.sh $(MAKE) --no-print-directory test-all
 
-# On two cores: one for the tests that wait for real servers, and first of them the stories
-# that take another course on a busy machine. The other computes, and gives way. Where there
-# is no engine there is no image either.
+# Two steps at a time, and a failure stops no other. One core begins with the tests that wait
+# for real servers; the other steps compute, give way, and go to whichever core is free. What
+# measures time has the machine for itself. Where there is no engine there is no image either.
 test-all:
 	-@./scripts/make-image.sh
-	@$(MAKE) --no-print-directory -j 2 test-servers test-computing
-	$(GO) test -count 1 -p 1 -run 'MillionCalls|LongHistories' ./checker ./checker/sweep
+	+@$(EACH) -j 2 test-servers test-computing; s=$$?; $(EACH) test-timed && exit $$s
 
+EACH = $(MAKE) --no-print-directory --keep-going
 GO_TEST = $(GO) test -timeout 15m -vet off $(if $(CI),-artifacts -count 1)
+ONE_CORE = GOMAXPROCS=1 nice -n 19
 
 # Packages whose tests mostly wait for real servers.
 SERVERS = ./cluster/... ./harness ./impl/... ./resource
+# Packages in which nothing runs side by side: the race detector has nothing to see.
+QUIET = ./reports/... ./checker ./checker/checks ./checker/foreign ./internal/apicompat
+# Packages that are played without it, since tests of theirs skip with it. The slow ones are a step each.
+PLAIN_SLOWEST = ./adapters . ./reports/...
+PLAIN_SLOW = ./campaign ./campaign/explore ./internal/reported
+PLAIN = ./cmd/holdfast-wasm ./risk ./study
+TIMED = ^Test(MillionCalls|LongHistories)$$
 
-# They wait more than they compute: four at a time. What the race detector makes too slow
-# skips there, and follows without it.
-test-servers: test-worlds
-	$(GO_TEST) -parallel 4 -race $(SERVERS)
-	$(GO_TEST) -parallel 4 -race -short ./cli
-	$(GO_TEST) -parallel 4 -count 1 ./cli
+# The short ones come last, so that both cores end together.
+COMPUTING = test-vet $(addprefix test-plain@,$(PLAIN_SLOWEST)) test-race test-plain $(addprefix test-plain@,$(PLAIN_SLOW))
+
+# except gives the packages of its first argument that are not of its second, and have no step of their own.
+except = $$($(GO) list $(1) | grep -vxF "$$($(GO) list $(2) ./campaign/worlds ./cli)")
+
+# One after the other, and first the stories that take another course on a busy machine.
+# They wait more than they compute: four at a time.
+test-servers:
+	+@s=0; for step in test-worlds test-servers-race test-cli-race test-cli; do $(EACH) $$step || s=1; done; exit $$s
 
 test-worlds:
 	@t=$$(mktemp) && HOLDFAST_PARITY=$$t $(GO_TEST) -count 1 ./campaign/worlds; s=$$?; \
 	echo "the same scenarios in each world:"; cat $$t; rm -f $$t; exit $$s
 
-# Packages in which nothing runs side by side: the race detector has nothing to see.
-QUIET = ./reports/... ./checker/foreign
+test-servers-race:
+	$(GO_TEST) -parallel 4 -race $(SERVERS)
 
-ONE_CORE = GOMAXPROCS=1 nice -n 19
+test-cli-race:
+	$(GO_TEST) -parallel 4 -race -short ./cli
 
-test-computing:
+test-cli:
+	$(GO_TEST) -parallel 4 -count 1 ./cli
+
+test-computing: $(COMPUTING)
+
+test-vet:
 	$(ONE_CORE) $(MAKE) --no-print-directory vet
-	$(ONE_CORE) $(GO_TEST) -race $$($(GO) list ./... | grep -vxF "$$($(GO) list $(SERVERS) $(QUIET) ./campaign/worlds ./cli)")
-	$(ONE_CORE) $(GO_TEST) -count 1 ./adapters ./campaign ./campaign/explore ./cmd/holdfast-wasm . ./risk ./study $(QUIET)
+
+test-race:
+	$(ONE_CORE) $(GO_TEST) -race $(call except,./...,$(SERVERS) $(QUIET))
+
+test-plain:
+	$(ONE_CORE) $(GO_TEST) -count 1 -skip '$(TIMED)' $(call except,$(PLAIN) $(QUIET),$(PLAIN_SLOWEST) $(PLAIN_SLOW))
+
+$(addprefix test-plain@,$(PLAIN_SLOWEST) $(PLAIN_SLOW)): test-plain@%:
+	$(ONE_CORE) $(GO_TEST) -count 1 $*
+
+test-timed:
+	$(GO_TEST) -count 1 -p 1 -run '$(TIMED)' ./checker ./checker/sweep
 
 unit: ## the quick tests; on real servers only where they are installed
 	$(GO) test -short ./...
@@ -60,6 +89,7 @@ quick: ## vet and test what differs from main, in two minutes at most
 
 vet: ## go vet and staticcheck
 	$(GO) vet ./...
+	$(GO) vet -C examples/orders ./...
 	$(GO) build -tags small -o /dev/null ./cmd/holdfast
 	$(STATICCHECK) ./...
 

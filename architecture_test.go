@@ -372,7 +372,8 @@ func playedBy(t *testing.T, ok func(line string) bool) func(dir string) bool {
 // "make test" also plays without it.
 func TestNothingSkipsForGood(t *testing.T) {
 	played := playedBy(t, func(line string) bool {
-		return strings.Contains(line, " -count 1 ") && !strings.Contains(line, "-race") || strings.HasPrefix(line, "QUIET =")
+		return strings.Contains(line, " -count 1 ") && !strings.Contains(line, "-race") ||
+			strings.HasPrefix(line, "QUIET =") || strings.HasPrefix(line, "PLAIN")
 	})
 	for _, s := range sources(t) {
 		s.selected(func(at token.Position, of, _ string) {

@@ -21,10 +21,10 @@ func inExample(t *testing.T, args ...string) (out string, ok bool) {
 	return goTest(t, "examples/orders", args...)
 }
 
-// goTest runs go test in a folder.
+// goTest runs go test in a folder. To vet it is left to "make vet".
 func goTest(t *testing.T, dir string, args ...string) (out string, ok bool) {
 	t.Helper()
-	cmd := exec.Command("go", append([]string{"test"}, args...)...)
+	cmd := exec.Command("go", append([]string{"test", "-vet=off"}, args...)...)
 	cmd.Dir = dir
 	text, err := cmd.CombinedOutput()
 	if strings.Contains(string(text), "go mod tidy") {

@@ -55,7 +55,7 @@ func binary(t testing.TB) string {
 
 var built = sync.OnceValues(func() (string, error) {
 	path := filepath.Join(scratch, "holdfast")
-	out, err := exec.Command("go", "build", "-o", path, "../cmd/holdfast").CombinedOutput()
+	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", path, "../cmd/holdfast").CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("build holdfast: %w\n%s", err, out)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/race"
 	"github.com/holdfast-io/holdfast/store"
 )
 
@@ -103,6 +104,7 @@ var designs = []string{
 
 // TestOtherDesigns: a lock is not accused for what it keeps on the server.
 func TestOtherDesigns(t *testing.T) {
+	race.Never(t, "over a thousand runs")
 	for _, name := range designs {
 		i := slices.IndexFunc(All, func(c Case) bool { return c.Name == name && c.Want == "" })
 		if i < 0 {
