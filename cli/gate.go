@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/secret"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
 
@@ -210,7 +211,33 @@ func (f *gateFlags) readBaseline(g *gate.Gate) error {
 	return nil
 }
 
+// simulatedOnly tells the runs of a user's lock whose faults real servers cannot have, and says
+// so once for each scenario. In a suite that holdfast has chosen they would fail every build.
+func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
+	has, told := io.has, map[string]bool{}
+	return func(j store.Job) bool {
+		lock, _ := has.Find(j.Lock)
+		s, err := has.kit.ScenarioOf(j)
+		if users := lock.File != "" || has.own != nil && has.own.means(j.Lock); !users || err != nil || runs.IsPath(j.Scenario) {
+			return false
+		}
+		cfg, err := has.kit.Configure(s, lock, j, "")
+		if err != nil || !slices.Contains(scenarios.SuiteOf(lock), j.Scenario) {
+			return false // the run tells
+		}
+		why, _ := cfg.World.Missing(ctx, cfg.WithDefaults())
+		if why != "" && !told[j.Scenario] {
+			told[j.Scenario] = true
+			fmt.Fprintf(io.err, "holdfast: %s is left to the simulator: %s\n", j.Scenario, why)
+		}
+		return why != ""
+	}
+}
+
 func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
+	if g.Suite.File == "" && g.Suite.World == string(cluster.Process) {
+		g.Without = simulatedOnly(ctx, io)
+	}
 	jobs, id, err := g.Plan()
 	if err != nil {
 		return usage(tryGate, "%v", err)

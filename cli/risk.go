@@ -135,6 +135,7 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 			return risk.Question{}, usage(try, "--%s is missing: %s", x.flag, cmd.Flags().Lookup(x.flag).Usage)
 		}
 	}
+	s.Lock = has.One(s.Lock)
 	if _, ok := has.Find(s.Lock); !ok {
 		return risk.Question{}, has.unknownLock(s.Lock, has.Names, "holdfast list locks")
 	}

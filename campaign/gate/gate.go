@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -27,6 +28,8 @@ type Gate struct {
 	// Budget is after what time no run begins any more; zero is no limit.
 	Budget time.Duration
 	Runner runs.Runner
+	// Without takes runs out of the suite; it may be nil.
+	Without func(store.Job) bool
 
 	_ struct{} // named fields only
 }
@@ -41,6 +44,12 @@ func (g Gate) Plan() ([]Job, reports.GateSuite, error) {
 	jobs, err := g.Suite.Jobs(g.Locks, load)
 	if err != nil {
 		return nil, id, err
+	}
+	if g.Without != nil {
+		jobs = slices.DeleteFunc(jobs, func(j Job) bool { return g.Without(j.Job) })
+		for i := range jobs {
+			jobs[i].Index = i
+		}
 	}
 	id.Runs = len(jobs)
 	if len(jobs) == 0 {
