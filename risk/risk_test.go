@@ -4,6 +4,8 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
@@ -123,5 +126,19 @@ func TestAReportNarrows(t *testing.T) {
 		if a, b := early.TwoHolders, r.TwoHolders; a.High-a.Low <= b.High-b.Low || a.Low > b.Yearly || a.High < b.Yearly {
 			t.Errorf("after %d runs %v, and in the end %v", early.Runs, a, b)
 		}
+	}
+}
+
+// TestALockThatCannotBePlayed is told at once, and not after hundreds of tries.
+func TestALockThatCannotBePlayed(t *testing.T) {
+	var tries atomic.Int32
+	fails := func(context.Context, model.Job) (reports.Run, error) {
+		tries.Add(1)
+		return reports.Run{Error: "no module named redis"}, nil
+	}
+	s := model.Study{Lock: kit().Lock, Players: []model.Player{fails, fails}}
+	_, err := s.Report(t.Context(), Question{Lock: "basic", TTL: time.Second, Use: Use{Every: time.Second, Hold: time.Millisecond, Clients: 2}, Causes: Assumed()})
+	if err == nil || !strings.Contains(err.Error(), "no module named redis") || tries.Load() > 10 {
+		t.Errorf("after %d tries: %v", tries.Load(), err)
 	}
 }

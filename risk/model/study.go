@@ -85,11 +85,14 @@ func (s *Study) plan(questions []Question) ([]*Answer, error) {
 	return answers, nil
 }
 
+// hopeless is after how many trials a study ends of which all have failed.
+const hopeless = 8
+
 // narrow plays one trial of each cause, then up to the second, the fourth and so on. So a
 // slow lock has a first answer soon, and an interruption finds all causes equally far.
 func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) error {
 	var parts []*part
-	most := 0
+	most, failed := 0, 0
 	for _, a := range answers {
 		parts, most = append(parts, a.parts...), max(most, a.question.holds)
 		s.more(len(a.parts) * a.question.holds)
@@ -105,6 +108,14 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 		}
 		if err := s.play(ctx, trials); err != nil || ctx.Err() != nil {
 			return err
+		}
+		for _, t := range trials {
+			if t.broken != "" {
+				failed++
+			}
+		}
+		if failed == to*len(parts) && failed >= hopeless {
+			return nil
 		}
 		narrowed()
 	}
