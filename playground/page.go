@@ -167,6 +167,19 @@ func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.Hand
 	}
 }
 
+// opening is the first story, played for a phone and for a desk, as JSON. The page shows it
+// while the simulator is on its way.
+func opening() []byte {
+	played := func(columns int) []byte {
+		request, err := json.Marshal(Request{Choices: stories[0].of, Columns: columns})
+		if err != nil {
+			panic(err) // plain fields
+		}
+		return Play(context.Background(), request)
+	}
+	return fmt.Appendf(nil, `{"slimBelow": %d, "slim": %s, "wide": %s}`, slimBelow, played(40), played(slimBelow))
+}
+
 // Site writes the page for any host of static files: with the simulator as WebAssembly,
 // and Go's own script that starts it.
 func Site(dir string, program, support []byte) error {
@@ -183,6 +196,7 @@ func Site(dir string, program, support []byte) error {
 	}
 	files := pages(inWorker)
 	files["worker.js"], files["wasm_exec.js"], files["holdfast.wasm.gz"] = []byte(workerJS), support, packed.Bytes()
+	files["play.js"] = bytes.Replace(files["play.js"], []byte("const opening = null"), append([]byte("const opening = "), opening()...), 1)
 	sum := sha256.New()
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sum.Write(files[name])

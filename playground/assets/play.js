@@ -106,3 +106,10 @@ function start() {
   play();
 }
 start();
+
+// A static site has the first story as it was played when the site was written.
+const opening = null;
+if (opening && $("stories").querySelector("button").getAttribute("aria-pressed") === "true") {
+  const a = fits < opening.slimBelow ? opening.slim : opening.wide;
+  show({ ...a, sha256: "", details: ["Loading the simulator, which plays your changes..."] });
+}

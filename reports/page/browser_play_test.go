@@ -148,6 +148,9 @@ func TestPlaygroundAlone(t *testing.T) {
 	s.Close()
 	b.do(chromedp.Navigate("about:blank"))
 	b.visit(s.URL+"/index.html", s.URL+"/") // which this server sends on to /
+	if !ask[bool](b, `$("ladder").textContent.includes("LOST UPDATE")`) {
+		t.Error("there is no picture while the simulator starts")
+	}
 	replayed(b, "")
 	tryRisk(b, s.URL+"/", "holds")
 	sameInATerminal(b, program)

@@ -84,10 +84,13 @@ func TestPlaygroundTimes(t *testing.T) {
 			ask[bool](b, `navigator.serviceWorker.ready.then(() => true)`)
 			clicked := ask[float64](b, `($("another").click(), performance.now())`)
 			replayed(b, first)
-			t.Logf("first picture %d ms, the next %d ms", ask[int](b, shown, 0, 0), ask[int](b, shown, -1, clicked))
-			b.visit(address+"risk.html", address)
-			estimated(b, "final")
-			t.Logf("first interval %d ms, the last %d ms. %s", ask[int](b, shown, 0, 0), ask[int](b, shown, -1, 0), ask[string](b, `$("progress").textContent`))
+			t.Logf("first picture %d ms, first run in the browser %d ms, the next %d ms", ask[int](b, shown, 0, 0), ask[int](b, shown, 1, 0), ask[int](b, shown, -1, clicked))
 		})
+	}
+	b := open(t)
+	b.visit(address+"risk.html", address)
+	for _, state := range []string{anyEstimate, "settled|final", "final"} {
+		estimated(b, state)
+		t.Logf("%d ms: %s", ask[int](b, shown, -1, 0), ask[string](b, `$("progress").textContent`))
 	}
 }
