@@ -134,11 +134,15 @@ func (m *mirror) Write(b []byte) (int, error) {
 	m.mu.Lock()
 	m.asked = append(m.asked, request{strings.ReplaceAll(string(b), "\r\n", " "), m.sim.Len()})
 	m.mu.Unlock()
-	m.feed(string(b))
-	n, err := m.server.Write(b)
+	sent := wholeInfo.Replace(string(b))
+	m.feed(sent)
+	_, err := m.server.Write([]byte(sent))
 	m.catchUp()
-	return n, err
+	return len(b), err
 }
+
+// wholeInfo narrows what ioredis asks on each connection to a part without figures of the machine.
+var wholeInfo = strings.NewReplacer(string(encode([]string{"info"})), string(encode([]string{"info", "cluster"})))
 
 // catchUp waits for what the node has said already, for a second at most: the server
 // may say something else.

@@ -28,8 +28,8 @@ type nodeSession struct {
 	by        []uintptr // callers of the request at hand, or that waits
 	tracking  tracking
 	declared  []string // keys of the request at hand
-	// probe is what it has tried of a later server since its last script.
-	probe *probe
+	// probes are what it has just tried of a later server.
+	probes []*probe
 	// change is the last that the node had made when it last answered.
 	change int64
 	// waits is the request that the node has yet to answer.

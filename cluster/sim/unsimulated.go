@@ -53,7 +53,13 @@ func fromLater(name string, args []string) (what string, yes bool) {
 
 // probe is a compare-and-delete or compare-and-set of a later server. Some locks try it, and on
 // the error of an older server do the same with a script, as Spring Integration's does.
-type probe struct{ what, key, token string }
+type probe struct {
+	what, key, token string
+	passed           int // scripts since
+}
+
+// mostPassed scripts of other threads may come between a probe and its stand-in.
+const mostPassed = 1
 
 // standIns are what a script calls that takes the place of a probe.
 var standIns = map[string]*regexp.Regexp{
@@ -69,22 +75,28 @@ func (n *node) probed(what string, args []string) bool {
 		return false
 	}
 	n.world.cannot(what)
-	n.session.probe = &probe{what: what, key: args[1], token: args[at+1]}
+	others := slices.DeleteFunc(n.session.probes, func(p *probe) bool { return p.what == what })
+	n.session.probes = append(others, &probe{what: what, key: args[1], token: args[at+1]})
 	return true
 }
 
 // fallsBack notes a script that does what its connection has just probed for.
 func (n *node) fallsBack(source string, keys, argv []string) {
-	p := n.session.probe
-	n.session.probe = nil
-	if p == nil || !slices.Contains(keys, p.key) || !slices.Contains(argv, p.token) || !standIns[p.what].MatchString(source) {
-		return
-	}
-	w := n.world
+	n.session.probes = slices.DeleteFunc(n.session.probes, func(p *probe) bool {
+		if slices.Contains(keys, p.key) && slices.Contains(argv, p.token) && standIns[p.what].MatchString(source) {
+			n.world.spare(p.what)
+			return true
+		}
+		p.passed++
+		return p.passed > mostPassed
+	})
+}
+
+func (w *World) spare(what string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !slices.Contains(w.spared, p.what) {
-		w.spared = append(w.spared, p.what)
+	if !slices.Contains(w.spared, what) {
+		w.spared = append(w.spared, what)
 	}
 }
 

@@ -21,6 +21,12 @@ var baseLibrary = map[string]function{
 		}
 		return c.pushAll(v)
 	},
+	boundName: func(c call) int {
+		if n, ok := Number(c.Get(1)); ok {
+			return c.pushNumber(n)
+		}
+		return c.pushAll(c.Get(1))
+	},
 	madeName: func(c call) int {
 		c.lib.made[c.table(1)] = int(c.integer(2))
 		c.SetTop(1)

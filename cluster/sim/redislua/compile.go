@@ -16,6 +16,7 @@ import (
 //
 //	'at ' .. now          'at ' .. text(now)           a number has fourteen digits there
 //	{a = 1, b = 2, c = 3} made({a = 1, b = 2, c = 3}, 3)           for [Library.Pairs]
+//	for i = 1, ARGV[1]    for i = 1, bound(ARGV[1])    a text may be a number there
 //	KEYS = {}             readonly_KEYS = {}           globals cannot be set
 //	redis.call(...)       redis_call(...)              it is the same, and sooner found
 func Compile(script, name string) (*Script, error) {
@@ -38,9 +39,10 @@ func Compile(script, name string) (*Script, error) {
 
 // mark begins the names that no script can write.
 const (
-	mark     = "\x00"
-	textName = mark + "text"
-	madeName = mark + "made"
+	mark      = "\x00"
+	textName  = mark + "text"
+	boundName = mark + "bound"
+	madeName  = mark + "made"
 )
 
 // shortcuts are the functions that scripts call most.
@@ -69,6 +71,14 @@ func (t *translator) in(stmts []ast.Stmt, names ...string) {
 	t.locals = append(t.locals, names...)
 	t.block(stmts)
 	t.locals = t.locals[:outside]
+}
+
+// bound is the start, the limit or the step of a loop.
+func (t *translator) bound(at *ast.Expr) {
+	t.expression(at)
+	if *at != nil && !isNumber(*at) {
+		*at = callOurs(boundName, *at, *at)
+	}
 }
 
 func (t *translator) block(stmts []ast.Stmt) {
@@ -107,9 +117,9 @@ func (t *translator) block(stmts []ast.Stmt) {
 			t.in(s.Else)
 		case *ast.NumberForStmt:
 			t.long = true
-			t.expression(&s.Init)
-			t.expression(&s.Limit)
-			t.expression(&s.Step)
+			t.bound(&s.Init)
+			t.bound(&s.Limit)
+			t.bound(&s.Step)
 			t.in(s.Stmts, s.Name)
 		case *ast.GenericForStmt:
 			t.long = true

@@ -1,0 +1,31 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/impl"
+)
+
+// Hub is a hub for tests of packages that import this one.
+type Hub struct{ hub *hub }
+
+func NewHub(t *testing.T) Hub { return Hub{newHub(t)} }
+
+func (h Hub) Env(client string) impl.Env { return h.hub.env(client, 2) }
+
+// Pass moves the clocks of both servers, which otherwise stand still.
+func (h Hub) Pass(d time.Duration) {
+	h.hub.mu.Lock()
+	defer h.hub.mu.Unlock()
+	h.hub.setClock(h.hub.wall.Add(d))
+}
+
+// Differences has what is not simulated among them.
+func (h Hub) Differences() (requests int, found []string) {
+	requests, found = h.hub.differences()
+	for _, what := range h.hub.node.world.Unsimulated() {
+		found = append(found, "not simulated: "+what)
+	}
+	return requests, found
+}
