@@ -49,6 +49,9 @@ func TestLoad(t *testing.T) {
 			history: story(join(taken(1, "c1", 1, "c1#1"), invoke(2, "c1", history.Release, 1), fail(2.1, "c1", history.Release, 1), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), final(20))...)},
 		{name: "held up by a slow link", want: Pass, history: story(join(hit(0, 1, history.Start, "delay", "c1->n1"), hit(0.5, 1, history.Stop, "delay", "c1->n1"), held, renewals("c1", 3.3, 6.6, 9.9), final(20))...)},
 		{name: "a client that still asks", want: Pass, history: story(join(held, invoke(3.2, "c1", history.Acquire, 3), renewals("c1", 3.3, 6.6, 9.9), fail(10, "c1", history.Acquire, 3))...)},
+		{name: "a library that is still in its call", want: Pass, history: story(join(held, givenUp(3.1, 3.2), renewals("c1", 6.6, 8, 9.9), final(20))...)},
+		{name: "and that has answered since", want: Violation, kind: AfterRelease, ops: []int{15, 16, 17},
+			history: story(join(held, givenUp(3.1, 3.2), grant(4, "c1", 4), invoke(5, "c1", history.Release, 4), ok(5.1, "c1", history.Release, 4), renewals("c1", 6.6, 8, 9.9), final(20))...)},
 		{name: "a storm", want: Violation, kind: Storm, ops: []int{2, 3, 202}, summary: []string{"c1 sent 200 commands for the lock's key while it held the lock for 2.00s", "at most 60"}, history: story(append(storm, note(3, "c1", history.Worked, 1))...)},
 		{name: "no commands", want: Unknown, reason: "no command of a client", history: story(join(gone(1, "n1", "", history.Expired), invoke(1, "c1", history.Acquire, 1), server(2, "n1", "", history.Left, "c1#1", 3), named(gone(2, "n1", "c1", "GET"), "fence:a"))...)},
 		{name: "no trace", want: Unknown, skipped: true, reason: "no server trace", history: story(grant(1, "c1", 1)...)},
@@ -59,4 +62,11 @@ func TestLoad(t *testing.T) {
 func named(e history.Event, key string) history.Event {
 	e.Server.Key, e.Server.Value = key, "1"
 	return e
+}
+
+// givenUp is an acquire of c1 whose adapter has not answered.
+func givenUp(from, to float64) []history.Event {
+	end := info(to, "c1", history.Acquire, 3)
+	end.Op.Error = "it has not answered acquire: context deadline exceeded"
+	return []history.Event{invoke(from, "c1", history.Acquire, 3), end}
 }
