@@ -57,6 +57,7 @@ test-worlds:
 
 test-servers-race:
 	$(GO_TEST) -parallel 4 -race $(SERVERS)
+	$(GO_TEST) -parallel 4 -count 1 -run TestAdaptersHearTheSame ./cluster/sim
 
 test-cli-race:
 	$(GO_TEST) -parallel 4 -race -short ./cli
