@@ -33,11 +33,11 @@ ONE_CORE = GOMAXPROCS=1 nice -n 19
 # Packages whose tests mostly wait for real servers.
 SERVERS = ./cluster/... ./harness ./impl/... ./resource
 # Packages in which nothing runs side by side: the race detector has nothing to see.
-QUIET = ./reports/... ./checker ./checker/checks ./checker/foreign ./internal/apicompat
+QUIET = ./reports/... ./checker/checks ./checker/foreign ./internal/apicompat
 # Packages that are played without it, since tests of theirs skip with it. The slow ones are a step each.
 PLAIN_SLOWEST = ./adapters . ./reports/...
 PLAIN_SLOW = ./campaign ./campaign/explore ./internal/reported
-PLAIN = ./cmd/holdfast-wasm ./risk ./study
+PLAIN = ./checker ./cmd/holdfast-wasm ./risk ./study
 TIMED = ^Test(MillionCalls|LongHistories)$$
 
 # The short ones come last, so that both cores end together.
