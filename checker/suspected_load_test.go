@@ -68,5 +68,7 @@ func named(e history.Event, key string) history.Event {
 func givenUp(from, to float64) []history.Event {
 	end := info(to, "c1", history.Acquire, 3)
 	end.Op.Error = "it has not answered acquire: context deadline exceeded"
-	return []history.Event{invoke(from, "c1", history.Acquire, 3), end}
+	begin := invoke(from, "c1", history.Acquire, 3)
+	begin.Op.Process, end.Op.Process = 9, 9 // a process ends with an unknown outcome
+	return []history.Event{begin, end}
 }
