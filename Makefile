@@ -104,7 +104,7 @@ long: install-test-tools ## long sweeps, outside CI
 	HOLDFAST_LONG=1 $(GO) test -timeout 60m ./...
 
 screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
-	$(GO) test -count 1 -v -run 'Browser|Pictures' -artifacts ./reports/page
+	$(GO) test -count 1 -v -run 'Browser|Pictures|Playground' -artifacts ./reports/page
 
 SITE ?= site
 site: ## the playground for any host of static files, in ./site
