@@ -228,16 +228,16 @@ func (f evidence) tell(kind string, first, second *Acquisition, began int64) str
 	}
 	switch {
 	case kind == Broken && f.Baseless(second) != "":
-		return fmt.Sprintf("%s was told at %s that it holds %s, but %s, while %s believed it held it (granted at %s): the lock service broke its promise.",
+		return fmt.Sprintf("%s was told at %s that it holds %s, but %s, while %s believed it held it (granted at %s): the lock broke its promise.",
 			two, f.At(second.Done), lock, f.Baseless(second), one, f.At(first.Done))
 	case kind == Broken && f.Baseless(first) != "":
-		return fmt.Sprintf("%s was granted %s at %s while %s believed it held it, as it had been told at %s, but %s: the lock service broke its promise.",
+		return fmt.Sprintf("%s was granted %s at %s while %s believed it held it, as it had been told at %s, but %s: the lock broke its promise.",
 			two, lock, f.At(second.Done), one, f.At(first.Done), f.Baseless(first))
 	case kind == Broken && mine.From > others.From: // the earlier one's lease had ended, and began anew
-		return fmt.Sprintf("%s, which had been granted %s at %s, was told at %s that it holds it still, while %s held it (granted at %s) with a lease guaranteed until %s: the lock service broke its promise.",
+		return fmt.Sprintf("%s, which had been granted %s at %s, was told at %s that it holds it still, while %s held it (granted at %s) with a lease guaranteed until %s: the lock broke its promise.",
 			one, lock, f.At(first.Done), f.At(mine.From), two, f.At(second.Done), f.At(others.To))
 	case kind == Broken:
-		return fmt.Sprintf("%s was granted %s at %s while %s still believed it held it (granted at %s), although %s's lease was guaranteed until %s: the lock service broke its promise.",
+		return fmt.Sprintf("%s was granted %s at %s while %s still believed it held it (granted at %s), although %s's lease was guaranteed until %s: the lock broke its promise.",
 			two, lock, f.At(second.Done), one, f.At(first.Done), one, f.At(good))
 	case second.LeaseEnd <= second.Done && second.LeaseEnd <= first.LeaseEnd:
 		// The pause inside an acquire: the later grant is the stale one.

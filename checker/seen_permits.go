@@ -94,7 +94,7 @@ func (f evidence) crowded(kind string, all []*Acquisition, permits int, both Int
 	}
 	found.Ops = append(found.Ops, ends...)
 	last := len(words) - 1
-	whose := "although the lease of each was guaranteed: the lock service broke its promise"
+	whose := "although the lease of each was guaranteed: the lock broke its promise"
 	if kind == Overrun {
 		whose = fmt.Sprintf("and %s, whose lease had ended at %s, outlived it by %s", stale.Named(all), f.At(lastGuarantee(stale)), f.Long(stale.BeliefEnd-lastGuarantee(stale)))
 	}

@@ -27,6 +27,9 @@ func blame(all []checker.Result) string {
 	}
 	holder := "the HOLDER outlived its lease (overrun): the lock had run out as promised, but its holder still acted as the owner"
 	service := "the LOCK SERVICE broke its promise (broken): it gave the lock away while a lease was still guaranteed"
+	if violated(bad, checks.Ownership, checks.TTL) { // the servers did as they were told
+		service = "the LOCK's own code let another client in while a lease was still guaranteed (broken)"
+	}
 	switch o, b := count[checker.Overrun], count[checker.Broken]; {
 	case o > 0 && b > 0:
 		return fmt.Sprintf("both. %s, %s; %s, %s.", times(b), service, times(o), holder)
@@ -34,12 +37,22 @@ func blame(all []checker.Result) string {
 		return holder + "."
 	case b > 0:
 		return service + "."
-	case slices.ContainsFunc(bad, func(r checker.Result) bool { return slices.Contains(ownDoing, r.Name) }):
+	case violated(bad, ownDoing...):
 		return "the LOCK's own code, whatever else went wrong."
+	case slices.ContainsFunc(bad, fencesDidNotGrow):
+		return "the LOCK's fences did not grow with every grant, so no resource can tell a late holder by them."
 	case len(bad) == 1 && bad[0].Name == checks.Updates && held(all):
 		return "NOT the lock's: no two clients held it at once. A write was under way when its lease ended, and the resource took it. Fences that the resource checks would have stopped it."
 	}
 	return ""
+}
+
+func violated(bad []checker.Result, names ...string) bool {
+	return slices.ContainsFunc(bad, func(r checker.Result) bool { return slices.Contains(names, r.Name) })
+}
+
+func fencesDidNotGrow(r checker.Result) bool {
+	return r.Name == checks.Fencing && (r.Kind == checker.FenceRepeated || r.Kind == checker.FenceNotMonotonic)
 }
 
 // held says that no two clients held the lock at once.
