@@ -24,7 +24,8 @@ type Report struct {
 	// TTLs are the same lock with others, the shortest first.
 	TTLs []*Answer `json:"ttls"`
 	// Enough is the TTL from which on a longer one brings nothing that the logs and the
-	// runs could show; 0 where even the longest that was played still brought something.
+	// runs could show; 0 where even the longest that was played still brought something,
+	// and where the logs are too short to tell.
 	Enough time.Duration `json:"enough_ttl_ns,omitempty"`
 	// Interrupted says that it is what was known when the study was ended.
 	Interrupted bool `json:"interrupted,omitempty"`
@@ -94,7 +95,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	}
 	r := whole()
 	r.Interrupted = ctx.Err() != nil
-	if !r.Interrupted {
+	if !r.Interrupted && !r.TwoHolders.vague() {
 		r.Enough = enough(r.TTLs)
 	}
 	return r, nil

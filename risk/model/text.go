@@ -82,12 +82,17 @@ func (e Estimate) String() string {
 	return fmt.Sprintf("%s (%s to %s)", often(e.Yearly), often(e.Low), often(e.High))
 }
 
+// vague says that the interval is all that is known.
+func (e Estimate) vague() bool {
+	const far = 50
+	return e.High > far*max(e.Yearly, 1)
+}
+
 // sentence tells one harm. Where the high end is far above the rest, the number between
 // them would be taken for good news.
 func (e Estimate) sentence(what string) string {
-	const far = 50
 	switch {
-	case e.High > far*max(e.Yearly, 1):
+	case e.vague():
 		return fmt.Sprintf("%s: these logs are too short to tell. %s to %s times a year are possible.", what, often(e.Low), often(e.High))
 	case e.Yearly == 0:
 		return fmt.Sprintf("%s: no run showed it; more than %s times a year can be ruled out.", what, often(e.High))
@@ -154,6 +159,8 @@ func (r *Report) Remarks() []string {
 	switch {
 	case r.Interrupted:
 		out = append(out, "It was interrupted: this is what is known so far.")
+	case r.TwoHolders.vague():
+		out = append(out, "These logs are too short to choose a TTL by.")
 	case r.Enough > 0:
 		out = append(out, fmt.Sprintf("From a TTL of %s on, a longer one brings nothing that these logs can show, and everybody waits longer when a holder has died.", length(r.Enough)))
 	default:
