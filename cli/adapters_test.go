@@ -120,3 +120,12 @@ func TestNewAdaptersInTheirRunners(t *testing.T) {
 		})
 	}
 }
+
+// TestCheckAdapterTriesPromises that are left over from the lock that the adapter began with.
+func TestCheckAdapterTriesPromises(t *testing.T) {
+	needs.Met(t, exec.Command("ruby", "-r", "redis", "-e", "").Run())
+	dir := t.TempDir()
+	programIn(t, dir, nil, "new-adapter", "ruby", "orders")
+	put(t, filepath.Join(dir, "orders.yaml"), "command: ruby orders_adapter.rb\nquorum: true\nreentrant: true\n")
+	programIn(t, dir, nil, "check-adapter", "orders").want(t, reports.ExitViolation, "says quorum: true", "says reentrant: true")
+}

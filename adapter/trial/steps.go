@@ -33,11 +33,16 @@ func (t *trial) steps() []step {
 		step{"what was given back is free", true, func() string { return t.free(1) }},
 		step{"what was given back is not held", false, t.twice},
 	)
+	if t.file.Reentrant {
+		all = append(all, step{"its holder takes the lock again", false, t.again})
+	}
 	if t.file.Readers {
 		all = append(all, step{"readers share the lock", false, t.readers})
 	}
 	if !t.spec.Quorum { // one that asks several nodes knows when too few answered
 		all = append(all, step{"a connection that breaks before the answer leaves a doubt", false, t.doubt})
+	} else {
+		all = append(all, step{"it asks more nodes than the first", false, t.several})
 	}
 	return append(all, step{"it goes on when its servers are back", false, t.back})
 }
@@ -56,6 +61,25 @@ func (t *trial) fill() string {
 		wrong = t.free(client)
 	}
 	return wrong
+}
+
+func (t *trial) again() string {
+	if wrong := t.free(0); wrong != "" {
+		return wrong
+	}
+	outer := t.held[0]
+	defer func() { t.held[0] = outer; _ = t.release(0) }() // an earlier step was about that
+	if _, err := t.take(0, time.Second); err != nil {
+		return instead(err, "the file says reentrant: true; take that out if the lock does not promise it")
+	}
+	return t.givenBack()
+}
+
+func (t *trial) several() string {
+	if !t.askedOthers.Load() {
+		return "it has connected to one node only, and the file says quorum: true; take that out for a lock on one node"
+	}
+	return ""
 }
 
 func (t *trial) readers() string {

@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter"
@@ -43,6 +45,8 @@ type trial struct {
 	locks []impl.Lock
 	held  []impl.Lease
 	slots int64
+	// askedOthers than the first node.
+	askedOthers atomic.Bool
 
 	mu    sync.Mutex
 	lines []string
@@ -144,11 +148,23 @@ func (t *trial) host(client string) *cluster.Host {
 	}
 }
 
+// nodes are a client's, and note whether it asks several.
+func (t *trial) nodes(client string) []impl.Node {
+	nodes := slices.Clone(t.world.Endpoints(client))
+	for i, node := range nodes[1:] {
+		nodes[i+1].Dial = func(ctx context.Context) (net.Conn, error) {
+			t.askedOthers.Store(true)
+			return node.Dial(ctx)
+		}
+	}
+	return nodes
+}
+
 // open builds the lock of each client.
 func (t *trial) open() string {
 	for i, client := range t.world.Clients() {
 		lock, err := t.spec.New(impl.Env{
-			Client: client, Name: name, TTL: ttl, Nodes: t.world.Endpoints(client),
+			Client: client, Name: name, TTL: ttl, Nodes: t.nodes(client),
 			Context: cluster.WithHost(context.Background(), t.host(client)),
 		})
 		if err != nil {
