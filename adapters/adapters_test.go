@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
@@ -77,6 +78,53 @@ func TestSeedsRepeat(t *testing.T) {
 	}
 }
 
+// files are those of all locks that are kept here.
+func files(t *testing.T) (all []string) {
+	t.Helper()
+	for _, language := range []string{"python", "node", "ruby", "rust", "java"} {
+		found, _ := filepath.Glob(language + "/*.yaml") // the pattern is well formed
+		if len(found) == 0 {
+			t.Fatalf("there is no lock in %s", language)
+		}
+		all = append(all, found...)
+	}
+	return all
+}
+
+// alone plays one client for a moment, and without a warm-up unless that is asked for.
+func alone(t *testing.T, file string, warm bool) reports.Run {
+	t.Helper()
+	f, s := load(t, file), scenario(t, "testdata/alone.yaml")
+	f.WarmUp = f.WarmUp && warm
+	s.Suit(f.Spec())
+	s.Clients = 1
+	r, _ := playIn(t, "sim", s, f)
+	return r
+}
+
+// TestEveryFilePlays: each takes, extends and releases its lock, and is accused of nothing.
+func TestEveryFilePlays(t *testing.T) {
+	libraries(t)
+	for _, file := range files(t) {
+		if r := alone(t, file, false); r.Verdict != checker.Pass || r.Ops < 4 {
+			t.Errorf("%s: %s %q after %d calls", file, r.Verdict, violations(r), r.Ops)
+		}
+	}
+}
+
+// TestACopyIsAFreshStart, in each language.
+func TestACopyIsAFreshStart(t *testing.T) {
+	libraries(t)
+	for _, file := range []string{redisPy, redlock, "ruby/ruby-redis.yaml", "rust/rslock.yaml", watchdog} {
+		t.Setenv(adapter.CopiesVariable, "on")
+		copied := alone(t, file, true).HistorySHA256
+		t.Setenv(adapter.CopiesVariable, "off")
+		if fresh := alone(t, file, true).HistorySHA256; fresh != copied || fresh == "" {
+			t.Errorf("%s: a copy gives %q, a fresh start %q", file, copied, fresh)
+		}
+	}
+}
+
 // foreignDeletes says whether a run shows that a lock deletes keys of others.
 func foreignDeletes(r reports.Run) bool {
 	for _, c := range r.Checks {
@@ -107,11 +155,11 @@ func TestAMistakeIsFound(t *testing.T) {
 // TestTrials: the adapters that are kept here speak for their locks.
 func TestTrials(t *testing.T) {
 	libraries(t)
-	files := []string{redisPy, redlock, redisson}
+	tried := []string{redisPy, redlock, redisson}
 	if needs.Long() {
-		files = append(files, watchdog)
+		tried = files(t)
 	}
-	for _, path := range files {
+	for _, path := range tried {
 		if wrong := try(t, path); wrong != "" {
 			t.Errorf("%s: %s", path, wrong)
 		}
@@ -130,8 +178,8 @@ func try(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	for _, s := range steps {
-		if s.Wrong != "" {
-			return s.What + ": " + s.Wrong
+		if s.Wrong+s.Remark != "" {
+			return s.What + ": " + s.Wrong + s.Remark
 		}
 	}
 	return ""

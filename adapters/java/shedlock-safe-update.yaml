@@ -1,5 +1,5 @@
 about: ShedLock's RedisLockProvider for Spring with safeUpdate, asked again while its caller has patience
-command: java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp target/classes:target/dependency/* ShedLock safe-update
+command: java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dio.lettuce.core.jfr=false -cp target/classes:target/dependency/* ShedLock safe-update
 abilities: [extend]
 silent_release: true
 warm_up: true

@@ -1,5 +1,5 @@
 about: Spring Integration's RedisLockRegistry over Lettuce with a scheduler that renews its locks
-command: java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp target/classes:target/dependency/* SpringRegistry renewal
+command: java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dio.lettuce.core.jfr=false -cp target/classes:target/dependency/* SpringRegistry renewal
 abilities: [renews]
 reentrant: true
 warm_up: true

@@ -1,0 +1,112 @@
+package adapters_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// finding is one of docs/redis-libraries.md. What it shows is a violation, as "check: kind", or
+// words in the error of a call.
+type finding struct{ file, scenario, shows string }
+
+var findings = []finding{
+	{redisPy, "findings/set-reply-lost.yaml", "liveness: no-grant"},
+	{redisPy, "findings/release-reply-lost.yaml", "LockNotOwnedError"},
+	{"python/redis-py-asyncio.yaml", "findings/set-reply-lost.yaml", "liveness: no-grant"},
+	{"python/python-redis-lock.yaml", "holder-dies", "liveness: no-grant"},
+	{"python/redlock-py.yaml", "findings/one-node-down.yaml", "MultipleRedlockException"},
+	{redlock, "findings/one-node-down.yaml", "liveness: no-grant"},
+	{"node/node-redlock-5.yaml", "findings/long-wait.yaml", "validity: over-at-grant"},
+	{"node/node-redlock-5.yaml", "findings/tied-vote.yaml", "it has not answered release"},
+	{"node/node-redlock-5.yaml", "pause-at-work", "unable to achieve a quorum"},
+	{"node/redis-semaphore-mutex.yaml", "partition-holder", "exclusion: overrun"},
+	{"node/redis-semaphore-mutex.yaml", "findings/set-reply-lost.yaml", "liveness: no-grant"},
+	{"ruby/ruby-redis.yaml", "findings/set-reply-lost.yaml", "liveness: no-grant"},
+	{watchdog, "findings/script-reply-lost.yaml", "orphans: orphan"},
+	{watchdog, "pause-at-work", "not locked by current thread"},
+	{"java/redisson-fair.yaml", "findings/waiter-dies.yaml", "held by somebody else"},
+	{"java/shedlock.yaml", "findings/delete-sent-twice.yaml", "exclusion: broken"},
+	{"java/shedlock.yaml", "pause-at-work", "ownership: foreign-delete"},
+	{"java/spring-integration.yaml", "findings/release-reply-lost.yaml", "ConcurrentModificationException"},
+	{"java/spring-integration-renewal.yaml", simOnly, "orphans: kept-alive"},
+}
+
+// simOnly has a fault that real servers cannot be told to have.
+const simOnly = "findings/release-refused.yaml"
+
+func (f finding) name() string {
+	return strings.NewReplacer("findings/", "", ".yaml", "", "/", ".").Replace(f.file + "," + f.scenario)
+}
+
+// shownIn plays the finding in a world.
+func (f finding) shownIn(t *testing.T, world string) reports.Run {
+	t.Helper()
+	r, h := playIn(t, world, scenario(t, f.scenario), load(t, f.file))
+	said := func(e history.Event) bool { return e.Op != nil && strings.Contains(e.Op.Error, f.shows) }
+	if !slices.Contains(violations(r), f.shows) && !slices.ContainsFunc(h.Events, said) {
+		t.Errorf("%s does not show %q: %s %q", world, f.shows, r.Verdict, violations(r))
+	}
+	return r
+}
+
+// TestFindingsHold in the simulator, and the page has the command of each.
+func TestFindingsHold(t *testing.T) {
+	libraries(t)
+	page, err := os.ReadFile("../docs/redis-libraries.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range findings {
+		t.Run(f.name(), func(t *testing.T) {
+			if command := "holdfast run " + f.scenario + " --lock " + f.file; !strings.Contains(string(page), command) {
+				t.Errorf("the page does not have %s", command)
+			}
+			if strings.HasPrefix(f.file, "java/spring") && !needs.Long() {
+				t.Skip("these JVMs take long to warm up: HOLDFAST_LONG=1 plays them")
+			}
+			f.shownIn(t, "sim")
+		})
+	}
+}
+
+// TestFindingsInFreshProcesses: no finding comes of copying a process.
+func TestFindingsInFreshProcesses(t *testing.T) {
+	libraries(t)
+	if !needs.Long() {
+		t.Skip("HOLDFAST_LONG=1 starts all these programs")
+	}
+	t.Setenv(adapter.CopiesVariable, "off")
+	for _, f := range findings {
+		t.Run(f.name(), func(t *testing.T) { f.shownIn(t, "sim") })
+	}
+}
+
+// TestFindingsOnRealServers: no finding comes of the simulator.
+func TestFindingsOnRealServers(t *testing.T) {
+	realServers(t)
+	for _, f := range findings {
+		t.Run(f.name(), func(t *testing.T) {
+			if f.scenario == simOnly {
+				t.Skip("error-reply is a fault of the simulator")
+			}
+			t.Parallel()
+			f.shownIn(t, "process")
+		})
+	}
+}
+
+// TestACallThatGoesOnIsNoLeftover: python-redis-lock still waits when holdfast has given up on its
+// answer. What it sends then is not of an earlier hold.
+func TestACallThatGoesOnIsNoLeftover(t *testing.T) {
+	libraries(t)
+	if found := violations(run(t, "python/python-redis-lock.yaml", "slow-work", 1)); len(found) > 0 {
+		t.Errorf("it is accused of %q", found)
+	}
+}

@@ -1,0 +1,128 @@
+package adapters_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/harness"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// TestMain lets this test program be the workers of its own runs.
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && os.Args[1] == harness.WorkerVerb {
+		if err := harness.Work(context.Background(), os.Stdin, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// ttl is the same in both worlds, since libraries have time-outs of their own.
+const ttl = 10 * time.Second
+
+// realServers is what a test begins with that plays on them, for minutes.
+func realServers(t *testing.T) {
+	t.Helper()
+	libraries(t)
+	if !needs.Long() {
+		t.Skip("HOLDFAST_LONG=1 plays the libraries on real servers")
+	}
+	needs.Met(t, process.Available())
+}
+
+func load(t *testing.T, file string) *adapter.File {
+	t.Helper()
+	f, err := adapter.Load(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func scenario(t *testing.T, name string) *scenarios.Scenario {
+	t.Helper()
+	s, err := campaign.Kit().LoadScenario(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func playIn(t *testing.T, world string, s *scenarios.Scenario, f *adapter.File) (reports.Run, *history.History) {
+	t.Helper()
+	r, h := campaign.PlayScenario(t.Context(), s, f.Spec(), store.Job{World: world, Seed: 1, TTL: ttl})
+	if r.Error != "" {
+		t.Fatalf("%s, %s, %s: %s", r.Lock, s.Name, world, r.Error)
+	}
+	return r, h
+}
+
+// violations are those of a run, each once, as "check: kind".
+func violations(r reports.Run) (all []string) {
+	for _, c := range r.Checks {
+		for _, v := range c.Violations {
+			all = append(all, c.Name+": "+v.Kind)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// told is what both worlds must agree on: the verdict, and what became of exclusion.
+func told(r reports.Run) string {
+	return fmt.Sprint(r.Verdict, slices.DeleteFunc(violations(r), func(v string) bool { return !strings.HasPrefix(v, checks.Exclusion) }))
+}
+
+// TestParity: each library has the same verdict in the simulator and on real servers, in ten
+// scenarios. The runs mostly wait: -parallel 10 is not too many for two cores.
+func TestParity(t *testing.T) {
+	realServers(t)
+	for _, file := range []string{
+		redisPy, redlock, watchdog, "python/python-redis-lock.yaml", "python/redlock-py.yaml", "node/redis-semaphore-mutex.yaml",
+		"ruby/ruby-redis.yaml", "rust/rslock.yaml", "java/shedlock.yaml", "java/spring-integration.yaml",
+	} {
+		t.Run(load(t, file).Spec().Name, func(t *testing.T) {
+			for _, name := range []string{
+				"calm", "kleppmann-gc-pause", "pause-at-work", "partition-holder", "holder-dies",
+				"node-stall", "script-flush", "crash-restart-keep", "delayed-write", "check-and-set-pause",
+			} {
+				t.Run(name, func(t *testing.T) {
+					s := scenario(t, name)
+					s.Clients = 2 // each is a process to start
+					simulated, _ := playIn(t, "sim", s, load(t, file))
+					t.Parallel()
+					served, _ := playIn(t, "process", s, load(t, file))
+					if told(simulated) != told(served) { // on a busy machine a story takes another course
+						t.Logf("once more, after %s", told(served))
+						served, _ = playIn(t, "process", s, load(t, file))
+					}
+					if told(simulated) != told(served) {
+						t.Errorf("the simulator says %s, real servers say %s", told(simulated), told(served))
+						for _, c := range slices.Concat(simulated.Checks, served.Checks) {
+							if c.Applies && (c.Reason != "" || len(c.Violations) > 0) {
+								t.Logf("%s: %s %.400s", c.Name, c.Reason, fmt.Sprint(c.Violations))
+							}
+						}
+					}
+					t.Log(told(served))
+				})
+			}
+		})
+	}
+}
