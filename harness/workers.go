@@ -31,6 +31,9 @@ type worker struct {
 // readyLimit is how long workers may take to come up, on any machine.
 const readyLimit = 20 * time.Second
 
+// adapterLimit is how much longer one may take that starts an adapter and opens its lock.
+const adapterLimit = 90 * time.Second
+
 // startWorkers starts one process a client and waits until all are ready to
 // begin at the same instant.
 func (r *procRun) startWorkers(ctx context.Context) error {
@@ -43,7 +46,11 @@ func (r *procRun) startWorkers(ctx context.Context) error {
 			return fmt.Errorf("start client %s: %w", name, err)
 		}
 	}
-	limit := time.NewTimer(readyLimit)
+	within := readyLimit
+	if r.cfg.Lock.File != "" {
+		within += adapterLimit
+	}
+	limit := time.NewTimer(within)
 	defer limit.Stop()
 	for _, name := range r.world.Clients() {
 		select {
@@ -51,7 +58,7 @@ func (r *procRun) startWorkers(ctx context.Context) error {
 		case <-r.failed:
 			return r.failure()
 		case <-limit.C:
-			return fmt.Errorf("start client %s: it was not ready within %v", name, readyLimit)
+			return fmt.Errorf("start client %s: it was not ready within %v", name, within)
 		case <-ctx.Done():
 			return ctx.Err()
 		}
