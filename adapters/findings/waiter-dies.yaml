@@ -4,9 +4,8 @@ name: waiter-dies
 about: A patient waiter dies at the head of the queue.
 clients: 2
 locks: [reference]
-workload: {hold: 0.8ttl, acquire-timeout: 1ttl}
+workload: {hold: 0.8ttl, acquire-timeout: 1ttl, impatient: [c1], patience: 0.6ttl}
 length: 1.9ttl
-final: {wait: 0.7ttl}
 nemesis:
   - when: {op: acquire, type: invoke, client: c2, after: 0.6ttl}
     crash: {client: c2}
