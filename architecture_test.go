@@ -321,7 +321,7 @@ func TestTextsAreInPlainPunctuation(t *testing.T) {
 			return err
 		}
 		if d.IsDir() {
-			if p != "." && (d.Name() == ".git" || d.Name() == "runs" || d.Name() == "testdata") {
+			if p != "." && (d.Name() == ".git" || d.Name() == "runs" || d.Name() == "node_modules" || d.Name() == "testdata") {
 				return fs.SkipDir
 			}
 			return nil
