@@ -90,7 +90,7 @@ func told(r reports.Run) string {
 }
 
 // TestParity: each library has the same verdict in the simulator and on real servers, in ten
-// scenarios. The runs mostly wait: -parallel 10 is not too many for two cores.
+// scenarios. The runs mostly wait: two idle cores can take -parallel 5.
 func TestParity(t *testing.T) {
 	realServers(t)
 	for _, file := range []string{

@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
+import org.redisson.client.RedisException;
 import org.redisson.config.Config;
 
 /** Redisson's other locks, for holdfast. The argument names one. The TTL is the watchdog's timeout. */
@@ -35,6 +36,11 @@ abstract class RedissonKinds<L> extends HoldfastAdapter<L> {
         this.client = Redisson.create(config);
         this.name = name;
         this.ttl = ttl;
+        try { // in real time the first connection takes long, to load its classes
+            client.getBucket("hello").isExists();
+        } catch (RedisException down) {
+            System.err.println("the first command will connect: " + down);
+        }
     }
 
     @Override
