@@ -45,7 +45,7 @@ func (s Setting) Load() (Question, error) {
 			return q, err
 		}
 		if q = q.With(w); q.Use.Every == 0 {
-			return q, fmt.Errorf("%s does not tell how often the lock is taken: say it with --every 1m, or add a column called time", s.Work)
+			return q, fmt.Errorf("%s does not tell how often the lock is taken: say it with --every 1m, or add a column called time with the moment of each grant", s.Work)
 		}
 	}
 	for _, path := range s.Logs {

@@ -46,7 +46,7 @@ func ReadWorkFile(path string) (Work, error) {
 // ReadWork is [ReadWorkFile] for text from anywhere.
 func ReadWork(r io.Reader) (Work, error) {
 	in := bufio.NewReaderSize(infile.Text(r, most), 1<<16)
-	t := holds{first: math.Inf(1), last: math.Inf(-1)}
+	var t holds
 	for n, more := 1, true; more; n++ {
 		text, err := nextLine(in)
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -63,21 +63,38 @@ func ReadWork(r io.Reader) (Work, error) {
 		return Work{}, errors.New("no line tells of a hold: write one for each grant, such as 1.8s")
 	case t.said > 0:
 		w.Every = t.said / time.Duration(n)
-	case t.last > t.first:
-		w.Every = span((t.last - t.first) / float64(n-1))
+	case len(t.times) > 1:
+		var err error
+		if w.Every, err = every(t.times); err != nil {
+			return Work{}, err
+		}
 	}
 	slices.Sort(w.Holds)
 	return w, nil
 }
 
+// every is the time between grants. One time that is wrong, such as a 0, would spread all
+// others over decades and make any harm look rare.
+func every(times []float64) (time.Duration, error) {
+	const mostGap, leastTimes = 0.9, 10
+	slices.Sort(times)
+	whole := times[len(times)-1] - times[0]
+	for i := 1; i < len(times) && len(times) >= leastTimes; i++ {
+		if gap := times[i] - times[i-1]; gap > mostGap*whole {
+			return 0, fmt.Errorf("nearly all of its time is one gap, from second %.0f to %.0f: mend a time that is wrong, or say what it covers in a line %q", times[i-1], times[i], strings.TrimSpace(Said)+" 24h")
+		}
+	}
+	return span(whole / float64(len(times)-1)), nil
+}
+
 // holds takes the lines of such a table.
 type holds struct {
-	comma       string
-	units       []float64 // of each column, in parts of a second; nil before the first line
-	at, hold    int       // columns; at is -1 where there are no times
-	first, last float64
-	said        time.Duration
-	lengths     []time.Duration
+	comma    string
+	units    []float64 // of each column, in parts of a second; nil before the first line
+	at, hold int       // columns; at is -1 where there are no times
+	times    []float64
+	said     time.Duration
+	lengths  []time.Duration
 }
 
 func (t *holds) line(text string) error {
@@ -110,7 +127,7 @@ func (t *holds) line(text string) error {
 		if err != nil {
 			return err
 		}
-		t.first, t.last = min(t.first, at), max(t.last, at)
+		t.times = append(t.times, at)
 	}
 	word := fields[t.hold]
 	if t.comma != "," { // where it is, "1,500" may as well be more than a thousand

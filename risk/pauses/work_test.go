@@ -19,6 +19,9 @@ func TestWork(t *testing.T) {
 		"# observed 2m,\nhold_s,client\n3,a\n1.5,b\n,\n":                            both,
 		"\ufefftime;held_s\r\n2026-03-01 10:00:00;1,5\r\n2026-03-01 10:01:00;3\r\n": both,
 		"timestamp\tduration\n1772359200000\t3s\n1772359260000\t1500ms\n":           both,
+
+		"0,1s\n" + strings.Repeat("1770000000,1s\n", 10): "is one gap",
+
 		"hold_ms\n":               "no line tells of a hold",
 		"hold\n12\n":              `line 2: "12" is no length of time`,
 		"hold_ms\n\"1,500\"\n":    `line 2: "1,500" is no length of time`,
