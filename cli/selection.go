@@ -273,6 +273,9 @@ func (h *stock) lockWords(words []string, try string) ([]string, error) {
 	if wrong != "" {
 		return nil, h.unknownLock(wrong, h.Words(), try)
 	}
+	if err := gate.Distinct(names); err != nil {
+		return nil, usage(try, "%v", err)
+	}
 	return names, nil
 }
 
@@ -281,6 +284,9 @@ func (h *stock) unknownLock(word string, among []string, try string) error {
 	if h.catalogue != nil && adapter.IsFile(word) {
 		_, err := h.catalogue.Lookup(word)
 		return usage("holdfast check-adapter "+runs.Quote(word), "%v", err)
+	}
+	if h.catalogue != nil && (isFile(word) || isFolder(word)) {
+		return usage("holdfast new-adapter --help", "%s is no lock: one in another language is named by its YAML file, or by a folder of such files", word)
 	}
 	return unknownWord("lock", word, among, try)
 }

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,6 +69,7 @@ func (l Locks) meant(file, word string) []string {
 	if file != "" {
 		path = beside(file, word)
 	}
+	path = filepath.Clean(path)
 	switch {
 	case infile.IsYAML(word):
 		return []string{path}
@@ -88,6 +90,20 @@ func (l Locks) meant(file, word string) []string {
 		return []string{word}
 	}
 	return all
+}
+
+// Distinct refuses two locks of one name: the runs and the findings of one would be taken for
+// those of the other.
+func Distinct(locks []string) error {
+	called := map[string]string{}
+	for _, lock := range locks {
+		name := infile.Called(lock)
+		if other, taken := called[name]; taken && filepath.Clean(other) != filepath.Clean(lock) {
+			return fmt.Errorf("%s and %s have the same name: give one of the files another", other, lock)
+		}
+		called[name] = lock
+	}
+	return nil
 }
 
 // One is the word itself, or the file of that name where there is no such lock.

@@ -65,3 +65,10 @@ func TestLocksInFilesPlayWhatFits(t *testing.T) {
 		}
 	}
 }
+
+func TestTwoFilesOfOneName(t *testing.T) {
+	s := gate.Suite{Entries: []gate.Entry{{Locks: []string{"locks/a.yaml"}}, {Locks: []string{"broken/a.yaml"}}}}
+	if _, err := s.Jobs(inFiles(t), scenarios.Load); err == nil {
+		t.Error("the baseline of one would excuse the other")
+	}
+}

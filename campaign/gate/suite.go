@@ -105,6 +105,13 @@ type Job struct {
 // entries is played once.
 func (s *Suite) Jobs(locks Locks, load func(string) (*scenarios.Scenario, error)) ([]Job, error) {
 	l := &lister{suite: s, known: locks, seen: map[store.Job]bool{}}
+	all := slices.Clone(s.Only)
+	for _, e := range s.Entries {
+		all = append(all, e.Locks...)
+	}
+	if err := Distinct(all); err != nil {
+		return nil, err
+	}
 	if err := l.load(load); err != nil {
 		return nil, err
 	}

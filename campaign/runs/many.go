@@ -192,6 +192,7 @@ func (r Runner) died(j store.Job, err error) reports.Run {
 	s, failure := r.Kit.ScenarioOf(j)
 	lock, unknown := r.Kit.Lock(j.Lock)
 	if failure == nil && unknown == nil {
+		run.Lock = lock.Name
 		run.Scenario, run.About, run.Expected = s.Name, s.About, s.ExpectedOf(lock.Name)
 		if cfg, err := r.Kit.Configure(s, lock, j, ""); err == nil {
 			cfg = cfg.WithDefaults()
