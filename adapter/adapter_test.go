@@ -58,6 +58,8 @@ func TestAnAdapterIsNoLock(t *testing.T) {
 		"it says nothing":    {"while read x; do :; done", "has not answered hello"},
 		"it hangs":           {"mkfifo pipe; read x <pipe", "virtual time does not see"},
 		"another program":    {"cat; true", "with exec in a script"},
+		"it is stopped":      {"kill -STOP $$", "a signal to go on"},
+		"a buried answer":    {server("acquire) echo working...$n ok lease=1;;"), "an answer begins its line"},
 		"it floods":          {"exec yes", "floods its output"},
 		"another version":    {"read x; echo 1 ok protocol=9; read x", "it speaks protocol 9"},
 		"nonsense":           {server("open) echo $n yes;;"), `an answer is ok, no, unknown or unsupported, not "yes"`},
@@ -109,6 +111,8 @@ func TestFiles(t *testing.T) {
 		"command: x\npermits: 99\n":               "from 1 to 8",
 		"command: x\npermits: 2\nreaders: true\n": "not both",
 		"command: x\ndrift: .nan\n":               "a share of the TTL",
+		"command: x 'a b'\n":                      "write a list",
+		"command: x\nenv: {PATH: bin}\n":          "with its folder",
 		"command: {a: b}\n":                       "command",
 	} {
 		path := filepath.Join(t.TempDir(), "mine.yaml")

@@ -64,6 +64,9 @@ type command []string
 func (c *command) UnmarshalYAML(decode func(any) error) error {
 	var line string
 	if decode(&line) == nil {
+		if strings.ContainsAny(line, `"'`) {
+			return errors.New(`command: no shell reads its quotation marks; write a list, such as [python3, "my lock.py"]`)
+		}
 		*c = strings.Fields(line)
 		return nil
 	}
@@ -116,6 +119,8 @@ func (f *File) check() error {
 		}
 	}
 	switch {
+	case f.Env["PATH"] != "" && !strings.Contains(f.Command[0], "/"):
+		return fmt.Errorf("env: the command is not looked for in this PATH; name it with its folder, such as venv/bin/%s", f.Command[0])
 	case f.Permits < 0 || f.Permits > mostPermits:
 		return fmt.Errorf("permits: %d; from 1 to %d are wanted, since only more clients than permits contend", f.Permits, mostPermits)
 	case f.Permits > 0 && f.Readers:

@@ -37,6 +37,9 @@ type lock struct {
 	answer  chan protocol.Answer // of the call; nil when none is under way
 	lost    map[string]chan struct{}
 	failure error
+	// buried is a line that seems to have the answer behind something else. It is believed
+	// when no other comes.
+	buried string
 }
 
 // Bounds of the two calls that come before all others. A library may want to connect at
@@ -142,12 +145,14 @@ func (l *lock) said(mark, line string) {
 func (l *lock) heard(line string) {
 	l.said("<", line)
 	a, ours, err := protocol.Parse(line)
-	if !ours {
-		return
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
+	case !ours:
+		if l.answer != nil && l.call.AnsweredWithin(line) {
+			l.buried = line
+		}
+		return
 	case err != nil:
 	case a.Word == protocol.Lost:
 		if lost := l.lost[a.Lease]; lost != nil {
@@ -165,7 +170,7 @@ func (l *lock) heard(line string) {
 		return
 	}
 	l.answer <- a
-	l.answer = nil
+	l.answer, l.buried = nil, ""
 }
 
 // exchange makes a call and waits for its answer, however long that takes. Its caller has the
@@ -236,6 +241,14 @@ func (l *lock) ask(ctx context.Context, verb protocol.Verb, args ...string) (pro
 		}
 	}
 	close(gone)
+	l.mu.Lock()
+	buried := l.buried
+	l.mu.Unlock()
+	if buried != "" {
+		err := fmt.Errorf("it said %.200q: an answer begins its line; end what is printed before it, or print that to the error output", buried)
+		l.broke(err)
+		return protocol.Answer{}, err
+	}
 	return protocol.Answer{}, fmt.Errorf("it has not answered %s: %w", verb, ctx.Err())
 }
 

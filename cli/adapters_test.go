@@ -117,6 +117,13 @@ func TestNewAdaptersInTheirRunners(t *testing.T) {
 			if out, err := sh(accept[1] + " && " + test); err != nil {
 				t.Errorf("with the findings accepted: %v\n%s", err, out)
 			}
+			if l.Name != "java" { // which would not compile
+				program := filepath.Join(dir, l.Begin("pay-outs").Files[0].Path)
+				put(t, program, strings.NewReplacer(".release", ".relase", ".unlock", ".relase").Replace(read(t, program)))
+				if out, err := sh(test); err == nil || !strings.Contains(out, "the adapter of pay-outs failed") {
+					t.Errorf("a misspelt name is laid on the lock: %v\n%s", err, out)
+				}
+			}
 		})
 	}
 }

@@ -7,6 +7,7 @@ package protocol
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -161,6 +162,13 @@ func span(value string) (time.Duration, error) {
 		return 0, fmt.Errorf("that is more than a year; milliseconds since the call are wanted, not a time of day")
 	}
 	return time.Duration(ms) * time.Millisecond, nil
+}
+
+// AnsweredWithin says whether a line has what looks like an answer to the call anywhere in it.
+func (c Call) AnsweredWithin(line string) bool {
+	return slices.ContainsFunc([]Word{OK, No, Unknown}, func(w Word) bool {
+		return strings.Contains(line+" ", fmt.Sprintf("%d %s ", c.Number, w))
+	})
 }
 
 // Answers says what is wrong with an answer to a call; nil if it is one.

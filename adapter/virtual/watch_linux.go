@@ -74,7 +74,7 @@ func (w *watch) look() error {
 	case w.idle >= stillness && others:
 		return unable("it waits for another program that it has started, which lives in real time: start that one itself, with exec in a script")
 	case w.idle >= stillness:
-		return unable("it waits for something that virtual time does not see, such as a terminal or a call past the C library")
+		return unable("it waits for something that virtual time does not see, such as a terminal, a signal to go on, or a call past the C library")
 	case used-w.start > mostWork:
 		return fmt.Errorf("it has computed for %v without waiting for anything: it spins", mostWork)
 	}
@@ -100,7 +100,7 @@ func (w *watch) state() (asleep, others bool, used time.Duration) {
 			if len(f) < 13 {
 				continue // it has just ended
 			}
-			asleep = asleep && (f[0] == "S" || f[0] == "Z")
+			asleep = asleep && (f[0] == "S" || f[0] == "Z" || f[0] == "T")
 			for _, ticks := range f[11:13] {
 				n, _ := strconv.ParseInt(ticks, 10, 64)
 				used += time.Duration(n) * 10 * time.Millisecond

@@ -56,6 +56,7 @@ abstract class HoldfastAdapter<L> {
 
     /** Answers until the input ends, and then ends the program. */
     final void serve() throws IOException {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> die(e));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = in.readLine()) != null; ) {
             List<String> call = List.of(line.split(" "));
@@ -65,6 +66,9 @@ abstract class HoldfastAdapter<L> {
             } catch (Unsupported e) {
                 answer = "unsupported";
             } catch (Exception e) {
+                if (isBug(e)) {
+                    die(e);
+                }
                 answer = (refuses(e) ? "no " : "unknown ") + e;
             }
             System.out.println(call.get(0) + " " + answer.replaceAll("\\s+", " ").trim());
@@ -75,6 +79,19 @@ abstract class HoldfastAdapter<L> {
     private final List<L> leases = new CopyOnWriteArrayList<>();
 
     private static final class Unsupported extends Exception {}
+
+    /** A slip in the adapter itself is no answer of the lock. */
+    private boolean isBug(Exception e) {
+        StackTraceElement[] calls = e.getStackTrace();
+        return (e instanceof NullPointerException || e instanceof ClassCastException)
+            && calls.length > 0 && calls[0].getClassName().equals(getClass().getName());
+    }
+
+    /** The library's threads would keep a program alive that answers nothing any more. */
+    private static void die(Throwable e) {
+        e.printStackTrace();
+        Runtime.getRuntime().halt(1);
+    }
 
     private String answer(String verb, List<String> args) throws Exception {
         long asked = System.nanoTime();

@@ -32,6 +32,10 @@ function serve (Lock) {
       lock = new Lock(args[0], Number(args[1]), args.slice(2).map(node))
       say(number, 'ok')
     } catch (e) {
+      if (isBug(e)) {
+        console.error(e)
+        process.exit(1)
+      }
       say(number, `${lock?.refuses?.(e, verb) ? 'no' : 'unknown'} ${e}`)
     }
   }
@@ -75,6 +79,13 @@ async function answer (lock, verb, args) {
     default:
       return 'unsupported'
   }
+}
+
+// A slip in the adapter itself, such as a misspelt name, is no answer of the lock.
+function isBug (error) {
+  const where = error?.stack?.match(/^ +at .*/m)?.[0] ?? ''
+  return error instanceof ReferenceError || /MODULE_NOT_FOUND/.test(error?.code) ||
+    (error instanceof TypeError && where.includes(process.argv[1]))
 }
 
 function node (address) {

@@ -5,6 +5,7 @@ https://github.com/holdfast-io/holdfast/blob/main/docs/adapters.md describes the
 import sys
 import threading
 import time
+import traceback
 
 _leases = {}
 _output = threading.Lock()
@@ -26,7 +27,8 @@ def serve(lock_class, refusals=()):
         fence(lease)         the fencing token
         remaining(lease)     for how long a lease is good that was just granted or extended
 
-    An exception among refusals means no. Any other leaves the call in doubt.
+    An exception among refusals means no. Any other leaves the call in doubt, but for a
+    slip in the adapter itself, such as a misspelt name: that ends the run as an error.
     """
     lock = None
     for line in sys.stdin:
@@ -43,6 +45,8 @@ def serve(lock_class, refusals=()):
         except refusals as e:
             answer = f"no {type(e).__name__}: {e}"
         except Exception as e:  # whatever was sent may have arrived
+            if _is_bug(e):
+                raise
             answer = f"unknown {type(e).__name__}: {e}"
         _say(number, answer)
 
@@ -82,6 +86,13 @@ def _answer(lock, verb, args):
         method()
         return "ok"
     return "unsupported"
+
+
+def _is_bug(error):
+    where = traceback.extract_tb(error.__traceback__)[-1].filename
+    in_adapter = where in (__file__, getattr(sys.modules["__main__"], "__file__", None))
+    return isinstance(error, (NameError, ImportError, SyntaxError)) or (
+        in_adapter and isinstance(error, (AttributeError, TypeError, LookupError)))
 
 
 def _say(number, answer):
