@@ -84,9 +84,11 @@ func violations(r reports.Run) (all []string) {
 	return slices.Compact(all)
 }
 
-// told is what both worlds must agree on: the verdict, and what became of exclusion.
+// told is what both worlds must agree on: the verdict, and whether two held the lock at once. Which
+// further overlaps follow from the first can hang on milliseconds.
 func told(r reports.Run) string {
-	return fmt.Sprint(r.Verdict, slices.DeleteFunc(violations(r), func(v string) bool { return !strings.HasPrefix(v, checks.Exclusion) }))
+	overlap := slices.ContainsFunc(violations(r), func(v string) bool { return strings.HasPrefix(v, checks.Exclusion) })
+	return fmt.Sprintf("%s (two holders: %t)", r.Verdict, overlap)
 }
 
 // TestParity: each library has the same verdict in the simulator and on real servers, in ten
