@@ -82,6 +82,12 @@ func listen(out io.Reader, heard func(string)) error {
 	return nil
 }
 
+// Computes says that a call is under way in real time, and that the adapter runs or wants to.
+func (l *lock) Computes() bool {
+	p, real := l.program.(*process)
+	return real && len(l.turn) > 0 && virtual.Awake(p.cmd.Process.Pid)
+}
+
 // Send implements program.
 func (p *process) Send(line string) {
 	_, _ = io.WriteString(p.in, line+"\n") // one that has ended is told of elsewhere

@@ -36,6 +36,17 @@ func TestAdaptersOnRealServers(t *testing.T) {
 	programIn(t, dir, nil, "run", "calm", "--lock", "ends.yaml", "--on", "process").want(t, reports.ExitError, "exit status 3", "oh dear").lacks(t, "VIOLATION")
 }
 
+// TestAnAdapterThatComputes on real servers, as a JVM does at first, is no lock that grants nothing.
+func TestAnAdapterThatComputes(t *testing.T) {
+	race.Never(t, "it happens in other processes")
+	needServers(t)
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "slow.sh"), strings.Replace(fake, "acquire) ", "acquire) while :; do :; done; ", 1))
+	put(t, filepath.Join(dir, "slow.yaml"), "command: nice -n 19 sh slow.sh\n")
+	put(t, filepath.Join(dir, "two.yaml"), "name: two\nabout: Nothing is broken.\ntopology: single\nclients: 2\nlocks: [basic]\nlength: 1ttl\n")
+	programIn(t, dir, nil, "run", "two.yaml", "--lock", "slow", "--on", "process", "--ttl", "500ms").want(t, reports.ExitUnknown).lacks(t, "VIOLATION")
+}
+
 // TestNewAdapters are written once, and over nothing.
 func TestNewAdapters(t *testing.T) {
 	t.Chdir(t.TempDir())

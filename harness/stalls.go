@@ -3,12 +3,14 @@ package harness
 import (
 	"context"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/wait"
 )
 
@@ -21,14 +23,34 @@ import (
 // core.
 const nap = 10 * time.Millisecond
 
-// doze tells how late a goroutine of this process wakes, until ctx ends.
-func doze(ctx context.Context, l *ledger) {
+// doze tells how late a goroutine of this process wakes, until ctx ends. While one of the
+// locks computes in a program of its own, all time is lost: a JVM loads its classes for seconds
+// on a busy machine, and who dozes beside it wakes in time.
+func doze(ctx context.Context, l *ledger, locks ...impl.Lock) {
+	var naps, computing int // the latter counts looks in a row
 	for from := process.Monotonic(); wait.For(ctx, nap) == nil; {
 		to := process.Monotonic()
-		l.add(from, to, max(0, time.Duration(to-from)-nap))
+		if naps++; naps%napsALook == 0 {
+			if computing++; !slices.ContainsFunc(locks, computes) {
+				computing = 0
+			}
+		}
+		lost := time.Duration(to - from)
+		if computing < 2 {
+			lost = max(0, lost-nap)
+		}
+		l.add(from, to, lost)
 		from = to
 	}
 	l.flush()
+}
+
+// napsALook: a look at a program reads a file for each of its threads.
+const napsALook = 5
+
+func computes(lock impl.Lock) bool {
+	program, ok := lock.(interface{ Computes() bool })
+	return ok && program.Computes()
 }
 
 const (

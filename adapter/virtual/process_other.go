@@ -30,3 +30,6 @@ func (*Original) Spent() bool { return true }
 
 // Close does nothing.
 func (*Original) Close() {}
+
+// Awake cannot be told here.
+func Awake(int) bool { return false }

@@ -87,6 +87,12 @@ func (w *watch) loaded() bool {
 	return err != nil || bytes.Contains(maps, []byte(w.library))
 }
 
+// Awake says whether a thread runs or wants to, of any process or of those that it has started.
+func Awake(pid int) bool {
+	asleep, _, _ := (&watch{pid: pid}).state()
+	return !asleep
+}
+
 // state says whether all threads sleep, of the program and of those that it has started, and
 // how much processor time they have used.
 func (w *watch) state() (asleep, others bool, used time.Duration) {
