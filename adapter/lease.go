@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -27,10 +28,19 @@ func (g *grant) release(ctx context.Context) error {
 	delete(l.lost, g.name) // what is given back is not lost
 	l.mu.Unlock()
 	a, err := l.ask(ctx, protocol.Release, g.name)
+	if errors.Is(err, errBusy) {
+		// A user of the library would give it back when the call before has returned. If nobody
+		// did, the library would be blamed for the key.
+		go func() { _, _ = l.ask(context.Background(), protocol.Release, g.name) }() // ends with the adapter
+		err = errors.New("it is sent when the call before is answered")
+	}
 	return l.result(protocol.Release, a, err, impl.ErrNotHeld)
 }
 
 func (g *grant) extend(ctx context.Context, ttl time.Duration) error {
+	if 0 < ttl && ttl < time.Millisecond { // the library would be judged by what it was never asked
+		return impl.ErrUnreachable.With(string(protocol.Extend), "", g.lock.env.Name, errors.New("an adapter is told whole milliseconds"))
+	}
 	asked := time.Now()
 	a, err := g.lock.ask(ctx, protocol.Extend, g.name, protocol.Milliseconds(ttl))
 	if err := g.lock.result(protocol.Extend, a, err, impl.ErrNotHeld); err != nil {

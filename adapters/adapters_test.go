@@ -209,3 +209,13 @@ func TestTrialsFindMistakes(t *testing.T) {
 		}
 	}
 }
+
+// TestTheProtocolAccusesNobody of what never reached the library.
+func TestTheProtocolAccusesNobody(t *testing.T) {
+	libraries(t)
+	for _, name := range []string{"testdata/busy-at-release.yaml", "testdata/tiny-extend.yaml"} {
+		if r, _ := playIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
+			t.Errorf("%s: %v", name, violations(r))
+		}
+	}
+}
