@@ -7,6 +7,7 @@ import (
 	"sort"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -35,6 +36,8 @@ const (
 	// settle is the share of a TTL after a call during which its commands may
 	// still come in.
 	settle = 500
+	// leastSettle is what a command needs to arrive, however short the TTL.
+	leastSettle = 2 * time.Millisecond
 )
 
 // load counts what a lock costs, and finds renewals that nobody waits for: a
@@ -107,7 +110,7 @@ func (l *costs) idle(client string) []Found {
 		busy = append(busy, f.tenure(a))
 	}
 	slices.SortStableFunc(busy, func(x, y tenure) int { return cmp.Compare(x.From, y.From) })
-	room := int64(f.History.Header.TTL)/settle + f.Slack()
+	room := int64(max(f.History.Header.TTL/settle, leastSettle)) + f.Slack()
 	var ops []int
 	var last tenure
 	var late overdue

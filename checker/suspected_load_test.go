@@ -47,6 +47,8 @@ func TestLoad(t *testing.T) {
 		{name: "and whose client died much later", want: Violation, kind: AfterRelease, ops: []int{9, 10, 11}, history: story(join(held, renewals("c1", 3.3, 6.6, 9.9), note(40, "c1", history.Crash, 0))...)},
 		{name: "one renewal that takes effect", want: Violation, kind: AfterRelease, ops: []int{5},
 			history: story(join(taken(1, "c1", 1, "c1#1"), invoke(2, "c1", history.Release, 1), fail(2.1, "c1", history.Release, 1), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), final(20))...)},
+		{name: "sent as the release returned, with a short TTL", want: Pass,
+			history: with(story(join(grant(1, "c1", 1), invoke(2, "c1", history.Release, 1), ok(2.1, "c1", history.Release, 1), renewals("c1", 2.1004, 2.1005, 2.1006), final(20))...), func(h *history.Header) { h.TTL = ttl / 100 })},
 		{name: "held up by a slow link", want: Pass, history: story(join(hit(0, 1, history.Start, "delay", "c1->n1"), hit(0.5, 1, history.Stop, "delay", "c1->n1"), held, renewals("c1", 3.3, 6.6, 9.9), final(20))...)},
 		{name: "a client that still asks", want: Pass, history: story(join(held, invoke(3.2, "c1", history.Acquire, 3), renewals("c1", 3.3, 6.6, 9.9), fail(10, "c1", history.Acquire, 3))...)},
 		{name: "a library that is still in its call", want: Pass, history: story(join(held, givenUp(3.1, 3.2), renewals("c1", 6.6, 8, 9.9), final(20))...)},
