@@ -4,7 +4,7 @@
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 RUN apt-get update && apt-get install -y --no-install-recommends \
-      python3 nodejs default-jre-headless ruby redis-server libfaketime \
+      python3 python3-pip nodejs default-jre-headless ruby redis-server libfaketime \
  && rm -rf /var/lib/apt/lists/*
 ARG TARGETARCH
 COPY linux_${TARGETARCH}/holdfast /usr/local/bin/holdfast
