@@ -23,13 +23,15 @@ type found struct {
 	Abilities []string  `json:"abilities,omitempty"`
 	Kind      impl.Kind `json:"kind,omitempty"`
 	Permits   int       `json:"permits,omitempty"`
+	// WallClock says that the lock has read that of its environment.
+	WallClock bool `json:"wall_clock,omitempty"`
 	// Tied says that a lease was over as soon as the context of its Acquire was.
 	Tied bool `json:"tied,omitempty"`
 }
 
 // in adds it to what is said of the lock.
 func (f found) in(s impl.Spec) impl.Spec {
-	s.Kind, s.Permits = f.Kind, f.Permits
+	s.Kind, s.Permits, s.WallClock = f.Kind, f.Permits, f.WallClock
 	for _, a := range f.Abilities {
 		if !slices.Contains(s.Abilities, a) {
 			s.Abilities = append(slices.Clip(s.Abilities), a)
@@ -82,6 +84,8 @@ func (p *probe) learn(what func(*found)) {
 // wrap puts the probe between the harness and the locks that are built.
 func (p *probe) wrap(build func(Env) (Lock, error)) impl.New {
 	return func(env Env) (Lock, error) {
+		read, note := env.WallClock, sync.OnceFunc(func() { p.learn(func(f *found) { f.WallClock = true }) })
+		env.Clock = func() time.Time { note(); return read() }
 		lock, err := build(env)
 		if err == nil && lock == nil {
 			err = errors.New("the function returned neither a lock nor an error")

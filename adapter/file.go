@@ -145,7 +145,7 @@ func (f *File) environment() []string {
 func (f *File) Spec() impl.Spec {
 	s := impl.Spec{
 		Name: f.name, File: f.path, About: f.About, New: f.build, Abilities: f.Abilities, Quorum: f.Quorum, Fair: f.Fair, OneCall: true,
-		Prepare: f.prepare, Permits: f.Permits, SilentRelease: f.SilentRelease, Drift: f.Drift,
+		Prepare: f.prepare, Permits: f.Permits, SilentRelease: f.SilentRelease, Drift: f.Drift, WallClock: true,
 	}
 	switch {
 	case f.Readers:

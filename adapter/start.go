@@ -74,6 +74,6 @@ func (l *lock) inVirtualTime(network string, nodes []impl.Node) (virtual.Program
 	}
 	return virtual.Program{
 		Args: l.file.Command, Dir: l.file.dir, Env: l.file.environment(),
-		Host: l.host, Slot: l.host.Slot(), Dial: dial, Line: l.heard, Ended: l.broke,
+		Host: l.host, WallClock: l.env.WallClock, Slot: l.host.Slot(), Dial: dial, Line: l.heard, Ended: l.broke,
 	}, addresses
 }

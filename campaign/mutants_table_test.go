@@ -42,6 +42,7 @@ var kinds = []struct {
 		{mutant: "until-from-first-try", scenario: "slow-work", check: "validity over-at-grant", seen: "node-redlock"},
 		{mutant: "redlock-without-elapsed-check", scenario: "pause-during-acquire", check: "exclusion overrun", seen: "Redisson"},
 		{mutant: "validity-from-wall-clock", scenario: "servers-clock-ahead", check: "validity too-late"},
+		{mutant: "validity-by-time-of-day", scenario: "client-clock-back", check: "exclusion overrun"},
 	}},
 	{"The value of the TTL", []catch{
 		{mutant: "ttl-zero", scenario: "calm", check: "ttl gone", seen: "redislock"},
@@ -93,7 +94,7 @@ var kinds = []struct {
 		{mutant: "permits-without-names", scenario: "permits-outlived", check: "exclusion broken", seen: "Redisson, Laravel"},
 		{mutant: "one-permit-too-many", scenario: "permits-calm", check: "exclusion broken"},
 		{mutant: "permits-reset", scenario: "permits-calm", check: "exclusion broken"},
-		{mutant: "permits-by-client-clocks", scenario: "permits", check: "exclusion overrun"},
+		{mutant: "permits-by-client-clocks", scenario: "permits-client-clock", check: "exclusion broken"},
 	}},
 	{"Fair queues", []catch{
 		{mutant: "waiter-forgotten", scenario: "long-queue", check: "order overtaken", seen: "Redisson"},

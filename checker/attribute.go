@@ -10,6 +10,9 @@ import (
 // by the state that it left behind.
 var leftBehind = []string{NoGrant, ShutOut, NoTTLKey}
 
+// losses are the faults by which a node may lose a lease.
+var losses = []string{"clock", "kill", "flush", "failover"}
+
 // attribute puts a violation's suspects into words: those that were active, or
 // else those that were over before its first op and may be its cause all the
 // same. Others are not named:
@@ -30,6 +33,8 @@ func (f evidence) attribute(v *Found) {
 		}
 	}
 	v.Fault = facts.InWords(active)
+	v.ClientClock = slices.ContainsFunc(active, func(x *Fault) bool { return x.Fault == "client-clock" }) &&
+		!slices.ContainsFunc(f.Faults, func(x Fault) bool { return slices.Contains(losses, x.Fault) })
 	if len(active) == 0 {
 		v.Earlier = facts.InWords(earlier)
 	}

@@ -65,6 +65,8 @@ type Found struct {
 	// it may have held up a request, or left the state behind. Only where none was
 	// active.
 	Earlier string `json:"earlier_fault,omitempty"`
+	// ClientClock says that a client's clock was off, and no node had lost anything.
+	ClientClock bool `json:"client_clock,omitempty"`
 	// Summary is one sentence a person can read.
 	Summary string `json:"summary"`
 	// Shown says how it was shown that the violation does harm, where it was concluded

@@ -145,6 +145,7 @@ const (
 	CanFlush       Ability = "flush"
 	CanErrorReply  Ability = "error-reply"
 	CanCancel      Ability = "cancel"
+	CanJumpClient  Ability = "client-clock"
 	CanStrike      Ability = "strike"
 	CanTrack       Ability = "client-tracking" // what some client libraries cache with
 	CanMigrate     Ability = "migrate-slot"
@@ -227,6 +228,11 @@ type Clocks interface {
 	RateClock(ctx context.Context, node string, rate float64) error
 	// ResetClock puts the clock back to real time and rate.
 	ResetClock(ctx context.Context, node string) error
+}
+
+// ClientClocks moves a client's wall clock. Its monotonic clock is never touched.
+type ClientClocks interface {
+	JumpClientClock(ctx context.Context, client string, by time.Duration) error
 }
 
 // Servers kills, restarts and stalls nodes.

@@ -144,11 +144,24 @@ type Env struct {
 	// since the context of a call ends with the call. It is never nil in a run.
 	Context context.Context
 
+	// Clock is what [Env.WallClock] reads; nil is the machine's.
+	Clock func() time.Time
+
 	// Token is the value that its user chose for the lock's key, where a lock
 	// lets its users choose; empty lets it draw one.
 	Token string
 
 	_ struct{} // named fields only
+}
+
+// WallClock is the time of day on the client's machine, which the fault client-clock lets
+// jump. It stands for time.Now where a lock makes a number or a text of the time, as with
+// UnixMilli. Spans, deadlines and [Validity] go by time.Now, which no jump disturbs.
+func (e Env) WallClock() time.Time {
+	if e.Clock == nil {
+		return time.Now()
+	}
+	return e.Clock()
 }
 
 // New builds a lock for one client. A lock that has something to close

@@ -105,6 +105,10 @@ type Spec struct {
 	// it.
 	OneCall bool
 
+	// WallClock: the lock has no other time of day than [Env.WallClock], so that a jump of its
+	// client's clock reaches it.
+	WallClock bool
+
 	// Quorum: the lock wants several independent nodes, not one.
 	Quorum bool
 

@@ -322,6 +322,7 @@ func TestFaultsAndTheirHeals(t *testing.T) {
 		{Kill{}, "kill n1", "restart n1 keep"},
 		{Failover{}, "kill n1, promote n2", ""},
 		{Failover{Alive: true, To: "n2"}, "promote n2", ""},
+		{ClientClock{Jump: TTLs(-2)}, "jump c1 -20s", "jump c1 20s"},
 		{Crash{}, "crash c1", ""},
 		{Cancel{}, "cancel c3", ""},
 		{Strike{Command: "set", Deed: cluster.DelayReply, By: TTLs(1.2)}, `strike c1 n1 "set" 1 delay-reply 12s`, ""},

@@ -133,6 +133,10 @@ func (f *fake) CancelCall(_ context.Context, client string) error {
 	return f.call("cancel %s", client)
 }
 
+func (f *fake) JumpClientClock(ctx context.Context, client string, by time.Duration) error {
+	return f.JumpClock(ctx, client, by)
+}
+
 func (f *fake) JumpClock(_ context.Context, n string, by time.Duration) error {
 	return f.call("jump %s %v", n, by)
 }

@@ -61,7 +61,7 @@ type Effect struct {
 // Kinds is the table of faults, in the order of the documentation.
 func Kinds() []Fault {
 	return []Fault{
-		Pause{}, Stall{}, Disconnect{}, Cut{}, Partition{}, Delay{}, LoseReply{}, Strike{}, Clock{},
+		Pause{}, Stall{}, Disconnect{}, Cut{}, Partition{}, Delay{}, LoseReply{}, Strike{}, Clock{}, ClientClock{},
 		Kill{}, Failover{}, Migrate{}, Crash{}, Cancel{}, Flush{}, ErrorReply{},
 	}
 }

@@ -67,6 +67,36 @@ func (f Crash) Inject(ctx context.Context, s Scene) (Effect, error) {
 	return Effect{On: []string{client}, What: client + " died", Died: []string{client}}, nil
 }
 
+// ClientClock lets the wall clock of a client jump, as when NTP steps it. Its monotonic
+// clock and its timers go on as before. The heal is the jump back.
+type ClientClock struct {
+	// Client is a name, "holder" (the default) or "caller".
+	Client string `yaml:"client"`
+	Jump   Span   `yaml:"jump"` // forward, or back when negative
+}
+
+// Kind implements [Fault].
+func (ClientClock) Kind() string { return "client-clock" }
+
+// Needs implements [Fault].
+func (ClientClock) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanJumpClient} }
+
+// Inject implements [Fault].
+func (f ClientClock) Inject(ctx context.Context, s Scene) (Effect, error) {
+	v, client, err := onClient[cluster.ClientClocks](s, f.Client, wordHolder)
+	if err != nil {
+		return Effect{}, err
+	}
+	by := f.Jump.Of(s.TTL)
+	if err := v.JumpClientClock(ctx, client, by); err != nil {
+		return Effect{}, err
+	}
+	return Effect{
+		On: []string{client}, What: client + "'s " + jumpWords(f.Jump, s),
+		Heal: func(ctx context.Context) error { return v.JumpClientClock(ctx, client, -by) },
+	}, nil
+}
+
 // Cancel cancels the context of the call to the lock that a client has under
 // way. It is over at once.
 type Cancel struct {

@@ -104,7 +104,7 @@ func (f Clock) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if err != nil {
 		return Effect{}, err
 	}
-	what := fmt.Sprintf("clock jumps %s forward", f.Jump.words())
+	what := jumpWords(f.Jump, s)
 	do := func(ctx context.Context, node string) error { return v.JumpClock(ctx, node, f.Jump.Of(s.TTL)) }
 	switch {
 	case f.Rate < 0:
@@ -112,10 +112,15 @@ func (f Clock) Inject(ctx context.Context, s Scene) (Effect, error) {
 	case f.Rate != 0:
 		what = fmt.Sprintf("clock runs at %g times real time", f.Rate)
 		do = func(ctx context.Context, node string) error { return v.RateClock(ctx, node, f.Rate) }
-	case f.Jump.Of(s.TTL) < 0:
-		what = fmt.Sprintf("clock jumps %s back", Span{TTLs: -f.Jump.TTLs, Fixed: -f.Jump.Fixed}.words())
 	}
 	return onNodes(ctx, s, f.Node, what, do, v.ResetClock)
+}
+
+func jumpWords(by Span, s Scene) string {
+	if by.Of(s.TTL) < 0 {
+		return fmt.Sprintf("clock jumps %s back", Span{TTLs: -by.TTLs, Fixed: -by.Fixed}.words())
+	}
+	return fmt.Sprintf("clock jumps %s forward", by.words())
 }
 
 // Kill ends nodes as kill -9 does. Healing starts them again with what Data

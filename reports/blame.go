@@ -11,12 +11,14 @@ import (
 // blame says whose fault it was.
 func blame(all []checker.Result) string {
 	bad, count := Violated(all), map[string]int{}
+	own := violated(bad, checks.Ownership, checks.TTL)
 	for _, r := range bad {
 		if r.Name != checks.Exclusion {
 			continue
 		}
 		for _, v := range r.Violations {
 			count[v.Kind]++
+			own = own || v.ClientClock
 		}
 		if len(r.Violations) == 0 {
 			count[r.Kind]++
@@ -27,7 +29,7 @@ func blame(all []checker.Result) string {
 	}
 	holder := "the HOLDER outlived its lease (overrun): the lock had run out as promised, but its holder still acted as the owner"
 	service := "the LOCK SERVICE broke its promise (broken): it gave the lock away while a lease was still guaranteed"
-	if violated(bad, checks.Ownership, checks.TTL) { // the servers did as they were told
+	if own { // the servers did as they were told
 		service = "the LOCK's own code let another client in while a lease was still guaranteed (broken)"
 	}
 	switch o, b := count[checker.Overrun], count[checker.Broken]; {

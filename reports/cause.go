@@ -50,7 +50,12 @@ func told(c checker.Result) checker.Found {
 }
 
 // Advice is what to do about it, or empty.
-func (c Cause) Advice() string { return checks.Advice(c.Check, c.Kind) }
+func (c Cause) Advice() string {
+	if c.Found.ClientClock {
+		return checks.ClockAdvice
+	}
+	return checks.Advice(c.Check, c.Kind)
+}
 
 // OfTheNode says whether a fault took the key away, and no command of the lock.
 func (c Cause) OfTheNode() bool {

@@ -41,6 +41,7 @@ func TestEmbeddedScenariosReadBackEqual(t *testing.T) {
 func everyFault() []nemesis.Fault {
 	return []nemesis.Fault{
 		nemesis.Pause{Client: "c2"}, nemesis.Pause{}, nemesis.Crash{Client: "holder"}, nemesis.Cancel{Client: "c1"},
+		nemesis.ClientClock{Client: "c2", Jump: nemesis.TTLs(-2)},
 		nemesis.Stall{Node: []string{"n1", "n2"}},
 		nemesis.Cut{From: []string{"c1"}, To: []string{"n1"}, Direction: nemesis.Replies, Mode: cluster.Reset},
 		nemesis.Partition{Groups: [][]string{{"c1", "n1"}, {"c2", "n2", "n3"}}, Asymmetric: true, Mode: cluster.Drop},

@@ -119,6 +119,9 @@ func TestTheTable(t *testing.T) {
 		"reader-outlives-lease":       {"rwlock": {broken, pass}},
 		"permits":                     {"semaphore": {pass, ""}, "semaphore+client-time": {overrun, ""}},
 		"permits-clock-jump":          {"semaphore": {broken, ""}, "semaphore+client-time": {broken, ""}},
+		"permits-client-clock":        {"semaphore": {pass, ""}, "semaphore+client-time": {broken, ""}},
+		"client-clock-ahead":          all(ok),
+		"client-clock-back":           {"reference": ok},
 		"reentry":                     {"reentrant": ok, "watchdog": ok, "service": ok},
 		"fair-queue-crashed-waiter":   {"fair": ok},
 		"fair-queue-impatient":        {"fair": ok},
@@ -255,6 +258,8 @@ nemesis:
     strike: {client: c1, node: n1, command: SET, nth: 2, deed: delay-request, by: 1.5ttl}
   - when: {op: acquire, type: invoke}
     cancel: {client: caller}
+  - when: {op: acquire, type: invoke}
+    client-clock: {client: caller, jump: -2ttl}
   - when: {at: 0}
     flush: {scripts: true}
   - when: {command: any}
@@ -291,6 +296,7 @@ func TestEveryKeyArrives(t *testing.T) {
 		{When: nemesis.Trigger{Op: "lost", Type: history.Note}, Fault: nemesis.Crash{Client: "caller"}},
 		{Fault: nemesis.Strike{Client: "c1", Node: "n1", Command: "SET", Nth: 2, Deed: cluster.DelayRequest, By: ttls(1.5)}},
 		{When: nemesis.Trigger{Op: "acquire", Type: history.Invoke}, Fault: nemesis.Cancel{Client: "caller"}},
+		{When: nemesis.Trigger{Op: "acquire", Type: history.Invoke}, Fault: nemesis.ClientClock{Client: "caller", Jump: nemesis.TTLs(-2)}},
 		{Fault: nemesis.Flush{Scripts: true}},
 		{When: nemesis.Trigger{Command: "any"}, Fault: nemesis.ErrorReply{Reply: "OOM no memory"}},
 		{Fault: nemesis.Cut{From: []string{"others"}, To: []string{"nodes"}, Direction: nemesis.Both, Mode: cluster.Drop}},

@@ -7,13 +7,13 @@ import (
 )
 
 // LeaseSuite names the scenarios that a careful lock on one node survives. What none can (a
-// node that forgets, a clock that jumps, a pause before the write to a resource that checks
+// node that forgets, a node's clock that jumps, a pause before the write to a resource that checks
 // nothing) is in no suite.
 func LeaseSuite() []string {
 	return []string{
 		"calm", "slow-links", "slow-work", "partition-holder", "renewal-blip", "rough-weather", "pause-during-acquire",
 		"pause-at-work", "pause-inside-release", "holder-dies", "short-patience", "node-stall", "node-refuses", "out-of-memory", "script-flush",
-		"shared-lock-object", "extend-too-late",
+		"shared-lock-object", "extend-too-late", "client-clock-ahead", "client-clock-back",
 	}
 }
 
@@ -25,7 +25,7 @@ func QuorumSuite() []string {
 	return []string{
 		"calm", "slow-work", "partition-holder", "partition-minority", "majority-down", "delayed-restart",
 		"pause-during-acquire", "pause-at-work", "node-stall", "holder-dies", "short-patience", "even-nodes",
-		"extend-by-minority", "extend-too-late",
+		"extend-by-minority", "extend-too-late", "client-clock-ahead", "client-clock-back",
 	}
 }
 
@@ -47,6 +47,10 @@ func Beyond(name string, lock impl.Spec) bool {
 		return !slices.Contains(lock.Abilities, impl.AbilityExtend) && !slices.Contains(lock.Abilities, impl.AbilityExtendFor)
 	case "shared-lock-object":
 		return lock.OneCall
+	case "client-clock-ahead":
+		return !lock.WallClock
+	case "client-clock-back": // a holder that is told nothing overruns without any jump
+		return !lock.WallClock || !slices.Contains(lock.Abilities, impl.AbilityLost) && !slices.Contains(lock.Abilities, impl.AbilityUntil)
 	}
 	return false
 }

@@ -142,6 +142,11 @@ func (d *decoder) checkFault(path string, f nemesis.Fault, c cast) {
 		d.checkDeed(path, f)
 	case nemesis.Cancel:
 		d.optional(path+"/client", f.Client, oneClient, c)
+	case nemesis.ClientClock:
+		d.optional(path+"/client", f.Client, oneClient, c)
+		if f.Jump == (nemesis.Span{}) {
+			d.fail(path, "by how much? write jump: and a length, such as 2ttl or -30s")
+		}
 	case nemesis.Clock:
 		d.targets(path+"/node", f.Node, nodes, c)
 		d.checkClock(path, f)

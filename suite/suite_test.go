@@ -68,7 +68,7 @@ func TestAFileBecomesJobs(t *testing.T) {
 		{"runs:\n  - {locks: basic, scenarios: ./mine.yaml}\n", "mine/basic/1"},
 		{"runs:\n  - {locks: basic, scenarios: mine.yaml}\n", "mine/basic/1"},
 		{"runs:\n  - {scenarios: redlock-fence}\n", "redlock-fence/redlock+fence/1"},
-		{"runs:\n  - {locks: semaphore}\n", "permits/semaphore/1 permits-clock-jump/semaphore/1"},
+		{"runs:\n  - {locks: semaphore}\n", "permits/semaphore/1 permits-client-clock/semaphore/1 permits-clock-jump/semaphore/1"},
 	} {
 		s, err := Parse(filepath.Join(dir, "holdfast.yaml"), []byte(c.file))
 		if err != nil {

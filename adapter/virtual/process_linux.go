@@ -119,7 +119,7 @@ func (p *Process) converse(library string) error {
 				return err
 			}
 		}
-		if err := p.answer(answer{now: p.now(), seed: seed}); err != nil {
+		if err := p.answer(answer{now: p.now(), ahead: p.ahead(), seed: seed}); err != nil {
 			return err
 		}
 		seed = 0
@@ -128,6 +128,14 @@ func (p *Process) converse(library string) error {
 
 // now is the program's clock.
 func (p *Process) now() int64 { return time.Now().UnixNano() - int64(p.Behind) }
+
+// ahead is how far the program's time of day is ahead of that.
+func (p *Process) ahead() int64 {
+	if p.WallClock == nil {
+		return 0
+	}
+	return int64(time.Until(p.WallClock()))
+}
 
 // await is one wait of the program. All that it has done meanwhile goes out now, and nothing
 // comes in before: what others do at the same instant would come in now or then.

@@ -63,12 +63,38 @@ func TestSleepsTakeNoTime(t *testing.T) {
 	t.Log(time.Since(began))
 }
 
-func TestTimersAndTimeOutsOfSockets(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "waits")
-	if out, err := exec.Command("cc", "-o", program, "testdata/waits.c").CombinedOutput(); err != nil {
+// built is the command of a program in testdata.
+func built(t *testing.T, name string) []string {
+	t.Helper()
+	program := filepath.Join(t.TempDir(), name)
+	if out, err := exec.Command("cc", "-o", program, "testdata/"+name+".c").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	h := play(t, Program{Args: []string{program}, Dial: func(context.Context, string) (net.Conn, error) {
+	return []string{program}
+}
+
+// TestTheTimeOfDayJumps 30 s back, 5 s into a wait of 10 s: one for a time of day takes that much
+// longer, as under the kernel.
+func TestTheTimeOfDayJumps(t *testing.T) {
+	program := built(t, "jumps")
+	jumping := func() time.Time {
+		if now := time.Now(); now.Sub(now.Truncate(24*time.Hour)) < 5*time.Second { // bubbles begin at midnight
+			return now
+		}
+		return time.Now().Add(-30 * time.Second)
+	}
+	for _, wait := range []string{"sleep", "condition", "semaphore", "timer", "futex"} {
+		for clock, want := range map[string]string{"monotonic": "10 s, -20 by the day", "wall": "40 s, 10 by the day"} {
+			h := play(t, Program{Args: append(program, wait, clock), WallClock: jumping})
+			if got := strings.Join(h.lines, "\n"); got != want {
+				t.Errorf("%s by the %s clock: %q (%v), want %q", wait, clock, got, h.err, want)
+			}
+		}
+	}
+}
+
+func TestTimersAndTimeOutsOfSockets(t *testing.T) {
+	h := play(t, Program{Args: built(t, "waits"), Dial: func(context.Context, string) (net.Conn, error) {
 		silent, _ := net.Pipe()
 		return silent, nil
 	}})

@@ -32,6 +32,8 @@ type Program struct {
 
 	// Host is the client's place in its world.
 	Host *cluster.Host
+	// WallClock is the client's time of day; nil is the bubble's.
+	WallClock func() time.Time
 	// Dial connects to an address; the error is that of a connection refused.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// Seed of all its randomness, more than 0.

@@ -12,7 +12,7 @@ import (
 
 // question and answer are those of library/turns.h.
 type question struct{ what, a, b int64 }
-type answer struct{ now, order, seed int64 }
+type answer struct{ now, ahead, order, seed int64 }
 
 const (
 	hello = iota + 1
@@ -29,7 +29,7 @@ const (
 const size = int(unsafe.Sizeof(question{}))
 
 func (q *question) bytes() []byte { return unsafe.Slice((*byte)(unsafe.Pointer(q)), size) }
-func (a *answer) bytes() []byte   { return unsafe.Slice((*byte)(unsafe.Pointer(a)), size) }
+func (a *answer) bytes() []byte   { return unsafe.Slice((*byte)(unsafe.Pointer(a)), unsafe.Sizeof(*a)) }
 
 // hear waits for what the program says next, outside the bubble's time.
 func (p *Process) hear(w *watch) (q question, fd int, err error) {

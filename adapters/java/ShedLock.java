@@ -1,5 +1,4 @@
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,10 +36,10 @@ class ShedLock extends OverLettuce<AtomicReference<SimpleLock>> {
 
     @Override
     AtomicReference<SimpleLock> acquire(Duration patience) throws InterruptedException {
-        Instant lastTry = Instant.now().plus(patience).minus(PERIOD);
+        long lastTry = System.nanoTime() + patience.minus(PERIOD).toNanos();
         while (true) {
             Optional<SimpleLock> lock = provider.lock(new LockConfiguration(ClockProvider.now(), name, ttl, Duration.ZERO));
-            if (lock.isPresent() || Instant.now().isAfter(lastTry)) {
+            if (lock.isPresent() || System.nanoTime() - lastTry > 0) {
                 return lock.map(AtomicReference::new).orElse(null);
             }
             Thread.sleep(PERIOD.toMillis());

@@ -53,9 +53,9 @@ function lost (lease) {
 }
 
 async function answer (lock, verb, args) {
-  const asked = Date.now()
+  const asked = performance.now()
   const valid = async lease =>
-    lock.remaining ? ` valid=${Math.max(0, Math.floor(Date.now() - asked + await lock.remaining(lease)))}` : ''
+    lock.remaining ? ` valid=${Math.max(0, Math.floor(performance.now() - asked + await lock.remaining(lease)))}` : ''
   const method = verb === 'acquire-read' ? 'acquireRead' : verb
   if (!lock[method]) return 'unsupported'
   switch (verb) {

@@ -99,5 +99,8 @@ var advice = map[string]string{
 	"order: overtaken":              "Let a newcomer in only when the queue is empty.",
 }
 
+// ClockAdvice is what to do about a violation that came while a client's clock was off.
+const ClockAdvice = "If this needs the jump: let the server say when a lease ends (a TTL, or TIME in a script), and measure spans by a monotonic clock."
+
 // Advice is what to do about a violation, or empty.
 func Advice(check, kind string) string { return advice[check+": "+kind] }

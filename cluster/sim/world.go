@@ -101,6 +101,7 @@ type client struct {
 	dead  bool
 	// cancel ends the context of the client's current call.
 	cancel func()
+	clock  wallClock
 }
 
 // New makes a world. It must be called inside a [Bubble].
@@ -208,7 +209,7 @@ func Abilities(t cluster.Topology) []cluster.Ability {
 		cluster.CanPauseClient, cluster.CanPauseAtStep, cluster.CanStallNode, cluster.CanCut, cluster.CanDisconnect, cluster.CanDelay,
 		cluster.CanLoseReply, cluster.CanJumpClock, cluster.CanRateClock, cluster.CanKill, cluster.CanRestartKept,
 		cluster.CanRestartSync, cluster.CanPromote, cluster.CanCrashClient, cluster.CanFlush, cluster.CanErrorReply,
-		cluster.CanCancel, cluster.CanStrike, cluster.CanTrack,
+		cluster.CanCancel, cluster.CanJumpClient, cluster.CanStrike, cluster.CanTrack,
 	}
 	if t.Replicates() {
 		can = append(can, cluster.CanCountReplicas)

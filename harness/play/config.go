@@ -251,8 +251,15 @@ func (c Config) unfit() string {
 		return "the workload calls a lock object from several threads at once, and the lock's adapter takes one call at a time"
 	case w.Deep() > 1 && c.Lock.Promises.Reentrant != "yes":
 		return "the workload takes the lock again while it holds it, and the lock does not promise to be re-entrant"
+	case !c.Lock.WallClock && slices.ContainsFunc(c.Plan(), jumpsClient):
+		return "the plan lets a client's clock jump, which reaches a lock in Go only if it reads Env.WallClock"
 	}
 	return ""
+}
+
+func jumpsClient(s nemesis.Step) bool {
+	_, jumps := s.Fault.(nemesis.ClientClock)
+	return jumps
 }
 
 // Grace is how long after the stop clients may take to finish their round.

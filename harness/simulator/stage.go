@@ -114,7 +114,7 @@ func (s *stage) Begin(strike func()) error {
 		s.cancels = append(s.cancels, cancel)
 		locks, err := play.BuildLocks(c.Lock, w, "", impl.Env{
 			Client: name, Context: cluster.WithHost(ctx, s.host(name)), Nodes: s.Endpoints(name), TTL: w.LockTTL.Of(c.TTL),
-			Retries: impl.Retries(w.LockRetries), Token: w.TokenOf(i),
+			Retries: impl.Retries(w.LockRetries), Token: w.TokenOf(i), Clock: s.WallClock(name),
 		})
 		s.locks = append(s.locks, locks...)
 		if err != nil {

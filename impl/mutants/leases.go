@@ -34,6 +34,11 @@ func ttls() []Mutant {
 			New:   with(reference.New, reference.Mistakes{ServersClock: true}),
 		},
 		{
+			Name: "validity-by-time-of-day", TwinOf: "reference",
+			About: "the lease is measured by the client's wall clock: set back, the holder believes too long",
+			New:   with(reference.New, reference.Mistakes{TimeOfDay: true}),
+		},
+		{
 			Name: "ttl-in-nanoseconds", TwinOf: "basic",
 			About: "the TTL is sent in another unit: the key stays for centuries",
 			New:   with(basic.New, basic.Mistakes{WrongUnit: true}),

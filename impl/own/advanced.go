@@ -71,6 +71,7 @@ func semaphoreEntry() impl.Spec {
 		Kind:      impl.KindSemaphore,
 		Permits:   semaphore.DefaultPermits,
 		KeyPrefix: "semaphore:",
+		WallClock: true,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "yes", Reentrant: "no", RenewsItself: "no",
 			SurvivesNodeLoss: "no", NeverDeletesAnothers: "yes", GCPauseTolerance: "high",

@@ -59,6 +59,7 @@ func Basic() impl.Spec {
 		About:     "SET NX PX and a script that deletes the key if it is ours",
 		New:       basic.New,
 		KeyPrefix: "lock:",
+		WallClock: true,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "with Lua", Reentrant: "no", RenewsItself: "no",
 			SurvivesNodeLoss: "no", NeverDeletesAnothers: "with Lua", GCPauseTolerance: "high",
@@ -77,6 +78,7 @@ func reentrantEntry() impl.Spec {
 		About:     "a hash of owner to hold count, and a second count in the client",
 		New:       reentrant.New,
 		KeyPrefix: "reentrant_lock:",
+		WallClock: true,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "yes", Reentrant: "yes", RenewsItself: "no",
 			SurvivesNodeLoss: "no", NeverDeletesAnothers: "yes", GCPauseTolerance: "high",
@@ -96,6 +98,7 @@ func watchdogEntry() impl.Spec {
 		About:     "SET NX PX, polled until it succeeds, renewed in the background",
 		New:       watchdog.New,
 		KeyPrefix: "watchdog_lock:",
+		WallClock: true,
 		Waits:     watchdog.WaitLimit,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "yes", Reentrant: "yes", RenewsItself: "yes",
@@ -114,6 +117,7 @@ func Redlock() impl.Spec {
 		About:     "the votes of a majority of independent nodes, before the TTL is over",
 		New:       redlock.New,
 		KeyPrefix: "redlock:",
+		WallClock: true,
 		Quorum:    true,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "on many nodes", Reentrant: "no", RenewsItself: "no",
@@ -139,6 +143,7 @@ func serviceEntry() impl.Spec {
 		About:     "a hash of owner and hold count, a few attempts, renewed in the background",
 		New:       service.New,
 		KeyPrefix: "lock_service:",
+		WallClock: true,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "yes", Reentrant: "yes", RenewsItself: "yes",
 			SurvivesNodeLoss: "optional", NeverDeletesAnothers: "yes", GCPauseTolerance: "medium",
@@ -175,6 +180,7 @@ func referenceEntry() impl.Spec {
 		About:     "what a lock on one node should be, and the control for false alarms",
 		New:       reference.New,
 		KeyPrefix: "reference:",
+		WallClock: true,
 		Beside:    []impl.Key{{Name: "reference_fence:", Role: impl.RoleFence}},
 		Abilities: []string{impl.AbilityFence, impl.AbilityExtend, impl.AbilityUntil, impl.AbilityLost},
 		Drift:     reference.Drift,

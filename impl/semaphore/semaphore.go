@@ -10,10 +10,9 @@
 //
 //   - With client time, a client whose clock is ahead sweeps permits that are
 //     alive, and there are more holders than permits; one whose clock is
-//     behind is granted permits that the others sweep early. No world can skew
-//     the clock of a client: lock code reads the clock of the machine. A client
-//     whose requests are late looks the same to the others (permits); the
-//     package's tests send the script such a client's time.
+//     behind is granted permits that the others sweep early
+//     (permits-client-clock). A client whose requests are late looks the same to
+//     the others (permits).
 //   - The same happens with both times on a server whose clock jumps
 //     (permits-clock-jump).
 //   - go-redis repeats an acquire whose reply was lost: by then the permit is
@@ -65,6 +64,7 @@ type Lock struct {
 	ttl        time.Duration
 	permits    int
 	clientTime bool
+	wallClock  func() time.Time
 }
 
 // New builds the lock on the environment's first node, with server time. It
@@ -94,6 +94,7 @@ func NewWithSettings(env impl.Env, s Settings) (impl.Lock, error) {
 		ttl:        env.TTL,
 		permits:    s.Permits,
 		clientTime: s.ClientTime,
+		wallClock:  env.WallClock,
 	}, nil
 }
 
@@ -120,7 +121,7 @@ func (l *Lock) now() string {
 	if !l.clientTime {
 		return ""
 	}
-	return strconv.FormatInt(time.Now().UnixMilli(), 10)
+	return strconv.FormatInt(l.wallClock().UnixMilli(), 10)
 }
 
 // Close closes the client's connections. Leases end by their TTL.

@@ -8,7 +8,7 @@ int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (!virtual() || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID)
 		return told(KERNEL(SYS_clock_gettime, clock, t));
 	if (turns()) spins(AT_MEMORY);
-	*t = timespec_of(now);
+	*t = timespec_of(is_wall(clock) ? now + ahead : now);
 	return 0;
 }
 
@@ -31,7 +31,7 @@ time_t time(time_t *t) {
 int clock_nanosleep(clockid_t clock, int flags, const struct timespec *t, struct timespec *left) {
 	if (!turns()) return -KERNEL(SYS_clock_nanosleep, clock, flags, t, left);
 	if (t->tv_sec < 0 || t->tv_nsec < 0 || t->tv_nsec >= SECOND) return EINVAL;
-	await(after(t, !(flags & TIMER_ABSTIME)), ready_never, 0);
+	await(flags & TIMER_ABSTIME ? at(clock, t) : after(t), ready_never, 0);
 	return 0;
 }
 

@@ -26,10 +26,10 @@ static int take(void *lock, int (*try)(void *), int64_t deadline) {
 
 int pthread_mutex_lock(pthread_mutex_t *m) { return take(m, TRY(pthread_mutex_trylock), NEVER); }
 int pthread_mutex_timedlock(pthread_mutex_t *m, const struct timespec *t) {
-	return take(m, TRY(pthread_mutex_trylock), after(t, 0));
+	return pthread_mutex_clocklock(m, CLOCK_REALTIME, t);
 }
 int pthread_mutex_clocklock(pthread_mutex_t *m, clockid_t clock, const struct timespec *t) {
-	return pthread_mutex_timedlock(m, t);
+	return take(m, TRY(pthread_mutex_trylock), at(clock, t));
 }
 int pthread_mutex_unlock(pthread_mutex_t *m) {
 	REAL("pthread_mutex_unlock");
@@ -59,10 +59,11 @@ static int wait_on(pthread_cond_t *c, pthread_mutex_t *m, int64_t deadline) {
 }
 int pthread_cond_wait(pthread_cond_t *c, pthread_mutex_t *m) { return wait_on(c, m, NEVER); }
 int pthread_cond_timedwait(pthread_cond_t *c, pthread_mutex_t *m, const struct timespec *t) {
-	return wait_on(c, m, after(t, 0));
+	enum { MONOTONIC = 2 }; // where pthread_cond_init notes the clock, since glibc 2.25
+	return wait_on(c, m, at(c->__data.__wrefs & MONOTONIC ? CLOCK_MONOTONIC : CLOCK_REALTIME, t));
 }
 int pthread_cond_clockwait(pthread_cond_t *c, pthread_mutex_t *m, clockid_t clock, const struct timespec *t) {
-	return wait_on(c, m, after(t, 0));
+	return wait_on(c, m, at(clock, t));
 }
 int pthread_cond_signal(pthread_cond_t *c) { return wake(c, 1) * 0; }
 int pthread_cond_broadcast(pthread_cond_t *c) { return wake(c, ALL) * 0; }
@@ -71,8 +72,8 @@ int pthread_cond_destroy(pthread_cond_t *c) { return 0; }
 static int try_down(void *s) { return sem_trywait(s) ? EBUSY : 0; }
 static int down(sem_t *s, int64_t deadline) { return told(-take(s, try_down, deadline)); }
 int sem_wait(sem_t *s) { return down(s, NEVER); }
-int sem_timedwait(sem_t *s, const struct timespec *t) { return down(s, after(t, 0)); }
-int sem_clockwait(sem_t *s, clockid_t clock, const struct timespec *t) { return down(s, after(t, 0)); }
+int sem_timedwait(sem_t *s, const struct timespec *t) { return down(s, at(CLOCK_REALTIME, t)); }
+int sem_clockwait(sem_t *s, clockid_t clock, const struct timespec *t) { return down(s, at(clock, t)); }
 int sem_post(sem_t *s) {
 	REAL("sem_post");
 	int r = real(s);
@@ -82,11 +83,12 @@ int sem_post(sem_t *s) {
 
 // futex is the kernel's, between the threads of the program.
 static long futex(int *word, int how, int value, const struct timespec *t) {
+	clockid_t clock = how & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
 	switch (how & FUTEX_CMD_MASK) {
 	case FUTEX_WAIT:
 	case FUTEX_WAIT_BITSET:
 		if (*(volatile int *)word != value) return -EAGAIN;
-		return sleep_on(word, t ? after(t, (how & FUTEX_CMD_MASK) == FUTEX_WAIT) : NEVER) ? 0 : -ETIMEDOUT;
+		return sleep_on(word, !t ? NEVER : (how & FUTEX_CMD_MASK) == FUTEX_WAIT ? after(t) : at(clock, t)) ? 0 : -ETIMEDOUT;
 	case FUTEX_WAKE:
 	case FUTEX_WAKE_BITSET:
 		return wake(word, value);

@@ -32,7 +32,7 @@ static long polls(void *arg) {
 int ppoll(struct pollfd *of, nfds_t n, const struct timespec *t, const sigset_t *mask) {
 	if (!turns()) return told(KERNEL(SYS_ppoll, of, n, t, mask, 8));
 	spins(AT_DESCRIPTORS);
-	return told(await(t ? after(t, 1) : NEVER, polls, &(struct polled){of, n}));
+	return told(await(t ? after(t) : NEVER, polls, &(struct polled){of, n}));
 }
 
 int poll(struct pollfd *of, nfds_t n, int ms) {
@@ -52,7 +52,7 @@ static long epolls(void *arg) {
 int epoll_pwait2(int fd, struct epoll_event *to, int most, const struct timespec *t, const sigset_t *mask) {
 	if (!turns()) return told(-ENOSYS); // as on older kernels: callers take epoll_pwait then
 	spins(AT_DESCRIPTORS);
-	return told(await_readable(fd, t ? after(t, 1) : NEVER, epolls, &(struct epolled){fd, most, to}));
+	return told(await_readable(fd, t ? after(t) : NEVER, epolls, &(struct epolled){fd, most, to}));
 }
 
 int epoll_pwait(int fd, struct epoll_event *to, int most, int ms, const sigset_t *mask) {
@@ -83,7 +83,7 @@ int pselect(int n, fd_set *r, fd_set *w, fd_set *e, const struct timespec *t, co
 		return told(KERNEL(SYS_pselect6, n, r, w, e, t ? &left : 0, 0));
 	}
 	spins(AT_DESCRIPTORS);
-	long found = await(t ? after(t, 1) : NEVER, selects, &s);
+	long found = await(t ? after(t) : NEVER, selects, &s);
 	for (int i = 0; i < 3 && found >= 0; i++)
 		if (s.of[i]) *s.of[i] = s.found[i];
 	return told(found);
@@ -106,7 +106,7 @@ static int readable(int fd, int flags) {
 	struct timeval t = {0};
 	socklen_t size = sizeof t;
 	if (is_connection(fd)) KERNEL(SYS_getsockopt, fd, SOL_SOCKET, SO_RCVTIMEO, &t, &size);
-	int64_t deadline = t.tv_sec || t.tv_usec ? after(&(struct timespec){t.tv_sec, t.tv_usec * 1000}, 1) : NEVER;
+	int64_t deadline = t.tv_sec || t.tv_usec ? after(&(struct timespec){t.tv_sec, t.tv_usec * 1000}) : NEVER;
 	struct pollfd p = {fd, POLLIN, 0};
 	return await_readable(fd, deadline, polls, &(struct polled){&p, 1}) != 0;
 }

@@ -5,7 +5,7 @@
 #include <sys/timerfd.h>
 
 static struct timer {
-	int fd;
+	int fd, clock;
 	int64_t at, every;
 } timers[1024];
 static int made;
@@ -26,12 +26,12 @@ void forget_timer(int fd) {
 int64_t ring_timers(void) {
 	int64_t first = NEVER;
 	for (struct timer *t = timers; t < timers + made; t++) {
-		if (t->at <= now) {
-			int64_t times = t->every ? (now - t->at) / t->every + 1 : 1;
+		if (due(t->at) <= now) {
+			int64_t times = t->every ? (now - due(t->at)) / t->every + 1 : 1;
 			KERNEL(SYS_write, t->fd, &times, sizeof times);
-			t->at = t->every && t->every != NEVER ? t->at + times * t->every : NEVER;
+			t->at = t->every && t->every != NEVER ? t->at + (t->at < 0 ? -times : times) * t->every : NEVER;
 		}
-		if (t->at < first) first = t->at;
+		if (due(t->at) < first) first = due(t->at);
 	}
 	return first;
 }
@@ -40,7 +40,7 @@ int timerfd_create(int clock, int flags) {
 	if (!turns()) return told(KERNEL(SYS_timerfd_create, clock, flags));
 	if (made == sizeof timers / sizeof *timers) return told(-EMFILE);
 	long fd = KERNEL(SYS_eventfd2, 0, flags); // they have the same flags
-	if (fd >= 0) timers[made++] = (struct timer){fd, NEVER, 0};
+	if (fd >= 0) timers[made++] = (struct timer){fd, clock, NEVER, 0};
 	return told(fd);
 }
 
@@ -48,7 +48,7 @@ int timerfd_gettime(int fd, struct itimerspec *left) {
 	struct timer *t = find(fd);
 	if (!t) return told(KERNEL(SYS_timerfd_gettime, fd, left));
 	ring_timers();
-	*left = (struct itimerspec){timespec_of(t->every), timespec_of(t->at == NEVER ? 0 : t->at - now)};
+	*left = (struct itimerspec){timespec_of(t->every), timespec_of(t->at == NEVER ? 0 : due(t->at) - now)};
 	return 0;
 }
 
@@ -59,7 +59,7 @@ int timerfd_settime(int fd, int flags, const struct itimerspec *to, struct itime
 	int64_t rung;
 	struct pollfd p = {fd, POLLIN, 0};
 	if (KERNEL(SYS_ppoll, &p, 1, &(struct timespec){0}, 0, 8) > 0) KERNEL(SYS_read, fd, &rung, sizeof rung);
-	t->at = after(&to->it_value, 0) ? after(&to->it_value, !(flags & TFD_TIMER_ABSTIME)) : NEVER;
-	t->every = after(&to->it_interval, 0);
+	t->at = !nanoseconds(&to->it_value) ? NEVER : flags & TFD_TIMER_ABSTIME ? at(t->clock, &to->it_value) : after(&to->it_value);
+	t->every = nanoseconds(&to->it_interval);
 	return 0;
 }

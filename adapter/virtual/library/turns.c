@@ -23,7 +23,7 @@ static int sleepers;
 static int64_t sleeps, spun;
 static pthread_key_t leaving;
 
-int64_t now;
+int64_t now, ahead;
 
 int virtual(void) { return simulator >= 0; }
 int turns(void) { return self >= 0; }
@@ -58,6 +58,7 @@ static void ask(int64_t what, int64_t a) {
 		if (answer.order == KEEP) keep();
 	} while (answer.order);
 	now = answer.now;
+	ahead = answer.ahead;
 	if (answer.seed) reseed(answer.seed);
 	spun = 0;
 }
@@ -98,11 +99,11 @@ static int next(int behind) {
 			if (!t->waits) continue;
 			if (t->needs && !looked++) look();
 			t->result = t->needs && !t->needs->revents ? 0 : t->ready(t->arg);
-			if (t->result || t->deadline <= now) {
+			if (t->result || due(t->deadline) <= now) {
 				t->waits = 0;
 				return k;
 			}
-			if (t->deadline < first) first = t->deadline;
+			if (due(t->deadline) < first) first = due(t->deadline);
 		}
 		ask(WAIT, first);
 	}

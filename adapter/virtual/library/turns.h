@@ -31,12 +31,14 @@ enum { AGAIN = 1, KEEP };
 enum obstacle { NONE, OF_KERNEL, OF_CHILD, OF_THREAD, OF_MEMORY, OF_DESCRIPTOR };
 struct answer {
 	int64_t now;   // nanoseconds of the simulator's clock
+	int64_t ahead; // of that is the time of day
 	int64_t order; // or 0
 	int64_t seed;  // of all randomness from here on, or 0 to go on as before
 };
 
-// now is the simulator's clock. It stands while the program computes.
-extern int64_t now;
+// now is the simulator's clock. It stands while the program computes. The time of day is
+// ahead of it by what it has jumped.
+extern int64_t now, ahead;
 
 // virtual says that this process lives in virtual time. It does not before the library is
 // set up, nor do processes that the program starts.
@@ -58,11 +60,21 @@ long await(int64_t deadline, long (*ready)(void *), void *arg);
 // await_readable is await where nothing is ready before a descriptor can be read.
 long await_readable(int fd, int64_t deadline, long (*ready)(void *), void *arg);
 
-// after is the instant of a deadline, or of a span that begins now.
-static inline int64_t after(const struct timespec *t, int span) {
-	if (t->tv_sec > NEVER / SECOND / 2) return NEVER;
-	return (span ? now : 0) + t->tv_sec * SECOND + t->tv_nsec;
+static inline int64_t nanoseconds(const struct timespec *t) {
+	return t->tv_sec < 0 ? 0 : t->tv_sec > NEVER / SECOND / 2 ? NEVER : t->tv_sec * SECOND + t->tv_nsec;
 }
+
+static inline int is_wall(clockid_t clock) {
+	return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+}
+
+// A deadline is after a span that begins now, or at a reading of a clock. A time of day is kept
+// negative, since each jump changes when it is due.
+static inline int64_t after(const struct timespec *t) { return nanoseconds(t) == NEVER ? NEVER : now + nanoseconds(t); }
+static inline int64_t at(clockid_t clock, const struct timespec *t) {
+	return is_wall(clock) && nanoseconds(t) != NEVER ? -nanoseconds(t) : nanoseconds(t);
+}
+static inline int64_t due(int64_t deadline) { return deadline < 0 ? -deadline - ahead : deadline; }
 
 static inline struct timespec timespec_of(int64_t ns) { return (struct timespec){ns / SECOND, ns % SECOND}; }
 

@@ -82,9 +82,10 @@ type Mistakes struct {
 // mutant is what the copy of the lock has besides the lock's own fields.
 type mutant struct {
 	wrong    Mistakes
-	loadOnce sync.Once     // for Mistakes.NoEvalFallback
-	held     atomic.Bool   // for Mistakes.LocalHoldStays
-	slots    chan struct{} // for Mistakes.LeaksSlots
+	now      func() time.Time // for those that write the time of day
+	loadOnce sync.Once        // for Mistakes.NoEvalFallback
+	held     atomic.Bool      // for Mistakes.LocalHoldStays
+	slots    chan struct{}    // for Mistakes.LeaksSlots
 }
 
 // New builds the lock with its mistakes.
@@ -93,7 +94,7 @@ func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.wrong = wrong
+	l.wrong, l.now = wrong, env.WallClock
 	switch {
 	case wrong.WholeSecondTTL:
 		l.ttl = max(l.ttl.Truncate(time.Second), time.Second)

@@ -34,7 +34,7 @@ func expiryIn(value string) int64 {
 
 // acquireStamped is the acquire that belongs to Mistakes.ReleaseByExpiry.
 func (l *Lock) acquireStamped(ctx context.Context) (impl.Lease, error) {
-	id := l.stamped(time.Now().Add(l.ttl))
+	id := l.stamped(l.now().Add(l.ttl))
 	got, err := l.granted(l.client.Do(ctx, "SET", l.key, id, "NX", "PX", l.ttl.Milliseconds()).Err())
 	if err == nil {
 		l.id = id
@@ -46,7 +46,7 @@ func (l *Lock) acquireStamped(ctx context.Context) (impl.Lease, error) {
 // expired value both send GETSET; the slower one has overwritten the faster
 // one's value by the time it learns that it has lost.
 func (l *Lock) acquireByGetSet(ctx context.Context) (impl.Lease, error) {
-	now := time.Now()
+	now := l.now()
 	id := l.stamped(now.Add(l.ttl))
 	won := func() (impl.Lease, error) { l.id = id; return &lease{lock: l}, nil }
 	if err := l.client.Do(ctx, "SET", l.key, id, "NX").Err(); !errors.Is(err, redis.Nil) {

@@ -24,6 +24,8 @@ func (l *Lock) hold(id string, fence uint64, start time.Time) (impl.Lease, error
 func (l *Lock) until(start time.Time) time.Time {
 	now := time.Now()
 	switch {
+	case l.wrong.TimeOfDay:
+		l.skew.Store(int64(l.now().Sub(now)))
 	case l.wrong.DriftAdded:
 		return start.Add(l.ttl + (l.ttl - l.usable))
 	case l.wrong.UntilFromReply:
@@ -41,10 +43,14 @@ func (l *Lock) until(start time.Time) time.Time {
 	return l.twinUntil(start)
 }
 
-// Until with FlagOnly looks at no clock.
+// Until with FlagOnly looks at no clock, and with TimeOfDay at one that may have jumped.
 func (s *lease) Until() time.Time {
 	if s.lock.wrong.FlagOnly && s.active() {
 		return time.Now().Add(s.lock.ttl)
+	}
+	if l := s.lock; l.wrong.TimeOfDay && s.active() {
+		end := s.twinUntil().Add(time.Duration(l.skew.Load()))
+		return time.Now().Add(end.Sub(l.now()))
 	}
 	return s.twinUntil()
 }

@@ -4,6 +4,7 @@ package reference
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/holdfast-io/holdfast/impl"
 )
@@ -66,12 +67,16 @@ type Mistakes struct {
 	FewRenewals bool
 	// GrantsOnDoubt takes an unknown outcome of acquire for a yes.
 	GrantsOnDoubt bool
+	// TimeOfDay measures the lease by the client's wall clock, which can be set.
+	TimeOfDay bool
 }
 
 type mutant struct {
 	wrong Mistakes
-	id    string      // for Mistakes.IdentifierPerObject
-	dead  atomic.Bool // for Mistakes.RenewsNoMore
+	id    string           // for Mistakes.IdentifierPerObject
+	now   func() time.Time // for Mistakes.TimeOfDay
+	skew  atomic.Int64     // of that clock when the lease was last confirmed
+	dead  atomic.Bool      // for Mistakes.RenewsNoMore
 }
 
 // New builds the lock with its mistakes.
@@ -81,7 +86,7 @@ func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 		return nil, err
 	}
 	l := lock.(*Lock)
-	l.wrong = wrong
+	l.wrong, l.now = wrong, env.WallClock
 	l.id = impl.NewIdentifier()
 	return l, nil
 }

@@ -53,6 +53,7 @@ type Lock struct {
 	ttl        time.Duration
 	permits    int
 	clientTime bool
+	wallClock  func() time.Time
 	mutant
 }
 
@@ -73,6 +74,7 @@ func NewWithSettings(env impl.Env, s Settings) (impl.Lock, error) {
 		ttl:        env.TTL,
 		permits:    s.Permits,
 		clientTime: s.ClientTime,
+		wallClock:  env.WallClock,
 	}, nil
 }
 
@@ -93,7 +95,7 @@ func (l *Lock) now() string {
 	if !l.clientTime {
 		return ""
 	}
-	return strconv.FormatInt(time.Now().UnixMilli(), 10)
+	return strconv.FormatInt(l.wallClock().UnixMilli(), 10)
 }
 
 func (l *Lock) Close() error { return l.client.Close() }
