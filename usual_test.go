@@ -17,6 +17,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
+	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/impl/unruly"
 	"github.com/holdfast-io/holdfast/internal/race"
@@ -79,6 +80,15 @@ func waitOn(c <-chan struct{}) error {
 var gentle = []string{"calm", "slow-links"}
 
 var usuals = []usual{
+	{
+		name: "a lease by the time of day",
+		test: func(t *testing.T) {
+			TestWith(t, Config{Scenarios: []string{"client-clock-back"}, New: func(env Env) (Lock, error) {
+				return mistaken.New(env, mistaken.Mistakes{TimeOfDay: true})
+			}})
+		},
+		says: []string{"overrun", "monotonic"},
+	},
 	{
 		name: "a channel of the package",
 		test: func(t *testing.T) {

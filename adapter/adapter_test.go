@@ -105,15 +105,19 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 
 func TestFiles(t *testing.T) {
 	for text, word := range map[string]string{
-		"about: x\n":                              "command is missing",
-		"command: x\ncolour: red\n":               "colour",
-		"command: x\nabilities: [extends]\n":      "there is no \"extends\"",
-		"command: x\npermits: 99\n":               "from 1 to 8",
-		"command: x\npermits: 2\nreaders: true\n": "not both",
-		"command: x\ndrift: .nan\n":               "a share of the TTL",
-		"command: x 'a b'\n":                      "write a list",
-		"command: x\nenv: {PATH: bin}\n":          "with its folder",
-		"command: {a: b}\n":                       "command",
+		"about: x\n":                                         "command is missing",
+		"command: x\ncolour: red\n":                          "colour",
+		"command: x\nabilities: [extends]\n":                 "there is no \"extends\"",
+		"command: x\npermits: 99\n":                          "from 1 to 8",
+		"command: x\npermits: 2\nreaders: true\n":            "not both",
+		"command: x\ndrift: .nan\n":                          "a share of the TTL",
+		"command: x 'a b'\n":                                 "write a list",
+		"command: x\nenv: {PATH: bin}\n":                     "with its folder",
+		"command: x\npermits: 2.5\n":                         "a whole number",
+		"command: x\nquorum: maybe\n":                        "true or false",
+		"command: x\npermits: 2 # two\nreaders: Yes # too\n": "not both",
+		"command: sh mine.yaml\r\n":                          "CRLF",
+		"command: {a: b}\n":                                  "command",
 	} {
 		path := filepath.Join(t.TempDir(), "mine.yaml")
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

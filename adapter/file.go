@@ -7,6 +7,7 @@
 package adapter
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -73,6 +74,27 @@ func (c *command) UnmarshalYAML(decode func(any) error) error {
 	return decode((*[]string)(c))
 }
 
+// yesOrNo reads a truth as people type it, in the words of older YAML too.
+func yesOrNo(to *bool, text []byte) error {
+	var word string
+	err := yaml.Unmarshal(text, &word)
+	*to = slices.Contains([]string{"true", "yes", "on"}, strings.ToLower(word))
+	if err != nil || !*to && !slices.Contains([]string{"false", "no", "off"}, strings.ToLower(word)) {
+		return fmt.Errorf("%q stands where true or false is wanted", bytes.TrimSpace(text))
+	}
+	return nil
+}
+
+// whole reads a number, of which package yaml would drop a fraction.
+func whole(to *int, text []byte) error {
+	var n float64
+	if err := yaml.Unmarshal(text, &n); err != nil || n != float64(int(n)) {
+		return fmt.Errorf("%q stands where a whole number is wanted", bytes.TrimSpace(text))
+	}
+	*to = int(n)
+	return nil
+}
+
 // IsFile tells the path of a lock's file from the name of a lock.
 func IsFile(name string) bool {
 	return infile.IsYAML(name)
@@ -95,7 +117,7 @@ func Load(path string) (*File, error) {
 		return nil, fmt.Errorf("read the lock's file: %w", err)
 	}
 	f := &File{}
-	if err := yaml.UnmarshalWithOptions(text, f, yaml.Strict()); err != nil {
+	if err := yaml.UnmarshalWithOptions(text, f, yaml.Strict(), yaml.CustomUnmarshaler(yesOrNo), yaml.CustomUnmarshaler(whole)); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, errors.New(strings.TrimSpace(yaml.FormatError(err, false, true))))
 	}
 	f.name = infile.Called(path)
@@ -127,6 +149,28 @@ func (f *File) check() error {
 		return errors.New("permits and readers: a lock is a semaphore or has readers, not both")
 	case !(f.Drift >= 0 && f.Drift < 1):
 		return fmt.Errorf("drift: %v; a share of the TTL is wanted, such as 0.01", f.Drift)
+	}
+	return f.checkScript()
+}
+
+// checkScript refuses a script whose lines end as on Windows, where the kernel or a shell would
+// read it: what they say of that names no cause.
+func (f *File) checkScript() error {
+	script := f.Command[0]
+	shell := len(f.Command) > 1 && slices.Contains([]string{"sh", "bash", "dash"}, filepath.Base(script))
+	if shell {
+		script = f.Command[1]
+	}
+	path := script
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(f.dir, path)
+	}
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > mostFile {
+		return nil // its start will tell
+	}
+	text, _ := os.ReadFile(path) // and of this
+	if first, _, _ := strings.Cut(string(text), "\n"); strings.HasSuffix(first, "\r") && (shell || strings.HasPrefix(first, "#!")) {
+		return fmt.Errorf("command: the lines of %s end with CRLF, which no script may have here; save it with LF", script)
 	}
 	return nil
 }

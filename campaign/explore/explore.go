@@ -290,6 +290,9 @@ func (x *expedition) survey(ctx context.Context) ([]plan, error) {
 		if interrupted(run) {
 			continue
 		}
+		if m == calm && run.Error != "" && h != nil { // and so would all others
+			return nil, fmt.Errorf("nothing can be told of %s, since the run with nothing broken failed: %s", x.Lock, run.Error)
+		}
 		x.take(p, run)
 		habits = append(habits, x.sorter.read(p, run))
 		if h == nil {

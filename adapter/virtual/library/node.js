@@ -4,6 +4,10 @@
 const crypto = require('crypto')
 const { openSync, readSync } = require('fs')
 
+// A copy lives for a moment, and would spend a quarter of it compiling: so all is compiled at its
+// first call, which a warm-up makes, and nothing is optimised later.
+require('v8').setFlagsFromString('--no-opt --no-lazy-feedback-allocation --always-sparkplug')
+
 const device = openSync('/dev/urandom') // the library answers for it
 const drawn = new Uint32Array(2)
 

@@ -253,14 +253,17 @@ int sched_getaffinity(pid_t of, size_t size, cpu_set_t *cores) {
 }
 
 // What the program starts ends with it, also where nobody is left to end it.
-static void follow_parent(void) { KERNEL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL); }
+static void follow_parent(int program) {
+	KERNEL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
+	if (KERNEL(SYS_kill, program, 0) == -ESRCH) _exit(1); // it ended before the kernel was told
+}
 
 // alone is called in a fork of the program: it lives in real time, like every program that
 // this one starts.
 static void alone(void) {
 	KERNEL(SYS_close, simulator);
 	simulator = self = -1;
-	follow_parent();
+	follow_parent(process);
 }
 
 // The variables of the environment that lead to the simulator. A program that takes the
@@ -276,7 +279,7 @@ __attribute__((constructor)) static void begin(void) {
 	if (first && atoi(first) != process) {
 		if (*fd) KERNEL(SYS_close, atoi(fd));
 		setenv(SIMULATOR, "", 1);
-		follow_parent();
+		follow_parent(atoi(first));
 		return;
 	}
 	char id[24];
