@@ -249,7 +249,7 @@ func (l *lock) ask(ctx context.Context, verb protocol.Verb, args ...string) (pro
 		l.broke(err)
 		return protocol.Answer{}, err
 	}
-	return protocol.Answer{}, fmt.Errorf("it has not answered %s: %w", verb, ctx.Err())
+	return protocol.Answer{}, fmt.Errorf("%w %s: %w", impl.ErrUnanswered, verb, ctx.Err())
 }
 
 // result is the error that an answer means for the caller of the lock. Refused is what no

@@ -126,6 +126,7 @@ func promised() map[string]map[string]cell {
 		"failover-cut-replicas":    join(each(broken, "basic"), each(ok, "basic+wait")),
 		"failover-lagging-replica": each(broken, "basic", "watchdog", "reference", "basic+wait"),
 		"partition-holder":         join(each(overrun, five...), each(ok, "reference")),
+		"silent-minority":          each(ok, "redlock"),
 		"partition-minority":       each(ok, "redlock"),
 		"extend-too-late":          each(ok, "reference"),
 		"renewal-blip":             join(each(overrun, "watchdog", "service"), each(ok, "reference")),

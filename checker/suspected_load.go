@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 	"sync"
 	"time"
 
@@ -151,9 +150,6 @@ func (l *costs) idle(client string) []Found {
 			client, len(ops), f.At(t))}}
 }
 
-// unanswered is in the error of a call that package adapter has stopped waiting for.
-const unanswered = "it has not answered "
-
 // leftRunning are the times in which a library in another language may still be in a call that
 // the history shows as over: up to the next one that succeeds, since it makes one at a time.
 func (l *costs) leftRunning(client string) (times []Interval) {
@@ -161,7 +157,7 @@ func (l *costs) leftRunning(client string) (times []Interval) {
 	for _, e := range l.facts.History.Events {
 		switch op := e.Op; {
 		case op == nil || op.Client != client || op.F != history.Acquire && op.F != history.Extend && op.F != history.Release:
-		case !open && op.Type == history.Info && strings.Contains(op.Error, unanswered):
+		case !open && op.Running:
 			times, open = append(times, Interval{From: e.T, To: facts.Never}), true
 		case open && op.Type == history.OK:
 			times[len(times)-1].To, open = e.T, false
@@ -182,7 +178,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 		return Found{}, false
 	}
 	byNode, most := map[string]int{}, 0
-	for _, i := range sent {
+	for _, i := range l.sentSince(a.Invoked, sent) {
 		node := f.Keys.Touches[i].Node
 		byNode[node]++
 		most = max(most, byNode[node])
@@ -194,6 +190,19 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	return Found{Kind: Storm, Ops: []int{a.InvokeIndex, a.DoneIndex}, Summary: fmt.Sprintf(
 		"%s sent %d commands to a node in the %.2fs for which it waited for the lock: it asks again as soon as it is refused.",
 		a.Client, most, took)}, true
+}
+
+// sentSince leaves out the commands that may be older than a moment: what a fault has held up
+// arrives all at once.
+func (l *costs) sentSince(t int64, arrived []int) []int {
+	f := l.facts
+	return slices.DeleteFunc(slices.Clone(arrived), func(i int) bool {
+		s := &f.Keys.Touches[i]
+		return slices.ContainsFunc(f.Faults, func(x Fault) bool {
+			queues := x.Fault != "error-reply" && x.Fault != "pause" && x.Hits(s.Client, s.Node)
+			return queues && x.Start <= t && x.Ends() >= s.T-facts.LongestWay*int64(f.History.Header.TTL)
+		})
+	})
 }
 
 // forHold are a client's commands from a grant up to an event, without those of
@@ -255,6 +264,9 @@ func (l *costs) holding(a *Acquisition) (Found, bool) {
 	l.held += to - a.Done
 	l.holdingCommands += len(sent)
 	allowed := mostPerTTL * (1 + (to-a.Done)/max(int64(f.History.Header.TTL), 1))
+	if int64(len(sent)) > allowed {
+		sent = l.sentSince(a.Done, sent)
+	}
 	if int64(len(sent)) <= allowed {
 		return Found{}, false
 	}

@@ -55,6 +55,12 @@ func TestLoad(t *testing.T) {
 		{name: "and that has answered since", want: Violation, kind: AfterRelease, ops: []int{15, 16, 17},
 			history: story(join(held, givenUp(3.1, 3.2), grant(4, "c1", 4), invoke(5, "c1", history.Release, 4), ok(5.1, "c1", history.Release, 4), renewals("c1", 6.6, 8, 9.9), final(20))...)},
 		{name: "a storm", want: Violation, kind: Storm, ops: []int{2, 3, 202}, summary: []string{"c1 sent 200 commands for the lock's key while it held the lock for 2.00s", "at most 60"}, history: story(append(storm, note(3, "c1", history.Worked, 1))...)},
+		{name: "what a partition held up arrives during a hold", want: Pass,
+			history: story(join(hit(0, 1, history.Start, "partition", "c1->n1"), hit(0.5, 1, history.Stop, "partition", "c1->n1"), storm, note(3, "c1", history.Worked, 1))...)},
+		{name: "and during an acquire", want: Pass,
+			history: story(join(hit(0, 1, history.Start, "partition", "c2->n1"), hit(0.5, 1, history.Stop, "partition", "c2->n1"), waits(600, 0.001))...)},
+		{name: "errors hold nothing up", want: Violation, kind: Storm, ops: []int{5, 606},
+			history: story(join(hit(0, 1, history.Start, "error-reply", "n1"), hit(0.5, 1, history.Stop, "error-reply", "n1"), waits(600, 0.001))...)},
 		{name: "no commands", want: Unknown, reason: "no command of a client", history: story(join(gone(1, "n1", "", history.Expired), invoke(1, "c1", history.Acquire, 1), server(2, "n1", "", history.Left, "c1#1", 3), named(gone(2, "n1", "c1", "GET"), "fence:a"))...)},
 		{name: "no trace", want: Unknown, skipped: true, reason: "no server trace", history: story(grant(1, "c1", 1)...)},
 	})
@@ -69,7 +75,7 @@ func named(e history.Event, key string) history.Event {
 // givenUp is an acquire of c1 whose adapter has not answered.
 func givenUp(from, to float64) []history.Event {
 	end := info(to, "c1", history.Acquire, 3)
-	end.Op.Error = "it has not answered acquire: context deadline exceeded"
+	end.Op.Running = true
 	begin := invoke(from, "c1", history.Acquire, 3)
 	begin.Op.Process, end.Op.Process = 9, 9 // a process ends with an unknown outcome
 	return []history.Event{begin, end}

@@ -61,7 +61,7 @@ func tell(io streams, file string, steps []trial.Step) error {
 			}
 			continue
 		}
-		fmt.Fprintf(io.out, "WRONG  %s:\n       %s\n", s.What, reports.Printable(s.Wrong))
+		fmt.Fprintf(io.out, "WRONG  %s:\n%s\n", s.What, strings.Join(reports.Indented(s.Wrong, "       "), "\n"))
 		for _, line := range s.Lines {
 			fmt.Fprintf(io.out, "         %s\n", reports.Printable(line))
 		}

@@ -228,6 +228,8 @@ type Op struct {
 	// Code is the class of the error, Error its text.
 	Code  string `json:"code,omitempty"`
 	Error string `json:"error,omitempty"`
+	// Running says of an unknown outcome that the lock's code is still in the call.
+	Running bool `json:"running,omitempty"`
 }
 
 // Nemesis is a fault that starts or ends.

@@ -45,6 +45,10 @@ func (o *object) op(v *Op) {
 	o.numberIfTold("version", v.Version)
 	o.textIfAny("code", v.Code)
 	o.textIfAny("error", v.Error)
+	if v.Running {
+		o.key("running")
+		*o = strconv.AppendBool(*o, true)
+	}
 	o.close()
 }
 

@@ -82,6 +82,14 @@ func InLine(s string) string {
 	return Printable(strings.Join(strings.FieldsFunc(s, func(r rune) bool { return r == '\n' }), "; "))
 }
 
+// Indented is [Printable] for a text that keeps its lines.
+func Indented(text, indent string) (lines []string) {
+	for line := range strings.Lines(text) {
+		lines = append(lines, indent+Printable(strings.TrimRight(line, "\r\n")))
+	}
+	return lines
+}
+
 // Wrap is the same for other packages.
 func Wrap(text string, width int, indent string) []string { return wrap(text, width, indent) }
 

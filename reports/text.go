@@ -164,8 +164,15 @@ func (p *page) verdict(r Run) {
 	} else {
 		p.add(p.emphasize(whole, word, colour, standing))
 	}
-	for _, m := range grounds(r) {
+	var trace string
+	if before, after, has := strings.Cut(r.Error, ":\n"); has { // such as a stack, whose lines matter
+		r.Error, trace = before+":", after
+	}
+	for i, m := range grounds(r) {
 		p.say("  - ", m)
+		if i == 0 {
+			p.add(Indented(trace, "      ")...)
+		}
 	}
 }
 

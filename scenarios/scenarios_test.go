@@ -99,6 +99,7 @@ func TestTheTable(t *testing.T) {
 		"failover-cut-replicas":       {"basic": broke, "basic+wait": ok},
 		"failover-lagging-replica":    {"basic": broke, "basic+wait": broke, "watchdog": broke, "reference": broke},
 		"partition-holder":            but(over, map[string]cell{"reference": ok}),
+		"silent-minority":             {"redlock": ok},
 		"partition-minority":          {"redlock": ok},
 		"extend-too-late":             {"reference": ok},
 		"extend-by-minority":          {"redlock": over},

@@ -23,7 +23,7 @@ func FencedSuite() []string { return append(LeaseSuite(), "kleppmann-fencing") }
 // QuorumSuite is [LeaseSuite] for a lock on independent nodes.
 func QuorumSuite() []string {
 	return []string{
-		"calm", "slow-work", "partition-holder", "partition-minority", "majority-down", "delayed-restart",
+		"calm", "slow-work", "partition-holder", "partition-minority", "silent-minority", "majority-down", "delayed-restart",
 		"pause-during-acquire", "pause-at-work", "node-stall", "holder-dies", "short-patience", "even-nodes",
 		"extend-by-minority", "extend-too-late", "client-clock-ahead", "client-clock-back",
 	}

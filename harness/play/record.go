@@ -2,6 +2,7 @@ package play
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
@@ -45,6 +46,7 @@ func outcome(op history.Op, err error) history.Op {
 	}
 	class := impl.Classify(err)
 	op.Type, op.Code, op.Error = history.Info, string(class.Code), err.Error()
+	op.Running = errors.Is(err, impl.ErrUnanswered)
 	if class.Definite {
 		op.Type = history.Fail
 	}

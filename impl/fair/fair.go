@@ -12,8 +12,8 @@
 //     clients keep coming, the free lock is granted to nobody
 //     (fair-queue-crashed-waiter).
 //   - The order is that of the waiters' own wall clocks: one whose clock is
-//     behind goes before all others. No world can skew the clock of a client;
-//     the package's tests put the score of such a client into the queue.
+//     behind goes before all others. The package's tests put the
+//     score of such a client into the queue.
 //   - go-redis repeats a grant whose reply was lost. The waiter has left the
 //     queue by then, stands in it again, and waits for its own key to expire
 //     (partition-holder).

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// mostWrong verdicts are allowed: all of them, until the judge has a score to keep.
-	mostWrong = 44
+	// mostWrong verdicts are allowed: as many as the judge gets wrong today.
+	mostWrong = 2
 	// caseVariable names the lock that a child process plays.
 	caseVariable = "HOLDFAST_CASE"
 	// tableVariable is a file for the table, and outputs of wrong verdicts go beside it.
