@@ -32,14 +32,19 @@ var findings = []finding{
 	{watchdog, "findings/script-reply-lost.yaml", "orphans: orphan"},
 	{watchdog, "pause-at-work", "not locked by current thread"},
 	{"java/redisson-fair.yaml", "findings/waiter-dies.yaml", "held by somebody else"},
+	{"java/redisson-fair.yaml", "slow-work", "order: overtaken"},
 	{"java/shedlock.yaml", "findings/delete-sent-twice.yaml", "exclusion: broken"},
 	{"java/shedlock.yaml", "pause-at-work", "ownership: foreign-delete"},
 	{"java/spring-integration.yaml", "findings/release-reply-lost.yaml", "ConcurrentModificationException"},
-	{"java/spring-integration-renewal.yaml", simOnly, "orphans: kept-alive"},
+	{"java/spring-integration-renewal.yaml", "findings/release-refused.yaml", "orphans: kept-alive"},
+	{"java/redisson-semaphore.yaml", "permits-client-clock", "exclusion: broken"},
+	{"node/redis-semaphore.yaml", "permits-client-clock", "exclusion: broken"},
+	{redlock, "client-clock-back", "exclusion: overrun"},
+	{"python/redlock-py.yaml", "client-clock-back", "exclusion: overrun"},
 }
 
-// simOnly has a fault that real servers cannot be told to have.
-const simOnly = "findings/release-refused.yaml"
+// simOnly have a fault that real servers cannot be told to have.
+var simOnly = []string{"findings/release-refused.yaml", "permits-client-clock", "client-clock-back"}
 
 func (f finding) name() string {
 	return strings.NewReplacer("findings/", "", ".yaml", "", "/", ".").Replace(f.file + "," + f.scenario)
@@ -93,8 +98,8 @@ func TestFindingsOnRealServers(t *testing.T) {
 	realServers(t)
 	for _, f := range findings {
 		t.Run(f.name(), func(t *testing.T) {
-			if f.scenario == simOnly {
-				t.Skip("error-reply is a fault of the simulator")
+			if slices.Contains(simOnly, f.scenario) {
+				t.Skip("its fault is the simulator's")
 			}
 			t.Parallel()
 			f.shownIn(t, "process")

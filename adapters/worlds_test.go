@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/harness"
@@ -91,7 +92,19 @@ func told(r reports.Run) string {
 	return fmt.Sprintf("%s (two holders: %t)", r.Verdict, overlap)
 }
 
-// TestParity: each library has the same verdict in the simulator and on real servers, in ten
+// agree also where all that real servers leave open is a suspicion, which cannot be tried there,
+// and the simulator has raised the same and found it harmless.
+func agree(simulated, served reports.Run) bool {
+	if simulated.Verdict != checker.Pass || served.Verdict != checker.Unknown {
+		return told(simulated) == told(served)
+	}
+	return slices.EqualFunc(simulated.Checks, served.Checks, func(there, here checker.Result) bool {
+		return !here.Applies || here.Verdict == checker.Pass ||
+			len(here.Remarks) > 0 && len(there.Remarks) > 0 && here.Remarks[0].Kind == there.Remarks[0].Kind
+	})
+}
+
+// TestParity: each library has the same verdict in the simulator and on real servers, in eleven
 // scenarios. The runs mostly wait: two idle cores can take -parallel 5.
 func TestParity(t *testing.T) {
 	realServers(t)
@@ -102,7 +115,7 @@ func TestParity(t *testing.T) {
 		t.Run(load(t, file).Spec().Name, func(t *testing.T) {
 			for _, name := range []string{
 				"calm", "kleppmann-gc-pause", "pause-at-work", "partition-holder", "holder-dies",
-				"node-stall", "script-flush", "crash-restart-keep", "delayed-write", "check-and-set-pause",
+				"node-stall", "script-flush", "crash-restart-keep", "delayed-write", "check-and-set-pause", "check-and-set-late-write",
 			} {
 				t.Run(name, func(t *testing.T) {
 					s := scenario(t, name)
@@ -110,11 +123,11 @@ func TestParity(t *testing.T) {
 					simulated, _ := playIn(t, "sim", s, load(t, file))
 					t.Parallel()
 					served, _ := playIn(t, "process", s, load(t, file))
-					if told(simulated) != told(served) { // on a busy machine a story takes another course
+					if !agree(simulated, served) { // on a busy machine a story takes another course
 						t.Logf("once more, after %s", told(served))
 						served, _ = playIn(t, "process", s, load(t, file))
 					}
-					if told(simulated) != told(served) {
+					if !agree(simulated, served) {
 						t.Errorf("the simulator says %s, real servers say %s", told(simulated), told(served))
 						for _, c := range slices.Concat(simulated.Checks, served.Checks) {
 							if c.Applies && (c.Reason != "" || len(c.Violations) > 0) {

@@ -295,6 +295,22 @@ func TestRedlockFencesGoBackwards(t *testing.T) {
 	}
 }
 
+// TestWaitingForASilentMinorityFails, where a shorter silence proves nothing.
+func TestWaitingForASilentMinorityFails(t *testing.T) {
+	run, _ := mustPlay(t, store.Job{Scenario: "silent-minority", Lock: "redlock-without-node-timeout", Seed: 1})
+	if got := said(run, "liveness"); got != checker.NoGrant {
+		t.Errorf("%s: liveness %s, want %s", run.Repeat, got, checker.NoGrant)
+	}
+}
+
+// TestAClockThatIsNotReadProvesNothing: redsync goes by time.Now, which no jump reaches.
+func TestAClockThatIsNotReadProvesNothing(t *testing.T) {
+	run, _ := Play(t.Context(), store.Job{Scenario: "client-clock-ahead", Lock: "redsync", World: string(cluster.Sim), Seed: 1}, "")
+	if run.Verdict != checker.Unknown || !strings.Contains(run.Checks[0].Reason, "Env.WallClock") {
+		t.Errorf("%s: %s %v", run.Repeat, run.Verdict, run.Checks)
+	}
+}
+
 // TestMinorityLossStopsNobody: with three of five nodes the lock goes on.
 func TestMinorityLossStopsNobody(t *testing.T) {
 	run, _ := mustPlay(t, store.Job{Scenario: "partition-minority", Lock: "redlock", Seed: 1})
