@@ -67,9 +67,10 @@ func (p *page) line(head, text string) { p.say(head, clip(text)) }
 
 // newFindings tells what is new. Findings that were first seen in the same run share its
 // command and its picture: their cause comes first, and what followed from it has a line each.
+// A cause that the lock has shown in another scenario is not told again.
 func (p *page) newFindings(g *Gate) {
 	fresh := g.fresh()
-	pictures := 0
+	pictures, told := 0, map[string]bool{}
 	for i := 0; i < len(fresh); {
 		if i >= mostListed {
 			p.add("", fmt.Sprintf("... and %d more new findings, all of them in the JSON document", len(fresh)-i))
@@ -79,10 +80,10 @@ func (p *page) newFindings(g *Gate) {
 		for end < min(len(fresh), mostListed) && fresh[end].Index == first.Index {
 			end++
 		}
-		p.seenIn(g.runOf(first.Index), slices.Clone(fresh[i:end]))
+		again := p.seenIn(g.runOf(first.Index), slices.Clone(fresh[i:end]), told)
 		i = end
 		p.add("          repeat: " + Printable(clip(first.Repeat)))
-		if picture := g.pictureOf(first); len(picture) > 0 && pictures < mostPictures {
+		if picture := g.pictureOf(first); len(picture) > 0 && pictures < mostPictures && !again {
 			pictures++
 			p.add("")
 			for _, l := range picture {
@@ -95,8 +96,8 @@ func (p *page) newFindings(g *Gate) {
 	}
 }
 
-// seenIn tells the findings of one run.
-func (p *page) seenIn(run *Run, all []GateFinding) {
+// seenIn tells the findings of one run, and says whether their cause is among those that were told.
+func (p *page) seenIn(run *Run, all []GateFinding, told map[string]bool) (again bool) {
 	var cause Explained
 	if run != nil {
 		if causes := Explain(*run); len(causes) > 0 {
@@ -113,6 +114,10 @@ func (p *page) seenIn(run *Run, all []GateFinding) {
 		return 2
 	}
 	slices.SortStableFunc(all, func(a, b GateFinding) int { return rank(a) - rank(b) })
+	if rank(all[0]) == 0 {
+		key := fmt.Sprintln(all[0].Lock, all[0].Kind, cause.Name, cause.Calls, cause.Do)
+		again, told[key] = told[key], true
+	}
 	for i, f := range all {
 		follows := i > 0 && rank(f) == 1
 		if !follows {
@@ -121,7 +126,7 @@ func (p *page) seenIn(run *Run, all []GateFinding) {
 		title := wrapBehind("NEW       ", clip(f.where()+f.often()), p.width)
 		title[0] = p.paint(bold+";"+red, "NEW") + strings.TrimPrefix(title[0], "NEW")
 		p.add(title...)
-		if follows {
+		if follows || i == 0 && again {
 			continue
 		}
 		p.say("          ", clip(f.Sentence))
@@ -135,6 +140,7 @@ func (p *page) seenIn(run *Run, all []GateFinding) {
 			}
 		}
 	}
+	return again
 }
 
 // fresh are the findings that the baseline does not know.

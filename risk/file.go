@@ -4,7 +4,6 @@ import (
 	_ "embed" // the schema
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/risk/pauses"
@@ -13,9 +12,6 @@ import (
 
 //go:embed risk.schema.json
 var schema []byte
-
-// FileSchema is the published JSON Schema (draft 2020-12) of files with a question.
-func FileSchema() []byte { return slices.Clone(schema) }
 
 const schemaURL = "https://github.com/holdfast-io/holdfast/risk/risk.schema.json"
 

@@ -15,9 +15,6 @@ const BaselineSchema = store.BaselineSchema
 // Baseline is [store.Baseline].
 type Baseline = store.Baseline
 
-// ReadBaseline is [store.ReadBaseline].
-func ReadBaseline(path string) (*Baseline, error) { return store.ReadBaseline(path) }
-
 // Misspelt says which findings of a baseline are of a scenario or a lock that there is
 // not, but one with nearly the same name: they excuse nothing. Names that are near to
 // none may be those of another suite.
