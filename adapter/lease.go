@@ -3,6 +3,7 @@ package adapter
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -32,7 +33,7 @@ func (g *grant) release(ctx context.Context) error {
 		// A user of the library would give it back when the call before has returned. If nobody
 		// did, the library would be blamed for the key.
 		go func() { _, _ = l.ask(context.Background(), protocol.Release, g.name) }() // ends with the adapter
-		err = errors.New("it is sent when the call before is answered")
+		err = fmt.Errorf("%w the call before; this one is sent then", impl.ErrUnanswered)
 	}
 	return l.result(protocol.Release, a, err, impl.ErrNotHeld)
 }

@@ -195,7 +195,7 @@ func (l *lock) exchange(verb protocol.Verb, args ...string) (protocol.Answer, er
 }
 
 // errBusy says that a call was never made.
-var errBusy = errors.New("the adapter is still busy with the call before")
+var errBusy = fmt.Errorf("%w the call before", impl.ErrUnanswered)
 
 // ask makes a call and waits for its answer until the context ends, and a moment longer where
 // that is a deadline: the library was told of it, and says no when it is there.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
-	"github.com/holdfast-io/holdfast/history"
 )
 
 // Kinds of a load violation.
@@ -114,7 +113,7 @@ func (l *costs) idle(client string) []Found {
 	var last tenure
 	var late overdue
 	lengthened := false
-	running := sync.OnceValue(func() []Interval { return l.leftRunning(client) })
+	running := sync.OnceValue(func() []Interval { return f.leftRunning(client) })
 	to := int64(-1)
 	for _, i := range f.Keys.ByClient[client] {
 		s := &f.Keys.Touches[i]
@@ -148,22 +147,6 @@ func (l *costs) idle(client string) []Found {
 	return []Found{{Kind: AfterRelease, Ops: ops[:min(len(ops), 4)], suspects: f.Active(t, t), late: []overdue{late},
 		Summary: fmt.Sprintf("%s sent %d commands for the lock's key, the first at %s, while it held nothing and no call of it was under way: something of an earlier hold still runs.",
 			client, len(ops), f.At(t))}}
-}
-
-// leftRunning are the times in which a library in another language may still be in a call that
-// the history shows as over: up to the next one that succeeds, since it makes one at a time.
-func (l *costs) leftRunning(client string) (times []Interval) {
-	open := false
-	for _, e := range l.facts.History.Events {
-		switch op := e.Op; {
-		case op == nil || op.Client != client || op.F != history.Acquire && op.F != history.Extend && op.F != history.Release:
-		case !open && op.Running:
-			times, open = append(times, Interval{From: e.T, To: facts.Never}), true
-		case open && op.Type == history.OK:
-			times[len(times)-1].To, open = e.T, false
-		}
-	}
-	return times
 }
 
 // asking finds a waiter that does not pause between two questions. It costs the

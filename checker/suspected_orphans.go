@@ -47,7 +47,7 @@ func orphans(f evidence) Result {
 		return Result{Verdict: Unknown, Reason: why + ", so nobody knows what was left on the nodes"}
 	}
 	r := Result{Verdict: Pass, Applies: true}
-	o := &leftovers{facts: f, grace: int64(f.History.Header.TTL) / orphanGrace, spans: map[string][]tenure{}}
+	o := &leftovers{facts: f, grace: int64(f.History.Header.TTL) / orphanGrace, spans: map[string][]tenure{}, running: map[string][]Interval{}}
 	for _, a := range f.Acquisitions {
 		o.spans[a.Client] = append(o.spans[a.Client], f.tenure(a))
 	}
@@ -92,10 +92,42 @@ func (f evidence) tenure(a *Acquisition) tenure {
 	return t
 }
 
+// leftRunning are the times in which a library in another language may still be in a call that
+// the history shows as over: up to the next one that it answers, since it makes one at a time.
+func (f evidence) leftRunning(client string) (times []Interval) {
+	open := false
+	for _, e := range f.History.Events {
+		switch op := e.Op; {
+		case op == nil || op.Client != client || op.Type == history.Invoke:
+		case op.F != history.Acquire && op.F != history.Extend && op.F != history.Release:
+		case !open && op.Running:
+			times, open = append(times, Interval{From: e.T, To: facts.Never}), true
+		case open && !op.Running:
+			times[len(times)-1].To, open = e.T, false
+		}
+	}
+	return times
+}
+
+// answeredFrom is the first moment, from one on, at which a client's library had answered all
+// its calls. Until then it has told nobody that it failed, and a release has not reached it.
+func (o *leftovers) answeredFrom(client string, t int64) int64 {
+	times, known := o.running[client]
+	if !known {
+		times = o.facts.leftRunning(client)
+		o.running[client] = times
+	}
+	if i := sort.Search(len(times), func(i int) bool { return times[i].To > t }); i < len(times) && times[i].From <= t {
+		return times[i].To
+	}
+	return t
+}
+
 type leftovers struct {
 	facts           evidence
 	grace           int64
 	spans           map[string][]tenure // by client, in the order of invokes
+	running         map[string][]Interval
 	judged, excused int
 	found           []Found
 }
@@ -183,6 +215,9 @@ func (o *leftovers) life(p facts.Place, l *life) {
 		free := Interval{From: max(last.To, l.From), To: l.To}
 		if i+1 < len(own) {
 			free.To = min(free.To, own[i+1].From)
+		}
+		if free.To > free.From {
+			free.From = o.answeredFrom(l.client, free.From)
 		}
 		if free.To > free.From && o.left(p, l, last, free, free.To == l.To && !l.ended) {
 			return

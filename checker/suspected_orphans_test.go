@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -14,6 +15,7 @@ func TestOrphans(t *testing.T) {
 		return join(append([]any{invoke(0.9, "c1", acquire, 1), server(1, "n1", "c1", "SET", "c1#1", 10), fail(2, "c1", acquire, 1)}, events...)...)
 	}
 	end := gone(11.001, "n1", "", history.Expired)
+	unanswered := slices.Insert(givenUp(0.9, 2), 1, server(1, "n1", "c1", "SET", "c1#1", 10))
 	slowKill := hit(8, 1, history.Start, "kill", "n1") // asked for at 4.5: the node was gone by 5
 	slowKill.Nemesis.Took = 3.5e9
 	died := func(kill history.Event) *history.History {
@@ -26,6 +28,9 @@ func TestOrphans(t *testing.T) {
 		{name: "deleted by the next attempt, in time", want: Pass, history: story(left(gone(3, "n1", "c1", "EVALSHA"), final(20))...)},
 		{name: "left by a failed acquire", want: Violation, kind: Orphan, ops: []int{0, 2, 1}, summary: []string{"c1's key on n1 was there for 9.00s (0.90 TTL) more", "after its acquire had failed at 2.00s"},
 			history: story(left(end)...)},
+		{name: "its library is still in the call", want: Pass, history: story(join(unanswered, end)...)},
+		{name: "and has answered since", want: Violation, kind: Orphan, ops: []int{0, 2, 1}, summary: []string{"was there for 7.00s"},
+			history: story(join(unanswered, invoke(3, "c1", acquire, 4), fail(4, "c1", acquire, 4), end)...)},
 		{name: "its client died much later", want: Violation, kind: Orphan, ops: []int{0, 2, 1}, history: story(left(end, note(40, "c1", history.Crash, 0))...)},
 		{name: "its client died at once", want: Pass, history: story(left(note(2.1, "c1", history.Crash, 0), end)...)},
 		{name: "a lost reply is no excuse", want: Violation, kind: Orphan, ops: []int{1, 3, 2}, fault: "lose-reply",

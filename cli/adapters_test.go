@@ -147,3 +147,16 @@ func TestCheckAdapterTriesPromises(t *testing.T) {
 	put(t, filepath.Join(dir, "orders.yaml"), "command: ruby orders_adapter.rb\nquorum: true\nreentrant: true\n")
 	programIn(t, dir, nil, "check-adapter", "orders").want(t, reports.ExitViolation, "says quorum: true", "says reentrant: true")
 }
+
+// TestAnAdapterThatEndsUnprovoked keeps the lines of its last words, and no search goes on with it.
+func TestAnAdapterThatEndsUnprovoked(t *testing.T) {
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "ends.sh"), strings.Replace(fake, "rmdir held;", `rmdir held; printf 'Traceback\n  line 7\n' >&2; exit 3;`, 1))
+	put(t, filepath.Join(dir, "ends.yaml"), "command: sh ends.sh\n")
+	for _, args := range [][]string{{"run", "calm", "--lock", "ends"}, {"check-adapter", "ends"}} {
+		if r := programIn(t, dir, nil, args...); !regexp.MustCompile(`Traceback\n +line 7\n`).MatchString(r.out) {
+			t.Errorf("%v says\n%s", args, r.out)
+		}
+	}
+	programIn(t, dir, nil, "explore", "ends").want(t, reports.ExitError, "the run with nothing broken failed")
+}

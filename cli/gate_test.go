@@ -333,3 +333,13 @@ func TestTwoGatesKeepTheFindingsOfBoth(t *testing.T) {
 		}
 	}
 }
+
+// TestGateTellsACauseOnce, and names each scenario that shows it.
+func TestGateTellsACauseOnce(t *testing.T) {
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "holdfast.yaml"), "runs: [{locks: redislock, scenarios: [slow-work, pause-at-work], seeds: 1}]\n")
+	r := programIn(t, dir, nil, "gate")
+	if strings.Count(r.out, "exclusion, overrun") != 2 || strings.Count(r.out, "do: Renew") != 1 || strings.Count(r.out, "repeat: ") != 2 {
+		t.Error(r.out, r.errs)
+	}
+}

@@ -228,7 +228,7 @@ type Op struct {
 	// Code is the class of the error, Error its text.
 	Code  string `json:"code,omitempty"`
 	Error string `json:"error,omitempty"`
-	// Running says of an unknown outcome that the lock's code is still in the call.
+	// Running says of a completion that the lock's code is still in this call, or in one before.
 	Running bool `json:"running,omitempty"`
 }
 

@@ -57,7 +57,7 @@ var (
 	ErrOOM = &Error{Code: CodeOOM, Detail: "the server refuses writes"}
 )
 
-// ErrUnanswered is among the causes of an unknown outcome where the caller has stopped waiting for
+// ErrUnanswered is among the causes of an error where the caller has stopped waiting for
 // a library that cannot be stopped: what that sends afterwards still belongs to the call.
 var ErrUnanswered = errors.New("it has not answered")
 

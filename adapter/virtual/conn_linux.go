@@ -1,7 +1,6 @@
 package virtual
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -26,9 +25,6 @@ type conn struct {
 	gone bool
 }
 
-// patience is how long Linux tries to connect.
-const patience = 127 * time.Second
-
 // connect notes a connection that the program wants. It is dialled when the program waits.
 func (p *Process) connect(q question, fd int) {
 	host := q.a >> 16
@@ -42,9 +38,7 @@ func (p *Process) connect(q question, fd int) {
 // instant would race for which connection is the first: so each waits for a moment first.
 func (c *conn) dial(p *Process, moment time.Duration) {
 	time.Sleep(moment)
-	ctx, cancel := context.WithTimeout(p.ctx, patience)
-	far, err := p.Dial(ctx, c.addr)
-	cancel()
+	far, err := p.Dial(p.ctx, c.addr)
 	p.mu.Lock()
 	c.over = err != nil
 	if err == nil && c.gone {

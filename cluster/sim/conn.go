@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -66,64 +65,11 @@ func (c *conn) fail(op string, err error) error {
 	return &net.OpError{Op: op, Net: "sim", Source: c.LocalAddr(), Addr: c.RemoteAddr(), Err: err}
 }
 
-// dial opens a connection. It costs one round trip, like TCP's hand-shake.
-func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, error) {
-	cl.gate.pass()
-	c, wait, err := w.open(cl, target)
-	fail := func(err error) error {
-		return &net.OpError{Op: "dial", Net: "sim", Source: addr(cl.name), Addr: addr(target), Err: err}
-	}
-	if err != nil {
-		return nil, fail(err)
-	}
-	if c == nil { // SYN or SYN-ACK is lost: TCP tries again until somebody gives up
-		<-ctx.Done()
-		w.giveUp(cl, target)
-		return nil, fail(ctx.Err())
-	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-		w.giveUp(cl, target)
-		c.shut(net.ErrClosed)
-		return nil, fail(ctx.Err())
-	}
-	cl.gate.pass()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if c.err != nil {
-		return nil, fail(c.err)
-	}
-	return c, nil
-}
-
-// giveUp lets a moment pass that a client has for this target alone, before it
-// goes on after a failure; see [failures]. A dial does so too before it says that it
-// timed out: go-redis dials on another goroutine than the one that waits for the
-// dial, and a lock may bound both by the same span. Ended at the same instant, the
-// two would race for which error the caller sees.
-func (w *World) giveUp(cl *client, target string) {
-	w.mu.Lock()
-	if target == cluster.Primary {
-		target = w.primary.name
-	}
-	moment := slots * time.Nanosecond
-	if l, ok := w.links[cluster.Link{From: cl.name, To: target}]; ok {
-		moment += time.Duration(l.slot)
-	}
-	w.mu.Unlock()
-	time.Sleep(moment)
-	cl.gate.pass()
-}
-
 // open makes the connection's state. It returns no connection where packets
 // vanish, and an error where the other side refuses.
 func (w *World) open(cl *client, target string) (*conn, time.Duration, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	cl.asked[target]++
 	if w.closed || cl.dead {
 		return nil, 0, net.ErrClosed
 	}
