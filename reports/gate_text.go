@@ -115,7 +115,7 @@ func (p *page) seenIn(run *Run, all []GateFinding, told map[string]bool) (again 
 	}
 	slices.SortStableFunc(all, func(a, b GateFinding) int { return rank(a) - rank(b) })
 	if rank(all[0]) == 0 {
-		key := fmt.Sprintln(all[0].Lock, all[0].Kind, cause.Name, cause.Calls, cause.Do)
+		key := fmt.Sprintln(all[0].Lock, cause.Check, all[0].Kind, cause.Calls, cause.Do)
 		again, told[key] = told[key], true
 	}
 	for i, f := range all {
