@@ -51,7 +51,7 @@ var kinds = []struct {
 		{mutant: "ttl-in-nanoseconds", scenario: "calm", check: "ttl too-long", seen: "redis-memolock"},
 		{mutant: "getset-scheme", scenario: "slow-work", check: "ownership foreign-overwrite", seen: "machinery"},
 		{mutant: "renewal-shrinks", scenario: "slow-work", check: "ttl shrinks", seen: "Simba"},
-		{mutant: "no-ttl", scenario: "partition-holder", check: "liveness no-ttl-key"},
+		{mutant: "no-ttl", scenario: "holder-dies", check: "liveness no-ttl-key"},
 		{mutant: "setnx-then-pexpire", scenario: "crash-inside-acquire", check: "liveness no-ttl-key"},
 		{mutant: "looks-then-takes", scenario: "slow-links", check: "ownership foreign-overwrite", seen: "limiter"},
 		{mutant: "waiters-prolong", scenario: "holder-dies", check: "liveness no-grant"},

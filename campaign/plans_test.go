@@ -210,6 +210,8 @@ func TestReferenceBreaksOnlyByItsFaults(t *testing.T) {
 		switch k.(type) {
 		case nemesis.Migrate: // the simulator has no slots that could move
 			continue
+		case nemesis.ClientClock: // the reference reads no time of day
+			continue
 		case nemesis.Disconnect: // in the simulator it cuts all links of a node, as partitions do that are drawn
 			continue
 		}
