@@ -86,7 +86,8 @@ type Config struct {
 	Quorum bool
 	// Fair says that the lock promises to grant in the order of arrival.
 	Fair bool
-	// Reentrant says that a holder may acquire again through its lock object.
+	// Reentrant says that the goroutine that holds the lock may acquire it again through its
+	// lock object. Other goroutines that share the object still have to wait.
 	Reentrant bool
 	// Renews says that the lock promises to keep its lease for as long as its holder
 	// works. A lock that is seen to renew itself need not say it.

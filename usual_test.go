@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
+	"github.com/holdfast-io/holdfast/impl/reentrant"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/impl/unruly"
 	"github.com/holdfast-io/holdfast/internal/race"
@@ -80,6 +81,22 @@ func waitOn(c <-chan struct{}) error {
 var gentle = []string{"calm", "slow-links"}
 
 var usuals = []usual{
+	{
+		name: "an end that moves on without a renewal",
+		test: func(t *testing.T) {
+			TestWith(t, Config{Scenarios: []string{"pause-at-work"}, New: func(env Env) (Lock, error) {
+				return mistaken.New(env, mistaken.Mistakes{FlagOnly: true})
+			}})
+		},
+		says: []string{"validity: too-late, exclusion: overrun"},
+	},
+	{
+		name: "an object as the owner",
+		test: func(t *testing.T) {
+			TestWith(t, Config{Scenarios: []string{"shared-lock-object"}, Reentrant: true, New: reentrant.New})
+		},
+		says: []string{"two threads with one lock object"},
+	},
 	{
 		name: "a lease by the time of day",
 		test: func(t *testing.T) {

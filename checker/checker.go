@@ -67,6 +67,8 @@ type Found struct {
 	Earlier string `json:"earlier_fault,omitempty"`
 	// ClientClock says that a client's clock was off, and no node had lost anything.
 	ClientClock bool `json:"client_clock,omitempty"`
+	// Threads says that both holders are threads of one client.
+	Threads bool `json:"threads,omitempty"`
 	// Summary is one sentence a person can read.
 	Summary string `json:"summary"`
 	// Shown says how it was shown that the violation does harm, where it was concluded

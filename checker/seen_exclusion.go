@@ -208,6 +208,7 @@ func (f evidence) overlap(kind string, first, second *Acquisition, both Interval
 		found.late = f.overstays(both.From, first, second)
 	} else {
 		found.late = f.doubled(first, second)
+		found.Threads = first.Client == second.Client && first.Thread != second.Thread
 	}
 	return found
 }

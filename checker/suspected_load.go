@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
 )
 
 // Kinds of a load violation.
@@ -114,13 +115,14 @@ func (l *costs) idle(client string) []Found {
 	var late overdue
 	lengthened := false
 	running := sync.OnceValue(func() []Interval { return f.leftRunning(client) })
-	to := int64(-1)
+	to, cleans := int64(-1), int64(-1)
 	for _, i := range f.Keys.ByClient[client] {
 		s := &f.Keys.Touches[i]
 		for len(busy) > 0 && busy[0].From <= s.T {
 			if busy[0].To > to {
 				to, last = busy[0].To, busy[0]
 			}
+			cleans = max(cleans, l.cleansUntil(busy[0]))
 			busy = busy[1:]
 		}
 		if to < 0 || s.T <= to+room || last.a.CrashedBy(s.Index) {
@@ -130,7 +132,9 @@ func (l *costs) idle(client string) []Found {
 			continue
 		}
 		renews := s.Moved > 0 && facts.OwnerOf(s.Owner) == client
-		if f.HeldUp(client, s.Node, s.T) || !renews && last.a.Doubtful() && s.T <= to+int64(f.History.Header.TTL)/orphanGrace && f.disturbed(client, s.Node, last.From, s.T) {
+		cleaning := s.T <= cleans ||
+			last.a.Doubtful() && s.T <= to+int64(f.History.Header.TTL)/orphanGrace && f.disturbed(client, s.Node, last.From, s.T)
+		if f.HeldUp(client, s.Node, s.T) || !renews && cleaning {
 			continue
 		}
 		l.idleCommands++
@@ -147,6 +151,15 @@ func (l *costs) idle(client string) []Found {
 	return []Found{{Kind: AfterRelease, Ops: ops[:min(len(ops), 4)], suspects: f.Active(t, t), late: []overdue{late},
 		Summary: fmt.Sprintf("%s sent %d commands for the lock's key, the first at %s, while it held nothing and no call of it was under way: something of an earlier hold still runs.",
 			client, len(ops), f.At(t))}}
+}
+
+// cleansUntil is for how long a lock may try to delete what a call of unknown outcome has
+// left behind: as long as that could live.
+func (l *costs) cleansUntil(t tenure) int64 {
+	if t.a.Outcome != history.Info && t.a.ReleaseOutcome != history.Info {
+		return -1
+	}
+	return facts.After(t.To, l.facts.History.Header.TTL)
 }
 
 // asking finds a waiter that does not pause between two questions. It costs the

@@ -51,10 +51,14 @@ func told(c checker.Result) checker.Found {
 
 // Advice is what to do about it, or empty.
 func (c Cause) Advice() string {
-	if c.Found.ClientClock {
+	known := checks.Advice(c.Check, c.Kind)
+	switch {
+	case c.Found.ClientClock:
 		return checks.ClockAdvice
+	case c.Found.Threads, known == "" && slices.ContainsFunc(c.LedTo, func(r checker.Result) bool { return told(r).Threads }):
+		return checks.ThreadsAdvice
 	}
-	return checks.Advice(c.Check, c.Kind)
+	return known
 }
 
 // OfTheNode says whether a fault took the key away, and no command of the lock.

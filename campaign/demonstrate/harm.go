@@ -48,7 +48,7 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 	}
 	at, holders := b.moment(v), b.holders(v)
 	for _, x := range b.harm {
-		if b.sameAnswer(check, v, x) || checks.LeadsTo(check, x.check) && checks.Predicts(v.Kind, x.check) && b.harms(x, at, holders) && !b.excused(check, x) {
+		if b.sameAnswer(check, v, x) || b.misled(v, x) || checks.LeadsTo(check, x.check) && checks.Predicts(v.Kind, x.check) && b.harms(x, at, holders) && !b.excused(check, x) {
 			return &checker.Shown{Check: x.check, Kind: x.Kind, Seen: x.Summary}
 		}
 	}
@@ -59,6 +59,12 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 // this answer was wrong, or that nobody gets the lock.
 func (b *bench) sameAnswer(check string, v checker.Found, x harm) bool {
 	return check == x.check && (x.Kind == checker.NoGrant || slices.ContainsFunc(x.Ops, func(i int) bool { return slices.Contains(v.Ops, i) }))
+}
+
+// misled says whether another client was let in before the end that a holder had been told.
+func (b *bench) misled(v checker.Found, x harm) bool {
+	return v.Kind == checker.TooLate && x.Kind == checker.Overrun && !b.lossy &&
+		x.Ops[0] == v.Ops[0] && b.h.Events[x.Ops[1]].T < b.facts.UntilAt(v.Ops[1])
 }
 
 // excused says whether lost data is reason enough for a harm. It is none to say that a lock

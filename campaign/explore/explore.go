@@ -313,6 +313,9 @@ func (x *expedition) survey(ctx context.Context) ([]plan, error) {
 			x.findings.Left += left
 		}
 		all = append(all, plans...)
+		if m == calm {
+			all = append(all, races(base, h, points)...)
+		}
 	}
 	if x.keep != nil {
 		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })
@@ -374,7 +377,7 @@ func (x *expedition) playAll(ctx context.Context, plans []plan) []plan {
 	var clean []plan
 	for _, r := range played {
 		p := plans[byName[r.Scenario]]
-		if x.take(p, r) {
+		if x.take(p, r) && !p.race {
 			clean = append(clean, p)
 		}
 	}

@@ -216,15 +216,12 @@ func cutsAt(p point, voters int, at func(fault, nemesis.Fault, float64)) {
 func strikesAt(p point) []fault {
 	var out []fault
 	strike := func(kind string, deed cluster.Deed, by float64) {
-		out = append(out, fault{kind: kind, at: p, size: by, brief: by < 1 && deed != cluster.DelayRequest,
-			late: by > 0, aborts: by == 0, step: nemesis.Step{Fault: nemesis.Strike{
-				Client: p.client, Node: p.node, Command: p.cmd, Nth: p.nth, Deed: deed, By: nemesis.TTLs(by),
-			}}})
+		out = append(out, struck(p, kind, deed, by))
 	}
 	strike(cutAfter, cluster.LoseReply, 0)
 	strike(cutBefore, cluster.LoseRequest, 0)
 	for _, by := range p.delays(slows) {
-		strike("slow request", cluster.DelayRequest, by)
+		strike(slowRequest, cluster.DelayRequest, by)
 	}
 	for _, by := range slows {
 		strike(slowReply, cluster.DelayReply, by)
@@ -232,12 +229,20 @@ func strikesAt(p point) []fault {
 	return out
 }
 
+func struck(p point, kind string, deed cluster.Deed, by float64) fault {
+	return fault{kind: kind, at: p, size: by, brief: by < 1 && deed != cluster.DelayRequest,
+		late: by > 0, aborts: by == 0, step: nemesis.Step{Fault: nemesis.Strike{
+			Client: p.client, Node: p.node, Command: p.cmd, Nth: p.nth, Deed: deed, By: nemesis.TTLs(by),
+		}}}
+}
+
 // The connection is closed before the node has the command, or when the node
 // has executed it and before its reply.
 const (
-	cutBefore = "connection cut before"
-	cutAfter  = "connection cut after"
-	slowReply = "slow reply"
+	cutBefore   = "connection cut before"
+	cutAfter    = "connection cut after"
+	slowReply   = "slow reply"
+	slowRequest = "slow request"
 )
 
 // plan is one run of an exploration.
@@ -250,6 +255,8 @@ type plan struct {
 	refusable bool
 	// usual plans break a calm run, and leave it its length.
 	usual bool
+	// race plans have a workload of their own: see [races].
+	race bool
 	// odd plans give a lock parameters instead of breaking a moment.
 	odd bool
 	// barren plans give a lock a parameter with which it may well grant nothing.

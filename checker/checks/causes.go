@@ -67,7 +67,7 @@ var advice = map[string]string{
 	"ttl: too-long":                 "Look at the unit of the expiry: EX and EXPIRE count seconds, PX and PEXPIRE milliseconds.",
 	"ttl: too-short":                "Look at the unit of the expiry: EX and EXPIRE count seconds, PX and PEXPIRE milliseconds.",
 	"ttl: shrinks":                  "Renew with the whole TTL, not with what is left of it.",
-	"validity: too-late":            "Count the lease from before the request was sent, not from its answer.",
+	"validity: too-late":            "Count the lease from before the request was sent, not from its answer, and only if that request has set the TTL.",
 	"validity: over-at-grant":       "Look at the clock when the answer comes: a grant that is older than the TTL is none.",
 	"lease: deleted":                "Delete the key only if it still has this acquisition's own token, in one script: compare, then DEL.",
 	"renewal: stopped":              "Renew at a third of the TTL, and try again after an error until the lease is over. Give the renewer a context of its own: that of Acquire ends when Acquire returns.",
@@ -101,6 +101,9 @@ var advice = map[string]string{
 
 // ClockAdvice is what to do about a violation that came while a client's clock was off.
 const ClockAdvice = "If this needs the jump: let the server say when a lease ends (a TTL, or TIME in a script), and measure spans by a monotonic clock."
+
+// ThreadsAdvice is what to do where two threads of one client were let in together.
+const ThreadsAdvice = "These are two threads with one lock object: let the acquisition, or the thread, own the lock. If yours is never shared, accept this in a baseline."
 
 // Advice is what to do about a violation, or empty.
 func Advice(check, kind string) string { return advice[check+": "+kind] }
