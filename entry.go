@@ -53,6 +53,9 @@ func (c Config) look(e impl.Spec, log func(format string, args ...any)) (impl.Sp
 	if f.Unbuilt != "" {
 		return e, fmt.Errorf("the lock could not be built: %s", f.Unbuilt)
 	}
+	if f.NoLease {
+		return e, impl.ErrNoLease
+	}
 	if !f.Granted {
 		return e, fmt.Errorf("the lock was never granted with nothing broken: %s", cmp.Or(f.Refused, conduct(run), run.Error, "no acquire returned"))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,7 +70,12 @@ func (c Config) failures() (*failures, error) {
 	return f, nil
 }
 
-func accepting() bool { return os.Getenv(acceptVariable) != "" }
+func accepting() bool { return switchedOn(acceptVariable) }
+
+// switchedOn says whether a variable is set, and not to a word for no.
+func switchedOn(variable string) bool {
+	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(strings.TrimSpace(os.Getenv(variable))))
+}
 
 // report fails the test with what a run has shown, if that is new. It says why a run
 // proves nothing.
@@ -109,6 +115,10 @@ func (f *failures) news(run reports.Run, causes []reports.Cause) (fresh []report
 	for _, c := range causes {
 		if len(causes) > 1 && c.OfTheNode() {
 			continue // no lock keeps what a node forgets: the run is there for another mistake
+		}
+		if c.Check == checks.Conduct && run.Scenario == "calm" && f.known(c) == nil {
+			fresh = append(fresh, c) // if this were accepted, a test would pass of which no run ends
+			continue
 		}
 		finding := reports.Finding{Lock: run.Lock, Scenario: run.Scenario, Check: c.Check, Kind: c.Kind}
 		if reports.Has(f.accepted, finding) {

@@ -28,3 +28,21 @@ func TestEachMistakeIsToldOnce(t *testing.T) {
 		t.Errorf("then told %q, known %q", got, known)
 	}
 }
+
+func TestAWordForNoAcceptsNothing(t *testing.T) {
+	for word, want := range map[string]bool{"": false, "0": false, "False": false, "off": false, "1": true, "true": true} {
+		if t.Setenv(acceptVariable, word); accepting() != want {
+			t.Errorf("%q accepts: %v", word, !want)
+		}
+	}
+}
+
+func TestAPanicWithNothingBrokenIsNeverAccepted(t *testing.T) {
+	for scenario, want := range map[string]int{"calm": 1, "node-stall": 0} {
+		f := &failures{accepted: []reports.Finding{{Lock: lockName, Scenario: scenario, Check: "conduct", Kind: "panic"}}}
+		fresh, _ := f.news(reports.Run{Lock: lockName, Scenario: scenario}, []reports.Cause{{Check: "conduct", Kind: "panic"}})
+		if len(fresh) != want {
+			t.Errorf("%s: %d new findings, want %d", scenario, len(fresh), want)
+		}
+	}
+}

@@ -25,6 +25,8 @@ type found struct {
 	Permits   int       `json:"permits,omitempty"`
 	// WallClock says that the lock has read that of its environment.
 	WallClock bool `json:"wall_clock,omitempty"`
+	// NoLease says that an acquire returned neither a lease nor an error.
+	NoLease bool `json:"no_lease,omitempty"`
 	// Tied says that a lease was over as soon as the context of its Acquire was.
 	Tied bool `json:"tied,omitempty"`
 }
@@ -118,6 +120,10 @@ func (l *probed) Acquire(ctx context.Context) (Lease, error) {
 		ctx = context.WithoutCancel(ctx)
 	}
 	lease, err := l.lock.Acquire(ctx)
+	if lease == nil && err == nil {
+		p.learn(func(f *found) { f.NoLease = true })
+		return nil, impl.ErrNoLease
+	}
 	p.mu.Lock()
 	known := p.Granted
 	p.mu.Unlock()

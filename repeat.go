@@ -62,7 +62,7 @@ func repeatLine(test string, seed uint64) string {
 // inProcess says whether the runs have to be played in this process: somebody wants it,
 // or looks into it with a debugger, a profile or the coverage.
 func inProcess() bool {
-	if os.Getenv(processVariable) != "" || testing.CoverMode() != "" || traced() {
+	if switchedOn(processVariable) || testing.CoverMode() != "" || traced() {
 		return true
 	}
 	for _, f := range []string{"cpuprofile", "memprofile", "blockprofile", "mutexprofile", "trace", "fuzz"} {

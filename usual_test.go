@@ -58,6 +58,10 @@ func (m *meddler) Acquire(ctx context.Context) (Lease, error) {
 
 func (m *meddler) Close() error { return m.Lock.(io.Closer).Close() }
 
+type mute struct{}
+
+func (mute) Acquire(context.Context) (Lease, error) { return nil, nil }
+
 // What a package has for all its locks.
 var (
 	closing = make(chan struct{})
@@ -89,6 +93,11 @@ var usuals = []usual{
 			}})
 		},
 		says: []string{"validity: too-late, exclusion: overrun"},
+	},
+	{
+		name: "nil for no",
+		test: func(t *testing.T) { Test(t, SuiteLease, func(Env) (Lock, error) { return mute{}, nil }) },
+		says: []string{"neither a lease nor an error"}, never: []string{"goroutine"},
 	},
 	{
 		name: "an object as the owner",

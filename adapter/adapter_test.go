@@ -117,6 +117,10 @@ func TestFiles(t *testing.T) {
 		"command: x\nquorum: maybe\n":                        "true or false",
 		"command: x\npermits: 2 # two\nreaders: Yes # too\n": "not both",
 		"command: sh mine.yaml\r\n":                          "CRLF",
+		"command: x\n---\nfair: true\n":                      "a second document",
+		"command: x\nenv: {A=b}\n":                           "NAME: value",
+		"command: x\ndrift: 1%\n":                            "such as 0.01",
+		"":                                                   "command is missing",
 		"command: {a: b}\n":                                  "command",
 	} {
 		path := filepath.Join(t.TempDir(), "mine.yaml")

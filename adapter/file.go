@@ -7,15 +7,12 @@
 package adapter
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/goccy/go-yaml"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/impl"
@@ -29,7 +26,7 @@ type File struct {
 	// Command starts the adapter, in the folder of the file.
 	Command command `yaml:"command"`
 	// Env has variables that the adapter gets beside those of holdfast.
-	Env map[string]string `yaml:"env"`
+	Env variables `yaml:"env"`
 	// Abilities of its leases, as [impl.Spec] has them.
 	Abilities []string `yaml:"abilities"`
 	// Quorum: the lock is kept on several independent nodes, not on one.
@@ -58,43 +55,6 @@ type File struct {
 	prepared []*virtual.Original
 }
 
-// command is a program with its arguments: a line of words, or a list where one has a space.
-type command []string
-
-// UnmarshalYAML implements the interface of package yaml.
-func (c *command) UnmarshalYAML(decode func(any) error) error {
-	var line string
-	if decode(&line) == nil {
-		if strings.ContainsAny(line, `"'`) {
-			return errors.New(`command: no shell reads its quotation marks; write a list, such as [python3, "my lock.py"]`)
-		}
-		*c = strings.Fields(line)
-		return nil
-	}
-	return decode((*[]string)(c))
-}
-
-// yesOrNo reads a truth as people type it, in the words of older YAML too.
-func yesOrNo(to *bool, text []byte) error {
-	var word string
-	err := yaml.Unmarshal(text, &word)
-	*to = slices.Contains([]string{"true", "yes", "on"}, strings.ToLower(word))
-	if err != nil || !*to && !slices.Contains([]string{"false", "no", "off"}, strings.ToLower(word)) {
-		return fmt.Errorf("%q stands where true or false is wanted", bytes.TrimSpace(text))
-	}
-	return nil
-}
-
-// whole reads a number, of which package yaml would drop a fraction.
-func whole(to *int, text []byte) error {
-	var n float64
-	if err := yaml.Unmarshal(text, &n); err != nil || n != float64(int(n)) {
-		return fmt.Errorf("%q stands where a whole number is wanted", bytes.TrimSpace(text))
-	}
-	*to = int(n)
-	return nil
-}
-
 // IsFile tells the path of a lock's file from the name of a lock.
 func IsFile(name string) bool {
 	return infile.IsYAML(name)
@@ -117,8 +77,8 @@ func Load(path string) (*File, error) {
 		return nil, fmt.Errorf("read the lock's file: %w", err)
 	}
 	f := &File{}
-	if err := yaml.UnmarshalWithOptions(text, f, yaml.Strict(), yaml.CustomUnmarshaler(yesOrNo), yaml.CustomUnmarshaler(whole)); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, errors.New(strings.TrimSpace(yaml.FormatError(err, false, true))))
+	if err := f.decode(text); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	f.name = infile.Called(path)
 	if f.path, err = filepath.Abs(path); err != nil {

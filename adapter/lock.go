@@ -267,6 +267,8 @@ func (l *lock) result(verb protocol.Verb, a protocol.Answer, err error, refused 
 		return refused.With(op, "", l.env.Name, nil)
 	case a.Word == protocol.No:
 		return refused.With(op, "", l.env.Name, errors.New(a.Text))
+	case a.Word == protocol.Unsupported && (verb == protocol.Acquire || verb == protocol.Release):
+		l.broke(fmt.Errorf("it does not support %s, which every lock needs", verb))
 	case a.Word == protocol.Unsupported:
 		l.broke(fmt.Errorf("it does not support %s, which %s.yaml names among its abilities", verb, l.file.name))
 	}

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -31,7 +33,7 @@ It tells whether the adapter speaks for its lock. Whether the lock holds is for
 holdfast run and holdfast explore to tell.`,
 		Example: `  holdfast check-adapter mylock.yaml`,
 		Args:    oneArg("file"),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			if args[0] = io.has.One(args[0]); !adapter.IsFile(args[0]) {
 				return usage("holdfast check-adapter mylock.yaml", "%s is no file of a lock", args[0])
 			}
@@ -42,12 +44,29 @@ holdfast run and holdfast explore to tell.`,
 			if err != nil {
 				return err
 			}
-			steps, err := trial.Of(file)
+			steps, err := tryAdapter(cmd.Context(), file)
 			if err != nil {
 				return err
 			}
 			return finished(io, tell(io, args[0], steps), exitOf(steps))
 		},
+	}
+}
+
+// tryAdapter does not wait for a trial that is interrupted: its adapters end with this program.
+func tryAdapter(ctx context.Context, file *adapter.File) ([]trial.Step, error) {
+	var steps []trial.Step
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		steps, err = trial.Of(file)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return steps, err
+	case <-ctx.Done():
+		return nil, errors.New("interrupted: the adapter was not tried to the end")
 	}
 }
 

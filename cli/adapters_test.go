@@ -160,3 +160,11 @@ func TestAnAdapterThatEndsUnprovoked(t *testing.T) {
 	}
 	programIn(t, dir, nil, "explore", "ends").want(t, reports.ExitError, "the run with nothing broken failed")
 }
+
+// TestALockThatNeverOpens has survived nothing, and is not left out for the case of its letters.
+func TestALockThatNeverOpens(t *testing.T) {
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "shut.sh"), strings.Replace(fake, `*) echo "$n ok"`, `*) echo "$n no"`, 1))
+	put(t, filepath.Join(dir, "shut.YAML"), "command: sh shut.sh\n")
+	programIn(t, dir, nil, "explore", "shut.YAML").want(t, reports.ExitError, "nothing can be told", "could not open").lacks(t, "survives")
+}

@@ -92,6 +92,8 @@ func exploreText(w io.Writer, f *explore.Findings, opt reports.TextOptions) erro
 		b.WriteString("\nNothing was played.\n")
 	case len(own) == 0 && f.Played < f.Plans:
 		fmt.Fprintf(&b, "\nNothing found in the %s that were played, of %d.\n", count(f.Played, "run"), f.Plans)
+	case len(own) == 0 && len(f.Failures) > 0:
+		b.WriteString("\nNothing found in the runs that came to their end.\n")
 	case len(own) == 0:
 		b.WriteString("\nNothing found: the lock survives each of these faults.\n")
 	default:

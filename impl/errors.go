@@ -61,6 +61,9 @@ var (
 // a library that cannot be stopped: what that sends afterwards still belongs to the call.
 var ErrUnanswered = errors.New("it has not answered")
 
+// ErrNoLease is told of a lock that says neither yes nor no.
+var ErrNoLease = errors.New("the lock's Acquire returned neither a lease nor an error: return ErrNotObtained where it is taken")
+
 // Error is a lock's error: what is known, on which node and key.
 type Error struct {
 	Code   Code

@@ -290,7 +290,7 @@ func (x *expedition) survey(ctx context.Context) ([]plan, error) {
 		if interrupted(run) {
 			continue
 		}
-		if m == calm && run.Error != "" && h != nil { // and so would all others
+		if m == calm && run.Error != "" && (h != nil || run.Failure == verdict.FailureNotBuilt) { // and so would all others
 			return nil, fmt.Errorf("nothing can be told of %s, since the run with nothing broken failed: %s", x.Lock, run.Error)
 		}
 		x.take(p, run)

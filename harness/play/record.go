@@ -93,6 +93,9 @@ type hold struct {
 func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, error) {
 	r.thread.note(history.Op{F: history.Acquire, Type: history.Invoke, Lock: r.name, Acq: acq, Mode: mode, Deadline: deadlineOf(ctx, r.start)})
 	lease, err := r.ask(ctx, mode)
+	if lease == nil && err == nil {
+		panic(impl.ErrNoLease) // as its caller would
+	}
 	op := outcome(history.Op{F: history.Acquire, Lock: r.name, Acq: acq, Mode: mode}, err)
 	if err != nil {
 		r.thread.done(op)

@@ -7,6 +7,7 @@ import (
 
 // IsYAML tells the path of a file, where a name may stand too, by its ending.
 func IsYAML(name string) bool {
+	name = strings.ToLower(name)
 	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml")
 }
 

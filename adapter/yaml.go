@@ -1,0 +1,110 @@
+package adapter
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/ast"
+)
+
+// decode reads the text of a lock's file, and passes over nothing in it.
+func (f *File) decode(text []byte) error {
+	d := yaml.NewDecoder(bytes.NewReader(text), yaml.Strict(),
+		yaml.CustomUnmarshaler(yesOrNo), yaml.CustomUnmarshaler(whole), yaml.CustomUnmarshaler(share))
+	err := d.Decode(f)
+	for err == nil {
+		var more any
+		if err = d.Decode(&more); more != nil {
+			return errors.New("a second document begins at ---, and a file holds one lock")
+		}
+	}
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return errors.New(strings.TrimSpace(yaml.FormatError(err, false, true)))
+}
+
+// command is a program with its arguments: a line of words, or a list where one has a space.
+type command []string
+
+// UnmarshalYAML implements the interface of package yaml.
+func (c *command) UnmarshalYAML(decode func(any) error) error {
+	var line string
+	if decode(&line) == nil {
+		if strings.ContainsAny(line, `"'`) {
+			return errors.New(`command: no shell reads its quotation marks; write a list, such as [python3, "my lock.py"]`)
+		}
+		*c = strings.Fields(line)
+		return nil
+	}
+	var words []word
+	err := decode(&words)
+	for _, w := range words {
+		*c = append(*c, string(w))
+	}
+	return err
+}
+
+// variables are those of an environment.
+type variables map[string]string
+
+// UnmarshalYAML implements the interface of package yaml.
+func (v *variables) UnmarshalYAML(decode func(any) error) error {
+	var words map[string]word
+	err := decode(&words)
+	*v = variables{}
+	for name, w := range words {
+		if strings.Contains(name, "=") {
+			return errors.New("env: write NAME: value, not NAME=value")
+		}
+		(*v)[name] = string(w)
+	}
+	return err
+}
+
+// word is a text as it was written: package yaml would make 1.1 of 1.10, and 8 of 010.
+type word string
+
+// UnmarshalYAML implements the interface of package yaml.
+func (w *word) UnmarshalYAML(n ast.Node) error {
+	switch n.Type() {
+	case ast.IntegerType, ast.FloatType, ast.BoolType:
+		*w = word(n.GetToken().Value)
+		return nil
+	}
+	return yaml.NodeToValue(n, (*string)(w))
+}
+
+// yesOrNo reads a truth as people type it, in the words of older YAML too.
+func yesOrNo(to *bool, text []byte) error {
+	var said string
+	err := yaml.Unmarshal(text, &said)
+	*to = slices.Contains([]string{"true", "yes", "on"}, strings.ToLower(said))
+	if err != nil || !*to && !slices.Contains([]string{"false", "no", "off"}, strings.ToLower(said)) {
+		return fmt.Errorf("%q stands where true or false is wanted", bytes.TrimSpace(text))
+	}
+	return nil
+}
+
+// whole reads a number, of which package yaml would drop a fraction.
+func whole(to *int, text []byte) error {
+	var n float64
+	if err := yaml.Unmarshal(text, &n); err != nil || n != float64(int(n)) {
+		return fmt.Errorf("%q stands where a whole number is wanted", bytes.TrimSpace(text))
+	}
+	*to = int(n)
+	return nil
+}
+
+// share reads a number, and says what is wanted without the words of Go.
+func share(to *float64, text []byte) error {
+	if yaml.Unmarshal(text, to) != nil {
+		return fmt.Errorf("%q stands where a number is wanted, such as 0.01", bytes.TrimSpace(text))
+	}
+	return nil
+}
