@@ -51,6 +51,7 @@ type seen struct {
 	Abilities []string  `json:"abilities,omitempty"`
 	Kind      impl.Kind `json:"kind,omitempty"`
 	Permits   int       `json:"permits,omitempty"`
+	WallClock bool      `json:"wall_clock,omitempty"`
 	// Plays are the scenarios that go test plays against it.
 	Plays []string `json:"plays"`
 	// Wrong says why nothing was seen.
@@ -125,7 +126,7 @@ func newLook(io streams) *cobra.Command {
 				return unknownWord("lock", args[0], io.has.own.names, "holdfast list locks")
 			}
 			lock, plays, err := io.has.own.configs[at].Look()
-			s := seen{Abilities: lock.Abilities, Kind: lock.Kind, Permits: lock.Permits, Plays: plays}
+			s := seen{Abilities: lock.Abilities, Kind: lock.Kind, Permits: lock.Permits, WallClock: lock.WallClock, Plays: plays}
 			if err != nil {
 				s.Wrong = err.Error()
 			}
@@ -142,7 +143,7 @@ func (o *ownSet) find(name string) (impl.Spec, bool) {
 	}
 	lock, s := o.configs[at].Spec(), o.seen()[name]
 	if s.Wrong == "" {
-		lock.Abilities, lock.Kind, lock.Permits = s.Abilities, s.Kind, s.Permits
+		lock.Abilities, lock.Kind, lock.Permits, lock.WallClock = s.Abilities, s.Kind, s.Permits, s.WallClock
 	}
 	return lock, true
 }

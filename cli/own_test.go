@@ -22,8 +22,14 @@ const ownVariable = "HOLDFAST_TEST_OWN"
 // theirs are those programs.
 func theirs(kind string) Program {
 	p := Program{Locks: []holdfast.Config{{Name: "ours", New: basic.New}, {Name: "careful", New: reference.New}}}
-	if kind == "servers" {
+	switch kind {
+	case "servers":
 		p.Servers = servers.Real()
+	case "dated":
+		p.Locks = []holdfast.Config{{Name: "dated", New: func(env holdfast.Env) (holdfast.Lock, error) {
+			env.WallClock()
+			return reference.New(env)
+		}}}
 	}
 	return p
 }
@@ -57,6 +63,16 @@ func TestOwnCommandLine(t *testing.T) {
 	asOwn(t, "simulator", "list", "locks").want(t, reports.ExitExpected, "ours", "careful").lacks(t, "redlock")
 	asOwn(t, "simulator", "run", "calm", "--lock", "redlock").want(t, exitUsage, `there is no lock "redlock"`)
 	asOwn(t, "simulator", "run", "calm", "--on", "process").want(t, exitUsage, `import "github.com/holdfast-io/holdfast/cli/servers"`)
+}
+
+func TestAClockJumpsForALockOfOnesOwn(t *testing.T) {
+	t.Parallel()
+	asOwn(t, "dated", "run", "client-clock-ahead").want(t, reports.ExitExpected, "PASS")
+}
+
+func TestRiskIsOfTheOnlyLock(t *testing.T) {
+	t.Parallel()
+	asOwn(t, "dated", "risk").want(t, exitUsage, "--ttl is missing", os.Args[0]+" risk --lock dated")
 }
 
 // TestOwnLockOnServers: the clients of real servers find it too.

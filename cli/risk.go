@@ -97,7 +97,6 @@ What is not said is assumed, and the answer says so. Exit codes: 0 answered,
 
 // question puts the flags over the file, and reads the logs.
 func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (risk.Question, error) {
-	const try = "holdfast risk --lock redlock --ttl 10s --every 1m --hold 2s --pauses gc.log"
 	if err := notEmpty(cmd, "lock", "pauses", "work", "format", "png"); err != nil {
 		return risk.Question{}, err
 	}
@@ -115,7 +114,13 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 			return risk.Question{}, err
 		}
 	}
-	s := &f.setting
+	s, example := &f.setting, "redlock"
+	if has.own != nil {
+		if example = has.own.names[0]; len(has.own.names) == 1 && s.Lock == "" {
+			s.Lock = example
+		}
+	}
+	try := "holdfast risk --lock " + example + " --ttl 10s --every 1m --hold 2s --pauses gc.log"
 	if cmd.Flags().Changed("hold") {
 		if cmd.Flags().Changed("work") {
 			return risk.Question{}, usage("holdfast risk --help", "--work says how long the lock is held: give --hold or --work, not both")

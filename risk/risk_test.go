@@ -129,6 +129,20 @@ func TestAReportNarrows(t *testing.T) {
 	}
 }
 
+// TestNoTTLBelowTheWorkIsEnough: there holders give up, which harms nobody.
+func TestNoTTLBelowTheWorkIsEnough(t *testing.T) {
+	race.Never(t, "a hundred runs")
+	q := Question{Lock: "reference", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 2 * time.Second, Clients: 2},
+		Causes: Causes{Pauses: logOf(300*24*time.Hour, 300*time.Millisecond, 1)}}
+	r, err := (&model.Study{Lock: kit().Lock, Seed: 1, Holds: 8}).Report(t.Context(), q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Enough <= q.Use.Hold {
+		t.Errorf("a TTL of %v is enough", r.Enough)
+	}
+}
+
 // TestALockThatCannotBePlayed is told at once, and not after hundreds of tries.
 func TestALockThatCannotBePlayed(t *testing.T) {
 	var tries atomic.Int32

@@ -90,6 +90,7 @@ func TestNumbersForPeople(t *testing.T) {
 func TestAShortLogIsNoGoodNews(t *testing.T) {
 	for e, want := range map[Estimate]string{
 		{2, 1, 4}:           "x 2 times a year (1 to 4).",
+		{0.0002, 0, 0.11}:   "x less than once in 100 years, but up to 0.11 times a year cannot be ruled out.",
 		{0.25, 0.1, 0.5}:    "x about every 4 years (0.1 to 0.5 times a year).",
 		{0.02, 0.01, 90000}: "x: these logs are too short to tell. 0.01 to 90,000 times a year are possible.",
 		{0, 0, 0.5}:         "x: no run showed it; more than 0.5 times a year can be ruled out.",

@@ -96,7 +96,8 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	r := whole()
 	r.Interrupted = ctx.Err() != nil
 	if !r.Interrupted && !r.TwoHolders.vague() {
-		r.Enough = enough(r.TTLs)
+		// Under a TTL that is shorter than the work there may be no harm since no work ends.
+		r.Enough = enough(slices.DeleteFunc(slices.Clone(r.TTLs), func(a *Answer) bool { return a.TTL <= q.Use.Hold }))
 	}
 	return r, nil
 }

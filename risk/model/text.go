@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -96,6 +97,8 @@ func (e Estimate) sentence(what string) string {
 		return fmt.Sprintf("%s: these logs are too short to tell. %s to %s times a year are possible.", what, often(e.Low), often(e.High))
 	case e.Yearly == 0:
 		return fmt.Sprintf("%s: no run showed it; more than %s times a year can be ruled out.", what, often(e.High))
+	case e.Yearly < littleYearly:
+		return fmt.Sprintf("%s less than once in 100 years, but up to %s times a year cannot be ruled out.", what, often(e.High))
 	case e.Yearly < 0.5:
 		return fmt.Sprintf("%s about every %.0f years (%s to %s times a year).", what, 1/e.Yearly, often(e.Low), often(e.High))
 	}
@@ -163,8 +166,11 @@ func (r *Report) Remarks() []string {
 		out = append(out, "These logs are too short to choose a TTL by.")
 	case r.Enough > 0:
 		out = append(out, fmt.Sprintf("From a TTL of %s on, a longer one brings nothing that these logs can show, and everybody waits longer when a holder has died.", length(r.Enough)))
-	default:
+	case slices.ContainsFunc(r.TTLs, func(a *Answer) bool { return a.TTL > q.Use.Hold }):
 		out = append(out, "Even the longest TTL here still brought something.")
+	}
+	if len(r.TTLs) > 0 && r.TTLs[0].TTL <= q.Use.Hold {
+		out = append(out, fmt.Sprintf("With a TTL of %s or less, work ends in time only if the lock renews itself. Work that is given up is not counted here.", length(q.Use.Hold)))
 	}
 	if r.Failed > 0 {
 		out = append(out, fmt.Sprintf("%d holds say nothing, since their runs failed: %s", r.Failed, reports.InLine(r.Failure)))
