@@ -155,7 +155,7 @@ func TestAMistakeIsFound(t *testing.T) {
 // TestTrials: the adapters that are kept here speak for their locks.
 func TestTrials(t *testing.T) {
 	libraries(t)
-	tried := []string{redisPy, redlock, redisson}
+	tried := []string{redisPy, "python/redis-py-asyncio.yaml", redlock, redisson}
 	if needs.Long() {
 		tried = files(t)
 	}

@@ -9,14 +9,14 @@ const leases = new Map()
 //
 // new Lock(name, ttl, nodes) is the lock of one client. It has, async or not,
 //
-//   acquire(patience)    gives a lease, which is any value; null, undefined or false means no
-//   release(lease)       false means no
+//   acquire(patience)    gives a lease, which is any value; null, undefined, false or 0 means no
+//   release(lease)       false or 0 means no
 //   close()              stops its connections and timers
 //
 // and, as far as the lock's file promises them,
 //
 //   acquireRead(patience)
-//   extend(lease, ttl)   false means no
+//   extend(lease, ttl)   false or 0 means no
 //   fence(lease)         the fencing token
 //   remaining(lease)     for how long a lease is good that was just granted or extended
 //
@@ -62,17 +62,17 @@ async function answer (lock, verb, args) {
     case 'acquire':
     case 'acquire-read': {
       const lease = await lock[method](Number(args[0]))
-      if ((lease ?? false) === false) return 'no'
+      if (isNo(lease ?? false)) return 'no'
       const name = String(leases.size + 1)
       leases.set(name, lease)
       return `ok lease=${name}${lock.fence ? ` fence=${await lock.fence(lease)}` : ''}${await valid(lease)}`
     }
     case 'extend': {
       const lease = leases.get(args[0])
-      return await lock.extend(lease, Number(args[1])) === false ? 'no' : `ok${await valid(lease)}`
+      return isNo(await lock.extend(lease, Number(args[1]))) ? 'no' : `ok${await valid(lease)}`
     }
     case 'release':
-      return await lock.release(leases.get(args[0])) === false ? 'no' : 'ok'
+      return isNo(await lock.release(leases.get(args[0]))) ? 'no' : 'ok'
     case 'close':
       await lock.close()
       return 'ok'
@@ -80,6 +80,9 @@ async function answer (lock, verb, args) {
       return 'unsupported'
   }
 }
+
+// Redis says no with 0.
+const isNo = result => result === false || result === 0
 
 // A slip in the adapter itself, such as a misspelt name, is no answer of the lock.
 function isBug (error) {
