@@ -63,13 +63,16 @@ func (c Config) search(t *testing.T, entry impl.Spec, seed uint64, told *failure
 		runs /= 3
 	}
 	t.Run("search", func(t *testing.T) {
-		c.explore(t, explore.Exploration{Seed: seed, Runs: runs}, entry, told, endsByItself)
+		c.explore(t, explore.Exploration{Seed: seed, Runs: runs}, entry, told, func(g explore.Group, run reports.Run) bool {
+			// One vote that stays keeps nobody out, and an owner that is a connection is gone
+			// with it. [Explore] asks for more.
+			return (entry.Quorum || entry.Sessions) && endsByItself(g, run)
+		})
 	})
 }
 
 // endsByItself says that nothing else went wrong than that a lease stayed behind which
-// its client had not heard of. A TTL is there for that, and a lock whose connections are
-// the owners cannot clean up. [Explore] asks for more.
+// its client had not heard of.
 func endsByItself(g explore.Group, run reports.Run) bool {
 	return g.Unheard() && !slices.ContainsFunc(reports.Causes(run), func(c reports.Cause) bool {
 		return c.Kind != checker.Orphan && c.Kind != checker.NoGrant

@@ -25,6 +25,8 @@ type found struct {
 	Permits   int       `json:"permits,omitempty"`
 	// WallClock says that the lock has read that of its environment.
 	WallClock bool `json:"wall_clock,omitempty"`
+	// Sessions says that it has asked for the ID of a connection.
+	Sessions bool `json:"sessions,omitempty"`
 	// NoLease says that an acquire returned neither a lease nor an error.
 	NoLease bool `json:"no_lease,omitempty"`
 	// Tied says that a lease was over as soon as the context of its Acquire was.
@@ -33,7 +35,7 @@ type found struct {
 
 // in adds it to what is said of the lock.
 func (f found) in(s impl.Spec) impl.Spec {
-	s.Kind, s.Permits, s.WallClock = f.Kind, f.Permits, f.WallClock
+	s.Kind, s.Permits, s.WallClock, s.Sessions = f.Kind, f.Permits, f.WallClock, f.Sessions
 	for _, a := range f.Abilities {
 		if !slices.Contains(s.Abilities, a) {
 			s.Abilities = append(slices.Clip(s.Abilities), a)
@@ -88,6 +90,7 @@ func (p *probe) wrap(build func(Env) (Lock, error)) impl.New {
 	return func(env Env) (Lock, error) {
 		read, note := env.WallClock, sync.OnceFunc(func() { p.learn(func(f *found) { f.WallClock = true }) })
 		env.Clock = func() time.Time { note(); return read() }
+		env.Nodes = overheard(env.Nodes, sync.OnceFunc(func() { p.learn(func(f *found) { f.Sessions = true }) }))
 		lock, err := build(env)
 		if err == nil && lock == nil {
 			err = errors.New("the function returned neither a lock nor an error")

@@ -58,6 +58,8 @@ func (m *meddler) Acquire(ctx context.Context) (Lease, error) {
 
 func (m *meddler) Close() error { return m.Lock.(io.Closer).Close() }
 
+func untidy(env Env) (Lock, error) { return mistaken.New(env, mistaken.Mistakes{NoCleanUp: true}) }
+
 type mute struct{}
 
 func (mute) Acquire(context.Context) (Lease, error) { return nil, nil }
@@ -93,6 +95,23 @@ var usuals = []usual{
 			}})
 		},
 		says: []string{"validity: too-late, exclusion: overrun"},
+	},
+	{
+		name: "nothing is cleaned up",
+		test: func(t *testing.T) { Test(t, SuiteLease, untidy) },
+		says: []string{"orphans: orphan"},
+	},
+	{
+		name: "and cannot be by an owner that is a connection",
+		test: func(t *testing.T) {
+			Test(t, SuiteLease, func(env Env) (Lock, error) {
+				c := env.Nodes[0].Client(env.Nodes[0].Options())
+				defer c.Close()
+				c.ClientID(env.Context)
+				return untidy(env)
+			})
+		},
+		passes: true,
 	},
 	{
 		name: "nil for no",

@@ -109,6 +109,9 @@ type Spec struct {
 	// client's clock reaches it.
 	WallClock bool
 
+	// Sessions: the lock asks for the IDs of its connections, as one does whose owners they are.
+	Sessions bool
+
 	// Quorum: the lock wants several independent nodes, not one.
 	Quorum bool
 

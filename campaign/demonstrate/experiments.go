@@ -32,6 +32,10 @@ func (b *bench) experiments(check string, v checker.Found) []experiment {
 		return slices.Concat(of.stay(), of.ask())
 	case checks.Answers:
 		return slices.Concat(of.stay(), of.ask(), of.away())
+	case checks.Validity:
+		if v.Kind == checker.TooLate {
+			return slices.Concat(of.stay(), of.isolate(), of.believe(v.Ops[1]))
+		}
 	case checks.Load:
 		return of.asksLate()
 	}
@@ -271,6 +275,22 @@ func (x *suspicion) isolate() []experiment {
 			lease = x.at + s.PTTL*1e6 - int64(x.ttl)
 		}
 	}
+	return x.cutOff(a, when, from, lease)
+}
+
+// believe is [suspicion.isolate] from the event on that told a later end.
+func (x *suspicion) believe(told int) []experiment {
+	if len(x.holders) == 0 {
+		return nil
+	}
+	e := x.h.Events[told]
+	when := x.trigger(told, nemesis.Trigger{Op: e.Op.F, Type: e.Op.Type, Client: e.Op.Client})
+	return x.cutOff(x.holders[0], when, e.T, x.facts.UntilAt(told)-int64(x.share(1.15)))
+}
+
+// cutOff cuts a holder off at a trigger, which fires at from. Others ask without a rest at the
+// end of a lease that begins at lease.
+func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, lease int64) []experiment {
 	var nodes []string
 	for i := range x.h.Header.Nodes {
 		nodes = append(nodes, cluster.NodeName(i+1))

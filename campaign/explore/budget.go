@@ -53,7 +53,7 @@ func waysOf(plans []plan) []*way {
 		b := p.faults[0]
 		key := fmt.Sprintf("%s %v %v %s", p.cause(), b.size, p.ttl, p.family())
 		w := byKey[key]
-		if w == nil || p.race { // no two of their moments are alike
+		if w == nil || p.staged { // no two of their moments are alike
 			kind := fmt.Sprint(b.kind, b.size, p.family())
 			w = &way{rank: rank(p)*maxTurns + min(turns[kind], maxTurns-1)}
 			turns[kind]++
@@ -97,7 +97,7 @@ func rank(p plan) int {
 	b := p.faults[0]
 	decisive := b.size == 0 || b.size >= long
 	switch {
-	case p.race, decisive && p.usual && slices.Contains(first, b.kind):
+	case p.staged, decisive && p.usual && slices.Contains(first, b.kind):
 		return 0
 	case decisive:
 		return 1

@@ -314,7 +314,7 @@ func (x *expedition) survey(ctx context.Context) ([]plan, error) {
 		}
 		all = append(all, plans...)
 		if m == calm {
-			all = append(all, races(base, h, points)...)
+			all = append(all, staged(base, h, points)...)
 		}
 	}
 	if x.keep != nil {
@@ -377,7 +377,7 @@ func (x *expedition) playAll(ctx context.Context, plans []plan) []plan {
 	var clean []plan
 	for _, r := range played {
 		p := plans[byName[r.Scenario]]
-		if x.take(p, r) && !p.race {
+		if x.take(p, r) && !p.staged {
 			clean = append(clean, p)
 		}
 	}

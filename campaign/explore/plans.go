@@ -255,8 +255,8 @@ type plan struct {
 	refusable bool
 	// usual plans break a calm run, and leave it its length.
 	usual bool
-	// race plans have a workload of their own: see [races].
-	race bool
+	// staged plans come first in a short search, and make no pairs: see [staged].
+	staged bool
 	// odd plans give a lock parameters instead of breaking a moment.
 	odd bool
 	// barren plans give a lock a parameter with which it may well grant nothing.

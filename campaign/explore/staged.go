@@ -13,18 +13,22 @@ import (
 )
 
 const (
-	// gap is for how many TTLs a race holds a client up: too few for its time-outs, after which
+	// gap is for how many TTLs a client is held up: too few for its time-outs, after which
 	// it would begin again.
 	gap = 0.03
-	// mostRaced is how many commands of an acquire are raced.
-	mostRaced = 6
+	// mostStaged is how many commands of an acquire get a plan.
+	mostStaged = 6
 	// releaseUnheard is that the lock becomes free after a waiter was refused, and before it listens.
 	releaseUnheard = "release before a waiter listens"
 )
 
-// races are plans in which another client acts between two commands of an acquire. No fault
-// alone brings that about, so they time the work of the clients too.
-func races(base *scenarios.Scenario, h *history.History, points []point) (out []plan) {
+// heeded are delays of a reply, in TTLs, that most locks wait for, and that are more than they
+// allow for drift.
+var heeded = []float64{0.08, 0.15}
+
+// staged are plans for known mistakes that the other plans pass over: they need a fault that
+// the lock does not notice, or work that is timed for it.
+func staged(base *scenarios.Scenario, h *history.History, points []point) (out []plan) {
 	if h.Header.Has(impl.AbilityFence) {
 		for _, p := range firstAcquire(h, points, cluster.ClientName(1)) {
 			out = append(out, overtaken(base, p))
@@ -35,7 +39,40 @@ func races(base *scenarios.Scenario, h *history.History, points []point) (out []
 			out = append(out, releasedMeanwhile(base, p, h.Header.TTL))
 		}
 	}
+	if h.Header.Has(impl.AbilityUntil) {
+		out = append(out, slowAnswers(base, h, points)...)
+	}
+	if h.Header.Nodes == 1 && (h.Header.Has(impl.AbilityRenews) || h.Header.Has(impl.AbilityLost)) {
+		out = append(out, renewalRefused(base))
+	}
 	return out
+}
+
+// slowAnswers delay the replies to an acquire, and to the first renewal: a lease
+// that is counted from the reply ends that much too late.
+func slowAnswers(base *scenarios.Scenario, h *history.History, points []point) (out []plan) {
+	client := cluster.ClientName(1)
+	moments := firstAcquire(h, points, client)
+	if i := slices.IndexFunc(points, func(p point) bool { return p.client == client && p.renews && p.cmd != "" && p.fires }); i >= 0 {
+		moments = append(moments, points[i])
+	}
+	for _, at := range moments {
+		for _, by := range heeded {
+			out = append(out, stage(base, struck(at, slowReply, cluster.DelayReply, by)))
+		}
+	}
+	return out
+}
+
+// renewalRefused answers with errors when most locks first renew, in work that outlasts the
+// lease: there is time to try again.
+func renewalRefused(base *scenarios.Scenario) plan {
+	p := stage(base, fault{kind: "a refused renewal", step: nemesis.Step{
+		When:  nemesis.Trigger{Op: history.Acquire, Type: history.OK, Nth: 1, After: nemesis.TTLs(0.24)},
+		Fault: nemesis.ErrorReply{Node: []string{cluster.NodeName(1)}, Reply: "ERR something is wrong"}, For: nemesis.TTLs(0.12),
+	}})
+	p.scenario.Workload.Hold, p.scenario.Workload.Extend = nemesis.TTLs(1.5), nemesis.Span{}
+	return p
 }
 
 // firstAcquire are the commands of a client's first call, as far as they come before any release.
@@ -44,7 +81,7 @@ func firstAcquire(h *history.History, points []point, client string) (out []poin
 		return e.Op != nil && (e.Op.F == history.Release || e.Op.Client == client && e.Op.Type != history.Invoke)
 	})
 	for _, p := range points {
-		if p.at < end && p.client == client && p.calling && p.fires && len(out) < mostRaced {
+		if p.at < end && p.client == client && p.calling && p.fires && len(out) < mostStaged {
 			out = append(out, p)
 		}
 	}
@@ -57,7 +94,7 @@ func firstAcquire(h *history.History, points []point, client string) (out []poin
 //	0.01   c2 draws 2, takes the lock, and gives it back
 //	0.03   c1 takes it, with the older fence
 func overtaken(base *scenarios.Scenario, at point) plan {
-	p := racing(base, struck(at, slowRequest, cluster.DelayRequest, gap))
+	p := stage(base, struck(at, slowRequest, cluster.DelayRequest, gap))
 	p.scenario.Workload.Stagger, p.scenario.Workload.Hold = nemesis.TTLs(gap/3), nemesis.TTLs(gap/3)
 	return p
 }
@@ -68,19 +105,19 @@ func overtaken(base *scenarios.Scenario, at point) plan {
 //	0.11   c1 releases the lock, tells those who listen, and stays away
 //	0.13   c2 begins to listen, and has to look again
 func releasedMeanwhile(base *scenarios.Scenario, at point, ttl time.Duration) plan {
-	p := racing(base, fault{kind: releaseUnheard, whom: " (paused)", at: at, size: gap,
+	p := stage(base, fault{kind: releaseUnheard, whom: " (paused)", at: at, size: gap,
 		step: nemesis.Step{When: at.when, Fault: nemesis.Pause{Client: at.client}, For: nemesis.TTLs(gap)}})
 	p.scenario.Workload.Hold = nemesis.TTLs(math.Ceil((float64(at.t)/float64(ttl)+gap/3)*1000) / 1000)
 	p.scenario.Workload.Think = p.scenario.Workload.AcquireTimeout
+	p.scenario.Clients = 2 // a third would take the lock, and wake the waiter again
 	p.endAfter(p.faults[0], ttl)
 	p.scenario.Final.Wait = nemesis.TTLs(impatience)
 	return p
 }
 
-func racing(base *scenarios.Scenario, b fault) plan {
+func stage(base *scenarios.Scenario, b fault) plan {
 	p := with(base, b)
-	p.race = true
-	p.scenario.Clients = 2 // a third would take the lock, and wake the waiter again
-	p.scenario.About = "Another client acts between two commands of an acquire: " + p.words() + "."
+	p.staged = true
+	p.scenario.About = "A short run with one fault: " + p.words() + "."
 	return p
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-func raced(p plan) bool { return p.race }
+func isStaged(p plan) bool { return p.staged }
 
 // drawsFirst counts its fence before it has the lock.
 type drawsFirst struct{ deaf }
@@ -54,18 +54,20 @@ func TestAHoldBetweenTwoCommands(t *testing.T) {
 	}
 }
 
-// TestAReleaseBeforeTheWaiterListens, whichever command it listens with.
-func TestAReleaseBeforeTheWaiterListens(t *testing.T) {
-	for _, name := range []string{"subscribes-late", "signal-deleted"} {
-		if f := explored(t, Exploration{Lock: name, keep: raced}); len(f.Groups) == 0 || f.Groups[0].Kind != "no-grant" {
+func TestStagedPlansFindTheirMistakes(t *testing.T) {
+	for name, kind := range map[string]string{
+		"subscribes-late": "no-grant", "signal-deleted": "no-grant",
+		"until-from-reply": "too-late", "elapsed-in-other-unit": "too-late", "renewal-stops-after-one-error": "stopped",
+	} {
+		if f := explored(t, Exploration{Lock: name, keep: isStaged}); len(f.Groups) == 0 || f.Groups[0].Kind != kind {
 			t.Errorf("%s: not found in %d runs: %s", name, f.Played, titles(f))
 		}
 	}
 }
 
-func TestCorrectLocksWinTheRaces(t *testing.T) {
+func TestCorrectLocksSurviveWhatIsStaged(t *testing.T) {
 	for _, name := range []string{"reference", "pubsub", "signal"} {
-		if f := explored(t, Exploration{Lock: name, keep: raced}); len(f.Groups) > 0 || f.Played <= len(moods) || f.Unstruck > 0 {
+		if f := explored(t, Exploration{Lock: name, keep: isStaged}); len(f.Groups) > 0 || f.Played <= len(moods) || f.Unstruck > 0 {
 			t.Errorf("%s: %d runs, %d not struck, %s", name, f.Played, f.Unstruck, titles(f))
 		}
 	}

@@ -21,7 +21,7 @@ import (
 
 const (
 	// mostWrong verdicts are allowed: as many as the judge gets wrong today.
-	mostWrong = 2
+	mostWrong = 1
 	// caseVariable names the lock that a child process plays.
 	caseVariable = "HOLDFAST_CASE"
 	// tableVariable is a file for the table, and outputs of wrong verdicts go beside it.
