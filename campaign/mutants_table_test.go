@@ -9,6 +9,7 @@ var kinds = []struct {
 }{
 	{"A lease ends unnoticed", []catch{
 		{mutant: "flag-never-expires", scenario: "partition-holder", check: "exclusion overrun", seen: "RedLock.net"},
+		{mutant: "refusal-is-an-error", scenario: "stolen-in-long-work", check: "loss-notice late-notice"},
 		{mutant: "renewal-never-started", scenario: "slow-work", check: "exclusion overrun", seen: "gocron-redis-lock"},
 		{mutant: "enters-after-the-wait", scenario: "slow-work", check: "exclusion broken", seen: "redis-py"},
 	}},

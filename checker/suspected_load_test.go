@@ -35,6 +35,11 @@ func TestLoad(t *testing.T) {
 		return join(taken(1, "c1", 1, "c1#1"), all, []history.Event{fail(1.5+float64(n)*every, "c2", history.Acquire, 2)})
 	}
 	muchLater := join(gone(14, "n1", "c1", "EVALSHA"), gone(16, "n1", "c1", "EVALSHA"), gone(18, "n1", "c1", "EVALSHA"))
+	tombstone := func(at float64) history.Event {
+		e := server(at, "n1", "c1", "EVALSHA", "c1#3", 10)
+		e.Server.Key += ":dead"
+		return e
+	}
 	inDoubt := join(held, invoke(3.1, "c1", history.Acquire, 3), info(3.2, "c1", history.Acquire, 3))
 	try(t, checks.Load, []trial{
 		{name: "a waiter that never pauses", want: Violation, kind: Storm, ops: []int{3, 604}, summary: []string{"c2 sent 600 commands to a node in the 0.60s for which it waited"},
@@ -57,6 +62,7 @@ func TestLoad(t *testing.T) {
 		{name: "and that has answered since", want: Violation, kind: AfterRelease, ops: []int{15, 16, 17},
 			history: story(join(held, givenUp(3.1, 3.2), grant(4, "c1", 4), invoke(5, "c1", history.Release, 4), ok(5.1, "c1", history.Release, 4), muchLater, final(20))...)},
 		{name: "a clean-up is tried again for a TTL", want: Pass, history: story(join(inDoubt, renewals("c1", 6.6, 8, 12.9), final(20))...)},
+		{name: "and may set a key beside the lock's anew", want: Pass, history: story(join(inDoubt, tombstone(4), tombstone(5), final(20))...)},
 		{name: "and no longer", want: Violation, kind: AfterRelease, ops: []int{11, 12, 13}, history: story(join(inDoubt, muchLater, final(20))...)},
 		{name: "a storm", want: Violation, kind: Storm, ops: []int{2, 3, 202}, summary: []string{"c1 sent 200 commands for the lock's key while it held the lock for 2.00s", "at most 60"}, history: story(append(storm, note(3, "c1", history.Worked, 1))...)},
 		{name: "what a partition held up arrives during a hold", want: Pass,

@@ -183,7 +183,9 @@ func WorkWith(ctx context.Context, find func(name string) (impl.Spec, bool), in 
 	dozing, wake := context.WithCancel(ctx)
 	defer wake()
 	var awake sync.WaitGroup
-	awake.Go(func() { doze(dozing, &ledger{on: a.Client, start: b.Start, slot: slotOf(a.TTL), tell: p.later}, locks...) })
+	awake.Go(func() {
+		doze(dozing, &ledger{on: a.Client, start: b.Start, slot: slotOf(a.TTL), tell: p.later}, locks...)
+	})
 	if wait.For(ctx, time.Duration(b.Clients-process.Monotonic())+a.Wait) == nil {
 		a.client(locks, p, b.Start).Run(ctx)
 	}

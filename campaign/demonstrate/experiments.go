@@ -303,6 +303,10 @@ func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, l
 			s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, 2.5),
 				scenarios.Window{From: x.since(lease, 0.97), To: x.since(lease, 1.3), Rest: nemesis.TTLs(0.001)})
 			s.Length = x.since(from, 1.6)
+			// A holder whose extend fails gives up. None is made where that leaves the past as it was.
+			if !slices.ContainsFunc(x.h.Events, func(e history.Event) bool { return e.T <= from && e.Op != nil && e.Op.F == history.Extend }) {
+				s.Workload.Extend = nemesis.Span{}
+			}
 		},
 	}}
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/nemesis"
 )
 
 // harm is what callers saw go wrong in a run, with the events of the run that it names.
@@ -47,8 +49,12 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "No client sent a command to any server: clients on different machines would all hold the lock."}
 	}
 	at, holders := b.moment(v), b.holders(v)
+	knew := check == checks.LossNotice && b.knew(v)
+	if knew {
+		at = b.h.Events[v.Ops[1]].T // the loss
+	}
 	for _, x := range b.harm {
-		if b.sameAnswer(check, v, x) || b.misled(v, x) || checks.LeadsTo(check, x.check) && checks.Predicts(v.Kind, x.check) && b.harms(x, at, holders) && !b.excused(check, x) {
+		if b.sameAnswer(check, v, x) || b.misled(v, x) || checks.LeadsTo(check, x.check) && checks.Predicts(v.Kind, x.check) && b.harms(x, at, holders) && (knew || !b.excused(check, x)) {
 			return &checker.Shown{Check: x.check, Kind: x.Kind, Seen: x.Summary}
 		}
 	}
@@ -71,6 +77,24 @@ func (b *bench) misled(v checker.Found, x harm) bool {
 // was held all the time.
 func (b *bench) excused(check string, x harm) bool {
 	return b.lossy && x.check != checks.Liveness && check != checks.Continuity && (check != checks.Lease || b.expects(x.check))
+}
+
+// knew says whether a lock that tells of losses had asked its only node about one, a quarter of
+// a TTL before its holder was last seen to know nothing, and no fault can have kept the answer away.
+func (b *bench) knew(v checker.Found) bool {
+	if len(v.Ops) != 3 || v.Ops[1] < 0 || v.Ops[1] > v.Ops[2] || b.h.Header.Nodes != 1 || !b.h.Header.Has(impl.AbilityLost) ||
+		slices.ContainsFunc(b.facts.Faults, func(x checker.Fault) bool { return x.Fault != nemesis.Flush{}.Kind() }) {
+		return false
+	}
+	seen := b.h.Events[v.Ops[2]]
+	return b.s.Workload.Threads <= 1 && slices.ContainsFunc(b.h.Events[v.Ops[1]:v.Ops[2]], func(e history.Event) bool {
+		return asks(e) && e.Server.Client == seen.Op.Client && e.T < seen.T-int64(b.share(0.25)) && b.ofItsKey(e, v)
+	})
+}
+
+// ofItsKey says whether a command is about the key of the holder that a violation names first.
+func (b *bench) ofItsKey(e history.Event, v checker.Found) bool {
+	return slices.ContainsFunc(b.holders(v), func(a *checker.Acquisition) bool { return a.DoneIndex == v.Ops[0] && a.Key == e.Server.Key })
 }
 
 // asks says whether an event is a command of a client.

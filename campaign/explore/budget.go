@@ -9,8 +9,8 @@ import (
 // first are the kinds of fault that nearly all failures of real locks need: they come
 // before the others, at every kind of step.
 var first = []string{
-	cutAfter, cutBefore, wakeupMissed, "client pause", "client crash", "cut off from a minority",
-	"node stall", "error replies", "deleted keys", "clock jump forward", "clock jump back",
+	cutAfter, cutBefore, wakeupMissed, clientPause, "client crash", "cut off from a minority",
+	"node stall", "error replies", deletedKeys, "clock jump forward", "clock jump back",
 }
 
 // long is the size from which a fault outlives a lease, in TTLs.

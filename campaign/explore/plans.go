@@ -125,7 +125,7 @@ func faultsAt(p point, voters int) []fault {
 		out = append(out, b)
 	}
 	for _, length := range p.delays(stalls) {
-		at(fault{kind: "client pause", size: length, stops: length >= 1}, nemesis.Pause{Client: p.client}, length)
+		at(fault{kind: clientPause, size: length, stops: length >= 1}, nemesis.Pause{Client: p.client}, length)
 	}
 	if p.calling || p.invoke {
 		at(fault{kind: "cancelled context", brief: true, aborts: true}, nemesis.Cancel{Client: p.client}, 0)
@@ -165,7 +165,7 @@ func faultsAt(p point, voters int) []fault {
 			also: []nemesis.Step{{When: p.when, Fault: nemesis.Crash{Client: p.client}}}},
 			nemesis.Cut{From: p.wakes, To: node, Direction: nemesis.Replies, Mode: cluster.Drop}, silence)
 	}
-	at(fault{kind: "deleted keys", loses: true}, nemesis.Flush{Node: node}, 0)
+	at(fault{kind: deletedKeys, loses: true}, nemesis.Flush{Node: node}, 0)
 	return out
 }
 
@@ -173,6 +173,8 @@ func faultsAt(p point, voters int) []fault {
 // what its blocking command would have returned, is lost, and who sent it is gone. It
 // has to ask by itself, at the latest when the lease would have ended.
 const wakeupMissed = "missed wake-up"
+
+const clientPause, deletedKeys = "client pause", "deleted keys"
 
 // granted is the step at which a client is told that it has the lock.
 const granted = history.Acquire + " " + string(history.OK)

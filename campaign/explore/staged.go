@@ -43,7 +43,7 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 		out = append(out, slowAnswers(base, h, points)...)
 	}
 	if h.Header.Nodes == 1 && (h.Header.Has(impl.AbilityRenews) || h.Header.Has(impl.AbilityLost)) {
-		out = append(out, renewalRefused(base))
+		out = append(out, renewalRefused(base), renewalInVain(base))
 	}
 	return out
 }
@@ -67,10 +67,21 @@ func slowAnswers(base *scenarios.Scenario, h *history.History, points []point) (
 // renewalRefused answers with errors when most locks first renew, in work that outlasts the
 // lease: there is time to try again.
 func renewalRefused(base *scenarios.Scenario) plan {
-	p := stage(base, fault{kind: "a refused renewal", step: nemesis.Step{
-		When:  nemesis.Trigger{Op: history.Acquire, Type: history.OK, Nth: 1, After: nemesis.TTLs(0.24)},
+	return inLongWork(base, fault{kind: "a refused renewal", step: nemesis.Step{
 		Fault: nemesis.ErrorReply{Node: []string{cluster.NodeName(1)}, Reply: "ERR something is wrong"}, For: nemesis.TTLs(0.12),
 	}})
+}
+
+// renewalInVain deletes the key before that renewal, whose answer has to reach the holder.
+func renewalInVain(base *scenarios.Scenario) plan {
+	node := cluster.NodeName(1)
+	return inLongWork(base, fault{kind: deletedKeys, loses: true, at: point{node: node, at: math.MaxInt}, // the last to stand for its cause
+		step: nemesis.Step{Fault: nemesis.Flush{Node: []string{node}}}})
+}
+
+func inLongWork(base *scenarios.Scenario, b fault) plan {
+	b.step.When = nemesis.Trigger{Op: history.Acquire, Type: history.OK, Nth: 1, After: nemesis.TTLs(0.24)}
+	p := stage(base, b)
 	p.scenario.Workload.Hold, p.scenario.Workload.Extend = nemesis.TTLs(1.5), nemesis.Span{}
 	return p
 }

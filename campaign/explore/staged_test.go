@@ -3,14 +3,19 @@ package explore
 import (
 	"context"
 	"crypto/rand"
+	"io"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/reference"
 )
 
 func isStaged(p plan) bool { return p.staged }
@@ -54,21 +59,59 @@ func TestAHoldBetweenTwoCommands(t *testing.T) {
 	}
 }
 
-func TestStagedPlansFindTheirMistakes(t *testing.T) {
+// shown are the kinds of what counts against a lock, with suspicions tried as they are for users.
+func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds []string) {
+	t.Helper()
+	k.Settle = demonstrate.Settle
+	f, err := Exploration{Kit: k, Lock: lock, Seed: 1, keep: keep}.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f.Played <= len(moods) || f.Unstruck > 0 || len(f.Failures) > 0 {
+		t.Errorf("%s: %d runs, %d not struck: %v", lock, f.Played, f.Unstruck, f.Failures)
+	}
+	for _, x := range f.New() {
+		kinds = append(kinds, x.Kind)
+	}
+	return kinds
+}
+
+func TestStagedPlansShowTheirMistakes(t *testing.T) {
 	for name, kind := range map[string]string{
-		"subscribes-late": "no-grant", "signal-deleted": "no-grant",
-		"until-from-reply": "too-late", "elapsed-in-other-unit": "too-late", "renewal-stops-after-one-error": "stopped",
+		"subscribes-late": "no-grant", "signal-deleted": "no-grant", "until-from-reply": "too-late", "elapsed-in-other-unit": "too-late",
+		"renewal-stops-after-one-error": "stopped", "refusal-is-an-error": "late-notice",
+		"reference": "", "pubsub": "", "signal": "",
 	} {
-		if f := explored(t, Exploration{Lock: name, keep: isStaged}); len(f.Groups) == 0 || f.Groups[0].Kind != kind {
-			t.Errorf("%s: not found in %d runs: %s", name, f.Played, titles(f))
+		if got := strings.Join(slices.Compact(shown(t, kit, name, isStaged)), " "); got != kind {
+			t.Errorf("%s: %q, want %q", name, got, kind)
 		}
 	}
 }
 
-func TestCorrectLocksSurviveWhatIsStaged(t *testing.T) {
-	for _, name := range []string{"reference", "pubsub", "signal"} {
-		if f := explored(t, Exploration{Lock: name, keep: isStaged}); len(f.Groups) > 0 || f.Played <= len(moods) || f.Unstruck > 0 {
-			t.Errorf("%s: %d runs, %d not struck, %s", name, f.Played, f.Unstruck, titles(f))
-		}
+// TestAShortPauseMayOutlastALease: without fences no lock stops the write that follows.
+func TestAShortPauseMayOutlastALease(t *testing.T) {
+	lock := impl.Spec{Name: "half", Abilities: []string{impl.AbilityUntil}, New: func(env impl.Env) (impl.Lock, error) {
+		env.TTL /= 2
+		l, err := reference.New(env)
+		return unfenced{l}, err
+	}}
+	atWrite := func(p plan) bool { return p.faults[0].kind == clientPause && p.faults[0].at.struck == writeInvoke }
+	if got := shown(t, runs.Of(lock), lock.Name, atWrite); len(got) > 0 {
+		t.Errorf("accused of %v", got)
 	}
+}
+
+type unfenced struct{ impl.Lock }
+
+func (l unfenced) Close() error { return l.Lock.(io.Closer).Close() }
+
+func (l unfenced) Acquire(ctx context.Context) (impl.Lease, error) {
+	lease, err := l.Lock.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		impl.Lease
+		impl.Validity
+	}{lease, lease.(impl.Validity)}, nil
 }

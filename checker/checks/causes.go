@@ -83,7 +83,7 @@ var advice = map[string]string{
 	"load: storm":                   "Pause between two tries, and longer after an error.",
 	"exclusion: overrun":            "Renew the lease while the work lasts, tell the holder when it ends (Until or Lost), and let the resource refuse older fences: no lock can stop a holder that sleeps.",
 	"loss-notice: no-notice":        "Close the Lost channel when a renewal is refused, and when the lease is over by the holder's own clock.",
-	"loss-notice: late-notice":      "Watch the end of the lease by the holder's own clock, and do not wait for an answer.",
+	"loss-notice: late-notice":      "Tell the loss at the first renewal that is refused. Watch the end of the lease by the holder's own clock, and do not wait for an answer.",
 	"liveness: no-ttl-key":          "Set the value and its expiry in one command: SET key token NX PX milliseconds.",
 	"fencing: fence-repeated":       "Count the fence in the command that takes the lock: one script, or one transaction.",
 	"fencing: fence-not-monotonic":  "Count the fence in the command that takes the lock: one script, or one transaction.",

@@ -80,8 +80,11 @@ type Keys struct {
 // Judged says whether a place's owner holds the lock: it is no such key if
 // grants put their tokens elsewhere, or if it names several at once.
 func (k *Keys) Judged(p Place) bool {
-	return !k.several[p] && !k.remarks[p.Key] && (len(k.homes) == 0 || k.homes[p.Key])
+	return !k.several[p] && !k.remarks[p.Key] && k.Home(p.Key)
 }
+
+// Home says whether grants put their tokens into a key, as far as any was seen.
+func (k *Keys) Home(key string) bool { return len(k.homes) == 0 || k.homes[key] }
 
 // pseudo are the events of the trace that are no client's command.
 var pseudo = []string{history.Expired, history.Lostkeys, history.Promoted, history.Moved, history.Left}

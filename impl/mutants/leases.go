@@ -181,6 +181,11 @@ func leases() []Mutant {
 			New:   with(reference.New, reference.Mistakes{FlagOnly: true}),
 		},
 		{
+			Name: "refusal-is-an-error", TwinOf: "reference",
+			About: "a renewal that is refused is tried again like one that failed: the holder is told only when its lease would have ended",
+			New:   with(reference.New, reference.Mistakes{RefusalIsAnError: true}),
+		},
+		{
 			Name: "renewed-after-loss", TwinOf: "reference",
 			About: "the holder is told of a loss at the first error, and the renewal goes on: nobody has the lock, for ever",
 			New:   with(reference.New, reference.Mistakes{RenewsAfterLoss: true}),

@@ -29,6 +29,12 @@ func (l *Lock) extend(ctx context.Context, id string) (bool, error) {
 	case l.wrong.RefusedExtendIsYes:
 		_, err := l.twinExtend(ctx, id)
 		return err == nil, err
+	case l.wrong.RefusalIsAnError:
+		extended, err := l.twinExtend(ctx, id)
+		if !extended && err == nil {
+			err = errors.New("not renewed")
+		}
+		return extended, err
 	case l.wrong.AddsUp:
 		ttl := l.ttl
 		if left, err := l.client.PTTL(ctx, l.key).Result(); err == nil {

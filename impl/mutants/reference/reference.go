@@ -69,6 +69,8 @@ type Mistakes struct {
 	GrantsOnDoubt bool
 	// TimeOfDay measures the lease by the client's wall clock, which can be set.
 	TimeOfDay bool
+	// RefusalIsAnError takes a refused renewal for one that may succeed next time.
+	RefusalIsAnError bool
 }
 
 type mutant struct {
