@@ -66,7 +66,7 @@ func (c Config) search(t *testing.T, entry impl.Spec, seed uint64, told *failure
 		c.explore(t, explore.Exploration{Seed: seed, Runs: runs}, entry, told, func(g explore.Group, run reports.Run) bool {
 			// One vote that stays keeps nobody out, and an owner that is a connection is gone
 			// with it. [Explore] asks for more.
-			return (entry.Quorum || entry.Sessions) && endsByItself(g, run)
+			return (entry.Quorum || entry.Sessions) && endsByItself(g, run) || toldAtTheEnd(run)
 		})
 	})
 }
@@ -77,6 +77,14 @@ func endsByItself(g explore.Group, run reports.Run) bool {
 	return g.Unheard() && !slices.ContainsFunc(reports.Causes(run), func(c reports.Cause) bool {
 		return c.Kind != checker.Orphan && c.Kind != checker.NoGrant
 	})
+}
+
+// toldAtTheEnd says that nothing else went wrong than that a node lost the key, and its holder
+// was told late. Two hold the lock then, however soon it is told.
+func toldAtTheEnd(run reports.Run) bool {
+	causes := reports.Causes(run)
+	return slices.ContainsFunc(causes, reports.Cause.OfTheNode) &&
+		!slices.ContainsFunc(causes, func(c reports.Cause) bool { return !c.OfTheNode() && c.Kind != checker.LateNotice })
 }
 
 // explore fails the test with a subtest for each cause that is found.

@@ -114,6 +114,13 @@ var usuals = []usual{
 		passes: true,
 	},
 	{
+		name: "a lost key is told at the end of the lease",
+		test: func(t *testing.T) {
+			Test(t, SuiteLease, func(env Env) (Lock, error) { return mistaken.New(env, mistaken.Mistakes{RefusalIsAnError: true}) })
+		},
+		passes: true,
+	},
+	{
 		name: "nil for no",
 		test: func(t *testing.T) { Test(t, SuiteLease, func(Env) (Lock, error) { return mute{}, nil }) },
 		says: []string{"neither a lease nor an error"}, never: []string{"goroutine"},

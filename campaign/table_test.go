@@ -177,6 +177,7 @@ func promised() map[string]map[string]cell {
 		"readers-and-writers":       each(ok, "rwlock"),
 		"reader-outlives-lease":     each(brokenOnly, "rwlock"),
 		"reentry":                   each(ok, "reentrant", "watchdog", "service"),
+		"threads-at-once":           each(ok, "basic", "reference"),
 		"shared-lock-object":        join(each(ok, "basic", "watchdog", "service", "reference"), each(broken, "reentrant", "redlock")),
 		"fair-queue-crashed-waiter": each(ok, "fair"),
 		"fair-queue-impatient":      each(ok, "fair"),

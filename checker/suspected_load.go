@@ -173,12 +173,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	if len(sent) < mostAsking {
 		return Found{}, false
 	}
-	byNode, most := map[string]int{}, 0
-	for _, i := range l.sentSince(a.Invoked, sent) {
-		node := f.Keys.Touches[i].Node
-		byNode[node]++
-		most = max(most, byNode[node])
-	}
+	most := len(l.busiest(l.sentSince(a.Invoked, sent)))
 	took := float64(a.Done-a.Invoked) / 1e9
 	if most < mostAsking || float64(most) < mostAsking*took {
 		return Found{}, false
@@ -186,6 +181,19 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	return Found{Kind: Storm, Ops: []int{a.InvokeIndex, a.DoneIndex}, Summary: fmt.Sprintf(
 		"%s sent %d commands to a node in the %.2fs for which it waited for the lock: it asks again as soon as it is refused.",
 		a.Client, most, took)}, true
+}
+
+// busiest are those of some commands that went to the key and node with the most: one renewal
+// may go to several nodes, and a script is in the trace once for each of its keys.
+func (l *costs) busiest(sent []int) (most []int) {
+	byPlace := map[facts.Place][]int{}
+	for _, i := range sent {
+		p := l.facts.Keys.Touches[i].Place
+		if byPlace[p] = append(byPlace[p], i); len(byPlace[p]) > len(most) {
+			most = byPlace[p]
+		}
+	}
+	return most
 }
 
 // sentSince leaves out the commands that may be older than a moment: what a fault has held up
@@ -261,7 +269,7 @@ func (l *costs) holding(a *Acquisition) (Found, bool) {
 	l.holdingCommands += len(sent)
 	allowed := mostPerTTL * (1 + (to-a.Done)/max(int64(f.History.Header.TTL), 1))
 	if int64(len(sent)) > allowed {
-		sent = l.sentSince(a.Done, sent)
+		sent = l.busiest(l.sentSince(a.Done, sent))
 	}
 	if int64(len(sent)) <= allowed {
 		return Found{}, false

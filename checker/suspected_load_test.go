@@ -40,6 +40,10 @@ func TestLoad(t *testing.T) {
 		e.Server.Key += ":dead"
 		return e
 	}
+	twoKeys := taken(1, "c1", 1, "c1#1")
+	for i := range 40 {
+		twoKeys = append(twoKeys, server(2+float64(i)/10, "n1", "c1", "EVALSHA", "c1#1", 10), tombstone(2+float64(i)/10))
+	}
 	inDoubt := join(held, invoke(3.1, "c1", history.Acquire, 3), info(3.2, "c1", history.Acquire, 3))
 	try(t, checks.Load, []trial{
 		{name: "a waiter that never pauses", want: Violation, kind: Storm, ops: []int{3, 604}, summary: []string{"c2 sent 600 commands to a node in the 0.60s for which it waited"},
@@ -64,6 +68,7 @@ func TestLoad(t *testing.T) {
 		{name: "a clean-up is tried again for a TTL", want: Pass, history: story(join(inDoubt, renewals("c1", 6.6, 8, 12.9), final(20))...)},
 		{name: "and may set a key beside the lock's anew", want: Pass, history: story(join(inDoubt, tombstone(4), tombstone(5), final(20))...)},
 		{name: "and no longer", want: Violation, kind: AfterRelease, ops: []int{11, 12, 13}, history: story(join(inDoubt, muchLater, final(20))...)},
+		{name: "renewals with two keys", want: Pass, history: story(append(twoKeys, note(7, "c1", history.Worked, 1))...)},
 		{name: "a storm", want: Violation, kind: Storm, ops: []int{2, 3, 202}, summary: []string{"c1 sent 200 commands for the lock's key while it held the lock for 2.00s", "at most 60"}, history: story(append(storm, note(3, "c1", history.Worked, 1))...)},
 		{name: "what a partition held up arrives during a hold", want: Pass,
 			history: story(join(hit(0, 1, history.Start, "partition", "c1->n1"), hit(0.5, 1, history.Stop, "partition", "c1->n1"), storm, note(3, "c1", history.Worked, 1))...)},

@@ -148,3 +148,13 @@ func TestLateRenewal(t *testing.T) {
 		{name: "a minority is set anew", want: Unknown, skipped: true, reason: never, history: ofQuorum("n1")},
 	})
 }
+
+// TestAFenceThatIsSetIsNoLease, also where only one client ever writes it.
+func TestAFenceThatIsSetIsNoLease(t *testing.T) {
+	fence := server(0.95, "n1", "c1", "EVALSHA", "c1#2", 0)
+	fence.Server.Key, fence.Server.PTTL = fence.Server.Key+":n", -1
+	held := taken(1, "c1", 1, "c1#1")
+	if a := Gather(story(join(held[:2], fence, held[2:], given(2, "c1", 1))...)).Acquisitions[0]; a.Alias != "c1#1" {
+		t.Errorf("the lease is taken to be %s in %s", a.Alias, a.Key)
+	}
+}

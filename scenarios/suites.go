@@ -13,7 +13,7 @@ func LeaseSuite() []string {
 	return []string{
 		"calm", "slow-links", "slow-work", "partition-holder", "renewal-blip", "rough-weather", "pause-during-acquire",
 		"pause-at-work", "pause-inside-release", "holder-dies", "short-patience", "node-stall", "node-refuses", "out-of-memory", "script-flush",
-		"shared-lock-object", "extend-too-late", "client-clock-ahead", "client-clock-back",
+		"shared-lock-object", "threads-at-once", "extend-too-late", "client-clock-ahead", "client-clock-back",
 	}
 }
 
@@ -45,7 +45,7 @@ func Beyond(name string, lock impl.Spec) bool {
 	switch name {
 	case "extend-too-late":
 		return !slices.Contains(lock.Abilities, impl.AbilityExtend) && !slices.Contains(lock.Abilities, impl.AbilityExtendFor)
-	case "shared-lock-object":
+	case "shared-lock-object", "threads-at-once":
 		return lock.OneCall
 	case "client-clock-ahead":
 		return !lock.WallClock

@@ -234,7 +234,7 @@ func (s *sorter) excuse(p plan, out *reading) {
 // beforehand, but only when the lease is lost, cannot do so before the write is out.
 func (s *sorter) tooLateToLook(p plan, found []violation) bool {
 	can := func(ability string) bool { return slices.Contains(s.lock.Abilities, ability) }
-	sent := p.stops() && can(impl.AbilityLost) && !can(impl.AbilityUntil) && !slices.ContainsFunc(p.faults, func(b fault) bool { return b.at.struck != writeInvoke })
+	sent := p.stops() && can(impl.AbilityLost) && !can(impl.AbilityUntil) && !slices.ContainsFunc(p.faults, func(b fault) bool { return b.at.struck != writeInvoke && b.at.struck != history.Worked })
 	// Of any length: what was left of the lease may have been less than a TTL.
 	paused := slices.ContainsFunc(p.faults, func(b fault) bool { return b.kind == clientPause })
 	return len(found) > 0 && paused && !can(impl.AbilityFence) && (can(impl.AbilityUntil) || can(impl.AbilityLost)) &&

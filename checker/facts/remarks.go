@@ -24,11 +24,12 @@ func (s *Touch) takes() bool {
 //	2    c1 releases: lock:orders is deleted
 //	3    c2's script sets lock:orders = c2#1, PX 10000, and info:orders = "host b"
 //
-// The queue of a mutex is one too: it names those who wait.
+// The queue of a mutex is one too: it names those who wait. So is a key that has no end
+// and outlives the releases, such as a fence that is written with SET.
 func (f *Facts) findRemarks() {
 	k := f.Keys
 	k.remarks = map[string]bool{}
-	others, goes := map[string]bool{}, map[string]bool{}
+	others, goes := k.lasting(), map[string]bool{}
 	for i := range k.Touches {
 		s := &k.Touches[i]
 		several := k.several[s.Place]
@@ -47,6 +48,28 @@ func (f *Facts) findRemarks() {
 			}
 		}
 	}
+}
+
+// lasting are the keys that never had an expiry, and that no client deleted although one
+// deleted another.
+func (k *Keys) lasting() map[string]bool {
+	keys, released := map[string]bool{}, false
+	for i := range k.Touches {
+		if s := &k.Touches[i]; s.PTTL == -1 && s.Owner != "" && !k.several[s.Place] {
+			keys[s.Key] = true
+		}
+	}
+	for i := 0; i < len(k.Touches) && len(keys) > 0; i++ {
+		s := &k.Touches[i]
+		deleted := s.Client != "" && s.Before != "" && s.Owner == ""
+		if released = released || deleted; deleted || s.PTTL >= 0 {
+			delete(keys, s.Key)
+		}
+	}
+	if !released {
+		clear(keys)
+	}
+	return keys
 }
 
 // fewTurns is how often a lock has to change hands before its key is known to stay.
