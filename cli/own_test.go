@@ -81,7 +81,7 @@ func TestOwnLockOnServers(t *testing.T) {
 	needServers(t)
 	asOwn(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "world process")
 	asOwn(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
-		want(t, reports.ExitUnknown, "15 runs", "out-of-memory is left to the simulator")
+		want(t, reports.ExitUnknown, "16 runs", "out-of-memory is left to the simulator")
 }
 
 // TestProgramsThatCannotBe say what is wrong with their main.
