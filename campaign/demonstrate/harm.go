@@ -49,7 +49,7 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "No client sent a command to any server: clients on different machines would all hold the lock."}
 	}
 	at, holders := b.moment(v), b.holders(v)
-	knew := check == checks.LossNotice && b.knew(v)
+	knew := check == checks.LossNotice && b.knew(v, holders)
 	if knew {
 		at = b.h.Events[v.Ops[1]].T // the loss
 	}
@@ -81,20 +81,16 @@ func (b *bench) excused(check string, x harm) bool {
 
 // knew says whether a lock that tells of losses had asked its only node about one, a quarter of
 // a TTL before its holder was last seen to know nothing, and no fault can have kept the answer away.
-func (b *bench) knew(v checker.Found) bool {
+func (b *bench) knew(v checker.Found, holders []*checker.Acquisition) bool {
 	if len(v.Ops) != 3 || v.Ops[1] < 0 || v.Ops[1] > v.Ops[2] || b.h.Header.Nodes != 1 || !b.h.Header.Has(impl.AbilityLost) ||
 		slices.ContainsFunc(b.facts.Faults, func(x checker.Fault) bool { return x.Fault != nemesis.Flush{}.Kind() }) {
 		return false
 	}
 	seen := b.h.Events[v.Ops[2]]
-	return b.s.Workload.Threads <= 1 && slices.ContainsFunc(b.h.Events[v.Ops[1]:v.Ops[2]], func(e history.Event) bool {
-		return asks(e) && e.Server.Client == seen.Op.Client && e.T < seen.T-int64(b.share(0.25)) && b.ofItsKey(e, v)
+	loser := slices.IndexFunc(holders, func(a *checker.Acquisition) bool { return a.DoneIndex == v.Ops[0] })
+	return loser >= 0 && b.s.Workload.Threads <= 1 && slices.ContainsFunc(b.h.Events[v.Ops[1]:v.Ops[2]], func(e history.Event) bool {
+		return asks(e) && e.Server.Client == seen.Op.Client && e.T < seen.T-int64(b.share(0.25)) && e.Server.Key == holders[loser].Key
 	})
-}
-
-// ofItsKey says whether a command is about the key of the holder that a violation names first.
-func (b *bench) ofItsKey(e history.Event, v checker.Found) bool {
-	return slices.ContainsFunc(b.holders(v), func(a *checker.Acquisition) bool { return a.DoneIndex == v.Ops[0] && a.Key == e.Server.Key })
 }
 
 // asks says whether an event is a command of a client.
