@@ -48,10 +48,8 @@ type ownSet struct {
 
 // seen is what short runs show of a lock: what the checks have to know before they judge.
 type seen struct {
-	Abilities []string  `json:"abilities,omitempty"`
-	Kind      impl.Kind `json:"kind,omitempty"`
-	Permits   int       `json:"permits,omitempty"`
-	WallClock bool      `json:"wall_clock,omitempty"`
+	// Lock is all but its code.
+	Lock impl.Spec `json:"lock"`
 	// Plays are the scenarios that go test plays against it.
 	Plays []string `json:"plays"`
 	// Wrong says why nothing was seen.
@@ -126,7 +124,7 @@ func newLook(io streams) *cobra.Command {
 				return unknownWord("lock", args[0], io.has.own.names, "holdfast list locks")
 			}
 			lock, plays, err := io.has.own.configs[at].Look()
-			s := seen{Abilities: lock.Abilities, Kind: lock.Kind, Permits: lock.Permits, WallClock: lock.WallClock, Plays: plays}
+			s := seen{Lock: lock, Plays: plays}
 			if err != nil {
 				s.Wrong = err.Error()
 			}
@@ -143,7 +141,8 @@ func (o *ownSet) find(name string) (impl.Spec, bool) {
 	}
 	lock, s := o.configs[at].Spec(), o.seen()[name]
 	if s.Wrong == "" {
-		lock.Abilities, lock.Kind, lock.Permits, lock.WallClock = s.Abilities, s.Kind, s.Permits, s.WallClock
+		s.Lock.New = lock.New
+		return s.Lock, true
 	}
 	return lock, true
 }

@@ -48,20 +48,20 @@ const NeedReplicas = "replica-acks"
 type Spec struct {
 	Name  string
 	About string // one sentence without a full stop
-	New   New
+	New   New    `json:"-"`
 	// File is the path of the file that describes the lock, where it has one. Its code is then
 	// a program of its own, which takes a while to start.
 	File string
 	// Prepare starts such programs for a simulated run that will build so many locks, before
 	// virtual time begins. It is nil for other locks.
-	Prepare func(ctx context.Context, locks int) error
+	Prepare func(ctx context.Context, locks int) error `json:"-"`
 	// Package whose code the lock is, where New only wraps the function that builds it.
 	Package string
 
 	// Granted asks the servers for how long a lease they give where one of the
 	// environment's TTL is asked for. It is nil for a lock whose store gives what is
 	// asked for.
-	Granted func(context.Context, Env) (time.Duration, error)
+	Granted func(context.Context, Env) (time.Duration, error) `json:"-"`
 
 	// Store is what the lock is kept on: Redis if empty, otherwise one of the
 	// stores that the catalogue names.
