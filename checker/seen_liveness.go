@@ -25,9 +25,11 @@ const (
 // [evidence.deadlocks], is a violation in any run, since nobody but its owner
 // can ever free it.
 func liveness(f evidence) Result {
-	r := Result{Verdict: Pass, Applies: true, Violations: f.eternalKeys()}
-	r.Verdict, r.Reason = f.finalPhase(&r)
-	r.Violations = append(r.Violations, f.inVain(r.Violations)...)
+	r := Result{Applies: true, Violations: f.eternalKeys()}
+	if r.Verdict, r.Reason = Unknown, f.hungAdapter(); r.Reason == "" {
+		r.Verdict, r.Reason = f.finalPhase(&r)
+		r.Violations = append(r.Violations, f.inVain(r.Violations)...)
+	}
 	r.Violations = append(f.deadlocks(), r.Violations...)
 	if len(r.Violations) > 0 {
 		r.Verdict, r.Kind, r.Reason = Violation, r.Violations[0].Kind, ""

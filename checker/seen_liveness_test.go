@@ -27,6 +27,10 @@ func refusals(at ...float64) []history.Event {
 
 func TestLiveness(t *testing.T) {
 	const acquire, release = history.Acquire, history.Release
+	unanswered := info(32, "c1", acquire, 1)
+	unanswered.Op.Running = true
+	again := grant(34, "c1", 2)
+	again[0].Op.Process, again[1].Op.Process = 9, 9
 	try(t, checks.Liveness, []trial{
 		{name: "granted within the bound", want: Pass, history: story(join(final(20), invoke(21, "c1", acquire, 1), ok(25.9, "c1", acquire, 1))...)},
 		{name: "the lease of the dead outlasts the bound", want: Pass, history: story(join(taken(19, "c1", 1, "c1#1"), note(19.5, "c1", history.Crash, 0), final(20),
@@ -36,6 +40,10 @@ func TestLiveness(t *testing.T) {
 		{name: "a waiter is not granted", want: Violation, kind: NoGrant, ops: []int{3}, earlier: "pause (1.5 TTL, 1.00s to 18.00s)",
 			summary: []string{"nobody held the lock and c1 asked for it from 21.00s on", "not granted for 5.10s (0.51 TTL) (bound 5.00s)"},
 			history: story(join(fault(1, 1, history.Start, "1.5 TTL"), fault(18, 1, history.Stop, ""), final(20), invoke(21, "c1", acquire, 1), ok(26.1, "c1", acquire, 1))...)},
+		{name: "an adapter hangs", want: Unknown, reason: "the adapter of c1 hangs", history: story(server(1, "n1", "c1", "GET", "", 0), final(20), invoke(21, "c1", acquire, 1), unanswered)},
+		{name: "its lock hangs", want: Violation, kind: NoGrant, ops: []int{1},
+			history: followed(story(final(20), invoke(21, "c1", acquire, 1), server(21.1, "n1", "c1", "GET", "", 0), unanswered))},
+		{name: "it comes back", want: Pass, history: followed(story(join(invoke(21, "c1", acquire, 1), unanswered, final(33), again)...))},
 		{name: "a row of refusals", want: Violation, kind: NoGrant, ops: []int{1, 5}, history: story(
 			final(20), invoke(21, "c1", acquire, 1), fail(22, "c1", acquire, 1), invoke(24, "c2", acquire, 2), fail(25, "c2", acquire, 2), invoke(27, "c1", acquire, 3), fail(28, "c1", acquire, 3))},
 		{name: "pending since before the final phase", want: Violation, kind: NoGrant, ops: []int{0}, history: story(

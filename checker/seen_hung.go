@@ -1,0 +1,48 @@
+package checker
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// hungAdapter tells of an adapter that has left a call unanswered for more than a TTL and to the
+// end, with nothing broken and without a command to any server. Whether the call reached the lock
+// is not known, and so its client's waiting says nothing of the lock. It is empty where there is none.
+func (f evidence) hungAdapter() string {
+	h := f.History
+	if len(f.Faults) > 0 || f.Untraced() != "" || !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && e.Op.Running }) {
+		return ""
+	}
+	type client struct {
+		call             *history.Event // the first since its last answer
+		sent, unanswered bool
+	}
+	clients := map[string]client{}
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.Server != nil {
+			c := clients[e.Server.Client]
+			c.sent = true
+			clients[e.Server.Client] = c
+		}
+		if op := e.Op; op != nil && (op.F == history.Acquire || op.F == history.Extend || op.F == history.Release) {
+			c := clients[op.Client]
+			if op.Type != history.Invoke {
+				c.unanswered = op.Running
+			} else if !c.unanswered {
+				c = client{call: e}
+			}
+			clients[op.Client] = c
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(clients)) {
+		if c := clients[name]; c.unanswered && !c.sent && c.call != nil && f.End-c.call.T > int64(h.Header.TTL) {
+			return fmt.Sprintf("the adapter of %s hangs: it has not answered the %s of %s, and has sent no command since. See whether the call reaches the lock",
+				name, c.call.Op.F, f.At(c.call.T))
+		}
+	}
+	return ""
+}
