@@ -51,13 +51,13 @@ var layers = map[string][]string{
 	"adapter":          {"impl", "cluster", "internal/child"},
 	"adapters":         {},
 	"adapter/protocol": {},
-	"adapter/virtual":  {"cluster"},
+	"adapter/virtual":  {"cluster", "internal/child"},
 	"adapter/trial":    {"impl", "cluster", "adapter"},
 	"history":          {},
 	"cluster":          {"impl"},
 	"cluster/sim":      {"cluster", "history", "impl"},
 	// It starts what package programs describes.
-	"cluster/process": {"cluster", "cluster/programs", "history", "impl"},
+	"cluster/process": {"cluster", "cluster/programs", "history", "impl", "internal/child"},
 	// It is a place for the servers of the process world, which knows of it only
 	// what an interface says.
 	"cluster/container": {"cluster", "cluster/process"},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -46,24 +47,39 @@ func startProcess(f *File, heard func(string), over func(error)) (*process, erro
 		return nil, err
 	}
 	// A pipe of our own: the command's would be closed before all of it was read.
-	out, w := io.Pipe()
+	out, w, err := os.Pipe()
+	if err != nil {
+		return nil, errors.Join(err, in.Close())
+	}
 	p.in, p.cmd.Stdout = in, w
-	if p.ended, err = child.Start(p.cmd, syscall.SIGKILL); err != nil {
-		return nil, fmt.Errorf("start the adapter: %w", err)
+	p.ended, err = child.Start(p.cmd, syscall.SIGKILL)
+	_ = w.Close() // the adapter has its own
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("start the adapter: %w", err), out.Close())
 	}
 	p.read.Go(func() {
 		<-p.ended
-		_ = w.Close() // it never fails
+		_ = out.SetReadDeadline(time.Now().Add(leaving)) // a child of it may hold the pipe open
 	})
 	p.read.Go(func() {
 		why := listen(out, heard)
-		_ = out.CloseWithError(io.ErrClosedPipe) // whatever else it writes
+		_ = out.Close() // whatever else it writes
 		if why == nil {
-			why = fmt.Errorf("it ended by itself (%v)%s", p.cmd.ProcessState, &p.words)
+			why = p.silent()
 		}
 		over(why)
 	})
 	return p, nil
+}
+
+// silent is why there are no more lines.
+func (p *process) silent() error {
+	select {
+	case <-p.ended:
+		return fmt.Errorf("it ended by itself (%v)%s", p.cmd.ProcessState, &p.words)
+	case <-time.After(p.cmd.WaitDelay + leaving):
+		return fmt.Errorf("%s%s", virtual.Mute, &p.words)
+	}
 }
 
 // listen hands on lines until there are no more; the error is of too many.

@@ -10,6 +10,8 @@ import (
 func TestProcesses(t *testing.T) {
 	for script, word := range map[string]string{
 		"echo 1 ok; echo oh dear >&2; exit 3": "(exit status 3); its last words:\noh dear",
+		"exec >&-; read x":                    "closed its standard output",
+		"sleep 3 & exit 4":                    "exit status 4",
 		"exec yes":                            "floods its output: more than",
 		"head -c 100000 /dev/zero; sleep 60":  "a line has more than",
 	} {

@@ -5,6 +5,7 @@ package adapters_test
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -216,6 +217,27 @@ func TestTheProtocolAccusesNobody(t *testing.T) {
 	for _, name := range []string{"testdata/busy-at-release.yaml", "testdata/tiny-extend.yaml"} {
 		if r, _ := playIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
 			t.Errorf("%s: %v", name, violations(r))
+		}
+	}
+}
+
+// TestZeroMeansNo to the helpers: it is what a script answers that has changed nothing.
+func TestZeroMeansNo(t *testing.T) {
+	libraries(t)
+	for dir, args := range map[string][]string{
+		"python": {"python3", "-B", "-c", `import holdfast_adapter as h
+class Lock:
+    def __init__(self, *_): self.answers = iter([0, "mine", 0, 0])
+    def acquire(self, *_): return next(self.answers)
+    extend = release = acquire
+h.serve(Lock)`},
+		"node": {"node", "-e", `const answers = [0, 'mine', 0, 0], next = () => answers.shift()
+require('./holdfast_adapter.js').serve(class { acquire = next; extend = next; release = next })`},
+	} {
+		cmd := exec.Command(args[0], args[1:]...)
+		cmd.Dir, cmd.Stdin = dir, strings.NewReader("1 open a 1000 127.0.77.1:1\n2 acquire 0\n3 acquire 0\n4 extend 1 1000\n5 release 1\n")
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != "1 ok\n2 no\n3 ok lease=1\n4 no\n5 no\n" {
+			t.Errorf("%s: %v\n%s", dir, err, out)
 		}
 	}
 }

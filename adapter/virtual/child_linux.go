@@ -11,18 +11,25 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	parent "github.com/holdfast-io/holdfast/internal/child"
 )
 
 // child is a process as the kernel has it. It belongs to no bubble.
 type child struct {
 	pid int
-	// The near ends of three pairs of sockets: the conversation with the library, standard
-	// input and output, and the error output.
-	library, std, errs int
+	// The near ends of pairs of sockets: the conversation with the library, and the standard
+	// streams.
+	library, in, out, errs int
+	// cut ends what ties its group to this process.
+	cut func()
 }
 
+// lines is how many pairs that are, as in library/turns.h.
+const lines = 4
+
 // connected makes a process that is given the far ends.
-func connected(start func(far [3]int) (pid int, err error)) (child, error) {
+func connected(start func(far [lines]int) (pid int, err error)) (child, error) {
 	near, far, err := pairs()
 	if err != nil {
 		return child{}, err
@@ -33,7 +40,7 @@ func connected(start func(far [3]int) (pid int, err error)) (child, error) {
 		closeAll(near[:])
 		return child{}, err
 	}
-	return child{pid: pid, library: near[0], std: near[1], errs: near[2]}, nil
+	return child{pid: pid, library: near[0], in: near[1], out: near[2], errs: near[3], cut: parent.Tie(pid)}, nil
 }
 
 // answer answers the library. That it has ended is seen by who listens next.
@@ -52,11 +59,12 @@ func (c child) reap() {
 			break
 		}
 	}
-	closeAll([]int{c.library, c.std, c.errs})
+	closeAll([]int{c.library, c.in, c.out, c.errs})
+	c.cut()
 }
 
-// pairs makes three pairs of sockets.
-func pairs() (near, far [3]int, err error) {
+// pairs makes the pairs of sockets.
+func pairs() (near, far [lines]int, err error) {
 	for i := range near {
 		two, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 		if err != nil {
@@ -83,7 +91,7 @@ const noRandomAddresses = 0x0040000
 // spawn starts the process: in a group of its own, with memory at the same addresses every
 // time, since programs sort by them, and so that it dies with this one. Both follow the
 // thread that starts it. Threads of the runtime stay.
-func (p *Program) spawn(library string, far [3]int) (int, error) {
+func (p *Program) spawn(library string, far [lines]int) (int, error) {
 	path := p.Args[0]
 	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
 		path = filepath.Join(p.Dir, path)
@@ -101,7 +109,7 @@ func (p *Program) spawn(library string, far [3]int) (int, error) {
 	}
 	return syscall.ForkExec(path, p.Args, &syscall.ProcAttr{
 		Dir: p.Dir, Env: p.environment(library),
-		Files: []uintptr{uintptr(far[1]), uintptr(far[1]), uintptr(far[2]), uintptr(far[0])},
+		Files: []uintptr{uintptr(far[1]), uintptr(far[2]), uintptr(far[3]), uintptr(far[0])},
 		Sys:   &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL},
 	})
 }

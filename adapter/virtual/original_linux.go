@@ -91,7 +91,7 @@ func (o *Original) copy() (child, error) {
 		o.spent = true
 		return o.child, nil
 	}
-	return connected(func(far [3]int) (int, error) {
+	return connected(func(far [lines]int) (int, error) {
 		var pid int64
 		err := syscall.Sendmsg(o.child.library, []byte{0}, syscall.UnixRights(far[:]...), nil, syscall.MSG_NOSIGNAL)
 		if err == nil {
@@ -112,7 +112,7 @@ func (o *Original) copy() (child, error) {
 // Spent says that no more runs can be had of it: it has gone on itself, or somebody has ended it.
 func (o *Original) Spent() bool {
 	if !o.spent {
-		if _, over := drain(o.child.std); over {
+		if _, over := drain(o.child.out); over {
 			o.Close()
 		}
 	}

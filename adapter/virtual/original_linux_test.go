@@ -78,6 +78,6 @@ func TestAKilledOriginal(t *testing.T) {
 		if tries == 30 {
 			t.Fatal("its child lives on")
 		}
-		_, _ = unix.Poll([]unix.PollFd{readable(o.child.std)}, 1000)
+		_, _ = unix.Poll([]unix.PollFd{readable(o.child.out)}, 1000)
 	}
 }

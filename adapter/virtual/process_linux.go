@@ -47,7 +47,7 @@ func (p Program) Start() (*Process, error) {
 	if p.From != nil {
 		c, err = p.From.copy()
 	} else {
-		c, err = connected(func(far [3]int) (int, error) { return p.spawn(dir, far) })
+		c, err = connected(func(far [lines]int) (int, error) { return p.spawn(dir, far) })
 	}
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", p.Args[0], err)
@@ -193,7 +193,7 @@ func (p *Process) deliver() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.input) > 0 {
-		n, err := syscall.SendmsgN(p.std, p.input, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL)
+		n, err := syscall.SendmsgN(p.in, p.input, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL)
 		if n < len(p.input) && !errors.Is(err, syscall.EPIPE) {
 			return errors.New("it does not read its standard input")
 		}
@@ -221,7 +221,7 @@ func (p *Process) take() (more bool, err error) {
 	p.mu.Lock()
 	conns := slices.Clone(p.conns)
 	p.mu.Unlock()
-	fds := append(make([]unix.PollFd, 0, 16), readable(p.std), readable(p.errs))
+	fds := append(make([]unix.PollFd, 0, 16), readable(p.out), readable(p.errs))
 	for _, c := range conns {
 		fds = append(fds, readable(c.fd))
 	}
@@ -243,7 +243,7 @@ func (p *Process) take() (more bool, err error) {
 	}
 	said, _ := drain(p.errs)
 	_, _ = p.words.Write(said)
-	out, _ := drain(p.std)
+	out, closed := drain(p.out)
 	p.unread = append(p.unread, out...)
 	for {
 		line, rest, whole := bytes.Cut(p.unread, []byte("\n"))
@@ -256,6 +256,9 @@ func (p *Process) take() (more bool, err error) {
 	p.written += len(said) + len(out)
 	if p.written > mostOutput || len(p.unread) > mostLine {
 		return false, fmt.Errorf("it floods its output: %d bytes so far, the last %.60q", p.written, out)
+	}
+	if closed {
+		return false, errors.New(Mute + p.words.String())
 	}
 	return more || len(out)+len(said) >= crowded, nil
 }

@@ -32,3 +32,6 @@ func (w *LastWords) String() string {
 	}
 	return ""
 }
+
+// Mute is said of a program that can answer no more.
+const Mute = "it has closed its standard output"

@@ -291,6 +291,6 @@ __attribute__((constructor)) static void begin(void) {
 	self = 0;
 	count = 1;
 	threads[0].id = pthread_self();
-	note_lines((int[]){simulator, 0, 2});
+	note_lines((int[]){simulator, 0, 1, 2});
 	ask(HELLO, process);
 }

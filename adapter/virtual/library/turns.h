@@ -104,9 +104,9 @@ void forget_random(int fd), forget_timer(int fd);
 // ring_timers rings those that are due, and gives the instant of the next.
 int64_t ring_timers(void);
 
-// Three lines lead to the simulator: the library's, standard input and output, and the error
+// Four lines lead to the simulator: the library's, standard input and output, and the error
 // output. is_line knows them wherever the program has moved them since note_lines.
-enum { LINES = 3 };
+enum { LINES = 4 };
 void note_lines(const int lines[LINES]);
 int is_line(int fd);
 

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/child"
 	"github.com/holdfast-io/holdfast/internal/wait"
 )
 
@@ -74,12 +75,14 @@ func (s *Spawner) Start(name string, cmd *exec.Cmd, track func(func())) (*Child,
 		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
 	c := &Child{name: name, cmd: cmd, Pid: cmd.Process.Pid, Exited: make(chan struct{})}
+	cut := child.Tie(c.Pid)
 	track(func() {
 		c.Err = cmd.Wait()
 		// What the process left in its group has lost its owner.
 		if err := kill(-c.Pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
 			c.Err = errors.Join(c.Err, fmt.Errorf("end the group of %s: %w", name, err))
 		}
+		cut()
 		close(c.Exited)
 	})
 	return c, nil

@@ -1,0 +1,22 @@
+package child
+
+import "golang.org/x/sys/unix"
+
+// Tie has the kernel kill a process group when this process ends, or when cut is called. The
+// signal of a parent's death reaches a child alone, and not what that has started.
+//
+// A socket can signal a group when its peer is closed. This process holds both ends of a pair, so
+// that whichever is closed first is reported by the other. Where the kernel refuses, the group
+// runs untied.
+func Tie(group int) (cut func()) {
+	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return func() {}
+	}
+	for _, fd := range pair {
+		for _, set := range [][2]int{{unix.F_SETOWN, -group}, {unix.F_SETSIG, int(unix.SIGKILL)}, {unix.F_SETFL, unix.O_ASYNC}} {
+			_, _ = unix.FcntlInt(uintptr(fd), set[0], set[1])
+		}
+	}
+	return func() { _, _ = unix.Close(pair[0]), unix.Close(pair[1]) }
+}
