@@ -30,6 +30,9 @@ func liveness(f evidence) Result {
 		r.Verdict, r.Reason = f.finalPhase(&r)
 		r.Violations = append(r.Violations, f.inVain(r.Violations)...)
 	}
+	if len(r.Violations) == 0 {
+		r.Violations = f.lostPermits()
+	}
 	r.Violations = append(f.deadlocks(), r.Violations...)
 	if len(r.Violations) > 0 {
 		r.Verdict, r.Kind, r.Reason = Violation, r.Violations[0].Kind, ""

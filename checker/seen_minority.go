@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -170,11 +169,7 @@ func (f evidence) outages(client string) []Interval {
 // answered for that nobody else could have a quorum: in order, and disjoint.
 func (w *waiting) leftKeys() []Interval {
 	f := w.facts
-	type edge struct {
-		t  int64
-		by int
-	}
-	var edges []edge
+	var left []Interval
 	for _, p := range f.Keys.Places {
 		if !f.Keys.Judged(p) || !f.IsOf(p.Key, w.lock) {
 			continue
@@ -197,27 +192,13 @@ func (w *waiting) leftKeys() []Interval {
 			if _, ok := calls[owner]; !ok {
 				calls[owner] = w.callsAt(owner, p.Node)
 			}
-			for _, i := range facts.Outside(calls[owner], there) {
-				edges = append(edges, edge{i.From, 1}, edge{i.To, -1})
-			}
+			left = append(left, facts.Outside(calls[owner], there)...)
 		}
 	}
-	slices.SortFunc(edges, func(x, y edge) int { return cmp.Or(cmp.Compare(x.t, y.t), cmp.Compare(y.by, x.by)) })
-	nodes, enough := 0, f.History.Header.Nodes-f.Quorum()+1
 	if f.OneCounts() {
-		enough = 1
+		return facts.Deep(left, 1)
 	}
-	var out []Interval
-	for _, e := range edges {
-		nodes += e.by
-		switch {
-		case e.by > 0 && nodes == enough:
-			out = append(out, Interval{From: e.t, To: f.End})
-		case e.by < 0 && nodes == enough-1:
-			out[len(out)-1].To = e.t
-		}
-	}
-	return out
+	return facts.Deep(left, f.History.Header.Nodes-f.Quorum()+1)
 }
 
 // callsAt are a client's calls for the lock that nothing kept from a node: it answers for

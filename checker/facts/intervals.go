@@ -19,6 +19,31 @@ func Joined(all []Interval) []Interval {
 	return out
 }
 
+// Deep is where at least n intervals lie on one another, or touch: in order, and disjoint.
+func Deep(all []Interval, n int) []Interval {
+	type edge struct {
+		t  int64
+		by int
+	}
+	var edges []edge
+	for _, i := range all {
+		edges = append(edges, edge{i.From, 1}, edge{i.To, -1})
+	}
+	slices.SortFunc(edges, func(x, y edge) int { return cmp.Or(cmp.Compare(x.t, y.t), cmp.Compare(y.by, x.by)) })
+	var out []Interval
+	depth := 0
+	for _, e := range edges {
+		depth += e.by
+		switch {
+		case e.by > 0 && depth == n:
+			out = append(out, Interval{From: e.t})
+		case e.by < 0 && depth == n-1:
+			out[len(out)-1].To = e.t
+		}
+	}
+	return out
+}
+
 // Outside is what is left of a stretch without some intervals.
 func Outside(of []Interval, in Interval) []Interval {
 	var out []Interval

@@ -1,0 +1,84 @@
+package checker
+
+import (
+	"fmt"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// lostPermits finds a semaphore that goes on with fewer permits than it has. No one waits for
+// ever there, so that [waiting.starved] sees nothing:
+//
+//	2 permits, TTL 10, bound 20
+//	0    c1 is granted one, and dies
+//	10   its lease is over
+//	30   c2, c3 and c4 have taken turns with the other one, and never held two
+func (f evidence) lostPermits() []Found {
+	bound := int64(f.History.Header.LivenessBound)
+	if f.Permits() < 2 || bound <= 0 {
+		return nil
+	}
+	var found []Found
+	settled := f.settled()
+	for _, lock := range f.Locks {
+		w := f.waiting(lock, settled)
+		w.taken, w.asks = f.allTaken(lock), w.keptWaiting()
+		for _, gap := range w.gaps(settled, f.End) {
+			for _, v := range w.starved(gap, bound) {
+				v.Summary = fmt.Sprintf("from %s to %s fewer than %d held a permit of %s, and others were kept waiting, although every fault and every old lease was over (bound %s): a permit is lost.",
+					f.At(gap.From), f.At(gap.To), f.Permits(), f.TheLock(lock), f.At(bound))
+				found = append(found, v)
+			}
+		}
+	}
+	return found
+}
+
+// settled is from when on no fault can account for a permit that nobody holds. A clock that
+// was set may for any length of time.
+func (f evidence) settled() (at int64) {
+	ttl := f.History.Header.TTL
+	for _, x := range f.Faults {
+		switch x.Fault {
+		case "crash":
+			at = max(at, facts.After(x.Start, ttl))
+		case "clock", "client-clock":
+			return facts.Never
+		default:
+			at = max(at, facts.After(x.Felt(ttl), ttl))
+		}
+	}
+	return at
+}
+
+// allTaken is when all permits of a lock were had, or may have been.
+func (f evidence) allTaken(lock string) []Interval {
+	var had []Interval
+	for _, a := range f.Acquisitions {
+		switch {
+		case a.Lock != lock:
+		case a.Held() && a.ReleaseOutcome == history.OK:
+			had = append(had, Interval{From: a.Done, To: a.ReleaseDone})
+		case a.Held():
+			had = append(had, Interval{From: a.Done, To: max(a.LeaseEnd, a.BeliefEnd)})
+		case a.Outcome == history.Info:
+			had = append(had, Interval{From: a.Done, To: facts.After(a.Done, f.History.Header.TTL)})
+		}
+	}
+	return facts.Deep(had, f.Permits())
+}
+
+// keptWaiting are the asks that took a quarter of a TTL, and those that were refused while nobody
+// else asked: two who ask at once may both lose.
+func (w *waiting) keptWaiting() (kept []span) {
+	before := int64(-1)
+	for i, ask := range w.asks {
+		alone := before < ask.From && (i+1 == len(w.asks) || ask.To < w.asks[i+1].From)
+		before = max(before, ask.To)
+		if ask.To-ask.From > int64(w.facts.History.Header.TTL)/4 || alone && ask.a.Outcome == history.Fail {
+			kept = append(kept, ask)
+		}
+	}
+	return kept
+}
