@@ -194,6 +194,9 @@ func gather(h *history.History) (f *Facts, failed string) {
 	return Gather(h), ""
 }
 
+// byTokens are the checks that have nothing to judge where no key names its owner.
+var byTokens = []string{checks.Lease, checks.Ownership, checks.Continuity, checks.Validity, checks.TTL, checks.Orphans, checks.Answers}
+
 // run turns a checker's panic into an error with its stack: a judge that fell
 // over has not acquitted anybody.
 func run(c Check, f *Facts) (r Result) {
@@ -205,6 +208,9 @@ func run(c Check, f *Facts) (r Result) {
 	}()
 	r = c.Run(f)
 	r.Name = c.Name
+	if r.Verdict == Unknown && r.Applies && slices.Contains(byTokens, c.Name) && f.Nameless() {
+		r.Applies, r.Reason = false, r.Reason+": the lock is a list, a set or a count, and is judged by what its clients see"
+	}
 	e := evidence{f}
 	r = e.countStalls(r)
 	for i := range r.Violations {

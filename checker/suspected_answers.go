@@ -332,7 +332,8 @@ func (f evidence) noButDeleted(a *Acquisition) (Found, bool) {
 	if len(deleted) < f.Quorum() || len(f.Active(a.ReleaseInvoked, a.ReleaseDone)) > 0 {
 		return Found{}, false
 	}
-	if slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool { return l.From < s.T }) {
+	// A lease that was over may have left an entry, which the release sweeps away.
+	if lastGuarantee(a) < a.ReleaseInvoked || slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool { return l.From < s.T }) {
 		return Found{}, false
 	}
 	what := "its own key"

@@ -46,6 +46,7 @@ func TestAnswers(t *testing.T) {
 		{name: "no to a release of nothing", want: Pass, history: story(join(held, expired, released(fail, notHeld, absent))...)},
 		{name: "no to a release that deleted", want: Violation, kind: NoButDeleted, ops: []int{4, 5, 6}, summary: []string{"it had deleted its own key at 15.10s"},
 			history: story(join(held, lengthened, released(fail, notHeld, deleted))...)},
+		{name: "no to a release that swept what was over", want: Pass, history: story(join(held, server(6, "n1", "c2", "EVAL", "c1#1", 20), released(fail, notHeld, deleted))...)},
 		{name: "no, where the first reply was lost", want: Pass, history: story(join(held, lengthened, hit(14, 1, history.Start, "lose-reply", "c1"), released(fail, notHeld, deleted))...)},
 		{name: "a waiter that gives up early", want: Violation, kind: GaveUpEarly, ops: []int{0, 2}, summary: []string{"0.30s (0.03 TTL) after it had asked", "30.00s"},
 			history: waits(story(asked(0.8, fail, saidNo, takenAt(0.6))...))},

@@ -47,7 +47,7 @@ func TestTimeToLive(t *testing.T) {
 			history: story(invoke(0.9, "c1", history.Acquire, 1), hit(0.91, 1, history.Start, "delay", "c1->n1"), server(3.9, "n1", "c1", "SET", "c1#1", 5), hit(4, 1, history.Stop, "delay", "c1->n1"), ok(4.1, "c1", history.Acquire, 1))},
 		{name: "gone at the grant", want: Violation, kind: Gone, ops: []int{1, 2}, summary: []string{"right after its EVALSHA at 0.95s the key was absent"},
 			history: story(invoke(0.9, "c1", history.Acquire, 1), gone(0.95, "n1", "c1", "EVALSHA"), ok(1, "c1", history.Acquire, 1))},
-		{name: "there at the grant, as a list", want: Unknown, reason: "no command set a TTL",
+		{name: "there at the grant, as a list", want: Unknown, skipped: true, reason: "no command set a TTL",
 			history: story(invoke(0.9, "c1", history.Acquire, 1), server(0.95, "n1", "c1", "EVALSHA", "", 10), ok(1, "c1", history.Acquire, 1))},
 		{name: "nothing was set", want: Unknown, reason: "no command set a TTL", history: story(invoke(0.9, "c1", history.Acquire, 1), gone(0.95, "n1", "c1", "EVALSHA"), fail(1, "c1", history.Acquire, 1))},
 		{name: "no trace", want: Unknown, skipped: true, reason: "no server trace", history: story(grant(1, "c1", 1)...)},

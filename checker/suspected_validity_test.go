@@ -27,6 +27,10 @@ func TestValidity(t *testing.T) {
 			func(h *history.Header) { h.Topology, h.Nodes = "independent", 5 })
 	}
 	try(t, checks.Validity, []trial{
+		{name: "a waiter's own key has ended, and not the lock's", want: Pass, history: story(join(taken(1, "c1", 1, "c1#1"),
+			invoke(2, "c2", history.Acquire, 2), keyed(server(2, "n1", "c2", "EVAL", "c2#1", 1), "lock:a:waits:9f"), keyed(gone(3, "n1", "", history.Expired), "lock:a:waits:9f"),
+			invoke(4, "c1", history.Release, 1), server(4.05, "n1", "c1", "EVAL", "c1#2", 10), ok(4.1, "c1", history.Release, 1),
+			server(5, "n1", "c2", "EVAL", "c2#2", 10), until(ok(5.1, "c2", history.Acquire, 2), 14))...)},
 		{name: "told less than the server keeps", want: Pass, history: story(told(10.8)...)},
 		{name: "told more", want: Violation, kind: TooLate, ops: []int{2, 2}, summary: []string{"until 11.05s, but the server keeps its token until 10.95s only: 0.10s"}, history: story(told(11.05)...)},
 		{name: "told more at a renewal", want: Violation, kind: TooLate, ops: []int{2, 4},

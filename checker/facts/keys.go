@@ -176,6 +176,13 @@ func (k *Keys) Cryptic(a *Acquisition) bool {
 	return slices.ContainsFunc(k.opaque[a.Client], func(at int) bool { return a.InvokeIndex < at && at < a.DoneIndex })
 }
 
+// Nameless says whether the lock keeps all its holders in such a form. Readers that are
+// only counted are no sign of it: a writer has a name.
+func (f *Facts) Nameless() bool {
+	return f.History.Header.Kind != history.KindRW && slices.ContainsFunc(f.Acquisitions, (*Acquisition).Held) &&
+		!slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool { return a.Held() && (a.Alias != "" || !f.Keys.Cryptic(a)) })
+}
+
 func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
 	if s.PTTL == -2 && s.Owner != "" { // an expiry that still names who it took the key from
 		gone := *s

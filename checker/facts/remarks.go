@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sort"
@@ -29,9 +30,14 @@ func (s *Touch) takes() bool {
 func (f *Facts) findRemarks() {
 	k := f.Keys
 	k.remarks = map[string]bool{}
+	private := f.private()
 	others, goes := k.lasting(), map[string]bool{}
 	for i := range k.Touches {
 		s := &k.Touches[i]
+		if private[s.Key] {
+			k.remarks[s.Key] = true
+			continue
+		}
 		several := k.several[s.Place]
 		if s.takes() || several && f.History.Header.Kind == "" {
 			others[s.Key] = true
@@ -48,6 +54,44 @@ func (f *Facts) findRemarks() {
 			}
 		}
 	}
+}
+
+// private are the keys of a mutex on one node that named one client only, beside a key of
+// the same lock that named one after the other. A key of one's own keeps nobody out:
+//
+//	1    c2 is refused by lock:orders = c1#1, and leaves lock:orders:waits:9f3a = "1"
+//	3    c2's script deletes that, and sets lock:orders = c2#2
+func (f *Facts) private() map[string]bool {
+	k, h := f.Keys, &f.History.Header
+	if h.Kind != "" || h.Nodes > 1 || len(k.Places) <= len(f.Locks) {
+		return nil
+	}
+	var alone, shared []string
+	for _, p := range k.Places {
+		first, changed := "", false
+		for _, i := range k.ByPlace[p] {
+			if who := OwnerOf(k.Touches[i].Owner); who != "" {
+				first = cmp.Or(first, who)
+				changed = changed || who != first
+			}
+		}
+		switch {
+		case k.several[p]:
+		case changed:
+			shared = append(shared, p.Key)
+		case first != "":
+			alone = append(alone, p.Key)
+		}
+	}
+	keys := map[string]bool{}
+	for _, lock := range f.Locks {
+		if slices.ContainsFunc(shared, func(key string) bool { return f.IsOf(key, lock) }) {
+			for _, key := range alone {
+				keys[key] = keys[key] || f.IsOf(key, lock)
+			}
+		}
+	}
+	return keys
 }
 
 // lasting are the keys that never had an expiry, and that no client deleted although one
