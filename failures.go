@@ -46,6 +46,8 @@ type failure struct {
 	// line of the lock's code, or empty where none is known; name of the violation, and
 	// what to do about it.
 	line, name, advice string
+	// harm is that two held the lock, where that was told with it.
+	harm string
 	scenario           string
 	also               []string
 }
@@ -139,7 +141,7 @@ func (f *failures) news(run reports.Run, causes []reports.Cause) (fresh []report
 	}
 	if len(fresh) > 0 { // the others are only named beside it
 		c := fresh[0]
-		f.told = append(f.told, &failure{line: c.Line(), name: c.Name(), advice: c.Advice(), scenario: run.Scenario})
+		f.told = append(f.told, &failure{line: c.Line(), name: c.Name(), advice: c.Advice(), harm: c.Harm(), scenario: run.Scenario})
 	}
 	return fresh, known
 }
@@ -155,10 +157,10 @@ func inFull(t *testing.T, b reports.Brief) string {
 }
 
 // known finds a mistake that was told before: the same line of code, the same kind of
-// violation, or another that is mended in the same way.
+// violation, the harm that it did, or another that is mended in the same way.
 func (f *failures) known(c reports.Cause) *failure {
 	for _, x := range f.told {
-		if x.name == c.Name() || x.line != "" && x.line == c.Line() || x.advice != "" && x.advice == c.Advice() {
+		if x.name == c.Name() || x.harm == c.Name() || x.line != "" && x.line == c.Line() || x.advice != "" && x.advice == c.Advice() {
 			return x
 		}
 	}

@@ -46,7 +46,7 @@ func (b Brief) Text(w io.Writer) error {
 		p.add(strings.Join(append(words, "(run this test alone to read more)"), "   "))
 		return p.flush(w)
 	}
-	p.add("VIOLATION  " + Printable(c.Name()+c.harm()) + "   in " + Printable(b.Run.Scenario))
+	p.add("VIOLATION  " + Printable(strings.TrimSuffix(c.Name()+", "+c.Harm(), ", ")) + "   in " + Printable(b.Run.Scenario))
 	p.calls(c.calls())
 	if b.Short {
 		p.say("  ", c.Found.Summary)

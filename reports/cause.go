@@ -66,13 +66,13 @@ func (c Cause) OfTheNode() bool {
 	return c.Check == checks.Lease && (c.Kind == checker.DataLost || c.Kind == checker.ExpiredEarly) && c.Found.Fault+c.Found.Earlier != ""
 }
 
-// harm is that two held the lock, where it followed from the cause: "exclusion: broken".
-func (c Cause) harm() string {
+// Harm is that two held the lock, where it followed from the cause: "exclusion: broken".
+func (c Cause) Harm() string {
 	i := slices.IndexFunc(c.LedTo, func(r checker.Result) bool { return r.Name == checks.Exclusion })
 	if i < 0 {
 		return ""
 	}
-	return ", " + kindPhrase(c.LedTo[i])
+	return kindPhrase(c.LedTo[i])
 }
 
 // codeShown is how many of the calls that sent a command are told.
