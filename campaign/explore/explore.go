@@ -314,7 +314,12 @@ func (x *expedition) survey(ctx context.Context) ([]plan, error) {
 		}
 		all = append(all, plans...)
 		if m == calm {
-			all = append(all, staged(base, h, points)...)
+			lock, _ := x.lock() // Run has looked
+			heirs, err := x.takeovers(ctx, base)
+			if err != nil {
+				return nil, err
+			}
+			all = slices.Concat(all, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points), heirs)
 		}
 	}
 	if x.keep != nil {

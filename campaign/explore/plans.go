@@ -308,6 +308,11 @@ func (p plan) losers() int {
 		if b.loses || b.jumps {
 			nodes[b.at.node] = true
 		}
+		if flush, ok := b.step.Fault.(nemesis.Flush); ok && b.loses {
+			for _, node := range flush.Node {
+				nodes[node] = true
+			}
+		}
 	}
 	return len(nodes)
 }

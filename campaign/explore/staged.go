@@ -45,6 +45,9 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 	if h.Header.Nodes == 1 && (h.Header.Has(impl.AbilityRenews) || h.Header.Has(impl.AbilityLost)) {
 		out = append(out, renewalRefused(base), renewalInVain(base))
 	}
+	if h.Header.Has(impl.AbilityRenews) {
+		out = append(out, renewalAfterAnother(base, h.Header.Nodes))
+	}
 	return out
 }
 
@@ -77,6 +80,21 @@ func renewalInVain(base *scenarios.Scenario) plan {
 	node := cluster.NodeName(1)
 	return inLongWork(base, fault{kind: deletedKeys, loses: true, at: point{node: node, at: math.MaxInt}, // the last to stand for its cause
 		step: nemesis.Step{Fault: nemesis.Flush{Node: []string{node}}}})
+}
+
+// renewalAfterAnother puts another's whole hold before that renewal, which finds the lock free:
+//
+//	0      c1 is granted the lock
+//	0.02   every node loses its keys
+//	0.1    c2 takes the lock, gives it back, and stays away
+//	0.33   c1 renews: the only right answer is no
+func renewalAfterAnother(base *scenarios.Scenario, nodes int) plan {
+	p := inLongWork(base, fault{kind: deletedKeys, whom: " (before another's whole hold)", loses: true,
+		at: point{node: cluster.NodeName(1), at: math.MaxInt}, step: nemesis.Step{Fault: nemesis.Flush{Node: others("", nodes)}}})
+	s := p.scenario
+	s.Nemesis[0].When.After, s.Clients = nemesis.TTLs(0.02), 2
+	s.Workload.Windows = []scenarios.Window{{To: nemesis.TTLs(1), Client: cluster.ClientName(2), Hold: nemesis.TTLs(0.02), Rest: nemesis.TTLs(2)}}
+	return p
 }
 
 func inLongWork(base *scenarios.Scenario, b fault) plan {
@@ -118,12 +136,17 @@ func overtaken(base *scenarios.Scenario, at point) plan {
 func releasedMeanwhile(base *scenarios.Scenario, at point, ttl time.Duration) plan {
 	p := stage(base, fault{kind: releaseUnheard, whom: " (paused)", at: at, size: gap,
 		step: nemesis.Step{When: at.when, Fault: nemesis.Pause{Client: at.client}, For: nemesis.TTLs(gap)}})
-	p.scenario.Workload.Hold = nemesis.TTLs(math.Ceil((float64(at.t)/float64(ttl)+gap/3)*1000) / 1000)
+	p.scenario.Workload.Hold = nemesis.TTLs(inTTLs(at.t, ttl, gap/3))
 	p.scenario.Workload.Think = p.scenario.Workload.AcquireTimeout
 	p.scenario.Clients = 2 // a third would take the lock, and wake the waiter again
 	p.endAfter(p.faults[0], ttl)
 	p.scenario.Final.Wait = nemesis.TTLs(impatience)
 	return p
+}
+
+// inTTLs is a moment, so many TTLs later, as a number that a scenario's file can have.
+func inTTLs(t int64, ttl time.Duration, later float64) float64 {
+	return math.Ceil((float64(t)/float64(ttl)+later)*1000) / 1000
 }
 
 func stage(base *scenarios.Scenario, b fault) plan {

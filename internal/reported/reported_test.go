@@ -20,8 +20,6 @@ import (
 )
 
 const (
-	// mostWrong verdicts are allowed: as many as the judge gets wrong today.
-	mostWrong = 1
 	// caseVariable names the lock that a child process plays.
 	caseVariable = "HOLDFAST_CASE"
 	// tableVariable is a file for the table, and outputs of wrong verdicts go beside it.
@@ -31,11 +29,12 @@ const (
 // TestCase plays the lock that the environment names, as its user would.
 func TestCase(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	i := slices.IndexFunc(All, func(c Case) bool { return c.Name == name })
+	all := slices.Concat(All, uses)
+	i := slices.IndexFunc(all, func(c Case) bool { return c.Name == name })
 	if i < 0 {
 		t.Skipf("%s=%q names no lock", caseVariable, name)
 	}
-	holdfast.TestWith(t, All[i].Config)
+	holdfast.TestWith(t, all[i].Config)
 }
 
 // TestReported plays every lock in a process of its own, since a faulty one fails
@@ -65,8 +64,8 @@ func TestReported(t *testing.T) {
 	fmt.Fprintf(&table, "%d locks: %d right, %d missed, %d accused wrongly, %d with the cause not named\n",
 		len(All), count[right], count[missed], count[accused], count[unnamed])
 	t.Log("\n" + table.String())
-	if wrong := len(All) - count[right]; wrong > mostWrong {
-		t.Errorf("%d wrong verdicts, and %d are allowed", wrong, mostWrong)
+	if wrong := len(All) - count[right]; wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
 	}
 	if path != "" {
 		if err := os.WriteFile(path, []byte(table.String()), 0o644); err != nil {
@@ -120,7 +119,7 @@ func TestOtherDesigns(t *testing.T) {
 func played(t *testing.T, c Case, flags ...string) (found []string, output []byte) {
 	t.Helper()
 	dir := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.run=^TestCase$", "-test.v", "-test.artifacts", "-test.outputdir="+dir)...)
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append([]string{"-test.run=^TestCase$", "-test.v", "-test.artifacts", "-test.outputdir=" + dir}, flags...)...)
 	cmd.Env = append(os.Environ(), caseVariable+"="+c.Name)
 	output, err := cmd.CombinedOutput()
 	var failed *exec.ExitError

@@ -1,0 +1,94 @@
+package explore
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+// uses are plans in which a lock is used in a way that it offers, and that the base run has no
+// time for. Most need no fault: what one call does gets in the way of another's renewals.
+func uses(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
+	if lock.Kind == impl.KindSemaphore {
+		out = append(out, deadAmongHolders(base, lock.Permits))
+	}
+	if !slices.Contains(lock.Abilities, impl.AbilityRenews) {
+		return out
+	}
+	// An acquire that does not heed its context waits for as long as the holder works.
+	out = append(out, used(base, "a short deadline in long work", func(w *scenarios.Workload) {
+		w.Hold, w.AcquireTimeout = nemesis.TTLs(2.5), nemesis.TTLs(hurry)
+	}))
+	if !lock.OneCall && !lock.Quorum {
+		// The waiter may have the only connection, or end the renewer when it is refused.
+		out = append(out, used(base, "a second thread in long work", func(w *scenarios.Workload) {
+			w.Hold, w.Threads = nemesis.TTLs(1.5), 2
+		}))
+	}
+	if lock.Promises.Reentrant == "yes" {
+		// The inner release may end the renewer of the outer hold.
+		out = append(out, used(base, "a re-entry in long work", func(w *scenarios.Workload) {
+			w.Hold, w.Depth = nemesis.TTLs(1.2), 2
+		}))
+	}
+	return out
+}
+
+// releasesBeside let a second thread take the lock through the same object while the release of
+// the first is not over. What the object keeps, a token or a renewer, is the second's by then:
+//
+//	0.45    the first thread's release has deleted the key; its reply is slow
+//	0.455   the second is granted the lock
+//	0.48    the first hears of it, and tidies up; or it gives up waiting, and sends it again
+func releasesBeside(base *scenarios.Scenario, lock impl.Spec, h *history.History, points []point) (out []plan) {
+	if lock.OneCall || lock.Quorum || lock.Kind != impl.KindMutex {
+		return nil
+	}
+	client := cluster.ClientName(1)
+	end := slices.IndexFunc(h.Events, func(e history.Event) bool {
+		return e.Op != nil && e.Op.Client == client && e.Op.F == history.Release && e.Op.Type != history.Invoke
+	})
+	var last point
+	for _, p := range points {
+		if p.at < end && p.client == client && p.calling && p.fires {
+			last = p
+		}
+	}
+	if last.cmd == "" {
+		return nil
+	}
+	for _, by := range []float64{gap, slows[0]} {
+		b := struck(last, slowReply, cluster.DelayReply, by)
+		b.whom = " (beside a second thread)"
+		p := stage(base, b)
+		w := &p.scenario.Workload
+		p.scenario.Clients, w.Threads, w.Stagger = 1, 3, nemesis.TTLs(inTTLs(last.t, h.Header.TTL, gap/6))
+		if slices.Contains(lock.Abilities, impl.AbilityRenews) {
+			w.Windows = []scenarios.Window{{From: w.Stagger, To: nemesis.TTLs(1), Hold: nemesis.TTLs(1.5)}}
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+// used is the base run with other work, and nothing broken.
+func used(base *scenarios.Scenario, how string, change func(*scenarios.Workload)) plan {
+	p := stage(base, fault{kind: how})
+	p.scenario.Nemesis, p.scenario.About = nil, "A short run with nothing broken: "+how+"."
+	p.scenario.Workload.Extend = nemesis.Span{}
+	change(&p.scenario.Workload)
+	return p
+}
+
+// deadAmongHolders lets a holder of a permit die, and more clients than there are permits go on
+// for longer than its lease and the bound of liveness. They keep a key alive that all share.
+func deadAmongHolders(base *scenarios.Scenario, permits int) plan {
+	p := stage(base, fault{kind: "a holder's crash among busy clients", step: firstHolderDies})
+	p.scenario.Clients, p.scenario.Length = permits+2, nemesis.TTLs(4)
+	p.scenario.Workload.Hold = nemesis.TTLs(0.6)
+	return p
+}
