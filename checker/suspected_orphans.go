@@ -171,13 +171,28 @@ func (o *leftovers) place(p facts.Place) {
 		case s.Owner == unbound:
 		default:
 			l = &life{token: s.Owner, client: s.Client, touches: []int{i}, Interval: Interval{From: s.T}}
-			if l.client == "" || s.Before == s.Owner {
+			if l.client == "" || s.Before == s.Owner || o.handsOver(s) {
 				l.client = facts.OwnerOf(s.Owner)
 			}
 			l.inherited = s.Succeeds()
 		}
 	}
 	flush(f.End, false)
+}
+
+// handsOver says whether a release put the token of another client in the place of its own, who
+// was asking then, had died asking, or had a request held up that may have put it in the line
+// after it left. That one answers for the key.
+func (o *leftovers) handsOver(s *facts.Touch) bool {
+	heir := facts.OwnerOf(s.Owner)
+	if heir == s.Client || facts.OwnerOf(s.Before) != s.Client {
+		return false
+	}
+	all := o.spans[heir]
+	n := sort.Search(len(all), func(i int) bool { return all[i].From > s.T })
+	return slices.ContainsFunc(all[max(0, n-facts.MostThreads):n], func(t tenure) bool {
+		return t.a.Done >= s.T || t.a.Pending() || o.facts.HeldUpIn(heir, s.Node, t.From, t.To)
+	})
 }
 
 // demoted is when a node ceased to be the primary, after a moment, or that

@@ -23,7 +23,15 @@ func TestOrphans(t *testing.T) {
 	}
 	struck := hit(0, 1, history.Start, "strike", "c1->n1")
 	struck.Nemesis.What = "the reply of SET 1 from c1 to n1 comes 0.1 TTL late"
+	handedOver := func(waiter ...any) *history.History {
+		return story(join(taken(1, "c1", 1, "c1#1"), invoke(1.5, "c2", acquire, 2), join(waiter...),
+			invoke(3, "c1", release, 1), server(3.05, "n1", "c1", "EVAL", "c2#1", 10), ok(3.1, "c1", release, 1), gone(13.051, "n1", "", history.Expired))...)
+	}
 	try(t, checks.Orphans, []trial{
+		{name: "handed to a waiter that has died", want: Pass, history: handedOver(note(2, "c2", history.Crash, 0))},
+		{name: "handed to one whose request was held up", want: Pass,
+			history: handedOver(hit(1.6, 1, history.Start, "delay", "c2->n1"), fail(2, "c2", acquire, 2), hit(2.5, 1, history.Stop, "delay", "c2->n1"))},
+		{name: "handed to one that has left", want: Violation, kind: Orphan, ops: []int{0, 2, 5, 7, 6}, history: handedOver(fail(2, "c2", acquire, 2))},
 		{name: "acquired and released", want: Pass, history: story(join(taken(1, "c1", 1, "c1#1"), given(5, "c1", 1), taken(7, "c1", 2, "c1#1"), given(8, "c1", 2), final(20))...)},
 		{name: "deleted by the next attempt, in time", want: Pass, history: story(left(gone(3, "n1", "c1", "EVALSHA"), final(20))...)},
 		{name: "left by a failed acquire", want: Violation, kind: Orphan, ops: []int{0, 2, 1}, summary: []string{"c1's key on n1 was there for 9.00s (0.90 TTL) more", "after its acquire had failed at 2.00s"},
