@@ -173,7 +173,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	if len(sent) < mostAsking {
 		return Found{}, false
 	}
-	most := len(l.busiest(l.sentSince(a.Invoked, sent)))
+	most := len(l.busiest(l.sentSince(a.Invoked, sent, "delay"))) // a slow link brings them as fast as they were sent
 	took := float64(a.Done-a.Invoked) / 1e9
 	if most < mostAsking || float64(most) < mostAsking*took {
 		return Found{}, false
@@ -197,13 +197,13 @@ func (l *costs) busiest(sent []int) (most []int) {
 }
 
 // sentSince leaves out the commands that may be older than a moment: what a fault has held up
-// arrives all at once.
-func (l *costs) sentSince(t int64, arrived []int) []int {
+// arrives all at once. Some kinds of fault may be left out of account.
+func (l *costs) sentSince(t int64, arrived []int, but ...string) []int {
 	f := l.facts
 	return slices.DeleteFunc(slices.Clone(arrived), func(i int) bool {
 		s := &f.Keys.Touches[i]
 		return slices.ContainsFunc(f.Faults, func(x Fault) bool {
-			queues := x.Fault != "error-reply" && x.Fault != "pause" && x.Hits(s.Client, s.Node)
+			queues := x.Fault != "error-reply" && x.Fault != "pause" && !slices.Contains(but, x.Fault) && x.Hits(s.Client, s.Node)
 			return queues && x.Start <= t && x.Ends() >= s.T-facts.LongestWay*int64(f.History.Header.TTL)
 		})
 	})

@@ -74,6 +74,8 @@ func TestLoad(t *testing.T) {
 			history: story(join(hit(0, 1, history.Start, "partition", "c1->n1"), hit(0.5, 1, history.Stop, "partition", "c1->n1"), storm, note(3, "c1", history.Worked, 1))...)},
 		{name: "and during an acquire", want: Pass,
 			history: story(join(hit(0, 1, history.Start, "partition", "c2->n1"), hit(0.5, 1, history.Stop, "partition", "c2->n1"), waits(600, 0.001))...)},
+		{name: "a slow link makes no waiter faster", want: Violation, kind: Storm, ops: []int{5, 606},
+			history: story(join(hit(0, 1, history.Start, "delay", "c2->n1"), hit(0.5, 1, history.Stop, "delay", "c2->n1"), waits(600, 0.001))...)},
 		{name: "errors hold nothing up", want: Violation, kind: Storm, ops: []int{5, 606},
 			history: story(join(hit(0, 1, history.Start, "error-reply", "n1"), hit(0.5, 1, history.Stop, "error-reply", "n1"), waits(600, 0.001))...)},
 		{name: "no commands", want: Unknown, reason: "no command of a client", history: story(join(gone(1, "n1", "", history.Expired), invoke(1, "c1", history.Acquire, 1), server(2, "n1", "", history.Left, "c1#1", 3), named(gone(2, "n1", "c1", "GET"), "fence:a"))...)},
