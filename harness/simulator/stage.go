@@ -51,6 +51,7 @@ type stage struct {
 	running  atomic.Int32
 	programs int64                 // locks that are programs of their own
 	lost     atomic.Pointer[error] // why one of them cannot go on
+	resumes  deferred
 }
 
 // playInside is the whole run, called in its bubble.
