@@ -48,7 +48,7 @@ func ownership(f evidence) Result {
 	changes := 0
 	for i := range f.Keys.Touches {
 		s := &f.Keys.Touches[i]
-		if s.Client == "" || !s.Change() || !s.Sure || facts.IsError(s.Reply) || slices.Contains(facts.Reading, s.Cmd) || !f.Keys.Judged(s.Place) {
+		if s.Client == "" || s.Before == "" && s.Owner == "" || !s.Change() || !s.Sure || facts.IsError(s.Reply) || slices.Contains(facts.Reading, s.Cmd) || !f.Keys.Judged(s.Place) {
 			continue
 		}
 		changes++
