@@ -48,6 +48,9 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 	if v.Kind == checker.NeverThere && !slices.ContainsFunc(b.h.Events, asks) {
 		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "No client sent a command to any server: clients on different machines would all hold the lock."}
 	}
+	if unheard, ok := b.keptFromNotice(v); ok {
+		return b.came(checks.LossNotice, unheard)
+	}
 	at, holders := b.moment(v), b.holders(v)
 	knew := check == checks.LossNotice && b.knew(v, holders)
 	if knew {
@@ -59,6 +62,24 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 		}
 	}
 	return nil
+}
+
+// keptFromNotice finds the loss of which a holder heard nothing because its renewal lengthened
+// the next holder's key, and was told yes.
+func (b *bench) keptFromNotice(v checker.Found) (checker.Found, bool) {
+	sent := command(b.h, v)
+	if v.Kind != checker.ForeignExtend || sent < 0 {
+		return v, false
+	}
+	for _, r := range checker.Judge(b.h) {
+		for _, w := range r.Violations {
+			if r.Name == checks.LossNotice && len(w.Ops) == 3 && w.Ops[1] < sent && sent < w.Ops[2] &&
+				b.h.Events[w.Ops[0]].Op.Client == b.h.Events[sent].Server.Client {
+				return w, true
+			}
+		}
+	}
+	return v, false
 }
 
 // sameAnswer says whether callers themselves know what the keys on a server suggest: that

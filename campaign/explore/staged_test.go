@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/impl"
+	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
 	"github.com/holdfast-io/holdfast/impl/reference"
 )
 
@@ -114,4 +115,34 @@ func (l unfenced) Acquire(ctx context.Context) (impl.Lease, error) {
 		impl.Lease
 		impl.Validity
 	}{lease, lease.(impl.Validity)}, nil
+}
+
+// TestARenewalOfAnothersKeyIsTheCause of a loss that its holder does not hear of.
+func TestARenewalOfAnothersKeyIsTheCause(t *testing.T) {
+	inVain := func(p plan) bool { return p.staged && p.faults[0].kind == deletedKeys && p.faults[0].whom == "" }
+	lock := impl.Spec{Name: "bare", Abilities: []string{impl.AbilityLost, impl.AbilityRenews}, New: func(env impl.Env) (impl.Lock, error) {
+		l, err := mistaken.New(env, mistaken.Mistakes{ExtendByBarePExpire: true})
+		return noticeOnly{unfenced{l}}, err
+	}}
+	if got := shown(t, runs.Of(lock), lock.Name, inVain); !slices.Equal(got, []string{"foreign-extend"}) {
+		t.Errorf("accused of %v", got)
+	}
+}
+
+// noticeOnly waits for its turn, and its leases tell no end beforehand.
+type noticeOnly struct{ unfenced }
+
+func (l noticeOnly) Acquire(ctx context.Context) (impl.Lease, error) {
+	lease, err := l.Lock.Acquire(ctx)
+	for err != nil && ctx.Err() == nil {
+		time.Sleep(100 * time.Millisecond)
+		lease, err = l.Lock.Acquire(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		impl.Lease
+		impl.LossNotifier
+	}{lease, lease.(impl.LossNotifier)}, nil
 }

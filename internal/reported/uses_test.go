@@ -2,6 +2,7 @@ package reported
 
 import (
 	"context"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -35,6 +36,8 @@ var uses = []Case{
 	{Name: "calls that are joined", Config: leased(joined), Want: `exclusion: broken`},
 }
 
+var headline = regexp.MustCompile(`VIOLATION .*`)
+
 // TestUses plays the search, and the scenario whose threads ask at once.
 func TestUses(t *testing.T) {
 	race.Never(t, "a thousand runs")
@@ -43,6 +46,9 @@ func TestUses(t *testing.T) {
 			found, output := played(t, c, "-test.short", "-test.run=^TestCase$/^(search|threads-at-once)$")
 			if verdict := judged(c, found); verdict != right {
 				t.Errorf("%s: %s\n%s", verdict, strings.Join(found, ", "), output)
+			}
+			if first := headline.Find(output); !regexp.MustCompile(c.Want).Match(first) {
+				t.Errorf("%q is told first", first)
 			}
 		})
 	}
