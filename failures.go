@@ -1,10 +1,12 @@
 package holdfast
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -167,6 +169,11 @@ func (f *failures) known(c reports.Cause) *failure {
 	return nil
 }
 
+// has says whether a mistake of that name was told.
+func (f *failures) has(name string) bool {
+	return slices.ContainsFunc(f.told, func(x *failure) bool { return x.name == name })
+}
+
 // close counts what was not told again, and writes the baseline where that is wanted.
 func (f *failures) close(t *testing.T) {
 	t.Helper()
@@ -183,7 +190,7 @@ func (f *failures) close(t *testing.T) {
 	for _, x := range f.found {
 		file.Add(x)
 	}
-	if err := file.Write(f.path); err != nil {
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(f.path), 0o755), file.Write(f.path)); err != nil {
 		t.Errorf("holdfast: %v", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
@@ -92,6 +93,9 @@ func TestWith(t *testing.T, c Config) {
 	}
 	if c.Suite != "" {
 		c.search(t, entry, seeds[0], told)
+	}
+	if told.has(checks.Exclusion+": "+checker.Overrun) && slices.Contains(entry.Abilities, impl.AbilityLost) && !slices.Contains(entry.Abilities, impl.AbilityRenews) {
+		t.Log("holdfast: this lock was never seen to renew a lease. If it should, say Renews: true in the Config of TestWith")
 	}
 }
 

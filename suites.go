@@ -20,6 +20,9 @@ var suites = map[string][]string{
 // fitting adds to a suite what the lock promises beyond a mutex, and gives its
 // scenarios the workload of the lock's kind.
 func fitting(all []*scenarios.Scenario, e impl.Spec) ([]*scenarios.Scenario, error) {
+	if e.Permits >= scenarios.MaxClients {
+		return nil, fmt.Errorf("the semaphore has %d permits, and it takes more clients than that to fill it: build it with at most %d for the test, best with 2", e.Permits, scenarios.MaxClients-1)
+	}
 	all = slices.DeleteFunc(all, func(s *scenarios.Scenario) bool { return scenarios.Beyond(s.Name, e) })
 	for _, s := range all {
 		s.Suit(e)

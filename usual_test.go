@@ -20,6 +20,7 @@ import (
 	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
 	"github.com/holdfast-io/holdfast/impl/reentrant"
 	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/impl/semaphore"
 	"github.com/holdfast-io/holdfast/impl/unruly"
 	"github.com/holdfast-io/holdfast/internal/race"
 )
@@ -119,6 +120,23 @@ var usuals = []usual{
 			Test(t, SuiteLease, func(env Env) (Lock, error) { return mistaken.New(env, mistaken.Mistakes{RefusalIsAnError: true}) })
 		},
 		passes: true,
+	},
+	{
+		name: "a loss notice, and no renewal",
+		test: func(t *testing.T) {
+			TestWith(t, Config{Scenarios: []string{"slow-work"}, New: func(env Env) (Lock, error) {
+				lock, err := basic.New(env)
+				return neverTelling{lock}, err
+			}})
+		},
+		says: []string{"exclusion: overrun", "say Renews: true"},
+	},
+	{
+		name: "a hundred permits",
+		test: func(t *testing.T) {
+			Test(t, SuiteLease, func(env Env) (Lock, error) { return semaphore.NewWithSettings(env, semaphore.Settings{Permits: 100}) })
+		},
+		says: []string{"100 permits", "at most 29"}, never: []string{"RUN FAILED"},
 	},
 	{
 		name: "nil for no",
@@ -314,6 +332,14 @@ type telling struct{ Lock }
 func (b telling) Acquire(ctx context.Context) (Lease, error) {
 	lease, err := b.Lock.Acquire(ctx)
 	return tellingLease{lease, ctx}, err
+}
+
+// neverTelling has leases whose notice never comes.
+type neverTelling struct{ Lock }
+
+func (b neverTelling) Acquire(ctx context.Context) (Lease, error) {
+	lease, err := b.Lock.Acquire(ctx)
+	return tellingLease{lease, context.Background()}, err
 }
 
 type tellingLease struct {

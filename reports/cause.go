@@ -35,7 +35,7 @@ func Causes(r Run) []Cause {
 	}
 	if len(all) == 0 && r.Error == "" && len(r.Leaks) > 0 {
 		all = append(all, Cause{Check: leakCheck, Kind: leakKind, Found: checker.Found{Kind: leakKind,
-			Summary: "something of the lock still runs, although every lease was given back and every client has closed its lock."}})
+			Summary: "something of the lock still runs, although every lease was given back and every lock that has a Close method was closed."}})
 	}
 	return all
 }

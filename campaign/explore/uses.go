@@ -88,7 +88,7 @@ func used(base *scenarios.Scenario, how string, change func(*scenarios.Workload)
 // for longer than its lease and the bound of liveness. They keep a key alive that all share.
 func deadAmongHolders(base *scenarios.Scenario, permits int) plan {
 	p := stage(base, fault{kind: "a holder's crash among busy clients", step: firstHolderDies})
-	p.scenario.Clients, p.scenario.Length = permits+2, nemesis.TTLs(4)
+	p.scenario.Clients, p.scenario.Length = min(permits+2, scenarios.MaxClients), nemesis.TTLs(4)
 	p.scenario.Workload.Hold = nemesis.TTLs(0.6)
 	return p
 }
