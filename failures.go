@@ -49,9 +49,9 @@ type failure struct {
 	// what to do about it.
 	line, name, advice string
 	// harm is that two held the lock, where that was told with it.
-	harm string
-	scenario           string
-	also               []string
+	harm     string
+	scenario string
+	also     []string
 }
 
 // failures begins with what the configuration's baseline accepts.

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/impl/rwlock"
 	"github.com/holdfast-io/holdfast/impl/semaphore"
+	"github.com/holdfast-io/holdfast/impl/thirdparty/redislock"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
@@ -68,6 +69,7 @@ func TestAbilitiesAreFound(t *testing.T) {
 		{name: "basic", config: Config{New: basic.New}},
 		{name: "reference", config: Config{New: reference.New}, abilities: []string{catalogue.AbilityFence, catalogue.AbilityExtend, catalogue.AbilityUntil, catalogue.AbilityLost, impl.AbilityRenews}},
 		{name: "redsync", config: Config{New: redsync.New, Quorum: true}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityUntil}},
+		{name: "redislock", config: Config{New: redislock.New}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityExtendFor}},
 		{name: "rwlock", config: Config{New: rwlock.New}, kind: catalogue.RW},
 		{name: "semaphore", config: Config{New: semaphore.New}, kind: catalogue.Semaphore, permits: semaphore.DefaultPermits},
 	} {
