@@ -29,9 +29,9 @@ func liveness(f evidence) Result {
 	if r.Verdict, r.Reason = Unknown, f.hungAdapter(); r.Reason == "" {
 		r.Verdict, r.Reason = f.finalPhase(&r)
 		r.Violations = append(r.Violations, f.inVain(r.Violations)...)
-	}
-	if len(r.Violations) == 0 {
-		r.Violations = f.lostPermits()
+		if len(r.Violations) == 0 {
+			r.Violations = f.lostPermits()
+		}
 	}
 	r.Violations = append(f.deadlocks(), r.Violations...)
 	if len(r.Violations) > 0 {

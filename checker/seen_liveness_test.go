@@ -41,6 +41,8 @@ func TestLiveness(t *testing.T) {
 			summary: []string{"nobody held the lock and c1 asked for it from 21.00s on", "not granted for 5.10s (0.51 TTL) (bound 5.00s)"},
 			history: story(join(fault(1, 1, history.Start, "1.5 TTL"), fault(18, 1, history.Stop, ""), final(20), invoke(21, "c1", acquire, 1), ok(26.1, "c1", acquire, 1))...)},
 		{name: "an adapter hangs", want: Unknown, reason: "the adapter of c1 hangs", history: story(server(1, "n1", "c1", "GET", "", 0), final(20), invoke(21, "c1", acquire, 1), unanswered)},
+		{name: "and has lost no permit of a semaphore", want: Unknown, reason: "the adapter of c1 hangs",
+			history: with(story(server(1, "n1", "c1", "GET", "", 0), final(20), invoke(21, "c1", acquire, 1), unanswered), permits(2))},
 		{name: "its lock hangs", want: Violation, kind: NoGrant, ops: []int{1},
 			history: followed(story(final(20), invoke(21, "c1", acquire, 1), server(21.1, "n1", "c1", "GET", "", 0), unanswered))},
 		{name: "it comes back", want: Pass, history: followed(story(join(invoke(21, "c1", acquire, 1), unanswered, final(33), again)...))},
