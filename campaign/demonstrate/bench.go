@@ -33,6 +33,8 @@ type bench struct {
 	// experiment shows them.
 	harm []harm
 	seen map[string]bool
+	// unnoticed are the losses that holders are suspected to have heard of late, or never.
+	unnoticed []checker.Found
 	// played has what each experiment showed, by its key; nil for nothing.
 	played map[string]*checker.Shown
 	// lossy: a node lost data, or a lease to a clock. Then anybody may be let in beside a

@@ -50,6 +50,9 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 		}
 		if b == nil {
 			b = newBench(ctx, kit, s, lock, j, h)
+			if n := slices.IndexFunc(run.Checks, func(c checker.Result) bool { return c.Name == checks.LossNotice }); n >= 0 {
+				b.unnoticed = run.Checks[n].Violations
+			}
 		}
 		run.Checks[i] = b.settle(r)
 	}

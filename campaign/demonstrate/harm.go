@@ -49,7 +49,9 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "No client sent a command to any server: clients on different machines would all hold the lock."}
 	}
 	if unheard, ok := b.keptFromNotice(v); ok {
-		return b.came(checks.LossNotice, unheard)
+		if shown := b.came(checks.LossNotice, unheard); shown != nil {
+			return shown
+		}
 	}
 	at, holders := b.moment(v), b.holders(v)
 	knew := check == checks.LossNotice && b.knew(v, holders)
@@ -71,12 +73,9 @@ func (b *bench) keptFromNotice(v checker.Found) (checker.Found, bool) {
 	if v.Kind != checker.ForeignExtend || sent < 0 {
 		return v, false
 	}
-	for _, r := range checker.Judge(b.h) {
-		for _, w := range r.Violations {
-			if r.Name == checks.LossNotice && len(w.Ops) == 3 && w.Ops[1] < sent && sent < w.Ops[2] &&
-				b.h.Events[w.Ops[0]].Op.Client == b.h.Events[sent].Server.Client {
-				return w, true
-			}
+	for _, w := range b.unnoticed {
+		if len(w.Ops) == 3 && w.Ops[1] < sent && sent < w.Ops[2] && b.h.Events[w.Ops[0]].Op.Client == b.h.Events[sent].Server.Client {
+			return w, true
 		}
 	}
 	return v, false
