@@ -27,9 +27,6 @@ coverage: {acquires-during: 1}
 
 // TestAMutexOverANetworkCall is no hang of the lock.
 func TestAMutexOverANetworkCall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a standstill takes 3 s to see")
-	}
 	r := Run(t.Context(), Config{Scenario: parsed(t, lostTwice), Lock: entry(t, "pubsub"), Seed: 1})
 	if !strings.Contains(r.Skipped, "a goroutine waits for a mutex") {
 		t.Errorf("it ended with %v, skipped %q", r.Err, r.Skipped)

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -139,27 +141,56 @@ var standard = strings.Fields(`archive bufio bytes cmp compress container contex
 	errors expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect
 	regexp runtime slices sort strconv strings structs sync syscall testing text time unicode unique unsafe vendor weak`)
 
-// waiting begins the states in which a goroutine of a bubble lets virtual time
+// Waiting ends the states in which a goroutine of a bubble lets virtual time
 // go on.
-const waiting = "(durable)"
+const Waiting = "(durable)"
 
 // Stacks are those of all goroutines.
 func Stacks() string {
-	dump := make([]byte, 1<<20)
-	return string(dump[:runtime.Stack(dump, true)])
+	for size := 1 << 20; ; size *= 4 {
+		dump := make([]byte, size)
+		if n := runtime.Stack(dump, true); n < size {
+			return string(dump[:n])
+		}
+	}
 }
 
-// Stuck gives the stacks of the lock's goroutines that keep virtual time
-// from going on or, with all, of every one that is in the lock's code.
-func Stuck(all bool) string {
-	var out []string
-	for _, g := range strings.Split(Stacks(), "\n\n") {
-		head, _, _ := strings.Cut(g, "\n")
-		if !strings.Contains(head, "synctest bubble") || !all && strings.Contains(head, waiting) {
+// bubbleOf finds the number of a goroutine's bubble in the first line of its stack.
+var bubbleOf = regexp.MustCompile(`^.*synctest bubble (\d+)`)
+
+// OfLastRun are the stacks of the youngest bubble. What stood still in an earlier run is
+// still there, and has no part in this one.
+func OfLastRun(dump string) string {
+	var own []string
+	last := 0
+	for g := range strings.SplitSeq(dump, "\n\n") {
+		m := bubbleOf.FindStringSubmatch(g)
+		if m == nil {
 			continue
 		}
-		inLock := strings.Contains(g, LockDir) || slices.ContainsFunc(doors, func(d string) bool { return strings.Contains(g, d) })
-		if Lock(g) && inLock {
+		n, _ := strconv.Atoi(m[1]) // digits
+		if n > last {
+			last, own = n, nil
+		}
+		if n == last {
+			own = append(own, g)
+		}
+	}
+	return strings.Join(own, "\n\n")
+}
+
+// Called says whether a goroutine is in a call of the harness to a lock.
+func Called(stack string) bool {
+	return slices.ContainsFunc(doors, func(d string) bool { return strings.Contains(stack, d) })
+}
+
+// Stuck gives those of a run's stacks that are the lock's and keep virtual time
+// from going on or, with all, every one that is in the lock's code.
+func Stuck(dump string, all bool) string {
+	var out []string
+	for g := range strings.SplitSeq(dump, "\n\n") {
+		head, _, _ := strings.Cut(g, "\n")
+		if (all || !strings.Contains(head, Waiting)) && Lock(g) && (strings.Contains(g, LockDir) || Called(g)) {
 			out = append(out, g)
 		}
 	}

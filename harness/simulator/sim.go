@@ -14,7 +14,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
-	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/globalrand"
 	"github.com/holdfast-io/holdfast/resource/value"
@@ -144,18 +143,8 @@ func inBubble(ctx context.Context, c play.Config, store play.Store) *play.Result
 			if most := int64(c.MostEvents); v.events.Load() > most+most/4 {
 				return v.saved(c.TooMany()) // its clients do not stop
 			}
-			if !v.still() {
-				continue
-			}
-			stacks := blame.Stacks()
-			if heldUp(stacks) {
-				return &play.Result{Skipped: heldUpReason}
-			}
-			if err := blame.WaitsOutside(stacks); err != nil {
-				return v.saved(err)
-			}
-			if stack := blame.Stuck(false); stack != "" {
-				return v.saved(fmt.Errorf("%w: its code let no virtual time go on for %v\n%s", blame.ErrLockHangs, standstill*beat, stack))
+			if r := v.stopped(c); r != nil {
+				return r
 			}
 		}
 	}

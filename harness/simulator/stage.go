@@ -232,7 +232,7 @@ func (s *stage) Close() error {
 	if limit := max(farewell, s.run.TTL); !s.clientsEnd(limit) {
 		// Its connections are closed and its contexts have ended.
 		return fmt.Errorf("%w: a call to it had not returned %v after everything was closed\n%s",
-			blame.ErrLockHangs, limit, blame.Stuck(true))
+			blame.ErrLockHangs, limit, blame.Stuck(blame.OfLastRun(blame.Stacks()), true))
 	}
 	for _, l := range s.locks {
 		if c, ok := l.(io.Closer); ok {

@@ -1,9 +1,12 @@
 package simulator
 
 import (
+	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 )
@@ -13,9 +16,12 @@ import (
 // added; looks are counted and not time, so that a machine that was stopped
 // itself blames nobody.
 const (
-	beat       = 250 * time.Millisecond
-	standstill = 12
+	beat       = 25 * time.Millisecond
+	standstill = 120
 )
+
+// soon are the looks at which a run ends already if it is held up and at rest, see [heldUp].
+var soon = []int{2, 10, 40}
 
 // vitals are what is seen of a run from outside its bubble.
 type vitals struct {
@@ -30,14 +36,32 @@ type vitals struct {
 	count    int
 }
 
-// still says that the run has not moved for too long.
-func (v *vitals) still() bool {
+// stopped is the result of a run that has not moved for too long; nil for any other.
+func (v *vitals) stopped(c play.Config) *play.Result {
 	if now := v.beats.Load(); now != v.last {
 		v.last, v.count = now, 0
-		return false
+		return nil
 	}
 	v.count++
-	return v.count >= standstill
+	long := v.count >= standstill
+	if long && v.count%10 != 0 || !long && !slices.Contains(soon, v.count) { // a look at all stacks stops the world
+		return nil
+	}
+	all := blame.Stacks()
+	own := blame.OfLastRun(all)
+	if why := heldUp(own, c.Scenario.Workload.Wide() > 1); why != "" && (long || atRest(all, own)) {
+		return &play.Result{Skipped: why}
+	}
+	if !long {
+		return nil
+	}
+	if err := blame.WaitsOutside(own); err != nil {
+		return v.saved(err)
+	}
+	if stack := blame.Stuck(own, false); stack != "" {
+		return v.saved(fmt.Errorf("%w: its code let no virtual time go on for %v\n%s", blame.ErrLockHangs, standstill*beat, stack))
+	}
+	return nil
 }
 
 // saved keeps the history of a run that broke.
