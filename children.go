@@ -58,6 +58,8 @@ type crew struct {
 
 	// here plays the runs of this process.
 	here runs.Kit
+	// habits are the suspicions that the trial raised, and that harmed nobody.
+	habits string
 	// idle is why no child serves, so that this process plays the runs.
 	idle atomic.Pointer[error]
 

@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/reports"
@@ -65,6 +68,9 @@ func (c Config) look(e impl.Spec, log func(format string, args ...any)) (impl.Sp
 	if f.Tied || reports.Stand(run) == reports.Surprise && c.lasts(s, e) {
 		return e, errTied
 	}
+	if c.crew != nil && h != nil && !slices.ContainsFunc(run.Checks, broke) {
+		c.crew.habits = demonstrate.Habits(run, h)
+	}
 	if !c.Renews && c.renews(e) {
 		f.Abilities = append(f.Abilities, impl.AbilityRenews)
 	}
@@ -73,6 +79,10 @@ func (c Config) look(e impl.Spec, log func(format string, args ...any)) (impl.Sp
 	}
 	return f.in(e), nil
 }
+
+// broke says that a check found something in the trial, beside which no experiment shows
+// anything new. Nobody knows yet whether the lock has fences.
+func broke(r checker.Result) bool { return r.Verdict == checker.Violation && r.Name != checks.Fencing }
 
 // renews says whether a lock is seen to renew its leases in work that outlives them.
 func (c Config) renews(e impl.Spec) bool {
@@ -100,7 +110,7 @@ func (c Config) lasts(s *scenarios.Scenario, e impl.Spec) bool {
 func (c Config) try(s *scenarios.Scenario, e impl.Spec, name string) (reports.Run, *history.History, found) {
 	p := &probe{lasting: name == lastingName}
 	e.Name, e.New = name, p.wrap(c.New)
-	run, h := c.crew.play(s, e, c.job(1))
+	run, h := c.crew.play(s, e, c.usual(1))
 	if c.crew.stays() == nil {
 		f, err := readFound(filepath.Join(c.crew.Dir, foundFile))
 		if err != nil && run.Error == "" && conduct(run) == "" {

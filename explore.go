@@ -10,6 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // Explore needs no scenario: it breaks every moment of a few short runs in every
@@ -52,9 +54,6 @@ func ExploreWith(t *testing.T, c Config) {
 	c.explore(t, explore.Exploration{Seed: seeds[0], Params: true}, entry, told, func(explore.Group, reports.Run) bool { return false })
 }
 
-// searchRuns is how many runs the search of [Test] gets.
-const searchRuns = 300
-
 // search breaks the moments of a few short runs, one at a time, as far as its runs go.
 // The scenarios know what usually goes wrong; this finds what is the lock's own.
 func (c Config) search(t *testing.T, entry impl.Spec, seed uint64, told *failures) {
@@ -63,7 +62,7 @@ func (c Config) search(t *testing.T, entry impl.Spec, seed uint64, told *failure
 		runs /= 3
 	}
 	t.Run("search", func(t *testing.T) {
-		c.explore(t, explore.Exploration{Seed: seed, Runs: runs}, entry, told, func(g explore.Group, run reports.Run) bool {
+		c.explore(t, explore.Exploration{Seed: seed, Runs: runs, Events: budgetOf(entry, searchEvents)}, entry, told, func(g explore.Group, run reports.Run) bool {
 			// One vote that stays keeps nobody out, and an owner that is a connection is gone
 			// with it. [Explore] asks for more.
 			return (entry.Quorum || entry.Sessions) && endsByItself(g, run) || toldAtTheEnd(run)
@@ -102,15 +101,21 @@ func (c Config) explore(t *testing.T, e explore.Exploration, entry impl.Spec, to
 	if testing.Verbose() {
 		t.Logf("holdfast: %d moments of a short run, %d runs with one fault each, %d left out", found.Points, found.Played, found.Left)
 	}
-	for _, g := range found.Groups {
-		if g.Excused {
-			continue
-		}
+	groups := slices.DeleteFunc(slices.Clone(found.Groups), func(g explore.Group) bool { return g.Excused })
+	planOf := func(g explore.Group) (*scenarios.Scenario, store.Job) {
+		s, ttl := g.Scenario()
+		j := c.job(e.Seed)
+		j.TTL = cmp.Or(ttl, c.TTL)
+		return s, j
+	}
+	for i, g := range groups {
 		t.Run(strings.ReplaceAll(g.Kind+" after "+g.Cause, " ", "-"), func(t *testing.T) {
-			s, ttl := g.Scenario()
-			shown := c
-			shown.TTL = cmp.Or(ttl, c.TTL)
-			run, h := shown.playOne(t, s, entry, e.Seed)
+			for _, next := range groups[i:min(i+cap(cores), len(groups))] {
+				s, j := planOf(next)
+				c.crew.foresee([]*scenarios.Scenario{s}, entry, []store.Job{j}, 0)
+			}
+			s, j := planOf(g)
+			run, h := c.playOne(t, s, entry, j)
 			if excused(g, run) {
 				return
 			}

@@ -25,9 +25,6 @@ const seedVariable = "HOLDFAST_SEED"
 // processVariable keeps the runs in the process of go test.
 const processVariable = "HOLDFAST_IN_PROCESS"
 
-// defaultSeeds is how many runs each scenario gets.
-const defaultSeeds = 3
-
 // Test plays a built-in suite against a lock, a subtest for each scenario. New
 // is called once for each client of each run, and gets connections that lead
 // into the run's own nodes.
@@ -67,7 +64,7 @@ func TestWith(t *testing.T, c Config) {
 	}
 	var jobs []store.Job
 	for _, seed := range seeds {
-		jobs = append(jobs, c.job(seed))
+		jobs = append(jobs, c.usual(seed))
 	}
 	told, err := c.failures()
 	if err != nil {
@@ -76,19 +73,7 @@ func TestWith(t *testing.T, c Config) {
 	defer told.close(t)
 	for i, s := range all {
 		t.Run(s.Name, func(t *testing.T) {
-			var unproven []string
-			for n, seed := range seeds {
-				c.crew.foresee(all[i:], entry, jobs, n)
-				if why := c.play(t, s, entry, seed, told); why != "" {
-					unproven = append(unproven, why)
-				}
-				if t.Failed() {
-					return
-				}
-			}
-			if len(unproven) == len(seeds) {
-				t.Skip(unproven[0])
-			}
+			c.playSeeds(t, all[i:], entry, jobs, told)
 		})
 	}
 	if c.Suite != "" {
@@ -122,23 +107,50 @@ func (c Config) seeds() ([]uint64, error) {
 	return all, nil
 }
 
-// play plays a scenario with a seed, and reports it. It says why the run proves nothing.
-func (c Config) play(t *testing.T, s *scenarios.Scenario, entry impl.Spec, seed uint64, told *failures) (unproven string) {
-	t.Helper()
-	run, h := c.playOne(t, s, entry, seed)
-	unproven = told.report(t, run, h)
-	if t.Failed() && !c.repeats(s, entry, run) {
-		t.Logf("holdfast: %s", unrepeatable)
+// playSeeds plays the first of the scenarios that are left with one seed after the other, up
+// to the first that fails. Where the number of seeds was left open, a lock whose runs are
+// long gets fewer.
+func (c Config) playSeeds(t *testing.T, left []*scenarios.Scenario, entry impl.Spec, jobs []store.Job, told *failures) {
+	var unproven []string
+	played, events := 0, 0
+	for ; played < len(jobs) && (c.Seeds > 0 || events < budgetOf(entry, scenarioEvents)); played++ {
+		c.crew.foresee(left, entry, jobs, played)
+		run, h := c.playOne(t, left[0], entry, jobs[played])
+		events += run.PlayedEvents
+		if why := told.report(t, run, h); why != "" {
+			unproven = append(unproven, why)
+		}
+		if t.Failed() {
+			if !c.repeats(left[0], entry, jobs[played], run) {
+				t.Logf("holdfast: %s", unrepeatable)
+			}
+			return
+		}
 	}
-	return unproven
+	if played < len(jobs) && testing.Verbose() {
+		t.Logf("holdfast: %d of %d seeds, since they took %d events; Config.Seeds has all played", played, len(jobs), events)
+	}
+	if len(unproven) == played {
+		t.Skip(unproven[0])
+	}
 }
 
-// playOne plays a scenario with a seed. There may be no history.
-func (c Config) playOne(t *testing.T, s *scenarios.Scenario, entry impl.Spec, seed uint64) (reports.Run, *history.History) {
+// playOne plays a scenario once. There may be no history.
+func (c Config) playOne(t *testing.T, s *scenarios.Scenario, entry impl.Spec, j store.Job) (reports.Run, *history.History) {
 	t.Helper()
-	run, h := c.crew.play(s, entry, c.job(seed))
-	run.Repeat = repeatLine(t.Name(), seed)
+	run, h := c.crew.play(s, entry, j)
+	run.Repeat = repeatLine(t.Name(), j.Seed)
 	return run, h
+}
+
+// usual is a run of a suite: what the lock does with nothing broken, and what harmed nobody
+// in the trial, is not tried in every scenario again.
+func (c Config) usual(seed uint64) store.Job {
+	j := c.job(seed)
+	if c.Suite != "" && c.crew != nil {
+		j.Habits = c.crew.habits
+	}
+	return j
 }
 
 // job is a run with a seed.

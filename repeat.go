@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/globalrand"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // patience is how long a run may have taken that is played again to see whether it
@@ -25,11 +26,11 @@ const unrepeatable = "this run does not repeat: with the same seed it came out d
 	"the order of a map, or a select of which several cases are ready"
 
 // repeats plays a run that failed once more, and says whether it came out the same.
-func (c Config) repeats(s *scenarios.Scenario, entry impl.Spec, run reports.Run) bool {
+func (c Config) repeats(s *scenarios.Scenario, entry impl.Spec, j store.Job, run reports.Run) bool {
 	if run.HistorySHA256 == "" || run.WallSeconds > patience.Seconds() {
 		return true
 	}
-	again, _ := c.crew.play(s, entry, c.job(run.Seed))
+	again, _ := c.crew.play(s, entry, j)
 	return again.HistorySHA256 == run.HistorySHA256
 }
 

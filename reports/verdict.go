@@ -46,6 +46,9 @@ type Run struct {
 	// Report is the path of the HTML report, if one was written.
 	Report string `json:"report,omitempty"`
 	Ops    int    `json:"ops"`
+	// PlayedEvents is what the verdict cost, on whichever machine: the events of the run, and
+	// of those that were played to try its suspicions and to name its lines.
+	PlayedEvents int `json:"played_events,omitempty"`
 
 	VirtualSeconds float64          `json:"virtual_seconds"`
 	WallSeconds    float64          `json:"wall_seconds"`

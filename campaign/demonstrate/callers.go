@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -39,7 +38,7 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 		return nil, err
 	}
 	cfg.Callers = true
-	r := play.Play(ctx, cfg)
+	r := kit.Run(ctx, cfg)
 	if r.Callers == nil {
 		return nil, fmt.Errorf("played again, the run came to no end: %w", cmp.Or(r.Err, errors.New(r.Skipped)))
 	}

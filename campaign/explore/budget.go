@@ -2,6 +2,7 @@ package explore
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 )
@@ -11,6 +12,28 @@ import (
 var first = []string{
 	cutAfter, cutBefore, wakeupMissed, clientPause, "client crash", "cut off from a minority",
 	"node stall", "error replies", deletedKeys, "clock jump forward", "clock jump back",
+}
+
+// sureRuns are played whatever they cost: they have what matters most. Of the others a
+// search plays as many as its events have room for, if they cost what those did.
+const sureRuns = 100
+
+// playWithin plays as many of the plans as the bounds allow, and gives back those that the
+// lock survived.
+func (x *expedition) playWithin(ctx context.Context, all []plan) []plan {
+	if x.Params {
+		all = append(all, x.params()...)
+	}
+	plans, _ := within(all, x.Runs-x.findings.Plans)
+	sure := len(plans)
+	if x.Events > 0 {
+		sure = min(sure, max(0, sureRuns-x.findings.Plans))
+	}
+	clean := x.playAll(ctx, plans[:sure])
+	room := (x.Events - x.events) * x.findings.Played / max(x.events, 1)
+	more := plans[sure:min(sure+max(0, room), len(plans))]
+	x.findings.Left += len(all) - sure - len(more)
+	return slices.DeleteFunc(append(clean, x.playAll(ctx, more)...), func(p plan) bool { return p.odd })
 }
 
 // long is the size from which a fault outlives a lease, in TTLs.

@@ -60,6 +60,8 @@ type Exploration struct {
 	// break each kind of step in the ways that matter most, then come the other
 	// faults, then other moments. Zero is no bound.
 	Runs int
+	// Events bounds such a search by the events of its histories too, see [sureRuns].
+	Events int
 	// Accepted are findings that do not count, as a baseline lists them: see
 	// [Findings.Finding].
 	Accepted []reports.Finding
@@ -190,13 +192,7 @@ func (e Exploration) Run(ctx context.Context) (*Findings, error) {
 	}
 	var clean []plan
 	if e.Runs > 0 {
-		if e.Params {
-			plans = append(plans, e.params()...)
-		}
-		var left int
-		plans, left = within(plans, e.Runs-x.findings.Plans)
-		x.findings.Left += left
-		clean = slices.DeleteFunc(x.playAll(ctx, plans), func(p plan) bool { return p.odd })
+		clean = x.playWithin(ctx, plans)
 	} else {
 		clean = x.playAll(ctx, plans)
 		if e.Params {
@@ -226,6 +222,8 @@ type expedition struct {
 	crew     runs.Crew
 	// tried are the suspicions that the calm base run raised and that harmed nobody.
 	tried string
+	// events are those of all runs so far.
+	events int
 }
 
 // hangs counts the runs in which the lock hung, by cause. Each takes seconds, so
@@ -401,6 +399,7 @@ func (x *expedition) take(p plan, r reports.Run) (clean bool) {
 	}
 	f := x.findings
 	f.Played++
+	x.events += r.PlayedEvents
 	for _, c := range r.Checks {
 		if c.Figures[checker.FigureUnstruck] > 0 {
 			f.Unstruck++

@@ -48,7 +48,26 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 	if h.Header.Has(impl.AbilityRenews) {
 		out = append(out, renewalAfterAnother(base, h.Header.Nodes))
 	}
+	if asked := firstAcquire(h, points, cluster.ClientName(1)); h.Header.Nodes > 1 && len(asked) > 0 {
+		out = append(out, votesUnheard(base, asked))
+	}
 	return out
+}
+
+// votesUnheard delays the first reply of every node for longer than a quorum lock waits for one,
+// and for less than its caller does. A lock that gives up has to take back the votes that it
+// never heard of: all of them together keep everybody out.
+func votesUnheard(base *scenarios.Scenario, asked []point) plan {
+	b := struck(asked[0], "slow replies of all nodes", cluster.DelayReply, 0.2)
+	nodes := []string{asked[0].node}
+	for _, at := range asked {
+		if !slices.Contains(nodes, at.node) {
+			nodes, b.also = append(nodes, at.node), append(b.also, struck(at, "", cluster.DelayReply, b.size).step)
+		}
+	}
+	p := stage(base, b)
+	p.scenario.Workload.AcquireTimeout = nemesis.TTLs(b.size * float64(len(nodes)+1)) // of one that asks them in turn
+	return p
 }
 
 // slowAnswers delay the replies to an acquire, and to the first renewal: a lease

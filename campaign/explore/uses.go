@@ -23,6 +23,10 @@ func uses(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 	out = append(out, used(base, "a short deadline in long work", func(w *scenarios.Workload) {
 		w.Hold, w.AcquireTimeout = nemesis.TTLs(2.5), nemesis.TTLs(hurry)
 	}))
+	// A renewer that all holds share ends when it finds none, and has to begin again.
+	for _, rest := range []float64{0.3, 0.45, 0.7, 1.1} {
+		out = append(out, longWorkAfter(base, rest))
+	}
 	if !lock.OneCall && !lock.Quorum {
 		// The waiter may have the only connection, or end the renewer when it is refused.
 		out = append(out, used(base, "a second thread in long work", func(w *scenarios.Workload) {
@@ -81,6 +85,16 @@ func used(base *scenarios.Scenario, how string, change func(*scenarios.Workload)
 	p.scenario.Nemesis, p.scenario.About = nil, "A short run with nothing broken: "+how+"."
 	p.scenario.Workload.Extend = nemesis.Span{}
 	change(&p.scenario.Workload)
+	return p
+}
+
+// longWorkAfter is a short hold, a rest of so many TTLs, and work that outlasts the lease.
+func longWorkAfter(base *scenarios.Scenario, rest float64) plan {
+	p := used(base, "long work after a rest", func(w *scenarios.Workload) {
+		w.Hold = nemesis.TTLs(1.5)
+		w.Windows = []scenarios.Window{{To: nemesis.TTLs(0.3), Hold: nemesis.TTLs(0.02), Rest: nemesis.TTLs(rest)}}
+	})
+	p.scenario.Clients = 2
 	return p
 }
 

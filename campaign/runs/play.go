@@ -58,7 +58,16 @@ func (k Kit) Record(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 	if err != nil {
 		return nil
 	}
-	return play.Play(ctx, cfg).History
+	return k.Run(ctx, cfg).History
+}
+
+// Run plays a configuration, and counts its events towards the verdict that it is played for.
+func (k Kit) Run(ctx context.Context, cfg play.Config) *play.Result {
+	res := play.Play(ctx, cfg)
+	if k.events != nil && res.History != nil {
+		*k.events += len(res.History.Events)
+	}
+	return res
 }
 
 // play is one run from the configuration to the verdict.
@@ -91,7 +100,8 @@ func (k Kit) play(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, j 
 	}
 	s = cfg.Scenario // as it was fitted to the lock
 	cfg = cfg.WithDefaults()
-	res := play.Play(ctx, cfg)
+	k.events = new(int)
+	res := k.Run(ctx, cfg)
 	saved := false
 	if dir != "" && res.History != nil {
 		err := store.SaveHistory(dir, res.History)
@@ -102,6 +112,7 @@ func (k Kit) play(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, j 
 	if k.Settle != nil && res.History != nil && res.Err == nil {
 		run = k.Settle(ctx, k, s, lock, j, run, res.History)
 	}
+	run.PlayedEvents = *k.events
 	if dir != "" {
 		var unsaved error
 		if run, unsaved = keepShown(dir, j, run); unsaved != nil {

@@ -28,6 +28,9 @@ var uses = []Case{
 	{Name: "permits that stay", Config: semaphore(false), Want: `liveness: no-grant`},
 	{Name: "a quorum renews", Config: onFive(quorum)},
 	{Name: "a quorum sets what is missing", Config: onFive(refills), Want: `continuity: owner-between`},
+	{Name: "a quorum takes back the votes that it heard of", Config: onFive(heardOnly), Want: `orphans: orphan`},
+	{Name: "a renewer that ends when it is idle", Config: leased(idleRenewer(true))},
+	{Name: "a renewer that is thought to be there", Config: leased(idleRenewer(false)), Want: `renewal: stopped`},
 	{Name: "taken over in one script", Config: leased(record)},
 	{Name: "taken over by a DEL", Config: leased(takenOverByDel), Want: anotherIsIn},
 	{Name: "the token is the lease's", Config: leased(plain)},
@@ -56,6 +59,47 @@ func TestUses(t *testing.T) {
 
 func pastItsDeadline(k *lock) {
 	k.ask = func(_ context.Context, l *lease) (bool, error) { return k.again(k.ctx, l) }
+}
+
+// heardOnly: an acquire that fails leaves the nodes alone that have not answered it.
+func heardOnly(k *lock) {
+	quorum(k)
+	type vote struct {
+		node  *redis.Client
+		lease *lease
+	}
+	var heard, failed sync.Map
+	k.undo = func(ctx context.Context, l *lease) error {
+		failed.Store(l, true)
+		return k.free(ctx, l)
+	}
+	take, drop := k.take, k.drop
+	k.take = func(ctx context.Context, c *redis.Client, l *lease) (int64, error) {
+		n, err := take(ctx, c, l)
+		heard.Store(vote{c, l}, err == nil)
+		return n, err
+	}
+	k.drop = func(ctx context.Context, c *redis.Client, l *lease) (int64, error) {
+		_, undoes := failed.Load(l)
+		if answered, _ := heard.Load(vote{c, l}); undoes && answered == false {
+			return 0, nil
+		}
+		return drop(ctx, c, l)
+	}
+}
+
+// idleRenewer ends a third of a TTL after the last hold. The mistake: it is started again only
+// when it has been silent for twice as long.
+func idleRenewer(startsAgain bool) func(*lock) {
+	return func(k *lock) {
+		var last atomic.Int64
+		k.renewal = func(l *lease) {
+			if idle := time.Since(time.Unix(0, last.Load())); startsAgain || idle < k.ttl/3 || idle > 2*k.ttl/3 {
+				k.renewing(l)
+				last.Store(time.Now().UnixNano())
+			}
+		}
+	}
 }
 
 // innerReleaseEndsRenewal: a release ends the renewals of every lease that its goroutine has.
