@@ -155,8 +155,12 @@ var rules = map[string]func(evidence) Result{
 func All() []Check {
 	all := make([]Check, 0, len(rules))
 	for _, c := range checks.All() {
-		rule := rules[c.Name]
-		all = append(all, Check{Name: c.Name, About: c.About, Run: func(f *Facts) Result { return rule(evidence{f}) }})
+		all = append(all, Check{Name: c.Name, About: c.About, Run: func(f *Facts) Result {
+			if why := (evidence{f}).unreadable(c.Name); why != "" {
+				return Result{Verdict: Unknown, Reason: why}
+			}
+			return rules[c.Name](evidence{f})
+		}})
 	}
 	return all
 }
@@ -194,9 +198,6 @@ func gather(h *history.History) (f *Facts, failed string) {
 	return Gather(h), ""
 }
 
-// byTokens are the checks that have nothing to judge where no key names its owner.
-var byTokens = []string{checks.Lease, checks.Ownership, checks.Continuity, checks.Validity, checks.TTL, checks.Orphans, checks.Answers}
-
 // run turns a checker's panic into an error with its stack: a judge that fell
 // over has not acquitted anybody.
 func run(c Check, f *Facts) (r Result) {
@@ -208,7 +209,7 @@ func run(c Check, f *Facts) (r Result) {
 	}()
 	r = c.Run(f)
 	r.Name = c.Name
-	if r.Verdict == Unknown && r.Applies && slices.Contains(byTokens, c.Name) && f.Nameless() {
+	if r.Verdict == Unknown && r.Applies && traced[c.Name].tokens && f.Nameless() {
 		r.Applies, r.Reason = false, r.Reason+": the lock is a list, a set or a count, and is judged by what its clients see"
 	}
 	e := evidence{f}

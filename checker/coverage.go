@@ -24,7 +24,7 @@ func coverage(f evidence) Result {
 	f.availability(r.Figures)
 	var unmet []string
 	miss := func(format string, args ...any) { unmet = append(unmet, fmt.Sprintf(format, args...)) }
-	if !slices.ContainsFunc(f.Acquisitions, (*Acquisition).Held) {
+	if len(f.Holds()) == 0 {
 		miss("no acquire succeeded")
 	}
 	if before < want.AcquiresBefore {
@@ -73,14 +73,13 @@ func (f evidence) acquires() (before, during, after int) {
 			last = fault.Stop
 		}
 	}
-	for _, a := range f.Acquisitions {
+	for _, a := range f.Holds() {
 		switch {
-		case !a.Held():
 		case a.Done < first:
 			before++
 		case a.Done > last:
 			after++
-		case slices.ContainsFunc(f.Faults, func(x Fault) bool { return x.Start <= a.Done && a.Done <= x.Stop }):
+		case len(f.Active(a.Done, a.Done)) > 0:
 			during++
 		}
 	}
@@ -129,18 +128,13 @@ func (f evidence) contended() bool {
 
 // faultHit says whether a fault was active during a call or a hold.
 func (f evidence) faultHit() bool {
-	for _, fault := range f.Faults {
-		for _, a := range f.Acquisitions {
-			end := a.Done
-			if a.Held() {
-				end = max(end, a.LastAct, a.BeliefEnd, a.ReleaseDone)
-			}
-			if fault.Start <= end && a.Invoked <= fault.Stop {
-				return true
-			}
+	return slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool {
+		end := a.Done
+		if a.Held() {
+			end = max(end, a.LastAct, a.BeliefEnd, a.ReleaseDone)
 		}
-	}
-	return false
+		return len(f.Active(a.Invoked, end)) > 0
+	})
 }
 
 // answeredLate says whether a client's request had granted the lock one TTL or
@@ -150,8 +144,7 @@ func (f evidence) faultHit() bool {
 //	0    c1 draws a number from a counter; c1 is paused before it hears
 //	15   c1 goes on, and is granted the lock now
 func (f evidence) answeredLate(a *Acquisition) bool {
-	return slices.ContainsFunc(f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex), func(i int) bool {
-		s := &f.Keys.Touches[i]
+	return slices.ContainsFunc(f.Keys.During(a), func(s *facts.Touch) bool {
 		return s.Wrote() && a.Done-s.T >= int64(f.History.Header.TTL)
 	})
 }

@@ -173,7 +173,7 @@ func TestTokensByKind(t *testing.T) {
 			by(1, invoke(9, "c1/4", history.Release, 2)), gone(9.05, "n1", "c1", "EVALSHA"), by(1, ok(9.1, "c1/4", history.Release, 2)))...), reentrant)},
 	})
 	try(t, checks.TTL, []trial{
-		{name: "the TTL of all permits is nobody's", want: Unknown, skipped: true, reason: "permits share a key", history: with(story(in(1, "c1", 1, "c1#1")...), permits(2))},
+		{name: "the TTL of all permits is nobody's", want: Unknown, skipped: true, reason: "several holders at once", history: with(story(in(1, "c1", 1, "c1#1")...), permits(2))},
 	})
 	asking := join(in(1, "c1", 1, "c1#1"), invoke(1.1, "c1", acquire, 2), asks(1.2, 100), fail(8, "c1", acquire, 2), over(9, "c1", 1))
 	try(t, checks.Load, []trial{

@@ -1,8 +1,26 @@
 package checker
 
+import (
+	"cmp"
+	"slices"
+)
+
 // mostListed is how many violations a check lists in full; the figures count
 // them all.
 const mostListed = 100
+
+// with takes up what was found, gravest kinds first where not all fit.
+func (r Result) with(found []Found, gravity []string) Result {
+	if len(found) == 0 {
+		return r
+	}
+	slices.SortStableFunc(found, func(a, b Found) int {
+		return cmp.Compare(slices.Index(gravity, a.Kind), slices.Index(gravity, b.Kind))
+	})
+	r.Verdict, r.Kind, r.Reason = Violation, found[0].Kind, ""
+	r.list(found)
+	return r
+}
 
 // list takes up what was found, sorted by gravity, and counts the kinds where not
 // all of it fits.

@@ -192,13 +192,8 @@ func (w *waitsFor) lasts(circle []edge, when Interval) bool {
 			stopped = append(stopped, in)
 		}
 	}
-	slices.SortFunc(stopped, func(x, y Interval) int { return cmp.Compare(x.From, y.From) })
-	left, to := when.To-when.From, when.From
-	for _, s := range stopped {
-		left -= max(0, s.To-max(s.From, to))
-		to = max(to, s.To)
-	}
-	return left >= w.least()
+	still, _ := facts.Covered(facts.Joined(stopped), when)
+	return when.To-when.From-still >= w.least()
 }
 
 // ousted is when somebody else was granted a hold's lock, up to a moment: from then on

@@ -35,14 +35,7 @@ const mostPairs = 20_000_000
 // heard of it, so it intersects nothing: A is the one who outlived it.
 func exclusion(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
-	held := map[string][]*Acquisition{}
-	n := 0
-	for _, a := range f.Acquisitions {
-		if a.Held() {
-			held[a.Lock] = append(held[a.Lock], a)
-			n++
-		}
-	}
+	n, held := len(f.Holds()), f.Grants()
 	if n == 0 {
 		r.Verdict, r.Reason = Unknown, "no acquire succeeded"
 		return r

@@ -38,13 +38,11 @@ func fencing(f evidence) Result {
 	fenced := map[string][]*Acquisition{}
 	n := 0
 	var found []Found
-	for _, a := range f.Acquisitions {
-		switch {
-		case !a.Held():
-		case a.Fence != nil:
+	for _, a := range f.Holds() {
+		if a.Fence != nil {
 			fenced[a.Lock] = append(fenced[a.Lock], a)
 			n++
-		default:
+		} else {
 			found = append(found, Found{Kind: FenceMissing, Ops: []int{a.DoneIndex}, suspects: f.Active(a.Invoked, a.Done),
 				Summary: fmt.Sprintf("%s declares fencing tokens, but the grant to %s at %s came with none.", h.Lock, a.Client, f.At(a.Done))})
 		}
@@ -59,18 +57,12 @@ func fencing(f evidence) Result {
 	}
 	if h.Resource == "guarded" {
 		found = append(found, f.guard()...)
-	} else {
+	}
+	r.Figures = map[string]float64{"tokens": float64(n), "violations": float64(len(found))}
+	if r = r.with(found, fenceGravity); h.Resource != "guarded" {
 		// Any other resource looks at no token, so a stale write that it takes
 		// is no failure of the fence: the updates check counts the damage.
 		r.Reason = fmt.Sprintf("only the tokens were judged: the resource is %s and checks none", cmp.Or(h.Resource, "plain"))
-	}
-	r.Figures = map[string]float64{"tokens": float64(n), "violations": float64(len(found))}
-	slices.SortStableFunc(found, func(a, b Found) int {
-		return slices.Index(fenceGravity, a.Kind) - slices.Index(fenceGravity, b.Kind)
-	})
-	if len(found) > 0 {
-		r.Verdict, r.Kind = Violation, found[0].Kind
-		r.list(found)
 	}
 	return r
 }
@@ -80,8 +72,8 @@ func fencing(f evidence) Result {
 // what is known of the lock is wrong.
 func (f evidence) unfenced() Result {
 	h := &f.History.Header
-	for _, a := range f.Acquisitions {
-		if a.Held() && a.Fence != nil {
+	for _, a := range f.Holds() {
+		if a.Fence != nil {
 			found := Found{Kind: FenceUndeclared, Ops: []int{a.DoneIndex}, suspects: f.Active(a.Invoked, a.Done),
 				Summary: fmt.Sprintf("%s was given fencing token %d at %s, but %s declares none.", a.Client, *a.Fence, f.At(a.Done), h.Lock)}
 			return Result{Verdict: Violation, Applies: true, Kind: FenceUndeclared, Violations: []Found{found}}

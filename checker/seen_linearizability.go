@@ -49,13 +49,8 @@ const RefusedFree = "refused-free"
 func linearizability(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	holds := map[string][]hold{}
-	n := 0
-	inner := f.Reentries()
-	for _, a := range f.Acquisitions {
-		if !a.Held() {
-			continue
-		}
-		n++
+	n, inner := len(f.Holds()), f.Reentries()
+	for _, a := range f.Holds() {
 		// The model of readers and writers knows no re-entry: the outer hold speaks for all.
 		if !inner[a] || f.History.Header.Kind != history.KindRW {
 			holds[a.Lock] = append(holds[a.Lock], f.newHold(a))
@@ -123,7 +118,7 @@ func (f evidence) linearize(r *Result, holds []hold) {
 		}
 	}
 	rules := f.rules()
-	report := sweep.Check(rules, f.operations(holds))
+	report := sweep.Check(rules, operations(holds, owners{}))
 	switch report.Verdict {
 	case sweep.Undecided:
 		r.Verdict = Worst(r.Verdict, Unknown)
@@ -173,18 +168,23 @@ func collide(holds []hold) (one, two hold, found bool) {
 	return hold{}, hold{}, false
 }
 
+// owners are the numbers of threads in the model.
+type owners map[facts.Thread]int
+
+func (o owners) of(a *Acquisition) int {
+	if _, known := o[a.ThreadOf()]; !known {
+		o[a.ThreadOf()] = len(o)
+	}
+	return o[a.ThreadOf()]
+}
+
 // operations puts the holds as calls: an acquire with its release, or with the
 // end of a lease where nobody knows whether it was released. The number of a
 // call names its hold.
-func (f evidence) operations(holds []hold) []sweep.Op {
+func operations(holds []hold, threads owners) []sweep.Op {
 	ops := make([]sweep.Op, 0, 2*len(holds))
-	owners := map[facts.Thread]int{}
 	for i, h := range holds {
-		owner, known := owners[h.a.ThreadOf()]
-		if !known {
-			owner = len(owners)
-			owners[h.a.ThreadOf()] = owner
-		}
+		owner := threads.of(h.a)
 		acquire := sweep.Op{
 			ID: i, Owner: owner, Hold: i, Kind: sweep.Acquire, Outcome: sweep.OK,
 			Call: h.invoked, Return: h.granted, LeaseEnd: sweep.Infinity,
@@ -268,7 +268,7 @@ func (f evidence) noRoom(involved []*Acquisition, last *Acquisition) string {
 func (f evidence) onlyFences(involved []*Acquisition) bool {
 	h := &f.History.Header
 	return h.Has("fence") && h.Kind == "" &&
-		sweep.Check(sweep.Rules{Model: withoutFences(f.rules().Model)}, f.operations(f.newHolds(involved))).Verdict == sweep.Linearizable
+		sweep.Check(sweep.Rules{Model: withoutFences(f.rules().Model)}, operations(f.newHolds(involved), owners{})).Verdict == sweep.Linearizable
 }
 
 func withoutFences(m sweep.Model) sweep.Model {

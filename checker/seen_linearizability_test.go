@@ -278,7 +278,7 @@ func TestContradictionsAreMinimal(t *testing.T) {
 							rest = append(rest, a)
 						}
 					}
-					if sweep.Check(f.rules(), f.operations(f.newHolds(rest))).Verdict == sweep.Illegal {
+					if sweep.Check(f.rules(), operations(f.newHolds(rest), owners{})).Verdict == sweep.Illegal {
 						t.Fatalf("seed %d: %v is a contradiction without acquisition %d", seed, r.Violations[0].Ops, out)
 					}
 				}

@@ -62,7 +62,7 @@ func (f evidence) finalPhase(r *Result) (Verdict, string) {
 		l := f.waiting(lock, start)
 		asked += len(l.asks)
 		granted += l.granted
-		for _, gap := range l.gaps(start, f.End) {
+		for _, gap := range facts.Outside(l.taken, Interval{From: start, To: f.End}) {
 			r.Violations = append(r.Violations, l.starved(gap, bound)...)
 		}
 		r.Violations = append(r.Violations, l.shutOut(bound)...)
@@ -117,24 +117,7 @@ func (f evidence) waiting(lock string, start int64) *waiting {
 		w.taken = append(w.taken, a.Belief...)
 	}
 	slices.SortStableFunc(w.asks, func(x, y span) int { return cmp.Compare(x.From, y.From) })
-	slices.SortFunc(w.taken, func(x, y Interval) int { return cmp.Compare(x.From, y.From) })
 	return w
-}
-
-// gaps are the stretches in which nobody believed in the lock.
-func (w *waiting) gaps(start, end int64) []Interval {
-	var gaps []Interval
-	free := start
-	for _, i := range w.taken {
-		if i.From > free {
-			gaps = append(gaps, Interval{From: free, To: min(i.From, end)})
-		}
-		free = max(free, i.To)
-	}
-	if free < end {
-		gaps = append(gaps, Interval{From: free, To: end})
-	}
-	return gaps
 }
 
 // soonGranted is the share of the bound within which a lock is granted to a waiter
@@ -149,40 +132,39 @@ func (w *waiting) starved(gap Interval, bound int64) []Found {
 		return nil
 	}
 	var found []Found
-	var first, last span
-	flush := func() {
-		if first.a != nil && last.To-first.From > bound && last.To-max(first.From, w.leased) > bound/soonGranted {
-			found = append(found, w.tell(first, last, bound))
+	for _, row := range w.rows("", gap, bound) {
+		if row[1].To-row[0].From > bound && row[1].To-max(row[0].From, w.leased) > bound/soonGranted {
+			found = append(found, w.tell(row, row[0].From, bound, "every fault had been healed"))
 		}
 	}
-	for _, ask := range w.asks {
-		if ask.To <= gap.From || ask.From >= gap.To {
-			continue
-		}
-		ask.From, ask.To = max(ask.From, gap.From), min(ask.To, gap.To)
-		switch {
-		case first.a == nil:
-			first, last = ask, ask
-		case ask.From-last.To > bound:
-			flush()
-			first, last = ask, ask
-		case ask.To > last.To:
-			last = ask
-		}
-	}
-	flush()
 	return found
 }
 
-func (w *waiting) tell(first, last span, bound int64) Found {
-	f := w.facts
-	ops := []int{first.a.InvokeIndex}
-	if last.a != first.a {
-		ops = append(ops, last.a.InvokeIndex)
+// rows are the first and the last of the attempts that follow one another with no more than a
+// pause between them: those of one client, or of all.
+func (w *waiting) rows(client string, in Interval, pause int64) [][2]span {
+	var rows [][2]span
+	for _, ask := range w.asks {
+		if client != "" && ask.a.Client != client || ask.To <= in.From || ask.From >= in.To {
+			continue
+		}
+		ask.From, ask.To = max(ask.From, in.From), min(ask.To, in.To)
+		if n := len(rows); n == 0 || ask.From-rows[n-1][1].To > pause {
+			rows = append(rows, [2]span{ask, ask})
+		} else if ask.To > rows[n-1][1].To {
+			rows[n-1][1] = ask
+		}
 	}
-	return Found{Kind: NoGrant, Ops: ops, suspects: f.Active(0, first.From), late: f.refusedFor(first, last, bound),
-		Summary: fmt.Sprintf("nobody held %s and %s asked for it from %s on, but it was not granted for %s (bound %s), although every fault had been healed.",
-			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound))}
+	return rows
+}
+
+// tell describes a row of attempts in vain, for which the faults up to a time may be to blame.
+func (w *waiting) tell(row [2]span, until, bound int64, although string) Found {
+	f, first, last := w.facts, row[0], row[1]
+	ops := slices.Compact([]int{first.a.InvokeIndex, last.a.InvokeIndex})
+	return Found{Kind: NoGrant, Ops: ops, suspects: f.Active(0, until), late: f.refusedFor(first, last, bound),
+		Summary: fmt.Sprintf("nobody held %s and %s asked for it from %s on, but it was not granted for %s (bound %s), although %s.",
+			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound), although)}
 }
 
 // eternalKeys finds keys that were last seen with an owner and no expiry. A key
@@ -194,34 +176,14 @@ func (f evidence) eternalKeys() []Found {
 	if h := &f.History.Header; h.Has("semaphore") || h.Has("permits") || f.Keys.Stays != "" {
 		return nil
 	}
-	if !slices.ContainsFunc(f.History.Events, func(e history.Event) bool { return e.Server != nil && e.Server.PTTL == -1 }) {
-		return nil
-	}
-	last := map[facts.Place]int{}
-	var order []facts.Place
-	for i := range f.History.Events {
-		s := f.History.Events[i].Server
-		if s == nil {
-			continue
-		}
-		p := facts.Place{Node: s.Node, Key: s.Key}
-		if !f.Keys.Judged(p) {
-			continue
-		}
-		if _, ok := last[p]; !ok {
-			order = append(order, p)
-		}
-		last[p] = i
-	}
 	var found []Found
-	for _, p := range order {
-		e := f.History.Events[last[p]]
-		if e.Server.Owner == "" || e.Server.PTTL != -1 {
-			continue
+	for _, p := range f.Keys.Places {
+		steps := f.Keys.ByPlace[p]
+		if s := steps[len(steps)-1]; s.Owner != "" && s.PTTL == -1 && f.Keys.Judged(p) {
+			found = append(found, Found{Kind: NoTTLKey, Ops: []int{s.Index}, suspects: f.Active(0, s.T),
+				Summary: fmt.Sprintf("key %s on %s names %s and has no expiry, last seen at %s: if its owner does not delete it, nobody can.",
+					p.Key, p.Node, s.Owner, f.At(s.T))})
 		}
-		found = append(found, Found{Kind: NoTTLKey, Ops: []int{last[p]}, suspects: f.Active(0, e.T),
-			Summary: fmt.Sprintf("key %s on %s names %s and has no expiry, last seen at %s: if its owner does not delete it, nobody can.",
-				p.Key, p.Node, e.Server.Owner, f.At(e.T))})
 	}
 	return found
 }

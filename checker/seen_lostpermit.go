@@ -24,7 +24,7 @@ func (f evidence) lostPermits() []Found {
 	for _, lock := range f.Locks {
 		w := f.waiting(lock, settled)
 		w.taken, w.asks = f.allTaken(lock), w.keptWaiting()
-		for _, gap := range w.gaps(settled, f.End) {
+		for _, gap := range facts.Outside(w.taken, Interval{From: settled, To: f.End}) {
 			for _, v := range w.starved(gap, bound) {
 				v.Summary = fmt.Sprintf("from %s to %s fewer than %d held a permit of %s, and others were kept waiting, although every fault and every old lease was over (bound %s): a permit is lost.",
 					f.At(gap.From), f.At(gap.To), f.Permits(), f.TheLock(lock), f.At(bound))

@@ -40,7 +40,7 @@ func (w *waiting) stoodStill(bound int64) []Found {
 	bound = max(bound, f.deadlineRoom()) // one call may hang for as long on a silent node
 	var found []Found
 	var left []Interval
-	for _, gap := range w.gaps(0, f.End) {
+	for _, gap := range facts.Outside(w.taken, Interval{To: f.End}) {
 		if gap.To-gap.From <= bound {
 			continue
 		}
@@ -64,47 +64,16 @@ func (w *waiting) askedInVain(gap Interval, left []Interval, bound int64) (Found
 				kept, _ := facts.Covered(left, asked)
 				answering := f.answering(client, asked)
 				if asked.To-asked.From-kept > bound && answering >= f.Quorum() {
-					return w.tellInVain(row, answering, bound), true
+					although := "nothing kept " + client + " from its nodes"
+					if n := f.History.Header.Nodes; answering < n {
+						although = fmt.Sprintf("%d of %d nodes answered", answering, n)
+					}
+					return w.tell(row, asked.To, bound, although), true
 				}
 			}
 		}
 	}
 	return Found{}, false
-}
-
-func (w *waiting) tellInVain(row [2]span, answering int, bound int64) Found {
-	f, first, last := w.facts, row[0], row[1]
-	ops := []int{first.a.InvokeIndex}
-	if last.a != first.a {
-		ops = append(ops, last.a.InvokeIndex)
-	}
-	although := "nothing kept " + first.a.Client + " from its nodes"
-	if n := f.History.Header.Nodes; answering < n {
-		although = fmt.Sprintf("%d of %d nodes answered", answering, n)
-	}
-	return Found{Kind: NoGrant, Ops: ops, suspects: f.Active(0, last.To), late: f.refusedFor(first, last, bound),
-		Summary: fmt.Sprintf("nobody held %s and %s asked for it from %s on, but it was not granted for %s (bound %s), although %s.",
-			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound), although)}
-}
-
-// rows are the first and the last of a client's attempts that follow one another with no
-// more than a pause between them.
-func (w *waiting) rows(client string, in Interval, pause int64) [][2]span {
-	var rows [][2]span
-	for _, ask := range w.asks {
-		if ask.a.Client != client || ask.To <= in.From || ask.From >= in.To {
-			continue
-		}
-		ask.From, ask.To = max(ask.From, in.From), min(ask.To, in.To)
-		if n := len(rows); n > 0 && ask.From-rows[n-1][1].To <= pause {
-			if ask.To > rows[n-1][1].To {
-				rows[n-1][1] = ask
-			}
-		} else {
-			rows = append(rows, [2]span{ask, ask})
-		}
-	}
-	return rows
 }
 
 // answering is how many nodes no fault touched for a client in a stretch of time.
@@ -176,8 +145,7 @@ func (w *waiting) leftKeys() []Interval {
 		}
 		calls := map[string][]Interval{}
 		steps := f.Keys.ByPlace[p]
-		for n, i := range steps {
-			s := &f.Keys.Touches[i]
+		for n, s := range steps {
 			if s.Owner == "" {
 				continue
 			}
@@ -186,7 +154,7 @@ func (w *waiting) leftKeys() []Interval {
 				there.To = min(there.To, facts.After(s.T, facts.Millis(s.PTTL)))
 			}
 			if n+1 < len(steps) {
-				there.To = min(there.To, f.Keys.Touches[steps[n+1]].T)
+				there.To = min(there.To, steps[n+1].T)
 			}
 			owner := facts.OwnerOf(s.Owner)
 			if _, ok := calls[owner]; !ok {

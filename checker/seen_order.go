@@ -80,29 +80,19 @@ func (f evidence) line(lock string) *line {
 			if a.DoneIndex >= 0 {
 				end = a.DoneIndex
 			}
-			for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, end) {
-				if s := &f.Keys.Touches[i]; !facts.IsError(s.Reply) && f.IsOf(s.Key, lock) {
+			for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, end) {
+				if !facts.IsError(s.Reply) && f.IsOf(s.Key, lock) {
 					at = s.T
 					break
 				}
 			}
 		}
-		if _, hindered := f.kept(a); at < a.Done && !hindered {
+		if at < a.Done && !f.keptAway(a.Client, a.Invoked, a.Done) {
 			l.waits = append(l.waits, queued{a: a, at: at, seen: seen})
 		}
 	}
 	slices.SortStableFunc(l.grants, func(x, y *Acquisition) int { return cmp.Compare(x.Done, y.Done) })
 	return l
-}
-
-// kept names a fault that kept a waiter from its nodes while it waited.
-func (f evidence) kept(a *Acquisition) (*Fault, bool) {
-	for i := range f.Faults {
-		if x := &f.Faults[i]; x.Start <= a.Done && x.Ends() >= a.Invoked && f.strikes(x, a.Client) {
-			return x, true
-		}
-	}
-	return nil, false
 }
 
 // passed are the acquires that were invoked after x stood in line and granted

@@ -49,31 +49,19 @@ func (o *overlaps) crowd(active []span, last span, permits int) {
 	slices.SortStableFunc(all, func(a, b *Acquisition) int { return cmp.Compare(a.DoneIndex, b.DoneIndex) })
 	o.pairs[key] = true
 	kind := Overrun
-	if promised(all) > permits {
+	if promisedToMore(all, permits) {
 		kind = Broken
 	}
 	o.note(kind, func() Found { return o.facts.crowded(kind, all, permits, both) })
 }
 
-// promised is to how many at once a permit was guaranteed, at most.
-func promised(all []*Acquisition) int {
-	type edge struct {
-		t  int64
-		by int
-	}
-	var edges []edge
+// promisedToMore says whether a permit was guaranteed to more at once than there are.
+func promisedToMore(all []*Acquisition, permits int) bool {
+	var leases []Interval
 	for _, a := range all {
-		for _, g := range a.Guaranteed {
-			edges = append(edges, edge{g.From, 1}, edge{g.To, -1})
-		}
+		leases = append(leases, a.Guaranteed...)
 	}
-	slices.SortFunc(edges, func(x, y edge) int { return cmp.Or(cmp.Compare(x.t, y.t), cmp.Compare(x.by, y.by)) })
-	most, n := 0, 0
-	for _, e := range edges {
-		n += e.by
-		most = max(most, n)
-	}
-	return most
+	return slices.ContainsFunc(facts.Deep(leases, permits+1), func(in Interval) bool { return in.From < in.To })
 }
 
 // crowded describes a violation; all are in the order of their grants.

@@ -64,21 +64,12 @@ func (f evidence) refused(r *Result, lock string, holds []hold) {
 	if len(refusals) == 0 {
 		return
 	}
-	ops := f.operations(holds)
-	calls := map[int]*Acquisition{}
-	owners := map[facts.Thread]int{}
-	for _, op := range ops {
-		owners[holds[op.ID].a.ThreadOf()] = op.Owner
-	}
+	threads, calls := owners{}, map[int]*Acquisition{}
+	ops := operations(holds, threads)
 	add := func(a *Acquisition, outcome sweep.Outcome) {
-		owner, known := owners[a.ThreadOf()]
-		if !known {
-			owner = len(owners)
-			owners[a.ThreadOf()] = owner
-		}
 		id := len(holds) + len(calls)
 		calls[id] = a
-		op := sweep.Op{ID: id, Owner: owner, Hold: id, Kind: sweep.Acquire, Outcome: outcome, Call: a.Invoked, Return: a.Done, LeaseEnd: a.Invoked + 1}
+		op := sweep.Op{ID: id, Owner: threads.of(a), Hold: id, Kind: sweep.Acquire, Outcome: outcome, Call: a.Invoked, Return: a.Done, LeaseEnd: a.Invoked + 1}
 		if a.Mode == history.Reading {
 			op.Kind = sweep.RAcquire
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -90,8 +91,7 @@ func (w *waiting) busy() []Interval {
 			continue
 		}
 		from, there := int64(0), false
-		for _, i := range f.Keys.ByPlace[p] {
-			s := &f.Keys.Touches[i]
+		for _, s := range f.Keys.ByPlace[p] {
 			if there && s.Owner == "" {
 				all = append(all, Interval{From: from, To: s.T})
 			} else if !there && s.Owner != "" {
@@ -103,18 +103,11 @@ func (w *waiting) busy() []Interval {
 			all = append(all, Interval{From: from, To: f.End + 1})
 		}
 	}
-	slices.SortFunc(all, func(x, y Interval) int { return cmp.Compare(x.From, y.From) })
-	var out []Interval
-	for _, i := range all {
-		i.From -= f.Slack() + int64(time.Millisecond)
-		i.To += f.Slack() + int64(time.Millisecond)
-		if n := len(out); n > 0 && i.From <= out[n-1].To {
-			out[n-1].To = max(out[n-1].To, i.To)
-		} else {
-			out = append(out, i)
-		}
+	room := f.Slack() + int64(time.Millisecond)
+	for i, in := range all {
+		all[i] = Interval{From: in.From - room, To: in.To + room}
 	}
-	return out
+	return facts.Joined(all)
 }
 
 // meets says whether one of several disjoint intervals in order touches another.

@@ -279,8 +279,8 @@ func (f evidence) misread(a *Acquisition, by int64) []overdue {
 	set := a.LeaseEnd - int64(f.History.Header.TTL)
 	out := []overdue{{Interval: Interval{From: set - by - f.Slack(), To: set + by + f.Slack()}, by: by, clock: true}}
 	var last *facts.Touch
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, f.WatchEnd(a)) {
-		if s := &f.Keys.Touches[i]; s.T <= a.LeaseEnd-by && s.Wrote() && a.Alias != "" && facts.Carries(s.Owner, a.Alias) {
+	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, f.WatchEnd(a)) {
+		if s.T <= a.LeaseEnd-by && s.Wrote() && a.Alias != "" && facts.Carries(s.Owner, a.Alias) {
 			last = s
 		}
 	}

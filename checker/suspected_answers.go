@@ -72,12 +72,6 @@ var noes = []string{saidNo, tooLate, facts.Unreachable}
 // that nothing is left of a lease is no reason for a no, since Redlock's release
 // does not look. See suspected_quorumanswers.go.
 func answers(f evidence) Result {
-	switch why := f.Untraced(); {
-	case why != "":
-		return Result{Verdict: Unknown, Reason: why + ", so answers cannot be held against it"}
-	case f.Mutual() != "":
-		return Result{Verdict: Unknown, Reason: f.Mutual()}
-	}
 	looks := []func(*Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly}
 	if f.Quorum() == 1 {
 		looks = append(looks, f.yesButGone, f.noButDeleted)
@@ -170,8 +164,7 @@ func (f evidence) noButKept(a *Acquisition) (Found, bool) {
 func (f evidence) stayed(a *Acquisition, until int64) *facts.Touch {
 	last := map[facts.Place]*facts.Touch{}
 	var order []facts.Place
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex) {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.During(a) {
 		if !s.Sure || !f.Keys.Judged(s.Place) || !f.IsOf(s.Key, a.Lock) {
 			continue
 		}
@@ -195,16 +188,9 @@ func (f evidence) stayed(a *Acquisition, until int64) *facts.Touch {
 
 // stays says whether a key names its owner from an event up to a time.
 func (f evidence) stays(s *facts.Touch, until int64) bool {
-	steps := f.Keys.ByPlace[s.Place]
-	n, _ := slices.BinarySearchFunc(steps, s.Index+1, func(i, at int) int { return cmp.Compare(f.Keys.Touches[i].Index, at) })
-	for _, i := range steps[n:] {
-		if x := &f.Keys.Touches[i]; x.T > until {
-			break
-		} else if x.Owner != s.Owner {
-			return false
-		}
-	}
-	return true
+	_, later := facts.Split(f.Keys.ByPlace[s.Place], s.Index+1)
+	later, _ = facts.SplitAt(later, until+1)
+	return !slices.ContainsFunc(later, func(x *facts.Touch) bool { return x.Owner != s.Owner })
 }
 
 // belated says whether a command that ran during an acquire may be one of an
@@ -227,8 +213,7 @@ func (f evidence) noButValid(a *Acquisition) (Found, bool) {
 		return Found{}, false
 	}
 	votes := map[facts.Place]*facts.Touch{}
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex) {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.During(a) {
 		if !s.Sure || f.disturbed(a.Client, s.Node, a.Invoked, a.Done) {
 			return Found{}, false
 		}
@@ -251,14 +236,6 @@ func (f evidence) noButValid(a *Acquisition) (Found, bool) {
 		late: []overdue{{client: a.Client, Interval: Interval{From: a.Invoked, To: a.Done}, by: int64(f.History.Header.TTL) - (a.Done - t)}},
 		Summary: fmt.Sprintf("%s was told at %s that its grant of %s was used up, but the first of its votes was cast at %s, %s earlier.",
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.At(t), f.Long(a.Done-t))}, true
-}
-
-// disturbed says whether a fault touched a client, a node or the links between
-// them in a stretch of time.
-func (f evidence) disturbed(client, node string, from, to int64) bool {
-	return slices.ContainsFunc(f.Faults, func(x Fault) bool {
-		return x.Start <= to && x.Ends() >= from && x.Between(client, node)
-	})
 }
 
 // gaveUpEarly judges a refusal by a lock that promises to wait.
@@ -284,8 +261,7 @@ func (f evidence) releasing(a *Acquisition) (own []*facts.Touch, sure bool) {
 	if !a.Held() || a.Alias == "" || a.ReleaseIndex < 0 || a.ReleaseDoneIndex < 0 {
 		return nil, false
 	}
-	for _, i := range f.Keys.Of(a.Client, a.ReleaseIndex, f.Soon(a.ReleaseDoneIndex)) {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.Of(a.Client, a.ReleaseIndex, f.Soon(a.ReleaseDoneIndex)) {
 		if s.Key != a.Key {
 			continue
 		}

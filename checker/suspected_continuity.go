@@ -33,22 +33,13 @@ func continuity(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	c := &lasting{facts: f}
 	granted := map[string][]*Acquisition{}
-	for _, a := range f.Acquisitions {
-		if a.Held() {
-			granted[a.Lock] = append(granted[a.Lock], a)
-		}
+	for _, a := range f.Holds() {
+		granted[a.Lock] = append(granted[a.Lock], a)
 	}
-	for _, lock := range f.Locks {
-		slices.SortStableFunc(granted[lock], func(x, y *Acquisition) int { return cmp.Compare(x.Invoked, y.Invoked) })
-	}
-	for _, a := range f.Acquisitions {
-		if !a.Held() {
-			continue
-		}
-		switch {
-		case f.Untraced() == "" && a.Alias != "":
+	for _, a := range f.Holds() {
+		if f.Untraced() == "" && a.Alias != "" {
 			c.onRecord(a)
-		default:
+		} else {
 			c.byOps(a, granted[a.Lock])
 		}
 	}
@@ -111,9 +102,8 @@ func (c *lasting) confirmations(a *Acquisition) []confirmed {
 		}
 		told = max(told, until)
 	}
-	for _, i := range f.Keys.Of(a.Client, a.DoneIndex, f.WatchEnd(a)) {
-		s := &f.Keys.Touches[i]
-		if s.Owner == a.Alias && s.Before == a.Alias && s.Moved > 0 && !facts.IsError(s.Reply) && !slices.Contains(facts.Reading, s.Cmd) && f.Quorum() == 1 {
+	for _, s := range f.Keys.Of(a.Client, a.DoneIndex, f.WatchEnd(a)) {
+		if s.Owner == a.Alias && s.Before == a.Alias && s.Moved > 0 && s.Writes() && f.Quorum() == 1 {
 			out = append(out, confirmed{index: s.Index, t: s.T, since: s.T, what: "renewed it"})
 		}
 	}
@@ -144,17 +134,15 @@ func (f evidence) lie(a *Acquisition, x confirmed, l facts.Lapse) Found {
 //	11   c2 gets n1, is refused by n2, and deletes its key on n1
 //	12   c1 extends: "yes"
 func (f evidence) takeover(a *Acquisition, from, to int) *facts.Touch {
-	all := f.Keys.Touches
-	first := f.Keys.First(from)
 	owners := map[string]string{}
 	for _, p := range f.Keys.Places {
-		steps := f.Keys.ByPlace[p]
-		if n, _ := slices.BinarySearch(steps, first); n > 0 && p.Key == a.Key {
-			owners[p.Node] = all[steps[n-1]].Owner
+		if before, _ := facts.Split(f.Keys.ByPlace[p], from); len(before) > 0 && p.Key == a.Key {
+			owners[p.Node] = before[len(before)-1].Owner
 		}
 	}
-	for i := first; i < len(all) && all[i].Index < to; i++ {
-		s := &all[i]
+	steps := f.Keys.Between(from, to)
+	for i := range steps {
+		s := &steps[i]
 		if s.Key != a.Key {
 			continue
 		}

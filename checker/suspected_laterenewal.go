@@ -34,8 +34,7 @@ func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 		return Found{}, false // it was taken away, or cut short
 	}
 	late := map[string]bool{}
-	for _, i := range f.Keys.Of(a.Client, gap.Index, f.WatchEnd(a)) {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.Of(a.Client, gap.Index, f.WatchEnd(a)) {
 		renews := s.Owner == a.Alias || s.Owner == "" && slices.Contains(lengthening, s.Cmd)
 		if s.Key != a.Key || s.Before != "" || !s.Sure || !renews || f.calling(a.Client, s.T) || f.delayed(a.Client, s.Node, from, s.T) {
 			continue

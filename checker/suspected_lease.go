@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -39,13 +38,13 @@ func truth(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
 	judged, unknown := 0, 0
-	for _, a := range f.Acquisitions {
-		if a.Held() && len(a.Guaranteed) == 0 && f.Baseless(a) != "" && len(a.Belief) > 0 {
+	for _, a := range f.Holds() {
+		if len(a.Guaranteed) == 0 && f.Baseless(a) != "" && len(a.Belief) > 0 {
 			judged++
 			found = append(found, f.fallen(a, a.Lapses[0], a.Done))
 			continue
 		}
-		if !a.Held() || len(a.Guaranteed) == 0 {
+		if len(a.Guaranteed) == 0 {
 			continue
 		}
 		if a.Alias == "" && len(a.Lapses) == 0 {
@@ -125,17 +124,4 @@ func (f evidence) fallen(a *Acquisition, l facts.Lapse, at int64) Found {
 	}
 	return Found{Kind: leaseKinds[l.Cause], Ops: ops, suspects: f.Blame(from, at), late: misread,
 		Summary: fmt.Sprintf(how, a.Client, where, f.At(at), promise, l.By)}
-}
-
-// with takes up what was found, gravest kinds first where not all fit.
-func (r Result) with(found []Found, gravity []string) Result {
-	if len(found) == 0 {
-		return r
-	}
-	slices.SortStableFunc(found, func(a, b Found) int {
-		return cmp.Compare(slices.Index(gravity, a.Kind), slices.Index(gravity, b.Kind))
-	})
-	r.Verdict, r.Kind, r.Reason = Violation, found[0].Kind, ""
-	r.list(found)
-	return r
 }

@@ -47,9 +47,6 @@ const (
 //	0    c1 releases and thinks for a while
 //	3.3  a renewal of c1 arrives, and another every 3.3 from then on
 func load(f evidence) Result {
-	if why := f.Untraced(); why != "" {
-		return Result{Verdict: Unknown, Reason: why + ", so no command was counted"}
-	}
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
 	l := &costs{facts: f, shared: f.shared(), byClient: map[string][]*Acquisition{}, answered: map[string][]int64{}}
@@ -116,8 +113,7 @@ func (l *costs) idle(client string) []Found {
 	lengthened := false
 	running := sync.OnceValue(func() []Interval { return f.leftRunning(client) })
 	to, cleans := int64(-1), int64(-1)
-	for _, i := range f.Keys.ByClient[client] {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.ByClient[client] {
 		for len(busy) > 0 && busy[0].From <= s.T {
 			if busy[0].To > to {
 				to, last = busy[0].To, busy[0]
@@ -169,7 +165,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	if a.Pending() {
 		return Found{}, false
 	}
-	sent := f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex)
+	sent := f.Keys.During(a)
 	if len(sent) < mostAsking {
 		return Found{}, false
 	}
@@ -185,12 +181,11 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 
 // busiest are those of some commands that went to the key and node with the most: one renewal
 // may go to several nodes, and a script is in the trace once for each of its keys.
-func (l *costs) busiest(sent []int) (most []int) {
-	byPlace := map[facts.Place][]int{}
-	for _, i := range sent {
-		p := l.facts.Keys.Touches[i].Place
-		if byPlace[p] = append(byPlace[p], i); len(byPlace[p]) > len(most) {
-			most = byPlace[p]
+func (l *costs) busiest(sent []*facts.Touch) (most []*facts.Touch) {
+	byPlace := map[facts.Place][]*facts.Touch{}
+	for _, s := range sent {
+		if byPlace[s.Place] = append(byPlace[s.Place], s); len(byPlace[s.Place]) > len(most) {
+			most = byPlace[s.Place]
 		}
 	}
 	return most
@@ -198,13 +193,10 @@ func (l *costs) busiest(sent []int) (most []int) {
 
 // sentSince leaves out the commands that may be older than a moment: what a fault has held up
 // arrives all at once. Some kinds of fault may be left out of account.
-func (l *costs) sentSince(t int64, arrived []int, but ...string) []int {
-	f := l.facts
-	return slices.DeleteFunc(slices.Clone(arrived), func(i int) bool {
-		s := &f.Keys.Touches[i]
-		return slices.ContainsFunc(f.Faults, func(x Fault) bool {
-			queues := x.Fault != "error-reply" && x.Fault != "pause" && !slices.Contains(but, x.Fault) && x.Hits(s.Client, s.Node)
-			return queues && x.Start <= t && x.Ends() >= s.T-facts.LongestWay*int64(f.History.Header.TTL)
+func (l *costs) sentSince(t int64, arrived []*facts.Touch, but ...string) []*facts.Touch {
+	return slices.DeleteFunc(slices.Clone(arrived), func(s *facts.Touch) bool {
+		return l.facts.Struck(s.T-facts.LongestWay*int64(l.facts.History.Header.TTL), t, func(x *Fault) bool {
+			return x.Fault != "error-reply" && x.Fault != "pause" && !slices.Contains(but, x.Fault) && x.Hits(s.Client, s.Node)
 		})
 	})
 }
@@ -212,7 +204,7 @@ func (l *costs) sentSince(t int64, arrived []int, but ...string) []int {
 // forHold are a client's commands from a grant up to an event, without those of
 // acquires that it has under way meanwhile: it asks for the next lock, or for
 // the same one in another thread.
-func (l *costs) forHold(a *Acquisition, end int) []int {
+func (l *costs) forHold(a *Acquisition, end int) []*facts.Touch {
 	f := l.facts
 	sent := f.Keys.Of(a.Client, a.DoneIndex, end)
 	if len(f.Locks) == 1 && !l.shared {
@@ -229,12 +221,8 @@ func (l *costs) forHold(a *Acquisition, end int) []int {
 			asking = append(asking, b)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(sent), func(i int) bool {
-		s := &f.Keys.Touches[i]
-		if !f.IsOf(s.Key, a.Lock) {
-			return true
-		}
-		return slices.ContainsFunc(asking, func(b *Acquisition) bool {
+	return slices.DeleteFunc(slices.Clone(sent), func(s *facts.Touch) bool {
+		return !f.IsOf(s.Key, a.Lock) || slices.ContainsFunc(asking, func(b *Acquisition) bool {
 			return b.InvokeIndex < s.Index && (b.Pending() || s.Index < b.DoneIndex)
 		})
 	})
@@ -274,7 +262,7 @@ func (l *costs) holding(a *Acquisition) (Found, bool) {
 	if int64(len(sent)) <= allowed {
 		return Found{}, false
 	}
-	return Found{Kind: Storm, Ops: []int{a.DoneIndex, f.Keys.Touches[sent[0]].Index, f.Keys.Touches[sent[len(sent)-1]].Index}, suspects: f.Active(a.Done, to),
+	return Found{Kind: Storm, Ops: []int{a.DoneIndex, sent[0].Index, sent[len(sent)-1].Index}, suspects: f.Active(a.Done, to),
 		Summary: fmt.Sprintf("%s sent %d commands for the lock's key while it held %s for %s: at most %d are what renewals need.",
 			a.Client, len(sent), f.TheLock(a.Lock), f.Long(to-a.Done), allowed)}, true
 }

@@ -37,13 +37,8 @@ func lossNotice(f evidence) Result {
 	}
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
-	held, losses := 0, 0
-	grants := f.Grants()
-	for _, a := range f.Acquisitions {
-		if !a.Held() {
-			continue
-		}
-		held++
+	held, losses, grants := len(f.Holds()), 0, f.Grants()
+	for _, a := range f.Holds() {
 		if v, ok := f.falseNotice(a); ok {
 			found = append(found, v)
 		}
@@ -114,10 +109,8 @@ func (f evidence) takenOver(a *Acquisition, grants []*Acquisition) (at int64, in
 func (f evidence) unnoticed(a *Acquisition, at int64, cause int) (Found, bool) {
 	ttl := int64(f.History.Header.TTL)
 	bound := ttl / 2
-	for i := range f.Faults {
-		if x := &f.Faults[i]; x.Start <= at+bound && x.Ends() >= a.LeaseStart && f.strikes(x, a.Client) {
-			bound = ttl
-		}
+	if f.keptAway(a.Client, a.LeaseStart, at+bound) {
+		bound = ttl
 	}
 	kind, seen, since := NoNotice, -1, at
 	for _, i := range a.Looks {
@@ -149,16 +142,6 @@ func (f evidence) unnoticed(a *Acquisition, at int64, cause int) (Found, bool) {
 		late: []overdue{{client: a.Client, Interval: Interval{From: at, To: t}, by: t - f.Paused(a.Client, at, t) - since - bound - f.Slack()}},
 		Summary: fmt.Sprintf("%s lost %s at %s and %s at %s, %s later (bound %s).",
 			a.Client, f.TheLock(a.Lock), f.At(at), what, f.At(t), f.Long(t-at), f.At(bound))}, true
-}
-
-// strikes says whether a fault keeps a client from any node.
-func (f evidence) strikes(x *Fault, client string) bool {
-	for _, p := range f.Keys.Places {
-		if x.Hits(client, p.Node) {
-			return true
-		}
-	}
-	return len(f.Keys.Places) == 0
 }
 
 // falseNotice finds a loss notice after a release that was told ok, where there

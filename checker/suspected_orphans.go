@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -40,13 +39,6 @@ const orphanGrace = 4
 //
 // A lost reply is no such excuse: the next request gets through.
 func orphans(f evidence) Result {
-	if why := f.Mutual(); why != "" {
-		return Result{Verdict: Unknown, Reason: why}
-	}
-	if why := f.Untraced(); why != "" {
-		return Result{Verdict: Unknown, Reason: why + ", so nobody knows what was left on the nodes"}
-	}
-	r := Result{Verdict: Pass, Applies: true}
 	o := &leftovers{facts: f, grace: int64(f.History.Header.TTL) / orphanGrace, spans: map[string][]tenure{}, running: map[string][]Interval{}}
 	for _, a := range f.Acquisitions {
 		o.spans[a.Client] = append(o.spans[a.Client], f.tenure(a))
@@ -56,13 +48,8 @@ func orphans(f evidence) Result {
 			o.place(p)
 		}
 	}
-	r.Figures = map[string]float64{"keys": float64(o.judged), "excused": float64(o.excused), "orphans": float64(len(o.found))}
-	switch {
-	case o.judged == 0 && f.SharedByReaders():
-		r.Verdict, r.Applies, r.Reason = Unknown, false, facts.ReadersTogether
-	case o.judged == 0:
-		r.Verdict, r.Reason = Unknown, "no client made a lock's key"
-	}
+	r := f.judged(o.judged, "no client made a lock's key",
+		map[string]float64{"keys": float64(o.judged), "excused": float64(o.excused), "orphans": float64(len(o.found))})
 	return r.with(o.found, []string{LeftForEver, KeptAlive, Orphan})
 }
 
@@ -135,7 +122,7 @@ type leftovers struct {
 // life is a key under one token, from its making to its end.
 type life struct {
 	token, client string
-	touches       []int
+	touches       []*facts.Touch
 	Interval
 	ended bool
 	// inherited: a promoted replica had the key from its primary, or the key
@@ -158,19 +145,18 @@ func (o *leftovers) place(p facts.Place) {
 		}
 		l = nil
 	}
-	for _, i := range f.Keys.ByPlace[p] {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.ByPlace[p] {
 		if l != nil && s.Owner != l.token {
 			flush(s.T, true)
 		}
 		switch {
 		case l != nil:
-			l.touches = append(l.touches, i)
+			l.touches = append(l.touches, s)
 		case s.Owner == "" || !s.Sure || s.Client == "" && !s.Succeeds():
 			unbound = s.Owner
 		case s.Owner == unbound:
 		default:
-			l = &life{token: s.Owner, client: s.Client, touches: []int{i}, Interval: Interval{From: s.T}}
+			l = &life{token: s.Owner, client: s.Client, touches: []*facts.Touch{s}, Interval: Interval{From: s.T}}
 			if l.client == "" || s.Before == s.Owner || o.handsOver(s) {
 				l.client = facts.OwnerOf(s.Owner)
 			}
@@ -308,18 +294,16 @@ func (o *leftovers) late(p facts.Place, l *life, t tenure) bool {
 func (o *leftovers) kept(p facts.Place, l *life, t tenure) bool {
 	f := o.facts
 	soonest := facts.After(l.From, f.History.Header.TTL/facts.TTLTolerance) // the first clean-up
-	return slices.ContainsFunc(f.Faults, func(x Fault) bool {
-		if x.Start > t.To+o.grace || x.Ends() < t.cleanup || !x.Hits(l.client, p.Node) {
-			return false
-		}
-		return x.Fault != "pause" || t.a.Outcome != history.Fail || x.Start > soonest || x.StopIndex < 0 || x.StopIndex > t.a.DoneIndex
+	return f.Struck(t.cleanup, t.To+o.grace, func(x *Fault) bool {
+		return x.Hits(l.client, p.Node) &&
+			(x.Fault != "pause" || t.a.Outcome != history.Fail || x.Start > soonest || x.StopIndex < 0 || x.StopIndex > t.a.DoneIndex)
 	})
 }
 
 // left judges a stretch in which a key was there and nobody answered for it.
 func (o *leftovers) left(p facts.Place, l *life, t tenure, free Interval, toTheEnd bool) bool {
 	f := o.facts
-	final := &f.Keys.Touches[l.touches[len(l.touches)-1]]
+	final := l.touches[len(l.touches)-1]
 	died := t.a.CrashIndex >= 0 && f.History.Events[t.a.CrashIndex].T <= free.From+o.grace
 	hindered := died || o.kept(p, l, t) || o.late(p, l, t)
 	renewed := o.renewed(p, l, free)
@@ -367,9 +351,8 @@ func (o *leftovers) left(p facts.Place, l *life, t tenure, free Interval, toTheE
 // held any more, and that the network cannot have held up.
 func (o *leftovers) renewed(p facts.Place, l *life, free Interval) *facts.Touch {
 	f := o.facts
-	n, _ := slices.BinarySearchFunc(l.touches, free.From+o.grace, func(i int, t int64) int { return cmp.Compare(f.Keys.Touches[i].T, t) })
-	for _, i := range l.touches[n:] {
-		s := &f.Keys.Touches[i]
+	_, later := facts.SplitAt(l.touches, free.From+o.grace)
+	for _, s := range later {
 		if s.T >= free.To {
 			break
 		}

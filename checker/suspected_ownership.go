@@ -32,35 +32,22 @@ var ownershipGravity = []string{ForeignDelete, ForeignOverwrite, StaleRelease, F
 // Nothing that happened by itself counts: expiry, loss, promotion. Nor does a
 // command that changed nothing, such as a refused release.
 func ownership(f evidence) Result {
-	if why := f.Mutual(); why != "" {
-		return Result{Verdict: Unknown, Reason: why}
-	}
-	if why := f.Untraced(); why != "" {
-		return Result{Verdict: Unknown, Reason: why + ", so nobody knows who changed what"}
-	}
-	r := Result{Verdict: Pass, Applies: true}
 	o := &owning{facts: f, byToken: map[string][]*Acquisition{}, shared: map[string]bool{}}
-	for _, a := range f.Acquisitions {
-		if a.Held() && a.Alias != "" {
+	for _, a := range f.Holds() {
+		if a.Alias != "" {
 			o.byToken[a.Alias] = append(o.byToken[a.Alias], a)
 		}
 	}
 	changes := 0
 	for i := range f.Keys.Touches {
 		s := &f.Keys.Touches[i]
-		if s.Client == "" || s.Before == "" && s.Owner == "" || !s.Change() || !s.Sure || facts.IsError(s.Reply) || slices.Contains(facts.Reading, s.Cmd) || !f.Keys.Judged(s.Place) {
+		if s.Client == "" || s.Before == "" && s.Owner == "" || !s.Change() || !s.Sure || !s.Writes() || !f.Keys.Judged(s.Place) {
 			continue
 		}
 		changes++
 		o.judge(s)
 	}
-	r.Figures = map[string]float64{"changes": float64(changes), "violations": float64(len(o.found))}
-	switch {
-	case changes == 0 && f.SharedByReaders():
-		r.Verdict, r.Applies, r.Reason = Unknown, false, facts.ReadersTogether
-	case changes == 0:
-		r.Verdict, r.Reason = Unknown, "no command of a client changed a lock's key"
-	}
+	r := f.judged(changes, "no command of a client changed a lock's key", map[string]float64{"changes": float64(changes), "violations": float64(len(o.found))})
 	return r.with(o.found, ownershipGravity)
 }
 

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -36,8 +35,9 @@ func (f evidence) noButQuorum(a *Acquisition) (Found, bool) {
 		return Found{}, false
 	}
 	b := &ballot{cast: map[facts.Place]*facts.Touch{}}
-	for _, i := range f.Keys.Between(a.InvokeIndex, a.DoneIndex) {
-		s := &f.Keys.Touches[i]
+	steps := f.Keys.Between(a.InvokeIndex, a.DoneIndex)
+	for i := range steps {
+		s := &steps[i]
 		if !f.Keys.Judged(s.Place) || !f.IsOf(s.Key, a.Lock) {
 			continue
 		}
@@ -110,19 +110,8 @@ func (f evidence) yesButKept(a *Acquisition) (Found, bool) {
 // carriesFrom says whether a place carried a token for the whole of a stretch of
 // time.
 func (f evidence) carriesFrom(p facts.Place, token string, from, to int64) bool {
-	steps := f.Keys.ByPlace[p]
-	n, _ := slices.BinarySearchFunc(steps, from+1, func(i int, t int64) int { return cmp.Compare(f.Keys.Touches[i].T, t) })
-	if n == 0 || !facts.Carries(f.Keys.Touches[steps[n-1]].Owner, token) {
-		return false
-	}
-	for _, i := range steps[n:] {
-		s := &f.Keys.Touches[i]
-		if s.T > to {
-			break
-		}
-		if !facts.Carries(s.Owner, token) || !s.Sure {
-			return false
-		}
-	}
-	return true
+	before, later := facts.SplitAt(f.Keys.ByPlace[p], from+1)
+	later, _ = facts.SplitAt(later, to+1)
+	return len(before) > 0 && facts.Carries(before[len(before)-1].Owner, token) &&
+		!slices.ContainsFunc(later, func(s *facts.Touch) bool { return !facts.Carries(s.Owner, token) || !s.Sure })
 }

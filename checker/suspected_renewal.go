@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
@@ -35,12 +36,6 @@ const Stopped = "stopped"
 // refused, is another matter. So is one that a fault disturbed in its second
 // half: there may have been one try, and it failed.
 func renewal(f evidence) Result {
-	switch why := f.Untraced(); {
-	case why != "":
-		return Result{Verdict: Unknown, Reason: why + ", so renewals are not seen"}
-	case f.Mutual() != "":
-		return Result{Verdict: Unknown, Reason: f.Mutual()}
-	}
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
 	judged, renews := 0, f.History.Header.Has("renews") || f.renewsItself()
@@ -69,7 +64,7 @@ func renewal(f evidence) Result {
 // Renews says whether a history shows a lock that renews itself.
 func Renews(h *history.History) bool {
 	f := evidence{Gather(h)}
-	return f.Untraced() == "" && f.Mutual() == "" && f.renewsItself()
+	return f.unreadable(checks.Renewal) == "" && f.renewsItself()
 }
 
 // renewsItself says whether the trace shows a renewal outside all calls, on a
@@ -126,8 +121,7 @@ func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 		return Found{}, false
 	}
 	nodes := map[string]bool{}
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, len(f.History.Events)) {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, len(f.History.Events)) {
 		if s.Key != a.Key {
 			continue
 		}
@@ -161,8 +155,8 @@ func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 // that took the lease: who sent it was to see to its renewal.
 func (f evidence) neverRenewed(a *Acquisition, from, end int64) Found {
 	ops := []int{a.DoneIndex}
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex) {
-		if s := &f.Keys.Touches[i]; s.Wrote() && s.Owner == a.Alias {
+	for _, s := range f.Keys.During(a) {
+		if s.Wrote() && s.Owner == a.Alias {
 			ops = []int{s.Index, a.DoneIndex}
 		}
 	}

@@ -2,7 +2,6 @@ package checker
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -35,39 +34,26 @@ var ttlGravity = []string{NoTTL, Gone, TooLong, TooShort, Shrinks}
 // Where a fault had held a command up, its time under way may be what is missing,
 // see [Facts.Waited].
 func timeToLive(f evidence) Result {
-	if why := f.Untraced(); why != "" {
-		return Result{Verdict: Unknown, Reason: why + ", so no TTL was seen"}
-	}
-	if f.Permits() > 0 {
-		return Result{Verdict: Unknown, Reason: "permits share a key, whose TTL is nobody's"}
-	}
-	r := Result{Verdict: Pass, Applies: true}
 	t := &lengths{facts: f, first: map[string]int64{}}
 	granted := map[string]*Acquisition{}
-	for _, a := range f.Acquisitions {
-		if a.Held() && a.Alias != "" && granted[a.Alias] == nil {
+	for _, a := range f.Holds() {
+		if a.Alias != "" && granted[a.Alias] == nil {
 			granted[a.Alias] = a
 		}
 	}
 	for i := range f.Keys.Touches {
 		s := &f.Keys.Touches[i]
-		if s.Wrote() && f.Keys.Judged(s.Place) && !facts.IsError(s.Reply) && !slices.Contains(facts.Reading, s.Cmd) {
+		if s.Wrote() && f.Keys.Judged(s.Place) && s.Writes() {
 			t.judged++
-			t.judge(i, s, granted[s.Owner])
+			t.judge(s, granted[s.Owner])
 		}
 	}
-	for _, a := range f.Acquisitions {
-		if a.Held() && a.Alias == "" {
+	for _, a := range f.Holds() {
+		if a.Alias == "" {
 			t.absent(a)
 		}
 	}
-	r.Figures = map[string]float64{"judged": float64(t.judged), "violations": float64(len(t.found))}
-	switch {
-	case t.judged == 0 && f.SharedByReaders():
-		r.Verdict, r.Applies, r.Reason = Unknown, false, facts.ReadersTogether
-	case t.judged == 0:
-		r.Verdict, r.Reason = Unknown, "no command set a TTL on a lock's key"
-	}
+	r := f.judged(t.judged, "no command set a TTL on a lock's key", map[string]float64{"judged": float64(t.judged), "violations": float64(len(t.found))})
 	return r.with(t.found, ttlGravity)
 }
 
@@ -79,7 +65,7 @@ type lengths struct {
 	found []Found
 }
 
-func (t *lengths) judge(i int, s *facts.Touch, granted *Acquisition) {
+func (t *lengths) judge(s *facts.Touch, granted *Acquisition) {
 	f := t.facts
 	asked := f.History.Header.TTL.Milliseconds()
 	off := max(asked/facts.TTLTolerance, f.Keys.Noise)
@@ -89,7 +75,7 @@ func (t *lengths) judge(i int, s *facts.Touch, granted *Acquisition) {
 	first, known := t.first[s.Owner]
 	switch {
 	case s.PTTL == -1:
-		if bare := t.bare(i, s); bare >= instant { // a node may stand still inside a transaction
+		if bare := t.bare(s); bare >= instant { // a node may stand still inside a transaction
 			t.add(NoTTL, s, "no TTL: if it dies now, nobody can take the lock again", overdue{Interval: Interval{From: s.T, To: facts.After(s.T, time.Duration(bare))}, by: bare - instant, clock: true})
 		}
 	case s.PTTL > asked+f.Keys.Noise:
@@ -133,14 +119,9 @@ const instant = int64(50 * time.Microsecond)
 
 // bare is for how long a command left a key without a TTL, if its client set one with
 // the next command on that key.
-func (t *lengths) bare(i int, s *facts.Touch) int64 {
-	all := t.facts.Keys.ByPlace[s.Place]
-	n, _ := slices.BinarySearch(all, i)
-	if n+1 >= len(all) {
-		return facts.Never
-	}
-	if next := &t.facts.Keys.Touches[all[n+1]]; next.Client == s.Client && next.PTTL != -1 {
-		return next.T - s.T
+func (t *lengths) bare(s *facts.Touch) int64 {
+	if _, later := facts.Split(t.facts.Keys.ByPlace[s.Place], s.Index+1); len(later) > 0 && later[0].Client == s.Client && later[0].PTTL != -1 {
+		return later[0].T - s.T
 	}
 	return facts.Never
 }
@@ -159,9 +140,8 @@ func (t *lengths) absent(a *Acquisition) {
 	if f.Keys.Cryptic(a) {
 		return
 	}
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex) {
-		s := &f.Keys.Touches[i]
-		if facts.IsError(s.Reply) || slices.Contains(facts.Reading, s.Cmd) {
+	for _, s := range f.Keys.During(a) {
+		if !s.Writes() {
 			continue
 		}
 		if s.Owner != "" {

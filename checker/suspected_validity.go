@@ -1,8 +1,8 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -38,15 +38,12 @@ const mostEarly = 2 * time.Millisecond
 // between the lock's last look and the record of its answer, where no lock can
 // help: the length of such a pause is taken off.
 func validity(f evidence) Result {
-	if why := f.Untraced(); why != "" {
-		return Result{Verdict: Unknown, Reason: why + ", so the server's expiry is not known"}
-	}
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
 	judged := 0
 	worst := int64(-facts.Never)
-	for _, a := range f.Acquisitions {
-		if !a.Held() || a.Alias == "" {
+	for _, a := range f.Holds() {
+		if a.Alias == "" {
 			continue
 		}
 		judged++
@@ -107,7 +104,7 @@ func (f evidence) over(a *Acquisition) (Found, bool) {
 //	3   the clock is put right and reads 3
 //	5   PEXPIRE 10: the key ends at 15, as it did before
 func (f evidence) renewedToTheSame(s *facts.Touch) bool {
-	return s.Owner == s.Before && s.Owner != "" && !facts.IsError(s.Reply) && !slices.Contains(facts.Reading, s.Cmd) &&
+	return s.Owner == s.Before && s.Owner != "" && s.Writes() &&
 		s.PTTL >= f.History.Header.TTL.Milliseconds()-f.Keys.Noise
 }
 
@@ -115,8 +112,7 @@ func (f evidence) renewedToTheSame(s *facts.Touch) bool {
 // token, as its client's commands before an event have set it.
 func (f evidence) serverEnd(a *Acquisition, before int) (int64, bool) {
 	ends := map[string]int64{}
-	for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, f.Soon(max(before, a.DoneIndex))) {
-		s := &f.Keys.Touches[i]
+	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, f.Soon(max(before, a.DoneIndex))) {
 		if s.Key != a.Key || !s.Wrote() && !f.renewedToTheSame(s) || !facts.Carries(s.Owner, a.Alias) {
 			continue
 		}
@@ -128,10 +124,5 @@ func (f evidence) serverEnd(a *Acquisition, before int) (int64, bool) {
 	if len(ends) < f.Quorum() {
 		return 0, false
 	}
-	all := make([]int64, 0, len(ends))
-	for _, end := range ends {
-		all = append(all, end)
-	}
-	slices.SortFunc(all, func(x, y int64) int { return cmp.Compare(y, x) })
-	return all[f.Quorum()-1], true
+	return slices.Sorted(maps.Values(ends))[len(ends)-f.Quorum()], true
 }

@@ -69,9 +69,9 @@ func (f *Facts) carry() {
 		active: map[string][]*Acquisition{}, last: map[string]*Touch{},
 	}
 	var granted []*Acquisition
-	for _, a := range f.Acquisitions {
+	for _, a := range f.Holds() {
 		counted := a.Alias == "" && f.History.Header.Kind != "" // by a key that names nobody
-		if a.Held() && !counted && (a.Alias == "" || a.Key != "") {
+		if !counted && (a.Alias == "" || a.Key != "") {
 			granted = append(granted, a)
 		}
 	}
@@ -169,11 +169,9 @@ func (c *carriage) nameless(a *Acquisition) {
 	if k.Cryptic(a) {
 		return
 	}
-	sent := k.Of(a.Client, a.InvokeIndex, a.DoneIndex)
-	for _, i := range sent {
-		if k.Touches[i].Wrote() {
-			return
-		}
+	sent := k.During(a)
+	if slices.ContainsFunc(sent, (*Touch).Wrote) {
+		return
 	}
 	if k.anonymous == 0 && c.facts.Slack() == 0 && len(c.facts.History.Header.Untraced) == 0 {
 		a.Unasked = len(sent) == 0 && c.facts.Complete()
@@ -365,8 +363,8 @@ func (f *Facts) homes() {
 		if a.Alias == "" {
 			continue
 		}
-		for _, i := range f.Keys.Of(a.Client, a.InvokeIndex, a.DoneIndex) {
-			if s := &f.Keys.Touches[i]; Carries(s.Owner, a.Alias) && !f.Keys.remarks[s.Key] {
+		for _, s := range f.Keys.During(a) {
+			if Carries(s.Owner, a.Alias) && !f.Keys.remarks[s.Key] {
 				a.Key = s.Key
 			}
 		}
@@ -377,12 +375,4 @@ func (f *Facts) homes() {
 			f.Keys.homes[a.Key] = true
 		}
 	}
-}
-
-// Of are the steps of a client between two events.
-func (k *Keys) Of(client string, from, to int) []int {
-	steps := k.ByClient[client]
-	lo, _ := slices.BinarySearchFunc(steps, from, func(i, at int) int { return cmp.Compare(k.Touches[i].Index, at) })
-	hi, _ := slices.BinarySearchFunc(steps, to, func(i, at int) int { return cmp.Compare(k.Touches[i].Index, at) })
-	return steps[lo:max(lo, hi)]
 }

@@ -197,14 +197,16 @@ func (f *Facts) UntilAt(index int) int64 { return within(*f.History.Events[index
 // DeadlineAt is the deadline of the call that the event is the invoke of.
 func (f *Facts) DeadlineAt(index int) int64 { return within(*f.History.Events[index].Op.Deadline) }
 
-// Grants are the acquisitions of each lock that succeeded, in the order of their
-// grants.
+// Holds are the acquisitions that succeeded, in the order of their invokes.
+func (f *Facts) Holds() []*Acquisition {
+	return slices.DeleteFunc(slices.Clone(f.Acquisitions), func(a *Acquisition) bool { return !a.Held() })
+}
+
+// Grants are the holds of each lock, in the order of their grants.
 func (f *Facts) Grants() map[string][]*Acquisition {
 	grants := map[string][]*Acquisition{}
-	for _, a := range f.Acquisitions {
-		if a.Held() {
-			grants[a.Lock] = append(grants[a.Lock], a)
-		}
+	for _, a := range f.Holds() {
+		grants[a.Lock] = append(grants[a.Lock], a)
 	}
 	for _, of := range grants {
 		slices.SortFunc(of, func(x, y *Acquisition) int { return cmp.Compare(x.DoneIndex, y.DoneIndex) })

@@ -69,16 +69,14 @@ func (x *Fault) Felt(ttl time.Duration) int64 {
 	return After(end, time.Duration(more))
 }
 
-// hindered names the fault that kept a client and a node from talking at some
-// moment of a stretch of time.
-func (f *Facts) hindered(client, node string, from, to int64) (*Fault, bool) {
+// Struck says whether some fault that was not over in a stretch of time is such a one.
+func (f *Facts) Struck(from, to int64, such func(*Fault) bool) bool {
 	for i := range f.Faults {
-		x := &f.Faults[i]
-		if x.Start <= to && x.Ends() >= from && x.Hits(client, node) {
-			return x, true
+		if x := &f.Faults[i]; x.Start <= to && x.Ends() >= from && such(x) {
+			return true
 		}
 	}
-	return nil, false
+	return false
 }
 
 // LongestWay is for how many TTLs a request may be under way: a link that is
@@ -95,10 +93,7 @@ func (f *Facts) HeldUp(client, node string, t int64) bool {
 // HeldUpIn says whether a command that was sent in a stretch of time may have
 // been held up.
 func (f *Facts) HeldUpIn(client, node string, from, to int64) bool {
-	_, hindered := f.hindered(client, node, from, to)
-	return hindered || slices.ContainsFunc(f.Faults, func(x Fault) bool {
-		return x.Start <= to && x.Ends() >= from && x.DelaysRequest(client, node)
-	})
+	return f.Struck(from, to, func(x *Fault) bool { return x.Hits(client, node) || x.DelaysRequest(client, node) })
 }
 
 // DelaysRequest says whether a fault may deliver a command late and no other.

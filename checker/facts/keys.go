@@ -47,15 +47,18 @@ func (s *Touch) Made() bool { return s.Owner != "" && s.Before != s.Owner }
 // anew, for the one who owns it now.
 func (s *Touch) Wrote() bool { return s.Client != "" && s.Owner != "" && s.Change() }
 
+// Writes says whether a command can have changed its key: it is no read, and was not refused.
+func (s *Touch) Writes() bool { return !IsError(s.Reply) && !slices.Contains(Reading, s.Cmd) }
+
 // Keys is the server trace, key by key: what was there before and after every
 // command. Counters, such as fences, have no owner and are left out.
 type Keys struct {
 	Touches []Touch
 	// Places in the order of first use.
 	Places []Place
-	// ByPlace and byClient are indices into touches.
-	ByPlace  map[Place][]int
-	ByClient map[string][]int
+	// ByPlace and ByClient are the touches of each, in order.
+	ByPlace  map[Place][]*Touch
+	ByClient map[string][]*Touch
 	// several marks places that name several owners at once, such as a queue
 	// or the permits of a semaphore, or that only count them. Who may change those is not told by the
 	// owner alone.
@@ -103,9 +106,9 @@ func (f *Facts) noise() int64 {
 // trackKeys reads the server trace: once to learn what each place is, and once
 // to follow it.
 func (f *Facts) trackKeys() *Keys {
-	k := &Keys{Noise: f.noise(), ByPlace: map[Place][]int{}, ByClient: map[string][]int{}, several: map[Place]bool{}, homes: map[string]bool{}, opaque: map[string][]int{}}
+	k := &Keys{Noise: f.noise(), ByPlace: map[Place][]*Touch{}, ByClient: map[string][]*Touch{}, several: map[Place]bool{}, homes: map[string]bool{}, opaque: map[string][]int{}}
 	spots, byPlace := f.spots()
-	k.Touches = make([]Touch, 0, len(spots))
+	k.Touches = make([]Touch, 0, len(spots)) // room for all: others point into it
 	for i := range f.History.Events {
 		e := &f.History.Events[i]
 		s := e.Server
@@ -134,7 +137,7 @@ type spot struct {
 	// may be a lock.
 	ends  bool
 	there bool
-	steps []int // into touches
+	steps []*Touch
 }
 
 // spots gives what the trace tells of each event's place, in the order of the
@@ -179,8 +182,9 @@ func (k *Keys) Cryptic(a *Acquisition) bool {
 // Nameless says whether the lock keeps all its holders in such a form. Readers that are
 // only counted are no sign of it: a writer has a name.
 func (f *Facts) Nameless() bool {
-	return f.History.Header.Kind != history.KindRW && slices.ContainsFunc(f.Acquisitions, (*Acquisition).Held) &&
-		!slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool { return a.Held() && (a.Alias != "" || !f.Keys.Cryptic(a)) })
+	holds := f.Holds()
+	return f.History.Header.Kind != history.KindRW && len(holds) > 0 &&
+		!slices.ContainsFunc(holds, func(a *Acquisition) bool { return a.Alias != "" || !f.Keys.Cryptic(a) })
 }
 
 func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
@@ -197,7 +201,7 @@ func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
 	p := Place{s.Node, s.Key}
 	n := Touch{Index: i, T: t, Server: s, Place: p, Sure: true}
 	if len(on.steps) > 0 {
-		last := &k.Touches[on.steps[len(on.steps)-1]]
+		last := on.steps[len(on.steps)-1]
 		if s.Cmd == history.Expired {
 			last.expiredUnder()
 		}
@@ -209,8 +213,8 @@ func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
 	} else {
 		k.Places = append(k.Places, p)
 	}
-	at := len(k.Touches)
 	k.Touches = append(k.Touches, n)
+	at := &k.Touches[len(k.Touches)-1]
 	on.steps = append(on.steps, at)
 	if s.Client != "" {
 		k.ByClient[s.Client] = append(k.ByClient[s.Client], at)
@@ -316,15 +320,6 @@ func (f *Facts) IsOf(key, lock string) bool {
 	})
 }
 
-// Mutual says why the ownership of keys tells nothing about a lock: several
-// holders at once share a key, so that it names none of them alone.
-func (f *Facts) Mutual() string {
-	if f.Permits() > 0 {
-		return "the lock has several holders at once, and its keys do not tell them apart"
-	}
-	return ""
-}
-
 // Untraced says why the server trace cannot tell who did what; empty where it
 // can.
 func (f *Facts) Untraced() string {
@@ -349,10 +344,28 @@ func (f *Facts) Untraced() string {
 func (s *Touch) Succeeds() bool { return s.Cmd == history.Promoted || s.Cmd == history.Moved }
 
 // Between are the steps between two events.
-func (k *Keys) Between(from, to int) []int {
-	var out []int
-	for i := k.First(from); i < len(k.Touches) && k.Touches[i].Index < to; i++ {
-		out = append(out, i)
-	}
-	return out
+func (k *Keys) Between(from, to int) []Touch {
+	return k.Touches[k.First(from):max(k.First(from), k.First(to))]
+}
+
+// Of are the steps of a client between two events.
+func (k *Keys) Of(client string, from, to int) []*Touch {
+	_, later := Split(k.ByClient[client], from)
+	steps, _ := Split(later, to)
+	return steps
+}
+
+// During are the steps of an acquisition's client while its acquire was under way.
+func (k *Keys) During(a *Acquisition) []*Touch { return k.Of(a.Client, a.InvokeIndex, a.DoneIndex) }
+
+// Split cuts steps in two, before an event.
+func Split(steps []*Touch, index int) (before, from []*Touch) {
+	n := sort.Search(len(steps), func(i int) bool { return steps[i].Index >= index })
+	return steps[:n], steps[n:]
+}
+
+// SplitAt cuts steps in two, before a time.
+func SplitAt(steps []*Touch, t int64) (before, from []*Touch) {
+	n := sort.Search(len(steps), func(i int) bool { return steps[i].T >= t })
+	return steps[:n], steps[n:]
 }

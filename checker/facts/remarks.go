@@ -69,8 +69,8 @@ func (f *Facts) private() map[string]bool {
 	var alone, shared []string
 	for _, p := range k.Places {
 		first, changed := "", false
-		for _, i := range k.ByPlace[p] {
-			if who := OwnerOf(k.Touches[i].Owner); who != "" {
+		for _, s := range k.ByPlace[p] {
+			if who := OwnerOf(s.Owner); who != "" {
 				first = cmp.Or(first, who)
 				changed = changed || who != first
 			}

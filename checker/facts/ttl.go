@@ -24,12 +24,10 @@ func (f *Facts) Waited(s *Touch, a *Acquisition) bool {
 	if made < a.Invoked || !s.Made() && s.Moved < 0 {
 		return false
 	}
-	return slices.ContainsFunc(f.Faults, func(x Fault) bool {
-		until := int64(Never)
-		if slices.Contains(standstill, x.Fault) { // at its end, a request goes on its way
-			until = After(x.Ends(), f.History.Header.TTL/TTLTolerance)
-		}
-		return x.Start <= s.T && x.Ends() >= made && until >= s.T && (x.Hits(s.Client, s.Node) || x.DelaysRequest(s.Client, s.Node))
+	return f.Struck(made, s.T, func(x *Fault) bool {
+		// At the end of a standstill a request goes on its way.
+		gone := slices.Contains(standstill, x.Fault) && After(x.Ends(), f.History.Header.TTL/TTLTolerance) < s.T
+		return !gone && (x.Hits(s.Client, s.Node) || x.DelaysRequest(s.Client, s.Node))
 	})
 }
 
