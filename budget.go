@@ -2,23 +2,24 @@ package holdfast
 
 import "github.com/holdfast-io/holdfast/impl"
 
-// What the ordinary test may spend. It is counted in runs and in the events of their
-// histories, never in seconds, so that every machine plays the same runs. Events bound a
-// lock whose waiters poll: a run of it has ten times as many as one of a lock that sleeps.
+// What the ordinary test may spend. It is counted in runs and in their cost in events, never
+// in seconds, so that every machine plays the same runs. The cost bounds a lock whose waiters
+// poll, and one whose every run raises suspicions that have to be tried.
 const (
-	// defaultSeeds is how many runs each scenario gets, until it has had scenarioEvents.
-	defaultSeeds   = 3
-	scenarioEvents = 10_000
-	// searchRuns is how many runs the search gets, until it has had searchEvents.
-	searchRuns   = 300
-	searchEvents = 500_000
+	// defaultSeeds is how many runs each scenario gets, as far as those after the first
+	// cost no more than scenarioCost.
+	defaultSeeds = 3
+	scenarioCost = 6_000
+	// searchRuns is how many runs the search gets, as far as they cost no more than searchCost.
+	searchRuns = 300
+	searchCost = 400_000
 )
 
-// budgetOf is a number of events for a lock. Every request of a quorum lock goes to
-// several nodes, and it gets twice as many.
-func budgetOf(lock impl.Spec, events int) int {
+// budgetOf is a cost for a lock. Every request of a quorum lock goes to several nodes, and it
+// gets twice as much.
+func budgetOf(lock impl.Spec, cost int) int {
 	if lock.Quorum {
-		return 2 * events
+		return 2 * cost
 	}
-	return events
+	return cost
 }

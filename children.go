@@ -184,19 +184,19 @@ func (w *crew) jobOf(s *scenarios.Scenario, e impl.Spec, j store.Job) (store.Job
 	return j, nil
 }
 
-// foresee has the next runs begun while somebody waits for the first of them: all seeds
-// of the scenarios in their order, from one of the first scenario's on.
-func (w *crew) foresee(all []*scenarios.Scenario, e impl.Spec, jobs []store.Job, from int) {
+// foresee has a run begun that somebody will ask for. Nobody foresees more than there are
+// cores: after a failure they are played for nothing.
+func (w *crew) foresee(s *scenarios.Scenario, e impl.Spec, j store.Job) {
 	if w.stays() != nil {
 		return
 	}
-	last := min(from+cap(cores), len(all)*len(jobs)) // no more: after a failure they are played for nothing
-	for i := from; i < last; i++ {
-		if j, err := w.jobOf(all[i/len(jobs)], e, jobs[i%len(jobs)]); err == nil { // or play tells it
-			w.begin(j)
-		}
+	if j, err := w.jobOf(s, e, j); err == nil { // or play tells it
+		w.begin(j)
 	}
 }
+
+// next are as many from the head of a list as can be played at once.
+func next[T any](list []T) []T { return list[:min(len(list), cap(cores))] }
 
 // begin has a job played, if it is not yet.
 func (w *crew) begin(j store.Job) *task {

@@ -62,7 +62,7 @@ func (c Config) search(t *testing.T, entry impl.Spec, seed uint64, told *failure
 		runs /= 3
 	}
 	t.Run("search", func(t *testing.T) {
-		c.explore(t, explore.Exploration{Seed: seed, Runs: runs, Events: budgetOf(entry, searchEvents)}, entry, told, func(g explore.Group, run reports.Run) bool {
+		c.explore(t, explore.Exploration{Seed: seed, Runs: runs, Cost: budgetOf(entry, searchCost)}, entry, told, func(g explore.Group, run reports.Run) bool {
 			// One vote that stays keeps nobody out, and an owner that is a connection is gone
 			// with it. [Explore] asks for more.
 			return (entry.Quorum || entry.Sessions) && endsByItself(g, run) || toldAtTheEnd(run)
@@ -110,9 +110,9 @@ func (c Config) explore(t *testing.T, e explore.Exploration, entry impl.Spec, to
 	}
 	for i, g := range groups {
 		t.Run(strings.ReplaceAll(g.Kind+" after "+g.Cause, " ", "-"), func(t *testing.T) {
-			for _, next := range groups[i:min(i+cap(cores), len(groups))] {
-				s, j := planOf(next)
-				c.crew.foresee([]*scenarios.Scenario{s}, entry, []store.Job{j}, 0)
+			for _, coming := range next(groups[i:]) {
+				s, j := planOf(coming)
+				c.crew.foresee(s, entry, j)
 			}
 			s, j := planOf(g)
 			run, h := c.playOne(t, s, entry, j)

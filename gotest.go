@@ -111,26 +111,33 @@ func (c Config) seeds() ([]uint64, error) {
 // to the first that fails. Where the number of seeds was left open, a lock whose runs are
 // long gets fewer.
 func (c Config) playSeeds(t *testing.T, left []*scenarios.Scenario, entry impl.Spec, jobs []store.Job, told *failures) {
+	s, wanted := left[0], len(jobs)
+	for _, coming := range next(left) {
+		c.crew.foresee(coming, entry, jobs[0])
+	}
 	var unproven []string
-	played, events := 0, 0
-	for ; played < len(jobs) && (c.Seeds > 0 || events < budgetOf(entry, scenarioEvents)); played++ {
-		c.crew.foresee(left, entry, jobs, played)
-		run, h := c.playOne(t, left[0], entry, jobs[played])
-		events += run.PlayedEvents
+	for n := 0; n < len(jobs); n++ {
+		run, h := c.playOne(t, s, entry, jobs[n])
 		if why := told.report(t, run, h); why != "" {
 			unproven = append(unproven, why)
 		}
 		if t.Failed() {
-			if !c.repeats(left[0], entry, jobs[played], run) {
+			if !c.repeats(s, entry, jobs[n], run) {
 				t.Logf("holdfast: %s", unrepeatable)
 			}
 			return
 		}
+		if n == 0 && c.Seeds == 0 {
+			jobs = jobs[:min(wanted, 1+budgetOf(entry, scenarioCost)/max(run.Cost, 1))]
+		}
+		for _, j := range next(jobs[n+1:]) {
+			c.crew.foresee(s, entry, j)
+		}
 	}
-	if played < len(jobs) && testing.Verbose() {
-		t.Logf("holdfast: %d of %d seeds, since they took %d events; Config.Seeds has all played", played, len(jobs), events)
+	if len(jobs) < wanted && testing.Verbose() {
+		t.Logf("holdfast: %d of %d seeds, since the runs are long; Config.Seeds has all played", len(jobs), wanted)
 	}
-	if len(unproven) == played {
+	if len(unproven) == len(jobs) {
 		t.Skip(unproven[0])
 	}
 }

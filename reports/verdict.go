@@ -46,9 +46,9 @@ type Run struct {
 	// Report is the path of the HTML report, if one was written.
 	Report string `json:"report,omitempty"`
 	Ops    int    `json:"ops"`
-	// PlayedEvents is what the verdict cost, on whichever machine: the events of the run, and
-	// of those that were played to try its suspicions and to name its lines.
-	PlayedEvents int `json:"played_events,omitempty"`
+	// Cost is what the verdict took, on whichever machine: the events of the run and of those
+	// that were played to try its suspicions and to name its lines, and 200 for each of these runs.
+	Cost int `json:"cost,omitempty"`
 
 	VirtualSeconds float64          `json:"virtual_seconds"`
 	WallSeconds    float64          `json:"wall_seconds"`

@@ -15,7 +15,7 @@ var first = []string{
 }
 
 // sureRuns are played whatever they cost: they have what matters most. Of the others a
-// search plays as many as its events have room for, if they cost what those did.
+// search plays as many as its bound has room for, if they cost what those did.
 const sureRuns = 100
 
 // playWithin plays as many of the plans as the bounds allow, and gives back those that the
@@ -26,11 +26,11 @@ func (x *expedition) playWithin(ctx context.Context, all []plan) []plan {
 	}
 	plans, _ := within(all, x.Runs-x.findings.Plans)
 	sure := len(plans)
-	if x.Events > 0 {
+	if x.Cost > 0 {
 		sure = min(sure, max(0, sureRuns-x.findings.Plans))
 	}
 	clean := x.playAll(ctx, plans[:sure])
-	room := (x.Events - x.events) * x.findings.Played / max(x.events, 1)
+	room := (x.Cost - x.spent) * x.findings.Played / max(x.spent, 1)
 	more := plans[sure:min(sure+max(0, room), len(plans))]
 	x.findings.Left += len(all) - sure - len(more)
 	return slices.DeleteFunc(append(clean, x.playAll(ctx, more)...), func(p plan) bool { return p.odd })

@@ -114,11 +114,11 @@ func TestRunsBoundTheSearch(t *testing.T) {
 	}
 }
 
-// TestEventsBoundTheSearch: what matters most is played whatever it costs, and more runs as far as
-// the events go.
-func TestEventsBoundTheSearch(t *testing.T) {
-	for _, c := range []struct{ events, least, most int }{{1, sureRuns, sureRuns}, {30_000, sureRuns + 1, 299}, {1e9, 300, 300}} {
-		f := explored(t, Exploration{Lock: "basic", Runs: 300, Events: c.events})
+// TestCostBoundsTheSearch: what matters most is played whatever it costs, and more runs as far as
+// the bound allows.
+func TestCostBoundsTheSearch(t *testing.T) {
+	for _, c := range []struct{ events, least, most int }{{1, sureRuns, sureRuns}, {70_000, sureRuns + 1, 299}, {1e9, 300, 300}} {
+		f := explored(t, Exploration{Lock: "basic", Runs: 300, Cost: c.events})
 		if f.Played < c.least || f.Played > c.most || f.Played+f.Left < 800 {
 			t.Errorf("%d events: %d runs, %d left out", c.events, f.Played, f.Left)
 		}

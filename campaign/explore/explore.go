@@ -60,8 +60,8 @@ type Exploration struct {
 	// break each kind of step in the ways that matter most, then come the other
 	// faults, then other moments. Zero is no bound.
 	Runs int
-	// Events bounds such a search by the events of its histories too, see [sureRuns].
-	Events int
+	// Cost bounds such a search by [reports.Run.Cost] too, see [sureRuns].
+	Cost int
 	// Accepted are findings that do not count, as a baseline lists them: see
 	// [Findings.Finding].
 	Accepted []reports.Finding
@@ -222,8 +222,8 @@ type expedition struct {
 	crew     runs.Crew
 	// tried are the suspicions that the calm base run raised and that harmed nobody.
 	tried string
-	// events are those of all runs so far.
-	events int
+	// spent is the cost of all runs so far.
+	spent int
 }
 
 // hangs counts the runs in which the lock hung, by cause. Each takes seconds, so
@@ -399,7 +399,7 @@ func (x *expedition) take(p plan, r reports.Run) (clean bool) {
 	}
 	f := x.findings
 	f.Played++
-	x.events += r.PlayedEvents
+	x.spent += r.Cost
 	for _, c := range r.Checks {
 		if c.Figures[checker.FigureUnstruck] > 0 {
 			f.Unstruck++

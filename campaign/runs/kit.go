@@ -33,8 +33,8 @@ type Kit struct {
 	// See package demonstrate.
 	Settle func(context.Context, Kit, *scenarios.Scenario, impl.Spec, store.Job, reports.Run, *history.History) reports.Run
 
-	// events counts those of all runs that one verdict takes; nil outside of one.
-	events *int
+	// cost is that of all runs that one verdict takes; nil outside of one.
+	cost *int
 
 	_ struct{} // named fields only
 }

@@ -61,11 +61,14 @@ func (k Kit) Record(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 	return k.Run(ctx, cfg).History
 }
 
-// Run plays a configuration, and counts its events towards the verdict that it is played for.
+// setUp is how many events take as long as building a world and taking it down.
+const setUp = 200
+
+// Run plays a configuration, and counts its cost towards the verdict that it is played for.
 func (k Kit) Run(ctx context.Context, cfg play.Config) *play.Result {
 	res := play.Play(ctx, cfg)
-	if k.events != nil && res.History != nil {
-		*k.events += len(res.History.Events)
+	if k.cost != nil && res.History != nil {
+		*k.cost += setUp + len(res.History.Events)
 	}
 	return res
 }
@@ -100,7 +103,7 @@ func (k Kit) play(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, j 
 	}
 	s = cfg.Scenario // as it was fitted to the lock
 	cfg = cfg.WithDefaults()
-	k.events = new(int)
+	k.cost = new(int)
 	res := k.Run(ctx, cfg)
 	saved := false
 	if dir != "" && res.History != nil {
@@ -112,7 +115,7 @@ func (k Kit) play(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, j 
 	if k.Settle != nil && res.History != nil && res.Err == nil {
 		run = k.Settle(ctx, k, s, lock, j, run, res.History)
 	}
-	run.PlayedEvents = *k.events
+	run.Cost = *k.cost
 	if dir != "" {
 		var unsaved error
 		if run, unsaved = keepShown(dir, j, run); unsaved != nil {
