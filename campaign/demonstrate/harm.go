@@ -55,7 +55,7 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 	}
 	at, holders := b.moment(v), b.holders(v)
 	knew := check == checks.LossNotice && b.knew(v, holders)
-	if knew {
+	if knew || check == checks.Continuity { // who came in since is there still, when the holder is told wrongly
 		at = b.h.Events[v.Ops[1]].T // the loss
 	}
 	for _, x := range b.harm {

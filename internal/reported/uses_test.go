@@ -2,6 +2,7 @@ package reported
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"strings"
 	"sync"
@@ -31,6 +32,8 @@ var uses = []Case{
 	{Name: "a quorum takes back the votes that it heard of", Config: onFive(heardOnly), Want: `orphans: orphan`},
 	{Name: "a renewer that ends when it is idle", Config: leased(idleRenewer(true))},
 	{Name: "a renewer that is thought to be there", Config: leased(idleRenewer(false)), Want: `renewal: stopped`},
+	{Name: "a session", Config: leased(session(false))},
+	{Name: "a session whose end is ignored", Config: leased(session(true)), Want: `continuity: `},
 	{Name: "taken over in one script", Config: leased(record)},
 	{Name: "taken over by a DEL", Config: leased(takenOverByDel), Want: anotherIsIn},
 	{Name: "the token is the lease's", Config: leased(plain)},
@@ -85,6 +88,24 @@ func heardOnly(k *lock) {
 			return 0, nil
 		}
 		return drop(ctx, c, l)
+	}
+}
+
+// session keeps the lease in a key of its own, beside the lock's, and its waiters ask often. The
+// mistake: a renewal that finds neither counts as done.
+func session(ignoresItsEnd bool) func(*lock) {
+	return func(k *lock) {
+		const own = `local own = KEYS[1] .. ":session:" .. ARGV[1] `
+		refusal := "0"
+		if ignoresItsEnd {
+			refusal = "1"
+		}
+		owns := own + `if redis.call("HGET", KEYS[1], "owner") ~= ARGV[1] then return %s end `
+		k.take = k.script(own + `if redis.call("EXISTS", KEYS[1]) == 1 then return 0 end redis.call("SET", own, ARGV[1], "PX", ARGV[2])
+			redis.call("HSET", KEYS[1], "owner", ARGV[1], "behavior", "delete") return redis.call("PEXPIRE", KEYS[1], ARGV[2])`)
+		k.keep = k.script(fmt.Sprintf(owns, refusal) + `redis.call("PEXPIRE", own, ARGV[2]) return redis.call("PEXPIRE", KEYS[1], ARGV[2])`)
+		k.drop = k.script(fmt.Sprintf(owns, "0") + `redis.call("DEL", own) return redis.call("DEL", KEYS[1])`)
+		k.ask = k.again
 	}
 }
 
