@@ -111,19 +111,15 @@ func Blocked(h *history.History, from int64) time.Duration {
 		}
 		from = a.ReleaseDone
 	}
-	asked, first, granted := 0, int64(facts.Never), f.End
+	first, last, granted := int64(facts.Never), from, f.End
 	for _, a := range f.Acquisitions {
 		if a.Done < from {
 			continue
 		}
-		asked++
-		first = min(first, max(a.Invoked, from))
+		first, last = min(first, max(a.Invoked, from)), max(last, a.Done)
 		if a.Held() {
 			granted = min(granted, a.Done)
 		}
 	}
-	if asked < 2 || granted <= first {
-		return 0
-	}
-	return time.Duration(granted - first)
+	return time.Duration(max(0, min(granted, last)-first))
 }
