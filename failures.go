@@ -192,5 +192,7 @@ func (f *failures) close(t *testing.T) {
 	}
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(f.path), 0o755), file.Write(f.path)); err != nil {
 		t.Errorf("holdfast: %v", err)
+		return
 	}
+	t.Logf("holdfast: %s: findings accepted: %d, new: %d", f.path, len(file.Findings), len(file.Findings)-len(f.accepted))
 }

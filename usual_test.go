@@ -132,6 +132,15 @@ var usuals = []usual{
 		says: []string{"exclusion: overrun", "say Renews: true"},
 	},
 	{
+		name: "a baseline in a folder that is not there",
+		test: func(t *testing.T) {
+			t.Setenv(acceptVariable, "1")
+			TestWith(t, Config{Scenarios: []string{"slow-work"}, New: basic.New, Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json")})
+		},
+		passes: true,
+		says:   []string{"accepted.json: findings accepted: 1, new: 1"},
+	},
+	{
 		name: "a hundred permits",
 		test: func(t *testing.T) {
 			Test(t, SuiteLease, func(env Env) (Lock, error) { return semaphore.NewWithSettings(env, semaphore.Settings{Permits: 100}) })
