@@ -184,8 +184,8 @@ func (w *crew) jobOf(s *scenarios.Scenario, e impl.Spec, j store.Job) (store.Job
 	return j, nil
 }
 
-// foresee has a run begun that somebody will ask for. Nobody foresees more than there are
-// cores: after a failure they are played for nothing.
+// foresee has a run begun that somebody will ask for. Nobody foresees more than the [next] few:
+// after a failure, or where -run picks one subtest, they are played for nothing.
 func (w *crew) foresee(s *scenarios.Scenario, e impl.Spec, j store.Job) {
 	if w.stays() != nil {
 		return
@@ -195,8 +195,8 @@ func (w *crew) foresee(s *scenarios.Scenario, e impl.Spec, j store.Job) {
 	}
 }
 
-// next are as many from the head of a list as can be played at once.
-func next[T any](list []T) []T { return list[:min(len(list), cap(cores))] }
+// next are as many from the head of a list as keep the cores busy while one run is long.
+func next[T any](list []T) []T { return list[:min(len(list), 3*cap(cores))] }
 
 // begin has a job played, if it is not yet.
 func (w *crew) begin(j store.Job) *task {

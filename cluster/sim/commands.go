@@ -207,7 +207,7 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 // scriptOf finds a script by its name, or compiles its source.
 func (n *node) scriptOf(word string, bySha bool) (s *script, problem string) {
 	if !bySha {
-		s, err := compile(word, sha(word))
+		s, err := compile(word)
 		if err != nil {
 			return nil, err.Error()
 		}

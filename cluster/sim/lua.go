@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	lua "github.com/yuin/gopher-lua"
@@ -19,7 +20,7 @@ import (
 // and ARGV are set anew.
 var (
 	luaStates sync.Pool // of *machine
-	compiled  sync.Map  // sha1 -> *script
+	compiled  sync.Map  // source -> *script
 )
 
 // script is one that is compiled, and what its first line says.
@@ -80,8 +81,8 @@ func sha(script string) string {
 }
 
 // compile reads a script once per process.
-func compile(source, sha string) (*script, error) {
-	if s, ok := compiled.Load(sha); ok {
+func compile(source string) (*script, error) {
+	if s, ok := compiled.Load(source); ok {
 		return s.(*script), nil
 	}
 	flags, body, err := shebang(source)
@@ -92,7 +93,8 @@ func compile(source, sha string) (*script, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ERR Error compiling script (new function): %w", err)
 	}
-	s, _ := compiled.LoadOrStore(sha, &script{sha, source, p, flags})
+	source = strings.Clone(source) // it may be a part of a longer request
+	s, _ := compiled.LoadOrStore(source, &script{sha(source), source, p, flags})
 	return s.(*script), nil
 }
 
