@@ -16,10 +16,10 @@ const (
 )
 
 // budgetOf is a cost for a lock. Every request of a quorum lock goes to several nodes, and it
-// gets twice as much.
+// gets three times as much.
 func budgetOf(lock impl.Spec, cost int) int {
 	if lock.Quorum {
-		return 2 * cost
+		return 3 * cost
 	}
 	return cost
 }
