@@ -59,6 +59,11 @@ func (c Config) look(e impl.Spec, log func(format string, args ...any)) (impl.Sp
 	if f.NoLease {
 		return e, impl.ErrNoLease
 	}
+	if verdict.StoodStill(run) { // as it would in nearly all others, and go test would say ok
+		if long, _ := c.longWork(e); !f.Granted || verdict.StoodStill(long) {
+			return e, fmt.Errorf("nothing can be told of this lock. With nothing broken %s", run.Checks[0].Reason)
+		}
+	}
 	if !f.Granted {
 		return e, fmt.Errorf("the lock was never granted with nothing broken: %s", cmp.Or(f.Refused, conduct(run), run.Error, "no acquire returned"))
 	}
@@ -86,13 +91,19 @@ func broke(r checker.Result) bool { return r.Verdict == checker.Violation && r.N
 
 // renews says whether a lock is seen to renew its leases in work that outlives them.
 func (c Config) renews(e impl.Spec) bool {
+	_, h := c.longWork(e)
+	return h != nil && checker.Renews(h)
+}
+
+// longWork plays such work, with nothing broken.
+func (c Config) longWork(e impl.Spec) (reports.Run, *history.History) {
 	s, err := scenarios.Load("slow-work")
 	if err != nil {
-		return false
+		return reports.Run{}, nil
 	}
 	s.Expect, s.Locks = nil, nil
-	_, h, _ := c.try(s, e, trialName)
-	return h != nil && checker.Renews(h)
+	run, h, _ := c.try(s, e, trialName)
+	return run, h
 }
 
 // errTied is told of a lock whose lease ends with the context of the call that got it.

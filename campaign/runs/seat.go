@@ -59,7 +59,7 @@ func (s *Seat) Play(ctx context.Context, j store.Job) (reports.Run, error) {
 	// What was left behind must not slow the next run, nor end it.
 	// A lock that is a program of its own leaves nothing here when it refuses to be built.
 	refused := run.Failure == verdict.FailureNotBuilt && infile.IsYAML(j.Lock)
-	if _, bad := verdict.Misconduct(run); bad || len(run.Leaks) > 0 || run.Error != "" && !refused || s.strangers > 1 {
+	if _, bad := verdict.Misconduct(run); bad || verdict.StoodStill(run) || len(run.Leaks) > 0 || run.Error != "" && !refused || s.strangers > 1 {
 		s.End()
 	}
 	return run, nil

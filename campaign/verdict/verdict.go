@@ -44,6 +44,9 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 	switch {
 	case res.Skipped != "":
 		run.Checks = []checker.Result{{Name: "world", Verdict: checker.Unknown, Applies: true, Reason: res.Skipped}}
+		if res.StoodStill {
+			run.Checks[0].Figures = map[string]float64{figureStoodStill: 1}
+		}
 	case res.History != nil && res.History.Header.Void != "":
 		run.HistorySHA256, run.Ops = res.History.SHA256(), CountOps(res.History)
 	case res.History != nil:
@@ -53,6 +56,13 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 		run.Errors = reports.Errors(res.History, run.Checks)
 	}
 	return Failed(run, res.Err)
+}
+
+const figureStoodStill = "stood_still"
+
+// StoodStill says whether a run was given up without a verdict, and is still in its process.
+func StoodStill(run reports.Run) bool {
+	return len(run.Checks) > 0 && run.Checks[0].Figures[figureStoodStill] > 0
 }
 
 // Failed concludes a run that ended with an error, which may be nil, or may be the

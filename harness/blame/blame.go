@@ -17,6 +17,8 @@ import (
 const (
 	Module  = "github.com/holdfast-io/holdfast/"
 	LockDir = Module + "impl/"
+	// LibraryDir is the path of the client libraries.
+	LibraryDir = "github.com/redis/"
 )
 
 // doors are the methods through which the harness calls a lock. What it calls
@@ -184,13 +186,25 @@ func Called(stack string) bool {
 	return slices.ContainsFunc(doors, func(d string) bool { return strings.Contains(stack, d) })
 }
 
+// Frames are the calls of a stack that are those of a lock or of its libraries.
+func Frames(stack string) []string {
+	return slices.DeleteFunc(strings.Split(stack, "\n"), func(line string) bool {
+		return !strings.HasPrefix(line, LockDir) && (!IsForeign(line) || strings.HasPrefix(line, Module))
+	})
+}
+
+// Own says whether a goroutine is in the lock's own code, and not only in its client library.
+func Own(stack string) bool {
+	return slices.ContainsFunc(Frames(stack), func(frame string) bool { return !strings.HasPrefix(frame, LibraryDir) })
+}
+
 // Stuck gives those of a run's stacks that are the lock's and keep virtual time
 // from going on or, with all, every one that is in the lock's code.
 func Stuck(dump string, all bool) string {
 	var out []string
 	for g := range strings.SplitSeq(dump, "\n\n") {
 		head, _, _ := strings.Cut(g, "\n")
-		if (all || !strings.Contains(head, Waiting)) && Lock(g) && (strings.Contains(g, LockDir) || Called(g)) {
+		if (all || !strings.Contains(head, Waiting)) && Lock(g) && (Own(g) || Called(g) || strings.Contains(g, LockDir)) {
 			out = append(out, g)
 		}
 	}

@@ -33,6 +33,9 @@ type Result struct {
 	Err error
 	// Skipped says why the world could not play the scenario at all.
 	Skipped string
+	// StoodStill says that it was skipped when it had begun: its goroutines are still there,
+	// with whatever they have locked.
+	StoodStill bool
 	// Callers are the calls that sent the command of a server event, by its index in
 	// the history: program counters as of [runtime.Callers], from the client library's
 	// Write outwards. An event that no client caused has none.

@@ -143,7 +143,7 @@ func inBubble(ctx context.Context, c play.Config, store play.Store) *play.Result
 			if most := int64(c.MostEvents); v.events.Load() > most+most/4 {
 				return v.saved(c.TooMany()) // its clients do not stop
 			}
-			if r := v.stopped(c); r != nil {
+			if r := v.stopped(); r != nil {
 				return r
 			}
 		}

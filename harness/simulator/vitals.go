@@ -20,7 +20,8 @@ const (
 	standstill = 120
 )
 
-// soon are the looks at which a run ends already if it is held up and at rest, see [heldUp].
+// A run that is at rest will not move again, and ends at an earlier look: at the first if it is
+// held up, see [heldUp], and at the second if it hangs.
 var soon = []int{2, 10, 40}
 
 // vitals are what is seen of a run from outside its bubble.
@@ -37,7 +38,7 @@ type vitals struct {
 }
 
 // stopped is the result of a run that has not moved for too long; nil for any other.
-func (v *vitals) stopped(c play.Config) *play.Result {
+func (v *vitals) stopped() *play.Result {
 	if now := v.beats.Load(); now != v.last {
 		v.last, v.count = now, 0
 		return nil
@@ -49,17 +50,26 @@ func (v *vitals) stopped(c play.Config) *play.Result {
 	}
 	all := blame.Stacks()
 	own := blame.OfLastRun(all)
-	if why := heldUp(own, c.Scenario.Workload.Wide() > 1); why != "" && (long || atRest(all, own)) {
-		return &play.Result{Skipped: why}
+	var events []history.Event
+	if rec := v.rec.Load(); rec != nil {
+		events = rec.Events()
 	}
-	if !long {
+	rests := atRest(all, own)
+	if why := heldUp(own, events); why != "" && (long || rests) {
+		return &play.Result{Skipped: why, StoodStill: true}
+	}
+	if !long && (!rests || v.count == soon[0]) {
 		return nil
 	}
 	if err := blame.WaitsOutside(own); err != nil {
 		return v.saved(err)
 	}
+	how := fmt.Sprintf(" for %v", standstill*beat)
+	if rests {
+		how = ", since it waits for a mutex that nobody is seen to have"
+	}
 	if stack := blame.Stuck(own, false); stack != "" {
-		return v.saved(fmt.Errorf("%w: its code let no virtual time go on for %v\n%s", blame.ErrLockHangs, standstill*beat, stack))
+		return v.saved(fmt.Errorf("%w: its code let no virtual time go on%s\n%s", blame.ErrLockHangs, how, stack))
 	}
 	return nil
 }

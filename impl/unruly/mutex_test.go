@@ -3,10 +3,13 @@ package unruly_test
 import (
 	"context"
 	"io"
+	"os"
+	"os/exec"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/reference"
@@ -16,7 +19,7 @@ import (
 // inLine lets the threads of one client queue at a mutex, so that only one of them asks Redis.
 type inLine struct {
 	impl.Lock
-	mu sync.Mutex
+	mu *sync.Mutex
 }
 
 type turn struct {
@@ -45,7 +48,7 @@ func (t turn) Release(ctx context.Context) error {
 func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 	lock := impl.Spec{Name: "in-line", New: func(env impl.Env) (impl.Lock, error) {
 		lock, err := reference.New(env)
-		return &inLine{Lock: lock}, err
+		return &inLine{Lock: lock, mu: new(sync.Mutex)}, err
 	}}
 	for _, name := range []string{"threads-at-once", "shared-lock-object"} {
 		s, err := scenarios.Load(name)
@@ -56,5 +59,29 @@ func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 		if r.Err != nil || !strings.Contains(r.Skipped, "waits for a mutex (mutex_test.go:") {
 			t.Errorf("%s ended with %v, skipped %q", name, r.Err, r.Skipped)
 		}
+	}
+}
+
+var ofThePackage sync.Mutex
+
+// TestAMutexOfThePackageIsNoHang, nor is it in the next run, which the last one would keep waiting.
+// A test of which no run goes on does not pass.
+func TestAMutexOfThePackageIsNoHang(t *testing.T) {
+	if testing.CoverMode() != "" {
+		t.Skip("the runs would share one process")
+	}
+	const inner = "HOLDFAST_TEST_MUTEX"
+	if os.Getenv(inner) != "" {
+		holdfast.Test(t, holdfast.SuiteLease, func(env impl.Env) (impl.Lock, error) {
+			lock, err := reference.New(env)
+			return &inLine{Lock: lock, mu: &ofThePackage}, err
+		})
+		return
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), inner+"=1")
+	out, err := cmd.CombinedOutput()
+	if text := string(out); err == nil || !strings.Contains(text, "nothing can be told of this lock") || strings.Contains(text, "VIOLATION") {
+		t.Errorf("it ended with %v:\n%s", err, out)
 	}
 }
