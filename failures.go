@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -183,16 +184,36 @@ func (f *failures) close(t *testing.T) {
 			t.Logf("holdfast: %s shows in %s and %d more", x.name, x.scenario, len(x.also))
 		}
 	}
-	if f.path == "" || !accepting() || len(f.found) == 0 {
-		return
+	switch {
+	case !accepting() || len(f.found) == 0:
+	case f.path == "":
+		t.Logf("holdfast: %s is set, and Config.Baseline names no file to accept this in", acceptVariable)
+	default:
+		if err := f.accept(t); err != nil {
+			t.Errorf("holdfast: %v", err)
+		}
 	}
-	file := &store.Baseline{Findings: f.accepted}
+}
+
+// baselines lets tests that run in parallel add to one file.
+var baselines sync.Mutex
+
+// accept adds what was found to the baseline as it is now.
+func (f *failures) accept(t *testing.T) error {
+	t.Helper()
+	baselines.Lock()
+	defer baselines.Unlock()
+	now, err := Config{Baseline: f.path}.failures()
+	if err != nil {
+		return err
+	}
+	file := &store.Baseline{Findings: now.accepted}
 	for _, x := range f.found {
 		file.Add(x)
 	}
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(f.path), 0o755), file.Write(f.path)); err != nil {
-		t.Errorf("holdfast: %v", err)
-		return
+		return err
 	}
-	t.Logf("holdfast: %s: findings accepted: %d, new: %d", f.path, len(file.Findings), len(file.Findings)-len(f.accepted))
+	t.Logf("holdfast: %s: findings accepted: %d, new: %d", f.path, len(file.Findings), len(file.Findings)-len(now.accepted))
+	return nil
 }

@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -44,5 +45,26 @@ func TestAPanicWithNothingBrokenIsNeverAccepted(t *testing.T) {
 		if len(fresh) != want {
 			t.Errorf("%s: %d new findings, want %d", scenario, len(fresh), want)
 		}
+	}
+}
+
+// TestTwoTestsAcceptIntoOneFile, each of which has read it before the other wrote.
+func TestTwoTestsAcceptIntoOneFile(t *testing.T) {
+	t.Setenv(acceptVariable, "1")
+	c := Config{Baseline: filepath.Join(t.TempDir(), "accepted.json")}
+	var both []*failures
+	for _, scenario := range []string{"calm", "slow-work"} {
+		f, err := c.failures()
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.found = []reports.Finding{{Lock: lockName, Scenario: scenario, Check: "exclusion", Kind: "overrun"}}
+		both = append(both, f)
+	}
+	for _, f := range both {
+		f.close(t)
+	}
+	if f, err := c.failures(); err != nil || len(f.accepted) != 2 {
+		t.Errorf("the file has %+v: %v", f, err)
 	}
 }

@@ -94,11 +94,11 @@ func (c Config) seeds() ([]uint64, error) {
 		return []uint64{seed}, nil
 	}
 	n := cmp.Or(c.Seeds, defaultSeeds)
+	if n < 0 {
+		return nil, fmt.Errorf("Config.Seeds is %d: say how many runs each scenario gets, or leave it out", n)
+	}
 	if testing.Short() {
 		n = 1
-	}
-	if n < 0 {
-		return nil, fmt.Errorf("%d seeds", n)
 	}
 	var all []uint64
 	for i := range n {
