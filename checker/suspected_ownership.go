@@ -125,7 +125,7 @@ func (o *owning) own(s *facts.Touch) {
 		slices.Sort(ops)
 		o.found = append(o.found, Found{Kind: StaleRelease, Ops: ops, suspects: f.Blame(o.since(s), s.T),
 			Summary: fmt.Sprintf("the %s of thread %d of %s took away the token of thread %d on %s at %s, while thread %[4]d still believed in the hold granted at %[7]s and had not released it: one thread acted on another's hold.",
-				what, b.Thread, s.Client, a.Thread, s.Node, f.At(s.T), f.At(a.Done))})
+				what, b.Thread+1, s.Client, a.Thread+1, s.Node, f.At(s.T), f.At(a.Done))})
 		return
 	}
 	o.found = append(o.found, Found{Kind: StaleRelease, Ops: []int{a.DoneIndex, s.Index}, suspects: f.Blame(o.since(s), s.T),

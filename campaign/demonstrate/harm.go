@@ -59,7 +59,7 @@ func (b *bench) came(check string, v checker.Found) *checker.Shown {
 		at = b.h.Events[v.Ops[1]].T // the loss
 	}
 	for _, x := range b.harm {
-		if b.sameAnswer(check, v, x) || b.misled(v, x) || checks.LeadsTo(check, x.check) && checks.Predicts(v.Kind, x.check) && b.harms(x, at, holders) && (knew || !b.excused(check, x)) {
+		if b.sameAnswer(check, v, x) || b.misled(v, x) || checks.LeadsTo(check, x.check) && checks.Predicts(v.Kind, x.check) && b.harms(x, at, holders) && (knew || !b.excused(check, x) || b.afterTheLoss(v, x)) {
 			return &checker.Shown{Check: x.check, Kind: x.Kind, Seen: x.Summary}
 		}
 	}
@@ -97,6 +97,18 @@ func (b *bench) misled(v checker.Found, x harm) bool {
 // was held all the time.
 func (b *bench) excused(check string, x harm) bool {
 	return b.lossy && x.check != checks.Liveness && check != checks.Continuity && (check != checks.Lease || b.expects(x.check))
+}
+
+// afterTheLoss says whether a client's own release let somebody in beside a holder that had lost
+// nothing: the node had granted its lease when all data that was to be lost was gone.
+func (b *bench) afterTheLoss(v checker.Found, x harm) bool {
+	if v.Kind != checker.StaleRelease || x.Kind != checker.Broken || x.Ops[0] != v.Ops[0] || clockSet(b.h) {
+		return false
+	}
+	began := b.facts.ByAcq[b.h.Events[x.Ops[0]].Op.Acq].LeaseStart
+	return !slices.ContainsFunc(b.h.Events, func(e history.Event) bool {
+		return e.T >= began && e.Server != nil && e.Server.Cmd == history.Lostkeys
+	})
 }
 
 // knew says whether a lock that tells of losses had asked its only node about one, a quarter of

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"math"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/cluster"
@@ -32,6 +33,9 @@ func uses(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 		out = append(out, used(base, "a second thread in long work", func(w *scenarios.Workload) {
 			w.Hold, w.Threads = nemesis.TTLs(1.5), 2
 		}))
+		if lock.Kind == impl.KindMutex {
+			out = append(out, lostBesideThreads(base))
+		}
 	}
 	if lock.Promises.Reentrant == "yes" {
 		// The inner release may end the renewer of the outer hold.
@@ -85,6 +89,24 @@ func used(base *scenarios.Scenario, how string, change func(*scenarios.Workload)
 	p.scenario.Nemesis, p.scenario.About = nil, "A short run with nothing broken: "+how+"."
 	p.scenario.Workload.Extend = nemesis.Span{}
 	change(&p.scenario.Workload)
+	return p
+}
+
+// lostBesideThreads takes a lease from one thread, which a renewer would keep for ever. The keys go
+// in the second hold, so that a counter which begins anew does not give the same token again:
+//
+//	0.1    the second thread is granted the lock
+//	0.21   the node loses its keys; another thread is granted it, and the object has its token
+//	0.43   the second hears of its loss, and gives back what is not its own
+func lostBesideThreads(base *scenarios.Scenario) plan {
+	node := cluster.NodeName(1)
+	p := stage(base, fault{kind: deletedKeys, whom: " (beside other threads)", loses: true, at: point{node: node, at: math.MaxInt}, step: nemesis.Step{
+		When:  nemesis.Trigger{Op: history.Acquire, Type: history.OK, Nth: 2, After: nemesis.TTLs(0.11)},
+		Fault: nemesis.Flush{Node: []string{node}},
+	}})
+	w := &p.scenario.Workload
+	p.scenario.Clients, w.Threads, w.Hold, w.Retry, w.Extend = 1, 3, nemesis.TTLs(0.9), nemesis.TTLs(gap), nemesis.Span{}
+	w.Windows = []scenarios.Window{{To: nemesis.TTLs(0.05), Hold: nemesis.TTLs(0.02)}}
 	return p
 }
 

@@ -38,6 +38,7 @@ var uses = []Case{
 	{Name: "taken over by a DEL", Config: leased(takenOverByDel), Want: anotherIsIn},
 	{Name: "the token is the lease's", Config: leased(plain)},
 	{Name: "the token is the object's", Config: leased(lastToken), Want: anotherIsIn},
+	{Name: "the lease is the object's", Config: leased(lastLease), Want: `ownership: stale-release`},
 	{Name: "a renewal counted from its reply", Config: leased(fromReply), Want: `validity: too-late`},
 	{Name: "calls that are joined", Config: leased(joined), Want: `exclusion: broken`},
 }
@@ -197,6 +198,18 @@ func lastToken(k *lock) {
 			l = last.Load()
 		}
 		return drop(ctx, c, l)
+	}
+}
+
+// lastLease looks once, as a release begins, what the lock object was granted last: that is
+// another thread's only when a lease was lost.
+func lastLease(k *lock) {
+	var last atomic.Pointer[lease]
+	k.show = func(l *lease) holdfast.Lease { last.Store(l); return l }
+	k.release = func(ctx context.Context, l *lease) error {
+		newest := last.Load()
+		l.quit()
+		return k.free(ctx, newest)
 	}
 }
 
