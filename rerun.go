@@ -43,6 +43,8 @@ func (w *crew) command() *exec.Cmd {
 	// What is written while a race is found goes on to be written; a child that ends
 	// there tells it.
 	cmd.Env = append(os.Environ(), childVariable+"="+string(me), "GORACE="+strings.TrimSpace(os.Getenv("GORACE")+" halt_on_error=1"))
+	// The goroutines of a run take turns. To wake another core for each costs a quarter of the run.
+	cmd.Env = append(cmd.Env, "GOMAXPROCS=1")
 	cmd.Stdout = io.Discard // it has a use of its own for it
 	cmd.ExtraFiles = []*os.File{os.Stdout}
 	return cmd

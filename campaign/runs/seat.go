@@ -82,13 +82,8 @@ func (s *Seat) play(ctx context.Context, j store.Job) (reports.Run, error) {
 
 // start starts a child for jobs like this one.
 func (s *Seat) start(j store.Job) (err error) {
-	cmd, simulated := s.Runner.childFor(j)(), !cluster.World(j.World).Real()
-	if simulated {
-		// The goroutines of a run take turns. To wake another core for each costs a quarter of the run.
-		cmd.Env = append(cmd.Environ(), "GOMAXPROCS=1")
-	}
-	begin := func() { s.child, err = start(cmd) }
-	if simulated && infile.IsYAML(j.Lock) {
+	begin := func() { s.child, err = start(s.Runner.childFor(j)()) }
+	if infile.IsYAML(j.Lock) && !cluster.World(j.World).Real() {
 		s.leaveCore = onOneCore(begin)
 	} else {
 		begin()

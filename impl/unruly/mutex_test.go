@@ -64,8 +64,21 @@ func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 
 var ofThePackage sync.Mutex
 
-// TestAMutexOfThePackageIsNoHang, nor is it in the next run, which the last one would keep waiting.
-// A test of which no run goes on does not pass.
+// TestWhatStoodStillKeepsNoLaterRunWaiting: its goroutines have the mutex for ever.
+func TestWhatStoodStillKeepsNoLaterRunWaiting(t *testing.T) {
+	if testing.CoverMode() != "" {
+		t.Skip("the runs would share one process")
+	}
+	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"threads-at-once", "calm"}, Seeds: 3, New: func(env impl.Env) (impl.Lock, error) {
+		lock, err := reference.New(env)
+		if env.Client == "c1" {
+			lock = &inLine{Lock: lock, mu: &ofThePackage}
+		}
+		return lock, err
+	}})
+}
+
+// TestAMutexOfThePackageIsNoHang, and a test of which no run goes on does not pass.
 func TestAMutexOfThePackageIsNoHang(t *testing.T) {
 	if testing.CoverMode() != "" {
 		t.Skip("the runs would share one process")
