@@ -34,8 +34,14 @@ func seedGlobals(seed uint64) (restore func()) {
 	for i := range key {
 		key[i] = byte(seed >> (8 * (i % 8)))
 	}
-	crand.Reader = &lockedReader{src: rand.NewChaCha8(key)}
-	return func() { crand.Reader = before }
+	seeded := &lockedReader{src: rand.NewChaCha8(key)}
+	crand.Reader = seeded
+	return func() {
+		// A run that stood still has not ended: nothing else puts its reads before this.
+		seeded.mu.Lock()
+		defer seeded.mu.Unlock()
+		crand.Reader = before
+	}
 }
 
 type lockedReader struct {

@@ -72,9 +72,9 @@ func TestWhatStoodStillKeepsNoLaterRunWaiting(t *testing.T) {
 	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"threads-at-once", "calm"}, Seeds: 3, New: func(env impl.Env) (impl.Lock, error) {
 		lock, err := reference.New(env)
 		if env.Client == "c1" {
-			lock = &inLine{Lock: lock, mu: &ofThePackage}
+			return &inLine{Lock: lock, mu: &ofThePackage}, err
 		}
-		return lock, err
+		return &inLine{Lock: lock, mu: new(sync.Mutex)}, err
 	}})
 }
 
