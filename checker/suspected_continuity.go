@@ -28,10 +28,11 @@ const (
 //
 // A renewal in the trace counts when it lengthens what is there. That the key
 // is made anew does not count by itself: a granting request that the network
-// delayed does the same, and says nothing to anybody.
+// delayed does the same, and says nothing to anybody. Nor does it where another
+// thread of the client may have sent it: both may share a session.
 func continuity(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
-	c := &lasting{facts: f}
+	c := &lasting{facts: f, ambiguous: f.ambiguous()}
 	granted := map[string][]*Acquisition{}
 	for _, a := range f.Holds() {
 		granted[a.Lock] = append(granted[a.Lock], a)
@@ -53,9 +54,10 @@ func continuity(f evidence) Result {
 }
 
 type lasting struct {
-	facts  evidence
-	judged int
-	found  []Found
+	facts     evidence
+	ambiguous map[*Acquisition]bool
+	judged    int
+	found     []Found
 }
 
 // confirmed is one thing that says that a lease goes on.
@@ -103,7 +105,7 @@ func (c *lasting) confirmations(a *Acquisition) []confirmed {
 		told = max(told, until)
 	}
 	for _, s := range f.Keys.Of(a.Client, a.DoneIndex, f.WatchEnd(a)) {
-		if s.Owner == a.Alias && s.Before == a.Alias && s.Moved > 0 && s.Writes() && f.Quorum() == 1 {
+		if s.Owner == a.Alias && s.Before == a.Alias && s.Moved > 0 && s.Writes() && f.Quorum() == 1 && !c.ambiguous[a] {
 			out = append(out, confirmed{index: s.Index, t: s.T, since: s.T, what: "renewed it"})
 		}
 	}
