@@ -75,7 +75,7 @@ var advice = map[string]string{
 	"answers: no-but-kept":          "An acquire without an answer may have been granted: delete the token before you say no.",
 	"answers: no-but-quorum":        "Give the votes back before you say no.",
 	"answers: yes-but-gone":         "Look at the script's answer: 0 means that there was nothing of this acquisition to delete.",
-	"orphans: orphan":               "Delete the key on every way out, also after a time-out or an error, with a context of its own, and try again until there is an answer.",
+	"orphans: orphan":               "Delete the key on every way out, with a context of its own, and again after a time-out or an error.",
 	"orphans: left-for-ever":        "Give every key an expiry, and delete it on every way out.",
 	"orphans: kept-alive":           "Stop the renewer, and wait until it has ended, before you release.",
 	"load: after-release":           "Stop the renewer, and wait until it has ended, before you release.",
