@@ -28,7 +28,7 @@ import (
 func heldUp(dump string, events []history.Event) string {
 	all := strings.Split(dump, "\n\n")
 	for _, waiter := range all {
-		if !waitsForMutex(waiter) || !blame.Lock(waiter) {
+		if !waitsForMutex(waiter) {
 			continue
 		}
 		if blame.Called(waiter) && callerMayHold(events, ofAllClients(waiter)) ||

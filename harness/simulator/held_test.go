@@ -34,6 +34,7 @@ func TestHeldUp(t *testing.T) {
 		{"the holder reads", []string{stack("sync.Mutex.Lock", lock, renew), stack("chan receive (durable)", read, release)}, true},
 		{"the holder sleeps", []string{stack("sync.RWMutex.RLock", lock, renew), stack("sleep (durable)", release)}, true},
 		{"another lock reads", []string{stack("sync.Mutex.Lock", lock, renew, door, ours), stack("chan receive (durable)", read, other, door, ours)}, false},
+		{"a lock of this module closes a subscriber that dials", []string{stack("sync.Mutex.Lock", lock, strings.Replace(listen, "Receive", "Close", 1), ours), stack("select (durable)", read, listen)}, true},
 		{"the holder dials", []string{stack("sync.Mutex.Lock", lock, renew), stack("select (durable)", dial, release)}, true},
 		{"a closure reads", []string{stack("sync.Mutex.Lock", lock, release, door), stack("chan receive (durable)", read, closure)}, true},
 		{"the library reads by itself", []string{stack("sync.Mutex.Lock", lock, release, door), stack("chan receive (durable)", read, dial)}, false},
