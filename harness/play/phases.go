@@ -14,10 +14,15 @@ type liveness struct {
 	mu      sync.Mutex
 	final   bool
 	waiting map[string]bool
+
+	faulted bool
+	// silent holds the clients that have sent no command since they last called acquire, and
+	// failedFast those whose last acquire then ended without a grant.
+	silent, failedFast map[string]bool
 }
 
 func newLiveness(clients []string) *liveness {
-	l := &liveness{waiting: map[string]bool{}}
+	l := &liveness{waiting: map[string]bool{}, silent: map[string]bool{}, failedFast: map[string]bool{}}
 	for _, c := range clients {
 		l.waiting[c] = true
 	}
@@ -26,19 +31,38 @@ func newLiveness(clients []string) *liveness {
 
 // observe is called with every event.
 func (l *liveness) observe(ev history.Event) {
-	if ev.Op == nil {
-		return
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch op := ev.Op; {
+	case ev.Nemesis != nil:
+		l.faulted = true
+	case ev.Server != nil:
+		delete(l.silent, ev.Server.Client)
+	case op == nil:
 	case op.F == history.Crash:
 		delete(l.waiting, op.Client)
 	case op.F == history.Phase && op.Error == history.Final:
 		l.final = true
 	case l.final && op.F == history.Acquire && op.Type == history.OK:
 		delete(l.waiting, op.Client)
+	case op.F == history.Acquire && op.Type == history.Invoke:
+		l.silent[op.Client] = true
+	case op.F == history.Acquire && (op.Type == history.Fail || op.Type == history.Info):
+		l.failedFast[op.Client] = l.silent[op.Client]
 	}
+}
+
+// failsFast reports whether, after a fault, a client that has yet to be granted the lock fails
+// without asking the server.
+func (l *liveness) failsFast() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for client := range l.waiting {
+		if l.faulted && l.failedFast[client] {
+			return true
+		}
+	}
+	return false
 }
 
 // shown says that nothing more can be learned.
@@ -58,6 +82,11 @@ func finalEvent() history.Event {
 func (c Config) finalLength() time.Duration {
 	return c.Scenario.Final.Wait.Of(c.TTL) + c.TTL/2
 }
+
+// recoveryTTLs is how much longer the phase may last if a client fails fast, as behind a circuit
+// breaker: only time distinguishes that from a client that stays dead. With the default TTL it is
+// two minutes, twice the usual timeout of a breaker.
+const recoveryTTLs = 12
 
 // Look is how often a phase asks whether it is over.
 func (c Config) Look() time.Duration { return (c.TTL / checks).Truncate(time.Microsecond) }

@@ -169,13 +169,23 @@ func (r *Run) settle(ctx context.Context) (ended bool, err error) {
 		return true, nil
 	}
 	r.record(finalEvent())
+	ended = r.awaitGrants(r.finalLength())
+	// Only the simulator's trace is complete while the run lasts.
+	if !ended && r.Header.Traced && r.live.failsFast() {
+		ended = r.awaitGrants(recoveryTTLs * r.TTL)
+	}
+	return ended, nil
+}
+
+// awaitGrants waits until every client has been granted the lock, for at most limit.
+func (r *Run) awaitGrants(limit time.Duration) (ended bool) {
 	step := r.Look()
-	for left := r.finalLength(); left > 0 && !r.live.shown(); left -= step {
+	for left := limit; left > 0 && !r.live.shown(); left -= step {
 		if r.stage.Sleep(step) {
-			return true, nil
+			return true
 		}
 	}
-	return false, nil
+	return false
 }
 
 // unfired records faults that never happened: a run whose fault did not

@@ -17,6 +17,9 @@ func (v violation) describe(e *Exemption) (title, fix string) {
 	if e != nil && e.Severity == checks.Limit {
 		return e.Title, v.limitAdvice(e)
 	}
+	if e != nil && e.Title != "" {
+		return e.Title, ""
+	}
 	d := checks.Describe(v.check, v.Kind)
 	switch {
 	case v.Threads:

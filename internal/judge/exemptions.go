@@ -156,6 +156,11 @@ var exemptions = []Exemption{{
 	Reason:  "the order of acquisition is the caller's choice",
 	applies: func(v violation) bool { return v.Kind == checker.Deadlock && len(v.Locks) > 1 },
 }, {
+	Name: "fails-fast", Severity: checks.Availability,
+	Title:   "after a fault, acquire fails for a while without asking the server",
+	Reason:  "a circuit breaker or a delay before reconnecting keeps a client from a free lock, but the client recovers by itself",
+	applies: recoversFromFailingFast,
+}, {
 	Name: "unacknowledged-key", Severity: checks.Availability, Waiver: InSuiteSearch,
 	Reason: "a single vote blocks nobody, and an owner that is a connection cannot clean up after losing it",
 	applies: func(v violation) bool {
@@ -214,6 +219,36 @@ func timedOut(a *checker.Acquisition) bool {
 // itself within one TTL. A longer outage also violates the usual bound of two TTLs.
 func blockedWithinTTL(v violation) bool {
 	return v.Kind == checker.NoGrant && v.History.Header.LivenessBound <= v.History.Header.TTL
+}
+
+// recoversFromFailingFast reports whether the refusals of a free lock followed a fault and were
+// all decided without a command, and each refused client later asked the server again. The calls
+// at both ends are left out: the first may have met the fault, and the last another holder.
+func recoversFromFailingFast(v violation) bool {
+	if v.Kind != checker.NoGrant && v.Kind != checker.ShutOut || !v.Complete() {
+		return false
+	}
+	first, last := v.acquisition(checker.RoleVictim), slices.Max(v.Ops)
+	if first == nil || !slices.ContainsFunc(v.Faults, func(f checker.Fault) bool { return f.Start <= first.Done }) {
+		return false
+	}
+	var failedFast, granted bool
+	dead := map[string]bool{}
+	for _, a := range v.Acquisitions {
+		asked := len(v.Keys.During(a)) > 0
+		switch {
+		case a.Lock != first.Lock || a.InvokeIndex <= first.InvokeIndex:
+		case a.InvokeIndex >= last || a.Pending() || a.DoneIndex > last:
+			granted = granted || a.Held()
+			dead[a.Client] = dead[a.Client] && !asked
+		case v.Kind == checker.ShutOut && a.Client != first.Client:
+		case asked:
+			return false
+		default:
+			failedFast, dead[a.Client] = true, true
+		}
+	}
+	return failedFast && granted && !slices.ContainsFunc(v.Clients(), func(client string) bool { return dead[client] })
 }
 
 // followsFromLoss reports whether losing the key explains the violation: another client is
