@@ -28,7 +28,7 @@ const module = "github.com/holdfast-io/holdfast"
 //	scenarios -> harness -> history -> checker -> reports
 var layers = map[string][]string{
 	"impl":             {},
-	"impl/internal":    {"impl"},
+	"impl/internal":    {"impl", "internal/redisclient"},
 	"impl/basic":       {"impl"},
 	"impl/reentrant":   {"impl"},
 	"impl/watchdog":    {"impl"},
@@ -55,7 +55,7 @@ var layers = map[string][]string{
 	"adapter/trial":    {"impl", "cluster", "adapter", "internal/threadid"},
 	"history":          {},
 	"cluster":          {"impl"},
-	"cluster/sim":      {"internal/resp", "cluster", "history", "impl"},
+	"cluster/sim":      {"internal/redisclient", "internal/resp", "cluster", "history", "impl"},
 	// It starts what package programs describes.
 	"cluster/process": {"internal/redisadmin", "internal/redistrace", "cluster", "cluster/programs", "history", "impl", "internal/child", "internal/relay"},
 	// It is a place for the servers of the process world, which knows of it only

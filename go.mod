@@ -11,16 +11,19 @@ require (
 	github.com/chromedp/chromedp v0.23.1
 	github.com/containerd/errdefs v1.0.0
 	github.com/dop251/goja v0.0.0-20260917113740-793a2a65c13b
-	github.com/go-redsync/redsync/v4 v4.18.0
+	// Later versions require a later go-redis.
+	github.com/go-redsync/redsync/v4 v4.16.0
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/goccy/go-yaml v1.19.2
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/moby/moby/api v1.56.1
 	github.com/moby/moby/client v0.6.2
 	github.com/ncruces/go-sqlite3 v0.37.0
-	// Not later: since v9.23 every package that names a client takes six times as long to
-	// compile, as weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
-	github.com/redis/go-redis/v9 v9.22.0
+	// The oldest supported version, because users get at least this one. Earlier ones draw their
+	// backoff from a private random source that cannot be seeded, so runs would not be reproducible.
+	// Since v9.23 every package that names a client takes six times as long to compile, as
+	// weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
+	github.com/redis/go-redis/v9 v9.20.0
 	github.com/redis/rueidis v1.0.79
 	github.com/rhysd/actionlint v1.7.12
 	github.com/rs/zerolog v1.33.0
@@ -91,6 +94,8 @@ require (
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/gorilla/mux v1.8.1 // indirect
 	github.com/grpc-ecosystem/grpc-gateway/v2 v2.29.0 // indirect
+	github.com/hashicorp/errwrap v1.1.0 // indirect
+	github.com/hashicorp/go-multierror v1.1.1 // indirect
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect

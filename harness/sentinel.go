@@ -48,13 +48,13 @@ func (s *watched) node(name, client string) impl.Node {
 	return impl.Node{
 		Name: name,
 		Options: func() *redis.Options {
-			return &redis.Options{
+			return redisclient.WithDefaults(&redis.Options{
 				// A lock that asks for no failover client is led to the
 				// primary of the moment at every dial. The address is never
 				// dialed, and an IP literal, which nobody looks up.
 				Addr: "127.0.0.1:0", ClientName: client, PoolSize: 10,
 				Dialer: func(ctx context.Context, _, _ string) (net.Conn, error) { return dialPrimary(ctx) },
-			}
+			})
 		},
 		Connect: func(o *redis.Options) redis.UniversalClient { return redisclient.Failover(d, o) },
 		Dial:    dialPrimary, Discovery: d,

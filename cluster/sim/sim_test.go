@@ -36,6 +36,19 @@ func redisOf(w *World, name string, node int) *redis.Client {
 	return redis.NewClient(w.Endpoints(name)[node].Options())
 }
 
+// TestClientTimesOutAlikeWithEveryGoRedis: before v9.22 the default read timeout was 3 s.
+func TestClientTimesOutAlikeWithEveryGoRedis(t *testing.T) {
+	inWorld(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1}, func(w *World) {
+		rdb := redisOf(w, "c1", 0)
+		defer rdb.Close()
+		o := rdb.Options()
+		got := [...]time.Duration{o.ReadTimeout, o.WriteTimeout, o.PoolTimeout, o.MinRetryBackoff, o.MaxRetryBackoff}
+		if want := [...]time.Duration{5 * time.Second, 5 * time.Second, 6 * time.Second, 10 * time.Millisecond, time.Second}; got != want {
+			t.Errorf("read, write and pool timeouts and backoff are %v, want %v", got, want)
+		}
+	})
+}
+
 func TestSetAndExpiryInVirtualTime(t *testing.T) {
 	inWorld(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1}, func(w *World) {
 		ctx := context.Background()

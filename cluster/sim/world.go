@@ -29,6 +29,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/redisclient"
 )
 
 // Config of a world.
@@ -286,7 +287,7 @@ const bufferSize = 4 << 10
 func (cl *client) room(target string) int {
 	least := poolSize
 	for _, o := range cl.pools[target] {
-		for _, size := range []int{o.PoolSize, o.PipelinePoolSize} {
+		for _, size := range []int{o.PoolSize, redisclient.PipelinePoolSize(o)} {
 			if size > 0 {
 				least = min(least, size)
 			}
@@ -320,7 +321,7 @@ func (w *World) Endpoint(client, target, addr string, dial func(context.Context)
 		Addr: addr,
 		Dial: dial,
 		Options: func() *redis.Options {
-			o := &redis.Options{
+			o := redisclient.WithDefaults(&redis.Options{
 				Addr:   addr,
 				Dialer: func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
 				// go-redis takes ten connections per core; a history must not
@@ -334,7 +335,7 @@ func (w *World) Endpoint(client, target, addr string, dial func(context.Context)
 				// connection that waits for that mutex stops virtual time.
 				MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 				Limiter:                  failures{w, cl, target},
-			}
+			})
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			cl.pools[target] = append(cl.pools[target], o)

@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/holdfast-io/holdfast v0.0.0
-	github.com/redis/go-redis/v9 v9.22.0
+	github.com/redis/go-redis/v9 v9.20.0
 )
 
 require (

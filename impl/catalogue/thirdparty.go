@@ -24,7 +24,7 @@ func redsyncs() []Entry {
 		Name:      "redsync",
 		Retries:   true,
 		Tokens:    true,
-		About:     "go-redsync/redsync v4.18.0 with go-redis, one pool per independent node",
+		About:     "go-redsync/redsync v4.16.0 with go-redis, one pool per independent node",
 		New:       redsync.New,
 		KeyPrefix: "redsync:",
 		Abilities: []string{AbilityExtend, AbilityUntil},
@@ -44,7 +44,7 @@ func redsyncs() []Entry {
 		},
 	}
 	single := redlock.Variant("redsync-single", func(e *Entry) {
-		e.About = "go-redsync/redsync v4.18.0 with go-redis on one node, as in its README"
+		e.About = "go-redsync/redsync v4.16.0 with go-redis on one node, as in its README"
 		e.New, e.Quorum, e.TwinOf = redsync.NewSingle, false, ""
 		e.Promises.AtomicCheckAndSet, e.Promises.SurvivesNodeLoss = "yes", "no"
 		e.Weaknesses = append(e.Weaknesses[:2],

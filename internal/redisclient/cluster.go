@@ -11,7 +11,7 @@ import (
 )
 
 // reloadInterval is how old a client's slot map may be. By default go-redis reloads it after a
-// redirect, and otherwise once a minute. A dead primary redirects nobody, so a client would learn
+// redirect, and otherwise once a minute (every 10 s before v9.22). A dead primary redirects nobody, so a client would learn
 // of its replacement a minute late, and a run would show nothing else.
 const reloadInterval = 500 * time.Millisecond
 

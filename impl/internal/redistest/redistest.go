@@ -21,6 +21,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/redisclient"
 )
 
 // go-redis logs every failed dial, and failing dials are what the tests are
@@ -108,12 +109,12 @@ func Env(ttl time.Duration, nodes ...*Node) impl.Env {
 		env.Nodes = append(env.Nodes, impl.Node{
 			Name: n.name,
 			Options: func() *redis.Options {
-				return &redis.Options{
+				return redisclient.WithDefaults(&redis.Options{
 					Addr: n.addr,
 					Dialer: func(ctx context.Context, _, _ string) (net.Conn, error) {
 						return n.dial(ctx)
 					},
-				}
+				})
 			},
 			Dial: n.dial,
 		})
