@@ -32,7 +32,7 @@ func (f *File) Original(ctx context.Context, nth int) (o *virtual.Original, err 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	bubble := sim.Bubble(func() { o, err = f.original(ctx, nth, f.WarmUp) })
+	bubble := sim.Bubble(func() { o, err = f.original(ctx, nth, f.WarmUp && f.Store == "") }) // a warm-up has only Redis
 	if errors.Is(err, errKeepsAddress) && bubble == nil {
 		bubble = sim.Bubble(func() { o, err = f.original(ctx, nth, false) })
 	}

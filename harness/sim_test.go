@@ -150,6 +150,9 @@ func TestNoStoreNoRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, e := range catalogue.Baselines() {
+		if e.Store == catalogue.StoreZooKeeper {
+			continue // it runs in virtual time
+		}
 		r := Run(t.Context(), Config{Scenario: s, Lock: e, World: cluster.Sim, Seed: 1})
 		if want := "the sim world has no " + e.Store + ": use --on process"; r.Skipped != want || r.History != nil || r.Err != nil {
 			t.Errorf("%s: skipped %q, want %q; history %v, error %v", e.Name, r.Skipped, want, r.History != nil, r.Err)

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/stalled"
 	"github.com/holdfast-io/holdfast/reports"
@@ -18,10 +20,11 @@ import (
 )
 
 // Every Sentinel and Cluster scenario, with each of its locks, has one verdict in virtual and in
-// real time. No run is repeated.
+// real time, and so has ZooKeeper. No run is repeated.
 func TestParityOfVirtualServers(t *testing.T) {
 	needs.LongOnly(t, "fifty runs in real time")
 	needServers(t)
+	needs.Met(t, process.AvailableFor(cluster.ZooKeeper))
 	var jobs []store.Job
 	for _, name := range scenarios.Names() {
 		s, err := scenarios.Load(name)
@@ -31,6 +34,9 @@ func TestParityOfVirtualServers(t *testing.T) {
 		for i := 0; i < len(s.Locks) && (strings.HasPrefix(name, "sentinel-") || strings.HasPrefix(name, "cluster-")); i++ {
 			jobs = append(jobs, store.Job{Scenario: name, Lock: s.Locks[i], World: "process", Seed: 1})
 		}
+	}
+	for _, name := range []string{"kleppmann-gc-pause", "kleppmann-fencing", "delayed-write", "crash-restart-keep", "node-stall", "majority-down"} {
+		jobs = append(jobs, store.Job{Scenario: name, Lock: "zookeeper", World: "process", Seed: 1})
 	}
 	real, histories := sideBySide(t.TempDir(), jobs, 4)
 	table := []string{"scenario\tlock\tvirtual time\treal time\tstall"}

@@ -334,7 +334,7 @@ func Abilities(t cluster.Topology) []cluster.Ability {
 	case t.Replicates():
 		can = append(can, cluster.CanPromote, cluster.CanCountReplicas, cluster.CanDemandReplicas)
 	case t == cluster.RedisCluster:
-		can = append(can, cluster.CanPromote, cluster.CanMigrate)
+		can = append(can, cluster.CanPromote, cluster.CanCountReplicas, cluster.CanMigrate)
 	}
 	if t.Store() {
 		can = append(can, cluster.Ability(t)) // as locks ask for it

@@ -27,7 +27,7 @@ type Handler interface {
 	Closed()
 }
 
-// Request is one command of a client.
+// Request is one command of a client, or for another store than Redis whatever has arrived.
 type Request struct {
 	Raw string
 	// Name is the command in upper case. It and Args are empty if Raw is not an array of strings.
@@ -80,6 +80,10 @@ func (w *World) ResetServer(server string) {
 
 // receive passes the complete requests to the handler, unless a strike hits them.
 func (p *Peer) receive(chunk string, by []uintptr) {
+	if p.conn.w.cfg.Topology.Store() { // its protocol is not RESP
+		p.handler.Serve(Request{Raw: chunk})
+		return
+	}
 	p.in += chunk
 	p.senders.add(len(chunk), by)
 	for p.in != "" && !p.delayed && !p.ended() {

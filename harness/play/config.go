@@ -143,7 +143,7 @@ func (c Config) header(nodes int, store Store) history.Header {
 	return history.Header{
 		Kind: string(c.Lock.Kind), Permits: c.Lock.Permits, Reentrant: deep && c.Lock.Promises.Reentrant == "yes",
 		Schema: history.Schema, Scenario: s.Name, Lock: c.Lock.Name, Resource: s.Workload.Resource, ResourceStore: c.Resource.String(),
-		World: string(c.World.Name()), Traced: c.World.Name() == cluster.Sim, Topology: string(c.Topology), Nodes: nodes, Quorum: c.quorum(), Clients: s.Clients,
+		World: string(c.World.Name()), Traced: c.World.Name() == cluster.Sim && !c.Topology.Store(), Topology: string(c.Topology), Nodes: nodes, Quorum: c.quorum(), Clients: s.Clients,
 		Seed: c.Seed, TTL: ttl, Drift: c.Lock.Drift, Waits: c.Lock.Waits, SilentRelease: c.Lock.SilentRelease, Abilities: c.abilities(),
 		MinHold: c.Lock.MinHold, Keys: c.Lock.DeclaredKeysOf(s.Workload.Names()...),
 		LivenessBound: s.Final.Wait.Of(c.TTL), Coverage: s.Coverage, Versions: versions(store),

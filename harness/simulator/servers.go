@@ -48,7 +48,18 @@ type nodes interface {
 
 // needsServers reports whether a run uses real servers instead of the built-in model.
 func needsServers(c play.Config) bool {
-	return c.Server != "" && !c.Topology.Store() || c.Topology == cluster.Sentinel || c.Topology == cluster.RedisCluster
+	if c.Topology.Store() {
+		return ensemble(c) != nil
+	}
+	return c.Server != "" || c.Topology == cluster.Sentinel || c.Topology == cluster.RedisCluster
+}
+
+// ensemble returns the servers of a run on another store than Redis, or nil if there are none.
+func ensemble(c play.Config) simservers.Ensemble {
+	if w, ok := c.World.(World); ok && c.Topology == cluster.ZooKeeper {
+		return w.ZooKeeper
+	}
+	return nil
 }
 
 // missingOnServers is [World.Missing] for such a run.
@@ -56,10 +67,20 @@ func missingOnServers(c play.Config) string {
 	if why := c.Missing(simservers.Topologies(), simservers.Abilities(c.Topology)); why != "" {
 		return why
 	}
-	if _, err := simservers.Find(c.Server); err != nil {
+	if _, _, err := findServers(c); err != nil {
 		return fmt.Sprintf("the topology %s runs on real servers here, but %v", c.Topology, err)
 	}
 	return ""
+}
+
+// findServers returns either the Redis server of a run, or its ensemble.
+func findServers(c play.Config) (program string, e simservers.Ensemble, err error) {
+	if e = ensemble(c); e == nil {
+		program, err = simservers.Find(c.Server)
+	} else if err = simservers.Available(); err == nil {
+		e, err = e.WithTTL(c.Scenario.Workload.LockTTL.Of(c.TTL))
+	}
+	return program, e, err
 }
 
 // serverStage is a stage with real servers.
@@ -80,12 +101,13 @@ func (s *stage) addNodes(cfg sim.Config) (play.Stage, error) {
 		s.nodes = world
 		return s, err
 	}
-	program, err := simservers.Find(c.Server)
+	program, e, err := findServers(c)
 	if err != nil {
 		return nil, err
 	}
 	w, err := simservers.New(simservers.Config{
-		Config: cfg, Program: program, MinReplicas: c.Servers().MinReplicasToWrite, MaxLag: c.Servers().MinReplicasMaxLag, Quorum: c.Lock.Quorum,
+		Config: cfg, Program: program, Ensemble: e,
+		MinReplicas: c.Servers().MinReplicasToWrite, MaxLag: c.Servers().MinReplicasMaxLag, Quorum: c.Lock.Quorum,
 		Waiting: s.serversBusy, OnLost: s.abort,
 		OnPromoted: func(old, promoted string, at time.Time) {
 			s.run.RecordPromotion(old, promoted, at.Sub(s.start).Nanoseconds(), time.Since(at))
@@ -95,9 +117,10 @@ func (s *stage) addNodes(cfg sim.Config) (play.Stage, error) {
 		return nil, err
 	}
 	s.nodes = w
-	product, version := w.Version()
-	s.run.Header.Versions[product] = version
-	if c.Lock.Quorum {
+	if product, version := w.Version(); product != "" {
+		s.run.Header.Versions[product] = version
+	}
+	if c.Lock.Quorum && !c.Topology.Store() {
 		err = w.Inspect(func(ctx context.Context, d redisadmin.Deployment) (err error) {
 			s.run.Header.Given, err = d.Relationships(ctx)
 			return err

@@ -19,7 +19,7 @@ import (
 // The files in a server's directory.
 const (
 	configFile = "redis.conf"
-	logFile    = "server.log"
+	LogFile    = "server.log"
 )
 
 // The first ports. All servers have the address [cluster.SimHost].
@@ -31,6 +31,7 @@ const (
 // setup is everything that determines the state of the servers when a run starts.
 type setup struct {
 	program             string
+	ensemble            Ensemble
 	topology            cluster.Topology
 	nodes               int
 	minReplicas, maxLag int
@@ -62,7 +63,7 @@ func (c setup) newNetwork(now int64, seed uint64, dir string, waiting func() err
 // arguments returns the command line of a server. If primary is not nil, the server replicates it.
 func (c setup) arguments(s, primary *server) []string {
 	args := []string{
-		c.program, configFile, "--port", strconv.Itoa(int(s.port)), "--logfile", logFile, "--protected-mode", "no",
+		c.program, configFile, "--port", strconv.Itoa(int(s.port)), "--logfile", LogFile, "--protected-mode", "no",
 		"--bind", cluster.SimHost, // nobody could connect to it even if the library failed to load
 		"--maxclients", "1000", "--jemalloc-bg-thread", "no", // that thread would prevent copies
 	}
@@ -108,6 +109,9 @@ func (c setup) config(s *server) []string {
 	return lines
 }
 
+// startInterval lies between the starts of two servers. It is odd, to keep their timers apart.
+const startInterval = 37 * time.Millisecond
+
 // errSlowBoot means that the servers were not ready at the epoch.
 var errSlowBoot = errors.New("the servers did not become ready")
 
@@ -116,7 +120,7 @@ func (c setup) bootTime() time.Duration {
 	switch c.topology {
 	case cluster.Replicated:
 		return 3 * time.Second
-	case cluster.Sentinel:
+	case cluster.Sentinel, cluster.ZooKeeper:
 		return 5 * time.Second
 	case cluster.RedisCluster:
 		return 8 * time.Second
@@ -176,9 +180,9 @@ func (c setup) startAll(servers []*server) error {
 		if err := s.start(c.arguments(s, primary), int64(1+seed)<<32); err != nil {
 			return err
 		}
-		// A server may sleep before it listens. The odd step also keeps their timers apart.
+		// A server may sleep before it listens.
 		for tries := 0; tries == 0 || tries < 20 && s.responds() && !s.listens(s.port); tries++ {
-			s.net.runUntil(s.net.now + int64(37*time.Millisecond))
+			s.net.runUntil(s.net.now + int64(startInterval))
 		}
 		if err := cmp.Or(s.net.err, checkClock(s)); err != nil {
 			return fmt.Errorf("%s: %w", c.program, err)

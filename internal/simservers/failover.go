@@ -44,7 +44,7 @@ func (w *World) Promote(ctx context.Context, name string) error {
 // watchTilt starts to look for failovers that sentinels in TILT mode miss, after a fault that can
 // put one there.
 func (w *World) watchTilt(n *node) {
-	if n.stream != nil || w.tilted {
+	if !w.Elects() || n.stream != nil || w.tilted {
 		return
 	}
 	w.tilted = true

@@ -57,15 +57,15 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 		if err := n.loseData(data); err != nil {
 			return err
 		}
+		n.synced = false
+		if w.cfg.Ensemble != nil {
+			return w.template.startMember(n.server, w.net.newSeed())
+		}
 		var primary *server
 		if w.cfg.Topology == cluster.Replicated {
 			primary = w.primary.server
 		}
-		if err := n.start(w.template.arguments(n.server, primary), w.net.newSeed()); err != nil {
-			return err
-		}
-		n.synced = false
-		return nil
+		return n.start(w.template.arguments(n.server, primary), w.net.newSeed())
 	})
 }
 

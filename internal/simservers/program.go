@@ -12,17 +12,22 @@ import (
 
 const installHint = "install one with `apt-get install redis-server` or `conda install -c conda-forge redis-server`"
 
+// Available returns an error unless servers can run in virtual time.
+func Available() error {
+	if runtime.GOOS != "linux" {
+		return errors.New("real servers run in virtual time only on Linux: use holdfast's container image, or --on process")
+	}
+	return virtual.PrepareServers()
+}
+
 // Find returns the absolute path of the server to run: the given program, or else the redis-server
 // or valkey-server of the search path. The error explains why no server can run in virtual time.
 func Find(program string) (string, error) {
-	if runtime.GOOS != "linux" {
-		return "", errors.New("real servers run in virtual time only on Linux: use holdfast's container image, or --on process")
-	}
 	path, err := lookPath(program)
-	if err != nil {
-		return "", err
+	if err == nil || runtime.GOOS != "linux" { // there, installing a server would not help
+		err = Available()
 	}
-	if err := virtual.PrepareServers(); err != nil {
+	if err != nil {
 		return "", err
 	}
 	return filepath.Abs(path) // not through its symbolic link: Debian's server depends on its name

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
@@ -106,31 +108,52 @@ func busyLoops(t *testing.T) {
 func TestOneSeedGivesOneHistory(t *testing.T) {
 	server(t)
 	race.Never(t, "TestServerThatDies covers the package")
+	needs.EachRedis(t, func(t *testing.T, path string) {
+		for _, name := range []string{"sentinel-failover", "cluster-failover"} {
+			t.Run(name, func(t *testing.T) { repeat(t, store.Job{Scenario: name, Lock: "watchdog", Seed: 7, Server: path}) })
+		}
+	})
+}
+
+// repeat requires the expected verdict and one history, also from servers that have booted again.
+func repeat(t *testing.T, j store.Job) {
 	repeats := 2
 	if needs.Long() {
 		repeats = 20
 		busyLoops(t)
 	}
-	needs.EachRedis(t, func(t *testing.T, path string) {
-		for _, name := range []string{"sentinel-failover", "cluster-failover"} {
-			first := ""
-			for i := range repeats {
-				if i%5 == 1 {
-					simservers.DropTemplates()
-				}
-				r, _ := run(t, store.Job{Scenario: name, Lock: "watchdog", Seed: 7, Server: path})
-				if reports.Stand(r) != reports.AsExpected {
-					t.Fatalf("%s: %s %v", r.Repeat, r.Verdict, r.Mismatches)
-				}
-				if i == 0 {
-					first = r.HistorySHA256
-				}
-				if r.HistorySHA256 != first || first == "" {
-					t.Fatalf("%s: run %d has the history %q, and the first had %q", r.Repeat, i+1, r.HistorySHA256, first)
-				}
-			}
+	first := ""
+	for i := range repeats {
+		if i%5 == 1 {
+			simservers.DropTemplates()
 		}
-	})
+		r, _ := run(t, j)
+		if reports.Stand(r) != reports.AsExpected {
+			t.Fatalf("%s: %s %v", r.Repeat, r.Verdict, r.Mismatches)
+		}
+		if i == 0 {
+			first = r.HistorySHA256
+		}
+		if r.HistorySHA256 != first || first == "" {
+			t.Fatalf("%s: run %d has the history %q, and the first had %q", r.Repeat, i+1, r.HistorySHA256, first)
+		}
+	}
+}
+
+func TestZooKeeper(t *testing.T) {
+	needs.Programs(t, "cc")
+	needs.Met(t, process.AvailableFor(cluster.ZooKeeper))
+	race.Never(t, "TestServerThatDies covers the package")
+	repeat(t, store.Job{Scenario: "crash-restart-keep", Lock: "zookeeper", Seed: 7})
+	for scenario, want := range map[string]checker.Verdict{"kleppmann-gc-pause": checker.Violation, "majority-down": checker.Pass} {
+		if r, _ := run(t, store.Job{Scenario: scenario, Lock: "zookeeper", Seed: 1}); r.Verdict != want || reports.Stand(r) != reports.AsExpected {
+			t.Errorf("%s: %s %v", r.Repeat, r.Verdict, r.Mismatches)
+		}
+	}
+	r, _ := run(t, store.Job{Scenario: "calm", Lock: "zookeeper", Seed: 1, TTL: time.Minute})
+	if r.Verdict != checker.Unknown || !strings.Contains(r.Checks[0].Reason, "sessions of 400ms to 40s") {
+		t.Errorf("a session that ZooKeeper would shorten gives %s: %+v", r.Verdict, r.Checks)
+	}
 }
 
 func TestSeedsElectDifferentReplicas(t *testing.T) {

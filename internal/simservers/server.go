@@ -13,10 +13,11 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// busOffset is the distance between the ports of a cluster node.
-const busOffset = 10000
+// The distances of a server's further ports from its port for clients. That of the peer port is
+// given by Redis Cluster.
+const peerOffset, electionOffset = 10000, 30000
 
-// server is a machine with one redis-server.
+// server is a machine with one server process.
 type server struct {
 	net   *network
 	index int
@@ -53,7 +54,10 @@ func (c clock) offset(now int64) int64 { return c.ahead + int64(float64(now-c.si
 
 func (s *server) addr() string { return cluster.SimAddress(int(s.port)) }
 
-func (s *server) owns(port uint32) bool    { return port == s.port || port == s.port+busOffset }
+func (s *server) owns(port uint32) bool {
+	return port == s.port || port == s.port+peerOffset || port == s.port+electionOffset
+}
+
 func (s *server) listens(port uint32) bool { return slices.Contains(s.ports, port) }
 func (s *server) responds() bool           { return s.process != nil && !s.stalled }
 
@@ -138,7 +142,7 @@ func (s *server) fail(err error) {
 }
 
 func (s *server) logTail() error {
-	text, _ := os.ReadFile(filepath.Join(s.dir, logFile)) // there may be none yet
+	text, _ := os.ReadFile(filepath.Join(s.dir, LogFile)) // there may be none yet
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	if len(text) == 0 {
 		return nil

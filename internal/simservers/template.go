@@ -92,14 +92,12 @@ func (t *template) build(start int64, waiting func() error) (err error) {
 			t.net.close()
 		}
 	}()
-	ctx, first := context.Background(), t.net.servers[0]
-	if err = t.boot(ctx, t.net); err != nil {
-		return err
+	if t.ensemble != nil {
+		err = t.bootEnsemble(t.net)
+	} else {
+		err = t.bootRedis()
 	}
-	if t.product, t.version, err = redisadmin.Version(ctx, first); err != nil {
-		return err
-	}
-	if t.positions, err = redistrace.Positions(ctx, first); err != nil {
+	if err != nil {
 		return err
 	}
 	for _, s := range t.net.servers {
@@ -116,14 +114,26 @@ func (t *template) build(start int64, waiting func() error) (err error) {
 	return err
 }
 
-// readTree returns what is in the directories of the servers, except their logs.
+func (t *template) bootRedis() (err error) {
+	ctx, first := context.Background(), t.net.servers[0]
+	if err = t.boot(ctx, t.net); err != nil {
+		return err
+	}
+	if t.product, t.version, err = redisadmin.Version(ctx, first); err != nil {
+		return err
+	}
+	t.positions, err = redistrace.Positions(ctx, first)
+	return err
+}
+
+// readTree returns what is in the directories of the servers, with their logs emptied.
 func readTree(root string) (files []file, err error) {
 	err = fs.WalkDir(os.DirFS(root), ".", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || filepath.Dir(path) == "." || d.Name() == logFile {
+		if err != nil || filepath.Dir(path) == "." {
 			return err
 		}
 		f := file{path: path, isDir: d.IsDir()}
-		if !f.isDir {
+		if !f.isDir && d.Name() != LogFile {
 			f.content, err = os.ReadFile(filepath.Join(root, path))
 		}
 		files = append(files, f)

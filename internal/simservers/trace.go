@@ -25,7 +25,7 @@ type trace struct {
 type node struct {
 	*server
 	world *World
-	// stream is nil for a sentinel, and monitor until its connection is open.
+	// stream is nil for a sentinel and in an ensemble, and monitor until its connection is open.
 	stream  *redistrace.Node
 	monitor *monitor
 	// stale means that the node's keys may have changed without a trace.
@@ -52,7 +52,8 @@ func (w *World) addNodes() {
 	w.trace.Trace = redistrace.Trace{LockNames: w.cfg.LockNames, LockKeys: w.cfg.LockKeys, Topology: w.cfg.Topology, NumericTokens: true}
 	for i, s := range w.net.servers {
 		n := &node{server: s, world: w, senders: map[string]string{}}
-		if i < w.cfg.Nodes {
+		if i < w.cfg.Nodes && w.cfg.Ensemble == nil {
+			w.traced = append(w.traced, n)
 			n.stream = w.trace.NewNode(n)
 			n.stream.Positions = w.template.positions
 			n.replica = w.cfg.Topology.Replicates() && i > 0 || w.cfg.Topology == cluster.RedisCluster && i >= w.admin.Primaries()
@@ -243,7 +244,7 @@ func (w *World) observeSentinel(s *node) {
 // model does, although a server may keep the key until it next looks at it.
 func (w *World) nextExpiry() int64 {
 	next := int64(never)
-	for _, n := range w.nodes[:w.cfg.Nodes] {
+	for _, n := range w.traced {
 		if at, ok := n.stream.NextExpiry(); ok && n.responds() {
 			wait := max(float64(at.Sub(n.wall()))/(1+n.clock.drift), 0)
 			next = min(next, align(w.net.now+int64(min(wait, float64(24*time.Hour)))))
@@ -253,7 +254,7 @@ func (w *World) nextExpiry() int64 {
 }
 
 func (w *World) reportExpired() {
-	for _, n := range w.nodes[:w.cfg.Nodes] {
+	for _, n := range w.traced {
 		if n.responds() {
 			n.stream.ReportExpired(n.wall())
 		}
@@ -263,7 +264,7 @@ func (w *World) reportExpired() {
 // Leftovers reports the keys that are left to [sim.Config.OnServer], and therefore returns none.
 func (w *World) Leftovers() []history.Server {
 	w.do(func() {
-		for _, n := range w.nodes[:w.cfg.Nodes] {
+		for _, n := range w.traced {
 			if n.process != nil {
 				n.stream.ReportAll(history.Left, n.wall())
 			}

@@ -25,6 +25,8 @@ type Config struct {
 	sim.Config
 	// Program is the server, as returned by [Find].
 	Program string
+	// Ensemble replaces it for the topology of another store.
+	Ensemble Ensemble
 	// MinReplicas and MaxLag are min-replicas-to-write and min-replicas-max-lag.
 	MinReplicas, MaxLag int
 	// PortOffset is added to all ports, to keep the addresses of two worlds apart.
@@ -58,6 +60,7 @@ type World struct {
 	mu      sync.Mutex
 	net     *network
 	nodes   []*node
+	traced  []*node // those that have keys
 	trace   trace
 	primary *node
 	// promoted is a node that the sentinels have promoted and not yet announced.
@@ -73,6 +76,9 @@ type World struct {
 
 // Abilities returns the abilities of a world with real servers.
 func Abilities(t cluster.Topology) []cluster.Ability {
+	if t.Store() {
+		return append(slices.Clone(ensembleAbilities), cluster.Ability(t))
+	}
 	can := append(sim.Abilities(t), cluster.CanExceedMemory)
 	if t.Replicates() {
 		can = append(can, cluster.CanDemandReplicas)
@@ -85,14 +91,14 @@ func Abilities(t cluster.Topology) []cluster.Ability {
 
 // Topologies returns the topologies that real servers can run in virtual time.
 func Topologies() []cluster.Topology {
-	return append(sim.Topologies(), cluster.Sentinel, cluster.RedisCluster)
+	return append(sim.Topologies(), cluster.Sentinel, cluster.RedisCluster, cluster.ZooKeeper)
 }
 
 // New returns a world whose servers are ready. It must be called inside a bubble.
 func New(cfg Config) (_ *World, err error) {
 	w := &World{cfg: cfg, start: time.Now(), done: make(chan struct{})}
 	c := setup{
-		program: cfg.Program, topology: cfg.Topology, nodes: cfg.Nodes, minReplicas: cfg.MinReplicas, maxLag: cfg.MaxLag,
+		program: cfg.Program, ensemble: cfg.Ensemble, topology: cfg.Topology, nodes: cfg.Nodes, minReplicas: cfg.MinReplicas, maxLag: cfg.MaxLag,
 		portOffset: cfg.PortOffset, epoch: w.start.UnixNano(),
 	}
 	if c.topology == cluster.Sentinel && c.nodes > 1 {
@@ -191,7 +197,7 @@ func (w *World) Abilities() []cluster.Ability { return Abilities(w.cfg.Topology)
 // Elects implements [cluster.Elector].
 func (w *World) Elects() bool { return w.cfg.Topology == cluster.Sentinel }
 
-// Version returns the product and version of the servers.
+// Version returns the product and version of the servers, or "" for an [Ensemble].
 func (w *World) Version() (product, version string) { return w.template.product, w.template.version }
 
 // Inspect calls f with the servers, which stand still meanwhile.

@@ -211,7 +211,8 @@ int connect(int fd, const struct sockaddr *to, socklen_t len) {
 	if (s->state == CONNECTING) return told(-EALREADY);
 	if (s->state == CONNECTED) return told(s->error ? -tcp_take_error(s) : -EISCONN); // hiredis polls this way
 	const struct sockaddr_in *a = (const void *)to;
-	if (ntohl(a->sin_addr.s_addr) != HOST) return told(-ENETUNREACH);
+	uint32_t host = ntohl(a->sin_addr.s_addr);
+	if (host != HOST && host != INADDR_LOOPBACK) return told(-ENETUNREACH);
 	s->state = CONNECTING;
 	s->id = 2 * dials++ + 1;
 	s->port = 40000 + dials % 20000;

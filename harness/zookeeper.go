@@ -1,0 +1,63 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/cluster/programs"
+	"github.com/holdfast-io/holdfast/internal/simservers"
+)
+
+// zooKeeper runs the process world's ZooKeeper in virtual time. It implements [simservers.Ensemble].
+type zooKeeper struct{ tick time.Duration }
+
+// The tick of the process world, and ZooKeeper's default. A session lasts 2 to 20 ticks.
+const minTick, maxTick = 200 * time.Millisecond, 2 * time.Second
+
+// WithTTL keeps the process world's ratio of ten ticks to its default TTL. Every tick costs processor time.
+func (zooKeeper) WithTTL(ttl time.Duration) (simservers.Ensemble, error) {
+	if err := process.AvailableFor(cluster.ZooKeeper); err != nil {
+		return nil, err
+	}
+	if least, most := 2*minTick, 20*maxTick; ttl < least || ttl > most {
+		return nil, fmt.Errorf("ZooKeeper grants sessions of %v to %v, not %v: use another --ttl, or --on process", least, most, ttl)
+	}
+	return zooKeeper{tick: min(max(ttl/10, minTick), maxTick)}, nil
+}
+
+func (k zooKeeper) Member(i int, all []simservers.Addresses) (args []string, files map[string]string, err error) {
+	z := programs.ZooKeeper{ID: i + 1, Dir: simservers.WorkDir, ListenClient: all[i].Client, Tick: k.tick}
+	for _, a := range all {
+		z.Ensemble = append(z.Ensemble, programs.Member{Peer: a.Peer, Election: a.Election})
+	}
+	command, err := z.Command()
+	if err != nil {
+		return nil, nil, err
+	}
+	host, err := os.Hostname()
+	// With a hosts file the JVM asks no name server, which would be outside the simulation.
+	files = map[string]string{"hosts": fmt.Sprintln("127.0.0.1 localhost", host)}
+	for _, f := range command.Files {
+		files[filepath.Base(f.Path)] = f.Text
+	}
+	args = []string{
+		command.Path, "-Djdk.net.hosts.file=hosts", "-Djava.net.preferIPv4Stack=true", "-Duser.dir=" + simservers.WorkDir,
+		"-XX:+DisableAttachMechanism", "-XX:ActiveProcessorCount=1", // the number of threads must not depend on the machine
+		"-Dorg.slf4j.simpleLogger.logFile=" + simservers.LogFile,
+	}
+	return append(args, command.Args...), files, err
+}
+
+func (zooKeeper) Ready(dial func(context.Context) (net.Conn, error)) error {
+	command, err := programs.ZooKeeper{ID: 1, Ensemble: make([]programs.Member, 1), ListenClient: ":0"}.Command()
+	if err != nil {
+		return err
+	}
+	return command.Ready(context.Background(), dial)
+}
