@@ -138,6 +138,11 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 	case v.canceledBefore(a):
 		return "a release whose context is already canceled leaves the lock taken until it expires",
 			"Release with a context of its own: context.WithoutCancel, with a timeout."
+	case v.rejectedRelease() == crossSlot:
+		return "a Redis Cluster rejects the release, whose keys are in different slots",
+			"Give all keys of the lock one hash tag, as in lock:{orders} and freed:{orders}."
+	case v.rejectedRelease() != "":
+		return "the server rejects the release with an error", "Correct the command or the script. A retry gets the same error."
 	case v.Severity == checks.Bug:
 		return "release does not delete the key", "Check that release uses the key and the token of the acquisition."
 	}

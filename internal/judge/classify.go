@@ -201,9 +201,31 @@ func (e *evidence) onlyReplyMissed() bool {
 	return deed == cluster.LoseReply || deed == cluster.DelayReply
 }
 
+// rejectedRelease returns the code of the error with which a healthy server rejected the last command
+// of a failed release, or "". A retry would get the same reply.
+func (e *evidence) rejectedRelease() string {
+	for _, a := range e.Acquisitions {
+		if len(e.Faults) > 0 || a.ReleaseDoneIndex < 0 || a.ReleaseOutcome == history.OK {
+			continue
+		}
+		code := ""
+		for _, ev := range e.History.Events[a.ReleaseIndex:a.ReleaseDoneIndex] {
+			if s := ev.Server; s != nil && s.Client == a.Client && s.Reply != "" {
+				code, _, _ = strings.Cut(s.Reply, " ")
+			}
+		}
+		if code == crossSlot || code == "WRONGTYPE" || code == "ERR" {
+			return code
+		}
+	}
+	return ""
+}
+
+const crossSlot = "CROSSSLOT"
+
 // crossesSlots reports whether a Redis Cluster refused a command because its keys are in several slots.
 func (v violation) crossesSlots() bool {
 	return slices.ContainsFunc(v.History.Events, func(e history.Event) bool {
-		return e.Server != nil && strings.HasPrefix(e.Server.Reply, "CROSSSLOT")
+		return e.Server != nil && strings.HasPrefix(e.Server.Reply, crossSlot)
 	})
 }

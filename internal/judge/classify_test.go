@@ -74,3 +74,27 @@ func TestKeyLostBeforeTheGrantArrives(t *testing.T) {
 		t.Errorf("it is %s by %q", found[0].Severity, found[0].Exemption)
 	}
 }
+
+// A release that a healthy server rejects never works, while one without a reply may work next time.
+func TestRejectedRelease(t *testing.T) {
+	for reply, fix := range map[string]string{
+		"CROSSSLOT Keys in request don't hash to the same slot": "hash tag",
+		"ERR Error compiling script":                            "Correct the command",
+		"WRONGTYPE Operation against a key":                     "Correct the command",
+		"":                                                      "Retry",
+	} {
+		h := &history.History{Header: history.Header{Nodes: 1, TTL: time.Second, Traced: true}, Events: []history.Event{
+			{T: 0, Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.Invoke, Lock: "a", Acq: 1}},
+			{T: 1, Server: &history.Server{Node: "n1", Client: "c1", Cmd: "SET", Key: "a", Reply: "OK", Owner: "c1#1", PTTL: 1000}},
+			{T: 2, Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.OK, Lock: "a", Acq: 1}},
+			{T: 3, Op: &history.Op{Client: "c1", F: history.Release, Type: history.Invoke, Lock: "a", Acq: 1}},
+			{T: 4, Server: &history.Server{Node: "n1", Client: "c1", Cmd: "EVAL", Key: "a", Reply: reply, Owner: "c1#1", PTTL: 1000}},
+			{T: 5, Op: &history.Op{Client: "c1", F: history.Release, Type: history.Info, Lock: "a", Acq: 1}},
+		}}
+		found := []checker.Found{{Kind: checker.Orphan, Ops: []int{5}, Roles: checker.Roles{checker.RoleHolder: 2}}}
+		judge.Classify(h, []checker.Result{{Name: checks.Orphans, Violations: found}}, judge.Setup{})
+		if got := found[0]; (got.Severity == checks.Bug) != (reply != "") || !strings.Contains(got.Fix, fix) {
+			t.Errorf("after the reply %q: %s, with the advice %q", reply, got.Severity, got.Fix)
+		}
+	}
+}

@@ -170,6 +170,9 @@ var exemptions = []Exemption{{
 	Name: "until-expiry", Severity: checks.Availability,
 	Reason: "after a fault or a timeout the lock is unavailable, but only until its key expires",
 	applies: func(v violation) bool {
+		if v.rejectedRelease() != "" {
+			return false
+		}
 		disturbed := len(v.faults()) > 0 || slices.ContainsFunc(v.Acquisitions, timedOut)
 		return disturbed && (v.Kind == checker.Orphan || v.Kind == checker.RefusedFree) || blockedWithinTTL(v)
 	},
