@@ -40,12 +40,13 @@ type Pool[S any] struct {
 func (p *Pool[S]) Take(ctx context.Context) (s S, used bool, err error) {
 	p.mu.Lock()
 	for len(p.idle) > 0 {
-		s, p.idle = p.idle[len(p.idle)-1], p.idle[:len(p.idle)-1]
-		if p.Alive(s) {
+		last := p.idle[len(p.idle)-1] // not s, which changes before the goroutine reads it
+		p.idle = p.idle[:len(p.idle)-1]
+		if p.Alive(last) {
 			p.mu.Unlock()
-			return s, true, nil
+			return last, true, nil
 		}
-		p.goLocked(func() { p.Close(s) })
+		p.goLocked(func() { p.Close(last) })
 	}
 	p.mu.Unlock()
 	s, err = p.Open(ctx)
