@@ -78,6 +78,7 @@ type procRun struct {
 	ctx     context.Context // of the caller
 	mark    string          // in every key on servers that are not ours
 	start   atomic.Int64    // on the machine's monotonic clock
+	begun   atomic.Bool
 	store   play.Store
 	events  atomic.Int64
 	stalls  stalls
@@ -223,11 +224,7 @@ func (r *procRun) setUp(ctx context.Context) error {
 		Existing: existing, KeyMark: r.mark, OnPromoted: r.promoted,
 		MinReplicas: cfg.Servers().MinReplicasToWrite, MaxLag: cfg.Servers().MinReplicasMaxLag,
 		LockNames: cfg.Scenario.Workload.Names(), LockKeys: cfg.LockKeys(),
-		OnServer: func(ev history.Server, at int64) {
-			start := r.start.Load()
-			ev.Clock -= start
-			r.run.Recorder.Append(history.Event{T: max(at-start, 0), Server: &ev})
-		},
+		OnServer:        func(ev history.Server, at int64) { r.run.Recorder.Append(r.serverEvent(ev, at)) },
 		ResourceHandler: r.run.Resource.Session,
 		OnClientExit:    r.exited,
 		OnLost:          func(lost *cluster.Lost) { r.fail(lost) },
@@ -250,6 +247,17 @@ func (r *procRun) setUp(ctx context.Context) error {
 	return r.startWorkers(ctx)
 }
 
+// serverEvent converts the machine's time to the run's. What a lock's constructor sends before the
+// run begins is at time zero.
+func (r *procRun) serverEvent(ev history.Server, at int64) history.Event {
+	start := at
+	if r.begun.Load() {
+		start = r.start.Load()
+	}
+	ev.Clock -= start
+	return history.Event{T: max(at-start, 0), Server: &ev}
+}
+
 // promoted records that the nodes have made another one their primary. It is
 // told after the fact, and stands in the history where it happened.
 func (r *procRun) promoted(old, name string, at, told int64) {
@@ -262,6 +270,7 @@ func (r *procRun) promoted(old, name string, at, told int64) {
 func (r *procRun) Begin(strike func()) error {
 	b := beginning{Start: process.Monotonic()}
 	r.start.Store(b.Start)
+	r.begun.Store(true)
 	r.stalls.watch(r.world, b.Start)
 	strike()
 	b.Clients = process.Monotonic()
