@@ -48,11 +48,11 @@ var layers = map[string][]string{
 	"impl/own":         {"impl"},
 	"impl/catalogue":   {"impl", "adapter"},
 	// Programs in other languages, as locks.
-	"adapter":          {"impl", "cluster", "internal/child", "internal/relay", "internal/threadid", "internal/redisadmin", "internal/simservers"},
+	"adapter":          {"impl", "cluster", "internal/child", "internal/relay", "internal/redisadmin", "internal/simbackend", "internal/simservers"},
 	"adapters":         {},
 	"adapter/protocol": {},
 	"adapter/virtual":  {"cluster", "internal/child"},
-	"adapter/trial":    {"impl", "cluster", "adapter", "internal/threadid"},
+	"adapter/trial":    {"impl", "cluster", "adapter"},
 	"history":          {},
 	"cluster":          {"impl"},
 	"cluster/sim":      {"internal/redisclient", "internal/resp", "cluster", "history", "impl"},
@@ -66,10 +66,10 @@ var layers = map[string][]string{
 	"nemesis":           {"cluster", "history"},
 	"scenarios":         {"nemesis", "cluster", "impl", "history", "checker/checks"},
 	// The core knows a world by an interface, and no database.
-	"harness/play":      {"internal/threadid", "impl", "history", "cluster", "nemesis", "scenarios", "resource/value"},
+	"harness/play":      {"impl", "history", "cluster", "nemesis", "scenarios", "resource/value"},
 	"harness/blame":     {},
-	"harness/simulator": {"internal/simservers", "internal/redisadmin", "impl", "history", "cluster", "nemesis", "resource/value", "harness/play", "harness/blame"},
-	"harness":           {"internal/redisclient", "internal/relay", "impl", "history", "cluster", "nemesis", "scenarios", "resource"},
+	"harness/simulator": {"internal/simbackend", "impl", "history", "cluster", "nemesis", "resource/value", "harness/play", "harness/blame"},
+	"harness":           {"internal/simbackend", "internal/simservers", "internal/redisclient", "internal/relay", "impl", "history", "cluster", "nemesis", "scenarios", "resource"},
 	"checker/checks":    {}, // a table that all may read
 	"checker":           {"history"},
 	// The only place that decides severities, causes and whether a suite fails.
@@ -78,13 +78,15 @@ var layers = map[string][]string{
 	"internal/pool":   {"harness/blame"},
 	"internal/probe":  {"harness/blame", "internal/engine", "internal/judge", "impl", "history", "scenarios", "checker", "store", "campaign/verdict"},
 	// Applications: the search, what it reads of protocols, and the programs and servers that it drives.
-	"internal/app":            {"impl", "internal/simservers", "internal/redisadmin", "internal/engine", "internal/judge", "cluster", "history", "checker", "harness/blame", "store"},
+	"internal/app":            {"impl", "internal/simbackend", "internal/engine", "internal/judge", "cluster", "history", "checker", "harness/blame", "store"},
 	"internal/app/wire":       {},
 	"internal/app/backend":    {"internal/app/wire"},
 	"internal/app/monitor":    {"internal/app/backend", "internal/app/wire"},
 	"internal/app/subprocess": {"internal/app", "adapter/virtual", "cluster", "internal/child"},
 	// Real Redis servers: in virtual time, and what that shares with the process world.
-	"internal/simservers":  {"adapter/virtual", "cluster", "history", "impl", "internal/redisadmin", "internal/redisclient", "internal/redistrace", "internal/resp"},
+	"cli/servers/virtual":  {"internal/simservers"},
+	"internal/simbackend":  {"cluster", "history", "impl"},
+	"internal/simservers":  {"internal/simbackend", "adapter/virtual", "cluster", "history", "impl", "internal/redisadmin", "internal/redisclient", "internal/redistrace", "internal/resp"},
 	"internal/redisadmin":  {"cluster", "history"},
 	"internal/redisclient": {"impl", "internal/resp"},
 	"internal/redistrace":  {"cluster", "history", "internal/redisadmin"},
@@ -92,7 +94,6 @@ var layers = map[string][]string{
 	"internal/planjson":    {"nemesis", "scenarios"},
 	"internal/auto":        {"cluster", "impl", "scenarios"},
 	"internal/relay":       {},
-	"internal/threadid":    {},
 	"internal/realservers": {"harness/play", "impl", "scenarios", "store"},
 	"internal/gotest":      {"history", "internal/realservers", "internal/outfile", "internal/workspace", "internal/app", "internal/engine", "harness/play", "internal/judge", "internal/probe", "internal/auto", "impl", "cluster", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore"},
 	"internal/judge":       {"history", "checker", "cluster", "impl", "nemesis"},

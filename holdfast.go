@@ -88,10 +88,11 @@ type Config struct {
 	Store string
 	// Topology is "sentinel" or "cluster" for a lock that is deployed on Redis Sentinel or Redis
 	// Cluster, or "replicated". The first two run the redis-server or valkey-server of the search
-	// path in virtual time, which needs Linux. Build the lock's client with Node.Client.
+	// path in virtual time, which needs Linux and a blank import of
+	// github.com/holdfast-io/holdfast/cli/servers/virtual. Build the lock's client with Node.Client.
 	Topology string
 	// ServerPath is a redis-server or valkey-server to run in virtual time, in any topology. Use it
-	// to choose a version, or for commands that the built-in model of Redis lacks.
+	// to choose a version, or for commands that the built-in model of Redis lacks. It needs that import too.
 	ServerPath string
 	// TTL is the length of a lease. The default is 10 seconds of virtual time, or with Servers
 	// 1 second for Redis and 2 for other stores.

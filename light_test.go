@@ -13,8 +13,8 @@ import (
 // program with its command line. Real servers, containers, databases and other people's
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestWhatPeopleImportIsLight(t *testing.T) {
-	light(t, ".", 170, 20)
-	light(t, "./cli", 192, 23)
+	light(t, ".", 165, 20)
+	light(t, "./cli", 190, 23)
 }
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int) {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/protocol"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/threadid"
 )
 
 // mainThread is the thread that reads the adapter's input. It makes every call unless the lock
@@ -27,7 +27,7 @@ func (l *lock) threadOf(ctx context.Context) int {
 	if !l.file.usesThreads() {
 		return mainThread
 	}
-	return threadid.Of(ctx) + 1
+	return cluster.ThreadOf(ctx) + 1
 }
 
 // pendingCall is a call that has been sent.

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 	"github.com/holdfast-io/holdfast/internal/simservers"
 )
 
@@ -31,7 +31,7 @@ func (f *File) applyTopology() error {
 	case f.Env[masterVariable] != "":
 		return fmt.Errorf("env: holdfast sets %s; remove it", masterVariable)
 	case t == cluster.Sentinel:
-		master = redisadmin.MasterName
+		master = cluster.MasterName
 	}
 	if f.Env == nil {
 		f.Env = variables{}
@@ -97,7 +97,7 @@ func (f *File) deploy(clients, portOffset int) (Deployment, error) {
 	if t == cluster.RedisCluster {
 		nodes = 6
 	}
-	return simservers.New(simservers.Config{
+	return simservers.New(simbackend.Config{
 		Config: sim.Config{Topology: t, Nodes: nodes, Clients: clients, Seed: 1}, Program: program, PortOffset: portOffset,
 	})
 }

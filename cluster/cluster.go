@@ -62,6 +62,9 @@ func (t Topology) Replicates() bool { return t == Replicated || t == Sentinel }
 // another store. The locks that are kept there run nowhere else.
 func (t Topology) Store() bool { return t == Etcd || t == ZooKeeper || t == Postgres }
 
+// MasterName is the name under which the sentinels monitor the primary.
+const MasterName = "holdfast"
+
 // Names of endpoints that are not nodes.
 const (
 	// Primary is the endpoint that clients of a replicated cluster dial.

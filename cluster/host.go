@@ -40,3 +40,17 @@ func HostOf(ctx context.Context) *Host {
 	h, _ := ctx.Value(hostKey{}).(*Host)
 	return h
 }
+
+type threadKey struct{}
+
+// WithThread returns a context for the calls of a client's thread, so that a program can make each
+// call on a corresponding thread of its own. Threads are numbered from 0.
+func WithThread(ctx context.Context, thread int) context.Context {
+	return context.WithValue(ctx, threadKey{}, thread)
+}
+
+// ThreadOf returns the thread of a context, or 0 if it has none.
+func ThreadOf(ctx context.Context) int {
+	thread, _ := ctx.Value(threadKey{}).(int)
+	return thread
+}

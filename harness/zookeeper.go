@@ -11,17 +11,18 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/cluster/programs"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 	"github.com/holdfast-io/holdfast/internal/simservers"
 )
 
-// zooKeeper runs the process world's ZooKeeper in virtual time. It implements [simservers.Ensemble].
+// zooKeeper runs the process world's ZooKeeper in virtual time. It implements [simbackend.Ensemble].
 type zooKeeper struct{ tick time.Duration }
 
 // The tick of the process world, and ZooKeeper's default. A session lasts 2 to 20 ticks.
 const minTick, maxTick = 200 * time.Millisecond, 2 * time.Second
 
 // WithTTL keeps the process world's ratio of ten ticks to its default TTL. Every tick costs processor time.
-func (zooKeeper) WithTTL(ttl time.Duration) (simservers.Ensemble, error) {
+func (zooKeeper) WithTTL(ttl time.Duration) (simbackend.Ensemble, error) {
 	if err := process.AvailableFor(cluster.ZooKeeper); err != nil {
 		return nil, err
 	}
@@ -31,7 +32,7 @@ func (zooKeeper) WithTTL(ttl time.Duration) (simservers.Ensemble, error) {
 	return zooKeeper{tick: min(max(ttl/10, minTick), maxTick)}, nil
 }
 
-func (k zooKeeper) Member(i int, all []simservers.Addresses) (args []string, files map[string]string, err error) {
+func (k zooKeeper) Member(i int, all []simbackend.Addresses) (args []string, files map[string]string, err error) {
 	z := programs.ZooKeeper{ID: i + 1, Dir: simservers.WorkDir, ListenClient: all[i].Client, Tick: k.tick}
 	for _, a := range all {
 		z.Ensemble = append(z.Ensemble, programs.Member{Peer: a.Peer, Election: a.Election})

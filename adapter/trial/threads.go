@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/threadid"
 )
 
 // These steps run while other clients hold the lock, so that the second client's acquires wait.
@@ -22,7 +22,7 @@ func (t *trial) overlap() string {
 	}()
 	time.Sleep(time.Millisecond)
 	const timeout = ttl / 100
-	ctx, cancel := context.WithTimeout(threadid.With(context.Background(), 1), timeout)
+	ctx, cancel := context.WithTimeout(cluster.WithThread(context.Background(), 1), timeout)
 	defer cancel()
 	_, err := t.locks[1].Acquire(ctx)
 	switch {

@@ -21,7 +21,7 @@ import (
 
 // MasterName is what the sentinels call the set of one primary and its
 // replicas.
-const MasterName = redisadmin.MasterName
+const MasterName = cluster.MasterName
 
 // bootDownAfter holds until everybody is there and the trace runs: nobody
 // is to be elected by then, however slow the machine is.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/threadid"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -31,7 +31,7 @@ const checks = 20
 
 func (a *actor) run(ctx context.Context) {
 	defer a.store.close()
-	ctx = threadid.With(ctx, a.thread.number)
+	ctx = cluster.WithThread(ctx, a.thread.number)
 	for !a.Stop() && !a.Draining() && ctx.Err() == nil {
 		a.round(ctx)
 	}

@@ -4,47 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/harness/play"
-	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
-// nodes is a [sim.World] or a [simservers.World].
-type nodes interface {
-	cluster.Cluster
-	cluster.Pauser
-	cluster.Linker
-	cluster.Striker
-	cluster.Clocks
-	cluster.ClientClocks
-	cluster.Servers
-	cluster.Disconnector
-	cluster.Canceller
-	cluster.Evicter
-	cluster.Erring
-	cluster.Promoter
-
-	Endpoints(client string) []impl.Node
-	DialResource(ctx context.Context, client string) (net.Conn, error)
-	WallClock(client string) func() time.Time
-	OnCancel(client string, cancel func())
-	Step(client string)
-	Dials(clients ...string) int
-	Crowded() bool
-	Pending() []string
-	Leftovers() []history.Server
-	Untraced() []string
-	Unsimulated() []string
-	Subscribed() bool
-	Close() error
-}
+// nodes is an alias, because a field named Nodes would hide the method of that name.
+type nodes = simbackend.Nodes
 
 // needsServers reports whether a run uses real servers instead of the built-in model.
 func needsServers(c play.Config) bool {
@@ -55,7 +24,7 @@ func needsServers(c play.Config) bool {
 }
 
 // ensemble returns the servers of a run on another store than Redis, or nil if there are none.
-func ensemble(c play.Config) simservers.Ensemble {
+func ensemble(c play.Config) simbackend.Ensemble {
 	if w, ok := c.World.(World); ok && c.Topology == cluster.ZooKeeper {
 		return w.ZooKeeper
 	}
@@ -64,7 +33,7 @@ func ensemble(c play.Config) simservers.Ensemble {
 
 // missingOnServers is [World.Missing] for such a run.
 func missingOnServers(c play.Config) string {
-	if why := c.Missing(simservers.Topologies(), simservers.Abilities(c.Topology)); why != "" {
+	if why := c.Missing(simbackend.Topologies(), simbackend.Abilities(c.Topology)); why != "" {
 		return why
 	}
 	if _, _, err := findServers(c); err != nil {
@@ -74,10 +43,10 @@ func missingOnServers(c play.Config) string {
 }
 
 // findServers returns either the Redis server of a run, or its ensemble.
-func findServers(c play.Config) (program string, e simservers.Ensemble, err error) {
+func findServers(c play.Config) (program string, e simbackend.Ensemble, err error) {
 	if e = ensemble(c); e == nil {
-		program, err = simservers.Find(c.Server)
-	} else if err = simservers.Available(); err == nil {
+		program, err = simbackend.Linked.Find(c.Server)
+	} else if err = simbackend.Linked.Available(); err == nil {
 		e, err = e.WithTTL(c.Scenario.Workload.LockTTL.Of(c.TTL))
 	}
 	return program, e, err
@@ -90,7 +59,8 @@ type serverStage struct {
 	cluster.Migrator
 	cluster.Elector
 	cluster.Witnessed
-	world *simservers.World
+	cluster.MemoryLimiter
+	world simbackend.World
 }
 
 // addNodes builds the world of a run, and returns the stage for it.
@@ -105,7 +75,7 @@ func (s *stage) addNodes(cfg sim.Config) (play.Stage, error) {
 	if err != nil {
 		return nil, err
 	}
-	w, err := simservers.New(simservers.Config{
+	w, err := simbackend.Linked.New(simbackend.Config{
 		Config: cfg, Program: program, Ensemble: e,
 		MinReplicas: c.Servers().MinReplicasToWrite, MaxLag: c.Servers().MinReplicasMaxLag, Quorum: c.Lock.Quorum,
 		Waiting: s.serversBusy, OnLost: s.abort,
@@ -121,15 +91,12 @@ func (s *stage) addNodes(cfg sim.Config) (play.Stage, error) {
 		s.run.Header.Versions[product] = version
 	}
 	if c.Lock.Quorum && !c.Topology.Store() {
-		err = w.Inspect(func(ctx context.Context, d redisadmin.Deployment) (err error) {
-			s.run.Header.Given, err = d.Relationships(ctx)
-			return err
-		})
+		s.run.Header.Given, err = w.Relationships()
 	}
 	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
-	return serverStage{s, w, w, w, w, w}, nil
+	return serverStage{s, w, w, w, w, w, w}, nil
 }
 
 // serversBusy notifies the watchdog that time stands still for a good reason.
@@ -145,10 +112,7 @@ func (s serverStage) Whole(context.Context) error { return s.world.AwaitRecovery
 // End implements [play.Stage].
 func (s serverStage) End(ctx context.Context, sound bool) (err error) {
 	if h := &s.run.Header; sound && s.Topology() == cluster.RedisCluster {
-		err = s.world.Inspect(func(ctx context.Context, d redisadmin.Deployment) (err error) {
-			h.Moved, h.Asked, err = d.Redirects(ctx)
-			return err
-		})
+		h.Moved, h.Asked, err = s.world.Redirects()
 	}
 	return errors.Join(s.stage.End(ctx, sound), err)
 }

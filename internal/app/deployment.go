@@ -6,8 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
 // Deployment is the Redis that an application runs against. The zero value is one node of the
@@ -63,9 +62,9 @@ func (d Deployment) Environment() []string {
 	}
 	switch t, nodes := d.layout(NoFault); t {
 	case cluster.Sentinel:
-		return []string{sentinelsVariable + "=" + list(t.Witnesses(), simservers.SentinelAddress), masterVariable + "=" + redisadmin.MasterName}
+		return []string{sentinelsVariable + "=" + list(t.Witnesses(), simbackend.SentinelAddress), masterVariable + "=" + cluster.MasterName}
 	case cluster.RedisCluster:
-		return []string{nodesVariable + "=" + list(nodes, simservers.NodeAddress)}
+		return []string{nodesVariable + "=" + list(nodes, simbackend.NodeAddress)}
 	}
 	return nil
 }
@@ -77,12 +76,12 @@ func (d Deployment) announced(address string) string {
 	local, same := net.ParseIP(host).IsLoopback(), net.JoinHostPort(cluster.SimHost, port)
 	switch {
 	case d.Topology == cluster.RedisCluster && local && port == clusterPort:
-		return simservers.NodeAddress(0)
+		return simbackend.NodeAddress(0)
 	case d.Topology == cluster.RedisCluster && local:
 		return same
 	}
 	for i := range d.Topology.Witnesses() {
-		if same == simservers.SentinelAddress(i) {
+		if same == simbackend.SentinelAddress(i) {
 			return same
 		}
 	}
@@ -94,7 +93,7 @@ func (d Deployment) directions() string {
 	switch d.Topology {
 	case cluster.Sentinel:
 		return "the sentinels are at " + sentinelsVariable + " or at port " + sentinelPort + ", and the master's name is " +
-			redisadmin.MasterName + ", as in " + masterVariable
+			cluster.MasterName + ", as in " + masterVariable
 	case cluster.RedisCluster:
 		return "the cluster's nodes are at " + nodesVariable + ", and every client, also of the setup and the check, must follow redirects"
 	}

@@ -13,13 +13,12 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
 // realRedis is the Redis of a run on real servers in virtual time.
 type realRedis struct {
-	*simservers.World
+	simbackend.World
 	run *run
 
 	// These are guarded by the run's mutex.
@@ -34,7 +33,7 @@ type realRedis struct {
 func (r *run) startServers(config sim.Config) (err error) {
 	s := &realRedis{run: r, home: map[string]string{}, replicated: map[string]bool{}}
 	config.OnServer = s.observe
-	s.World, err = simservers.New(simservers.Config{Config: config, Program: r.setting.Server, Waiting: r.setting.Context.Err, OnLost: s.fail})
+	s.World, err = simbackend.Linked.New(simbackend.Config{Config: config, Program: r.setting.Server, Waiting: r.setting.Context.Err, OnLost: s.fail})
 	if err != nil {
 		return err
 	}
@@ -70,7 +69,7 @@ func (s *realRedis) shard(server string) []string {
 	if s.Topology() != cluster.RedisCluster {
 		return nodes
 	}
-	primaries := redisadmin.Deployment{Nodes: nodes}.Primaries()
+	primaries := len(nodes) / 2 // the others replicate them in turn
 	first := max(slices.Index(nodes, server), 0) % primaries
 	return []string{nodes[first], nodes[first+primaries]}
 }
@@ -166,7 +165,7 @@ func (s *realRedis) watchElection(old string) error {
 	r := s.run
 	for start := time.Now(); s.err() == nil; {
 		time.Sleep(time.Until(instant(0, 50*time.Millisecond)))
-		err := s.Inspect(func(ctx context.Context, d redisadmin.Deployment) error { return d.Replaced(ctx, old) })
+		err := s.Replaced(old)
 		if err == nil {
 			r.record(Event{Kind: Note, Text: electedNote})
 			r.mu.Lock()

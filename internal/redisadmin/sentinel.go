@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
 )
 
 const (
-	// MasterName is the name under which the sentinels monitor the primary.
-	MasterName = "holdfast"
 	// Quorum is how many sentinels must agree that the primary has failed.
 	Quorum = 2
 	// TiltPeriod is how long a sentinel stays passive after it was stalled for two seconds or saw
@@ -21,7 +21,7 @@ const (
 
 // Primary returns the node that a sentinel reports as the primary.
 func (d Deployment) Primary(ctx context.Context, sentinel string) (string, error) {
-	addr, err := d.Conn(sentinel).Do(ctx, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", MasterName).StringSlice()
+	addr, err := d.Conn(sentinel).Do(ctx, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", cluster.MasterName).StringSlice()
 	if err != nil {
 		return "", fmt.Errorf("sentinel %s: %w", sentinel, err)
 	}
@@ -61,7 +61,7 @@ func (d Deployment) seesAll(ctx context.Context, sentinel Conn) error {
 		!strings.HasSuffix(line, fmt.Sprintf("slaves=%d,sentinels=%d", len(d.Nodes)-1, len(d.Sentinels))) {
 		return fmt.Errorf("it sees %q", line)
 	}
-	replicas, err := sentinel.Do(ctx, "SENTINEL", "REPLICAS", MasterName).Slice()
+	replicas, err := sentinel.Do(ctx, "SENTINEL", "REPLICAS", cluster.MasterName).Slice()
 	for _, replica := range replicas {
 		fields, _ := replica.(map[any]any)
 		if flags, status := fields["flags"], fields["master-link-status"]; flags != Replica || status != "ok" {
@@ -78,7 +78,7 @@ func Tilt(ctx context.Context, sentinel Conn) (tilt, overdue bool, err error) {
 	if err != nil || Field(info, "sentinel_tilt") != "1" {
 		return false, false, err
 	}
-	primary, err := sentinel.Do(ctx, "SENTINEL", "MASTER", MasterName).Result()
+	primary, err := sentinel.Do(ctx, "SENTINEL", "MASTER", cluster.MasterName).Result()
 	if err != nil {
 		return true, false, err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
 // The files in a server's directory.
@@ -22,16 +23,10 @@ const (
 	LogFile    = "server.log"
 )
 
-// The first ports. All servers have the address [cluster.SimHost].
-const (
-	nodePort     = 7001
-	sentinelPort = 26379
-)
-
 // setup is everything that determines the state of the servers when a run starts.
 type setup struct {
 	program             string
-	ensemble            Ensemble
+	ensemble            simbackend.Ensemble
 	topology            cluster.Topology
 	nodes               int
 	minReplicas, maxLag int
@@ -47,9 +42,9 @@ func (c setup) newNetwork(now int64, seed uint64, dir string, waiting func() err
 	n := newNetwork(now, seed, c.nodes+c.topology.Witnesses())
 	n.waiting = waiting
 	for i := range n.links {
-		s := &server{net: n, index: i, name: cluster.NodeName(i + 1), port: uint32(nodePort + c.portOffset + i), sockets: map[uint32]*socket{}}
+		s := &server{net: n, index: i, name: cluster.NodeName(i + 1), port: uint32(simbackend.NodePort + c.portOffset + i), sockets: map[uint32]*socket{}}
 		if i >= c.nodes {
-			s.name, s.port = cluster.WitnessName(i-c.nodes+1), uint32(sentinelPort+c.portOffset+i-c.nodes)
+			s.name, s.port = cluster.WitnessName(i-c.nodes+1), uint32(simbackend.SentinelPort+c.portOffset+i-c.nodes)
 		}
 		s.dir = filepath.Join(dir, s.name)
 		n.servers = append(n.servers, s)
@@ -92,7 +87,7 @@ func (c setup) config(s *server) []string {
 		return []string{"replicaof " + at(all[0])}
 	}
 	set := func(option string, value any) string {
-		return fmt.Sprint("sentinel ", option, " ", redisadmin.MasterName, " ", value)
+		return fmt.Sprint("sentinel ", option, " ", cluster.MasterName, " ", value)
 	}
 	lines := []string{
 		"sentinel myid " + id(s), set("monitor", fmt.Sprint(at(all[0]), " ", redisadmin.Quorum)),

@@ -8,41 +8,19 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"time"
 
-	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
-
-// Ensemble describes the servers of a store other than Redis. They have no trace, and their
-// requests are not parsed. A value must be comparable.
-type Ensemble interface {
-	// WithTTL returns the ensemble for leases of that duration, or why it cannot run here.
-	WithTTL(time.Duration) (Ensemble, error)
-	// Member returns the command line of the ith server, and its files by name.
-	Member(i int, all []Addresses) (args []string, files map[string]string, err error)
-	// Ready returns nil if a server serves clients.
-	Ready(dial func(context.Context) (net.Conn, error)) error
-}
-
-// Addresses are those on which a member of an [Ensemble] may listen.
-type Addresses struct{ Client, Peer, Election string }
 
 // WorkDir is the name by which every server, and every copy of it, knows its own directory.
 const WorkDir = "/proc/thread-self/cwd"
 
-// ensembleAbilities are the faults that need no knowledge of a store's protocol or data.
-var ensembleAbilities = []cluster.Ability{
-	cluster.CanPauseClient, cluster.CanPauseAtStep, cluster.CanCrashClient, cluster.CanShutdown, cluster.CanCancel, cluster.CanJumpClient,
-	cluster.CanCut, cluster.CanDisconnect, cluster.CanDelay,
-	cluster.CanStallNode, cluster.CanKill, cluster.CanRestartKept, cluster.CanJumpClock,
-}
-
 func (c setup) startMember(s *server, seed int64) error {
-	var all []Addresses
+	var all []simbackend.Addresses
 	for _, m := range s.net.servers {
 		// Servers share one host. A JVM refuses to bind to its usual address, which looks like a broadcast.
 		at := func(offset uint32) string { return fmt.Sprint("127.0.0.1:", m.port+offset) }
-		all = append(all, Addresses{Client: at(0), Peer: at(peerOffset), Election: at(electionOffset)})
+		all = append(all, simbackend.Addresses{Client: at(0), Peer: at(peerOffset), Election: at(electionOffset)})
 	}
 	args, files, err := c.ensemble.Member(s.index, all)
 	for name, text := range files {

@@ -91,7 +91,8 @@ func (w *World) AwaitRecovery(sleep func(time.Duration) (ended bool)) error {
 		return nil
 	}
 	for start, first := time.Now(), true; ; first = false {
-		err := w.Inspect(func(ctx context.Context, d redisadmin.Deployment) error {
+		err := w.try(func() error {
+			ctx, d := context.Background(), w.admin
 			err := d.Converged(ctx, w.primary.name)
 			for i := 0; err != nil && first && i < len(d.Sentinels); i++ {
 				// This shortens the wait from 40 seconds to 5. Redis 6 refuses it.

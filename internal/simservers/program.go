@@ -12,8 +12,8 @@ import (
 
 const installHint = "install one with `apt-get install redis-server` or `conda install -c conda-forge redis-server`"
 
-// Available returns an error unless servers can run in virtual time.
-func Available() error {
+// available returns an error unless servers can run in virtual time.
+func available() error {
 	if runtime.GOOS != "linux" {
 		return errors.New("real servers run in virtual time only on Linux: use holdfast's container image, or --on process")
 	}
@@ -25,7 +25,7 @@ func Available() error {
 func Find(program string) (string, error) {
 	path, err := lookPath(program)
 	if err == nil || runtime.GOOS != "linux" { // there, installing a server would not help
-		err = Available()
+		err = available()
 	}
 	if err != nil {
 		return "", err

@@ -8,7 +8,6 @@
 package simservers
 
 import (
-	"context"
 	"errors"
 	"os"
 	"slices"
@@ -18,29 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
-
-// Config configures a [World].
-type Config struct {
-	sim.Config
-	// Program is the server, as returned by [Find].
-	Program string
-	// Ensemble replaces it for the topology of another store.
-	Ensemble Ensemble
-	// MinReplicas and MaxLag are min-replicas-to-write and min-replicas-max-lag.
-	MinReplicas, MaxLag int
-	// PortOffset is added to all ports, to keep the addresses of two worlds apart.
-	PortOffset int
-	// Quorum gives each client all nodes of a Redis Cluster, as if they were independent.
-	Quorum bool
-	// Waiting, if not nil, is called while servers compute. An error ends the run.
-	Waiting func() error
-	// OnLost, if not nil, is called when a server has died or hung by itself.
-	OnLost func(error)
-	// OnPromoted, if not nil, is called when the sentinels announce a primary that they promoted at
-	// the given time.
-	OnPromoted func(old, promoted string, at time.Time)
-}
 
 // clients is an alias, because a field named World would hide the method of that name.
 type clients = sim.World
@@ -48,7 +26,7 @@ type clients = sim.World
 // World is a simulated world with real servers. It implements all interfaces of package cluster.
 type World struct {
 	*clients
-	cfg      Config
+	cfg      simbackend.Config
 	template *template
 	dir      string
 	start    time.Time
@@ -74,28 +52,8 @@ type World struct {
 	closed, failed bool
 }
 
-// Abilities returns the abilities of a world with real servers.
-func Abilities(t cluster.Topology) []cluster.Ability {
-	if t.Store() {
-		return append(slices.Clone(ensembleAbilities), cluster.Ability(t))
-	}
-	can := append(sim.Abilities(t), cluster.CanExceedMemory)
-	if t.Replicates() {
-		can = append(can, cluster.CanDemandReplicas)
-	}
-	if t == cluster.RedisCluster {
-		can = append(can, cluster.CanMigrate, cluster.CanCountReplicas)
-	}
-	return can
-}
-
-// Topologies returns the topologies that real servers can run in virtual time.
-func Topologies() []cluster.Topology {
-	return append(sim.Topologies(), cluster.Sentinel, cluster.RedisCluster, cluster.ZooKeeper)
-}
-
 // New returns a world whose servers are ready. It must be called inside a bubble.
-func New(cfg Config) (_ *World, err error) {
+func New(cfg simbackend.Config) (_ *World, err error) {
 	w := &World{cfg: cfg, start: time.Now(), done: make(chan struct{})}
 	c := setup{
 		program: cfg.Program, ensemble: cfg.Ensemble, topology: cfg.Topology, nodes: cfg.Nodes, minReplicas: cfg.MinReplicas, maxLag: cfg.MaxLag,
@@ -192,15 +150,10 @@ func (w *World) Nodes() []string { return slices.Clone(w.admin.Nodes) }
 func (w *World) Witnesses() []string { return slices.Clone(w.admin.Sentinels) }
 
 // Abilities implements [cluster.Cluster].
-func (w *World) Abilities() []cluster.Ability { return Abilities(w.cfg.Topology) }
+func (w *World) Abilities() []cluster.Ability { return simbackend.Abilities(w.cfg.Topology) }
 
 // Elects implements [cluster.Elector].
 func (w *World) Elects() bool { return w.cfg.Topology == cluster.Sentinel }
 
-// Version returns the product and version of the servers, or "" for an [Ensemble].
+// Version returns the product and version of the servers, or "" for an ensemble.
 func (w *World) Version() (product, version string) { return w.template.product, w.template.version }
-
-// Inspect calls f with the servers, which stand still meanwhile.
-func (w *World) Inspect(f func(context.Context, redisadmin.Deployment) error) error {
-	return w.try(func() error { return f(context.Background(), w.admin) })
-}

@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 	"github.com/holdfast-io/holdfast/internal/simservers"
 )
 
@@ -27,7 +28,7 @@ func inWorld(t *testing.T, topology cluster.Topology, nodes int, f func(*simserv
 	t.Helper()
 	path := server(t)
 	err := sim.Bubble(func() {
-		w, err := simservers.New(simservers.Config{
+		w, err := simservers.New(simbackend.Config{
 			Config: sim.Config{Topology: topology, Nodes: nodes, Clients: 1, Seed: 1}, Program: path, OnLost: func(err error) { lost = err },
 		})
 		if err != nil {
@@ -118,7 +119,7 @@ func TestSentinelsInTiltMissAFailover(t *testing.T) {
 func TestAProgramThatIsNoServer(t *testing.T) {
 	server(t)
 	_ = sim.Bubble(func() {
-		_, err := simservers.New(simservers.Config{Config: sim.Config{Topology: cluster.Single, Nodes: 1, Clients: 1}, Program: "/bin/true"})
+		_, err := simservers.New(simbackend.Config{Config: sim.Config{Topology: cluster.Single, Nodes: 1, Clients: 1}, Program: "/bin/true"})
 		if err == nil || !strings.Contains(err.Error(), "/bin/true") {
 			t.Errorf("got %v", err)
 		}
