@@ -130,10 +130,11 @@ var layers = map[string][]string{
 	"cluster/programs":             {},
 	"cluster/programs/programtest": {"cluster/programs", "internal/child", "internal/needs"},
 	// What several packages' tests start on this machine.
-	"internal/child": {},
-	"internal/race":  {},
-	"internal/needs": {},
-	"internal/small": {},
+	"internal/child":   {},
+	"internal/race":    {},
+	"internal/cputime": {},
+	"internal/needs":   {},
+	"internal/small":   {},
 	// The programs behind make test, make integration and make api.
 	"internal/cmd": {"internal/needs"},
 	// Runs the tests of the Python, npm and Maven packages.

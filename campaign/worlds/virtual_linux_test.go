@@ -5,13 +5,13 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/internal/cputime"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/stalled"
 	"github.com/holdfast-io/holdfast/reports"
@@ -56,16 +56,6 @@ func TestParityOfVirtualServers(t *testing.T) {
 	publish(t, table)
 }
 
-// cpuTime includes the children that have exited.
-func cpuTime() (total time.Duration) {
-	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
-		var usage syscall.Rusage
-		_ = syscall.Getrusage(who, &usage)
-		total += time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-	}
-	return total
-}
-
 // footprint returns the live heap in MiB, and the number of open descriptors.
 func footprint() (heap, descriptors float64) {
 	var stats runtime.MemStats
@@ -87,7 +77,7 @@ func BenchmarkFailover(b *testing.B) {
 					campaign.Play(b.Context(), j, "")
 				}
 				heap, descriptors := footprint()
-				start, unexpected := cpuTime(), 0
+				start, unexpected := cputime.Total(), 0
 				for b.Loop() {
 					j.Seed++
 					if r, _ := campaign.Play(b.Context(), j, ""); reports.Stand(r) != reports.AsExpected {
@@ -95,7 +85,7 @@ func BenchmarkFailover(b *testing.B) {
 						b.Log(r.Repeat, r.Mismatches, r.Error)
 					}
 				}
-				b.ReportMetric((cpuTime()-start).Seconds()/float64(b.N), "cpu-s/op")
+				b.ReportMetric((cputime.Total()-start).Seconds()/float64(b.N), "cpu-s/op")
 				b.ReportMetric(float64(unexpected), "unexpected")
 				heapAfter, descriptorsAfter := footprint()
 				b.ReportMetric(heapAfter-heap, "heap-growth-MiB")

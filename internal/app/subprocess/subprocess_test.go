@@ -11,12 +11,12 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/monitor"
+	"github.com/holdfast-io/holdfast/internal/cputime"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
 	"github.com/holdfast-io/holdfast/internal/storetest"
@@ -164,15 +164,6 @@ func TestThreadDumpGivesTheLineThatMoved(t *testing.T) {
 	}
 }
 
-func cpuTime() (sum time.Duration) {
-	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
-		var u syscall.Rusage
-		_ = syscall.Getrusage(who, &u)
-		sum += time.Duration(u.Utime.Nano() + u.Stime.Nano())
-	}
-	return sum
-}
-
 // BenchmarkRuns measures whole runs with a pause, after the programs have started.
 func BenchmarkRuns(b *testing.B) {
 	adapters, _ := filepath.Abs("../../../adapters")
@@ -195,11 +186,11 @@ func BenchmarkRuns(b *testing.B) {
 			once := func() { run(b, a, c.starts+"/20s/w1/pause-after/2/1s", app.Setting{Seed: 1}) }
 			once()
 			once()
-			began := cpuTime()
+			began := cputime.Total()
 			for b.Loop() {
 				once()
 			}
-			b.ReportMetric(float64(b.N)/(cpuTime()-began).Seconds(), "runs/cpu-s")
+			b.ReportMetric(float64(b.N)/(cputime.Total()-began).Seconds(), "runs/cpu-s")
 			var m runtime.MemStats
 			runtime.GC()
 			runtime.ReadMemStats(&m)

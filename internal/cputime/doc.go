@@ -1,0 +1,2 @@
+// Package cputime measures processor time for benchmarks, on Linux.
+package cputime
