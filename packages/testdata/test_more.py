@@ -52,6 +52,11 @@ def test_refused_declaration(holdfast):
     assert "declare quorum in orders.yaml" in refusal(holdfast.check_lock, "orders.yaml", quorum=True)
 
 
+def test_refused_topology(holdfast):
+    assert "ring" in refusal(holdfast.check_lock, Orders, topology="ring")
+    assert "ring" in refusal(holdfast.check_app, "true", once="sold", topology="ring")
+
+
 def test_refused_adapter_bug(holdfast):
     text = refusal(holdfast.check_lock, Misspelled, scenarios=["calm"])
     assert "delet" in text and "BUG" not in text

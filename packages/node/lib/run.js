@@ -31,7 +31,7 @@ class Failure extends Error {
  * @param {LockOptions} options
  */
 async function runLock (test, lock, options) {
-  const { quorum, reentrant, fair, threads, cancel, permits, renews, reportsLoss, silentRelease, drift, minHold, keys, failOn = 'bug', scenarios, ...common } = options
+  const { quorum, reentrant, fair, threads, cancel, permits, renews, reportsLoss, silentRelease, drift, minHold, keys, topology, failOn = 'bug', scenarios, ...common } = options
   const has = (/** @type {string} */ method) => typeof lock === 'function' && method in (lock.prototype ?? {})
   if (typeof lock !== 'string' && !(has('acquire') && has('release')) && !has('hold')) {
     throw new TypeError('a lock is the path of a lock file, or a class with the methods acquire and release, or hold')
@@ -39,7 +39,7 @@ async function runLock (test, lock, options) {
   const abilities = Object.entries({ extend: has('extend'), fence: has('fence'), until: has('remaining'), renews, lost: reportsLoss })
     .filter(([, declared]) => declared).map(([ability]) => ability)
   const declared = {
-    quorum, reentrant, fair, threads, cancel, permits, drift, keys, abilities, silent_release: silentRelease, min_hold: minHold && `${minHold}ms`,
+    quorum, reentrant, fair, threads, cancel, permits, drift, keys, topology, abilities, silent_release: silentRelease, min_hold: minHold && `${minHold}ms`,
     readers: has('acquireRead'), warm_up: has('close')
   }
   const subject = typeof lock === 'string' ? { file: lock } : { name: test.name, command: childCommand(test, 'lock', common) }
@@ -51,14 +51,14 @@ async function runLock (test, lock, options) {
  * @param {App} app
  */
 async function runApp (test, app) {
-  const { worker, setup, check, once, workers, duration, real, fenced, budget, seed, ...common } = app
+  const { worker, setup, check, once, workers, duration, real, topology, fenced, budget, seed, ...common } = app
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   const commands = Object.entries({ worker, setup, check }).filter(([, step]) => step !== undefined).map(([role, step]) => {
     if (typeof step === 'string') return [role, { shell: step }]
     return [role, { args: typeof step === 'function' ? childCommand(test, role, common) : step }]
   })
   const time = (/** @type {number | undefined} */ ms) => ms === undefined ? undefined : `${ms}ms`
-  const options = { once, workers, real, fenced, for: time(duration), budget: time(budget), seed: seed?.toString() }
+  const options = { once, workers, real, topology, fenced, for: time(duration), budget: time(budget), seed: seed?.toString() }
   return run(test, { app: { name: test.name, ...Object.fromEntries(commands) }, options }, common)
 }
 

@@ -71,6 +71,8 @@ export interface LockOptions extends CommonOptions {
   minHold?: number
   /** The keys that decide who holds the lock, with $NAME for its name. */
   keys?: string[]
+  /** Its client is in that mode. The nodes are then the sentinels or the seed nodes. */
+  topology?: 'sentinel' | 'cluster'
   /** The least severity that fails the test. Default: bug. */
   failOn?: 'bug' | 'availability' | 'limit'
   /** Runs only these scenarios, and no fault search. */
@@ -95,6 +97,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   duration?: number
   /** The URLs of real servers that workers may reach. They are written to many times. */
   real?: string[]
+  /** The Redis deployment that workers use. Default: one node. */
+  topology?: 'replicated' | 'sentinel' | 'cluster'
   fenced?: boolean
   budget?: number
   seed?: number | bigint

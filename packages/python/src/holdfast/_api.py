@@ -74,6 +74,7 @@ class Holdfast:
         drift: float = 0,
         min_hold: float = 0,
         keys: Sequence[str] = (),
+        topology: Literal["sentinel", "cluster"] | None = None,
         fail_on: Literal["bug", "availability", "limit"] = "bug",
         scenarios: Sequence[str] = (),
         baseline: StrPath | None = None,
@@ -82,7 +83,7 @@ class Holdfast:
         """Tests a lock with the scenarios that fit it and a fault search, or only with scenarios.
 
         lock is a module-level class with the methods of `holdfast.adapter.serve`, or the path of
-        a lock file. The arguments up to keys declare what a class guarantees; min_hold is in seconds.
+        a lock file. The arguments up to topology declare what a class is; min_hold is in seconds.
         """
         __tracebackhide__ = True
         declared: dict[str, object] = {
@@ -96,6 +97,7 @@ class Holdfast:
             "drift": drift,
             "min_hold": f"{min_hold:f}s" if min_hold else None,
             "keys": _many(keys),
+            "topology": topology,
         }
         abilities = ["renews"] * renews + ["lost"] * reports_loss
         if not isinstance(lock, (str, os.PathLike)):
@@ -120,6 +122,7 @@ class Holdfast:
         workers: int | None = None,
         duration: float | None = None,
         real: Sequence[str] = (),
+        topology: Literal["replicated", "sentinel", "cluster"] | None = None,
         fenced: bool = False,
         budget: float | None = None,
         seed: int | None = None,
@@ -140,6 +143,7 @@ class Holdfast:
             "workers": workers,
             "for": None if duration is None else f"{duration:f}s",
             "real": _many(real),
+            "topology": topology,
             "fenced": fenced,
             "budget": None if budget is None else f"{budget:f}s",
             "seed": seed,

@@ -70,6 +70,11 @@ public final class App extends Options<App> {
         return flag("real", List.of(urls));
     }
 
+    /** Runs the workers against "replicated", "sentinel" or "cluster" instead of one node. */
+    public App topology(String topology) {
+        return flag("topology", topology);
+    }
+
     /** Also fails the test on what no lock can prevent. */
     public App fenced() {
         return flag("fenced", true);

@@ -71,6 +71,11 @@ public final class LockOptions extends Options<LockOptions> {
         return declare("keys", List.of(keys));
     }
 
+    /** Its client is in the mode "sentinel" or "cluster". The nodes are then the sentinels or the seed nodes. */
+    public LockOptions topology(String topology) {
+        return declare("topology", topology);
+    }
+
     /** It renews its leases automatically. */
     public LockOptions renews() {
         abilities.add("renews");
