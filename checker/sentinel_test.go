@@ -17,6 +17,17 @@ func promoted(t float64, id int, old, node string) []history.Event {
 	return []history.Event{hit(t, id, history.Start, history.Promotion, old, node), hit(t, id, history.Stop, history.Promotion, old, node)}
 }
 
+func TestContinuityUnderSentinels(t *testing.T) {
+	extended := func(node string) []history.Event {
+		return join(invoke(4, "c1", history.Extend, 1), server(4.1, node, "c1", "EVAL", "c1#1", 10), ok(4.2, "c1", history.Extend, 1))
+	}
+	try(t, checks.Continuity, []trial{
+		{name: "the replaced primary still has the key", want: Pass, history: watched(taken(1, "c1", 1, "c1#1"), promoted(2, 1, "n1", "n2"), extended("n1"))},
+		{name: "the key is set anew on its successor", want: Violation, kind: Gap, ops: []int{2, 3, 7}, fault: "promotion",
+			history: watched(taken(1, "c1", 1, "c1#1"), promoted(2, 1, "n1", "n2"), extended("n2"))},
+	})
+}
+
 // Two nodes take themselves for the primary for a while. What counts is the one
 // that the sentinels made it.
 func TestLeaseUnderSentinels(t *testing.T) {

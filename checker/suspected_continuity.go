@@ -80,10 +80,28 @@ func (c *lasting) onRecord(a *Acquisition) {
 			if l.From >= x.since || l.Cause == facts.LapseNever || l.Cause == facts.LapseDeposed || l.To-l.From <= c.facts.Slack() {
 				continue
 			}
+			if c.facts.keptWhereAsked(a, x) {
+				break
+			}
 			c.found = append(c.found, c.facts.lie(a, x, l))
 			return
 		}
 	}
+}
+
+// keptWhereAsked reports whether a confirmation came from a node that has had the token without
+// interruption. A primary that has been replaced confirms a lease that the new one lacks, and the
+// lock cannot know that.
+func (f evidence) keptWhereAsked(a *Acquisition, x confirmed) bool {
+	return f.Quorum() == 1 && slices.ContainsFunc(f.Keys.Of(a.Client, a.DoneIndex, x.index+1), func(s *facts.Touch) bool {
+		if s.T < x.since || s.Key != a.Key {
+			return false
+		}
+		upTo, _ := facts.Split(f.Keys.ByPlace[s.Place], s.Index+1)
+		before, since := facts.Split(upTo, a.DoneIndex)
+		return len(before) > 0 && facts.Carries(before[len(before)-1].Owner, a.Alias) &&
+			!slices.ContainsFunc(since, func(s *facts.Touch) bool { return !facts.Carries(s.Owner, a.Alias) })
+	})
 }
 
 // confirmations of an acquisition in the order of the history.
