@@ -33,8 +33,9 @@ type odd struct {
 }
 
 const (
-	askList = `if redis.call("EXISTS", KEYS[1]) == 0 then redis.call("RPUSH", KEYS[1], ARGV[1]); redis.call("PEXPIRE", KEYS[1], ARGV[2]); return 1 end return 0`
-	askBare = `if redis.call("SET", ARGV[3], ARGV[1], "NX", "PX", ARGV[2]) then return 1 end return 0`
+	askList  = `if redis.call("EXISTS", KEYS[1]) == 0 then redis.call("RPUSH", KEYS[1], ARGV[1]); redis.call("PEXPIRE", KEYS[1], ARGV[2]); return 1 end return 0`
+	askBare  = `if redis.call("SET", ARGV[3], ARGV[1], "NX", "PX", ARGV[2]) then return 1 end return 0`
+	askField = `if redis.call("EXISTS", KEYS[1]) == 0 then redis.call("HSET", KEYS[1], "owner", ARGV[1]); redis.call("PEXPIRE", KEYS[1], ARGV[2]); return 1 end return 0`
 	// askNoted also writes down who it was, in a key that nobody deletes, and askKept
 	// keeps a fence in the lock's own key, so that the lease's end is a field.
 	askNoted = `if redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then redis.call("SET", "last:" .. KEYS[1], "by " .. ARGV[1]); return 1 end return 0`
@@ -154,6 +155,7 @@ func TestOddLocks(t *testing.T) {
 	}{
 		{"tokens that are words", build(plain, word, askSet), nil},
 		{"tokens that look like numbers", build(plain, number, askSet), nil},
+		{"a number in a hash", build(plain, number, askScript(askField, true)), nil},
 		{"a list", build(plain, word, askScript(askList, true)), nil},
 		{"a key that its script does not declare", build(plain, word, askScript(askBare, false)), nil},
 		{"a key without the lock's name", build(hashed, word, askSet), nil},

@@ -8,18 +8,40 @@ import (
 	"unicode"
 )
 
-// Hashes tells whom a hash names. There are three ways to write an owner and a
+// Hashes tells whom a hash names. There are four ways to write an owner and a
 // count, and each may leave something behind when the owner has gone:
 //
 //	{TOKEN: 2}                     a field named after the owner holds the count
 //	{owner: TOKEN, fence: 7}       a field holds the owner, beside one that counts
 //	{mode: write, TOKEN: 1}        as the first, beside a word that says how
+//	{index: 7}                     the owner is a number, which was set and not counted
 //	{fence: 7}, {owner: "", ...}   nobody
 //
 // The zero value is ready. It is not safe for use by several goroutines.
 type Hashes struct {
 	// labels are fields that stood beside an owner in a value: they name none.
 	labels map[string]bool
+	// assigned reports for each short word whether that field has only been set, never incremented.
+	assigned map[string]bool
+}
+
+// longestLabel limits the words that may name a field. A longer one may be a random token.
+const longestLabel = 7
+
+// Observe records how a command, whose name is in capitals and is also args[0], writes fields.
+func (h *Hashes) Observe(name string, args []string) {
+	set := name == "HSET" || name == "HMSET" || name == "HSETNX"
+	if !set && name != "HINCRBY" {
+		return
+	}
+	if h.assigned == nil {
+		h.assigned = map[string]bool{}
+	}
+	for i := 2; i < len(args); i += 2 {
+		if only, seen := h.assigned[args[i]]; len(args[i]) <= longestLabel && !notWord(args[i]) {
+			h.assigned[args[i]] = set && (only || !seen)
+		}
+	}
 }
 
 // Owners says whom a hash names, in a fixed order, and the one number in it.
@@ -36,6 +58,9 @@ func (h *Hashes) Owners(fields map[string]string) (tokens []string, count string
 	}
 	if len(names) != 1 {
 		count = ""
+	}
+	if len(fields) == 1 && len(names) == 1 && h.assigned[names[0]] && !h.labels[names[0]] {
+		return []string{names[0] + "=" + count}, ""
 	}
 	// What is no word names better than what is one.
 	better := slices.ContainsFunc(names, notWord)

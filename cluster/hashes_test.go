@@ -38,3 +38,28 @@ func TestHashesNameTheirOwners(t *testing.T) {
 		})
 	}
 }
+
+// TestNumberInAHash: under a fixed name, a number that is set is a token, and one that is
+// incremented is a count.
+func TestNumberInAHash(t *testing.T) {
+	for _, c := range []struct {
+		field    string
+		commands []string
+		want     string
+	}{
+		{"index", []string{"HMSET"}, "[index=7]"},
+		{"alice", []string{"HINCRBY"}, "[alice]7"},
+		{"alice", []string{"HSET", "HINCRBY", "HSET"}, "[alice]7"},
+		{"c1-7f", []string{"HSET"}, "[c1-7f]7"},
+		{"kTzqWmbXoa", []string{"HSET"}, "[kTzqWmbXoa]7"},
+	} {
+		var h Hashes
+		for _, name := range c.commands {
+			h.Observe(name, []string{name, "orders", c.field, "7"})
+		}
+		tokens, count := h.Owners(map[string]string{c.field: "7"})
+		if got := fmt.Sprint(tokens) + count; got != c.want {
+			t.Errorf("%s after %v: %s, want %s", c.field, c.commands, got, c.want)
+		}
+	}
+}

@@ -69,6 +69,7 @@ func (w *World) ownersIn(hash map[string]string) (tokens []string, count string)
 func (n *node) counts(name string, args, keys []string) {
 	n.world.mu.Lock()
 	defer n.world.mu.Unlock()
+	n.world.hashes.Observe(name, args)
 	switch name {
 	case "INCR", "DECR", "INCRBY", "DECRBY":
 		for _, key := range keys {

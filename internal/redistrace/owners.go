@@ -66,6 +66,13 @@ func (o *owners) lookup(token, client string) (alias string, added <-chan struct
 	return o.aliases[token], o.added
 }
 
+// observe records how a command writes the fields of a hash.
+func (o *owners) observe(c keyspace.Command) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.hashes.Observe(c.Name, c.Args)
+}
+
 // describe returns the owners of a key, joined with commas, and the number that it counts. The
 // members of a sorted set are its owners; for a hash see [cluster.Hashes].
 func (t *Trace) describe(id keyspace.ID, k *keyspace.Key, client string) (owner, value string) {

@@ -36,6 +36,7 @@ func (n *Node) scriptCommand(c keyspace.Command) {
 		n.script = s
 	}
 	s.call.Shown = c.Shown
+	n.trace.owners.observe(c)
 	if !n.wholeDatabase(c, s.client) {
 		n.Keys.Apply(c, n.notices)
 		s.add(n.touched(c), true)

@@ -98,6 +98,7 @@ func emptied(all []keyspace.Notice, at int) bool {
 
 func (n *Node) clientCommand(c keyspace.Command) {
 	client, own := n.source.Sender(c)
+	n.trace.owners.observe(c)
 	n.waiting = slices.DeleteFunc(n.waiting, func(w waiter) bool { return w.call.From == c.From })
 	switch {
 	case n.wholeDatabase(c, client):
