@@ -109,7 +109,7 @@ func (c *lasting) confirmations(a *Acquisition) []confirmed {
 	f := c.facts
 	var out []confirmed
 	for _, x := range a.Extends {
-		out = append(out, confirmed{index: x.Index, t: x.Done, since: x.Invoked, what: "was told that its extend had succeeded"})
+		out = append(out, confirmed{index: x.Index, t: x.Done, since: c.revived(a, x), what: "was told that its extend had succeeded"})
 	}
 	told := int64(0)
 	for n, i := range a.Told {
@@ -129,6 +129,20 @@ func (c *lasting) confirmations(a *Acquisition) []confirmed {
 	}
 	slices.SortStableFunc(out, func(x, y confirmed) int { return cmp.Compare(x.index, y.index) })
 	return out
+}
+
+// revived returns when an extend created the holder's key anew, or else when it was invoked. A
+// call that was made in time may reach the server after the key has gone.
+func (c *lasting) revived(a *Acquisition, x facts.Extension) int64 {
+	if c.facts.Quorum() == 1 && !c.ambiguous[a] {
+		_, during := facts.SplitAt(c.facts.Keys.Of(a.Client, a.DoneIndex, x.Index), x.Invoked)
+		for _, s := range during {
+			if s.Key == a.Key && s.Owner == a.Alias && s.Made() {
+				return s.T
+			}
+		}
+	}
+	return x.Invoked
 }
 
 // lie describes a confirmation across a lapse.

@@ -20,6 +20,8 @@ func TestContinuity(t *testing.T) {
 			history: story(join(taken(1, "c1", 1, "c1#1"), expired, taken(11.5, "c2", 2, "c2#1"), given(11.6, "c2", 2), invoke(12, "c1", extend, 1), server(12.1, "n1", "c1", "SET", "c1#1", 10), ok(12.2, "c1", extend, 1))...)},
 		{name: "an extend that ran just before the expiry", want: Pass,
 			history: story(join(taken(1, "c1", 1, "c1#1"), invoke(10.9, "c1", extend, 1), server(10.94, "n1", "c1", "EVALSHA", "c1#1", 10), ok(13, "c1", extend, 1), gone(20.95, "n1", "", history.Expired))...)},
+		{name: "an extend that was called in time and ran after the expiry", want: Violation, kind: Gap, ops: []int{2, 4, 6},
+			history: story(join(taken(1, "c1", 1, "c1#1"), invoke(8, "c1", extend, 1), expired, server(12.1, "n1", "c1", "SET", "c1#1", 10), ok(12.2, "c1", extend, 1))...)},
 		{name: "a refused extend", want: Unknown, skipped: true, reason: "no lease was extended", history: story(join(taken(1, "c1", 1, "c1#1"), expired, invoke(12, "c1", extend, 1), fail(12.2, "c1", extend, 1))...)},
 		{name: "a renewal that goes on over a gap", want: Violation, kind: Gap, ops: []int{2, 3, 5}, summary: []string{"c1 renewed it at 5.00s"},
 			history: story(join(taken(1, "c1", 1, "c1#1"), gone(2, "n1", "", history.Lostkeys), server(3, "n1", "c1", "SET", "c1#1", 10), server(5, "n1", "c1", "EVALSHA", "c1#1", 10), note(6, "c1", history.Worked, 1))...)},

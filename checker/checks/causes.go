@@ -23,7 +23,7 @@ var (
 		Validity:     harm,
 		Renewal:      append([]string{Continuity, LossNotice, Lease}, harm...),
 		Answers:      append([]string{Continuity, Orphans, Liveness}, harm...),
-		Continuity:   harm,
+		Continuity:   append([]string{Lease}, harm...),
 		LossNotice:   harm,
 		Lease:        append([]string{LossNotice}, harm...),
 		Exclusion:    {Fencing, Updates, Linearizability},
