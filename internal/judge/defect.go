@@ -86,6 +86,7 @@ func defectsOf(c *Case, rated []rating) []Defect {
 
 // mergeDefects reduces the defects of all cases to one per cause, most severe first.
 func mergeDefects(all []Defect) []Defect {
+	clearClocks(all)
 	slices.SortStableFunc(all, func(a, b Defect) int {
 		return cmp.Or(cmp.Compare(a.Lock, b.Lock), a.Severity.Compare(b.Severity), a.State.compare(b.State),
 			checks.CausesFirst(a.Name(), b.Name()), cmp.Compare(a.kindOrder(), b.kindOrder()), compareClarity(a, b))
@@ -105,6 +106,21 @@ func mergeDefects(all []Defect) []Defect {
 		return cmp.Or(a.Severity.Compare(b.Severity), cmp.Compare(a.Lock, b.Lock), a.State.compare(b.State), cmp.Compare(a.rank(), b.rank()))
 	})
 	return merged
+}
+
+// clearClocks stops blaming a client's clock for a defect that also occurs without any fault.
+func clearClocks(all []Defect) {
+	for i := range all {
+		d := &all[i]
+		if !d.Violation.ClientClock {
+			continue
+		}
+		if j := slices.IndexFunc(all, func(o Defect) bool {
+			return o.Lock == d.Lock && o.Name() == d.Name() && o.Severity == d.Severity && !o.Violation.Threads && o.Violation.Fault+o.Violation.Earlier == ""
+		}); j >= 0 {
+			d.Title, d.Fix = all[j].Title, all[j].Fix
+		}
+	}
 }
 
 // sameCause reports whether o, which sorts after d, is another occurrence or an effect of d.
@@ -177,6 +193,9 @@ func compareClarity(a, b Defect) int {
 		}
 		if d.specific() && d.overlapsWithoutFault() {
 			generic = -1
+		}
+		if d.Violation.ClientClock && !d.specific() { // the clock is beside the point
+			generic = 2
 		}
 		return []int{generic, -min(len(d.Violation.Calls), 1), -min(steps, 1), d.rank(), min(d.Part, 1), steps}
 	}
