@@ -171,13 +171,25 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	}
 	most := len(l.busiest(l.sentSince(a.Invoked, sent, "delay"))) // a slow link brings them as fast as they were sent
 	took := float64(a.Done-a.Invoked) / 1e9
-	if most < mostAsking || float64(most) < mostAsking*took {
+	if most < mostAsking || float64(most) < mostAsking*l.waited(a) {
 		return Found{}, false
 	}
 	return Found{Kind: Storm, Ops: []int{a.InvokeIndex, a.DoneIndex}, Roles: Roles{RoleCall: a.InvokeIndex, RoleAnswer: a.DoneIndex},
 		Summary: fmt.Sprintf(
 			"%s sent %d commands to a node in the %.2fs for which it waited for the lock: it asks again as soon as it is refused.",
 			a.Client, most, took)}, true
+}
+
+// waited returns the seconds that all threads of a client spent in acquires during one of them.
+// The trace does not show which thread sent a command.
+func (l *costs) waited(a *Acquisition) float64 {
+	var sum int64
+	for _, b := range l.byClient[a.Client] {
+		if b.Lock == a.Lock {
+			sum += max(0, min(a.Done, b.Done)-max(a.Invoked, b.Invoked))
+		}
+	}
+	return float64(sum) / 1e9
 }
 
 // busiest are those of some commands that went to the key and node with the most: one renewal

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -34,6 +35,11 @@ func TestLoad(t *testing.T) {
 		}
 		return join(taken(1, "c1", 1, "c1#1"), all, []history.Event{fail(1.5+float64(n)*every, "c2", history.Acquire, 2)})
 	}
+	threeWait := func(every float64) []history.Event {
+		all := waits(600, every)
+		first := slices.IndexFunc(all, func(e history.Event) bool { return e.Op != nil && e.Op.Client == "c2" })
+		return join(all[:first], ofThread(1, join(invoke(1.499, "c2/7", history.Acquire, 7))), ofThread(2, join(invoke(1.499, "c2/8", history.Acquire, 8))), all[first:])
+	}
 	muchLater := join(gone(14, "n1", "c1", "EVALSHA"), gone(16, "n1", "c1", "EVALSHA"), gone(18, "n1", "c1", "EVALSHA"))
 	tombstone := func(at float64) history.Event {
 		e := server(at, "n1", "c1", "EVALSHA", "c1#3", 10)
@@ -49,6 +55,8 @@ func TestLoad(t *testing.T) {
 		{name: "a waiter that never pauses", want: Violation, kind: Storm, ops: []int{3, 604}, summary: []string{"c2 sent 600 commands to a node in the 0.60s for which it waited"},
 			history: story(waits(600, 0.001)...)},
 		{name: "a waiter that pauses for 5 ms", want: Pass, history: story(waits(1500, 0.005)...)},
+		{name: "three threads that each pause for 5 ms", want: Pass, history: story(threeWait(0.0017)...)},
+		{name: "three threads that never pause", want: Violation, kind: Storm, ops: []int{5, 606}, history: story(threeWait(0.0003)...)},
 		{name: "a waiter that is soon refused", want: Pass, history: story(waits(100, 0.001)...)},
 		{name: "another thread of the client polls", want: Pass, history: story(polls...)},
 		{name: "a quiet end", want: Pass, history: story(join(held, final(20))...)},
