@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
@@ -73,6 +75,7 @@ var (
 	lazy    chan struct{}
 	asked   = make(chan chan struct{})
 	started sync.Once
+	loaded  sync.Once
 )
 
 // waitOn waits a little for a channel.
@@ -88,7 +91,28 @@ func waitOn(c <-chan struct{}) error {
 // gentle scenarios break nothing.
 var gentle = []string{"calm", "slow-links"}
 
+// runsScript runs a script by its hash before each acquire, and loads it when once does.
+func runsScript(once func(load func())) func(Env) (Lock, error) {
+	script := redis.NewScript("return 1")
+	return meddling(basic.New, func(ctx context.Context, env Env) error {
+		c := redis.NewClient(env.Nodes[0].Options())
+		defer c.Close()
+		once(func() { script.Load(ctx, c) })
+		return script.EvalSha(ctx, c, nil).Err()
+	})
+}
+
 var usuals = []usual{
+	{
+		name:   "a script that is loaded once per process",
+		test:   func(t *testing.T) { TestWith(t, Config{Scenarios: gentle, New: runsScript(loaded.Do)}) },
+		passes: true,
+	},
+	{
+		name: "a script that is never loaded",
+		test: func(t *testing.T) { TestWith(t, Config{Scenarios: gentle, New: runsScript(func(func()) {})}) },
+		says: []string{"UNKNOWN", "NOSCRIPT"},
+	},
 	{
 		name: "another store without real servers",
 		test: func(t *testing.T) { TestWith(t, Config{Suite: SuiteAuto, New: basic.New, Store: "etcd"}) },

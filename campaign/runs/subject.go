@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/engine"
 	"github.com/holdfast-io/holdfast/internal/infile"
@@ -36,6 +37,11 @@ func (l lockSubject) Execute(ctx context.Context, r engine.Request) (res engine.
 		kit.sites = &res.Sites
 	}
 	res.Run, res.Recorded = kit.Play(ctx, r.Job, Keep{Root: r.Root, Pages: Pages(r.Pages)})
+	// The code of an adapter does not run in this process, nor does a lock on real servers.
+	res.Idle = res.Recorded != nil && res.Recorded.Header.World == string(cluster.Sim) && !infile.IsYAML(r.Job.Lock) &&
+		!slices.ContainsFunc(res.Recorded.Events, func(e history.Event) bool {
+			return e.Op != nil && e.Op.F == history.Acquire && e.Op.Type == history.OK
+		})
 	if r.Job.Plan != "" && !r.History {
 		res.Run = abridged(res.Run)
 	}

@@ -67,6 +67,8 @@ type Result struct {
 	Observed json.RawMessage `json:"observed,omitempty"`
 	// Sites numbers the call site of each command by the index of its event, if the job asks.
 	Sites map[int]int `json:"sites,omitempty"`
+	// Idle is true if the subject got nothing done, which state from an earlier run may explain.
+	Idle bool `json:"idle,omitempty"`
 	// Output is the standard error of a worker that was discarded after this run.
 	Output string `json:"-"`
 }
@@ -76,7 +78,17 @@ type Workers struct {
 	pool.Pool
 	// tainted counts consecutive runs that met state from an earlier run in their process.
 	tainted atomic.Int32
+	// cleared counts idle runs that were just as idle in a fresh process.
+	cleared atomic.Int32
 }
+
+// doubts reports whether a run may have been idle only because its process was reused.
+func (w *Workers) doubts(res Result, reused bool) bool {
+	return reused && res.Idle && w.cleared.Load() < maxCleared
+}
+
+// maxCleared limits the runs that are repeated in vain: some faults keep any lock from being granted.
+const maxCleared = 4
 
 // maxTainted is the number of such runs after which every job gets a fresh process.
 const maxTainted = 2
@@ -115,7 +127,7 @@ func (e Engine) Run(ctx context.Context, r Request) (Result, error) {
 	if e.command(r.Job) == nil {
 		return e.Subject.Execute(ctx, r), nil
 	}
-	for {
+	for repeated := false; ; {
 		res, reused, err := e.call(ctx, r)
 		switch {
 		case errors.Is(err, blame.ErrOutside) && reused:
@@ -127,6 +139,15 @@ func (e Engine) Run(ctx context.Context, r Request) (Result, error) {
 			return res, err
 		case err != nil:
 			res.Run = e.Subject.Crashed(r, err)
+		case e.Workers.doubts(res, reused):
+			// A library that prepares the server once per process, such as by loading its scripts
+			// in a sync.Once, has not prepared the servers of this run.
+			repeated = true
+			continue
+		case repeated && res.Idle:
+			e.Workers.cleared.Add(1)
+		case repeated && !reused:
+			e.Workers.tainted.Store(maxTainted)
 		case reused:
 			e.Workers.tainted.Store(0)
 		}
@@ -154,7 +175,7 @@ func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, e
 	if res = reply.Result; err == nil && len(reply.HistoryFile) > 0 {
 		res.Recorded, err = history.ReadAll(bytes.NewReader(reply.HistoryFile))
 	}
-	if err == nil && e.Subject.Reusable(r.Job, res.Run) && e.Workers.tainted.Load() < maxTainted {
+	if err == nil && e.Subject.Reusable(r.Job, res.Run) && !e.Workers.doubts(res, reused) && e.Workers.tainted.Load() < maxTainted {
 		e.Workers.Put(w)
 		return res, reused, nil
 	}
