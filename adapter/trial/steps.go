@@ -110,9 +110,9 @@ func (t *trial) refused() string {
 	took, err := t.take(1, patience)
 	switch {
 	case err == nil:
-		return "it answered ok while the first client holds the lock: do both use the lock name passed to open?"
+		return "it answered ok while the first client holds the lock: do both use the lock name passed to open? If so, the lock itself admits two holders"
 	case took >= patience+ttl/10:
-		return fmt.Sprintf("no answer within the timeout of %v: pass acquire's timeout on to the library", patience)
+		return fmt.Sprintf("no answer within the timeout of %v: pass acquire's timeout on to the library, or call its method that tries once. If it has neither, the lock can be tested as it is, but slowly", patience)
 	case !errors.Is(err, impl.ErrNotObtained):
 		return instead(err, "expected no within acquire's timeout, because another client holds the lock")
 	}
@@ -151,7 +151,7 @@ func (t *trial) twice() string {
 		return instead(err, "expected ok, because the client holds the lock")
 	}
 	if err := t.release(1); !errors.Is(err, impl.ErrNotHeld) && !t.spec.SilentRelease {
-		return instead(err, "expected no, because the lease was already released; if the library's release has no result, add silent_release: true to the file")
+		return instead(err, "expected no, because the lease was already released; if the library's release has no result or succeeds when repeated, add silent_release: true to the file")
 	}
 	return ""
 }
