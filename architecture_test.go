@@ -52,7 +52,7 @@ var layers = map[string][]string{
 	"adapters":         {},
 	"adapter/protocol": {},
 	"adapter/virtual":  {"cluster", "internal/child"},
-	"adapter/trial":    {"impl", "cluster", "adapter"},
+	"adapter/trial":    {"impl", "cluster", "adapter", "internal/simbackend"},
 	"history":          {},
 	"cluster":          {"impl"},
 	"cluster/sim":      {"internal/redisclient", "internal/resp", "cluster", "history", "impl"},

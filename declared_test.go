@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -50,7 +51,7 @@ redis.call("SET", "seen:" .. KEYS[1] .. ARGV[1], ARGV[1], "PX", ARGV[2] * 3) ret
 		config         Config
 		has, hasNot    string
 	}{
-		{"undeclared minimum hold", "calm", Config{New: withScripts(setNX, keepMine)}, "linearizability: refused-free", ""},
+		{"release that does nothing", "calm", Config{New: withScripts(setNX, "return 1")}, "linearizability: refused-free", ""},
 		{"minimum hold", "calm", Config{New: withScripts(setNX, keepMine), MinHold: half}, "", ":"},
 		{"longer than declared", "calm", Config{New: withScripts(setNX, keepMine), MinHold: half / 2}, "linearizability: refused-free", ""},
 		{"shorter than declared", "calm", Config{New: withScripts(setNX, delMine), MinHold: half}, "linearizability: held-too-short", ""},
@@ -83,8 +84,11 @@ func TestWrongDeclarationsAreUnknown(t *testing.T) {
 	for want, c := range map[string]Config{
 		`was granted with ["lock:orders"]`: {Keys: []string{"locks:$NAME"}},
 		"use a longer TTL":                 {MinHold: time.Minute},
+		"Config.MinHold, or min_hold: 5s":  {New: withScripts(setNX, keepMine)},
 	} {
-		c.New = withScripts(setNX, delMine)
+		if c.New == nil {
+			c.New = withScripts(setNX, delMine)
+		}
 		if _, _, err := c.Look(); err == nil || !strings.Contains(err.Error(), "UNKNOWN") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want UNKNOWN and %q", err, want)
 		}
@@ -134,9 +138,11 @@ func TestLockThatNeverReachesAKeyIsUnknown(t *testing.T) {
 		defer client.Close()
 		return client.Do(ctx, "SENTINEL", "masters").Err()
 	})}.Spec()
-	run, _ := runs.Of(lock).Play(t.Context(), store.Job{Scenario: "calm", Lock: lock.Name, World: "sim", Seed: 1}, runs.Keep{})
-	if run.Verdict != checker.Unknown || !strings.Contains(run.Checks[0].Reason, "before it used a key") {
-		t.Errorf("%s %q", run.Verdict, run.Mismatches)
+	for _, scenario := range []string{"calm", "slow-links"} { // the second begins with a fault
+		run, _ := runs.Of(lock).Play(t.Context(), store.Job{Scenario: scenario, Lock: lock.Name, World: "sim", Seed: 1}, runs.Keep{})
+		if why := run.Checks[0].Reason; run.Verdict != checker.Unknown || !regexp.MustCompile(`before it used a key.*Config.Topology.*Config.Store`).MatchString(why) {
+			t.Errorf("%s: %s %q %q", scenario, run.Verdict, why, run.Mismatches)
+		}
 	}
 }
 

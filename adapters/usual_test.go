@@ -47,6 +47,28 @@ func TestTrialAcceptsALibraryThatHidesErrors(t *testing.T) {
 	}
 }
 
+// TestTrialNamesTheMissingDeclaration, and passes once a minimum hold time is declared.
+func TestTrialNamesTheMissingDeclaration(t *testing.T) {
+	virtualServers(t)
+	for _, c := range []struct{ lock, declared, want string }{
+		{"holds_half", "", "add min_hold to the file"},
+		{"holds_half", "min_hold: 5s", ""},
+		{"asks_a_sentinel", "", "add topology: sentinel"},
+		{"asks_a_sentinel", "topology: sentinel", "HOLDFAST_SENTINEL_MASTER"},
+	} {
+		f := load(t, redeclared(t, redisPy, c.declared))
+		f.Command = []string{"python3", "../testdata/mistaken.py", c.lock}
+		steps, err := trial.Of(f)
+		wrong := ""
+		if i := slices.IndexFunc(steps, trial.Step.Failed); i >= 0 {
+			wrong = steps[i].Wrong
+		}
+		if err != nil || !strings.Contains(wrong, c.want) || c.want == "" && wrong != "" {
+			t.Errorf("%s with %q: got %q (%v), want %q", c.lock, c.declared, wrong, err, c.want)
+		}
+	}
+}
+
 // TestARunThatIsNotReproducibleSaysSo: the adapter's timing depends on a file that outlives its runs.
 func TestARunThatIsNotReproducibleSaysSo(t *testing.T) {
 	libraries(t)

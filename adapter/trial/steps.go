@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
 // step is one thing to try. Without a vital one the others make no sense.
@@ -40,7 +41,7 @@ func (t *trial) steps() []step {
 	}
 	all = append(all,
 		step{"releases a lock", false, t.givenBack},
-		step{"acquires a released lock", true, func() string { return t.free(1) }},
+		step{"acquires a released lock", true, t.freed},
 		step{"refuses a second release", false, t.twice},
 	)
 	if t.file.Reentrant {
@@ -64,9 +65,20 @@ func (t *trial) free(client int) string {
 	return ""
 }
 
+func (t *trial) freed() string {
+	wrong := t.free(1)
+	if wrong != "" && t.spec.MinHold == 0 {
+		wrong += "; if the lock stays taken for a minimum time, add min_hold to the file"
+	}
+	return wrong
+}
+
 // fill lets all clients but the second take the lock: one, or as many as it has permits.
 func (t *trial) fill() string {
 	wrong := t.free(0)
+	if simbackend.AboutDiscovery(wrong) {
+		return fmt.Sprintf("%.300s\n%s", wrong, simbackend.TopologyAdvice(cluster.Topology(t.file.Topology)))
+	}
 	for client := 2; client < len(t.locks) && wrong == ""; client++ {
 		wrong = t.free(client)
 	}

@@ -209,6 +209,7 @@ func (t *trial) take(client int, patience time.Duration) (time.Duration, error) 
 func (t *trial) release(client int) error {
 	ctx, cancel := context.WithTimeout(context.Background(), ttl)
 	defer cancel()
+	defer time.Sleep(t.spec.MinHold) // the next step expects a free lock
 	return t.held[client].Release(ctx)
 }
 

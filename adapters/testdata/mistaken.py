@@ -34,6 +34,18 @@ def name_of_its_own(lock, blocking_timeout=None):
     return take(lock, blocking_timeout=blocking_timeout)
 
 
+def asks_a_sentinel(lock, blocking_timeout=None):
+    node = lock.redis.connection_pool.connection_kwargs
+    redis.Sentinel([(node["host"], node["port"])]).discover_master("mymaster")
+
+
+def holds_half(lock, blocking_timeout=None):
+    lock.lua_release = lock.redis.register_script("""
+        if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
+        return redis.call('pexpire', KEYS[1], redis.call('pttl', KEYS[1]) - 5000)""")
+    return take(lock, blocking_timeout=blocking_timeout)
+
+
 mistake = globals()[sys.argv[1]]
 if mistake in (doubts_all, doubts_nothing):
     adapter._write = mistake

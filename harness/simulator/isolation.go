@@ -13,8 +13,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
 // dialAdvice ends the reason of a run whose lock does not use the simulated network.
@@ -60,8 +62,8 @@ func (s *stage) bypassed(r *play.Result) string {
 	return ""
 }
 
-// neverReached returns why a run cannot be judged if the lock failed before any fault and never
-// used a key, as a client does that looks for a Sentinel or a Redis Cluster. Otherwise it is "".
+// neverReached returns why a run cannot be judged if the lock never used a key, and failed before
+// any fault or in looking for a Sentinel or a Redis Cluster. Otherwise it is "".
 func neverReached(h *history.History) string {
 	if h == nil || len(h.Header.Untraced)+len(h.Header.Unsimulated) > 0 {
 		return ""
@@ -76,14 +78,14 @@ func neverReached(h *history.History) string {
 		case op == nil || op.F != history.Acquire || op.Type == history.Invoke:
 		case op.Type != history.Info || op.Running:
 			return ""
-		case failure == "" && !disturbed:
+		case failure == "" && (!disturbed || simbackend.AboutDiscovery(op.Error)): // some scenarios begin with a fault
 			failure = op.Error
 		}
 	}
 	if failure == "" {
 		return ""
 	}
-	return fmt.Sprintf("every acquire failed before it used a key: %.300s. The simulated nodes are plain Redis servers: connect to them directly", failure)
+	return fmt.Sprintf("every acquire failed before it used a key: %.300s. %s", failure, simbackend.TopologyAdvice(cluster.Topology(h.Header.Topology)))
 }
 
 // misdeclared returns why a run cannot be judged if the lock was granted without the keys that
