@@ -105,7 +105,7 @@ func (l Language) Begin(name string) Start {
 	file := "# holdfast checks every guarantee declared here: remove those that your lock does not give.\n# https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md#the-file\n" +
 		"command: " + n.fill(l.command) + "\n" + ofThisFolder.ReplaceAllString(embedded(l.Name, l.file), "")
 	program := renamed.Replace(embedded(l.Name, l.program))
-	if l.Package != "" { // only the packages have hold
+	if l.Name != "ruby" { // it has no hold
 		program += embedded("start", "shapes"+path.Ext(l.program)+".tmpl")
 	}
 	s := Start{Test: n.fill(l.runTest), Files: []File{

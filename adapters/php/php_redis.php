@@ -16,7 +16,7 @@ final class Lock
     {
     }
 
-    /** Returns a lease, which can be any value, or null if another client holds the lock. */
+    /** Returns a lease, which can be any value, or null or false if another client holds the lock. */
     public function acquire(int $timeoutMs): ?string
     {
         $token = bin2hex(random_bytes(16));
@@ -60,6 +60,31 @@ final class Lock
     }
 }
 
+/** Acquires the lock. With a method hold, the lease is a fiber that is suspended inside the callback. */
+function take(Lock $lock, int $timeoutMs): mixed
+{
+    if (!method_exists($lock, 'hold')) {
+        $lease = $lock->acquire($timeoutMs);
+        return $lease === false ? null : $lease;
+    }
+    $fiber = new Fiber(fn () => $lock->hold($timeoutMs, fn () => Fiber::suspend()));
+    $fiber->start();
+    return $fiber->isSuspended() ? $fiber : null;
+}
+
+/** Releases a lease, and reports whether it was still held. A release that returns nothing succeeds. */
+function give(Lock $lock, mixed $lease): bool
+{
+    if (!method_exists($lock, 'hold')) {
+        return (bool) ($lock->release($lease) ?? true);
+    }
+    $held = $lease->isSuspended();
+    if ($held) {
+        $lease->resume();
+    }
+    return $held;
+}
+
 stream_set_timeout(STDIN, -1); // calls may be further apart than default_socket_timeout
 $lock = null;
 $leases = [];
@@ -74,9 +99,9 @@ while (($line = fgets(STDIN)) !== false) {
         $answer = match ($verb) {
             'hello' => 'ok protocol=1',
             'open', 'close' => 'ok',
-            'acquire' => ($lease = $lock->acquire((int) $args[0])) === null ? 'no' : 'ok lease=' . (array_push($leases, $lease) - 1),
+            'acquire' => ($lease = take($lock, (int) $args[0])) === null ? 'no' : 'ok lease=' . (array_push($leases, $lease) - 1),
             'extend' => $lock->extend($leases[$args[0]], (int) $args[1]) ? 'ok' : 'no',
-            'release' => $lock->release($leases[$args[0]]) ? 'ok' : 'no',
+            'release' => give($lock, $leases[$args[0]]) ? 'ok' : 'no',
             default => 'unsupported',
         };
     } catch (Exception $e) { // the request may have been executed; an Error is a bug here, and ends the program
