@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-zookeeper/zk"
 	"github.com/redis/go-redis/v9"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
@@ -85,12 +86,36 @@ func onEtcd(env holdfast.Env) (holdfast.Lock, error) {
 	}), nil
 }
 
+// onZooKeeper is a lock that is one ephemeral node. With ignoresExists it has the bug of
+// treating a node that already exists as its own.
+func onZooKeeper(ignoresExists bool) func(holdfast.Env) (holdfast.Lock, error) {
+	return func(env holdfast.Env) (holdfast.Lock, error) {
+		conn, _, err := zk.Connect([]string{env.Nodes[0].Addr}, env.TTL, zk.WithLogInfo(false))
+		if err != nil {
+			return nil, err
+		}
+		path := "/" + env.Name
+		return lockFunc(func(context.Context) (holdfast.Lease, error) {
+			_, err := conn.Create(path, nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
+			if errors.Is(err, zk.ErrNodeExists) && !ignoresExists {
+				return nil, holdfast.ErrNotObtained
+			} else if err != nil && !errors.Is(err, zk.ErrNodeExists) {
+				return nil, err
+			}
+			return leaseFunc(func(context.Context) error { return conn.Delete(path, -1) }), nil
+		}), nil
+	}
+}
+
 const subjectVariable = "HOLDFAST_TEST_SUBJECT"
 
 var subjects = map[string]holdfast.Config{
 	"correct": {Scenarios: []string{"slow-work"}, New: byAddress(`return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("DEL", KEYS[1]) or 0`)},
 	"deletes": {Scenarios: []string{"slow-work"}, New: byAddress(`return redis.call("DEL", KEYS[1])`)},
 	"etcd":    {Scenarios: []string{"calm"}, Store: "etcd", SilentRelease: true, New: onEtcd},
+
+	"zookeeper":         {Scenarios: []string{"calm"}, Store: "zookeeper", Renews: true, New: onZooKeeper(false)},
+	"zookeeper-ignores": {Scenarios: []string{"calm"}, Store: "zookeeper", Renews: true, New: onZooKeeper(true)},
 }
 
 // TestSubject is a user's test, which may fail. The other tests run it in a child process.
@@ -114,6 +139,8 @@ func TestLocksOnRealServers(t *testing.T) {
 		{"correct", cluster.Single, false, "no renewal"},
 		{"deletes", cluster.Single, true, "release deletes another client's lock"},
 		{"etcd", cluster.Etcd, false, "--- PASS: TestSubject/calm"},
+		{"zookeeper", cluster.ZooKeeper, false, "--- PASS: TestSubject/calm"},
+		{"zookeeper-ignores", cluster.ZooKeeper, true, "exclusion: broken"},
 	} {
 		t.Run(tt.subject, func(t *testing.T) {
 			t.Parallel()
