@@ -57,6 +57,10 @@ func (b *bench) confirmedInRun(check string, v checker.Found) *checker.Shown {
 		}
 	}
 	s := b.suspect(check, v)
+	// A key with a TTL blocks others for that long too, and the lock may end its leases by other means.
+	if h := &b.h.Header; (v.Kind == checker.NoTTL || v.Kind == checker.NoTTLKey) && h.LivenessBound <= h.TTL {
+		return nil
+	}
 	for _, harm := range b.harm {
 		if s.seenByCallers(harm) || s.misledHolder(harm) || s.leftHolderUnaware(harm) || s.caused(harm) {
 			return &checker.Shown{Check: harm.check, Kind: harm.Kind, Seen: harm.Summary}

@@ -3,9 +3,13 @@ package demonstrate
 import (
 	"testing"
 
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // TestDataLossExplainsHarmToTheNextHolder: after a clock jump, a second holder beside a later
@@ -22,6 +26,33 @@ func TestDataLossExplainsHarmToTheNextHolder(t *testing.T) {
 		s := suspicion{bench: &bench{s: &scenarios.Scenario{}, lossy: true}, violation: of(checks.Lease, c.kind, 1)}
 		if got := s.explainedByDataLoss(of(checks.Exclusion, checker.Broken, c.harmed)); got != c.explained {
 			t.Errorf("%s, harm to holder %d: explained is %v", c.kind, c.harmed, got)
+		}
+	}
+}
+
+// TestShortWaitDoesNotConfirmAKeyWithoutExpiry: a lock may store the end of its lease in place of
+// a TTL. A lost reply then blocks it for a TTL, as with any lock, and not for ever.
+func TestShortWaitDoesNotConfirmAKeyWithoutExpiry(t *testing.T) {
+	const takeOver = `local t = redis.call("TIME"); local now = t[1] * 1000 + math.floor(t[2] / 1000)
+local held = redis.call("GET", KEYS[1])
+if held and tonumber(string.match(held, "%d+$")) > now then return 0 end
+redis.call("SET", KEYS[1], ARGV[1] .. " " .. string.format("%d", now + ARGV[2])); return 1`
+	const drop = `local held = redis.call("GET", KEYS[1])
+if held and string.sub(held, 1, #ARGV[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end return 0`
+	for _, c := range []struct {
+		take string
+		wait float64
+		want bool
+	}{{takeOver, 0.5, false}, {takeForEver, 2, true}} {
+		s := load(t, "calm")
+		s.Expect, s.Length, s.Final.Wait = nil, nemesis.TTLs(0.1), nemesis.TTLs(c.wait)
+		s.Nemesis = nemesis.Plan{{Fault: nemesis.LoseReply{Client: "c1", Node: "n1", Command: "EVAL", Nth: 1}}}
+		run, _ := runs.Kit{Settle: Settle}.PlayScenario(t.Context(), s, impl.Spec{Name: "mine", New: newLasting(c.take, drop)}, store.Job{Seed: 1})
+		if len(violationsOf(run, checker.NoGrant)) == 0 {
+			t.Fatalf("nobody waited: %s %s", run.Outcome, run.Error)
+		}
+		if got := len(violationsOf(run, checker.NoTTL))+len(violationsOf(run, checker.NoTTLKey)) > 0; got != c.want {
+			t.Errorf("blocked for ever: %v, want %v", got, c.want)
 		}
 	}
 }
