@@ -299,7 +299,12 @@ func (c *carriage) promote(realm, node string, index int, t int64) {
 	c.primary[realm] = node
 	delete(c.demoted, Place{node, realm})
 	for p := range c.owners {
-		if p.Node == node && c.facts.realm(p.Key) == realm {
+		if p.Node != node || c.facts.realm(p.Key) != realm {
+			continue
+		}
+		// An election is recorded later, and so follows the node's report of the same instant.
+		before, _ := Split(c.facts.Keys.ByPlace[p], index)
+		if n := len(before); n == 0 || before[n-1].Cmd != history.Promoted || before[n-1].T != t {
 			c.owners[p] = ""
 		}
 	}
