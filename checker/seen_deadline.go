@@ -44,6 +44,10 @@ func deadline(f evidence) Result {
 	if len(c.order) == 0 {
 		r.Verdict, r.Applies, r.Reason = Unknown, false, "the history has no deadlines"
 	}
+	if c.abandoned > 0 && len(c.found) == 0 {
+		r.Verdict, r.Applies = Unknown, false
+		r.Reason = fmt.Sprintf("holdfast stopped waiting for the adapter in %d of %d calls, and does not know when they returned", c.abandoned, len(c.order))
+	}
 	return r.with(c.found, []string{NeverReturned, LateReturn})
 }
 
@@ -52,7 +56,9 @@ type hanging struct {
 	pending map[int]int // open invoke of a process
 	order   []int       // invokes with a deadline
 	worst   int64
-	found   []Found
+	// abandoned counts the calls that an adapter was still executing when their caller gave up.
+	abandoned int
+	found     []Found
 }
 
 func (c *hanging) op(i int, t int64, op *history.Op) {
@@ -71,6 +77,9 @@ func (c *hanging) op(i int, t int64, op *history.Op) {
 		delete(c.pending, op.Process)
 		if ok && c.facts.History.Events[in].Op.Deadline != nil {
 			c.judge(LateReturn, in, i, t)
+			if op.Running {
+				c.abandoned++
+			}
 		}
 	}
 }

@@ -17,7 +17,10 @@ func expired(e history.Event) history.Event {
 
 func TestDeadline(t *testing.T) {
 	call := due(invoke(1, "c1", history.Acquire, 1), 3)
+	abandoned := info(4, "c1", history.Acquire, 1)
+	abandoned.Op.Running = true
 	try(t, checks.Deadline, []trial{
+		{name: "the adapter is still in the call", want: Unknown, skipped: true, reason: "stopped waiting", history: story(call, abandoned, final(20))},
 		{name: "in time", want: Pass, history: story(call, ok(2, "c1", history.Acquire, 1))},
 		{name: "a clean-up after the deadline", want: Pass, history: story(call, info(12.9, "c1", history.Acquire, 1))},
 		{name: "late", want: Violation, kind: LateReturn, ops: []int{0, 1}, summary: []string{"the acquire that c1 called at 1.00s with a deadline at 3.00s returned at 13.10s: 10.10s (1.01 TTL) late"},
