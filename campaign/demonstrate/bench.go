@@ -1,7 +1,9 @@
 package demonstrate
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -42,6 +45,8 @@ type bench struct {
 	// lossy: a node lost data, or a lease to a clock. Then anybody may be let in beside a
 	// holder, and that shows nothing of the lock.
 	lossy bool
+	// failure is why an experiment had no result, for a reason that lies outside the lock.
+	failure error
 }
 
 func newBench(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, h *history.History) *bench {
@@ -170,7 +175,16 @@ func (b *bench) changed(change func(*scenarios.Scenario)) *scenarios.Scenario {
 }
 
 func (b *bench) run(s *scenarios.Scenario) *history.History {
-	return b.kit.Record(b.ctx, s, b.lock, b.job)
+	cfg, err := b.kit.Configure(s, b.lock, b.job, "")
+	if err != nil {
+		return nil
+	}
+	res := b.kit.Run(b.ctx, cfg)
+	if errors.Is(res.Err, cluster.ErrLost) {
+		b.failure = cmp.Or(b.failure, res.Err)
+		return nil
+	}
+	return res.History
 }
 
 // news is the first thing that callers saw go wrong and had not seen in the run itself.

@@ -11,6 +11,7 @@ package demonstrate
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/reports"
@@ -59,7 +61,27 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 		run.Checks[i] = b.settle(r)
 	}
 	explain(run, h, b, findCallers(ctx, kit, s, lock, j, run, h))
+	if b != nil && ctx.Err() != nil {
+		b.failure = play.ErrInterrupted
+	}
+	if b != nil && b.failure != nil {
+		return unsettled(run, b.failure)
+	}
 	return verdict.Conclude(run)
+}
+
+// unsettled fails a run that has suspicions which could not be tried. They may be bugs.
+func unsettled(run reports.Run, why error) reports.Run {
+	var err error
+	for i, r := range run.Checks {
+		if len(r.Remarks) > 0 && r.Verdict == checker.Pass {
+			run.Checks[i].Verdict, run.Checks[i].Reason = checker.Unknown, "suspected: "+r.Remarks[0].Summary
+		}
+		if len(r.Remarks) > 0 {
+			err = fmt.Errorf("confirm a suspicion: %w", why)
+		}
+	}
+	return verdict.Failed(run, err)
 }
 
 // settle tries the suspicions of one check. Those of one kind that one command gives rise

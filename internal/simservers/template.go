@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
 	"github.com/holdfast-io/holdfast/internal/redisadmin"
 	"github.com/holdfast-io/holdfast/internal/redistrace"
@@ -161,7 +162,7 @@ func (t *template) copy(dir string, seed uint64, waiting func() error) (*network
 		process, err := t.net.servers[i].process.Copy(s.dir)
 		if err != nil {
 			n.close()
-			return nil, fmt.Errorf("server %s: %w", s.name, err)
+			return nil, &cluster.Lost{What: "server " + s.name + " failed by itself", Err: err}
 		}
 		s.adopt(process, n.newSeed())
 	}
