@@ -186,12 +186,12 @@ func (s *schedule) addAcquisition(a *checker.Acquisition) {
 		if e.Op != nil && e.Op.Acq == a.Acq && isAnswer(e.Op) {
 			s.add(background, i)
 		}
-		own := i <= last && isCommand(e) && e.Server.Client == a.Client && s.IsOf(e.Server.Key, a.Lock) && !isCacheMiss(e.Server)
+		own := i <= last && isCommand(e) && e.Server.Client == a.Client && s.IsOf(e.Server.Key, a.Lock) && !s.isRetried(i)
 		switch {
 		case own && t != nil && t.Before != t.Owner:
 			s.add(cause, i)
 			tokens[t.Place] = t.Owner
-		case own && t == nil && counters, own && t != nil && (reads || t.Change()):
+		case own && isCacheMiss(e.Server), own && t == nil && counters, own && t != nil && (reads || t.Change()):
 			s.add(background, i)
 		case t != nil && t.Before != "" && t.Before != t.Owner && tokens[t.Place] == t.Before:
 			s.add(cause, i)
@@ -207,6 +207,24 @@ func isAnswer(op *history.Op) bool {
 }
 
 func isCacheMiss(s *history.Server) bool { return strings.HasPrefix(s.Reply, "NOSCRIPT") }
+
+// isRetried reports whether a command missed the script cache, and its client then ran a script on
+// that node before the call returned.
+func (s *schedule) isRetried(i int) bool {
+	miss := s.History.Events[i].Server
+	if !isCacheMiss(miss) {
+		return false
+	}
+	for _, e := range s.History.Events[i+1:] {
+		if e.Op != nil && e.Op.Client == miss.Client && isAnswer(e.Op) {
+			return false
+		}
+		if c := e.Server; c != nil && c.Client == miss.Client && c.Node == miss.Node && strings.HasPrefix(c.Cmd, "EVAL") && !isCacheMiss(c) {
+			return true
+		}
+	}
+	return false
+}
 
 // addFaults selects the faults that were active during the selected events, except those
 // that only affect other clients.

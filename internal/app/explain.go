@@ -2,6 +2,7 @@ package app
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -31,6 +32,7 @@ var descriptions = map[string]description{
 	"foreign-release":     {checks.Bug, "a worker deletes another worker's lock", "Release only a lock that was acquired, by comparing a unique token and deleting in one script."},
 	"loss-ignored":        {checks.Bug, "a worker goes on writing after Redis has answered that its lock is gone", "Stop the work when an extension or an ownership check fails."},
 	"renewal-stops":       {checks.Bug, "the lease is no longer renewed while the work goes on", "Keep renewing after an error and during shutdown, or stop the work when renewal ends."},
+	"renewal-fails":       {checks.Bug, "Redis rejects the renewal, and the work outlasts the lease", "Correct the renewal, and stop the work when it fails. After NOSCRIPT, send the script itself with EVAL."},
 	"work-outlasts-lease": {checks.Bug, "the work takes longer than the lease", "Renew the lease while working, or make the TTL longer than the work."},
 	"write-after-release": {checks.Bug, "a write is completed after the lock was released", "Commit or await the write before releasing the lock."},
 	"write-without-lock":  {checks.Bug, "a worker writes although it did not get the lock", "Do the work only if the acquire succeeded."},
@@ -213,6 +215,8 @@ func (v evidence) leaseEnded() *cause {
 		case fault == SlowCall && v.Plan.Worker == h.worker:
 			return &cause{"slow-call", active, ended + " because it waited for a reply."}
 		case active < 0 || !succeeded || h.how == takenOver && fault == NoFault:
+		case fault == NoFault && v.rejection(h) != "":
+			return &cause{"renewal-fails", active, ended + ", after Redis had answered " + v.rejection(h) + "."}
 		case fault == NoFault:
 			return &cause{"work-outlasts-lease", active, ended + ", while it was still working."}
 		case fault == Election && v.Elected > h.to-h.ttl/2: // it had little or no time to renew
@@ -296,4 +300,17 @@ func (v evidence) unexplained() *cause {
 		}
 	}
 	return c
+}
+
+// rejected matches the errors that a healthy Redis gives to a faulty script call.
+var rejected = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|ERR)\b`)
+
+// rejection returns the error of the holder's last request about its lock before the lease ended, or "".
+func (v evidence) rejection(h *hold) (code string) {
+	for _, e := range v.Events[h.acquire+1:] {
+		if e.At < h.to && e.Worker == h.worker && e.Request > 0 && strings.Contains(e.Text, h.key) {
+			code = rejected.FindString(e.Reply)
+		}
+	}
+	return code
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
 )
@@ -97,7 +98,7 @@ func (v evidence) weight(event int) int {
 		return essential
 	case e.Kind == Output && (strings.HasPrefix(e.Text, " ") || stackFrame.MatchString(e.Text) || v.Exits[e.Worker-1].Status != 0 && !problem.MatchString(e.Text)):
 		return incidental
-	case isNoScript(e), e.Kind == Note && e.Text == "starts":
+	case isNoScript(e) && v.isRetried(event), e.Kind == Note && e.Text == "starts":
 		return incidental
 	case e.Kind == Output && !slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < event }):
 		return incidental // such as a banner
@@ -131,6 +132,15 @@ func (v evidence) isFrameworks(event int) bool {
 
 // isNoScript reports whether a request is a script that the client has yet to load.
 func isNoScript(e *Event) bool { return strings.HasPrefix(e.Reply, "NOSCRIPT") }
+
+// isRetried reports whether a worker went on to run the script that Redis did not have.
+func (v evidence) isRetried(event int) bool {
+	e := &v.Events[event]
+	_, args, _ := strings.Cut(e.Text, " ")
+	return slices.ContainsFunc(v.Events[event+1:min(len(v.Events), event+maxPipeline)], func(o Event) bool {
+		return o.Worker == e.Worker && o.At-e.At < time.Second && strings.Contains(o.Text, args) && o.Request > 0 && !isNoScript(&o)
+	})
+}
 
 // repeatsPrevious reports whether a request is a poll or a renewal that the worker has just made.
 func (v evidence) repeatsPrevious(event int) bool {

@@ -28,7 +28,7 @@ const ttl = 5 * time.Second
 type shop struct {
 	noLock, ownKey, ignoresRefusal, plainDelete, noExpiry, releasesEarly, twoWrites bool
 	work                                                                            time.Duration
-	asks, ignoresAnswer, renews, renewerDies, guarded                               bool
+	asks, ignoresAnswer, renews, renewerDies, guarded, unloaded                     bool
 }
 
 func (s shop) worker(ctx context.Context, e app.Env) error {
@@ -66,6 +66,9 @@ func (s shop) worker(ctx context.Context, e app.Env) error {
 	}
 	defer release()
 	extend := func() bool { return script(`"pexpire", KEYS[1], 5000`) }
+	if s.unloaded {
+		extend = func() bool { return r.EvalSha(ctx, strings.Repeat("0", 40), []string{key}, token).Err() == nil }
+	}
 	if s.renews {
 		defer s.renew(extend)()
 	}
@@ -167,6 +170,7 @@ func TestEachBugIsNamedAndItsTwinPasses(t *testing.T) {
 		{"long work", shop{work: 6 * time.Second}, "work-outlasts-lease"},
 		{"very long work", shop{work: 20 * time.Minute}, "work-outlasts-lease"},
 		{"long work with renewal", shop{work: 7 * time.Second, renews: true}, ""},
+		{"the renewal's script was never loaded", shop{work: 7 * time.Second, renews: true, unloaded: true}, "renewal-fails"},
 		{"the renewer ends at an error", shop{work: 7 * time.Second, renews: true, renewerDies: true}, "renewal-stops"},
 		{"a failed extension stops the work", shop{asks: true}, ""},
 		{"a failed extension is ignored", shop{asks: true, ignoresAnswer: true}, "loss-ignored"},

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
+	_ "github.com/holdfast-io/holdfast/internal/simservers"
 )
 
 var sentinel, sharded = app.Deployment{Topology: cluster.Sentinel}, app.Deployment{Topology: cluster.RedisCluster}
