@@ -191,7 +191,7 @@ func (in *inspection) print(out io.Writer, findings []inspect.Finding, failed er
 	var shown []inspect.Finding
 	for _, f := range findings {
 		flagged = flagged || len(f.Endless()) > 0
-		if f.There() || in.lock != "" || in.key != "" {
+		if f.There() || f.Elsewhere() || in.lock != "" || in.key != "" {
 			shown = append(shown, in.hide(f))
 		}
 	}
@@ -243,10 +243,15 @@ func (in *inspection) printOne(w io.Writer, at string, f inspect.Finding) {
 		switch {
 		case s.Error != "":
 			what = "unreachable: " + reports.Printable(s.Error)
+		case s.MovedTo != "":
+			what = "redirects to " + reports.Printable(s.MovedTo)
 		case len(tokens) > 0:
 			what = strings.Join(tokens, ", ") + ", " + inspect.TTL(s.PTTL)
 		case s.PTTL != inspect.Absent:
 			what = s.Type + ", " + inspect.TTL(s.PTTL)
+		}
+		if s.Replica {
+			what += " (a replica)"
 		}
 		fmt.Fprintf(w, "\t  %s\t%s\n", s.Node, what)
 	}

@@ -16,6 +16,7 @@ func refusal(err error, variable string) string {
 		{"DB index", "use a database number that exists on the server (they start at 0)"},
 		{"LOADING", "wait until the server has loaded its data"},
 		{"READONLY", "use the primary's address: this server is a replica"},
+		{"unknown command 'PTTL'", "use the primary's address: this may be a sentinel, which names it in SENTINEL MASTERS"},
 		{"OOM", "increase the server's maxmemory, or use another server"},
 	} {
 		if strings.Contains(err.Error(), r.says) {

@@ -1,14 +1,14 @@
 package inspect
 
 import (
-	"context"
 	"strings"
+
+	"github.com/redis/go-redis/v9"
 )
 
-// evictionPolicy returns the node's maxmemory-policy if it can evict a lock's key, or "". It asks
-// INFO, because managed servers forbid CONFIG. Some of those report a policy and no limit.
-func (n Node) evictionPolicy(ctx context.Context) string {
-	info := n.Client.InfoMap(ctx, "memory") // it is empty if the user may not ask
+// evictionPolicy returns a node's maxmemory-policy if it can evict a lock's key, or "". Some managed
+// servers report a policy and no limit.
+func evictionPolicy(info *redis.InfoCmd) string {
 	policy := info.Item("Memory", "maxmemory_policy")
 	if info.Item("Memory", "maxmemory") == "0" || !strings.HasPrefix(policy, "volatile-") && !strings.HasPrefix(policy, "allkeys-") {
 		return ""

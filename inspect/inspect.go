@@ -63,6 +63,10 @@ type State struct {
 	// Members are the value of a string, or the first few fields or members.
 	Members []Member `json:"members,omitempty"`
 	Error   string   `json:"error,omitempty"`
+	// MovedTo is the node of a Redis Cluster that has the key's slot, if this one has not.
+	MovedTo string `json:"moved_to,omitempty"`
+	// Replica is true if the node only copies another, and so has no vote.
+	Replica bool `json:"replica,omitempty"`
 	// EvictionPolicy is the node's maxmemory-policy if it can evict a lock's key.
 	EvictionPolicy string `json:"eviction_policy,omitempty"`
 }
@@ -109,7 +113,7 @@ func Look(ctx context.Context, nodes []Node, keys []Key, timeout time.Duration) 
 	var errs []error
 	answered := false
 	for k, key := range keys {
-		f := Finding{Key: key.Name, Role: key.Role, Lock: key.Lock, Quorum: len(nodes)/2 + 1}
+		f := Finding{Key: key.Name, Role: key.Role, Lock: key.Lock}
 		for i := range nodes {
 			s := states[i][k]
 			f.Nodes = append(f.Nodes, s)
@@ -119,7 +123,7 @@ func Look(ctx context.Context, nodes []Node, keys []Key, timeout time.Duration) 
 				errs = append(errs, fmt.Errorf("%s: %s", s.Node, s.Error))
 			}
 		}
-		f.Votes = votes(f)
+		f.Quorum, f.Votes = len(f.voters())/2+1, votes(f)
 		findings = append(findings, f)
 	}
 	if !answered {
@@ -138,7 +142,9 @@ func (n Node) look(ctx context.Context, keys []Key, timeout time.Duration) []Sta
 	for _, k := range keys {
 		s := State{Node: n.Name, Type: "none", PTTL: Absent, Error: failed}
 		if failed == "" {
-			if err := n.read(ctx, k, &s); err != nil {
+			if err := n.read(ctx, k, &s); movedTo(err) != "" {
+				s.MovedTo = movedTo(err)
+			} else if err != nil {
 				failed = secret.Without(err.Error(), n.Client.Options().Password) // servers repeat what they refuse
 				s = State{Node: n.Name, Type: "none", PTTL: Absent, Error: failed}
 			}
@@ -146,9 +152,10 @@ func (n Node) look(ctx context.Context, keys []Key, timeout time.Duration) []Sta
 		states = append(states, s)
 	}
 	if failed == "" {
-		policy := n.evictionPolicy(ctx)
+		// Managed servers forbid CONFIG. INFO is empty if the user may not ask.
+		info := n.Client.InfoMap(ctx)
 		for i := range states {
-			states[i].EvictionPolicy = policy
+			states[i].EvictionPolicy, states[i].Replica = evictionPolicy(info), info.Item("Replication", "role") == "slave"
 		}
 	}
 	return states
@@ -238,7 +245,7 @@ func votes(f Finding) []Vote {
 		return nil
 	}
 	var all []Vote
-	for _, s := range f.Nodes {
+	for _, s := range f.voters() {
 		for _, m := range s.Members {
 			at := sort.Search(len(all), func(i int) bool { return all[i].Token >= m.Token })
 			if at == len(all) || all[at].Token != m.Token {
@@ -283,7 +290,10 @@ func (f Finding) Danger() string {
 
 // Sentence says in words what stands in a key.
 func (f Finding) Sentence(token func(string) string) string {
-	if !f.There() {
+	if f.Elsewhere() {
+		return "its slot is on " + f.Nodes[0].MovedTo + ": add that node to --redis"
+	}
+	if f.Nodes = f.voters(); !f.There() {
 		return "free"
 	}
 	if len(f.Nodes) > 1 && f.Role == Lock {
