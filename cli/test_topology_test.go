@@ -68,6 +68,7 @@ func TestApplicationIsPointedToTheDeploymentThatItNeeds(t *testing.T) {
 		{[]string{"--once", "x", "--", "redis-cli", "-p", "26379", "ping"}, reports.ExitUnknown, "use --topology sentinel"},
 		{[]string{"--once", "x", "--topology", "sentinel", "--", "false"}, reports.ExitError, "the master's name is holdfast"},
 		{[]string{"--once", "x", "--topology", "independent", "--", "true"}, exitUsage, "sentinel"},
+		{[]string{"--once", "x", "--server", "true", "--", "true"}, exitUsage, "is not a redis-server"},
 		{[]string{"--once", "x", "--server", "./missing", "--", "true"}, exitUsage, "cannot run the server"},
 	} {
 		r := testIn(t, t.TempDir(), env, c.args...)

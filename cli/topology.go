@@ -48,7 +48,10 @@ func checkServers(topology string, server *string, world, try string) (err error
 	case cluster.World(world).Real():
 		return usage(try, "--server is for the simulator; --on process runs the redis-server on the PATH")
 	}
-	if *server, err = simservers.Find(*server); err != nil {
+	if *server, err = simservers.Find(*server); err == nil {
+		err = simservers.CheckVersion(*server)
+	}
+	if err != nil {
 		return usage(try, "--server: %v", err)
 	}
 	return nil

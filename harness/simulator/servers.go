@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
 
@@ -115,4 +116,20 @@ func (s serverStage) End(ctx context.Context, sound bool) (err error) {
 		h.Moved, h.Asked, err = s.world.Redirects()
 	}
 	return errors.Join(s.stage.End(ctx, sound), err)
+}
+
+// plainClient returns why a run on a Redis Cluster cannot be judged if an acquire failed in a client
+// that is not made for one, or "".
+func (s *stage) plainClient(h *history.History) string {
+	w, real := s.nodes.(simbackend.World)
+	if !real || h == nil || !w.IgnoredSlots() {
+		return ""
+	}
+	for _, e := range h.Events {
+		if op := e.Op; op != nil && op.F == history.Acquire && op.Type == history.Info {
+			return fmt.Sprintf("the lock's client never asked for the cluster's slots and used one node only, and an acquire failed: %.200s. %s",
+				op.Error, simbackend.TopologyAdvice(cluster.RedisCluster))
+		}
+	}
+	return ""
 }

@@ -114,6 +114,7 @@ type World interface {
 	Version() (product, version string)
 	ServerAt(address string) string
 	IsPrimary(name string) bool
+	IgnoredSlots() bool
 	AwaitRecovery(sleep func(time.Duration) (ended bool)) error
 	Relationships() ([]history.Given, error)
 	Redirects() (moved, asked int, err error)

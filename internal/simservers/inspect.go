@@ -3,6 +3,7 @@ package simservers
 import (
 	"context"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -32,4 +33,11 @@ func (w *World) Redirects() (moved, asked int, err error) {
 // Replaced is [redisadmin.Deployment.Replaced].
 func (w *World) Replaced(old string) error {
 	return w.try(func() error { return w.admin.Replaced(context.Background(), old) })
+}
+
+// IgnoredSlots reports whether the clients of a Redis Cluster have treated one node as the only one.
+func (w *World) IgnoredSlots() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.cfg.Topology == cluster.RedisCluster && !w.trace.readSlots && len(w.trace.asked) == 1
 }

@@ -1,11 +1,14 @@
 package simservers
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 )
@@ -47,4 +50,21 @@ func lookPath(program string) (string, error) {
 		}
 	}
 	return "", errors.New("no redis-server or valkey-server is on the PATH: " + installHint)
+}
+
+// CheckVersion returns an error unless a program says that it is Redis or Valkey. That is much
+// cheaper than to find it out in every run.
+func CheckVersion(program string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, program, "--version")
+	cmd.WaitDelay = time.Second
+	out, err := cmd.Output()
+	if err == nil && !bytes.Contains(out, []byte(" v=")) {
+		err = fmt.Errorf("it printed %.80q", out)
+	}
+	if err != nil {
+		return fmt.Errorf("%s is not a redis-server or valkey-server: asked for its --version, %w", program, err)
+	}
+	return nil
 }

@@ -10,10 +10,13 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/race"
 	"github.com/holdfast-io/holdfast/internal/simservers"
@@ -156,6 +159,17 @@ func TestZooKeeper(t *testing.T) {
 	}
 }
 
+func TestAReplicatedKeySurvivesThePromotion(t *testing.T) {
+	server(t)
+	race.Never(t, "TestServerThatDies covers the package")
+	_, h := run(t, store.Job{Scenario: "sentinel-failover-renewal", Lock: "basic", Seed: 1})
+	for _, c := range checker.Judge(h) {
+		if len(c.Violations) > 0 {
+			t.Errorf("%s suspects: %s", c.Name, c.Violations[0].Summary)
+		}
+	}
+}
+
 func TestSeedsElectDifferentReplicas(t *testing.T) {
 	server(t)
 	race.Never(t, "TestServerThatDies covers the package")
@@ -178,6 +192,21 @@ func TestWithoutAServerTheResultIsUnknown(t *testing.T) {
 	r, _ := run(t, store.Job{Scenario: "cluster-failover", Lock: "basic", Seed: 1})
 	if r.Verdict != checker.Unknown || !strings.Contains(r.Checks[0].Reason, "apt-get install redis-server") {
 		t.Errorf("got %s: %+v", r.Verdict, r.Checks)
+	}
+}
+
+func TestAPlainClientOnAClusterIsNotAccused(t *testing.T) {
+	server(t)
+	race.Never(t, "TestServerThatDies covers the package")
+	lock, _ := catalogue.Find("basic")
+	build := lock.New
+	lock.New = func(env impl.Env) (impl.Lock, error) {
+		env.Nodes[0].Connect = nil
+		return build(env)
+	}
+	r, _ := runs.Of(lock).Play(t.Context(), store.Job{Scenario: "cluster-failover", Lock: "basic", World: "sim", Seed: 1}, runs.Keep{})
+	if r.Verdict != checker.Unknown || !strings.Contains(r.Checks[0].Reason, "with a cluster client") {
+		t.Errorf("got %s (%s): %s", r.Verdict, r.Outcome, r.Checks[0].Reason)
 	}
 }
 

@@ -99,7 +99,10 @@ func (s *session) execute(r sim.Request) {
 	}
 	n.stream.ReportExpired(n.wall())
 	n.write(s.socket, n.errorReply.filter(x))
+	n.world.trace.asked[n.name] = true
 	switch {
+	case r.Name == "CLUSTER":
+		n.world.trace.readSlots = true
 	case r.Name == "SELECT" && !x.failed:
 		s.db, _ = strconv.Atoi(r.Args[len(r.Args)-1])
 	case strings.HasSuffix(r.Name, "SUBSCRIBE"):

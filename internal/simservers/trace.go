@@ -19,6 +19,9 @@ type trace struct {
 	redistrace.Trace
 	untraced   []string
 	subscribed bool
+	// readSlots is set once a client has sent a CLUSTER command, and asked has the nodes that got any.
+	readSlots bool
+	asked     map[string]bool
 }
 
 // node is a server, including a sentinel, as the clients and the trace see it.
@@ -50,6 +53,7 @@ func (*monitor) end()                  {}
 
 func (w *World) addNodes() {
 	w.trace.Trace = redistrace.Trace{LockNames: w.cfg.LockNames, LockKeys: w.cfg.LockKeys, Topology: w.cfg.Topology, NumericTokens: true}
+	w.trace.asked = map[string]bool{}
 	for i, s := range w.net.servers {
 		n := &node{server: s, world: w, senders: map[string]string{}}
 		if i < w.cfg.Nodes && w.cfg.Ensemble == nil {
