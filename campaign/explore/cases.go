@@ -27,7 +27,7 @@ func (e Exploration) Case() reports.Case {
 func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 	search := e.Case()
 	run := reports.Run{Scenario: search.Scenario, Lock: search.Lock, World: search.World, Seed: search.Seed, Repeat: search.Repeat}
-	if errors.Is(err, errUnsupported) {
+	if _, unknown := errors.AsType[unknownError](err); unknown {
 		run.Checks = []checker.Result{{Name: checks.Assumptions, Verdict: checker.Unknown, Applies: true, Reason: err.Error()}}
 	} else if err != nil {
 		run.Error = err.Error()
