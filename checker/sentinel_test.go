@@ -48,7 +48,7 @@ func TestLeaseUnderSentinels(t *testing.T) {
 		{name: "a node takes a write, and its promotion is not on record", want: Violation, kind: DataLost, ops: []int{2, 3},
 			history: watched(taken(1, "c1", 1, "c1#1"), server(2, "n2", "c2", "SET", "c2#1", 10), worked)},
 		{name: "granted by the primary that was replaced", want: Violation, kind: DataLost, ops: []int{6}, fault: "partition",
-			summary: []string{"c1 was granted the lock at 4.00s by n1, in whose place another node was the primary by then"},
+			summary: []string{"c1 was granted the lock at 4.00s by n1, which had been replaced as the primary"},
 			history: watched(hit(0, 7, history.Start, "partition", "n1->n2", "n2->n1"), server(0.5, "n1", "c3", "SET", "", -0.002), promoted(2, 1, "n1", "n2"),
 				taken(4, "c1", 1, "c1#1"), worked)},
 		{name: "what becomes of the old primary's copy is nothing", want: Pass, history: watched(taken(1, "c1", 1, "c1#1"), promoted(2, 1, "n1", "n2"), has,

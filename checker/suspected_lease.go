@@ -96,7 +96,7 @@ func (f evidence) fallen(a *Acquisition, l facts.Lapse, at int64) Found {
 	how := map[string]string{
 		facts.LapseNever:       "%[2]s " + carried + " %[1]s's token at %[3]s, when it was told that it holds the lock, %[4]s.",
 		facts.LapseLost:        "%[2]s lost %[1]s's token at %[3]s, %[4]s.",
-		facts.LapseDeposed:     "%[1]s was granted the lock at %[3]s by %[5]s, in whose place another node was the primary by then, so that nobody else will hear of it, %[4]s.",
+		facts.LapseDeposed:     "%[1]s was granted the lock at %[3]s by %[5]s, which had been replaced as the primary. The new primary lacks the key, %[4]s.",
 		facts.LapseDeleted:     "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that deleted it, %[4]s.",
 		facts.LapseOverwritten: "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that wrote over it, %[4]s.",
 		facts.LapseExpired:     "%[1]s's token expired on %[2]s at %[3]s, %[4]s.",

@@ -19,7 +19,7 @@ var symbols = []symbol{
 	{mark: '-', says: "waiting"},
 	{mark: '=', says: "holding"},
 	{mark: ':', says: "holding for reading"},
-	{mark: '#', says: "holding an expired lease"},
+	{mark: '#', says: "holding past its guarantee"},
 	{mark: '!', says: "holding while another lease is also valid"},
 	{mark: 'p', says: "paused"},
 	{mark: 'P', says: "paused, lease expired"},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -160,6 +161,10 @@ func (v violation) canceledBefore(a *checker.Acquisition) bool {
 func (v violation) limitAdvice(e *Exemption) string {
 	_, paused := v.pause() // a renewer would be paused too
 	switch {
+	case e.servers && v.grantedByReplacedPrimary():
+		return "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-master), and set min-replicas-to-write."
+	case e.servers && slices.ContainsFunc(v.Faults, isElection):
+		return "WAIT after the acquire makes this rare. Only a resource that rejects stale writes makes it harmless."
 	case e.servers || v.Kind != checker.Overrun && v.check != checks.Updates:
 		return ""
 	case v.Kind == checker.Overrun && !v.renews() && !v.notifies() && !paused:
@@ -187,3 +192,12 @@ func (v violation) operation() string {
 	}
 	return ""
 }
+
+func (e *evidence) grantedByReplacedPrimary() bool {
+	return slices.ContainsFunc(e.Acquisitions, func(a *checker.Acquisition) bool {
+		return len(a.Lapses) > 0 && a.Lapses[0].Cause == facts.LapseDeposed
+	})
+}
+
+// isElection reports whether a fault is a failover in which the servers choose the new primary.
+func isElection(f checker.Fault) bool { return f.Fault == nemesis.Failover{}.Kind() && len(f.On) == 1 }
