@@ -122,6 +122,7 @@ func TestFiles(t *testing.T) {
 		"command: x\nmin_hold: 5\n":                          "such as 5s",
 		"command: x\nmin_hold: -5s\n":                        "such as 5s",
 		"command: x\nkeys: ['']\n":                           "lock:$NAME",
+		"command: x\nthreads: 4\n":                           "threads: expected true or false",
 		"command: x\nstore: mysql\n":                         "use etcd, zookeeper or postgres",
 		"command: x\ndrift: 1%\n":                            "such as 0.01",
 		"":                                                   "command is missing",

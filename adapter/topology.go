@@ -76,6 +76,7 @@ type Deployment interface {
 	cluster.Servers
 	Endpoints(client string) []impl.Node
 	Step(client string)
+	Unsimulated() []string
 	Close() error
 }
 

@@ -27,16 +27,33 @@ func (f *File) decode(text []byte) error {
 	if root == nil {
 		return nil
 	}
-	err := yaml.NodeToValue(root, f, yaml.Strict(),
-		yaml.CustomUnmarshaler(yesOrNo), yaml.CustomUnmarshaler(whole), yaml.CustomUnmarshaler(share), yaml.CustomUnmarshaler(duration))
+	err := f.decodeNode(root)
 	if _, located := errors.AsType[yaml.Error](err); !located {
-		return err
+		return withKey(root, err)
 	}
 	problem = yamlfile.ErrorOf(err)
 	if key := keyAt(root, problem.Line); !strings.Contains(problem.Message, key) {
 		problem.Message = key + ": " + problem.Message
 	}
 	return problem
+}
+
+func (f *File) decodeNode(n ast.Node) error {
+	return yaml.NodeToValue(n, f, yaml.Strict(),
+		yaml.CustomUnmarshaler(yesOrNo), yaml.CustomUnmarshaler(whole), yaml.CustomUnmarshaler(share), yaml.CustomUnmarshaler(duration))
+}
+
+// withKey names the key that causes an error of a custom unmarshaler, which gets only the value.
+func withKey(root ast.Node, err error) error {
+	if m, ok := root.(*ast.MappingNode); ok && err != nil {
+		for _, pair := range m.Values {
+			key := pair.Key.GetToken().Value
+			if again := new(File).decodeNode(pair); again != nil && again.Error() == err.Error() && !strings.HasPrefix(err.Error(), key) {
+				return fmt.Errorf("%s: %w", key, err)
+			}
+		}
+	}
+	return err
 }
 
 // keyAt returns the last top-level key that starts on or before line.

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -69,7 +70,7 @@ const mostLines = 40
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
 	if file.Store != "" {
-		why := fmt.Sprintf("the simulator has no %s; try the adapter on real servers: holdfast run calm --on process --lock %s", file.Store, file.Spec().File)
+		why := fmt.Sprintf("this check has only Redis; try the adapter on %s with: holdfast run calm --on process --lock %s", file.Store, file.Spec().File)
 		return []Step{{What: "can be checked", Wrong: why, Unknown: true}}, nil
 	}
 	clients := max(file.Permits, 1) + 1
@@ -128,9 +129,14 @@ func (t *trial) play() ([]Step, error) {
 		if more := t.said - len(t.lines); more > 0 {
 			t.lines = append(t.lines, fmt.Sprintf("... and %d more lines", more))
 		}
-		steps = append(steps, Step{What: s.what, Wrong: wrong, Remark: t.remark, Unknown: errors.Is(t.lost, virtual.ErrUnable), Lines: t.lines})
+		unknown := errors.Is(t.lost, virtual.ErrUnable)
+		if missing := world.Unsimulated(); wrong != "" && len(missing) > 0 {
+			unknown, wrong = true, fmt.Sprintf("the built-in model of Redis lacks %s; try the adapter on a real server: holdfast run calm --server redis-server --lock %s",
+				strings.Join(missing, ", "), t.spec.File)
+		}
+		steps = append(steps, Step{What: s.what, Wrong: wrong, Remark: t.remark, Unknown: unknown, Lines: t.lines})
 		t.lines, t.said, t.remark = nil, 0, ""
-		over := t.lost != nil || wrong != "" && s.vital
+		over := t.lost != nil || unknown || wrong != "" && s.vital
 		t.mu.Unlock()
 		if over {
 			break

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 //go:embed library
@@ -68,8 +69,19 @@ func complete(dir string) bool {
 	})
 }
 
+// removeAbandonedBuilds removes the work directories of compilations that were killed.
+func removeAbandonedBuilds(parent string) {
+	entries, _ := os.ReadDir(parent) // there may be none yet
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && strings.HasPrefix(e.Name(), "build-") && time.Since(info.ModTime()) > time.Hour {
+			_ = os.RemoveAll(filepath.Join(parent, e.Name())) // it only takes up space
+		}
+	}
+}
+
 // install builds the library into dir unless it is there already. Processes may race.
 func (b build) install(dir string) error {
+	removeAbandonedBuilds(filepath.Dir(dir))
 	if complete(dir) {
 		return nil
 	}
