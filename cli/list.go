@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cli/part"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/cluster/sim"
+	"github.com/holdfast-io/holdfast/internal/simbackend"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -132,7 +132,12 @@ func (h *stock) takeInventory(ctx context.Context, args []string) (inventory, er
 }
 
 func (h *stock) listWorlds(ctx context.Context) []part.World {
-	all := []part.World{{Name: string(cluster.Sim), Available: true, Abilities: sim.Abilities(cluster.Replicated), Topologies: sim.Topologies()}}
+	can := append(simbackend.Abilities(cluster.Sentinel), cluster.CanMigrate)
+	topologies := simbackend.Topologies()
+	if h.servers == nil { // they describe ZooKeeper
+		topologies = slices.DeleteFunc(topologies, cluster.Topology.Store)
+	}
+	all := []part.World{{Name: string(cluster.Sim), Available: true, Abilities: can, Topologies: topologies}}
 	if h.servers != nil {
 		all = append(all, h.servers.Worlds(ctx)...)
 	}
