@@ -113,7 +113,7 @@ var layers = map[string][]string{
 	"study":                {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},
 	"risk":                 {"impl", "cluster", "nemesis", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
 	// It goes into a web page: no processes, no store, no plots with their fonts.
-	"risk/model": {"impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
+	"risk/model": {"internal/simservers", "impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
 	// It reads logs, and knows no lock.
 	"risk/pauses": {},
 	"serve":       {"history", "checker", "reports", "store"},
