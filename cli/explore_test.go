@@ -220,3 +220,10 @@ func (f *firstLine) Write(b []byte) (int, error) {
 	}
 	return f.w.Write(b)
 }
+
+func TestExploreStopsIfTheLockCannotRun(t *testing.T) {
+	r := programIn(t, t.TempDir(), nil, "explore", "etcd").want(t, reports.ExitUnknown, "has no etcd")
+	for _, claim := range []string{"correctly rejected", "hangs", "classes"} {
+		r.lacks(t, claim)
+	}
+}

@@ -27,7 +27,7 @@ func (e Exploration) Case() reports.Case {
 func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 	search := e.Case()
 	run := reports.Run{Scenario: search.Scenario, Lock: search.Lock, World: search.World, Seed: search.Seed, Repeat: search.Repeat}
-	if _, unknown := errors.AsType[unknownError](err); unknown {
+	if errors.Is(err, errUnsupported) {
 		run.Checks = []checker.Result{{Name: checks.Assumptions, Verdict: checker.Unknown, Applies: true, Reason: err.Error()}}
 	} else if err != nil {
 		run.Error = err.Error()
@@ -48,7 +48,7 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 	if f.DrawnUnknown > 0 {
 		search.Omitted = append(search.Omitted, fmt.Sprintf("%d of the search's %d drawn plans could not be judged: %s", f.DrawnUnknown, f.Drawn, judge.FirstLine(f.drawnReason)))
 	}
-	if f.Drawn < e.Drawn && e.Runs == 0 && e.Cost == 0 && err == nil && !f.Interrupted {
+	if f.Drawn < e.Drawn && e.Runs == 0 && e.Cost == 0 && err == nil && !f.Interrupted && !f.unrunnable {
 		search.Omitted = append(search.Omitted, fmt.Sprintf("%d of %d drawn plans: the lock hangs or stalls the simulator too often", e.Drawn-f.Drawn, e.Drawn))
 	}
 	cases := []reports.Case{search}

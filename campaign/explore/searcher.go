@@ -79,10 +79,14 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		if interrupted(run) {
 			continue
 		}
-		if err := x.unexplorable(run, h != nil); m == calm && err != nil {
-			return nil, err
+		if m == calm && run.Error != "" && (h != nil || run.Failure == verdict.FailureNotBuilt) { // and so would all others
+			return nil, fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
 		}
 		x.take(p, run)
+		if m == calm && h == nil && x.findings.Inconclusive > 0 && !run.StoodStill {
+			x.findings.unrunnable = true
+			return nil, nil
+		}
 		habits = append(habits, x.sorter.read(p, run))
 		if h == nil {
 			continue // it died, which is a finding or a failure by now
@@ -91,8 +95,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			x.tried = demonstrate.Habits(run, h)
 		}
 		if unknown := h.Header.Unsimulated; len(unknown) > 0 { // and so would be all others
-			return nil, unknownError{x.Lock, "the simulator does not support " + strings.Join(unknown, ", ") +
-				", which the lock needs: run a real server in it with --server PATH (Config.ServerPath)"}
+			return nil, fmt.Errorf("%s cannot be explored: %w %s, which the lock needs: run a real server in it with --server PATH (Config.ServerPath)", x.Lock, errUnsupported, strings.Join(unknown, ", "))
 		}
 		points := pointsWithSites(h, res.Sites)
 		x.findings.Points += len(points)
@@ -115,17 +118,6 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })
 	}
 	return all, nil
-}
-
-// unexplorable returns an error if a run without faults ended as all other runs would.
-func (x *searcher) unexplorable(run reports.Run, recorded bool) error {
-	switch {
-	case run.Error != "" && (recorded || run.Failure == verdict.FailureNotBuilt):
-		return fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
-	case !recorded && run.Error == "" && !run.StoodStill && len(run.Checks) == 1 && run.Checks[0].Verdict == checker.Unknown:
-		return unknownError{x.Lock, run.Checks[0].Reason}
-	}
-	return nil
 }
 
 // job returns the job of a plan in the form that can be stored.
