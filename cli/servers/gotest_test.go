@@ -107,6 +107,11 @@ func onZooKeeper(ignoresExists bool) func(holdfast.Env) (holdfast.Lock, error) {
 	}
 }
 
+// unconnected stands for a library that was given another address than the node's.
+func unconnected(holdfast.Env) (holdfast.Lock, error) {
+	return lockFunc(func(context.Context) (holdfast.Lease, error) { return nil, errors.New("aborted") }), nil
+}
+
 const subjectVariable = "HOLDFAST_TEST_SUBJECT"
 
 var subjects = map[string]holdfast.Config{
@@ -114,6 +119,7 @@ var subjects = map[string]holdfast.Config{
 	"deletes": {Scenarios: []string{"slow-work"}, New: byAddress(`return redis.call("DEL", KEYS[1])`)},
 	"etcd":    {Scenarios: []string{"calm"}, Store: "etcd", SilentRelease: true, New: onEtcd},
 
+	"unconnected":       {Scenarios: []string{"calm"}, New: unconnected},
 	"zookeeper":         {Scenarios: []string{"calm"}, Store: "zookeeper", Renews: true, New: onZooKeeper(false)},
 	"zookeeper-ignores": {Scenarios: []string{"calm"}, Store: "zookeeper", Renews: true, New: onZooKeeper(true)},
 }
@@ -138,6 +144,7 @@ func TestLocksOnRealServers(t *testing.T) {
 	}{
 		{"correct", cluster.Single, false, "no renewal"},
 		{"deletes", cluster.Single, true, "release deletes another client's lock"},
+		{"unconnected", cluster.Single, true, "connect to env.Nodes[i].Addr"},
 		{"etcd", cluster.Etcd, false, "--- PASS: TestSubject/calm"},
 		{"zookeeper", cluster.ZooKeeper, false, "--- PASS: TestSubject/calm"},
 		{"zookeeper-ignores", cluster.ZooKeeper, true, "exclusion: broken"},

@@ -139,7 +139,11 @@ func (p Prober) check(res engine.Result, seen observation) error {
 	case res.StoodStill && (!seen.Granted || p.stalls(LongWork)): // then nearly every run would
 		return fmt.Errorf("UNKNOWN: this lock cannot be tested. In a run without faults, %s", res.Checks[0].Reason)
 	case !seen.Granted:
-		return fmt.Errorf("UNKNOWN: the lock was never granted in a run without faults: %s", cmp.Or(res.Error, inconclusive(res.Run), seen.Refusal, "no acquire returned"))
+		why := cmp.Or(res.Error, inconclusive(res.Run), seen.Refusal, "no acquire returned")
+		if p.Job.World == "process" && p.Lock.Store == "" && len(nodes) == 0 {
+			why += ". No command for its key reached a server: connect to env.Nodes[i].Addr"
+		}
+		return fmt.Errorf("UNKNOWN: the lock was never granted in a run without faults: %s", why)
 	case p.Lock.Quorum && len(nodes) == 1:
 		return fmt.Errorf("this lock uses one node, %s, but is tested as a quorum lock: use SuiteAuto, and leave Quorum out", nodes[0])
 	case seen.TiedToContext:
