@@ -130,7 +130,7 @@ func (d *Defect) sameCause(o *Defect) bool {
 		return false
 	case d.Title == o.Title:
 		return true
-	case d.Severity == checks.Limit, d.Check == InvariantCheck:
+	case d.Severity == checks.Limit, d.Check == InvariantCheck, o.Violation.Exemption == failsFast:
 		return false
 	case d.Severity == checks.Availability:
 		leavesKey := d.Check == checks.Orphans || d.Kind == checker.NoButKept || slices.Contains(d.Effects, o.Name())

@@ -22,3 +22,15 @@ func TestClockIsBlamedOnlyIfAFaultIsNeeded(t *testing.T) {
 		}
 	}
 }
+
+func TestFailingFastIsNoEffectOfALeftKey(t *testing.T) {
+	for exemption, want := range map[string]int{"until-expiry": 1, "fails-fast": 2} {
+		got := mergeDefects([]Defect{
+			{Severity: checks.Availability, Check: checks.Orphans, Kind: checker.Orphan, Title: "a key is left"},
+			{Severity: checks.Availability, Check: checks.Liveness, Kind: checker.NoGrant, Title: exemption, Violation: checker.Found{Exemption: exemption}},
+		})
+		if len(got) != want {
+			t.Errorf("%s: %d defects, want %d", exemption, len(got), want)
+		}
+	}
+}

@@ -38,6 +38,9 @@ type Exemption struct {
 	applies func(violation) bool
 }
 
+// failsFast names the one exemption of a refused lock that no key on a server explains.
+const failsFast = "fails-fast"
+
 // exemptions is the complete list. The first rule that applies wins.
 var exemptions = []Exemption{{
 	Name: "invalid-ttl", Severity: checks.Limit, Waiver: Omitted,
@@ -156,7 +159,7 @@ var exemptions = []Exemption{{
 	Reason:  "the order of acquisition is the caller's choice",
 	applies: func(v violation) bool { return v.Kind == checker.Deadlock && len(v.Locks) > 1 },
 }, {
-	Name: "fails-fast", Severity: checks.Availability,
+	Name: failsFast, Severity: checks.Availability,
 	Title:   "after a fault, acquire fails for a while without asking the server",
 	Reason:  "a circuit breaker or a delay before reconnecting keeps a client from a free lock, but the client recovers by itself",
 	applies: recoversFromFailingFast,
