@@ -176,7 +176,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	}
 	return Found{Kind: Storm, Ops: []int{a.InvokeIndex, a.DoneIndex}, Roles: Roles{RoleCall: a.InvokeIndex, RoleAnswer: a.DoneIndex},
 		Summary: fmt.Sprintf(
-			"%s sent %d commands to a node in the %.2fs for which it waited for the lock: it asks again as soon as it is refused.",
+			"%s sent %d commands to a node in the %.2fs for which it waited for the lock: its attempts are at most 2ms apart.",
 			a.Client, most, took)}, true
 }
 

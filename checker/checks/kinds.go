@@ -100,7 +100,7 @@ var descriptions = map[string]Description{
 	"order: overtaken": {Bug, "a later waiter overtakes an earlier one", "Admit a newcomer only when the queue is empty."},
 
 	"load: after-release": {Bug, "the renewer keeps running after release", fixStopRenewer},
-	"load: storm":         {Bug, "the lock retries in a busy loop", "Wait between attempts, and longer after an error."},
+	"load: storm":         {Bug, "the lock retries in a busy loop", "Wait 10ms or more between attempts, and longer after an error."},
 
 	"liveness: no-grant":   {Bug, "the lock is free but nobody can acquire it", ""},
 	"liveness: no-ttl-key": {Bug, "the lock's key has no expiry, so a crashed holder blocks it forever", fixAtomicExpiry},
