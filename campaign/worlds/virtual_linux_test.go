@@ -69,10 +69,11 @@ func footprint() (heap, descriptors float64) {
 // BenchmarkFailover compares whole runs, with all checks, in virtual and in real time.
 func BenchmarkFailover(b *testing.B) {
 	needs.Programs(b, "cc", "redis-server")
+	needs.Met(b, process.AvailableFor(cluster.ZooKeeper))
 	for _, world := range []string{"sim", "process"} {
-		for _, scenario := range []string{"sentinel-failover", "cluster-failover"} {
-			b.Run(world+"/"+scenario, func(b *testing.B) {
-				j := store.Job{Scenario: scenario, Lock: "basic", World: world, TTL: 6 * time.Second}
+		for _, c := range [][2]string{{"sentinel-failover", "basic"}, {"cluster-failover", "basic"}, {"kleppmann-gc-pause", "zookeeper"}} {
+			b.Run(world+"/"+c[0], func(b *testing.B) {
+				j := store.Job{Scenario: c[0], Lock: c[1], World: world, TTL: 6 * time.Second}
 				for ; world == "sim" && j.Seed < 2; j.Seed++ { // these boot the servers
 					campaign.Play(b.Context(), j, "")
 				}
