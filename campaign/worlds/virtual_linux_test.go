@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/internal/cputime"
@@ -44,16 +46,24 @@ func TestParityOfVirtualServers(t *testing.T) {
 		j.World = "sim"
 		virtual, _ := campaign.Play(t.Context(), j, "")
 		stall, explained := "", false
-		if !agree(virtual, real[i]) {
+		same := agree(withoutRaces(virtual), withoutRaces(real[i]))
+		if !same {
 			stall, explained = stalled.Explains(histories[i], accuses(real[i]))
 		}
-		if !asExpected(i, virtual) || !agree(virtual, real[i]) && !explained {
+		if !asExpected(i, virtual) || !same && !explained {
 			t.Errorf("%s / %s: virtual time gives %s %v, real time %s %v %s\n%s", j.Scenario, j.Lock,
 				told(virtual), virtual.Mismatches, told(real[i]), real[i].Mismatches, real[i].Error, complaints(real[i]))
 		}
 		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%s", j.Scenario, j.Lock, told(virtual), told(real[i]), stall))
 	}
 	publish(t, table)
+}
+
+// withoutRaces drops the checks whose result the scenario leaves open. Such a result also differs
+// between seeds of the simulator.
+func withoutRaces(r reports.Run) reports.Run {
+	r.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c checker.Result) bool { return r.Expected[c.Name] == "any" })
+	return r
 }
 
 // footprint returns the live heap in MiB, and the number of open descriptors.
