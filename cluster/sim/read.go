@@ -5,6 +5,7 @@ import (
 	"math"
 	"net"
 	"os"
+	"runtime"
 	"slices"
 	"time"
 )
@@ -62,6 +63,9 @@ func (c *conn) notify() {
 // that has passed meanwhile, as for a process that was stopped: its socket
 // buffer is full when it comes back, and the poller looks there first.
 func (c *conn) Read(b []byte) (int, error) {
+	if c.probing() {
+		return 0, c.fail("read", os.ErrDeadlineExceeded)
+	}
 	c.reading.Store(true)
 	defer c.reading.Store(false)
 	for {
@@ -71,6 +75,21 @@ func (c *conn) Read(b []byte) (int, error) {
 		}
 		<-c.timer.C
 	}
+}
+
+// probeTimeout is that of a read with which go-redis before v9.22 looks for push messages, on systems
+// where it cannot peek at a socket.
+const probeTimeout = 10 * time.Microsecond
+
+// probing reports whether a Read is such a probe. It must take no time and find nothing, so that a
+// seed gives the history that it gives on other systems.
+func (c *conn) probing() bool {
+	if runtime.GOOS != "js" && runtime.GOOS != "windows" {
+		return false
+	}
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	return time.Until(c.deadline) == probeTimeout
 }
 
 // take gets what is there. If there is nothing, it has set the timer.
