@@ -3,11 +3,13 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"maps"
 
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/secret"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -47,12 +49,27 @@ servers, the verdicts must match.`,
 			if again.Error != "" {
 				return exitError(reports.ExitError)
 			}
+			if job.World == string(cluster.Sim) && differsOnlyInVersions(before, h) {
+				fmt.Fprintln(io.out, "\nreplay   the same history, except for the versions in its header")
+				return nil
+			}
 			return compare(io, job, old, again)
 		},
 	}
 	cmd.Flags().StringVar(&sel.out, "out", "", "directory to store the new run in (default: not stored)")
 	sel.verboseFlag(cmd)
 	return cmd
+}
+
+// differsOnlyInVersions reports whether two histories are the same run, made with other versions of
+// go-redis or a server.
+func differsOnlyInVersions(before, after *history.History) bool {
+	if after == nil || maps.Equal(before.Header.Versions, after.Header.Versions) {
+		return false
+	}
+	relabeled := history.History{Header: after.Header, Events: after.Events}
+	relabeled.Header.Versions = before.Header.Versions
+	return relabeled.SHA256() == before.SHA256()
 }
 
 // compare says whether the replay is the run it replays.

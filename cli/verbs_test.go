@@ -209,6 +209,12 @@ func TestReplay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	header, events, _ := bytes.Cut(whole, []byte("\n"))
+	header = regexp.MustCompile(`(,"versions":\{[^}]*\})?\}$`).ReplaceAll(header, []byte(`,"versions":{"redis":"1"}}`))
+	if err := os.WriteFile(path, slices.Concat(header, []byte("\n"), events), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	invoke(t, "replay", dir).want(t, reports.ExitExpected, "the same history, except for the versions")
 	tampered := bytes.Replace(whole, []byte(`"client":"c2"`), []byte(`"client":"c1"`), 1)
 	if err := os.WriteFile(path, tampered, 0o644); err != nil {
 		t.Fatal(err)
