@@ -99,7 +99,7 @@ var writtenHashes = []written{
 	{before: held, does: "hexpire lock:a 9 fields 1 me"}, {before: held, does: "hpexpire lock:a 0 fields 1 me"},
 	{before: held, does: "hexpireat lock:a 4102444800 nx fields 2 me you"}, {before: held, does: "hpexpireat lock:a 1000 fields 2 me you"},
 	{before: slices.Concat(held, []string{"hexpire lock:a 9 fields 1 me"}), does: "hpersist lock:a fields 1 me"},
-	{before: slices.Concat(held, []string{"hpexpire lock:a 1 fields 1 me", "wait 0 20"}), does: "hset lock:a you 4"},
+	{before: slices.Concat(held, []string{"hpexpire lock:a 1 fields 1 me", "wait 1 20"}), does: "hset lock:a you 4"},
 }
 
 var writtenSorted = []written{
