@@ -74,11 +74,12 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 func unsettled(run reports.Run, why error) reports.Run {
 	var err error
 	for i, r := range run.Checks {
-		if len(r.Remarks) > 0 && r.Verdict == checker.Pass {
-			run.Checks[i].Verdict, run.Checks[i].Reason = checker.Unknown, "suspected: "+r.Remarks[0].Summary
+		if len(r.Remarks) == 0 {
+			continue
 		}
-		if len(r.Remarks) > 0 {
-			err = fmt.Errorf("confirm a suspicion: %w", why)
+		err = fmt.Errorf("confirm a suspicion: %w", why)
+		if r.Verdict == checker.Pass {
+			run.Checks[i].Verdict, run.Checks[i].Reason = checker.Unknown, "suspected: "+r.Remarks[0].Summary
 		}
 	}
 	return verdict.Failed(run, err)
