@@ -8,7 +8,7 @@ import (
 	"unicode"
 )
 
-// Hashes tells whom a hash names. There are four ways to write an owner and a
+// Hashes identifies the owners in a hash. There are four ways to write an owner and a
 // count, and each may leave something behind when the owner has gone:
 //
 //	{TOKEN: 2}                     a field named after the owner holds the count

@@ -100,7 +100,7 @@ func (s *stage) addNodes(cfg sim.Config) (play.Stage, error) {
 	return serverStage{s, w, w, w, w, w, w}, nil
 }
 
-// serversBusy notifies the watchdog that time stands still for a good reason.
+// serversBusy notifies the watchdog that servers are computing, so the run is not stalled.
 func (s *stage) serversBusy() error {
 	s.vitals.beats.Add(1)
 	s.vitals.computes.Store(true)
