@@ -180,7 +180,7 @@ func TestExploreBar(t *testing.T) {
 
 // TestExploreInterrupted is Ctrl-C at the terminal: what was found is printed.
 func TestExploreInterrupted(t *testing.T) {
-	cmd := exec.CommandContext(context.Background(), binary(t), "explore", "basic", "--out", "")
+	cmd := exec.CommandContext(context.Background(), binary(t), "explore", "basic", "--depth", "2", "--out", "")
 	cmd.Dir = t.TempDir()
 	var out, errs bytes.Buffer
 	news := &firstLine{w: &errs, seen: make(chan struct{})}
@@ -204,7 +204,7 @@ func TestExploreInterrupted(t *testing.T) {
 		"ERROR  basic: ", "VIOLATION ", "the search was interrupted", "interrupted: saving the findings so far", "more planned but not executed")
 }
 
-// firstLine says when something was found.
+// firstLine signals the first availability issue. Limits, which may be found earlier, are not violations.
 type firstLine struct {
 	mu   sync.Mutex
 	w    *bytes.Buffer
@@ -215,7 +215,7 @@ type firstLine struct {
 func (f *firstLine) Write(b []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if bytes.Contains(b, []byte("found  ")) {
+	if bytes.Contains(b, []byte("found  availability")) {
 		f.once.Do(func() { close(f.seen) })
 	}
 	return f.w.Write(b)
