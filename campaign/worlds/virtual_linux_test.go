@@ -4,15 +4,14 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/internal/cputime"
 	"github.com/holdfast-io/holdfast/internal/needs"
 	"github.com/holdfast-io/holdfast/internal/stalled"
@@ -22,7 +21,8 @@ import (
 )
 
 // Every Sentinel and Cluster scenario, with each of its locks, has one verdict in virtual and in
-// real time, and so has ZooKeeper. No run is repeated.
+// real time, and so has ZooKeeper. Both worlds use the same TTL, because an election takes the same
+// time whatever the TTL is. No run is repeated.
 func TestParityOfVirtualServers(t *testing.T) {
 	needs.LongOnly(t, "fifty runs in real time")
 	needServers(t)
@@ -34,11 +34,11 @@ func TestParityOfVirtualServers(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := 0; i < len(s.Locks) && (strings.HasPrefix(name, "sentinel-") || strings.HasPrefix(name, "cluster-")); i++ {
-			jobs = append(jobs, store.Job{Scenario: name, Lock: s.Locks[i], World: "process", Seed: 1})
+			jobs = append(jobs, store.Job{Scenario: name, Lock: s.Locks[i], World: "process", Seed: 1, TTL: harness.DefaultSimTTL})
 		}
 	}
 	for _, name := range []string{"kleppmann-gc-pause", "kleppmann-fencing", "delayed-write", "crash-restart-keep", "node-stall", "majority-down"} {
-		jobs = append(jobs, store.Job{Scenario: name, Lock: "zookeeper", World: "process", Seed: 1})
+		jobs = append(jobs, store.Job{Scenario: name, Lock: "zookeeper", World: "process", Seed: 1, TTL: harness.DefaultSimTTL})
 	}
 	real, histories := sideBySide(t.TempDir(), jobs, 4)
 	table := []string{"scenario\tlock\tvirtual time\treal time\tstall"}
@@ -46,7 +46,7 @@ func TestParityOfVirtualServers(t *testing.T) {
 		j.World = "sim"
 		virtual, _ := campaign.Play(t.Context(), j, "")
 		stall, explained := "", false
-		same := agree(withoutRaces(virtual), withoutRaces(real[i]))
+		same := agree(virtual, real[i])
 		if !same {
 			stall, explained = stalled.Explains(histories[i], accuses(real[i]))
 		}
@@ -57,13 +57,6 @@ func TestParityOfVirtualServers(t *testing.T) {
 		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%s", j.Scenario, j.Lock, told(virtual), told(real[i]), stall))
 	}
 	publish(t, table)
-}
-
-// withoutRaces drops the checks whose result the scenario leaves open. Such a result also differs
-// between seeds of the simulator.
-func withoutRaces(r reports.Run) reports.Run {
-	r.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c checker.Result) bool { return r.Expected[c.Name] == "any" })
-	return r
 }
 
 // footprint returns the live heap in MiB, and the number of open descriptors.
