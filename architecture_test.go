@@ -86,7 +86,7 @@ var layers = map[string][]string{
 	// Real Redis servers: in virtual time, and what that shares with the process world.
 	"cli/servers/virtual":  {"internal/simservers"},
 	"internal/simbackend":  {"cluster", "history", "impl"},
-	"internal/simservers":  {"internal/simbackend", "adapter/virtual", "cluster", "history", "impl", "internal/redisadmin", "internal/redisclient", "internal/redistrace", "internal/resp"},
+	"internal/simservers":  {"internal/child", "internal/simbackend", "adapter/virtual", "cluster", "history", "impl", "internal/redisadmin", "internal/redisclient", "internal/redistrace", "internal/resp"},
 	"internal/redisadmin":  {"cluster", "history"},
 	"internal/redisclient": {"impl", "internal/resp"},
 	"internal/redistrace":  {"cluster", "history", "internal/redisadmin"},
@@ -121,7 +121,7 @@ var layers = map[string][]string{
 	"inspect":     {},
 	".":           {"internal/app", "internal/gotest", "internal/realservers", "impl", "checker/checks", "campaign/runs"},
 	// What a command line needs of real servers, and of holdfast's own locks, is given to it.
-	"cli":         {"internal/simbackend", "internal/simservers", "internal/packagetest", "internal/workspace", "internal/app", "internal/engine", "internal/auto", "internal/gotest", "internal/judge", ".", "cli/part", "inspect", "serve", "adapter", "adapters", "impl", "history", "cluster", "nemesis", "scenarios", "resource/value", "harness/play", "harness/blame", "checker", "reports", "store", "internal/outfile", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore", "campaign/gate", "campaign/vary", "risk"},
+	"cli":         {"internal/child", "internal/simbackend", "internal/simservers", "internal/packagetest", "internal/workspace", "internal/app", "internal/engine", "internal/auto", "internal/gotest", "internal/judge", ".", "cli/part", "inspect", "serve", "adapter", "adapters", "impl", "history", "cluster", "nemesis", "scenarios", "resource/value", "harness/play", "harness/blame", "checker", "reports", "store", "internal/outfile", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore", "campaign/gate", "campaign/vary", "risk"},
 	"cli/part":    {"internal/realservers", "internal/app/backend", "impl", "cluster", "scenarios", "resource/value", "harness/play", "store", "campaign/gate"},
 	"cli/servers": {"internal/realservers", "impl", "scenarios", "internal/app/monitor", "cli/part", "cluster", "harness", "reports", "store", "campaign"},
 	"cli/builtin": {"cli/part", "impl", "reports", "suite", "study", "playground"},

@@ -16,6 +16,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/child"
 	"github.com/holdfast-io/holdfast/internal/engine"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -98,11 +99,11 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 
 // searchApplication returns the report of a search, or nil if it could not start.
 func searchApplication(ctx context.Context, io streams, f *testFlags, search app.Search) (_ *reports.Gate, err error) {
-	scratch, remove, err := io.has.kit.Scratch()
+	scratch, err := child.TempDir(os.TempDir())
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("create a scratch directory: %w", err)
 	}
-	defer func() { err = errors.Join(err, remove()) }()
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	f.Scratch = scratch
 	if search.Options, err = json.Marshal(f.Options); err != nil {
 		return nil, err

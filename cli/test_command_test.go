@@ -213,7 +213,7 @@ func TestDaemonOfAnApplicationEndsWithHoldfast(t *testing.T) {
 	v.patience /= 12
 	v.signal(syscall.SIGKILL)
 	v.exit()
-	v.leftNothing(pids, false)
+	v.leftNothing(pids, true)
 }
 
 func setApplicationEnv(t *testing.T) {
@@ -234,8 +234,33 @@ func TestApplicationInterrupted(t *testing.T) {
 		pids := v.pids()
 		v.signal(signal)
 		code := v.exit().ExitCode()
-		if v.leftNothing(pids, signal == syscall.SIGINT); signal == syscall.SIGINT {
+		if v.leftNothing(pids, true); signal == syscall.SIGINT {
 			result{code: code, out: v.said("stdout")}.want(t, reports.ExitViolation, "BUG", "receives SIGTERM")
 		}
+	}
+}
+
+// The first run on a machine compiles the preload library in the cache.
+func TestKilledWhileCompiling(t *testing.T) {
+	setApplicationEnv(t)
+	binary(t) // before the cache is moved
+	dir, cache := t.TempDir(), t.TempDir()
+	compiler := filepath.Join(dir, "cc")
+	if err := os.WriteFile(compiler, []byte("#!/bin/sh\ntouch \"$TMPDIR/cc.s\" \"$0.started\"\nsleep 1\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("CC", compiler)
+	t.Setenv("XDG_CACHE_HOME", cache)
+	v := start(t, dir, "test", "--out", "", "--check", "true", "--", "python3", "-c", "pass")
+	v.await("the compiler", func() bool {
+		_, err := os.Stat(compiler + ".started")
+		return err == nil
+	})
+	pids := v.pids()
+	v.signal(syscall.SIGKILL)
+	v.exit()
+	v.leftNothing(pids, true)
+	if left, _ := filepath.Glob(filepath.Join(cache, "holdfast", "*", "*")); len(left) > 0 {
+		t.Errorf("left in the cache: %q", left)
 	}
 }

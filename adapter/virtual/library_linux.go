@@ -10,7 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
+
+	parent "github.com/holdfast-io/holdfast/internal/child"
 )
 
 //go:embed library
@@ -69,26 +70,15 @@ func complete(dir string) bool {
 	})
 }
 
-// removeAbandonedBuilds removes the work directories of compilations that were killed.
-func removeAbandonedBuilds(parent string) {
-	entries, _ := os.ReadDir(parent) // there may be none yet
-	for _, e := range entries {
-		if info, err := e.Info(); err == nil && strings.HasPrefix(e.Name(), "build-") && time.Since(info.ModTime()) > time.Hour {
-			_ = os.RemoveAll(filepath.Join(parent, e.Name())) // it only takes up space
-		}
-	}
-}
-
 // install builds the library into dir unless it is there already. Processes may race.
 func (b build) install(dir string) error {
-	removeAbandonedBuilds(filepath.Dir(dir))
 	if complete(dir) {
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
 		return err
 	}
-	work, err := os.MkdirTemp(filepath.Dir(dir), "build-*")
+	work, err := parent.TempDir(filepath.Dir(dir))
 	if err != nil {
 		return err
 	}
@@ -140,7 +130,7 @@ func (b build) runCompiler(dir string, files fs.FS) error {
 		names = strings.Fields(b.sources)
 	}
 	cmd := exec.Command(cc, slices.Concat([]string{"-o", turns}, names, strings.Fields(flags))...)
-	cmd.Dir = dir
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "TMPDIR="+dir) // its own files are removed with ours
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return unable("%s failed to compile the preload library (%v): %s", cc, err, strings.TrimSpace(string(out)))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
+	"github.com/holdfast-io/holdfast/internal/child"
 	"github.com/holdfast-io/holdfast/internal/redisadmin"
 	"github.com/holdfast-io/holdfast/internal/redistrace"
 )
@@ -80,7 +81,7 @@ func (c setup) newTemplate(waiting func() error) (t *template, err error) {
 }
 
 func (t *template) build(start int64, waiting func() error) (err error) {
-	dir, err := makeTempDir()
+	dir, err := child.TempDir(os.TempDir())
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
+	"github.com/holdfast-io/holdfast/internal/child"
 	"github.com/holdfast-io/holdfast/internal/redisadmin"
 	"github.com/holdfast-io/holdfast/internal/simbackend"
 )
@@ -65,7 +66,7 @@ func New(cfg simbackend.Config) (_ *World, err error) {
 	if cfg.Waiting == nil {
 		cfg.Waiting = func() error { return nil }
 	}
-	if w.dir, err = makeTempDir(); err != nil {
+	if w.dir, err = child.TempDir(os.TempDir()); err != nil {
 		return nil, err
 	}
 	if w.net, w.template, err = c.instantiate(w.dir, cfg.Seed, cfg.Waiting); err != nil {

@@ -1,29 +1,29 @@
 //go:build unix
 
-package simservers
+package child
 
 import (
-	"fmt"
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"sync"
 	"syscall"
-	"time"
 )
 
-// cleaners has a pipe for each prefix of temporary directories. When it closes, as it does however
+// cleaners has a pipe for each parent of temporary directories. When it closes, as it does however
 // this process ends, a shell removes the directories that are left.
 var cleaners struct {
 	sync.Mutex
 	pipes map[string]*os.File
 }
 
-var tempPrefix = fmt.Sprintf("holdfast-servers-%d-%x-", os.Getpid(), time.Now().UnixNano()&0xffffff)
+var tempPrefix = "holdfast-" + rand.Text()[:8] + "-"
 
-// makeTempDir creates a directory that does not outlive this process.
-func makeTempDir() (string, error) {
-	root, err := filepath.Abs(os.TempDir())
+// TempDir creates a directory in parent that does not outlive this process, even after kill -9.
+// The caller should still remove it when it is done.
+func TempDir(parent string) (string, error) {
+	root, err := filepath.Abs(parent)
 	if err != nil {
 		return "", err
 	}
