@@ -25,7 +25,8 @@ func Start(cmd *exec.Cmd, farewell syscall.Signal) (done <-chan struct{}, err er
 // keep starts a process and reaps it, on one operating system thread: the
 // signal that the process gets at our death follows the thread that started it.
 func keep(cmd *exec.Cmd, started chan<- error, ended chan<- struct{}) {
-	runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread() // or the thread would end, and kill what it started earlier
 	defer close(ended)
 	err := cmd.Start()
 	started <- err

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -25,6 +26,9 @@ import (
 type Spawner struct {
 	jobs chan func()
 	done chan struct{}
+
+	mu      sync.Mutex
+	started []*Child
 }
 
 // NewSpawner starts the thread.
@@ -32,8 +36,8 @@ func NewSpawner() *Spawner {
 	s := &Spawner{jobs: make(chan func()), done: make(chan struct{})}
 	go func() {
 		defer close(s.done)
-		// Never unlocked: the thread ends with the goroutine.
 		runtime.LockOSThread()
+		defer runtime.UnlockOSThread() // or the thread would end, and kill what others started on it
 		for job := range s.jobs {
 			job()
 		}
@@ -41,11 +45,15 @@ func NewSpawner() *Spawner {
 	return s
 }
 
-// Close ends the thread, and with it every child that still runs. Nothing may
-// be started afterwards.
+// Close kills every child that still runs. Nothing may be started afterwards.
 func (s *Spawner) Close() {
 	close(s.jobs)
 	<-s.done
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, c := range s.started {
+		_ = c.signal(syscall.SIGKILL) // most have ended
+	}
 }
 
 // Child is one process of ours with its process group.
@@ -75,6 +83,9 @@ func (s *Spawner) Start(name string, cmd *exec.Cmd, track func(func())) (*Child,
 		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
 	c := &Child{name: name, cmd: cmd, Pid: cmd.Process.Pid, Exited: make(chan struct{})}
+	s.mu.Lock()
+	s.started = append(s.started, c)
+	s.mu.Unlock()
 	cut := child.Tie(c.Pid)
 	track(func() {
 		c.Err = cmd.Wait()
