@@ -108,7 +108,7 @@ func mergeDefects(all []Defect) []Defect {
 	return merged
 }
 
-// clearClocks stops blaming a client's clock for a defect that also occurs without any fault.
+// clearClocks stops blaming a client's clock for a defect that also occurs without a clock fault.
 func clearClocks(all []Defect) {
 	for i := range all {
 		d := &all[i]
@@ -116,7 +116,7 @@ func clearClocks(all []Defect) {
 			continue
 		}
 		if j := slices.IndexFunc(all, func(o Defect) bool {
-			return o.Lock == d.Lock && o.Name() == d.Name() && o.Severity == d.Severity && !o.Violation.Threads && o.Violation.Fault+o.Violation.Earlier == ""
+			return o.Lock == d.Lock && o.Name() == d.Name() && o.Severity == d.Severity && !o.Violation.Threads && !o.Violation.ClientClock
 		}); j >= 0 {
 			d.Title, d.Fix = all[j].Title, all[j].Fix
 		}

@@ -7,15 +7,19 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
 
-func TestClockIsBlamedOnlyIfAFaultIsNeeded(t *testing.T) {
+func TestClockIsBlamedOnlyIfTheDefectNeedsIt(t *testing.T) {
 	plain := checks.Describe(checks.Ownership, checker.SharedToken).Title
 	defect := func(title, scenario string, v checker.Found) Defect {
 		return Defect{Severity: checks.Bug, Check: checks.Ownership, Kind: checker.SharedToken, Title: title, Fix: title, Scenarios: []string{scenario}, Violation: v}
 	}
-	for fault, want := range map[string]string{"": plain + " in other", "pause": "clock in jump"} {
+	for fault, want := range map[string]string{"": plain + " in other", "pause": plain + " in other", "client-clock": "clock in jump"} {
+		title := plain
+		if fault == "client-clock" {
+			title = "clock"
+		}
 		got := mergeDefects([]Defect{
 			defect("clock", "jump", checker.Found{ClientClock: true, Fault: "client-clock"}),
-			defect(plain, "other", checker.Found{Fault: fault}),
+			defect(title, "other", checker.Found{Fault: fault, ClientClock: title == "clock"}),
 		})
 		if len(got) != 1 || got[0].Title+" in "+got[0].Scenarios[0] != want || got[0].Fix != got[0].Title {
 			t.Errorf("beside the fault %q: %+v, want %s", fault, got, want)
