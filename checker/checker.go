@@ -72,6 +72,8 @@ type Found struct {
 	ClientClock bool `json:"client_clock,omitempty"`
 	// Threads is set if both holders are threads of one client.
 	Threads bool `json:"threads,omitempty"`
+	// Polls is set for a waiter's storm if its attempts were a millisecond or more apart.
+	Polls bool `json:"polls,omitempty"`
 	// Summary is one sentence a person can read.
 	Summary string `json:"summary"`
 	// Severity, Exemption, Title and Fix are set when a run is classified, after [Judge].

@@ -29,6 +29,9 @@ const (
 	// mostAsking is how often a second a waiter may ask one node: every 2 ms, for
 	// as many questions at least. Libraries that poll wait for 10 ms and more.
 	mostAsking = 500
+	// mostPolling is the rate that a waiter cannot reach if it sleeps for a millisecond, the
+	// shortest time that most languages offer.
+	mostPolling = 1000
 	// mostIdle is how many commands a client may send that has neither a call
 	// under way nor a hold: one or two are what was in flight.
 	mostIdle = 3
@@ -175,6 +178,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 		return Found{}, false
 	}
 	return Found{Kind: Storm, Ops: []int{a.InvokeIndex, a.DoneIndex}, Roles: Roles{RoleCall: a.InvokeIndex, RoleAnswer: a.DoneIndex},
+		Polls: float64(most) < mostPolling*l.waited(a),
 		Summary: fmt.Sprintf(
 			"%s sent %d commands to a node in the %.2fs for which it waited for the lock: its attempts are at most 2ms apart.",
 			a.Client, most, took)}, true

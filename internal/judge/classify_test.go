@@ -1,6 +1,7 @@
 package judge_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -95,6 +96,29 @@ func TestRejectedRelease(t *testing.T) {
 		judge.Classify(h, []checker.Result{{Name: checks.Orphans, Violations: found}}, judge.Setup{})
 		if got := found[0]; (got.Severity == checks.Bug) != (reply != "") || !strings.Contains(got.Fix, fix) {
 			t.Errorf("after the reply %q: %s, with the advice %q", reply, got.Severity, got.Fix)
+		}
+	}
+}
+
+func TestPollingIsNoBusyLoop(t *testing.T) {
+	for gap, want := range map[time.Duration]checks.Severity{600 * time.Microsecond: checks.Bug, 1600 * time.Microsecond: checks.Availability} {
+		const attempts = 600
+		h := &history.History{Header: history.Header{
+			Schema: history.Schema, Lock: "basic", Resource: "plain", Topology: "single", Nodes: 1, Clients: 1, TTL: time.Minute, LivenessBound: time.Minute, Traced: true,
+		}}
+		h.Events = []history.Event{{Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.Invoke, Lock: "a", Acq: 1}}}
+		for i := range int64(attempts) {
+			h.Events = append(h.Events, history.Event{T: i * int64(gap), Server: &history.Server{Node: "n1", Client: "c1", Cmd: "SET", Key: "a", Owner: "c2#1", PTTL: 1000}})
+		}
+		h.Events = append(h.Events, history.Event{T: attempts * int64(gap), Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.Fail, Lock: "a", Acq: 1}})
+		results := checker.Judge(h)
+		judge.Classify(h, results, judge.Setup{})
+		i := slices.IndexFunc(results, func(r checker.Result) bool { return r.Name == checks.Load })
+		if i < 0 {
+			t.Fatalf("%+v", results)
+		}
+		if found := results[i].Violations; len(found) != 1 || found[0].Severity != want {
+			t.Errorf("attempts %v apart: got %+v, want %s", gap, found, want)
 		}
 	}
 }

@@ -159,6 +159,11 @@ var exemptions = []Exemption{{
 	Reason:  "the order of acquisition is the caller's choice",
 	applies: func(v violation) bool { return v.Kind == checker.Deadlock && len(v.Locks) > 1 },
 }, {
+	Name: "fast-polling", Severity: checks.Availability,
+	Title:   "a waiter polls every millisecond or two",
+	Reason:  "it pauses between attempts, so this is no busy loop, but each waiter costs the server hundreds of commands a second",
+	applies: func(v violation) bool { return v.Kind == checker.Storm && v.Polls },
+}, {
 	Name: failsFast, Severity: checks.Availability,
 	Title:   "after a fault, acquire fails for a while without asking the server",
 	Reason:  "a circuit breaker or a delay before reconnecting keeps a client from a free lock, but the client recovers by itself",
