@@ -64,6 +64,9 @@ type File struct {
 	// WarmUp makes the adapter use another lock, on other nodes, before it is copied for runs.
 	WarmUp bool `yaml:"warm_up"`
 
+	// Server, if not empty, is the path of the server program for [File.Deploy].
+	Server string `yaml:"-"`
+
 	// Said, if not nil, receives each protocol line without secrets, prefixed with "> " if it
 	// goes to the adapter and "< " if it comes from it. After 100 lines of output in one call,
 	// it receives "< ..." for each.

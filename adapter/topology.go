@@ -84,19 +84,24 @@ type Deployment interface {
 var ErrNoServer = errors.New("its topology runs on real servers")
 
 // Deploy returns the smallest world that has the file's topology. It must be called inside a bubble.
-func (f *File) Deploy(clients int) (Deployment, error) { return f.deploy(clients, 0) }
+func (f *File) Deploy(clients int) (Deployment, error) { return f.deploy(f.Server, clients, 0) }
 
-func (f *File) deploy(clients, portOffset int) (Deployment, error) {
-	if f.Topology == "" {
+func (f *File) deploy(server string, clients, portOffset int) (Deployment, error) {
+	if f.Topology == "" && server == "" {
 		return f.World(clients)
 	}
-	program, err := simservers.Find("")
+	program, err := simservers.Find(server)
 	if err != nil {
 		return nil, fmt.Errorf("%w, but %w", ErrNoServer, err)
 	}
 	t, nodes := cluster.Topology(f.Topology), 3
-	if t == cluster.RedisCluster {
+	switch {
+	case t == cluster.RedisCluster:
 		nodes = 6
+	case f.Quorum:
+		t = cluster.Independent
+	case t == "":
+		t, nodes = cluster.Single, 1
 	}
 	return simservers.New(simbackend.Config{
 		Config: sim.Config{Topology: t, Nodes: nodes, Clients: clients, Seed: 1}, Program: program, PortOffset: portOffset,
@@ -111,7 +116,7 @@ func (f *File) startupWorld(warmUp bool) (Deployment, bool, error) {
 	if warmUp {
 		portOffset = warmUpNetwork
 	}
-	world, err := f.deploy(1, portOffset)
+	world, err := f.deploy("", 1, portOffset)
 	if errors.Is(err, ErrNoServer) { // the run has one from --server
 		world, err = f.World(1)
 		warmUp = false

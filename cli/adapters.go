@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,102 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/adapter"
-	"github.com/holdfast-io/holdfast/adapter/trial"
 	"github.com/holdfast-io/holdfast/adapters"
-	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/outfile"
 	"github.com/holdfast-io/holdfast/reports"
 )
-
-func newCheckAdapter(io streams) *cobra.Command {
-	return &cobra.Command{
-		Use:   "check-adapter FILE",
-		Short: "Check that an adapter implements the protocol correctly",
-		Long: `Starts the adapter named in a lock file for two clients in the simulator and
-exercises every call: acquiring a free lock and a held one, extending, releasing,
-and losing the connection. For each wrong answer it prints what was expected and
-the lines that were exchanged.
-
-This checks the adapter, not the lock. To test the lock, use holdfast run or
-holdfast explore.
-
-Exits with 0 if all steps pass, 10 if an answer is wrong, and 11 if the adapter
-cannot run in virtual time.`,
-		Example: `  holdfast check-adapter mylock.yaml`,
-		Args:    oneArg("file"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if args[0] = io.has.One(args[0]); !adapter.IsFile(args[0]) {
-				return usage("holdfast check-adapter mylock.yaml", "%s is not a lock file (.yaml)", args[0])
-			}
-			if _, err := io.has.catalogue.Lookup(args[0]); err != nil {
-				return usage("holdfast new-adapter python", "%v", err)
-			}
-			file, err := adapter.Load(args[0])
-			if err != nil {
-				return err
-			}
-			steps, err := tryAdapter(cmd.Context(), file)
-			if err != nil {
-				return err
-			}
-			return finished(io, tell(io, args[0], steps), exitOf(steps))
-		},
-	}
-}
-
-// tryAdapter does not wait for a trial that is interrupted: its adapters end with this program.
-func tryAdapter(ctx context.Context, file *adapter.File) ([]trial.Step, error) {
-	var steps []trial.Step
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		steps, err = trial.Of(file)
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return steps, err
-	case <-ctx.Done():
-		return nil, errors.New("interrupted before all steps had run")
-	}
-}
-
-// tell prints each step, and the conversation where something is wrong.
-func tell(io streams, file string, steps []trial.Step) error {
-	for _, s := range steps {
-		if s.Wrong == "" {
-			fmt.Fprintf(io.out, "ok     %s\n", s.What)
-			if s.Remark != "" {
-				fmt.Fprintf(io.out, "       note: %s\n", s.Remark)
-			}
-			continue
-		}
-		label := "WRONG"
-		if s.Unknown {
-			label = "UNKNOWN"
-		}
-		fmt.Fprintf(io.out, "%s  %s:\n%s\n", label, s.What, strings.Join(reports.Indented(s.Wrong, "       "), "\n"))
-		for _, line := range s.Lines {
-			fmt.Fprintf(io.out, "         %s\n", reports.Printable(line))
-		}
-	}
-	var err error
-	if exitOf(steps) == reports.ExitExpected {
-		_, err = fmt.Fprintf(io.out, "\nThe adapter works. To test the lock:\n  holdfast run kleppmann-gc-pause --lock %s\n", runs.Quote(file))
-	}
-	return err
-}
-
-func exitOf(steps []trial.Step) int {
-	switch {
-	case slices.ContainsFunc(steps, func(s trial.Step) bool { return s.Failed() && !s.Unknown }):
-		return reports.ExitViolation
-	case slices.ContainsFunc(steps, trial.Step.Failed):
-		return reports.ExitUnknown
-	}
-	return reports.ExitExpected
-}
 
 // plainName is one that a lock's file may have in every language.
 var plainName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]*$`)

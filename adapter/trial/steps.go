@@ -51,7 +51,7 @@ func (t *trial) steps() []step {
 		all = append(all, step{"lets readers share the lock", false, t.readers})
 	}
 	if !t.spec.Quorum { // one that asks several nodes knows when too few answered
-		all = append(all, step{"answers unknown when the connection breaks before the reply", false, t.doubt})
+		all = append(all, step{"fails when the connection breaks before the reply", false, t.doubt})
 	} else {
 		all = append(all, step{"uses more than one node", false, t.several})
 	}
@@ -162,8 +162,12 @@ func (t *trial) twice() string {
 	if err := t.release(1); err != nil {
 		return instead(err, "expected ok, because the client holds the lock")
 	}
-	if err := t.release(1); !errors.Is(err, impl.ErrNotHeld) && !t.spec.SilentRelease {
-		return instead(err, "expected no, because the lease was already released; if the library's release has no result or succeeds when repeated, add silent_release: true to the file")
+	switch err := t.release(1); {
+	case errors.Is(err, impl.ErrNotHeld):
+	case t.spec.SilentRelease:
+		t.remark = "it does not, but the file has silent_release: true"
+	default:
+		return instead(err, "expected no, because the lease was already released; if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
 	}
 	return ""
 }

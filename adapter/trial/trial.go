@@ -69,6 +69,11 @@ const mostLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
+	if file.Store == string(cluster.ZooKeeper) {
+		s := copied(file)
+		s.Remark = "single calls are checked only on Redis"
+		return []Step{s}, nil
+	}
 	if file.Store != "" {
 		why := fmt.Sprintf("this check has only Redis; try the adapter on %s with: holdfast run calm --on process --lock %s", file.Store, file.Spec().File)
 		return []Step{{What: "can be checked", Wrong: why, Unknown: true}}, nil
@@ -131,7 +136,7 @@ func (t *trial) play() ([]Step, error) {
 		}
 		unknown := errors.Is(t.lost, virtual.ErrUnable)
 		if missing := world.Unsimulated(); wrong != "" && len(missing) > 0 {
-			unknown, wrong = true, fmt.Sprintf("the built-in model of Redis lacks %s; try the adapter on a real server: holdfast run calm --server redis-server --lock %s",
+			unknown, wrong = true, fmt.Sprintf("the built-in model of Redis lacks %s; try the adapter on a real server: holdfast check-adapter --server redis-server %s",
 				strings.Join(missing, ", "), t.spec.File)
 		}
 		steps = append(steps, Step{What: s.what, Wrong: wrong, Remark: t.remark, Unknown: unknown, Lines: t.lines})

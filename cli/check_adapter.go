@@ -1,0 +1,154 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/adapter/trial"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+func newCheckAdapter(io streams) *cobra.Command {
+	var server string
+	cmd := &cobra.Command{
+		Use:   "check-adapter FILE",
+		Short: "Check that an adapter implements the protocol correctly",
+		Long: `Starts the adapter named in a lock file for two clients in the simulator and
+exercises every call: acquiring a free lock and a held one, extending, releasing,
+and losing the connection. For each wrong answer it prints what was expected and
+the lines that were exchanged. Then it runs the scenario calm once, to see that
+runs get a verdict.
+
+This checks the adapter, but a broken lock can fail a step too. To test the lock,
+use holdfast gate --suite auto.
+
+Exits with 0 if all steps pass, 10 if an answer is wrong, and 11 if the adapter
+cannot run in virtual time.`,
+		Example: `  holdfast check-adapter mylock.yaml
+  holdfast check-adapter mylock.yaml --server redis-server`,
+		Args: oneArg("file"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if args[0] = io.has.One(args[0]); !adapter.IsFile(args[0]) {
+				return usage("holdfast check-adapter mylock.yaml", "%s is not a lock file (.yaml)", args[0])
+			}
+			if _, err := io.has.catalogue.Lookup(args[0]); err != nil {
+				return usage("holdfast new-adapter python", "%v", err)
+			}
+			if err := checkDeployment(cmd, "", &server, string(cluster.Sim)); err != nil {
+				return err
+			}
+			file, err := adapter.Load(args[0])
+			if err != nil {
+				return err
+			}
+			file.Server = server
+			steps, err := tryAdapter(cmd.Context(), file)
+			if err != nil {
+				return err
+			}
+			job := store.Job{Scenario: "calm", Lock: args[0], World: string(cluster.Sim), Seed: 1, Topology: file.Topology, Server: server, Auto: true}
+			if exitOf(steps) == reports.ExitExpected {
+				step, err := tryRun(cmd.Context(), io, job)
+				if err != nil {
+					return err
+				}
+				steps = append(steps, step)
+			}
+			return finished(io, printSteps(io, job, steps), exitOf(steps))
+		},
+	}
+	serverFlag(cmd.Flags(), &server)
+	return cmd
+}
+
+// tryAdapter does not wait for a trial that is interrupted: its adapters end with this program.
+func tryAdapter(ctx context.Context, file *adapter.File) ([]trial.Step, error) {
+	var steps []trial.Step
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		steps, err = trial.Of(file)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return steps, err
+	case <-ctx.Done():
+		return nil, errTrialInterrupted
+	}
+}
+
+var errTrialInterrupted = errors.New("interrupted before all steps had run")
+
+// tryRun checks that a run gets a verdict. Which one it gets is the lock's business.
+func tryRun(ctx context.Context, io streams, job store.Job) (trial.Step, error) {
+	step := trial.Step{What: "gets a verdict in a run without faults"}
+	results := runs.Runner{Kit: io.has.kit, Child: io.has.child, Apart: io.has.apart}.Play(ctx, []store.Job{job})
+	if ctx.Err() != nil || len(results) == 0 {
+		return step, errTrialInterrupted
+	}
+	if run := results[0]; run.Error != "" {
+		step.Wrong = reports.WhyFailed(run.Error)
+	} else if len(run.Checks) == 1 && run.Checks[0].Verdict == checker.Unknown {
+		step.Wrong, step.Unknown = run.Checks[0].Reason, true
+	}
+	return step, nil
+}
+
+// printSteps prints each step, and the conversation where something is wrong.
+func printSteps(io streams, job store.Job, steps []trial.Step) error {
+	for _, s := range steps {
+		if s.Wrong == "" {
+			fmt.Fprintf(io.out, "ok     %s\n", s.What)
+			if s.Remark != "" {
+				fmt.Fprintf(io.out, "       note: %s\n", s.Remark)
+			}
+			continue
+		}
+		label := "WRONG"
+		if s.Unknown {
+			label = "UNKNOWN"
+		}
+		fmt.Fprintf(io.out, "%s  %s:\n%s\n", label, s.What, strings.Join(reports.Indented(s.Wrong, "       "), "\n"))
+		for _, line := range s.Lines {
+			fmt.Fprintf(io.out, "         %s\n", reports.Printable(line))
+		}
+	}
+	next := "holdfast gate --suite auto --lock " + runs.Quote(job.Lock)
+	if job.Topology != "" {
+		next += " --topology " + job.Topology
+	}
+	if job.Server != "" {
+		next += " --server " + runs.Quote(job.Server)
+	}
+	var err error
+	switch exitOf(steps) {
+	case reports.ExitExpected:
+		_, err = fmt.Fprintf(io.out, "\nThe adapter works. To test the lock:\n  %s\n", next)
+	case reports.ExitViolation:
+		if !steps[0].Failed() {
+			_, err = fmt.Fprintf(io.out, "\nIf the adapter only passed on the library's answers, the lock itself may be at fault. To test it:\n  %s\n", next)
+		}
+	}
+	return err
+}
+
+func exitOf(steps []trial.Step) int {
+	switch {
+	case slices.ContainsFunc(steps, func(s trial.Step) bool { return s.Failed() && !s.Unknown }):
+		return reports.ExitViolation
+	case slices.ContainsFunc(steps, trial.Step.Failed):
+		return reports.ExitUnknown
+	}
+	return reports.ExitExpected
+}

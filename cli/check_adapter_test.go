@@ -1,0 +1,43 @@
+//go:build linux
+
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// redisPyAdapter returns a directory with the adapter of redis-py, changed by the replacer, and its environment.
+func redisPyAdapter(t *testing.T, r *strings.Replacer, declarations string) (dir string, env []string) {
+	t.Helper()
+	env, dir = needApplications(t), t.TempDir()
+	adapters, _ := filepath.Abs("../adapters/python")
+	_, err := os.Stat(adapters + "/lib")
+	needs.Met(t, err)
+	put(t, filepath.Join(dir, "mine.py"), r.Replace(read(t, filepath.Join(adapters, "redis_py.py"))))
+	put(t, filepath.Join(dir, "mine.yaml"), "command: python3 mine.py\nenv: {PYTHONPATH: '"+adapters+"/lib:"+adapters+"/../../packages/python/src'}\n"+declarations)
+	return dir, env
+}
+
+func TestCheckAdapterFailsIfRunsGetNoVerdict(t *testing.T) {
+	dir, env := redisPyAdapter(t, strings.NewReplacer(), `keys: ["lock:$NAME"]`)
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitUnknown, "correct the declaration").lacks(t, "The adapter works")
+}
+
+func TestCheckAdapterOnARealServer(t *testing.T) {
+	needs.Programs(t, "redis-server")
+	const acquire = "        lease = self.client.lock("
+	dir, env := redisPyAdapter(t, strings.NewReplacer(acquire, "        self.client.xlen('log')\n"+acquire), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitUnknown, "lacks XLEN", "check-adapter --server")
+	programIn(t, dir, env, "check-adapter", "mine.yaml", "--server", "redis-server").want(t, reports.ExitExpected, "The adapter works", "--server /")
+}
+
+func TestCheckAdapterSaysThatTheLockMayBeAtFault(t *testing.T) {
+	dir, env := redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout) else None", "blocking_timeout=timeout) else lease"), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "the lock itself may be at fault", "gate --suite auto --lock mine.yaml")
+}
