@@ -78,7 +78,7 @@ func (t *lengths) judge(s *facts.Touch, granted *Acquisition) {
 		if bare := t.bare(s); bare >= instant { // a node may stand still inside a transaction
 			t.add(NoTTL, s, "no TTL: if it dies now, nobody can take the lock again", overdue{Interval: Interval{From: s.T, To: facts.After(s.T, time.Duration(bare))}, by: bare - instant, clock: true})
 		}
-	case s.PTTL > asked+f.Keys.Noise:
+	case s.PTTL > longest(asked, first)+f.Keys.Noise:
 		t.add(TooLong, s, fmt.Sprintf("a TTL of %v, although %v was asked for", facts.Millis(s.PTTL), facts.Millis(asked)))
 	case granted == nil || s.PTTL >= asked-off:
 	case f.Waited(s, granted):
@@ -87,6 +87,13 @@ func (t *lengths) judge(s *facts.Touch, granted *Acquisition) {
 	case !s.Made() && known && first > 0 && s.PTTL < min(first, asked)-off && !t.givesBack(s, granted):
 		t.add(Shrinks, s, fmt.Sprintf("a TTL of %v, although it was granted with %v: a renewal made the lease shorter", facts.Millis(s.PTTL), facts.Millis(first)), f.sentLate(s))
 	}
+}
+
+// longest returns the greatest TTL in milliseconds that errs only on the safe side. A lock may round
+// up to whole seconds, or add up to a second of grace to every lease, which the first one shows.
+func longest(asked, first int64) int64 {
+	const second = 1000
+	return max((asked+second-1)/second*second, min(first, asked+second))
 }
 
 // givesBack says whether a client makes its own key's life shorter because it
