@@ -137,6 +137,9 @@ func (w *waiting) starved(gap Interval, bound int64) []Found {
 	var found []Found
 	for _, row := range w.rows("", gap, bound) {
 		if row[1].To-row[0].From > bound && row[1].To-max(row[0].From, w.leased) > bound/soonGranted {
+			if first, last := row[0], row[1]; first.a.Client != last.a.Client && first.To-first.From <= bound && last.To-last.From > bound {
+				row[0] = last // the first client gave up early, and did not wait that long
+			}
 			found = append(found, w.tell(row, row[0].From, bound, "every fault had been healed"))
 		}
 	}

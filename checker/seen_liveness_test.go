@@ -48,6 +48,8 @@ func TestLiveness(t *testing.T) {
 		{name: "it comes back", want: Pass, history: followed(story(join(invoke(21, "c1", acquire, 1), unanswered, final(33), again)...))},
 		{name: "a row of refusals", want: Violation, kind: NoGrant, ops: []int{1, 5}, history: story(
 			final(20), invoke(21, "c1", acquire, 1), fail(22, "c1", acquire, 1), invoke(24, "c2", acquire, 2), fail(25, "c2", acquire, 2), invoke(27, "c1", acquire, 3), fail(28, "c1", acquire, 3))},
+		{name: "the client that waited is named", want: Violation, kind: NoGrant, ops: []int{2}, summary: []string{"c2 asked for it from 22.00s on"}, history: story(
+			final(20), invoke(21, "c1", acquire, 1), invoke(22, "c2", acquire, 2), fail(23, "c1", acquire, 1), fail(30, "c2", acquire, 2))},
 		{name: "pending since before the final phase", want: Violation, kind: NoGrant, ops: []int{0}, history: story(
 			invoke(1, "c1", acquire, 1), final(20), invoke(26, "c2", acquire, 2))},
 		{name: "somebody held it meanwhile", want: Pass, history: story(join(final(20), invoke(21, "c1", acquire, 1), grant(22, "c2", 2),
