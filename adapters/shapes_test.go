@@ -102,3 +102,22 @@ func TestABlockThatIsAbortedEndsItsHold(t *testing.T) {
 		}
 	}
 }
+
+// A warm-up leaves a block open. If the garbage collector ended it, its cleanup would run in the task
+// of a later hold, and a timeout of the Redis client would cancel that.
+func TestAbandonedBlockStaysOpen(t *testing.T) {
+	libraries(t)
+	const adapter = `import gc, holdfast.adapter as h
+class Lock:
+    def __init__(self, *_): gc.collect()
+    def hold(self, timeout): return self
+    async def __aenter__(self): pass
+    async def __aexit__(self, *_): print("left")
+h.serve(Lock)`
+	cmd := exec.Command("python3", "-B", "-c", adapter)
+	cmd.Dir, cmd.Stdin = "../packages/python/src", strings.NewReader("1 open a 1000 127.0.0.1:1\n2 acquire 0\n3 open b 1000 127.0.0.1:1\n4 acquire 0\n")
+	out, err := cmd.CombinedOutput()
+	if before, _, granted := strings.Cut(string(out), "4 ok lease=1"); err != nil || !granted || strings.Contains(before, "left") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

@@ -22,6 +22,7 @@ Refusals = type[BaseException] | tuple[type[BaseException], ...]
 
 _leases: dict[str, object] = {}
 _holds: dict[str, "_Hold"] = {}  # by the name of their lease
+_abandoned: list[object] = []  # leases and holds of an earlier lock; see _abandon
 _tasks: dict[str, "asyncio.Task[Any] | None"] = {}  # that can be canceled, by the number of their call
 _state = threading.Lock()
 _output = threading.Lock()
@@ -76,8 +77,7 @@ def serve(lock_class: Callable[[str, float, list[Node]], object], refusals: Refu
                 answer = "ok protocol=1"
             elif verb == "open":
                 nodes = [Node(host, int(port)) for host, port in (a.rsplit(":", 1) for a in args[2:])]
-                _leases.clear()
-                _holds.clear()
+                _abandon()
                 lock, answer = lock_class(args[0], int(args[1]) / 1000, nodes), "ok"
                 _write("#stacks push")
             else:
@@ -103,6 +103,13 @@ def serve(lock_class: Callable[[str, float, list[Node]], object], refusals: Refu
             _loop().call_soon_threadsafe(_cancel, args[0])
         else:
             handle(number, verb, *args)
+
+
+def _abandon() -> None:
+    """Forgets what a warm-up has left held. Were it collected, its cleanup would run inside a later call."""
+    _abandoned.extend([*_leases.values(), *_holds.values()])
+    _leases.clear()
+    _holds.clear()
 
 
 @functools.cache
