@@ -16,9 +16,11 @@ func TestProbes(t *testing.T) {
 		"another deed":  {set, []string{"EVAL", deletes, "1", "k", "me"}, false},
 		"another key":   {delex, []string{"EVAL", deletes, "1", "l", "me"}, false},
 		"another token": {delex, []string{"EVAL", deletes, "1", "k", "you"}, false},
+		"a capability":  {[]string{"DELEX", "test", "IFEQ", "x"}, []string{"GET", "k"}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPair(t)
+			p.node.world.cfg.LockKeys = []string{"k"}
 			if difference := p.do(c.probe...) + p.do(c.then...); difference != "" {
 				t.Error(difference)
 			}

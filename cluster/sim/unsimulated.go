@@ -91,11 +91,15 @@ var standIns = map[string]*regexp.Regexp{
 }
 
 // probed says whether a request may be a probe, and so gets the error of Redis 7.0. It counts as
-// not simulated until a script has taken its place.
+// not simulated until a script has taken its place, unless its key is absent and not the lock's:
+// such a request only finds out what the server can do.
 func (n *node) probed(what string, args []string) bool {
 	at := slices.IndexFunc(args, func(arg string) bool { return strings.EqualFold(arg, "IFEQ") })
 	if standIns[what] == nil || n.session == nil || at < 2 || at == len(args)-1 {
 		return false
+	}
+	if !n.world.traced(args[1]) && !n.db.Exists(args[1]) {
+		return true
 	}
 	n.world.cannot(what)
 	others := slices.DeleteFunc(n.session.probes, func(p *probe) bool { return p.what == what })
