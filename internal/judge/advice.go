@@ -18,6 +18,9 @@ func (v violation) describe(e *Exemption) (title, fix string) {
 	if e != nil && e.Severity == checks.Limit {
 		return e.Title, v.limitAdvice(e)
 	}
+	if v.Polls && e != nil {
+		return e.Title, checks.Advice(v.check, v.Kind) + " That also makes these runs much faster."
+	}
 	if e != nil && e.Title != "" {
 		return e.Title, ""
 	}

@@ -161,7 +161,7 @@ var exemptions = []Exemption{{
 }, {
 	Name: "fast-polling", Severity: checks.Availability,
 	Title:   "a waiter polls every millisecond or two",
-	Reason:  "it pauses between attempts, so this is no busy loop, but each waiter costs the server hundreds of commands a second",
+	Reason:  "it is slow enough to pause between attempts, but each waiter costs the server hundreds of commands a second",
 	applies: func(v violation) bool { return v.Kind == checker.Storm && v.Polls },
 }, {
 	Name: failsFast, Severity: checks.Availability,
