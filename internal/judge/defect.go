@@ -143,6 +143,8 @@ func (d *Defect) sameCause(o *Defect) bool {
 		return true
 	case o.Kind == checker.NeverThere && o.specific(): // it has its own cause wherever it occurs alone
 		return false
+	case slices.Contains(o.Scenarios, calmScenario) && !slices.Contains(d.Scenarios, calmScenario): // o occurs without d
+		return false
 	}
 	sameCode := len(d.Violation.Calls) > 0 && slices.Equal(d.Violation.Calls, o.Violation.Calls) && checks.LeadsTo(d.Name(), o.Name())
 	return sameCode || d.Fix != "" && d.Fix == o.Fix || slices.Contains(d.Effects, o.Name())

@@ -38,3 +38,16 @@ func TestFailingFastIsNoEffectOfALeftKey(t *testing.T) {
 		}
 	}
 }
+
+func TestDefectInCalmIsNoEffectOfOneThatNeedsAFault(t *testing.T) {
+	title := func(check, kind string) string { return checks.Describe(check, kind).Title }
+	for scenario, want := range map[string]int{"slow-work": 1, calmScenario: 2} {
+		got := mergeDefects([]Defect{
+			{Severity: checks.Bug, Check: checks.Ownership, Kind: checker.StaleRelease, Title: "stale", Scenarios: []string{"pause"}, Effects: []string{"lease: never-there"}},
+			{Severity: checks.Bug, Check: checks.Lease, Kind: checker.NeverThere, Title: title(checks.Lease, checker.NeverThere), Scenarios: []string{scenario}},
+		})
+		if len(got) != want {
+			t.Errorf("%s: %d defects, want %d", scenario, len(got), want)
+		}
+	}
+}
