@@ -79,7 +79,7 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 			return "acquire succeeds without the votes of a majority", "Require more than half of all nodes, and count only those that granted this token."
 		}
 	case checker.RefusedFree, checker.Deadlock:
-		if v.History.Header.Reentrant && v.Severity == checks.Bug {
+		if v.History.Header.Reentrant && v.Severity == checks.Bug && holder != nil {
 			return "the lock is declared reentrant, but its holder cannot acquire it again", "Record the owner and a hold count, or do not declare the lock reentrant."
 		}
 	case checker.Orphan:
