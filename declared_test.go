@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast/campaign/explore"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/impl"
@@ -33,6 +34,9 @@ func withScripts(take, give string) func(Env) (Lock, error) {
 
 // fixed makes a script use a key that does not contain the lock's name.
 func fixed(script string) string { return strings.ReplaceAll(script, "KEYS[1]", `"cron"`) }
+
+// expiringAfter acquires a lock for a number of milliseconds, whatever its TTL is.
+func expiringAfter(ms string) string { return strings.ReplaceAll(setNX, "ARGV[2]", ms) }
 
 // keepMine releases a lock so that it stays taken for half of its TTL.
 const keepMine = `if redis.call("GET", KEYS[1]) ~= ARGV[1] then return 0 end
@@ -85,6 +89,9 @@ func TestWrongDeclarationsAreUnknown(t *testing.T) {
 		`was granted with ["lock:orders"]`: {Keys: []string{"locks:$NAME"}},
 		"use a longer TTL":                 {MinHold: time.Minute},
 		"Config.MinHold, or min_hold: 5s":  {New: withScripts(setNX, keepMine)},
+		"or fixed_ttl: 30s":                {New: withScripts(expiringAfter("30000"), delMine)},
+		"or fixed_ttl: 2s":                 {New: withScripts(expiringAfter("2000"), delMine)},
+		"or fixed_ttl: 3s":                 {New: withScripts(expiringAfter("3000"), delMine), FixedTTL: time.Minute},
 	} {
 		if c.New == nil {
 			c.New = withScripts(setNX, delMine)
@@ -100,6 +107,31 @@ func TestDeclaredLockPassesTheSuite(t *testing.T) {
 	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
 	race.Never(t, "many simulated runs")
 	TestWith(t, Config{Suite: SuiteAuto, New: withScripts(fixed(setNX), fixed(keepMine)), MinHold: 5 * time.Second, Keys: []string{"cron"}, Seeds: 1})
+}
+
+// The fault search also uses shorter TTLs than the scenarios.
+func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
+	race.Never(t, "many simulated runs")
+	lock, _, err := Config{New: withScripts(expiringAfter("10000"), delMine)}.Look()
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := explore.Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, PerClass: 1, Auto: true}.Run(t.Context())
+	if err != nil || found.Inconclusive == 0 {
+		t.Fatalf("%+v, %v", found, err)
+	}
+	for _, g := range found.Groups {
+		if g.Severity == SeverityBug {
+			t.Errorf("accused of %s: %s", g.Check, g.Kind)
+		}
+	}
+}
+
+func TestLockWithAFixedTTLPassesTheSuite(t *testing.T) {
+	needs.Slow(t, "a whole suite with its search")
+	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
+	race.Never(t, "many simulated runs")
+	TestWith(t, Config{Suite: SuiteAuto, New: withScripts(expiringAfter("30000"), delMine), FixedTTL: 30 * time.Second, Seeds: 1, Exhaustive: true})
 }
 
 // withoutUntil hides the end of a lock's leases.

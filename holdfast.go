@@ -76,6 +76,8 @@ type Config struct {
 	// MinHold declares that the lock stays taken for this long after it is acquired, even if it
 	// is released sooner. It must not exceed the TTL.
 	MinHold time.Duration
+	// FixedTTL declares the TTL of a lock that cannot be given Env.TTL. Every run uses it.
+	FixedTTL time.Duration
 	// Keys declares the Redis keys that decide who holds the lock, with $NAME for Env.Name, as in
 	// "lock:$NAME". By default they are inferred from the keys that contain the name.
 	Keys []string
@@ -155,7 +157,7 @@ func (c Config) internal() gotest.Config {
 	return gotest.Config{
 		Name: c.Name, Suite: c.Suite, Scenarios: c.Scenarios, New: c.New, Quorum: c.Quorum, Fair: c.Fair, Reentrant: c.Reentrant,
 		Renews: c.Renews, Drift: c.Drift, TTL: c.TTL, Seeds: c.Seeds, FailOn: c.FailOn, Baseline: c.Baseline,
-		Exhaustive: c.Exhaustive, SilentRelease: c.SilentRelease, MinHold: c.MinHold, Keys: c.Keys,
+		Exhaustive: c.Exhaustive, SilentRelease: c.SilentRelease, MinHold: c.MinHold, FixedTTL: c.FixedTTL, Keys: c.Keys,
 		Servers: c.Servers, Store: c.Store, Topology: c.Topology, ServerPath: c.ServerPath,
 	}
 }

@@ -58,6 +58,8 @@ type File struct {
 	Drift float64 `yaml:"drift"`
 	// MinHold is how long the lock stays taken after it is acquired, even if it is released sooner.
 	MinHold time.Duration `yaml:"min_hold"`
+	// FixedTTL is the TTL of a lock that ignores the one in the open call.
+	FixedTTL time.Duration `yaml:"fixed_ttl"`
 	// Keys are the keys that decide who holds the lock, with $NAME for its name.
 	Keys []string `yaml:"keys"`
 
@@ -142,6 +144,8 @@ func (f *File) check() error {
 		return fmt.Errorf("drift: %v is out of range; use a fraction of the TTL, such as 0.01", f.Drift)
 	case f.Store != "" && !cluster.Topology(f.Store).Store():
 		return fmt.Errorf("store: unknown store %q; use %s, %s or %s, or leave it out for Redis", f.Store, cluster.Etcd, cluster.ZooKeeper, cluster.Postgres)
+	case f.FixedTTL < 0:
+		return fmt.Errorf("fixed_ttl: %v is negative; use a duration such as 30s", f.FixedTTL)
 	case slices.Contains(f.Keys, ""):
 		return errors.New("keys: a key is empty; write each like lock:$NAME")
 	}
@@ -188,7 +192,7 @@ func (f *File) Spec() impl.Spec {
 	s := impl.Spec{
 		Name: f.name, File: f.path, About: f.About, New: f.build, Abilities: f.Abilities, Quorum: f.Quorum, Fair: f.Fair, OneCall: !f.Threads,
 		Prepare: f.prepare, Permits: f.Permits, SilentRelease: f.SilentRelease, Drift: f.Drift, WallClock: true,
-		MinHold: f.MinHold, DeclaredKeys: f.Keys, Store: f.Store,
+		MinHold: f.MinHold, FixedTTL: f.FixedTTL, DeclaredKeys: f.Keys, Store: f.Store,
 	}
 	switch {
 	case f.Readers:

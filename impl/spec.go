@@ -115,6 +115,8 @@ type Spec struct {
 
 	// MinHold is how long the lock stays taken after it is acquired, even if it is released sooner.
 	MinHold time.Duration
+	// FixedTTL, if positive, is the TTL of a lock that ignores [Env.TTL]. Every run uses it.
+	FixedTTL time.Duration
 
 	// SilentRelease means that release returns no result, so a nil error from the wrapper carries
 	// no information.

@@ -105,7 +105,7 @@ func (t *trial) several() string {
 }
 
 func (t *trial) readers() string {
-	ctx, cancel := context.WithTimeout(context.Background(), ttl/2)
+	ctx, cancel := context.WithTimeout(context.Background(), t.ttl/2)
 	defer cancel()
 	for _, lock := range t.locks {
 		lease, err := lock.(impl.RWLock).AcquireRead(ctx) // the file says that it has readers
@@ -123,7 +123,7 @@ func (t *trial) refused() string {
 	switch {
 	case err == nil:
 		return "it answered ok while the first client holds the lock: do both use the lock name passed to open? If so, the lock itself admits two holders"
-	case took >= patience+ttl/10:
+	case took >= patience+t.ttl/10:
 		return fmt.Sprintf("no answer within the timeout of %v: pass acquire's timeout on to the library, or call its method that tries once. If it has neither, the lock can be tested as it is, but slowly", patience)
 	case !errors.Is(err, impl.ErrNotObtained):
 		return instead(err, "expected no within acquire's timeout, because another client holds the lock")
@@ -133,7 +133,7 @@ func (t *trial) refused() string {
 }
 
 func (t *trial) extended() string {
-	ctx, cancel := context.WithTimeout(context.Background(), ttl)
+	ctx, cancel := context.WithTimeout(context.Background(), t.ttl)
 	defer cancel()
 	lease := t.held[0].(impl.Extender) // the file names the ability
 	if err := lease.Extend(ctx); err != nil {
@@ -143,7 +143,7 @@ func (t *trial) extended() string {
 }
 
 func (t *trial) renewed() string {
-	time.Sleep(ttl + ttl/2)
+	time.Sleep(t.ttl + t.ttl/2)
 	if _, err := t.take(1, time.Second); err == nil {
 		return "the lease expired, but the file declares renews: the renewer must run while the adapter waits for its next call, " +
 			"so do not block an event loop on standard input"
@@ -194,7 +194,7 @@ func (t *trial) doubt() string {
 		defer close(dead)
 		_ = t.onServers(t.world.Kill) // nobody else does
 	})
-	_, err := t.take(0, ttl)
+	_, err := t.take(0, t.ttl)
 	<-dead
 	if err == nil {
 		return "it answered ok, but no server had replied"
@@ -230,9 +230,9 @@ func (t *trial) back() string {
 	if err := t.onServers(restart); err != nil {
 		return err.Error()
 	}
-	time.Sleep(2 * ttl) // leases that nobody knows of are over
+	time.Sleep(2 * t.ttl) // leases that nobody knows of are over
 	for range 3 {
-		if _, err := t.take(0, ttl); err == nil {
+		if _, err := t.take(0, t.ttl); err == nil {
 			return ""
 		}
 	}

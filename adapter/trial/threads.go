@@ -18,10 +18,10 @@ func (t *trial) overlap() string {
 	defer func() { <-first }()
 	go func() {
 		defer close(first)
-		_, _ = t.take(1, ttl/5) // an earlier step was about that
+		_, _ = t.take(1, t.ttl/5) // an earlier step was about that
 	}()
 	time.Sleep(time.Millisecond)
-	const timeout = ttl / 100
+	timeout := t.ttl / 100
 	ctx, cancel := context.WithTimeout(cluster.WithThread(context.Background(), 1), timeout)
 	defer cancel()
 	_, err := t.locks[1].Acquire(ctx)
@@ -35,13 +35,13 @@ func (t *trial) overlap() string {
 }
 
 func (t *trial) canceled() string {
-	ctx, cancel := context.WithTimeout(context.Background(), ttl/4)
+	ctx, cancel := context.WithTimeout(context.Background(), t.ttl/4)
 	defer cancel()
-	defer time.AfterFunc(ttl/20+time.Microsecond/2, cancel).Stop()
+	defer time.AfterFunc(t.ttl/20+time.Microsecond/2, cancel).Stop()
 	if _, err := t.locks[1].Acquire(ctx); !errors.Is(err, impl.ErrUnanswered) {
 		return ""
 	}
-	time.Sleep(ttl / 10) // it has timed out by then
+	time.Sleep(t.ttl / 10) // it has timed out by then
 	return "it kept waiting, but the file has cancel: true; that needs async methods in Python, a method that heeds its signal " +
 		"in JavaScript, and an interruptible call in Java"
 }

@@ -36,10 +36,10 @@ type Step struct {
 	Lines []string
 }
 
-// name of the lock, and for how long its leases are good.
+// name of the lock, and for how long its leases are good unless it has a fixed TTL.
 const (
-	name = "orders"
-	ttl  = 10 * time.Second
+	name       = "orders"
+	defaultTTL = 10 * time.Second
 )
 
 // trial is one conversation, in its bubble.
@@ -47,6 +47,7 @@ type trial struct {
 	file  *adapter.File
 	world adapter.Deployment
 	spec  impl.Spec
+	ttl   time.Duration
 	locks []impl.Lock
 	held  []impl.Lease
 	slots int64
@@ -79,7 +80,7 @@ func Of(file *adapter.File) (steps []Step, err error) {
 		return []Step{{What: "can be checked", Wrong: why, Unknown: true}}, nil
 	}
 	clients := max(file.Permits, 1) + 1
-	t := &trial{file: file, spec: file.Spec(), locks: make([]impl.Lock, clients), held: make([]impl.Lease, clients)}
+	t := &trial{file: file, spec: file.Spec(), ttl: cmp.Or(file.FixedTTL, defaultTTL), locks: make([]impl.Lock, clients), held: make([]impl.Lease, clients)}
 	file.Said = func(client, line string) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -158,7 +159,7 @@ func (t *trial) close() {
 			_ = c.Close() // its adapter is ended, whatever it says
 		}
 	}
-	time.Sleep(ttl) // for what ends by itself, while the clock goes on
+	time.Sleep(t.ttl) // for what ends by itself, while the clock goes on
 }
 
 // host is what the adapters' programs need from their world.
@@ -191,7 +192,7 @@ func (t *trial) nodes(client string) []impl.Node {
 func (t *trial) open() string {
 	for i, client := range t.world.Clients() {
 		lock, err := t.spec.New(impl.Env{
-			Client: client, Name: t.file.LockName(name), TTL: ttl, Nodes: t.nodes(client),
+			Client: client, Name: t.file.LockName(name), TTL: t.ttl, Nodes: t.nodes(client),
 			Context: cluster.WithHost(context.Background(), t.host(client)),
 		})
 		if err != nil {
@@ -218,7 +219,7 @@ func (t *trial) take(client int, patience time.Duration) (time.Duration, error) 
 }
 
 func (t *trial) release(client int) error {
-	ctx, cancel := context.WithTimeout(context.Background(), ttl)
+	ctx, cancel := context.WithTimeout(context.Background(), t.ttl)
 	defer cancel()
 	defer time.Sleep(t.spec.MinHold) // the next step expects a free lock
 	return t.held[client].Release(ctx)

@@ -22,15 +22,18 @@ var (
 // mostParamNodes is how many nodes a quorum lock is tried with at most.
 const mostParamNodes = 7
 
-// params are the plans with odd parameters.
-func (e Exploration) params() []plan {
-	var out []plan
+// ttlPlans are the plans with invalid and unusual TTLs.
+func (e Exploration) ttlPlans() (out []plan) {
+	entry, _ := e.lock()
+	if entry.FixedTTL > 0 {
+		return nil
+	}
 	for _, ttl := range badTTLs {
 		for _, crash := range []bool{false, true} {
 			out = append(out, e.badTTL(ttl, crash))
 		}
 	}
-	if entry, _ := e.lock(); slices.Contains(entry.Abilities, impl.AbilityExtendFor) {
+	if slices.Contains(entry.Abilities, impl.AbilityExtendFor) {
 		for _, ttl := range badTTLs {
 			out = append(out, e.badExtend(ttl))
 		}
@@ -44,7 +47,12 @@ func (e Exploration) params() []plan {
 		p.scenario.About = fmt.Sprintf("Work of almost a TTL, with %s; no faults.", p.words())
 		out = append(out, p)
 	}
-	out = append(out, e.choices()...)
+	return out
+}
+
+// params are the plans with odd parameters.
+func (e Exploration) params() []plan {
+	out := append(e.ttlPlans(), e.choices()...)
 	if topology, _ := e.topology(); topology == cluster.Independent {
 		for n := 1; n <= mostParamNodes; n++ {
 			out = append(out, e.nodeCounts(n)...)

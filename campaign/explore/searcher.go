@@ -63,7 +63,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 	}()
 	for _, m := range moods {
-		if lock, _ := x.lock(); !m.apt(x.TTL) || m == brisk && lock.MinHold > briskTTL || x.Runs > 0 && x.findings.Plans >= x.Runs {
+		if lock, _ := x.lock(); !m.apt(x.TTL) || m == brisk && (lock.MinHold > briskTTL || lock.FixedTTL > 0) || x.Runs > 0 && x.findings.Plans >= x.Runs {
 			continue
 		}
 		base := x.baseRun(m)

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime/debug"
@@ -80,7 +81,7 @@ func (c Config) WithDefaults() Config {
 		c.Topology = c.Scenario.TopologyOf(c.Lock.Name, c.Lock.Quorum)
 	}
 	if c.TTL == 0 {
-		c.TTL = defaultTTL(c.World.Name(), c.Topology)
+		c.TTL = cmp.Or(c.Lock.FixedTTL, defaultTTL(c.World.Name(), c.Topology))
 	}
 	if c.MostEvents == 0 {
 		c.MostEvents = MostEvents
@@ -284,6 +285,8 @@ func (c Config) unfit() string {
 		return "the workload calls a lock object from several threads at once, but the lock does not declare threads"
 	case w.Deep() > 1 && c.Lock.Promises.Reentrant != "yes":
 		return "the workload acquires the lock while holding it, but the lock does not claim to be reentrant"
+	case c.Lock.FixedTTL > 0 && (c.TTL != c.Lock.FixedTTL || w.LockTTL.Given):
+		return fmt.Sprintf("the run needs another TTL than the lock's fixed one of %v", c.Lock.FixedTTL)
 	case c.Lock.MinHold > c.TTL:
 		return fmt.Sprintf("the lock's minimum hold time of %v exceeds the TTL of %v: use a longer TTL", c.Lock.MinHold, c.TTL)
 	case len(w.Names()) > 1 && c.Lock.HasFixedKey():

@@ -40,7 +40,7 @@ type Config struct {
 	FailOn                          checks.Severity
 	Baseline                        string
 	Exhaustive, SilentRelease       bool
-	MinHold                         time.Duration
+	MinHold, FixedTTL               time.Duration
 	Servers                         realservers.Provider
 	Store, Topology, ServerPath     string
 	Keys                            []string
@@ -52,7 +52,7 @@ func (c Config) Spec() impl.Spec {
 	s := impl.Spec{
 		Name: cmp.Or(c.Name, "lock"), About: "a lock of " + pkg, New: probe.Guard(c.New), Package: pkg,
 		Quorum: c.Quorum || c.Suite == suiteQuorum, Fair: c.Fair, Drift: c.Drift,
-		SilentRelease: c.SilentRelease, MinHold: c.MinHold, DeclaredKeys: c.Keys, Store: c.Store, Topology: c.Topology,
+		SilentRelease: c.SilentRelease, MinHold: c.MinHold, FixedTTL: c.FixedTTL, DeclaredKeys: c.Keys, Store: c.Store, Topology: c.Topology,
 		NeedsServers: c.Servers != nil,
 	}
 	if c.Reentrant {
@@ -82,6 +82,10 @@ func (c Config) validate() error {
 		return errors.New("Config.ServerPath runs a server in virtual time, and Config.Servers in real time: keep one of them")
 	case c.MinHold < 0:
 		return fmt.Errorf("Config.MinHold is %v: set it to a positive duration, or leave it out", c.MinHold)
+	case c.FixedTTL < 0:
+		return fmt.Errorf("Config.FixedTTL is %v: set it to a positive duration, or leave it out", c.FixedTTL)
+	case c.FixedTTL > 0 && c.TTL != 0 && c.TTL != c.FixedTTL:
+		return errors.New("Config.TTL differs from Config.FixedTTL: leave it out")
 	case slices.Contains(c.Keys, ""):
 		return errors.New(`Config.Keys has an empty key: write each like "lock:$NAME"`)
 	case c.FailOn != "" && !slices.Contains(checks.Severities(), c.FailOn):

@@ -31,7 +31,7 @@ class Failure extends Error {
  * @param {LockOptions} options
  */
 async function runLock (test, lock, options) {
-  const { quorum, reentrant, fair, threads, cancel, permits, renews, reportsLoss, silentRelease, drift, minHold, keys, topology, failOn = 'bug', scenarios, ...common } = options
+  const { quorum, reentrant, fair, threads, cancel, permits, renews, reportsLoss, silentRelease, drift, minHold, fixedTtl, keys, topology, failOn = 'bug', scenarios, ...common } = options
   const has = (/** @type {string} */ method) => typeof lock === 'function' && method in (lock.prototype ?? {})
   if (typeof lock !== 'string' && !(has('acquire') && has('release')) && !has('hold')) {
     throw new TypeError('a lock is the path of a lock file, or a class with the methods acquire and release, or hold')
@@ -40,7 +40,7 @@ async function runLock (test, lock, options) {
     .filter(([, declared]) => declared).map(([ability]) => ability)
   const declared = {
     quorum, reentrant, fair, threads, cancel, permits, drift, keys, topology, abilities, silent_release: silentRelease, min_hold: minHold && `${minHold}ms`,
-    readers: has('acquireRead'), warm_up: has('close')
+    fixed_ttl: fixedTtl && `${fixedTtl}ms`, readers: has('acquireRead'), warm_up: has('close')
   }
   const subject = typeof lock === 'string' ? { file: lock } : { name: test.name, command: childCommand(test, 'lock', common) }
   return run(test, { lock: { ...subject, declared, scenarios }, options: { 'fail-on': failOn } }, common)

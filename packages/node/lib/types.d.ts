@@ -69,6 +69,8 @@ export interface LockOptions extends CommonOptions {
   drift?: number
   /** The lock stays taken for this many milliseconds after it is acquired, even if it is released sooner. */
   minHold?: number
+  /** The TTL in milliseconds of a lock that cannot be given one. */
+  fixedTtl?: number
   /** The keys that decide who holds the lock, with $NAME for its name. */
   keys?: string[]
   /** Its client is in that mode. The nodes are then the sentinels or the seed nodes. */

@@ -73,6 +73,7 @@ class Holdfast:
         silent_release: bool = False,
         drift: float = 0,
         min_hold: float = 0,
+        fixed_ttl: float = 0,
         keys: Sequence[str] = (),
         topology: Literal["sentinel", "cluster"] | None = None,
         fail_on: Literal["bug", "availability", "limit"] = "bug",
@@ -83,7 +84,7 @@ class Holdfast:
         """Tests a lock with the scenarios that fit it and a fault search, or only with scenarios.
 
         lock is a module-level class with the methods of `holdfast.adapter.serve`, or the path of
-        a lock file. The arguments up to topology declare what a class is; min_hold is in seconds.
+        a lock file. The arguments up to topology declare what a class is; times are in seconds.
         """
         __tracebackhide__ = True
         declared: dict[str, object] = {
@@ -96,6 +97,7 @@ class Holdfast:
             "silent_release": silent_release,
             "drift": drift,
             "min_hold": f"{min_hold:f}s" if min_hold else None,
+            "fixed_ttl": f"{fixed_ttl:f}s" if fixed_ttl else None,
             "keys": _many(keys),
             "topology": topology,
         }

@@ -66,6 +66,11 @@ public final class LockOptions extends Options<LockOptions> {
         return declare("min_hold", time.toMillis() + "ms");
     }
 
+    /** It cannot be given a TTL, and always uses this one. */
+    public LockOptions fixedTtl(Duration ttl) {
+        return declare("fixed_ttl", ttl.toMillis() + "ms");
+    }
+
     /** These keys decide who holds it. {@code $NAME} stands for its name. */
     public LockOptions keys(String... keys) {
         return declare("keys", List.of(keys));

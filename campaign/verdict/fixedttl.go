@@ -1,0 +1,44 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// longestFixedTTL keeps a Unix time that was sent as a duration from counting as a fixed TTL.
+const longestFixedTTL = 24 * time.Hour
+
+// undeclaredFixedTTL returns why a run cannot be judged if the lock has a TTL of its own, or "".
+// Every bound of the checks is derived from the TTL that was requested. A wrong unit is still a bug.
+func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
+	i := slices.IndexFunc(results, func(r checker.Result) bool { return r.Name == checks.TTL })
+	if i < 0 || len(results[i].Violations) == 0 {
+		return ""
+	}
+	for _, v := range results[i].Violations {
+		if v.Kind != checker.TooLong && v.Kind != checker.TooShort || !setsFirstExpiry(h.Events, v.Ops[0]) {
+			continue
+		}
+		asked, got := h.Header.TTL, time.Duration(h.Events[v.Ops[0]].Server.PTTL)*time.Millisecond
+		own := got.Round(time.Second)
+		rounded, wrongUnit := (own-asked).Abs() < time.Second, (own-1000*asked).Abs() <= time.Second
+		if own <= 0 || own > longestFixedTTL || (got-own).Abs() > own/100 || rounded || wrongUnit {
+			continue
+		}
+		return fmt.Sprintf("the lock's key expires after %v, although its TTL is %v. Pass the TTL on to the lock, or if it has none to set, "+
+			"declare its own: set Config.FixedTTL, or fixed_ttl: %v in a lock file", own, asked, own)
+	}
+	return ""
+}
+
+// setsFirstExpiry reports whether the command at an index is the first to leave its key with an expiry.
+func setsFirstExpiry(events []history.Event, i int) bool {
+	return !slices.ContainsFunc(events[:i], func(e history.Event) bool {
+		return e.Server != nil && e.Server.Key == events[i].Server.Key && e.Server.PTTL > 0
+	})
+}
