@@ -163,3 +163,14 @@ func TestAWarmUpNeedsClose(t *testing.T) {
 		t.Errorf("the error is %q", r.Error)
 	}
 }
+
+// A lock that hangs is judged by runs, which a failed warm-up would prevent.
+func TestALockThatHangsIsNotWarmedUp(t *testing.T) {
+	path := file(t, server("acquire) ;;"))
+	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if r := play(t, path); r.Error != "" {
+		t.Errorf("the error is %q", r.Error)
+	}
+}

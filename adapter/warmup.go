@@ -33,7 +33,7 @@ func (f *File) Original(ctx context.Context, nth int) (o *virtual.Original, err 
 		return nil, err
 	}
 	bubble := sim.Bubble(func() { o, err = f.original(ctx, nth, f.WarmUp && f.Store == "") }) // a warm-up has only Redis
-	if errors.Is(err, errKeepsAddress) && bubble == nil {
+	if (errors.Is(err, errKeepsAddress) || errors.Is(err, errHangs)) && bubble == nil {
 		bubble = sim.Bubble(func() { o, err = f.original(ctx, nth, false) })
 	}
 	return o, errors.Join(err, bubble)
@@ -42,6 +42,9 @@ func (f *File) Original(ctx context.Context, nth int) (o *virtual.Original, err 
 // errKeepsAddress means that an adapter cannot be warmed up, because it has one client for all its
 // locks. That client would keep the addresses or the connections of the warm-up.
 var errKeepsAddress = errors.New("the adapter does not use the addresses of each open call")
+
+// errHangs means that the lock stopped answering during the warm-up. That is for runs to judge.
+var errHangs = errors.New("the lock hangs")
 
 // World returns the smallest simulated world in which the lock can run, if it has no topology; see
 // [File.Deploy].
@@ -81,7 +84,9 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 		if i == warmUpLocks-1 {
 			network = lastWarmUpNetwork
 		}
-		if err := l.warmUp(addressesIn(network, len(f.entryPoints(nodes)))); err != nil {
+		if err := l.warmUp(addressesIn(network, len(f.entryPoints(nodes)))); errors.Is(err, impl.ErrUnanswered) {
+			return nil, errHangs
+		} else if err != nil {
 			return nil, fmt.Errorf("during warm-up: %w", err)
 		}
 		if _, ok := l.dialed.Load(network); !ok {
