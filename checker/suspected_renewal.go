@@ -34,7 +34,7 @@ const Stopped = "stopped"
 //
 // A lease that ended because the key was gone, or because a renewal was
 // refused, is another matter. So is one that a fault disturbed in its second
-// half: there may have been one try, and it failed.
+// half: there may have been one try, and it failed; but see [evidence.neverRetried].
 func renewal(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
@@ -51,6 +51,8 @@ func renewal(f evidence) Result {
 		}
 		judged++
 		if v, bad := f.neglected(a, end); bad {
+			found = append(found, v)
+		} else if v, bad := f.neverRetried(a, end); bad {
 			found = append(found, v)
 		}
 	}
@@ -150,6 +152,38 @@ func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 		late:     []overdue{{client: a.Client, Interval: Interval{From: from, To: end}, by: half / 3}}, // from two thirds of a lease to its end
 		Summary: fmt.Sprintf("%s's lease on %s, last confirmed at %s, ran out at %s while %s held it: nothing had kept %s from renewing it since %s, and it sent no renewal.",
 			a.Client, f.TheLock(a.Lock), f.At(f.History.Events[last].T), f.At(end), a.Client, a.Client, f.At(from))}, true
+}
+
+// neverRetried finds a renewer that never tried again after an error reply, although there was time. One
+// that only renews seldom is heard from within a TTL, if too late:
+//
+//	 5     its renewal is answered with an error
+//	10     the lease is over
+//	14     c1 still holds, and has sent nothing
+func (f evidence) neverRetried(a *Acquisition, end int64) (Found, bool) {
+	ttl := int64(f.History.Header.TTL)
+	var last *facts.Touch
+	for _, s := range f.Keys.Of(a.Client, a.DoneIndex, len(f.History.Events)) {
+		switch {
+		case s.Key != a.Key:
+		case s.T < end:
+			last = s
+		case last != nil && s.T <= last.T+ttl*9/10:
+			return Found{}, false
+		}
+	}
+	if f.Quorum() > 1 || last == nil || !facts.IsError(last.Reply) || last.Owner != a.Alias || a.Extending(last.T, f.Slack()) {
+		return Found{}, false
+	}
+	from, to := last.T+ttl/5, last.T+ttl*9/10
+	if from > end-ttl/5 || a.BeliefEnd < to || f.End < to || f.disturbed(a.Client, last.Node, from, to) {
+		return Found{}, false
+	}
+	return Found{Kind: Stopped, Ops: []int{a.DoneIndex, last.Index}, Roles: Roles{RoleHolder: a.DoneIndex},
+		suspects: f.Active(a.Done, end),
+		late:     []overdue{{client: a.Client, Interval: Interval{From: from, To: to}, by: ttl / 10}},
+		Summary: fmt.Sprintf("%s's renewal of %s at %s was answered with an error, and it never tried again: its lease ran out at %s while it worked.",
+			a.Client, f.TheLock(a.Lock), f.At(last.T), f.At(end))}, true
 }
 
 // neverRenewed is said of a lock that promises to renew itself, and it names the command

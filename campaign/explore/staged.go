@@ -45,6 +45,9 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 	if h.Header.Nodes == 1 && (h.Header.Has(impl.AbilityRenews) || h.Header.Has(impl.AbilityLost)) {
 		out = append(out, renewalRefused(base), renewalInVain(base))
 	}
+	if h.Header.Nodes == 1 && h.Header.Has(impl.AbilityRenews) {
+		out = append(out, halfwayRenewalRefused(base))
+	}
 	if h.Header.Has(impl.AbilityRenews) {
 		out = append(out, renewalAfterAnother(base, h.Header.Nodes))
 	}
@@ -92,6 +95,15 @@ func renewalRefused(base *scenarios.Scenario) plan {
 	return inLongWork(base, fault{kind: "a refused renewal", step: nemesis.Step{
 		Fault: nemesis.ErrorReply{Node: []string{cluster.NodeName(1)}, Reply: "ERR something is wrong"}, For: nemesis.TTLs(0.12),
 	}})
+}
+
+// halfwayRenewalRefused is [renewalRefused] for a lock that first renews after half its TTL.
+func halfwayRenewalRefused(base *scenarios.Scenario) plan {
+	b := renewalRefused(base).faults[0]
+	b.kind = "a refused renewal at half the TTL"
+	p := inLongWork(base, b)
+	p.scenario.Nemesis[0].When.After = nemesis.TTLs(0.44)
+	return p
 }
 
 // renewalInVain deletes the key before that renewal, whose answer has to reach the holder.
