@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/planjson"
 	"github.com/holdfast-io/holdfast/reports"
@@ -83,6 +84,9 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			return nil, fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
 		}
 		x.take(p, run)
+		if len(run.Checks) == 1 && run.Checks[0].Name == verdict.WorldCheck { // nor could its plans be judged
+			h = nil
+		}
 		if m == calm && h == nil && x.findings.Inconclusive > 0 && !run.StoodStill {
 			x.findings.unrunnable = true
 			return nil, nil
@@ -93,6 +97,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 		if m == calm {
 			x.tried = demonstrate.Habits(run, h)
+			x.findings.untraced = untracedKey(h)
 		}
 		if unknown := h.Header.Unsimulated; len(unknown) > 0 { // and so would be all others
 			return nil, fmt.Errorf("%s cannot be explored: %w %s, which the lock needs: run a real server in it with --server PATH (Config.ServerPath)", x.Lock, errUnsupported, strings.Join(unknown, ", "))
@@ -118,6 +123,14 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })
 	}
 	return all, nil
+}
+
+// untracedKey returns a key that clients used if the server trace has none at all, or "".
+func untracedKey(h *history.History) string {
+	if len(h.Header.Untraced) == 0 || slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil }) {
+		return ""
+	}
+	return h.Header.Untraced[0]
 }
 
 // job returns the job of a plan in the form that can be stored.

@@ -63,9 +63,12 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 	return Failed(run, res.Err)
 }
 
+// WorldCheck names the only result of a run that its world could not run properly.
+const WorldCheck = "world"
+
 // notJudged returns the checks of a run that proves nothing.
 func notJudged(reason string) []checker.Result {
-	return []checker.Result{{Name: "world", Verdict: checker.Unknown, Applies: true, Reason: reason}}
+	return []checker.Result{{Name: WorldCheck, Verdict: checker.Unknown, Applies: true, Reason: reason}}
 }
 
 // StoodStill returns run.StoodStill.
