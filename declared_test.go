@@ -234,3 +234,18 @@ func TestSentClockIsRecognized(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchSaysThatItSawNoKey(t *testing.T) {
+	race.Never(t, "many simulated runs")
+	for want, keys := range map[bool][]string{true: nil, false: {"cron"}} {
+		lock, _, err := Config{New: withScripts(fixed(setNX), fixed(delMine)), Keys: keys}.Look()
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := explore.Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, Runs: 5}
+		found, err := e.Run(t.Context())
+		if omitted := strings.Join(e.Cases(found, err)[0].Omitted, "\n"); strings.Contains(omitted, "Config.Keys") != want {
+			t.Errorf("with the keys %q it omits:\n%s", keys, omitted)
+		}
+	}
+}

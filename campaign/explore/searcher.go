@@ -125,9 +125,10 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 	return all, nil
 }
 
-// untracedKey returns a key that clients used if the server trace has none at all, or "".
+// untracedKey returns a key that clients used if no key in the server trace ever existed, or "".
 func untracedKey(h *history.History) string {
-	if len(h.Header.Untraced) == 0 || slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil }) {
+	exists := func(e history.Event) bool { return e.Server != nil && e.Server.PTTL != -2 }
+	if len(h.Header.Untraced) == 0 || slices.ContainsFunc(h.Events, exists) {
 		return ""
 	}
 	return h.Header.Untraced[0]
