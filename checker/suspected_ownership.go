@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
 )
 
 // Kinds of an ownership violation.
@@ -122,6 +123,9 @@ func (o *owning) foreign(s *facts.Touch) {
 	case s.Owner != "":
 		kind, how = ForeignOverwrite, "wrote over"
 	}
+	if kind == ForeignExtend && o.releasedBefore(s) {
+		return // a counter that stays at 0 still names an earlier holder
+	}
 	ops, roles := []int{s.Index}, Roles{}
 	victim := ""
 	if a := o.holder(s.Before, s.T); a != nil && a.Client != s.Client {
@@ -135,6 +139,19 @@ func (o *owning) foreign(s *facts.Touch) {
 	o.found = append(o.found, Found{Kind: kind, Ops: ops, Roles: roles, suspects: f.Blame(o.since(s), s.T),
 		Summary: fmt.Sprintf("%s %s %s's key on %s with its %s at %s%s: %s.",
 			s.Client, how, s.Maker, s.Node, s.Cmd, f.At(s.T), victim, why)})
+}
+
+// releasedBefore reports whether the last hold of the client that a key names was released
+// successfully before a command, and the key was not created again since.
+func (o *owning) releasedBefore(s *facts.Touch) bool {
+	for _, a := range slices.Backward(o.facts.Acquisitions) {
+		if a.Client == s.Maker && a.Held() && a.DoneIndex < s.Index && o.facts.IsOf(s.Key, a.Lock) {
+			before, _ := facts.Split(o.facts.Keys.ByPlace[s.Place], s.Index)
+			_, since := facts.Split(before, a.DoneIndex)
+			return a.ReleaseOutcome == history.OK && a.ReleaseDoneIndex < s.Index && !slices.ContainsFunc(since, (*facts.Touch).Made)
+		}
+	}
+	return false
 }
 
 // own takes a key of the client's own that was deleted or given another of its

@@ -26,6 +26,8 @@ func TestOwnership(t *testing.T) {
 			history: story(join(taken(1, "c1", 1, "c1#1"), gone(10.951, "n1", "", history.Expired), taken(12, "c2", 2, "c2#1"), server(13.1, "n1", "c1", "SET", "c1#1", 10), note(14, "c2", history.Worked, 2))...)},
 		{name: "an extend lengthens another's", want: Violation, kind: ForeignExtend, ops: []int{6, 7}, summary: []string{"c1 changed the time to live of c2's key"},
 			history: story(join(taken(1, "c1", 1, "c1#1"), gone(10.951, "n1", "", history.Expired), taken(12, "c2", 2, "c2#1"), server(13.1, "n1", "c1", "PEXPIRE", "c2#1", 10), note(14, "c2", history.Worked, 2))...)},
+		{name: "a counter outlasts its release", want: Pass, history: story(join(taken(1, "c1", 1, "c1#1"),
+			invoke(3, "c1", history.Release, 1), server(3.1, "n1", "c1", "SET", "c1#1", 10), ok(3.2, "c1", history.Release, 1), taken(6, "c2", 2, "c1#1"))...)},
 		{name: "a clock that jumped back lengthens nobody's key", want: Pass, history: story(join(taken(1, "c1", 1, "c1#1"), skewed(server(4, "n1", "c2", "SET", "c1#1", 12.95), -6), worked)...)},
 		{name: "an expiry that no event shows", want: Pass, history: story(join(taken(1, "c1", 1, "c1#1"), taken(12, "c2", 2, "c2#1"))...)},
 		{name: "an old release deletes the client's newer hold", want: Violation, kind: StaleRelease, ops: []int{8, 9}, summary: []string{"took away its own token on n1 at 6.50s", "hold granted at 6.00s"},
