@@ -56,16 +56,7 @@ func releasesBeside(base *scenarios.Scenario, lock impl.Spec, h *history.History
 	if lock.OneCall || lock.Quorum || lock.Kind != impl.KindMutex {
 		return nil
 	}
-	client := cluster.ClientName(1)
-	end := slices.IndexFunc(h.Events, func(e history.Event) bool {
-		return e.Op != nil && e.Op.Client == client && e.Op.F == history.Release && e.Op.Type != history.Invoke
-	})
-	var last point
-	for _, p := range points {
-		if p.at < end && p.client == client && p.calling && p.fires {
-			last = p
-		}
-	}
+	last := endOfFirstRelease(h, points)
 	if last.cmd == "" {
 		return nil
 	}
