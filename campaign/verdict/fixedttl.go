@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
 )
 
 // longestFixedTTL keeps a Unix time that was sent as a duration from counting as a fixed TTL.
@@ -21,7 +22,8 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 		return ""
 	}
 	for _, v := range results[i].Violations {
-		if v.Kind != checker.TooLong && v.Kind != checker.TooShort || !setsFirstExpiry(h.Events, v.Ops[0]) {
+		tooShort := v.Kind == checker.TooShort && !h.Header.Has(impl.AbilityUntil) // or its holder knows, and is judged by that
+		if v.Kind != checker.TooLong && !tooShort || !setsFirstExpiry(h.Events, v.Ops[0]) {
 			continue
 		}
 		asked, got := h.Header.TTL, time.Duration(h.Events[v.Ops[0]].Server.PTTL)*time.Millisecond
