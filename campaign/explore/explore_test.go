@@ -216,6 +216,9 @@ func TestSavedPlansReproduce(t *testing.T) {
 				job.TTL = ttl
 			}
 		}
+		if g.best.ttl == briskTTL {
+			job.TTL = briskTTL
+		}
 		if g.Repeat != runs.Repeat(job) {
 			t.Errorf("repeat %q, want %q", g.Repeat, runs.Repeat(job))
 		}
