@@ -26,14 +26,13 @@ import (
 type Spawner struct {
 	jobs chan func()
 	done chan struct{}
-
-	mu      sync.Mutex
-	started []*Child
+	// started has a key for each *Child.
+	started *sync.Map
 }
 
 // NewSpawner starts the thread.
 func NewSpawner() *Spawner {
-	s := &Spawner{jobs: make(chan func()), done: make(chan struct{})}
+	s := &Spawner{jobs: make(chan func()), done: make(chan struct{}), started: new(sync.Map)}
 	go func() {
 		defer close(s.done)
 		runtime.LockOSThread()
@@ -49,10 +48,8 @@ func NewSpawner() *Spawner {
 func (s *Spawner) Close() {
 	close(s.jobs)
 	<-s.done
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, c := range s.started {
-		_ = c.signal(syscall.SIGKILL) // most have ended
+	for c := range s.started.Range {
+		_ = c.(*Child).signal(syscall.SIGKILL) // most have ended
 	}
 }
 
@@ -83,9 +80,7 @@ func (s *Spawner) Start(name string, cmd *exec.Cmd, track func(func())) (*Child,
 		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
 	c := &Child{name: name, cmd: cmd, Pid: cmd.Process.Pid, Exited: make(chan struct{})}
-	s.mu.Lock()
-	s.started = append(s.started, c)
-	s.mu.Unlock()
+	s.started.Store(c, nil)
 	cut := child.Tie(c.Pid)
 	track(func() {
 		c.Err = cmd.Wait()
