@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/reports"
@@ -18,6 +19,15 @@ import (
 // Case returns the case that stands for the whole exploration in a suite, before it has run.
 func (e Exploration) Case() reports.Case {
 	repeat := fmt.Sprintf("%s explore %s --seed %d", reports.Program(), runs.Quote(e.Lock), e.Seed)
+	if e.Topology != "" {
+		repeat += " --topology " + string(e.Topology)
+	}
+	if e.Server != "" {
+		repeat += " --server " + runs.Quote(e.Server)
+	}
+	if e.TTL != 0 && e.TTL != play.DefaultSimTTL {
+		repeat += " --ttl " + e.TTL.String()
+	}
 	return reports.Case{Scenario: judge.SearchName, Lock: infile.Called(e.Lock), World: string(cluster.Sim), Seed: e.Seed, Repeat: repeat}
 }
 

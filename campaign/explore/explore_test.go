@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
@@ -428,5 +429,12 @@ func TestInterruptedRunsSayNothing(t *testing.T) {
 	r.Failure = verdict.FailureInterrupted
 	if x.take(planWith(lostKey), r) || x.findings.Played != 0 || len(x.findings.Failures) != 0 || len(x.sorter.groups) != 0 {
 		t.Errorf("%+v", x.findings)
+	}
+}
+
+func TestCaseRepeatsTheDeployment(t *testing.T) {
+	e := Exploration{Lock: "basic", Seed: 2, Topology: cluster.RedisCluster, Server: "/opt/my redis", TTL: time.Minute}
+	if got, want := e.Case().Repeat, "holdfast explore basic --seed 2 --topology cluster --server '/opt/my redis' --ttl 1m0s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
