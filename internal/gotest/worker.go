@@ -79,14 +79,18 @@ func newRunner(this call, kit runs.Kit) (r runs.Runner, stop func() error, err e
 	if inProcess() {
 		return r, func() error { return nil }, nil
 	}
-	dir, remove, err := kit.Scratch()
-	if err != nil {
-		return r, nil, err
+	dir := ""
+	if log := flagValue("test.testlogfile"); log != "" { // go test removes its directory even if this process is killed
+		if dir, err = os.MkdirTemp(filepath.Dir(log), "holdfast-"); err != nil {
+			return r, nil, err
+		}
 	}
 	r.Child = func() *exec.Cmd { return workerCommand(this, dir) }
 	return r, func() error {
-		r.Crew.End()
-		return errors.Join(replayTestLogs(dir), remove())
+		if r.Crew.End(); dir == "" {
+			return nil
+		}
+		return errors.Join(replayTestLogs(dir), os.RemoveAll(dir))
 	}, nil
 }
 
@@ -99,14 +103,14 @@ func inProcess() bool {
 		[]string{"cpuprofile", "memprofile", "blockprofile", "mutexprofile", "trace", "fuzz"}, func(f string) bool { return flagValue("test."+f) != "" })
 }
 
-// workerCommand returns the command of a worker that writes its test log into dir.
+// workerCommand returns the command of a worker that writes its test log into dir, unless that is empty.
 func workerCommand(this call, dir string) *exec.Cmd {
 	self, err := os.Executable()
 	if err != nil {
 		self = os.Args[0]
 	}
 	log := ""
-	if flagValue("test.testlogfile") != "" {
+	if dir != "" {
 		if f, err := os.CreateTemp(dir, "testlog-*"); err == nil { // without it only caching is less exact
 			log = f.Name()
 			_ = f.Close()
