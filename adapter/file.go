@@ -144,10 +144,11 @@ func (f *File) check() error {
 		return fmt.Errorf("drift: %v is out of range; use a fraction of the TTL, such as 0.01", f.Drift)
 	case f.Store != "" && !cluster.Topology(f.Store).Store():
 		return fmt.Errorf("store: unknown store %q; use %s, %s or %s, or leave it out for Redis", f.Store, cluster.Etcd, cluster.ZooKeeper, cluster.Postgres)
-	case f.FixedTTL < 0:
-		return fmt.Errorf("fixed_ttl: %v is negative; use a duration such as 30s", f.FixedTTL)
 	case slices.Contains(f.Keys, ""):
 		return errors.New("keys: a key is empty; write each like lock:$NAME")
+	}
+	if err := impl.CheckFixedTTL(f.FixedTTL); err != nil {
+		return fmt.Errorf("fixed_ttl: %w", err)
 	}
 	if err := f.applyTopology(); err != nil {
 		return err

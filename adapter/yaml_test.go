@@ -1,6 +1,8 @@
 package adapter
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -46,6 +48,19 @@ func TestDeclarationsReachTheSpec(t *testing.T) {
 	err := f.decode([]byte("command: x\nmin_hold: 1.5s\nkeys: ['lock:{$NAME}']\n"))
 	if s := f.Spec(); err != nil || s.MinHold != 1500*time.Millisecond || !slices.Equal(s.DeclaredKeysOf("a"), []string{"lock:{a}"}) {
 		t.Errorf("%v, %q (%v)", s.MinHold, s.DeclaredKeys, err)
+	}
+}
+
+func TestFixedTTLIsBounded(t *testing.T) {
+	for text, want := range map[string]time.Duration{"30s": 30 * time.Second, "1ns": 0, "25h": 0} {
+		path := filepath.Join(t.TempDir(), "lock.yaml")
+		if err := os.WriteFile(path, []byte("command: sh\nfixed_ttl: "+text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := Load(path)
+		if want == 0 && (err == nil || !strings.Contains(err.Error(), "out of range")) || want != 0 && (err != nil || f.Spec().FixedTTL != want) {
+			t.Errorf("%s: %v", text, err)
+		}
 	}
 }
 

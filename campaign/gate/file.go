@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/infile"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -66,8 +67,8 @@ func (d *duration) UnmarshalText(b []byte) error {
 // The bounds of a TTL: below the least the network's own latency decides the
 // run, and a scenario lasts several TTLs.
 const (
-	LeastTTL = 20 * time.Millisecond
-	MostTTL  = 24 * time.Hour
+	LeastTTL = impl.LeastTTL
+	MostTTL  = impl.MostTTL
 )
 
 // ReadFile reads a suite from a file.

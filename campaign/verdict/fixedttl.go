@@ -11,9 +11,6 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// longestFixedTTL keeps a Unix time that was sent as a duration from counting as a fixed TTL.
-const longestFixedTTL = 24 * time.Hour
-
 // undeclaredFixedTTL returns why a run cannot be judged if the lock has a TTL of its own, or "".
 // Every bound of the checks is derived from the TTL that was requested. A wrong unit is still a bug.
 func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
@@ -29,7 +26,7 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 		asked, got := h.Header.TTL, time.Duration(h.Events[v.Ops[0]].Server.PTTL)*time.Millisecond
 		own := got.Round(time.Second)
 		rounded, wrongUnit := (own-asked).Abs() < time.Second, (own-1000*asked).Abs() <= time.Second
-		if own <= 0 || own > longestFixedTTL || (got-own).Abs() > own/100 || rounded || wrongUnit {
+		if own <= 0 || own > impl.MostTTL || (got-own).Abs() > own/100 || rounded || wrongUnit {
 			continue
 		}
 		return fmt.Sprintf("the lock's key expires after %v, although its TTL is %v. Pass the TTL on to the lock, or if it has none to set, "+

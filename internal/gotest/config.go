@@ -65,6 +65,9 @@ func (c Config) Spec() impl.Spec {
 }
 
 func (c Config) validate() error {
+	if err := impl.CheckFixedTTL(c.FixedTTL); err != nil {
+		return fmt.Errorf("Config.FixedTTL: %w", err)
+	}
 	switch {
 	case c.New == nil:
 		return errors.New("Config.New is missing: set it to the function that builds the lock")
@@ -82,8 +85,6 @@ func (c Config) validate() error {
 		return errors.New("Config.ServerPath runs a server in virtual time, and Config.Servers in real time: keep one of them")
 	case c.MinHold < 0:
 		return fmt.Errorf("Config.MinHold is %v: set it to a positive duration, or leave it out", c.MinHold)
-	case c.FixedTTL < 0:
-		return fmt.Errorf("Config.FixedTTL is %v: set it to a positive duration, or leave it out", c.FixedTTL)
 	case c.FixedTTL > 0 && c.TTL != 0 && c.TTL != c.FixedTTL:
 		return errors.New("Config.TTL differs from Config.FixedTTL: leave it out")
 	case slices.Contains(c.Keys, ""):
