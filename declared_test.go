@@ -235,7 +235,7 @@ func TestSentClockIsRecognized(t *testing.T) {
 	}
 }
 
-func TestSearchSaysThatItSawNoKey(t *testing.T) {
+func TestSearchReportsThatItSawNoKey(t *testing.T) {
 	race.Never(t, "many simulated runs")
 	for want, keys := range map[bool][]string{true: nil, false: {"cron"}} {
 		lock, _, err := Config{New: withScripts(fixed(setNX), fixed(delMine)), Keys: keys}.Look()

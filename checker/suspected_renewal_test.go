@@ -25,7 +25,7 @@ func TestRenewal(t *testing.T) {
 	try(t, checks.Renewal, []trial{
 		{name: "it never tries again after an error", want: Violation, kind: Stopped, ops: []int{2, 4}, fault: "error-reply", history: story(join(refused, worksOn, renewed)...)},
 		{name: "it tries again, too late", want: Pass, history: story(join(refused, gone(11, "n1", "c1", "EVALSHA"), worksOn, renewed)...)},
-		{name: "its holder is told before the next try is due", want: Pass, history: story(join(refused, leftAt(10.96), renewed)...)},
+		{name: "its holder is notified before the next try is due", want: Pass, history: story(join(refused, leftAt(10.96), renewed)...)},
 		{name: "extended by hand, without an answer", want: Unknown, skipped: true, reason: "no lease was renewed in the background", history: story(join(taken(1, "c1", 1, "c1#1"), invoke(6, "c1", history.Extend, 1), server(6.1, "n1", "c1", "EVALSHA", "c1#1", 10),
 			info(9, "c1", history.Extend, 1), taken(20, "c2", 2, "c2#1"), note(32, "c2", history.Worked, 2))...)},
 		{name: "a lease that ends unrenewed, and its holder is told", want: Violation, kind: Stopped, ops: []int{2, 2},

@@ -37,7 +37,7 @@ func TestCheckAdapterOnARealServer(t *testing.T) {
 	programIn(t, dir, env, "check-adapter", "mine.yaml", "--server", "redis-server").want(t, reports.ExitExpected, "The adapter works", "--server /")
 }
 
-func TestCheckAdapterSaysThatTheLockMayBeAtFault(t *testing.T) {
+func TestCheckAdapterReportsThatTheLockMayBeAtFault(t *testing.T) {
 	dir, env := redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout) else None", "blocking_timeout=timeout) else lease"), "")
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "the lock itself may be at fault", "gate --suite auto --lock mine.yaml")
 }
