@@ -92,16 +92,19 @@ func slowAnswers(base *scenarios.Scenario, h *history.History, points []point) (
 // renewalRefused answers with errors when most locks first renew, in work that outlasts the
 // lease: there is time to try again.
 func renewalRefused(base *scenarios.Scenario) plan {
-	return inLongWork(base, fault{kind: "a refused renewal", step: nemesis.Step{
+	return inLongWork(base, refusal("a refused renewal"))
+}
+
+// refusal is a short period in which the node answers with errors.
+func refusal(kind string) fault {
+	return fault{kind: kind, step: nemesis.Step{
 		Fault: nemesis.ErrorReply{Node: []string{cluster.NodeName(1)}, Reply: "ERR something is wrong"}, For: nemesis.TTLs(0.12),
-	}})
+	}}
 }
 
 // halfwayRenewalRefused is [renewalRefused] for a lock that first renews after half its TTL.
 func halfwayRenewalRefused(base *scenarios.Scenario) plan {
-	b := renewalRefused(base).faults[0]
-	b.kind = "a refused renewal at half the TTL"
-	p := inLongWork(base, b)
+	p := inLongWork(base, refusal("a refused renewal at half the TTL"))
 	p.scenario.Nemesis[0].When.After = nemesis.TTLs(0.44)
 	return p
 }
