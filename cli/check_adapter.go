@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -99,8 +99,8 @@ func tryRun(ctx context.Context, io streams, job store.Job) (trial.Step, error) 
 	}
 	if run := results[0]; run.Error != "" {
 		step.Wrong = reports.WhyFailed(run.Error)
-	} else if len(run.Checks) == 1 && run.Checks[0].Verdict == checker.Unknown {
-		step.Wrong, step.Unknown = run.Checks[0].Reason, true
+	} else {
+		step.Wrong, step.Unknown = judge.NotJudged(run)
 	}
 	return step, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/internal/planjson"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -245,7 +246,7 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 	case got.failure != "":
 		f.Failures = append(f.Failures, p.words()+": "+got.failure)
 	}
-	if len(r.Checks) == 1 && r.Checks[0].Verdict == checker.Unknown && got.failure == "" && !got.refused { // no check could run
+	if _, unjudged := judge.NotJudged(r); unjudged && got.failure == "" && !got.refused {
 		if p.drawn { // it tests beyond what a suite promises, so it does not make the result unknown
 			f.DrawnUnknown++
 			f.drawnReason = cmp.Or(f.drawnReason, r.Checks[0].Reason)

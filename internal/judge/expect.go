@@ -223,3 +223,11 @@ func WhyFailed(err string) string {
 }
 
 var nodeError = regexp.MustCompile(`(?m)^\w*Error\b.*`)
+
+// NotJudged returns the reason if no check could run, as when the simulator cannot run the lock.
+func NotJudged(r Run) (reason string, ok bool) {
+	if len(r.Checks) == 1 && r.Checks[0].Verdict == checker.Unknown {
+		return r.Checks[0].Reason, true
+	}
+	return "", false
+}

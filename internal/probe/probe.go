@@ -158,10 +158,8 @@ func (p Prober) check(res engine.Result, seen observation) error {
 
 // inconclusive returns why the simulator could not run the lock, or "".
 func inconclusive(r judge.Run) string {
-	if len(r.Checks) == 1 && r.Checks[0].Verdict == checker.Unknown {
-		return r.Checks[0].Reason
-	}
-	return ""
+	reason, _ := judge.NotJudged(r)
+	return reason
 }
 
 // Violated reports whether a probing run has a violation. Those of fencing do not count,
