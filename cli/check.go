@@ -147,22 +147,24 @@ func (s *stock) rejudge(ctx context.Context, h *history.History, path string) re
 		Ops:    verdict.CountOps(h),
 		Repeat: reports.Program() + " check " + runs.Quote(path),
 	}
-	if hd.Void != "" { // what its clients met says nothing about the lock
-		r.Error = hd.Void
-	} else {
-		r.Checks = checker.Judge(h)
-		r.Errors = reports.Errors(h, r.Checks)
-	}
 	job, err := store.ReadJob(path)
 	if err != nil { // a history that lies alone: its header says what it was
 		job = store.Job{Scenario: filepath.Base(hd.Scenario), Lock: hd.Lock, Topology: hd.Topology, Seed: hd.Seed, TTL: hd.TTL} // never a path out of a history
 	}
-	if sc, err := s.kit.ScenarioOf(job); err == nil {
+	var setup judge.Setup
+	sc, missing := s.kit.ScenarioOf(job)
+	if missing == nil {
 		r.About, r.Expected = sc.About, sc.ExpectedOf(hd.Lock)
 		lock, _ := s.Find(job.Lock) // a lock that is not here is classified by its history alone
-		judge.Classify(h, r.Checks, verdict.SetupOf(sc, lock))
+		setup = verdict.SetupOf(sc, lock)
+	}
+	if hd.Void != "" { // what its clients met says nothing about the lock
+		r.Error = hd.Void
 	} else {
-		judge.Classify(h, r.Checks, judge.Setup{})
+		r.Checks = judge.Check(h, setup)
+		r.Errors = reports.Errors(h, r.Checks)
+	}
+	if missing != nil {
 		r.Checks = append(r.Checks, checker.Result{Name: "expectation", Verdict: checker.Unknown, Applies: true,
 			Reason: fmt.Sprintf("the scenario %s is not available, so the expected results are unknown", job.Scenario)})
 	}

@@ -41,3 +41,10 @@ func TestCheckAdapterReportsThatTheLockMayBeAtFault(t *testing.T) {
 	dir, env := redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout) else None", "blocking_timeout=timeout) else lease"), "")
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "the lock itself may be at fault", "gate --suite auto --lock mine.yaml")
 }
+
+func TestCheckAgreesWithRunOnAFixedTTL(t *testing.T) {
+	dir, env := redisPyAdapter(t, strings.NewReplacer("timeout=self.ttl", "timeout=30"), "")
+	for _, args := range [][]string{{"run", "calm", "--lock", "mine.yaml"}, {"check", "runs/calm/mine/sim-1"}} {
+		programIn(t, dir, env, args...).want(t, reports.ExitUnknown, "fixed_ttl").lacks(t, "VIOLATION")
+	}
+}

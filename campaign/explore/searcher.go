@@ -85,7 +85,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			return nil, fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
 		}
 		x.take(p, run)
-		if len(run.Checks) == 1 && run.Checks[0].Name == verdict.WorldCheck { // nor could its plans be judged
+		if len(run.Checks) == 1 && run.Checks[0].Name == judge.WorldCheck { // nor could its plans be judged
 			h = nil
 		}
 		if m == calm && h == nil && x.findings.Inconclusive > 0 && !run.StoodStill {

@@ -48,27 +48,16 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 	}
 	switch {
 	case res.Skipped != "":
-		run.Checks = notJudged(res.Skipped)
+		run.Checks = judge.Skipped(res.Skipped)
 	case res.History != nil && res.History.Header.Void != "":
 		run.HistorySHA256, run.Ops = res.History.SHA256(), CountOps(res.History)
 	case res.History != nil:
 		run.Checks = judge.Check(res.History, SetupOf(c.Scenario, c.Lock))
-		if why := undeclaredFixedTTL(res.History, run.Checks); why != "" && !c.Scenario.Workload.LockTTL.Given { // a lock may replace an invalid TTL
-			run.Checks = notJudged(why)
-		}
 		run.HistorySHA256 = res.History.SHA256()
 		run.Ops = CountOps(res.History)
 		run.Errors = reports.Errors(res.History, run.Checks)
 	}
 	return Failed(run, res.Err)
-}
-
-// WorldCheck names the only result of a run that its world could not run properly.
-const WorldCheck = "world"
-
-// notJudged returns the checks of a run that proves nothing.
-func notJudged(reason string) []checker.Result {
-	return []checker.Result{{Name: WorldCheck, Verdict: checker.Unknown, Applies: true, Reason: reason}}
 }
 
 // StoodStill returns run.StoodStill.

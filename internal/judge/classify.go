@@ -27,8 +27,19 @@ type Setup struct {
 // Check runs all checks on a history and classifies their violations.
 func Check(h *history.History, setup Setup) []checker.Result {
 	results := checker.Judge(h)
+	if why := undeclaredFixedTTL(h, results); why != "" && !setup.InvalidTTL { // a lock may replace an invalid TTL
+		return Skipped(why)
+	}
 	Classify(h, results, setup)
 	return results
+}
+
+// WorldCheck names the only result of a run that its world could not run properly.
+const WorldCheck = "world"
+
+// Skipped returns the results of such a run.
+func Skipped(reason string) []checker.Result {
+	return []checker.Result{{Name: WorldCheck, Verdict: checker.Unknown, Applies: true, Reason: reason}}
 }
 
 // Classify sets the severity of every violation in results, and the title and advice of the
