@@ -20,6 +20,7 @@ type conn struct {
 	up     *link // requests
 	down   *link // replies
 	sess   session
+	number int // among the client's connections to this host
 	rng    *rand.Rand
 	// timer wakes the Read that waits: when the next reply arrives, at its deadline,
 	// or at once. There is one Read at a time.
@@ -99,7 +100,7 @@ func (w *World) open(cl *client, target string) (*conn, time.Duration, error) {
 	cl.dials[host]++
 	c := &conn{
 		w: w, client: cl, up: up, down: down, timer: time.NewTimer(forever),
-		rng:    w.stream(cl.name, host, cl.dials[host]),
+		number: cl.dials[host], rng: w.stream(cl.name, host, cl.dials[host]),
 		cutsUp: up.cuts, cutsDown: down.cuts,
 	}
 	if host == cluster.Resource {

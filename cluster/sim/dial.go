@@ -19,11 +19,12 @@ func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, 
 	if err != nil {
 		return nil, fail(err)
 	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
+	d := w.startDial(handshake{c, wait})
 	select {
-	case <-timer.C:
+	case <-d.timer.C:
+		c = w.endDial(d)
 	case <-ctx.Done():
+		c = w.endDial(d)
 		w.giveUp(cl, target)
 		c.shut(net.ErrClosed)
 		return nil, fail(ctx.Err())

@@ -35,6 +35,9 @@ type link struct {
 	// cuts counts how often the link was cut, so that a connection can tell
 	// whether it lost something since.
 	cuts int
+	// dialing has the dials that began at the instant dialedAt; see [World.startDial].
+	dialedAt time.Time
+	dialing  []*pendingDial
 }
 
 // settle says how the link is cut now: as it was asked to be, or because one of

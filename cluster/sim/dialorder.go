@@ -1,0 +1,77 @@
+package sim
+
+import (
+	"cmp"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+)
+
+// handshake is a connection that is being established, and how long that takes.
+type handshake struct {
+	conn *conn
+	wait time.Duration
+}
+
+// pendingDial is a dial that waits for the end of its handshake.
+type pendingDial struct {
+	stack [32]uintptr
+	timer *time.Timer
+	// handshake is under the world's lock.
+	handshake
+}
+
+// caller names the functions on the dial's stack. Unlike their addresses, names are the same in
+// every build.
+func (d *pendingDial) caller() string {
+	var names strings.Builder
+	for frames, more := runtime.CallersFrames(d.stack[:]), true; more; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		names.WriteString(frame.Function + " ")
+	}
+	return names.String()
+}
+
+// startDial starts the timer of a dial that has just opened a connection.
+//
+// Connections are numbered, and so given their latencies, in the order in which they are opened.
+// For goroutines that dial at one instant, such as go-redis's pool and its Pub/Sub reconnect,
+// that is the scheduler's order. They therefore trade connections until they are sorted by call
+// stack. No virtual time has passed, so none of them has used its connection yet.
+func (w *World) startDial(h handshake) *pendingDial {
+	d := &pendingDial{handshake: h, timer: time.NewTimer(h.wait)}
+	runtime.Callers(1, d.stack[:])
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l := h.conn.up
+	if now := time.Now(); !now.Equal(l.dialedAt) {
+		l.dialedAt, l.dialing = now, nil
+	}
+	l.dialing = append(l.dialing, d)
+	if !slices.ContainsFunc(l.dialing, func(other *pendingDial) bool { return other.stack != d.stack }) {
+		return d
+	}
+	var opened []handshake
+	for _, each := range l.dialing {
+		opened = append(opened, each.handshake)
+	}
+	slices.SortFunc(opened, func(a, b handshake) int { return cmp.Compare(a.conn.number, b.conn.number) })
+	slices.SortStableFunc(l.dialing, func(a, b *pendingDial) int { return cmp.Compare(a.caller(), b.caller()) })
+	for i, each := range l.dialing {
+		each.handshake = opened[i]
+		each.timer.Reset(each.wait)
+	}
+	return d
+}
+
+// endDial returns the connection that a dial has ended up with.
+func (w *World) endDial(d *pendingDial) *conn {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	d.timer.Stop()
+	l := d.conn.up
+	l.dialing = slices.DeleteFunc(l.dialing, func(other *pendingDial) bool { return other == d })
+	return d.conn
+}
