@@ -114,7 +114,11 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			if err != nil {
 				return nil, err
 			}
-			all = slices.Concat(all, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points), lateRelease(base, lock, h, points), heirs, incidents(base, lock, h, points))
+			fallbacks, err := x.fallbacks(ctx, base, points)
+			if err != nil {
+				return nil, err
+			}
+			all = slices.Concat(all, fallbacks, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points), lateRelease(base, lock, h, points), heirs, incidents(base, lock, h, points))
 			if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
 				all = append(all, failovers(base, points, t, x.TTL)...)
 			}
