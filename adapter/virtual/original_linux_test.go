@@ -50,6 +50,18 @@ func TestCopiesDoWhatTheOriginalWould(t *testing.T) {
 	}
 }
 
+func TestProgramIsCopiedAfterItsLastActiveThreadHasEnded(t *testing.T) {
+	program := started(t, true, "python3", "-c", "import threading; threading.Timer(0.1, int).start(); print(input())")
+	if program.From.Obstacle != "" {
+		t.Fatalf("not copied: %s", program.From.Obstacle)
+	}
+	for range 2 {
+		if h := play(t, program, "go"); !slices.Equal(h.lines, []string{"go"}) {
+			t.Errorf("%q, %v", h.lines, h.err)
+		}
+	}
+}
+
 func TestWhatCannotBeCopiedGoesOnItself(t *testing.T) {
 	for code, words := range map[string]string{
 		"import mmap; x = mmap.mmap(-1, 9)":                        "shares memory",

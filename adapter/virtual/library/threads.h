@@ -6,7 +6,7 @@
 #pragma GCC visibility push(hidden)
 
 // What a thread that is parked is woken for.
-enum { PARKED, RUN, FREEZE, THAWING };
+enum { PARKED, RUN, FREEZE, THAWING, SCHEDULE };
 
 struct thread {
 	_Atomic int turn;  // a futex
