@@ -255,3 +255,20 @@ func TestUnknownNamesAreErrors(t *testing.T) {
 		s.refused("dial", err)
 	})
 }
+
+func TestCloseDoesNotBlockAPausedClient(t *testing.T) {
+	inWorld(t, single(1), func(w *World) {
+		ctx := context.Background()
+		conn, err := w.dial(ctx, w.clients["c1"], "n1")
+		if err = errors.Join(err, w.PauseClient(ctx, "c1")); err != nil {
+			t.Error(err)
+			return
+		}
+		resume := time.AfterFunc(time.Second, func() { _ = w.ResumeClient(ctx, "c1") })
+		defer resume.Stop()
+		began := time.Now()
+		if err := conn.Close(); err != nil || time.Since(began) > 0 {
+			t.Errorf("Close took %v and returned %v", time.Since(began), err)
+		}
+	})
+}

@@ -41,16 +41,17 @@ func (c *conn) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Close implements [net.Conn]. Data written before it still arrives.
+// Close implements [net.Conn]. Data written before it still arrives. It never blocks, because
+// libraries call it under a mutex, and waiting for a mutex stops virtual time.
 func (c *conn) Close() error { return c.enqueue(&queued{close: true}) }
 
-// enqueue adds q to the outbox and sends it as soon as the client runs. It blocks until
+// enqueue adds q to the outbox and sends it as soon as the client runs. A Write blocks until
 // then unless the connection is [conn.shared]; there the next Read reports a failure.
 func (c *conn) enqueue(q *queued) error {
 	c.w.mu.Lock()
 	c.outbox = append(c.outbox, q)
 	c.w.mu.Unlock()
-	if c.shared() && c.client.gate.later(c.flushWhenRunning) {
+	if (q.close || c.shared()) && c.client.gate.later(c.flushWhenRunning) {
 		return nil
 	}
 	c.client.gate.pass()
