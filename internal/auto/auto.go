@@ -77,7 +77,20 @@ func Scenarios(lock impl.Spec) []string {
 		"sentinel-failover", "sentinel-split-brain", "sentinel-stalled-primary", "sentinel-demoted-primary", "sentinel-failover-renewal")
 	add(mutex && lock.Topology == string(cluster.RedisCluster),
 		"cluster-failover", "cluster-failover-forced", "cluster-slot-migration", "cluster-untagged-name")
+	if lock.Store != "" {
+		names = slices.DeleteFunc(names, needsRedis)
+	}
 	return names
+}
+
+// needsRedis reports whether a built-in scenario has a fault that no other store has.
+func needsRedis(name string) bool {
+	s, err := scenarios.Load(name)
+	if err != nil {
+		return false // its run reports the error
+	}
+	missing := s.Nemesis.Missing(nil)
+	return slices.Contains(missing, cluster.CanFlush) || slices.Contains(missing, cluster.CanErrorReply)
 }
 
 func reentrant(lock impl.Spec) bool { return lock.Promises.Reentrant == "yes" }
@@ -93,7 +106,8 @@ func Omitted(lock impl.Spec) []string {
 			all = append(all, text)
 		}
 	}
-	add(!lock.Quorum && lock.Topology == "", "failover with Sentinel or Redis Cluster: name the topology (--topology, Config.Topology)")
+	add(lock.Store != "", "deleted keys and error replies: only Redis has those faults")
+	add(!lock.Quorum && lock.Topology == "" && lock.Store == "", "failover with Sentinel or Redis Cluster: name the topology (--topology, Config.Topology)")
 	add(lock.OneCall, "threads that share one lock object: not declared (threads)")
 	add(!lock.OneCall && lock.Quorum, "threads that share one lock object: no such scenario for a quorum")
 	add(!lock.WallClock && lock.SendsClock != "", "clock skew, on which this lock may depend: it sends its own time of day in "+
