@@ -42,6 +42,16 @@ func TestCheckAdapterReportsThatTheLockMayBeAtFault(t *testing.T) {
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "the lock itself may be at fault", "gate --suite auto --lock mine.yaml")
 }
 
+func TestCheckAdapterAcceptsAnIdempotentRelease(t *testing.T) {
+	const release = "    def release(self, lease"
+	idempotent := release + "):\n        if lease.local.token is not None:\n            return self.release_once(lease)\n\n    def release_once(self, lease"
+	dir, env := redisPyAdapter(t, strings.NewReplacer(release, idempotent), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "The adapter works")
+
+	dir, env = redisPyAdapter(t, strings.NewReplacer(release, release+"):\n        self.client.delete(lease.name)\n\n    def unused(self, lease"), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "add silent_release: true")
+}
+
 func TestCheckAgreesWithRunOnAFixedTTL(t *testing.T) {
 	dir, env := redisPyAdapter(t, strings.NewReplacer("timeout=self.ttl", "timeout=30"), "")
 	for _, args := range [][]string{{"run", "calm", "--lock", "mine.yaml"}, {"check", "runs/calm/mine/sim-1"}} {

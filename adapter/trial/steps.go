@@ -42,8 +42,12 @@ func (t *trial) steps() []step {
 	all = append(all,
 		step{"releases a lock", false, t.givenBack},
 		step{"acquires a released lock", true, t.freed},
-		step{"refuses a second release", false, t.twice},
 	)
+	if t.spec.SilentRelease {
+		all = append(all, step{"releases it again", false, func() string { return t.released(1) }})
+	} else {
+		all = append(all, step{"refuses to release a lease that has ended", false, t.ended})
+	}
 	if t.file.Reentrant {
 		all = append(all, step{"lets the holder acquire again", false, t.again})
 	}
@@ -151,23 +155,31 @@ func (t *trial) renewed() string {
 	return ""
 }
 
-func (t *trial) givenBack() string {
-	if err := t.release(0); err != nil {
+func (t *trial) givenBack() string { return t.released(0) }
+
+func (t *trial) released(client int) string {
+	if err := t.release(client); err != nil {
 		return instead(err, "expected ok, because the client holds the lock")
 	}
 	return ""
 }
 
-func (t *trial) twice() string {
-	if err := t.release(1); err != nil {
-		return instead(err, "expected ok, because the client holds the lock")
+// ended releases a lease twice. A release may be idempotent, but must then report a lease that
+// the servers have lost.
+func (t *trial) ended() string {
+	if wrong := t.released(1); wrong != "" || errors.Is(t.release(1), impl.ErrNotHeld) {
+		return wrong
 	}
-	switch err := t.release(1); {
-	case errors.Is(err, impl.ErrNotHeld):
-	case t.spec.SilentRelease:
-		t.remark = "it does not, but the file has silent_release: true"
-	default:
-		return instead(err, "expected no, because the lease was already released; if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
+	if wrong := t.free(1); wrong != "" {
+		return wrong
+	}
+	for _, node := range t.world.Nodes() {
+		if err := t.world.Flush(context.Background(), node, false); err != nil {
+			return err.Error()
+		}
+	}
+	if err := t.release(1); !errors.Is(err, impl.ErrNotHeld) {
+		return instead(err, "expected no, because the lock's key had been deleted; if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
 	}
 	return ""
 }
