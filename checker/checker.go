@@ -225,7 +225,7 @@ func run(c Check, f *Facts) (r Result) {
 	r = c.Run(f)
 	r.Name = c.Name
 	if r.Verdict == Unknown && r.Applies && traced[c.Name].tokens && f.Nameless() {
-		r.Applies, r.Reason = false, r.Reason+": the lock is stored as a list, set or counter, so only client-side checks apply"
+		r.Applies, r.Reason = false, r.Reason+": the lock is handed over, or stored as a list, set, record or counter, so only client-side checks apply"
 	}
 	e := evidence{f}
 	r = e.countStalls(r)

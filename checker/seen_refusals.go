@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/checker/sweep"
@@ -12,6 +13,9 @@ import (
 // notObtained is the error code of an acquire that was refused because somebody
 // else holds the lock.
 const notObtained = "LOCK_TIMEOUT"
+
+// releaseDelay is how long after its return a release may take effect.
+const releaseDelay = int64(5 * time.Millisecond)
 
 // definite are the refusals of a lock that must have met a holder: one node said
 // that somebody else holds the lock, and nothing had been broken until then. All
@@ -25,6 +29,8 @@ const notObtained = "LOCK_TIMEOUT"
 //     it looks for readers, and turn readers away that it loses against.
 //   - A fair lock turns away who comes behind somebody that waits, and this one may
 //     give up as well.
+//   - A release may take effect just after it returns: it does not wait for the
+//     reply, or lets the key expire in a millisecond.
 func (f evidence) definite(lock string) []*Acquisition {
 	h := &f.History.Header
 	if h.Kind == history.KindRW || h.Topology == "independent" || f.Quorum() > 1 {
@@ -34,6 +40,13 @@ func (f evidence) definite(lock string) []*Acquisition {
 	for _, x := range f.Faults {
 		whole = min(whole, x.Start)
 	}
+	var releases []Interval
+	for _, a := range f.Acquisitions {
+		if a.Lock == lock && a.ReleaseDoneIndex >= 0 {
+			releases = append(releases, Interval{From: a.ReleaseDone, To: a.ReleaseDone + releaseDelay})
+		}
+	}
+	releases = facts.Joined(releases)
 	var out []*Acquisition
 	asked := int64(-1) // until when somebody was asking so far
 	for i, a := range f.Acquisitions {
@@ -46,7 +59,8 @@ func (f evidence) definite(lock string) []*Acquisition {
 			next := slices.IndexFunc(f.Acquisitions[i+1:], func(b *Acquisition) bool { return b.Lock == lock })
 			behind = next >= 0 && f.Acquisitions[i+1+next].Invoked <= a.Done
 		}
-		if a.Outcome == history.Fail && a.Code == notObtained && a.Done < whole && !(behind && h.Has("fair")) {
+		if a.Outcome == history.Fail && a.Code == notObtained && a.Done < whole && !(behind && h.Has("fair")) &&
+			!meets(releases, Interval{From: a.Done, To: a.Done}) {
 			out = append(out, a)
 		}
 	}

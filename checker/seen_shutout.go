@@ -27,6 +27,9 @@ func (w *waiting) shutOut(bound int64) []Found {
 	if f.Untraced() != "" || w.granted == 0 {
 		return nil
 	}
+	if ttl := int64(f.History.Header.TTL); f.HasUnreadKeys() { // one of them may have a lease that nobody knows of
+		bound = max(bound, ttl+ttl/soonGranted)
+	}
 	busy := w.busy()
 	rows := map[string]*turnedAway{}
 	var found []Found

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -83,7 +82,7 @@ func (o *owning) mistookToken(s *facts.Touch) bool {
 	if len(writers) < 2 || o.creators[s.Client] && !slices.Contains(writers, s.Client) {
 		return false
 	}
-	return strings.HasPrefix(s.Cmd, "EVAL") || s.Cmd == "FCALL" || slices.ContainsFunc(o.facts.Acquisitions, func(a *Acquisition) bool {
+	return s.Scripted() || slices.ContainsFunc(o.facts.Acquisitions, func(a *Acquisition) bool {
 		return a.Client == s.Client && a.Held() && a.InvokeIndex < s.Index && s.Index < a.DoneIndex
 	})
 }
@@ -123,12 +122,15 @@ func (o *owning) foreign(s *facts.Touch) {
 	case s.Owner != "":
 		kind, how = ForeignOverwrite, "wrote over"
 	}
+	if kind != ForeignExtend && o.takesOver(s) {
+		return
+	}
 	if kind == ForeignExtend && o.releasedBefore(s) {
 		return // a counter that stays at 0 still names an earlier holder
 	}
 	ops, roles := []int{s.Index}, Roles{}
 	victim := ""
-	if a := o.holder(s.Before, s.T); a != nil && a.Client != s.Client {
+	if a := o.holder(s); a != nil && a.Client != s.Client {
 		ops, roles[RoleHolder] = []int{a.DoneIndex, s.Index}, a.DoneIndex
 		victim = fmt.Sprintf(", which %s believed it held since %s", a.Client, f.At(a.Done))
 	}
@@ -139,6 +141,14 @@ func (o *owning) foreign(s *facts.Touch) {
 	o.found = append(o.found, Found{Kind: kind, Ops: ops, Roles: roles, suspects: f.Blame(o.since(s), s.T),
 		Summary: fmt.Sprintf("%s %s %s's key on %s with its %s at %s%s: %s.",
 			s.Client, how, s.Maker, s.Node, s.Cmd, f.At(s.T), victim, why)})
+}
+
+// takesOver reports whether the script of an acquire replaces a token that nobody has written for a whole TTL,
+// in a key that outlasts its leases.
+func (o *owning) takesOver(s *facts.Touch) bool {
+	return s.Scripted() && s.T-s.Written >= int64(o.facts.History.Header.TTL) && slices.ContainsFunc(o.facts.Acquisitions, func(a *Acquisition) bool {
+		return a.Client == s.Client && a.InvokeIndex < s.Index && (a.Pending() || s.Index < a.DoneIndex)
+	})
 }
 
 // releasedBefore reports whether the last hold of the client that a key names was released
@@ -160,7 +170,7 @@ func (o *owning) releasedBefore(s *facts.Touch) bool {
 // and not one left over from an earlier hold: of five nodes, one may have stood
 // still all the time, and now does what it was asked to do long ago.
 func (o *owning) own(s *facts.Touch) {
-	a := o.holder(s.Before, s.T)
+	a := o.holder(s)
 	if a == nil || s.Written < a.Invoked {
 		return
 	}
@@ -218,13 +228,13 @@ func (f evidence) otherThread(a *Acquisition, s *facts.Touch) *Acquisition {
 	return nil
 }
 
-// holder is the acquisition with a token that believes at a time. They are in
-// the order of their invokes, so that the last ones before that time will do.
-func (o *owning) holder(token string, t int64) *Acquisition {
-	all, slack := o.byToken[token], o.facts.Slack()
+// holder is the acquisition whose token a command found in its lock's key, if it believes at
+// that time. They are in the order of their invokes, so that the last ones before then will do.
+func (o *owning) holder(s *facts.Touch) *Acquisition {
+	all, slack, t := o.byToken[s.Before], o.facts.Slack(), s.T
 	n := sort.Search(len(all), func(i int) bool { return all[i].Invoked > t })
 	for i := n - 1; i >= max(0, n-facts.MostThreads); i-- {
-		if slices.ContainsFunc(all[i].Belief, func(b Interval) bool { return b.From <= t && t < b.To-slack }) {
+		if o.facts.IsOf(s.Key, all[i].Lock) && slices.ContainsFunc(all[i].Belief, func(b Interval) bool { return b.From <= t && t < b.To-slack }) {
 			return all[i]
 		}
 	}

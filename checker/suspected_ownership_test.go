@@ -9,6 +9,12 @@ import (
 
 func TestOwnership(t *testing.T) {
 	worked := note(9, "c1", history.Worked, 1)
+	handedOver := func(release string) []history.Event {
+		return join(taken(1, "c1", 1, "c1#1"), invoke(2, "c2", history.Acquire, 2),
+			invoke(3, "c1", history.Release, 1), server(3.1, "n1", "c1", "EVALSHA", "c1#2", 10), ok(3.2, "c1", history.Release, 1),
+			server(3.3, "n1", "c2", "EVALSHA", "c1#2", 9.8), ok(3.4, "c2", history.Acquire, 2),
+			invoke(5, "c2", history.Release, 2), gone(5.1, "n1", "c2", release), ok(5.2, "c2", history.Release, 2))
+	}
 	try(t, checks.Ownership, []trial{
 		{name: "a renewal that changes its own token", want: Pass,
 			history: story(join(taken(1, "c1", 1, "c1#1"), server(4, "n1", "c1", "EVALSHA", "c1#2", 10), given(6, "c1", 1))...)},
@@ -47,6 +53,11 @@ func TestOwnership(t *testing.T) {
 			history: story(join(taken(1, "c1", 1, "c1#1"), gone(10.951, "n1", "", history.Expired), server(12, "n1", "c2", "SET", "c1#1", 10), gone(13, "n1", "c1", "EVALSHA"))...)},
 		{name: "a plain DEL compares no token, shared or not", want: Violation, kind: ForeignDelete, ops: []int{5},
 			history: story(join(taken(1, "c1", 1, "c1#1"), gone(10.951, "n1", "", history.Expired), server(12, "n1", "c2", "SET", "c1#1", 10), gone(13, "n1", "c1", "DEL"))...)},
+		{name: "a release hands the lock to a waiter", want: Unknown, skipped: true, reason: "only client-side checks apply", history: story(handedOver("EVALSHA")...)},
+		{name: "a grant without a key, and a plain DEL, is no hand-over", want: Violation, kind: ForeignDelete, ops: []int{10}, history: story(handedOver("DEL")...)},
+		{name: "an acquire takes over a lease that ended before its key", want: Pass,
+			history: story(join(invoke(0, "c1", history.Acquire, 1), server(0.5, "n1", "c1", "EVAL", "c1#1", 30), ok(1, "c1", history.Acquire, 1),
+				invoke(11, "c2", history.Acquire, 2), server(11.5, "n1", "c2", "EVAL", "c2#1", 30), ok(12, "c2", history.Acquire, 2))...)},
 		{name: "a set that is renewed names nobody", want: Unknown, reason: "no command of a client changed", history: story(server(1, "n1", "c1", "EVAL", "", 10), server(4, "n1", "c1", "EVAL", "", 10))},
 		{name: "a queue names several", want: Unknown, reason: "no command of a client changed", history: story(server(1, "n1", "c1", "ZADD", "c1#1", 10), server(2, "n1", "c2", "ZADD", "c1#1,c2#1", 10))},
 		{name: "what was written while a real node came back was not seen", want: Pass, history: with(story(join(taken(1, "c1", 1, "c1#1"), hit(2, 1, history.Start, "kill", "n1"), hit(3, 1, history.Stop, "kill", "n1"),

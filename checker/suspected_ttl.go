@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -81,12 +82,19 @@ func (t *lengths) judge(s *facts.Touch, granted *Acquisition) {
 	case s.PTTL > longest(asked, first)+f.Keys.Noise:
 		t.add(TooLong, s, fmt.Sprintf("a TTL of %v, although %v was asked for", facts.Millis(s.PTTL), facts.Millis(asked)))
 	case granted == nil || s.PTTL >= asked-off:
-	case f.Waited(s, granted):
+	case f.Waited(s, granted), t.lengthenedBeforeGrant(s, granted):
 	case s.Made() && s.PTTL < asked-off:
 		t.add(TooShort, s, fmt.Sprintf("a TTL of %v, although %v was asked for: the lease ends before its time", facts.Millis(s.PTTL), facts.Millis(asked)), f.sentLate(s))
 	case !s.Made() && known && first > 0 && s.PTTL < min(first, asked)-off && !t.givesBack(s, granted):
 		t.add(Shrinks, s, fmt.Sprintf("a TTL of %v, although it was granted with %v: a renewal made the lease shorter", facts.Millis(s.PTTL), facts.Millis(first)), f.sentLate(s))
 	}
+}
+
+// lengthenedBeforeGrant reports whether a later command of the same acquire set a longer expiry.
+func (t *lengths) lengthenedBeforeGrant(s *facts.Touch, granted *Acquisition) bool {
+	return slices.ContainsFunc(t.facts.Keys.Of(s.Client, s.Index+1, granted.DoneIndex), func(later *facts.Touch) bool {
+		return later.Place == s.Place && later.Owner == s.Owner && later.Moved > 0
+	})
 }
 
 // longest returns the greatest TTL in milliseconds that errs only on the safe side. A lock may round
@@ -144,7 +152,7 @@ func (t *lengths) add(kind string, s *facts.Touch, what string, late ...overdue)
 func (t *lengths) absent(a *Acquisition) {
 	f := t.facts
 	var last *facts.Touch
-	if f.Keys.Cryptic(a) {
+	if f.Keys.Cryptic(a) || len(f.History.Header.Untraced) > 0 {
 		return
 	}
 	for _, s := range f.Keys.During(a) {

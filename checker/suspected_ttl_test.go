@@ -16,6 +16,8 @@ func TestTimeToLive(t *testing.T) {
 	queue := server(2, "n1", "c2", "EVALSHA", "c2#1", 60)
 	queue.Server.Key = "queue:a"
 	try(t, checks.TTL, []trial{
+		{name: "a short first expiry that the same acquire lengthens", want: Pass,
+			history: story(invoke(0, "c1", history.Acquire, 1), server(0.1, "n1", "c1", "SET", "c1#1", 5), server(0.2, "n1", "c1", "PEXPIRE", "c1#1", 10), ok(0.3, "c1", history.Acquire, 1))},
 		{name: "as asked, and after a renewal", want: Pass, history: story(join(held(10), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), given(5, "c1", 1))...)},
 		{name: "a refused command shows what is left", want: Pass, history: story(join(held(10), server(9, "n1", "c2", "SET", "c1#1", 1.95))...)},
 		{name: "a waiter's place in the queue has a time of its own", want: Pass, history: story(join(held(10), queue)...)},

@@ -63,36 +63,19 @@ func newBench(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock imp
 }
 
 // lossy says whether a node lost data, or a lease to a clock. Where no clock was set, a
-// lease that ends early was asked for too short.
+// lease that ends early was asked for too short. A lock may also keep a lease's end in a record
+// of its own, and replace it when the node's clock has passed that.
 func lossy(h *history.History) bool {
 	if slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil && e.Server.Cmd == history.Lostkeys }) {
 		return true
 	}
 	return clockSet(h) && slices.ContainsFunc(checker.Judge(h), func(r checker.Result) bool {
-		return r.Name == checks.Lease && slices.ContainsFunc(r.Violations, func(v checker.Found) bool {
-			return v.Kind == checker.ExpiredEarly || overByClock(h, v)
-		})
+		return r.Name == checks.Lease && slices.ContainsFunc(r.Violations, func(v checker.Found) bool { return v.Kind != checker.NeverThere })
 	})
 }
 
 func clockSet(h *history.History) bool {
 	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fault == nemesis.Clock{}.Kind() })
-}
-
-// overByClock says whether the node's clock had passed the end of a lease when a command
-// took it away: a lock may keep the end in a record of its own, and go by that clock.
-func overByClock(h *history.History, v checker.Found) bool {
-	grant, loss := v.Roles[checker.RoleHolder], v.Roles[checker.RoleLoss]
-	over := h.Events[loss].Server
-	if over == nil || loss < grant {
-		return false
-	}
-	for i := grant; i >= 0; i-- { // the last that its client heard from the node before the grant
-		if s := h.Events[i].Server; s != nil && s.Node == over.Node {
-			return over.Clock-s.Clock >= int64(h.Header.TTL)
-		}
-	}
-	return false
 }
 
 // experiment changes a run so that a suspicion comes true, if it is right.
@@ -189,9 +172,13 @@ func (b *bench) run(s *scenarios.Scenario) *history.History {
 
 // news is the first thing that callers saw go wrong and had not seen in the run itself.
 func (b *bench) news(h *history.History) *checker.Shown {
+	// Any lease that is neither renewed nor reported to end can be outlived, with all that follows.
+	fixed, outlived := !b.tells() && !b.h.Header.Has(impl.AbilityRenews), false
 	for _, r := range checker.Seen(h) {
 		for _, v := range r.Violations {
-			if !b.seen[r.Name+" "+v.Kind] {
+			if fixed && (v.Kind == checker.Overrun || outlived && r.Name == checks.Updates) {
+				outlived = true
+			} else if !b.seen[r.Name+" "+v.Kind] {
 				shown := &checker.Shown{Check: r.Name, Kind: v.Kind, Seen: v.Summary}
 				b.outcomes[shown] = outcomeOf(h, violation{r.Name, v})
 				return shown

@@ -24,6 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -45,6 +46,9 @@ const (
 func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	if cluster.World(run.World).Real() {
 		return elsewhere(ctx, kit, s, lock, j, run, h)
+	}
+	if judge.HasOtherExpiry(run) {
+		run = newBench(ctx, kit, s, lock, j, h).judgeByLease(run)
 	}
 	var b *bench
 	run.Checks = slices.Clone(run.Checks)

@@ -208,15 +208,19 @@ func (x *suspicion) abandon() []experiment {
 // ask lets the others ask for the lock when it is free.
 func (x *suspicion) ask() []experiment {
 	var all []experiment
-	for _, wait := range []float64{0.6, patience} {
+	from, waits := x.free+int64(x.share(0.001)), []float64{0.6, patience}
+	if x.Kind == checker.LeftForEver { // a lease that nobody knows of blocks for one TTL too
+		from, waits = from+int64(x.ttl), waits[1:]
+	}
+	for _, wait := range waits {
 		all = append(all, experiment{
 			tried: "all other clients try to acquire the free lock",
-			key:   fmt.Sprintf("ask %d %g", x.free, wait),
+			key:   fmt.Sprintf("ask %d %g", from, wait),
 			change: func(s *scenarios.Scenario) {
 				s.Length, s.Final = x.since(x.free, 0.002), scenarios.Final{Heal: true, Wait: nemesis.TTLs(wait)}
 				s.Workload.Windows = append(s.Workload.Windows, x.others(0)...)
 			},
-			see: x.blocked(x.free + int64(x.share(0.001))),
+			see: x.blocked(from),
 		})
 	}
 	return all

@@ -57,8 +57,9 @@ func (b *bench) confirmedInRun(check string, v checker.Found) *checker.Shown {
 		}
 	}
 	s := b.suspect(check, v)
-	// A key with a TTL blocks others for that long too, and the lock may end its leases by other means.
-	if h := &b.h.Header; (v.Kind == checker.NoTTL || v.Kind == checker.NoTTLKey) && h.LivenessBound <= h.TTL {
+	// A key with the right TTL blocks others for that long too, and the lock may end its leases by other means.
+	outlastsTTL := slices.Contains([]string{checker.NoTTL, checker.NoTTLKey, checker.TooLong, checker.LeftForEver}, v.Kind)
+	if h := &b.h.Header; outlastsTTL && h.LivenessBound <= h.TTL {
 		return nil
 	}
 	for _, harm := range b.harm {

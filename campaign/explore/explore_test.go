@@ -140,7 +140,7 @@ func TestReferenceSurvivesEveryFault(t *testing.T) {
 	}
 	f := explored(t, e)
 	remarkData, remarkClock := judge.ExemptionOf(checker.Found{Exemption: "data-loss"}).Reason, judge.ExemptionOf(checker.Found{Exemption: "clock-jump"}).Reason
-	remarks := map[string]string{"deleted keys": remarkData, "node restart without data": remarkData,
+	remarks := map[string]string{"deleted keys": remarkData, evictedKey: remarkData, "node restart without data": remarkData,
 		"clock jump forward": remarkClock, "clock jump back": remarkClock}
 	for _, g := range f.Groups {
 		remark, excusable := remarks[g.Cause]

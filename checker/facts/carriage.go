@@ -146,12 +146,19 @@ func (c *carriage) grant(granted []*Acquisition, before int) []*Acquisition {
 		// back by a failed attempt before is no cause. A permit's lease does not
 		// begin with a command; there its being taken away says that it was there.
 		s := c.last[a.Alias]
-		if s != nil && s.T >= a.LeaseStart && (a.LeaseStart > a.Invoked || c.facts.Permits() > 0) {
+		if s != nil && s.T >= a.LeaseStart && (a.LeaseStart > a.Invoked || c.facts.Permits() > 0 || c.takenOver(a, s)) {
 			l.Cause, l.By, l.Index = c.causeOf(s), doer(s), s.Index
 		}
 		a.Lapses = append(a.Lapses, l)
 	}
 	return granted
+}
+
+// takenOver reports whether the only node had granted an acquire before another client removed
+// its token. The lease of a key without an expiry does not begin with a command either.
+func (c *carriage) takenOver(a *Acquisition, removal *Touch) bool {
+	return c.quorum == 1 && removal.Client != a.Client &&
+		slices.ContainsFunc(c.facts.Keys.During(a), func(s *Touch) bool { return s.Made() && s.Owner == a.Alias && s.Index < removal.Index })
 }
 
 // nameless takes a grant during which its client was seen to put no token of

@@ -44,6 +44,9 @@ func Gather(h *history.History) *Facts {
 		}
 	}
 	f.Keys = f.trackKeys()
+	if f.misleadingOwners() {
+		return Gather(withoutOwners(h))
+	}
 	f.findRemarks()
 	grants := f.Grants()
 	for _, lock := range f.Locks {

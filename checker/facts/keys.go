@@ -50,6 +50,9 @@ func (s *Touch) Wrote() bool { return s.Client != "" && s.Owner != "" && s.Chang
 // Writes says whether a command can have changed its key: it is no read, and was not refused.
 func (s *Touch) Writes() bool { return !IsError(s.Reply) && !slices.Contains(Reading, s.Cmd) }
 
+// Scripted reports whether the command runs a script, which can check and write at once.
+func (s *Touch) Scripted() bool { return strings.HasPrefix(s.Cmd, "EVAL") || s.Cmd == "FCALL" }
+
 // Keys is the server trace, key by key: what was there before and after every
 // command. Counters, such as fences, have no owner and are left out.
 type Keys struct {

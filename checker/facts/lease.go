@@ -158,13 +158,13 @@ func (l *leaser) command(i int, e *history.Event) {
 	if left <= l.ttl/2 || e.T > l.end && e.T > l.a.Done {
 		return
 	}
-	if set, ok := l.nodes[s.Node]; ok && int64(left) <= After(set, l.ttl)-e.T+int64(l.ttl/20) {
+	if set, ok := l.nodes[s.Node]; ok && (int64(left) <= After(set, l.ttl)-e.T+int64(l.ttl/20) || left > l.ttl && !l.touch(i).Change()) {
 		return
 	}
 	// A lock that sends an absolute expiry has used up its request's way to the
 	// node: the key ends TTL after the request was made, not after it ran.
 	set := l.facts.executed(e)
-	if short := l.ttl - left; short > 0 && (short <= l.ttl/20 || l.facts.Waited(&l.facts.Keys.Touches[l.facts.Keys.First(i)], l.a)) {
+	if short := l.ttl - left; short > 0 && (short <= l.ttl/20 || l.facts.Waited(l.touch(i), l.a)) {
 		set -= int64(short)
 	}
 	l.nodes[s.Node] = set
@@ -173,6 +173,8 @@ func (l *leaser) command(i int, e *history.Event) {
 		l.end = max(l.end, After(at, max(0, l.length-l.lag)))
 	}
 }
+
+func (l *leaser) touch(index int) *Touch { return &l.facts.Keys.Touches[l.facts.Keys.First(index)] }
 
 // executed returns when a node ran a command. A busy machine can stamp the trace of a real
 // server late, and the node's own clock then shows that the lease began earlier:

@@ -38,11 +38,11 @@ func (f *Facts) findRemarks() {
 		k.misdeclared = len(k.Places) > 0 && !slices.ContainsFunc(k.Places, func(p Place) bool { return !k.remarks[p.Key] })
 		return
 	}
-	private, markers := f.private(), f.markers()
+	private, markers, records := f.private(), f.markers(), f.records()
 	others, goes := k.lasting(), map[string]bool{}
 	for i := range k.Touches {
 		s := &k.Touches[i]
-		if private[s.Key] || markers[s.Key] {
+		if private[s.Key] || markers[s.Key] || records[s.Key] {
 			k.remarks[s.Key] = true
 			continue
 		}
@@ -135,6 +135,39 @@ func (f *Facts) markers() map[string]bool {
 			}
 		}
 	}
+	return keys
+}
+
+// records are keys that a granted acquire of a mutex wrote to outlast the lease, beside another
+// one that ends with it:
+//
+//	1    c1's script sets lock:orders = c1#1, PX 10000, and lock:orders:last = c1#1, EX 3600
+func (f *Facts) records() map[string]bool {
+	if f.History.Header.Kind != "" || len(f.Keys.Places) <= len(f.Locks)*max(1, f.History.Header.Nodes) {
+		return nil
+	}
+	ttl := f.History.Header.TTL.Milliseconds()
+	keys, leases := map[string]bool{}, map[string]bool{}
+	for _, a := range f.Acquisitions {
+		if !a.Held() {
+			continue
+		}
+		var lasting []string
+		leased := false
+		for _, s := range f.Keys.During(a) {
+			switch {
+			case !s.Wrote() || !f.IsOf(s.Key, a.Lock):
+			case s.PTTL == -1 || s.PTTL >= 2*ttl:
+				lasting = append(lasting, s.Key)
+			case s.PTTL > ttl/2 && f.Keys.leftToken(s, a), s.PTTL > ttl/2 && !s.Made():
+				leased, leases[s.Key] = true, true
+			}
+		}
+		for _, key := range lasting {
+			keys[key] = keys[key] || leased
+		}
+	}
+	maps.DeleteFunc(keys, func(key string, _ bool) bool { return leases[key] }) // its expiry is set by a second command
 	return keys
 }
 

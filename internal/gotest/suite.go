@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
@@ -91,6 +92,7 @@ func probeLock(ctx context.Context, lock impl.Spec, suite, server string, ttl ti
 // Describe probes a lock with r, and returns its specification and the names of the scenarios
 // that go test would run. Without a suite or names, it uses the fixed suite that fits the lock.
 func Describe(lock impl.Spec, suite string, names []string, ttl time.Duration, r runs.Runner) (impl.Spec, []string, error) {
+	r.Kit.Settle = demonstrate.Settle
 	return describe(lock, suite, names, func(suite string) (probe.Result, error) {
 		return probeLock(context.Background(), lock, suite, "", ttl, r)
 	})

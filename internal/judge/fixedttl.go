@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -10,6 +11,14 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 )
+
+const otherExpiry = "the lock's key expires after"
+
+// HasOtherExpiry reports whether a run was not judged because its key's expiry is not its TTL.
+func HasOtherExpiry(r Run) bool {
+	reason, _ := NotJudged(r)
+	return strings.HasPrefix(reason, otherExpiry)
+}
 
 // undeclaredFixedTTL returns why a run cannot be judged if the lock has a TTL of its own, or "".
 // Every bound of the checks is derived from the TTL that was requested. A wrong unit is still a bug.
@@ -29,8 +38,8 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 		if own <= 0 || own > impl.MostTTL || (got-own).Abs() > own/100 || rounded || wrongUnit {
 			continue
 		}
-		return fmt.Sprintf("the lock's key expires after %v, although its TTL is %v. Pass the TTL on to the lock, or if it has none to set, "+
-			"declare its own: set Config.FixedTTL, or fixed_ttl: %v in a lock file", own, asked, own)
+		return fmt.Sprintf(otherExpiry+" %v, although its TTL is %v. Pass the TTL on to the lock. If it has none to set, or "+
+			"derives its expiry from the TTL, build it with a constant and declare the expiry: set Config.FixedTTL, or fixed_ttl: %v in a lock file", own, asked, own)
 	}
 	return ""
 }

@@ -1,0 +1,116 @@
+package holdfast
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/wait"
+)
+
+// designLock is a [scripted] lock whose leases are wrapped.
+type designLock struct {
+	*scripted
+	extend []string
+	wrap   func(extendingLease) Lease
+}
+
+func (l designLock) Acquire(ctx context.Context) (Lease, error) {
+	lease, err := l.scripted.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return l.wrap(extendingLease{lease.(*scriptedLease), l.extend}), nil
+}
+
+type extendingLease struct {
+	*scriptedLease
+	extend []string
+}
+
+func (l extendingLease) Extend(ctx context.Context) error {
+	held, err := l.run(ctx, l.token, l.extend)
+	if err == nil && !held {
+		return ErrNotHeld
+	}
+	return err
+}
+
+// renewingLease extends its lease in the background, and does not report a loss.
+type renewingLease struct {
+	*scriptedLease
+	stop func()
+}
+
+func renewing(l extendingLease) Lease {
+	ctx, stop := context.WithCancel(l.env.Context)
+	go func() {
+		for pause := l.env.TTL / 3; wait.For(ctx, pause) == nil; {
+			attempt, cancel := context.WithTimeout(ctx, l.env.TTL/10)
+			err := l.Extend(attempt)
+			if cancel(); err == ErrNotHeld {
+				return
+			}
+			if pause = l.env.TTL / 3; err != nil {
+				pause = l.env.TTL / 20
+			}
+		}
+	}()
+	return renewingLease{l.scriptedLease, stop}
+}
+
+func (l renewingLease) Release(ctx context.Context) error {
+	l.stop()
+	return l.scriptedLease.Release(ctx)
+}
+
+// usage is a way in which a client library uses the scripts of a design.
+type usage struct {
+	name           string
+	waits, resends bool
+	wrap           func(extendingLease) Lease
+}
+
+var usages = []usage{
+	{name: "tries once", wrap: func(l extendingLease) Lease { return l.scriptedLease }},
+	{name: "waits and extends", waits: true, resends: true, wrap: func(l extendingLease) Lease { return l }},
+	{name: "renews", resends: true, wrap: renewing},
+}
+
+func (d design) build(u usage) func(Env) (Lock, error) {
+	script := func(own, usual string) (all []string) {
+		for part := range strings.SplitSeq(cmp.Or(own, usual), "\n\n") {
+			all = append(all, prelude+part)
+		}
+		return all
+	}
+	return func(env Env) (Lock, error) {
+		options := env.Nodes[0].Options()
+		if !u.resends {
+			options.MaxRetries = -1
+		}
+		return designLock{&scripted{
+			client: redis.NewClient(options), env: env, waits: u.waits,
+			take: script(d.acquire, `return take() and 1 or 0`), give: script(d.release, `return mine() and redis.call("DEL", K) or 0`),
+		}, script(d.extend, `return mine() and redis.call("PEXPIRE", K, ttl) or 0`), u.wrap}, nil
+	}
+}
+
+// TestSoundDesignsAreNotAccused runs each design with one usage, or in make long with all.
+func TestSoundDesignsAreNotAccused(t *testing.T) {
+	needs.Slow(t, "a whole suite for each design")
+	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
+	race.Never(t, "many simulated runs")
+	for i, d := range soundDesigns {
+		for n, u := range usages {
+			if needs.Long() || n == i%len(usages) {
+				t.Run(d.name+", "+u.name, func(t *testing.T) { TestWith(t, Config{Suite: SuiteAuto, New: d.build(u), Seeds: 1}) })
+			}
+		}
+	}
+}
