@@ -107,7 +107,7 @@ var layers = map[string][]string{
 	"campaign/verdict":     {"internal/pool", "impl", "scenarios", "internal/judge", "history", "nemesis", "harness/play", "harness/blame", "harness/simulator", "checker", "reports"},
 	"campaign/runs":        {"internal/planjson", "internal/engine", "internal/pool", "internal/probe", "internal/judge", "impl", "history", "cluster", "scenarios", "resource/value", "harness/play", "harness/blame", "harness/simulator", "checker", "reports", "store", "campaign/verdict"},
 	"campaign/demonstrate": {"internal/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
-	"campaign/explore":     {"internal/planjson", "internal/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
+	"campaign/explore":     {"internal/auto", "internal/planjson", "internal/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
 	"campaign/gate":        {"internal/auto", "checker/checks", "campaign/explore", "internal/judge", "impl", "cluster", "scenarios", "resource/value", "reports", "store", "campaign/runs"},
 	"campaign/vary":        {"history", "nemesis", "scenarios", "reports", "store"},
 	"study":                {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},

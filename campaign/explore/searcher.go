@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/auto"
 	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/internal/planjson"
 	"github.com/holdfast-io/holdfast/reports"
@@ -123,6 +124,9 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 				all = append(all, failovers(base, points, t, x.TTL)...)
 			}
 		}
+	}
+	if x.probed.Store != "" {
+		all = slices.DeleteFunc(all, func(p plan) bool { return auto.NeedsRedis(p.scenario) })
 	}
 	if x.keep != nil {
 		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })

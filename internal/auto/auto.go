@@ -78,17 +78,16 @@ func Scenarios(lock impl.Spec) []string {
 	add(mutex && lock.Topology == string(cluster.RedisCluster),
 		"cluster-failover", "cluster-failover-forced", "cluster-slot-migration", "cluster-untagged-name")
 	if lock.Store != "" {
-		names = slices.DeleteFunc(names, needsRedis)
+		names = slices.DeleteFunc(names, func(name string) bool {
+			s, err := scenarios.Load(name)
+			return err == nil && NeedsRedis(s) // its run reports an error
+		})
 	}
 	return names
 }
 
-// needsRedis reports whether a built-in scenario has a fault that no other store has.
-func needsRedis(name string) bool {
-	s, err := scenarios.Load(name)
-	if err != nil {
-		return false // its run reports the error
-	}
+// NeedsRedis reports whether a scenario has a fault that no other store has.
+func NeedsRedis(s *scenarios.Scenario) bool {
 	missing := s.Nemesis.Missing(nil)
 	return slices.Contains(missing, cluster.CanFlush) || slices.Contains(missing, cluster.CanErrorReply)
 }
