@@ -57,7 +57,7 @@ var layers = map[string][]string{
 	"cluster":          {"impl"},
 	"cluster/sim":      {"internal/redisclient", "internal/resp", "cluster", "history", "impl"},
 	// It starts what package programs describes.
-	"cluster/process": {"internal/redisadmin", "internal/redistrace", "cluster", "cluster/programs", "history", "impl", "internal/child", "internal/relay"},
+	"cluster/process": {"cluster/sim", "internal/resp", "internal/redisadmin", "internal/redistrace", "cluster", "cluster/programs", "history", "impl", "internal/child", "internal/relay"},
 	// It is a place for the servers of the process world, which knows of it only
 	// what an interface says.
 	"cluster/container": {"cluster", "cluster/process"},

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -154,6 +155,8 @@ const (
 	CanStrike      Ability = "strike"
 	CanTrack       Ability = "client-tracking" // what some client libraries cache with
 	CanMigrate     Ability = "migrate-slot"
+	// CanRefuseRequests is the part of CanErrorReply that needs no help from the server; see [RaisedInScripts].
+	CanRefuseRequests Ability = "refuse-requests"
 	// CanExceedMemory: a node has a memory limit and eviction policies. The built-in model has neither.
 	CanExceedMemory Ability = "maxmemory"
 	// CanCountReplicas: a primary knows what its replicas have acknowledged, as
@@ -300,6 +303,13 @@ type Erring interface {
 	// that is in the state which the first word names, such as "OOM command not
 	// allowed when used memory > 'maxmemory'."; an empty reply ends it.
 	ErrorReply(ctx context.Context, node, reply string) error
+}
+
+// RaisedInScripts reports whether an error reply also refuses commands inside a script, which only
+// the server itself can do.
+func RaisedInScripts(reply string) bool {
+	word, _, _ := strings.Cut(reply, " ")
+	return word == "OOM" || word == "READONLY" || word == "MISCONF" || word == "NOREPLICAS"
 }
 
 // Promoter makes a replica the primary, for replicated clusters.

@@ -205,7 +205,12 @@ type ErrorReply struct {
 func (ErrorReply) Kind() string { return "error-reply" }
 
 // Needs implements [Fault].
-func (ErrorReply) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanErrorReply} }
+func (f ErrorReply) Needs() []cluster.Ability {
+	if f.Reply == "" || cluster.RaisedInScripts(f.Reply) {
+		return []cluster.Ability{cluster.CanErrorReply}
+	}
+	return []cluster.Ability{cluster.CanRefuseRequests}
+}
 
 // Inject implements [Fault].
 func (f ErrorReply) Inject(ctx context.Context, s Scene) (Effect, error) {

@@ -7,7 +7,8 @@
 # A lock that clears its local hold count only after a successful release still counts
 # one hold. Every later acquire of c1 then succeeds without asking Redis, while c2 holds
 # the lock. count-in-client-only does that, as does the design that reentrant copies;
-# reentrant itself clears the count first, and passes.
+# reentrant itself clears the count first, and passes. Only the simulator can prove that no
+# command was sent, so the result of the lease check depends on the world.
 name: release-fails
 about: One release fails, and its client acquires the lock again after the key has expired.
 source: https://redis.io/docs/latest/develop/programmability/#maximum-execution-time
@@ -22,5 +23,5 @@ nemesis:
     for: 0.05ttl
 expect:
   default: {exclusion: pass, updates: pass, liveness: pass}
-  count-in-client-only: {exclusion: broken, updates: violation, linearizability: violation, lease: never-there}
+  count-in-client-only: {exclusion: broken, updates: violation, linearizability: violation, lease: any}
 coverage: {acquires-before: 1, acquires-after: 2, contention: true}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/proxies"
+	"github.com/holdfast-io/holdfast/cluster/sim"
 )
 
 var _ cluster.Linker = (*World)(nil)
@@ -171,6 +172,22 @@ func (w *World) LoseReply(ctx context.Context, client, node, command string, nth
 	})
 }
 
+// ErrorReply implements [cluster.Erring] in the proxies of the node's clients.
+func (w *World) ErrorReply(ctx context.Context, node, reply string) error {
+	if cluster.RaisedInScripts(reply) {
+		return fmt.Errorf("reply %q: %w", reply, cluster.ErrUnsupported)
+	}
+	var refusal *proxies.Refusal
+	if reply != "" {
+		refusal = &proxies.Refusal{Reply: reply, Applies: func(name string, args []string) bool { return sim.Refuses(reply, name, args) }}
+	}
+	var errs []error
+	for _, client := range w.clientNames {
+		errs = append(errs, w.changeLink(ctx, "refuse requests on", cluster.Link{From: client, To: node}, reply == "", func(d *proxies.Direction) { d.Refusal = refusal }))
+	}
+	return errors.Join(errs...)
+}
+
 func (w *World) changeLink(
 	ctx context.Context, what string, l cluster.Link, heal bool, f func(*proxies.Direction),
 ) error {
@@ -217,7 +234,7 @@ func (w *World) healLinks() error {
 	w.linkMu.Lock()
 	defer w.linkMu.Unlock()
 	for _, d := range w.dirs {
-		d.Change(func(d *proxies.Direction) { d.Cut, d.Off, d.Delay, d.Losses = "", 0, 0, nil })
+		d.Change(func(d *proxies.Direction) { d.Cut, d.Off, d.Delay, d.Losses, d.Refusal = "", 0, 0, nil, nil })
 	}
 	return w.openProxies()
 }

@@ -147,6 +147,25 @@ func TestDelay(t *testing.T) {
 	}
 }
 
+func TestErrorReply(t *testing.T) {
+	w := start(t, cluster.Single, 1, 2)
+	client, ctx := dial(t, w, "c1", "n1"), t.Context()
+	const reply = "ERR something is wrong"
+	must(t, w.ErrorReply(ctx, "n1", reply))
+	pipe := client.Pipeline()
+	set, echo := pipe.Set(ctx, "a", "1", 0), pipe.Echo(ctx, "hello")
+	if _, err := pipe.Exec(ctx); err == nil || set.Err() == nil || set.Err().Error() != reply || echo.Val() != "hello" {
+		t.Errorf("got %v and %v, want the error only for the command with a key", set, echo)
+	}
+	must(t, w.ErrorReply(ctx, "n1", ""))
+	if n, err := client.Exists(ctx, "a").Result(); err != nil || n != 0 {
+		t.Errorf("afterwards EXISTS gives %d, %v; want 0", n, err)
+	}
+	if err := w.ErrorReply(ctx, "n1", "OOM no memory"); !errors.Is(err, cluster.ErrUnsupported) {
+		t.Errorf("OOM gives %v", err)
+	}
+}
+
 func TestLoseReply(t *testing.T) {
 	w := start(t, cluster.Single, 1, 2)
 	client := dial(t, w, "c1", "n1")

@@ -236,6 +236,7 @@ func Abilities(t cluster.Topology) []cluster.Ability {
 		cluster.CanLoseReply, cluster.CanJumpClock, cluster.CanRateClock, cluster.CanKill, cluster.CanRestartKept,
 		cluster.CanRestartSync, cluster.CanPromote, cluster.CanCrashClient, cluster.CanFlush, cluster.CanErrorReply,
 		cluster.CanCancel, cluster.CanJumpClient, cluster.CanStrike, cluster.CanTrack, cluster.CanShutdown, cluster.CanEvict,
+		cluster.CanRefuseRequests,
 	}
 	if t.Replicates() {
 		can = append(can, cluster.CanCountReplicas)

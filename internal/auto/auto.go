@@ -67,6 +67,8 @@ func Scenarios(lock impl.Spec) []string {
 	fenced := slices.Contains(lock.Abilities, impl.AbilityFence)
 	add(!fenced && lock.Kind == impl.KindMutex, "kleppmann-gc-pause")
 	add(!lock.Quorum, "release-fails")
+	add(lock.Store != "", "reset-during-acquire")
+	add(lock.Store == "" && lock.NeedsServers && !lock.Quorum && slices.Contains(lock.Abilities, impl.AbilityRenews), "one-refused-renewal")
 	add(fenced, "kleppmann-fencing")
 	add(lock.Quorum, "redlock-fence", "crash-restart-amnesia", "kleppmann-clock-jump")
 	add(lock.Kind == impl.KindRW && !lock.Quorum, "reader-outlives-lease")
@@ -88,8 +90,9 @@ func Scenarios(lock impl.Spec) []string {
 
 // NeedsRedis reports whether a scenario has a fault that no other store has.
 func NeedsRedis(s *scenarios.Scenario) bool {
-	missing := s.Nemesis.Missing(nil)
-	return slices.Contains(missing, cluster.CanFlush) || slices.Contains(missing, cluster.CanErrorReply)
+	return slices.ContainsFunc(s.Nemesis.Missing(nil), func(a cluster.Ability) bool {
+		return a == cluster.CanFlush || a == cluster.CanErrorReply || a == cluster.CanRefuseRequests
+	})
 }
 
 func reentrant(lock impl.Spec) bool { return lock.Promises.Reentrant == "yes" }

@@ -7,6 +7,18 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
+func TestScenariosThatStandInForTheSearch(t *testing.T) {
+	renews := []string{impl.AbilityRenews}
+	for name, lock := range map[string]impl.Spec{
+		"reset-during-acquire": {Store: "zookeeper"},
+		"one-refused-renewal":  {NeedsServers: true, Abilities: renews},
+	} {
+		if !slices.Contains(Scenarios(lock), name) || slices.Contains(Scenarios(impl.Spec{Abilities: renews}), name) {
+			t.Errorf("%s is not run for %+v alone", name, lock)
+		}
+	}
+}
+
 func TestOtherStoresGetNoRedisFaults(t *testing.T) {
 	redis, other := Scenarios(impl.Spec{}), Scenarios(impl.Spec{Store: "zookeeper"})
 	for name, both := range map[string]bool{"calm": true, "node-stall": true, "out-of-memory": false, "rough-weather": false} {

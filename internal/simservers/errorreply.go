@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/resp"
 )
@@ -27,12 +28,12 @@ func (e errorReply) word() string {
 }
 
 func (e errorReply) refusesWrites() bool {
-	return e.word() == "READONLY" || e.word() == "MISCONF" || e.word() == "NOREPLICAS"
+	return cluster.RaisedInScripts(e.reply) && e.word() != "OOM"
 }
 
 // filter returns the request that the server gets.
 func (e errorReply) filter(x *execution) []byte {
-	if e.reply == "" || e.word() == "OOM" || e.refusesWrites() || x.Name == "" || !sim.Refuses(e.reply, x.Name, x.Args) {
+	if e.reply == "" || cluster.RaisedInScripts(e.reply) || x.Name == "" || !sim.Refuses(e.reply, x.Name, x.Args) {
 		return []byte(x.Raw)
 	}
 	if x.refusal = e.reply; x.Name == "EXEC" {

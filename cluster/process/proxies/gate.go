@@ -61,6 +61,7 @@ type Direction struct {
 	Off     int             // ends that are off the network
 	Delay   time.Duration
 	Losses  []*Loss
+	Refusal *Refusal      // of requests
 	changed chan struct{} // closed at each change
 }
 
@@ -121,6 +122,8 @@ type conn struct {
 	mu       sync.Mutex
 	requests int // sent on so far
 	lose     int // number of the request whose reply is lost; 0 for none
+	// refusal is the latest that replaced a request. Its reply may come after the fault is over.
+	refusal *Refusal
 }
 
 func (c *conn) die() { c.once.Do(func() { close(c.dead) }) }
@@ -194,6 +197,7 @@ func (s *side) run(stub *toxics.ToxicStub) {
 func (s *side) forward(stub *toxics.ToxicStub, chunk *stream.StreamChunk) bool {
 	data, goOn := chunk.Data, true
 	if s.resp && s.up {
+		data = s.refuse(data)
 		s.count(data)
 	} else if s.resp {
 		data, goOn = s.filter(data)
@@ -226,7 +230,10 @@ func (s *side) count(data []byte) {
 // one leaves nothing of itself behind.
 func (s *side) filter(data []byte) (pass []byte, goOn bool) {
 	s.conn.mu.Lock()
-	lose := s.conn.lose
+	lose, refusal := s.conn.lose, s.conn.refusal
 	s.conn.mu.Unlock()
-	return s.replies.feed(data, lose)
+	if pass, goOn = s.replies.feed(data, lose); refusal != nil {
+		pass = refusal.reword(pass)
+	}
+	return pass, goOn
 }
