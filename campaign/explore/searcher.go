@@ -108,21 +108,11 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		x.findings.Points += len(points)
 		all = append(all, singles(base, points, x.voters(), x.TTL, m)...)
 		if m == calm {
-			lock, _ := x.lock()                 // Run has looked
-			lock.Abilities = h.Header.Abilities // the worker may have found that it renews
-			x.probed, x.twoNames = lock, canHoldTwo(lock, h)
-			heirs, err := x.takeovers(ctx, base)
+			special, err := x.specialPlans(ctx, base, h, points)
 			if err != nil {
 				return nil, err
 			}
-			fallbacks, err := x.fallbacks(ctx, base, points)
-			if err != nil {
-				return nil, err
-			}
-			all = slices.Concat(all, fallbacks, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points), lateRelease(base, lock, h, points), heirs, incidents(base, lock, h, points))
-			if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
-				all = append(all, failovers(base, points, t, x.TTL)...)
-			}
+			all = append(all, special...)
 		}
 	}
 	if x.probed.Store != "" {
@@ -130,6 +120,27 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 	}
 	if x.keep != nil {
 		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })
+	}
+	return all, nil
+}
+
+// specialPlans lists the plans that depend on what the calm base run has shown of the lock.
+func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h *history.History, points []point) ([]plan, error) {
+	lock, _ := x.lock()                 // Run has looked
+	lock.Abilities = h.Header.Abilities // the worker may have found that it renews
+	x.probed, x.twoNames = lock, canHoldTwo(lock, h)
+	heirs, err := x.takeovers(ctx, base)
+	if err != nil {
+		return nil, err
+	}
+	fallbacks, err := x.fallbacks(ctx, base, points)
+	if err != nil {
+		return nil, err
+	}
+	all := slices.Concat(fallbacks, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points),
+		lateRelease(base, lock, h, points), heirs, incidents(base, lock, h, points))
+	if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
+		all = append(all, failovers(base, points, t, x.TTL)...)
 	}
 	return all, nil
 }

@@ -1,0 +1,88 @@
+package demonstrate
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// suspicion is one violation with what experiments need to know of it.
+type suspicion struct {
+	*bench
+	violation
+	// command is the event of the command in question, or -1, and at its moment.
+	command int
+	at      int64
+	// free is the last answer to a client that the violation names: from then on
+	// nobody may be in the way of others.
+	free int64
+	// holders are whose leases may be harmed, the likeliest first.
+	holders []*checker.Acquisition
+	// ignoredLoss is set if the lock saw a loss and did not notify its holder.
+	ignoredLoss bool
+}
+
+func (b *bench) suspect(check string, v checker.Found) *suspicion {
+	s := &suspicion{bench: b, violation: violation{check, v}, command: command(v), at: b.moment(v), holders: b.holders(v)}
+	s.free = s.freed(v)
+	s.ignoredLoss = check == checks.LossNotice && s.holderSawLoss()
+	return s
+}
+
+// moment is when a violation happened: with the command in question, or with the last
+// thing that it names.
+func (b *bench) moment(v checker.Found) int64 {
+	i := command(v)
+	if i < 0 && len(v.Ops) > 0 {
+		i = slices.Max(v.Ops)
+	}
+	if i < 0 {
+		return 0
+	}
+	return b.h.Events[i].T
+}
+
+func (x *suspicion) freed(v checker.Found) int64 {
+	free := int64(-1)
+	for _, i := range v.Ops {
+		if i < 0 {
+			continue
+		}
+		if op := x.h.Events[i].Op; op != nil && op.Type != history.Invoke {
+			free = max(free, x.h.Events[i].T)
+		}
+	}
+	if free < 0 {
+		return x.at
+	}
+	return free
+}
+
+// mostHolders bounds whose leases are tried for one violation.
+const mostHolders = 3
+
+// holders are those whom a violation names, those who held the lock at its moment, and
+// the next one.
+func (b *bench) holders(v checker.Found) []*checker.Acquisition {
+	at := b.moment(v)
+	var named, now []*checker.Acquisition
+	var next *checker.Acquisition
+	for _, a := range b.facts.Acquisitions {
+		switch {
+		case !a.Held():
+		case slices.Contains(v.Ops, a.DoneIndex):
+			named = append(named, a)
+		case a.Done <= at && (a.ReleaseIndex < 0 || a.ReleaseInvoked > at) && a.BeliefEnd > at:
+			now = append(now, a)
+		case a.Done > at && (next == nil || a.Done < next.Done):
+			next = a
+		}
+	}
+	all := append(named, now...)
+	if next != nil {
+		all = append(all, next)
+	}
+	return all[:min(len(all), mostHolders)]
+}
