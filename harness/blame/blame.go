@@ -178,14 +178,18 @@ func InLibrary(stack string) bool {
 }
 
 // Stuck returns the stacks in the lock's code that keep virtual time from advancing or, with
-// all, every stack in the lock's code.
+// all, every stack in the lock's code. Pending calls come first, because reports show only the start.
 func Stuck(dump string, all bool) string {
-	var out []string
+	var calls, background []string
 	for g := range strings.SplitSeq(dump, "\n\n") {
 		head, _, _ := strings.Cut(g, "\n")
-		if (all || !strings.Contains(head, Waiting)) && Lock(g) && Own(g) {
-			out = append(out, g)
+		switch {
+		case !all && strings.Contains(head, Waiting), !Lock(g), !Own(g):
+		case Called(g):
+			calls = append(calls, g)
+		default:
+			background = append(background, g)
 		}
 	}
-	return strings.Join(out, "\n\n")
+	return strings.Join(append(calls, background...), "\n\n")
 }

@@ -5,6 +5,17 @@ import (
 	"testing"
 )
 
+func TestStuck(t *testing.T) {
+	const (
+		reaper  = "goroutine 1 [select (durable)]:\ngithub.com/go-redis/redis/v8/internal/pool.(*ConnPool).reaper(0xc0a0)"
+		renewer = "goroutine 2 [select (durable)]:\nexample.org/locks.(*Lock).renew(0xc0a0)"
+		caller  = "goroutine 3 [chan send (durable)]:\nexample.org/locks.(*Lock).Release(0xc0a0)\n" + Module + "harness/play.(*hold).release(0xc0b0)"
+	)
+	if got, want := Stuck(reaper+"\n\n"+renewer+"\n\n"+caller, true), caller+"\n\n"+renewer; got != want {
+		t.Errorf("got\n%s\nwant the pending call first, and nothing of the Redis client:\n%s", got, want)
+	}
+}
+
 func TestLock(t *testing.T) {
 	stack := func(lines ...string) string {
 		out := "panic: oh no\n\ngoroutine 7 [running, synctest bubble 1]:\n"

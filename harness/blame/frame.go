@@ -20,6 +20,9 @@ const (
 	LibraryDir = "github.com/redis/"
 )
 
+// goRedisV8 is the import path of go-redis before v9.
+const goRedisV8 = "github.com/go-redis/redis"
+
 // The packages that call a lock: its methods, and its constructor and Close.
 const (
 	workloadPackage  = Module + "harness/play"
@@ -101,7 +104,7 @@ func (f frame) owner() owner {
 		return world
 	case strings.HasPrefix(f.pkg(), Module), strings.HasPrefix(f.function, "main.main("):
 		return harness
-	case f.in(LibraryDir + "go-redis"):
+	case f.in(LibraryDir + "go-redis"), f.in(goRedisV8):
 		return library
 	}
 	return other
