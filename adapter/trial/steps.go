@@ -44,7 +44,7 @@ func (t *trial) steps() []step {
 		step{"acquires a released lock", true, t.freed},
 	)
 	if t.spec.SilentRelease {
-		all = append(all, step{"releases it again", false, func() string { return t.released(1) }})
+		all = append(all, step{"releases the new lease", false, func() string { return t.released(1) }})
 	} else {
 		all = append(all, step{"refuses to release a lease that has ended", false, t.ended})
 	}
