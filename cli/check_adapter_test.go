@@ -52,6 +52,14 @@ func TestCheckAdapterAcceptsAnIdempotentRelease(t *testing.T) {
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "add silent_release: true")
 }
 
+func TestCheckAdapterAcceptsALockWithoutATimeout(t *testing.T) {
+	dir, env := redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout", ""), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "no answer within the timeout", "The adapter works")
+
+	dir, env = redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout) else None", "blocking=False) else __import__('time').sleep(3600)"), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "nor after the lock was released")
+}
+
 func TestCheckAgreesWithRunOnAFixedTTL(t *testing.T) {
 	dir, env := redisPyAdapter(t, strings.NewReplacer("timeout=self.ttl", "timeout=30"), "")
 	for _, args := range [][]string{{"run", "calm", "--lock", "mine.yaml"}, {"check", "runs/calm/mine/sim-1"}} {

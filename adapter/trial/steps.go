@@ -128,12 +128,27 @@ func (t *trial) refused() string {
 	case err == nil:
 		return "it answered ok while the first client holds the lock: do both use the lock name passed to open? If so, the lock itself admits two holders"
 	case took >= patience+t.ttl/10:
-		return fmt.Sprintf("no answer within the timeout of %v: pass acquire's timeout on to the library, or call its method that tries once. If it has neither, the lock can be tested as it is, but slowly", patience)
+		late := fmt.Sprintf("no answer within the timeout of %v", patience)
+		if !t.unblock() {
+			return late + ", nor after the lock was released"
+		}
+		t.remark = late + ", which makes runs slow: pass acquire's timeout on to the library, or call its method that tries once, if it has either"
+		return t.free(0)
 	case !errors.Is(err, impl.ErrNotObtained):
 		return instead(err, "expected no within acquire's timeout, because another client holds the lock")
 	}
 	t.refusal = err
 	return ""
+}
+
+// unblock releases the first client's lease, and reports whether that ends the second client's
+// pending acquire. The lock is free afterwards.
+func (t *trial) unblock() bool {
+	if t.release(0) != nil {
+		return false
+	}
+	_, err := t.take(1, 3*t.ttl)
+	return err == nil && t.release(1) == nil
 }
 
 func (t *trial) extended() string {
@@ -148,9 +163,13 @@ func (t *trial) extended() string {
 
 func (t *trial) renewed() string {
 	time.Sleep(t.ttl + t.ttl/2)
-	if _, err := t.take(1, time.Second); err == nil {
+	_, err := t.take(1, time.Second)
+	if err == nil {
 		return "the lease expired, but the file declares renews: the renewer must run while the adapter waits for its next call, " +
 			"so do not block an event loop on standard input"
+	}
+	if errors.Is(err, impl.ErrUnanswered) && t.unblock() {
+		return t.free(0)
 	}
 	return ""
 }
@@ -178,8 +197,12 @@ func (t *trial) ended() string {
 			return err.Error()
 		}
 	}
-	if err := t.release(1); !errors.Is(err, impl.ErrNotHeld) {
-		return instead(err, "expected no, because the lock's key had been deleted; if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
+	const expected = "expected no, because the lock's key had been deleted; "
+	switch err := t.release(1); {
+	case err == nil:
+		return instead(err, expected+"if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
+	case !errors.Is(err, impl.ErrNotHeld):
+		return instead(err, expected+"if this error is how the library reports a lease that has ended, make the adapter answer no to it")
 	}
 	return ""
 }
