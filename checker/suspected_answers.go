@@ -72,7 +72,7 @@ var noes = []string{saidNo, tooLate, facts.Unreachable}
 // that nothing is left of a lease is no reason for a no, since Redlock's release
 // does not look. See suspected_quorumanswers.go.
 func answers(f evidence) Result {
-	looks := []func(*Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly}
+	looks := []func(*Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly, f.dereferencesNull}
 	if f.Quorum() == 1 {
 		looks = append(looks, f.yesButGone, f.noButDeleted)
 	} else {
@@ -101,7 +101,7 @@ func answers(f evidence) Result {
 	default:
 		return Result{Verdict: Unknown, Reason: "every client has concurrent calls on the lock, so commands cannot be attributed to calls"}
 	}
-	return r.with(found, []string{NoButKept, NoButQuorum, NoButValid, YesButGone, YesButKept, NoButDeleted, GaveUpEarly})
+	return r.with(found, []string{NoButKept, NoButQuorum, NoButValid, YesButGone, YesButKept, NoButDeleted, GaveUpEarly, NullDereference})
 }
 
 // ambiguous are the acquisitions beside which another one of the lock by the

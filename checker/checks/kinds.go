@@ -90,6 +90,7 @@ var descriptions = map[string]Description{
 	"answers: no-but-deleted":    {Availability, "release reports failure although it deleted the key", "A retried release finds the key already gone: report the outcome as unknown, or do not retry it."},
 	"answers: no-inside-lease":   {Availability, "release reports failure during a valid lease", ""},
 	"answers: gave-up-early":     {Availability, "acquire gives up before its wait time is over", "Wait for as long as the caller allows."},
+	"answers: null-dereference":  {Bug, "a call crashes on a null value", "Check for a missing key: reading one returns null once the lease has ended."},
 	"answers: yes-but-gone":      {Bug, "release reports success although the lock had been lost", "Check the script's reply: 0 means that this acquisition no longer held the lock."},
 	"answers: yes-after-another": {Bug, "release reports success although another client had taken the lock", "Check the script's reply: 0 means that this acquisition no longer held the lock."},
 	"answers: yes-but-kept":      {Bug, "release reports success although the key is still there", "Return the server's error or refusal to the caller."},
