@@ -288,7 +288,7 @@ type Server struct {
 	Reply string `json:"reply,omitempty"`
 	// Owner identifies the token in the key after the command, by an alias that is consistent
 	// throughout the history: "c1#2" is the second token that client c1 wrote. It is empty if the
-	// key does not exist.
+	// key does not exist, except that [Expired] may name the last owner.
 	Owner string `json:"owner,omitempty"`
 	// PTTL is the key's remaining TTL after the command, in milliseconds: -1 if it has no expiry,
 	// -2 if it does not exist.

@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,6 +87,22 @@ func neverReached(h *history.History) string {
 		return ""
 	}
 	return fmt.Sprintf("every acquire failed before it used a key: %.300s. %s", failure, simbackend.TopologyAdvice(cluster.Topology(h.Header.Topology)))
+}
+
+// skipIfCutShort keeps a partial history from being judged if the whole one would not have been.
+func skipIfCutShort(c play.Config, r *play.Result) *play.Result {
+	interrupted := errors.Is(r.Err, play.ErrInterrupted)
+	if !interrupted && !errors.Is(r.Err, play.ErrTooMany) || c.Scenario.Workload.LockTTL.Given {
+		return r
+	}
+	switch why := cmp.Or(misdeclared(r.History), undeclaredMinHold(r.History), neverReached(r.History)); {
+	case why == "":
+		return r
+	case interrupted:
+		return &play.Result{Skipped: why, Err: r.Err}
+	default:
+		return &play.Result{Skipped: why}
+	}
 }
 
 // misdeclared returns why a run cannot be judged if the lock was granted without the keys that
