@@ -102,6 +102,17 @@ func TestDiagramOfWaitingThreads(t *testing.T) {
 	}
 }
 
+func TestDiagramOfAnExpiredKey(t *testing.T) {
+	s := newScript("calm", "basic")
+	s.op(0, "c1", 1, history.Acquire, history.Invoke)
+	s.node(0.1, "n1", "SET", "c1", "c1#1")
+	s.node(5, "n1", history.Expired, "", "c1#1")
+	s.op(10, "c2", 2, history.Acquire, history.Invoke)
+	if l := laneOf(t, Diagram(s.h, nil, 100, false), "n1 key"); !inOrder(l, "111", "...") {
+		t.Errorf("nobody owns the key after it has expired: %s", l)
+	}
+}
+
 func TestDiagramOfLittle(t *testing.T) {
 	if got := Diagram(nil, nil, 100, false); got != nil {
 		t.Errorf("of no history: %v", got)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/history"
 )
 
 // Limits of a picture that still fits a screen.
@@ -123,7 +124,7 @@ func (p *picture) truthLanes() (lanes []*lane, left int) {
 		}
 		at := place{node: e.Server.Node, key: e.Server.Key}
 		owner := '.'
-		if e.Server.Owner != "" {
+		if e.Server.Owner != "" && e.Server.Cmd != history.Expired { // an expiry may name the last owner
 			client, _, _ := strings.Cut(e.Server.Owner, "#")
 			owner = p.badge(client)
 			owned[at] = true
