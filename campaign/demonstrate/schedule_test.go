@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/redlock"
@@ -198,5 +199,17 @@ func TestSourceLinesSkipASharedHelper(t *testing.T) {
 	got := sourceLines(map[int]trail{1: {helper, {File: "lock.go", Line: 20}}, 2: {helper, {File: "lock.go", Line: 40}}})
 	if got[1] != "lock.go:20" || got[2] != "lock.go:40" {
 		t.Errorf("lines are %v", got)
+	}
+}
+
+func TestErrorDetail(t *testing.T) {
+	for want, op := range map[string]history.Op{
+		" (RedisException: server went away)": {Code: "UNKNOWN_OUTCOME", Error: "acquire orders: the request may have taken effect: unknown RedisException: server went away"},
+		" (UNKNOWN_OUTCOME)":                  {Code: "UNKNOWN_OUTCOME", Error: "acquire orders: the request may have taken effect: i/o timeout"},
+		"":                                    {Code: string(impl.CodeUnclassified), Error: "oh no"},
+	} {
+		if got := errorDetail(&op); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -205,7 +205,7 @@ func (s *schedule) describeOp(i int) string {
 	case op.Type == history.Fail:
 		text = call + cmp.Or(failures[impl.Code(op.Code)], " fails ("+op.Code+")")
 	default:
-		text = call + strings.TrimSuffix(" returns an error ("+op.Code+")", " ("+string(impl.CodeUnclassified)+")")
+		text = call + " returns an error" + errorDetail(op)
 	}
 	if i == s.culprit && op.Until != nil && s.check == checks.Validity {
 		text += ", reported valid until " + s.At(s.UntilAt(i))
@@ -221,6 +221,17 @@ func (s *schedule) describeOp(i int) string {
 		text = fmt.Sprintf("thread %d: %s", op.Thread+1, text)
 	}
 	return text
+}
+
+// errorDetail returns, in parentheses, the start of an adapter's exception, or else the error's code.
+func errorDetail(op *history.Op) string {
+	if _, exception, ok := strings.Cut(op.Error, ": unknown "); ok && op.Code == string(impl.CodeUnknown) {
+		return fmt.Sprintf(" (%.60s)", exception)
+	}
+	if op.Code == string(impl.CodeUnclassified) {
+		return ""
+	}
+	return " (" + op.Code + ")"
 }
 
 func (s *schedule) hasThreads(client string) bool {

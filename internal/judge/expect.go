@@ -214,15 +214,19 @@ func WhyFailed(err string) string {
 	first, rest, _ := strings.Cut(strings.TrimSpace(err), "\n")
 	if strings.HasSuffix(first, ":") {
 		last := rest[strings.LastIndexByte(rest, '\n')+1:]
-		if strings.HasPrefix(last, "Node.js v") { // node ends with its version, below the error and its stack
-			last = cmp.Or(nodeError.FindString(rest), last)
+		if endOfTrace.MatchString(last) {
+			last = cmp.Or(startOfTrace.FindString(rest), last)
 		}
 		first += " " + strings.TrimSpace(last)
 	}
 	return first
 }
 
-var nodeError = regexp.MustCompile(`(?m)^\w*Error\b.*`)
+// Node.js, PHP and Java print an uncaught error above its stack trace.
+var (
+	startOfTrace = regexp.MustCompile(`(?m)^(\w*Error\b|(PHP )?Fatal error:|Exception in thread ).*`)
+	endOfTrace   = regexp.MustCompile(`^(Node\.js v|  thrown in |\tat |\t\.\.\. \d+ more)`)
+)
 
 // NotJudged returns the reason if no check could run, as when the simulator cannot run the lock.
 func NotJudged(r Run) (reason string, ok bool) {
