@@ -52,6 +52,13 @@ func TestCheckAdapterAcceptsAnIdempotentRelease(t *testing.T) {
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "add silent_release: true")
 }
 
+func TestCheckAdapterNotesASilentContextManager(t *testing.T) {
+	const hold = "    def hold(self, timeout):\n        lease = self.take(timeout)\n        try:\n            yield lease or False\n        finally:\n" +
+		"            lease and self.client.delete(self.name)\n\n    def take("
+	dir, env := redisPyAdapter(t, strings.NewReplacer("    def acquire(", "    @__import__('contextlib').contextmanager\n"+hold, "def release(", "def unused("), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "add silent_release: true")
+}
+
 func TestCheckAdapterAcceptsALockWithoutATimeout(t *testing.T) {
 	dir, env := redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout", ""), "")
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "no answer within the timeout", "The adapter works")

@@ -186,9 +186,19 @@ func (t *trial) released(client int) string {
 // ended releases a lease twice. A release may be idempotent, but must then report a lease that
 // the servers have lost.
 func (t *trial) ended() string {
-	if wrong := t.released(1); wrong != "" || errors.Is(t.release(1), impl.ErrNotHeld) {
+	if wrong := t.released(1); wrong != "" {
 		return wrong
 	}
+	if !errors.Is(t.release(1), impl.ErrNotHeld) {
+		return t.releasedAfterLoss()
+	}
+	if !t.spec.Quorum && t.file.Topology == "" { // the adapter may have refused by itself, as it does for hold
+		t.remark = t.releasedAfterLoss()
+	}
+	return ""
+}
+
+func (t *trial) releasedAfterLoss() string {
 	if wrong := t.free(1); wrong != "" {
 		return wrong
 	}
