@@ -119,6 +119,7 @@ func TestFiles(t *testing.T) {
 		"command: sh mine.yaml\r\n":                          "CRLF",
 		"command: x\n---\nfair: true\n":                      "a second document",
 		"command: x\nenv: {A=b}\n":                           "NAME: value",
+		"command: x\nmin_hold: 1000h\n":                      "out of range",
 		"command: x\nmin_hold: 5\n":                          "such as 5s",
 		"command: x\nmin_hold: -5s\n":                        "such as 5s",
 		"command: x\nkeys: ['']\n":                           "lock:$NAME",

@@ -142,6 +142,8 @@ func (f *File) check() error {
 		return errors.New("permits and readers: a lock is a semaphore or a read/write lock, not both")
 	case !(f.Drift >= 0 && f.Drift < 1):
 		return fmt.Errorf("drift: %v is out of range; use a fraction of the TTL, such as 0.01", f.Drift)
+	case f.MinHold > impl.MostTTL:
+		return fmt.Errorf("min_hold: %v is out of range; it cannot exceed the TTL, which is at most %v", f.MinHold, impl.MostTTL)
 	case f.Store != "" && !cluster.Topology(f.Store).Store():
 		return fmt.Errorf("store: unknown store %q; use %s, %s or %s, or leave it out for Redis", f.Store, cluster.Etcd, cluster.ZooKeeper, cluster.Postgres)
 	case slices.Contains(f.Keys, ""):

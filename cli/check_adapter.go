@@ -57,14 +57,16 @@ cannot run in virtual time.`,
 				return err
 			}
 			job := store.Job{Scenario: "calm", Lock: args[0], World: string(cluster.Sim), Seed: 1, Topology: file.Topology, Server: server, Auto: true}
+			printSteps(io, steps...) // before the run, which takes long if the lock polls
 			if exitOf(steps) == reports.ExitExpected {
 				step, err := tryRun(cmd.Context(), io, job)
 				if err != nil {
 					return err
 				}
+				printSteps(io, step)
 				steps = append(steps, step)
 			}
-			return finished(io, printSteps(io, job, steps), exitOf(steps))
+			return finished(io, printNextCommand(io, job, steps), exitOf(steps))
 		},
 	}
 	serverFlag(cmd.Flags(), &server)
@@ -106,7 +108,7 @@ func tryRun(ctx context.Context, io streams, job store.Job) (trial.Step, error) 
 }
 
 // printSteps prints each step, and the conversation where something is wrong.
-func printSteps(io streams, job store.Job, steps []trial.Step) error {
+func printSteps(io streams, steps ...trial.Step) {
 	for _, s := range steps {
 		if s.Wrong == "" {
 			fmt.Fprintf(io.out, "ok     %s\n", s.What)
@@ -124,6 +126,9 @@ func printSteps(io streams, job store.Job, steps []trial.Step) error {
 			fmt.Fprintf(io.out, "         %s\n", reports.Printable(line))
 		}
 	}
+}
+
+func printNextCommand(io streams, job store.Job, steps []trial.Step) error {
 	next := "holdfast gate --suite auto --lock " + runs.Quote(job.Lock)
 	if job.Topology != "" {
 		next += " --topology " + job.Topology

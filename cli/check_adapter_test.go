@@ -59,6 +59,16 @@ func TestCheckAdapterNotesASilentContextManager(t *testing.T) {
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "add silent_release: true")
 }
 
+func TestCheckAdapterWithAShortFixedTTL(t *testing.T) {
+	dir, env := redisPyAdapter(t, strings.NewReplacer(), "fixed_ttl: 500ms")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "The adapter works")
+}
+
+func TestCheckAdapterShortensLongErrors(t *testing.T) {
+	dir, env := redisPyAdapter(t, strings.NewReplacer("return lease.release()", "raise OSError('x' * 10000)"), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitViolation, "x...; expected ok").lacks(t, strings.Repeat("x", 1000))
+}
+
 func TestCheckAdapterAcceptsALockWithoutATimeout(t *testing.T) {
 	dir, env := redisPyAdapter(t, strings.NewReplacer("blocking_timeout=timeout", ""), "")
 	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "no answer within the timeout", "The adapter works")

@@ -122,7 +122,7 @@ func (t *trial) readers() string {
 }
 
 func (t *trial) refused() string {
-	const patience = time.Second
+	patience := min(time.Second, t.ttl/4)
 	took, err := t.take(1, patience)
 	switch {
 	case err == nil:

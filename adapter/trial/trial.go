@@ -85,7 +85,7 @@ func Of(file *adapter.File) (steps []Step, err error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		if t.said++; t.said <= mostLines {
-			t.lines = append(t.lines, client+" "+line)
+			t.lines = append(t.lines, client+" "+shorten(line))
 		}
 	}
 	// A program that hangs is noticed by whoever waits for it, so that the bubble ends.
@@ -230,5 +230,13 @@ func instead(err error, wanted string) string {
 	if err == nil {
 		return "it answered ok; " + wanted
 	}
-	return fmt.Sprintf("%v; %s", err, wanted)
+	return shorten(err.Error()) + "; " + wanted
+}
+
+// shorten cuts an adapter's text, from which secrets have been removed.
+func shorten(text string) string {
+	if start := fmt.Sprintf("%.500s", text); len(start) < len(text) {
+		return start + "..."
+	}
+	return text
 }
