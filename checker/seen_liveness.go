@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -171,7 +172,32 @@ func (w *waiting) tell(row [2]span, until, bound int64, although string) Found {
 	return Found{Kind: NoGrant, Ops: ops, Roles: Roles{RoleVictim: first.a.InvokeIndex},
 		suspects: f.Active(0, until), late: f.refusedFor(first, last, bound),
 		Summary: fmt.Sprintf("nobody held %s and %s asked for it from %s on, but it was not granted for %s (bound %s), although %s.",
-			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound), although)}
+			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound), although) + w.remainingKey(first.From, last.To)}
+}
+
+// remainingKey returns a sentence about the only key that was used during a wait, if it lasts
+// more than a TTL longer. Otherwise it returns "".
+func (w *waiting) remainingKey(from, to int64) string {
+	f := w.facts
+	events := f.History.Events
+	var last *history.Event
+	for i := sort.Search(len(events), func(i int) bool { return events[i].T > to }) - 1; i >= 0 && events[i].T >= from; i-- {
+		switch e := &events[i]; {
+		case e.Server == nil || !f.IsOf(e.Server.Key, w.lock):
+		case last == nil:
+			last = e
+		case last.Server.Key != e.Server.Key:
+			return ""
+		}
+	}
+	if last == nil || last.Server.PTTL <= 0 {
+		return ""
+	}
+	expiry := facts.After(last.T, facts.Millis(last.Server.PTTL))
+	if expiry <= facts.After(to, f.History.Header.TTL) {
+		return ""
+	}
+	return fmt.Sprintf(" Key %s on %s remained, and would expire at %s.", last.Server.Key, last.Server.Node, f.At(expiry))
 }
 
 // eternalKeys finds keys that were last seen with an owner and no expiry. A key

@@ -37,6 +37,8 @@ func TestLiveness(t *testing.T) {
 			invoke(21, "c2", acquire, 2), ok(29, "c2", acquire, 2))...)},
 		{name: "and is over for long", want: Violation, kind: NoGrant, ops: []int{5}, history: story(join(taken(19, "c1", 1, "c1#1"), note(19.5, "c1", history.Crash, 0), final(20),
 			invoke(21, "c2", acquire, 2), ok(31, "c2", acquire, 2))...)},
+		{name: "a key that outlasts the wait is named", want: Violation, kind: NoGrant, ops: []int{1}, summary: []string{"on n1 remained, and would expire at 304.00s"},
+			history: story(join(final(20), invoke(21, "c2", acquire, 2), server(24, "n1", "c2", "EVAL", "c1#1", 280), fail(60, "c2", acquire, 2))...)},
 		{name: "a waiter is not granted", want: Violation, kind: NoGrant, ops: []int{3}, earlier: "pause (1.5 TTL, 1.00s to 18.00s)",
 			summary: []string{"nobody held the lock and c1 asked for it from 21.00s on", "not granted for 5.10s (0.51 TTL) (bound 5.00s)"},
 			history: story(join(fault(1, 1, history.Start, "1.5 TTL"), fault(18, 1, history.Stop, ""), final(20), invoke(21, "c1", acquire, 1), ok(26.1, "c1", acquire, 1))...)},
