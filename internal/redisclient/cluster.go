@@ -18,20 +18,21 @@ const reloadInterval = 500 * time.Millisecond
 // Cluster returns a client for a Redis Cluster. newNode creates the client of each node.
 func Cluster(d *impl.Discovery, o *redis.Options, newNode func(*redis.Options) *redis.Client) *redis.ClusterClient {
 	options := &redis.ClusterOptions{
-		Addrs: d.Addrs, Dialer: dialer(d), NewClient: newNode, ClusterStateReloadInterval: reloadInterval,
+		Addrs: d.Addrs, Dialer: dialer(d), ClusterStateReloadInterval: reloadInterval,
 		MaxRedirects: max(o.MaxRetries, 0), // this client counts retries as redirects
 	}
 	copyOptions(options, o, "Dialer", "MaxRetries")
-	if o.MaxRetries >= 0 {
-		return redis.NewClusterClient(options)
-	}
-	hook := &noResend{}
+	gate, hook, resends := newTableGate(), &noResend{}, o.MaxRetries >= 0
 	options.NewClient = func(o *redis.Options) *redis.Client {
 		node := newNode(o)
-		node.AddHook(hook)
+		node.AddHook(tableWatcher{gate})
+		if !resends {
+			node.AddHook(hook)
+		}
 		return node
 	}
 	hook.cluster = redis.NewClusterClient(options)
+	hook.cluster.AddHook(gate)
 	return hook.cluster
 }
 
