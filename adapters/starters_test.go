@@ -24,6 +24,8 @@ var starterEdits = map[string]struct {
 	once, block []edit
 	// undeclare is the key that the comment says to remove from the lock file.
 	undeclare string
+	// declare is what the comment says to add, if the block's release ignores a lease that has ended.
+	declare string
 }{
 	"python": {
 		once:  []edit{{`blocking_timeout=timeout\) else`, "blocking=False) else"}},
@@ -72,6 +74,7 @@ function withLock(string $$name, int $$ttlMs, int $$timeoutMs, callable $$work):
 stream_set_timeout`},
 		},
 		undeclare: "abilities",
+		declare:   "silent_release: true\n",
 	},
 }
 
@@ -91,7 +94,7 @@ func TestStartersFitOtherShapes(t *testing.T) {
 			edits      []edit
 		}{
 			{"try once", file, edits.once},
-			{"block", regexp.MustCompile(`(?m)^`+edits.undeclare+`:.*\n`).ReplaceAllString(file, ""), edits.block},
+			{"block", regexp.MustCompile(`(?m)^`+edits.undeclare+`:.*\n`).ReplaceAllString(file, "") + edits.declare, edits.block},
 		} {
 			t.Run(l.Name+"/"+shape.name, func(t *testing.T) {
 				program := program
