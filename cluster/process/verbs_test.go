@@ -241,11 +241,11 @@ func TestClocks(t *testing.T) {
 	}
 }
 
-// shownOffset is how far a node's clock is ahead, by the quickest of a few answers:
-// half of the way there and back is the most that it can be wrong.
+// shownOffset is how far a node's clock is ahead, by the quickest of its answers. It can be wrong by
+// half of the round trip, so on a busy machine it asks until that is short.
 func shownOffset(t *testing.T, c *redis.Client) (off time.Duration) {
 	t.Helper()
-	for best, i := time.Hour, 0; i < 5; i++ {
+	for best, i := time.Hour, 0; i < 5 || best > 2*time.Millisecond && i < 500; i++ {
 		before := time.Now()
 		shown, err := c.Time(t.Context()).Result()
 		must(t, err)
