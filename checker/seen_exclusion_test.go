@@ -11,6 +11,13 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
+// expiresAt is a run on a real server in which c1's key, stamped at 1.1 with a TTL of 10, expires at another time.
+func expiresAt(at float64) *history.History {
+	return with(story(join(invoke(1, "c1", history.Acquire, 1), server(1.1, "n1", "c1", "SET", "c1#1", 10), ok(1.2, "c1", history.Acquire, 1),
+		gone(at, "n1", "", history.Expired), invoke(at+0.001, "c2", history.Acquire, 2), ok(at+0.002, "c2", history.Acquire, 2), note(13, "c2", history.Worked, 2))...),
+		func(h *history.Header) { h.World = "process" })
+}
+
 func TestExclusion(t *testing.T) {
 	const acquire, release = history.Acquire, history.Release
 	try(t, checks.Exclusion, []trial{
@@ -24,6 +31,8 @@ func TestExclusion(t *testing.T) {
 		{name: "pause while holding", want: Violation, kind: Overrun, ops: []int{3, 6, 8}, fault: "pause (1.5 TTL, 1.20s to 16.20s)",
 			history: story(join(invoke(0, "c1", acquire, 1), fault(0.1, 9, history.Start, "before"), fault(0.2, 9, history.Stop, ""), ok(1, "c1", acquire, 1), fault(1.2, 1, history.Start, "1.5 TTL"), grant(11, "c2", 2),
 				fault(16.2, 1, history.Stop, ""), invoke(16.3, "c1", release, 1))...)},
+		{name: "a real server stamped the grant a moment late", want: Violation, kind: Overrun, ops: []int{2, 5}, history: expiresAt(11.05)},
+		{name: "a real server lost the key earlier than that explains", want: Violation, kind: Broken, ops: []int{2, 5}, history: expiresAt(10.5)},
 		{name: "the grant was recorded late", want: Violation, kind: Overrun, ops: []int{2, 4},
 			history: with(story(join(invoke(1, "c1", acquire, 1), clocked(server(5, "n1", "c1", "SET", "c1#1", 10), 1.1), ok(5.1, "c1", acquire, 1),
 				grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...), func(h *history.Header) { h.World = "process" })},

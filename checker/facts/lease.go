@@ -111,8 +111,25 @@ func (g *gatherer) lease(a *Acquisition) {
 	for _, x := range extends {
 		l.extend(x)
 	}
+	l.endAtExpiry()
 	l.close()
 	g.pledge(a)
+}
+
+// endAtExpiry ends the lease when a real server expired its key, if that was within the tolerance
+// of its end. A busy server can stamp a command several milliseconds after it read its clock.
+func (l *leaser) endAtExpiry() {
+	f := l.facts
+	if f.Slack() == 0 || len(l.nodes) != 1 {
+		return
+	}
+	for node := range l.nodes {
+		_, near := SplitAt(f.Keys.ByPlace[Place{node, l.key}], l.end-f.Slack())
+		near, _ = SplitAt(near, l.end)
+		if i := slices.IndexFunc(near, func(s *Touch) bool { return s.Cmd == history.Expired && s.Before == l.a.Alias }); i >= 0 {
+			l.end = near[i].T
+		}
+	}
 }
 
 // Quorum is how many nodes have to carry a token.
