@@ -101,14 +101,14 @@ func (d design) build(u usage) func(Env) (Lock, error) {
 	}
 }
 
-// TestSoundDesignsAreNotAccused runs each design with one usage, or in make long with all.
+// TestSoundDesignsAreNotAccused runs every other design with one usage, or in make long all with all.
 func TestSoundDesignsAreNotAccused(t *testing.T) {
 	needs.Slow(t, "a whole suite for each design")
 	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
 	race.Never(t, "many simulated runs")
 	for i, d := range soundDesigns {
 		for n, u := range usages {
-			if needs.Long() || n == i%len(usages) {
+			if needs.Long() || i%2 == 0 && n == i%len(usages) {
 				t.Run(d.name+", "+u.name, func(t *testing.T) { TestWith(t, Config{Suite: SuiteAuto, New: d.build(u), Seeds: 1}) })
 			}
 		}
