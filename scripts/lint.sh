@@ -52,6 +52,7 @@ lint_python() {
 lint_js() {
 	local dir=$tools/node file out status=0
 	ensure "$dir" $config/package.json npm install --prefix "$dir" --silent --no-audit --no-fund --no-package-lock || return
+	scripts/install-adapters.sh node || return # tsc needs the types of the adapters' libraries
 	cp $config/eslint.config.mjs "$dir" || return # beside the packages that it imports
 	"$dir/node_modules/.bin/eslint" --max-warnings 0 -c "$dir/eslint.config.mjs" "$@" || status=1
 	for file; do
