@@ -21,6 +21,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/redis/go-redis/v9"
 	"go.uber.org/goleak"
+	"golang.org/x/sys/unix"
 
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/internal/needs"
@@ -74,7 +75,7 @@ func play(role string) int {
 	return 0
 }
 
-func child(t *testing.T, role string, env ...string) (*exec.Cmd, io.Reader, string) {
+func child(t *testing.T, role string, env ...string) (*exec.Cmd, string) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(append(os.Environ(), env...), "HOLDFAST_CONTAINER_TEST="+role)
@@ -98,7 +99,7 @@ func child(t *testing.T, role string, env ...string) (*exec.Cmd, io.Reader, stri
 	if err != nil {
 		t.Fatal(err)
 	}
-	return cmd, out, strings.TrimSpace(string(line[:n]))
+	return cmd, strings.TrimSpace(string(line[:n]))
 }
 
 func open(t *testing.T) (*Place, string) {
@@ -535,7 +536,7 @@ func TestNoPortIsPublished(t *testing.T) {
 func TestSweep(t *testing.T) {
 	p, _ := open(t)
 	startRedis(t, p, process.Program{Server: "n1"})
-	cmd, out, said := child(t, "victim")
+	cmd, said := child(t, "victim")
 	if said != "<nil>" {
 		t.Fatal(said)
 	}
@@ -563,9 +564,9 @@ func TestSweep(t *testing.T) {
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	// It has ended when its output has; nobody has waited for it by then, so that
-	// it is still in the table of processes.
-	if _, err := io.Copy(io.Discard, out); err != nil {
+	// Wait for the exit without reaping: a zombie must count as gone. The end of its
+	// output is too early, since the kernel closes a process's files before it is a zombie.
+	if err := unix.Waitid(unix.P_PID, cmd.Process.Pid, nil, unix.WEXITED|unix.WNOWAIT, nil); err != nil {
 		t.Fatal(err)
 	}
 	timed(t, "sweep", func() error { _, err := Sweep(t.Context()); return err })
@@ -582,7 +583,7 @@ func TestMissingEngineIsSaid(t *testing.T) {
 	if os.Getuid() != 0 {
 		needs.NotApplicable(t, "hiding the engine's socket needs root")
 	}
-	_, _, said := child(t, "available", "DOCKER_HOST=unix:///nowhere/docker.sock")
+	_, said := child(t, "available", "DOCKER_HOST=unix:///nowhere/docker.sock")
 	if !strings.Contains(said, "no Docker engine is responding") || !strings.Contains(said, "with-docker.sh") {
 		t.Errorf("without an engine: %s", said)
 	}
