@@ -15,11 +15,7 @@ func NewHub(t *testing.T) Hub { return Hub{newHub(t)} }
 func (h Hub) Env(client string) impl.Env { return h.hub.env(client, 2) }
 
 // Pass moves the clocks of both servers, which otherwise stand still.
-func (h Hub) Pass(d time.Duration) {
-	h.hub.mu.Lock()
-	defer h.hub.mu.Unlock()
-	h.hub.setClock(h.hub.wall.Add(d))
-}
+func (h Hub) Pass(d time.Duration) { h.hub.advance(d) }
 
 // Differences has what is not simulated among them.
 func (h Hub) Differences() (requests int, found []string) {

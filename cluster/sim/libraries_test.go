@@ -71,30 +71,35 @@ func (h *hub) story(t *testing.T, build impl.New, protocol int) {
 		}
 		return lease
 	}
-	end := func(lease impl.Lease) {
-		if lease == nil {
-			t.Error("the lock was free and not obtained")
-			return
+	// rueidislock abandons a request that takes over 20 ms, and then waits for a notification
+	// that never comes. The requests of an abandoned attempt are compared like all others.
+	acquireFree := func(lock impl.Lock) impl.Lease {
+		for range 3 {
+			if lease := acquire(lock, 10*time.Second); lease != nil {
+				return lease
+			}
 		}
+		t.Fatal("the lock was free and not obtained")
+		return nil
+	}
+	end := func(lease impl.Lease) {
 		if e, ok := lease.(impl.Extender); ok {
 			_ = e.Extend(t.Context())
 		}
 		_ = lease.Release(t.Context())
 	}
-	first := acquire(locks[0], 10*time.Second)
+	first := acquireFree(locks[0])
 	if acquire(locks[1], 100*time.Millisecond) != nil {
 		t.Error("two have the lock")
 	}
 	end(first)
-	second := acquire(locks[1], 10*time.Second)
-	h.mu.Lock()
-	h.setClock(h.wall.Add(time.Minute))
-	h.mu.Unlock()
+	second := acquireFree(locks[1])
+	h.advance(time.Minute)
 	watch := redis.NewClient(h.env("c3", protocol).Nodes[0].Options())
 	defer watch.Close()
-	if keys, err := watch.Keys(t.Context(), "*").Result(); err != nil || len(keys) > 1 { // both look at their keys now
+	if keys, err := watch.Keys(t.Context(), "*").Result(); err != nil || len(keys) > 1 {
 		t.Errorf("keys after a minute: %q, %v", keys, err)
 	}
-	end(acquire(locks[0], 10*time.Second))
+	end(acquireFree(locks[0]))
 	end(second)
 }

@@ -56,6 +56,20 @@ func newHub(t *testing.T) *hub {
 	return h
 }
 
+// advance moves both clocks and expires the keys that are due before any client runs.
+// Otherwise a client's command races with Redis's background cycle, and a client that
+// tracks with NOLOOP is notified only if the cycle wins.
+func (h *hub) advance(d time.Duration) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.setClock(h.wall.Add(d))
+	h.node.expire()
+	// SCAN deletes the expired keys that it visits; KEYS only hides them.
+	if _, err := h.conn.ask(encode([]string{"SCAN", "0", "COUNT", "1000"})); err != nil {
+		h.t.Fatal(err)
+	}
+}
+
 func (h *hub) dial(context.Context) (net.Conn, error) {
 	server, err := net.Dial("tcp", h.real.addr)
 	if err != nil {

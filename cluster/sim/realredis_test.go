@@ -44,16 +44,35 @@ func startRedis(t *testing.T, wall time.Time, options ...string) *realRedis {
 	if out, err := exec.Command(server, "--version").CombinedOutput(); err != nil || !bytes.Contains(out, []byte("v="+redisVersion)) {
 		t.Logf("the sim node is Redis %s, this machine has: %s", redisVersion, bytes.TrimSpace(out))
 	}
-	dir := t.TempDir()
-	r := &realRedis{addr: freeAddress(t), clock: filepath.Join(dir, "clock")}
+	r := &realRedis{clock: filepath.Join(t.TempDir(), "clock")}
 	r.setClock(t, wall)
+	for attempt := 1; ; attempt++ {
+		r.addr = freeAddress(t)
+		log, ready := r.launch(t, server, preload, options)
+		if ready {
+			return r
+		}
+		// Another process can take the port before the server binds it.
+		if attempt == 3 || !strings.Contains(log, "Address already in use") {
+			t.Fatalf("redis-server did not start:\n%s", log)
+		}
+	}
+}
+
+// launch starts the server and reads its log until it is ready or has exited. A successful
+// dial would not show that the listener is this server.
+func (r *realRedis) launch(t *testing.T, server, preload string, options []string) (log string, ready bool) {
+	t.Helper()
 	host, port, _ := net.SplitHostPort(r.addr)
-	cmd := exec.Command(server, append([]string{"--bind", host, "--port", port, "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", dir}, options...)...)
+	cmd := exec.Command(server, append([]string{"--bind", host, "--port", port, "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", filepath.Dir(r.clock)}, options...)...)
 	// glibc behind libfaketime, or jemalloc asks for the time before there is any.
 	cmd.Env = append(os.Environ(), "LD_PRELOAD="+preload, "FAKETIME_TIMESTAMP_FILE="+r.clock,
 		"FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "TZ=UTC")
-	var log bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &log, &log
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd.Stderr = cmd.Stdout
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	// Pdeathsig follows the thread that forked, so the thread must stay.
 	runtime.LockOSThread()
@@ -68,16 +87,16 @@ func startRedis(t *testing.T, wall time.Time, options ...string) *realRedis {
 		}
 		runtime.UnlockOSThread()
 	})
-	for began := time.Now(); ; time.Sleep(5 * time.Millisecond) {
-		conn, err := net.Dial("tcp", r.addr)
-		if err == nil {
-			_ = conn.Close()
-			return r
+	watchdog := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
+	defer watchdog.Stop()
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if strings.Contains(lines.Text(), "Ready to accept connections") {
+			go func() { _, _ = io.Copy(io.Discard, out) }() // ends when the server does
+			return log, true
 		}
-		if time.Since(began) > time.Minute {
-			t.Fatalf("redis-server does not answer: %v\n%s", err, log.String())
-		}
+		log += lines.Text() + "\n"
 	}
+	return log, false
 }
 
 // fakeTimeLibraries are the paths to preload, or nothing when they are not
