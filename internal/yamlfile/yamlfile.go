@@ -86,6 +86,9 @@ func Parse(data []byte, opts Options) (root ast.Node, problem *Error) {
 	if problem := checkTokens(tokens, opts); problem != nil {
 		return nil, problem
 	}
+	for _, t := range tokens {
+		restoreTabs(t)
+	}
 	file, err := parser.Parse(tokens, 0)
 	if err != nil {
 		e := ErrorOf(err)
@@ -158,6 +161,27 @@ func tokenize(text string) token.Tokens {
 	}
 }
 
+// restoreTabs puts back the tabs that the scanner drops from an unquoted scalar, which would
+// join two words of a command or two numbers into one.
+func restoreTabs(t *token.Token) {
+	if t.Indicator != token.NotIndicator || t.Type == token.InvalidType || strings.Contains(t.Value, "\t") ||
+		!strings.Contains(strings.TrimSpace(t.Origin), "\t") {
+		return
+	}
+	var value strings.Builder
+	rest := t.Value
+	for line := range strings.Lines(t.Origin) {
+		line = strings.Trim(line, " \t\r\n")
+		before, after, found := strings.Cut(rest, strings.ReplaceAll(line, "\t", ""))
+		if !found {
+			return
+		}
+		value.WriteString(before + line)
+		rest = after
+	}
+	t.Type, t.Value = token.StringType, value.String()+rest
+}
+
 // checkLines bounds the patterns that the scanner itself handles in quadratic time.
 func checkLines(text string) *Error {
 	angles := strings.Repeat("<", maxRepeat+1)
@@ -194,6 +218,9 @@ func invisibleCause(text string, line int) string {
 	}
 	if strings.HasPrefix(strings.TrimLeft(text, " "), "\t") {
 		return "; the line is indented with a tab, and YAML requires spaces"
+	}
+	if strings.Contains(text, "\t") && strings.Contains(text, `"`) {
+		return `; if there is a tab between the double quotes, write it as \t`
 	}
 	return ""
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 )
@@ -128,4 +129,28 @@ func FuzzShape(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) { checkDepth(t, text) })
+}
+
+func TestTabsInValues(t *testing.T) {
+	for text, want := range map[string]string{
+		"a: python3\tlock.py\nb: 1\n": "python3\tlock.py",
+		"a: 1\t0\n":                   "1\t0",
+		"a: x \t y\t# comment\n":      "x \t y",
+		"a: x\ty\n  x\ty\n":           "x\ty x\ty",
+		"a:\tx\t\n":                   "x",
+		"a: 'x\ty'\n":                 "x\ty",
+		"a: |\n  x\ty\n  xy\n":        "x\ty\nxy\n",
+	} {
+		root, problem := Parse([]byte(text), Options{})
+		if problem != nil {
+			t.Fatalf("%q: %v", text, problem)
+		}
+		var got map[string]any
+		if err := yaml.NodeToValue(root, &got); err != nil || got["a"] != want {
+			t.Errorf("%q: got %q, %v, want %q", text, got["a"], err, want)
+		}
+	}
+	if _, problem := Parse([]byte("a: \"x\ty\"\nb: 1\n"), Options{}); problem == nil || !strings.Contains(problem.Message, `write it as \t`) {
+		t.Errorf("a tab in double quotes: %v", problem)
+	}
 }
