@@ -82,6 +82,11 @@ func (g *Gate) result() string {
 	return "UNKNOWN"
 }
 
+// passedUntested reports whether a fixed suite in go test has skipped all of its runs.
+func (g *Gate) passedUntested() bool {
+	return g.Mode == judge.ModeTest && g.ExitCode == ExitExpected && len(g.Defects) == 0 && g.Counts[judge.CaseUnknown] == len(g.Cases)
+}
+
 var severityNouns = map[checks.Severity]string{checks.Bug: "bug", checks.Availability: "availability issue", checks.Limit: "design limit"}
 
 // defectCounts returns, for example, "1 bug, 2 design limits".

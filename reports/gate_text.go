@@ -61,6 +61,9 @@ func (p *page) gateHeadline(g *Gate) {
 		return
 	}
 	counts := g.defectCounts()
+	if g.passedUntested() {
+		result, counts = p.paint(bold+";"+yellow, "NOT TESTED"), "no run was conclusive"
+	}
 	if lock, one := g.onlyLock(); one && lock != judge.UnnamedLock {
 		counts = Printable(clip(lock)) + ": " + counts
 	}

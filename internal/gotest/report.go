@@ -124,9 +124,12 @@ func (s *session) print(text string) {
 	}
 }
 
-// hints returns advice on the configuration of a failed test.
+// hints returns advice on the configuration and the flags of the test.
 func (s *session) hints() []string {
 	var all []string
+	if s.filtered && s.report.ExitCode == judge.ExitExpected {
+		all = append(all, "This is not the whole suite: subtests were left out by -run or -skip.")
+	}
 	if slices.ContainsFunc(s.report.NotTested, func(g judge.Gap) bool { _, ok := g.Finding(); return ok && g.State == judge.New }) {
 		all = append(all, fmt.Sprintf("An unknown result is not a pass. To accept it, set Config.Baseline and run go test with %s=1.", acceptVariable))
 	}

@@ -38,6 +38,7 @@ func (s *session) startSubtest(parent *testing.T, name string) *subtest {
 		s.subtests = append(s.subtests, sub)
 		return sub
 	case <-sub.done:
+		s.filtered = true
 		return nil
 	}
 }

@@ -1,0 +1,39 @@
+package holdfast
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/internal/race"
+)
+
+// TestHeadlineClaimsOnlyWhatRan reads the report of a child process.
+func TestHeadlineClaimsOnlyWhatRan(t *testing.T) {
+	const variable, partial = "HOLDFAST_HEADLINE_SCENARIOS", "left out by -run or -skip"
+	if list := os.Getenv(variable); list != "" {
+		TestWith(t, Config{Scenarios: filepath.SplitList(list), Seeds: 1, New: reference.New})
+		return
+	}
+	race.Never(t, "it starts worker processes")
+	unmet := filepath.Join(t.TempDir(), "unmet.yaml")
+	if err := os.WriteFile(unmet, []byte("name: unmet\nabout: Needs too many grants.\nclients: 2\ncoverage: {acquires-before: 1000}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	both := unmet + string(filepath.ListSeparator) + "calm"
+	for _, c := range []struct{ scenarios, subtest, want, not string }{
+		{unmet, "", "NOT TESTED  no run was conclusive", "PASSED"},
+		{both, "", "PASSED  no bugs found", partial},
+		{both, "/calm", partial, "NOT TESTED"},
+	} {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$"+c.subtest)
+		cmd.Env = append(os.Environ(), variable+"="+c.scenarios)
+		out, err := cmd.CombinedOutput()
+		if err != nil || !strings.Contains(string(out), c.want) || strings.Contains(string(out), c.not) {
+			t.Errorf("%s%s: %v, want %q and not %q in:\n%s", c.scenarios, c.subtest, err, c.want, c.not, out)
+		}
+	}
+}
