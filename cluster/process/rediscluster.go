@@ -92,6 +92,11 @@ func bootCluster(ctx context.Context, w *World) error {
 	ctx, cancel := context.WithTimeout(ctx, startBound)
 	defer cancel()
 	shards := w.admin().Primaries()
+	// A busy machine can stall a primary for longer than the node timeout. An election
+	// before the run would change the roles that scenarios rely on.
+	if err := w.setNoFailover(ctx, "yes"); err != nil {
+		return err
+	}
 	if err := w.admin().AssignSlots(ctx); err != nil {
 		return err
 	}
@@ -105,7 +110,20 @@ func bootCluster(ctx context.Context, w *World) error {
 			return err
 		}
 	}
-	return w.awaitCluster(ctx)
+	if err := w.awaitCluster(ctx); err != nil {
+		return err
+	}
+	return w.setNoFailover(ctx, "no")
+}
+
+// setNoFailover sets whether the replicas of a new cluster abstain from elections.
+func (w *World) setNoFailover(ctx context.Context, value string) error {
+	return each(w.nodeNames[w.admin().Primaries():], func(name string) error {
+		if err := w.nodes[name].direct.ConfigSet(ctx, "cluster-replica-no-failover", value).Err(); err != nil {
+			return fmt.Errorf("node %s: set cluster-replica-no-failover: %w", name, err)
+		}
+		return nil
+	})
 }
 
 // meet introduces a node to others, so that it has not to wait until word of
