@@ -73,5 +73,7 @@ func launchMariaDB(path, dir, address string) (*programtest.Server, error) {
 	}
 	host, _, _ := net.SplitHostPort(address)
 	options = append(options, "--bind-address="+host, "--socket="+filepath.Join(dir, "socket"), "--skip-name-resolve", "--init-file="+script)
+	// A worker in virtual time logs in only after all others have started.
+	options = append(options, "--connect-timeout=600")
 	return programtest.Launch(programs.Command{Path: path, Args: options}, address)
 }

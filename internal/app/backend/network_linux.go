@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 const (
@@ -249,6 +251,10 @@ func (c *conn) Write(b []byte) (int, error) {
 		return 0, syscall.EPIPE
 	}
 	n := c.network
+	if c.loginTimedOut() {
+		n.failure = cmp.Or(n.failure, fmt.Errorf("%s closed a connection before the login, while virtual time waited for other workers; "+
+			"raise the server's limit: SET GLOBAL connect_timeout = 600", c.server.Address))
+	}
 	for isCancellation(c.server.Protocol, b) && len(n.queue) > 0 {
 		n.queue[0].dequeue()
 	}
@@ -260,6 +266,16 @@ func (c *conn) Write(b []byte) (int, error) {
 	c.submit()
 	n.settle()
 	return len(b), nil
+}
+
+// loginTimedOut reports whether a MySQL server has given up on a client that is about to log in.
+// Its limit runs in real time. After the greeting it sends nothing else unasked.
+func (c *conn) loginTimedOut() bool {
+	if c.server.Protocol != wire.MySQL || c.request != nil || c.busy() {
+		return false
+	}
+	_, _, err := unix.Recvfrom(c.fd, make([]byte, 1), unix.MSG_PEEK|unix.MSG_DONTWAIT)
+	return !errors.Is(err, unix.EAGAIN)
 }
 
 // submit sends the latest request, and waits until it is answered or blocked.
