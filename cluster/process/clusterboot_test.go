@@ -2,6 +2,7 @@ package process
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,7 +25,7 @@ func TestClusterKeepsRolesThroughStallAtStart(t *testing.T) {
 	w := startCluster(t, func(c *Config) {
 		dir := c.Dir
 		wg.Go(func() {
-			if err := stallOnceReplicated(t.Context(), filepath.Join(dir, "n1", logFile), 4*redisadmin.NodeTimeout); err != nil {
+			if err := stallDuringStart(t.Context(), dir); err != nil {
 				t.Error(err)
 			}
 		})
@@ -39,22 +40,38 @@ func TestClusterKeepsRolesThroughStallAtStart(t *testing.T) {
 	}
 }
 
-// stallOnceReplicated stops the server that writes a log soon after it has a replica.
-func stallOnceReplicated(ctx context.Context, log string, d time.Duration) error {
-	synced := regexp.MustCompile(`(?m)^(\d+):M .*Synchronization with replica .* succeeded`)
+// stallDuringStart stops n1 once the voters know its replica. Meanwhile n6, which has no vote,
+// is stopped too, so that the start cannot end before the stall.
+func stallDuringStart(ctx context.Context, dir string) error {
+	n6, err := pidInLog(ctx, filepath.Join(dir, "n6", logFile), "Connecting to MASTER")
+	if err != nil {
+		return err
+	}
+	if err := syscall.Kill(n6, syscall.SIGSTOP); err != nil {
+		return err
+	}
+	n1, err := pidInLog(ctx, filepath.Join(dir, "n1", logFile), "Synchronization with replica .* succeeded")
+	if err != nil {
+		return err
+	}
+	time.Sleep(time.Second) // the voters learn of the replica
+	if err := syscall.Kill(n1, syscall.SIGSTOP); err != nil {
+		return err
+	}
+	time.Sleep(4 * redisadmin.NodeTimeout)
+	return errors.Join(syscall.Kill(n1, syscall.SIGCONT), syscall.Kill(n6, syscall.SIGCONT))
+}
+
+// pidInLog waits for a line in a server's log and returns the process that wrote it.
+func pidInLog(ctx context.Context, log, pattern string) (int, error) {
+	line := regexp.MustCompile(`(?m)^(\d+):[MS] .*` + pattern)
 	for {
 		text, _ := os.ReadFile(log) // missing until the server starts
-		if m := synced.FindSubmatch(text); m != nil {
-			pid, _ := strconv.Atoi(string(m[1]))
-			time.Sleep(time.Second) // the voters learn of the replica; the start takes two seconds
-			if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
-				return err
-			}
-			time.Sleep(d)
-			return syscall.Kill(pid, syscall.SIGCONT)
+		if m := line.FindSubmatch(text); m != nil {
+			return strconv.Atoi(string(m[1]))
 		}
 		if err := wait.For(ctx, 2*time.Millisecond); err != nil {
-			return fmt.Errorf("the server never had a replica: %w", err)
+			return 0, fmt.Errorf("%s never had %q: %w", log, pattern, err)
 		}
 	}
 }
