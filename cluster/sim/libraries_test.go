@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,10 +32,16 @@ func TestLibrariesHearTheSame(t *testing.T) {
 		{"rueidislock", rueidislock.New}, {"rueidislock+loop", rueidislock.NewWithLoop}, {"rueidislock+nocache", rueidislock.NewWithoutCache},
 		{"transaction", watched.New}, {"signal", signal.New}, {"pubsub", pubsub.New},
 	} {
+		attempts := 1
+		// rueidislock abandons a request that takes over 20 ms, and then waits for a notification
+		// that never comes. The requests of an abandoned attempt are compared like all others.
+		if strings.HasPrefix(lock.name, "rueidislock") {
+			attempts = 3
+		}
 		for _, protocol := range []int{2, 3} {
 			t.Run(fmt.Sprintf("%s/RESP%d", lock.name, protocol), func(t *testing.T) {
 				h := newHub(t)
-				h.story(t, lock.new, protocol)
+				h.story(t, lock.new, protocol, attempts)
 				requests, found := h.differences()
 				for _, d := range found {
 					t.Error(d)
@@ -50,7 +57,7 @@ func TestLibrariesHearTheSame(t *testing.T) {
 
 // story is what two clients do: one has the lock while the other asks, gives it back,
 // and has it again until its time is up. What they are told does not matter here.
-func (h *hub) story(t *testing.T, build impl.New, protocol int) {
+func (h *hub) story(t *testing.T, build impl.New, protocol, attempts int) {
 	var locks []impl.Lock
 	for _, client := range []string{"c1", "c2"} {
 		lock, err := build(h.env(client, protocol))
@@ -71,10 +78,8 @@ func (h *hub) story(t *testing.T, build impl.New, protocol int) {
 		}
 		return lease
 	}
-	// rueidislock abandons a request that takes over 20 ms, and then waits for a notification
-	// that never comes. The requests of an abandoned attempt are compared like all others.
 	acquireFree := func(lock impl.Lock) impl.Lease {
-		for range 3 {
+		for range attempts {
 			if lease := acquire(lock, 10*time.Second); lease != nil {
 				return lease
 			}
