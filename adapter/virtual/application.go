@@ -48,6 +48,9 @@ type Locatable interface{ SetLocation(string) }
 type ExitError struct {
 	// Status is the exit status of the first process, as a shell reports it.
 	Status int
+	// Bypassed is true if one of the processes did not use the C library, as a statically linked
+	// one does not. It had the real clock and no network.
+	Bypassed bool
 }
 
 func (e *ExitError) Error() string { return fmt.Sprintf("exit status %d", e.Status) }

@@ -21,6 +21,7 @@ type member struct {
 	channel int  // leads to its library; -1 until it connects, and again during an exec
 	waiting bool // it waits for an answer
 	until   int64
+	exiting bool // it has announced its exit
 	signals []syscall.Signal
 	// Until untie is called, the kernel kills the process if this one dies: a daemon has left
 	// the group of the first process.
@@ -39,6 +40,7 @@ type family struct {
 	fileLocation   string
 	files          []func()
 	unreadErrors   []byte
+	bypassed       bool
 }
 
 // The questions that only applications ask, as in library/turns.h.
@@ -51,6 +53,9 @@ const (
 	localSocket
 	hostName
 )
+
+// Those of library/application.h.
+const exiting = 64
 
 const bySharing = 1
 
@@ -108,7 +113,7 @@ func (p *Process) exited() error {
 	if signal != 0 {
 		status = 128 + int(signal)
 	}
-	return &ExitError{status}
+	return &ExitError{Status: status, Bypassed: p.bypassed}
 }
 
 // turn lets a process run until it waits or exits, and reports whether it did anything.
@@ -172,6 +177,8 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.mu.Lock()
 		p.members = append(p.members, &member{pid: int(q.a), channel: -1, untie: parent.TieProcess(int(q.a))})
 		p.mu.Unlock()
+	case exiting:
+		m.exiting = true
 	case touch:
 		return p.touch(m, q.a == bySharing)
 	default:
@@ -349,6 +356,7 @@ func (p *Process) rejoin(m *member, w *watch) (connected bool, err error) {
 		}
 		switch s := state(m.pid); {
 		case s == 'Z' || s == 0:
+			p.bypassed = p.bypassed || !m.exiting && exitedNormally(m.pid)
 			p.mu.Lock()
 			p.members = slices.DeleteFunc(p.members, func(o *member) bool { return o == m })
 			p.mu.Unlock()

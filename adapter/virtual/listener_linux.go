@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -84,8 +85,7 @@ func (l *listener) acceptAll(wanted int) {
 // state returns the state letter of a process, or 0 if there is none. It is Z only when all
 // of its threads have exited, so that its parent can collect it.
 func state(pid int) byte {
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
+	fields := statFields(pid)
 	const threads = 17
 	switch {
 	case len(fields) <= threads:
@@ -94,6 +94,23 @@ func state(pid int) byte {
 		return 'R'
 	}
 	return fields[0][0]
+}
+
+// statFields returns the fields of /proc/PID/stat from the state on, or none.
+func statFields(pid int) []string {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
+}
+
+// exitedNormally reports whether a process that has not been collected yet was ended by no signal.
+func exitedNormally(pid int) bool {
+	const exitCode = 49
+	fields := statFields(pid)
+	if len(fields) <= exitCode {
+		return false
+	}
+	status, err := strconv.Atoi(fields[exitCode])
+	return err == nil && syscall.WaitStatus(status).Exited()
 }
 
 // reapOrphan collects a killed process, or with a negative ID a group, if this one has inherited it.

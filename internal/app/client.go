@@ -97,6 +97,20 @@ func (c *Client) Unknown(reason string) {
 	}
 }
 
+// Inconclusive reports whether the run is known to prove nothing, or was canceled.
+func (c *Client) Inconclusive() bool {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	return c.run.Unknown != "" || c.Context.Err() != nil
+}
+
+// Restart ends the setup or the check, which wants to run in another way. The run is discarded
+// and begins again, so that nothing of the first attempt is left.
+func (c *Client) Restart() {
+	c.run.restart.Store(true)
+	c.Unable("the run is restarted")
+}
+
 // Requests returns how many requests the actor has made.
 func (c *Client) Requests() int { return int(c.requests.Load()) }
 
@@ -108,9 +122,6 @@ func (c *Client) Print(line string) {
 		c.run.record(Event{Worker: c.Worker, Kind: Output, Text: c.normalize(line)})
 	}
 }
-
-// DiscardOutput forgets what the setup or the check has printed, before it is tried another way.
-func (c *Client) DiscardOutput() { c.output = nil }
 
 var number = regexp.MustCompile(`\d+`)
 

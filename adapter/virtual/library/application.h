@@ -6,6 +6,9 @@
 #include <sys/socket.h>
 #pragma GCC visibility push(hidden)
 
+// The questions of this file, in the order of the constants in ../family_linux.go.
+enum { EXITING = 64 };
+
 // application reports whether this process belongs to an application in virtual time.
 #ifdef SERVER
 static inline int application(void) { return 0; }

@@ -3,14 +3,11 @@
 #include <arpa/inet.h>
 #include <dlfcn.h>
 #include <limits.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <netdb.h>
 #include <poll.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -36,23 +33,6 @@ long write_pipe(int fd, const char *from, size_t n) {
 		if (r < 0) return done ? (long)done : r;
 		if ((done += r) >= n) return done;
 	}
-}
-
-// A program that bypasses the C library, as Go programs do, would reach real servers. The
-// filter is inherited by all children. Kernels without seccomp lack this guard.
-void forbid_connections(void) {
-	struct sock_filter rules[] = {
-		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_connect, 0, 3),
-		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[3])),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, CONNECT_KEY, 1, 0),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENETUNREACH),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-	};
-	struct sock_fprog filter = {sizeof rules / sizeof *rules, rules};
-	if (KERNEL(SYS_connect, -1) == -ENETUNREACH) return; // it has the filter
-	KERNEL(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1);
-	KERNEL(SYS_prctl, PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter);
 }
 
 // is_own reports whether a process of the application has bound a Unix socket's address.

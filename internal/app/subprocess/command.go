@@ -5,47 +5,81 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
 )
 
 // Command is a shell command for the setup or the check. It runs in virtual time like a worker,
-// which is fast and deterministic. One that cannot, such as a Go program, runs in real time.
+// which is fast and deterministic. One that bypasses the preload library, such as a Go program,
+// runs in real time behind a guard.
 type Command struct {
 	*Program
-	inRealTime, proven bool
+	guard *guard
+	mode  mode
+	// connected is true once it has made a request in virtual time. Only then is it worth a copy.
+	connected bool
 }
 
-// NewCommand returns the actor of a shell command. It must be closed.
-func NewCommand(text string, hooks *Hooks) *Command {
-	return &Command{Program: New([]string{"/bin/sh", "-c", text}, hooks)}
+// mode is how a command runs next.
+type mode int
+
+const (
+	virtualTime mode = iota
+	// realTimeTrial follows a failure in which a statically linked program took part. It shows
+	// whether that program wanted the network, which it lacks in virtual time.
+	realTimeTrial
+	// afterTrial follows if it did not. The failure is then the command's own.
+	afterTrial
+	realTime
+)
+
+// NewCommand returns the actor of a shell command that may reach the given servers. It must be
+// called outside a simulation, and the command must be closed.
+func NewCommand(text string, hooks *Hooks, servers []backend.Server) *Command {
+	return &Command{Program: New([]string{"/bin/sh", "-c", text}, hooks), guard: newGuard(servers)}
 }
 
 // Prepare implements [app.Actor].
 func (m *Command) Prepare(worker int, s *app.Setting) {
-	if m.proven { // until then it is not known to run in virtual time
+	if m.connected && m.mode == virtualTime {
 		m.Program.Prepare(worker, s)
 	}
 }
 
 // Start implements [app.Actor].
 func (m *Command) Start(c *app.Client) app.Instance {
-	if m.inRealTime {
-		m.runInRealTime(c)
-		return &instance{}
+	if m.mode == virtualTime || m.mode == afterTrial {
+		return m.start(c, func(err error) { m.ended(c, err) })
 	}
-	return m.start(c, func(err error) {
-		exit, exited := errors.AsType[*virtual.ExitError](err)
-		// A program that bypasses the preload library finds no network, and makes no request.
-		if exited && (exit.Status == 0 || c.Requests() > 0 || m.proven) {
-			m.proven = m.proven || c.Requests() > 0
-			c.Exit(exit.Status)
-			return
-		}
-		if m.proven || c.Context.Err() != nil || c.Ended() {
-			c.Unable(err.Error())
-			return
-		}
-		c.DiscardOutput()
-		m.inRealTime = true
-		m.runInRealTime(c)
-	})
+	status, static, err := m.runInRealTime(c)
+	switch {
+	case err != nil:
+		c.Unable("the setup or the check needs real time, and could not run there: " + err.Error())
+	case m.mode == realTimeTrial && !static:
+		m.mode = afterTrial
+		c.Restart()
+	default:
+		m.mode = realTime
+		c.Exit(status)
+	}
+	return &instance{}
+}
+
+// ended handles the end of the command in virtual time.
+func (m *Command) ended(c *app.Client, err error) {
+	exit, exited := errors.AsType[*virtual.ExitError](err)
+	mayRepeat := m.mode == virtualTime && !c.Inconclusive()
+	m.mode = virtualTime
+	switch {
+	case mayRepeat && errors.Is(err, virtual.ErrUnable):
+		m.mode = realTime
+		c.Restart()
+	case mayRepeat && exited && exit.Status != 0 && exit.Bypassed:
+		m.mode = realTimeTrial
+		c.Restart()
+	case exited:
+		m.connected = m.connected || c.Requests() > 0
+		c.Exit(exit.Status)
+	default:
+		c.Unable(err.Error())
+	}
 }

@@ -83,19 +83,6 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 	if err != nil {
 		return nil, err
 	}
-	worker := New(o.Command, hooks)
-	a, b.programs = &app.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []*Program{worker}
-	for actor, text := range map[*app.Actor]string{&a.Setup: o.Setup, &a.Check: o.Check} {
-		if text != "" {
-			command := NewCommand(text, hooks)
-			*actor, b.programs = command, append(b.programs, command.Program)
-		}
-	}
-	if o.Once != "" {
-		if a.Once, err = regexp.Compile(o.Once); err != nil {
-			return nil, err
-		}
-	}
 	var servers []backend.Server
 	for _, text := range o.Real {
 		s, err := backend.Parse(text)
@@ -103,6 +90,19 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 			return nil, err
 		}
 		servers = append(servers, s)
+	}
+	worker := New(o.Command, hooks)
+	a, b.programs = &app.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []*Program{worker}
+	for actor, text := range map[*app.Actor]string{&a.Setup: o.Setup, &a.Check: o.Check} {
+		if text != "" {
+			command := NewCommand(text, hooks, servers)
+			*actor, b.programs = command, append(b.programs, command.Program)
+		}
+	}
+	if o.Once != "" {
+		if a.Once, err = regexp.Compile(o.Once); err != nil {
+			return nil, err
+		}
 	}
 	if len(servers) > 0 {
 		a.Servers = backend.NewNetwork(ctx, servers, b.Monitor)

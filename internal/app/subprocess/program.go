@@ -90,6 +90,12 @@ func setClocks(v *virtual.Program, begin time.Time) {
 	v.Behind, v.WallClock = behind, func() time.Time { return time.Now().Add(behind) }
 }
 
+// launcher starts every program. The shell loads the preload library, which forbids real
+// connections to whatever follows, and sets the variable if it has succeeded.
+const launcher = `[ "$HOLDFAST_GUARDED" ] && exec "$@"
+echo "holdfast cannot keep programs off the real network: it needs seccomp, and a /bin/sh that loads its preload library" >&2
+exit 126`
+
 // describe returns the virtual program of a worker, without its connections to a run.
 func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 	var names []string
@@ -101,8 +107,7 @@ func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1",
 	}
 	return virtual.Program{
-		// The shell loads the preload library, which forbids real connections to whatever follows.
-		Args: slices.Concat([]string{"/bin/sh", "-c", `exec "$@"`, "sh"}, p.args),
+		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
 		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, s.Locate && worker > 0)),
 		Seed: int64(s.Seed%(1<<32))<<8 + int64(worker) + 1, Slot: app.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,27 +28,46 @@ const (
 )
 
 // runInRealTime runs the command as an ordinary process, whose REDIS_URL is a port that leads
-// to the simulated Redis. Virtual time advances only while Redis answers.
-func (m *Command) runInRealTime(c *app.Client) {
-	status, err := m.bridge(c)
+// to the simulated Redis. Virtual time advances only while Redis answers. static is true if a
+// statically linked program has tried to connect to anything.
+func (m *Command) runInRealTime(c *app.Client) (status int, static bool, err error) {
+	listener, address, err := listenOnLoopback()
 	if err != nil {
-		c.Unable("the setup or the check could not run: " + err.Error())
-	}
-	c.Exit(status)
-}
-
-func (m *Command) bridge(c *app.Client) (status int, err error) {
-	listener, port, err := listenOnLoopback()
-	if err != nil {
-		return 0, err
+		return 0, false, err
 	}
 	defer unix.Close(listener)
 	output, err := os.Create(filepath.Join(m.hooks.dir, "output"))
 	if err != nil {
-		return 0, err
+		return 0, false, err
 	}
 	defer output.Close()
-	env := []string{fmt.Sprint(redisVariable, "=redis://127.0.0.1:", port), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
+	thread := m.guard.thread
+	thread.Lock()
+	defer thread.Unlock()
+	pid, err := thread.forkExec(m.args, &syscall.ProcAttr{
+		Env: realTimeEnvironment(c, address),
+		// A descriptor that is not open stands for an empty input.
+		Files: []uintptr{^uintptr(0), output.Fd(), output.Fd()},
+		Sys:   &syscall.SysProcAttr{Setpgid: true},
+	})
+	if err != nil {
+		return 0, false, err
+	}
+	defer child.Tie(pid)()
+	status, err = forward(c, pid, listener, thread.listener, func() error {
+		isStatic, err := m.guard.answer(c, address)
+		static = static || isStatic
+		return err
+	})
+	text, failed := os.ReadFile(output.Name())
+	for line := range strings.Lines(string(text)) {
+		c.Print(strings.TrimSuffix(line, "\n"))
+	}
+	return status, static, errors.Join(err, failed)
+}
+
+func realTimeEnvironment(c *app.Client, redis netip.AddrPort) []string {
+	env := []string{fmt.Sprint(redisVariable, "=redis://", redis), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
 	env = append(env, c.Environment()...) // these lead nowhere in real time, but the user's own might
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
@@ -55,39 +75,32 @@ func (m *Command) bridge(c *app.Client) (status int, err error) {
 			env = append(env, entry)
 		}
 	}
-	// A descriptor that is not open stands for an empty input.
-	pid, err := syscall.ForkExec(m.args[0], m.args, &syscall.ProcAttr{Env: env, Files: []uintptr{^uintptr(0), output.Fd(), output.Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true}})
-	if err != nil {
-		return 0, err
-	}
-	defer child.Tie(pid)()
-	status, err = forward(c, listener, pid)
-	text, failed := os.ReadFile(output.Name())
-	for line := range strings.Lines(string(text)) {
-		c.Print(strings.TrimSuffix(line, "\n"))
-	}
-	return status, errors.Join(err, failed)
+	return env
 }
 
-func listenOnLoopback() (fd, port int, err error) {
+func listenOnLoopback() (fd int, address netip.AddrPort, err error) {
+	loopback := [4]byte{127, 0, 0, 1}
 	if fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0); err != nil {
-		return -1, 0, err
+		return -1, address, err
 	}
-	err = errors.Join(unix.Bind(fd, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}), unix.Listen(fd, unix.SOMAXCONN))
-	address, failed := unix.Getsockname(fd)
+	err = errors.Join(unix.Bind(fd, &unix.SockaddrInet4{Addr: loopback}), unix.Listen(fd, unix.SOMAXCONN))
+	bound, failed := unix.Getsockname(fd)
 	if err = errors.Join(err, failed); err != nil {
-		return -1, 0, errors.Join(err, unix.Close(fd))
+		return -1, address, errors.Join(err, unix.Close(fd))
 	}
-	return fd, address.(*unix.SockaddrInet4).Port, nil
+	return fd, netip.AddrPortFrom(netip.AddrFrom4(loopback), uint16(bound.(*unix.SockaddrInet4).Port)), nil
 }
 
-// forward connects what arrives at the listener to Redis until the process exits.
-func forward(c *app.Client, listener, pid int) (status int, err error) {
-	fds, conns, buffer := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}}, []net.Conn{nil}, make([]byte, 64<<10)
+// forward connects what arrives at the listener to Redis until the process exits. It calls answer
+// whenever notifications is readable.
+func forward(c *app.Client, pid, listener, notifications int, answer func() error) (status int, err error) {
+	const firstConn = 2
+	fds := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}, {Fd: int32(notifications), Events: unix.POLLIN}}
+	conns, buffer := make([]net.Conn, firstConn), make([]byte, 64<<10)
 	var copying sync.WaitGroup
 	defer func() {
 		_ = unix.Kill(-pid, unix.SIGKILL) // it may have left none
-		for _, conn := range conns[1:] {
+		for _, conn := range conns[firstConn:] {
 			_ = conn.Close() // it is simulated
 		}
 		copying.Wait()
@@ -103,7 +116,12 @@ func forward(c *app.Client, listener, pid int) (status int, err error) {
 			}
 			continue
 		}
-		for i := 1; i < len(fds); i++ {
+		if fds[1].Revents&unix.POLLIN != 0 {
+			if err := answer(); err != nil {
+				return 0, err
+			}
+		}
+		for i := firstConn; i < len(fds); i++ {
 			if fds[i].Revents == 0 {
 				continue
 			}

@@ -2,8 +2,17 @@
 
 package subprocess
 
-import "github.com/holdfast-io/holdfast/internal/app"
+import (
+	"errors"
 
-func (*Command) runInRealTime(c *app.Client) {
-	c.Unable("holdfast test needs Linux; use holdfast's container image (docs/explanation/virtual-time.md)")
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
+)
+
+type guard struct{}
+
+func newGuard([]backend.Server) *guard { return nil }
+
+func (*Command) runInRealTime(*app.Client) (status int, static bool, err error) {
+	return 0, false, errors.New("holdfast test needs Linux")
 }

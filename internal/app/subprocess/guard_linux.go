@@ -1,0 +1,121 @@
+package subprocess
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
+)
+
+// guard decides where a command in real time may connect to.
+type guard struct {
+	thread *filteredThread
+	// servers are the addresses of the servers that the user has named.
+	servers []netip.AddrPort
+	// needsDNS is true if one of them has a host name.
+	needsDNS bool
+}
+
+func newGuard(servers []backend.Server) *guard {
+	g := &guard{thread: sharedThread()}
+	for _, s := range servers {
+		host, portText, _ := net.SplitHostPort(s.Address)
+		port, _ := strconv.ParseUint(portText, 10, 16)
+		ips, _ := net.LookupIP(host) // a run reports a server that cannot be reached
+		for _, ip := range ips {
+			address, _ := netip.AddrFromSlice(ip)
+			g.servers = append(g.servers, netip.AddrPortFrom(address.Unmap(), uint16(port)))
+		}
+		g.needsDNS = g.needsDNS || net.ParseIP(host) == nil && host != "localhost"
+	}
+	return g
+}
+
+const dnsPort = 53
+
+// answer allows or refuses the connection that a process waits for. redis is the address of the
+// simulated Redis. static is true if the process is statically linked.
+func (g *guard) answer(c *app.Client, redis netip.AddrPort) (static bool, err error) {
+	call, ok := g.thread.receive()
+	if !ok {
+		return false, nil
+	}
+	process := fmt.Sprint("/proc/", call.pid)
+	maps, _ := os.ReadFile(process + "/maps")
+	ip, path, err := readAddress(process, call.args[1], call.args[2])
+	allowed := false
+	switch {
+	case err != nil:
+	case !ip.IsValid():
+		if path != "" && !isSystemSocket(path) {
+			refuse(c, path)
+		}
+	case ip.Port() == dnsPort:
+		allowed = g.needsDNS
+	case !isTCP(process, call.args[0]): // such as metrics
+	case ip == redis, slices.Contains(g.servers, ip):
+		allowed = true
+	case !g.isOtherLoopback(ip):
+		refuse(c, ip.String())
+	}
+	if !g.thread.respond(call, allowed) { // the process has ended, or will ask again
+		return false, nil
+	}
+	return !bytes.Contains(maps, []byte("/libc")), err
+}
+
+func refuse(c *app.Client, address string) {
+	c.Unknown(fmt.Sprintf("the setup or the check connects to %s, which was refused. If that is a test server, name its TCP address with --real; "+
+		"a command with a Go program finds Redis only at REDIS_URL", address))
+}
+
+// isOtherLoopback reports whether a client is trying the addresses of localhost in turn, on its
+// way to a named server.
+func (g *guard) isOtherLoopback(ip netip.AddrPort) bool {
+	return ip.Addr().IsLoopback() && slices.ContainsFunc(g.servers, func(s netip.AddrPort) bool {
+		return s.Addr().IsLoopback() && s.Port() == ip.Port() && s.Addr().Is4() != ip.Addr().Is4()
+	})
+}
+
+func isTCP(process string, fd uint64) bool {
+	name := make([]byte, 32)
+	n, err := unix.Getxattr(fmt.Sprint(process, "/fd/", int32(fd)), "system.sockprotoname", name)
+	return err != nil || strings.Contains(string(name[:n]), "TCP")
+}
+
+// readAddress reads a struct sockaddr from the memory of a process. It returns an IP address, the
+// path of a Unix socket, or neither.
+func readAddress(process string, pointer, length uint64) (ip netip.AddrPort, path string, err error) {
+	memory, err := os.Open(process + "/mem")
+	if err != nil {
+		return ip, "", err
+	}
+	defer memory.Close()
+	var b [unix.SizeofSockaddrAny]byte
+	if _, err := memory.ReadAt(b[:min(uint32(length), uint32(len(b)))], int64(pointer)); err != nil {
+		return ip, "", err
+	}
+	port := binary.BigEndian.Uint16(b[2:])
+	switch binary.NativeEndian.Uint16(b[:]) {
+	case unix.AF_INET:
+		ip = netip.AddrPortFrom(netip.AddrFrom4([4]byte(b[4:])), port)
+	case unix.AF_INET6:
+		ip = netip.AddrPortFrom(netip.AddrFrom16([16]byte(b[8:])).Unmap(), port)
+	case unix.AF_UNIX:
+		if b[2] == 0 { // an abstract address
+			b[2] = '@'
+		}
+		path = unix.ByteSliceToString(b[2:])
+	}
+	return ip, path, nil
+}
