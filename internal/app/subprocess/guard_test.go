@@ -66,7 +66,7 @@ func listen(t *testing.T, network, address string) (string, func() bool) {
 
 // runOnce runs one worker, and accepts any result.
 func runOnce(a *app.App) *app.Trace {
-	return a.Run(app.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, app.Setting{Context: context.Background(), Seed: 1})
+	return a.Run(app.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, app.Setting{Context: context.Background(), Seed: 1, Fresh: true})
 }
 
 func TestNoCommandReachesAnUnnamedServer(t *testing.T) {
@@ -126,5 +126,14 @@ func TestFailingCheckStaysInVirtualTime(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The Lock of redis-py before version 8 makes its token so. libuuid first asks a daemon.
+func TestTimeBasedUUIDs(t *testing.T) {
+	a := build(t, Options{Command: []string{"python3", "-c", "import _uuid, uuid; assert len({uuid.uuid1() for _ in range(999)}) == 999; print(uuid.uuid1())"}})
+	first, second := runOnce(a), runOnce(a)
+	if first.Unknown != "" || first.Exits[0].Status != 0 || first.Digest() != second.Digest() {
+		t.Errorf("want two equal runs without a refusal:\n%+v\n%+v", first, second)
 	}
 }

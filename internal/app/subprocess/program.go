@@ -213,12 +213,17 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 	return i
 }
 
-// isSystemSocket reports whether a Unix socket is that of the system's log or name service.
-// Programs work without them.
+// systemSockets belong to the system's log, name, UUID and message services and to monitoring
+// agents. Programs work without them.
+var systemSockets = []string{
+	"/dev/log", "/run/syslog", "/run/systemd/", "/run/nscd/", "/run/nslcd/", "/lib/sss/", "/run/samba/winbindd/", "/run/avahi-daemon/",
+	"/run/uuidd/", "/run/dbus/", "/run/datadog/",
+}
+
+// isSystemSocket reports whether a refused connection to a Unix socket is harmless.
 func isSystemSocket(path string) bool {
-	return slices.ContainsFunc([]string{"/dev/log", "/run/systemd/", "/run/nscd/", "/var/run/nscd/", "/var/lib/sss/"}, func(prefix string) bool {
-		return strings.HasPrefix(path, prefix)
-	})
+	path = strings.TrimPrefix(filepath.Clean(path), "/var")
+	return slices.ContainsFunc(systemSockets, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
 var accessNames = map[virtual.Access]string{
