@@ -157,12 +157,6 @@ func (e Engine) Run(ctx context.Context, r Request) (Result, error) {
 
 // call sends a request to a worker, and reports whether that worker had run a job before.
 func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, err error) {
-	grace := shutdownTimeout
-	if !isReal(r.Job) {
-		grace = saveTimeout
-		cpus <- struct{}{}
-		defer func() { <-cpus }()
-	}
 	// A worker and its program take turns thousands of times in a run, and waking each other
 	// across CPUs costs more than they compute.
 	w, err := e.Workers.Get(e.command(r.Job), !isReal(r.Job) && e.Subject.Needs(r.Job).Program != "")
@@ -170,8 +164,7 @@ func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, e
 		return res, false, err
 	}
 	reused = w.Calls > 0
-	var reply response
-	err = w.Call(ctx, grace, request{r, r.Job.Resource.Password(), r.Job.Address}, &reply)
+	reply, err := send(ctx, w, r)
 	if res = reply.Result; err == nil && len(reply.HistoryFile) > 0 {
 		res.Recorded, err = history.ReadAll(bytes.NewReader(reply.HistoryFile))
 	}
@@ -185,6 +178,24 @@ func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, e
 		err = diagnose(w, err)
 	}
 	return res, reused, err
+}
+
+// send has a worker execute a request. It is the only function that holds a slot of [cpus], and it
+// calls no function of the engine's user: that may run jobs itself, as probing a lock does, and
+// would wait for the slot forever.
+func send(ctx context.Context, w *pool.Worker, r Request) (reply response, err error) {
+	grace := shutdownTimeout
+	if !isReal(r.Job) {
+		grace = saveTimeout
+		select {
+		case cpus <- struct{}{}:
+			defer func() { <-cpus }()
+		case <-ctx.Done():
+			return reply, ctx.Err()
+		}
+	}
+	err = w.Call(ctx, grace, request{r, r.Job.Resource.Password(), r.Job.Address}, &reply)
+	return reply, err
 }
 
 // diagnose replaces the error of a dead worker with the cause, if its output shows one.

@@ -1,0 +1,18 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// The first job of a command makes the program probe its locks, which takes further runs.
+func TestOwnLocksRunOnOneCPU(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "1")
+	for _, args := range [][]string{
+		{"run", "calm", "--seeds", "2"},
+		{"matrix", "--scenario", "calm,slow-work"},
+	} {
+		asOwn(t, "dated", args...).want(t, reports.ExitExpected, "calm")
+	}
+}
