@@ -33,6 +33,12 @@ install() {
 			libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime &&
 			javac --release 17 -Xlint:all,-path,-classfile -Werror -proc:none -d target/classes -cp 'target/dependency/*' ./*/*.java
 		;;
+	clients | libraries/*)
+		libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
+			python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt &&
+			libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock &&
+			libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime
+		;;
 	java)
 		libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime &&
 			javac -proc:none -d target/classes -cp 'target/dependency/*' -sourcepath ../../packages/java/src/main/java ./*.java

@@ -270,18 +270,6 @@ func (c *Client) Wrote(path string) {
 	}
 }
 
-// request returns the event of the worker's next request. A location is "thread\tfile:line".
-func (c *Client) request(kind Kind, text, location string) Event {
-	e := Event{Worker: c.Worker, Kind: kind, Request: int(c.requests.Add(1)), Text: c.normalize(text)}
-	e.Thread, e.Line, _ = strings.Cut(location, "\t")
-	c.run.mu.Lock()
-	defer c.run.mu.Unlock()
-	if c.run.Plan.Fault == NoFault && !c.run.HandlesSIGTERM && c.instance != nil {
-		c.run.HandlesSIGTERM = c.instance.HandlesTermination()
-	}
-	return e
-}
-
 // running returns the worker's instance, or nil while it is starting.
 func (c *Client) running() Instance {
 	c.run.mu.Lock()

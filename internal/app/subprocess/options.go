@@ -8,12 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/secret"
 )
 
 // Options describe an application that consists of programs.
@@ -25,28 +22,6 @@ type Options struct {
 	Real []string
 	// Scratch is a directory that is removed after the test.
 	Scratch string
-}
-
-// databaseUser matches a database's URL that has a user and no password. Package secret would
-// take that name for a password, as redis-cli does.
-var databaseUser = regexp.MustCompile(`\b((?:postgres|mysql|mariadb)[\w+]*)://([\w.-]+)@`)
-
-// Redactor returns a function that removes the secrets of the options and the environment from a text.
-func (o Options) Redactor() func(string) string {
-	const mask = "\x00"
-	args, env := slices.Concat(o.Command, o.Real, strings.Fields(o.Setup), strings.Fields(o.Check)), os.Environ()
-	for _, list := range [][]string{args, env} {
-		for i := range list {
-			list[i] = databaseUser.ReplaceAllString(list[i], "$1://")
-		}
-	}
-	r := secret.NewRedactor(args, env)
-	return func(text string) string {
-		if !strings.Contains(text, "@") {
-			return r.Redact(text)
-		}
-		return strings.ReplaceAll(r.Redact(databaseUser.ReplaceAllString(text, "$1://$2"+mask)), mask, "@")
-	}
 }
 
 // Builder builds an application once in a worker process, and keeps it for further jobs.
