@@ -131,6 +131,9 @@ func (o *gateOutputs) tell(io streams, g *reports.Gate) error {
 	if o.summary != "" {
 		add(writeSummary(o.summary, g))
 	}
+	if errors.Join(errs...) != nil && g.ExitCode != reports.ExitViolation {
+		g.ExitCode = reports.ExitError // the headline agrees with the exit code
+	}
 	switch o.format {
 	case "json":
 		add(g.JSON(io.out))

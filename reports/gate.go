@@ -1,7 +1,9 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -108,11 +110,33 @@ func (g *Gate) defectCounts() string {
 			parts = append(parts, text)
 		case s == checks.Bug && (g.ExitCode == ExitUnknown || g.ExitCode == ExitError):
 			parts = append(parts, "not fully tested")
-		case s == checks.Bug:
+		case s == checks.Bug && g.ExitCode != ExitViolation:
 			parts = append(parts, "no bugs found")
 		}
 	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "not as expected")
+}
+
+// coverage returns what the passing search of an application has tested, or "".
+func (g *Gate) coverage() string {
+	c := g.report().Coverage()
+	if c == nil || g.ExitCode != ExitExpected {
+		return ""
+	}
+	text := fmt.Sprintf("%d worker%s", c.Workers, plural(c.Workers))
+	struck := c.Struck()
+	if struck == 0 {
+		return text + " without a fault"
+	}
+	var faults []string
+	for _, name := range slices.Sorted(maps.Keys(c.Faults)) {
+		faults = append(faults, fmt.Sprintf("%s %d", clip(name), c.Faults[name]))
+	}
+	text += fmt.Sprintf("; %d fault%s at %d request%s, one per run: %s", struck, plural(struck), c.Requests, plural(c.Requests), strings.Join(faults, ", "))
+	if c.Missed > 0 {
+		text += fmt.Sprintf("; %d more did not strike", c.Missed)
+	}
+	return text
 }
 
 // tally returns the number of runs, and for a fixed suite how many have which status.
@@ -227,7 +251,7 @@ func mergeChecks(gaps []judge.Gap) []judge.Gap {
 // describeGap says what was not tested and why.
 func (g *Gate) describeGap(gap judge.Gap) string {
 	text := g.lockPrefix(gap.Lock)
-	named := g.Suite.Name != judge.ApplicationSuite || g.Mode != judge.ModeAuto // which has only the search
+	named := !g.report().OnApplication() // which has only the search
 	if gap.Scenario != "" && named {
 		text += clip(gap.Scenario) + ": "
 	}

@@ -33,6 +33,9 @@ func (g *Gate) Markdown(w io.Writer, limit int) error {
 			fmt.Sprintf("Suite **%s**%s: %s. %s.", md(clip(g.Suite.Name)), md(g.shardNote()), g.defectCounts(), g.tally())}},
 		g.defectTable(), g.vanishedTable(), g.gapList(),
 	}
+	if text := g.coverage(); text != "" {
+		blocks[0].lines = append(blocks[0].lines, "", "Covered: "+md(text)+".")
+	}
 	blocks = append(blocks, g.defectDetails()...)
 	blocks = append(blocks, g.groupTable())
 	if _, err := io.WriteString(w, fit(blocks, limit)); err != nil {

@@ -40,7 +40,7 @@ func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 			p.toleratedDefect(d)
 		}
 	}
-	if !short && len(g.NotTested)+len(g.Vanished)+len(g.Untested) > 0 {
+	if !short && (len(g.NotTested)+len(g.Vanished)+len(g.Untested) > 0 || g.coverage() != "") {
 		p.add("")
 	}
 	p.gateFooter(g)
@@ -71,6 +71,9 @@ func (p *page) gateHeadline(g *Gate) {
 }
 
 func (p *page) gateFooter(g *Gate) {
+	if text := g.coverage(); text != "" {
+		p.labeled("COVERED", "", text)
+	}
 	gaps := g.gaps()
 	for i, gap := range gaps {
 		if i == maxListed {

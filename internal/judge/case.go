@@ -46,6 +46,8 @@ type Case struct {
 	Classes int `json:"classes,omitempty"`
 	// Omitted describes what the suite leaves out for this lock.
 	Omitted []string `json:"omitted,omitempty"`
+	// Coverage is set for the search of an application.
+	Coverage *Coverage `json:"coverage,omitempty"`
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`

@@ -29,6 +29,13 @@ func (g Gap) Finding() (Finding, bool) {
 	return f, g.Check != "" && g.Scenario != calmScenario
 }
 
+// acceptable is [Gap.Finding] for this report. An application's search is its only case, so
+// accepting that it is unknown would pass a program that was not tested.
+func (r *Report) acceptable(g Gap) (Finding, bool) {
+	f, ok := g.Finding()
+	return f, ok && !r.OnApplication()
+}
+
 // Gaps returns why a case is inconclusive, if it is.
 func (r *Report) Gaps(c *Case) []Gap {
 	if c.Run == nil {
@@ -63,7 +70,7 @@ func (r *Report) Gaps(c *Case) []Gap {
 }
 
 func (r *Report) gapState(g Gap) State {
-	f, acceptable := g.Finding()
+	f, acceptable := r.acceptable(g)
 	switch {
 	case acceptable && Has(r.accepted(), f):
 		return Known

@@ -204,7 +204,7 @@ func (r *Report) Acceptable() []Finding {
 		}
 	}
 	for _, g := range r.NotTested {
-		if f, ok := g.Finding(); ok && g.State == New {
+		if f, ok := r.acceptable(g); ok && g.State == New {
 			out = append(out, f)
 		}
 	}
@@ -242,7 +242,8 @@ func (r *Report) conclusive(f Finding) bool {
 		if c.Lock != f.Lock || c.Scenario != f.Scenario && (c.Scenario != SearchName || !strings.HasPrefix(f.Scenario, SearchPrefix)) {
 			continue
 		}
-		if ran = true; c.Status != CaseFailed && len(r.Gaps(c)) > 0 {
+		ran = true
+		if c.Status != CaseFailed && len(r.Gaps(c)) > 0 || c.Coverage != nil && !c.Coverage.rulesOut(f) {
 			return false
 		}
 	}

@@ -19,9 +19,10 @@ func (t *test) result() (*judge.Report, error) {
 	return (*judge.Report)(gate), err
 }
 
-// conclusive reports whether any run was judged. A baseline may have accepted that none was.
+// conclusive reports whether any run was judged. A baseline may have accepted that none was, or
+// be about to.
 func conclusive(r *judge.Report) bool {
 	return slices.ContainsFunc(r.Cases, func(c judge.Case) bool {
-		return len(c.Findings) > 0 || !slices.ContainsFunc(r.Gaps(&c), func(g judge.Gap) bool { return g.State == judge.Known })
+		return len(c.Findings) > 0 || !slices.ContainsFunc(r.Gaps(&c), func(g judge.Gap) bool { return g.State != judge.Tolerated && g.Check != "" })
 	})
 }

@@ -211,8 +211,9 @@ func (t *test) respond(code int, stdout, stderr string) (Response, error) {
 		r.Text = cmp.Or(r.Text, fmt.Sprintf("holdfast exited with %d and no message", code))
 	case code == reports.ExitExpected && !conclusive(result):
 		r.ExitCode = reports.ExitUnknown
-		r.Text += "\n\nNo run reached a verdict, which a baseline cannot accept."
-	case len(result.Acceptable()) == 0:
+		_, details, _ := strings.Cut(r.Text, "\n")
+		r.Text = fmt.Sprintf("UNKNOWN  %s: no run reached a verdict, which a baseline cannot accept\n%s", t.name, details)
+	case len(result.Acceptable()) == 0, !conclusive(result):
 	case code != reports.ExitExpected && t.Baseline == "":
 		r.Text += "\n\nTo accept these findings, give the test a baseline file and run it once with " + acceptVariable + "=1."
 	case code != reports.ExitExpected:

@@ -87,7 +87,11 @@ func TestAResultWithoutAVerdictIsNoPass(t *testing.T) {
 	const accepted = `"baseline": {"findings": [{"scenario": "s", "check": "c", "kind": "unknown"}]}, ` +
 		`"cases": [{"scenario": "s", "run": {"scenario": "s", "checks": [{"name": "c", "applies": true, "verdict": "unknown"}]}}]`
 	r, request, _ := setUp(t, "linux", strings.Replace(writesResult, `"cases": [{}]`, accepted, 1))
-	wantResponse(t, r.Run(t.Context(), request), reports.ExitUnknown, "No run reached a verdict")
+	got := r.Run(t.Context(), request)
+	wantResponse(t, got, reports.ExitUnknown, "UNKNOWN  stock: no run reached a verdict")
+	if strings.Contains(got.Text, "PASSED") {
+		t.Errorf("the headline contradicts the exit code:\n%s", got.Text)
+	}
 }
 
 func TestAnOldResultDoesNotCount(t *testing.T) {
