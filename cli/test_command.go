@@ -79,22 +79,26 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 			return err
 		}
 	}
+	if baseline != nil {
+		search.Accepted = func(found reports.Finding) bool { return f.update || reports.Has(baseline.Findings, found) }
+	}
 	result, err := searchApplication(ctx, io, f, search)
 	if result == nil {
 		return err
 	}
 	result.Baseline, result.RunID, result.Interrupted = baseline, f.outputs.runID, ctx.Err() != nil
 	result.Suite.Fingerprint = fmt.Sprintf("%x", sha256.Sum256([]byte(f.replay(search.Only))))
-	if result.Settle(); f.update && !result.Interrupted {
+	result.Settle()
+	if f.update && !result.Interrupted {
 		err = errors.Join(err, updateBaseline(io, f.baseline, result))
 	}
 	if err != nil {
 		fmt.Fprintln(io.err, "holdfast:", withStep(err))
+		if result.ExitCode != reports.ExitViolation {
+			result.ExitCode = reports.ExitError
+		}
 	}
-	if failed := f.outputs.tell(io, result); err == nil || result.ExitCode == reports.ExitViolation {
-		return failed
-	}
-	return exitError(reports.ExitError)
+	return f.outputs.tell(io, result)
 }
 
 // searchApplication returns the report of a search, or nil if it could not start.

@@ -12,6 +12,10 @@ type Application struct {
 	ErrorLine func(string)
 	// File is called before the program accesses a data file.
 	File func(access Access, path, location string)
+	// Examined, if not nil, is called when a process first looks at a data file without a call of File.
+	Examined func()
+	// Unfinished, if not nil, receives what follows the last newline of its standard output and error.
+	Unfinished func(out, errs string)
 	// Refused is called when the program tries to connect to the Unix socket of another program.
 	Refused func(path string)
 

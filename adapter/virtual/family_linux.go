@@ -55,7 +55,10 @@ const (
 )
 
 // Those of library/application.h.
-const exiting = 64
+const (
+	exiting = 64 + iota
+	examined
+)
 
 const bySharing = 1
 
@@ -179,6 +182,10 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.mu.Unlock()
 	case exiting:
 		m.exiting = true
+	case examined:
+		if p.Application.Examined != nil {
+			p.Application.Examined()
+		}
 	case touch:
 		return p.touch(m, q.a == bySharing)
 	default:

@@ -2,7 +2,6 @@ package app
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 )
@@ -20,10 +19,13 @@ func (s *search) calibrate() ([]evidence, error) {
 	if err != nil {
 		return nil, err
 	}
+	plans := s.calmPlans(alone)
+	if err := s.probeCopies(plans[0]); err != nil {
+		return nil, err
+	}
 	var calm []*Trace
-	for _, p := range s.calmPlans(alone) {
-		// A scheduler has read the clock before it is copied, so a copy cannot start late.
-		t, err := s.learn(p, s.profile.Endless && slices.Max(p.Starts) > 0)
+	for _, p := range plans {
+		t, err := s.learn(s.task(p))
 		if err != nil {
 			return nil, err
 		}
@@ -36,13 +38,18 @@ func (s *search) calibrate() ([]evidence, error) {
 	if err := s.checkWorkers(all); err != nil {
 		return nil, err
 	}
+	s.weighEvidence(all)
 	for _, t := range all {
-		if len(t.Plan.Starts) >= s.profile.Needed && (s.Only == nil || s.unproven != "") && len(s.findings) == 0 {
-			s.consider(verdict(s.task(t.Plan, false).job(s.Name), t, &s.profile), t.Plan)
+		if len(t.Plan.Starts) < s.profile.Needed || s.Only != nil && s.unproven == "" || len(s.findings) > 0 {
+			continue
+		}
+		if err := s.consider(verdict(s.task(t.Plan).job(s.Name), t, &s.profile), t.Plan); err != nil {
+			return nil, err
 		}
 	}
 	s.planner.sigterm = slices.ContainsFunc(all, func(t *Trace) bool { return t.HandlesSIGTERM })
-	if all = all[:2]; s.profile.Endless || s.Workers == 1 {
+	all = all[:2]
+	if s.profile.Endless || s.Workers == 1 {
 		all = all[1:] // a scheduler or a consumer has its rivals from the start
 	}
 	var sources []evidence
@@ -53,29 +60,34 @@ func (s *search) calibrate() ([]evidence, error) {
 }
 
 // learn runs a plan without faults and adds to the profile.
-func (s *search) learn(p Plan, fresh bool) (*Trace, error) {
-	if s.outOfTime() {
+func (s *search) learn(t task) (*Trace, error) {
+	if s.outOfTime() && !s.suspicious {
 		return nil, errStop
 	}
-	t := s.task(p, false)
-	t.Setting.Fresh = fresh
-	_, trace, err := s.observe(t)
-	if err == nil {
-		s.profile.learn(trace)
+	run, trace, err := s.observe(t)
+	if err != nil {
+		return nil, err
 	}
-	return trace, err
+	s.profile.learn(trace)
+	if run.Checks[0].Kind != "" || len(t.Plan.Starts) == 1 && trace.Exits[0].Status != 0 {
+		s.suspicious = true
+	}
+	if trace.Broken == "" && s.control == nil {
+		s.control = &t.Plan
+	}
+	return trace, nil
 }
 
 // runAlone runs one worker, and finds out whether it ends.
 func (s *search) runAlone() (*Trace, error) {
 	plan := Plan{Starts: staggered(1, 0, 0), Stop: cmp.Or(s.For, firstStop)}
-	t, err := s.learn(plan, true)
+	t, err := s.learn(s.freshTask(plan))
 	if err != nil {
 		return nil, err
 	}
 	if t.Exits[0].Stopped && s.For == 0 && len(t.Events)*int(patientStop/firstStop) < MaxEvents/2 {
 		plan.Stop = patientStop
-		if t, err = s.learn(plan, true); err != nil {
+		if t, err = s.learn(s.freshTask(plan)); err != nil {
 			return nil, err
 		}
 	}
@@ -86,10 +98,11 @@ func (s *search) runAlone() (*Trace, error) {
 		if s.profile.Endless {
 			plan.Stop, limit = defaultFor, "its first 2 minutes"
 		}
-		s.omitted = append(s.omitted, "what the program does after "+limit+": it does not end, and --for sets no other time")
+		s.omit("what the program does after " + limit + ": it does not end, and --for sets no other time")
 	}
-	if s.planner.stop = plan.Stop; plan.Stop != t.Plan.Stop || len(s.profile.Files) > 0 { // reads of these files are now seen too
-		if t, err = s.learn(plan, true); err != nil {
+	s.planner.stop = plan.Stop
+	if plan.Stop != t.Plan.Stop || len(s.profile.Files) > 0 { // reads of these files are now seen too
+		if t, err = s.learn(s.freshTask(plan)); err != nil {
 			return nil, err
 		}
 	}
@@ -130,7 +143,7 @@ func (s *search) measureDemands(alone *Trace, calm []*Trace) error {
 		s.profile.Needed = s.Workers
 		return nil
 	}
-	none, err := s.learn(Plan{}, false)
+	none, err := s.learn(s.task(Plan{}))
 	if err == nil && none.Broken != "" {
 		s.profile.Needed, s.profile.Undone = 1, none.Broken
 	}
@@ -145,10 +158,10 @@ func (s *search) checkWorkers(calm []*Trace) error {
 	})
 	damaged := slices.ContainsFunc(calm, func(t *Trace) bool { return t.Broken != "" && t.Broken != s.profile.Undone })
 	damaged = damaged && slices.ContainsFunc(alone.Events, func(e Event) bool { return e.Request > 0 })
-	failure := fmt.Sprintf("the program fails without any fault (exit status %d): %s", alone.Exits[0].Status, s.withDirections(oneLine(alone.lastLines(1))))
+	failure := s.withDirections(failureOf(alone, 1))
 	switch {
 	case fails && !damaged && (len(s.profile.Locks) == 0 || alone.Broken != ""):
-		run := verdict(s.task(Plan{}, false).job(s.Name), &Trace{Error: failure, Struck: -1}, &s.profile)
+		run := verdict(s.task(Plan{}).job(s.Name), &Trace{Error: failure, Struck: -1}, &s.profile)
 		run.Repeat = s.Replay(nil)
 		s.problem = &run
 		return errStop
@@ -186,7 +199,7 @@ func (s *search) tryExtension() error {
 	if !s.profile.Endless || len(s.findings) > 0 || s.Only != nil {
 		return nil
 	}
-	t, err := s.learn(Plan{Starts: staggered(s.Workers, 0, 0), Stop: s.planner.stop + s.planner.extension()}, false)
+	t, err := s.learn(s.task(Plan{Starts: staggered(s.Workers, 0, 0), Stop: s.planner.stop + s.planner.extension()}))
 	s.planner.extends = err == nil && t.Broken == "" && s.profile.Needed > 0
 	return err
 }

@@ -13,23 +13,27 @@ import (
 
 // cases returns the search as the cases of a report: the search itself, and then its findings.
 func (s *search) cases() []judge.Case {
+	s.noteUnreported()
 	whole := judge.Case{
 		Index: max(s.Shard-1, 0), Scenario: judge.SearchName, Lock: s.Name, World: string(cluster.Sim), Seed: s.Seed,
-		Searched: s.runs, Omitted: s.omitted, Repeat: s.Replay(nil),
+		Searched: s.runs, Omitted: s.omitted, Coverage: &s.coverage, Repeat: s.Replay(nil),
 	}
 	if n := s.figures[figureUndone]; n > 0 {
 		whole.Omitted = append(whole.Omitted, fmt.Sprintf("%.0f runs in which a fault kept a worker from doing work that the check demands", n))
 	}
-	run := judge.Run{World: whole.World, Topology: topologyName(s.Topology), Seed: s.Seed, Expected: map[string]string{}, Checks: []checker.Result{s.coverage()}}
+	run := judge.Run{World: whole.World, Topology: topologyName(s.Topology), Seed: s.Seed, Expected: map[string]string{}, Checks: []checker.Result{s.assumptions()}}
 	if s.problem != nil {
 		run, whole.Repeat = *s.problem, s.problem.Repeat
 		run.Checks = []checker.Result{{Name: checks.Assumptions, Verdict: checker.Unknown, Applies: true, Reason: run.Checks[0].Reason}}
 	}
 	run.Scenario, run.Lock, run.Repeat = whole.Scenario, whole.Lock, whole.Repeat
-	if whole.Run = new(judge.Conclude(run)); s.abandoned && s.problem == nil {
-		if whole.Run, whole.Reason = nil, "the budget was spent"; s.ctx.Err() != nil {
-			whole.Reason = "it was interrupted"
-		}
+	switch {
+	case !s.abandoned || s.problem != nil:
+		whole.Run = new(judge.Conclude(run))
+	case s.ctx.Err() != nil:
+		whole.Reason = "it was interrupted"
+	default:
+		whole.Reason = "the budget was spent"
 	}
 	cases := []judge.Case{whole}
 	for i, f := range s.findings {
@@ -44,24 +48,20 @@ func (s *search) cases() []judge.Case {
 	return cases
 }
 
-// coverage returns whether a search without findings has shown anything.
-func (s *search) coverage() checker.Result {
-	r := checker.Result{Name: checks.Assumptions, Verdict: checker.Unknown, Applies: true, Reason: s.unproven}
-	switch {
-	case slices.ContainsFunc(s.findings, s.counts):
-		r.Verdict, r.Reason = checker.Pass, ""
-	case s.unproven != "":
-	case s.figures[figureTaken] == 0:
-		r.Reason = "no worker took a lock. Check that the program uses the Redis in REDIS_URL, and that it has work to do; a scheduler may need a longer --for"
-		r.Reason = s.withDirections(r.Reason)
-	case s.figures[figureMatched] == 0:
-		r.Reason = "no worker ever printed text that matches --once. Check the regular expression"
-	case s.figures[figureContended] == 0:
-		r.Reason = "no worker ever found a lock taken. Make the workers compete for the same item, and use at least two"
-	default:
-		r.Verdict = checker.Pass
+// noteUnreported leaves the findings that are not reported in the coverage. If they were taken for
+// repetitions of a finding that a baseline accepts, the pass says so.
+func (s *search) noteUnreported() {
+	s.coverage.Unreported = slices.DeleteFunc(s.coverage.Unreported, func(o judge.Finding) bool {
+		return slices.ContainsFunc(s.findings, func(f *Finding) bool { return identity(f.Run) == o })
+	})
+	if slices.ContainsFunc(s.findings, s.fails) {
+		return
 	}
-	return r
+	for _, o := range s.coverage.Unreported {
+		if !s.has(o.Kind) && s.covers(o.Kind) {
+			s.omit("whether a second bug hides behind the known one: other runs break the invariant too, without showing a cause")
+		}
+	}
 }
 
 // Report returns the report of a search's cases, not yet evaluated.

@@ -57,6 +57,12 @@ type Client struct {
 	requests  atomic.Int64
 	output    []string // of the setup or the check
 	processes int      // how many of its process IDs have a name
+	// quoting is true while the standard error quotes the source, and sourceFollows if its next
+	// line does so whatever its indentation.
+	quoting, sourceFollows       bool
+	unfinishedOut, unfinishedErr string
+	// These record what the check has looked at.
+	examined, readOutput, usedRedis bool
 }
 
 // Exit reports that the actor has ended by itself.
@@ -114,22 +120,11 @@ func (c *Client) Restart() {
 // Requests returns how many requests the actor has made.
 func (c *Client) Requests() int { return int(c.requests.Load()) }
 
-// Print records a line of output.
-func (c *Client) Print(line string) {
-	if line = strings.TrimRight(line, "\r"); c.Worker == 0 {
-		c.output = append(c.output, c.run.app.redact(c.normalize(line)))
-	} else if !c.Ended() {
-		c.run.record(Event{Worker: c.Worker, Kind: Output, Text: c.normalize(line)})
-	}
-}
-
 var number = regexp.MustCompile(`\d+`)
 
 // normalize removes what differs between equal runs: the directory's name, and process IDs.
 func (c *Client) normalize(text string) string {
-	if c.Dir != "" {
-		text = strings.ReplaceAll(text, c.Dir, "$HOLDFAST_DIR")
-	}
+	text = c.run.hideDir(text)
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	if c.instance != nil && c.Worker > 0 {
@@ -141,6 +136,13 @@ func (c *Client) normalize(text string) string {
 		}
 	}
 	return replaceWords(text, c.run.pids)
+}
+
+func (r *run) hideDir(text string) string {
+	if r.app.Dir == "" {
+		return text
+	}
+	return strings.ReplaceAll(text, r.app.Dir, "$HOLDFAST_DIR")
 }
 
 // replaceWords replaces the numbers in text that are no part of a longer word.
@@ -221,19 +223,19 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	if err != nil {
 		return nil, err
 	}
+	if c.Fingerprinted {
+		t.Conn = markedConn{t.Conn, c, protocol}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	c.usedRedis = c.usedRedis || protocol == ""
 	return t, nil
 }
 
-// Refused reports that the actor wanted a server that the user has not named.
+// Refused reports that the actor wanted a server that the user has not named. address is a host
+// and a port, or the path of a Unix socket.
 func (c *Client) Refused(address string) {
-	advice := "If that is a test server, name its TCP address with --real; " + c.directions()
-	switch _, port, _ := net.SplitHostPort(address); {
-	case port == sentinelPort && c.Topology != cluster.Sentinel:
-		advice = "If that is a sentinel, use --topology sentinel"
-	case port == clusterPort && c.Topology != cluster.RedisCluster:
-		advice += "; for a Redis Cluster, use --topology cluster"
-	}
-	c.Unknown(fmt.Sprintf("%s connects to %s, which was refused. %s", c.role(), address, advice))
+	c.Unknown(fmt.Sprintf("%s connects to %s, which was refused. %s", c.role(), address, c.adviceFor(address)))
 }
 
 func (c *Client) role() string {
@@ -245,8 +247,10 @@ func (c *Client) role() string {
 
 // File records an access to a data file, and applies the fault that is planned for it.
 func (c *Client) File(text string, write bool, location string) {
+	c.mark(text)
 	if c.Worker == 0 || c.Ended() {
 		c.requests.Add(1)
+		c.readOutput = c.readOutput || text == "read "+outputFile
 		return
 	}
 	e := c.request(File, text, c.locate(location))
@@ -259,6 +263,20 @@ func (c *Client) File(text string, write bool, location string) {
 	if i := c.run.record(e); c.isTarget(e) && c.run.strike(i) {
 		c.inject("")
 	}
+}
+
+// Examined notes that the actor may have looked at data in a way that is no request: it has asked
+// about a file, or has run outside the simulation's view. sawOutput is true if that may include
+// what the workers printed.
+func (c *Client) Examined(sawOutput bool) {
+	c.examined, c.readOutput = true, c.readOutput || sawOutput
+}
+
+// Copied notes that the actor is a copy.
+func (c *Client) Copied() {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.Copied = true
 }
 
 // Wrote notes that a file outside the run's directory has been written.

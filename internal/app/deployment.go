@@ -3,6 +3,10 @@ package app
 import (
 	"cmp"
 	"net"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
@@ -106,4 +110,32 @@ func (d Deployment) withDirections(failure string) string {
 		return failure
 	}
 	return failure + " (" + d.directions() + ")"
+}
+
+// adviceFor returns what to do about a connection that was refused.
+func (d Deployment) adviceFor(address string) string {
+	_, port, err := net.SplitHostPort(address)
+	switch {
+	case err != nil:
+		return "Unix sockets are not supported: connect by TCP, and name a database with --real; " + d.directions()
+	case port == sentinelPort && d.Topology != cluster.Sentinel:
+		return "If that is a sentinel, use --topology sentinel"
+	case port == clusterPort && d.Topology != cluster.RedisCluster:
+		return "If that is a node of a Redis Cluster, use --topology cluster"
+	case looksLikeRedis(port):
+		return "There is only one simulated Redis, so give every client its address: " + d.directions()
+	case port == "443":
+		return "TLS is not supported: point the program to a test server with plain HTTP, and name that with --real"
+	}
+	return "If that is a PostgreSQL, MySQL or HTTP server for tests, name it with --real; " + d.directions()
+}
+
+// looksLikeRedis reports whether a port is near Redis's own, or is in a Redis URL of the environment.
+func looksLikeRedis(port string) bool {
+	n, _ := strconv.Atoi(port)
+	return n >= 6379 && n < 6400 || slices.ContainsFunc(os.Environ(), func(entry string) bool {
+		_, value, _ := strings.Cut(entry, "=")
+		u, err := url.Parse(value)
+		return err == nil && strings.HasPrefix(u.Scheme, "redis") && u.Port() == port
+	})
 }

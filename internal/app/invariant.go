@@ -8,39 +8,32 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // brokenCheck matches the output of a check that failed before it could judge anything.
 var brokenCheck = regexp.MustCompile(`(?m)^[\w.]*(ModuleNotFound|Import|Syntax|Indentation|Name|Reference|NoClassDefFound)Error\b|Cannot find module|can't open file|Could not find or load main class`)
 
-// checkInvariant sets Broken.
+// outputFile is the file in the run's directory in which the check finds what the workers printed.
+const outputFile = "output"
+
+// checkInvariant sets Broken, and what the run shows about the invariant itself.
 func (r *run) checkInvariant() error {
-	var output strings.Builder
-	seen := map[string]bool{}
-	for i, e := range r.Events {
-		if e.Kind != Output {
-			continue
-		}
-		if output.WriteString(e.Text + "\n"); r.app.Once == nil || r.Repeated >= 0 {
-			continue
-		}
-		if match := r.app.Once.FindString(e.Text); match != "" && seen[match] {
-			r.Repeated, r.Match, r.Broken = i, match, fmt.Sprintf("%q was printed twice", match)
-		} else {
-			seen[match] = true
-		}
-	}
-	delete(seen, "")
-	if r.Unmatched = r.app.Once != nil && len(seen) == 0; r.Broken != "" || r.app.Check == nil {
+	r.checkOnce()
+	if r.Broken != "" || r.app.Check == nil || r.Unknown != "" {
 		return nil
 	}
-	if r.app.Dir != "" {
-		if err := os.WriteFile(filepath.Join(r.app.Dir, "output"), []byte(output.String()), 0o600); err != nil {
-			return err
-		}
+	if err := r.writeOutput(); err != nil || r.Unknown != "" {
+		return err
 	}
+	before := len(r.Accesses)
+	c, status := r.command(r.app.Check)
+	_, inProcess := r.app.Check.(Func) // it may read variables
+	r.Blind = !inProcess && c.Requests() == 0 && !c.examined
+	r.readOutput, r.checkedWork = c.readOutput, c.readOutput || c.usedRedis && r.concernsWork(before)
 	const notExecutable, notFound = 126, 127
-	switch status, message := r.command(r.app.Check); {
+	switch message := excerpt(c.output); {
 	case r.Unknown != "" || status == 0:
 	case status == notExecutable || status == notFound || brokenCheck.MatchString(message):
 		return fmt.Errorf("the check could not run (exit status %d): %s", status, oneLine(message))
@@ -49,7 +42,52 @@ func (r *run) checkInvariant() error {
 	default:
 		r.Broken = message
 	}
+	c.mark(strings.Join(c.output, "\n"))
 	return nil
+}
+
+func (r *run) writeOutput() error {
+	if r.app.Dir == "" {
+		return nil
+	}
+	path := filepath.Join(r.app.Dir, outputFile)
+	if _, err := os.Lstat(path); err == nil {
+		r.Unknown = "the setup or the program has created $HOLDFAST_DIR/" + outputFile + ", where the check finds what the workers printed. Use another name"
+		return nil
+	}
+	var output strings.Builder
+	for _, l := range r.printed {
+		output.WriteString(l.text + "\n")
+	}
+	return os.WriteFile(path, []byte(output.String()), 0o600)
+}
+
+// concernsWork reports whether the accesses from an index on, which are the check's, include a key
+// that a worker has written. A check without any may have listed the keys.
+func (r *run) concernsWork(from int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	written := map[string]bool{}
+	for _, a := range r.Accesses[:from] {
+		written[a.Key] = written[a.Key] || a.Event >= 0 && !readOnly.MatchString(a.Cmd)
+	}
+	return from == len(r.Accesses) || slices.ContainsFunc(r.Accesses[from:], func(a Access) bool { return written[a.Key] })
+}
+
+// didWork reports whether the workers did anything that the invariant could see, apart from
+// locking. setupData identifies the files that the setup left.
+func (r *run) didWork(setupData string) bool {
+	_, inProcess := r.app.Worker.(Func) // it may change variables
+	if inProcess || r.checkedWork || r.data != setupData || r.app.Once != nil && !r.Unmatched {
+		return true
+	}
+	l := findLocks(&r.Trace, r.setting.Locks)
+	for i, e := range r.Events {
+		if e.Kind == wire.HTTP || e.Kind != Output && l.isWork(&r.Trace, i) {
+			return true
+		}
+	}
+	return false
 }
 
 // probeStuckLock starts one more worker an hour later if a lock without an expiry was left

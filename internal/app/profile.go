@@ -11,6 +11,8 @@ type Profile struct {
 	Locks map[string]Lock
 	// Files are the data files that are written outside the run's directory.
 	Files []string
+	// Began is the time from [Epoch] to the start of the first worker.
+	Began time.Duration
 	// Duration is how long one worker alone is active.
 	Duration time.Duration
 	// Endless is true if a worker runs until it is stopped.
@@ -38,6 +40,7 @@ type Lock struct {
 
 // learn adds what a run without faults shows.
 func (p *Profile) learn(t *Trace) {
+	p.Began = t.Began
 	l := findLocks(t, p.Locks)
 	for _, h := range l.holds {
 		lock := p.Locks[pattern(h.key)]

@@ -48,6 +48,7 @@ const (
 	figureContended = "lock_contended"
 	figureUndone    = "work_undone"
 	figureMatched   = "once_matched"
+	figureStruck    = "fault_struck"
 )
 
 // Execute implements [engine.Subject].
@@ -110,7 +111,9 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 	taken, contended := v.usage(t)
 	contended = contended && (t.Plan.Fault == NoFault || t.Plan.Fault.pauses()) // not a retry that meets its own key
 	undone := t.Error == "" && v.onlyUndone()
-	for name, is := range map[string]bool{figureTaken: taken, figureContended: contended, figureUndone: undone, figureMatched: !t.Unmatched} {
+	for name, is := range map[string]bool{
+		figureTaken: taken, figureContended: contended, figureUndone: undone, figureMatched: !t.Unmatched, figureStruck: t.Struck >= 0,
+	} {
 		if is {
 			result.Figures[name] = 1
 		}

@@ -36,6 +36,16 @@ type Trace struct {
 	Match string
 	// Unmatched is true if the workers printed nothing that they must print only once.
 	Unmatched bool
+	// Blind is true if the check made no request and looked at no data file.
+	Blind bool
+	// Worked is true if the workers did anything besides locking, and Buffered if all output that
+	// the invariant saw may have come from a buffer. Both are set only in runs without a fault.
+	Worked, Buffered bool
+	// Began is the time from [Epoch] to the start of the first worker.
+	Began time.Duration
+	// Copied is true if an actor was a copy. Fingerprint is set if the setting asks for it.
+	Copied      bool
+	Fingerprint []string `json:",omitempty"`
 	// Stuck is true if a worker that started an hour later could not get a lock without expiry.
 	Stuck bool
 	// Unknown is why the run proves nothing, and Error why it could not be run.

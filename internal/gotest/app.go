@@ -61,6 +61,12 @@ func Check(t *testing.T, a App) {
 		}},
 		Replay: func(*app.Plan) string { return replayCommand(t.Name(), seeds[0]) },
 	}
+	s := &session{Config: Config{Baseline: a.Baseline}, t: t}
+	must(t, s.startReport(judge.ModeAuto))
+	baseline := s.report.Baseline
+	if baseline != nil {
+		search.Accepted = func(f judge.Finding) bool { return enabled(acceptVariable) || judge.Has(baseline.Findings, f) }
+	}
 	oneApp.Lock()
 	play.Silence()
 	findings, cases := search.Run(t.Context())
@@ -68,12 +74,10 @@ func Check(t *testing.T, a App) {
 	for _, f := range findings {
 		must(t, saveTimeline(t, f))
 	}
-	s := &session{Config: Config{Baseline: a.Baseline}, t: t}
-	must(t, s.startReport(judge.ModeAuto))
-	baseline := s.report.Baseline
 	s.report = search.Report(cases)
 	s.report.Baseline = baseline
-	if s.report.Evaluate(); enabled(acceptVariable) {
+	s.report.Evaluate()
+	if enabled(acceptVariable) {
 		must(t, s.accept())
 	}
 	var text strings.Builder

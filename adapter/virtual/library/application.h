@@ -7,7 +7,7 @@
 #pragma GCC visibility push(hidden)
 
 // The questions of this file, in the order of the constants in ../family_linux.go.
-enum { EXITING = 64 };
+enum { EXITING = 64, EXAMINED };
 
 // application reports whether this process belongs to an application in virtual time.
 #ifdef SERVER

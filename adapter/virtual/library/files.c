@@ -71,9 +71,17 @@ int rename(const char *from, const char *to) {
 	return real(from, to);
 }
 
+static void note_examined(void) {
+	static int told_by;
+	if (told_by != process) tell(EXAMINED, 0, 0, -1);
+	told_by = process;
+}
+
 // A copy must not begin with what its original has seen of a data file.
 void examine(const char *path) {
-	if (controlled() && path && is_shared(path)) touch(BY_SHARING);
+	if (!controlled() || !path || !is_shared(path)) return;
+	touch(BY_SHARING);
+	note_examined();
 }
 
 #define EXAMINES(result, name, parameters, ...) \

@@ -59,6 +59,7 @@ func (m *Command) Start(c *app.Client) app.Instance {
 		c.Restart()
 	default:
 		m.mode = realTime
+		c.Examined(true)
 		c.Exit(status)
 	}
 	return &instance{}
@@ -77,6 +78,9 @@ func (m *Command) ended(c *app.Client, err error) {
 		m.mode = realTimeTrial
 		c.Restart()
 	case exited:
+		if exit.Bypassed {
+			c.Examined(true)
+		}
 		m.connected = m.connected || c.Requests() > 0
 		c.Exit(exit.Status)
 	default:

@@ -28,7 +28,9 @@ type Program struct {
 	hooks *Hooks
 	// originals are by worker; nil means that the program cannot be copied.
 	originals map[int]*original
-	files     []string
+	// files and began are what the originals were started for.
+	files []string
+	began time.Time
 }
 
 // New returns the actor of a command. It must be closed.
@@ -64,6 +66,8 @@ type original struct {
 type line struct {
 	at   time.Duration
 	text string
+	// isError is true for a line of the standard error.
+	isError bool
 }
 
 // Close ends the program's originals.
@@ -78,15 +82,12 @@ func (p *Program) Close() {
 
 const redisVariable = "REDIS_URL"
 
-// started is when the originals start.
-var started = app.Epoch.Add(time.Second)
-
 // setClocks gives a program that starts at begin the world's time of day. Its monotonic clock
 // goes on where the original's stood, and shows an ordinary uptime: libraries lose precision with
 // one of decades, and a program that confuses the two clocks would get away with it.
 func setClocks(v *virtual.Program, begin time.Time) {
 	const uptime = time.Hour
-	behind := begin.Sub(started) + started.Sub(time.Unix(0, 0)) - uptime
+	behind := begin.Sub(time.Unix(0, 0)) - uptime
 	v.Behind, v.WallClock = behind, func() time.Time { return time.Now().Add(behind) }
 }
 
@@ -116,12 +117,12 @@ func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 
 // Prepare implements [app.Actor].
 func (p *Program) Prepare(worker int, s *app.Setting) {
-	if !slices.Equal(p.files, s.Files) {
+	if began := s.FirstStart(); !slices.Equal(p.files, s.Files) || !began.Equal(p.began) {
 		p.Close()
-		p.files = slices.Clone(s.Files)
+		p.files, p.began = slices.Clone(s.Files), began
 	}
 	// The setup may delete or create such files in ways that no copy would repeat.
-	if o, tried := p.originals[worker]; s.Fresh || worker == 0 && len(s.Files) > 0 || tried && (o == nil || !o.Spent()) {
+	if o, tried := p.originals[worker]; !s.MayCopy(worker, false) || worker == 0 && len(s.Files) > 0 || tried && (o == nil || !o.Spent()) {
 		return
 	}
 	o, err := p.startOriginal(worker, s, virtual.FirstSharing)
@@ -136,27 +137,32 @@ const startupLimit = 10 * time.Minute
 
 func (p *Program) startOriginal(worker int, s *app.Setting, stopAt int) (_ *original, err error) {
 	o, v := &original{}, p.describe(worker, s)
+	refused := false // a copy would not repeat that
 	bubble := sim.Bubble(func() {
-		time.Sleep(time.Until(started))
-		setClocks(&v, started)
-		v.Line = func(text string) { o.lines = append(o.lines, line{time.Since(started), text}) }
+		time.Sleep(time.Until(p.began))
+		setClocks(&v, p.began)
+		keep := func(isError bool) func(string) {
+			return func(text string) { o.lines = append(o.lines, line{time.Since(p.began), text, isError}) }
+		}
+		v.Line = keep(false)
 		v.Dial = func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
 		v.Ended = func(error) {}
-		v.Application = &virtual.Application{StopAt: stopAt, ErrorLine: v.Line, File: func(virtual.Access, string, string) {}, Refused: func(string) {}}
+		v.Application = &virtual.Application{StopAt: stopAt, ErrorLine: keep(true), File: func(virtual.Access, string, string) {}}
+		v.Application.Refused = func(path string) { refused = refused || !isSystemSocket(path) }
 		var process *virtual.Process
 		if process, err = v.Start(); err != nil {
 			return
 		}
 		defer time.AfterFunc(startupLimit, process.Close).Stop()
 		o.Original, err = process.Original()
-		o.took = time.Since(started)
+		o.took = time.Since(p.began)
 	})
 	if err = errors.Join(err, bubble); err != nil {
 		return nil, err
 	}
-	if o.Obstacle != "" {
+	if o.Obstacle != "" || refused {
 		o.Close()
-		return nil, errors.New(o.Obstacle)
+		return nil, errors.New("the program cannot be copied")
 	}
 	return o, nil
 }
@@ -182,11 +188,13 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 	}
 	v.Application = &virtual.Application{
 		ErrorLine: func(text string) {
-			if c.Worker == 0 || !strings.HasPrefix(text, "  ") { // a traceback quotes the source, which may match --once
-				v.Line(text)
+			if !isRuntimeNotice(text) {
+				c.PrintError(text)
 			}
 		},
-		File: func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
+		Unfinished: c.SetUnfinished,
+		Examined:   func() { c.Examined(false) },
+		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
 		Refused: func(path string) {
 			if !isSystemSocket(path) {
 				c.Refused(path)
@@ -197,10 +205,15 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 		i.dumps = p.hooks.threadDumps(c.Worker)
 	}
 	begin := time.Now().Truncate(time.Microsecond)
-	if o := p.originals[c.Worker]; o != nil && !c.Fresh {
+	if o := p.originals[c.Worker]; o != nil && c.MayCopy(c.Worker, !begin.Equal(p.began)) {
+		c.Copied()
 		for _, l := range o.lines {
 			time.Sleep(time.Until(begin.Add(l.at)))
-			v.Line(l.text)
+			if l.isError {
+				v.Application.ErrorLine(l.text)
+			} else {
+				v.Line(l.text)
+			}
 		}
 		time.Sleep(time.Until(begin.Add(o.took)))
 		v.From = o.Original

@@ -1,0 +1,115 @@
+package app
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+)
+
+// assumptions returns whether the search has the evidence that a pass needs.
+func (s *search) assumptions() checker.Result {
+	r := checker.Result{Name: checks.Assumptions, Verdict: checker.Pass, Applies: true}
+	// A finding that a baseline accepts excuses nothing, unless it has ended the search.
+	if slices.ContainsFunc(s.findings, func(f *Finding) bool { return s.fails(f) || s.counts(f) && f.Plan.Fault == NoFault }) {
+		return r
+	}
+	if r.Reason = s.missingEvidence(); r.Reason != "" {
+		r.Verdict = checker.Unknown
+	}
+	return r
+}
+
+// missingEvidence returns why a search without findings has shown nothing, or "".
+func (s *search) missingEvidence() string {
+	switch {
+	case s.unproven != "":
+		return s.unproven
+	case s.figures[figureTaken] == 0:
+		return s.withDirections("no worker took a lock. Check that the program uses the Redis in REDIS_URL, and that it has work to do; a scheduler may need a longer --for")
+	case s.doubt != "":
+		return s.doubt
+	case s.figures[figureMatched] == 0:
+		return "no worker ever printed text that matches --once. Check the regular expression"
+	case s.figures[figureContended] == 0:
+		return "no worker ever found a lock taken. Make the workers compete for the same item, and use at least two"
+	case s.coverage.Missed > s.coverage.Struck():
+		return fmt.Sprintf("%d of %d faults never struck, because the workers did not make the requests that they had made before. Check that the setup resets all data",
+			s.coverage.Missed, s.coverage.Missed+s.coverage.Struck())
+	}
+	return ""
+}
+
+// weighEvidence finds out from the runs without faults, the first of which has one worker, whether
+// a holder does its work and the invariant looks at it.
+func (s *search) weighEvidence(calm []*Trace) {
+	worked := slices.ContainsFunc(calm, func(t *Trace) bool { return t.Worked })
+	switch failure := s.holdersFail(calm); {
+	case failure != "" && !worked:
+		s.unproven = cmp.Or(s.unproven, failure)
+	case failure != "": // faults may still damage what it does
+		s.doubt = failure
+	case !slices.ContainsFunc(calm, func(t *Trace) bool { return !t.Blind }):
+		s.doubt = "the check made no request and read no data file, so it cannot tell right from wrong. Let it read the data that the lock protects"
+	case !worked && !calm[0].Unmatched:
+		s.doubt = "no worker changed any data, so the check had nothing to judge. Give the program work to do in the setup"
+		if output := calm[0].lastLines(1); output != "" {
+			s.doubt += "; it printed: " + oneLine(output)
+		}
+	}
+	if calm[0].Buffered {
+		s.omit("a crash after an effect and before its line of output: the program prints only after its last request. " +
+			"Print right after the effect, and flush the line")
+	}
+}
+
+// holdersFail returns the program's error if one worker alone fails, or if no holder of a lock
+// ever gets through its work. Otherwise it returns "".
+func (s *search) holdersFail(calm []*Trace) (failure string) {
+	if alone := calm[0]; alone.Exits[0].Status != 0 {
+		return failureOf(alone, 1)
+	}
+	for _, t := range calm {
+		l := findLocks(t, s.profile.Locks)
+		for _, h := range l.holds {
+			if t.Exits[h.worker-1].Status == 0 && !printsException(t, l, h) {
+				return ""
+			}
+			failure = cmp.Or(failure, failureOf(t, h.worker))
+		}
+	}
+	return failure
+}
+
+// exception matches the line of a stack trace that names the exception, in Python, node, Java and Ruby.
+var exception = regexp.MustCompile(`^(Exception in thread |Uncaught |[\w.$]*(Error|Exception)( \[\w+\])?(:|$))|^\S+:\d+:in .*\(\S*Error\)$`)
+
+// printsException reports whether a holder prints a stack trace before it next takes the lock.
+// Schedulers, threads and request handlers do so and go on.
+func printsException(t *Trace, l *locks, h *hold) bool {
+	until := l.next(h)
+	for _, e := range t.Events[h.acquire:] {
+		if e.At >= until {
+			break
+		}
+		if e.Worker == h.worker && e.Kind == Output && exception.MatchString(e.Text) {
+			return true
+		}
+	}
+	return false
+}
+
+// failureOf describes how a worker fails in a run without faults.
+func failureOf(t *Trace, worker int) string {
+	text := "the program fails without any fault"
+	if status := t.Exits[worker-1].Status; status != 0 {
+		text += fmt.Sprintf(" (exit status %d)", status)
+	}
+	if output := t.lastLines(worker); output != "" {
+		text += ": " + oneLine(output)
+	}
+	return text
+}

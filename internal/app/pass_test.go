@@ -1,0 +1,90 @@
+package app_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// withBaseline evaluates a report again, and returns its text.
+func withBaseline(t *testing.T, r *judge.Report, accepted ...judge.Finding) string {
+	t.Helper()
+	r.Baseline = &judge.Baseline{Findings: accepted}
+	r.Evaluate()
+	var text strings.Builder
+	if err := (*reports.Gate)(r).Text(&text, reports.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+func entry(fault, kind string) judge.Finding {
+	return judge.Finding{Lock: "shop", Scenario: judge.SearchPrefix + fault, Check: judge.InvariantCheck, Kind: kind}
+}
+
+func TestAKnownBugWithoutAFaultDoesNotEndTheSearchInSilence(t *testing.T) {
+	_, r := search(t, shop{noLock: true}.app(), app.Search{})
+	text := withBaseline(t, r, entry("no-fault", "race"), entry("crash", "never-expires"))
+	if r.ExitCode != judge.ExitExpected || !strings.Contains(text, "NOT TESTED    faults: none was injected") {
+		t.Errorf("exit code %d:\n%s", r.ExitCode, text)
+	}
+	if len(r.Vanished) > 0 || len(r.Untested) != 1 {
+		t.Errorf("vanished %v and untested %v, want the entry of the crash to be kept", r.Vanished, r.Untested)
+	}
+}
+
+func TestOnlyAWholeSearchRemovesABaselineEntry(t *testing.T) {
+	plan, a := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute}, shop{guarded: true}.app()
+	for want, s := range []app.Search{{Only: &plan, Workers: 2}, {Workers: 2}} {
+		_, r := search(t, a, s)
+		if text := withBaseline(t, r, entry("crash", "never-expires")); len(r.Vanished) != want {
+			t.Errorf("want %d vanished entries:\n%s", want, text)
+		}
+	}
+}
+
+func TestFirstGoesOnAfterAKnownBug(t *testing.T) {
+	a := shop{twoWrites: true, noExpiry: true}.app()
+	_, r := search(t, a, app.Search{First: true, Workers: 2})
+	known := r.Acceptable()
+	findings, r := search(t, a, app.Search{First: true, Workers: 2, Accepted: func(f judge.Finding) bool { return judge.Has(known, f) }})
+	if text := withBaseline(t, r, known...); r.ExitCode != judge.ExitViolation || len(bugs(findings)) != 2 {
+		t.Errorf("the second bug was not found:\n%s", text)
+	}
+}
+
+func TestNoBaselineAcceptsAnUnknownSearch(t *testing.T) {
+	_, r := search(t, &app.App{Worker: app.Func(func(context.Context, app.Env) error { return nil })}, app.Search{})
+	if got := r.Acceptable(); len(got) > 0 {
+		t.Errorf("a baseline would get %v", got)
+	}
+	old, _ := r.NotTested[0].Finding()
+	if text := withBaseline(t, r, old); r.ExitCode != judge.ExitUnknown {
+		t.Errorf("exit code %d:\n%s", r.ExitCode, text)
+	}
+}
+
+func TestALimitThatFailsTheTestIsInTheHeadline(t *testing.T) {
+	_, r := search(t, shop{}.app(), app.Search{Fenced: true, First: true, Workers: 2})
+	if text := withBaseline(t, r); !strings.HasPrefix(text, "FAILED  shop: 1 design limit ") {
+		t.Error(text)
+	}
+}
+
+// The budget is spent while the first run is under way.
+func TestABudgetKeepsWhatRunsWithoutFaultsHaveShown(t *testing.T) {
+	a := shop{}.app()
+	a.Worker = app.Func(func(ctx context.Context, e app.Env) error { return e.Redis.Decr(ctx, "stock").Err() })
+	s := app.Search{Deadline: time.Now().Add(2 * time.Second)}
+	s.Ran = func() { time.Sleep(time.Until(s.Deadline)) }
+	findings, r := search(t, a, s)
+	if !slices.Equal(bugs(findings), []string{"race"}) {
+		t.Errorf("the race was dropped: %v", r.NotTested)
+	}
+}

@@ -1,0 +1,200 @@
+//go:build linux
+
+package subprocess
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/engine"
+	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// script returns the command of a Python program that has the names of tiny.py.
+func script(source string) []string {
+	return []string{"python3", "-S", "-c", "from tiny import *\n" + strings.TrimPrefix(source, "\n")}
+}
+
+func shellScript(source string) string {
+	return "python3 -S -c '" + strings.ReplaceAll(script(source)[3], "'", `'\''`) + "'"
+}
+
+// searchCase is a search with its expected result.
+type searchCase struct {
+	worker, setup, check, once string
+	plan                       string
+	code                       int
+	// has and lacks are parts of the text report.
+	has, lacks []string
+}
+
+func (c searchCase) run(t *testing.T) {
+	t.Helper()
+	needs.Programs(t, "redis-cli")
+	a := build(t, Options{Command: script(c.worker), Setup: c.setup, Check: c.check, Once: c.once})
+	s := app.Search{Name: "job", Workers: 2, Seed: 1, First: true, Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
+	s.Engine = engine.Engine{Subject: app.Subject{Build: func(context.Context, json.RawMessage) (*app.App, error) { return a, nil }}}
+	s.Exclusive = true // all runs share a
+	if c.plan != "" {
+		plan, err := app.ParsePlan(c.plan)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.Only = &plan
+	}
+	_, cases := s.Run(t.Context())
+	report := s.Report(cases)
+	report.Evaluate()
+	var out strings.Builder
+	if err := (*reports.Gate)(&report).Text(&out, reports.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	text := strings.Join(strings.Fields(out.String()), " ")
+	contains := func(part string) bool { return strings.Contains(text, part) }
+	if report.ExitCode != c.code || slices.ContainsFunc(c.lacks, contains) || len(slices.DeleteFunc(slices.Clone(c.has), contains)) > 0 {
+		t.Errorf("got exit code %d, want %d with %q and without %q:\n%s", report.ExitCode, c.code, c.has, c.lacks, out.String())
+	}
+}
+
+func runCases(t *testing.T, cases map[string]searchCase) {
+	for name, c := range cases {
+		t.Run(name, c.run)
+	}
+}
+
+const (
+	// sendsOnce is correct, and sendsAgain repeats its job whenever the lock is free.
+	sendsOnce  = "if acquire():\n if call('INCR', 'n') == '1': print('sent')\n release()\n"
+	sendsAgain = "if acquire():\n call('INCR', 'n')\n print('sent')\n release()\n"
+	atMostOne  = `test "$(redis-cli -u $REDIS_URL llen mails)" -le 1`
+)
+
+func TestAPassNeedsAHolderThatWorks(t *testing.T) {
+	const typo = "def job():\n if acquire():\n  try: call('RPUSH', 'mails', adress)\n  finally: release()\n"
+	unknown := func(worker string, has ...string) searchCase {
+		return searchCase{worker: worker, check: atMostOne, code: judge.ExitUnknown, has: has}
+	}
+	runCases(t, map[string]searchCase{
+		"it exits with an error":             unknown(typo+"job()", "exit status 1", "NameError: name 'adress'"),
+		"its thread dies":                    unknown(typo+"import threading\nthreading.Thread(target=job).start()", "NameError: name 'adress'"),
+		"it hides the error":                 unknown(typo+"try: job()\nexcept Exception as e: print('skipped:', e)", "no worker changed any data", "'adress'"),
+		"only the first worker has no error": unknown(typo+"if WORKER != '1': job()", "NameError"),
+		"it fails after a part of its work":  unknown("if acquire():\n call('INCR', 'n')\n release()\n raise KeyError('to')", "KeyError: 'to'"),
+		"the check is about the lock": {
+			worker: "if acquire():\n time.sleep(1)\n release()", check: `test "$(redis-cli -u $REDIS_URL pttl lock)" != -1`, code: judge.ExitExpected,
+		},
+	})
+}
+
+func TestAPassSaysWhatItCovered(t *testing.T) {
+	searchCase{worker: sendsOnce, once: "sent", has: []string{"COVERED 2 workers;", "at 4 requests", "lose-reply 7"}, lacks: []string{"NOT TESTED"}}.run(t)
+}
+
+func TestAPassNeedsACheckThatLooks(t *testing.T) {
+	const plan = "0s,0s/1m/w1/pause-after/1/1s"
+	writesFile := "if acquire():\n open(DIR + '/done', 'w')\n release()"
+	runCases(t, map[string]searchCase{
+		"true":       {worker: sendsOnce, check: "true", plan: plan, code: judge.ExitUnknown, has: []string{"the check made no request"}},
+		"a stat":     {worker: writesFile, check: `test ! -e $HOLDFAST_DIR/twice`, plan: plan},
+		"a listing":  {worker: writesFile, check: `test "$(find $HOLDFAST_DIR -name 'done*' | wc -l)" -le 1`, plan: plan},
+		"the output": {worker: sendsOnce, check: `test "$(grep -c sent $HOLDFAST_DIR/output)" -le 1`, plan: plan},
+	})
+}
+
+func TestACheckThatFailsByChanceAccusesNobody(t *testing.T) {
+	dir := t.TempDir()
+	counts := func(name string) string {
+		return fmt.Sprintf("redis-cli -u $REDIS_URL get n; echo >>%[1]s; n=$(wc -l <%[1]s); ", filepath.Join(dir, name))
+	}
+	runCases(t, map[string]searchCase{
+		"every seventh call": {worker: sendsOnce, check: counts("a") + "test $((n % 7)) != 0", code: judge.ExitUnknown, has: []string{"equal runs have different results"}},
+		"data is left over":  {worker: sendsOnce, check: counts("b") + "test $n -lt 20", code: judge.ExitUnknown, has: []string{"does not reset all data"}},
+	})
+}
+
+func TestAReplayWhoseFaultMissesIsNoPass(t *testing.T) {
+	runCases(t, map[string]searchCase{
+		"too few requests": {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/9/0s", code: judge.ExitUnknown, has: []string{"never struck"}},
+		"no lock":          {worker: "pass", once: "sent", plan: "0s,20ms/1m", code: judge.ExitUnknown, has: []string{"no worker took a lock"}},
+		"it strikes":       {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/2/0s", has: []string{"1 fault at 1 request"}},
+	})
+}
+
+func TestCopiesDoNotKeepAnOldClock(t *testing.T) {
+	bug := func(worker string) searchCase {
+		return searchCase{worker: worker, once: "sent", code: judge.ExitViolation}
+	}
+	runCases(t, map[string]searchCase{
+		"in a key": bug("key = f'tick:{time.time():.2f}'\nif acquire(key): print('sent')"),
+		"only in a comparison": bug("now = time.time()\nif acquire(tries=9):\n" +
+			" if now - float(call('GETSET', 'last', time.time()) or 0) > 0.005: print('sent')\n release()"),
+		"a correct program gets no limit": {
+			worker: "day = int(time.time() // 3)\nif call('SET', f'job:{day}', 1, 'NX', 'EX', 4): print('sent', day)",
+			once:   `sent \d+`, lacks: []string{"after the key has expired"},
+		},
+		"in the check": {
+			worker: "if acquire():\n call('SET', 'finished', time.time())\n release()",
+			check:  shellScript("now = time.time()\nassert float(call('GET', 'finished') or 0) <= now"), lacks: []string{"LIMIT", "NOT TESTED"},
+		},
+	})
+}
+
+func TestOnceAndTheCheckSeeWhatWasPrinted(t *testing.T) {
+	const inTurn = "0s,1s/1m"
+	const twice = "was printed twice"
+	runCases(t, map[string]searchCase{
+		"two matches in a line": {
+			worker: "if acquire():\n print('sent', call('INCR', 'n'), 'and sent 9')\n release()",
+			once:   `sent \d+`, plan: inTurn, code: judge.ExitViolation, has: []string{`"sent 9" ` + twice},
+		},
+		"process IDs": {
+			worker: "if acquire():\n print('sent', os.getpid())\n release()", once: `sent \S+`, plan: inTurn,
+			check: `! grep pid $HOLDFAST_DIR/output`,
+		},
+		"an indented log": {
+			worker: "import sys\n" + strings.Replace(sendsAgain, "'sent'", "'  sent', file=sys.stderr", 1),
+			once:   "sent", plan: inTurn, code: judge.ExitViolation, has: []string{twice},
+		},
+		"no newline before a crash": {
+			worker: "if acquire():\n if not call('GET', 'done'):\n  print('sent', end='')\n  call('INCR', 'n')\n  call('SET', 'done', 1)\n release()",
+			once:   "sent", plan: "0s,9s/1m/w1/crash/3/0s", code: judge.ExitViolation, has: []string{twice},
+		},
+		"a traceback quotes the source": {
+			worker: sendsOnce + "import sys\nprint('  File \"a.py\", line 1, in f\\n    print(\"sent\")', file=sys.stderr)", once: "sent", plan: inTurn,
+		},
+		"a buffer": {
+			worker: "import atexit\n" + strings.Replace(sendsOnce, "print(", "atexit.register(print, ", 1),
+			once:   "sent", plan: inTurn, has: []string{"NOT TESTED a crash after an effect"},
+		},
+		"the program has a file called output": {
+			worker: "if acquire():\n open(DIR + '/output', 'a').write('sent\\n')\n release()", check: `test "$(grep -c sent $HOLDFAST_DIR/output)" -le 1`,
+			plan: inTurn, code: judge.ExitUnknown, has: []string{"Use another name"},
+		},
+	})
+}
+
+func TestAdviceAppliesToTheCase(t *testing.T) {
+	t.Setenv("CACHE_URL", "redis://127.0.0.1:9")
+	connect := func(port int) string {
+		return fmt.Sprintf("import socket\nsocket.socket().connect_ex(('127.0.0.1', %d))", port)
+	}
+	advice := func(c searchCase, has string, lacks ...string) searchCase {
+		c.once, c.code, c.has, c.lacks = "sent", cmp.Or(c.code, judge.ExitUnknown), []string{has}, lacks
+		return c
+	}
+	runCases(t, map[string]searchCase{
+		"a second Redis":         advice(searchCase{worker: connect(6380)}, "only one simulated Redis", "--real"),
+		"Redis at an odd port":   advice(searchCase{worker: connect(9)}, "only one simulated Redis", "--real"),
+		"a database":             advice(searchCase{worker: connect(5432)}, "name it with --real"),
+		"a command of the setup": advice(searchCase{worker: sendsOnce, setup: `redis-cli -e -u $REDIS_URL function list`}, "--server redis-server"),
+	})
+}

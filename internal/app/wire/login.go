@@ -1,0 +1,13 @@
+package wire
+
+// IsLogin reports whether what a client writes belongs to its login, which has a random challenge
+// of the server's, or the client's process ID.
+func IsLogin(protocol string, b []byte) bool {
+	switch protocol {
+	case Postgres: // the startup message has no type, and begins with its length
+		return len(b) > 0 && (b[0] == 0 || b[0] == 'p')
+	case MySQL: // a command begins with packet number 0
+		return len(b) > 3 && b[3] != 0
+	}
+	return false
+}
