@@ -12,7 +12,7 @@ import (
 )
 
 // What a node says of itself. It is a server with Redis's default settings that
-// saves no snapshots; figures that it does not have are left out.
+// saves no snapshots; figures that it does not have are those of an idle server.
 
 // info is INFO.
 func (n *node) info(peer *asker, args []string, _ bool) {
@@ -40,7 +40,7 @@ func (n *node) info(peer *asker, args []string, _ bool) {
 			out.WriteString("\r\n")
 		}
 		out.WriteString("# " + s.name + "\r\n")
-		for _, line := range s.lines() {
+		for _, line := range withIdleFigures(s.name, s.lines()) {
 			out.WriteString(line + "\r\n")
 		}
 	}

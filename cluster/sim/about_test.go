@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -58,8 +59,8 @@ func TestAnswersAboutTheServer(t *testing.T) {
 	}
 }
 
-// TestInfoIsAsInRedis: a node leaves out what it does not know, and each line that it
-// has is where Redis has it, with the same value if that is no figure of the moment.
+// A node has the fields that Redis has, in the same order. What it computes has the same value,
+// unless that is a figure of the moment.
 func TestInfoIsAsInRedis(t *testing.T) {
 	p := newPair(t)
 	for _, args := range [][]string{{"SET", "a", "v", "PX", "1000"}, {"SET", "b", "v"}, {"EVAL", "return 1", "0"}} {
@@ -72,19 +73,17 @@ func TestInfoIsAsInRedis(t *testing.T) {
 		real := strings.Split(p.conn.tell(t, args...).(string), "\r\n")
 		told, _ := decode(p.sess.feed(string(encode(args))).reply)
 		lines := strings.Split(told.(string), "\r\n")
-		if len(lines) < 5 {
-			t.Errorf("%q says only %q", args, lines)
+		if len(lines) != len(real) {
+			t.Fatalf("%q has %d lines, in Redis %d:\n%q\n%q", args, len(lines), len(real), lines, real)
 		}
-		for _, line := range lines {
-			i := slices.IndexFunc(real, func(r string) bool {
-				m := moment.FindString(line)
-				return r == line || m != "" && strings.HasPrefix(r, m)
-			})
-			if i < 0 {
-				t.Errorf("%q: Redis has no %q there, but %q", args, line, real)
-				break
+		for i, line := range lines {
+			want := cmp.Or(moment.FindString(line), line+"\n")
+			if name, _, _ := strings.Cut(line, ":"); strings.Contains(idleInfo, "\n"+name+":") {
+				want = name + ":"
 			}
-			real = real[i+1:]
+			if !strings.HasPrefix(real[i]+"\n", want) {
+				t.Errorf("%q has %q where Redis has %q", args, line, real[i])
+			}
 		}
 	}
 }
