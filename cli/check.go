@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,13 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/campaign/demonstrate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/campaign/verdict"
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/foreign"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -29,9 +24,10 @@ func newCheck(io streams) *cobra.Command {
 		Use:   "check PATH",
 		Short: "Check a stored history again, or check a Jepsen history",
 		Long: `Checks a recorded history again; no server is needed. PATH is a history.jsonl file or
-a run directory. Expectations come from the scenario named in the history, if this
-program has it. If no verdict is stored next to the history, suspected violations are
-confirmed in the simulator.
+a run directory. The verdict and the exit code are those of holdfast run: what a history
+does not record, such as expectations, leaks and the results of confirmation runs, comes
+from the verdict.json next to it. Without that file the run is repeated in the simulator,
+if this program has its lock and scenario.
 
 PATH may also be a Jepsen test directory, its history.edn or test.jepsen, or a JSON
 file of porcupine operations. These are checked against the lock model in --model.
@@ -65,20 +61,14 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 					return usage(cmd.CommandPath()+" --help", "--%s applies only to histories from other tools, and %s was written by holdfast", name, args[0])
 				}
 			}
-			h, path, err := store.ReadHistory(args[0])
-			cut := errors.Is(err, history.ErrTruncated) && h != nil
-			if err != nil && !cut {
-				return noRun("check", args[0], err)
-			}
-			if err := fitting(h.Header); err != nil {
-				return fmt.Errorf("%s: line 1: %w", path, err)
-			}
-			r := io.has.rejudge(cmd.Context(), h, path)
-			if cut {
-				r.Error = err.Error() + "; only the events before this point were checked, which proves nothing about the rest"
-				r = verdict.Conclude(r)
+			r, h, err := io.has.checkStored(cmd.Context(), args[0])
+			if err != nil {
+				return err
 			}
 			if how.viewer != "" {
+				if h == nil {
+					return fmt.Errorf("--viewer: %s has no history", args[0])
+				}
 				if err := viewStored(how.viewer, h, r); err != nil {
 					return err
 				}
@@ -127,6 +117,8 @@ func noRun(verb, path string, err error) error {
 		dir = filepath.Dir(path)
 	}
 	switch job, jobErr := store.ReadJob(dir); {
+	case jobErr == nil && isFile(filepath.Join(dir, store.VerdictFile)):
+		return fmt.Errorf("%s has no history: the run did not produce one\nTry: %s", dir, runs.Repeat(job))
 	case jobErr == nil:
 		return fmt.Errorf("%s has no history: the run was killed before it could save one\nTry: %s", dir, runs.Repeat(job))
 	case !errors.Is(jobErr, fs.ErrNotExist):
@@ -136,44 +128,4 @@ func noRun(verb, path string, err error) error {
 		return fmt.Errorf("%s %s (%w), but runs are stored below it\nTry: holdfast %s %s", path, what, err, verb, runs.Quote(filepath.Dir(below[0])))
 	}
 	return fmt.Errorf("%s %s (%w)\nTry: holdfast run kleppmann-gc-pause, then holdfast %s runs/kleppmann-gc-pause/basic/sim-1", path, what, err, verb)
-}
-
-// rejudge makes a run of a stored history.
-func (s *stock) rejudge(ctx context.Context, h *history.History, path string) reports.Run {
-	hd := h.Header
-	r := reports.Run{
-		Scenario: hd.Scenario, Lock: hd.Lock, World: hd.World, Topology: hd.Topology, Seed: hd.Seed,
-		TTLNanos: int64(hd.TTL), Expected: map[string]string{}, History: path, HistorySHA256: h.SHA256(),
-		Ops:    verdict.CountOps(h),
-		Repeat: reports.Program() + " check " + runs.Quote(path),
-	}
-	job, err := store.ReadJob(path)
-	if err != nil { // a history that lies alone: its header says what it was
-		job = store.Job{Scenario: filepath.Base(hd.Scenario), Lock: hd.Lock, Topology: hd.Topology, Seed: hd.Seed, TTL: hd.TTL} // never a path out of a history
-	}
-	var setup judge.Setup
-	sc, missing := s.kit.ScenarioOf(job)
-	if missing == nil {
-		r.About, r.Expected = sc.About, sc.ExpectedOf(hd.Lock)
-		lock, _ := s.Find(job.Lock) // a lock that is not here is classified by its history alone
-		setup = verdict.SetupOf(sc, lock)
-	}
-	if hd.Void != "" { // what its clients met says nothing about the lock
-		r.Error = hd.Void
-	} else {
-		r.Checks = judge.Check(h, setup)
-		r.Errors = reports.Errors(h, r.Checks)
-	}
-	if missing != nil {
-		r.Checks = append(r.Checks, checker.Result{Name: "expectation", Verdict: checker.Unknown, Applies: true,
-			Reason: fmt.Sprintf("the scenario %s is not available, so the expected results are unknown", job.Scenario)})
-	}
-	if n := len(h.Events); n > 0 {
-		r.VirtualSeconds = float64(h.Events[n-1].T) / 1e9
-	}
-	r = verdict.Conclude(r)
-	if before, err := store.ReadVerdict(filepath.Dir(path)); err == nil {
-		return demonstrate.Recall(r, before)
-	}
-	return demonstrate.Stored(ctx, s.kit, job, r, h)
 }

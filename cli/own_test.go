@@ -29,6 +29,9 @@ const baselineVariable = "HOLDFAST_TEST_BASELINE"
 
 // theirs are those programs.
 func theirs(kind string) Program {
+	if build, ok := unusualLocks[kind]; ok {
+		return Program{Locks: []holdfast.Config{{Name: kind, New: build}}}
+	}
 	p := Program{Locks: []holdfast.Config{{Name: "ours", New: basic.New}, {Name: "careful", New: reference.New}}}
 	switch kind {
 	case "servers":

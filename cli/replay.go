@@ -30,7 +30,7 @@ servers, the verdicts must match.`,
 			if err != nil {
 				return noRun("replay", args[0], err)
 			}
-			before, _, err := store.ReadHistory(args[0])
+			before, path, err := store.ReadHistory(args[0])
 			if err != nil {
 				return noRun("replay", args[0], err)
 			}
@@ -41,19 +41,28 @@ servers, the verdicts must match.`,
 			if err := io.has.reach(cmd.Context(), job.Resource); err != nil {
 				return fmt.Errorf("the run's resource: %w", err)
 			}
-			old := io.has.rejudge(cmd.Context(), before, args[0])
-			again, h := io.has.kit.Play(cmd.Context(), job, runs.Keep{Root: sel.out, Pages: runs.PagesAlways})
+			var old reports.Run
+			if job.World != string(cluster.Sim) { // before the new run replaces its files
+				old = io.has.rejudge(cmd.Context(), before, path)
+			}
+			// In a worker, as the first time: a simulated run is only deterministic on one CPU.
+			runner := runs.Runner{Kit: io.has.kit, Keep: runs.Keep{Root: sel.out, Pages: runs.PagesAlways}, Child: io.has.child}
+			res, err := runner.Run(cmd.Context(), job, true)
+			if err != nil {
+				return err
+			}
+			again, h := res.Run, res.Recorded
 			if err := reports.Text(io.out, again, h, sel.textOptions(io.out)); err != nil {
 				return err
 			}
 			if again.Error != "" {
 				return exitError(reports.ExitError)
 			}
-			if job.World == string(cluster.Sim) && differsOnlyInVersions(before, h) {
-				fmt.Fprintln(io.out, "\nreplay   the same history, except for the versions in its header")
-				return nil
+			fmt.Fprintln(io.out)
+			if job.World == string(cluster.Sim) {
+				return compareHistories(io, before, h)
 			}
-			return compare(io, job, old, again)
+			return compareOutcomes(io, old, again)
 		},
 	}
 	cmd.Flags().StringVar(&sel.out, "out", "", "directory to store the new run in (default: not stored)")
@@ -72,18 +81,25 @@ func differsOnlyInVersions(before, after *history.History) bool {
 	return relabeled.SHA256() == before.SHA256()
 }
 
-// compare says whether the replay is the run it replays.
-func compare(io streams, job store.Job, old, again reports.Run) error {
-	fmt.Fprintln(io.out)
+// compareHistories reports whether a simulated replay is the run that it replays. after may be nil.
+func compareHistories(io streams, before, after *history.History) error {
+	sum := before.SHA256()
 	switch {
-	case job.World == string(cluster.Sim) && old.HistorySHA256 == again.HistorySHA256:
+	case after != nil && after.SHA256() == sum:
 		fmt.Fprintln(io.out, "replay   the same history, byte by byte")
 		return nil
-	case job.World == string(cluster.Sim):
-		fmt.Fprintf(io.out, "replay   DIFFERENT HISTORY: sha256 was %s. Either the version of holdfast or of the lock has changed,\n         or the "+
-			"lock is nondeterministic: it depends on something that the seed does not control.\n", old.HistorySHA256)
-		return exitError(reports.ExitError)
-	case old.Outcome == again.Outcome:
+	case differsOnlyInVersions(before, after):
+		fmt.Fprintln(io.out, "replay   the same history, except for the versions in its header")
+		return nil
+	}
+	fmt.Fprintf(io.out, "replay   DIFFERENT HISTORY: sha256 was %s. Either the version of holdfast or of the lock has changed,\n         or the "+
+		"lock is nondeterministic: it depends on something that the seed does not control.\n", sum)
+	return exitError(reports.ExitError)
+}
+
+// compareOutcomes reports whether a replay on real servers ended as the run that it replays.
+func compareOutcomes(io streams, old, again reports.Run) error {
+	if old.Outcome == again.Outcome {
 		fmt.Fprintf(io.out, "replay   the same outcome: %s\n", again.Outcome)
 		return nil
 	}

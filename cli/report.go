@@ -106,7 +106,7 @@ func (s *stock) recorded(ctx context.Context, dir string) (reports.Run, *history
 	if err != nil && h == nil && !errors.Is(err, fs.ErrNotExist) {
 		return reports.Run{}, nil, err
 	}
-	if r, verdictErr := store.ReadVerdict(dir); verdictErr == nil && err == nil {
+	if r, verdictErr := store.ReadVerdict(dir); verdictErr == nil && (err == nil || r.HistorySHA256 == "") {
 		return r, h, nil
 	}
 	job, jobErr := store.ReadJob(dir)

@@ -264,9 +264,7 @@ func (v *victim) judged(words ...string) {
 		}
 	}
 	check := invoke(v.t, "check", path)
-	if check.code == reports.ExitError || check.code == exitUsage {
-		v.t.Errorf("check: exit code %d\n%s%s", check.code, check.out, check.errs)
-	}
+	check.want(v.t, reports.ExitError, "RUN FAILED", "breaking / basic")
 	if strings.Contains(check.out, "VIOLATION") {
 		v.t.Errorf("the interruption was taken for a violation of the lock\n%s", check.out)
 	}

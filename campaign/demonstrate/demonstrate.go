@@ -9,10 +9,8 @@
 package demonstrate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -44,7 +42,7 @@ const (
 // It knows of no other run: a verdict depends on the run alone, in whichever order and in
 // how many processes runs are played.
 func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
-	if cluster.World(run.World).Real() {
+	if cluster.World(run.World).Real() || lock.New == nil {
 		return elsewhere(ctx, kit, s, lock, j, run, h)
 	}
 	if judge.HasOtherExpiry(run) {
@@ -53,7 +51,7 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 	var b *bench
 	run.Checks = slices.Clone(run.Checks)
 	for i, r := range run.Checks {
-		if !suspects(r, run.Expected) {
+		if !judge.NeedsConfirmation(r, run.Expected) {
 			continue
 		}
 		if b == nil {
@@ -119,38 +117,7 @@ func (b *bench) settle(r checker.Result) checker.Result {
 			kept = append(kept, v)
 		}
 	}
-	return with(r, kept)
-}
-
-// suspects says whether a check's answer is to be tried. Where the scenario expects a
-// violation, what it expects must not be tried away.
-func suspects(r checker.Result, expected map[string]string) bool {
-	want := expected[r.Name]
-	return r.Applies && r.Verdict == checker.Violation && (want == "" || want == string(checker.Pass)) &&
-		slices.ContainsFunc(r.Violations, func(v checker.Found) bool { return checks.Suspicion(r.Name, v.Kind) })
-}
-
-// with is a check's answer where only some of its violations are left.
-func with(r checker.Result, kept []checker.Found) checker.Result {
-	r.Violations = kept
-	if len(kept) == 0 {
-		r.Verdict, r.Kind, r.Kinds, r.Reason = checker.Pass, "", nil, ""
-		return r
-	}
-	r.Kinds = maps.Clone(r.Kinds)
-	for _, v := range r.Remarks {
-		if !slices.ContainsFunc(kept, func(k checker.Found) bool { return k.Kind == v.Kind }) {
-			delete(r.Kinds, v.Kind)
-		}
-	}
-	// The kinds of a result stand in the order of their gravity.
-	if !slices.ContainsFunc(kept, func(v checker.Found) bool { return v.Kind == r.Kind }) {
-		r.Kind = slices.MinFunc(kept, func(v, w checker.Found) int {
-			of := checks.Of(r.Name).Kinds
-			return cmp.Compare(slices.Index(of, v.Kind), slices.Index(of, w.Kind))
-		}).Kind
-	}
-	return r
+	return judge.Narrow(r, kept)
 }
 
 // Habits are the suspicions that a run raised and that harmed nobody when they were tried,

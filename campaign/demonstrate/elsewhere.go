@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -18,6 +19,8 @@ import (
 
 // Stored tries the suspicions of a history of which nobody has kept a verdict: as those of
 // a run, where its lock and its scenario are here.
+//
+// Deprecated: Use [runs.Kit.Check], which also checks the history.
 func Stored(ctx context.Context, kit runs.Kit, j store.Job, run reports.Run, h *history.History) reports.Run {
 	s, noScenario := kit.ScenarioOf(j)
 	lock, noLock := kit.Lock(j.Lock)
@@ -37,14 +40,14 @@ func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 	why := "and the run cannot be replayed because its lock or scenario is not available"
 	run.Checks = slices.Clone(run.Checks)
 	for i, r := range run.Checks {
-		if !suspects(r, run.Expected) {
+		if !judge.NeedsConfirmation(r, run.Expected) {
 			continue
 		}
 		if b == nil {
 			b = newBench(ctx, kit, s, lock, j, h)
-			if s.Name != "" && (lock.New == nil || !lock.Simulated()) {
+			if lock.New != nil && !lock.Simulated() {
 				why = "and confirming it needs the simulator"
-			} else if s.Name != "" {
+			} else if lock.New != nil {
 				why = "and running the same scenario in the simulator shows no harm either"
 				there, _ = kit.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
 			}
@@ -63,7 +66,8 @@ func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 			kept = append(kept, v)
 		}
 		r.Remarks = append(r.Remarks, left...)
-		if run.Checks[i] = with(r, kept); len(kept) == 0 {
+		run.Checks[i] = judge.Narrow(r, kept)
+		if len(kept) == 0 {
 			run.Checks[i].Verdict = checker.Unknown
 			run.Checks[i].Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, %s.", left[0].Summary, why)
 		}

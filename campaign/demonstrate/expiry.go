@@ -17,9 +17,7 @@ import (
 // judgeByLease judges a run whose key outlasts the TTL, if the lease does not. A lock may keep
 // the lease's end in a score or a field, and give the key an expiry only to clean up.
 func (b *bench) judgeByLease(run reports.Run) reports.Run {
-	setup := verdict.SetupOf(b.s, b.lock)
-	setup.LeaseEndsFirst = true
-	results := judge.Check(b.h, setup)
+	results := judge.CheckByLease(b.h, verdict.SetupOf(b.s, b.lock))
 	tooShort := slices.ContainsFunc(results, func(r checker.Result) bool { return r.Name == checks.TTL && r.Kinds[checker.TooShort] > 0 })
 	known := slices.ContainsFunc(b.habits, func(h string) bool { return strings.HasPrefix(h, checks.TTL+" "+checker.TooLong) })
 	if !tooShort && (known || b.leaseEndsInTime()) {

@@ -71,13 +71,7 @@ func (k Kit) names() []string {
 
 // Configure makes the run of a job. What its world writes while it runs goes into dir.
 func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
-	fit := *s
-	if (j.Auto || lock.File != "") && j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario) { // the scenario was not written for this lock
-		fit.Suit(lock)
-	}
-	if s = &fit; j.Auto {
-		s.Expect = nil
-	}
+	s = fit(s, lock, j)
 	if k.Config != nil {
 		return k.Config(s, lock, j, dir)
 	}
@@ -88,6 +82,18 @@ func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir s
 		Scenario: s, Lock: lock, World: simulator.World{}, Seed: j.Seed, TTL: j.TTL,
 		Topology: cluster.Topology(j.Topology), Server: j.Server, Resource: j.Resource, WallLimit: j.WallLimit,
 	}, nil
+}
+
+// fit returns a copy of a scenario as a job runs it.
+func fit(s *scenarios.Scenario, lock impl.Spec, j store.Job) *scenarios.Scenario {
+	fitted := *s
+	if (j.Auto || lock.File != "") && j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario) { // the scenario was not written for this lock
+		fitted.Suit(lock)
+	}
+	if j.Auto {
+		fitted.Expect = nil
+	}
+	return &fitted
 }
 
 // LoadScenario takes a built-in name or the path of a YAML file.

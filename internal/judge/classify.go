@@ -22,16 +22,21 @@ type Setup struct {
 	InvalidTTL bool
 	// NoRetries is true if the lock was built with a retry count below one.
 	NoRetries bool
-	// LeaseEndsFirst is true if the lock is known to be free after its TTL, although its key lasts longer.
-	LeaseEndsFirst bool
 }
 
 // Check runs all checks on a history and classifies their violations.
 func Check(h *history.History, setup Setup) []checker.Result {
 	results := checker.Judge(h)
-	if why := undeclaredFixedTTL(h, results); why != "" && !setup.InvalidTTL && !setup.LeaseEndsFirst { // a lock may replace an invalid TTL
+	if why := undeclaredFixedTTL(h, results); why != "" && !setup.InvalidTTL { // a lock may replace an invalid TTL
 		return Skipped(why)
 	}
+	Classify(h, results, setup)
+	return results
+}
+
+// CheckByLease is [Check] for a lock that is known to be free after its TTL, although its key lasts longer.
+func CheckByLease(h *history.History, setup Setup) []checker.Result {
+	results := checker.Judge(h)
 	Classify(h, results, setup)
 	return results
 }

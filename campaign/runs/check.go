@@ -1,0 +1,100 @@
+package runs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/campaign/verdict"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// judge checks, classifies and confirms the result of a job. Live and stored runs both get
+// their verdict here.
+func (k Kit) judge(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
+	run := verdict.Of(cfg.WithDefaults(), res, Repeat(j))
+	if k.Settle == nil || res.History == nil || res.Err != nil {
+		return run
+	}
+	return k.Settle(ctx, k, cfg.Scenario, lock, j, run, res.History)
+}
+
+// Check judges the stored history of a job as [Kit.Play] judged it.
+//
+// If stored is the verdict of that history, nothing is run: it supplies what a history does not
+// record, such as leaks and the results of confirmation runs. Otherwise it is ignored, and may
+// be nil. Suspicions are then confirmed anew, or are unknown if the kit lacks the lock.
+func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored *reports.Run) reports.Run {
+	res := &play.Result{History: h}
+	if n := len(h.Events); n > 0 {
+		res.Virtual = time.Duration(h.Events[n-1].T)
+	}
+	s, noScenario := k.ScenarioOf(j)
+	lock, noLock := k.Lock(j.Lock)
+	if noScenario != nil {
+		s = &scenarios.Scenario{}
+	}
+	if noScenario != nil || noLock != nil {
+		lock.Name, lock.New = h.Header.Lock, nil // nothing can be run again
+	}
+	if stored != nil && stored.HistorySHA256 == h.SHA256() {
+		k.Settle = recalled(*stored).settle
+		return k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+	}
+	if h.Header.Void != "" {
+		res.Err = errors.New(h.Header.Void)
+	}
+	if lock.New != nil {
+		lock = k.complete(ctx, lock, j)
+	}
+	run := k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+	if noScenario != nil && !j.Auto {
+		run.Checks = append(run.Checks, checker.Result{Name: "expectation", Verdict: checker.Unknown, Applies: true,
+			Reason: fmt.Sprintf("the scenario %s is not available, so the expected results are unknown", j.Scenario)})
+	}
+	return verdict.Conclude(run)
+}
+
+// recordedConfig returns the configuration of a run that has taken place. It cannot be run.
+func (k Kit) recordedConfig(s *scenarios.Scenario, lock impl.Spec, j store.Job, header history.Header) play.Config {
+	fitted := *fit(s, lock, j)
+	if cfg, err := k.Configure(s, lock, j, ""); err == nil { // the kit may lack the run's world
+		fitted = *cfg.Scenario
+	}
+	fitted.Name, lock.Name = header.Scenario, header.Lock
+	return play.Config{
+		Scenario: &fitted, Lock: lock, World: recordedWorld{name: cluster.World(header.World)},
+		Topology: cluster.Topology(header.Topology), Seed: header.Seed, TTL: cmp.Or(header.AskedTTL, header.TTL),
+	}
+}
+
+// recordedWorld is the world of a stored run, of which only the name is left.
+type recordedWorld struct {
+	play.World
+	name cluster.World
+}
+
+func (w recordedWorld) Name() cluster.World { return w.name }
+
+// recalled is a stored verdict, which stands in for the confirmation runs that led to it.
+type recalled reports.Run
+
+func (r recalled) settle(_ context.Context, _ Kit, s *scenarios.Scenario, lock impl.Spec, _ store.Job, run reports.Run, h *history.History) reports.Run {
+	skipped := slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Name == judge.WorldCheck })
+	if judge.HasOtherExpiry(run) && !skipped { // a confirmation run showed that the lease ends before the key
+		run.Checks = judge.CheckByLease(h, verdict.SetupOf(s, lock))
+		run.Errors = reports.Errors(h, run.Checks)
+	}
+	return judge.Recall(run, reports.Run(r))
+}

@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/campaign/verdict"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/resource/value"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// checkStored judges a run directory or a history file. The history is nil if the run has none.
+func (s *stock) checkStored(ctx context.Context, name string) (reports.Run, *history.History, error) {
+	h, path, err := store.ReadHistory(name)
+	if r, ok := unchecked(path); ok && errors.Is(err, fs.ErrNotExist) {
+		return r, nil, nil
+	}
+	cut := errors.Is(err, history.ErrTruncated) && h != nil
+	if err != nil && !cut {
+		return reports.Run{}, nil, noRun("check", name, err)
+	}
+	if err := fitting(h.Header); err != nil {
+		return reports.Run{}, nil, fmt.Errorf("%s: line 1: %w", path, err)
+	}
+	r := s.rejudge(ctx, h, path)
+	if cut {
+		r.Error = err.Error() + "; only the events before this point were checked, which proves nothing about the rest"
+		r = verdict.Conclude(r)
+	}
+	return r, h, nil
+}
+
+// unchecked returns the stored verdict of a run that ended before its history was checked:
+// the world could not run it, or its process died. path is that of the run's history.
+func unchecked(path string) (reports.Run, bool) {
+	if filepath.Base(path) != store.HistoryFile {
+		return reports.Run{}, false
+	}
+	r, err := store.ReadVerdict(filepath.Dir(path))
+	return r, err == nil && r.HistorySHA256 == ""
+}
+
+// rejudge judges the history that was read from path.
+func (s *stock) rejudge(ctx context.Context, h *history.History, path string) reports.Run {
+	if r, ok := unchecked(path); ok {
+		return r
+	}
+	job, noJob := store.ReadJob(path)
+	if noJob != nil {
+		hd := h.Header
+		// Base keeps a history from naming a file.
+		job = store.Job{Scenario: filepath.Base(hd.Scenario), Lock: hd.Lock, Topology: hd.Topology, Seed: hd.Seed, TTL: hd.TTL}
+	}
+	var original *reports.Run
+	if r, err := store.ReadVerdict(filepath.Dir(path)); err == nil {
+		original = &r
+	} else if noJob == nil {
+		original = s.repeat(ctx, job)
+		if original != nil && original.HistorySHA256 == "" && original.Verdict == checker.Violation {
+			return *original // the lock ends its process, and would end this one
+		}
+	}
+	if original != nil && hashesTo(path, original.HistorySHA256) {
+		original.HistorySHA256 = h.SHA256() // it differs if the run recorded invalid UTF-8, which reading replaces
+	}
+	r := s.kit.Check(ctx, job, h, original)
+	r.History, r.Repeat = path, reports.Program()+" check "+runs.Quote(path)
+	return r
+}
+
+// hashesTo reports whether a history file has the given SHA-256.
+func hashesTo(path, sum string) bool {
+	text, err := infile.ReadBytes(os.OpenFile, path, history.MaxFile)
+	return err == nil && fmt.Sprintf("%x", sha256.Sum256(text)) == sum
+}
+
+// repeat recovers the lost verdict of a simulated job by running it again, in a worker because
+// the lock may panic. It returns nil if that would need a server or an external resource.
+func (s *stock) repeat(ctx context.Context, j store.Job) *reports.Run {
+	if j.World != string(cluster.Sim) || j.Resource.Kind() != value.KindBuiltin {
+		return nil
+	}
+	res, err := runs.Runner{Kit: s.kit, Child: s.child}.Run(ctx, j, false)
+	if err != nil {
+		return nil // the history is judged without it
+	}
+	return &res.Run
+}
