@@ -24,9 +24,8 @@ func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, 
 	case <-d.timer.C:
 		c = w.endDial(d)
 	case <-ctx.Done():
-		c = w.endDial(d)
-		w.giveUp(cl, target)
-		c.shut(net.ErrClosed)
+		w.giveUp(cl, target) // first, so that the other dials of this instant can still trade with it
+		w.endDial(d).shut(net.ErrClosed)
 		return nil, fail(ctx.Err())
 	}
 	cl.gate.pass()

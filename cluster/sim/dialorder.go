@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -16,22 +17,34 @@ type handshake struct {
 
 // pendingDial is a dial that waits for the end of its handshake.
 type pendingDial struct {
-	stack [32]uintptr
-	timer *time.Timer
+	stack     [32]uintptr
+	goroutine goroutine
+	timer     *time.Timer
 	// handshake is under the world's lock.
 	handshake
 }
 
-// caller names the functions on the dial's stack. Unlike their addresses, names are the same in
-// every build.
-func (d *pendingDial) caller() string {
+// caller returns the functions and the lines on the dial's stack. Unlike addresses and file
+// names, they are the same in every build.
+func (d *pendingDial) caller() (functions string, lines []int) {
 	var names strings.Builder
 	for frames, more := runtime.CallersFrames(d.stack[:]), true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
 		names.WriteString(frame.Function + " ")
+		lines = append(lines, frame.Line)
 	}
-	return names.String()
+	return names.String(), lines
+}
+
+// compareCallers orders two dials by the code that made them.
+func compareCallers(a, b *pendingDial) int {
+	if a.stack == b.stack {
+		return 0
+	}
+	functionsA, linesA := a.caller()
+	functionsB, linesB := b.caller()
+	return cmp.Or(cmp.Compare(functionsA, functionsB), slices.Compare(linesA, linesB))
 }
 
 // startDial starts the timer of a dial that has just opened a connection.
@@ -39,9 +52,9 @@ func (d *pendingDial) caller() string {
 // Connections are numbered, and so given their latencies, in the order in which they are opened.
 // For goroutines that dial at one instant, such as go-redis's pool and its Pub/Sub reconnect,
 // that is the scheduler's order. They therefore trade connections until they are sorted by call
-// stack. No virtual time has passed, so none of them has used its connection yet.
+// stack, and then by ancestry. No virtual time has passed, so none has used its connection yet.
 func (w *World) startDial(h handshake) *pendingDial {
-	d := &pendingDial{handshake: h, timer: time.NewTimer(h.wait)}
+	d := &pendingDial{handshake: h, goroutine: parseGoroutine(traces(false)), timer: time.NewTimer(h.wait)}
 	runtime.Callers(1, d.stack[:])
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -50,7 +63,7 @@ func (w *World) startDial(h handshake) *pendingDial {
 		l.dialedAt, l.dialing = now, nil
 	}
 	l.dialing = append(l.dialing, d)
-	if !slices.ContainsFunc(l.dialing, func(other *pendingDial) bool { return other.stack != d.stack }) {
+	if len(l.dialing) == 1 {
 		return d
 	}
 	var opened []handshake
@@ -58,7 +71,13 @@ func (w *World) startDial(h handshake) *pendingDial {
 		opened = append(opened, each.handshake)
 	}
 	slices.SortFunc(opened, func(a, b handshake) int { return cmp.Compare(a.conn.number, b.conn.number) })
-	slices.SortStableFunc(l.dialing, func(a, b *pendingDial) int { return cmp.Compare(a.caller(), b.caller()) })
+	live := sync.OnceValue(liveGoroutines)
+	slices.SortFunc(l.dialing, func(a, b *pendingDial) int {
+		if order := compareCallers(a, b); order != 0 {
+			return order
+		}
+		return compareAncestry(a.goroutine, b.goroutine, live)
+	})
 	for i, each := range l.dialing {
 		each.handshake = opened[i]
 		each.timer.Reset(each.wait)
