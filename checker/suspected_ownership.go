@@ -197,8 +197,30 @@ func (o *owning) own(s *facts.Touch) {
 	}
 	o.found = append(o.found, Found{Kind: StaleRelease, Ops: []int{a.DoneIndex, s.Index}, Roles: Roles{RoleHolder: a.DoneIndex},
 		suspects: f.Blame(o.since(s), s.T),
-		Summary: fmt.Sprintf("a command of %s took away its own token on %s at %s, while it still believed in the hold granted at %s and had not released it: an old request acted on a newer hold.",
-			s.Client, s.Node, f.At(s.T), f.At(a.Done))})
+		Summary: fmt.Sprintf("a command of %s took away its own token on %s at %s, while it still believed in the hold granted at %s and had not released it%s.",
+			s.Client, s.Node, f.At(s.T), f.At(a.Done), o.whyRemoved(a, s))})
+}
+
+// whyRemoved returns the clause that explains why a client removed the token of its hold a, or "".
+func (o *owning) whyRemoved(a *Acquisition, s *facts.Touch) string {
+	delayed := o.facts.HeldUp(s.Client, s.Node, a.Done)
+	switch {
+	case !delayed && o.facts.extending(a, s.Index):
+		return ": this happened during its own extend"
+	case delayed || len(o.byToken[s.Before]) > 1:
+		return ": an old request acted on a newer hold"
+	}
+	return ""
+}
+
+// extending reports whether an extend of a is in progress at an event.
+func (f evidence) extending(a *Acquisition, index int) bool {
+	for i := index; i > a.DoneIndex; i-- {
+		if op := f.History.Events[i].Op; op != nil && op.F == history.Extend && f.ByAcq[op.Acq] == a {
+			return op.Type == history.Invoke
+		}
+	}
+	return false
 }
 
 // otherThread finds the acquisition of another thread of the same client whose

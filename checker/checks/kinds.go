@@ -14,9 +14,10 @@ const (
 	fixCompareAndDelete = "Compare the token and delete the key in one script."
 	fixFreshToken       = "Generate a random token for each acquisition, and keep it in the lease rather than in the lock object."
 	fixAtomicExpiry     = "Set the value and its expiry in one command: SET key token NX PX milliseconds."
-	fixExpiryUnit       = "Check the unit of the expiry: EX and EXPIRE take seconds, PX and PEXPIRE milliseconds."
-	fixStopRenewer      = "Stop the renewer and wait for it to finish before releasing, and on every error path."
-	fixAtomicFence      = "Increment the fencing token in the script or transaction that takes the lock."
+	fixExpiryUnit       = "Give the key the requested TTL, and check the unit and any rounding: EX and EXPIRE take whole seconds, PX and PEXPIRE milliseconds."
+	fixStopRenewer      = "Stop the background work of a lease, such as its renewal, and wait for it to finish before releasing, and on every error path."
+	fixAtomicFence      = "Take the fencing token from one counter that never expires or resets, in the script or transaction that takes the lock."
+	fixReportLostLock   = "Report failure if the key no longer had this acquisition's token. If release reports nothing by design, declare that (silent_release, Config.SilentRelease)."
 	fixTimeout          = "Apply the caller's timeout to every request that the call sends, and to every wait."
 	fixIndependent      = "Use nodes that neither replicate each other nor belong to one Redis Cluster."
 )
@@ -87,13 +88,13 @@ var descriptions = map[string]Description{
 	"answers: no-but-kept":       {Availability, "a failed acquire leaves the lock taken until it expires", "An acquire without a reply may have succeeded: delete its token before reporting failure, with a fresh timeout."},
 	"answers: no-but-quorum":     {Availability, "acquire fails although a quorum granted it", "Count the votes of all nodes before giving up, and release them on failure."},
 	"answers: no-but-valid":      {Availability, "acquire fails although the lease was still valid", ""},
-	"answers: no-but-deleted":    {Availability, "release reports failure although it deleted the key", "A retried release finds the key already gone: report the outcome as unknown, or do not retry it."},
+	"answers: no-but-deleted":    {Availability, "release reports failure although it deleted the key", "Report success if the release deleted the key. If it is sent twice, the second reply must not decide."},
 	"answers: no-inside-lease":   {Availability, "release reports failure during a valid lease", ""},
 	"answers: gave-up-early":     {Availability, "acquire gives up before its wait time is over", "Wait for as long as the caller allows."},
 	"answers: null-dereference":  {Bug, "a call crashes on a null value", "Check for a missing key: reading one returns null once the lease has ended."},
-	"answers: yes-but-gone":      {Bug, "release reports success although the lock had been lost", "Check the script's reply: 0 means that this acquisition no longer held the lock."},
-	"answers: yes-after-another": {Bug, "release reports success although another client had taken the lock", "Check the script's reply: 0 means that this acquisition no longer held the lock."},
-	"answers: yes-but-kept":      {Bug, "release reports success although the key is still there", "Return the server's error or refusal to the caller."},
+	"answers: yes-but-gone":      {Bug, "release reports success although the lock had been lost", fixReportLostLock},
+	"answers: yes-after-another": {Bug, "release reports success although another client had taken the lock", fixReportLostLock},
+	"answers: yes-but-kept":      {Bug, "release reports success although the key is still there", "Report success only after the server has confirmed the delete."},
 
 	"deadline: late-return":    {Availability, "a call returns long after its deadline", fixTimeout},
 	"deadline: never-returned": {Bug, "a call never returns", fixTimeout},

@@ -50,27 +50,19 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 		if !v.notifies() {
 			return "the lease ends although the lock renews it and no fault occurred", checks.Advice(checks.Renewal, checker.Late)
 		}
-	case checker.ForeignDelete:
-		switch v.operation() {
-		case history.Release:
-			return "release deletes another client's lock", d.Fix
-		case history.Acquire:
-			if v.Fault+v.Earlier == "" { // or it may be the delayed command of an earlier release
-				return "acquire deletes another client's lock", d.Fix
-			}
-		}
+	case checker.ForeignDelete, checker.ForeignOverwrite, checker.ForeignExtend, checker.Overwritten:
+		return v.describeForeign(d)
 	case checker.StaleRelease:
-		if holder != nil && !v.reusesToken(holder) {
-			return "a delayed delete removes a later grant to the same client",
-				"A delete must match only the attempt that it belongs to: use a new token for each attempt, retries included."
-		}
+		return v.describeStaleRelease(d, holder)
 	case checker.Stopped:
 		if v.Fault+v.Earlier != "" || len(v.faults()) > 0 {
-			return "renewal stops for good after a failed attempt", "Retry a failed renewal until the lease has ended."
+			return titleFailedRenewal, "Retry a failed renewal until the lease has ended."
 		}
 		if !v.External {
-			return "", d.Fix + " Give it a context of its own: the context of Acquire ends when Acquire returns."
+			return "", d.Fix + " If it uses the context of Acquire, give it its own: that one ends when Acquire returns."
 		}
+	case checker.NoButKept:
+		return "", v.failedAcquireAdvice()
 	case checker.NeverThere:
 		if holder != nil && holder.Unasked {
 			return "acquire reports success without asking the server", "Ask the server on every acquire. A hold count or flag in the client outlives the lease and a failed release."
@@ -96,9 +88,15 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 	return "", d.Fix
 }
 
-// reusesToken reports whether another acquisition had the same token as a.
-func (v violation) reusesToken(a *checker.Acquisition) bool {
-	return slices.ContainsFunc(v.Acquisitions, func(b *checker.Acquisition) bool { return b != a && b.Alias == a.Alias })
+// titleFailedRenewal is the title of a renewal that stops after a fault.
+const titleFailedRenewal = "renewal stops for good after a failed attempt"
+
+// failedAcquireAdvice is for a key that a failed acquire left behind.
+func (v violation) failedAcquireAdvice() string {
+	if len(v.faults()) == 0 && !slices.ContainsFunc(v.Acquisitions, timedOut) { // no reply was missing
+		return "Delete the attempt's token from every node that may have it before reporting failure."
+	}
+	return checks.Advice(checks.Answers, checker.NoButKept)
 }
 
 func (v violation) describeBroken(holder *checker.Acquisition) (title, fix string) {
@@ -135,8 +133,7 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 	case a == nil:
 		return "", d.Fix
 	case !a.Held():
-		d = checks.Describe(checks.Answers, checker.NoButKept)
-		return d.Title, d.Fix
+		return checks.Describe(checks.Answers, checker.NoButKept).Title, v.failedAcquireAdvice()
 	case a.ReleaseIndex < 0 || a.ReleaseOutcome == history.OK:
 		return "", ""
 	case v.canceledBefore(a):
@@ -164,6 +161,8 @@ func (v violation) canceledBefore(a *checker.Acquisition) bool {
 func (v violation) limitAdvice(e *Exemption) string {
 	_, paused := v.pause() // a renewer would be paused too
 	switch {
+	case e.servers && v.grantedByReplacedPrimary() && v.History.Header.MinReplicas > 0:
+		return "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-master)."
 	case e.servers && v.grantedByReplacedPrimary():
 		return "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-master), and set min-replicas-to-write."
 	case e.servers && slices.ContainsFunc(v.Faults, isElection):
@@ -172,28 +171,12 @@ func (v violation) limitAdvice(e *Exemption) string {
 		return ""
 	case v.Kind == checker.Overrun && !v.renews() && !v.notifies() && !paused:
 		return "Choose a TTL well above the longest job, or renew the lease while the work lasts."
+	case v.has(impl.AbilityFence) && v.History.Header.Resource == "guarded":
+		return ""
 	case v.has(impl.AbilityFence):
 		return "Make the resource reject writes with an older fencing token."
 	}
 	return "Issue a fencing token with each grant, and make the resource reject older ones."
-}
-
-// operation returns the call during which the command in question was sent, or "".
-func (v violation) operation() string {
-	i := v.Roles.Event(checker.RoleCommand)
-	if i < 0 {
-		return ""
-	}
-	client := v.History.Events[i].Server.Client
-	for _, e := range slices.Backward(v.History.Events[:i]) {
-		if e.Op != nil && e.Op.Client == client {
-			if e.Op.Type == history.Invoke {
-				return e.Op.F
-			}
-			break
-		}
-	}
-	return ""
 }
 
 func (e *evidence) grantedByReplacedPrimary() bool {

@@ -20,6 +20,8 @@ type Setup struct {
 	Sessions bool
 	// InvalidTTL is true if the lock was built with a TTL that no lease can have.
 	InvalidTTL bool
+	// InvalidExtendTTL is true if holders asked for an extension that no lease can have.
+	InvalidExtendTTL bool
 	// NoRetries is true if the lock was built with a retry count below one.
 	NoRetries bool
 }
@@ -50,14 +52,14 @@ func Skipped(reason string) []checker.Result {
 }
 
 // Classify sets the severity of every violation in results, and the title and advice of the
-// first violation of each kind and severity.
+// first violation of each kind, severity and command.
 func Classify(h *history.History, results []checker.Result, setup Setup) {
 	if !slices.ContainsFunc(results, func(r checker.Result) bool { return len(r.Violations) > 0 }) {
 		return
 	}
 	run := &evidence{Setup: setup, Facts: checker.Gather(h), results: results}
 	for _, r := range results {
-		described := map[[2]string]bool{}
+		described := map[[3]string]bool{}
 		for i := range r.Violations {
 			v := violation{evidence: run, check: r.Name, Found: &r.Violations[i]}
 			v.Severity = checks.Describe(r.Name, v.Kind).Severity
@@ -66,7 +68,7 @@ func Classify(h *history.History, results []checker.Result, setup Setup) {
 			if e != nil {
 				v.Severity, v.Exemption = e.Severity, e.Name
 			}
-			if key := [2]string{v.Kind, v.Exemption}; !described[key] {
+			if key := [3]string{v.Kind, v.Exemption, v.origin()}; !described[key] {
 				described[key] = true
 				v.Title, v.Fix = v.describe(e)
 			}

@@ -86,7 +86,7 @@ func defectsOf(c *Case, rated []rating) []Defect {
 
 // mergeDefects reduces the defects of all cases to one per cause, most severe first.
 func mergeDefects(all []Defect) []Defect {
-	clearClocks(all)
+	clearFaults(all)
 	slices.SortStableFunc(all, func(a, b Defect) int {
 		return cmp.Or(cmp.Compare(a.Lock, b.Lock), a.Severity.Compare(b.Severity), a.State.compare(b.State),
 			checks.CausesFirst(a.Name(), b.Name()), cmp.Compare(a.kindOrder(), b.kindOrder()), compareClarity(a, b))
@@ -108,19 +108,24 @@ func mergeDefects(all []Defect) []Defect {
 	return merged
 }
 
-// clearClocks stops blaming a client's clock for a defect that also occurs without a clock fault.
-func clearClocks(all []Defect) {
+// clearFaults stops blaming a client's clock or a failed renewal for a defect that also occurs
+// without that fault.
+func clearFaults(all []Defect) {
 	for i := range all {
 		d := &all[i]
-		if !d.Violation.ClientClock {
+		if !d.blamesFault() {
 			continue
 		}
 		if j := slices.IndexFunc(all, func(o Defect) bool {
-			return o.Lock == d.Lock && o.Name() == d.Name() && o.Severity == d.Severity && !o.Violation.Threads && !o.Violation.ClientClock
+			return o.Lock == d.Lock && o.Name() == d.Name() && o.Severity == d.Severity && !o.Violation.Threads && !o.blamesFault()
 		}); j >= 0 {
 			d.Title, d.Fix = all[j].Title, all[j].Fix
 		}
 	}
+}
+
+func (d *Defect) blamesFault() bool {
+	return d.Violation.ClientClock || d.Violation.Title == titleFailedRenewal
 }
 
 // sameCause reports whether o, which sorts after d, is another occurrence or an effect of d.
@@ -182,7 +187,9 @@ func (d *Defect) kindOrder() int {
 }
 
 // specific reports whether the title says more than the kind of violation does.
-func (d *Defect) specific() bool { return d.Title != checks.Describe(d.Check, d.Kind).Title }
+func (d *Defect) specific() bool {
+	return d.Title != checks.Describe(d.Check, d.Kind).Title && d.Title != titleOwnKey
+}
 
 // compareClarity prefers an occurrence with a specific title, a source line, a schedule and
 // two holders in the run itself. Then it prefers a scenario to a search, and fewer steps.
@@ -196,7 +203,7 @@ func compareClarity(a, b Defect) int {
 		if d.specific() && d.overlapsWithoutFault() {
 			generic = -1
 		}
-		if d.Violation.ClientClock && !d.specific() { // the clock is beside the point
+		if d.blamesFault() && !d.specific() { // the fault is beside the point
 			generic = 2
 		}
 		return []int{generic, -min(len(d.Violation.Calls), 1), -min(steps, 1), d.rank(), min(d.Part, 1), steps}

@@ -51,3 +51,16 @@ func TestDefectInCalmIsNoEffectOfOneThatNeedsAFault(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedRenewalIsBlamedOnlyIfTheDefectNeedsIt(t *testing.T) {
+	plain := checks.Describe(checks.Renewal, checker.Stopped).Title
+	defect := func(title, scenario string) Defect {
+		return Defect{Severity: checks.Bug, Check: checks.Renewal, Kind: checker.Stopped, Title: title, Scenarios: []string{scenario}, Violation: checker.Found{Title: title}}
+	}
+	for _, title := range []string{plain, titleFailedRenewal} {
+		got := mergeDefects([]Defect{defect(titleFailedRenewal, "partition"), defect(title, "other")})
+		if len(got) != 1 || got[0].Title != title {
+			t.Errorf("beside %q: %+v", title, got)
+		}
+	}
+}
