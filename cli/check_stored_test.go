@@ -102,7 +102,7 @@ func TestCheckAgreesWithRun(t *testing.T) {
 		{"kleppmann-gc-pause basic --auto", reports.ExitViolation},
 		{"slow-work semaphore --auto", reports.ExitViolation},
 		{"calm getset-scheme", reports.ExitExpected},
-		{"calm no-ttl --topology cluster --ttl 2s", reports.ExitViolation},
+		{"calm no-ttl --topology replicated --ttl 2s", reports.ExitViolation},
 		{"calm postgres", reports.ExitUnknown},
 		{"node-refuses unruly-panics", reports.ExitViolation},
 		{"node-refuses unruly-panics-in-background", reports.ExitViolation},
