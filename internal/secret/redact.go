@@ -13,7 +13,7 @@ const (
 	// secretName ends the name of a setting that holds a secret. A plain "token" or "key" is
 	// not among them: locks have both, and reports need them.
 	secretName = `(?:passw(?:or)?d|passphrase|requirepass|masterauth|secret|credentials?|(?:\b|_)pass|_pwd|[;?&]pwd|(?:\b|_)auth` +
-		`|(?:api|access|private|secret)[_-]?key|(?:auth|access|api|session|refresh|[?&])[_-]?token)`
+		`|(?:api|access|private|secret)[_-]?key|(?:auth|access|api|session|refresh|[?&])[_-]?token|[?&](?:key|sig|signature)|password[_-]?(?:hash|digest|confirmation))`
 	quoted   = `"((?:[^"\\\n]|\\.)+)|'((?:[^'\\\n]|\\.)+)|\\"((?:[^"\\\n]|\\[^"])+)` // the closing quote may be cut off
 	value    = `(?:b?(?:` + quoted + `)|([^\s"']+))`
 	argument = `(?:b?(?:` + quoted + `)\\?["']?|([^\s"'\\,\[\](){}$][^\s\\]*))`
@@ -29,6 +29,7 @@ var patterns = []*regexp.Regexp{
 	// user:secret@host:port and user:secret@tcp(host)
 	regexp.MustCompile(`(?:^|[\s"'=(,])[\w.-]*:([^\s/]+)@[\w.-]+(?::\d|\()`),
 	regexp.MustCompile(`(?i)` + secretName + `\\?["']?[ \t]*(?:=>|[:=])[ \t]*` + value),
+	regexp.MustCompile(`(?i)["'][\w-]*(?:token|authorization|\bpwd)\\?["'][ \t]*:[ \t]*(?:` + quoted + `)`), // a string in JSON
 	regexp.MustCompile(`(?i)(?:--[\w-]*` + secretName + `|\b(?:requirepass|masterauth|bearer)|authorization\W+basic|(?:redis|valkey)-cli\b[^\n]*? -a)["',]*? +` + value),
 	regexp.MustCompile(`\b(?:mysql|mariadb)[\w-]* (?:[^\n]*? )?-p` + value),
 	regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
@@ -43,12 +44,17 @@ var notASecret = regexp.MustCompile(`(?i)^(?:failed|failure|error|err|command|re
 
 // hints are in every text that a pattern matches. Most texts have none, and some are
 // redacted thousands of times in a run.
-var hints = []string{"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "-cli", "mysql", "mariadb", "curl", "api", "access", "private"}
+var hints = []string{"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "-cli", "mysql", "mariadb", "curl", "api", "access", "private", "key=", "sig"}
 
-type span struct{ start, end int }
+// Span is the position of a secret in a text.
+type Span struct{ Start, End int }
+
+// databaseScheme matches the start of a URL in which a single word before the "@" is a user.
+// For redis-cli it is a password.
+var databaseScheme = regexp.MustCompile(`\b(?:postgres|mysql|mariadb)[\w+]*://$`)
 
 // find returns where text has secrets, judging by their surroundings.
-func find(text string) (found []span) {
+func find(text string) (found []Span) {
 	lower := strings.ToLower(text)
 	if !slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(lower, hint) }) {
 		return nil
@@ -62,7 +68,9 @@ func find(text string) (found []span) {
 				if notASecret.MatchString(text[match[i]:match[i+1]]) {
 					break // nor is the word after it
 				}
-				found = append(found, span{match[i], match[i+1]})
+				if !databaseScheme.MatchString(text[max(0, match[i]-maxContext):match[i]]) {
+					found = append(found, Span{match[i], match[i+1]})
+				}
 			}
 		}
 	}
@@ -74,40 +82,39 @@ func find(text string) (found []span) {
 // text from code under test, and errs on the side of hiding too much.
 func Redact(text string) string { return Redactor{}.Redact(text) }
 
-// Redactor also hides secrets that are known by value, wherever they appear.
+// Redactor also hides secrets that are known by value, wherever they appear. The exceptions are
+// common words such as "test", and text that is only spelled like a secret, such as a file's name.
 type Redactor struct{ known []string }
 
 // minKnown is the length of the shortest secret that is hidden by value. Shorter ones would
 // match all over ordinary text.
 const minKnown = 4
 
+// minLine is the length from which a line of a secret, such as a private key, is one by itself.
+const minLine = 16
+
 var secretVariable = regexp.MustCompile(`(?i)(?:` + secretName + `|token)$`)
+
+// IsSetting reports whether an environment variable or a flag is named like a secret.
+func IsSetting(name string) bool { return secretVariable.MatchString(name) }
 
 // NewRedactor returns a Redactor for the secrets in a command line and in an environment of
 // NAME=value entries.
 func NewRedactor(args, env []string) Redactor {
 	var r Redactor
-	learn := func(secret string) {
-		if len(secret) >= minKnown && !notASecret.MatchString(secret) {
-			r.known = append(r.known, encodings(secret)...)
-		}
-	}
 	for _, text := range append([]string{strings.Join(args, " ")}, env...) {
 		for _, s := range find(text) {
-			learn(text[s.start:s.end])
-			if decoded, err := url.PathUnescape(text[s.start:s.end]); err == nil {
-				learn(decoded)
-			}
+			r.learnFound(text[s.Start:s.End])
 		}
 	}
 	for _, entry := range slices.Concat(args, env) { // a whole value, which may have spaces
-		if name, value, _ := strings.Cut(entry, "="); secretVariable.MatchString(name) {
-			learn(value)
+		if name, value, _ := strings.Cut(entry, "="); IsSetting(name) {
+			r.learn(value)
 		}
 	}
 	for i := 1; i < len(args); i++ {
-		if strings.HasPrefix(args[i-1], "-") && secretVariable.MatchString(args[i-1]) {
-			learn(args[i])
+		if strings.HasPrefix(args[i-1], "-") && IsSetting(args[i-1]) {
+			r.learn(args[i])
 		}
 	}
 	slices.Sort(r.known)
@@ -115,30 +122,63 @@ func NewRedactor(args, env []string) Redactor {
 	return r
 }
 
-// Redact is like the function [Redact], and also hides the known secrets.
-func (r Redactor) Redact(text string) string {
-	found := find(text)
-	for _, secret := range r.known {
-		for at := 0; ; {
-			i := strings.Index(text[at:], secret)
-			if i < 0 {
-				break
-			}
-			found = append(found, span{at + i, at + i + len(secret)})
-			at += i + len(secret)
+// learnFound learns a secret that may be encoded, or be followed by further settings.
+func (r *Redactor) learnFound(text string) {
+	forms := []string{text}
+	if end := strings.IndexAny(text, "&;,"); end >= 0 {
+		forms = append(forms, text[:end])
+	}
+	for _, form := range forms {
+		r.learn(form)
+		if decoded, err := url.PathUnescape(form); err == nil {
+			r.learn(decoded)
 		}
 	}
-	if len(found) == 0 {
+}
+
+func (r *Redactor) learn(secret string) {
+	if len(secret) >= minKnown && !notASecret.MatchString(secret) && !isCommon(secret) {
+		r.known = append(r.known, secret)
+	}
+	for line := range strings.Lines(secret) {
+		if line = strings.TrimSpace(line); len(line) >= minLine {
+			r.known = append(r.known, line)
+		}
+	}
+}
+
+// Find returns the positions of what [Redactor.Redact] hides, in order and without overlaps.
+func (r Redactor) Find(text string) []Span {
+	return merge(append(find(text), occurrences(text, r.known)...))
+}
+
+// FindKnown is like [Redactor.Find], but finds only the secrets that are known by value.
+func (r Redactor) FindKnown(text string) []Span { return merge(occurrences(text, r.known)) }
+
+// Redact is like the function [Redact], and also hides the known secrets.
+func (r Redactor) Redact(text string) string { return replace(text, r.Find(text), Word) }
+
+func merge(spans []Span) (merged []Span) {
+	slices.SortFunc(spans, func(a, b Span) int { return cmp.Compare(a.Start, b.Start) })
+	for _, s := range spans {
+		if last := len(merged) - 1; last >= 0 && s.Start <= merged[last].End {
+			merged[last].End = max(merged[last].End, s.End)
+		} else {
+			merged = append(merged, s)
+		}
+	}
+	return merged
+}
+
+func replace(text string, spans []Span, with string) string {
+	if len(spans) == 0 {
 		return text
 	}
-	slices.SortFunc(found, func(a, b span) int { return cmp.Compare(a.start, b.start) })
 	var b strings.Builder
 	end := 0
-	for i, s := range found {
-		if i == 0 || s.start > end {
-			b.WriteString(text[end:s.start] + Word)
-		}
-		end = max(end, s.end)
+	for _, s := range spans {
+		b.WriteString(text[end:s.Start] + with)
+		end = s.End
 	}
 	return b.String() + text[end:]
 }

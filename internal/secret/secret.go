@@ -7,10 +7,7 @@
 package secret
 
 import (
-	"net/url"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -92,27 +89,16 @@ func In(text string) string {
 }
 
 // Without gives a text without a password that is known, however it is encoded
-// there: drivers and servers repeat what they were sent.
+// there: drivers and servers repeat what they were sent. A common word such as "postgres"
+// is hidden only in the position of a password.
 func Without(text, password string) string {
 	if password == "" {
 		return text
 	}
-	for _, form := range encodings(password) {
-		text = strings.ReplaceAll(text, form, "***")
+	if isCommon(password) {
+		return replace(text, merge(find(text)), "***")
 	}
-	return text
-}
-
-// encodings returns the ways in which a password may be printed, the longest first, since one
-// may be a part of another.
-func encodings(password string) []string {
-	quoted := strconv.Quote(password)
-	forms := []string{
-		password, quoted[1 : len(quoted)-1], url.QueryEscape(password), url.PathEscape(password),
-		strings.TrimPrefix(url.UserPassword("", password).String(), ":"),
-	}
-	slices.SortFunc(forms, func(a, b string) int { return len(b) - len(a) })
-	return forms
+	return replace(text, merge(occurrences(text, []string{password})), "***")
 }
 
 // Error is an error whose text goes through [Without].

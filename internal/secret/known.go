@@ -1,0 +1,143 @@
+package secret
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// commonWords are passwords of test servers that are also words of commands and of holdfast's own
+// sentences. Hiding them everywhere would damage those, and so give the password away.
+var commonWords = strings.Fields(`acquire application bash check client cluster command connect connection curl data database default
+	error example exit exits failed fault file holdfast http https invariant java lease local localhost lock locks mariadb master mysql
+	name node once open pass passed password php plan postgres postgresql primary printed program psql python python3 real redis refused
+	release replica request root ruby script seed sentinel server service setup sqlite sqlite3 status test testing tests time topology
+	twice unknown unlock user valkey virtual with worker workers`)
+
+// isCommon reports whether a password is hidden only where its position shows that it is one.
+func isCommon(password string) bool {
+	return slices.Contains(commonWords, strings.ToLower(password)) || len(password) < minKnown && all(password, isDigit)
+}
+
+// maxWord is the length up to which a password may be a part of a longer word by chance.
+const maxWord = 8
+
+func all(s string, match func(rune) bool) bool {
+	return !strings.ContainsFunc(s, func(r rune) bool { return !match(r) })
+}
+
+func isDigit(r rune) bool  { return r >= '0' && r <= '9' }
+func isLetter(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' }
+
+var (
+	restOfSourceFile = regexp.MustCompile(`^[\w./-]*\.(?:py|[cm]?[jt]s|jar|java|kt|go|rs|rb|php|sh|sql|lua|ya?ml)\b`)
+	restOfScheme     = regexp.MustCompile(`^[\w+]*://`)
+	startOfFlag      = regexp.MustCompile(`(?:^|\s)--(?:[a-z]+-)*$`)
+	// plainName has no digits and no capitals inside, as a generated secret would.
+	plainName = regexp.MustCompile(`^[A-Za-z][a-z_-]*$`)
+)
+
+// maxContext is how much text on each side of a match is looked at.
+const maxContext = 100
+
+// isCoincidence reports whether the text at s is something else that is spelled like a password:
+// a part of a longer word or number, of a source file's name, of a flag or of a URL's scheme.
+func isCoincidence(text string, s Span) bool {
+	password := text[s.Start:s.End]
+	before, after := text[max(0, s.Start-maxContext):s.Start], text[s.End:min(len(text), s.End+maxContext)]
+	inWord := func(class func(rune) bool) bool {
+		continues := before != "" && class(rune(before[len(before)-1])) || after != "" && class(rune(after[0]))
+		return continues && len(password) <= maxWord && all(password, class)
+	}
+	if !plainName.MatchString(password) {
+		return inWord(isDigit)
+	}
+	return inWord(isLetter) || restOfSourceFile.MatchString(after) || restOfScheme.MatchString(after) || startOfFlag.MatchString(before)
+}
+
+// occurrences returns where text has one of the passwords, also with the escapes of URLs and of
+// string literals, and with those escaped once more.
+func occurrences(text string, passwords []string) (found []Span) {
+	if len(passwords) == 0 {
+		return nil
+	}
+	const levels = 3
+	form := unescaped{text: text}
+	for range levels {
+		// A form encodes a space as a plus sign.
+		spaced := strings.ReplaceAll(form.text, "+", " ")
+		for _, password := range passwords {
+			found = append(found, form.find(spaced, strings.ReplaceAll(password, "+", " "))...)
+		}
+		if !strings.ContainsAny(form.text, `%\`) {
+			break
+		}
+		form = form.unescape()
+	}
+	return found
+}
+
+// unescaped is a text whose escapes have been replaced.
+type unescaped struct {
+	text string
+	// origins has the original position of each byte and of the end. It is nil for the original.
+	origins []int
+}
+
+func (u unescaped) origin(i int) int {
+	if u.origins == nil {
+		return i
+	}
+	return u.origins[i]
+}
+
+// find returns the original positions of a password in spaced, which has the length of the text.
+func (u unescaped) find(spaced, password string) (found []Span) {
+	for at := 0; ; {
+		i := strings.Index(spaced[at:], password)
+		if i < 0 {
+			return found
+		}
+		s := Span{at + i, at + i + len(password)}
+		if !isCoincidence(u.text, s) {
+			found = append(found, Span{u.origin(s.Start), u.origin(s.End)})
+		}
+		at = s.End
+	}
+}
+
+func (u unescaped) unescape() unescaped {
+	var text strings.Builder
+	var origins []int
+	for i := 0; i < len(u.text); {
+		value, size := unescapeFirst(u.text[i:])
+		text.WriteString(value)
+		for range len(value) {
+			origins = append(origins, u.origin(i))
+		}
+		i += size
+	}
+	return unescaped{text.String(), append(origins, u.origin(len(u.text)))}
+}
+
+// unescapeFirst returns what the first byte or escape of s stands for, and its length.
+func unescapeFirst(s string) (value string, size int) {
+	switch {
+	case s[0] == '%' && len(s) >= 3:
+		if b, err := strconv.ParseUint(s[1:3], 16, 8); err == nil {
+			return string([]byte{byte(b)}), 3
+		}
+	case s[0] == '\\' && len(s) >= 2 && strings.IndexByte(`"'/`, s[1]) >= 0:
+		return s[1:2], 2
+	case s[0] == '\\':
+		r, multibyte, rest, err := strconv.UnquoteChar(s, 0)
+		if err == nil && multibyte {
+			return string(r), len(s) - len(rest)
+		}
+		if err == nil {
+			return string([]byte{byte(r)}), len(s) - len(rest)
+		}
+	}
+	return s[:1], 1
+}
