@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // Kind is the kind of an event: a protocol of package wire for a request, or one of these.
@@ -23,13 +25,24 @@ type Event struct {
 	Worker int  `json:"worker"`
 	Kind   Kind `json:"kind"`
 	// Request counts the worker's requests from 1. It is 0 for other events.
-	Request int    `json:"request,omitempty"`
-	Text    string `json:"text"`
-	Reply   string `json:"reply,omitempty"`
+	Request int `json:"request,omitempty"`
+	// Text and Reply of a request have the application's data, so that redaction cannot change
+	// a verdict. They must not be reported: Shown and ShownReply are for that.
+	Text       string `json:"text"`
+	Reply      string `json:"reply,omitempty"`
+	Shown      string `json:"shown,omitempty"`
+	ShownReply string `json:"shown_reply,omitempty"`
 	// Answered is when the reply arrived, or 0.
 	Answered time.Duration `json:"answered,omitempty"`
-	// Write is true if the request may change data, or a lock.
-	Write bool `json:"write,omitempty"`
+	// Write is true if the request is one that changes data, or a lock. MayWrite is true if it is
+	// not known to be a read, which is a reason to inject a fault but no evidence for a cause.
+	Write    bool `json:"write,omitempty"`
+	MayWrite bool `json:"may_write,omitempty"`
+	// Commits is true if it commits a transaction that an earlier request has begun.
+	Commits bool `json:"commits,omitempty"`
+	// Locks is true if it asks for a lock of a database, and Denied if the reply refuses that.
+	Locks  bool `json:"locks,omitempty"`
+	Denied bool `json:"denied,omitempty"`
 	// Line is the source line that made the request, and Thread identifies its thread or task.
 	Line   string `json:"line,omitempty"`
 	Thread string `json:"thread,omitempty"`
@@ -41,8 +54,9 @@ type Event struct {
 type Access struct {
 	At time.Duration
 	// Event is the index of the request, or -1.
-	Event    int
-	Cmd, Key string
+	Event int
+	// Key must not be reported. Shown is the key without secrets, once the run is over.
+	Cmd, Key, Shown string
 	// Tokens are the values or members in the key afterwards, by aliases.
 	Tokens []string `json:",omitempty"`
 	// PTTL is that of the key afterwards: -1 without an expiry, -2 if it does not exist.
@@ -58,6 +72,12 @@ var variable = regexp.MustCompile(`[\w+/=-]*\d[\w+/=.-]*|[\w+/=-]{20,}`)
 
 // pattern returns text without its variable parts.
 func pattern(text string) string { return variable.ReplaceAllString(text, "#") }
+
+// works reports whether a request writes, or is a statement that may. An HTTP GET may write too,
+// but hardly ever does.
+func (e *Event) works() bool {
+	return e.Write || e.MayWrite && (e.Kind == wire.Postgres || e.Kind == wire.MySQL)
+}
 
 // site identifies the requests that the same code makes for the same purpose.
 func (e *Event) site() string {

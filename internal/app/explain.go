@@ -118,7 +118,7 @@ func (v evidence) neverExpires() *cause {
 		return nil
 	}
 	h := leftBehind(v.Trace, v.profile.Locks)
-	return &cause{"never-expires", h.acquire, fmt.Sprintf("w%d left %s without a TTL, and a worker that started an hour later could not get it.", h.worker, h.key)}
+	return &cause{"never-expires", h.acquire, fmt.Sprintf("w%d left %s without a TTL, and a worker that started an hour later could not get it.", h.worker, v.shown(h.key))}
 }
 
 // waitsForever applies if, without a fault, a worker that ends when it is alone is still waiting
@@ -158,7 +158,7 @@ func (v evidence) workedAfterDelay(worker int) bool {
 func (v evidence) foreignRelease() *cause {
 	for _, h := range v.holds {
 		if h.how == deleted && v.alive(h) && !v.profile.Locks[pattern(h.key)].HandedOver && !v.workedAfterDelay(v.Events[h.end].Worker) {
-			return &cause{"foreign-release", h.end, fmt.Sprintf("w%d deleted %s while w%d held it.", v.Events[h.end].Worker, h.key, h.worker)}
+			return &cause{"foreign-release", h.end, fmt.Sprintf("w%d deleted %s while w%d held it.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
 		}
 	}
 	return nil
@@ -185,7 +185,7 @@ func (v evidence) lossIgnored() *cause {
 			return write >= 0
 		})
 		if write >= 0 {
-			return &cause{"loss-ignored", write, fmt.Sprintf("w%d asked about %s after it had expired, and then wrote all the same.", h.worker, h.key)}
+			return &cause{"loss-ignored", write, fmt.Sprintf("w%d asked about %s after it had expired, and then wrote all the same.", h.worker, v.shown(h.key))}
 		}
 	}
 	return nil
@@ -198,12 +198,12 @@ func (v evidence) leaseEnded() *cause {
 			continue
 		}
 		lock, fault := v.profile.Locks[pattern(h.key)], v.Plan.Fault
-		work := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) })
-		active := work
-		if work < 0 {
+		active := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) })
+		proven := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) && (v.Events[i].Write || v.Events[i].Kind == Output) })
+		if active < 0 {
 			active = v.afterLoss(v.Trace, h, func(i int) bool { return !sameSite(v.Trace, i, h.acquire) })
 		}
-		ended := fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.worker, h.key, h.to.Seconds())
+		ended := fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.worker, v.shown(h.key), h.to.Seconds())
 		succeeded := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.key == h.key && o.from >= h.to })
 		relied := v.alive(h) && v.Events[h.acquire].Answered > 0
 		switch {
@@ -221,8 +221,8 @@ func (v evidence) leaseEnded() *cause {
 			return &cause{"work-outlasts-lease", active, ended + ", while it was still working."}
 		case fault == Election && v.Elected > h.to-h.ttl/2: // it had little or no time to renew
 			return &cause{"delayed-holder", active, ended + ", after Redis had no primary."}
-		case lock.Renewed && work >= 0 && !fault.delays() && v.Plan.Worker == h.worker:
-			return &cause{"renewal-stops", work, ended + ", while it was still working. Without the fault it is renewed."}
+		case lock.Renewed && proven >= 0 && !fault.delays() && v.Plan.Worker == h.worker:
+			return &cause{"renewal-stops", proven, ended + ", while it was still working. Without the fault it is renewed."}
 		default:
 			return &cause{"delayed-holder", active, ended + ", while it was still working."}
 		}
@@ -242,7 +242,7 @@ func (v evidence) writeAfterRelease() *cause {
 			return v.Events[i].At > v.holds[next].from && v.Events[i].Write && v.requests[i] == "" && v.completes(h, i)
 		})
 		if write >= 0 {
-			return &cause{"write-after-release", write, fmt.Sprintf("w%d released %s before this write, and w%d acquired it in between.", h.worker, h.key, v.holds[next].worker)}
+			return &cause{"write-after-release", write, fmt.Sprintf("w%d released %s before this write, and w%d acquired it in between.", h.worker, v.shown(h.key), v.holds[next].worker)}
 		}
 	}
 	return nil
@@ -250,11 +250,10 @@ func (v evidence) writeAfterRelease() *cause {
 
 // completes reports whether a write finishes what was begun during a hold.
 func (v evidence) completes(h *hold, write int) bool {
-	isCommit := func(i int) bool { return strings.HasPrefix(strings.ToUpper(v.Events[i].Text), "COMMIT") }
-	if isCommit(write) {
+	if v.Events[write].Commits {
 		for i := write - 1; i > h.acquire; i-- {
-			if e := &v.Events[i]; e.Worker == h.worker && e.Kind == v.Events[write].Kind && e.Write && (isCommit(i) || e.At < h.to) {
-				return !isCommit(i)
+			if e := &v.Events[i]; e.Worker == h.worker && e.Kind == v.Events[write].Kind && (e.Commits || e.Write && e.At < h.to) {
+				return !e.Commits
 			}
 		}
 		return false
@@ -273,7 +272,7 @@ func (v evidence) writeWithoutLock() *cause {
 			continue
 		}
 		if k := slices.IndexFunc(v.refused, func(r int) bool { return r < i && v.Events[r].Worker == e.Worker }); k >= 0 {
-			return &cause{"write-without-lock", i, fmt.Sprintf("w%d found %s taken, never acquired it, and made a write that it otherwise makes under the lock.", e.Worker, v.requests[v.refused[k]])}
+			return &cause{"write-without-lock", i, fmt.Sprintf("w%d found %s taken, never acquired it, and made a write that it otherwise makes under the lock.", e.Worker, v.shown(v.requests[v.refused[k]]))}
 		}
 		if v.Plan.Fault == Election && v.Struck >= 0 && i > v.Struck {
 			return &cause{"write-without-lock", i, fmt.Sprintf("w%d acquired no lock after the primary had crashed, and made a write that it otherwise makes under the lock.", e.Worker)}
@@ -294,7 +293,7 @@ func (v evidence) unexplained() *cause {
 	for _, a := range v.holds {
 		for _, b := range v.holds {
 			if a.worker != b.worker && a.from <= b.from && b.from < min(a.to, v.Exits[a.worker-1].At) && c.kind == "race" {
-				c.culprit, c.facts = b.acquire, fmt.Sprintf("w%d held %s while w%d held %s.", a.worker, a.key, b.worker, b.key)
+				c.culprit, c.facts = b.acquire, fmt.Sprintf("w%d held %s while w%d held %s.", a.worker, v.shown(a.key), b.worker, v.shown(b.key))
 				return c
 			}
 		}

@@ -207,10 +207,10 @@ func (l *locks) next(h *hold) time.Duration {
 	return forever
 }
 
-// isWork reports whether an event changes data or prints a line.
+// isWork reports whether an event prints a line, or is a request that works on anything but a lock.
 func (l *locks) isWork(t *Trace, event int) bool {
 	e := &t.Events[event]
-	return e.Kind == Output || e.Write && l.requests[event] == ""
+	return e.Kind == Output || e.works() && l.requests[event] == ""
 }
 
 // afterLoss returns the first event that satisfies match, of those that a holder has between the
@@ -225,15 +225,12 @@ func (l *locks) afterLoss(t *Trace, h *hold, match func(event int) bool) int {
 	return -1
 }
 
-// databaseLock matches the statements that take a lock in a database.
-var databaseLock = regexp.MustCompile(`(?i)pg_(try_)?advisory|GET_LOCK\(|\bFOR UPDATE\b|^LOCK TABLE`)
-
 // usage reports whether any lock was taken, and whether one was wanted while it was held.
 func (l *locks) usage(t *Trace) (taken, contended bool) {
 	taken, contended = len(l.holds) > 0, len(l.refused) > 0
 	for _, e := range t.Events {
-		if e.Request > 0 && databaseLock.MatchString(e.Text) {
-			taken, contended = true, contended || t.Blocked || e.Reply == "f" || e.Reply == "0" && strings.Contains(strings.ToUpper(e.Text), "GET_LOCK")
+		if e.Locks {
+			taken, contended = true, contended || t.Blocked || e.Denied
 		}
 	}
 	return taken, contended

@@ -29,7 +29,7 @@ func points(runs ...evidence) (kept []point, omitted int) {
 			class := v.class(i)
 			if f, ok := first[class]; !ok && !seen[class] {
 				first[class], seen[class] = i, true
-			} else if ok && v.Events[f].Worker == e.Worker && e.Write && !slices.Contains(v.refused, i) {
+			} else if ok && v.Events[f].Worker == e.Worker && e.works() && !slices.Contains(v.refused, i) {
 				last[class] = i
 			}
 		}
@@ -164,9 +164,9 @@ func (n planner) applies(fault Fault, long bool, p point) bool {
 		return e.Kind != File && held && (e.Kind != "redis" || !long)
 	case fault == LoseReply, fault == LoseRequest:
 		// A read that is lost and a reply to it that is lost look the same to everybody.
-		return e.Kind != File && (e.Write || fault == LoseRequest && !long) && (!long || len(p.Plan.Starts) == 1)
+		return e.Kind != File && (e.works() || fault == LoseReply && e.MayWrite || fault == LoseRequest && !long) && (!long || len(p.Plan.Starts) == 1)
 	case fault == Crash:
-		return (e.Write || held) && (long || n.profile.Needed == 1 && len(p.Plan.Starts) == 1) // waiters must take over
+		return (e.works() || held) && (long || n.profile.Needed == 1 && len(p.Plan.Starts) == 1) // waiters must take over
 	}
 	return true
 }

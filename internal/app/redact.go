@@ -1,17 +1,50 @@
 package app
 
+import (
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/secret"
+)
+
+// redact removes secrets from a text of the application.
 func (a *App) redact(text string) string {
 	if a.Redact == nil {
-		return text
+		return secret.Redact(text)
 	}
 	return a.Redact(text)
 }
 
-// redactTrace removes secrets from a finished trace.
+// redactTrace makes a finished trace fit for reports. It leaves alone what the analysis compares
+// (the Text and Reply of requests, and keys), and the notes, which are holdfast's own words.
 func (a *App) redactTrace(t *Trace) {
 	for i := range t.Events {
-		e := &t.Events[i]
-		e.Text, e.Reply = a.redact(e.Text), a.redact(e.Reply)
+		switch e := &t.Events[i]; e.Kind {
+		case Output:
+			e.Text = a.redact(e.Text)
+		case File:
+			access, name, _ := strings.Cut(e.Text, " ")
+			e.Shown = access + " " + a.redact(name)
+		}
+	}
+	shown := map[string]string{}
+	for i, access := range t.Accesses {
+		if _, ok := shown[access.Key]; !ok {
+			shown[access.Key] = a.redact(access.Key)
+		}
+		t.Accesses[i].Shown = shown[access.Key]
+	}
+	for i, remark := range t.Remarks {
+		t.Remarks[i] = a.redact(remark)
 	}
 	t.Broken, t.Match = a.redact(t.Broken), a.redact(t.Match)
+}
+
+// shown returns a key of the trace's accesses without its secrets.
+func (t *Trace) shown(key string) string {
+	for _, a := range t.Accesses {
+		if a.Key == key {
+			return a.Shown
+		}
+	}
+	return ""
 }

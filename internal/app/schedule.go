@@ -46,18 +46,23 @@ const (
 func (v evidence) steps(culprit int, long bool) []step {
 	var all []step
 	for i, e := range v.Events {
-		s := step{checker.Step{T: int64(e.At), Who: fmt.Sprint("w", e.Worker), What: e.Text, Line: e.Line, Culprit: i == culprit}, v.weight(i)}
-		request, reply := e.Text, e.Reply
+		s := step{checker.Step{T: int64(e.At), Who: fmt.Sprint("w", e.Worker), Line: e.Line, Culprit: i == culprit}, v.weight(i)}
+		request, reply := e.Shown, e.ShownReply
+		if e.Request == 0 {
+			request = e.Text
+		}
 		if !long {
 			request, reply = shorten(request, maxRequest), shorten(reply, maxResponse)
 		}
 		switch {
 		case e.Worker == 0:
-			s.Who = "redis"
+			s.Who, s.What = "redis", e.Text
 		case e.Kind == Output:
 			s.What = "prints " + request
 		case e.Request > 0:
 			s.What = strings.TrimSuffix(request+" -> "+reply, " -> ") + v.effect(i)
+		default:
+			s.What = e.Text
 		}
 		if s.Culprit {
 			s.weight = essential
@@ -66,7 +71,7 @@ func (v evidence) steps(culprit int, long bool) []step {
 	}
 	for _, h := range v.holds {
 		if (h.how == expired || h.how == lost) && len(v.Events) > 0 && h.to < v.Events[len(v.Events)-1].At {
-			what := fmt.Sprintf("w%d's %s %s", h.worker, h.key, map[ending]string{expired: "expires", lost: "is lost"}[h.how])
+			what := fmt.Sprintf("w%d's %s %s", h.worker, v.shown(h.key), map[ending]string{expired: "expires", lost: "is lost"}[h.how])
 			all = append(all, step{checker.Step{T: int64(h.to), Who: "redis", What: what}, essential})
 		}
 	}
@@ -147,7 +152,7 @@ func (v evidence) repeatsPrevious(event int) bool {
 	e := &v.Events[event]
 	for i := event - 1; i >= max(0, event-maxPipeline); i-- {
 		if o := &v.Events[i]; o.Worker == e.Worker && o.Request > 0 {
-			polls := v.requests[event] != "" || !e.Write
+			polls := v.requests[event] != "" || !e.works()
 			return polls && o.Answered > 0 && sameSite(v.Trace, i, event) && (o.Reply == e.Reply || v.requests[event] != "" && pattern(o.Reply) == pattern(e.Reply) && len(e.Reply) > 1)
 		}
 	}

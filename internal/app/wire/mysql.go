@@ -1,9 +1,11 @@
 package wire
 
 import (
-	"encoding/binary"
+	"bytes"
 	"fmt"
-	"strings"
+	"math"
+
+	"github.com/holdfast-io/holdfast/internal/secret"
 )
 
 // The commands and packet markers of MySQL's protocol that matter here.
@@ -11,87 +13,305 @@ const (
 	MySQLStatistics, MySQLSendLongData, MySQLCloseStatement = 0x09, 0x18, 0x19
 	MySQLOK, MySQLError                                     = 0x00, 0xff
 
-	mysqlQuery, mysqlPrepare, mysqlExecute, mysqlEOF = 0x03, 0x16, 0x17, 0xfe
+	mysqlQuit, mysqlQuery, mysqlFieldList, mysqlChangeUser  = 0x01, 0x03, 0x04, 0x11
+	mysqlPrepare, mysqlExecute, mysqlFetch, mariaDBBulkExec = 0x16, 0x17, 0x1c, 0xfa
+	mysqlNull, mysqlLocalFile, mysqlEOF                     = 0xfb, 0xfb, 0xfe
 )
 
-// MySQLPacket returns the first packet in b, and reports whether it is complete.
-func MySQLPacket(b []byte) (sequence byte, payload, rest []byte, ok bool) {
-	if len(b) < 4 {
-		return 0, nil, b, false
-	}
-	size := 4 + int(binary.LittleEndian.Uint32(b)&0xffffff)
-	if size > len(b) {
-		return 0, nil, b, false
-	}
-	return b[3], b[4:size], b[size:], true
+// The capabilities that change the form of packets. Those of MariaDB have the upper half.
+const (
+	mysqlOnly             = 1 << 0
+	mysqlDeprecateEOF     = 1 << 24
+	mysqlOptionalMetadata = 1 << 25
+	mysqlQueryAttributes  = 1 << 27
+	mariaDBCacheMetadata  = 1 << 36
+)
+
+// The flags of the server's status.
+const mysqlMoreResults, mysqlCursorExists, mysqlNoBackslashEscapes = 0x0008, 0x0040, 0x0200
+
+// mysqlState is what the next packet of a reply is.
+type mysqlState int
+
+const (
+	mysqlSingle       mysqlState = iota // the only one
+	mysqlLogin                          // a step of the authentication
+	mysqlPrepared                       // the ID of a statement
+	mysqlDefinitions                    // the definition of one of its parameters or columns
+	mysqlResult                         // OK, or the start of a result set
+	mysqlColumns                        // the definition of a column
+	mysqlEndOfColumns                   // the EOF before the rows
+	mysqlRows
+)
+
+// mysqlCommand is a command that waits for its reply.
+type mysqlCommand struct {
+	state mysqlState
+	// left is how many definitions are still to come. After a prepare, the last ones are of columns.
+	left, columns uint64
+	result        *result
+	// statement is nil for the text protocol.
+	statement *mysqlStatement
+}
+
+// mysqlStatement is a prepared statement. MariaDB does not repeat the definitions of its columns.
+type mysqlStatement struct {
+	query  *query
+	kinds  []byte
+	secret bool
 }
 
 type mysql struct {
-	sent       []byte
-	statements map[uint32]string
-	// prepared is the last statement to be prepared, and preparing is true until its ID is known.
-	prepared          string
-	preparing, binary bool
+	session
+	sent, received mysqlStream
+	// greeted and introduced are true once the server and the client have sent their capabilities.
+	greeted, introduced bool
+	capabilities        uint64
+	// uploading is true while the client sends a file for LOAD DATA LOCAL.
+	uploading  bool
+	statements map[uint64]*mysqlStatement
+	pending    []*mysqlCommand
 }
 
-func (d *mysql) Request(b []byte) Request {
-	var statements []string
-	for d.sent = append(d.sent, b...); ; {
-		sequence, payload, rest, ok := MySQLPacket(d.sent)
-		if d.sent = rest; !ok {
-			return sqlRequest(statements)
-		}
-		if sequence != 0 || len(payload) < 2 { // only a command begins a sequence
-			continue
-		}
-		switch d.binary = payload[0] == mysqlExecute; {
-		case payload[0] == mysqlQuery: // an empty list of query attributes may precede the text
-			statements = append(statements, strings.TrimPrefix(string(payload[1:]), "\x00\x01"))
-		case payload[0] == mysqlPrepare:
-			d.prepared, d.preparing = string(payload[1:]), true
-		case d.binary && len(payload) >= 5:
-			text, known := d.statements[binary.LittleEndian.Uint32(payload[1:])]
-			if !known { // MariaDB's clients do not wait for the ID
-				text = d.prepared
-			}
-			statements = append(statements, text)
+func newMySQL() *mysql {
+	return &mysql{session: session{dialect: dialect{mysql: true, backslashes: true}, prepared: map[string][]verdict{}}, statements: map[uint64]*mysqlStatement{}}
+}
+
+func (d *mysql) Request(b []byte) (r Request) {
+	d.sent.data = append(d.sent.data, b...)
+	for {
+		sequence, payload, ok := d.sent.next()
+		switch {
+		case !ok:
+			return r
+		case d.uploading: // its sequence numbers wrap around
+			d.uploading = len(payload) > 0
+		case sequence == 0 && len(payload) > 0: // only a command begins a sequence
+			d.send(&r, payload[0], payload[1:])
+		case !d.introduced:
+			d.introduce(payload)
 		}
 	}
 }
 
-// Replies summarizes a reply by its error, its number of affected rows or its first row.
-func (d *mysql) Replies(b []byte) []string {
-	_, first, rest, _ := MySQLPacket(b)
-	preparing := d.preparing
-	switch d.preparing = false; {
-	case len(first) > 9 && first[0] == MySQLError:
-		return []string{printable("ERROR: " + string(first[9:]))}
-	case len(first) >= 5 && preparing:
-		d.statements[binary.LittleEndian.Uint32(first[1:])] = d.prepared
-	case len(first) > 1 && first[0] == MySQLOK:
-		return []string{fmt.Sprintf("OK, %d changed", first[1])}
-	case len(first) > 0 && !d.binary:
-		return []string{printable(mysqlFirstRow(int(first[0]), rest))}
+// greet reads the server's capabilities.
+func (d *mysql) greet(payload []byte) {
+	_, rest, _ := bytes.Cut(payload, []byte{0}) // after the version
+	f := mysqlFields(rest)
+	f.bytes(13)
+	d.capabilities = f.fixed(2)
+	f.bytes(3)
+	d.capabilities |= f.fixed(2) << 16
+	f.bytes(7)
+	if d.capabilities&mysqlOnly == 0 {
+		d.capabilities |= f.fixed(4) << 32
 	}
-	return []string{"OK"}
+	d.greeted = true
 }
 
-func mysqlFirstRow(columns int, b []byte) string {
-	for skip := columns; ; skip-- { // the definitions of the columns, and perhaps an EOF packet
-		_, row, rest, ok := MySQLPacket(b)
-		if b = rest; !ok {
-			return "no rows"
+// introduce keeps the capabilities that the client has too.
+func (d *mysql) introduce(f mysqlFields) {
+	own := f.fixed(4)
+	f.bytes(24)
+	d.capabilities &= own | f.fixed(4)<<32
+	d.introduced = true
+	d.pending = append(d.pending, &mysqlCommand{state: mysqlLogin, result: &result{query: &query{}}})
+}
+
+func (d *mysql) has(capability uint64) bool { return d.capabilities&capability != 0 }
+
+// lastPrepared is the ID with which MariaDB's clients execute a statement before they know its own.
+const lastPrepared = math.MaxUint32
+
+func (d *mysql) send(r *Request, command byte, f mysqlFields) {
+	c := &mysqlCommand{result: &result{query: &query{}}}
+	switch command {
+	case MySQLCloseStatement:
+		delete(d.statements, f.fixed(4))
+		return
+	case mysqlQuit, MySQLSendLongData:
+		return
+	case mysqlChangeUser:
+		c.state = mysqlLogin
+	case mysqlFieldList, mysqlFetch:
+		c.state = mysqlRows
+	case mysqlQuery:
+		if d.has(mysqlQueryAttributes) {
+			f.skipAttributes()
 		}
-		if skip > 0 || len(row) > 0 && row[0] == mysqlEOF {
-			continue
+		c.state, c.result = mysqlResult, d.execute(r, d.parse(string(f)))
+	case mysqlPrepare:
+		c.state, c.statement = mysqlPrepared, &mysqlStatement{query: d.parse(string(f))}
+		d.statements[lastPrepared] = c.statement
+	case mysqlExecute, mariaDBBulkExec:
+		c.statement = d.statements[f.fixed(4)]
+		if c.statement == nil {
+			c.statement = &mysqlStatement{query: d.unknownQuery("")}
 		}
-		var values []string
-		for len(row) > 0 && int(row[0]) < min(len(row), 0xfb) {
-			values, row = append(values, string(row[1:1+int(row[0])])), row[1+int(row[0]):]
-		}
-		if len(row) > 0 {
-			values = append(values, "...")
-		}
-		return strings.Join(values, ", ")
+		c.state, c.result = mysqlResult, d.execute(r, c.statement.query)
 	}
+	d.pending = append(d.pending, c)
+}
+
+func (d *mysql) Replies(b []byte) (replies []Reply) {
+	d.received.data = append(d.received.data, b...)
+	for {
+		_, payload, ok := d.received.next()
+		switch {
+		case !ok:
+			return replies
+		case len(d.pending) == 0 && !d.greeted:
+			d.greet(payload)
+		case len(d.pending) > 0 && len(payload) > 0 && d.receive(d.pending[0], payload):
+			replies = d.pending[0].result.appendReply(replies)
+			d.pending = d.pending[1:]
+		}
+	}
+}
+
+// receive reads a packet of a command's reply, and reports whether it is the last.
+func (d *mysql) receive(c *mysqlCommand, f mysqlFields) (last bool) {
+	if f[0] == MySQLError {
+		return c.fail(f[1:])
+	}
+	switch c.state {
+	case mysqlLogin:
+		if f[0] == MySQLOK {
+			d.readStatus(f, false)
+		}
+		return f[0] == MySQLOK
+	case mysqlPrepared:
+		return d.beginDefinitions(c, f[1:])
+	case mysqlDefinitions:
+		c.left--
+		c.define(f, c.left < c.columns)
+		return c.left == 0
+	case mysqlResult:
+		return d.beginResult(c, f)
+	case mysqlColumns:
+		c.left--
+		c.define(f, true)
+		d.awaitRows(c)
+		return false
+	case mysqlEndOfColumns:
+		c.state = mysqlRows
+		return c.opensCursor(d.readStatus(f, true))
+	case mysqlRows:
+		return d.addRow(c, f)
+	}
+	return true
+}
+
+// fail reads an error, and reports false for MariaDB's report of progress, which has that form.
+func (c *mysqlCommand) fail(f mysqlFields) bool {
+	const progress, lockWaitTimeout, lockNowait = 0xffff, 1205, 3572
+	code := f.fixed(2)
+	if code == progress {
+		return false
+	}
+	if bytes.HasPrefix(f, []byte("#")) {
+		f.bytes(6) // the SQLSTATE
+	}
+	c.result.fail(string(f), code == lockWaitTimeout || code == lockNowait)
+	return true
+}
+
+// beginDefinitions reads the first packet of the reply to a prepare, and reports whether it is the last.
+func (d *mysql) beginDefinitions(c *mysqlCommand, f mysqlFields) bool {
+	d.statements[f.fixed(4)] = c.statement
+	columns := f.fixed(2)
+	parameters := f.fixed(2)
+	if !d.has(mysqlDeprecateEOF) { // an EOF follows each list that is not empty
+		columns, parameters = columns+min(columns, 1), parameters+min(parameters, 1)
+	}
+	c.state, c.columns, c.left = mysqlDefinitions, columns, columns+parameters
+	return c.left == 0
+}
+
+// define reads a definition, of which only that of a column matters.
+func (c *mysqlCommand) define(f mysqlFields, isColumn bool) {
+	if !isColumn || f[0] == mysqlEOF {
+		return
+	}
+	name, kind := f.column()
+	c.result.secret = c.result.secret || secret.IsName(name)
+	if s := c.statement; s != nil {
+		s.kinds, s.secret = append(s.kinds, kind), s.secret || c.result.secret
+	}
+}
+
+// beginResult reads the first packet of a result, and reports whether it ends the reply.
+func (d *mysql) beginResult(c *mysqlCommand, f mysqlFields) bool {
+	switch f[0] {
+	case MySQLOK:
+		count := f[1:]
+		c.result.tag = fmt.Sprintf("OK, %d changed", count.length())
+		return !d.readStatus(f, false).has(mysqlMoreResults)
+	case mysqlLocalFile:
+		d.uploading = true
+		return false
+	}
+	c.result.tag, c.left = "no rows", f.length()
+	if d.has(mysqlOptionalMetadata|mariaDBCacheMetadata) && len(f) > 0 && f[0] == 0 { // the client knows the columns
+		c.left = 0
+	} else if c.statement != nil {
+		c.statement.kinds = nil
+	}
+	d.awaitRows(c)
+	return false
+}
+
+func (d *mysql) awaitRows(c *mysqlCommand) {
+	switch {
+	case c.left > 0:
+		c.state = mysqlColumns
+	case d.has(mysqlDeprecateEOF):
+		c.state = mysqlRows
+	default:
+		c.state = mysqlEndOfColumns
+	}
+}
+
+// addRow reads a row or the end of the rows, and reports whether that ends the reply.
+func (d *mysql) addRow(c *mysqlCommand, f mysqlFields) bool {
+	if f[0] == mysqlEOF && len(f) < mysqlFullPacket { // a row begins like that only if it is longer
+		c.state = mysqlResult
+		status := d.readStatus(f, !d.has(mysqlDeprecateEOF))
+		return c.opensCursor(status) || !status.has(mysqlMoreResults)
+	}
+	c.result.addRow(func() []string {
+		if c.statement == nil {
+			return f.row(false, nil)
+		}
+		c.result.secret = c.result.secret || c.statement.secret
+		return f.row(true, c.statement.kinds)
+	})
+	return false
+}
+
+// opensCursor reports whether the rows are left for further commands to fetch.
+func (c *mysqlCommand) opensCursor(status mysqlStatus) bool {
+	opens := status.has(mysqlCursorExists)
+	if opens {
+		c.result.tag = "OK"
+	}
+	return opens
+}
+
+type mysqlStatus uint64
+
+func (s mysqlStatus) has(flag mysqlStatus) bool { return s&flag != 0 }
+
+// readStatus reads the server's status from an OK or an EOF packet.
+func (d *mysql) readStatus(f mysqlFields, isEOF bool) mysqlStatus {
+	f.bytes(1)
+	if isEOF {
+		f.bytes(2) // the number of warnings
+	} else {
+		f.length() // the affected rows
+		f.length() // the last ID
+	}
+	status := mysqlStatus(f.fixed(2))
+	d.backslashes = !status.has(mysqlNoBackslashEscapes)
+	return status
 }

@@ -3,7 +3,11 @@ package wire
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/secret"
 )
 
 // PostgresMessage returns the first message in b. Its kind is 0 if it is incomplete.
@@ -23,66 +27,260 @@ func IsPostgresNegotiation(b []byte) bool {
 	return len(b) == 8 && binary.BigEndian.Uint16(b[4:]) == 1234
 }
 
+// postgres counts a query as sent with its Query or Bind message, and as answered when the server
+// is ready for the next one. An error of the implicit commit comes after the command tag.
 type postgres struct {
-	started    bool
-	sent       []byte
-	statements map[string]string
+	session
+	sent, received []byte
+	started        bool
+	// negotiations is how many single bytes answer requests for encryption.
+	negotiations int
+	statements   map[string]*query
+	portals      map[string]*result
+
+	pending []postgresRequest
+	// results are those of the queries that the server has reached.
+	results []*result
+	// failed is true while the server skips to the next Sync, and copying while it ignores Sync.
+	failed, copying bool
 }
 
-func (d *postgres) Request(b []byte) Request {
-	if !d.started {
-		d.started = !IsPostgresNegotiation(b)
-		return Request{}
-	}
-	var statements []string
-	for d.sent = append(d.sent, b...); ; {
+// postgresRequest is a message that the server has not finished with.
+type postgresRequest struct {
+	kind   byte
+	result *result // may be nil
+}
+
+// postgresEnds has the messages with which the server finishes each kind of request.
+var postgresEnds = map[byte]string{'P': "1", 'B': "2", 'C': "3", 'D': "Tn", 'E': "CIs", 'S': "Z", 'Q': "Z", 'F': "Z"}
+
+// copyEnd stands for CopyDone and CopyFail among the pending requests.
+const copyEnd = 'c'
+
+func newPostgres() *postgres {
+	return &postgres{session: session{prepared: map[string][]verdict{}}, statements: map[string]*query{}, portals: map[string]*result{}}
+}
+
+func (d *postgres) Request(b []byte) (r Request) {
+	d.sent = append(d.sent, b...)
+	for d.start() {
 		kind, body, rest := PostgresMessage(d.sent)
-		if d.sent = rest; kind == 0 {
-			return sqlRequest(statements)
+		if len(rest) == len(d.sent) {
+			break
 		}
-		fields := append(strings.SplitN(string(body), "\x00", 3), "")
-		switch kind {
-		case 'Q':
-			statements = append(statements, fields[0])
-		case 'P':
-			d.statements[fields[0]] = fields[1]
-		case 'B':
-			statements = append(statements, d.statements[fields[1]])
+		d.sent = rest
+		switch {
+		case (kind == 'c' || kind == 'f') && d.copying:
+			d.copying = false
+		case kind == 'c' || kind == 'f':
+			d.pending = append(d.pending, postgresRequest{kind: copyEnd})
+		case postgresEnds[kind] != "" && (kind != 'S' || !d.copying):
+			d.pending = append(d.pending, postgresRequest{kind, d.send(&r, kind, body)})
 		}
 	}
+	return r
 }
 
-// Replies summarizes a reply by its error, its first row or its last command tag.
-func (d *postgres) Replies(b []byte) []string {
-	var row, tag string
+// start reads the first messages, which have no kind, and reports whether they are over.
+func (d *postgres) start() bool {
+	for !d.started && len(d.sent) >= 4 {
+		size := max(int(binary.BigEndian.Uint32(d.sent)), 4)
+		if size > len(d.sent) {
+			break
+		}
+		if IsPostgresNegotiation(d.sent[:size]) {
+			d.negotiations++
+		} else {
+			d.started, d.pending = true, []postgresRequest{{kind: 'Q'}}
+		}
+		d.sent = d.sent[size:]
+	}
+	return d.started
+}
+
+// send adds a message to a request, and returns the result that its answers belong to, or nil.
+func (d *postgres) send(r *Request, kind byte, body []byte) *result {
+	first, body := cString(body)
+	switch kind {
+	case 'Q':
+		return d.execute(r, d.parse(first))
+	case 'F':
+		return d.execute(r, d.parse("CALL function_by_oid"))
+	case 'P':
+		text, _ := cString(body)
+		q := d.parse(text)
+		d.statements[first], d.prepared[strings.ToUpper(first)] = q, q.verdicts
+	case 'B':
+		name, _ := cString(body)
+		q := d.statements[name]
+		if q == nil { // PREPARE has made it
+			q = d.unknownQuery(name)
+		}
+		d.portals[first] = d.execute(r, q)
+		return d.portals[first]
+	case 'E':
+		return d.portals[first]
+	case 'D':
+		if portal, ok := strings.CutPrefix(first, "P"); ok {
+			return d.portals[portal]
+		}
+	}
+	return nil
+}
+
+func cString(b []byte) (text string, rest []byte) {
+	before, rest, _ := bytes.Cut(b, []byte{0})
+	return string(before), rest
+}
+
+func (d *postgres) Replies(b []byte) (replies []Reply) {
+	skipped := min(d.negotiations, len(b))
+	d.negotiations -= skipped
+	d.received = append(d.received, b[skipped:]...)
 	for {
-		kind, body, rest := PostgresMessage(b)
-		switch b = rest; {
-		case kind == 0 && row != "":
-			return []string{printable(row)}
-		case kind == 0:
-			return []string{printable(tag)}
-		case kind == 'E':
-			_, message, _ := bytes.Cut(body, []byte("\x00M"))
-			message, _, _ = bytes.Cut(message, []byte{0})
-			return []string{printable("ERROR: " + string(message))}
-		case kind == 'D' && row == "" && len(body) > 2:
-			row = postgresRow(body[2:])
-		case kind == 'C':
-			tag = strings.TrimRight(string(body), "\x00")
+		kind, body, rest := PostgresMessage(d.received)
+		if len(rest) == len(d.received) {
+			return replies
 		}
+		d.received = rest
+		if !d.receive(kind, body) {
+			continue
+		}
+		for i, res := range d.results {
+			if res.tag == "BEGIN" && (i+1 < len(d.results) || len(d.pending) > 0) { // what follows says more
+				res.tag = ""
+			}
+			replies = res.appendReply(replies)
+		}
+		d.results = nil
 	}
 }
 
-func postgresRow(b []byte) string {
-	var columns []string
-	for len(b) >= 4 {
+// receive reads a message of the server, and reports whether the results are complete.
+func (d *postgres) receive(kind byte, body []byte) (complete bool) {
+	if kind == 'S' {
+		if value, ok := bytes.CutPrefix(body, []byte("standard_conforming_strings\x00")); ok {
+			d.backslashes = bytes.HasPrefix(value, []byte("off"))
+		}
+		return false
+	}
+	d.skip()
+	if len(d.pending) == 0 {
+		return false
+	}
+	request, res := d.pending[0], d.pending[0].result
+	if res == nil {
+		res = &result{}
+	}
+	switch kind {
+	case 'E':
+		return d.fail(body)
+	case 'G':
+		d.beginCopy()
+	case 'T':
+		res.secret = res.secret || hasSecretColumn(body)
+	case 'D':
+		res.addRow(func() []string { return postgresRow(body) })
+	case 'C':
+		res.tag, _ = cString(body)
+	}
+	if strings.IndexByte(postgresEnds[request.kind], kind) < 0 {
+		return false
+	}
+	d.pop()
+	d.failed = false
+	d.skip()
+	return kind == 'Z' || request.kind == 'E' && len(d.pending) == 0 // a client may wait without a Sync
+}
+
+// pop ends the oldest request.
+func (d *postgres) pop() {
+	if request := d.pending[0]; request.result != nil && request.kind != 'E' && request.kind != 'D' {
+		d.results = append(d.results, request.result)
+	}
+	d.pending = d.pending[1:]
+}
+
+// skip ends the oldest requests if the server does not answer them.
+func (d *postgres) skip() {
+	for len(d.pending) > 0 && (d.pending[0].kind == copyEnd || d.failed && d.pending[0].kind != 'S') {
+		d.pop()
+	}
+}
+
+// fail gives an error to the query that caused it, and reports whether the results are complete.
+func (d *postgres) fail(body []byte) (complete bool) {
+	fields := map[byte]string{}
+	for len(body) > 1 {
+		code := body[0]
+		fields[code], body = cString(body[1:])
+	}
+	request := d.pending[0]
+	res := request.result
+	for i := 1; res == nil && i < len(d.pending) && d.pending[i-1].kind != 'S' && d.pending[i-1].kind != 'Q'; i++ {
+		res = d.pending[i].result // a statement fails to parse before it is bound
+	}
+	if res == nil && len(d.results) > 0 {
+		res = d.results[len(d.results)-1]
+	}
+	const lockNotAvailable = "55P03"
+	if res != nil {
+		res.fail(fields['M'], fields['C'] == lockNotAvailable)
+	}
+	d.copying = false
+	d.failed = postgresEnds[request.kind] != "Z"
+	for fields['V'] == "FATAL" && len(d.pending) > 0 { // the server closes the connection
+		d.pop()
+	}
+	d.skip()
+	return len(d.pending) == 0
+}
+
+// beginCopy drops the Sync messages that the server ignores until the client has ended its data.
+func (d *postgres) beginCopy() {
+	end := slices.IndexFunc(d.pending, func(r postgresRequest) bool { return r.kind == copyEnd })
+	d.copying = end < 0
+	if d.copying {
+		end = len(d.pending) - 1
+	}
+	during := slices.DeleteFunc(slices.Clone(d.pending[:end+1]), func(r postgresRequest) bool { return r.kind == 'S' || r.kind == copyEnd })
+	d.pending = append(during, d.pending[end+1:]...)
+}
+
+// hasSecretColumn reports whether a RowDescription has a column that is named like a secret.
+func hasSecretColumn(body []byte) bool {
+	const count, attributes = 2, 18
+	for skip := count; len(body) > skip; skip = attributes {
+		var name string
+		name, body = cString(body[skip:])
+		if secret.IsName(name) {
+			return true
+		}
+	}
+	return false
+}
+
+func postgresRow(body []byte) (columns []string) {
+	for b := body[min(2, len(body)):]; len(b) >= 4; {
 		size := int(int32(binary.BigEndian.Uint32(b)))
-		if b = b[4:]; size < 0 || size > len(b) {
+		b = b[4:]
+		if size < 0 || size > len(b) {
 			columns = append(columns, "NULL")
 			continue
 		}
-		columns, b = append(columns, columnText(b[:size])), b[size:]
+		columns, b = append(columns, postgresColumn(b[:size])), b[size:]
 	}
-	return strings.Join(columns, ", ")
+	return columns
+}
+
+// postgresColumn returns a value in text format as it is, and a small one in binary format as a number.
+func postgresColumn(value []byte) string {
+	if len(value) == 0 || len(value) > 8 || value[0] >= ' ' && value[0] != 0xff {
+		return string(value)
+	}
+	n := int64(int8(value[0]))
+	for _, b := range value[1:] {
+		n = n<<8 | int64(b)
+	}
+	return strconv.FormatInt(n, 10)
 }

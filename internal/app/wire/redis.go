@@ -1,94 +1,203 @@
 package wire
 
 import (
-	"bytes"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 type redis struct {
-	sent, received []byte
+	sent, received respStream
 	ignored        func(command string) bool // may be nil
+	pending        []redisCommand
+
+	// muted is true after CLIENT REPLY OFF, and skipsNext after CLIENT REPLY SKIP.
+	muted, skipsNext bool
+	// queuing is true after MULTI, and queuedSecret if a command since then has named a secret.
+	queuing, queuedSecret bool
+	// subscriptions has the confirmed channels by the command that ends them.
+	subscriptions map[string]map[string]bool
+	// pushes is true if the connection has RESP3, where messages have a type of their own.
+	pushes bool
+}
+
+// redisCommand is a command that waits for its reply.
+type redisCommand struct {
+	name string
+	// channels is how many confirmations of subscriptions are to come, or 0 for all there are.
+	channels int
+	// silent is a reply that says nothing, since that of EXEC follows.
+	silent           string
+	recorded, secret bool
 }
 
 // NewRedisDecoder returns a decoder that treats further commands as housekeeping.
-func NewRedisDecoder(ignored func(command string) bool) Decoder { return &redis{ignored: ignored} }
+func NewRedisDecoder(ignored func(command string) bool) Decoder {
+	return &redis{sent: respStream{commands: true}, ignored: ignored, subscriptions: map[string]map[string]bool{}}
+}
 
-// housekeeping are the commands with which clients set up and watch a connection.
-var housekeeping = []string{"HELLO", "AUTH", "CLIENT", "SELECT", "INFO", "PING", "QUIT", "COMMAND", "CONFIG", "READONLY", "ROLE", "SCRIPT"}
+var (
+	// housekeeping are the commands with which clients set up and watch a connection.
+	housekeeping = set("HELLO AUTH CLIENT SELECT INFO PING QUIT COMMAND CONFIG READONLY ROLE SCRIPT")
+	// keyless are the commands that may have an effect although the server's trace shows no key.
+	keyless = set("PUBLISH SPUBLISH EVAL EVALSHA FCALL FLUSHDB FLUSHALL")
+	// unsubscribes has the command that ends each kind of subscription.
+	unsubscribes = map[string]string{
+		"SUBSCRIBE": "UNSUBSCRIBE", "PSUBSCRIBE": "PUNSUBSCRIBE", "SSUBSCRIBE": "SUNSUBSCRIBE",
+		"UNSUBSCRIBE": "UNSUBSCRIBE", "PUNSUBSCRIBE": "PUNSUBSCRIBE", "SUNSUBSCRIBE": "SUNSUBSCRIBE",
+	}
+	messages = set("message pmessage smessage")
+)
 
 func (d *redis) Request(b []byte) (r Request) {
-	var texts []string
-	for d.sent = append(d.sent, b...); ; {
-		words, rest, ok := respValue(d.sent, nil, 0)
+	d.sent.write(b)
+	for {
+		value, ok := d.sent.next()
 		if !ok {
-			break
+			return r
 		}
-		if d.sent = rest; len(words) == 0 {
+		words := value.words
+		if len(words) == 0 {
 			continue
 		}
 		words[0] = strings.ToUpper(words[0])
-		if r.Replies++; strings.HasSuffix(words[0], "SUBSCRIBE") {
-			r.Replies += max(len(words)-2, 0)
+		command := d.command(words)
+		answered := d.isAnswered(words)
+		if answered {
+			d.pending = append(d.pending, command)
 		}
-		if !slices.Contains(housekeeping, words[0]) && (d.ignored == nil || !d.ignored(words[0])) {
-			r.Commands, texts = append(r.Commands, words), append(texts, describeCommand(words))
+		if !command.recorded {
+			continue
 		}
+		if answered {
+			r.Replies++
+		}
+		effect := Reads
+		if keyless[command.name] {
+			effect = MayWrite
+		}
+		r.Commands = append(r.Commands, words)
+		words = withoutScript(words)
+		r.add(printableWords(words, " "), showCommand(words), effect)
 	}
-	r.Text = printable(strings.Join(texts, "; "))
-	return r
 }
 
-// describeCommand omits a script's source and number of keys.
-func describeCommand(words []string) string {
+// command follows transactions, and returns what is needed to read a command's reply.
+func (d *redis) command(words []string) redisCommand {
+	name := words[0]
+	c := redisCommand{name: name, channels: len(words) - 1, secret: asksForSecret(words)}
+	c.recorded = !housekeeping[name] && (d.ignored == nil || !d.ignored(name))
+	switch {
+	case name == "MULTI":
+		d.queuing, d.queuedSecret, c.silent = true, false, "OK"
+	case name == "EXEC", name == "DISCARD", name == "RESET":
+		d.queuing, c.secret = false, d.queuedSecret
+	case d.queuing:
+		d.queuedSecret, c.silent = d.queuedSecret || c.secret, "QUEUED"
+	}
+	return c
+}
+
+// isAnswered follows CLIENT REPLY, and reports whether a command gets a reply.
+func (d *redis) isAnswered(words []string) bool {
+	skipped := d.skipsNext
+	d.skipsNext = false
+	mode := ""
+	if len(words) == 3 && words[0] == "CLIENT" && strings.EqualFold(words[1], "REPLY") {
+		mode = strings.ToUpper(words[2])
+	}
+	switch {
+	case mode == "ON", words[0] == "RESET":
+		d.muted = false
+		return true
+	case mode == "OFF":
+		d.muted = true
+	case mode == "SKIP":
+		d.skipsNext = true
+	}
+	return !d.muted && !skipped && !d.skipsNext
+}
+
+// withoutScript omits a script's source and number of keys.
+func withoutScript(words []string) []string {
 	if strings.HasPrefix(words[0], "EVAL") && len(words) > 2 {
-		words = append([]string{words[0]}, words[3:]...)
+		return slices.Concat(words[:1], words[3:])
 	}
-	return strings.Join(words, " ")
+	return words
 }
 
-func (d *redis) Replies(b []byte) (replies []string) {
-	for d.received = append(d.received, b...); ; {
-		words, rest, ok := respValue(d.received, nil, 0)
+func (d *redis) Replies(b []byte) (replies []Reply) {
+	d.received.write(b)
+	for {
+		value, ok := d.received.next()
 		if !ok {
 			return replies
 		}
-		pushed := len(words) > 1 && slices.Contains([]string{"message", "pmessage", "smessage", "invalidate"}, words[0])
-		if d.received = rest; !pushed {
-			replies = append(replies, printable(strings.Join(words, " ")))
+		if !d.completesCommand(value) {
+			continue
+		}
+		command := d.pending[0]
+		d.pending = d.pending[1:]
+		if command.name == "RESET" {
+			clear(d.subscriptions)
+		}
+		switch {
+		case !command.recorded:
+		case value.kind == '+' && value.words[0] == command.silent:
+			replies = append(replies, Reply{})
+		default:
+			replies = append(replies, Reply{Text: printableWords(value.words, " "), Shown: showReply(value, command.secret)})
 		}
 	}
 }
 
-const maxDepth = 32
+// completesCommand follows subscriptions, and reports whether a value is the last one that
+// answers the oldest command.
+func (d *redis) completesCommand(v respValue) bool {
+	var command *redisCommand
+	if len(d.pending) > 0 {
+		command = &d.pending[0]
+	}
+	if v.kind != '>' && v.kind != '*' || len(v.words) < 3 {
+		return command != nil && v.kind != '>'
+	}
+	name := strings.ToUpper(v.words[0])
+	awaited := command != nil && command.name == name
+	unasked := v.kind == '>' || d.isSubscribed()
+	switch {
+	case unsubscribes[name] != "" && (awaited || unasked):
+		left := d.confirm(name, v)
+		if !awaited {
+			return false
+		}
+		command.channels--
+		return command.channels == 0 || command.channels < 0 && left == 0
+	case v.kind == '>', unasked && messages[v.words[0]]:
+		return false
+	}
+	return command != nil
+}
 
-// respValue appends the scalars of the first value in b to words. It reports false if the
-// value is incomplete.
-func respValue(b []byte, words []string, depth int) (_ []string, rest []byte, ok bool) {
-	line, rest, ok := bytes.Cut(b, []byte("\r\n"))
-	if !ok || len(line) == 0 || depth > maxDepth {
-		return words, rest, ok
+// confirm records that a subscription has begun or ended, and returns how many of its kind are left.
+func (d *redis) confirm(name string, v respValue) int {
+	kind, channel := unsubscribes[name], v.words[1]
+	if d.subscriptions[kind] == nil {
+		d.subscriptions[kind] = map[string]bool{}
 	}
-	n, _ := strconv.Atoi(string(line[1:])) // 0 for the types that have no length
-	switch kind := line[0]; {
-	case kind == '_' || n < 0 && (kind == '$' || kind == '*'):
-		return append(words, "nil"), rest, true
-	case kind == '$' || kind == '=' || kind == '!':
-		if n < 0 || n > len(rest)-2 {
-			return words, nil, false
-		}
-		return append(words, string(rest[:n])), rest[n+2:], true
-	case strings.IndexByte("*~>%", kind) >= 0:
-		if n = min(n, len(rest)+1); kind == '%' {
-			n *= 2
-		}
-		for i := 0; i < n && ok; i++ {
-			words, rest, ok = respValue(rest, words, depth+1)
-		}
-		return words, rest, ok
-	case strings.IndexByte("+-:,#(", kind) >= 0:
-		return append(words, string(line[1:])), rest, true
+	if name == kind {
+		delete(d.subscriptions[kind], channel)
+	} else {
+		d.subscriptions[kind][channel] = true
 	}
-	return append(words, strings.Fields(string(line))...), rest, true // an inline command
+	d.pushes = v.kind == '>'
+	return len(d.subscriptions[kind])
+}
+
+// isSubscribed reports whether messages arrive as ordinary arrays.
+func (d *redis) isSubscribed() bool {
+	for _, channels := range d.subscriptions {
+		if len(channels) > 0 {
+			return !d.pushes
+		}
+	}
+	return false
 }

@@ -1,36 +1,178 @@
 package wire
 
 import (
+	"cmp"
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/secret"
 )
 
-var (
-	sqlWrite        = regexp.MustCompile(`(?i)(^|;\s*)(INSERT|UPDATE|DELETE|REPLACE|MERGE|COMMIT|CALL|WITH\b.*\b(INSERT|UPDATE|DELETE))\b`)
-	sqlHousekeeping = regexp.MustCompile(`(?i)^(/\*.*?\*/\s*)?(SET\s|SHOW\s|DEALLOCATE\s|DISCARD\s|SELECT\s+(1$|@@|version\(|current_schema|database\(|pg_catalog\.)|;?$)|\bpg_type\b`)
-)
-
-// sqlRequest describes the statements of one request.
-func sqlRequest(statements []string) Request {
-	var shown []string
-	for _, s := range statements {
-		if s = printable(s); !sqlHousekeeping.MatchString(s) {
-			shown = append(shown, s)
-		}
-	}
-	text := strings.Join(shown, "; ")
-	return Request{Text: printable(text), Write: sqlWrite.MatchString(text), Replies: min(len(shown), 1)}
+// query is a string of SQL statements.
+type query struct {
+	text     string
+	shown    Phrase
+	verdicts []verdict
+	// recorded is false if it only sets up or probes the connection.
+	recorded bool
+	// secret is true if it names something like a password. Then even small numbers are hidden.
+	secret bool
 }
 
-// columnText shows a value in text format as it is, and a small one in binary format as a number.
-func columnText(value []byte) string {
-	if len(value) == 0 || len(value) > 8 || value[0] >= ' ' {
-		return string(value)
+// session is the state of a database connection, as far as it decides what a statement does.
+type session struct {
+	dialect
+	// prepared has the prepared statements by their name in upper case.
+	prepared map[string][]verdict
+	// uncommitted is the greatest effect since the last BEGIN, COMMIT or ROLLBACK.
+	uncommitted Effect
+	// began is true if the request that is being decoded has begun a transaction.
+	began bool
+}
+
+// sqlHousekeeping matches the start of what drivers send by themselves. It decides the numbers of
+// requests in plans, so a change breaks the plans that users have saved.
+var sqlHousekeeping = regexp.MustCompile(`(?i)^(/\*.*?\*/\s*)?(SET\s|SHOW\s|DEALLOCATE\s|DISCARD\s|SELECT\s+(1$|@@|version\(|current_schema|database\(|pg_catalog\.)|;?$)|\bpg_type\b`)
+
+// parse describes and judges a string of statements.
+func (s *session) parse(text string) *query {
+	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text))}
+	for t := range s.tokens(text) {
+		q.secret = q.secret || t.isName() && secret.IsName(t.key)
 	}
-	var n uint64
-	for _, b := range value {
-		n = n<<8 | uint64(b)
+	var plain Phrase
+	var current statement
+	for t := range s.tokens(text) {
+		if t.spaced {
+			plain.own(" ")
+		}
+		plain.own(t.text[:min(len(t.text), maxText)])
+		q.show(t)
+		if t.is(";") && !current.compound {
+			s.judge(q, &current)
+			current = statement{}
+		} else {
+			current.add(t)
+		}
 	}
-	return strconv.FormatUint(n, 10)
+	s.judge(q, &current)
+	q.text = plain.Render(nil)
+	if q.text == "" {
+		q.text = "(no statement)"
+		q.shown.own(q.text)
+	}
+	return q
+}
+
+// smallNumber matches a quantity or an ID, but no card number or one-time code.
+var smallNumber = regexp.MustCompile(`^-?\d{1,5}(\.\d{1,4})?$`)
+
+// hiddenValue stands for a literal or a column.
+const hiddenValue = "?"
+
+func (q *query) show(t token) {
+	if t.spaced {
+		q.shown.data(" ")
+	}
+	switch {
+	case t.kind == literal:
+		q.shown.own("'" + hiddenValue + "'")
+	case t.kind == number && (q.secret || !smallNumber.MatchString(t.text)):
+		q.shown.own(hiddenValue)
+	case t.kind == parameter, t.kind == word && keywords[t.key]:
+		q.shown.own(truncate(t.text, maxText))
+	default:
+		q.shown.data(t.text)
+	}
+}
+
+// judge adds a finished statement to its query.
+func (s *session) judge(q *query, st *statement) {
+	if len(st.opening) == 0 {
+		return
+	}
+	verdicts := []verdict{st.verdict()}
+	switch st.keyword(0) {
+	case "PREPARE":
+		if st.keyword(1) == "TRANSACTION" {
+			break
+		}
+		if last := st.recent[0]; st.recent[1].is("FROM") && last.kind == literal {
+			verdicts = s.verdictsOf(last)
+		}
+		s.prepared[st.keyword(1)] = verdicts
+		verdicts = nil
+	case "EXECUTE":
+		known, ok := s.prepared[st.keyword(1)]
+		if !ok || len(known) > 1 { // a server prepares one statement
+			known = []verdict{{effect: MayWrite}}
+		}
+		verdicts = append(verdicts, known...)
+	case "DO": // its body has conditions, so that a write in it proves nothing
+		if body := slices.IndexFunc(st.opening, func(t token) bool { return t.kind == literal }); body >= 0 {
+			verdicts[0].locks = verdicts[0].locks || slices.ContainsFunc(s.verdictsOf(st.opening[body]), func(v verdict) bool { return v.locks })
+		}
+	}
+	for _, v := range verdicts {
+		q.recorded = q.recorded || v.effect != Reads || v.locks
+	}
+	q.recorded = q.recorded || readsData(st)
+	q.verdicts = append(q.verdicts, verdicts...)
+}
+
+// verdictsOf judges the statements in a string literal.
+func (s *session) verdictsOf(t token) (verdicts []verdict) {
+	var current statement
+	for inner := range s.tokens(unquote(strings.TrimLeft(t.text, "Ee"))) {
+		if !inner.is(";") {
+			current.add(inner)
+		} else if len(current.opening) > 0 {
+			verdicts, current = append(verdicts, current.verdict()), statement{}
+		}
+	}
+	if len(current.opening) > 0 {
+		verdicts = append(verdicts, current.verdict())
+	}
+	return verdicts
+}
+
+// readsData reports whether a statement is a query of the application, and not one of its driver.
+func readsData(st *statement) bool {
+	probes := st.keyword(1) == "@" || driverFunctions[st.keyword(1)]
+	return queries[st.verb] && st.from && !st.introspects && !probes
+}
+
+var driverFunctions = set("VERSION CURRENT_SCHEMA CURRENT_SCHEMAS DATABASE PG_CATALOG")
+
+// unknownQuery stands for a prepared statement whose text the connection has not shown.
+func (s *session) unknownQuery(name string) *query {
+	return s.parse("EXECUTE " + cmp.Or(name, "unnamed"))
+}
+
+// execute adds a query to a request, and returns what collects its reply.
+func (s *session) execute(r *Request, q *query) *result {
+	res := &result{query: q, secret: q.secret}
+	if !q.recorded {
+		return res
+	}
+	if r.Text == "" {
+		s.began = false
+	}
+	effect := Reads
+	for _, v := range q.verdicts {
+		if v.commits { // it writes what the transaction has written
+			v.effect = max(v.effect, s.uncommitted)
+			r.Commits = r.Commits || !s.began
+		}
+		effect, s.uncommitted = max(effect, v.effect), max(s.uncommitted, v.effect)
+		if v.begins || v.commits || v.rollsBack {
+			s.uncommitted = Reads
+		}
+		s.began = s.began || v.begins
+		r.Locks, res.tries = r.Locks || v.locks, res.tries || v.tries
+	}
+	r.add(q.text, q.shown, effect)
+	r.Replies++
+	return res
 }

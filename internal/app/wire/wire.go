@@ -1,10 +1,13 @@
 // Package wire reads the protocols that applications speak, as far as a schedule needs them:
 // what a request says, whether it changes data, and what the reply was.
+//
+// Every request and reply has two descriptions. Its Text has the data as it was sent, and is for
+// comparisons only. Its Shown is for reports.
 package wire
 
 import (
+	"bytes"
 	"strings"
-	"unicode/utf8"
 )
 
 // The protocols.
@@ -15,51 +18,107 @@ const (
 	HTTP     = "http"
 )
 
+// Effect is what a request does to data.
+type Effect int
+
+// The effects, in ascending order.
+const (
+	// Reads is also the effect of most Redis commands, because the server's trace knows better.
+	Reads Effect = iota
+	// MayWrite is a reason to inject a fault, but no evidence for a cause.
+	MayWrite
+	Writes
+)
+
 // Request is what a client has written to a connection between two waits.
 type Request struct {
-	// Text describes it. It is empty for a handshake, a keepalive or an incomplete request.
-	Text string
-	// Write is true if it may change data. It is never set for Redis, whose trace knows better.
-	Write bool
+	// Text is empty for a handshake, a keepalive or an incomplete request.
+	Text   string
+	Shown  Phrase
+	Effect Effect
+	// Locks is true if it asks for a lock of a database.
+	Locks bool
+	// Commits is true if it commits a transaction that an earlier request has begun.
+	Commits bool
 	// Commands are those of a Redis request.
 	Commands [][]string
-	// Replies is how many replies it gets.
+	// Replies is how many replies [Decoder.Replies] will return for it.
 	Replies int
 }
 
-// Decoder follows one connection.
+// add appends one command, statement or HTTP request.
+func (r *Request) add(text string, shown Phrase, effect Effect) {
+	if r.Text != "" {
+		text = "; " + text
+		r.Shown.own("; ")
+	}
+	if len(r.Text) < maxText {
+		r.Text = truncate(r.Text+text, maxText)
+	}
+	r.Shown.append(shown)
+	r.Effect = max(r.Effect, effect)
+}
+
+// Reply summarizes the reply to one command, statement or HTTP request.
+type Reply struct {
+	Text  string
+	Shown Phrase
+	// Denied is true if a database has refused a lock that another session holds.
+	Denied bool
+}
+
+// plainReply returns a reply that has none of the application's data.
+func plainReply(text string) Reply {
+	r := Reply{Text: printable(text)}
+	r.Shown.own(r.Text)
+	return r
+}
+
+// Decoder follows one connection. The bytes in each direction may be split anywhere.
 type Decoder interface {
 	// Request decodes bytes from the client.
 	Request(b []byte) Request
-	// Replies decodes bytes from the server, and summarizes each reply that they complete. Except
-	// for Redis, b must begin with a whole reply.
-	Replies(b []byte) []string
+	// Replies decodes bytes from the server, and returns the replies that they complete, in the
+	// order of their requests. Handshakes, keepalives and notifications have none.
+	Replies(b []byte) []Reply
 }
 
 // NewDecoder returns a decoder for a protocol.
 func NewDecoder(protocol string) Decoder {
 	switch protocol {
 	case Postgres:
-		return &postgres{statements: map[string]string{}}
+		return newPostgres()
 	case MySQL:
-		return &mysql{statements: map[uint32]string{}}
+		return newMySQL()
 	case HTTP:
 		return &http1{}
 	}
-	return &redis{}
+	return NewRedisDecoder(nil)
 }
 
-// maxText is the length at which a text is cut.
-const maxText = 400
+// stream has the bytes of one direction that are not decoded yet.
+type stream struct {
+	data     []byte
+	searched int // how many bytes are known to have no line feed
+}
 
-// printable returns text on one line, without binary data.
-func printable(text string) string {
-	text = strings.Map(func(r rune) rune {
-		if r == utf8.RuneError || r < ' ' && !strings.ContainsRune("\t\r\n", r) || r == 0x7f {
-			return '.'
-		}
-		return r
-	}, text[:min(len(text), 4*maxText)])
-	text = strings.Join(strings.Fields(text), " ")
-	return strings.ToValidUTF8(text[:min(len(text), maxText)], "")
+func (s *stream) write(b []byte) { s.data = append(s.data, b...) }
+
+// take removes n bytes, or as many as there are.
+func (s *stream) take(n int) []byte {
+	n = min(n, len(s.data))
+	taken := s.data[:n]
+	s.data, s.searched = s.data[n:], max(s.searched-n, 0)
+	return taken
+}
+
+// line removes a line and its ending. It reports false if the line is incomplete.
+func (s *stream) line() (string, bool) {
+	i := bytes.IndexByte(s.data[s.searched:], '\n')
+	if i < 0 {
+		s.searched = len(s.data)
+		return "", false
+	}
+	line := s.take(s.searched + i + 1)
+	return strings.TrimSuffix(string(line[:len(line)-1]), "\r"), true
 }
