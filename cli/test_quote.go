@@ -24,7 +24,7 @@ func quoteCommand(command []string, secrets secret.Redactor) (words []string) {
 			}
 		}
 		switch {
-		case namesCode(command, i) && !strings.ContainsAny(word, "=@"):
+		case i == firstOperand(command) && namesCode(command, i):
 			own = nil
 		case i > 0 && strings.HasPrefix(command[i-1], "-") && secret.IsSetting(command[i-1]) && !strings.HasPrefix(word, "-"):
 			own = []secret.Span{{End: len(word)}}
@@ -35,11 +35,11 @@ func quoteCommand(command []string, secrets secret.Redactor) (words []string) {
 	return words
 }
 
-// reference matches what a shell expands to a secret, and so is none itself.
-var reference = regexp.MustCompile(`^\$(?:\{?([A-Za-z_]\w*)\}?(?:[;&|)]|$)|\()`)
+// expansion matches what a shell expands to a secret, and so is none itself.
+var expansion = regexp.MustCompile(`^\$(?:\{?([A-Za-z_]\w*)\}?(?:[;&|)]|$)|\()`)
 
-func isReference(text string) bool {
-	m := reference.FindStringSubmatch(text)
+func isExpansion(text string) bool {
+	m := expansion.FindStringSubmatch(text)
 	if m == nil {
 		return false
 	}
@@ -53,7 +53,7 @@ func quoteWithout(word string, found []secret.Span, secrets secret.Redactor) str
 	var quoted, plain string
 	end := 0
 	for _, s := range found {
-		if s.End <= end || isReference(word[s.Start:s.End]) {
+		if s.End <= end || isExpansion(word[s.Start:s.End]) {
 			continue
 		}
 		s.Start = max(s.Start, end)

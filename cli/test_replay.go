@@ -10,7 +10,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/secret"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -31,24 +30,28 @@ func programName(command []string) (name string, isCode bool) {
 	if name := sourceFile.FindString(strings.Join(command, " ")); name != "" && !slices.Contains(command, "-cp") {
 		return name, true
 	}
-	for i, word := range command[1:] {
-		if !strings.HasPrefix(word, "-") && !strings.ContainsAny(word, " /:*") && command[i] != "-cp" {
-			return word, namesCode(command, i+1)
-		}
+	if i := firstOperand(command); i > 0 {
+		return command[i], namesCode(command, i)
 	}
 	return filepath.Base(command[0]), true
 }
 
-// namesCode reports whether a word of a command is its program, a file, a module or a main class.
+// firstOperand returns the index of the first argument that is neither a flag nor a path, or -1.
+func firstOperand(command []string) int {
+	for i := 1; i < len(command); i++ {
+		if word := command[i]; !strings.HasPrefix(word, "-") && !strings.ContainsAny(word, " /:*") && command[i-1] != "-cp" {
+			return i
+		}
+	}
+	return -1
+}
+
+// namesCode reports whether a command's first operand is a file, a module or a main class.
 func namesCode(command []string, i int) bool {
-	if i == 0 || command[i-1] == "-m" {
-		return true
-	}
-	isOption := func(word string) bool { return strings.HasPrefix(word, "-") }
-	if filepath.Base(command[0]) == "java" && !isOption(command[i]) && (i == 1 || isOption(command[i-1]) || i > 2 && command[i-2] == "-cp") {
-		return !secret.IsSetting(command[i-1])
-	}
-	return isFile(command[i]) || isFile(command[i]+".py")
+	program := filepath.Base(command[0])
+	isModule := strings.HasPrefix(program, "python") && command[i-1] == "-m"
+	isClass := program == "java" && !slices.Contains(command[:i], "-jar")
+	return isModule || isClass || isFile(command[i]) || isFile(command[i]+".py")
 }
 
 // replay returns the command that runs a plan, or with nil the whole search.

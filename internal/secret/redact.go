@@ -109,7 +109,7 @@ func NewRedactor(args, env []string) Redactor {
 	}
 	for _, entry := range slices.Concat(args, env) { // a whole value, which may have spaces
 		if name, value, _ := strings.Cut(entry, "="); IsSetting(name) {
-			r.learn(value)
+			r.learn(strings.Trim(value, `"'`))
 		}
 	}
 	for i := 1; i < len(args); i++ {

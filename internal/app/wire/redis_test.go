@@ -40,6 +40,7 @@ var redisConversations = []conversation{
 	}},
 	{"inline commands", Redis, []turn{
 		{"\r\nset k \"a b\"\n*0\r\nPING\r\nincr n\r\n", "SET k a b; INCR n", "+OK\r\n+PONG\r\n:1\r\n", []string{"OK", "1"}},
+		{command(""), "(empty)", "-ERR unknown\r\n", []string{"ERR unknown"}},
 	}},
 	{"commands without replies", Redis, []turn{
 		{"CLIENT REPLY SKIP\r\nINCR a\r\nINCR b\r\n", "INCR a; INCR b", ":2\r\n", []string{"2"}},

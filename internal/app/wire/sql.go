@@ -58,10 +58,6 @@ func (s *session) parse(text string) *query {
 	}
 	s.judge(q, &current)
 	q.text = plain.Render(nil)
-	if q.text == "" {
-		q.text = "(no statement)"
-		q.shown.own(q.text)
-	}
 	return q
 }
 

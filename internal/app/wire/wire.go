@@ -48,6 +48,10 @@ type Request struct {
 
 // add appends one command, statement or HTTP request.
 func (r *Request) add(text string, shown Phrase, effect Effect) {
+	if text == "" { // it gets a reply, and so must be recorded
+		text = "(empty)"
+		shown.own(text)
+	}
 	if r.Text != "" {
 		text = "; " + text
 		r.Shown.own("; ")
