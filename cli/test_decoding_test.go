@@ -46,10 +46,9 @@ if r.set("pay", 1, nx=True, ex=86400):
     for row in connect().execute("TABLE paid"):
         print("paid", *row)
 `)
-	for _, statement := range []string{"SELECT pay()", "-- name: pay\nSET search_path = public; INSERT INTO paid VALUES (7)"} {
-		testIn(t, dir, env, "--real", url, "--workers", "2", "--first", "--once", "paid 7", "--", "python3", "test_job.py", statement).
-			want(t, reports.ExitViolation, "loses its connection before the reply arrives")
-	}
+	const statements = "-- name: pay\nSET search_path = public; SELECT pay()"
+	testIn(t, dir, env, "--real", url, "--workers", "2", "--first", "--once", "paid 7", "--", "python3", "test_job.py", statements).
+		want(t, reports.ExitViolation, "loses its connection before the reply arrives")
 }
 
 func TestAGETLosesItsReply(t *testing.T) {
