@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/engine"
 	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/secret"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -49,7 +50,7 @@ func Check(t *testing.T, a App) {
 	}
 	seeds, err := Config{Seeds: 1}.seeds()
 	must(t, err)
-	subject := &app.App{Worker: a.Worker, Check: a.Invariant}
+	subject := &app.App{Worker: a.Worker, Check: a.Invariant, Redact: secret.NewRedactor(nil, os.Environ()).Redact}
 	if a.Setup != nil {
 		subject.Setup = a.Setup
 	}
