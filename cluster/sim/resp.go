@@ -2,39 +2,37 @@ package sim
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 )
 
-// errProtocol is what Redis calls a request that is no array of bulk strings.
-var errProtocol = errors.New("ERR Protocol error: expected '*' and '$'")
+// protocolError is the reply to a request after which Redis closes the connection.
+func protocolError(text string) error { return errors.New("ERR Protocol error: " + text) }
 
 // maxBulk bounds one argument, as proto-max-bulk-len does.
 const maxBulk = 512 << 20
 
-// maxHeader bounds a line that holds a number.
-const maxHeader = 64
+// maxInline bounds an inline command, and a line that holds a number.
+const maxInline = 64 << 10
 
 // parseCommand takes one whole request off the front of b. It returns nil
 // arguments and no error while the request is incomplete. The arguments are put
 // into room, which is not nil, if they fit.
 func parseCommand(b string, room []string) (args []string, rest string, err error) {
-	n, rest, ok, err := header(b, '*')
-	if err != nil || !ok {
+	if b != "" && b[0] != '*' {
+		return parseInline(b, room[:0])
+	}
+	n, rest, ok, err := arrayHeader.parse(b)
+	if !ok {
 		return nil, b, err
 	}
 	found := room[:0]
 	for range n {
-		size, after, ok, err := header(rest, '$')
-		if err != nil || !ok {
+		size, after, ok, err := bulkHeader.parse(rest)
+		if !ok || int64(len(after)) < size+2 {
 			return nil, b, err
-		}
-		if size < 0 || size > maxBulk {
-			return nil, b, errProtocol
-		}
-		if len(after) < size+2 {
-			return nil, b, nil
 		}
 		found = append(found, after[:size])
 		rest = after[size+2:]
@@ -61,27 +59,96 @@ func upper(word string) string {
 	return strings.ToUpper(word)
 }
 
-// header reads "*3\r\n".
-func header(b string, mark byte) (n int, rest string, ok bool, err error) {
-	if len(b) == 0 {
-		return 0, b, false, nil
+// header is a line such as "*3\r\n", with the errors that Redis has for it.
+type header struct {
+	mark             byte
+	least, most      int64
+	tooLong, invalid string
+}
+
+var (
+	arrayHeader = &header{'*', math.MinInt64, math.MaxInt32, "too big mbulk count string", "invalid multibulk length"}
+	bulkHeader  = &header{'$', 0, maxBulk, "too big bulk count string", "invalid bulk length"}
+)
+
+// parse takes the line off the front of b. Like Redis, it does not look at the byte after "\r".
+func (h *header) parse(b string) (n int64, rest string, ok bool, err error) {
+	if len(b) >= 4 && b[0] == h.mark && b[1]-'0' <= 9 && b[2] == '\r' { // one digit, as most have
+		return int64(b[1] - '0'), b[4:], true, nil
 	}
-	if b[0] != mark {
-		return 0, b, false, errProtocol
-	}
-	if len(b) >= 4 && b[1]-'0' <= 9 && b[2:4] == "\r\n" { // one digit, as most have
-		return int(b[1] - '0'), b[4:], true, nil
-	}
-	end := strings.IndexByte(b, '\n')
+	end := strings.IndexByte(b[:min(len(b), maxInline+1)], '\r')
 	switch {
-	case end > maxHeader || end < 0 && len(b) > maxHeader:
-		return 0, b, false, errProtocol
-	case end < 0:
+	case end < 0 && len(b) > maxInline:
+		return 0, b, false, protocolError(h.tooLong)
+	case end < 0 || end+2 > len(b):
 		return 0, b, false, nil
+	case b[0] != h.mark:
+		return 0, b, false, protocolError("expected '" + string(h.mark) + "', got '" + b[:1] + "'")
 	}
-	n, err = strconv.Atoi(strings.TrimSuffix(b[1:end], "\r"))
-	if err != nil || n > 1<<20 {
-		return 0, b, false, errProtocol
+	n, ok = integer(b[1:end])
+	if !ok || n < h.least || n > h.most {
+		return 0, b, false, protocolError(h.invalid)
 	}
-	return n, b[end+1:], true, nil
+	return n, b[end+2:], true, nil
+}
+
+// parseInline is parseCommand for a line of words, as people type it.
+func parseInline(b string, args []string) (_ []string, rest string, err error) {
+	end := strings.IndexByte(b[:min(len(b), maxInline+1)], '\n')
+	switch {
+	case end < 0 && len(b) > maxInline:
+		return nil, b, protocolError("too big inline request")
+	case end < 0:
+		return nil, b, nil
+	}
+	for line := strings.TrimSuffix(b[:end], "\r"); ; {
+		line = strings.TrimLeft(line, spaces)
+		if line == "" {
+			return slices.Clip(args), b[end+1:], nil
+		}
+		word, after, ok := cutWord(line)
+		if !ok {
+			return nil, b, protocolError("unbalanced quotes in request")
+		}
+		args, line = append(args, word), after
+	}
+}
+
+const spaces = " \t\r\v\f"
+
+// cutWord takes a word off the front of a line. A quotation may begin anywhere in it, and ends it.
+func cutWord(line string) (word, rest string, ok bool) {
+	end := strings.IndexAny(line, " \t\r\"'")
+	if end < 0 {
+		return line, "", true
+	}
+	quote := line[end]
+	if quote != '"' && quote != '\'' {
+		return line[:end], line[end:], true
+	}
+	text := []byte(line[:end])
+	for rest = line[end+1:]; rest != ""; {
+		if rest[0] == quote {
+			return string(text), rest[1:], len(rest) == 1 || strings.IndexByte(spaces, rest[1]) >= 0
+		}
+		c, size := unescape(rest, quote)
+		text, rest = append(text, c), rest[size:]
+	}
+	return "", "", false
+}
+
+// unescape returns the first byte of a quoted text, and how many bytes stand for it.
+func unescape(text string, quote byte) (c byte, size int) {
+	if text[0] != '\\' || len(text) == 1 || quote == '\'' && text[1] != quote {
+		return text[0], 1
+	}
+	if text[1] == 'x' && len(text) >= 4 {
+		if n, err := strconv.ParseUint(text[2:4], 16, 8); err == nil {
+			return byte(n), 4
+		}
+	}
+	if i := strings.IndexByte("nrtba", text[1]); i >= 0 {
+		return "\n\r\t\b\a"[i], 2
+	}
+	return text[1], 2
 }

@@ -22,6 +22,7 @@ func FuzzParseCommand(f *testing.F) {
 	for _, seed := range []string{
 		"", "*1\r\n$4\r\nPING\r\n", "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*1\r\n$4\r\nPING\r\n", "*0\r\n", "*-1\r\n", "*1\r\n$-1\r\n", "*1\r\n$3\r\nab", "*1\r\n$3\r\nabc",
 		"PING\r\n", "*x\r\n", "*1\n$1\na\r\n", "*1048577\r\n", "*1\r\n$536870913\r\n", "*1\r\n:1\r\n", "*99999999999999999999\r\n", "*1048576\r\n",
+		"SET k \"a\\x41\\n\" 'b\\''\r\n\r\nGET k\n", "ECHO \"a\"b\r\n",
 	} {
 		f.Add(seed, 3)
 	}
