@@ -5,16 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 const (
@@ -23,6 +19,10 @@ const (
 	roundTrip, slot = 600 * time.Microsecond, 950
 	// replyTimeout is the real time that a server may take.
 	replyTimeout = 30 * time.Second
+	// optionalTimeout is the real time after which an optional reply is taken not to come.
+	optionalTimeout = time.Second
+	// maxReply is the size of the largest reply.
+	maxReply = 256 << 20
 	// assumeBlocked is the real time after which a silent query is taken to wait for a lock,
 	// where no monitor can tell.
 	assumeBlocked = 300 * time.Millisecond
@@ -38,6 +38,7 @@ type Network struct {
 	ctx     context.Context
 
 	mu       sync.Mutex
+	buffer   [64 << 10]byte
 	conns    []*conn
 	queue    []*conn   // those whose request has not been sent yet, oldest first
 	last     time.Time // of the latest delivery
@@ -73,13 +74,21 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i].Protocol), arrived: make(chan struct{}, 1)}
-	if n.inRealTime(func() { c.fd, err = dial(c.server.Address) }); err != nil {
-		n.failure = cmp.Or(n.failure, fmt.Errorf("connect to the server that --real names: %w", err))
+	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
 	}
 	n.conns = append(n.conns, c)
 	n.settle()
 	return c, c.server.Protocol, nil
+}
+
+// connect fails the run if it fails.
+func (n *Network) connect(s Server) (fd int, err error) {
+	n.inRealTime(func() { fd, err = dial(s.Address) })
+	if err != nil {
+		n.failure = cmp.Or(n.failure, fmt.Errorf("connect to the server that --real names: %w", err))
+	}
+	return fd, err
 }
 
 // dial returns a blocking descriptor, which the Go runtime's poller knows nothing of.
@@ -100,7 +109,8 @@ func dial(address string) (fd int, err error) {
 }
 
 // Finish ends a run. It reports whether a request waited for a database lock, whether that was
-// only assumed and why, and whether a server failed.
+// only assumed and why, and whether a server failed. The error is [errors.ErrUnsupported] if an
+// exchange could not be followed.
 func (n *Network) Finish() (blocked bool, assumed, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -146,178 +156,4 @@ func (n *Network) waitsForLock(c *conn, silent time.Duration) (waiting bool) {
 	}
 	n.blocked = n.blocked || waiting
 	return waiting
-}
-
-// conn is one connection. Its fields are guarded by the network's lock.
-type conn struct {
-	net.Conn // nil: only programs use a conn, and they need no addresses or deadlines
-	network  *Network
-	server   Server
-	fd       int
-	framer   framer
-
-	request  []byte   // the latest
-	blockers []uint32 // the sessions that it may be waiting for
-
-	reply, inbox        []byte // incomplete, and delivered
-	arrived             chan struct{}
-	closed, ended, over bool // by the client, by the server, and as far as the client knows
-}
-
-func (c *conn) busy() bool { return !c.ended && (c.closed || c.framer.status().expecting) }
-
-// await reads until the reply is complete, and reports false if the request is blocked instead.
-// After the client has closed the connection it waits for the server to release its locks.
-func (c *conn) await() bool {
-	n, buffer := c.network, make([]byte, 32<<10)
-	for silent := time.Duration(0); c.busy(); {
-		wait := min(time.Millisecond+silent/2, 50*time.Millisecond)
-		ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLIN}}, int(wait.Milliseconds())) // if interrupted, try again
-		if ready > 0 {
-			c.receive(buffer)
-			continue
-		}
-		if silent += wait; n.waitsForLock(c, silent) {
-			return false
-		}
-		if silent > replyTimeout || n.ctx.Err() != nil {
-			n.failure = fmt.Errorf("%s has not replied within %v of real time", c.server.Address, silent.Round(time.Second))
-			c.ended = true
-		}
-	}
-	if c.ended = c.ended || c.framer.status().closing; c.ended {
-		_ = unix.Close(c.fd)
-		n.conns = slices.DeleteFunc(n.conns, func(o *conn) bool { return o == c })
-	}
-	c.deliver(c.reply, false)
-	if c.reply = nil; c.ended {
-		c.deliver(nil, true)
-	}
-	return true
-}
-
-func (c *conn) receive(buffer []byte) {
-	size, err := unix.Read(c.fd, buffer)
-	if size <= 0 {
-		c.ended = !errors.Is(err, unix.EINTR)
-		return
-	}
-	toClient, toServer := c.framer.reply(buffer[:size])
-	if c.reply = append(c.reply, toClient...); !c.closed {
-		c.send(toServer)
-	}
-}
-
-func (c *conn) send(b []byte) {
-	for len(b) > 0 {
-		size, err := unix.SendmsgN(c.fd, b, nil, nil, unix.MSG_NOSIGNAL)
-		if err != nil && !errors.Is(err, unix.EINTR) {
-			return // the next read shows it
-		}
-		b = b[max(size, 0):]
-	}
-}
-
-// deliver schedules bytes, or the end of the connection, for an instant of their own.
-func (c *conn) deliver(b []byte, end bool) {
-	n := c.network
-	if c.closed || len(b) == 0 && !end {
-		return
-	}
-	at := time.Now().Add(roundTrip).Truncate(time.Microsecond).Add(slot)
-	if !at.After(n.last) {
-		at = n.last.Add(time.Microsecond)
-	}
-	n.last = at
-	time.AfterFunc(time.Until(at), func() {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		c.inbox, c.over = append(c.inbox, b...), c.over || end
-		c.notify()
-	})
-}
-
-func (c *conn) notify() {
-	select {
-	case c.arrived <- struct{}{}:
-	default:
-	}
-}
-
-func (c *conn) Write(b []byte) (int, error) {
-	c.network.mu.Lock()
-	defer c.network.mu.Unlock()
-	if c.closed || c.ended {
-		return 0, syscall.EPIPE
-	}
-	n := c.network
-	if c.loginTimedOut() {
-		n.failure = cmp.Or(n.failure, fmt.Errorf("%s closed a connection before the login, while virtual time waited for other workers; "+
-			"raise the server's limit: SET GLOBAL connect_timeout = 600", c.server.Address))
-	}
-	for isCancellation(c.server.Protocol, b) && len(n.queue) > 0 {
-		n.queue[0].dequeue()
-	}
-	c.dequeue()
-	if c.request = slices.Clone(b); !c.busy() && n.mustQueue(c) {
-		n.queue = append(n.queue, c)
-		return len(b), nil
-	}
-	c.submit()
-	n.settle()
-	return len(b), nil
-}
-
-// loginTimedOut reports whether a MySQL server has given up on a client that is about to log in.
-// Its limit runs in real time. After the greeting it sends nothing else unasked.
-func (c *conn) loginTimedOut() bool {
-	if c.server.Protocol != wire.MySQL || c.request != nil || c.busy() {
-		return false
-	}
-	_, _, err := unix.Recvfrom(c.fd, make([]byte, 1), unix.MSG_PEEK|unix.MSG_DONTWAIT)
-	return !errors.Is(err, unix.EAGAIN)
-}
-
-// submit sends the latest request, and waits until it is answered or blocked.
-func (c *conn) submit() {
-	if reply := c.framer.request(c.request); reply != nil {
-		c.deliver(reply, false)
-		return
-	}
-	if c.send(c.request); c.busy() {
-		c.await()
-	}
-}
-
-func (c *conn) Read(b []byte) (int, error) {
-	for {
-		c.network.mu.Lock()
-		size, over := copy(b, c.inbox), c.over || c.closed
-		c.inbox = c.inbox[size:]
-		c.network.mu.Unlock()
-		if size > 0 {
-			return size, nil
-		}
-		if over {
-			return 0, io.EOF
-		}
-		<-c.arrived
-	}
-}
-
-func (c *conn) Close() error {
-	c.network.mu.Lock()
-	defer c.network.mu.Unlock()
-	if c.closed {
-		return nil
-	}
-	c.dequeue() // a server runs the query of a client that has gone
-	c.closed = true
-	if c.notify(); c.ended {
-		return nil
-	}
-	_ = unix.Shutdown(c.fd, unix.SHUT_WR) // it fails if the server has reset the connection
-	c.await()
-	c.network.settle()
-	return nil
 }

@@ -1,0 +1,258 @@
+package backend
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// conn is one connection. Its fields are guarded by the network's lock.
+type conn struct {
+	net.Conn // nil: only programs use a conn, and they need no addresses or deadlines
+	network  *Network
+	server   Server
+	fd       int
+	framer   framer
+
+	request  []byte   // the latest
+	blockers []uint32 // the sessions that it may be waiting for
+
+	// out has the incomplete reply, and what the server has yet to take.
+	out output
+	// The framer gets bytes only while it expects some. What the server has sent before it was
+	// its turn waits in early, and so does the end of the connection: when they came is a matter
+	// of real time.
+	early            []byte
+	hungUp, shutDown bool // the server has closed its side, and this one has
+	gaveUp           bool // on an optional reply
+
+	inbox               []byte // delivered
+	deliveredAt         time.Time
+	arrived             chan struct{}
+	closed, ended, over bool // by the client, by the server, and as far as the client knows
+}
+
+// expecting reports whether the server has more to send. After the client has closed the
+// connection that is its end, by which the server has released its locks.
+func (c *conn) expecting() bool {
+	state := c.framer.status()
+	return !c.ended && (c.closed || state.expecting && !(state.optional && c.gaveUp))
+}
+
+func (c *conn) busy() bool { return c.expecting() || !c.ended && len(c.out.toServer) > 0 }
+
+// await sends the request and reads until the reply is complete. It reports false if the request
+// is blocked instead.
+func (c *conn) await() bool {
+	n := c.network
+	for silent := time.Duration(0); c.exchange(); {
+		wait := min(time.Millisecond+silent/2, 50*time.Millisecond)
+		if c.poll(wait) {
+			continue
+		}
+		silent += wait
+		if n.waitsForLock(c, silent) {
+			return false
+		}
+		c.gaveUp = silent >= optionalTimeout
+		if silent > replyTimeout || n.ctx.Err() != nil {
+			n.failure = cmp.Or(n.failure, fmt.Errorf("%s has not replied within %v of real time, or its reply is a stream that does not end",
+				c.server.Address, silent.Round(time.Second)))
+			c.ended = true
+		}
+	}
+	if c.ended = c.ended || c.framer.status().closing; c.ended {
+		_ = unix.Close(c.fd)
+		n.conns = slices.DeleteFunc(n.conns, func(o *conn) bool { return o == c })
+	}
+	c.deliver(c.out.toClient, false)
+	if c.out.toClient = nil; c.ended {
+		c.deliver(nil, true)
+	}
+	return true
+}
+
+// exchange does what needs no waiting, and reports whether the connection is still busy.
+func (c *conn) exchange() bool {
+	for len(c.early) > 0 && c.expecting() {
+		var err error
+		c.early, err = c.framer.reply(c.early, &c.out)
+		c.fail(err)
+	}
+	if len(c.out.toClient)+len(c.early) > maxReply {
+		c.fail(unsupported(fmt.Sprintf("a reply of more than %d MiB", maxReply>>20)))
+	}
+	c.send()
+	c.ended = c.ended || c.hungUp && c.expecting()
+	return c.busy()
+}
+
+// fail ends the run because of what a framer cannot follow, unless err is nil.
+func (c *conn) fail(err error) {
+	if err != nil {
+		c.network.failure = cmp.Or(c.network.failure, fmt.Errorf("the connection to %s cannot be followed: %w", c.server.Address, err))
+		c.ended, c.out = true, output{}
+	}
+}
+
+// send sends as much as the socket takes. To wait for room would be a deadlock with a server that
+// replies while it reads, or that waits for a lock.
+func (c *conn) send() {
+	for len(c.out.toServer) > 0 {
+		size, err := unix.SendmsgN(c.fd, c.out.toServer, nil, nil, unix.MSG_NOSIGNAL|unix.MSG_DONTWAIT)
+		switch {
+		case c.hungUp || err != nil && !errors.Is(err, unix.EAGAIN): // the next read shows it
+			size = len(c.out.toServer)
+		case err != nil:
+			return
+		}
+		c.out.toServer = c.out.toServer[size:]
+	}
+	c.out.toServer = nil
+	if c.closed && !c.shutDown {
+		_ = unix.Shutdown(c.fd, unix.SHUT_WR) // it fails if the server has reset the connection
+		c.shutDown = true
+	}
+}
+
+// poll waits for the socket and reads from it. It reports whether anything happened.
+func (c *conn) poll(wait time.Duration) bool {
+	socket := []unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLIN}}
+	if len(c.out.toServer) > 0 {
+		socket[0].Events |= unix.POLLOUT
+	}
+	if ready, err := unix.Poll(socket, int(wait.Milliseconds())); ready == 0 && err == nil {
+		return false
+	}
+	buffer := c.network.buffer[:]
+	size, _, err := unix.Recvfrom(c.fd, buffer, unix.MSG_DONTWAIT)
+	c.early = append(c.early, buffer[:max(size, 0)]...)
+	c.hungUp = size <= 0 && !errors.Is(err, unix.EAGAIN)
+	return true
+}
+
+// deliver schedules bytes, or the end of the connection, for an instant of their own.
+func (c *conn) deliver(b []byte, end bool) {
+	n := c.network
+	if c.closed || len(b) == 0 && !end {
+		return
+	}
+	at := time.Now().Add(roundTrip).Truncate(time.Microsecond).Add(slot)
+	if !at.After(n.last) {
+		at = n.last.Add(time.Microsecond)
+	}
+	n.last = at
+	time.AfterFunc(time.Until(at), func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		c.inbox, c.over, c.deliveredAt = append(c.inbox, b...), c.over || end, time.Now()
+		c.notify()
+	})
+}
+
+func (c *conn) notify() {
+	select {
+	case c.arrived <- struct{}{}:
+	default:
+	}
+}
+
+func (c *conn) Write(b []byte) (int, error) {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if c.closed || c.ended {
+		return 0, syscall.EPIPE
+	}
+	n := c.network
+	if c.loginTimedOut() {
+		n.failure = cmp.Or(n.failure, fmt.Errorf("%s closed a connection before the login, while virtual time waited for other workers; "+
+			"raise the server's limit: SET GLOBAL connect_timeout = 600", c.server.Address))
+	}
+	for isCancellation(c.server.Protocol, b) && len(n.queue) > 0 {
+		n.queue[0].dequeue()
+	}
+	c.dequeue()
+	if c.request = slices.Clone(b); !c.busy() && n.mustQueue(c) {
+		n.queue = append(n.queue, c)
+		return len(b), nil
+	}
+	c.submit()
+	n.settle()
+	return len(b), nil
+}
+
+// loginTimedOut reports whether a MySQL server has given up on a client that is about to log in.
+// Its limit runs in real time. After the greeting it sends nothing else unasked.
+func (c *conn) loginTimedOut() bool {
+	return c.server.Protocol == wire.MySQL && c.request == nil && !c.busy() && c.spokeUnasked()
+}
+
+// spokeUnasked reports whether the server has sent something on an idle connection, or closed it.
+func (c *conn) spokeUnasked() bool {
+	_, _, err := unix.Recvfrom(c.fd, make([]byte, 1), unix.MSG_PEEK|unix.MSG_DONTWAIT)
+	return len(c.early) > 0 || !errors.Is(err, unix.EAGAIN)
+}
+
+// submit sends the latest request, and waits until it is answered or blocked.
+func (c *conn) submit() {
+	if f, ok := c.framer.(*httpFramer); ok && f.idle() && c.spokeUnasked() {
+		c.reconnect()
+	}
+	c.gaveUp = false
+	c.fail(c.framer.request(c.request, &c.out))
+	c.await()
+}
+
+// reconnect replaces a connection that an HTTP server has closed because it was idle in real
+// time. The client could not notice that, and would lose its request.
+func (c *conn) reconnect() {
+	if fd, err := c.network.connect(c.server); err == nil {
+		_ = unix.Close(c.fd)
+		c.fd, c.early, c.hungUp = fd, nil, false
+	}
+}
+
+func (c *conn) Read(b []byte) (int, error) {
+	for {
+		c.network.mu.Lock()
+		size, over := copy(b, c.inbox), c.over || c.closed
+		c.inbox = c.inbox[size:]
+		c.network.mu.Unlock()
+		if size > 0 {
+			return size, nil
+		}
+		if over {
+			return 0, io.EOF
+		}
+		<-c.arrived
+	}
+}
+
+func (c *conn) Close() error {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if c.closed {
+		return nil
+	}
+	c.dequeue() // a server runs the query of a client that has gone
+	c.closed = true
+	if c.notify(); c.ended {
+		return nil
+	}
+	// Nothing else happens at the instant of a delivery, so the client has reacted to that.
+	if c.framer.status().withheld && time.Now().Equal(c.deliveredAt) {
+		c.fail(errTLS)
+	}
+	c.await()
+	c.network.settle()
+	return nil
+}

@@ -1,0 +1,129 @@
+package backend
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"strings"
+)
+
+// postgresFramer follows the server through the client's messages, and matches each with the last
+// one that answers it.
+type postgresFramer struct {
+	state          status
+	started        bool
+	sent, received scanner
+
+	current byte   // the kind of the message that is being answered, or 0
+	queue   []byte // the kinds of those behind it
+	flushes int    // how many of those make the server send its answers
+	// clientsTurn is set while the answer to current waits for a password or the end of COPY's data.
+	clientsTurn bool
+	failed      bool // the server ignores messages up to the next Sync
+}
+
+// maxStartup is the length of the longest first message that PostgreSQL accepts.
+const maxStartup = 10_004
+
+var (
+	postgresStartup = format{header: 4, kept: maxStartup, size: func(h []byte) int { return min(postgresLength(h), maxStartup+1) }}
+	postgresMessage = format{header: 5, kept: 16, size: func(h []byte) int { return 1 + postgresLength(h[1:]) }}
+)
+
+func postgresLength(b []byte) int { return int(binary.BigEndian.Uint32(b) & (1<<30 - 1)) }
+
+// postgresAnswers has no real answer for Terminate: the server closes the connection.
+var postgresAnswers = map[byte]string{'P': "1", 'B': "2", 'C': "3", 'D': "Tn", 'E': "CIs", 'S': "Z", 'Q': "Z", 'F': "Z", 'X': "\x00"}
+
+func flushes(kind byte) bool { return strings.IndexByte("SQFHX", kind) >= 0 }
+
+func (f *postgresFramer) request(b []byte, out *output) error {
+	var message []byte
+	for !f.started && len(b) > 0 {
+		f.state.withheld = false
+		if f.sent.length == 0 && b[0] != 0 { // no length is that large
+			return errTLS
+		}
+		if message, b = f.sent.scan(b, postgresStartup); message != nil {
+			f.start(message, out)
+		}
+	}
+	out.toServer = append(out.toServer, b...)
+	for len(b) > 0 {
+		if message, b = f.sent.scan(b, postgresMessage); message != nil && message[0] != 'd' { // CopyData has no answer
+			f.queue = append(f.queue, message[0])
+			if flushes(message[0]) {
+				f.flushes++
+			}
+			f.advance()
+		}
+	}
+	return nil
+}
+
+// start handles a connection's first message. It declines a request for encryption.
+func (f *postgresFramer) start(message []byte, out *output) {
+	const tls, gssapi = "\x04\xd2\x16\x2f", "\x04\xd2\x16\x30"
+	if body := string(message[4:]); body == tls || body == gssapi {
+		out.toClient, f.state.withheld = append(out.toClient, 'N'), body == tls
+		return
+	}
+	out.toServer, f.started, f.current = append(out.toServer, message...), true, 'Q'
+	for pair := range slices.Chunk(strings.Split(string(message[min(8, len(message)):]), "\x00"), 2) {
+		switch pair[0] {
+		case "user":
+			f.state.user = pair[len(pair)-1]
+		case "database":
+			f.state.database = pair[len(pair)-1]
+		}
+	}
+}
+
+// advance takes messages off the queue until one needs an answer. A client may have sent the data
+// of a COPY before the server asks for it.
+func (f *postgresFramer) advance() {
+	for len(f.queue) > 0 && (f.current == 0 || f.clientsTurn) {
+		kind := f.queue[0]
+		f.queue = f.queue[1:]
+		if flushes(kind) {
+			f.flushes--
+		}
+		switch {
+		case f.clientsTurn: // COPY ignores Sync and Flush
+			f.clientsTurn = kind == 'S' || kind == 'H'
+		case f.failed && kind != 'S' && kind != 'X':
+		case postgresAnswers[kind] != "":
+			f.current, f.failed = kind, false
+		}
+	}
+}
+
+func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
+	message, rest := f.received.scan(b, postgresMessage)
+	out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
+	if message == nil {
+		return rest, nil
+	}
+	const authenticated, finalSASL = 0, 12
+	switch kind, body := message[0], message[5:]; {
+	case kind == 'A', kind == 'C' && bytes.Equal(body, []byte("LISTEN\x00")):
+		return rest, unsupported("LISTEN")
+	case kind == 'W':
+		return rest, unsupported("streaming replication")
+	case kind == 'K' && len(body) >= 4:
+		f.state.session = binary.BigEndian.Uint32(body)
+	case kind == 'G', kind == 'R' && len(body) >= 4 && body[3] != authenticated && body[3] != finalSASL:
+		f.clientsTurn = true
+	case kind == 'E' && !flushes(f.current):
+		f.current, f.failed = 0, true
+	case strings.IndexByte(postgresAnswers[f.current], kind) >= 0:
+		f.current = 0
+	}
+	f.advance()
+	return rest, nil
+}
+
+func (f *postgresFramer) status() status {
+	f.state.expecting = f.current != 0 && !f.clientsTurn && (flushes(f.current) || f.flushes > 0)
+	return f.state
+}
