@@ -15,7 +15,7 @@ type Application struct {
 	// Examined, if not nil, is called when a process first looks at a data file without a call of File.
 	Examined func()
 	// Unfinished, if not nil, receives what follows the last newline of its standard output and error.
-	Unfinished func(out, errs string)
+	Unfinished func(out, errs []byte)
 	// Refused is called when the program tries to connect to the Unix socket of another program.
 	Refused func(path string)
 

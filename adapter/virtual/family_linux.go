@@ -76,7 +76,7 @@ func (p *Process) startFamily() {
 
 // supervise runs an application until all of its processes have exited, or it is closed or kept.
 func (p *Process) supervise() error {
-	w := watch{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true}
+	w := watch{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
 	for {
 		// What one process does may give work to any other.
 		for i, idle := 0, 0; idle < len(p.members); i++ {
@@ -174,6 +174,8 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.nameConnection(q)
 	case option:
 		p.setOption(q)
+	case full:
+		return p.makeRoom()
 	case unsupported:
 		return unableApplication(features[q.a])
 	case spawned:
@@ -244,14 +246,14 @@ func (p *Process) nameConnection(q question) {
 	}
 }
 
-func (p *Process) setLocation(fd int64, text string) {
-	if fd < 0 {
+func (p *Process) setLocation(number int64, text string) {
+	if number < 0 {
 		p.fileLocation = text
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, c := range slices.Backward(p.conns) {
-		if c.number == fd {
+		if c.number == number {
 			c.location = text
 			return
 		}

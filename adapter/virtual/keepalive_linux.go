@@ -77,7 +77,7 @@ func (c *conn) unreachable() bool {
 	return ok && far.Unreachable()
 }
 
-// setOption applies an option to the latest connection with the program's descriptor.
+// setOption applies an option to the connection that the question names.
 func (p *Process) setOption(q question) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -95,6 +95,11 @@ func (p *Process) expireConns() int64 {
 	defer p.mu.Unlock()
 	next := int64(never)
 	for _, c := range p.conns {
+		if c.endAt > p.now() {
+			next = min(next, c.endAt)
+		} else if c.endAt != 0 {
+			c.over = true
+		}
 		if c.alive.next() == never || c.over {
 			continue
 		}

@@ -72,7 +72,13 @@ func (s *Server) Turn(now, ahead, seed int64, records []byte) (deadline int64, o
 	return s.receive()
 }
 
+// maxRecords is a little less than the buffers in library/server hold.
+const maxRecords = 60 << 20
+
 func (s *Server) send(a answer, records []byte) error {
+	if len(records) > maxRecords {
+		return fmt.Errorf("it was sent more than %d MiB at once, which is the limit of a server in virtual time", maxRecords>>20)
+	}
 	b := append(binary.NativeEndian.AppendUint64(append(s.buf[:0], a.bytes()...), uint64(len(records))), records...)
 	for len(b) > 0 {
 		// The server is reading, so a short message does not block, and Go's scheduler need not know.

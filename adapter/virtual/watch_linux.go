@@ -22,6 +22,7 @@ type watch struct {
 	// application is set for a program whose child processes run in virtual time.
 	application      bool
 	idleUncontrolled int
+	unblock          func() (progress bool, err error) // may be nil
 
 	questions int
 	idle      int // looks in a row at which nothing ran
@@ -59,6 +60,12 @@ func (w *watch) look() error {
 	w.busy()
 	if w.stopped != nil {
 		if err := w.stopped(); err != nil {
+			return err
+		}
+	}
+	if w.unblock != nil {
+		if progress, err := w.unblock(); progress || err != nil {
+			w.idle = 0
 			return err
 		}
 	}

@@ -60,7 +60,7 @@ type Client struct {
 	// quoting is true while the standard error quotes the source, and sourceFollows if its next
 	// line does so whatever its indentation.
 	quoting, sourceFollows       bool
-	unfinishedOut, unfinishedErr string
+	unfinishedOut, unfinishedErr []byte
 	// These record what the check has looked at.
 	examined, readOutput, usedRedis bool
 }

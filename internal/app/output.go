@@ -65,7 +65,7 @@ func (c *Client) print(line string, show bool) {
 
 // SetUnfinished notes what follows the last newline of the standard output and error. It counts
 // as a line if the worker is killed or stopped.
-func (c *Client) SetUnfinished(out, errs string) {
+func (c *Client) SetUnfinished(out, errs []byte) {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	if !c.Ended() {
@@ -74,11 +74,11 @@ func (c *Client) SetUnfinished(out, errs string) {
 }
 
 func (c *Client) printUnfinished() {
-	if c.unfinishedOut != "" {
-		c.print(c.unfinishedOut, true)
+	if len(c.unfinishedOut) > 0 {
+		c.print(string(c.unfinishedOut), true)
 	}
-	if c.unfinishedErr != "" {
-		c.printError(c.unfinishedErr)
+	if len(c.unfinishedErr) > 0 {
+		c.printError(string(c.unfinishedErr))
 	}
 }
 

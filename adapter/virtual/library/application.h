@@ -33,8 +33,9 @@ int64_t ask_text(int64_t what, int64_t a, const char *text);
 enum touch { BY_FORK, BY_SHARING };
 void touch(enum touch);
 
-// locate has the runtime report the source line of a request on a descriptor.
-void locate(int fd), prepare_runtime(void);
+// locate has the runtime report the source line of a request on a connection (see connection_number),
+// or with -1 on a file.
+void locate(int number), prepare_runtime(void);
 
 // What a runtime writes to this descriptor is the location of its next request.
 enum { LOCATION_FD = INT32_MAX };

@@ -57,12 +57,12 @@ void prepare_runtime(void) {
 	errno = error;
 }
 
-void locate(int fd) {
+void locate(int number) {
 	if (!controlled() || busy) return;
 	int error = errno;
 	busy = 1;
 	if (!call_python("locate")) dump_threads();
-	if (*location) tell_text(LOCATION, fd, location);
+	if (*location) tell_text(LOCATION, number, location);
 	*location = busy = 0;
 	errno = error;
 }

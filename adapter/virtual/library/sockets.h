@@ -1,0 +1,42 @@
+// What the files that implement sockets share.
+#ifndef HOLDFAST_SOCKETS_H
+#define HOLDFAST_SOCKETS_H
+#include "application.h"
+#include <netinet/in.h>
+#pragma GCC visibility push(hidden)
+
+// socket_option returns an option of the level SOL_SOCKET as the kernel has it, or 0.
+static inline int socket_option(int fd, int name) {
+	int value = 0;
+	KERNEL(SYS_getsockopt, fd, SOL_SOCKET, name, &value, &(socklen_t){sizeof value});
+	return value;
+}
+
+// A connection is marked with two options that mean nothing on a Unix socket. So it is known
+// under any descriptor, also after an exec.
+enum { MARK_CONNECTION = SO_BROADCAST, MARK_IPV6 = SO_NO_CHECK };
+
+static inline int is_internet(int family) { return family == AF_INET || family == AF_INET6; }
+
+// socket_inode returns 0 for what is no socket.
+uint64_t socket_inode(int fd);
+
+// connection_number is how the simulator knows a connection.
+static inline int connection_number(int fd) { return socket_inode(fd) & INT32_MAX; }
+
+// connection_family returns the address family that the program has asked for.
+static inline int connection_family(int fd) { return socket_option(fd, MARK_IPV6) ? AF_INET6 : AF_INET; }
+
+// drops_datagrams reports whether what is sent on a socket is dropped: an application's
+// datagrams, such as metrics, never leave.
+int drops_datagrams(int fd);
+
+// datagram_peer has room for the address to which such a socket is connected, of either family.
+struct sockaddr_in6 *datagram_peer(int fd);
+
+// blocks reports whether a call on a descriptor would wait in the kernel for something that
+// needs a turn or virtual time.
+int blocks(int fd, int flags);
+
+#pragma GCC visibility pop
+#endif
