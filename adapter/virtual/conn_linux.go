@@ -97,7 +97,12 @@ func (c *conn) receive(p *Process, far net.Conn) {
 
 func (c *conn) arrived(p *Process, over bool) {
 	p.mu.Lock()
-	c.in, c.arriving, c.over = append(c.in, c.arriving...), nil, c.over || over
+	if len(c.in) == 0 {
+		c.in = c.arriving
+	} else {
+		c.in = append(c.in, c.arriving...)
+	}
+	c.arriving, c.over = nil, c.over || over
 	p.mu.Unlock()
 	p.rouse()
 }
@@ -181,7 +186,8 @@ func (c *conn) deliver(now int64) bool {
 		return errors.Is(err, syscall.EAGAIN) // otherwise the program has closed it
 	}
 	c.alive.answered(now)
-	if c.in = c.in[n:]; len(c.in) > 0 {
+	c.in = c.in[n:]
+	if len(c.in) > 0 {
 		return true
 	}
 	c.in = nil

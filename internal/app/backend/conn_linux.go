@@ -70,12 +70,14 @@ func (c *conn) await() bool {
 			c.ended = true
 		}
 	}
-	if c.ended = c.ended || c.framer.status().closing; c.ended {
+	c.ended = c.ended || c.framer.status().closing
+	if c.ended {
 		_ = unix.Close(c.fd)
 		n.conns = slices.DeleteFunc(n.conns, func(o *conn) bool { return o == c })
 	}
 	c.deliver(c.out.toClient, false)
-	if c.out.toClient = nil; c.ended {
+	c.out.toClient = nil
+	if c.ended {
 		c.deliver(nil, true)
 	}
 	return true
@@ -181,7 +183,8 @@ func (c *conn) Write(b []byte) (int, error) {
 		n.queue[0].dequeue()
 	}
 	c.dequeue()
-	if c.request = slices.Clone(b); !c.busy() && n.mustQueue(c) {
+	c.request = slices.Clone(b)
+	if !c.busy() && n.mustQueue(c) {
 		n.queue = append(n.queue, c)
 		return len(b), nil
 	}
@@ -245,7 +248,8 @@ func (c *conn) Close() error {
 	}
 	c.dequeue() // a server runs the query of a client that has gone
 	c.closed = true
-	if c.notify(); c.ended {
+	c.notify()
+	if c.ended {
 		return nil
 	}
 	// Nothing else happens at the instant of a delivery, so the client has reacted to that.
