@@ -9,7 +9,7 @@ from report import COLUMNS, LARGE, show
 async def main() -> None:
     db = await asyncpg.connect(os.environ["POSTGRES"])
     show("statements", await db.execute("CREATE TEMPORARY TABLE t (n int PRIMARY KEY, s text); -- a\nINSERT INTO t VALUES (0, ';')"))
-    for first, last in [(1, 100), (100, 20000), (1, 20000)]:
+    for first, last in [(1, 2000), (2000, 20000), (1, 20000)]:
         try:
             show("copy", await db.copy_records_to_table("t", records=[(n, "row" * 20) for n in range(first, last)]))
         except asyncpg.PostgresError as e:

@@ -17,14 +17,14 @@ def query(name: str, sql: str) -> None:
     show(name, results)
 
 
+query("two packets each way", f"SELECT '{LARGE * 6}' AS s")
+FULL = 0xffffff  # a packet of this size is followed by an empty one
+query("full request", "SELECT length('" + "x" * (FULL - len("\x03SELECT length('') AS n")) + "') AS n")
 query("statements", "CREATE TEMPORARY TABLE t (n int, s longtext); # a\nINSERT INTO t VALUES (0, ';'); SELECT * FROM t; SELECT 2")
 query("error", "SELECT 1; SELECT * FROM missing; SELECT 3")
 query("rows", "SELECT NULL, seq, md5(seq) FROM seq_1_to_10000")
 query("columns", f"/* a; b */ SELECT {COLUMNS}")
 query("changed", "UPDATE t SET n = 1")
 query("row count", "SELECT ROW_COUNT()")
-query("two packets each way", f"SELECT '{LARGE * 6}' AS s")
-FULL = 0xffffff  # a packet of this size is followed by an empty one
-query("full request", "SELECT length('" + "x" * (FULL - len("\x03SELECT length('') AS n")) + "') AS n")
 query("full reply", f"SELECT repeat('x', {FULL - 4})")
 db.close()
