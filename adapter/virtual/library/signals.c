@@ -11,12 +11,21 @@ static int64_t alarm_at = NEVER, alarm_interval;
 int alarm_pending;
 
 enum { MAX_POSIX_TIMERS = 64 };
+// The program knows a timer by the address of its entry: a copy does not inherit the kernel's
+// timers, and makes them anew under other IDs.
 static struct posix_timer {
-	timer_t id;
+	enum { UNUSED, SIMULATED, REAL } kind;
 	clockid_t clock;
 	int64_t at, interval;
+	// Of a real one: the kernel's ID, and what a copy needs to make it again.
+	int id;
+	struct sigevent event;
+	struct itimerspec left;
 } posix_timers[MAX_POSIX_TIMERS];
-static int posix_count;
+static int posix_count; // no entry from here on has been used
+
+// has_cpu_timer is set once the program has created a timer that counts CPU time.
+static int has_cpu_timer;
 
 static int delivered = SIGALRM;
 
@@ -30,7 +39,7 @@ int alarm_restarts(void) { return (action_of(delivered).sa_flags & SA_RESTART) !
 
 void cancel_alarm(void) {
 	alarm_at = NEVER;
-	alarm_interval = alarm_pending = posix_count = 0;
+	alarm_interval = alarm_pending = posix_count = has_cpu_timer = 0;
 }
 
 int64_t expire_signal_timers(void) {
@@ -41,6 +50,7 @@ int64_t expire_signal_timers(void) {
 	}
 	int64_t first = alarm_at;
 	for (struct posix_timer *t = posix_timers; t < posix_timers + posix_count; t++) {
+		if (t->kind != SIMULATED) continue;
 		if (due(t->at) <= now) unsupported(POSIX_TIMER);
 		if (due(t->at) < first) first = due(t->at);
 	}
@@ -53,7 +63,8 @@ void deliver_alarm(void) {
 	alarm_pending = 0;
 	sigset_t blocked;
 	pthread_sigmask(SIG_BLOCK, 0, &blocked);
-	if (!sigismember(&blocked, delivered)) KERNEL(SYS_tgkill, process, process, delivered); // the handler runs before this returns
+	// The handler runs before tgkill returns. In a copy, the main thread need not have the ID of the process.
+	if (!sigismember(&blocked, delivered)) KERNEL(SYS_tgkill, process, KERNEL(SYS_gettid), delivered);
 	else if (delivered == SIGALRM) unsupported(BLOCKED_ALARM);
 	else KERNEL(SYS_kill, process, delivered);
 }
@@ -100,28 +111,39 @@ int pause(void) {
 }
 
 static struct posix_timer *find(timer_t id) {
-	for (struct posix_timer *t = posix_timers; turns() && t < posix_timers + posix_count; t++)
-		if (t->id == id) return t;
-	return 0;
+	uintptr_t offset = (uintptr_t)id - (uintptr_t)posix_timers;
+	return offset < sizeof posix_timers ? id : 0;
 }
+
+static long create_real(struct posix_timer *t) { return KERNEL(SYS_timer_create, t->clock, &t->event, &t->id); }
 
 // Ruby up to 3.2 repeats its own wake-ups with a SIGVTALRM timer. The program does not see
 // that timer, so it may stay in real time, like those that measure CPU time.
 int timer_create(clockid_t clock, struct sigevent *event, timer_t *id) {
-	int (*real)(clockid_t, struct sigevent *, timer_t *) = dlsym(RTLD_NEXT, "timer_create");
+	NEXT(timer_create);
 	if (!real) return told(-ENOSYS);
-	int internal = event && event->sigev_notify == SIGEV_SIGNAL && event->sigev_signo == SIGVTALRM;
-	if (!turns() || internal || is_cpu_time(clock)) return real(clock, event, id);
-	if (posix_count == MAX_POSIX_TIMERS) unsupported(POSIX_TIMER);
-	// The kernel's timer only provides the ID; it is never armed.
-	if (real(clock, &(struct sigevent){.sigev_notify = SIGEV_NONE}, id)) return -1;
-	posix_timers[posix_count++] = (struct posix_timer){*id, clock, NEVER, 0};
+	has_cpu_timer |= is_cpu_time(clock);
+	if (!turns() || is_cpu_time(clock)) return real(clock, event, id);
+	struct posix_timer *t = posix_timers;
+	while (t < posix_timers + posix_count && t->kind != UNUSED) t++;
+	if (t == posix_timers + MAX_POSIX_TIMERS) unsupported(POSIX_TIMER);
+	struct posix_timer made = {SIMULATED, clock, NEVER};
+	if (event && event->sigev_notify == SIGEV_SIGNAL && event->sigev_signo == SIGVTALRM) {
+		made.kind = REAL;
+		made.event = *event;
+		if (told(create_real(&made))) return -1;
+	}
+	*t = made;
+	if (t == posix_timers + posix_count) posix_count++;
+	*id = t;
 	return 0;
 }
 
 int timer_gettime(timer_t id, struct itimerspec *left) {
+	NEXT(timer_gettime);
 	struct posix_timer *t = find(id);
-	if (!t) return ((int (*)(timer_t, struct itimerspec *))dlsym(RTLD_NEXT, "timer_gettime"))(id, left);
+	if (!t) return real(id, left);
+	if (t->kind == REAL) return told(KERNEL(SYS_timer_gettime, t->id, left));
 	*left = (struct itimerspec){timespec_of(t->interval), timespec_of(t->at == NEVER ? 0 : due(t->at) - now)};
 	return 0;
 }
@@ -129,18 +151,45 @@ int timer_gettime(timer_t id, struct itimerspec *left) {
 int timer_settime(timer_t id, int flags, const struct itimerspec *to, struct itimerspec *left) {
 	struct posix_timer *t = find(id);
 	if (!t) {
-		int (*real)(timer_t, int, const struct itimerspec *, struct itimerspec *) = dlsym(RTLD_NEXT, "timer_settime");
+		NEXT(timer_settime); // not earlier: Ruby calls this in signal handlers
 		return real(id, flags, to, left);
 	}
+	if (t->kind == REAL) return told(KERNEL(SYS_timer_settime, t->id, flags, to, left));
 	if (left) timer_gettime(id, left);
 	t->at = expiry(t->clock, flags & TIMER_ABSTIME, &to->it_value);
 	t->interval = nanoseconds(&to->it_interval);
 	return 0;
 }
 
-int timer_delete(timer_t id) {
+int timer_getoverrun(timer_t id) {
+	NEXT(timer_getoverrun);
 	struct posix_timer *t = find(id);
-	if (t) *t = posix_timers[--posix_count];
-	int failed = ((int (*)(timer_t))dlsym(RTLD_NEXT, "timer_delete"))(id);
-	return t ? 0 : failed; // a copy of the program does not inherit the kernel's timer
+	if (!t) return real(id);
+	return t->kind == REAL ? told(KERNEL(SYS_timer_getoverrun, t->id)) : 0;
+}
+
+int timer_delete(timer_t id) {
+	NEXT(timer_delete);
+	struct posix_timer *t = find(id);
+	if (!t) return real(id);
+	if (t->kind == REAL) KERNEL(SYS_timer_delete, t->id);
+	t->kind = UNUSED;
+	return 0;
+}
+
+int counts_cpu_time(void) {
+	struct itimerval user = {0}, all = {0};
+	KERNEL(SYS_getitimer, ITIMER_VIRTUAL, &user);
+	KERNEL(SYS_getitimer, ITIMER_PROF, &all);
+	return has_cpu_timer || timerisset(&user.it_value) || timerisset(&all.it_value);
+}
+
+void suspend_timers(void) {
+	for (struct posix_timer *t = posix_timers; t < posix_timers + posix_count; t++)
+		if (t->kind == REAL) KERNEL(SYS_timer_settime, t->id, 0, &(struct itimerspec){0}, &t->left);
+}
+
+void renew_timers(void) {
+	for (struct posix_timer *t = posix_timers; t < posix_timers + posix_count; t++)
+		if (t->kind == REAL && !create_real(t)) KERNEL(SYS_timer_settime, t->id, 0, &t->left, 0);
 }

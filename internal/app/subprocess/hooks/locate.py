@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import atexit
-import gc
-import opcode
 import os
 import sys
 import threading
@@ -14,6 +11,8 @@ from typing import Any
 
 _START = os.getcwd()
 _STANDARD = os.path.dirname(os.__file__)
+# The callers of these only started an event loop (asyncio, Twisted), or were interrupted by a finalizer.
+_DISPATCHERS = ("_run_once", "mainLoop", "__del__")
 _shown: dict[str, str] = {}
 _installed: dict[str, bool] = {}
 _origins: weakref.WeakKeyDictionary[Any, str] = weakref.WeakKeyDictionary()
@@ -44,68 +43,34 @@ def _show(filename: str) -> str:
     return _shown[filename]
 
 
-def _task() -> Any:
-    asyncio = sys.modules.get("asyncio")
-    return asyncio.current_task() if asyncio and asyncio._get_running_loop() else None
-
-
 def locate() -> str:
     """Returns the thread or task, a tab, and the innermost line of the user's code."""
-    task = _task()
+    asyncio = sys.modules.get("asyncio")
+    loop = asyncio._get_running_loop() if asyncio else None
+    task = asyncio.current_task() if asyncio and loop else None
     flow = f"{os.getpid()}.{id(task) if task else threading.get_ident()}\t"
+    if asyncio and loop and not task and not isinstance(loop, asyncio.BaseEventLoop):
+        return flow  # uvloop has no frame that would end the search
+    outermost = getattr(getattr(task, "_coro", None), "cr_frame", None)
     frame: FrameType | None = sys._getframe()
     while frame:
         code = frame.f_code
-        if task and code.co_name == "_run_once":  # below is whoever started the event loop
-            break
         generated = code.co_filename == "<string>" and frame.f_globals.get("__name__") != "__main__"
         launcher = code.co_name == "<module>" and "/bin/" in code.co_filename
         if not generated and not launcher and _show(code.co_filename):
             return f"{flow}{_show(code.co_filename)}:{frame.f_lineno}"
+        if frame is outermost or code.co_name in _DISPATCHERS:
+            break
         frame = frame.f_back
     return _origins.get(task, flow) if task else flow
 
 
-class _QuickExit:
-    """Ends the process when the interpreter begins to free its modules, after atexit handlers.
-
-    Freeing them writes to every page of a copy, which takes longer than the run. The exit
-    status is known only if the program has returned or raised an error, so sys.exit takes the usual way.
-    """
-
-    def __init__(self) -> None:
-        self.status: int | None = None
-        self.main = sys._current_frames()[threading.main_thread().ident or 0]
-        while self.main.f_back:
-            self.main = self.main.f_back
-        modules = (vars(m) for m in list(sys.modules.values()) if type(m) is type(sys))
-        self.own = [names for names in modules if _show(names.get("__file__") or "<none>")]
-
-    def note_status(self) -> None:
-        traceback = getattr(sys, "last_traceback", None)
-        if opcode.opname[self.main.f_code.co_code[self.main.f_lasti]].startswith("RETURN"):
-            self.status = 0
-        elif traceback and traceback.tb_frame is self.main and isinstance(sys.last_value, Exception):
-            self.status = 1
-
-    def __del__(self) -> None:
-        if self.status is None:
-            return
-        # The user's own objects may still flush a file or release a lock.
-        for names in self.own:
-            for name in [name for name, value in names.items() if not callable(value) and type(value) is not type(sys)]:
-                names[name] = None
-        sys.stdout.flush()
-        os._exit(self.status)
-
-
-def _note_status() -> None:
-    if isinstance(sys.ps2, _QuickExit):  # a bound method would keep the object alive
-        sys.ps2.note_status()
-
-
 def prepare() -> str:
-    """Runs once, just before the process is copied."""
+    """Runs once, just before the process is copied.
+
+    It leaves the garbage collector alone: gc.freeze would spare a copy many page faults, but a
+    frozen cycle is never finalized, and so loses what its files have buffered.
+    """
     asyncio = sys.modules.get("asyncio")
     if hasattr(asyncio, "BaseEventLoop") and asyncio:
         create_task = asyncio.BaseEventLoop.create_task
@@ -121,10 +86,6 @@ def prepare() -> str:
             return task
 
         asyncio.BaseEventLoop.create_task = create_and_note
-    if "HOLDFAST_LOCATE" not in os.environ:  # a finding is confirmed without this shortcut
-        sys.ps2 = _QuickExit()  # among the first objects that the interpreter frees
-        atexit.register(_note_status)
-    # A collection would write to every page of a copy.
-    gc.freeze()
-    atexit.register(gc.freeze)
+    with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], "quick_exit.py"), "rb") as source:
+        exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_exit"})
     return ""

@@ -1,0 +1,81 @@
+// Files that an application has made its own before it is copied. All copies would share them:
+// one would read what another has written to a temporary file, or miss the directory that
+// another has removed, and a file lock would stay with the original for good.
+#include "application.h"
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { MAX_CREATED = 32 };
+static char created[MAX_CREATED][PATH_MAX];
+static int overflowed;
+
+static int exists(const char *path) { return !KERNEL(SYS_faccessat, AT_FDCWD, path, 0); }
+
+// Libraries create and remove a few on their way, so the entries of those are reused.
+void note_created(const char *path) {
+	if (!controlled() || overflowed || original_id() || strstr(path, "__pycache__")) return;
+	for (int i = 0; i < MAX_CREATED; i++) {
+		if (exists(created[i])) continue;
+		snprintf(created[i], sizeof created[i], "%s", path);
+		return;
+	}
+	overflowed = 1;
+}
+
+// These create their files past open and mkdir.
+char *mkdtemp(char *path) {
+	NEXT(mkdtemp);
+	char *made = real(path);
+	if (made) note_created(made);
+	return made;
+}
+
+#define MKSTEMP(name) \
+	int name(char *path) { \
+		NEXT(name); \
+		int fd = real(path); \
+		if (fd >= 0) note_created(path); \
+		return fd; \
+	}
+MKSTEMP(mkstemp)
+MKSTEMP(mkstemp64)
+
+static int is_locked(int fd) {
+	char path[48];
+	snprintf(path, sizeof path, "/proc/self/fdinfo/%d", fd);
+	return strstr(slurp(path), "\nlock:") != 0;
+}
+
+// Each descriptor of a copy has an offset of its own, which duplicates do not.
+static int has_duplicate(int fd, ino_t inode) {
+	long offset = KERNEL(SYS_lseek, fd, 0, SEEK_CUR);
+	int found = 0;
+	for (int other = 0; other < fd && !found; other++) {
+		struct stat s = {0};
+		if (KERNEL(SYS_fstat, other, &s) || s.st_ino != inode || KERNEL(SYS_lseek, other, 0, SEEK_CUR) != offset) continue;
+		KERNEL(SYS_lseek, fd, offset + 1, SEEK_SET);
+		found = KERNEL(SYS_lseek, other, 0, SEEK_CUR) != offset;
+		KERNEL(SYS_lseek, fd, offset, SEEK_SET);
+	}
+	return found;
+}
+
+static int is_owned(int fd) {
+	struct stat s = {0};
+	if (KERNEL(SYS_fstat, fd, &s) || !(S_ISREG(s.st_mode) || S_ISDIR(s.st_mode)) || is_random(fd)) return 0;
+	return (KERNEL(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY || is_locked(fd) || has_duplicate(fd, s.st_ino);
+}
+
+int owns_files(void) {
+	for (int i = 0; i < MAX_CREATED; i++)
+		if (exists(created[i])) return 1;
+	const char *line = strstr(slurp("/proc/self/status"), "FDSize:");
+	for (int fd = 0, size = line ? parse_number(line + strlen("FDSize:"), 10) : 0; fd < size; fd++)
+		if (is_owned(fd)) return 1;
+	return overflowed;
+}
