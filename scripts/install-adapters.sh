@@ -2,8 +2,8 @@
 # Installs the libraries behind the adapters of ./adapters, each beside its adapter and in the
 # version that its folder names, and compiles what needs it. Arguments are languages; without
 # any, all. Ruby's gem is the system's: apt-get install ruby-redis.
-# "programs" and "incidents" are the applications in internal/app/testdata; only the long tests
-# need the latter.
+# "programs", "clients", "libraries/oldest", "libraries/newest" and "incidents" are the applications
+# in internal/app/testdata; only the long tests need the last.
 set -u
 cd "$(dirname "$0")/../adapters" || exit
 
@@ -19,6 +19,18 @@ libraries() {
 	"$@" >&2 && cp "$list" "$into/.installed"
 }
 
+# all_libraries installs those of a directory that has programs in Python, JavaScript and Java.
+all_libraries() {
+	libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
+		python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt &&
+		libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock &&
+		libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime
+}
+
+compile() {
+	javac --release 17 -Xlint:all,-path,-classfile -Werror -proc:none -d target/classes -cp 'target/dependency/*' "$@"
+}
+
 install() {
 	case $language in
 	python | programs)
@@ -26,19 +38,9 @@ install() {
 			python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt
 		;;
 	node) libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock ;;
-	incidents)
-		libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
-			python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt &&
-			libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock &&
-			libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime &&
-			javac --release 17 -Xlint:all,-path,-classfile -Werror -proc:none -d target/classes -cp 'target/dependency/*' ./*/*.java
-		;;
-	clients | libraries/*)
-		libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
-			python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt &&
-			libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock &&
-			libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime
-		;;
+	clients) all_libraries ;;
+	incidents) all_libraries && compile ./*/*.java ;;
+	libraries/*) all_libraries && compile ./*.java ../*.java ;;
 	java)
 		libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime &&
 			javac -proc:none -d target/classes -cp 'target/dependency/*' -sourcepath ../../packages/java/src/main/java ./*.java
@@ -51,7 +53,7 @@ install() {
 	esac
 }
 
-[ $# -gt 0 ] || set -- python node java ruby rust programs
+[ $# -gt 0 ] || set -- python node java ruby rust programs clients libraries/oldest libraries/newest
 status=0
 for language; do
 	dir=$language

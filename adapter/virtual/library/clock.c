@@ -27,9 +27,18 @@ time_t time(time_t *t) {
 	return s.tv_sec;
 }
 
+// A JVM that stops its threads for a dump looks at them every 10 microseconds. If time passed
+// there, the request would leave before the dump that locates it.
+enum { SAFEPOINT_POLL = 10000 };
+int free_safepoint_polls;
+
 int clock_nanosleep(clockid_t clock, int flags, const struct timespec *t, struct timespec *left) {
 	if (!turns()) return -KERNEL(SYS_clock_nanosleep, clock, flags, t, left);
 	if (t->tv_sec < 0 || t->tv_nsec < 0 || t->tv_nsec >= SECOND) return EINVAL;
+	if (free_safepoint_polls && !flags && nanoseconds(t) == SAFEPOINT_POLL) {
+		free_safepoint_polls--;
+		return await(NEVER, ready_now, 0) < 0 ? EINTR : 0;
+	}
 	int64_t deadline = flags & TIMER_ABSTIME ? at(clock, t) : after(t);
 	if (!await(deadline, ready_never, 0)) return 0;
 	if (left && !(flags & TIMER_ABSTIME)) *left = timespec_of(deadline > now ? deadline - now : 0);

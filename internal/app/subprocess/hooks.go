@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-//go:embed hooks/locate.py hooks/locate.js
+//go:embed hooks/*.py hooks/*.js
 var hookFiles embed.FS
 
 // Hooks are the files through which runtimes report source lines.
@@ -40,7 +40,7 @@ func (h *Hooks) environment(worker int, locate bool) []string {
 		return append(env, appendOption("JAVA_TOOL_OPTIONS", jvmOptions))
 	}
 	script := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(filepath.Join(h.dir, "locate.js"))
-	return append(env, "HOLDFAST_LOCATE=1", appendOption("NODE_OPTIONS", `--require "`+script+`"`),
+	return append(env, "HOLDFAST_LOCATE="+h.writes(worker), appendOption("NODE_OPTIONS", `--require "`+script+`"`),
 		appendOption("JAVA_TOOL_OPTIONS", fmt.Sprintf(`%s -XX:+LogVMOutput -XX:-DisplayVMOutput "-XX:LogFile=%s"`, jvmOptions, h.log(worker))))
 }
 
@@ -48,8 +48,13 @@ func (h *Hooks) log(worker int) string {
 	return filepath.Join(h.dir, fmt.Sprintf("jvm-%d.log", worker))
 }
 
-// threadDumps returns a reader of the log that a worker is about to write, if it is a JVM.
+func (h *Hooks) writes(worker int) string {
+	return filepath.Join(h.dir, fmt.Sprintf("jvm-%d.writes", worker))
+}
+
+// threadDumps returns a reader of the logs that a worker is about to write, if it is a JVM.
 func (h *Hooks) threadDumps(worker int) *threadDumps {
 	_ = os.Remove(h.log(worker)) // there may be none
-	return &threadDumps{path: h.log(worker)}
+	_ = os.Remove(h.writes(worker))
+	return &threadDumps{dumpLog: tail{path: h.log(worker)}, writeLog: tail{path: h.writes(worker)}}
 }

@@ -4,36 +4,42 @@
 const { createHook, executionAsyncResource } = require('node:async_hooks')
 const { writeSync } = require('node:fs')
 const { Socket } = require('node:net')
-const { relative } = require('node:path')
-const { fileURLToPath } = require('node:url')
+const { sourceOf } = require('./sources.js')
 
 const LOCATION_FD = 2 ** 31 - 1 // the preload library takes what is written to it
-const start = process.cwd()
 
 /** @typedef {{flow: number, line: string}} Origin A flow is a timer's callback, or the main script. */
 /** @type {WeakMap<object, Origin>} */
 const origins = new WeakMap()
-let lastCall = '' // of the user's code into a library
+/**
+ * The calls of the user's code into libraries that have neither written nor settled, by the ID of their promise.
+ * @type {Map<number, {line: string, packages: string[]}>}
+ */
+const pending = new Map()
+/** @type {Set<string>} the lines that have opened a connection */
+const connecting = new Set()
+/** @type {WeakMap<object, string>} the location of what a socket has not sent yet */
+const unsent = new WeakMap()
 let unknownFlows = 0
 
-/** @returns {{line: string, callsLibrary: boolean}} the innermost frame of the user's code */
+/**
+ * Returns the innermost line of the user's code, and the packages that it has called. The line is
+ * undefined if there is no such code on the stack, and empty if its place in the source is not known.
+ * @returns {{line?: string, packages: string[]}}
+ */
 function caller () {
   const { prepareStackTrace, stackTraceLimit } = Error
   Error.prepareStackTrace = (_, frames) => frames
   Error.stackTraceLimit = 40
   const frames = /** @type {NodeJS.CallSite[]} */ (/** @type {unknown} */ (new Error().stack))
   Object.assign(Error, { prepareStackTrace, stackTraceLimit })
-  let callsLibrary = false
+  const packages = []
   for (const frame of frames) {
-    const name = frame.getFileName() ?? ''
-    if (name.includes('/node_modules/')) {
-      callsLibrary = true
-    } else if (name !== __filename && /^(file:)?\//.test(name)) {
-      const path = name.startsWith('file:') ? fileURLToPath(name) : name
-      return { line: `${path.startsWith(start + '/') ? relative(start, path) : path}:${frame.getLineNumber()}`, callsLibrary }
-    }
+    const { line, library } = sourceOf(frame)
+    if (library) packages.push(library)
+    if (line !== undefined) return { line, packages }
   }
-  return { line: '', callsLibrary }
+  return { packages }
 }
 
 /** @returns {Origin} */
@@ -43,22 +49,58 @@ function inherited () {
 
 createHook({
   init (id, type, _, resource) {
-    const { line, callsLibrary } = caller()
     const parent = inherited()
-    if (callsLibrary && line) lastCall = line
+    const { line: own, packages } = caller()
+    const line = own ?? parent.line
+    if (type === 'PROMISE' && own !== undefined && packages.length > 0) pending.set(id, { line, packages })
     // What a connection does later has nothing to do with the line that opened it.
     const connection = /^(TCP|GETADDRINFO)/.test(type)
-    origins.set(resource, { flow: type === 'Timeout' ? id : parent.flow, line: connection ? '' : line || parent.line })
+    if (connection) connecting.add(line)
+    origins.set(resource, { flow: type === 'Timeout' ? id : parent.flow, line: connection ? '' : line })
+  },
+  promiseResolve (id) {
+    pending.delete(id)
   }
 }).enable()
 
+/**
+ * A command that waited for the connection is sent by an event of that connection. Its line is
+ * known if only one call waits in the packages that send it.
+ * @param {string[]} packages
+ * @returns {string}
+ */
+function waitingLine (packages) {
+  const calls = [...pending.values()].filter(call => call.packages.some(name => packages.includes(name)))
+  const lines = [...new Set(calls.map(call => call.line))]
+  const commands = lines.length > 1 ? lines.filter(line => !connecting.has(line)) : lines
+  return commands.length === 1 ? commands[0] : ''
+}
+
+/** @returns {string} the flow, a tab and the line of the write that is being made */
+function locate () {
+  const origin = inherited()
+  const { line: own, packages } = caller()
+  if (own === undefined && !origin.line) return `${++unknownFlows}?\t${waitingLine(packages)}`
+  const line = own ?? origin.line
+  for (const [id, call] of pending) {
+    if (call.line === line) pending.delete(id)
+  }
+  return `${origin.flow}\t${line}`
+}
+
 const write = Socket.prototype.write
 Reflect.set(Socket.prototype, 'write', /** @this {Socket} @param {unknown[]} args */ function (...args) {
-  if (this !== process.stdout && this !== process.stderr) {
-    const { flow, line } = inherited()
-    const own = caller().line || line
-    // A command that waited for the connection is sent by an event of that connection.
-    writeSync(LOCATION_FD, own ? `${flow}\t${own}` : `${++unknownFlows}?\t${lastCall}`)
-  }
+  unsent.set(this, locate())
   return Reflect.apply(write, this, args)
+})
+
+// A socket that is corked or still connecting sends later, when others may have been written to.
+const send = Reflect.get(Socket.prototype, '_writeGeneric')
+Reflect.set(Socket.prototype, '_writeGeneric', /** @this {Socket} @param {unknown[]} args */ function (...args) {
+  writeSync(LOCATION_FD, unsent.get(this) ?? '')
+  try {
+    return Reflect.apply(send, this, args)
+  } finally {
+    writeSync(LOCATION_FD, '') // a pipe has not used it, and the next file must not
+  }
 })

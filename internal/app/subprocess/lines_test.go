@@ -1,0 +1,152 @@
+//go:build linux
+
+package subprocess
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/needs"
+)
+
+var namedLine = regexp.MustCompile(`(certain|ambiguous):(\S+:\d+)`)
+
+// wantTrueLines runs a program whose requests name their own lines. Unless located is set, any may lack its line.
+func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) {
+	t.Helper()
+	result, trace := judgePlan(t, a, plan, true)
+	named := 0
+	for _, e := range trace.Events {
+		m := namedLine.FindStringSubmatch(e.Text)
+		if m == nil || e.Request == 0 {
+			continue
+		}
+		named++
+		if filepath.Base(e.Line) != m[2] && (e.Line != "" || located && m[1] == "certain") {
+			t.Errorf("%s has the line %q", e.Text, e.Line)
+		}
+	}
+	if named < 3 || trace.Exits[0].Status != 0 {
+		t.Errorf("%d requests name a line: %+v\n%s", named, result, events(trace))
+	}
+}
+
+func TestPythonLinesAreRightOrAbsent(t *testing.T) {
+	wantTrueLines(t, build(t, Options{Command: []string{"python3", "lines.py"}}), "0s/1m", true)
+}
+
+func TestJavaLinesAreRightOrAbsent(t *testing.T) {
+	needs.Slow(t, "it starts a JVM")
+	wantTrueLines(t, buildWithLibraries(t, "oldest", Options{Command: []string{"java", "Lines"}}), "0s/1m/w1/pause-before/1500ms/20s", true)
+}
+
+func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
+	const plan, source = "0s/1m", "newest/lines.ts"
+	t.Run("tsx", func(t *testing.T) {
+		command := []string{"node", "newest/node_modules/.bin/tsx", source}
+		a := buildWithLibraries(t, "newest", Options{Command: command})
+		// Its compiler is a Go program, so a run that connects to nothing fills its cache, whose entries have a date.
+		t.Setenv("TMPDIR", t.TempDir())
+		warm := exec.Command(command[0], command[1:]...)
+		warm.Env = append(os.Environ(), "REDIS_URL=", fmt.Sprintf("NODE_OPTIONS=--import=data:text/javascript,Date.now=()=>%d", app.Epoch.UnixMilli()))
+		if out, err := warm.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		wantTrueLines(t, a, plan, true)
+	})
+	compile := func(t *testing.T, flags ...string) {
+		t.Helper()
+		if out, err := exec.Command("newest/node_modules/.bin/esbuild", append(flags, source, "--format=cjs", "--platform=node")...).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+	}
+	t.Run("a bundle with a source map", func(t *testing.T) {
+		bundle := filepath.Join(t.TempDir(), "bundle.js")
+		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", bundle}})
+		compile(t, "--bundle", "--minify", "--sourcemap", "--outfile="+bundle)
+		wantTrueLines(t, a, plan, true)
+	})
+	t.Run("compiled in memory without a source map", func(t *testing.T) {
+		compiled := filepath.Join(t.TempDir(), "compiled.js")
+		const load = `require.extensions[".ts"] = (m, name) => m._compile(fs.readFileSync(process.argv[1], "utf8"), name); require("./` + source + `")`
+		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", "-e", load, compiled}})
+		compile(t, "--outfile="+compiled)
+		wantTrueLines(t, a, plan, false)
+	})
+}
+
+// dumpedThread returns a thread of a dump that has the given frames above a line of Sale.java, if that is not 0.
+func dumpedThread(id, line int, frames ...string) string {
+	text := fmt.Sprintf("&quot;t%d&quot; #%[1]d prio=5 nid=%#[1]x waiting\n", id)
+	for _, frame := range frames {
+		text += "\tat " + frame + "(X.java:1)\n"
+	}
+	if line != 0 {
+		text += fmt.Sprintf("\tat shop.Sale.run(Sale.java:%d)\n", line)
+	}
+	return text + "\n"
+}
+
+func TestThreadDumpsGiveALineOnlyWhereItIsCertain(t *testing.T) {
+	const loopID, future = 9, "java.util.concurrent.CompletableFuture.get"
+	awaits := func(id, line int) string { return dumpedThread(id, line, future, "org.redisson.RedissonLock.lock") }
+	reads := func(id, line int) string {
+		return dumpedThread(id, line, "sun.nio.ch.NioSocketImpl.read", "redis.clients.jedis.Jedis.get")
+	}
+	hooks := &Hooks{t.TempDir()}
+	d := hooks.threadDumps(1)
+	var writes, dumps strings.Builder
+	for _, c := range []struct {
+		name       string
+		ms         time.Duration
+		writers    []int
+		dump, want string
+	}{
+		{"one caller", 0, []int{loopID}, awaits(1, 10), "\"t1\" #1\tSale.java:10"},
+		{"its next request", 1, []int{loopID}, awaits(1, 10), "\"t1\" #1\tSale.java:10"},
+		{"a renewal while it waits", 1000, []int{loopID}, awaits(1, 10), nowhere},
+		{"another caller while it waits", 2000, []int{loopID}, awaits(1, 10) + awaits(2, 14), "\"t2\" #2\tSale.java:14"},
+		{"two callers", 3000, []int{loopID}, awaits(1, 11) + awaits(2, 15), nowhere},
+		{"two callers on one line", 4000, []int{loopID, loopID}, awaits(1, 12) + awaits(2, 12), "1?\tSale.java:12"},
+		{"more requests than callers", 5000, []int{loopID, loopID}, awaits(1, 13), nowhere},
+		{"a thread that writes itself", 6000, []int{2}, reads(1, 20) + reads(2, 21), "\"t2\" #2\tSale.java:21"},
+		{"a wait for an earlier call", 7000, []int{loopID}, dumpedThread(1, 30, future, "io.lettuce.core.protocol.AsyncCommand.await"), nowhere},
+		{"a sleeper", 8000, []int{loopID}, dumpedThread(1, 31, "java.lang.Thread.sleep"), nowhere},
+		{"a writer that has gone on", 9000, []int{1}, dumpedThread(1, 32, "java.lang.Thread.sleep") + awaits(2, 33), nowhere},
+		{"before a late dump", 10000, []int{1}, reads(1, 40), "\"t1\" #1\tSale.java:40"},
+		{"a late dump", 11000, []int{1}, "", nowhere},
+	} {
+		for fd, writer := range c.writers {
+			fmt.Fprintln(&writes, int64(c.ms*time.Millisecond), fd, writer)
+			if c.dump != "" {
+				dumps.WriteString("Full thread dump\n\n" + c.dump + dumpedThread(loopID, 0, "sun.nio.ch.EPoll.wait", "io.netty.channel.nio.NioEventLoop.run"))
+			}
+		}
+		for path, text := range map[string]string{hooks.writes(1): writes.String(), hooks.log(1): dumps.String()} {
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := d.location(); got != c.want {
+			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func FuzzThreadDumps(f *testing.F) {
+	f.Add("0 5 1\n0 6 9\n", "Full thread dump\n\nFull thread dump\n\n"+dumpedThread(1, 10, "sun.nio.ch.NioSocketImpl.read", "redis.clients.jedis.Jedis.get"))
+	f.Fuzz(func(t *testing.T, writes, dumps string) {
+		var d threadDumps
+		d.add(writes, dumps)
+		if d.requests > 0 && !strings.Contains(d.last, "\t") {
+			t.Errorf("%q is no location", d.last)
+		}
+	})
+}
