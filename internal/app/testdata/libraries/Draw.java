@@ -105,7 +105,9 @@ public final class Draw {
 
     public static void main(String[] args) throws InterruptedException {
         boolean broken = List.of(args).contains("broken");
-        Store store = switch (args[0]) {
+        // The rival of a broken worker finds the lock free, so it may use the library that starts fastest.
+        boolean rival = broken && !"1".equals(System.getenv("HOLDFAST_WORKER"));
+        Store store = switch (rival ? "Jedis" : args[0]) {
             case "Jedis" -> new OverJedis();
             case "Lettuce" -> new OverLettuce();
             default -> new OverRedisson();
