@@ -72,6 +72,7 @@ func (p *Process) startFamily() {
 		return
 	}
 	p.images, p.names = p.From.images, slices.Clone(p.From.names)
+	p.unread, p.unreadErrors = slices.Clone(p.From.unread), slices.Clone(p.From.unreadErrors)
 }
 
 // supervise runs an application until all of its processes have exited, or it is closed or kept.
@@ -283,7 +284,7 @@ func (p *Process) Original() (*Original, error) {
 	if !p.kept {
 		return nil, cmp.Or(p.failure, errGone)
 	}
-	o := &Original{child: p.child, images: p.images, names: p.names}
+	o := &Original{child: p.child, images: p.images, names: p.names, unread: p.unread, unreadErrors: p.unreadErrors}
 	o.child.library = p.members[0].channel
 	if err := o.freeze(); err != nil {
 		o.Close()

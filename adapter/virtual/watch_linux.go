@@ -18,15 +18,12 @@ type watch struct {
 	busy    func()
 	stopped func() error
 	heard   bool // the library has said something
-	// relieve takes the program's output, and reports whether there was any.
-	relieve func() (bool, error)
 
 	// application is set for a program whose child processes run in virtual time.
 	application      bool
 	idleUncontrolled int
 	unblock          func() (progress bool, err error) // may be nil
 
-	flooding  bool // it has blocked on its output
 	questions int
 	idle      int // looks in a row at which nothing ran
 	spent     time.Duration
@@ -76,11 +73,7 @@ func (w *watch) look() error {
 	if w.start < 0 {
 		w.start, w.spent = used, used
 	}
-	relieved, err := w.relieveIf(asleep)
-	if err != nil {
-		return err
-	}
-	if asleep && used == w.spent && !relieved {
+	if asleep && used == w.spent {
 		w.idle++
 	} else {
 		w.idle = 0
@@ -98,38 +91,6 @@ func (w *watch) look() error {
 	case used-w.start > mostWork:
 		return fmt.Errorf("it used %v of CPU time without waiting for anything, probably in a busy loop", mostWork)
 	}
-	return nil
-}
-
-// relieveIf takes the output of a program that is asleep. C stdio writes past the library, and
-// blocks when the socket is full, as it does halfway through the report of a crash.
-func (w *watch) relieveIf(asleep bool) (bool, error) {
-	if !asleep {
-		return false, nil
-	}
-	relieved, err := w.relieve()
-	w.flooding = w.flooding || relieved
-	return relieved, err
-}
-
-// followOutput keeps taking the output of a program that has blocked on it, until the program
-// asks a question or stops writing. One socketful at each glance would take minutes.
-func (w *watch) followOutput(library int) error {
-	const maxQuiet = 20 // lingers without output
-	for quiet := 0; w.flooding && quiet < maxQuiet; quiet++ {
-		asleep, _, _ := w.state()
-		if linger(library) {
-			break
-		}
-		relieved, err := w.relieveIf(asleep)
-		if err != nil {
-			return err
-		}
-		if relieved {
-			quiet = 0
-		}
-	}
-	w.flooding = false
 	return nil
 }
 

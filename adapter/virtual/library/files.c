@@ -62,7 +62,9 @@ long open_file(int dir, const char *path, int flags, int mode) {
 	// SQLite opens its files for reading and writing, whatever it does with them.
 	int writes = (flags & O_ACCMODE) == O_WRONLY || flags & (O_TRUNC | O_APPEND | O_EXCL);
 	if (is_data(path, flags)) request(writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ, path);
-	return KERNEL(SYS_openat, dir, path, flags, mode);
+	long fd = KERNEL(SYS_openat, dir, path, flags, mode);
+	if (fd >= 0 && flags & O_EXCL) note_created(path);
+	return fd;
 }
 
 int rename(const char *from, const char *to) {
@@ -97,11 +99,17 @@ EXAMINES(int, lstat64, (const char *path, struct stat64 *s), path, s)
 EXAMINES(int, fstatat, (int dir, const char *path, struct stat *s, int flags), dir, path, s, flags)
 EXAMINES(int, access, (const char *path, int mode), path, mode)
 EXAMINES(int, chdir, (const char *path), path)
-EXAMINES(int, mkdir, (const char *path, mode_t mode), path, mode)
 EXAMINES(int, unlink, (const char *path), path)
 EXAMINES(DIR *, opendir, (const char *path), path)
 EXAMINES(FILE *, fopen, (const char *path, const char *mode), path, mode)
 EXAMINES(FILE *, fopen64, (const char *path, const char *mode), path, mode)
+
+int mkdir(const char *path, mode_t mode) {
+	examine(path);
+	long r = KERNEL(SYS_mkdirat, AT_FDCWD, path, mode);
+	if (!r) note_created(path);
+	return told(r);
+}
 
 // SQLite locks these bytes of a database, or of its -shm file in WAL mode. See "File Locking
 // And Concurrency In SQLite Version 3" and "WAL-mode File Format".

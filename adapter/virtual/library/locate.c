@@ -2,7 +2,9 @@
 // node reports it before it writes, and the JVM prints its threads' stacks to a log.
 #include "application.h"
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,11 +41,20 @@ static int call_python(const char *function) {
 	return 1;
 }
 
-// The JVM's threads block SIGQUIT, so its handler is called directly.
-static void dump_threads(void) {
+// The JVM's threads block SIGQUIT, so its handler is called directly. A dump does not show which
+// thread has written, so each gets a line in the file HOLDFAST_LOCATE: time, connection and thread.
+static void dump_threads(int connection) {
 	struct sigaction action;
-	if (!getenv("HOLDFAST_LOCATE") || !dlsym(RTLD_DEFAULT, "JNI_CreateJavaVM") || sigaction(SIGQUIT, 0, &action)) return;
-	if (action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN) action.sa_sigaction(SIGQUIT, &(siginfo_t){0}, 0);
+	const char *path = getenv("HOLDFAST_LOCATE");
+	if (!path || !dlsym(RTLD_DEFAULT, "JNI_CreateJavaVM") || sigaction(SIGQUIT, 0, &action)) return;
+	if (action.sa_handler == SIG_DFL || action.sa_handler == SIG_IGN) return;
+	char line[64];
+	int size = snprintf(line, sizeof line, "%lld %d %ld\n", (long long)now, connection, KERNEL(SYS_gettid));
+	int log = KERNEL(SYS_openat, AT_FDCWD, path, O_WRONLY | O_APPEND | O_CREAT, 0600);
+	KERNEL(SYS_write, log, line, size);
+	KERNEL(SYS_close, log);
+	free_safepoint_polls = 16;
+	action.sa_sigaction(SIGQUIT, &(siginfo_t){0}, 0);
 }
 
 static __thread int busy __attribute__((tls_model("initial-exec")));
@@ -61,7 +72,7 @@ void locate(int number) {
 	if (!controlled() || busy) return;
 	int error = errno;
 	busy = 1;
-	if (!call_python("locate")) dump_threads();
+	if (!call_python("locate")) dump_threads(number);
 	if (*location) tell_text(LOCATION, number, location);
 	*location = busy = 0;
 	errno = error;

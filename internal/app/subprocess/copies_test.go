@@ -131,16 +131,17 @@ func TestLongCrashReportEndsInAnExit(t *testing.T) {
 	}
 }
 
+// The Lock of redis-py before version 8 makes its token so.
 func TestTimeBasedUUIDsFollowTheSeed(t *testing.T) {
 	const script = `
 import os, time, uuid
 os.path.exists(os.environ["HOLDFAST_DIR"] + "/data")
 a, b = uuid.uuid1(), uuid.uuid1()
-print(a.version, a != b, round((a.time - 0x01B21DD213814000) / 1e7 - time.time()))
+print(a.version, len({a, b, *(uuid.uuid1() for _ in range(999))}), round((a.time - 0x01B21DD213814000) / 1e7 - time.time()))
 print(a, b)`
 	a := build(t, Options{Command: []string{"python3", "-S", "-c", script}})
 	fresh, _ := runOne(t, a, true)
-	if copied, _ := runOne(t, a, false); !slices.Equal(copied, fresh) || fresh[0] != "1 True 0" {
+	if copied, _ := runOne(t, a, false); !slices.Equal(copied, fresh) || fresh[0] != "1 1001 0" {
 		t.Errorf("a fresh start printed %q, and a copy %q", fresh, copied)
 	}
 }

@@ -128,12 +128,3 @@ func TestFailingCheckStaysInVirtualTime(t *testing.T) {
 		})
 	}
 }
-
-// The Lock of redis-py before version 8 makes its token so. libuuid first asks a daemon.
-func TestTimeBasedUUIDs(t *testing.T) {
-	a := build(t, Options{Command: []string{"python3", "-c", "import _uuid, uuid; assert len({uuid.uuid1() for _ in range(999)}) == 999; print(uuid.uuid1())"}})
-	first, second := runOnce(a), runOnce(a)
-	if first.Unknown != "" || first.Exits[0].Status != 0 || first.Digest() != second.Digest() {
-		t.Errorf("want two equal runs without a refusal:\n%+v\n%+v", first, second)
-	}
-}

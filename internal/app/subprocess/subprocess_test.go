@@ -147,23 +147,6 @@ func TestIsSimple(t *testing.T) {
 	}
 }
 
-func TestThreadDumpGivesTheLineThatMoved(t *testing.T) {
-	thread := func(name, callee string, line int) string {
-		return fmt.Sprintf("%q prio=5\n\tat jdk.internal.misc.Unsafe.park(java.base@17/Native Method)\n\tat %s(X.java:1)\n\tat shop.Sale.run(Sale.java:%d)\n\n", name, callee, line)
-	}
-	const client = "org.redisson.RedissonLock.lock"
-	var d threadDumps
-	for _, c := range [][2]string{
-		{thread("a", client, 10) + thread("b", client, 10), "\"a\"\tSale.java:10"},
-		{thread("a", client, 10) + thread("b", client, 14), "\"b\"\tSale.java:14"},
-		{thread("a", "java.lang.Thread.sleep", 12), "-\t"},
-	} {
-		if got := d.parse(c[0]); got != c[1] {
-			t.Errorf("%q, want %q", got, c[1])
-		}
-	}
-}
-
 // BenchmarkRuns measures whole runs with a pause, after the programs have started.
 func BenchmarkRuns(b *testing.B) {
 	adapters, _ := filepath.Abs("../../../adapters")
