@@ -56,8 +56,20 @@ long connect_local(int fd, const struct sockaddr *to, socklen_t len);
 // open_file is openat, with a request to the simulator if the file holds data.
 long open_file(int dir, const char *path, int flags, int mode);
 
-// examine is called before a process looks at a path or changes it, without opening it.
-void examine(const char *path);
+// is_shared reports whether a path is in the run's directory, or names a file that workers write.
+int is_shared(const char *path);
+
+// examine is called before a process looks at a path or changes it, without opening it. It reports
+// whether the path is shared.
+int examine(int dir, const char *path);
+
+// stat_extended is the system call statx.
+struct statx;
+long stat_extended(int dir, const char *path, int flags, unsigned mask, struct statx *s);
+
+// stamp gives a file that has just been written the virtual time. stamp_open_files does so for
+// those whose descriptors were passed to watch_time.
+void stamp(int dir, const char *path), watch_time(int fd), stamp_open_files(void);
 
 // Only a connect system call that has this as its fourth argument is allowed.
 enum { CONNECT_KEY = 0x686f6c64 };

@@ -1,7 +1,6 @@
 // The data files of an application. Opening one, and beginning or committing a transaction of
 // SQLite, is a request: other workers may run before it, and faults may strike there.
 #include "application.h"
-#include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -10,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 // In the order of the constants in ../application.go.
@@ -32,7 +30,7 @@ static int is_listed(const char *path) {
 	return list && snprintf(name, sizeof name, "/%s/", slash ? slash + 1 : path) > 2 && strstr(list, name);
 }
 
-static int is_shared(const char *path) { return has_prefix(path, getenv("HOLDFAST_DIR")) || is_listed(path); }
+int is_shared(const char *path) { return has_prefix(path, getenv("HOLDFAST_DIR")) || is_listed(path); }
 
 // is_data reports whether a file holds data: it is in the run's directory, is being written, or
 // was written in an earlier run. Caches, and temporary files with their random names, do not.
@@ -61,54 +59,21 @@ long open_file(int dir, const char *path, int flags, int mode) {
 	if (stream) return KERNEL(SYS_fcntl, stream, flags & O_CLOEXEC ? F_DUPFD_CLOEXEC : F_DUPFD, 0);
 	// SQLite opens its files for reading and writing, whatever it does with them.
 	int writes = (flags & O_ACCMODE) == O_WRONLY || flags & (O_TRUNC | O_APPEND | O_EXCL);
-	if (is_data(path, flags)) request(writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ, path);
+	int data = is_data(path, flags);
+	if (data) request(writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ, path);
 	long fd = KERNEL(SYS_openat, dir, path, flags, mode);
 	if (fd >= 0 && flags & O_EXCL) note_created(path);
+	if (fd >= 0 && data && (flags & O_ACCMODE) != O_RDONLY) watch_time(fd);
 	return fd;
 }
 
 int rename(const char *from, const char *to) {
 	NEXT(rename);
-	if (controlled() && is_data(to, O_WRONLY)) request(WRITE, to);
-	return real(from, to);
-}
-
-static void note_examined(void) {
-	static int told_by;
-	if (told_by != process) tell(EXAMINED, 0, 0, -1);
-	told_by = process;
-}
-
-// A copy must not begin with what its original has seen of a data file.
-void examine(const char *path) {
-	if (!controlled() || !path || !is_shared(path)) return;
-	touch(BY_SHARING);
-	note_examined();
-}
-
-#define EXAMINES(result, name, parameters, ...) \
-	result name parameters { \
-		NEXT(name); \
-		examine(path); \
-		return real(__VA_ARGS__); \
+	if (controlled() && is_data(to, O_WRONLY)) {
+		stamp(AT_FDCWD, from);
+		request(WRITE, to);
 	}
-EXAMINES(int, stat, (const char *path, struct stat *s), path, s)
-EXAMINES(int, stat64, (const char *path, struct stat64 *s), path, s)
-EXAMINES(int, lstat, (const char *path, struct stat *s), path, s)
-EXAMINES(int, lstat64, (const char *path, struct stat64 *s), path, s)
-EXAMINES(int, fstatat, (int dir, const char *path, struct stat *s, int flags), dir, path, s, flags)
-EXAMINES(int, access, (const char *path, int mode), path, mode)
-EXAMINES(int, chdir, (const char *path), path)
-EXAMINES(int, unlink, (const char *path), path)
-EXAMINES(DIR *, opendir, (const char *path), path)
-EXAMINES(FILE *, fopen, (const char *path, const char *mode), path, mode)
-EXAMINES(FILE *, fopen64, (const char *path, const char *mode), path, mode)
-
-int mkdir(const char *path, mode_t mode) {
-	examine(path);
-	long r = KERNEL(SYS_mkdirat, AT_FDCWD, path, mode);
-	if (!r) note_created(path);
-	return told(r);
+	return real(from, to);
 }
 
 // SQLite locks these bytes of a database, or of its -shm file in WAL mode. See "File Locking

@@ -47,7 +47,9 @@ void forbid_connections(void) {
 
 // A process that exits without this notice has not used the C library.
 __attribute__((destructor)) static void announce_exit(void) {
-	if (controlled() && KERNEL(SYS_getpid) == process) tell(EXITING, 0, 0, -1);
+	if (!controlled() || KERNEL(SYS_getpid) != process) return;
+	stamp_open_files();
+	tell(EXITING, 0, 0, -1);
 }
 
 void _exit(int status) {

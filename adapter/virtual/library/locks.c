@@ -132,7 +132,9 @@ long syscall(long number, ...) {
 		return b;
 	}
 	if (number == SYS_io_uring_setup && virtual()) return told(-ENOSYS); // it would wait past this library
-	if (number == SYS_statx) examine((const char *)b);
+#ifndef SERVER
+	if (number == SYS_statx) return told(stat_extended(a, (const char *)b, c, d, (struct statx *)e));
+#endif
 	if (number == SYS_close) return close(a);
 	if (number == SYS_futex && turns()) {
 		long r = futex((int *)a, b, c, (const struct timespec *)d);

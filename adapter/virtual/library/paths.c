@@ -1,0 +1,97 @@
+// Calls that look at a path or change it without opening it. They are no requests, but a copy
+// must not begin with what its original has seen of a data file, and they show that a check
+// looks at the data.
+#include "application.h"
+#include <dirent.h>
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static void note_examined(void) {
+	static int noted_by;
+	if (noted_by != process) tell(EXAMINED, 0, 0, -1);
+	noted_by = process;
+}
+
+int examine(int dir, const char *path) {
+	if (!controlled() || !path) return 0;
+	stamp_open_files();
+	if (!is_shared(path)) return 0;
+	touch(BY_SHARING);
+	note_examined();
+	stamp(dir, path);
+	return 1;
+}
+
+// A directory anywhere may have the data files that the workers write outside the run's own.
+static void examine_directory(const char *path) {
+	const char *files = getenv("HOLDFAST_FILES");
+	if (!examine(AT_FDCWD, path) && controlled() && files && strcmp(files, "//")) note_examined();
+}
+
+// WRAP defines a function that does something before it calls the C library's.
+#define WRAP(result, name, parameters, before, ...) \
+	result name parameters { \
+		static result (*real) parameters; \
+		if (!real) real = dlsym(RTLD_NEXT, #name); \
+		before; \
+		return real(__VA_ARGS__); \
+	}
+WRAP(int, access, (const char *path, int mode), examine(AT_FDCWD, path), path, mode)
+WRAP(int, faccessat, (int dir, const char *path, int mode, int flags), examine(dir, path), dir, path, mode, flags)
+WRAP(int, euidaccess, (const char *path, int mode), examine(AT_FDCWD, path), path, mode)
+WRAP(int, chdir, (const char *path), examine(AT_FDCWD, path), path)
+WRAP(int, unlink, (const char *path), examine(AT_FDCWD, path), path)
+WRAP(ssize_t, readlink, (const char *path, char *to, size_t n), examine(AT_FDCWD, path), path, to, n)
+WRAP(FILE *, fopen, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
+WRAP(FILE *, fopen64, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
+WRAP(DIR *, opendir, (const char *path), examine_directory(path), path)
+
+#define SCANDIR(name, entry) \
+	WRAP(int, name, (const char *path, struct entry ***list, int (*filter)(const struct entry *), int (*compare)(const struct entry **, const struct entry **)), \
+	     examine_directory(path), path, list, filter, compare)
+SCANDIR(scandir, dirent)
+SCANDIR(scandir64, dirent64)
+
+// The time of a file's last change of status cannot be set, so it reads as that of its last write.
+#define STAT(name, parameters, dir, ...) \
+	int name parameters { \
+		static int (*real) parameters; \
+		if (!real) real = dlsym(RTLD_NEXT, #name); \
+		if (!real) return told(-ENOSYS); \
+		int data = examine(dir, path), failed = real(__VA_ARGS__); \
+		if (data && !failed) s->st_ctim = s->st_mtim; \
+		return failed; \
+	}
+STAT(stat, (const char *path, struct stat *s), AT_FDCWD, path, s)
+STAT(stat64, (const char *path, struct stat64 *s), AT_FDCWD, path, s)
+STAT(lstat, (const char *path, struct stat *s), AT_FDCWD, path, s)
+STAT(lstat64, (const char *path, struct stat64 *s), AT_FDCWD, path, s)
+STAT(fstatat, (int dir, const char *path, struct stat *s, int flags), dir, dir, path, s, flags)
+STAT(fstatat64, (int dir, const char *path, struct stat64 *s, int flags), dir, dir, path, s, flags)
+// Programs that were built against glibc before 2.33 call these.
+STAT(__xstat, (int version, const char *path, struct stat *s), AT_FDCWD, version, path, s)
+STAT(__xstat64, (int version, const char *path, struct stat64 *s), AT_FDCWD, version, path, s)
+STAT(__lxstat, (int version, const char *path, struct stat *s), AT_FDCWD, version, path, s)
+STAT(__lxstat64, (int version, const char *path, struct stat64 *s), AT_FDCWD, version, path, s)
+
+long stat_extended(int dir, const char *path, int flags, unsigned mask, struct statx *s) {
+	int data = examine(dir, path);
+	long r = KERNEL(SYS_statx, dir, path, flags, mask, s);
+	if (data && !r) s->stx_btime = s->stx_ctime = s->stx_mtime;
+	return r;
+}
+
+int statx(int dir, const char *path, int flags, unsigned mask, struct statx *s) { return told(stat_extended(dir, path, flags, mask, s)); }
+
+int mkdir(const char *path, mode_t mode) {
+	examine(AT_FDCWD, path);
+	long r = KERNEL(SYS_mkdirat, AT_FDCWD, path, mode);
+	if (!r) note_created(path);
+	if (!r && controlled()) stamp(AT_FDCWD, path);
+	return told(r);
+}

@@ -1,0 +1,35 @@
+//go:build linux
+
+package subprocess
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+)
+
+func TestFilesHaveVirtualTimes(t *testing.T) {
+	outside := filepath.Join(t.TempDir(), "marker")
+	const age = "\ndef age(path): return round(time.time() - os.stat(path).st_mtime)\n"
+	for name, source := range map[string]string{
+		"written":           "open(p, 'w').write('x')",
+		"touched":           "open(p, 'w')\ntime.sleep(9)\nos.utime(p)",
+		"written when open": "f = open(p, 'wb', 0)\ntime.sleep(9)\nf.write(b'x')",
+		"renamed":           "import tempfile\nos.replace(tempfile.mkstemp()[1], p)",
+		"a directory":       "os.mkdir(p)",
+		"by a shell":        "os.system(f'touch {p}')",
+		"outside":           fmt.Sprintf("p = %q\nopen(p, 'w').write('x')", outside),
+	} {
+		t.Run(name, func(t *testing.T) {
+			source = "p = DIR + '/marker'" + age + source + "\ntime.sleep(60)\nprint(age(p), round(time.time() - os.path.getctime(p)))"
+			a := build(t, Options{Command: script(source)})
+			trace := a.Run(app.Plan{Starts: make([]time.Duration, 1), Stop: 5 * time.Minute}, app.Setting{Context: t.Context(), Fresh: true, Profile: app.Profile{Files: []string{"marker"}}})
+			if got := trace.Events[len(trace.Events)-1].Text; got != "60 60" {
+				t.Errorf("the file's ages are %s, want 60 60", got)
+			}
+		})
+	}
+}
