@@ -49,7 +49,7 @@ type markedConn struct {
 }
 
 func (m markedConn) Write(b []byte) (int, error) {
-	if !wire.IsLogin(m.protocol, b) {
+	if !wire.IsSessionControl(m.protocol, b) {
 		m.client.mark(string(b))
 	}
 	return m.Conn.Write(b)

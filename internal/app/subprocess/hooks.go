@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-//go:embed hooks/*.py hooks/*.js
+//go:embed hooks/*.py hooks/*.js hooks/*.rb
 var hookFiles embed.FS
 
-// Hooks are the files through which runtimes report source lines.
+// Hooks are the files through which runtimes report source lines and flush their output.
 type Hooks struct{ dir string }
 
 // InstallHooks writes them into a new directory.
@@ -36,6 +36,9 @@ func isRuntimeNotice(line string) bool {
 // and are loaded only if locate is set.
 func (h *Hooks) environment(worker int, locate bool) []string {
 	env := []string{"HOLDFAST_PRIVATE=" + h.dir, "HOLDFAST_PYTHON=" + filepath.Join(h.dir, "locate.py")}
+	if !strings.ContainsAny(h.dir, " \t\n") { // RUBYOPT has no quotes
+		env = append(env, appendOption("RUBYOPT", "-r"+filepath.Join(h.dir, "sync.rb")))
+	}
 	if !locate {
 		return append(env, appendOption("JAVA_TOOL_OPTIONS", jvmOptions))
 	}

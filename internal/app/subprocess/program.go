@@ -80,7 +80,11 @@ func (p *Program) Close() {
 	clear(p.originals)
 }
 
-const redisVariable = "REDIS_URL"
+const (
+	redisVariable = "REDIS_URL"
+	// originalVariable is 1 for a program that is to be copied, whose hooks may take shortcuts.
+	originalVariable = "HOLDFAST_ORIGINAL"
+)
 
 // setClocks gives a program that starts at begin the world's time of day. Its monotonic clock
 // goes on where the original's stood, and shows an ordinary uptime: libraries lose precision with
@@ -105,7 +109,7 @@ func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 	}
 	env := []string{
 		redisVariable + "=redis://" + app.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
-		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1",
+		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1", originalVariable + "=0",
 	}
 	return virtual.Program{
 		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
@@ -137,6 +141,7 @@ const startupLimit = 10 * time.Minute
 
 func (p *Program) startOriginal(worker int, s *app.Setting, stopAt int) (_ *original, err error) {
 	o, v := &original{}, p.describe(worker, s)
+	v.Env = append(v.Env, originalVariable+"=1")
 	refused := false // a copy would not repeat that
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(p.began))

@@ -198,3 +198,18 @@ func TestAdviceAppliesToTheCase(t *testing.T) {
 		"a command of the setup": advice(searchCase{worker: sendsOnce, setup: `redis-cli -e -u $REDIS_URL function list`}, "--server redis-server"),
 	})
 }
+
+func TestACrashLosesNoLineThatARuntimeWouldBuffer(t *testing.T) {
+	for name, command := range map[string][]string{
+		"python3": {"python3", "-I", "-c", `import os; print("sent"); open(os.environ["HOLDFAST_DIR"] + "/done", "w")`},
+		"ruby":    {"ruby", "-e", `puts "sent"; File.write(ENV["HOLDFAST_DIR"] + "/done", "")`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			plan, _ := app.ParsePlan("0s,1s/1m/w1/crash/1/0s")
+			trace := build(t, Options{Command: command, Once: "sent"}).Run(plan, app.Setting{Context: t.Context(), Fresh: true})
+			if trace.Struck < 0 || trace.Broken == "" {
+				t.Errorf("the first line was lost: %+v", trace)
+			}
+		})
+	}
+}

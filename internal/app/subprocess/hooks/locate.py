@@ -66,11 +66,9 @@ def locate() -> str:
 
 
 def prepare() -> str:
-    """Runs once, just before the process is copied.
-
-    It leaves the garbage collector alone: gc.freeze would spare a copy many page faults, but a
-    frozen cycle is never finalized, and so loses what its files have buffered.
-    """
+    """Runs once, just before the process is copied."""
+    if hasattr(sys.stdout, "reconfigure") and not sys.stdout.closed:  # -I and -E ignore PYTHONUNBUFFERED
+        sys.stdout.reconfigure(line_buffering=True)
     asyncio = sys.modules.get("asyncio")
     if hasattr(asyncio, "BaseEventLoop") and asyncio:
         create_task = asyncio.BaseEventLoop.create_task
@@ -86,6 +84,7 @@ def prepare() -> str:
             return task
 
         asyncio.BaseEventLoop.create_task = create_and_note
-    with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], "quick_exit.py"), "rb") as source:
-        exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_exit"})
+    if os.environ.get("HOLDFAST_ORIGINAL") == "1":
+        with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], "quick_exit.py"), "rb") as source:
+            exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_exit"})
     return ""

@@ -1,7 +1,8 @@
-"""Ends a copy of a Python program without freeing its modules, where that cannot lose anything.
+"""Spares the copies of a Python program work whose absence cannot show.
 
-Freeing them takes several times as long as a run. Only finalizers make it visible, so the copy
-exits at once if every object that has one is known to need none. In any doubt it exits as usual.
+A collection, and freeing all modules at the exit, write to every page of a copy and take several
+times as long as a run. Only finalizers make either visible, so both are skipped if every object
+that has one is known to need none. In any doubt the program runs and exits as usual.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ import gc
 import io
 import opcode
 import os
+import re
 import sys
 import threading
 import warnings
@@ -30,13 +32,25 @@ _CLOSERS = {
     "redis._parsers.resp2._RESP2Parser",
     "redis._parsers.resp3._RESP3Parser",
     "redis._parsers.hiredis._HiredisParser",
+    "redis.asyncio.client.Redis",
+    "redis.asyncio.connection.Connection",
+    "redis._parsers.resp2._AsyncRESP2Parser",
+    "redis._parsers.resp3._AsyncRESP3Parser",
     "pymysql.connections.Connection",
+    "psycopg.Connection",
+    "psycopg.AsyncConnection",
+    "asyncio.unix_events._UnixSelectorEventLoop",
+    "asyncio.selector_events._SelectorSocketTransport",
+    "asyncio.streams.StreamReaderProtocol",
+    "asyncio.streams.StreamWriter",
 }
 _FILES = (io.FileIO, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io.TextIOWrapper)
 # The callbacks of weak references in these modules only remove an entry from a table.
 _BOOKKEEPERS = {"weakref", "_weakrefset", "logging", "threading", "importlib._bootstrap", "_frozen_importlib"}
 # Native code can have finalizers that Python does not show. In the standard library, these do.
-_NATIVE_WRITERS = ("_ctypes", "_sqlite3", "_dbm", "_gdbm", "_tkinter")
+_NATIVE_WRITERS = ("_ctypes", "_dbm", "_gdbm", "_tkinter")
+# Those of these packages at most end a connection, which discards no committed data.
+_NATIVE_CLOSERS = re.compile(r"/(hiredis|psycopg2|psycopg_binary|psycopg_c|asyncpg|markupsafe|charset_normalizer|yaml|pydantic_core)/")
 
 
 def _is_copy() -> bool:
@@ -44,10 +58,10 @@ def _is_copy() -> bool:
     return int(os.readlink("/proc/self")) != os.getpid()
 
 
-def _has_native_finalizers() -> bool:
+def _native_modules() -> list[str]:
+    """Returns the files of those outside the standard library."""
     files = (vars(m).get("__file__") or "" for m in list(sys.modules.values()) if type(m) is ModuleType)
-    foreign = any(f.endswith(".so") and "/lib-dynload/" not in f and "/hiredis/" not in f for f in files)
-    return foreign or any(name in sys.modules for name in _NATIVE_WRITERS)
+    return [f for f in files if f.endswith(".so") and "/lib-dynload/" not in f]
 
 
 def _warns_of_open_resources() -> bool:
@@ -77,19 +91,23 @@ def _only_forgets(callback: Any) -> bool:
     return type(callback) is weakref.finalize or type(callback) is type(_is_copy) and callback.__module__ in _BOOKKEEPERS
 
 
-def _can_skip_finalizers() -> bool:
-    if sys.stdout is not sys.__stdout__ or sys.stderr is not sys.__stderr__ or _warns_of_open_resources() or _has_native_finalizers():
-        return False
+def _finalizable() -> list[Any]:
+    """Returns the objects that have a finalizer, except for frozen ones."""
     objects = gc.get_objects()
-    if id(vars(sys)) not in map(id, objects):  # the program has hidden objects with gc.freeze
-        return False
+    references: tuple[type, ...] = (weakref.ref, *weakref.ProxyTypes)
+    kinds = {k for k in set(map(type, objects)) if issubclass(k, references) or any("__del__" in vars(base) for base in k.__mro__)}
+    return [value for value in objects if type(value) in kinds]
+
+
+def _any_needs_finalizer(values: list[Any]) -> bool:
     streams: list[Any] = [sys.stdout, sys.stderr]
     streams += [stream.buffer for stream in streams]
     streams += [getattr(stream, "raw", None) for stream in streams]
-    references: tuple[type, ...] = (weakref.ref, *weakref.ProxyTypes)
-    kinds = {k for k in set(map(type, objects)) if issubclass(k, references) or any("__del__" in vars(base) for base in k.__mro__)}
-    finalizable = [value for value in objects if type(value) in kinds]
-    return not any(_needs_finalizer(value, streams) for value in finalizable)
+    return any(_needs_finalizer(value, streams) for value in values)
+
+
+def _has_usual_streams() -> bool:
+    return sys.stdout is sys.__stdout__ and sys.stderr is sys.__stderr__ and sys.stdout is not None and sys.stderr is not None
 
 
 class _QuickExit:
@@ -97,6 +115,27 @@ class _QuickExit:
 
     def __init__(self, main: FrameType) -> None:
         self.main = main
+        # Frozen generators may yet be suspended in a try statement.
+        self.generators: list[weakref.ref[Any]] = []
+        if _has_usual_streams():
+            self.freeze()
+        # This is hidden if the program calls gc.freeze itself.
+        self.sentinel: list[None] = []
+
+    def freeze(self) -> None:
+        """Hides what exists before the copy from the collector, if none of it needs a finalizer."""
+        values = _finalizable()
+        if not _any_needs_finalizer([v for v in values if type(v) is not GeneratorType]):
+            self.generators = [weakref.ref(v) for v in values if type(v) is GeneratorType]
+            gc.freeze()
+
+    def can_skip_finalizers(self, native: list[str]) -> bool:
+        if not _is_copy() or not _has_usual_streams() or _warns_of_open_resources():
+            return False
+        if any(name in sys.modules for name in _NATIVE_WRITERS) or not all(map(_NATIVE_CLOSERS.search, native)):
+            return False
+        generators = [g for g in (reference() for reference in self.generators) if g is not None]
+        return not _any_needs_finalizer(_finalizable() + generators)
 
     def status(self) -> int | None:
         """Returns the exit status if it is known. That of sys.exit is not."""
@@ -107,23 +146,30 @@ class _QuickExit:
         return 1 if raised and sys.excepthook is sys.__excepthook__ else None
 
     def __del__(self) -> None:
-        try:
-            status = self.status()
-            if status is not None and _is_copy() and _can_skip_finalizers():
-                sys.stdout.flush()
-                sys.stderr.flush()
-                os._exit(status)
-        except Exception:  # an object that cannot be examined is a doubt too
+        if id(self.sentinel) not in map(id, gc.get_objects()):
             return
+        try:
+            native = _native_modules()
+            skip = self.can_skip_finalizers(native)
+        except Exception:  # an object that cannot be examined is a doubt too
+            skip = False
+        if not skip:
+            gc.unfreeze()
+            return
+        status = self.status()
+        # Database drivers still get to close the connections that no cycle holds.
+        if status is not None and "_sqlite3" not in sys.modules and all("/hiredis/" in f for f in native):
+            sys.stdout.flush()
+            sys.stderr.flush()
+            os._exit(status)
 
 
 def install() -> None:
-    """Runs in fresh starts too, so that their heap is that of a copy."""
     main = sys._current_frames()[threading.main_thread().ident or 0]
     while main.f_back:
         main = main.f_back
     is_program = (main.f_globals.get("__name__"), main.f_code.co_name) in (("__main__", "<module>"), ("runpy", "_run_module_as_main"))
-    if is_program and "python" in os.path.basename(os.readlink("/proc/self/exe")):  # a host has an exit of its own
+    if is_program and not gc.get_freeze_count() and "python" in os.path.basename(os.readlink("/proc/self/exe")):  # a host has an exit of its own
         atexit.register(id, _QuickExit(main))
 
 

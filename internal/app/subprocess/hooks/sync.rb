@@ -1,0 +1,2 @@
+# A crash must not lose what the program has printed.
+$stdout.sync = true
