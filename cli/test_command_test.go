@@ -226,7 +226,9 @@ func setApplicationEnv(t *testing.T) {
 func TestApplicationInterrupted(t *testing.T) {
 	setApplicationEnv(t)
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
-		v := start(t, applications, "test", "--out", "", "--workers", "2", "--for", "8s", "--once", `job \d+ done`, "--", "python3", "draining.py")
+		dir := t.TempDir()
+		put(t, filepath.Join(dir, "draining.py"), read(t, applications+"/draining.py"))
+		v := start(t, dir, "test", "--out", "", "--workers", "2", "--for", "8s", "--once", `job \d+ done`, "--", "python3", "draining.py")
 		v.patience *= 12
 		v.await("a finding", func() bool {
 			return strings.Contains(v.said("stderr"), "found: ") || signal == syscall.SIGKILL && len(v.running("draining.py")) > 2
