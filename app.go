@@ -8,7 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/gotest"
+	"github.com/holdfast-io/holdfast/internal/frontend/gotest"
 )
 
 // App is an application that uses a lock, for [Check]. Its functions run in virtual time, many

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 const module = "github.com/holdfast-io/holdfast"
@@ -28,7 +28,7 @@ const module = "github.com/holdfast-io/holdfast"
 //	scenarios -> harness -> history -> checker -> reports
 var layers = map[string][]string{
 	"impl":             {},
-	"impl/internal":    {"impl", "internal/redisclient"},
+	"impl/internal":    {"impl", "internal/servers/redisclient"},
 	"impl/basic":       {"impl"},
 	"impl/reentrant":   {"impl"},
 	"impl/watchdog":    {"impl"},
@@ -48,16 +48,16 @@ var layers = map[string][]string{
 	"impl/own":         {"impl"},
 	"impl/catalogue":   {"impl", "adapter"},
 	// Programs in other languages, as locks.
-	"adapter":          {"impl", "cluster", "internal/child", "internal/relay", "internal/redisadmin", "internal/simbackend", "internal/simservers"},
+	"adapter":          {"impl", "cluster", "internal/system/child", "internal/servers/relay", "internal/servers/redisadmin", "internal/servers/simbackend", "internal/servers/simservers"},
 	"adapters":         {},
 	"adapter/protocol": {},
-	"adapter/virtual":  {"cluster", "internal/child"},
-	"adapter/trial":    {"impl", "cluster", "adapter", "internal/simbackend"},
+	"adapter/virtual":  {"cluster", "internal/system/child"},
+	"adapter/trial":    {"impl", "cluster", "adapter", "internal/servers/simbackend"},
 	"history":          {},
 	"cluster":          {"impl"},
-	"cluster/sim":      {"internal/redisclient", "internal/resp", "cluster", "history", "impl"},
+	"cluster/sim":      {"internal/servers/redisclient", "internal/servers/resp", "cluster", "history", "impl"},
 	// It starts what package programs describes.
-	"cluster/process": {"cluster/sim", "internal/resp", "internal/redisadmin", "internal/redistrace", "cluster", "cluster/programs", "history", "impl", "internal/child", "internal/relay"},
+	"cluster/process": {"cluster/sim", "internal/servers/resp", "internal/servers/redisadmin", "internal/servers/redistrace", "cluster", "cluster/programs", "history", "impl", "internal/system/child", "internal/servers/relay"},
 	// It is a place for the servers of the process world, which knows of it only
 	// what an interface says.
 	"cluster/container": {"cluster", "cluster/process"},
@@ -68,99 +68,99 @@ var layers = map[string][]string{
 	// The core knows a world by an interface, and no database.
 	"harness/play":      {"impl", "history", "cluster", "nemesis", "scenarios", "resource/value"},
 	"harness/blame":     {},
-	"harness/simulator": {"internal/simbackend", "impl", "history", "cluster", "nemesis", "resource/value", "harness/play", "harness/blame"},
-	"harness":           {"internal/simbackend", "internal/simservers", "internal/redisclient", "internal/relay", "impl", "history", "cluster", "nemesis", "scenarios", "resource"},
+	"harness/simulator": {"internal/servers/simbackend", "impl", "history", "cluster", "nemesis", "resource/value", "harness/play", "harness/blame"},
+	"harness":           {"internal/servers/simbackend", "internal/servers/simservers", "internal/servers/redisclient", "internal/servers/relay", "impl", "history", "cluster", "nemesis", "scenarios", "resource"},
 	"checker/checks":    {}, // a table that all may read
 	"checker":           {"history"},
 	// The only place that decides severities, causes and whether a suite fails.
 	// The pipeline and its worker processes know no lock.
-	"internal/engine": {"internal/judge", "internal/pool", "cluster", "history", "harness/blame", "store"},
-	"internal/pool":   {"harness/blame"},
-	"internal/probe":  {"harness/blame", "internal/engine", "internal/judge", "impl", "history", "scenarios", "checker", "store", "campaign/verdict"},
+	"internal/pipeline/engine": {"internal/pipeline/judge", "internal/pipeline/pool", "cluster", "history", "harness/blame", "store"},
+	"internal/pipeline/pool":   {"harness/blame"},
+	"internal/pipeline/probe":  {"harness/blame", "internal/pipeline/engine", "internal/pipeline/judge", "impl", "history", "scenarios", "checker", "store", "campaign/verdict"},
 	// Applications: the search, what it reads of protocols, and the programs and servers that it drives.
-	"internal/app":            {"impl", "internal/simbackend", "internal/engine", "internal/judge", "cluster", "history", "checker", "harness/blame", "store"},
+	"internal/app":            {"impl", "internal/servers/simbackend", "internal/pipeline/engine", "internal/pipeline/judge", "cluster", "history", "checker", "harness/blame", "store"},
 	"internal/app/wire":       {},
 	"internal/app/backend":    {"internal/app/wire"},
 	"internal/app/monitor":    {"internal/app/backend", "internal/app/wire"},
-	"internal/app/subprocess": {"internal/app", "adapter/virtual", "cluster", "internal/child"},
+	"internal/app/subprocess": {"internal/app", "adapter/virtual", "cluster", "internal/system/child"},
 	// Real Redis servers: in virtual time, and what that shares with the process world.
-	"cli/servers/virtual":  {"internal/simservers"},
-	"internal/simbackend":  {"cluster", "history", "impl"},
-	"internal/simservers":  {"internal/child", "internal/simbackend", "adapter/virtual", "cluster", "history", "impl", "internal/redisadmin", "internal/redisclient", "internal/redistrace", "internal/resp"},
-	"internal/redisadmin":  {"cluster", "history"},
-	"internal/redisclient": {"impl", "internal/resp"},
-	"internal/redistrace":  {"cluster", "history", "internal/redisadmin"},
-	"internal/resp":        {},
-	"internal/planjson":    {"nemesis", "scenarios"},
-	"internal/auto":        {"cluster", "impl", "scenarios"},
-	"internal/relay":       {},
-	"internal/realservers": {"harness/play", "impl", "scenarios", "store"},
-	"internal/gotest":      {"history", "internal/realservers", "internal/outfile", "internal/workspace", "internal/app", "internal/engine", "harness/play", "internal/judge", "internal/probe", "internal/auto", "impl", "cluster", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore"},
-	"internal/judge":       {"history", "checker", "cluster", "impl", "nemesis"},
-	"reports":              {"internal/judge", "history", "checker"},
-	"reports/plots":        {"history", "checker", "reports"},
-	"reports/ladder":       {"history", "checker", "reports"},
-	"reports/page":         {"history", "checker", "reports"},
-	"store":                {"internal/judge", "history", "checker", "reports", "resource", "internal/outfile"},
-	"suite":                {"impl", "scenarios", "store", "campaign/gate"},
-	"campaign":             {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "internal/outfile"},
-	"campaign/verdict":     {"internal/pool", "impl", "scenarios", "internal/judge", "history", "nemesis", "harness/play", "harness/blame", "harness/simulator", "checker", "reports"},
-	"campaign/runs":        {"internal/planjson", "internal/engine", "internal/pool", "internal/probe", "internal/judge", "impl", "history", "cluster", "scenarios", "resource/value", "harness/play", "harness/blame", "harness/simulator", "checker", "reports", "store", "campaign/verdict"},
-	"campaign/demonstrate": {"internal/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
-	"campaign/explore":     {"internal/auto", "internal/planjson", "internal/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
-	"campaign/gate":        {"internal/auto", "checker/checks", "campaign/explore", "internal/judge", "impl", "cluster", "scenarios", "resource/value", "reports", "store", "campaign/runs"},
-	"campaign/vary":        {"history", "nemesis", "scenarios", "reports", "store"},
-	"study":                {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},
-	"risk":                 {"impl", "cluster", "nemesis", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
+	"cli/servers/virtual":          {"internal/servers/simservers"},
+	"internal/servers/simbackend":  {"cluster", "history", "impl"},
+	"internal/servers/simservers":  {"internal/system/child", "internal/servers/simbackend", "adapter/virtual", "cluster", "history", "impl", "internal/servers/redisadmin", "internal/servers/redisclient", "internal/servers/redistrace", "internal/servers/resp"},
+	"internal/servers/redisadmin":  {"cluster", "history"},
+	"internal/servers/redisclient": {"impl", "internal/servers/resp"},
+	"internal/servers/redistrace":  {"cluster", "history", "internal/servers/redisadmin"},
+	"internal/servers/resp":        {},
+	"internal/pipeline/planjson":   {"nemesis", "scenarios"},
+	"internal/pipeline/auto":       {"cluster", "impl", "scenarios"},
+	"internal/servers/relay":       {},
+	"internal/servers/realservers": {"harness/play", "impl", "scenarios", "store"},
+	"internal/frontend/gotest":     {"history", "internal/servers/realservers", "internal/files/outfile", "internal/files/workspace", "internal/app", "internal/pipeline/engine", "harness/play", "internal/pipeline/judge", "internal/pipeline/probe", "internal/pipeline/auto", "impl", "cluster", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore"},
+	"internal/pipeline/judge":      {"history", "checker", "cluster", "impl", "nemesis"},
+	"reports":                      {"internal/pipeline/judge", "history", "checker"},
+	"reports/plots":                {"history", "checker", "reports"},
+	"reports/ladder":               {"history", "checker", "reports"},
+	"reports/page":                 {"history", "checker", "reports"},
+	"store":                        {"internal/pipeline/judge", "history", "checker", "reports", "resource", "internal/files/outfile"},
+	"suite":                        {"impl", "scenarios", "store", "campaign/gate"},
+	"campaign":                     {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "internal/files/outfile"},
+	"campaign/verdict":             {"internal/pipeline/pool", "impl", "scenarios", "internal/pipeline/judge", "history", "nemesis", "harness/play", "harness/blame", "harness/simulator", "checker", "reports"},
+	"campaign/runs":                {"internal/pipeline/planjson", "internal/pipeline/engine", "internal/pipeline/pool", "internal/pipeline/probe", "internal/pipeline/judge", "impl", "history", "cluster", "scenarios", "resource/value", "harness/play", "harness/blame", "harness/simulator", "checker", "reports", "store", "campaign/verdict"},
+	"campaign/demonstrate":         {"internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
+	"campaign/explore":             {"internal/pipeline/auto", "internal/pipeline/planjson", "internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/files/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
+	"campaign/gate":                {"internal/pipeline/auto", "checker/checks", "campaign/explore", "internal/pipeline/judge", "impl", "cluster", "scenarios", "resource/value", "reports", "store", "campaign/runs"},
+	"campaign/vary":                {"history", "nemesis", "scenarios", "reports", "store"},
+	"study":                        {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},
+	"risk":                         {"impl", "cluster", "nemesis", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
 	// It goes into a web page: no processes, no store, no plots with their fonts.
-	"risk/model": {"internal/simservers", "impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
+	"risk/model": {"internal/servers/simservers", "impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
 	// It reads logs, and knows no lock.
 	"risk/pauses": {},
 	"serve":       {"history", "checker", "reports", "store"},
-	"playground":  {"impl", "cluster", "scenarios", "harness", "checker", "reports", "campaign/verdict", "risk/model", "risk/pauses", "internal/infile", "internal/outfile"},
+	"playground":  {"impl", "cluster", "scenarios", "harness", "checker", "reports", "campaign/verdict", "risk/model", "risk/pauses", "internal/files/infile", "internal/files/outfile"},
 	"inspect":     {},
-	".":           {"internal/app", "internal/gotest", "internal/realservers", "impl", "checker/checks", "campaign/runs"},
+	".":           {"internal/app", "internal/frontend/gotest", "internal/servers/realservers", "impl", "checker/checks", "campaign/runs"},
 	// What a command line needs of real servers, and of holdfast's own locks, is given to it.
-	"cli":         {"internal/child", "internal/simbackend", "internal/simservers", "internal/packagetest", "internal/workspace", "internal/app", "internal/engine", "internal/auto", "internal/gotest", "internal/judge", ".", "cli/part", "inspect", "serve", "adapter", "adapters", "impl", "history", "cluster", "nemesis", "scenarios", "resource/value", "harness/play", "harness/blame", "checker", "reports", "store", "internal/outfile", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore", "campaign/gate", "campaign/vary", "risk"},
-	"cli/part":    {"internal/realservers", "internal/app/backend", "impl", "cluster", "scenarios", "resource/value", "harness/play", "store", "campaign/gate"},
-	"cli/servers": {"internal/realservers", "impl", "scenarios", "internal/app/monitor", "cli/part", "cluster", "harness", "reports", "store", "campaign"},
+	"cli":         {"internal/system/child", "internal/servers/simbackend", "internal/servers/simservers", "internal/frontend/packagetest", "internal/files/workspace", "internal/app", "internal/pipeline/engine", "internal/pipeline/auto", "internal/frontend/gotest", "internal/pipeline/judge", ".", "cli/part", "inspect", "serve", "adapter", "adapters", "impl", "history", "cluster", "nemesis", "scenarios", "resource/value", "harness/play", "harness/blame", "checker", "reports", "store", "internal/files/outfile", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore", "campaign/gate", "campaign/vary", "risk"},
+	"cli/part":    {"internal/servers/realservers", "internal/app/backend", "impl", "cluster", "scenarios", "resource/value", "harness/play", "store", "campaign/gate"},
+	"cli/servers": {"internal/servers/realservers", "impl", "scenarios", "internal/app/monitor", "cli/part", "cluster", "harness", "reports", "store", "campaign"},
 	"cli/builtin": {"cli/part", "impl", "reports", "suite", "study", "playground"},
 	"cmd":         {"cli", "playground", "history", "impl", "scenarios", "harness", "reports", "campaign"},
 	// Descriptions of servers: what to start knows no world that starts it.
 	"cluster/programs":             {},
-	"cluster/programs/programtest": {"cluster/programs", "internal/child", "internal/needs"},
+	"cluster/programs/programtest": {"cluster/programs", "internal/system/child", "internal/testkit/needs"},
 	// What several packages' tests start on this machine.
-	"internal/child":   {},
-	"internal/race":    {},
-	"internal/cputime": {},
-	"internal/needs":   {},
-	"internal/small":   {},
+	"internal/system/child":    {},
+	"internal/testkit/race":    {},
+	"internal/testkit/cputime": {},
+	"internal/testkit/needs":   {},
+	"internal/system/small":    {},
 	// The programs behind make test, make integration and make api.
-	"internal/cmd": {"internal/needs"},
+	"internal/cmd": {"internal/testkit/needs"},
 	// Runs the tests of the Python, npm and Maven packages.
-	"internal/packagetest": {"internal/child", "internal/judge", "campaign/runs", "reports"},
+	"internal/frontend/packagetest": {"internal/system/child", "internal/pipeline/judge", "campaign/runs", "reports"},
 	// Paths for CI services.
-	"internal/workspace": {},
+	"internal/files/workspace": {},
 	// When a test on real servers may be repeated.
-	"internal/stalled": {"history"},
+	"internal/testkit/stalled": {"history"},
 	// Locks for a measurement of the judge, which plays them as users do.
 	"internal/reported": {"impl", "."},
 	// A careful lock, for tests that put a mistake into it.
-	"internal/renewed": {},
-	"internal/wait":    {},
+	"internal/renewed":     {},
+	"internal/system/wait": {},
 	// What every world and whoever starts runs need to make them repeat.
-	"internal/globalrand": {},
+	"internal/system/globalrand": {},
 	// Texts that were damaged, for the tests of what reads them.
-	"internal/damaged": {},
+	"internal/testkit/damaged": {},
 	// The one place that reads files, whoever saved them.
-	"internal/infile": {},
+	"internal/files/infile": {},
 	// The one YAML parser, with its limits.
-	"internal/yamlfile": {},
+	"internal/files/yamlfile": {},
 	// Whoever is given an address may not tell its password.
-	"internal/secret": {},
+	"internal/files/secret": {},
 	// The one place that writes them.
-	"internal/outfile":   {},
-	"internal/storetest": {"cluster/programs", "internal/child", "internal/needs"},
+	"internal/files/outfile":     {},
+	"internal/testkit/storetest": {"cluster/programs", "internal/system/child", "internal/testkit/needs"},
 }
 
 // source is one Go file of ours.
@@ -277,7 +277,7 @@ func TestImportsRunOneWay(t *testing.T) {
 }
 
 // everyones are what a package of any layer may import: they know none of them.
-var everyones = []string{"internal/wait", "internal/globalrand", "internal/infile", "internal/secret", "internal/small", "internal/yamlfile"}
+var everyones = []string{"internal/system/wait", "internal/system/globalrand", "internal/files/infile", "internal/files/secret", "internal/system/small", "internal/files/yamlfile"}
 
 // allowed says whether a package may import another: one of its own layer's
 // folder, or one in a folder that its layer names.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // polling asks every 10 ms until it is granted the lock.

@@ -17,8 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl/semaphore"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redislock"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 

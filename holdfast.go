@@ -7,8 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/gotest"
-	"github.com/holdfast-io/holdfast/internal/realservers"
+	"github.com/holdfast-io/holdfast/internal/frontend/gotest"
+	"github.com/holdfast-io/holdfast/internal/servers/realservers"
 )
 
 // The built-in suites. Each is a list of scenarios followed by a bounded fault search.

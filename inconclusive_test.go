@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestHeadlineClaimsOnlyWhatRan reads the report of a child process.

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/pubsub"
 	"github.com/holdfast-io/holdfast/impl/signal"
 	"github.com/holdfast-io/holdfast/impl/transaction"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 

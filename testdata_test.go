@@ -10,8 +10,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // savingVariable makes TestFailingPlansAreSaved test a lock, which is "buggy" or "fixed".

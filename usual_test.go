@@ -25,7 +25,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/semaphore"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redislock"
 	"github.com/holdfast-io/holdfast/impl/unruly"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // usual is the test of a user, with a lock that does what Go code usually does.

@@ -18,9 +18,9 @@ import (
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/secret"
-	"github.com/holdfast-io/holdfast/internal/yamlfile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 )
 
 // File is a parsed lock file. Omitted keys have the zero value.

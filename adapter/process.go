@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/child"
-	"github.com/holdfast-io/holdfast/internal/relay"
+	"github.com/holdfast-io/holdfast/internal/servers/relay"
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // process is an adapter in real time. It belongs to the process group of this program, so

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
 	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 func TestSecretsDoNotLeaveTheAdapter(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/relay"
+	"github.com/holdfast-io/holdfast/internal/servers/relay"
 )
 
 // start starts the adapter and gives the addresses of the nodes as it sees them. One that is a

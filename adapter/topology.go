@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
 
 // masterVariable holds the name of the primary at the sentinels. It is empty for a Redis Cluster.

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // waitsForAlarm blocks SIGALRM and sets an alarm during the call that its argument names.

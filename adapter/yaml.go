@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 
-	"github.com/holdfast-io/holdfast/internal/yamlfile"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 )
 
 // maxTokens limits a lock file: package yaml takes quadratic memory to pass a long list to a

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/adapters"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // edit replaces every match of a regular expression.

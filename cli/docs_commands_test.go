@@ -17,7 +17,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/campaign"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 

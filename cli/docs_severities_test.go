@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // severitiesIntro has ^ in place of the backquotes that a raw string cannot contain.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 var updateDocs = flag.Bool("update-docs", false, "rewrite the generated pages, and the output that other pages show in full")

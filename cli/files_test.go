@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/outfile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/reports/plots"
 )
 

@@ -18,7 +18,7 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/internal/packagetest"
+	"github.com/holdfast-io/holdfast/internal/frontend/packagetest"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

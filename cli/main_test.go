@@ -20,9 +20,9 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/container"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/harness"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
-	"github.com/holdfast-io/holdfast/internal/storetest"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
 // scratch is a folder for all tests.

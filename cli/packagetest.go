@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/internal/packagetest"
+	"github.com/holdfast-io/holdfast/internal/frontend/packagetest"
 )
 
 // newPackageTest is the hidden command behind the Python, npm and Maven packages. It reads a

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
 	"github.com/holdfast-io/holdfast/risk"

@@ -13,9 +13,9 @@ import (
 
 	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/harness/play"
-	"github.com/holdfast-io/holdfast/internal/globalrand"
-	"github.com/holdfast-io/holdfast/internal/secret"
-	"github.com/holdfast-io/holdfast/internal/small"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/system/globalrand"
+	"github.com/holdfast-io/holdfast/internal/system/small"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )

@@ -16,8 +16,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
-	"github.com/holdfast-io/holdfast/internal/child"
-	"github.com/holdfast-io/holdfast/internal/engine"
+	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
+	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/storetest"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
-	"github.com/holdfast-io/holdfast/internal/storetest"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // quoteCommand quotes the words of a command for a shell, without their secrets. It looks at the

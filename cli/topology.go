@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
 
 func serverFlag(f *pflag.FlagSet, path *string) {

@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/internal/gotest"
+	"github.com/holdfast-io/holdfast/internal/frontend/gotest"
 )
 
 func newWorker(io streams) *cobra.Command {

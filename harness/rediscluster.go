@@ -8,7 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/redisclient"
+	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
 // whole is a Redis Cluster as a lock gets it: go-redis's own client for it. A

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/redisclient"
+	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
 // watched is what a client knows of a primary that sentinels name: where the

@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/cluster/programs"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
-	"github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
 
 // zooKeeper runs the process world's ZooKeeper in virtual time. It implements [simbackend.Ensemble].

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 )
 
 // fill gives every field below v a value, and in half of the cases none.

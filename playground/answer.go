@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	harness "github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
-	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/scenarios"

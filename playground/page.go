@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/outfile"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/scenarios"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/own"
-	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"

@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // Brief prints the causes of one run.

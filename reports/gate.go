@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // GateSchema names the JSON format of a [Gate].

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // mostAnnotations is how many of one kind GitHub shows for a step.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 func TestMergeChecks(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // maxGateBytes bounds a gate document. A run takes a few kilobytes.

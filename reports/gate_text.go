@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // Limits of the printed forms. The JSON document is always complete.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/holdfast-io/holdfast/internal/storetest"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
 // store is what all of them can do.

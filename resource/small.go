@@ -5,7 +5,7 @@ package resource
 import (
 	"context"
 
-	"github.com/holdfast-io/holdfast/internal/small"
+	"github.com/holdfast-io/holdfast/internal/system/small"
 )
 
 // SQLite and Postgres are not in a small program.

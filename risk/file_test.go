@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 )
 
 const whole = `lock: redlock

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/damaged"
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
-	"github.com/holdfast-io/holdfast/internal/race"
-	"github.com/holdfast-io/holdfast/internal/yamlfile"
-	"github.com/holdfast-io/holdfast/internal/yamlfile/yamltest"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
+	"github.com/holdfast-io/holdfast/internal/testkit/yamltest"
 )
 
 // head makes a file of the required keys, on lines 1 and 2, and a rest that

@@ -7,7 +7,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/holdfast-io/holdfast/internal/yamlfile"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 )
 
 // parse returns the root of the file's only document, or nil after recording an error.

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/judge"
-	"github.com/holdfast-io/holdfast/internal/outfile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"os"
 
-	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 )
 
 // ErrNotRegular is wrapped by the error of a pipe, a folder or a device where a file

@@ -23,9 +23,9 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/outfile"
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
 	"github.com/holdfast-io/holdfast/resource/value"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/damaged"
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )

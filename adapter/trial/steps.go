@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
 // step is one thing to try. Without a vital one the others make no sense.

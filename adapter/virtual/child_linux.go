@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	parent "github.com/holdfast-io/holdfast/internal/child"
+	parent "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // child is a process as the kernel has it. It belongs to no bubble.

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	parent "github.com/holdfast-io/holdfast/internal/child"
+	parent "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // member is one process of an application.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	parent "github.com/holdfast-io/holdfast/internal/child"
+	parent "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 //go:embed library

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // useLibrary makes programs load what findLibrary returns in the current environment.

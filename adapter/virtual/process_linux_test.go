@@ -12,7 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // heard is what a program said until it ended, or until time was over.

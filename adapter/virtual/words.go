@@ -4,7 +4,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // LastWords keeps the end of what a program writes to its standard error.

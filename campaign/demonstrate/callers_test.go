@@ -16,8 +16,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl/signal"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/rueidislock"
 	"github.com/holdfast-io/holdfast/impl/watchdog"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )

@@ -1,7 +1,7 @@
 package demonstrate
 
 import (
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"

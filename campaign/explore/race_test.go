@@ -3,8 +3,8 @@ package explore
 import (
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // sweeping declares a sweep of hundreds of runs. Sweeps run in parallel, each on one core.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 

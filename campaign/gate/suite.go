@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/auto"
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/store"

@@ -12,7 +12,7 @@ import (
 // transport matches the functions that carry a command but do not decide to send it.
 var transport = []string{
 	"github.com/redis/go-redis/", "runtime.", "bufio.", "github.com/holdfast-io/holdfast/cluster", "github.com/holdfast-io/holdfast/harness",
-	"github.com/holdfast-io/holdfast/internal/redisclient",
+	"github.com/holdfast-io/holdfast/internal/servers/redisclient",
 }
 
 // numberSites returns, by event index, a number from 1 for the call site of each command.

@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/harness/simulator"
-	"github.com/holdfast-io/holdfast/internal/pool"
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/pipeline/pool"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/sweep"
-	"github.com/holdfast-io/holdfast/internal/damaged"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // entry writes one entry of a Jepsen history.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/sweep"
-	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 )
 
 // Format of a file.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/sweep"
-	"github.com/holdfast-io/holdfast/internal/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 )
 
 const twoHoldersJSON = `{"index": 0, "time": 1, "type": "invoke", "f": "acquire", "process": 0, "value": null}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 )
 
 // TestSavedByOtherPrograms: a history is the same however it was saved, to the line

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 )
 
 // writer writes Fressian as its own library does.

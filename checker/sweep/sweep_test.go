@@ -10,7 +10,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // Builders make a history readable. A call's ID is its place, from 1.

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/realservers"
+	"github.com/holdfast-io/holdfast/internal/servers/realservers"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"

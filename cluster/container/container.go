@@ -40,7 +40,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // bound is the longest that a step of the engine may take. Each takes well under

@@ -7,7 +7,7 @@ import (
 	"context"
 
 	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/internal/small"
+	"github.com/holdfast-io/holdfast/internal/system/small"
 )
 
 // The images, as a whole program has them.

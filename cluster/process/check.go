@@ -13,7 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
 // Unfit says why a server that runs already cannot be used.

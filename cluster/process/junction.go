@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/proxies"
-	"github.com/holdfast-io/holdfast/internal/relay"
+	"github.com/holdfast-io/holdfast/internal/servers/relay"
 )
 
 // junction is one port of a server as the others know it: the address that it

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
 // ExceedMemory implements [cluster.MemoryLimiter].

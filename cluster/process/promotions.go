@@ -7,8 +7,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // turn notes the role that a node has from now on. A replica that becomes a

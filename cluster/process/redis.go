@@ -13,7 +13,7 @@ import (
 	"github.com/redis/go-redis/v9/maintnotifications"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
 // redisServer is a Redis node that knows of no others but the primary that it

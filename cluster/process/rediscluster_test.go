@@ -15,7 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
 // The lock of these tests has its slot, 105, on n1, which n4 copies.

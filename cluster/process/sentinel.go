@@ -15,8 +15,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // MasterName is what the sentinels call the set of one primary and its

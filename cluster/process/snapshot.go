@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
-	"github.com/holdfast-io/holdfast/internal/redistrace"
+	"github.com/holdfast-io/holdfast/internal/servers/redistrace"
 )
 
 // connected starts from what the node holds now: nothing at first, and after a

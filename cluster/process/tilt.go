@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // tiltEvery is the time between two looks at the sentinels.

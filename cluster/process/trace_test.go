@@ -12,7 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
 // renew and release are the scripts of every lock on one Redis.

@@ -17,8 +17,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // clientEnv turns the test binary into a small client: it prints the machine's

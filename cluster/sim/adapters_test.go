@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestAdaptersHearTheSame is TestLibrariesHearTheSame for the libraries in other languages.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/globalrand"
+	"github.com/holdfast-io/holdfast/internal/system/globalrand"
 )
 
 // contention is a run with all that could make two runs differ: clients that

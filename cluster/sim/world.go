@@ -29,7 +29,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/redisclient"
+	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
 // Config of a world.

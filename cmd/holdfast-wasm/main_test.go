@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestWebAssemblyPlaysTheSameRuns: the same answer, byte for byte, with its history.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // LastWords keeps what a process wrote to stderr before it ended. Where it panicked,

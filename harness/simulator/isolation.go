@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
 // dialAdvice ends the reason of a run whose lock does not use the simulated network.

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
 // nodes is an alias, because a field named Nodes would hide the method of that name.

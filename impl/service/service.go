@@ -32,7 +32,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/internal/renewer"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 const (

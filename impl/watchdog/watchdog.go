@@ -34,7 +34,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/internal/renewer"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // joinLimit is how long Release waits for a renewal that is under way.

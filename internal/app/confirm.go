@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 func (s *search) has(kind string) bool {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
 // Deployment is the Redis that an application runs against. The zero value is one node of the

@@ -3,7 +3,7 @@ package app
 import (
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // redact removes secrets from a text of the application.

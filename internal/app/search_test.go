@@ -18,8 +18,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/engine"
-	"github.com/holdfast-io/holdfast/internal/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 const ttl = 5 * time.Second

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/simbackend"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
 // realRedis is the Redis of a run on real servers in virtual time.

@@ -13,10 +13,10 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/judge"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
-	_ "github.com/holdfast-io/holdfast/internal/simservers"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	_ "github.com/holdfast-io/holdfast/internal/servers/simservers"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 var sentinel, sharded = app.Deployment{Topology: cluster.Sentinel}, app.Deployment{Topology: cluster.RedisCluster}

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 func TestNoOutputOfARunIsCommitted(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // TestLocker passes. Renews is what the package promises: without it, a lock that lets

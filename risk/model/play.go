@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
-	_ "github.com/holdfast-io/holdfast/internal/simservers" // for Sentinel and Redis Cluster
+	_ "github.com/holdfast-io/holdfast/internal/servers/simservers" // for Sentinel and Redis Cluster
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"

@@ -7,8 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/own"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // A failover does harm only if it loses the lock, and the election ends before the hold does.

@@ -19,7 +19,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/infile"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 )
 
 // Log holds the pauses of one or more log files.

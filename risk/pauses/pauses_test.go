@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/damaged"
-	"github.com/holdfast-io/holdfast/internal/infile"
-	"github.com/holdfast-io/holdfast/internal/infile/saved"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 )
 
 // TestAsAScriptCounts: logs that real programs have written say the same as to a script

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 )
 
 const exported = "job,wait_time_ms,Hold (ms),acquired_at\n\"a, b\",7,3000,2026-03-01 10:01:00+00\nc,9,1500,2026-03-01 10:00:00+00\n"

@@ -6,8 +6,8 @@ import (
 	"github.com/holdfast-io/holdfast"
 	_ "github.com/holdfast-io/holdfast/cli/servers/virtual"
 	"github.com/holdfast-io/holdfast/impl/basic"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 func TestTopologies(t *testing.T) {

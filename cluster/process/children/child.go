@@ -16,8 +16,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/child"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/child"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // Spawner starts all children from one operating system thread. The signal

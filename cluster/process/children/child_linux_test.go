@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/child"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/system/child"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // A process with a parent-death signal dies with the thread that started it. Servers and adapters in

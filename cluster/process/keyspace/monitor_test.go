@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/damaged"
+	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 )
 
 func TestParseMonitor(t *testing.T) {

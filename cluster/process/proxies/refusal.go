@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/resp"
+	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
 // Refusal makes a server seem to answer some requests with an error. Each is replaced by an

@@ -23,8 +23,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster/programs"
-	"github.com/holdfast-io/holdfast/internal/child"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/system/child"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // startLimit is how long a server may take to be ready: some 100 times what it

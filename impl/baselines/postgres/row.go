@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // LeastTTL is what the server's clock can tell apart.

@@ -21,7 +21,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/redisclient"
+	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
 // go-redis logs every failed dial, and failing dials are what the tests are

@@ -21,7 +21,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // Renew asks the server once to lengthen the lease. Any error ends the

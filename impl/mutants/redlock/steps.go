@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // forAges, in TTLs, is longer than anybody waits. It is not for ever, so that a

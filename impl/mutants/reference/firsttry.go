@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/wait"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // firstTry is the lock with a wait in front: it asks until it gets the

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/wire"
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // Server is a real server that the user has named.

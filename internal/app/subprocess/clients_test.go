@@ -20,8 +20,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/needs"
-	"github.com/holdfast-io/holdfast/internal/storetest"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
 // clientServers start a server and return its URL, by the environment variable that has it.

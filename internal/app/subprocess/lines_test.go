@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 var namedLine = regexp.MustCompile(`(certain|ambiguous):(\S+:\d+)`)

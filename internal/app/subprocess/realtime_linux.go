@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/child"
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/engine"
-	"github.com/holdfast-io/holdfast/internal/judge"
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 

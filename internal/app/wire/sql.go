@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/secret"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // query is a string of SQL statements.

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // optional matches the programs that a machine with only Go lacks and that a test might

@@ -3,7 +3,7 @@ package alone
 import (
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // The parent passes in "make test", where only its subtest is skipped.

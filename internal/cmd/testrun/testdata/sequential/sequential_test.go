@@ -3,7 +3,7 @@ package sequential
 import (
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 func TestWithoutGoroutines(t *testing.T) {

@@ -1,0 +1,32 @@
+package gotest
+
+import (
+	"os"
+
+	"github.com/holdfast-io/holdfast/internal/files/workspace"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// publish writes a job summary and annotations on GitHub Actions, as a gate does. It is only
+// for failed tests: reading these variables, which differ in every job, defeats the test cache.
+func (s *session) publish() {
+	s.t.Helper()
+	g := reports.Gate(s.report)
+	g.Suite.Name = s.t.Name()
+	for _, d := range g.Defects {
+		if c := s.report.Case(d); c.File == "" {
+			c.File = workspace.Source(startDir, d.Violation.Calls)
+		}
+	}
+	var err error
+	if summary := os.Getenv("GITHUB_STEP_SUMMARY"); summary != "" {
+		err = store.AppendSummary(summary, &g)
+	}
+	if err == nil && os.Getenv("GITHUB_ACTIONS") == "true" {
+		err = g.Annotations(os.Stdout)
+	}
+	if err != nil {
+		s.t.Logf("holdfast: %v", err)
+	}
+}

@@ -1,0 +1,205 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/campaign/verdict"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
+	"github.com/holdfast-io/holdfast/internal/servers/realservers"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// On real servers the test's process drives the runs, and each client of each run is a worker.
+
+// probeVariable tells a client of a probing run its mode and where to write what it observes.
+const probeVariable = "HOLDFAST_TEST_PROBE"
+
+// clientOutputFD is where a client writes its events. Its standard output goes to standard
+// error, because TestMain and the lock may print.
+const clientOutputFD = 3
+
+// maxAttempts is how often a scenario is run if a stalled machine makes it inconclusive.
+const maxAttempts = 3
+
+var errExploreOnServers = errors.New("the fault search needs the simulator: leave Config.Servers out, or use TestWith")
+
+func (c Config) world() cluster.World {
+	if c.Servers != nil {
+		return cluster.Process
+	}
+	return cluster.Sim
+}
+
+// runOnServers is [run] for a configuration with real servers.
+func (s *session) runOnServers() {
+	s.t.Helper()
+	if s.serveIfClient() {
+		return
+	}
+	world := s.Servers.ForGoTest()
+	if err := world.Available(s.Store); err != nil {
+		s.t.Fatalf("holdfast: UNKNOWN: this lock cannot be tested: %v", err)
+	}
+	s.start()
+	defer s.finishSubtests()
+	observations := s.t.TempDir()
+	s.runner = runnerOnServers(s.lock, world, observations, func() *exec.Cmd { return clientCommand(s.call, observations) })
+	found, err := probeOnServers(s.t.Context(), s.lock, s.TTL, s.runner, observations)
+	if s.adopt(found, err) {
+		if flagValue("test.artifacts") == "true" { // a run cannot be repeated to get its history
+			s.runner.Keep = runs.Keep{Root: s.t.ArtifactDir(), Pages: runs.PagesFailed}
+		}
+		s.runScenarios()
+	}
+	s.conclude()
+}
+
+// runnerOnServers returns a runner whose clients are started by client, and call [ServeClient].
+// Those of a probing run save what they observe in the directory observations.
+func runnerOnServers(lock impl.Spec, world realservers.World, observations string, client func() *exec.Cmd) runs.Runner {
+	kit := runs.Of(lock)
+	kit.RemoveRemains, kit.Settle = world.RemoveRemains, settleWithoutSimulator
+	kit.Config = func(sc *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
+		return world.Config(sc, lock, j, dir, func() *exec.Cmd {
+			cmd := client()
+			cmd.Env = append(cmd.Env, probeVariable+"="+j.Probe+" "+observations)
+			return cmd
+		})
+	}
+	return runs.Runner{Kit: kit}
+}
+
+func probeOnServers(ctx context.Context, lock impl.Spec, ttl time.Duration, r runs.Runner, observations string) (probe.Result, error) {
+	return probe.Prober{
+		Lock: lock, Job: store.Job{Lock: lock.Name, World: string(cluster.Process), Seed: 1, TTL: ttl},
+		Run: func(j store.Job) (runs.Result, error) {
+			res, err := r.Run(ctx, j, true)
+			if err == nil {
+				res.Observed, err = probe.Collect(observations)
+			}
+			return res, err
+		},
+	}.Probe()
+}
+
+// DescribeOnServers is [Describe] on real servers. The commands of client must call [ServeClient].
+func DescribeOnServers(lock impl.Spec, suite string, names []string, ttl time.Duration, world realservers.World, client func() *exec.Cmd) (impl.Spec, []string, error) {
+	return describe(lock, suite, names, func(string) (probe.Result, error) {
+		if err := world.Available(lock.Store); err != nil {
+			return probe.Result{}, err
+		}
+		observations, err := os.MkdirTemp("", "holdfast-probe-")
+		if err != nil {
+			return probe.Result{}, err
+		}
+		found, err := probeOnServers(context.Background(), lock, ttl, runnerOnServers(lock, world, observations, client), observations)
+		return found, errors.Join(err, os.RemoveAll(observations))
+	})
+}
+
+// ServeClient runs one client of a run on real servers. In a probing run it observes the lock.
+func ServeClient(ctx context.Context, work realservers.Work, find func(string) (impl.Spec, bool), in io.Reader, out io.Writer) error {
+	mode, observations, _ := strings.Cut(os.Getenv(probeVariable), " ")
+	observer := probe.NewObserver(mode)
+	if observer == nil {
+		return work(ctx, find, in, out)
+	}
+	err := work(ctx, func(name string) (impl.Spec, bool) {
+		lock, ok := find(name)
+		lock.New = observer.Wrap(lock.New)
+		return lock, ok
+	}, in, out)
+	return errors.Join(err, observer.Save(observations))
+}
+
+// settleWithoutSimulator confirms suspicions only by what the run itself shows, and does not
+// blame the lock for a client that exits late.
+func settleWithoutSimulator(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
+	late := run.Leaks // clients that have not exited, which may be due to the rest of the test binary
+	run.Leaks = nil
+	if run = demonstrate.Settle(ctx, kit, s, lock, j, run, h); len(late) > 0 && run.Severity != checks.Bug {
+		return verdict.Failed(run, fmt.Errorf("%s: it may be in a call of the lock, in its Close, or in TestMain", late[0]))
+	}
+	return run
+}
+
+// clientCommand returns the command of one client. The shell only rearranges its files.
+func clientCommand(this call, observations string) *exec.Cmd {
+	worker := workerCommand(this, observations)
+	script := fmt.Sprintf(`exec "$0" "$@" %d>&1 >&2`, clientOutputFD)
+	cmd := exec.Command("/bin/sh", append([]string{"-c", script}, worker.Args...)...)
+	cmd.Dir, cmd.Env = worker.Dir, append(os.Environ(), workerVariable+"="+this.String())
+	return cmd
+}
+
+// serveIfClient is [serveIfWorker] for a client on real servers.
+func (s *session) serveIfClient() bool {
+	wanted := os.Getenv(workerVariable)
+	if wanted != s.call.String() {
+		return wanted != ""
+	}
+	syscall.CloseOnExec(clientOutputFD)
+	events := os.NewFile(clientOutputFD, "events")
+	defer events.Close()
+	if err := ServeClient(context.Background(), s.Servers.ForGoTest().Work, runs.Of(s.lock).Find, os.Stdin, events); err != nil {
+		s.t.Errorf("holdfast: %v", err)
+	}
+	s.t.SkipNow()
+	return true
+}
+
+// possibleOnServers removes the scenarios of a suite that real servers cannot run, and returns
+// the others with a description of what is left out.
+func (s *session) possibleOnServers(all []*scenarios.Scenario) (possible []*scenarios.Scenario, omitted []string) {
+	if s.Servers == nil || s.Suite == "" {
+		return all, nil
+	}
+	for _, scenario := range all {
+		why := ""
+		if c, err := s.runner.Kit.Configure(scenario, s.lock, s.job, ""); err == nil { // otherwise the run reports it
+			why, _ = c.World.Missing(s.t.Context(), c.WithDefaults())
+		}
+		if why == "" {
+			possible = append(possible, scenario)
+		} else {
+			omitted = append(omitted, scenario.Name+": "+why)
+		}
+	}
+	return possible, append(omitted, auto.NoSearch)
+}
+
+// repeatStalled runs the jobs again whose runs on real servers proved nothing because the
+// machine stalled, and replaces their results.
+func (s *session) repeatStalled(jobs []store.Job, results []*reports.Run) {
+	for attempt := 1; s.Servers != nil && attempt < maxAttempts; attempt++ {
+		for i, run := range results {
+			if run != nil && run.Verdict == checker.Unknown && slices.ContainsFunc(run.Checks, isStalled) {
+				results[i] = s.runner.RunAll(s.t.Context(), jobs[i:i+1])[0]
+			}
+		}
+	}
+}
+
+func isStalled(c checker.Result) bool {
+	return c.Name == checks.Assumptions && c.Verdict == checker.Unknown
+}

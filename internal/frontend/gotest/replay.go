@@ -1,0 +1,100 @@
+package gotest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// maxReplayTime is how long a run may have taken if it is replayed only to test determinism.
+const maxReplayTime = time.Second
+
+// pictureWidth is the width of a timeline in a job summary.
+const pictureWidth = 120
+
+const notDeterministic = "This run is not reproducible: the same seed gave a different history. " +
+	"The lock depends on something that cannot be seeded: math/rand/v2 (math/rand is seeded), " +
+	"map iteration order, or a select with several ready cases."
+
+// replayDefects runs the case of each failing defect again, to check that it is reproducible
+// and to get its history. With -artifacts it does so for the other defects too. It returns
+// lines to print below the report.
+func (s *session) replayDefects() []string {
+	var notes []string
+	keep, replayed, differs := flagValue("test.artifacts") == "true", map[int]bool{}, false
+	for _, d := range s.report.Defects {
+		c, from := s.report.Case(d), s.origins[d.Index]
+		if s.Servers != nil { // its runs are not deterministic, and were stored as they ran
+			if c.Run.Report != "" && !replayed[d.Index] {
+				notes = append(notes, "Report: "+c.Run.Report)
+			}
+			replayed[d.Index] = true
+		}
+		if replayed[d.Index] || from.subtest == nil || !keep && (d.State != judge.New || c.Run.WallSeconds > maxReplayTime.Seconds()) {
+			continue
+		}
+		replayed[d.Index] = true
+		res, err := s.runner.Run(s.t.Context(), from.job, true)
+		same := err == nil && res.HistorySHA256 == c.Run.HistorySHA256
+		if differs = differs || !same && c.Run.HistorySHA256 != ""; !same {
+			res.Recorded = nil // it would not match the verdict
+		}
+		if res.Recorded != nil {
+			c.Picture = reports.Diagram(res.Recorded, c.Run.Checks, pictureWidth, false)
+		}
+		if keep {
+			res.Run = *c.Run
+			path, err := save(filepath.Join(from.subtest.t.ArtifactDir(), fmt.Sprintf("seed-%d", c.Seed)), res)
+			if err != nil {
+				path = "not written: " + err.Error()
+			}
+			notes = append(notes, "Report: "+path)
+		}
+	}
+	if differs {
+		notes = append(notes, notDeterministic)
+	}
+	return notes
+}
+
+// save stores a run in dir and returns the path of its HTML report.
+func save(dir string, res runs.Result) (path string, err error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	if res.Recorded != nil {
+		if err := store.SaveHistory(dir, res.Recorded); err != nil {
+			return "", err
+		}
+		res.History = filepath.Join(dir, store.HistoryFile)
+	}
+	if res.Report, err = store.SaveReport(dir, res.Run, res.Recorded); err != nil {
+		return "", err
+	}
+	return res.Report, store.SaveVerdict(dir, res.Run)
+}
+
+// replayCommand returns the command that reproduces a run of a test.
+func replayCommand(test string, seed uint64) string {
+	words := []string{fmt.Sprintf("%s=%d go test", seedVariable, seed)}
+	pkg := "."
+	if info, ok := debug.ReadBuildInfo(); ok {
+		if path, ok := strings.CutSuffix(info.Path, ".test"); ok && path != "command-line-arguments" {
+			pkg = path
+		}
+		for _, s := range info.Settings {
+			if s.Key == "-tags" {
+				words = append(words, "-tags "+runs.Quote(s.Value))
+			}
+		}
+	}
+	return strings.Join(append(words, "-run "+runs.Quote(pattern(test)), "-v -artifacts", pkg), " ")
+}

@@ -1,0 +1,170 @@
+package gotest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// textWidth leaves room for the indentation that go test adds.
+const textWidth = 112
+
+// startReport sets the threshold and reads the baseline.
+func (s *session) startReport(mode judge.Mode) error {
+	name := cmp.Or(s.Suite, "of scenarios")
+	if mode == judge.ModeExplore {
+		name = judge.SearchName
+	}
+	s.report = judge.Report{Suite: judge.Suite{Name: name}, Shards: judge.Shards{Of: 1, Have: []int{1}}, Mode: mode, FailOn: s.FailOn}
+	if s.Suite == auto.Name {
+		if s.report.FailOn = cmp.Or(s.FailOn, checks.Bug); mode == judge.ModeTest {
+			s.report.Mode = judge.ModeAuto
+		}
+	}
+	if s.Baseline == "" {
+		return nil
+	}
+	b, err := readBaseline(s.Baseline)
+	if err == nil {
+		s.report.Baseline = &judge.Baseline{File: s.Baseline, Findings: b.Findings}
+	}
+	return err
+}
+
+func readBaseline(path string) (*store.Baseline, error) {
+	b, err := store.ReadBaseline(path)
+	switch missing := errors.Is(err, fs.ErrNotExist); {
+	case missing && enabled(acceptVariable):
+		return &store.Baseline{}, nil
+	case missing:
+		return nil, fmt.Errorf("%w; run go test with %s=1 to create it", err, acceptVariable)
+	}
+	return b, err
+}
+
+// baselines lets parallel tests add to one file.
+var baselines sync.Mutex
+
+// accept adds what would fail the test to the baseline, as the file is now.
+func (s *session) accept() error {
+	s.t.Helper()
+	found := s.report.Acceptable()
+	if len(found) == 0 {
+		return nil
+	}
+	if s.Baseline == "" {
+		s.t.Logf("holdfast: %s is set, but Config.Baseline names no file", acceptVariable)
+		return nil
+	}
+	baselines.Lock()
+	defer baselines.Unlock()
+	b, err := readBaseline(s.Baseline)
+	if err != nil {
+		return err
+	}
+	before := len(b.Findings)
+	for _, f := range found {
+		b.Add(f)
+	}
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(s.Baseline), 0o755), b.Write(s.Baseline)); err != nil {
+		return err
+	}
+	s.t.Logf("holdfast: %s: findings accepted: %d, new: %d", s.Baseline, len(b.Findings), len(b.Findings)-before)
+	s.report.Baseline.Findings = b.Findings
+	s.report.Evaluate()
+	return nil
+}
+
+// conclude judges the cases, prints the report and sets the results of the subtests.
+func (s *session) conclude() {
+	s.t.Helper()
+	if len(s.report.Cases) == 0 { // -run selected no subtest
+		return
+	}
+	s.report.Suite.Runs = len(s.report.Cases)
+	s.report.Evaluate()
+	if enabled(acceptVariable) {
+		must(s.t, s.accept())
+	}
+	saved := s.savePlans()
+	// With -run only some cases are present, and go test never removes baseline entries.
+	s.report.Vanished, s.report.Untested = nil, nil
+	notes := slices.Concat(saved, s.replayDefects(), s.hints())
+	var b strings.Builder
+	replaying := os.Getenv(seedVariable) != "" && flagValue("test.artifacts") == "true" // see replayCommand
+	must(s.t, (*reports.Gate)(&s.report).Text(&b, reports.TextOptions{Width: textWidth, AllInFull: replaying}))
+	s.print(strings.Join(append([]string{strings.TrimSpace(b.String())}, notes...), "\n"))
+	s.markSubtests()
+}
+
+// print prints the report's text, and fails the test unless the report has passed.
+func (s *session) print(text string) {
+	s.t.Helper()
+	switch {
+	case s.report.ExitCode != judge.ExitExpected:
+		s.t.Error(text)
+		s.publish()
+	case testing.Verbose():
+		s.t.Log(text)
+	default: // t.Log would be discarded
+		fmt.Printf("holdfast: %s: %s\n", s.t.Name(), text)
+	}
+}
+
+// hints returns advice on the configuration and the flags of the test.
+func (s *session) hints() []string {
+	var all []string
+	if s.filtered && s.report.ExitCode == judge.ExitExpected {
+		all = append(all, "This is not the whole suite: subtests were left out by -run or -skip.")
+	}
+	if slices.ContainsFunc(s.report.NotTested, func(g judge.Gap) bool { _, ok := g.Finding(); return ok && g.State == judge.New }) {
+		all = append(all, fmt.Sprintf("An unknown result is not a pass. To accept it, set Config.Baseline and run go test with %s=1.", acceptVariable))
+	}
+	if slices.ContainsFunc(s.report.Defects, func(d judge.Defect) bool { return d.State == judge.New && d.Severity == checks.Limit }) && s.FailOn == "" {
+		all = append(all, "Design limits fail this test by default. To fail on bugs only, use SuiteAuto or set Config.FailOn.")
+	}
+	return all
+}
+
+// markSubtests fails the subtests that represent a defect or make the result unknown. It skips
+// those that only repeat a defect, have accepted findings, or proved nothing.
+func (s *session) markSubtests() {
+	s.t.Helper()
+	for _, d := range s.report.Defects {
+		if sub := s.origins[d.Index].subtest; d.State == judge.New && sub != nil {
+			sub.t.Fail()
+		}
+	}
+	conclusive := map[*subtest]bool{}
+	for i := range s.report.Cases {
+		c, sub := &s.report.Cases[i], s.origins[i].subtest
+		if sub == nil {
+			continue
+		}
+		switch gaps := s.report.Gaps(c); {
+		case c.Status == judge.CaseFailed:
+			sub.skip, conclusive[sub] = "see the report: "+checks.Name(c.Findings[0].Check, c.Findings[0].Kind), true
+		case slices.ContainsFunc(gaps, func(g judge.Gap) bool { return g.State == judge.New }):
+			sub.t.Fail()
+		case len(gaps) > 0 && !conclusive[sub]:
+			sub.skip = fmt.Sprintf("seed %d proves nothing: %s: %s", c.Seed, gaps[0].Check, gaps[0].Reason)
+		case c.Status == judge.CaseKnown:
+			sub.skip, conclusive[sub] = "accepted in "+s.Baseline, true
+		case len(gaps) == 0 && !conclusive[sub]:
+			sub.skip, conclusive[sub] = "", true
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package simservers
+
+import (
+	"context"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
+)
+
+// go-redis's failover client holds mutexes across round trips, and a goroutine that waits for a
+// mutex stops virtual time. The wrappers here make such goroutines wait earlier, on a channel.
+
+func failoverClient(d *impl.Discovery, o *redis.Options) *redis.Client {
+	turn := &sentinelTurn{changed: make(chan struct{})}
+	client := redisclient.Failover(&impl.Discovery{
+		MasterName: d.MasterName, Addrs: d.Addrs,
+		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+			c, err := d.Dial(ctx, addr)
+			if err != nil || !slices.Contains(d.Addrs, addr) {
+				return c, err
+			}
+			return turn.take(ctx, addr, c)
+		},
+	}, o)
+	client.AddHook(serialDials{busy: make(chan struct{}, 1)})
+	return client
+}
+
+// noHook implements [redis.Hook] and changes nothing.
+type noHook struct{}
+
+func (noHook) DialHook(next redis.DialHook) redis.DialHook          { return next }
+func (noHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook { return next }
+func (noHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+// serialDials lets one goroutine at a time ask the sentinels for the primary.
+type serialDials struct {
+	noHook
+	busy chan struct{}
+}
+
+func (h serialDials) DialHook(next redis.DialHook) redis.DialHook {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		select {
+		case h.busy <- struct{}{}:
+			defer func() { <-h.busy }()
+			return next(ctx, network, addr)
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// sentinelTurn lets a client use one sentinel at a time. go-redis asks all at once, and the first
+// to answer makes further round trips inside a [sync.Once], for which the others would wait.
+type sentinelTurn struct {
+	mu      sync.Mutex
+	addr    string
+	open    int // connections to addr
+	changed chan struct{}
+}
+
+// take returns c once no other sentinel has a connection.
+func (t *sentinelTurn) take(ctx context.Context, addr string, c net.Conn) (net.Conn, error) {
+	for {
+		t.mu.Lock()
+		changed := t.changed
+		if t.open == 0 || t.addr == addr {
+			t.addr = addr
+			t.open++
+			t.mu.Unlock()
+			return &sentinelConn{Conn: c, release: sync.OnceFunc(t.release)}, nil
+		}
+		t.mu.Unlock()
+		select {
+		case <-changed:
+			time.Sleep(time.Duration(addr[len(addr)-1]) * time.Microsecond) // waiters continue in a fixed order
+		case <-ctx.Done():
+			_ = c.Close() // it is unused
+			return nil, ctx.Err()
+		}
+	}
+}
+
+func (t *sentinelTurn) release() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.open--; t.open == 0 {
+		close(t.changed)
+		t.changed = make(chan struct{})
+	}
+}
+
+type sentinelConn struct {
+	net.Conn
+	release func()
+}
+
+func (c *sentinelConn) Close() error {
+	defer c.release()
+	return c.Conn.Close()
+}
+
+func clusterNodeClient(o *redis.Options) *redis.Client {
+	client := redis.NewClient(o)
+	client.AddHook(lateReload{})
+	return client
+}
+
+// lateReload keeps the goroutine that reloads the slots from racing with the caller that started it.
+type lateReload struct{ noHook }
+
+func (lateReload) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		if cmd.Name() == "cluster" {
+			time.Sleep(333 * time.Nanosecond)
+		}
+		return next(ctx, cmd)
+	}
+}
