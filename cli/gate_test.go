@@ -283,7 +283,7 @@ func TestGateUsage(t *testing.T) {
 	invoke(t, "gate", "-o", document).want(t, reports.ExitViolation, "FAILED")
 	invoke(t, "merge", document, "--junit", "/proc/nowhere/x.xml").want(t, reports.ExitViolation, "FAILED", "/proc/nowhere")
 	invoke(t, "gate", "--lock", "basic", "-o", document).want(t, 0, "PASSED")
-	invoke(t, "merge", document, "--junit", "/proc/nowhere/x.xml").want(t, reports.ExitError, "PASSED", "/proc/nowhere")
+	invoke(t, "merge", document, "--junit", "/proc/nowhere/x.xml").want(t, reports.ExitError, "ERROR", "/proc/nowhere")
 }
 
 // TestGateInterrupted is Ctrl-C: what was played is told, the rest is unknown,

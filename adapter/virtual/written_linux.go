@@ -96,6 +96,9 @@ func (p *Process) collectOutput() (closed bool, err error) {
 	p.said, _ = drainInto(p.said, p.errs, mostOutput)
 	p.printed, closed = drainInto(p.printed, p.out, mostOutput)
 	if p.written+len(p.said)+len(p.printed) > mostOutput {
+		if p.Application == nil { // an adapter's error shows what it wrote
+			splitLines(p.unread, p.printed, p.Line)
+		}
 		return false, fmt.Errorf("it wrote too much output: the limit is %d MiB in a run", mostOutput>>20)
 	}
 	return closed, nil

@@ -44,11 +44,15 @@ _CLOSERS = {
     "asyncio.streams.StreamReaderProtocol",
     "asyncio.streams.StreamWriter",
 }
+# Closing a generator runs code only if it has a try or with statement, which compile to these.
+_HANDLERS = {opcode.opmap.get(name) for name in ("PUSH_EXC_INFO", "SETUP_FINALLY", "SETUP_EXCEPT", "SETUP_WITH")}
 _FILES = (io.FileIO, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io.TextIOWrapper)
 # The callbacks of weak references in these modules only remove an entry from a table.
 _BOOKKEEPERS = {"weakref", "_weakrefset", "logging", "threading", "importlib._bootstrap", "_frozen_importlib"}
 # Native code can have finalizers that Python does not show. In the standard library, these do.
-_NATIVE_WRITERS = ("_ctypes", "_dbm", "_gdbm", "_tkinter")
+_NATIVE_WRITERS = ("_dbm", "_gdbm", "_tkinter")
+# These need the usual exit, but no collection: C's streams are flushed, and databases closed.
+_NEED_EXIT = ("_ctypes", "_sqlite3")
 # Those of these packages at most end a connection, which discards no committed data.
 _NATIVE_CLOSERS = re.compile(r"/(hiredis|psycopg2|psycopg_binary|psycopg_c|asyncpg|markupsafe|charset_normalizer|yaml|pydantic_core)/")
 
@@ -76,12 +80,18 @@ def _needs_finalizer(value: Any, standard_streams: list[Any]) -> bool:
     if kind in _FILES:
         return value not in standard_streams and not value.closed and value.writable()
     if kind is GeneratorType:
-        return value.gi_running or bool(getattr(value, "gi_suspended", value.gi_frame is not None))
+        suspended = getattr(value, "gi_suspended", value.gi_frame is not None)
+        return bool(value.gi_running or suspended and (value.gi_yieldfrom or _HANDLERS.intersection(value.gi_code.co_code[::2])))
     if kind in weakref.ProxyTypes:  # its only referent is its callback
         return not all(map(_only_forgets, gc.get_referents(value)))
     if issubclass(kind, weakref.ref):
         return hasattr(kind, "__del__") or value.__callback__ is not None and not _only_forgets(value.__callback__)
     return kind not in (io.BytesIO, io.StringIO, _QuickExit) and f"{kind.__module__}.{kind.__qualname__}" not in _CLOSERS
+
+
+def _is_generator(value: Any) -> bool:
+    """Those of Cython have a type of their own."""
+    return type(value) is GeneratorType or type(value).__name__ == "generator" and type(value).__module__.startswith("_cython")
 
 
 def _only_forgets(callback: Any) -> bool:
@@ -125,8 +135,8 @@ class _QuickExit:
     def freeze(self) -> None:
         """Hides what exists before the copy from the collector, if none of it needs a finalizer."""
         values = _finalizable()
-        if not _any_needs_finalizer([v for v in values if type(v) is not GeneratorType]):
-            self.generators = [weakref.ref(v) for v in values if type(v) is GeneratorType]
+        if not _any_needs_finalizer([v for v in values if not _is_generator(v)]):
+            self.generators = [weakref.ref(v) for v in values if _is_generator(v)]
             gc.freeze()
 
     def can_skip_finalizers(self, native: list[str]) -> bool:
@@ -158,7 +168,7 @@ class _QuickExit:
             return
         status = self.status()
         # Database drivers still get to close the connections that no cycle holds.
-        if status is not None and "_sqlite3" not in sys.modules and all("/hiredis/" in f for f in native):
+        if status is not None and not any(name in sys.modules for name in _NEED_EXIT) and all("/hiredis/" in f for f in native):
             sys.stdout.flush()
             sys.stderr.flush()
             os._exit(status)
