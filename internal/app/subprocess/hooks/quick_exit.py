@@ -51,8 +51,6 @@ _FILES = (io.FileIO, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io
 _BOOKKEEPERS = {"weakref", "_weakrefset", "logging", "threading", "importlib._bootstrap", "_frozen_importlib"}
 # Native code can have finalizers that Python does not show. In the standard library, these do.
 _NATIVE_WRITERS = ("_dbm", "_gdbm", "_tkinter")
-# These need the usual exit, but no collection: C's streams are flushed, and databases closed.
-_NEED_EXIT = ("_ctypes", "_sqlite3")
 # Those of these packages at most end a connection, which discards no committed data.
 _NATIVE_CLOSERS = re.compile(r"/(hiredis|psycopg2|psycopg_binary|psycopg_c|asyncpg|markupsafe|charset_normalizer|yaml|pydantic_core)/")
 
@@ -139,10 +137,10 @@ class _QuickExit:
             self.generators = [weakref.ref(v) for v in values if _is_generator(v)]
             gc.freeze()
 
-    def can_skip_finalizers(self, native: list[str]) -> bool:
+    def can_skip_finalizers(self) -> bool:
         if not _is_copy() or not _has_usual_streams() or _warns_of_open_resources():
             return False
-        if any(name in sys.modules for name in _NATIVE_WRITERS) or not all(map(_NATIVE_CLOSERS.search, native)):
+        if any(name in sys.modules for name in _NATIVE_WRITERS) or not all(map(_NATIVE_CLOSERS.search, _native_modules())):
             return False
         generators = [g for g in (reference() for reference in self.generators) if g is not None]
         return not _any_needs_finalizer(_finalizable() + generators)
@@ -159,18 +157,20 @@ class _QuickExit:
         if id(self.sentinel) not in map(id, gc.get_objects()):
             return
         try:
-            native = _native_modules()
-            skip = self.can_skip_finalizers(native)
+            skip = self.can_skip_finalizers()
         except Exception:  # an object that cannot be examined is a doubt too
             skip = False
         if not skip:
             gc.unfreeze()
             return
         status = self.status()
-        # Database drivers still get to close the connections that no cycle holds.
-        if status is not None and not any(name in sys.modules for name in _NEED_EXIT) and all("/hiredis/" in f for f in native):
-            sys.stdout.flush()
-            sys.stderr.flush()
+        if status is None or "_sqlite3" in sys.modules:  # closing a database changes its files
+            return
+        sys.stdout.flush()
+        sys.stderr.flush()
+        if "ctypes" in sys.modules:  # C code may have streams and exit handlers
+            sys.modules["ctypes"].PyDLL(None).exit(status)
+        elif "_ctypes" not in sys.modules:
             os._exit(status)
 
 
