@@ -5,7 +5,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// What a history says, from package facts, by the names that it has had here.
+// Aliases for types of package facts.
 type (
 	Facts       = facts.Facts
 	Interval    = facts.Interval
@@ -28,5 +28,5 @@ const (
 // Gather reads a history once, see [facts.Gather].
 func Gather(h *history.History) *Facts { return facts.Gather(h) }
 
-// evidence is the facts, with what the checks ask of them.
+// evidence wraps Facts so that the checks can add methods.
 type evidence struct{ *Facts }

@@ -7,16 +7,15 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// mostProblems is how many problems of a malformed history the reason names.
+// maxListedProblems is the maximum number of problems listed for a malformed history.
 const mostProblems = 3
 
-// assumptions says whether the history is one from which anything can be
-// concluded. It is no violation of a lock if it is not: the recording is at
-// fault, or a simulator that could not answer as a server does.
+// assumptions checks that conclusions can be drawn from the history. A failure is not a violation
+// by the lock: the recording is faulty, or the simulator lacks a feature of the real server.
 func assumptions(f evidence) Result {
 	problems := history.Validate(f.History)
 	for i, e := range f.History.Events {
-		// Nobody knows what was broken for how long.
+		// It is unknown what remained faulty, and for how long.
 		if e.Nemesis != nil && e.Nemesis.Error != "" {
 			problems = append(problems, history.Problem{Index: i, Text: "a fault did not heal: " + e.Nemesis.Error})
 		}
@@ -39,7 +38,7 @@ func assumptions(f evidence) Result {
 	return Result{Verdict: Error, Applies: true, Reason: reason, Figures: map[string]float64{"problems": float64(len(problems))}}
 }
 
-// otherTTL says that leases had another length than was asked for.
+// otherTTL returns a note if the server granted a different TTL than requested, or "".
 func (f evidence) otherTTL() string {
 	h := f.History.Header
 	if h.AskedTTL == 0 {

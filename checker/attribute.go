@@ -13,9 +13,8 @@ var leftBehind = []string{NoGrant, ShutOut, NoTTLKey}
 // losses are the faults by which a node may lose a lease.
 var losses = []string{"clock", "kill", "flush", "evict", "failover"}
 
-// attribute puts a violation's suspects into words: those that were active, or
-// else those that were over before its first op and may be its cause all the
-// same. Others are not named:
+// attribute sets a violation's Fault to the suspects that were active or, if there are none, its
+// Earlier to those that ended before its first op but may still be the cause. Others are omitted:
 //
 //	0.5   the partition begins
 //	20.5  it is healed
@@ -41,9 +40,8 @@ func (f evidence) attribute(v *Found) {
 	f.assignCommonRoles(v, append(active, earlier...))
 }
 
-// beginning is when a violation's first op began: an acquisition with its grant
-// on the server, or with its invoke where the invoke is listed or the trace does
-// not show the grant.
+// beginning returns when a violation's first op began. An acquisition begins with its grant on
+// the server, or with its invoke if Ops lists the invoke or the trace does not show the grant.
 func (f evidence) beginning(v *Found) int64 {
 	first := int64(facts.Never)
 	for _, i := range v.Ops {
@@ -66,8 +64,7 @@ func (f evidence) beginning(v *Found) int64 {
 	return first
 }
 
-// heldUpFor says whether a fault may have held up a request of a client that has
-// a part in a violation.
+// heldUpFor reports whether a fault may have delayed a request of a client involved in a violation.
 func (f evidence) heldUpFor(x *Fault, v *Found) bool {
 	nodes := []string{"resource"}
 	for _, p := range f.Keys.Places {

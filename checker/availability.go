@@ -7,19 +7,17 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// Figures of the coverage check that tell how much of a lock was to be had while
-// something was broken: for what share of that time somebody held it, how long
-// it was nobody's at a stretch, and the share of the time before for comparison.
-// They judge nothing: a lock that refuses is safe, and this is its price. A
-// workload that thinks for long between its rounds has a small share at best.
+// Figures of the coverage check that measure availability: the percentage of time in which the
+// lock was held during and before the faults, and the longest time that it was free during them.
+// They affect no verdict: a lock that refuses is safe, and these show the cost. A workload with
+// long pauses between its rounds always has a small percentage.
 const (
 	HeldDuring  = "held_percent_during_faults"
 	HeldBefore  = "held_percent_before_faults"
 	LongestFree = "longest_free_seconds_during_faults"
 )
 
-// availability adds them to the figures, for a run with one lock and faults that
-// lasted.
+// availability adds those figures, for a run with one lock and faults of nonzero duration.
 //
 //	0 to 4.2    c1 believes
 //	3           the primary loses touch with its replicas, and refuses writes

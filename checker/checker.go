@@ -1,5 +1,5 @@
 // Package checker checks a history against the invariants of a lock, one file per check.
-// Files named seen_* use what callers observed, and files named suspected_* use the keys
+// Files named client_* use what callers observed, and files named server_* use the keys
 // on the servers. Package facts derives what the checks share.
 //
 // It runs nothing and depends on no lock, world or scenario: everything that a check needs
@@ -53,20 +53,18 @@ const (
 type Found struct {
 	// Kind within the check: overrun, broken, lost-update, ...
 	Kind string `json:"kind"`
-	// Code of the error that the violation amounts to, where it is one that
-	// nobody returns: CONCURRENT_MODIFICATION or DEADLOCK.
+	// Code is the error code that corresponds to the violation, for errors that no call
+	// returns: CONCURRENT_MODIFICATION or DEADLOCK.
 	Code string `json:"code,omitempty"`
 	// Ops are the events involved, as indices into the history's events. Their order has
 	// no meaning; see Roles.
 	Ops []int `json:"ops"`
 	// Roles names the part that each of the main events has.
 	Roles Roles `json:"roles,omitempty"`
-	// Fault that was active at some moment since its first op began, in words;
-	// empty when none was.
+	// Fault describes the faults that were active since the first op began, if any.
 	Fault string `json:"fault"`
-	// Earlier is a fault that was over by then and may be the cause all the same:
-	// it may have held up a request, or left the state behind. Only where none was
-	// active.
+	// Earlier describes faults that had ended by then but may be the cause, by delaying a
+	// request or leaving state behind. It is set only if no fault was active.
 	Earlier string `json:"earlier_fault,omitempty"`
 	// ClientClock is set if a client's clock was off, and no node had lost anything.
 	ClientClock bool `json:"client_clock,omitempty"`
@@ -93,9 +91,9 @@ type Found struct {
 	// unexpected violation of each kind in a run has one.
 	Schedule []Step `json:"schedule,omitempty"`
 
-	// suspects are what [evidence.attribute] makes Fault and Earlier of.
+	// suspects are the faults from which [evidence.attribute] derives Fault and Earlier.
 	suspects []*Fault
-	// late is what a stall of the machine would have to explain: any one of them.
+	// late lists the missed time limits. A machine stall that explains any one excuses the violation.
 	late []overdue
 }
 
@@ -118,9 +116,8 @@ type Shown struct {
 type Result struct {
 	Name    string  `json:"name"`
 	Verdict Verdict `json:"verdict"`
-	// Applies is false where the check has nothing to judge, such as fencing
-	// of a lock without fences: its verdict is unknown, with the reason, and
-	// does not count for the run.
+	// Applies is false if there is nothing to check, such as fencing for a lock without
+	// fences. The verdict is then unknown, with a reason, and does not count for the run.
 	Applies bool   `json:"applies"`
 	Reason  string `json:"reason,omitempty"`
 	// Kind is the most severe kind among the violations; empty on a pass.
@@ -129,7 +126,7 @@ type Result struct {
 	// Kinds counts the violations of each kind. It is there only where Violations
 	// does not list them all.
 	Kinds map[string]int `json:"kinds,omitempty"`
-	// Remarks are violations that were suspected and could not be shown.
+	// Remarks are suspected violations that no replay confirmed.
 	Remarks []Found `json:"remarks,omitempty"`
 	// Figures of the check, such as acknowledged writes and lost ones.
 	Figures map[string]float64 `json:"figures,omitempty"`
@@ -142,7 +139,7 @@ type Check struct {
 	Run   func(*Facts) Result
 }
 
-// rules judge the checks of the table.
+// rules maps each check's name to its implementation.
 var rules = map[string]func(evidence) Result{
 	checks.Assumptions:     assumptions,
 	checks.Independence:    independence,
@@ -166,7 +163,7 @@ var rules = map[string]func(evidence) Result{
 	checks.Coverage:        coverage,
 }
 
-// All is the table of package checks with the rule of each.
+// All returns the checks of package checks with their implementations.
 func All() []Check {
 	all := make([]Check, 0, len(rules))
 	for _, c := range checks.All() {
@@ -202,8 +199,8 @@ func judge(h *history.History, all []Check) []Result {
 	return results
 }
 
-// gather is [Gather], but a panic in it comes back as a reason: the history
-// may be malformed in a way that only the first check can put into words.
+// gather is like [Gather] but returns a panic as a reason. The history may be malformed in a
+// way that only the assumptions check can describe.
 func gather(h *history.History) (f *Facts, failed string) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -213,8 +210,7 @@ func gather(h *history.History) (f *Facts, failed string) {
 	return Gather(h), ""
 }
 
-// run turns a checker's panic into an error with its stack: a judge that fell
-// over has not acquitted anybody.
+// run runs a check. A panic becomes an error verdict with its stack, so that it never passes.
 func run(c Check, f *Facts) (r Result) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -235,7 +231,7 @@ func run(c Check, f *Facts) (r Result) {
 	return r
 }
 
-// Overall is the verdict of a run: the worst of the checks that apply.
+// Overall returns the verdict of a run: the worst among the checks that apply.
 func Overall(results []Result) Verdict {
 	worst := Pass
 	for _, r := range results {

@@ -9,11 +9,11 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// FigureUnstruck counts the faults that never struck, in the check of coverage.
+// FigureUnstruck is the coverage figure that counts faults whose trigger never fired.
 const FigureUnstruck = "faults_unstruck"
 
-// coverage says whether the run exercised what its scenario is about. A run in
-// which nobody got the lock breaks no rule and proves nothing.
+// coverage checks that the run exercised what its scenario is about. A run in which nobody
+// acquired the lock violates nothing and proves nothing.
 func coverage(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	want := f.History.Header.Coverage
@@ -89,14 +89,13 @@ func (f evidence) acquires() (before, during, after int) {
 	return before, during, after
 }
 
-// contended says whether some acquire was refused, or had to wait, while a
-// client other than its own believed in the lock. An acquire that no server
-// heard of was not refused.
+// contended reports whether an acquire was refused, or had to wait, while another client
+// believed that it held the lock. An acquire that reached no server does not count.
 func (f evidence) contended() bool {
 	type edge struct {
 		t      int64
 		client string
-		holds  int // of the client, by this much
+		holds  int // change in the client's number of holds
 		asks   int
 	}
 	edges := map[string][]edge{}
@@ -109,8 +108,8 @@ func (f evidence) contended() bool {
 		}
 	}
 	for _, lock := range f.Locks {
-		// At one moment what ends comes first: to ask when a belief has just
-		// ended is no contention.
+		// At equal times, ends sort first: an acquire at the very end of a belief
+		// is not contention.
 		slices.SortStableFunc(edges[lock], func(x, y edge) int {
 			return cmp.Or(cmp.Compare(x.t, y.t), cmp.Compare(x.holds+x.asks, y.holds+y.asks))
 		})
@@ -129,7 +128,7 @@ func (f evidence) contended() bool {
 	return false
 }
 
-// faultHit says whether a fault was active during a call or a hold.
+// faultHit reports whether a fault was active during a call or a hold.
 func (f evidence) faultHit() bool {
 	return slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool {
 		end := a.Done
@@ -166,9 +165,8 @@ func (f evidence) lateFailover() (took int64, late bool) {
 	return 0, false
 }
 
-// answeredLate says whether a client's request had granted the lock one TTL or
-// more before its acquire was answered. A lock that asks for something else first
-// may be held up before its grant, which is another story:
+// answeredLate reports whether the server granted the lock at least one TTL before the acquire
+// returned. A delay before the grant does not count, as when a lock sends another request first:
 //
 //	0    c1 draws a number from a counter; c1 is paused before it hears
 //	15   c1 goes on, and is granted the lock now
@@ -178,9 +176,8 @@ func (f evidence) answeredLate(a *Acquisition) bool {
 	})
 }
 
-// outlived says whether a holder stayed inside for longer than one TTL after
-// its lease had started. That its lease was renewed meanwhile does not matter:
-// the scenario wanted a long critical section.
+// outlived reports whether a holder stayed in its critical section for more than one TTL after
+// its lease began. Renewals do not matter: the scenario asks for a long critical section.
 func (f evidence) outlived(a *Acquisition) bool {
 	return a.Held() && a.LastAct-a.LeaseStart > int64(f.History.Header.TTL)
 }

@@ -12,20 +12,19 @@ import (
 const (
 	// OneCluster: the nodes are those of one Redis Cluster.
 	OneCluster = "one-cluster"
-	// Copies: one of the nodes copies another.
+	// Copies: one of the nodes replicates another.
 	Copies = "copies"
 )
 
-// independence is whether the nodes of a lock that needs a quorum of independent
-// ones are that. It is a mistake of whoever set the lock up, and it is there
-// before the first acquire:
+// independence checks that the nodes of a quorum lock are independent of each other. A violation
+// is a configuration error, and exists before the first acquire:
 //
 //	n1, n2, n3 and their replicas n4, n5, n6 are one cluster
-//	a key has one slot, so one node takes it, and five send the lock there
-//	no quorum ever; and had the lock followed them, five votes of one node
+//	a key has one slot, so one node accepts it and five redirect there
+//	no quorum ever forms; following the redirects would give five votes from one node
 //
-// A node that copies another is no vote of its own either: it has what the other
-// had, later, and refuses writes until it is promoted.
+// A replica has no vote of its own either: it mirrors its primary with a delay, and rejects
+// writes until it is promoted.
 func independence(f evidence) Result {
 	h := &f.History.Header
 	switch {
@@ -58,7 +57,7 @@ func independence(f evidence) Result {
 	return r.with(found, []string{OneCluster, Copies})
 }
 
-// oneCluster says of nodes that they belong together.
+// describeCluster returns the summary for nodes that belong to one cluster.
 func oneCluster(all []history.Given) string {
 	var names, copies []string
 	for _, g := range all {

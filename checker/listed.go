@@ -5,11 +5,10 @@ import (
 	"slices"
 )
 
-// mostListed is how many violations a check lists in full; the figures count
-// them all.
+// maxListed is the maximum number of violations that a check lists. Its figures count them all.
 const mostListed = 100
 
-// with takes up what was found, gravest kinds first where not all fit.
+// withViolations returns r with the violations added, sorted by the order of their kinds in gravity.
 func (r Result) with(found []Found, gravity []string) Result {
 	if len(found) == 0 {
 		return r
@@ -22,8 +21,7 @@ func (r Result) with(found []Found, gravity []string) Result {
 	return r
 }
 
-// list takes up what was found, sorted by gravity, and counts the kinds where not
-// all of it fits.
+// list stores violations, which must be sorted by gravity, and counts the kinds if not all fit.
 func (r *Result) list(found []Found) {
 	r.Violations = listed(found)
 	if len(found) == len(r.Violations) {
@@ -36,7 +34,7 @@ func (r *Result) list(found []Found) {
 	r.count(kinds)
 }
 
-// count notes how many there are of each kind.
+// count sets Kinds to the nonzero counts.
 func (r *Result) count(kinds map[string]int) {
 	r.Kinds = map[string]int{}
 	for kind, n := range kinds {
@@ -46,8 +44,8 @@ func (r *Result) count(kinds map[string]int) {
 	}
 }
 
-// listed picks the violations to list, the first ones of a sorted list, and at
-// least one of each kind: who reads the list must not miss a kind.
+// listed selects the violations to list: the first ones of a sorted list, and at least one of
+// each kind.
 func listed(found []Found) []Found {
 	if len(found) <= mostListed {
 		return found

@@ -11,13 +11,12 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// seenBy are the checks that need nothing but what callers and the protected
-// resource saw.
+// clientSideChecks need only what callers and the protected resource observed.
 var seenBy = []string{checks.Exclusion, checks.Updates, checks.Fencing, checks.Liveness, checks.Deadline}
 
-// Seen judges a history by what callers saw, as if no server had told anything: two
-// holders, a free lock that nobody gets, a lost write, an answer that others refute.
-// Only violations are in it.
+// Seen checks a history without its server trace, for what callers can observe: two holders, a
+// free lock that nobody gets, a lost write, or contradictory answers. It returns only the
+// results that are violations.
 func Seen(h *history.History) []Result {
 	bare := Untraced(h)
 	f, failed := gather(bare)
@@ -39,7 +38,7 @@ func Seen(h *history.History) []Result {
 	return out
 }
 
-// Untraced is a history without what the servers told.
+// Untraced returns a copy of a history without the server trace.
 func Untraced(h *history.History) *history.History {
 	bare := *h
 	bare.Header.Traced, bare.Header.Untraced = false, nil
@@ -47,16 +46,15 @@ func Untraced(h *history.History) *history.History {
 	return &bare
 }
 
-// Kinds of answers that need no trace to be refuted.
+// Kinds of wrong answers that can be detected without a server trace.
 const (
-	// OverYes: a release was told yes, when another had been granted the lock
-	// meanwhile.
+	// OverYes: a release succeeded although another client had been granted the lock.
 	OverYes = "yes-after-another"
-	// EarlyNo: a release inside its lease was told that nothing was held.
+	// EarlyNo: a release during the lease reported that the lock was not held.
 	EarlyNo = "no-inside-lease"
 )
 
-// refuted finds answers that callers themselves know to be wrong.
+// refutedAnswers finds release results that the clients' own events contradict.
 func (f evidence) refuted() Result {
 	r := Result{Name: checks.Answers, Verdict: Pass, Applies: true}
 	h := &f.History.Header
@@ -95,10 +93,9 @@ func (f evidence) refuted() Result {
 	return r.with(found, []string{OverYes, EarlyNo})
 }
 
-// Blocked says how long a free lock was asked for and granted to nobody from a
-// moment on, as callers saw it; 0 where it was not free or somebody was granted it
-// at once. Whoever still held it at that moment counts until it gives it back, within
-// half a TTL.
+// Blocked returns how long, starting at from, clients asked for a free lock without any grant.
+// It is 0 if the lock was not free or was granted immediately. If a holder at from releases
+// within half a TTL, the time counts from that release.
 func Blocked(h *history.History, from int64) time.Duration {
 	f := Gather(Untraced(h))
 	half := int64(h.Header.TTL) / 2

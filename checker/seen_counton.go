@@ -4,18 +4,17 @@ import (
 	"container/heap"
 )
 
-// countOn goes on where a sweep has seen more pairs than anybody will look at: it
-// counts what overlaps without forming the pairs, and looks at one pair for each
-// grant, the one with the active holder whose lease is guaranteed for longest.
-// If that pair was not promised twice, none of this grant's was:
+// countRemaining finishes a sweep that has reached maxPairs. It counts the remaining overlaps
+// without forming the pairs, and classifies one pair per grant: the one with the active holder
+// whose guaranteed lease ends last. If that pair's guarantees do not overlap, no other's do:
 //
 //	held since   guaranteed until
 //	1            11
 //	2            12     <- the one to look at
 //	grant at 12.5: its lease begins when all others had ended
 //
-// so that a broken promise is found however many overruns there are. Only first
-// intervals of belief count, so that no pair is counted twice.
+// A broken lock is thus found however many overruns there are. Only the first interval of each
+// belief counts, so that no pair is counted twice.
 func (o *overlaps) countOn(active, rest []span) {
 	ends, leases := &spans{key: func(s span) int64 { return -s.To }}, &spans{key: func(s span) int64 { return lastGuarantee(s.a) }}
 	enter := func(s span) {

@@ -14,19 +14,15 @@ const (
 	NeverReturned = "never-returned"
 )
 
-// deadlineRoom is how long after its deadline a call may return: one TTL, in
-// which a lock may clean up on a context of its own, and at least what one
-// blocked read costs in a client library that does not wake it (3 s in
-// go-redis, whose reads do not follow the context unless they are told to),
-// with a second to spare.
+// deadlineGrace returns how long after its deadline a call may return: one TTL, in which a lock
+// may clean up with its own context. The minimum is one blocked read plus a second: go-redis
+// reads ignore the context by default, and time out after 3 s.
 func (f evidence) deadlineRoom() int64 {
 	return int64(max(f.History.Header.TTL, 4*time.Second))
 }
 
-// deadline judges whether every call comes back. A call is late when it returns
-// after its deadline and the room above, and has hung when it has not returned
-// that long after its deadline and its client lives. Pauses of the client are
-// taken off.
+// deadline checks that every call returns within the grace period after its deadline. A call that
+// is still pending then, on a live client, has hung. Pauses of the client are subtracted.
 func deadline(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	c := &hanging{facts: f, pending: map[int]int{}}
@@ -84,8 +80,8 @@ func (c *hanging) op(i int, t int64, op *history.Op) {
 	}
 }
 
-// died takes the calls that a client had under way when it died. One that had hung
-// by then did not hang for want of a client.
+// died checks the calls that were pending when a client died. A call that was already overdue
+// had hung regardless of the crash.
 func (c *hanging) died(client string, t int64) {
 	var open []int
 	for _, i := range c.pending {
@@ -103,7 +99,7 @@ func (c *hanging) died(client string, t int64) {
 	}
 }
 
-// judge takes a call that returned at a time, or had not by then.
+// judge checks a call that returned at t, or was still pending at t if out is negative.
 func (c *hanging) judge(kind string, in, out int, t int64) {
 	f := c.facts
 	e := &f.History.Events[in]

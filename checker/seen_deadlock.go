@@ -10,24 +10,21 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// Deadlock is a circle of threads each of which holds a lock and waits for the
-// next one's.
+// Deadlock is a cycle of threads, each holding a lock and waiting for the next one's.
 const Deadlock = "deadlock"
 
-// DeadlockCode is the error that it amounts to.
+// DeadlockCode is the error code of a deadlock.
 const DeadlockCode = "DEADLOCK"
 
-// deadlockLeast is the share of a TTL that a circle has to last. Two that ask at
-// the same moment, are both refused, and let go of what they have were never
-// stuck:
+// A cycle must last at least TTL/minDeadlockDivisor. Two threads that are refused immediately
+// and release what they hold were never stuck:
 //
 //	0.000  c1 holds orders, asks for stock; c2 holds stock, asks for orders
-//	0.001  both are refused and release: a circle of a millisecond
+//	0.001  both are refused and release: a cycle of one millisecond
 const deadlockLeast = 10
 
-// deadlocks finds circles of waiting. A thread waits from the first acquire
-// that asks for a lock to the end of the last, if it holds something all the
-// while: asking again and again is waiting too. It blocks whoever waits for a
+// deadlocks finds cycles of waiting threads. A thread that holds a lock waits from its first
+// acquire of another until the end of its last retry. It blocks every thread that waits for a
 // lock that it believes it holds.
 //
 //	0    c1 acquires orders
@@ -35,12 +32,11 @@ const deadlockLeast = 10
 //	0.2  c1 asks for stock: it waits for c2
 //	0.3  c2 asks for orders: it waits for c1, which waits for c2
 //
-// What ends it is that somebody gives up or that a lease runs out; neither is
-// the lock's or the program's plan, so each circle is a violation however it
-// ended. One thread is a circle of its own if a lock does not let it in twice.
+// A cycle ends only when a thread gives up or a lease expires. Neither is intended, so every
+// cycle is a violation. A single thread forms a cycle if it cannot re-enter its own lock.
 func (f evidence) deadlocks() []Found {
 	waits := f.nested()
-	if len(waits) == 0 || f.Permits() > 1 { // who waits for a permit waits for any holder, not for all
+	if len(waits) == 0 || f.Permits() > 1 { // a semaphore's waiter needs only one of the holders to leave
 		return nil
 	}
 	w := &waitsFor{facts: f, waits: waits, held: f.Grants(), over: map[string][]int64{}, byThread: map[facts.Thread][]*blocked{}, told: map[string]bool{}}
@@ -58,35 +54,35 @@ func (f evidence) deadlocks() []Found {
 	return w.found
 }
 
-// blocked is the waiting of a thread that holds something.
+// blocked is an interval in which a thread waits while holding a lock.
 type blocked struct {
 	Interval
-	first, last *Acquisition // the acquires with which it asked
+	first, last *Acquisition // the first and last attempts
 }
 
-// letIn says whether the waiting ended in a grant while a hold was good: then the
-// hold did not stand in its way. A re-entrant lock takes its time, too:
+// grantedDuring reports whether the wait ended in a grant while hold h was valid, so that h did
+// not block it. Re-entering a lock can be slow too:
 //
 //	0    c1 acquires a re-entrant lock, and asks for it again
 //	0.1  the network is slow, or c1 is paused
 //	3    c1 is granted it, inside its first hold: it never was stuck
 //
-// A hold whose lease was over by then did stand in the way, until that ended.
+// A hold whose lease had ended by then did block the wait until it ended.
 func (b *blocked) letIn(h *Acquisition, belief Interval) bool {
 	return b.last.Held() && belief.From <= b.To && b.To <= min(belief.To, h.LeaseEnd)
 }
 
-// edge says that a thread waits for one that has a hold.
+// edge is a wait and the hold that blocks it.
 type edge struct {
 	wait   *blocked
 	holder *Acquisition
 }
 
-// nested finds the acquires that were made inside a hold of the same thread,
-// and joins those that ask for the same lock in a row.
+// nested finds the acquires made inside a hold of the same thread, and merges consecutive
+// attempts on the same lock.
 func (f evidence) nested() []blocked {
 	holds := map[facts.Thread][]*Acquisition{}
-	row := map[facts.Thread]int{} // the last wait of a thread, counted from 1
+	row := map[facts.Thread]int{} // 1-based index of each thread's latest wait
 	var waits []blocked
 	for _, a := range f.Acquisitions {
 		t := a.ThreadOf()
@@ -117,13 +113,13 @@ type waitsFor struct {
 	facts    evidence
 	waits    []blocked
 	held     map[string][]*Acquisition // in the order of their grants
-	over     map[string][]int64        // the latest end of a belief up to each of them
+	over     map[string][]int64        // running maximum of BeliefEnd over held
 	byThread map[facts.Thread][]*blocked
 	told     map[string]bool
 	found    []Found
 }
 
-// at are the holds of a lock that may have been believed in within a time.
+// at returns the holds of a lock whose belief may overlap an interval.
 func (w *waitsFor) at(lock string, in Interval) []*Acquisition {
 	held, over := w.held[lock], w.over[lock]
 	from := sort.Search(len(held), func(i int) bool { return over[i] > in.From })
@@ -131,11 +127,11 @@ func (w *waitsFor) at(lock string, in Interval) []*Acquisition {
 	return held[from:max(from, to)]
 }
 
-// mostCircle is how many threads a circle may have that is looked for.
+// maxCycleLength is the largest number of threads in a cycle that is searched for.
 const mostCircle = 8
 
-// follow walks from a wait to the holds that it waits for, and from their
-// threads to what these wait for at the same time, until it is back.
+// follow searches depth first for a cycle: from a wait to the holds that block it, and from
+// their threads to the waits that they have at the same time.
 func (w *waitsFor) follow(path []edge, b *blocked, both Interval) {
 	if len(path) == mostCircle || len(w.found) >= mostListed {
 		return
@@ -161,7 +157,7 @@ func (w *waitsFor) follow(path []edge, b *blocked, both Interval) {
 				continue
 			}
 			if slices.ContainsFunc(path, func(e edge) bool { return e.wait.first.ThreadOf() == h.ThreadOf() }) {
-				continue // a smaller circle, found from its own waits
+				continue // a smaller cycle, found from its own waits
 			}
 			for _, x := range w.byThread[h.ThreadOf()] {
 				if then := (Interval{From: max(now.From, x.From), To: min(now.To, x.To)}); then.From < then.To {
@@ -172,23 +168,22 @@ func (w *waitsFor) follow(path []edge, b *blocked, both Interval) {
 	}
 }
 
-// least is how long a circle has to last, in nanoseconds.
+// minDuration returns how long a cycle must last, in nanoseconds.
 func (w *waitsFor) least() int64 { return int64(w.facts.History.Header.TTL) / deadlockLeast }
 
-// lasts says whether a circle is long enough without the time in which one of
-// its clients was paused, or cut off from a quorum of nodes. What held it up then
-// was no lock:
+// lasts reports whether a cycle is long enough, excluding the time in which one of its clients
+// was paused or cut off from a quorum. No lock blocked it then:
 //
 //	0    c1 acquires a re-entrant lock, asks for it again, and is paused at once
 //	15   it goes on, and is let in; its first lease was over at 10
 //
-// A slow link is not taken off: two that wait for each other over one are stuck.
-func (w *waitsFor) lasts(circle []edge, when Interval) bool {
+// A slow link is not excluded: two threads that wait for each other over one are still stuck.
+func (w *waitsFor) lasts(cycle []edge, when Interval) bool {
 	var stopped []Interval
 	for i := range w.facts.Faults {
 		x := &w.facts.Faults[i]
 		in := Interval{From: max(x.Start, when.From), To: min(x.Stop, when.To)}
-		if in.From < in.To && slices.ContainsFunc(circle, func(e edge) bool { return w.facts.Disables(x, e.wait.first.Client) }) {
+		if in.From < in.To && slices.ContainsFunc(cycle, func(e edge) bool { return w.facts.Disables(x, e.wait.first.Client) }) {
 			stopped = append(stopped, in)
 		}
 	}
@@ -210,9 +205,9 @@ func (w *waitsFor) waitsForServer(b *blocked) bool {
 	})
 }
 
-// ousted is when somebody else was granted a hold's lock, up to a moment: from then on
-// it is in nobody's way, whatever its holder believes. A thread that outlived its lease
-// and asks again waits for the next holder, and not for itself:
+// supersededAt returns when another thread was granted h's lock, or until if that is earlier. From
+// then on h blocks nobody, whatever its holder believes. A thread that outlived its lease and
+// acquires again waits for the next holder, not for itself:
 //
 //	0    c1 acquires a re-entrant lock, and works for longer than its TTL
 //	10   c2 acquires it
@@ -231,15 +226,15 @@ func (w *waitsFor) ousted(h *Acquisition, until int64) int64 {
 	return until
 }
 
-// close takes a circle, once, however often it was walked.
-func (w *waitsFor) close(circle []edge, when Interval) {
-	// Each thread has to hold, while it waits, what the one before it waits for.
+// reportCycle records a cycle once, however often it is found.
+func (w *waitsFor) close(cycle []edge, when Interval) {
+	// Rotate the cycle to a canonical start.
 	f := w.facts
-	first := slices.MinFunc(circle, func(x, y edge) int { return cmp.Compare(x.wait.first.InvokeIndex, y.wait.first.InvokeIndex) })
-	at := slices.Index(circle, first)
-	circle = append(slices.Clone(circle[at:]), circle[:at]...)
+	first := slices.MinFunc(cycle, func(x, y edge) int { return cmp.Compare(x.wait.first.InvokeIndex, y.wait.first.InvokeIndex) })
+	at := slices.Index(cycle, first)
+	cycle = append(slices.Clone(cycle[at:]), cycle[:at]...)
 	key := ""
-	for _, e := range circle {
+	for _, e := range cycle {
 		key += fmt.Sprint(e.wait.first.InvokeIndex, " ")
 	}
 	if w.told[key] {
@@ -247,12 +242,12 @@ func (w *waitsFor) close(circle []edge, when Interval) {
 	}
 	w.told[key] = true
 	var words []string
-	found := Found{Kind: Deadlock, Code: DeadlockCode, Roles: Roles{RoleHolder: circle[0].holder.DoneIndex, RoleVictim: circle[0].wait.first.InvokeIndex},
+	found := Found{Kind: Deadlock, Code: DeadlockCode, Roles: Roles{RoleHolder: cycle[0].holder.DoneIndex, RoleVictim: cycle[0].wait.first.InvokeIndex},
 		suspects: f.Active(when.From, when.To),
-		late:     []overdue{{client: circle[0].wait.first.Client, Interval: when, by: when.To - when.From - w.least()}}}
-	for i, e := range circle {
-		// What a thread holds is what the one before it in the circle waits for.
-		mine := circle[(i+len(circle)-1)%len(circle)].holder
+		late:     []overdue{{client: cycle[0].wait.first.Client, Interval: when, by: when.To - when.From - w.least()}}}
+	for i, e := range cycle {
+		// Each thread holds what its predecessor in the cycle waits for.
+		mine := cycle[(i+len(cycle)-1)%len(cycle)].holder
 		words = append(words, fmt.Sprintf("%s holds %s and waits for %s", f.nameOf(e.wait.first), mine.Lock, e.wait.first.Lock))
 		found.Ops = append(found.Ops, mine.DoneIndex, e.wait.first.InvokeIndex)
 	}

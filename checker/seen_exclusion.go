@@ -9,30 +9,26 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// mostPairs bounds the work on a history in which everybody holds the lock at
-// once: 20,000 holders are 200,000,000 pairs. Beyond it pairs are counted, but
-// only the gravest ones are looked at one by one; see
-// [overlaps.countOn].
+// maxPairs bounds the work on a history in which everybody holds the lock at once: 20,000 holders
+// are 200,000,000 pairs. Beyond it, pairs are counted but only the worst are classified; see
+// [overlaps.countRemaining].
 const mostPairs = 20_000_000
 
-// exclusion looks for holders that believe in the lock at the same time and may
-// not, and says whose fault it was. Two readers may, and so may two holds of one
-// thread on a re-entrant lock, see [Facts.Together].
+// exclusion finds holders whose beliefs overlap, and classifies each overlap. Two readers may
+// overlap, and so may two holds of one thread on a re-entrant lock; see [Facts.Together].
 //
-// The lock is broken, by its own code or by a server, if it was promised to both for one
-// and the same stretch of time: their guaranteed leases intersect. Otherwise a
-// holder outlived its lease (overrun). To ask instead whether the later grant
-// fell into the earlier one's guaranteed lease would blame the lock for a
-// client that slept inside its acquire:
+// The lock is broken, by its own code or by a server, if the two guaranteed leases intersect.
+// Otherwise a holder outlived its lease (overrun). Testing instead whether the later grant fell
+// within the earlier one's guaranteed lease would blame the lock for a client that was paused
+// inside its acquire:
 //
 //	0      A's SET runs: A's lease ends at T
 //	0.01T  A is paused, the reply is unread
 //	1.05T  B is granted the lock, rightly; its lease ends at 2.05T
 //	1.5T   A goes on, reads OK, and believes
 //
-// A's is the later grant and it falls into B's lease, but the lock gave
-// A's lease away long ago and rightly. A's guaranteed lease was over before A
-// heard of it, so it intersects nothing: A is the one who outlived it.
+// A's grant is the later one and falls within B's lease, but the lock behaved correctly. A's
+// guaranteed lease ended before its acquire returned, so it intersects nothing: A overran.
 func exclusion(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	n, held := len(f.Holds()), f.Grants()
@@ -70,12 +66,12 @@ func exclusion(f evidence) Result {
 	return r
 }
 
-// overlaps collects the pairs that believed at once.
+// overlaps collects the pairs of overlapping beliefs.
 type overlaps struct {
 	facts evidence
-	// total overlaps; unjudged are those that were not looked at one by one.
+	// total counts all overlaps, and unjudged those that were not classified.
 	total, unjudged int
-	// pairs that may be met again: of acquisitions that believed twice.
+	// pairs holds the pairs seen so far that can recur, because a belief has several intervals.
 	pairs map[[2]int]bool
 	count map[string]int
 	found map[string][]Found
@@ -87,7 +83,7 @@ type span struct {
 	Interval
 }
 
-// beliefs are the intervals in the order of their starts.
+// beliefs returns the intervals of belief, sorted by start.
 func (f evidence) beliefs(held []*Acquisition) []span {
 	var spans []span
 	for _, a := range held {
@@ -101,8 +97,8 @@ func (f evidence) beliefs(held []*Acquisition) []span {
 	return spans
 }
 
-// sweep goes through the intervals and keeps those that have not ended. With a
-// mutex that works there is at most one.
+// sweep scans the intervals in order and pairs each with those still active. A correct mutex
+// has at most one active interval.
 func (o *overlaps) sweep(held []*Acquisition) {
 	var active []span
 	spans := o.facts.beliefs(held)
@@ -119,7 +115,7 @@ func (o *overlaps) sweep(held []*Acquisition) {
 			}
 		}
 		active = append(kept, s)
-		// Where some may hold the lock together, each pair has to be asked.
+		// If some holders may overlap, every pair must be examined.
 		if h := &o.facts.History.Header; o.total >= mostPairs && h.Kind != history.KindRW && !h.Reentrant {
 			o.countOn(active, spans[n+1:])
 			return
@@ -127,7 +123,7 @@ func (o *overlaps) sweep(held []*Acquisition) {
 	}
 }
 
-// add takes a pair once, at its first overlap.
+// add records a pair once, at its first overlap.
 func (o *overlaps) add(x, y span) {
 	if y.a.DoneIndex < x.a.DoneIndex {
 		x, y = y, x
@@ -160,14 +156,13 @@ func (o *overlaps) note(kind string, describe func() Found) {
 	}
 }
 
-// promisedTwice says whether the guaranteed leases of two acquisitions
-// intersect.
+// guaranteesOverlap reports whether the guaranteed leases of two acquisitions intersect.
 func promisedTwice(a, b *Acquisition) bool {
 	_, _, twice := clash(a, b)
 	return twice
 }
 
-// clash is the first of them that do.
+// overlappingGuarantees returns the first guaranteed leases of a and b that intersect.
 func clash(a, b *Acquisition) (x, y Interval, ok bool) {
 	for _, x := range a.Guaranteed {
 		for _, y := range b.Guaranteed {
@@ -179,8 +174,8 @@ func clash(a, b *Acquisition) (x, y Interval, ok bool) {
 	return x, y, false
 }
 
-// shown are the violations to list, broken ones before overruns where not all
-// fit, in the order of the later grant.
+// shown returns the violations to list, ordered by the later grant. If not all fit, broken ones
+// take priority over overruns.
 func (o *overlaps) shown() []Found {
 	all := append(slices.Clone(o.found[Broken]), o.found[Overrun]...)
 	all = listed(all)
@@ -207,7 +202,7 @@ func (f evidence) overlap(kind string, first, second *Acquisition, both Interval
 	return found
 }
 
-// tell is the sentence for an overlap that began at a moment.
+// describeOverlap returns the summary of an overlap that started at began.
 func (f evidence) tell(kind string, first, second *Acquisition, began int64) string {
 	one, two := facts.Names(first, second)
 	lock := f.TheLock(first.Lock)
@@ -218,7 +213,7 @@ func (f evidence) tell(kind string, first, second *Acquisition, began int64) str
 		good = mine.To
 	}
 	since := ""
-	if ended < first.Done && first.Alias == "" { // nobody knows when it was granted the lock
+	if ended < first.Done && first.Alias == "" { // the time of the grant is unknown
 		since = fmt.Sprintf(" after it had asked at %s", f.At(first.Invoked))
 	}
 	switch {
@@ -247,11 +242,11 @@ func (f evidence) tell(kind string, first, second *Acquisition, began int64) str
 	}
 }
 
-// sharePromised is from which drift on a guarantee is not what a lease is: a
-// session that is renewed in the background lasts longer as a rule.
+// largeDrift is the drift from which summaries distinguish the guarantee from the lease: a
+// session that is renewed in the background usually outlasts its guarantee.
 const sharePromised = 0.1
 
-// lastGuarantee is the end of the last lease that was guaranteed.
+// lastGuarantee returns the end of the last guaranteed lease.
 func lastGuarantee(a *Acquisition) int64 {
 	if n := len(a.Guaranteed); n > 0 {
 		return a.Guaranteed[n-1].To

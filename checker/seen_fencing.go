@@ -23,12 +23,10 @@ const (
 	FenceUndeclared = "fence-undeclared"
 )
 
-// fenceGravity orders the kinds: damage done first, then tokens that went
-// backwards, of which a repeated one is the mildest case.
+// fenceGravity orders the kinds: actual damage first, then tokens that failed to increase.
 var fenceGravity = []string{StaleWrite, UnfencedWrite, FenceNotMonotonic, FenceRepeated, FenceMissing, NewestRefused, FenceUndeclared}
 
-// fencing judges the tokens that a lock hands out and the resource that is
-// meant to honour them.
+// fencing checks the fencing tokens that a lock issues and the resource that should enforce them.
 func fencing(f evidence) Result {
 	h := &f.History.Header
 	if !h.Has("fence") {
@@ -61,16 +59,15 @@ func fencing(f evidence) Result {
 	}
 	r.Figures = map[string]float64{"tokens": float64(n), "violations": float64(len(found))}
 	if r = r.with(found, fenceGravity); h.Resource != "guarded" {
-		// Any other resource looks at no token, so a stale write that it takes
-		// is no failure of the fence: the updates check counts the damage.
+		// Other resources ignore tokens, so an accepted stale write is not a fencing
+		// failure. The updates check reports the damage.
 		r.Reason = fmt.Sprintf("only the tokens were checked: the resource is %s and does not validate them", cmp.Or(h.Resource, "plain"))
 	}
 	return r
 }
 
-// unfenced is about a lock that declares no tokens. It cannot be fenced, also
-// where the resource would look at a token; if it hands out tokens all the same,
-// what is known of the lock is wrong.
+// unfenced checks a lock that declares no fencing tokens. The check does not apply, even with a
+// guarded resource, unless the lock issues tokens anyway: then its declaration is wrong.
 func (f evidence) unfenced() Result {
 	h := &f.History.Header
 	for _, a := range f.Holds() {
@@ -94,7 +91,7 @@ func (f evidence) unfenced() Result {
 	return r
 }
 
-// count is a number of things.
+// count formats n with a noun, pluralized if needed.
 func count(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing
@@ -102,10 +99,9 @@ func count(n int, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
-// repeated finds tokens that two acquisitions share. A hold that goes on may keep
-// its token, and the resource need not tell its parts apart: a re-entrant lock
-// that its thread takes again, or readers beside readers, see [Facts.Together].
-// Each need not have met the first, if the row between them has no gap:
+// repeated finds fencing tokens that two acquisitions share. Holds that may overlap can share a
+// token: re-entries of one thread, or concurrent readers; see [Facts.Together]. They need not
+// all overlap the first, as long as the chain has no gap:
 //
 //	0    c1 reads with token 7        until 5
 //	3    c2 reads with token 7        until 9
@@ -140,17 +136,16 @@ func (f evidence) repeated(acqs []*Acquisition) []Found {
 	return found
 }
 
-// backwards finds tokens that are smaller than one handed out before. Before
-// means in real time, one acquire over when the other began. The order of the
-// replies says nothing:
+// backwards finds fencing tokens that are smaller than an earlier one. Earlier means that one
+// acquire completed before the other was invoked. The order of the replies proves nothing:
 //
 //	0  A invokes; its script runs and draws token 1; the reply is slow
 //	1  B invokes (A's lease has ended), draws token 2
 //	2  B's ok, token 2
 //	3  A's ok, token 1        <- later, smaller, and lawful
 //
-// The acquires are taken by invoke and those completed before by completion,
-// so that one running maximum is enough.
+// Acquires are visited in invoke order and their predecessors in completion order, so one
+// running maximum is enough.
 func (f evidence) backwards(acqs []*Acquisition) []Found {
 	byInvoke, byDone := slices.Clone(acqs), slices.Clone(acqs)
 	slices.SortStableFunc(byInvoke, func(a, b *Acquisition) int { return cmp.Compare(a.Invoked, b.Invoked) })
@@ -177,11 +172,10 @@ func (f evidence) backwards(acqs []*Acquisition) []Found {
 	return found
 }
 
-// guard judges the resource that is meant to refuse older tokens, and only
-// those.
+// guard checks that the resource rejects stale fencing tokens, and only those.
 func (f evidence) guard() []Found {
 	var found []Found
-	var seen, applied *Arrival // with the newest token that arrived, that was applied
+	var seen, applied *Arrival // the arrival with the newest token, and the last applied write
 	for k := range f.Resource {
 		w := &f.Resource[k]
 		if w.Fence == nil {

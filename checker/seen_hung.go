@@ -8,9 +8,9 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// hungAdapter tells of an adapter that has left a call unanswered for more than a TTL and to the
-// end, with nothing broken and without a command to any server. Whether the call reached the lock
-// is not known, and so its client's waiting says nothing of the lock. It is empty where there is none.
+// hungAdapter describes an adapter that left a call unanswered for more than a TTL, until the end
+// of a run without faults, and sent no command. The call may never have reached the lock, so the
+// wait proves nothing about it. The result is "" if there is no such adapter.
 func (f evidence) hungAdapter() string {
 	h := f.History
 	if len(f.Faults) > 0 || f.Untraced() != "" || !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && e.Op.Running }) {

@@ -11,48 +11,42 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// NotLinearizable is the kind of its violations.
+// NotLinearizable is the kind for calls that no sequential order explains.
 const NotLinearizable = "not-linearizable"
 
 // RefusedFree is a refusal when nobody else can have held the lock.
 const RefusedFree = "refused-free"
 
-// linearizability asks whether the client ops are a history of the lock's
-// sequential model, with owners and leases: a mutex, a re-entrant lock, a lock
-// for readers and writers, or a semaphore, with fences that rise where there are
-// fences. Package sweep has the models and decides.
+// linearizability checks the client ops against the lock's sequential model with owners and
+// leases: a mutex, a re-entrant lock, a read-write lock or a semaphore, with increasing fences
+// if the lock has any. Package sweep implements the models and the decision.
 //
-// The state is the acquisitions that hold the lock. There are two steps:
+// The state is the set of acquisitions that hold the lock. There are two steps:
 //
-//   - grant A: at some moment of A's acquire, if the model lets A in beside
-//     those that hold it;
+//   - grant A: at some instant of A's acquire, if the model admits A beside the current holders;
 //   - free A: by its release or by the end of its lease.
 //
-// What is told to clients binds the model as little as it may:
+// Results constrain the model as little as possible:
 //
-//   - An acquire that was refused is no step, since a busy answer may stem
-//     from a key that was about to go, or from other nodes' votes. Where it
-//     cannot, see [evidence.definite], it must have met a holder.
-//   - An acquire with an unknown outcome may have happened or not, then or
-//     later. It is no step either: in any order of steps that explains the
-//     others, taking out its grant and its free leaves an order that explains
-//     them too, for the lock is only free more often.
-//   - A release that says yes frees the lock by its end, if A still held it, or by the
-//     end of a minimum hold time.
-//     After the lease it may find nothing to free and say yes all the same;
-//     Redlock always does.
-//   - A release that says no, or whose outcome is unknown, frees the lock at
-//     any time from its invoke. A "not held" is the service's own word that A
-//     holds nothing. Only if no request left the client is it no step.
-//   - A loss notice or a refused extend is the same word, given earlier.
-//   - The lease ends LeaseEnd at the earliest, renewals included, or when the lock told
-//     its holder that it would.
+//   - A refused acquire is not a step, since it may have met a key that was about to vanish, or
+//     split votes. If that is impossible (see [evidence.definiteRefusals]), it must have met a holder.
+//   - An acquire with an unknown outcome is not a step either. Removing its grant and free from
+//     a valid order leaves a valid order, since the lock is only free more often.
+//   - A successful release frees the lock by its return, or by the end of a minimum hold time,
+//     if A still held it. After the lease it may succeed without freeing anything, as Redlock's
+//     always does.
+//   - A release that fails, or whose outcome is unknown, frees the lock at any time after its
+//     invoke: "not held" is the service's own statement that A holds nothing. It is not a step
+//     only if no request left the client.
+//   - A loss notice or a refused extend is the same statement, made earlier.
+//   - The lease ends no earlier than LeaseEnd, renewals included, or the validity end that was
+//     reported to the holder, whichever is first.
 func linearizability(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	holds := map[string][]hold{}
 	n, inner := len(f.Holds()), f.Reentries()
 	for _, a := range f.Holds() {
-		// The model of readers and writers knows no re-entry: the outer hold speaks for all.
+		// The read-write model has no re-entry: the outer hold represents the inner ones.
 		if !inner[a] || f.History.Header.Kind != history.KindRW {
 			holds[a.Lock] = append(holds[a.Lock], f.newHold(a))
 		}
@@ -100,8 +94,8 @@ func (f evidence) newHold(a *Acquisition) hold {
 	return h
 }
 
-// toldEnd is the latest end of its lease that a holder was told. A lock may promise less
-// than its TTL, and give the lock to others from then on.
+// reportedEnd returns the latest validity end reported to a holder. A lock may promise less than
+// its TTL, and grant the lock to others from then on.
 func (f evidence) toldEnd(a *Acquisition) int64 {
 	if len(a.Told) == 0 {
 		return facts.Never
@@ -113,8 +107,8 @@ func (f evidence) toldEnd(a *Acquisition) int64 {
 	return end
 }
 
-// linearize judges one lock. Of a mutex, two holds that cannot both be are looked
-// for first: they are the smallest explanation.
+// linearize checks one lock. For a mutex it first looks for two conflicting holds, which are the
+// smallest explanation.
 func (f evidence) linearize(r *Result, holds []hold) {
 	if f.History.Header.Kind == "" && !f.History.Header.Reentrant {
 		if one, two, ok := collide(holds); ok {
@@ -133,7 +127,7 @@ func (f evidence) linearize(r *Result, holds []hold) {
 	}
 }
 
-// rules are the lock's sequential model.
+// rules returns the lock's sequential model.
 func (f evidence) rules() sweep.Rules {
 	h := &f.History.Header
 	fenced := h.Has("fence")
@@ -173,7 +167,7 @@ func collide(holds []hold) (one, two hold, found bool) {
 	return hold{}, hold{}, false
 }
 
-// owners are the numbers of threads in the model.
+// owners numbers the threads for the model.
 type owners map[facts.Thread]int
 
 func (o owners) of(a *Acquisition) int {
@@ -183,9 +177,8 @@ func (o owners) of(a *Acquisition) int {
 	return o[a.ThreadOf()]
 }
 
-// operations puts the holds as calls: an acquire with its release, or with the
-// end of a lease where nobody knows whether it was released. The number of a
-// call names its hold.
+// operations converts holds to the model's ops: an acquire with its release, or with a lease end
+// if the release is uncertain. An op's ID is the index of its hold.
 func operations(holds []hold, threads owners) []sweep.Op {
 	ops := make([]sweep.Op, 0, 2*len(holds))
 	for i, h := range holds {
@@ -198,15 +191,15 @@ func operations(holds []hold, threads owners) []sweep.Op {
 			ID: i, Owner: owner, Hold: i, Kind: sweep.Release, Outcome: sweep.OK, Call: h.free, Return: h.freedBy,
 		}
 		if h.a.Fence != nil {
-			acquire.Fence = *h.a.Fence // 0 binds nothing here; fencing holds it to the order
+			acquire.Fence = *h.a.Fence // 0 is unconstrained here; the fencing check covers it
 		}
 		if h.a.Mode == history.Reading {
 			acquire.Kind, release.Kind = sweep.RAcquire, sweep.RRelease
 		}
-		// An acquire that waited for its turn hears of its grant when a lease that
-		// counts from its invoke is over. It may have been freed since.
+		// An acquire that waited may return after a lease counted from its invoke has
+		// ended, so it may already have been freed.
 		if h.freedBy == facts.Never || h.free < h.granted {
-			if acquire.LeaseEnd = h.free; h.free == 0 { // which would be none
+			if acquire.LeaseEnd = h.free; h.free == 0 { // 0 would mean no lease end
 				acquire.LeaseEnd = -1
 			}
 			ops = append(ops, acquire)
@@ -225,8 +218,8 @@ func (f evidence) collision(one, two *Acquisition) Found {
 			b, f.TheLock(one.Lock), f.At(two.Done), a, f.At(one.Done), f.At(one.LeaseEnd))}
 }
 
-// contradiction explains a refutation that is more than two holds of a mutex
-// which overlap: the last of the grants that contradict each other had no room.
+// contradiction describes a violation other than two overlapping holds of a mutex: no order
+// admits the last of the conflicting grants.
 func (f evidence) contradiction(holds []hold, report sweep.Report) Found {
 	var involved []*Acquisition
 	for _, id := range report.Ops {
@@ -242,14 +235,14 @@ func (f evidence) contradiction(holds []hold, report sweep.Report) Found {
 	fences := f.onlyFences(involved)
 	for i, a := range involved {
 		found.Ops = append(found.Ops, a.InvokeIndex, a.DoneIndex)
-		if i > 0 && !fences { // which no clock has a part in
+		if i > 0 && !fences { // timing cannot explain a conflict of fences
 			found.late = append(found.late, f.misread(involved[i-1], involved[i-1].LeaseEnd-a.Done)...)
 		}
 	}
 	return found
 }
 
-// noRoom says what the last of the grants that contradict each other lacked.
+// describeContradiction returns the summary of why no order admits the last conflicting grant.
 func (f evidence) noRoom(involved []*Acquisition, last *Acquisition) string {
 	first := involved[0]
 	var fences []string
@@ -271,8 +264,7 @@ func (f evidence) noRoom(involved []*Acquisition, last *Acquisition) string {
 		last.Client, f.TheLock(last.Lock), f.At(last.Done), f.At(last.Invoked))
 }
 
-// onlyFences says of grants that contradict each other that they would not without
-// their fencing tokens.
+// onlyFences reports whether conflicting grants would be linearizable without their fencing tokens.
 func (f evidence) onlyFences(involved []*Acquisition) bool {
 	h := &f.History.Header
 	return h.Has("fence") && h.Kind == "" &&

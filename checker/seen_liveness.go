@@ -19,12 +19,10 @@ const (
 	ShutOut = "shut-out"
 )
 
-// liveness judges the final phase, when everything has been healed: a lock
-// that nobody believes in and somebody asks for is granted within the bound. So it
-// is before, where no fault can have kept it from that, see [waiting.stoodStill].
-// A key without expiry, and a circle of threads that wait for one another, see
-// [evidence.deadlocks], is a violation in any run, since nobody but its owner
-// can ever free it.
+// liveness checks that in the final phase, when all faults have healed, a free lock is granted to
+// a waiter within the bound. The same holds earlier if no fault can have prevented the grant; see
+// [lockDemand.stuckIntervals]. A key without an expiry and a deadlock (see [evidence.deadlocks]) are
+// violations in any run, since only the owner can ever free the lock.
 func liveness(f evidence) Result {
 	r := Result{Applies: true, Violations: f.eternalKeys()}
 	if r.Verdict, r.Reason = Unknown, f.hungAdapter(); r.Reason == "" {
@@ -42,8 +40,8 @@ func liveness(f evidence) Result {
 	return r
 }
 
-// finalPhase adds what is starved in the final phase, and says what a final
-// phase without violations shows.
+// finalPhase adds the starvation in the final phase to r, and returns the verdict and reason that
+// apply if there are no violations.
 func (f evidence) finalPhase(r *Result) (Verdict, string) {
 	start, ok := f.FinalAt()
 	bound := int64(f.History.Header.LivenessBound)
@@ -78,17 +76,18 @@ func (f evidence) finalPhase(r *Result) (Verdict, string) {
 	return Pass, ""
 }
 
-// waiting is what happened to one lock in the final phase.
+// lockDemand records when one lock was requested and held from a start time on, usually that of
+// the final phase.
 type waiting struct {
 	facts evidence
 	lock  string
-	// asks are the acquires, by invoke, cut to the final phase.
+	// asks are the acquires in invoke order, clipped to the start time.
 	asks []span
 	// taken is when somebody believed in the lock, grants included.
 	taken   []Interval
 	granted int
-	// leased is when the last lease that a dead or silent client had from before the
-	// final phase is over: nobody can be granted the lock until then.
+	// leased is when the last earlier lease of a dead or silent client ends. Nobody can be
+	// granted the lock until then.
 	leased int64
 }
 
@@ -105,7 +104,7 @@ func (f evidence) waiting(lock string, start int64) *waiting {
 		case a.Invoked >= start:
 		case a.Held() && a.ReleaseOutcome != history.OK:
 			w.leased = max(w.leased, a.LeaseEnd)
-		case a.Outcome == history.Info && a.CrashIndex >= 0: // who lives cleans up
+		case a.Outcome == history.Info && a.CrashIndex >= 0: // a live client would have cleaned up
 			w.leased = max(w.leased, facts.After(min(a.Done, start), f.History.Header.TTL))
 		}
 		if !a.Held() {
@@ -124,13 +123,12 @@ func (f evidence) waiting(lock string, start int64) *waiting {
 	return w
 }
 
-// soonGranted is the share of the bound within which a lock is granted to a waiter
-// when the lease of a dead holder is over, where the bound ends before it.
+// A waiter must be granted the lock within bound/promptGrantDivisor after a dead holder's lease
+// ends, if the bound itself passes earlier.
 const soonGranted = 4
 
-// starved looks for a row of attempts in a gap that goes on for longer than
-// the bound. Attempts make a row if no more than the bound lies between them:
-// who asks once and comes back much later has not been waiting.
+// starved finds runs of attempts in a gap that last longer than the bound. Attempts form a run if
+// they are at most the bound apart: a client that asks once and returns much later has not waited.
 func (w *waiting) starved(gap Interval, bound int64) []Found {
 	if gap.To-gap.From <= bound {
 		return nil
@@ -147,8 +145,8 @@ func (w *waiting) starved(gap Interval, bound int64) []Found {
 	return found
 }
 
-// rows are the first and the last of the attempts that follow one another with no more than a
-// pause between them: those of one client, or of all.
+// attemptRuns returns the first and last attempt of each run of attempts that are at most pause
+// apart. An empty client means all clients.
 func (w *waiting) rows(client string, in Interval, pause int64) [][2]span {
 	var rows [][2]span
 	for _, ask := range w.asks {
@@ -165,7 +163,7 @@ func (w *waiting) rows(client string, in Interval, pause int64) [][2]span {
 	return rows
 }
 
-// tell describes a row of attempts in vain, for which the faults up to a time may be to blame.
+// noGrantViolation describes a run of failed attempts. Faults up to until are its suspects.
 func (w *waiting) tell(row [2]span, until, bound int64, although string) Found {
 	f, first, last := w.facts, row[0], row[1]
 	ops := slices.Compact([]int{first.a.InvokeIndex, last.a.InvokeIndex})
@@ -200,11 +198,10 @@ func (w *waiting) remainingKey(from, to int64) string {
 	return fmt.Sprintf(" Key %s on %s remained, and would expire at %s.", last.Server.Key, last.Server.Node, f.At(expiry))
 }
 
-// eternalKeys finds keys that were last seen with an owner and no expiry. A key
-// beside the lock's own, such as the queue of a fair lock, may last for ever: it
-// grants nothing to anybody, and if the dead in it keep the living from the lock,
-// that is a starved waiter. Nor is a permit of a semaphore bound to the life of
-// its key: it has a time of its own, and whoever comes next sweeps it away.
+// keysWithoutExpiry finds lock keys that were last seen with an owner and no expiry. Other keys,
+// such as the queue of a fair lock, may persist: they grant nothing, and if dead entries block
+// live clients, that is reported as starvation. A semaphore's key may persist too: each permit
+// has its own expiry, and the next acquire removes it.
 func (f evidence) eternalKeys() []Found {
 	if h := &f.History.Header; h.Has("semaphore") || h.Has("permits") || f.Keys.Stays != "" {
 		return nil

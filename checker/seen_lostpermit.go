@@ -7,8 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// lostPermits finds a semaphore that goes on with fewer permits than it has. No one waits for
-// ever there, so that [waiting.starved] sees nothing:
+// lostPermits finds a semaphore that operates with fewer permits than it should have. Nobody waits
+// forever, so [lockDemand.starved] alone finds nothing:
 //
 //	2 permits, TTL 10, bound 20
 //	0    c1 is granted one, and dies
@@ -35,8 +35,8 @@ func (f evidence) lostPermits() []Found {
 	return found
 }
 
-// settled is from when on no fault can account for a permit that nobody holds. A clock that
-// was set may for any length of time.
+// faultsSettledAt returns the time from which no fault can account for a permit that nobody holds.
+// After a clock fault there is no such time.
 func (f evidence) settled() (at int64) {
 	ttl := f.History.Header.TTL
 	for _, x := range f.Faults {
@@ -52,7 +52,7 @@ func (f evidence) settled() (at int64) {
 	return at
 }
 
-// allTaken is when all permits of a lock were had, or may have been.
+// allTaken returns the intervals in which all permits of a lock were, or may have been, held.
 func (f evidence) allTaken(lock string) []Interval {
 	var had []Interval
 	for _, a := range f.Acquisitions {
@@ -69,8 +69,8 @@ func (f evidence) allTaken(lock string) []Interval {
 	return facts.Deep(had, f.Permits())
 }
 
-// keptWaiting are the asks that took a quarter of a TTL, and those that were refused while nobody
-// else asked: two who ask at once may both lose.
+// keptWaiting returns the attempts that took over a quarter of a TTL or were refused with no other
+// attempt pending: two concurrent attempts may both lose.
 func (w *waiting) keptWaiting() (kept []span) {
 	before := int64(-1)
 	for i, ask := range w.asks {

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// inVain are the locks that stood still, but for those that the final phase has shown.
+// stuckLocks finds locks that were free but not granted, except those already reported in shown.
 func (f evidence) inVain(shown []Found) []Found {
 	bound := int64(f.History.Header.LivenessBound)
 	if bound <= 0 || f.Untraced() != "" {
@@ -23,18 +23,18 @@ func (f evidence) inVain(shown []Found) []Found {
 	return found
 }
 
-// stoodStill finds a time, of any phase, in which the lock was free and a client asked for
-// it in vain for longer than the bound, although no fault touched that client and as many
-// nodes answered it as the lock needs. A lock that a silent minority stops, or that grants
-// nothing any more when a fault is over, has failed, however little its run exercised:
+// stuckIntervals finds intervals, in any phase, in which a client was refused a free lock for longer
+// than the bound, although no fault affected the client and a quorum of nodes answered it. A lock
+// that an unresponsive minority blocks, or that never recovers from a fault, has failed, whatever
+// the run's coverage:
 //
 //	0    n4 and n5 fall silent for c1, of five nodes
 //	0.1  c1 asks, and fails for want of an answer
 //	...  and again, up to 40: nobody held the lock, and three nodes would have been enough
 //
-// Keys that somebody left who is dead, cut off or slow to clean up keep others out
-// rightly: their time does not count. Only the trace tells it, so that a lock without one
-// is judged in the final phase alone.
+// Keys left by a client that is dead, cut off or slow to clean up block others legitimately, so
+// their time does not count. Only the server trace shows them; a lock without one is checked in
+// the final phase only.
 func (w *waiting) stoodStill(bound int64) []Found {
 	f := w.facts
 	bound = max(bound, f.deadlineRoom()) // one call may hang for as long on a silent node
@@ -54,7 +54,7 @@ func (w *waiting) stoodStill(bound int64) []Found {
 	return found
 }
 
-// askedInVain looks for the first client that asked in vain in a gap.
+// starvedClient finds the first client that was starved in a gap.
 func (w *waiting) askedInVain(gap Interval, left []Interval, bound int64) (Found, bool) {
 	f := w.facts
 	for _, client := range f.Clients() {
@@ -76,7 +76,7 @@ func (w *waiting) askedInVain(gap Interval, left []Interval, bound int64) (Found
 	return Found{}, false
 }
 
-// answering is how many nodes no fault touched for a client in a stretch of time.
+// answering returns the number of nodes that no fault kept from a client during an interval.
 func (f evidence) answering(client string, in Interval) int {
 	away := map[string]bool{}
 	for _, x := range f.Faults {
@@ -94,9 +94,8 @@ func (f evidence) answering(client string, in Interval) int {
 	return f.History.Header.Nodes - len(away)
 }
 
-// touched are the nodes that a fault keeps from a client, if only a little. It is all of
-// them where the fault is the client's own, or where one node has the say and the others
-// follow it.
+// affectedNodes returns the nodes whose communication with a client a fault impairs, however
+// slightly. That is all of them if the fault is on the client or the topology has a primary.
 func (f evidence) touched(x *Fault, client string) (nodes []string, all bool) {
 	clients := f.Clients()
 	for _, on := range x.On {
@@ -105,7 +104,7 @@ func (f evidence) touched(x *Fault, client string) (nodes []string, all bool) {
 		case from == "resource" || to == "resource":
 		case on == client:
 			return nil, true
-		case slices.Contains(clients, from) && from != client, slices.Contains(clients, to) && to != client: // another's
+		case slices.Contains(clients, from) && from != client, slices.Contains(clients, to) && to != client: // affects another client
 		case f.OneCounts():
 			return nil, true
 		case from == client:
@@ -117,7 +116,7 @@ func (f evidence) touched(x *Fault, client string) (nodes []string, all bool) {
 	return nodes, len(x.On) == 0
 }
 
-// outages are when too few nodes answered a client for a quorum.
+// outages returns the intervals in which fewer than a quorum of nodes answered a client.
 func (f evidence) outages(client string) []Interval {
 	var edges []int64
 	for _, x := range f.Faults {
@@ -134,8 +133,8 @@ func (f evidence) outages(client string) []Interval {
 	return out
 }
 
-// leftKeys is when so many nodes had a key of the lock which no call of its client
-// answered for that nobody else could have a quorum: in order, and disjoint.
+// leftKeys returns the sorted, disjoint intervals in which leftover keys were on enough nodes to
+// prevent a quorum. A key is a leftover while none of its client's calls is responsible for it.
 func (w *waiting) leftKeys() []Interval {
 	f := w.facts
 	var left []Interval
@@ -169,8 +168,8 @@ func (w *waiting) leftKeys() []Interval {
 	return facts.Deep(left, f.History.Header.Nodes-f.Quorum()+1)
 }
 
-// callsAt are a client's calls for the lock that nothing kept from a node: it answers for
-// its key there while they last.
+// callsAt returns the intervals of a client's calls on the lock that no fault kept from a node.
+// During them the client is responsible for its key there.
 func (w *waiting) callsAt(client, node string) []Interval {
 	var calls []Interval
 	add := func(from, to int64) {

@@ -10,21 +10,19 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Overtaken: somebody who came later was served first.
+// Overtaken means that a later waiter was served first.
 const Overtaken = "overtaken"
 
-// order judges locks that promise to be fair: who has been queued first is
-// granted the lock first. Only what is certain counts: an acquire is overtaken
-// by one that was invoked after the server had run the first one's first
-// command (without a server trace, a tenth of a TTL after its invoke), and that
-// was granted while the first one still waited.
+// order checks that a fair lock is granted in arrival order. Only certain cases count: A is
+// overtaken by B if B was granted while A still waited, and was invoked after the server executed
+// A's first command (without a server trace, a tenth of a TTL after A's invoke).
 //
 //	0    A asks and is queued
 //	1    B asks
 //	5    the holder leaves; B is granted the lock; A still waits
 //
-// A waiter that a fault keeps from its nodes may be passed over, and so may all
-// waiters by a holder that takes a re-entrant lock again: it waits for nobody.
+// A waiter that a fault keeps from its nodes may be skipped, and a holder that re-enters the lock
+// may pass all waiters.
 func order(f evidence) Result {
 	if !f.History.Header.Has("fair") {
 		return Result{Verdict: Unknown, Reason: f.History.Header.Lock + " does not promise to be fair"}
@@ -51,18 +49,18 @@ func order(f evidence) Result {
 	return r.with(found, []string{Overtaken})
 }
 
-// queued is an acquire with the moment at which it certainly stood in line.
+// queued is an acquire and the time by which it was certainly queued.
 type queued struct {
 	a  *Acquisition
 	at int64
-	// seen: the server trace shows the command that put it there.
+	// seen is true if the server trace shows the command that queued it.
 	seen bool
 }
 
-// line is everybody who asked for a lock.
+// waitQueue holds the waits and grants of one lock.
 type line struct {
 	waits  []queued
-	grants []*Acquisition // in the order of their grants, without those inside a hold
+	grants []*Acquisition // in grant order, without re-entries
 }
 
 func (f evidence) line(lock string) *line {
@@ -105,8 +103,7 @@ func (f evidence) failedAfterStrike(a *Acquisition) bool {
 	})
 }
 
-// passed are the acquires that were invoked after x stood in line and granted
-// before x was done.
+// overtakers returns the acquires invoked after x was queued and granted before x returned.
 func (l *line) passed(x queued) []*Acquisition {
 	n, _ := slices.BinarySearchFunc(l.grants, x.at, func(a *Acquisition, t int64) int { return cmp.Compare(a.Done, t) })
 	var out []*Acquisition

@@ -9,10 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// crowds looks for more holders than permits, by the same two words as for a
-// mutex: the lock is broken if it had promised a permit to more
-// than there are for one and the same stretch of time; otherwise one of them
-// outlived its lease (overrun).
+// sweepPermits finds more holders than permits. As for a mutex, the lock is broken if more
+// guaranteed leases overlap than there are permits; otherwise a holder outlived its lease (overrun).
 //
 //	2 permits
 //	0    c1 and c2 are granted one each; their leases end at 10
@@ -34,7 +32,7 @@ func (o *overlaps) crowds(held []*Acquisition, permits int) {
 	}
 }
 
-// crowd takes a grant that made one holder too many, once.
+// addExcess records, once, a grant that exceeded the number of permits.
 func (o *overlaps) crowd(active []span, last span, permits int) {
 	key := [2]int{last.a.DoneIndex, last.a.DoneIndex}
 	if o.pairs[key] {
@@ -55,7 +53,7 @@ func (o *overlaps) crowd(active []span, last span, permits int) {
 	o.note(kind, func() Found { return o.facts.crowded(kind, all, permits, both) })
 }
 
-// promisedToMore says whether a permit was guaranteed to more at once than there are.
+// permitsOvercommitted reports whether more guaranteed leases overlap than there are permits.
 func promisedToMore(all []*Acquisition, permits int) bool {
 	var leases []Interval
 	for _, a := range all {
@@ -64,7 +62,7 @@ func promisedToMore(all []*Acquisition, permits int) bool {
 	return slices.ContainsFunc(facts.Deep(leases, permits+1), func(in Interval) bool { return in.From < in.To })
 }
 
-// crowded describes a violation; all are in the order of their grants.
+// permitViolation describes too many holders, which must be in grant order.
 func (f evidence) crowded(kind string, all []*Acquisition, permits int, both Interval) Found {
 	found := Found{Kind: kind, Roles: Roles{RoleHolder: all[0].DoneIndex, RoleRival: all[len(all)-1].DoneIndex}}
 	var ends []int

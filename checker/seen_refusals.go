@@ -17,18 +17,15 @@ const notObtained = "LOCK_TIMEOUT"
 // releaseDelay is how long after its return a release may take effect.
 const releaseDelay = int64(5 * time.Millisecond)
 
-// definite are the refusals of a lock that must have met a holder: one node said
-// that somebody else holds the lock, and nothing had been broken until then. All
-// others may be spurious:
+// definiteRefusals returns the refusals that must have met a holder: a single node answered that
+// the lock was taken, before any fault. Other refusals may be spurious:
 //
-//   - Votes of several nodes may split between two who both lose.
-//   - A fault leaves keys behind that nobody holds: a request that was answered
-//     with an error and ran all the same, the second copy of one whose reply was
-//     lost. That these keys are there is for the orphans check.
-//   - The writer of a lock for readers and writers may put down its key before
-//     it looks for readers, and turn readers away that it loses against.
-//   - A fair lock turns away who comes behind somebody that waits, and this one may
-//     give up as well.
+//   - The votes of several nodes may split so that both contenders lose.
+//   - A fault can leave keys that nobody holds, from a request that returned an error but was
+//     executed, or from a retry after a lost reply. The orphans check covers those.
+//   - A writer of a read-write lock may set its key before it checks for readers, and so
+//     refuse new readers even though it fails itself.
+//   - A fair lock refuses a client that is behind a waiter, who may then give up too.
 //   - A release may take effect just after it returns: it does not wait for the
 //     reply, or lets the key expire in a millisecond.
 func (f evidence) definite(lock string) []*Acquisition {
@@ -48,7 +45,7 @@ func (f evidence) definite(lock string) []*Acquisition {
 	}
 	releases = facts.Joined(releases)
 	var out []*Acquisition
-	asked := int64(-1) // until when somebody was asking so far
+	asked := int64(-1) // latest completion among the acquires so far
 	for i, a := range f.Acquisitions {
 		if a.Lock != lock {
 			continue
@@ -67,9 +64,9 @@ func (f evidence) definite(lock string) []*Acquisition {
 	return out
 }
 
-// refused looks for a refusal at which nobody can have been in the way. Now
-// acquires with unknown outcomes count: they may have taken effect, and be what
-// others met. Such a hold may end at any time: its client may have cleaned up.
+// refused finds a refusal during which nobody can have held the lock. Here acquires with unknown
+// outcomes count, since they may have taken effect. Such a hold may end at any time, because its
+// client may have cleaned up.
 //
 //	0    c1 acquires a lock that promises to be re-entrant
 //	1    c1 acquires it again and is refused: c1 alone can have been in its way
@@ -101,7 +98,7 @@ func (f evidence) refused(r *Result, lock string, holds []hold) {
 	rules.StrictBusy = true
 	report := sweep.Check(rules, ops)
 	if report.Verdict != sweep.Illegal {
-		return // undecided is no finding: that a refusal is definite is more than the check has to show
+		return // undecided is not a finding: this check is best effort
 	}
 	for _, id := range report.Ops {
 		if a := calls[id]; a != nil && a.Outcome == history.Fail {

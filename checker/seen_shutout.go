@@ -10,14 +10,13 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// fewRefusals is how many refusals of a free lock make a client shut out. One
-// may meet a connection that is just being made anew.
+// minRefusals is how many refusals of a free lock it takes to count as shut out. A single one may
+// be due to a reconnect.
 const fewRefusals = 3
 
-// shutOut finds clients that are refused for longer than the bound although the
-// lock was free each time, while others are served. Whoever is merely unlucky is
-// refused because somebody else holds the lock, so only those refusals count
-// during whose whole call nobody believed in it and no node had its key:
+// shutOut finds clients that are refused a free lock for longer than the bound while others are
+// served. An unlucky client is refused because the lock is held, so a refusal counts only if
+// nobody believed in the lock and no node had its key during the whole call:
 //
 //	c1   [holds]      [holds]      [holds]
 //	c2      x     x      x     x      x     x
@@ -27,7 +26,7 @@ func (w *waiting) shutOut(bound int64) []Found {
 	if f.Untraced() != "" || w.granted == 0 {
 		return nil
 	}
-	if ttl := int64(f.History.Header.TTL); f.HasUnreadKeys() { // one of them may have a lease that nobody knows of
+	if ttl := int64(f.History.Header.TTL); f.HasUnreadKeys() { // one of those keys may hold an unknown lease
 		bound = max(bound, ttl+ttl/soonGranted)
 	}
 	busy := w.busy()
@@ -64,29 +63,28 @@ func (w *waiting) tellShutOut(row *turnedAway, bound int64) Found {
 			first.a.Client, f.TheLock(w.lock), row.n, f.At(first.From), f.At(last.To), f.At(bound))}
 }
 
-// servedOther says whether another client was granted the lock during a row. If
-// nobody was, the lock was granted to nobody at all, see [waiting.starved].
+// servedOther reports whether another client was granted the lock during a run of refusals. If
+// not, [lockDemand.starved] covers the case.
 func (w *waiting) servedOther(row *turnedAway) bool {
 	return slices.ContainsFunc(w.asks, func(s span) bool {
 		return s.a.Held() && s.a.Client != row.first.a.Client && s.a.Done >= row.first.From && s.a.Done <= row.last.To
 	})
 }
 
-// turnedAway is a row of refusals of a free lock.
+// refusalRun is a run of consecutive refusals of a free lock.
 type turnedAway struct {
 	first, last span
 	n           int
 }
 
-// beyond says whether a row makes its client shut out. The row is judged when it
-// ends, by a grant too: who was refused a free lock for ten bounds was shut out
-// for as long, whatever came then.
+// exceeds reports whether the run is long enough for its client to count as shut out. That holds
+// even if the run ends in a grant.
 func (r *turnedAway) beyond(bound int64) bool {
 	return r != nil && r.n >= fewRefusals && r.last.To-r.first.From > bound
 }
 
-// busy is when somebody believed in the lock, or a node had a key of it: in
-// order, and disjoint.
+// busy returns the sorted, disjoint intervals in which somebody believed in the lock or a node had
+// its key.
 func (w *waiting) busy() []Interval {
 	f := w.facts
 	all := slices.Clone(w.taken)
@@ -114,7 +112,7 @@ func (w *waiting) busy() []Interval {
 	return facts.Joined(all)
 }
 
-// meets says whether one of several disjoint intervals in order touches another.
+// meets reports whether i touches any of the sorted, disjoint intervals.
 func meets(all []Interval, i Interval) bool {
 	n, _ := slices.BinarySearchFunc(all, i.From, func(x Interval, t int64) int { return cmp.Compare(x.To, t) })
 	return n < len(all) && all[n].From <= i.To

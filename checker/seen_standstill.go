@@ -2,21 +2,20 @@ package checker
 
 import "slices"
 
-// atOnce is the share of a TTL within which a holder that goes on is told of its loss
-// before it can have done anything: a round trip of a renewal, which is refused.
+// A resumed holder that is notified of its loss within TTL/promptNoticeDivisor cannot have acted
+// yet. That is the round trip of one refused renewal.
 const atOnce = 100
 
-// acting is when a holder believed in the lock, but for the time for which it stood
-// still without a lease and did nothing with the lock afterwards. It cannot have known
-// then, and was in nobody's way:
+// effectiveBelief returns a holder's belief without the time in which it was paused past its lease,
+// provided that it did not use the lock afterwards. It could not know of the loss, and did no harm:
 //
 //	3    c1 is paused; its lease ends at 10
 //	11   c2 is granted the lock
 //	15   c1 goes on, is told of its loss, and leaves
 //
-// So is one that had done its work before, and only gives the lock back. One that works
-// on or writes when it goes on, or whose write arrives when its lease is over, outlived
-// its lease. So did one that is told nothing and whose work is not in the history.
+// The same applies to a holder that had finished its work and only releases. A holder has outlived
+// its lease if it works or writes after resuming, if its write arrives after the lease, or if it
+// gets no notice and the history does not show its work.
 func (f evidence) acting(a *Acquisition) []Interval {
 	n := len(a.Belief)
 	told := slices.Contains([]string{EndLost, EndAbandon, EndCrash, EndHistory}, a.BeliefWhy)

@@ -9,18 +9,18 @@ import (
 // LostUpdate is a write over a version that its writer had not read.
 const LostUpdate = "lost-update"
 
-// GaveUp is the figure of holders that left in time where nobody wrote.
+// GaveUp is the figure that counts holders that abandoned in time, in a run without writes.
 const GaveUp = "gave_up"
 
 // ReadChanged is a reader that saw two versions in one section.
 const ReadChanged = "read-changed"
 
-// ConcurrentModification is the code of both: the resource changed
-// under the holder. No lock returns it, since no lock sees it.
+// ConcurrentModification is the error code of LostUpdate and ReadChanged: the resource changed
+// under the holder. No lock returns it, since no lock can observe it.
 const ConcurrentModification = "CONCURRENT_MODIFICATION"
 
-// updates looks at what the resource kept, whatever the lock said: a write is
-// a lost update if the version it replaced is not the one its writer had read.
+// updates checks the resource, regardless of what the lock reported. A write is a lost update if
+// the version that it replaced is not the one that its writer had read.
 //
 //	c1 reads version 3
 //	c2 reads version 3, writes version 4
@@ -75,9 +75,8 @@ func updates(f evidence) Result {
 	return r
 }
 
-// gaveUp counts the holders that looked at their lease before the write, saw that it
-// had ended, and went: the lock has told them in time, and that is no gap in the
-// proof. It is 0 where somebody else did send a write.
+// gaveUp counts the holders that found their lease ended and abandoned before writing. The lock
+// notified them in time, so the lack of writes is not inconclusive. It is 0 if any write arrived.
 func (f evidence) gaveUp() int {
 	for _, x := range f.Resource {
 		if x.F == history.Write {
@@ -86,22 +85,22 @@ func (f evidence) gaveUp() int {
 	}
 	n := 0
 	for _, a := range f.Acquisitions {
-		if a.AbandonIndex >= 0 && a.BeliefEnd > a.Done { // it had something to give up
+		if a.AbandonIndex >= 0 && a.BeliefEnd > a.Done { // it had a belief to give up
 			n++
 		}
 	}
 	return n
 }
 
-// changedReads finds readers under whom the resource changed: a reader reads at
-// the beginning and at the end of its section, and must see the same.
+// changedReads finds readers that saw the resource change. A reader reads at the start and the end
+// of its critical section, and must see the same version.
 //
 //	0    c1 acquires for reading, reads version 3
 //	1    c2 acquires for writing, writes version 4
 //	2    c1 reads version 4                      <- somebody wrote while it read
 func (f evidence) changedReads() []Found {
 	var found []Found
-	first := map[int]int{} // of an acquisition, its first read
+	first := map[int]int{} // each acquisition's first read
 	told := map[int]bool{}
 	for k, x := range f.Resource {
 		a := f.ByAcq[x.Acq]

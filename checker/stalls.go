@@ -12,44 +12,40 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// A machine with too much to do keeps clients and servers waiting, and what they miss
-// then is no fault of the lock. Histories of real runs tell such stalls. What is judged
-// by a time says by how much it was missed (see [overdue]), and if the stalls that had a
-// part in it add up to that, nobody knows what would have happened without them: the
-// verdict is unknown.
+// An overloaded machine delays clients and servers, and the resulting misses are not the lock's
+// fault. Histories of real runs record such stalls. Each timing violation records the margin by
+// which a limit was missed (see [overdue]). If the relevant stalls add up to that margin, the
+// verdict becomes unknown.
 //
 //	3.4   c1's release leaves
 //	3.41  the machine stands still until 4.6
 //	4.6   the release arrives, 1.2 later than the quarter of a TTL allows
 //
-// What no stall can explain stays a violation: one at another time, one that is too
-// short, one of somebody who had no part in it, and everything that a lock has to hold
-// however slow its requests are. Two holders inside a guaranteed lease are two too many
-// on any machine. A client that the nemesis has stopped is no stall.
+// A violation stands if the stalls were at another time, too short, or on an uninvolved
+// participant, or if the property does not depend on speed: two holders within a guaranteed lease
+// are a violation on any machine. A pause by the nemesis is not a stall.
 
-// busyFrom is the part of a run that a machine has to keep it waiting for, at least, to
-// be called busy: a tenth.
+// A machine counts as busy if stalls take more than 1/busyDivisor of the run.
 const busyFrom = 10
 
-// slowFrom is the part that it has to lose for a lock on several nodes to get no votes:
-// a quarter. Every request wakes five processes one after the other, and a new
-// connection sends four before the first vote.
+// A quorum lock may get no votes if stalls take 1/slowDivisor of the time. Every request wakes five
+// processes in sequence, and a new connection sends four requests before the first vote.
 const slowFrom = 4
 
-// overdue is by how much something was missed, and where a stall would have to be to
-// explain that.
+// overdue is the margin by which a time limit was missed, with the client and interval in which
+// stalls could explain it.
 type overdue struct {
 	client string
 	Interval
 	by int64
-	// asleep: the client worked by itself most of the time, and needed the others only
-	// for its calls. Short waits matter to it only there.
+	// mostlyLocal means that the client depended on others only during its calls, so short
+	// waits add up only there.
 	asleep bool
-	// clock: it is a matter of when a node looked at its clock.
+	// clock means that the miss depends on when a node read its clock.
 	clock bool
 }
 
-// countStalls turns what a stall can explain from a violation into an unknown.
+// countStalls removes the violations that stalls can explain. If none remain, the verdict is unknown.
 func (f evidence) countStalls(r Result) Result {
 	unproven := r.Name == checks.Coverage && r.Verdict == Unknown
 	if r.Verdict != Violation && !unproven {
@@ -101,7 +97,7 @@ type stalled struct {
 	Interval
 }
 
-// still says that its part stood still, and did not only wait again and again.
+// frozen reports whether the participant did not run at all, as opposed to waiting repeatedly.
 func (s stalled) still() bool { return s.Lost == s.For }
 
 func (f evidence) stalls() []stalled {
@@ -114,7 +110,7 @@ func (f evidence) stalls() []stalled {
 	return out
 }
 
-// part says whether somebody's stall has a part in what was late.
+// stallMatters reports whether a stall of participant on can have contributed to l.
 func (f evidence) part(on string, l overdue, alone bool) bool {
 	switch {
 	case on == l.client:
@@ -125,8 +121,8 @@ func (f evidence) part(on string, l overdue, alone bool) bool {
 	return !alone && !slices.Contains(f.Clients(), on)
 }
 
-// lostIn is how much time stalls can have taken from what was late, in its time but
-// for the pauses of its client: who is stopped loses nothing.
+// lostIn returns how much time stalls can have cost within l's interval, excluding pauses of its
+// client: a paused client loses nothing.
 func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
 	var pauses []Interval
 	for _, x := range f.Faults {
@@ -150,10 +146,9 @@ func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
 	return lost
 }
 
-// lostWithin adds up the stalls in a stretch. A request passes through the client, the
-// proxies and a node, one after the other, and the slowest node counts; what stood
-// still at the same time lost it once. A client that is alone needs nobody else, and
-// wakes late once.
+// lostWithin sums the stalls in an interval. A request passes through the client, the proxies and
+// a node in sequence, and the slowest node counts. Simultaneous freezes count once. If alone is
+// set, the client depends on nobody else and wakes late only once.
 func (f evidence) lostWithin(stalls []stalled, in Interval, l overdue, alone bool) int64 {
 	var still []Interval
 	waits, slowest := int64(0), int64(0)
@@ -181,7 +176,7 @@ func (f evidence) lostWithin(stalls []stalled, in Interval, l overdue, alone boo
 	return max(0, min(stood+waits+slowest, in.To-in.From))
 }
 
-// callsOf is when a client had a call under way, in order and disjoint.
+// callsOf returns the sorted, disjoint intervals in which a client had a call pending.
 func (f evidence) callsOf(client string) []Interval {
 	var calls []Interval
 	open := map[int]int64{}
@@ -202,7 +197,7 @@ func (f evidence) callsOf(client string) []Interval {
 	return facts.Joined(calls)
 }
 
-// tellStall names the stall that explains most, or says who had to wait how long.
+// describeStall describes the one stall that explains l, or else who was delayed for how long.
 func (f evidence) tellStall(stalls []stalled, l overdue) string {
 	var longest stalled
 	var waited []string
@@ -228,8 +223,8 @@ func (f evidence) tellStall(stalls []stalled, l overdue) string {
 	return fmt.Sprintf("%s stalled for %s at %s", who, f.At(int64(longest.For)), f.At(longest.From))
 }
 
-// overstays are the holders whose lease was over at a moment, and who would have gone
-// in time if nothing had held them up.
+// overstays returns the margins of the holders whose lease had ended by at, and who might have
+// left in time without stalls.
 func (f evidence) overstays(at int64, holders ...*Acquisition) []overdue {
 	var out []overdue
 	for _, a := range holders {
@@ -243,9 +238,8 @@ func (f evidence) overstays(at int64, holders ...*Acquisition) []overdue {
 	return out
 }
 
-// arrivedLate is what a holder sent to the resource while its lease ran, or would have
-// if nothing had held it up, and what arrived when the lease was over. That it knew when
-// to go is no help:
+// arrivedLate returns the margin of a request that reached the resource after its sender's lease
+// had ended. Checking the lease first does not protect against a stall:
 //
 //	10.8  c1 looks at its lease, which lasts until 10.9, and writes
 //	11    c2 is granted the lock, and writes
@@ -258,8 +252,8 @@ func (f evidence) arrivedLate(a *Acquisition, at int64) []overdue {
 	return []overdue{{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: at}, by: at - ended, asleep: true}}
 }
 
-// wroteBetween is a write that arrived between two looks of another holder at the
-// resource: too late, or let in too early.
+// wroteBetween returns the margins of a write that arrived between two accesses of another holder:
+// either it was late, or the later holder was admitted early.
 func (f evidence) wroteBetween(writer *Acquisition, at int64, other *Acquisition) []overdue {
 	late := f.arrivedLate(writer, at)
 	if writer == nil || other == nil {
@@ -271,10 +265,9 @@ func (f evidence) wroteBetween(writer *Acquisition, at int64, other *Acquisition
 	return append(late, f.doubled(writer, other)...)
 }
 
-// misread is a lease that ended on a node before its time, by so much. A node that is
-// kept from running between its look at the clock and the end of a command counts the
-// lease from the former, and the trace tells the latter. Or the command told the node an
-// absolute end, and was late.
+// earlyExpiry returns the margins of a lease that a node ended early by the given time. A node that
+// stalls after reading its clock counts the lease from that reading, while the trace has the end of
+// the command. Alternatively, the command had an absolute expiry and was delayed.
 func (f evidence) misread(a *Acquisition, by int64) []overdue {
 	set := a.LeaseEnd - int64(f.History.Header.TTL)
 	out := []overdue{{Interval: Interval{From: set - by - f.Slack(), To: set + by + f.Slack()}, by: by, clock: true}}
@@ -290,8 +283,8 @@ func (f evidence) misread(a *Acquisition, by int64) []overdue {
 	return out
 }
 
-// doubled are leases of two that were guaranteed at once, the first of which a node may
-// have ended before its time.
+// doubleGrant returns the margins of two overlapping guaranteed leases, the first of which a node
+// may have ended early.
 func (f evidence) doubled(first, second *Acquisition) []overdue {
 	if _, good, twice := clash(first, second); twice {
 		return f.misread(first, first.LeaseEnd-good.From)
@@ -299,21 +292,21 @@ func (f evidence) doubled(first, second *Acquisition) []overdue {
 	return nil
 }
 
-// missing is by how much a command left its key with less than a whole TTL.
+// ttlShortfall returns how much less than a full TTL a command left on its key.
 func (f evidence) missing(s *facts.Touch) int64 {
 	return int64(f.History.Header.TTL - facts.Millis(s.PTTL))
 }
 
-// sentLate is a command that told its node an absolute end, one TTL after it was made,
-// and was under way since.
+// sentLate returns the margin of a command whose short TTL may be due to an absolute expiry and a
+// delay in flight.
 func (f evidence) sentLate(s *facts.Touch) overdue {
 	missing := f.missing(s)
 	return overdue{client: s.Client, Interval: Interval{From: s.T - missing, To: s.T}, by: missing - int64(f.History.Header.TTL)/facts.TTLTolerance}
 }
 
-// patience is the least that has to be lost for a lock to give up on a node: where it
-// asks several it gives each a twentieth of the TTL, of which a busy machine's usual
-// delay takes a part; one that has a single node waits for it.
+// minNodeTimeout returns the least delay that may make a lock give up on a node. A quorum lock
+// allows each node a twentieth of the TTL, part of which a busy machine's usual latency takes. A
+// single-node lock waits longer.
 func (f evidence) patience() int64 {
 	ttl := int64(f.History.Header.TTL)
 	if f.Quorum() > 1 {
@@ -322,14 +315,13 @@ func (f evidence) patience() int64 {
 	return ttl / orphanGrace
 }
 
-// gaveUpOn is a call in which a lock may have given up on a node that was slow.
+// gaveUpOn returns the margin of a call in which a lock may have given up on a slow node.
 func (f evidence) gaveUpOn(client string, from, to int64) []overdue {
 	return []overdue{{client: client, Interval: Interval{From: from, To: to}, by: f.patience()}}
 }
 
-// leftKeys are the refused calls that a key may stem from which refused another: a
-// client that gives up on a slow node asks again, and meets what its first request has
-// left there for a TTL.
+// leftKeys returns the margins of the failed acquires that may have left the key that caused a
+// refusal. A client that gives up on a slow node and retries meets the key of its first request.
 func (f evidence) leftKeys(refused *Acquisition) []overdue {
 	var out []overdue
 	for _, a := range f.Acquisitions {
@@ -340,17 +332,16 @@ func (f evidence) leftKeys(refused *Acquisition) []overdue {
 	return out
 }
 
-// askedLater is a waiter whose request, which no trace shows, may have come after those of
-// all that were served before it.
+// askedLater returns the margin of a waiter whose untraced request may have arrived after those of
+// all the acquires that overtook it.
 func (f evidence) askedLater(a *Acquisition, passed []*Acquisition) overdue {
 	last := slices.MaxFunc(passed, func(x, y *Acquisition) int { return cmp.Compare(x.Invoked, y.Invoked) })
 	asked := Interval{From: a.Invoked, To: last.Invoked}
 	return overdue{client: a.Client, Interval: asked, by: asked.To - asked.From - int64(f.History.Header.TTL)/facts.TTLTolerance}
 }
 
-// refusedFor is a row of refusals that went on for longer than a bound. A lock that asks
-// several nodes gives up on those that do not answer in time, so that it is refused for
-// as long as the machine is busy, however long that is.
+// refusedFor returns the margin of a run of refusals that exceeded a bound. A quorum lock gives up
+// on slow nodes, so it is refused for as long as the machine is busy.
 func (f evidence) refusedFor(first, last span, bound int64) []overdue {
 	row := Interval{From: first.From, To: last.To}
 	by := row.To - row.From - bound

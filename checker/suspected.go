@@ -7,11 +7,11 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// traced is what checks need of the server trace.
+// traceNeeds lists what each check requires of the server trace.
 var traced = map[string]struct {
-	// without is what is not known where the trace tells nothing; empty where the check goes on.
+	// without is what cannot be known without a trace; empty if the check runs anyway.
 	without string
-	// alone: a key has to name one holder at a time. tokens: it has to name somebody.
+	// alone requires keys with one holder at a time; tokens requires keys with an owner.
 	alone, tokens bool
 }{
 	checks.Lease:      {tokens: true},
@@ -25,7 +25,7 @@ var traced = map[string]struct {
 	checks.Load:       {"no command was counted", false, false},
 }
 
-// unreadable says why the server trace has nothing for a check; empty where it has.
+// unreadable returns the reason why a check cannot use the server trace, or "".
 func (f evidence) unreadable(check string) string {
 	need := traced[check]
 	if why := f.Untraced(); why != "" && need.without != "" {
@@ -37,8 +37,8 @@ func (f evidence) unreadable(check string) string {
 	return ""
 }
 
-// judged is the result of a check that has looked at so many keys or commands, and says why
-// there were none.
+// judged returns the initial result of a check that examined n keys or commands. If n is 0, the
+// verdict is unknown and none is the reason.
 func (f evidence) judged(n int, none string, figures map[string]float64) Result {
 	switch {
 	case n > 0:
@@ -49,13 +49,12 @@ func (f evidence) judged(n int, none string, figures map[string]float64) Result 
 	return Result{Verdict: Unknown, Applies: true, Reason: none, Figures: figures}
 }
 
-// disturbed says whether a fault touched a client, a node or the links between
-// them in a stretch of time.
+// disturbed reports whether a fault affected a client, a node or their links in [from, to].
 func (f evidence) disturbed(client, node string, from, to int64) bool {
 	return f.Struck(from, to, func(x *Fault) bool { return x.Between(client, node) })
 }
 
-// keptAway says whether a fault kept a client from any node in a stretch of time.
+// keptAway reports whether a fault kept a client from any node in [from, to].
 func (f evidence) keptAway(client string, from, to int64) bool {
 	return f.Struck(from, to, func(x *Fault) bool {
 		return len(f.Keys.Places) == 0 || slices.ContainsFunc(f.Keys.Places, func(p facts.Place) bool { return x.Hits(client, p.Node) })

@@ -12,65 +12,56 @@ import (
 
 // The kinds of a wrong answer.
 const (
-	// NoButKept: an acquire was told no, when its own token had been set and
-	// stayed.
+	// NoButKept: an acquire failed, but its token was stored and remained.
 	NoButKept = "no-but-kept"
-	// NoButValid: an acquire was told that its grant came too late, when hardly
-	// any of it had passed.
+	// NoButValid: an acquire failed as expired, but most of its lease remained.
 	NoButValid = "no-but-valid"
-	// YesButGone: a release was told yes, and had found nothing of its own.
+	// YesButGone: a release succeeded, but did not find its token.
 	YesButGone = "yes-but-gone"
-	// NoButDeleted: a release was told that nothing was held, when it had just
-	// deleted its own key.
+	// NoButDeleted: a release reported "not held", but had deleted its own key.
 	NoButDeleted = "no-but-deleted"
-	// NoButQuorum: an acquire was told no, when a quorum had voted for it.
+	// NoButQuorum: an acquire failed, but a quorum had voted for it.
 	NoButQuorum = "no-but-quorum"
-	// YesButKept: a release was told yes, and a quorum went on to carry its token.
+	// YesButKept: a release succeeded, but a quorum still stored its token.
 	YesButKept = "yes-but-kept"
 	// GaveUpEarly: a lock that promises to wait did not.
 	GaveUpEarly = "gave-up-early"
 )
 
-// saidNo is the code of an acquire that somebody else's hold refused, tooLate
-// that of one whose grant was used up, and notHeld that of a release without a
-// hold.
+// The error codes of an acquire refused because the lock is held, a release without a hold, and
+// an acquire whose grant had already expired.
 const (
 	saidNo  = "LOCK_TIMEOUT"
 	notHeld = "UNLOCK_FAILED"
 	tooLate = "CLOCK_DRIFT"
 )
 
-// noes are the codes with which an acquire says that it holds nothing, and has
-// left nothing.
+// refusalCodes are the codes with which an acquire claims that it holds nothing and left nothing.
 var noes = []string{saidNo, tooLate, facts.Unreachable}
 
-// answers holds what a lock told its caller against what its own commands did.
-// Linearizability cannot see these lies, since it must allow a no for many
-// reasons. Only definite answers are judged; "it may have happened" is never a
-// lie.
+// answers compares each call's result with what its commands did. Linearizability cannot detect
+// these errors, since it must allow refusals for many reasons. Only definite results are checked;
+// an unknown outcome is never wrong.
 //
 //	0.1  c1's SET NX is applied, its reply is lost
 //	0.2  c1's library sends it again: refused, by c1's own key
 //	0.2  c1 is told that somebody else holds the lock     <- no-but-kept
 //
-// What looks like a lie and is none:
+// These are not violations:
 //
-//   - A refused release of a lease that is over: nothing of its own was there.
-//   - A release that says yes after its first try, whose reply was lost, had
-//     deleted the key: one of its commands did.
-//   - A release that says no after it deleted a key which a delayed request had
-//     brought back: the lease was interrupted before.
-//   - A release that says no where a fault may have swallowed the reply of its
-//     first try: it should say that it does not know, but the error is known.
-//   - A refusal beside a request of an earlier call, which a fault had held up and
-//     which takes the key now.
-//   - A lock whose release has no answer to give (the header says so).
+//   - A refused release of an ended lease: its token was gone.
+//   - A successful release whose first attempt deleted the key but lost the reply.
+//   - A failed release that deleted a key which a delayed request had recreated: the lease had
+//     been interrupted.
+//   - A failed release whose first reply a fault may have dropped. It should report an unknown
+//     outcome, but that inaccuracy is tolerated.
+//   - A refusal while a delayed request of an earlier call takes the key.
+//   - Any release of a lock that declares SilentRelease.
 //
-// Where a quorum decides, a vote that stays is a lie only if the lock did not even
-// try to give it back. A release that says yes is one only if a quorum goes on to
-// carry the token, and one that says no only if it has deleted a quorum of keys:
-// that nothing is left of a lease is no reason for a no, since Redlock's release
-// does not look. See suspected_quorumanswers.go.
+// For a quorum lock, a leftover vote is a violation only if the lock did not try to remove it. A
+// successful release is wrong only if a quorum still stores the token, since Redlock's release
+// does not check that the lease existed. A failed release is wrong only if it deleted a quorum of
+// keys. See server_quorum_answers.go.
 func answers(f evidence) Result {
 	looks := []func(*Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly, f.dereferencesNull}
 	if f.Quorum() == 1 {
@@ -104,14 +95,13 @@ func answers(f evidence) Result {
 	return r.with(found, []string{NoButKept, NoButQuorum, NoButValid, YesButGone, YesButKept, NoButDeleted, GaveUpEarly, NullDereference})
 }
 
-// ambiguous are the acquisitions beside which another one of the lock by the
-// same client was under way, so that nobody knows whose command was whose. Of
-// spans in the order of their beginnings one overlaps another if the next begins
-// before it ends, or one before it ends after it begins.
+// ambiguous returns the acquisitions that overlap another of the same client and lock, so that
+// commands cannot be attributed to them. Sorted by start, a span overlaps another if the next
+// starts before it ends, or an earlier one ends after it starts.
 func (f evidence) ambiguous() map[*Acquisition]bool {
 	spans := map[facts.OfClient][]tenure{}
 	for _, a := range f.Acquisitions {
-		if t := f.tenure(a); t.From < t.To { // a moment overlaps nothing
+		if t := f.tenure(a); t.From < t.To { // an empty interval overlaps nothing
 			of := facts.OfClient{Client: a.Client, Lock: a.Lock}
 			spans[of] = append(spans[of], t)
 		}
@@ -130,10 +120,9 @@ func (f evidence) ambiguous() map[*Acquisition]bool {
 	return out
 }
 
-// noButKept judges a refused acquire: the last that its commands did to the
-// lock's key was to make it, and there it stayed. What a primary had that died
-// meanwhile is nobody's: another node has the say. A lock on several nodes may
-// return when most of them have confirmed its clean-up, so the others have time:
+// noButKept finds a refused acquire whose last effect was to create the lock's key, which then
+// remained. A key on a primary that has died since does not count. A quorum lock may return once a
+// majority has confirmed its cleanup, so the other nodes get a grace period:
 //
 //	0      c1 has the votes of n4 and n5, and asks all nodes to forget it
 //	0.002  n1, n2 and n3 have answered: c1 is told no
@@ -160,8 +149,8 @@ func (f evidence) noButKept(a *Acquisition) (Found, bool) {
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), a.Code, s.Node, f.At(s.T))}, true
 }
 
-// stayed is the command of an acquire that made the lock's key on some node, if it
-// is the last that its client did there and the key stayed until a time.
+// stayed returns the command of an acquire that created the lock's key on some node, if the client
+// did not undo it and the key remained up to until.
 func (f evidence) stayed(a *Acquisition, until int64) *facts.Touch {
 	last := map[facts.Place]*facts.Touch{}
 	var order []facts.Place
@@ -187,24 +176,23 @@ func (f evidence) stayed(a *Acquisition, until int64) *facts.Touch {
 	return nil
 }
 
-// stays says whether a key names its owner from an event up to a time.
+// stays reports whether a key keeps its owner from step s up to until.
 func (f evidence) stays(s *facts.Touch, until int64) bool {
 	_, later := facts.Split(f.Keys.ByPlace[s.Place], s.Index+1)
 	later, _ = facts.SplitAt(later, until+1)
 	return !slices.ContainsFunc(later, func(x *facts.Touch) bool { return x.Owner != s.Owner })
 }
 
-// belated says whether a command that ran during an acquire may be one of an
-// earlier acquire of the same client, held up on its way.
+// fromEarlierAcquire reports whether a command executed during an acquire may be a delayed request
+// of an earlier acquire by the same client.
 func (f evidence) belated(a *Acquisition, s *facts.Touch) bool {
 	return f.HeldUp(a.Client, s.Node, s.T) && slices.ContainsFunc(f.Acquisitions, func(b *Acquisition) bool {
 		return b.Client == a.Client && b.InvokeIndex < a.InvokeIndex
 	})
 }
 
-// noButValid judges a grant that was called used up. It was not, if the votes of
-// the last attempt had all come within half a TTL, and nothing disturbed the
-// call. Redlock counts each attempt by itself:
+// noButValid finds an acquire that failed as expired although the votes of its last attempt were
+// at most half a TTL old and no fault disturbed it. Redlock times each attempt separately:
 //
 //	0.0   c1 asks, is refused, asks again, ...
 //	9.0   all nodes say yes
@@ -239,7 +227,7 @@ func (f evidence) noButValid(a *Acquisition) (Found, bool) {
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.At(t), f.Long(a.Done-t))}, true
 }
 
-// gaveUpEarly judges a refusal by a lock that promises to wait.
+// gaveUpEarly finds an early refusal by a lock that promises to wait.
 func (f evidence) gaveUpEarly(a *Acquisition) (Found, bool) {
 	promised := int64(f.History.Header.Waits)
 	if promised == 0 || a.Outcome != history.Fail || a.Code != saidNo {
@@ -257,8 +245,7 @@ func (f evidence) gaveUpEarly(a *Acquisition) (Found, bool) {
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.Long(a.Done-a.Invoked), f.Long(promised))}, true
 }
 
-// releasing are the commands of a release to the key that its acquisition had
-// taken.
+// releasing returns a release's commands on its acquisition's key, and whether they are reliable.
 func (f evidence) releasing(a *Acquisition) (own []*facts.Touch, sure bool) {
 	if !a.Held() || a.Alias == "" || a.ReleaseIndex < 0 || a.ReleaseDoneIndex < 0 {
 		return nil, false
@@ -275,7 +262,7 @@ func (f evidence) releasing(a *Acquisition) (own []*facts.Touch, sure bool) {
 	return own, len(own) > 0
 }
 
-// yesButGone judges a release that said yes.
+// yesButGone finds a release that succeeded although its token was gone.
 func (f evidence) yesButGone(a *Acquisition) (Found, bool) {
 	own, sure := f.releasing(a)
 	if !sure || a.ReleaseOutcome != history.OK || f.History.Header.SilentRelease {
@@ -295,7 +282,7 @@ func (f evidence) yesButGone(a *Acquisition) (Found, bool) {
 			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), whose)}, true
 }
 
-// noButDeleted judges a release that said that nothing was held.
+// noButDeleted finds a release that reported "not held" although it deleted its key.
 func (f evidence) noButDeleted(a *Acquisition) (Found, bool) {
 	own, sure := f.releasing(a)
 	if !sure || a.ReleaseOutcome != history.Fail || a.ReleaseCode != notHeld {
@@ -311,7 +298,7 @@ func (f evidence) noButDeleted(a *Acquisition) (Found, bool) {
 	if len(deleted) < f.Quorum() || len(f.Active(a.ReleaseInvoked, a.ReleaseDone)) > 0 {
 		return Found{}, false
 	}
-	// A lease that was over may have left an entry, which the release sweeps away.
+	// An ended lease may have left an entry, which the release cleans up.
 	if lastGuarantee(a) < a.ReleaseInvoked || slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool { return l.From < s.T }) {
 		return Found{}, false
 	}

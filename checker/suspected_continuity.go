@@ -12,24 +12,22 @@ import (
 const (
 	// OwnerBetween: somebody else held the lock since the last success.
 	OwnerBetween = "owner-between"
-	// Gap: the lock was nobody's for a while.
+	// Gap: nobody held the lock for a while.
 	Gap = "gap"
 )
 
-// continuity judges what says that a lease goes on: an extend that succeeded, a
-// later validity end that the holder was told, a renewal in the server trace.
-// Each implies that the acquisition held the lock all the time since the last
-// one.
+// continuity checks every confirmation of a lease: a successful extend, a later reported validity
+// end, or a renewal in the server trace. Each implies that the acquisition has held the lock
+// without interruption since the previous one.
 //
 //	0    c1 is granted the lock, TTL 10
 //	10   its key expires
 //	11   c2 acquires, works, releases
 //	12   c1 extends: the key is absent, so it is set anew; "yes, until 22"
 //
-// A renewal in the trace counts when it lengthens what is there. That the key
-// is made anew does not count by itself: a granting request that the network
-// delayed does the same, and says nothing to anybody. Nor does it where another
-// thread of the client may have sent it: both may share a session.
+// A traced renewal counts if it lengthens an existing key. Recreating the key does not count by
+// itself: a delayed acquire request does the same and confirms nothing. Nor does a command that
+// another thread of the client may have sent, since both may share a session.
 func continuity(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	c := &lasting{facts: f, ambiguous: f.ambiguous()}
@@ -46,8 +44,7 @@ func continuity(f evidence) Result {
 	}
 	r.Figures = map[string]float64{"confirmations": float64(c.judged), "violations": float64(len(c.found))}
 	if c.judged == 0 {
-		// Nothing to judge: most locks renew nothing, and a renewal is due only
-		// when a hold is long.
+		// Most locks renew nothing, and only a long hold needs a renewal.
 		r.Verdict, r.Applies, r.Reason = Unknown, false, "no lease was extended or renewed"
 	}
 	return r.with(c.found, []string{OwnerBetween, Gap})
@@ -60,18 +57,17 @@ type lasting struct {
 	found     []Found
 }
 
-// confirmed is one thing that says that a lease goes on.
+// confirmed is one confirmation that a lease continues.
 type confirmed struct {
 	index int
 	t     int64
-	// since is the latest moment at which the server can have known better: a
-	// lapse that began before it and was known of makes the answer a lie.
+	// since is the earliest time at which the server can have given the confirmation.
+	// A lapse that began before it makes the confirmation false.
 	since int64
 	what  string
 }
 
-// onRecord holds an acquisition's confirmations against what the nodes
-// carried. The first lie is enough.
+// byTrace compares an acquisition's confirmations with its lapses, and reports the first false one.
 func (c *lasting) onRecord(a *Acquisition) {
 	confirmations := c.confirmations(a)
 	c.judged += len(confirmations)
@@ -104,7 +100,7 @@ func (f evidence) keptWhereAsked(a *Acquisition, x confirmed) bool {
 	})
 }
 
-// confirmations of an acquisition in the order of the history.
+// confirmations returns an acquisition's confirmations in history order.
 func (c *lasting) confirmations(a *Acquisition) []confirmed {
 	f := c.facts
 	var out []confirmed
@@ -115,8 +111,7 @@ func (c *lasting) confirmations(a *Acquisition) []confirmed {
 	for n, i := range a.Told {
 		until := f.UntilAt(i)
 		if n > 0 && until > told {
-			// The answer is as old as the confirmation that it stems from,
-			// which is one TTL before it at the most.
+			// The validity stems from a server's confirmation at most one TTL before its end.
 			since := until - int64(f.History.Header.TTL)
 			out = append(out, confirmed{index: i, t: f.History.Events[i].T, since: since, what: "was told that its lease lasts until " + f.At(until)})
 		}
@@ -145,7 +140,7 @@ func (c *lasting) revived(a *Acquisition, x facts.Extension) int64 {
 	return x.Invoked
 }
 
-// lie describes a confirmation across a lapse.
+// falseConfirmation describes a confirmation that spans a lapse.
 func (f evidence) lie(a *Acquisition, x confirmed, l facts.Lapse) Found {
 	ops := []int{a.DoneIndex, l.Index, x.index}
 	kind, between := Gap, "nobody's"
@@ -159,10 +154,9 @@ func (f evidence) lie(a *Acquisition, x confirmed, l facts.Lapse) Found {
 			a.Client, x.what, f.At(x.t), f.TheLock(a.Lock), f.At(a.Done), between, f.At(l.From))}
 }
 
-// takeover finds the command with which another client got an acquisition's lock
-// between two events: the one that put its token on the last node of a quorum, or
-// one that a grant followed, whatever it rested on. Votes that were too few, and
-// were given back, made nobody the owner:
+// takeover returns the command with which another client took an acquisition's lock between two
+// events: one that completed a quorum, or any that was followed by a grant. A minority of votes
+// that was released again does not count:
 //
 //	0    c1 holds the lock with the keys of n1 and n2; n3 has none
 //	10   its key on n1 expires
@@ -201,12 +195,12 @@ func (f evidence) takeover(a *Acquisition, from, to int) *facts.Touch {
 	return nil
 }
 
-// byOps does without a server trace: an acquire of another acquisition that
-// was invoked after the last success and granted before the extend's invoke
-// had the lock in between, unless both may hold it together.
+// byOps checks extends without a server trace. Another acquisition held the lock in between if it
+// was invoked after the last success and granted before the extend's invoke, unless both may
+// hold it together.
 func (c *lasting) byOps(a *Acquisition, granted []*Acquisition) {
 	if c.facts.Permits() > 1 {
-		return // another's permit takes away nobody's
+		return // another client's permit does not displace this one
 	}
 	last := a.Done
 	for _, x := range a.Extends {

@@ -8,22 +8,22 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// Late: a renewal came when the key had expired, and nothing had held it up.
+// Late means that a renewal came after the key had expired, although nothing delayed it.
 const Late = "late"
 
-// lengthening are the commands that can only be meant to renew a key, also where they
-// find none. A script that finds none may have come to clean up.
+// lengthening lists the commands that are renewals even if they find no key. A script that finds
+// none may be a cleanup.
 var lengthening = []string{"PEXPIRE", "EXPIRE", "PEXPIREAT", "EXPIREAT", "GETEX"}
 
-// renewedLate finds a renewal that a lock plans for when the lease is over, so that every
-// long hold has a gap in which anybody can get in:
+// renewedLate finds a renewal that is scheduled for the end of the lease, so that every long hold
+// has a gap in which another client can acquire:
 //
 //	0      c1 is granted the lock, TTL 10, and will renew it every 10
 //	10     the key expires
 //	10.001 the renewal finds nothing, and sets it anew
 //
-// Since half a TTL before the end no fault touched the client, the node or the links
-// between them, and nothing that one had held up can have arrived.
+// It requires that no fault, or request delayed by one, affected the client, the node or their
+// links in the last half of the lease.
 func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 	if !a.Held() || a.Alias == "" || len(a.Lapses) == 0 {
 		return Found{}, false
@@ -31,7 +31,7 @@ func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 	half, gap := int64(f.History.Header.TTL)/2, a.Lapses[0]
 	from := gap.From - half - half/10
 	if gap.Cause != facts.LapseExpired || gap.From < a.LeaseEnd-half/5 || from <= a.Done {
-		return Found{}, false // it was taken away, or cut short
+		return Found{}, false // the lease was removed or shortened
 	}
 	late := map[string]bool{}
 	for _, s := range f.Keys.Of(a.Client, gap.Index, f.WatchEnd(a)) {
@@ -55,7 +55,7 @@ func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 	return Found{}, false
 }
 
-// calling says whether a client had a call to a lock under way.
+// calling reports whether a client had a lock call pending at t.
 func (f evidence) calling(client string, t int64) bool {
 	during := func(from, to int64) bool { return from <= t && t <= facts.After(to, time.Duration(f.Slack())) }
 	return slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool {
@@ -70,7 +70,7 @@ func (f evidence) calling(client string, t int64) bool {
 	})
 }
 
-// delayed says whether a fault was felt between a client and a node in a stretch of time.
+// delayed reports whether a fault or its aftermath affected a client and a node in [from, to].
 func (f evidence) delayed(client, node string, from, to int64) bool {
 	return slices.ContainsFunc(f.Faults, func(x Fault) bool {
 		return x.Start <= to && x.Felt(f.History.Header.TTL) >= from && x.Between(client, node)

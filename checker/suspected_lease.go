@@ -23,10 +23,9 @@ var leaseKinds = map[string]string{
 
 var leaseGravity = []string{NeverThere, DataLost, Overwritten, Deleted, ExpiredEarly}
 
-// truth is the lease check: while an acquisition's guaranteed lease runs and
-// its holder believes in it, its token is on record: on the node, on the
-// primary, or on a quorum of independent nodes. Whether somebody else was let
-// in meanwhile is another matter; here the ground was gone.
+// checkLease checks that during a guaranteed lease, while the holder believes in it, the token is
+// stored on the node, the primary, or a quorum of independent nodes. A lapse is a violation even
+// if no other client was admitted.
 //
 //	0    c1's SET runs, TTL 10; c1 believes
 //	2    the node restarts empty
@@ -63,12 +62,12 @@ func truth(f evidence) Result {
 	return r.with(found, leaseGravity)
 }
 
-// fell finds the first lapse inside a believed guaranteed lease.
+// firstLapse returns the first lapse within both a guaranteed lease and a belief.
 func (f evidence) fell(a *Acquisition) (l facts.Lapse, at int64, ok bool) {
 	slack := f.Slack()
 	for _, l := range a.Lapses {
 		if slack > 0 && l.To-l.From <= slack {
-			continue // two nodes' clocks, read apart
+			continue // within the error between two nodes' clocks
 		}
 		for _, g := range a.Guaranteed {
 			for _, b := range a.Belief {

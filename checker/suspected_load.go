@@ -17,35 +17,31 @@ const (
 	// Storm: a holder sends far more commands than its renewal needs, or a
 	// waiter asks again as soon as it is refused.
 	Storm = "storm"
-	// AfterRelease: a client goes on sending when it holds and asks for nothing.
+	// AfterRelease: a client keeps sending commands with no hold and no pending call.
 	AfterRelease = "after-release"
 )
 
 const (
-	// mostPerTTL is how many commands a holder may send in one TTL of holding
-	// without being told to: a renewal every third of a TTL, each tried ten
-	// times with a script that has to be loaded, makes sixty.
+	// maxCommandsPerTTL is how many commands a holder may send per TTL: three renewals, each
+	// tried ten times with a script that must be loaded, make sixty.
 	mostPerTTL = 60
-	// mostAsking is how often a second a waiter may ask one node: every 2 ms, for
-	// as many questions at least. Libraries that poll wait for 10 ms and more.
+	// maxAcquireRate is the commands per second to one node at which a waiter is a storm, and
+	// also the minimum number of them. Libraries that poll wait 10 ms or more.
 	mostAsking = 500
-	// mostPolling is the rate that a waiter cannot reach if it sleeps for a millisecond, the
-	// shortest time that most languages offer.
+	// maxPollingRate is the rate that a waiter cannot reach if it sleeps for a millisecond,
+	// the shortest time that most languages offer.
 	mostPolling = 1000
-	// mostIdle is how many commands a client may send that has neither a call
-	// under way nor a hold: one or two are what was in flight.
+	// idleThreshold is the number of commands outside any call or hold that is a violation.
+	// One or two may have been in flight.
 	mostIdle = 3
-	// settle is the share of a TTL after a call during which its commands may
-	// still come in.
+	// A call's commands may still arrive for TTL/settleDivisor after it returns.
 	settle = 500
-	// leastSettle is what a command needs to arrive, however short the TTL.
+	// minSettle is the lower bound of that time.
 	leastSettle = 2 * time.Millisecond
 )
 
-// load counts what a lock costs, and finds renewals that nobody waits for: a
-// renewer that goes on when its hold is over. Commands that a fault held up are
-// not counted against anybody, nor is anything that a client that never asked
-// for the lock may send.
+// load measures the commands that a lock sends, and finds busy loops and renewers that keep running
+// after their hold. It ignores commands that a fault delayed, and clients that never acquired.
 //
 //	0    c1 releases and thinks for a while
 //	3.3  a renewal of c1 arrives, and another every 3.3 from then on
@@ -94,9 +90,9 @@ func load(f evidence) Result {
 
 type costs struct {
 	facts                         evidence
-	shared                        bool // of facts, whose answer takes a look at every acquisition
+	shared                        bool // cached result of evidence.shared
 	byClient                      map[string][]*Acquisition
-	answered                      map[string][]int64 // the last completion up to each of them
+	answered                      map[string][]int64 // running maximum of DoneIndex over byClient
 	held                          int64
 	idleCommands, holdingCommands int
 }
@@ -152,8 +148,8 @@ func (l *costs) idle(client string) []Found {
 			client, len(ops), f.At(t))}}
 }
 
-// cleansUntil is for how long a lock may try to delete what a call of unknown outcome has
-// left behind: as long as that could live.
+// cleansUntil returns until when a lock may try to delete what a call with an unknown outcome left
+// behind: for as long as that key could live.
 func (l *costs) cleansUntil(t tenure) int64 {
 	if t.a.Outcome != history.Info && t.a.ReleaseOutcome != history.Info {
 		return -1
@@ -161,8 +157,8 @@ func (l *costs) cleansUntil(t tenure) int64 {
 	return facts.After(t.To, l.facts.History.Header.TTL)
 }
 
-// asking finds a waiter that does not pause between two questions. It costs the
-// server as much as it can answer, and the others their turn.
+// waiterStorm finds a waiter that retries without pausing, which saturates the server and starves
+// other clients.
 func (l *costs) asking(a *Acquisition) (Found, bool) {
 	f := l.facts
 	if a.Pending() {
@@ -172,7 +168,7 @@ func (l *costs) asking(a *Acquisition) (Found, bool) {
 	if len(sent) < mostAsking {
 		return Found{}, false
 	}
-	most := len(l.busiest(l.sentSince(a.Invoked, sent, "delay"))) // a slow link brings them as fast as they were sent
+	most := len(l.busiest(l.sentSince(a.Invoked, sent, "delay"))) // a slow link preserves the sending rate
 	took := float64(a.Done-a.Invoked) / 1e9
 	if most < mostAsking || float64(most) < mostAsking*l.waited(a) {
 		return Found{}, false
@@ -196,8 +192,8 @@ func (l *costs) waited(a *Acquisition) float64 {
 	return float64(sum) / 1e9
 }
 
-// busiest are those of some commands that went to the key and node with the most: one renewal
-// may go to several nodes, and a script is in the trace once for each of its keys.
+// busiest returns the commands on the place that received the most. One renewal may go to several
+// nodes, and a script appears in the trace once per key.
 func (l *costs) busiest(sent []*facts.Touch) (most []*facts.Touch) {
 	byPlace := map[facts.Place][]*facts.Touch{}
 	for _, s := range sent {
@@ -208,8 +204,8 @@ func (l *costs) busiest(sent []*facts.Touch) (most []*facts.Touch) {
 	return most
 }
 
-// sentSince leaves out the commands that may be older than a moment: what a fault has held up
-// arrives all at once. Some kinds of fault may be left out of account.
+// sentSince omits the commands that may have been sent before t, since requests delayed by a fault
+// arrive in a burst. Faults of the kinds in but are ignored.
 func (l *costs) sentSince(t int64, arrived []*facts.Touch, but ...string) []*facts.Touch {
 	return slices.DeleteFunc(slices.Clone(arrived), func(s *facts.Touch) bool {
 		return l.facts.Struck(s.T-facts.LongestWay*int64(l.facts.History.Header.TTL), t, func(x *Fault) bool {
@@ -218,9 +214,8 @@ func (l *costs) sentSince(t int64, arrived []*facts.Touch, but ...string) []*fac
 	})
 }
 
-// forHold are a client's commands from a grant up to an event, without those of
-// acquires that it has under way meanwhile: it asks for the next lock, or for
-// the same one in another thread.
+// forHold returns a client's commands from a grant up to an event, except those of its concurrent
+// acquires of another lock or on another thread.
 func (l *costs) forHold(a *Acquisition, end int) []*facts.Touch {
 	f := l.facts
 	sent := f.Keys.Of(a.Client, a.DoneIndex, end)
@@ -245,8 +240,7 @@ func (l *costs) forHold(a *Acquisition, end int) []*facts.Touch {
 	})
 }
 
-// shared says whether a client has several acquires under way at once, or
-// acquires while it holds.
+// shared reports whether some client has concurrent acquires, or acquires while it holds.
 func (f evidence) shared() bool {
 	if f.History.Header.Reentrant {
 		return true
@@ -261,7 +255,7 @@ func (f evidence) shared() bool {
 	return false
 }
 
-// holding counts what a holder's client sends from the grant to the release.
+// holderStorm finds a holder that sends too many commands between the grant and the release.
 func (l *costs) holding(a *Acquisition) (Found, bool) {
 	f := l.facts
 	end := f.WatchEnd(a)

@@ -11,26 +11,24 @@ import (
 
 // Kinds of a loss-notice violation.
 const (
-	// NoNotice: the holder looked, long after the loss, and was told nothing.
+	// NoNotice: the holder checked long after the loss and had not been notified.
 	NoNotice = "no-notice"
-	// LateNotice: it was told, but long after the loss.
+	// LateNotice: the holder was notified long after the loss.
 	LateNotice = "late-notice"
-	// FalseNotice: it was told of a loss after it had released cleanly.
+	// FalseNotice: the holder was notified of a loss after a clean release.
 	FalseNotice = "false-notice"
 )
 
-// lossNotice judges locks that tell their holder when the lease is lost: by a
-// notice, or by a validity end. A loss is known within half a TTL, which is a
-// renewal and a retry, and where a fault keeps the client from its nodes,
-// within one TTL: then the last confirmed lease is over, whatever the servers
-// hold. To be told early is fine.
+// lossNotice checks locks that report a lost lease, by a notice or a validity end. The holder must
+// know within half a TTL, which allows a renewal and a retry. If a fault keeps the client from its
+// nodes, the bound is one TTL, by which the last confirmed lease has ended. Early notice is fine.
 //
 //	0    c1 is granted the lock, TTL 10, and renews every 3.3
 //	4    the node is flushed
 //	6.7  the renewal is refused: c1 learns that it has lost the lock
 //
-// What a holder knew is seen where it looked: after its work and before its
-// write. Pauses of the client are taken off.
+// A holder's knowledge is observed when it checks: after its work and before its write. Pauses of
+// the client are subtracted.
 func lossNotice(f evidence) Result {
 	h := &f.History.Header
 	if !h.Has("lost") && !h.Has("until") {
@@ -64,8 +62,8 @@ func lossNotice(f evidence) Result {
 	return r.with(found, []string{NoNotice, LateNotice, FalseNotice})
 }
 
-// lossOf is when an acquisition lost the lock: the first moment at which the
-// nodes did not carry its token, or, where that is not known, the next grant.
+// lossOf returns when an acquisition lost the lock: its first lapse or, without a server trace,
+// the next grant.
 func (f evidence) lossOf(a *Acquisition, grants []*Acquisition) (at int64, index int, ok bool) {
 	if f.Untraced() != "" {
 		return f.takenOver(a, grants)
@@ -78,16 +76,15 @@ func (f evidence) lossOf(a *Acquisition, grants []*Acquisition) (at int64, index
 	return 0, 0, false
 }
 
-// takenOver is when another client was granted the lock while a holder believed
-// in it. Without a server trace that is all that is known of a loss: renewals are
-// not seen, and a lease counts from the invoke of an acquire that may have waited
-// longer than a TTL for its turn:
+// takenOver returns when another client was granted the lock during a holder's belief. Without a
+// server trace that is the only evidence of a loss: renewals are invisible, and a lease counts from
+// the invoke of an acquire that may have waited for longer than a TTL:
 //
 //	0     c2 invokes acquire, and waits in the store's own queue
 //	25    it is c2's turn: a lease that began at 0 would be over
 //
-// Nor did a holder lose the lock to one that heard late of a grant which was over, as
-// its next extend shows, if it succeeds:
+// A late reply to another client's expired grant is not a loss, as the holder's next successful
+// extend shows:
 //
 //	0     c2 asks, and is paused
 //	11    c1 is granted the lock
@@ -176,8 +173,7 @@ func (f evidence) noticeAfterExpiry(a *Acquisition, at int64, loss int, grants [
 			a.Client, f.TheLock(a.Lock), f.At(at), f.History.Events[rival].Op.Client, f.At(granted), a.Client, f.At(told), f.Long(told-at))}, true
 }
 
-// falseNotice finds a loss notice after a release that was told ok, where there
-// had been none before.
+// falseNotice finds a first loss notice that came after a successful release.
 func (f evidence) falseNotice(a *Acquisition) (Found, bool) {
 	if a.Noticed < 0 || a.ReleaseOutcome != "ok" || a.Noticed < a.ReleaseDoneIndex || f.History.Events[a.Noticed].Op.F != "lost" {
 		return Found{}, false

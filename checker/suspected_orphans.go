@@ -19,20 +19,16 @@ const (
 	LeftForEver = "left-for-ever"
 )
 
-// orphanGrace is the share of a TTL after which a key that nobody holds is an
-// orphan: time for a clean-up in the background.
+// A key that nobody holds is an orphan after TTL/orphanGrace, which allows a background cleanup.
 const orphanGrace = 4
 
-// orphans looks for keys that outlive their acquisition. A key is bound to the
-// acquire during which its client made it, and to every hold under the same
-// token. When these are over (the acquire was refused or its outcome unknown,
-// the release has returned), the key has to go, within a grace of a quarter of
-// the TTL.
+// orphans finds keys that outlive their acquisition. A key belongs to the acquire that created it
+// and to every hold under the same token. Once those have ended (the acquire failed or has an
+// unknown outcome, or the release returned), the key must be gone within a quarter of the TTL.
 //
-// What nobody could clean up is no violation, if it ends with its TTL: the
-// client dead or paused, the link cut or slow, the node down at some moment
-// between the call that should have cleaned up and the end of the grace (but see
-// [leftovers.kept]); or a request that the network delivered when its acquire was over:
+// A key that expires is excused if nobody could clean it up: the client was dead or paused, the
+// link cut or slow, or the node down, between the responsible call and the end of the grace period
+// (but see [orphanChecker.cleanupBlocked]); or the request arrived after its acquire had ended:
 //
 //	0    c1's SET leaves and is held up; c1 gives up at 3
 //	5    it arrives and is granted, to nobody; the key ends at 15
@@ -54,8 +50,8 @@ func orphans(f evidence) Result {
 	return r.with(o.found, []string{LeftForEver, KeptAlive, Orphan})
 }
 
-// tenure is the time during which an acquisition answers for its key, and the
-// moment at which its last call, which has to clean up, began.
+// tenure is the interval in which an acquisition is responsible for its key. cleanup is the start
+// of its last call, which must remove the key.
 type tenure struct {
 	Interval
 	a       *Acquisition
@@ -80,8 +76,8 @@ func (f evidence) tenure(a *Acquisition) tenure {
 	return t
 }
 
-// leftRunning are the times in which a library in another language may still be in a call that
-// the history shows as over: up to the next one that it answers, since it makes one at a time.
+// leftRunning returns the intervals in which an adapter may still be executing a call that the
+// history shows as complete. Each lasts until its next answer, since it runs one call at a time.
 func (f evidence) leftRunning(client string) (times []Interval) {
 	open := false
 	for _, e := range f.History.Events {
@@ -97,8 +93,8 @@ func (f evidence) leftRunning(client string) (times []Interval) {
 	return times
 }
 
-// answeredFrom is the first moment, from one on, at which a client's library had answered all
-// its calls. Until then it has told nobody that it failed, and a release has not reached it.
+// answeredFrom returns the first time at or after t when a client's adapter had answered all its
+// calls. Until then the library has reported no failure, and a release has not reached it.
 func (o *leftovers) answeredFrom(client string, t int64) int64 {
 	times, known := o.running[client]
 	if !known {
@@ -121,7 +117,7 @@ type leftovers struct {
 	votes           []vote
 }
 
-// life is a key under one token, from its making to its end.
+// keyLifetime is the lifetime of a key under one token.
 type life struct {
 	token, client string
 	touches       []*facts.Touch
@@ -132,11 +128,11 @@ type life struct {
 	inherited bool
 }
 
-// place cuts the story of a place into lives.
+// place splits the steps of a place into lifetimes and checks each.
 func (o *leftovers) place(p facts.Place) {
 	f := o.facts
 	var l *life
-	unbound := "" // a token that came back by itself: from a disk, or unseen
+	unbound := "" // a token that reappeared without a client: from disk, or unobserved
 	flush := func(end int64, ended bool) {
 		if l != nil {
 			l.To, l.ended = end, ended
@@ -168,9 +164,9 @@ func (o *leftovers) place(p facts.Place) {
 	flush(f.End, false)
 }
 
-// handsOver says whether a release put the token of another client in the place of its own, who
-// was asking then, had died asking, or had a request held up that may have put it in the line
-// after it left. That one answers for the key.
+// handsOver reports whether a release replaced its own token with that of another client, which is
+// then responsible for the key. That client was waiting, had died waiting, or had a delayed request
+// that may have queued it after it left.
 func (o *leftovers) handsOver(s *facts.Touch) bool {
 	heir := facts.OwnerOf(s.Owner)
 	if heir == s.Client || facts.OwnerOf(s.Before) != s.Client {
@@ -183,9 +179,8 @@ func (o *leftovers) handsOver(s *facts.Touch) bool {
 	})
 }
 
-// demoted is when a node ceased to be the primary, after a moment, or that
-// moment where it was none then. Nobody can delete a key there any more, and what
-// it becomes as a replica is its primary's doing.
+// demoted returns when a node stopped being the primary after since, or since if it was not the
+// primary then. Clients can no longer delete keys there: a replica follows its primary.
 func (f evidence) demoted(p facts.Place, since int64) (int64, bool) {
 	if f.Sharded() {
 		return f.Succeeded(p, since)
@@ -203,7 +198,7 @@ func (f evidence) demoted(p facts.Place, since int64) (int64, bool) {
 	return since, deposed
 }
 
-// life judges what is left of a key after each tenure that it belongs to.
+// checkLifetime checks what remains of a key after each tenure that it belongs to.
 func (o *leftovers) life(p facts.Place, l *life) {
 	own := o.tenures(l)
 	if len(own) == 0 {
@@ -228,10 +223,9 @@ func (o *leftovers) life(p facts.Place, l *life) {
 	}
 }
 
-// tenures are those that answer for a key: the holds under its token, and the
-// acquire that made it. That is the last one that was invoked before, unless a
-// hold under the token, perhaps another thread's, was under way, or the last one has
-// another token, and an earlier call that still has none is another thread's.
+// tenures returns the tenures responsible for a key: the holds under its token, and the acquire that
+// created it. That is the last one invoked before the creation, unless a hold under the token was
+// in progress, or the last one has another token and an overlapping earlier call has none.
 func (o *leftovers) tenures(l *life) []tenure {
 	all := o.spans[l.client]
 	n := sort.Search(len(all), func(i int) bool { return all[i].From > l.From })
@@ -260,14 +254,12 @@ func (o *leftovers) tenures(l *life) []tenure {
 	return own
 }
 
-// late says whether the key may be the work of a request of an earlier call
-// that the network, or a node that stood still, held up. Then nobody waited for
-// it any more, and nobody could clean up. It is not, if it was made for a hold
-// under its token. A replica that had not heard of the clean-up when it was
-// promoted is late in the same way.
+// late reports whether the key may stem from a delayed request of an earlier call, which nobody was
+// left to clean up after. A key created for a hold under its token is not late. A key on a replica
+// that was promoted before the cleanup reached it is.
 func (o *leftovers) late(p facts.Place, l *life, t tenure) bool {
 	if l.inherited && t.cleanup <= l.From {
-		return true // the clean-up was asked of the primary before
+		return true // the cleanup went to the previous primary
 	}
 	if t.a.Held() && t.a.Alias == l.token && t.To > l.From {
 		return false
@@ -283,16 +275,14 @@ func (o *leftovers) late(p facts.Place, l *life, t tenure) bool {
 	return false
 }
 
-// kept says whether a fault kept the client from cleaning up. A pause does not,
-// if it began before the client can have been at it and was over before its
-// acquire was refused:
+// cleanupBlocked reports whether a fault kept the client from cleaning up. A pause does not count if
+// it began before the cleanup could have started and ended before the acquire failed:
 //
 //	0.9  c1 invokes acquire; it is paused at 1
 //	1    its SET runs; the reply waits in its socket
 //	12   it goes on, reads "yes", finds it used up and says no, all at once
 //
-// Begun later, the pause may have met the clean-up itself, and used up the time
-// that was set for it.
+// A later pause may have interrupted the cleanup itself and used up its timeout.
 func (o *leftovers) kept(p facts.Place, l *life, t tenure) bool {
 	f := o.facts
 	soonest := facts.After(l.From, f.History.Header.TTL/facts.TTLTolerance) // the first clean-up
@@ -302,7 +292,8 @@ func (o *leftovers) kept(p facts.Place, l *life, t tenure) bool {
 	})
 }
 
-// left judges a stretch in which a key was there and nobody answered for it.
+// checkUnowned checks an interval in which a key existed outside any tenure, and reports whether it
+// found a violation.
 func (o *leftovers) left(p facts.Place, l *life, t tenure, free Interval, toTheEnd bool) bool {
 	f := o.facts
 	final := l.touches[len(l.touches)-1]
@@ -356,8 +347,8 @@ func (o *leftovers) left(p facts.Place, l *life, t tenure, free Interval, toTheE
 	return true
 }
 
-// renewed finds a command of the client that lengthened a key which nobody
-// held any more, and that the network cannot have held up.
+// renewed returns a command of the client that lengthened a key that nobody held any longer, and
+// that no fault can have delayed.
 func (o *leftovers) renewed(p facts.Place, l *life, free Interval) *facts.Touch {
 	f := o.facts
 	_, later := facts.SplitAt(l.touches, free.From+o.grace)

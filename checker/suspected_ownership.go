@@ -20,18 +20,16 @@ const (
 
 var ownershipGravity = []string{ForeignDelete, ForeignOverwrite, StaleRelease, ForeignExtend, SharedToken}
 
-// ownership judges every command that changed a lock's key: it may touch a key
-// that carries the token of the acquisition it acts for, or, to acquire, an
-// absent one. Ownership is per acquisition, and tokens often are not: a client
-// whose acquisitions share a token can delete its own newer hold.
+// ownership checks every command that changed a lock's key. A command may change only a key with
+// its own acquisition's token, or create an absent one. Ownership is per acquisition, but tokens
+// often are not: a client whose acquisitions share a token can delete its own newer hold.
 //
 //	0    c2 sends a release; it is slow, and sent again
 //	0.3  the second copy runs; c2's release is ok
 //	0.4  c2 acquires anew, under the same token, and believes
 //	0.5  the first copy arrives, finds the token, and deletes the new hold
 //
-// Nothing that happened by itself counts: expiry, loss, promotion. Nor does a
-// command that changed nothing, such as a refused release.
+// Expiries, data loss and promotions do not count, nor do commands that changed nothing.
 func ownership(f evidence) Result {
 	o := &owning{facts: f, byToken: map[string][]*Acquisition{}, shared: map[string]bool{}}
 	for _, a := range f.Holds() {
@@ -53,11 +51,11 @@ func ownership(f evidence) Result {
 	return r.with(o.found, ownershipGravity)
 }
 
-// owning is what the check remembers from command to command.
+// ownershipChecker holds the state of the ownership check.
 type owning struct {
 	facts   evidence
 	byToken map[string][]*Acquisition
-	// shared are tokens that have been reported as such.
+	// shared holds the tokens already reported as shared.
 	shared map[string]bool
 	// writers are the clients that created a key with each token, and creators all of them.
 	writers  map[string][]string
@@ -99,8 +97,7 @@ func (o *owning) judge(s *facts.Touch) {
 	}
 }
 
-// fresh takes a key that was made where there was none. A token that another
-// client has written before tells nobody apart.
+// fresh checks the creation of a key. Its token must not be one that another client has written.
 func (o *owning) fresh(s *facts.Touch) {
 	if facts.OwnerOf(s.Owner) == s.Client || facts.OwnerOf(s.Owner) == "?" || o.shared[s.Owner] {
 		return
@@ -112,7 +109,7 @@ func (o *owning) fresh(s *facts.Touch) {
 			s.Client, s.Node, f.At(s.T), facts.OwnerOf(s.Owner))})
 }
 
-// foreign takes a change of a key that named another client.
+// foreign checks a change to a key that another client created.
 func (o *owning) foreign(s *facts.Touch) {
 	f := o.facts
 	kind, how := ForeignDelete, "deleted"
@@ -164,11 +161,10 @@ func (o *owning) releasedBefore(s *facts.Touch) bool {
 	return false
 }
 
-// own takes a key of the client's own that was deleted or given another of its
-// tokens. It is a violation while an acquisition with that token believes:
-// whatever asked for this did not act for it. The key must be the hold's own
-// and not one left over from an earlier hold: of five nodes, one may have stood
-// still all the time, and now does what it was asked to do long ago.
+// own checks a command that removed or replaced its client's own token. That is a violation while
+// an acquisition with the token still believes, since the command cannot have been sent for it.
+// The key must have been written for this hold: one of five nodes may have been stalled, and only
+// now execute the commands of an earlier hold.
 func (o *owning) own(s *facts.Touch) {
 	a := o.holder(s)
 	if a == nil || s.Written < a.Invoked {
@@ -223,9 +219,8 @@ func (f evidence) extending(a *Acquisition, index int) bool {
 	return false
 }
 
-// otherThread finds the acquisition of another thread of the same client whose
-// call was under way when a command took away an acquisition's token, and made
-// it. It is not known where a fault may have held up an older request.
+// otherThread returns the acquisition of another thread of the same client whose pending call
+// removed a's token. It returns nil if the command may be an older, delayed request.
 //
 //	0    c1's thread 0 acquires, token c1#1
 //	10   the key ends; thread 1 acquires, and the lock object writes c1#1 again
@@ -250,8 +245,8 @@ func (f evidence) otherThread(a *Acquisition, s *facts.Touch) *Acquisition {
 	return nil
 }
 
-// holder is the acquisition whose token a command found in its lock's key, if it believes at
-// that time. They are in the order of their invokes, so that the last ones before then will do.
+// holder returns the acquisition whose token a command found in the key, if it believed at that
+// time. Acquisitions are in invoke order, so only the last few before the command are searched.
 func (o *owning) holder(s *facts.Touch) *Acquisition {
 	all, slack, t := o.byToken[s.Before], o.facts.Slack(), s.T
 	n := sort.Search(len(all), func(i int) bool { return all[i].Invoked > t })
@@ -263,8 +258,8 @@ func (o *owning) holder(s *facts.Touch) *Acquisition {
 	return nil
 }
 
-// since is when the command's client began what it is at: the fault that made
-// a command late was active then. It looks back over the last few acquires.
+// since returns when the command's client began its current or recent holds: a fault that delayed
+// the command was active from then on. It searches only the last few acquires.
 func (o *owning) since(s *facts.Touch) int64 {
 	const back = 64
 	from, all := s.T, o.facts.Acquisitions

@@ -12,20 +12,17 @@ import (
 // noQuorum is the code of an acquire that got too few votes.
 const noQuorum = "QUORUM_NOT_REACHED"
 
-// noButQuorum judges a refused acquire where a quorum decides: its votes were
-// cast on a quorum of nodes, which carried them at one moment, and nothing had
-// disturbed the client, these nodes or the links between them.
+// noButQuorum finds a refused acquire whose votes a quorum of nodes stored at the same time, with no
+// fault on the client, those nodes or their links.
 //
 //	0      c1 asks; n1, n2 and n3 say yes, n4 and n5 cannot be reached
 //	0.1    c1 gives the votes back and is told that there was no quorum
 //
-// Votes that split never are a quorum. A grant that came too late is told with
-// another code, and judged by noButValid; but an attempt that was used up may be
-// followed by one that split, which is what is told then. So the votes must have
-// been given back, or the answer given, within half a TTL. Slow nodes before the
-// first voter count as well, for a lock that waits for each: where a TTL is
-// short, they may use it up. Only the simulator has no slowness but that of its
-// faults.
+// Split votes are never a quorum. An expired grant has another code and is left to noButValid, but
+// an expired attempt may be followed by a split one, whose code is then returned. So the votes must
+// be removed, or the call return, within half a TTL. With a short TTL, any fault excuses the call:
+// a lock that waits for each node in turn may use up the TTL before the first vote. The check runs
+// only in the simulator, where all delay comes from faults.
 func (f evidence) noButQuorum(a *Acquisition) (Found, bool) {
 	ttl := int64(f.History.Header.TTL)
 	if f.Quorum() < 2 || !f.Complete() || a.Outcome != history.Fail || !slices.Contains([]string{noQuorum, saidNo}, a.Code) {
@@ -65,8 +62,8 @@ func (f evidence) hadQuorum(a *Acquisition, b *ballot) Found {
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), a.Code, f.At(b.whole.T), f.Quorum())}
 }
 
-// ballot is the votes of an acquire that stand: the commands that cast them, the
-// one that made them a quorum, and when the first of that quorum was cast.
+// ballot holds an acquire's current votes: the commands that cast them, the one that completed a
+// quorum, and the time of that quorum's first vote.
 type ballot struct {
 	cast  map[facts.Place]*facts.Touch
 	whole *facts.Touch
@@ -86,9 +83,8 @@ func (b *ballot) vote(s *facts.Touch, quorum int) {
 	}
 }
 
-// yesButKept judges a release that said yes, where a quorum decides: for a
-// quarter of a TTL more a quorum of nodes carried its token, although nothing
-// disturbed the client, these nodes or the links between them.
+// yesButKept finds a successful release after which a quorum of nodes kept the token for a quarter
+// of a TTL, with no fault on the client, those nodes or their links.
 func (f evidence) yesButKept(a *Acquisition) (Found, bool) {
 	grace := int64(f.History.Header.TTL) / orphanGrace
 	if !a.Held() || a.Alias == "" || a.ReleaseOutcome != history.OK || f.History.Header.SilentRelease || a.ReleaseDone+grace > f.End {
@@ -109,8 +105,7 @@ func (f evidence) yesButKept(a *Acquisition) (Found, bool) {
 			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), kept, f.At(a.ReleaseDone+grace))}, true
 }
 
-// carriesFrom says whether a place carried a token for the whole of a stretch of
-// time.
+// carriesFrom reports whether a place stored a token throughout [from, to].
 func (f evidence) carriesFrom(p facts.Place, token string, from, to int64) bool {
 	before, later := facts.SplitAt(f.Keys.ByPlace[p], from+1)
 	later, _ = facts.SplitAt(later, to+1)

@@ -9,32 +9,27 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Stopped: a lease ran out for want of a renewal that nothing prevented.
+// Stopped means that a lease expired without a renewal, although nothing prevented one.
 const Stopped = "stopped"
 
-// renewal looks for leases that ran out although their lock renews itself and
-// nothing kept it from doing so. A renewer that gives up at its first error
-// shows here, also where it harms nobody since the holder is told in time:
+// renewal finds leases of a self-renewing lock that expired although nothing prevented a renewal.
+// It detects a renewer that gives up at its first error, even if the holder is notified in time:
 //
 //	 0     c1 is granted the lock, TTL 10
 //	 3.3   its renewal meets a broken link
 //	 4     the link is whole again
 //	10     the lease is over; no renewal was tried since 4
 //
-// Whether a lock renews itself its author says, or the trace shows it: some holder's
-// key was lengthened while no call of the holder was under way. A renewer that works
-// tries at least once in the second half of a lease, so the lease counts as
-// neglected if for the whole of that half
+// A lock is self-renewing if it declares so, or if the trace shows a key being lengthened outside
+// any call. A working renewer tries at least once in the second half of a lease, so a lease is
+// neglected if throughout that half
 //
-//   - the holder stayed, alive, and its key was there;
-//   - no fault touched the client, the node or the links between them, or enough
-//     nodes for a quorum were so;
-//   - the client sent nothing for the key, to any node, but looks at it that
-//     found its token there, see [looked].
+//   - the holder was alive and holding, and its key existed;
+//   - no fault affected the client, or a quorum of nodes and their links; and
+//   - the client sent no command on the key except reads that found its token; see [onlyReadToken].
 //
-// A lease that ended because the key was gone, or because a renewal was
-// refused, is another matter. So is one that a fault disturbed in its second
-// half: there may have been one try, and it failed; but see [evidence.neverRetried].
+// A lease is not neglected if its key vanished or a renewal was refused. Nor is it if a fault
+// disturbed its second half, since the one attempt may have failed; but see [evidence.neverRetried].
 func renewal(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
@@ -63,15 +58,15 @@ func renewal(f evidence) Result {
 	return r.with(found, []string{Stopped, Late})
 }
 
-// Renews says whether a history shows a lock that renews itself.
+// Renews reports whether a history shows a self-renewing lock.
 func Renews(h *history.History) bool {
 	f := evidence{Gather(h)}
 	return f.unreadable(checks.Renewal) == "" && f.renewsItself()
 }
 
-// renewsItself says whether the trace shows a renewal outside all calls, on a
-// quorum of nodes within one round: a call that returns with its quorum leaves the
-// requests to a minority on their way, which are no renewal of their own.
+// renewsItself reports whether the trace shows a renewal outside all calls, on a quorum of nodes
+// within one round. A minority is not enough: a call that returns with its quorum leaves the other
+// requests in flight.
 func (f evidence) renewsItself() bool {
 	for _, a := range f.Acquisitions {
 		round := map[string]int64{}
@@ -98,7 +93,7 @@ func (f evidence) renewsItself() bool {
 	return false
 }
 
-// ranOut is when a lease was over that its holder had not given back.
+// ranOut returns when a lease ended, if its holder had not released it by then.
 func (f evidence) ranOut(a *Acquisition) (end int64, ok bool) {
 	switch a.BeliefWhy {
 	case EndLost, EndUntil, EndAbandon:
@@ -111,8 +106,7 @@ func (f evidence) ranOut(a *Acquisition) (end int64, ok bool) {
 	return 0, false
 }
 
-// neglected says that nobody renewed a lease in its second half, and that
-// nothing prevented it.
+// neglected finds a lease that was not renewed in its second half, although nothing prevented it.
 func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 	half := int64(f.History.Header.TTL) / 2
 	from := end - half - half/10
@@ -154,8 +148,8 @@ func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 			a.Client, f.TheLock(a.Lock), f.At(f.History.Events[last].T), f.At(end), a.Client, a.Client, f.At(from))}, true
 }
 
-// neverRetried finds a renewer that never tried again after an error reply, although there was time. One
-// that only renews seldom is heard from within a TTL, if too late:
+// neverRetried finds a renewer that never tried again after an error reply, although there was time.
+// One that merely renews rarely sends something within a TTL, even if too late:
 //
 //	 5     its renewal is answered with an error
 //	10     the lease is over
@@ -186,8 +180,8 @@ func (f evidence) neverRetried(a *Acquisition, end int64) (Found, bool) {
 			a.Client, f.TheLock(a.Lock), f.At(last.T), f.At(end))}, true
 }
 
-// neverRenewed is said of a lock that promises to renew itself, and it names the command
-// that took the lease: who sent it was to see to its renewal.
+// neverRenewed describes a lock that promises renewal but sent none. It names the command that
+// took the lease, whose sender should have started the renewer.
 func (f evidence) neverRenewed(a *Acquisition, from, end int64) Found {
 	ops := []int{a.DoneIndex}
 	for _, s := range f.Keys.During(a) {
@@ -202,16 +196,16 @@ func (f evidence) neverRenewed(a *Acquisition, from, end int64) Found {
 			a.Client, f.TheLock(a.Lock), f.At(end), a.Client, a.Client, f.At(from))}
 }
 
-// looked says whether a command only read the key and found the holder's token
-// there, after which a renewal had nothing to wait for:
+// onlyReadToken reports whether a command only read the key and found the holder's token, so that
+// nothing prevented a renewal:
 //
 //	 3    PEXPIRE, the lease ends at 13
 //	 6    GET: its own token
 //	 9    GET: its own token
 //	13    the lease is over
 //
-// A read that met an error, or found no token, may be a try that was turned
-// away. A WATCH begins a transaction, which leaves no trace if it is called off.
+// A read that failed or found no token may be a rejected attempt. So may a WATCH, since an aborted
+// transaction leaves no trace.
 func looked(s *facts.Touch, a *Acquisition) bool {
 	return slices.Contains(facts.Reading, s.Cmd) && s.Cmd != "WATCH" && s.Owner == a.Alias && !facts.IsError(s.Reply)
 }

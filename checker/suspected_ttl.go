@@ -19,21 +19,19 @@ const (
 
 var ttlGravity = []string{NoTTL, Gone, TooLong, TooShort, Shrinks}
 
-// timeToLive judges the PTTL that a client's command leaves on a lock's key: at
-// most what was asked for, never none, never 0 or absent after a grant that was
-// told ok, close to what was asked for, and the same after every renewal.
+// timeToLive checks the PTTL that a client's command leaves on a lock's key. It must be close to
+// the requested TTL, after the grant and after every renewal, and the key must exist after a
+// successful acquire.
 //
-// A key without a TTL is a violation even if the next command sets one: who
-// dies in between keeps the lock for ever. Commands of one transaction, which
-// a server runs at one instant, are one.
+// A key without a TTL is a violation even if the next command sets one: a client that dies in
+// between blocks the lock forever. The commands of one transaction count as one.
 //
 //	0       SETNX, no TTL
 //	0.001   c1 dies
 //	        ... nobody is ever granted the lock again
 //	never   PEXPIRE
 //
-// Where a fault had held a command up, its time under way may be what is missing,
-// see [Facts.Waited].
+// A short TTL is excused if a fault delayed the command; see [Facts.Waited].
 func timeToLive(f evidence) Result {
 	t := &lengths{facts: f, first: map[string]int64{}}
 	granted := map[string]*Acquisition{}
@@ -61,7 +59,7 @@ func timeToLive(f evidence) Result {
 type lengths struct {
 	facts  evidence
 	judged int
-	// first maps a token to the PTTL that its key was made with.
+	// first maps a token to the PTTL with which its key was created.
 	first map[string]int64
 	found []Found
 }
@@ -76,7 +74,7 @@ func (t *lengths) judge(s *facts.Touch, granted *Acquisition) {
 	first, known := t.first[s.Owner]
 	switch {
 	case s.PTTL == -1:
-		if bare := t.bare(s); bare >= instant { // a node may stand still inside a transaction
+		if bare := t.bare(s); bare >= instant { // a node may stall inside a transaction
 			t.add(NoTTL, s, "no TTL: if it dies now, nobody can take the lock again", overdue{Interval: Interval{From: s.T, To: facts.After(s.T, time.Duration(bare))}, by: bare - instant, clock: true})
 		}
 	case s.PTTL > longest(asked, first)+f.Keys.Noise:
@@ -104,16 +102,14 @@ func longest(asked, first int64) int64 {
 	return max((asked+second-1)/second*second, min(first, asked+second))
 }
 
-// givesBack says whether a client makes its own key's life shorter because it
-// gives the lock back: a release may let the key run out at once.
+// expiresOnRelease reports whether a client shortened its own key's TTL in order to release it:
 //
 //	0    c1 is granted the lock, TTL 10
 //	3    c1 invokes its release
 //	3.1  its script finds c1's token: PEXPIRE key 1
 //
-// Where all holders write one token the trace names the first of them, so nobody
-// who took the lock under this token, or under none that is known, may still
-// believe in it.
+// If all holders write the same token, the trace names only the first. So no acquisition with this
+// token, or with an unknown one, may still believe.
 func (t *lengths) givesBack(s *facts.Touch, granted *Acquisition) bool {
 	gave := false
 	for _, a := range t.facts.Acquisitions {
@@ -132,8 +128,8 @@ func (t *lengths) givesBack(s *facts.Touch, granted *Acquisition) bool {
 // closely are one transaction.
 const instant = int64(50 * time.Microsecond)
 
-// bare is for how long a command left a key without a TTL, if its client set one with
-// the next command on that key.
+// timeWithoutTTL returns how long a command left a key without a TTL, or Never unless its client set
+// one with the next command on that key.
 func (t *lengths) bare(s *facts.Touch) int64 {
 	if _, later := facts.Split(t.facts.Keys.ByPlace[s.Place], s.Index+1); len(later) > 0 && later[0].Client == s.Client && later[0].PTTL != -1 {
 		return later[0].T - s.T
@@ -147,8 +143,7 @@ func (t *lengths) add(kind string, s *facts.Touch, what string, late ...overdue)
 		Summary: fmt.Sprintf("the %s of %s at %s left its key on %s with %s.", s.Cmd, s.Client, f.At(s.T), s.Node, what)})
 }
 
-// absent takes a grant whose client had commands run on the lock's key, which
-// was absent after the last of them on every node: a TTL of 0 deletes.
+// absent checks a grant whose writes left the lock's key absent on every node: a TTL of 0 deletes.
 func (t *lengths) absent(a *Acquisition) {
 	f := t.facts
 	var last *facts.Touch

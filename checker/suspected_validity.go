@@ -11,32 +11,28 @@ import (
 
 // Kinds of a validity violation.
 const (
-	// TooLate: the holder was told a validity end after the server's expiry.
+	// TooLate: the reported validity ends after the server's expiry.
 	TooLate = "too-late"
-	// OverAtGrant: the grant was over when it was told.
+	// OverAtGrant: the lease had already ended when the acquire returned.
 	OverAtGrant = "over-at-grant"
 )
 
-// mostEarly is how much later than the server's expiry a validity end may be
-// told: the server counts whole milliseconds, and a key is there until its
-// last one has passed.
+// expiryTolerance is how far a reported validity may exceed the server's expiry. The server counts
+// whole milliseconds, and a key exists until its last one has passed.
 const mostEarly = 2 * time.Millisecond
 
-// validity holds what a holder was told of its lease against what the server
-// keeps. The server's expiry is that of the last command that set it for the
-// acquisition; of several nodes, the moment up to which a quorum keeps the
-// token. It is judged as it was set: what a fault does to it later, such as a
-// clock that jumps, is for the lease check.
+// validity compares the validity reported to a holder with the server's expiry. That is the expiry
+// last set for the acquisition or, with several nodes, the time until which a quorum keeps the
+// token. It is taken as set: later faults, such as a clock jump, are left to the lease check.
 //
-// A grant that is over when the holder hears of it is judged for every lock,
-// since a lock that tells no end has to look at the time itself:
+// Every lock is checked for grants that have already ended when the acquire returns, since a lock
+// that reports no validity must check the time itself:
 //
 //	0     c1's SET runs, TTL 10; the reply is slow
 //	12    c1 hears "yes", and believes in a key that is gone
 //
-// A pause of the client is no excuse of the lock's, but it may have come
-// between the lock's last look and the record of its answer, where no lock can
-// help: the length of such a pause is taken off.
+// Pauses of the client are subtracted. One may fall between the lock's last check and the recording
+// of its result, which no lock can prevent.
 func validity(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
@@ -56,14 +52,14 @@ func validity(f evidence) Result {
 				continue
 			}
 			until := f.UntilAt(i)
-			end = min(end, facts.Farthest) // a key without an end has none: their difference must be a time
+			end = min(end, facts.Farthest) // avoids overflow for a key without an expiry
 			worst = max(worst, until-end)
 			if until-end > int64(mostEarly)+f.Slack() {
 				found = append(found, Found{Kind: TooLate, Ops: []int{a.DoneIndex, i}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: i},
 					suspects: f.Active(a.Invoked, f.History.Events[i].T),
 					Summary: fmt.Sprintf("%s was told at %s that its lease lasts until %s, but the server keeps its token until %s only: %s too long.",
 						a.Client, f.At(f.History.Events[i].T), f.At(until), f.At(end), f.Long(until-end))})
-				break // a lock that is wrong once is wrong every time
+				break // one violation per acquisition is enough
 			}
 		}
 	}
@@ -77,7 +73,7 @@ func validity(f evidence) Result {
 	return r.with(found, []string{TooLate, OverAtGrant})
 }
 
-// over judges a grant that was over when it was told.
+// expiredAtGrant finds a grant whose lease had ended when the acquire returned.
 func (f evidence) over(a *Acquisition) (Found, bool) {
 	end, ok := f.serverEnd(a, a.DoneIndex)
 	if !ok {
@@ -98,9 +94,8 @@ func (f evidence) over(a *Acquisition) (Found, bool) {
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.At(a.Invoked), what, f.At(end), f.Long(a.Done-end))}, true
 }
 
-// renewedToTheSame says whether a command set an expiry anew that it found there
-// already. A clock that has been put back makes that possible, and the lease is
-// longer in real time all the same:
+// renewedToTheSame reports whether a command set the expiry that the key already had. That can
+// happen after a clock is set back, and still lengthens the lease in real time:
 //
 //	0   SET PX 10; the node's clock, which is 5 ahead, reads 5: the key ends at 15
 //	3   the clock is put right and reads 3
@@ -110,8 +105,8 @@ func (f evidence) renewedToTheSame(s *facts.Touch) bool {
 		s.PTTL >= f.History.Header.TTL.Milliseconds()-f.Keys.Noise
 }
 
-// serverEnd is the moment up to which a quorum of nodes keeps an acquisition's
-// token, as its client's commands before an event have set it.
+// serverEnd returns the time until which a quorum of nodes keeps an acquisition's token, as set by
+// its client's commands before an event.
 func (f evidence) serverEnd(a *Acquisition, before int) (int64, bool) {
 	ends := map[string]int64{}
 	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, f.Soon(max(before, a.DoneIndex))) {

@@ -31,7 +31,7 @@ var ErrTruncated = errors.New("truncated")
 type Encoder struct {
 	w    io.Writer
 	line int
-	buf  []byte // of the line before
+	buf  []byte // reused between lines
 }
 
 // NewEncoder writes the header and returns an encoder for the events. It fills in the schema
@@ -74,8 +74,8 @@ func (e *Encoder) write(b []byte) error {
 	return nil
 }
 
-// encodeLine gives v as JSON with its newline. Links such as "c1->n2" stay
-// readable: HTML escapes would make them "c1-\u003en2".
+// encodeLine returns v as JSON with a trailing newline. HTML escaping is off, so that a link
+// such as "c1->n2" stays readable.
 func encodeLine(v any) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
@@ -86,7 +86,7 @@ func encodeLine(v any) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// onePart says what is wrong with an event that has not exactly one part.
+// checkOnePart returns an error unless exactly one part of the event is set.
 func (e *Event) onePart() error {
 	parts := 0
 	for _, set := range []bool{e.Op != nil, e.Nemesis != nil, e.Server != nil, e.Resource != nil, e.Stall != nil} {
@@ -105,7 +105,7 @@ type Decoder struct {
 	r      *bufio.Reader
 	line   int
 	header Header
-	events int // that the header announces; 0 where it does not
+	events int // number declared by the header, or 0
 	err    error
 }
 
@@ -121,8 +121,8 @@ func NewDecoder(r io.Reader) (*Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The schema is read first: a header of another version should be called
-	// that, and not a header with an unknown field.
+	// Read the schema first, so that a header of another version is reported as such
+	// and not as having an unknown field.
 	var s struct {
 		Schema string `json:"schema"`
 	}
@@ -135,7 +135,7 @@ func NewDecoder(r io.Reader) (*Decoder, error) {
 	if err := strict(b, &d.header); err != nil {
 		return nil, fmt.Errorf("line 1: cannot parse the header: %w", err)
 	}
-	d.events, d.header.Events = d.header.Events, 0 // it says nothing of the run
+	d.events, d.header.Events = d.header.Events, 0 // describes the file, not the run
 	return d, nil
 }
 
@@ -187,7 +187,7 @@ func (d *Decoder) next() ([]byte, error) {
 	switch {
 	case err == io.EOF && len(bytes.TrimSpace(b)) == 0:
 		return nil, io.EOF
-	case err == io.EOF && !json.Valid(b): // a whole last line may lack its end: an editor took it off
+	case err == io.EOF && !json.Valid(b): // a complete last line may lack its newline
 		d.line++
 		return nil, fmt.Errorf("line %d: %w: the file ends in the middle of a line", d.line, ErrTruncated)
 	case err != nil && err != io.EOF:
@@ -207,7 +207,7 @@ func (d *Decoder) next() ([]byte, error) {
 	return nil, fmt.Errorf("line %d: the line is empty", d.line)
 }
 
-// over says whether nothing but empty lines follows.
+// onlyBlankLinesLeft reports whether the rest of the input is blank.
 func (d *Decoder) over() bool {
 	for {
 		b, err := d.r.ReadByte()
@@ -220,7 +220,7 @@ func (d *Decoder) over() bool {
 	}
 }
 
-// long reads on where a line is longer than the buffer.
+// readLongLine reads the rest of a line that is longer than the buffer.
 func (d *Decoder) long(line []byte) ([]byte, error) {
 	for {
 		more, err := d.r.ReadSlice('\n')
@@ -234,7 +234,7 @@ func (d *Decoder) long(line []byte) ([]byte, error) {
 	}
 }
 
-// strict decodes one JSON value with known fields only and nothing behind it.
+// decodeStrict decodes one JSON value, rejecting unknown fields and trailing text.
 func strict(b []byte, v any) error {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()

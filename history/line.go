@@ -2,8 +2,8 @@ package history
 
 import "strconv"
 
-// appendEvent appends an event as encoding/json would write it. A run is hashed
-// event by event, and by reflection that took as long as a check.
+// appendEvent appends an event as encoding/json would write it. Every run is hashed
+// event by event, and encoding by reflection would cost as much as a check.
 func appendEvent(b []byte, e *Event) []byte {
 	o := object(append(b, '{'))
 	o.number("t", e.T)
@@ -165,13 +165,13 @@ func (o *object) textIfAny(name, v string) {
 	}
 }
 
-// appendText leaves what needs an escape to encoding/json.
+// appendText appends s as a JSON string. Strings that need escaping go through encoding/json.
 func appendText(b []byte, s string) []byte {
 	for i := range len(s) {
 		if c := s[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
 			quoted, err := encodeLine(s)
 			if err != nil {
-				panic(err) // no string is beyond JSON
+				panic(err) // every string can be encoded
 			}
 			return append(b, quoted[:len(quoted)-1]...)
 		}

@@ -21,7 +21,7 @@ type Recorder struct {
 	dropped   int
 }
 
-// usual is how many events a short run has: room for them is made at once.
+// initialCapacity is the number of events in a short run.
 const usual = 512
 
 // NewRecorder returns a recorder that timestamps events with clock, which returns nanoseconds
@@ -47,7 +47,7 @@ func (r *Recorder) SetHeader(h Header) {
 func (r *Recorder) Observe(f func(Event)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// A fresh slice each time, since Record reads the old one unlocked.
+	// Copy on write: Record reads the old slice without the mutex.
 	r.observers = append(slices.Clone(r.observers), f)
 }
 
@@ -83,7 +83,7 @@ func (r *Recorder) Append(e Event) {
 	}
 }
 
-// keep appends an event under the lock and says who wants to see it.
+// keep appends an event and returns the observers to notify. The caller must hold r.mu.
 func (r *Recorder) keep(e Event) []func(Event) {
 	if r.finished {
 		r.dropped++
@@ -124,7 +124,7 @@ func (r *Recorder) Finish() *History {
 		}
 		return 0
 	})
-	return &History{Header: r.header, Events: slices.Clip(r.events)} // nothing is added any more
+	return &History{Header: r.header, Events: slices.Clip(r.events)} // no copy needed: nothing is appended after Finish
 }
 
 // Dropped returns the number of events recorded after Finish.

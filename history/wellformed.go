@@ -59,7 +59,7 @@ func Validate(h *History) []Problem {
 	return f.problems
 }
 
-// form is what has to be remembered while a history is read once.
+// validator holds the state of one pass over a history.
 type form struct {
 	index     int
 	problems  []Problem
@@ -67,13 +67,13 @@ type form struct {
 	acqs      map[int]*acqForm
 	faults    map[int]*faultForm
 	final     bool
-	kept      *int64 // the version that the resource has; nil before its first event
+	kept      *int64 // the resource's current version; nil before its first event
 }
 
 type processForm struct {
 	client  string
 	pending *Op
-	// ended says why nothing more may come from the process.
+	// ended is the reason why the process may have no more events, or empty.
 	ended string
 }
 
@@ -240,7 +240,7 @@ func (f *form) complete(p *processForm, op *Op) {
 	}
 }
 
-// known says that an op or note stands under an acquisition of its client.
+// checkAcquisition checks that an op or note refers to an acquisition of its own client.
 func (f *form) known(op *Op) {
 	a := f.acqs[op.Acq]
 	switch {
@@ -253,8 +253,8 @@ func (f *form) known(op *Op) {
 	}
 }
 
-// note checks what stands alone. A loss notice comes on a goroutine of its
-// own, so it may come in the middle of a call and after the process's last.
+// note checks a standalone event. A loss notice arrives on its own goroutine, so it may
+// appear in the middle of a call or after the process's last call.
 func (f *form) note(op *Op) {
 	switch op.F {
 	case Phase:
@@ -305,7 +305,7 @@ func (f *form) nemesis(n *Nemesis) {
 	}
 	started := f.faults[n.ID]
 	switch n.Phase {
-	case Never: // stands alone
+	case Never: // not paired with another event
 	case Start:
 		if started != nil {
 			f.problem("fault %d starts a second time", n.ID)

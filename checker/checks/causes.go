@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// inOrder are the checks from causes to what they lead to, and leads what each of them
-// may lead to. Who deletes another's key lets a third one in, and then a write is lost:
-// that is one mistake, told once. A kind that is another sort of cause than the rest of its
-// check has a place of its own.
+// causalOrder lists the checks from causes to effects, and consequences maps each to those that
+// it can lead to. Deleting another client's key lets a third client in, and then a write is lost:
+// that is one bug, reported once. A kind whose causal role differs from the rest of its check
+// has its own entry.
 var (
 	inOrder = []string{
 		Assumptions, Conduct, Independence, Ownership, TTL, Validity, Renewal, stillRuns, neverAsked, Answers, Continuity, LossNotice, Lease,
@@ -35,27 +35,27 @@ var (
 	}
 )
 
-// stillRuns is a renewer that nobody has ended: it keeps the keys of dead leases alive.
+// leakedRenewer is a renewer that was never stopped: it keeps the keys of ended leases alive.
 const stillRuns = Load + ": after-release"
 
-// neverAsked is a grant that the servers did not make. It explains the wrong answers that follow.
+// phantomGrant is a grant that the servers did not make. It explains the wrong answers that follow.
 const neverAsked = Lease + ": never-there"
 
-// CausesFirst compares two violations, as "check: kind", by which of them is nearer to a
-// cause.
+// CausesFirst compares two violations, each named "check: kind", so that causes sort before
+// their effects.
 func CausesFirst(a, b string) int {
 	return slices.Index(inOrder, placeOf(a)) - slices.Index(inOrder, placeOf(b))
 }
 
-// LeadsTo says whether what one violation tells may be the reason for another.
+// LeadsTo reports whether violation a may be the cause of violation b.
 func LeadsTo(a, b string) bool {
-	if b == neverAsked { // it has the causes of any other violation of its check
+	if b == neverAsked { // same causes as any other violation of its check
 		b = Lease
 	}
 	return slices.Contains(leads[placeOf(a)], placeOf(b))
 }
 
-// placeOf is what stands for a violation in the order.
+// causalKey returns a violation's entry in causalOrder: its full name if listed, or else its check.
 func placeOf(name string) string {
 	if slices.Contains(inOrder, name) {
 		return name

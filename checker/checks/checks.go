@@ -1,6 +1,6 @@
-// Package checks is the one table of what holdfast checks: the name of each check, what
-// it is about, the kinds of its violations, and how grave they are. The checker, the
-// scenarios, their schema, the reports and the docs go by it.
+// Package checks is the table of holdfast's checks: the name and description of each, the kinds
+// of its violations, and their severity. The checker, the scenarios, their schema, the reports
+// and the docs all use it.
 package checks
 
 import "slices"
@@ -27,8 +27,8 @@ const (
 	Load            = "load"
 	Liveness        = "liveness"
 	Coverage        = "coverage"
-	// Conduct is what a lock does that ends its run before a history could tell of it.
-	// No history is judged for it, and no scenario expects it.
+	// Conduct covers behavior that aborts a run, such as a panic or a hang. It is not
+	// checked on a history, and no scenario expects it.
 	Conduct = "conduct"
 )
 
@@ -36,16 +36,15 @@ const (
 type Check struct {
 	Name  string
 	About string // one line
-	// Kinds of its violations, as a scenario may expect them. One without kinds is
-	// named by the check.
+	// Kinds lists the kinds of violation that a scenario may expect. If there are none,
+	// a violation is named after the check.
 	Kinds []string
-	// Gravity orders the checks by what a violation costs; smaller is graver.
+	// Gravity ranks the checks by the harm of a violation; smaller is worse.
 	Gravity int
 }
 
-// suspicions are the kinds that are concluded from the keys on a server, by check: what
-// they predict need not come true for a lock that uses its keys in a way of its own.
-// Nil is all kinds of a check.
+// suspicions lists, by check, the kinds that are inferred from the keys on a server. The
+// predicted harm may not occur if a lock uses its keys in an unusual way. Nil means all kinds.
 var suspicions = map[string][]string{
 	Lease: nil, Ownership: nil, Continuity: nil, TTL: nil, Orphans: nil, LossNotice: nil,
 	Validity: {"too-late"},
@@ -54,26 +53,27 @@ var suspicions = map[string][]string{
 	Load:     {"after-release"},
 }
 
-// blocks are the suspicions that predict a free lock which nobody gets. All others
-// predict that somebody is let in beside a holder.
+// blockingKinds are the suspicions that predict a free lock that nobody can acquire. All others
+// predict a second holder.
 var blocks = []string{"no-ttl", "too-long", "left-for-ever", "kept-alive", "orphan", "no-ttl-key", "no-but-kept", "no-but-quorum", "yes-but-kept"}
 
-// Predicts says whether what callers saw when a suspicion was tried is what it says, and
-// not another mistake that came to light. Who lengthens another's lease does both.
+// Predicts reports whether a suspicion of the given kind predicts a violation of the check seen,
+// which a replay showed. If not, the replay found a different bug. Extending another client's
+// lease can both block the lock and admit a second holder.
 func Predicts(kind, seen string) bool {
 	return kind == "foreign-extend" || slices.Contains(blocks, kind) == (seen == Liveness)
 }
 
-// Suspicion says whether a violation is one that callers have not seen, and that has to
-// be shown where the run can be had again.
+// Suspicion reports whether a violation is inferred from server state rather than observed by
+// callers. It must be confirmed by a replay where the run is reproducible.
 func Suspicion(check, kind string) bool {
 	kinds, ok := suspicions[check]
 	return ok && (kinds == nil || slices.Contains(kinds, kind))
 }
 
-// Gravities: nodes that are not what the lock needs come before all that follows from
-// it; two holders at once before the damage that they do, damage before a wrong answer,
-// and a wrong answer before a slow one.
+// Gravities, worst first. Unsuitable nodes rank before everything that follows from them, two
+// holders before the damage that they do, damage before a wrong answer, and a wrong answer
+// before a slow one.
 const (
 	gravityConduct = iota
 	gravityNodes
@@ -87,15 +87,15 @@ const (
 	gravityOther
 )
 
-// The weights of a violation, for whoever has three colours: two holders or lost data; a
-// broken rule of leases, owners or fences; anything else.
+// The weights of a violation, for reports with three levels: two holders or lost data; a
+// violated rule of leases, owners or fences; anything else.
 const (
 	Grave   = "grave"
 	Serious = "serious"
 	Slight  = "slight"
 )
 
-// Weight of a violation by its kind, or by its check where that has none.
+// Weight returns the weight of a violation, given its kind, or its check if that has no kinds.
 func Weight(kind string) string {
 	for _, c := range table {
 		if c.Name != kind && !slices.Contains(c.Kinds, kind) {
@@ -109,10 +109,10 @@ func Weight(kind string) string {
 		}
 		return Slight
 	}
-	return Grave // of conduct, which is in no history
+	return Grave // conduct, which is not in the table
 }
 
-// All is the table, in the order of reports.
+// All returns the checks in report order.
 func All() []Check { return slices.Clone(table) }
 
 var table = []Check{
@@ -158,7 +158,7 @@ var table = []Check{
 		nil, gravityOther},
 }
 
-// Names are those of all checks, in the order of reports.
+// Names returns the names of all checks in report order.
 func Names() []string {
 	var names []string
 	for _, c := range table {
@@ -167,8 +167,7 @@ func Names() []string {
 	return names
 }
 
-// Of finds a check by its name. One that is not in the table has no kinds, and the
-// least gravity.
+// Of returns the check with the given name. An unknown check has no kinds and ranks last.
 func Of(name string) Check {
 	if i := slices.IndexFunc(table, func(c Check) bool { return c.Name == name }); i >= 0 {
 		return table[i]

@@ -9,24 +9,22 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// alias finds the token of an acquisition: the owner that the client's own
-// commands left on the lock's key during its acquire, on most nodes. The last
-// command on a node counts, since a refused attempt of another thread of the
-// same client leaves that thread's token in view. But a token that can be no
-// other's goes before one that may be, and that before another acquisition's:
+// alias returns the token of an acquisition and its key: the owner that the client's commands
+// left on most nodes during the acquire. The last command on a node counts, since a refused
+// attempt shows the token of another thread of the same client. However, a token that must be
+// this acquisition's is preferred to an ambiguous one, and that to another acquisition's:
 //
 //	0    c1's thread 0 asks; its SET runs, token c1#1; the answer is slow
 //	11   that lease is over; thread 1 is granted the lock, token c1#2
 //	12   thread 1 releases
 //	15   thread 0 hears "yes", which was about c1#1
 //
-// Of a key that names several, such as the permits of a semaphore, it is the
-// token that the command added. Readers that a key only counts have none: the
-// count does not tell them apart.
+// If a key has several owners, such as the permits of a semaphore, the token is the one that
+// the command added. Readers that a key only counts have no token.
 func (g *gatherer) alias(a *Acquisition, trace []int) (alias, key string) {
 	f := g.facts
 	last, keys := map[string]string{}, map[string]string{}
-	claims := map[string]int{} // how good that on the last token of a node is
+	claims := map[string]int{} // strength of the claim to each node's last token
 	for _, i := range trace {
 		s := f.History.Events[i].Server
 		if !f.IsOf(s.Key, a.Lock) || f.Keys.remarks[s.Key] || a.Mode == history.Reading && s.Value != "" {
@@ -99,9 +97,9 @@ func (g *gatherer) grantedFirst(a *Acquisition, old, token string) bool {
 	})
 }
 
-// claim is how sure it is that a token is an acquisition's: 0 for one that another
-// has, 2 for one that its client wrote while it asked for the lock by no other call
-// that may have been granted it under a token which is not known yet.
+// claim rates how certainly a token belongs to a: 0 if another acquisition has it, 2 if it was
+// written during a's acquire while no other acquire of the client could have written it, and 1
+// otherwise.
 func (g *gatherer) claim(a *Acquisition, token string) int {
 	if g.claimed[token] {
 		return 0
@@ -120,9 +118,8 @@ func (g *gatherer) claim(a *Acquisition, token string) int {
 	return 2
 }
 
-// inherit gives a re-entrant hold that put no token on a node the token of the
-// hold that its client has already, its own or another thread's: a lock that
-// counts in the client does not ask again.
+// inherit gives a re-entrant hold that wrote no token the token of its client's enclosing hold,
+// on any thread: a lock that counts re-entries in the client does not contact the server again.
 func (g *gatherer) inherit(a *Acquisition) {
 	if !g.facts.History.Header.Reentrant {
 		return
@@ -143,6 +140,6 @@ func (g *gatherer) inherit(a *Acquisition) {
 	g.tokens[of] = open
 }
 
-// MostThreads is how many acquisitions under one token may be under way at
-// once: as many as a client has threads that share it.
+// MostThreads is the maximum number of concurrent acquisitions under one token, one for each
+// thread of a client.
 const MostThreads = 16

@@ -1,7 +1,7 @@
 package facts
 
-// mark is a moment that moves or ends the belief of a holder: either it was
-// told a validity end, or something ended its belief for good.
+// beliefMark is an event that changes a holder's belief: it reports a new validity end, or
+// ends the belief permanently.
 type mark struct {
 	t     int64
 	index int
@@ -9,20 +9,17 @@ type mark struct {
 	end   string
 }
 
-// believe works out when the holder of a granted lock believed that it held
-// it: from the grant to the first of release invoked, loss notice seen,
-// validity over, given up, crashed.
+// computeBelief computes when the holder believed that it held the lock: from the grant until
+// it invokes the release, sees a loss notice, passes its validity end, abandons, or crashes.
 //
-// The validity that counts is the one told last. If the lock tells of a later
-// one while belief lasts, belief goes on; if it tells only after the earlier
-// one had passed, there is a gap, and the holder is held to nothing in it:
+// The validity reported last counts. A later validity extends the belief. If it is reported
+// only after the earlier one has passed, the belief has a gap:
 //
 //	granted at 0, until 10          believes [0, 10)
 //	at  8: check says until 18      believes [0, 18)
 //	at 20: check says until 28      believes [0, 18) and [20, 28)
 //
-// A lock that tells no validity is believed without end: nothing makes its
-// holder doubt.
+// If a lock reports no validity, the belief never expires.
 func (a *Acquisition) believe(end int64) {
 	b := believer{a: a, until: Never}
 	for _, m := range a.marks {
@@ -46,7 +43,7 @@ type believer struct {
 	until int64
 }
 
-// pass takes the next mark; the first is the grant.
+// apply processes the next mark; the first is the grant.
 func (b *believer) pass(m mark) {
 	if !b.begun {
 		b.begun, b.open, b.from = true, true, m.t
@@ -67,7 +64,7 @@ func (b *believer) pass(m mark) {
 	}
 }
 
-// reopen starts belief again; told at the very moment of the end, it goes on.
+// reopen resumes the belief at t, continuing the previous interval if that ended exactly at t.
 func (b *believer) reopen(t int64) {
 	b.open, b.from = true, t
 	if n := len(b.a.Belief); n > 0 && b.a.Belief[n-1].To == t {
@@ -76,7 +73,7 @@ func (b *believer) reopen(t int64) {
 	}
 }
 
-// elapse ends a belief whose told validity has passed by t.
+// elapse ends the belief if its reported validity has passed by t.
 func (b *believer) elapse(t int64) {
 	if b.open && b.until <= t {
 		b.close(b.until, EndUntil, -1)

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Active are the faults that were active at some moment of a stretch of time.
+// Active returns the faults that were active at some time in [from, to].
 func (f *Facts) Active(from, to int64) []*Fault {
 	var out []*Fault
 	for i := range f.Faults {
@@ -19,8 +19,8 @@ func (f *Facts) Active(from, to int64) []*Fault {
 	return out
 }
 
-// Blame are the faults that were active in a stretch of time that ended with a
-// command, or else those that may have held it up.
+// Blame returns the faults that were active in an interval that ended with a command or, if
+// there are none, those that may have delayed the command.
 func (f *Facts) Blame(from, to int64) []*Fault {
 	if faults := f.Active(from, to); len(faults) > 0 {
 		return faults
@@ -28,17 +28,16 @@ func (f *Facts) Blame(from, to int64) []*Fault {
 	return f.Active(min(from, to-LongestWay*int64(f.History.Header.TTL)), to)
 }
 
-// BlameSince are the faults that were active from the moment at which the first
-// of some acquisitions (nil ones do not count) was granted on the server: a flush
-// may strike between the command that was granted and its reply.
+// BlameSince returns the faults that were active since the server granted the earliest of acqs
+// (nil entries are ignored). A flush may occur between the granting command and its reply:
 //
 //	0      c1's script runs, token 1
 //	0.001  the node loses all keys
 //	0.002  c1 hears that it holds the lock: no fault is active from here on
 //	0.2    c2 is granted the lock, token 1 again
 //
-// If there was none, they are those during its whole acquire, and then those that
-// may have held up a command of an earlier one.
+// If there are none, it returns the faults during the whole acquire or, failing that, those
+// that may have delayed a command of an earlier one.
 func (f *Facts) BlameSince(to int64, acqs ...*Acquisition) []*Fault {
 	granted, asked := to, to
 	for _, a := range acqs {
@@ -58,9 +57,8 @@ func (f *Facts) BlameSince(to int64, acqs ...*Acquisition) []*Fault {
 	return f.Blame(asked, min(granted, to))
 }
 
-// Holds is for how long after its end a fault may still deliver a request that it
-// held up. What stood still goes on at once, give or take a retransmission; a slow
-// link takes the time that it takes.
+// Holds returns how long after its end a fault may still deliver a request that it delayed.
+// After a pause or a cut, delivery resumes within a retransmission; a slow link takes longer.
 func (x *Fault) Holds(ttl time.Duration) int64 {
 	switch x.Fault {
 	case "delay", "strike":
@@ -83,7 +81,7 @@ func ClientOf(e *history.Event) string {
 	return ""
 }
 
-// mostFaults is how many faults a sentence names.
+// maxNamedFaults is the maximum number of faults that a summary names.
 const mostFaults = 3
 
 func InWords(faults []*Fault) string {

@@ -9,11 +9,11 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Lapse is a stretch of time in which a granted acquisition was not on record:
-// fewer nodes than its quorum carried its token.
+// Lapse is an interval in which fewer than a quorum of nodes stored the token of a granted
+// acquisition.
 type Lapse struct {
 	Interval
-	// Index of the event at which it began, and the words for its cause.
+	// Index is the event at which the lapse began, and Cause is one of the Lapse constants.
 	Index int
 	Cause string
 	// By is the client whose command caused it, if one did.
@@ -27,18 +27,15 @@ const (
 	LapseDeleted     = "deleted"
 	LapseOverwritten = "overwritten"
 	LapseLost        = "lost"
-	// LapseDeposed: granted by a node, named in by, that had been replaced as the
-	// primary.
+	// LapseDeposed means that the grant came from a former primary, named in By.
 	LapseDeposed = "deposed"
 )
 
-// carriage goes through the server trace and finds, for every granted
-// acquisition whose token is known, when the nodes did not carry it, from the
-// grant to the end of its watch: release invoked, loss seen, given up, crashed,
-// or the end of the history.
+// lapseTracker scans the server trace and finds the lapses of every granted acquisition whose
+// token is known, from the grant to its [Facts.WatchEnd].
 //
-// In a replicated topology only the primary counts. A replica that is promoted
-// has what its promotion reports, and nothing else:
+// In a replicated topology only the primary counts. A promoted replica has exactly the keys
+// that its promotion reports:
 //
 //	0    c1's SET runs on n1, the primary
 //	0.1  n1 dies, n2 is promoted and reports no key: c1's lapse begins
@@ -53,13 +50,13 @@ type carriage struct {
 	facts  *Facts
 	quorum int
 	owners map[Place]string
-	// primary is the node that counts, and demoted are those that did, by
-	// [Facts.realm]; both are empty where all nodes count.
+	// primary and demoted are the current and the former primaries, by
+	// [Facts.failoverUnit]. Both are empty if all nodes count.
 	primary map[string]string
 	demoted map[Place]bool
-	// active acquisitions by their token; to is where their watch ends.
+	// active maps a token to the acquisitions that are being watched.
 	active map[string][]*Acquisition
-	// last is the step that took a token from a node last.
+	// last maps a token to the latest step that removed it from a node.
 	last map[string]*Touch
 }
 
@@ -70,14 +67,14 @@ func (f *Facts) carry() {
 	}
 	var granted []*Acquisition
 	for _, a := range f.Holds() {
-		counted := a.Alias == "" && f.History.Header.Kind != "" // by a key that names nobody
+		counted := a.Alias == "" && f.History.Header.Kind != "" // the key counts holders without naming them
 		if !counted && (a.Alias == "" || a.Key != "") {
 			granted = append(granted, a)
 		}
 	}
 	slices.SortFunc(granted, func(x, y *Acquisition) int { return cmp.Compare(x.DoneIndex, y.DoneIndex) })
 	moves := f.Failovers()
-	move := func(m Fault) { // a failover that took time is done at its event
+	move := func(m Fault) { // a slow failover takes effect at its event
 		granted = c.grant(granted, m.StartIndex)
 		c.promote("", m.On[1], m.StartIndex, f.History.Events[m.StartIndex].T)
 	}
@@ -96,7 +93,7 @@ func (f *Facts) carry() {
 	c.grant(granted, len(f.History.Events))
 }
 
-// Failovers are the faults that made another node the primary.
+// Failovers returns the faults that made another node the primary.
 func (f *Facts) Failovers() []Fault {
 	if !f.History.Header.Replicates() {
 		return nil
@@ -110,8 +107,8 @@ func (f *Facts) Failovers() []Fault {
 	return out
 }
 
-// WatchEnd is the index of the event up to which an acquisition's token has to
-// be on record, if its lease lasts that long.
+// WatchEnd returns the index of the event up to which the nodes must store an acquisition's token
+// if its lease lasts that long: the release, loss notice, abandon or crash, or else the end.
 func (f *Facts) WatchEnd(a *Acquisition) int {
 	end := len(f.History.Events)
 	for _, i := range []int{a.ReleaseIndex, a.CrashIndex, a.AbandonIndex} {
@@ -125,7 +122,7 @@ func (f *Facts) WatchEnd(a *Acquisition) int {
 	return end
 }
 
-// grant takes up the acquisitions that were granted before an event.
+// grant starts watching the acquisitions granted before an event and returns the rest.
 func (c *carriage) grant(granted []*Acquisition, before int) []*Acquisition {
 	for len(granted) > 0 && granted[0].DoneIndex < before {
 		a := granted[0]
@@ -142,9 +139,9 @@ func (c *carriage) grant(granted []*Acquisition, before int) []*Acquisition {
 		if node := c.elsewhere(a); node != "" {
 			l.Cause, l.By = LapseDeposed, node
 		}
-		// Had a quorum carried it, the lease would have begun: what was given
-		// back by a failed attempt before is no cause. A permit's lease does not
-		// begin with a command; there its being taken away says that it was there.
+		// A removal is the cause only if a quorum had stored the token, so that the lease had begun;
+		// the cleanup of an earlier failed attempt is not. A permit's lease does not begin with a
+		// command, so there the removal itself proves that the token was stored.
 		s := c.last[a.Alias]
 		if s != nil && s.T >= a.LeaseStart && (a.LeaseStart > a.Invoked || c.facts.Permits() > 0 || c.takenOver(a, s)) {
 			l.Cause, l.By, l.Index = c.causeOf(s), doer(s), s.Index
@@ -161,9 +158,9 @@ func (c *carriage) takenOver(a *Acquisition, removal *Touch) bool {
 		slices.ContainsFunc(c.facts.Keys.During(a), func(s *Touch) bool { return s.Made() && s.Owner == a.Alias && s.Index < removal.Index })
 }
 
-// nameless takes a grant during which its client was seen to put no token of
-// its own on any node. If it has none there from before either, as a
-// re-entrant lock has, and has written nothing, it was granted thin air.
+// grantWithoutToken handles a grant during which the client stored no token on any node. If the
+// client wrote nothing and has no earlier token either, as a re-entrant lock would, no server
+// made the grant.
 func (c *carriage) nameless(a *Acquisition) {
 	for _, owners := range c.owners {
 		for _, token := range strings.Split(owners, ",") {
@@ -186,17 +183,15 @@ func (c *carriage) nameless(a *Acquisition) {
 	}
 }
 
-// Complete says whether the server trace has every command, so that what is not
-// in it did not happen: only the simulator can promise that, and not of a lock
-// that keeps something in keys which the trace does not show.
+// Complete reports whether the server trace contains every command, so that anything absent from
+// it did not happen. Only the simulator guarantees this, and only if all the lock's keys are traced.
 func (f *Facts) Complete() bool {
 	h := &f.History.Header
 	return h.World == "sim" && len(h.Untraced) == 0 && !f.Keys.misdeclared && !h.Subscribed && (h.Traced || f.Untraced() == "")
 }
 
-// Baseless says of a grant that no quorum had given it when its client was told
-// of it, in words; empty where one had. A slow answer is no excuse, nor has it a
-// lease that could be over:
+// Baseless describes a grant that no quorum had made when the acquire returned, and returns ""
+// for any other. Such a grant has no lease, so a slow answer does not make it an overrun:
 //
 //	0    c1 asks; the lock says yes to itself, and takes its time
 //	3    c2 is granted the lock by the server, and believes
@@ -230,12 +225,11 @@ func (c *carriage) carrying(a *Acquisition) int {
 	return n
 }
 
-// elsewhere is a node that carries an acquisition's token and is the primary no
-// more; empty where there is none.
+// deposedCarrier returns a former primary that stores an acquisition's token, or "".
 func (c *carriage) elsewhere(a *Acquisition) string {
-	realm := c.facts.realm(a.Key)
+	unit := c.facts.realm(a.Key)
 	for _, p := range c.facts.Keys.Places {
-		if p.Key == a.Key && p.Node != c.primary[realm] && c.demoted[Place{p.Node, realm}] && Carries(c.owners[p], a.Alias) {
+		if p.Key == a.Key && p.Node != c.primary[unit] && c.demoted[Place{p.Node, unit}] && Carries(c.owners[p], a.Alias) {
 			return p.Node
 		}
 	}
@@ -262,15 +256,12 @@ func (c *carriage) step(s *Touch) {
 	}
 }
 
-// follow finds out from a step which node is the primary of its realm, where one
-// counts at a time.
+// follow updates the primary of a step's failover unit, in topologies that have a primary.
 //
-// Where nodes elect their primary, its promotion is on record. A replica's word
-// that it has become one is not enough: the election may come to nothing, and
-// no client is led there then. Nor is a command of a client, which may read on a
-// replica, or ask a script that the replica refuses; only a primary takes a
-// write. A primary that was replaced and goes on serving the clients on its side
-// is none:
+// With Sentinel, elections are recorded as faults. A replica's own report of its promotion is not
+// enough: the election may fail, and then no client is directed there. Nor is any client command:
+// a client may read from a replica or send it a script that it rejects. Only a primary accepts a
+// write. A replaced primary that still serves the clients on its side does not count:
 //
 //	0    c1's SET runs on n1; n1 is cut off from the others
 //	1.5  n2 is promoted, and has no key: c1's lapse begins
@@ -281,32 +272,32 @@ func (c *carriage) follow(s *Touch) {
 		return
 	}
 	elected := c.facts.History.Header.Topology == "sentinel"
-	realm := c.facts.realm(s.Key)
-	switch primary := c.primary[realm]; {
+	unit := c.facts.realm(s.Key)
+	switch primary := c.primary[unit]; {
 	case primary == "" && s.Client != "":
-		c.primary[realm] = s.Node
+		c.primary[unit] = s.Node
 	case s.Node == primary:
 	case s.Cmd == history.Promoted && !elected, s.Cmd == history.Moved,
-		s.Client != "" && !c.demoted[Place{s.Node, realm}] && (!elected || s.Wrote() && s.Sure):
-		c.promote(realm, s.Node, s.Index, s.T)
+		s.Client != "" && !c.demoted[Place{s.Node, unit}] && (!elected || s.Wrote() && s.Sure):
+		c.promote(unit, s.Node, s.Index, s.T)
 	}
 }
 
-// promote makes a node the one that counts in a realm. What the trace knew of it
-// before is what it had as a replica, or before it died.
-func (c *carriage) promote(realm, node string, index int, t int64) {
-	old := c.primary[realm]
+// promote makes a node the primary of a failover unit. It discards what the trace showed of the
+// node as a replica or before it died.
+func (c *carriage) promote(unit, node string, index int, t int64) {
+	old := c.primary[unit]
 	if old == node {
 		return
 	}
 	if old != "" {
-		c.demoted[Place{old, realm}] = true
-		c.facts.successions = append(c.facts.successions, succession{Place: Place{old, realm}, t: t})
+		c.demoted[Place{old, unit}] = true
+		c.facts.successions = append(c.facts.successions, succession{Place: Place{old, unit}, t: t})
 	}
-	c.primary[realm] = node
-	delete(c.demoted, Place{node, realm})
+	c.primary[unit] = node
+	delete(c.demoted, Place{node, unit})
 	for p := range c.owners {
-		if p.Node != node || c.facts.realm(p.Key) != realm {
+		if p.Node != node || c.facts.realm(p.Key) != unit {
 			continue
 		}
 		// An election is recorded later, and so follows the node's report of the same instant.
@@ -316,7 +307,7 @@ func (c *carriage) promote(realm, node string, index int, t int64) {
 		}
 	}
 	for token, all := range c.active {
-		if len(all) > 0 && c.facts.realm(all[0].Key) == realm {
+		if len(all) > 0 && c.facts.realm(all[0].Key) == unit {
 			c.recount(token, index, t, LapseLost, "")
 		}
 	}
@@ -337,7 +328,7 @@ func (c *carriage) recount(token string, index int, t int64, cause, by string) {
 			a.Lapses[n-1].To = t
 		case !whole && !open:
 			l := Lapse{Interval: Interval{From: t, To: Never}, Index: index, Cause: cause, By: by}
-			// Permits do not expire by themselves: whoever asks next sweeps them.
+			// Permits do not expire on the server: the next acquire removes stale ones.
 			if cause == LapseOverwritten && c.facts.Permits() > 0 && by != a.Client && a.LeaseEnd-t < int64(c.facts.History.Header.TTL)/TTLTolerance {
 				l.Cause, l.By = LapseExpired, ""
 			}
@@ -347,7 +338,7 @@ func (c *carriage) recount(token string, index int, t int64, cause, by string) {
 	c.active[token] = kept
 }
 
-// doer is whose command a step was, in words.
+// senderName returns the sender of a step's command, for use in a summary.
 func doer(s *Touch) string {
 	if s.Client == "" {
 		return "an unknown connection"
@@ -355,8 +346,8 @@ func doer(s *Touch) string {
 	return s.Client
 }
 
-// causeOf is why a step took a token away. Where nodes send each other commands,
-// one of no client is theirs; elsewhere it is a stranger's.
+// causeOf returns why a step removed a token. A command without a client comes from another node
+// if the topology has a primary, and from an unknown connection otherwise.
 func (c *carriage) causeOf(s *Touch) string {
 	switch {
 	case s.Cmd == history.Expired:
@@ -369,7 +360,7 @@ func (c *carriage) causeOf(s *Touch) string {
 	return LapseDeleted
 }
 
-// homes notes on which key each acquisition's token was put.
+// findHomeKeys records the key that stores each acquisition's token.
 func (f *Facts) homes() {
 	for _, a := range f.Acquisitions {
 		if a.Alias == "" {

@@ -1,6 +1,6 @@
-// Package facts works out what a history tells before anybody judges it: who held the lock
-// when, by belief and by the lock's guarantee; what each key on the servers was, and whose;
-// which faults were active, and whom they hit.
+// Package facts derives from a history what the checks share: who held the lock when, by belief
+// and by guaranteed lease; the state and owner of each key on the servers; and which faults were
+// active and whom they affected.
 package facts
 
 import (
@@ -12,9 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Facts is what the checks share, computed once from a history: who held the
-// lock when, by his own belief and by the lock's guarantee, and what was
-// broken meanwhile. Reports draw their lanes from it.
+// Facts is the data that the checks share, computed once from a history by [Gather].
+// Reports draw their timelines from it.
 type Facts struct {
 	History *history.History
 	// End is the time of the last event.
@@ -36,19 +35,19 @@ type Facts struct {
 	// Final is the index into Phases of the final phase, or -1.
 	Final int
 
-	// Keys is the server trace, key by key, and traced whether there is one.
+	// Keys is the server trace by key. traced is true if it has a command of a client.
 	Keys   *Keys
 	traced bool
-	// successions are the moments at which another node began to count, in order.
+	// successions are the changes of primary, in time order.
 	successions []succession
 	// follows maps a token to the first token of the same hold.
 	follows map[string]string
 }
 
-// Interval is a half-open stretch of time, [From, To).
+// Interval is the half-open time interval [From, To).
 type Interval struct{ From, To int64 }
 
-// Overlaps says whether two intervals share a stretch of positive length.
+// Overlaps reports whether the intersection of two intervals has a positive length.
 func (i Interval) Overlaps(o Interval) bool {
 	return max(i.From, o.From) < min(i.To, o.To)
 }
@@ -71,7 +70,7 @@ type PhaseMark struct {
 const (
 	EndRelease = "release" // the release was invoked
 	EndLost    = "lost"    // the holder saw the loss notice
-	EndUntil   = "until"   // the validity that the holder had been told last was over
+	EndUntil   = "until"   // the last reported validity passed
 	EndAbandon = "abandon" // the holder saw that its validity was over and gave up
 	EndCrash   = "crash"   // the client died
 	EndHistory = "end"     // the history ends first
@@ -107,12 +106,11 @@ type Acquisition struct {
 	ReleaseCode              string
 	CrashIndex, AbandonIndex int
 
-	// Belief is when the holder believed that it held the lock. There is more
-	// than one interval if it was told of a later validity only after the
-	// earlier one had passed.
+	// Belief is when the holder believed that it held the lock. It has several intervals
+	// if a later validity was reported only after the earlier one had passed.
 	Belief []Interval
-	// BeliefEnd is when belief ended for good, why, and the event that ended
-	// it (-1 for until and end).
+	// BeliefEnd is when the belief finally ended, BeliefWhy is the reason, and
+	// BeliefEndIndex is the event that ended it (-1 for EndUntil and EndHistory).
 	BeliefEnd      int64
 	BeliefWhy      string
 	BeliefEndIndex int
@@ -123,9 +121,8 @@ type Acquisition struct {
 	// GuaranteedEnd is the end of the first guaranteed lease: the first of
 	// LeaseEnd and the release's invoke. It may lie before Done.
 	GuaranteedEnd int64
-	// LeaseStart is the moment from which the first lease counts, and
-	// LeaseEnd its end with all renewals in an unbroken row, whether or not a
-	// release came before it.
+	// LeaseStart is when the first lease began. LeaseEnd is its end after all
+	// consecutive renewals, regardless of an earlier release.
 	LeaseStart, LeaseEnd int64
 	// Alias of its token in the server trace; empty if the trace shows none.
 	Alias string
@@ -135,47 +132,47 @@ type Acquisition struct {
 	// LastAct is the last time at which the client did something under the
 	// acquisition, up to the release's invoke: how long it stayed inside.
 	LastAct int64
-	// Worked is the last time at which it had done something under the acquisition: it had
-	// worked, wrote, or its write arrived.
+	// Worked is the last time at which the holder finished its work, invoked a write, or had
+	// a write arrive at the resource.
 	Worked int64
-	// Gone is the first moment at which the service, or the lock itself, told
-	// the holder that it holds nothing: a loss notice or a refused extend.
+	// Gone is when the holder was first notified that it no longer holds the lock, by a
+	// loss notice or a refused extend.
 	Gone int64
 
 	marks   []mark
 	Extends []Extension
-	// Hands are the calls by which its holder asked for an extension, whatever came
-	// of it. One without an answer may still be on its way.
+	// Hands are the intervals of the holder's explicit extend calls, whatever their outcome.
+	// A call without an answer never ends, since its request may still be in flight.
 	Hands []Interval
-	// Told are the events with validity ends that the holder was told, and
-	// looks those that show that it looked and was told of no loss.
+	// Told lists the events that reported a validity end to the holder. Looks lists
+	// those at which it checked its lease and found no loss.
 	Told, Looks []int
-	// Noticed is the event with which it saw the loss, or -1, and quiet the
-	// time of the event before that: it may have been inside a call till then.
+	// Noticed is the event at which the holder saw the loss, or -1. Quiet is the time of
+	// the preceding event: the holder may have been inside a call until then.
 	Noticed int
 	Quiet   int64
 	// within is the hold whose token it shares, where it has none of its own.
 	within *Acquisition
-	// Key that its token was put on, and when the nodes did not carry it.
+	// Key is the key that stores the token, and Lapses are the times when no quorum had it.
 	Key    string
 	Lapses []Lapse
-	// Unasked: no command of its client ran during the acquire.
+	// Unasked is true if no command of the client ran during the acquire.
 	Unasked bool
 }
 
-// Held says whether the acquire succeeded.
+// Held reports whether the acquire succeeded.
 func (a *Acquisition) Held() bool { return a.Outcome == history.OK }
 
-// CrashedBy says whether its client had died when an event happened.
+// CrashedBy reports whether the client crashed before the event at index.
 func (a *Acquisition) CrashedBy(index int) bool { return a.CrashIndex >= 0 && a.CrashIndex < index }
 
-// Pending says whether the acquire never completed.
+// Pending reports whether the acquire never completed.
 func (a *Acquisition) Pending() bool { return a.DoneIndex < 0 }
 
 // Never is later than every event.
 const Never = math.MaxInt64
 
-// After adds without running over the end of time.
+// After returns t+d, saturating at [Never].
 func After(t int64, d time.Duration) int64 {
 	if d > 0 && t > Never-int64(d) {
 		return Never
@@ -183,26 +180,25 @@ func After(t int64, d time.Duration) int64 {
 	return t + int64(d)
 }
 
-// Farthest is as far from the start of a run as an end that a lock has told, or
-// the deadline of a call, is taken to be, in nanoseconds. A lock may tell the zero
-// time, and a difference between two such ends must be one.
+// Farthest bounds the magnitude of a reported validity end or a deadline, in nanoseconds since
+// the start of the run. A lock may report the zero time, and differences must not overflow.
 const Farthest = int64(history.Longest)
 
-// within is a moment that is not farther from the start than that.
+// clampTime limits t to [-Farthest, Farthest].
 func within(t int64) int64 { return min(max(t, -Farthest), Farthest) }
 
-// UntilAt is the end of the lease that the event told.
+// UntilAt returns the validity end reported by the event at index.
 func (f *Facts) UntilAt(index int) int64 { return within(*f.History.Events[index].Op.Until) }
 
-// DeadlineAt is the deadline of the call that the event is the invoke of.
+// DeadlineAt returns the deadline of the call invoked at index.
 func (f *Facts) DeadlineAt(index int) int64 { return within(*f.History.Events[index].Op.Deadline) }
 
-// Holds are the acquisitions that succeeded, in the order of their invokes.
+// Holds returns the successful acquisitions in invoke order.
 func (f *Facts) Holds() []*Acquisition {
 	return slices.DeleteFunc(slices.Clone(f.Acquisitions), func(a *Acquisition) bool { return !a.Held() })
 }
 
-// Grants are the holds of each lock, in the order of their grants.
+// Grants returns the holds of each lock in grant order.
 func (f *Facts) Grants() map[string][]*Acquisition {
 	grants := map[string][]*Acquisition{}
 	for _, a := range f.Holds() {
@@ -214,7 +210,7 @@ func (f *Facts) Grants() map[string][]*Acquisition {
 	return grants
 }
 
-// Clients in the order of their first acquires.
+// Clients returns the clients in the order of their first acquires.
 func (f *Facts) Clients() []string {
 	var out []string
 	seen := map[string]bool{}
@@ -227,8 +223,8 @@ func (f *Facts) Clients() []string {
 	return out
 }
 
-// Outstayed is when the lease of a holder had ended at a moment, and for how long it
-// went on from then without one. A lease that began anew later is another matter:
+// Outstayed returns when the holder's latest lease before t ended, and how long its belief
+// continued without a lease. A new lease that begins after t ends that period:
 //
 //	0    c1 is granted the lock until 10, and sleeps
 //	11   c2 is granted it
@@ -245,8 +241,8 @@ func (a *Acquisition) Outstayed(t int64) (ended, by int64) {
 	return ended, until - ended
 }
 
-// OverBy is a moment by which a grant was over: when its release had been
-// confirmed, or else when neither the lease ran nor the holder believed in it.
+// OverBy returns a time by which a grant had ended: when its release was confirmed, or else
+// when both the lease and the belief had ended.
 func (a *Acquisition) OverBy() int64 {
 	if a.ReleaseOutcome == history.OK {
 		return a.ReleaseDone
@@ -254,11 +250,11 @@ func (a *Acquisition) OverBy() int64 {
 	return max(a.BeliefEnd, a.LeaseEnd)
 }
 
-// Extending says whether its holder had asked for an extension, and had no answer yet.
+// Extending reports whether an extend call was pending at t or had returned at most slack earlier.
 func (a *Acquisition) Extending(t, slack int64) bool {
 	return slices.ContainsFunc(a.Hands, func(x Interval) bool { return x.From <= t && t <= After(x.To, time.Duration(slack)) })
 }
 
-// Doubtful says whether a lock may have something to undo when the last call is over. Where
-// a fault kept it from that, it goes on in the background.
+// Doubtful reports whether the lock may still have something to undo after the last call has
+// returned. If a fault prevented the cleanup, it may continue in the background.
 func (a *Acquisition) Doubtful() bool { return !a.Held() || a.ReleaseOutcome != history.OK }

@@ -13,22 +13,22 @@ type Fault struct {
 	Fault     string
 	On        []string
 	What, Why string
-	// late: a strike that delivers its command late.
+	// late is true for a strike that delays its request.
 	late       bool
 	StartIndex int
 	// StopIndex is -1 for a fault without a recorded stop.
 	StopIndex int
-	// Start is the first moment at which it may have struck.
+	// Start is the earliest time at which the fault may have taken effect.
 	Start int64
 	// Stop of a fault without a recorded stop is the start of the final
 	// phase, which is when everything has been healed, or else the end of the
 	// history.
 	Stop int64
-	// words for sentences, such as "pause (c1 paused, 0.20s to 15.20s)".
+	// description is used in summaries: "pause (c1 paused, 0.20s to 15.20s)".
 	words string
 }
 
-// String says the fault in words.
+// String returns a description of the fault.
 func (f Fault) String() string { return f.words }
 
 // faults pairs the starts and stops.
@@ -63,9 +63,8 @@ func (f *Facts) faults() {
 	}
 }
 
-// deliversLate says whether a strike on a single command may deliver it late: one that
-// loses the command, or its reply, and one that delays the reply do not. Histories of
-// before the field say it in words.
+// deliversLate reports whether a strike delays its request, as opposed to losing it or affecting
+// the reply. Older histories have no Deed field, and only describe the action in What.
 func deliversLate(n *history.Nemesis) bool {
 	if n.Deed != "" {
 		return n.Deed == "delay-request"
@@ -75,7 +74,7 @@ func deliversLate(n *history.Nemesis) bool {
 
 func (f *Facts) describe(fault *Fault) string {
 	what := fault.What
-	if what == "" { // a history from elsewhere
+	if what == "" { // an imported history
 		what = strings.Join(fault.On, ", ")
 	}
 	if fault.StopIndex < 0 {
@@ -84,7 +83,7 @@ func (f *Facts) describe(fault *Fault) string {
 	return fmt.Sprintf("%s (%s, %s to %s)", fault.Fault, what, f.At(fault.Start), f.At(fault.Stop))
 }
 
-// FinalAt is the start of the final phase.
+// FinalAt returns the start of the final phase, if there is one.
 func (f *Facts) FinalAt() (int64, bool) {
 	if f.Final < 0 {
 		return 0, false
@@ -92,7 +91,7 @@ func (f *Facts) FinalAt() (int64, bool) {
 	return f.Phases[f.Final].T, true
 }
 
-// At gives a time in seconds, with enough digits for the TTL of the run.
+// At formats a time in seconds, with enough digits for the TTL of the run.
 func (f *Facts) At(t int64) string {
 	digits := 2
 	for ttl := int64(f.History.Header.TTL); ttl > 0 && ttl < 1e9 && digits < 9; ttl *= 10 {
@@ -101,7 +100,7 @@ func (f *Facts) At(t int64) string {
 	return fmt.Sprintf("%.*fs", digits, float64(t)/1e9)
 }
 
-// Long gives a length of time in seconds and in TTLs.
+// Long formats a duration in seconds and in TTLs.
 func (f *Facts) Long(d int64) string {
 	if f.History.Header.TTL <= 0 {
 		return f.At(d)
@@ -109,7 +108,7 @@ func (f *Facts) Long(d int64) string {
 	return fmt.Sprintf("%s (%.2f TTL)", f.At(d), float64(d)/float64(f.History.Header.TTL))
 }
 
-// TheLock names the lock where there is more than one.
+// TheLock returns "the lock", or "lock NAME" if the run has several.
 func (f *Facts) TheLock(name string) string {
 	if len(f.Locks) > 1 {
 		return "lock " + name
@@ -117,7 +116,7 @@ func (f *Facts) TheLock(name string) string {
 	return "the lock"
 }
 
-// Names tells two acquisitions apart, by their clients if that is enough.
+// Names returns distinct names for two acquisitions: their clients, with numbers if needed.
 func Names(a, b *Acquisition) (string, string) {
 	if a.Client != b.Client {
 		return a.Client, b.Client
@@ -125,8 +124,8 @@ func Names(a, b *Acquisition) (string, string) {
 	return fmt.Sprintf("%s (acquisition %d)", a.Client, a.Acq), fmt.Sprintf("%s (acquisition %d)", b.Client, b.Acq)
 }
 
-// Named is the name of an acquisition's client, with its number where the
-// client has several among these.
+// Named returns the acquisition's client, followed by the acquisition's number if the client
+// has another acquisition in among.
 func (a *Acquisition) Named(among []*Acquisition) string {
 	for _, b := range among {
 		if b != a && b.Client == a.Client {

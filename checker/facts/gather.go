@@ -61,7 +61,7 @@ func Gather(h *history.History) *Facts {
 	return f
 }
 
-// gatherer is what the one pass over the events has to remember.
+// gatherer holds the state of the single pass over the events.
 type gatherer struct {
 	facts *Facts
 	// pending maps a process to the index of its open invoke.
@@ -71,24 +71,24 @@ type gatherer struct {
 	// trace maps a client to the server events of its commands.
 	trace map[string][]int
 	locks map[string]bool
-	// owners of each key after the last event on it, and the tokens that an
-	// event put beside others on a key.
+	// owners maps each place to its current owners. joined maps an event to the
+	// tokens that it added to a key with several owners.
 	owners map[Place]string
 	joined map[int][]string
-	// asked are the acquires of a client, in the order of their calls, and born the
-	// events at which tokens were first seen.
+	// asked lists each client's acquires in invoke order. firstSeen maps a token to the
+	// event at which it first appeared.
 	asked map[OfClient][]*Acquisition
 	born  map[string]int
-	// claimed are the tokens of the grants that have been looked at.
+	// claimed holds the tokens of the grants processed so far.
 	claimed map[string]bool
-	// pledged is when a mutex was somebody's by a guaranteed lease, up to the last
-	// grant: disjoint, and in order.
+	// guaranteed holds each mutex's guaranteed leases up to the last grant processed,
+	// disjoint and sorted.
 	pledged map[string][]Interval
 	// tokens are the holds of a client that have a token and may not be over yet.
 	tokens map[OfClient][]*Acquisition
 }
 
-// OfClient is a client's part in a lock.
+// OfClient identifies a client and a lock.
 type OfClient struct{ Client, Lock string }
 
 func (g *gatherer) event(i int, e *history.Event) {
@@ -113,7 +113,7 @@ func (g *gatherer) event(i int, e *history.Event) {
 	}
 }
 
-// join notes which tokens an event added to a key that names several.
+// join records which tokens an event added to a key with several owners.
 func (g *gatherer) join(i int, s *history.Server) {
 	p := Place{s.Node, s.Key}
 	if _, seen := g.born[s.Owner]; !seen {
@@ -191,7 +191,7 @@ func (g *gatherer) acquire(i int, t int64, op *history.Op) {
 	}
 }
 
-// under takes what is done under an acquisition.
+// heldOp records an op other than the acquire that belongs to an acquisition.
 func (g *gatherer) under(a *Acquisition, i int, t int64, op *history.Op) {
 	if op.Type != history.Info && op.F != history.Lost && a.ReleaseIndex < 0 {
 		a.LastAct = t
@@ -236,8 +236,8 @@ func (g *gatherer) under(a *Acquisition, i int, t int64, op *history.Op) {
 	}
 }
 
-// look notes what shows whether the holder knew of a loss. It looks at its
-// lease when it has worked and once more before it writes.
+// noteLossCheck records whether an op shows that the holder knew of a loss. A holder checks its
+// lease after its work and again before it writes.
 func (a *Acquisition) look(i int, t int64, op *history.Op) {
 	switch {
 	case a.Noticed >= 0:
@@ -251,8 +251,8 @@ func (a *Acquisition) look(i int, t int64, op *history.Op) {
 	}
 }
 
-// release keeps the first invoke, which ends belief, and the outcome that
-// says most: a client may release again after an unknown outcome.
+// release records the first invoke, which ends the belief, and the most informative outcome:
+// a client may release again after an unknown outcome.
 func (a *Acquisition) release(i int, t int64, op *history.Op) {
 	if op.Type == history.Invoke {
 		if a.ReleaseIndex < 0 {

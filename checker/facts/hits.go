@@ -7,13 +7,12 @@ import (
 	"time"
 )
 
-// standstill are the faults that keep a node from running commands, or a
-// client from sending them.
+// haltingFaults keep a node from executing commands, or a client from sending them.
 var standstill = []string{"stall", "kill", "error-reply", "pause", "crash"}
 
-// Hits says whether a fault keeps a client and a node from talking: the client
-// is stopped, the node runs nothing, or a link between them is cut or slow. What
-// happens to a single command does not: the next request gets through.
+// Hits reports whether a fault disrupts communication between a client and a node: either is
+// halted, or a link between them is cut or slow. A fault on a single command does not count,
+// since the next request gets through.
 func (x *Fault) Hits(client, node string) bool {
 	switch {
 	case x.Fault == "failover":
@@ -26,8 +25,8 @@ func (x *Fault) Hits(client, node string) bool {
 	return slices.Contains(x.On, client+"->"+node) || slices.Contains(x.On, node+"->"+client)
 }
 
-// Disables says whether a client can do nothing while a fault lasts: it is paused,
-// or no quorum of nodes is within its reach.
+// Disables reports whether a client can do nothing during a fault: it is paused, or cannot
+// reach a quorum of nodes.
 func (f *Facts) Disables(x *Fault, client string) bool {
 	away := map[string]bool{}
 	for _, on := range x.On {
@@ -41,12 +40,12 @@ func (f *Facts) Disables(x *Fault, client string) bool {
 			away[from] = true
 		}
 	}
-	delete(away, "resource") // which is no node
+	delete(away, "resource") // not a node
 	return len(away) > 0 && f.History.Header.Nodes-len(away) < f.Quorum()
 }
 
-// Ends is when a fault was over. What has died stays dead: a crash, and the
-// primary that a failover has killed.
+// Ends returns when a fault ended. A crash or a failover without a recorded stop never ends,
+// since the killed process stays dead.
 func (x *Fault) Ends() int64 {
 	if x.StopIndex < 0 && (x.Fault == "crash" || x.Fault == "failover") {
 		return Never
@@ -54,9 +53,8 @@ func (x *Fault) Ends() int64 {
 	return x.Stop
 }
 
-// Felt is until when a fault may keep a client waiting. Where packets vanished TCP tries
-// again later and later, so that a connection comes back when the fault has been over for
-// as long as it lasted:
+// Felt returns the time until which a fault may keep a client waiting. After packet loss TCP
+// backs off exponentially, so a connection may need as long to recover as the fault lasted:
 //
 //	3     n1 is off the network
 //	16    it is back; c1's request was sent again at 15 the last time
@@ -69,41 +67,38 @@ func (x *Fault) Felt(ttl time.Duration) int64 {
 	return After(end, time.Duration(more))
 }
 
-// Struck says whether some fault that was not over in a stretch of time is such a one.
-func (f *Facts) Struck(from, to int64, such func(*Fault) bool) bool {
+// Struck reports whether a fault that satisfies match was active at some time in [from, to].
+func (f *Facts) Struck(from, to int64, match func(*Fault) bool) bool {
 	for i := range f.Faults {
-		if x := &f.Faults[i]; x.Start <= to && x.Ends() >= from && such(x) {
+		if x := &f.Faults[i]; x.Start <= to && x.Ends() >= from && match(x) {
 			return true
 		}
 	}
 	return false
 }
 
-// LongestWay is for how many TTLs a request may be under way: a link that is
-// slower by a TTL or two, or a node that stands still with requests in its
-// queue, delivers them long after the fault has been healed.
+// LongestWay is the longest time that a request may be in flight, in TTLs. A slow link, or a
+// stalled node with queued requests, delivers them long after the fault has healed.
 const LongestWay = 3
 
-// HeldUp says whether a command that a node ran at a time may be one that a
-// fault had held up. Then its sender may have been done with it long ago.
+// HeldUp reports whether a fault may have delayed a command that a node executed at t. If so,
+// its sender may have given up on it long before.
 func (f *Facts) HeldUp(client, node string, t int64) bool {
 	return f.HeldUpIn(client, node, t-LongestWay*int64(f.History.Header.TTL), t)
 }
 
-// HeldUpIn says whether a command that was sent in a stretch of time may have
-// been held up.
+// HeldUpIn reports whether a fault may have delayed a command sent in [from, to].
 func (f *Facts) HeldUpIn(client, node string, from, to int64) bool {
 	return f.Struck(from, to, func(x *Fault) bool { return x.Hits(client, node) || x.DelaysRequest(client, node) })
 }
 
-// DelaysRequest says whether a fault may deliver a command late and no other.
+// DelaysRequest reports whether the fault delays a single request from client to node.
 func (x *Fault) DelaysRequest(client, node string) bool {
 	return x.late && slices.Contains(x.On, client+"->"+node)
 }
 
-// Paused is for how long a client stood still around a stretch of time. A
-// pause counts with its whole length if it touches the stretch: a client that
-// is stopped just before its call begins has had its deadline set already.
+// Paused returns the total length of a client's pauses that touch [from, to]. Each counts in
+// full: a client that is paused just before its call begins already has its deadline set.
 func (f *Facts) Paused(client string, from, to int64) int64 {
 	var sum int64
 	for i := range f.Faults {
@@ -115,10 +110,9 @@ func (f *Facts) Paused(client string, from, to int64) int64 {
 	return sum
 }
 
-// Slack is how far times in the history may be off. In the simulator they are
-// exact. On real machines the server's clock is read from its own stamps, and
-// a loaded machine is late with everything, but not the later the longer a lease is:
-// 0.4 s of a lease of 8 s are no accident of measurement.
+// Slack returns the tolerance for times in the history. It is 0 in the simulator. On real
+// machines, timestamps come from the servers and load delays everything. The tolerance is capped
+// because that error does not grow with the TTL: 0.4 s of an 8 s lease is not measurement noise.
 func (f *Facts) Slack() int64 {
 	if f.History.Header.World == "sim" || f.History.Header.World == "" {
 		return 0
@@ -126,7 +120,8 @@ func (f *Facts) Slack() int64 {
 	return int64(min(time.Duration(f.History.Header.TTL)/20, 100*time.Millisecond))
 }
 
-// Soon is the index of the first event that certainly came after another one.
+// Soon returns the index of the first event that is more than [Facts.Slack] after the given one.
+// Without slack it returns index.
 func (f *Facts) Soon(index int) int {
 	slack := f.Slack()
 	if slack == 0 || index < 0 || index >= len(f.History.Events) {
@@ -136,7 +131,7 @@ func (f *Facts) Soon(index int) int {
 	return sort.Search(len(f.History.Events), func(i int) bool { return f.History.Events[i].T > limit })
 }
 
-// Between says whether a fault is one of a client, of a node or of the links between them.
+// Between reports whether a fault affects the client, the node, or a link between them.
 func (x *Fault) Between(client, node string) bool {
 	return len(x.On) == 0 || slices.ContainsFunc(x.On, func(on string) bool {
 		return on == client || on == node || on == client+"->"+node || on == node+"->"+client

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Joined puts intervals in order, and makes one of those that touch.
+// Joined sorts the intervals in place and returns them with those that touch merged.
 func Joined(all []Interval) []Interval {
 	slices.SortFunc(all, func(x, y Interval) int { return cmp.Or(cmp.Compare(x.From, y.From), cmp.Compare(x.To, y.To)) })
 	var out []Interval
@@ -19,7 +19,7 @@ func Joined(all []Interval) []Interval {
 	return out
 }
 
-// Deep is where at least n intervals lie on one another, or touch: in order, and disjoint.
+// Deep returns the sorted, disjoint intervals in which at least n of all overlap or touch.
 func Deep(all []Interval, n int) []Interval {
 	type edge struct {
 		t  int64
@@ -44,10 +44,10 @@ func Deep(all []Interval, n int) []Interval {
 	return out
 }
 
-// Outside is what is left of a stretch without some intervals.
-func Outside(of []Interval, in Interval) []Interval {
+// Outside returns the parts of in that no excluded interval covers.
+func Outside(excluded []Interval, in Interval) []Interval {
 	var out []Interval
-	for _, i := range Joined(slices.Clone(of)) {
+	for _, i := range Joined(slices.Clone(excluded)) {
 		if i.From > in.From {
 			out = append(out, Interval{From: in.From, To: min(i.From, in.To)})
 		}
@@ -59,8 +59,8 @@ func Outside(of []Interval, in Interval) []Interval {
 	return append(out, in)
 }
 
-// Latest is the latest end up to each item of a list, so that what is not over at a
-// time begins where that is after it.
+// Latest returns the running maximum of end over list. It allows a binary search for the first
+// item that has not ended at a given time.
 func Latest[T any](list []T, end func(T) int64) []int64 {
 	out := make([]int64, len(list))
 	for i, x := range list {
@@ -72,8 +72,8 @@ func Latest[T any](list []T, end func(T) int64) []int64 {
 	return out
 }
 
-// Covered is how much of a stretch some intervals cover, which are in the order
-// of their beginnings, and the longest part that none covers.
+// Covered returns how much of in is covered by the intervals of by, and the length of the longest
+// uncovered part. The intervals must be sorted by start.
 func Covered(by []Interval, in Interval) (covered, longest int64) {
 	at := in.From
 	for _, x := range by {

@@ -12,42 +12,38 @@ import (
 // Place is one key on one node.
 type Place struct{ Node, Key string }
 
-// Touch is what one server event did to a place.
+// Touch is the effect of one server event on a place. It is also called a step.
 type Touch struct {
 	Index int
 	T     int64
 	*history.Server
 	Place Place
-	// Before is who the key named before the event, empty where it was absent.
+	// Before is the key's owner before the event, or empty if the key was absent.
 	Before string
-	// Maker is the client that made the key which was there before: the one
-	// that wrote its token first, unless several clients write the same. Empty
-	// where nobody saw it being made.
+	// Maker is the client that created the key as it was before the event. That is the token's
+	// first writer, unless several clients write the same token. It is empty if unknown.
 	Maker string
 	// Written is when a client last made the key, or set its time to live,
 	// before the event.
 	Written int64
-	// Sure is false where the trace may have missed something before the
-	// event, as around the restart of a real server. What the event changed is
-	// not known then: it counts as if it had found what it left.
+	// Sure is false if the trace may have missed something before the event, as around the
+	// restart of a real server. The event is then treated as having changed nothing.
 	Sure bool
-	// Moved says that the key's time to live is not what the event before
-	// left of it, in milliseconds by the node's own clock: 0 where it is.
-	// A key that was made, or that is gone, has not moved.
+	// Moved is how far the event moved the key's expiry, in milliseconds on the node's clock.
+	// It is 0 if the event created or removed the key.
 	Moved int64
 }
 
-// Change says whether the event changed who owns the key, or until when.
+// Change reports whether the event changed the key's owner or expiry.
 func (s *Touch) Change() bool { return s.Before != s.Owner || s.Moved != 0 }
 
-// Made says whether the event made the key, or gave it to another owner.
+// Made reports whether the event created the key or gave it another owner.
 func (s *Touch) Made() bool { return s.Owner != "" && s.Before != s.Owner }
 
-// Wrote says whether a client's command made the key, or set its time to live
-// anew, for the one who owns it now.
+// Wrote reports whether a client's command set the key's owner or expiry.
 func (s *Touch) Wrote() bool { return s.Client != "" && s.Owner != "" && s.Change() }
 
-// Writes says whether a command can have changed its key: it is no read, and was not refused.
+// Writes reports whether the command can have changed its key: it is neither a read nor an error.
 func (s *Touch) Writes() bool { return !IsError(s.Reply) && !slices.Contains(Reading, s.Cmd) }
 
 // Scripted reports whether the command runs a script, which can check and write at once.
@@ -62,45 +58,42 @@ type Keys struct {
 	// ByPlace and ByClient are the touches of each, in order.
 	ByPlace  map[Place][]*Touch
 	ByClient map[string][]*Touch
-	// several marks places that name several owners at once, such as a queue
-	// or the permits of a semaphore, or that only count them. Who may change those is not told by the
-	// owner alone.
+	// several marks places that list or count several owners at once, such as a queue or the
+	// permits of a semaphore. The owner alone does not determine who may change them.
 	several map[Place]bool
 	// homes are the keys on which grants put their tokens. Others, such as the
 	// queue of a fair lock, name clients as well, and have rules of their own.
 	homes map[string]bool
-	// remarks are keys that name holders and keep nobody out, see [Keys.findRemarks],
-	// and stays one that names somebody when nobody holds the lock, see [Facts.findStaying].
+	// auxiliary marks keys that name clients but exclude nobody; see [Facts.findAuxiliaryKeys].
+	// Stays is a key that persists while the lock is free; see [Facts.findPersistentKey].
 	remarks map[string]bool
 	Stays   string
-	// opaque are the events at which a client's command left a key that may well
-	// be a lock, but names nobody: a list, a set, or a count that ends. By client.
+	// opaque lists, by client, the events that left a key that may be a lock but has no
+	// owner: a list, a set, or a counter that expires or is deleted.
 	opaque map[string][]int
 	// misdeclared is true if the trace has keys, but none of those that the lock declares.
 	misdeclared bool
-	// anonymous commands came from nobody the trace knows by name.
+	// anonymous counts the commands from unidentified connections.
 	anonymous int
-	// Noise is how far two readings of one expiry may lie apart, in
-	// milliseconds.
+	// Noise is the tolerance between two readings of one expiry, in milliseconds.
 	Noise int64
 }
 
-// Judged says whether a place's owner holds the lock: it is no such key if
-// grants put their tokens elsewhere, or if it names several at once.
+// Judged reports whether the owner of a place is the holder of the lock. It is not if grants
+// store their tokens elsewhere, or if the key is auxiliary or has several owners.
 func (k *Keys) Judged(p Place) bool {
 	return !k.several[p] && !k.remarks[p.Key] && k.Home(p.Key)
 }
 
-// Home says whether grants put their tokens into a key, as far as any was seen.
+// Home reports whether grants store their tokens in key. It is true if no such key is known.
 func (k *Keys) Home(key string) bool { return len(k.homes) == 0 || k.homes[key] }
 
-// pseudo are the events of the trace that are no client's command.
+// pseudo lists the trace events that are not client commands.
 var pseudo = []string{history.Expired, history.Lostkeys, history.Promoted, history.Moved, history.Left}
 
-// noise: each reading is rounded to a millisecond. On a real server the node's
-// clock is worked out by a process that may be kept waiting between two looks
-// at two clocks; nothing a lock does moves an expiry by less than a tenth of
-// its TTL.
+// expiryNoise returns the value of [Keys.Noise]. Each reading is rounded to a millisecond. On a
+// real server, the process that derives the node's clock may be descheduled between reading two
+// clocks. No lock moves an expiry by less than a tenth of its TTL.
 func (f *Facts) noise() int64 {
 	if f.Slack() == 0 {
 		return 2
@@ -113,7 +106,7 @@ func (f *Facts) noise() int64 {
 func (f *Facts) trackKeys() *Keys {
 	k := &Keys{Noise: f.noise(), ByPlace: map[Place][]*Touch{}, ByClient: map[string][]*Touch{}, several: map[Place]bool{}, homes: map[string]bool{}, opaque: map[string][]int{}}
 	spots, byPlace := f.spots()
-	k.Touches = make([]Touch, 0, len(spots)) // room for all: others point into it
+	k.Touches = make([]Touch, 0, len(spots)) // must not be reallocated: pointers into it are kept
 	for i := range f.History.Events {
 		e := &f.History.Events[i]
 		s := e.Server
@@ -135,18 +128,18 @@ func (f *Facts) trackKeys() *Keys {
 	return k
 }
 
-// spot is what the trace tells of a place as a whole.
+// placeInfo summarizes a place over the whole trace.
 type spot struct {
-	owned, counted bool // it named somebody, or held a number, at some time
-	// ends: it expired, or a client deleted it. A fence lives on; a count that ends
-	// may be a lock.
+	owned, counted bool // it had an owner, or a numeric value, at some time
+	// ends is true if the key had an expiry or a client deleted it. A fencing counter
+	// persists; a counter that ends may be a lock.
 	ends  bool
 	there bool
 	steps []*Touch
 }
 
-// spots gives what the trace tells of each event's place, in the order of the
-// events, and of each place.
+// placeInfos returns the summary of each server event's place, in event order, and the same
+// summaries by place.
 func (f *Facts) spots() (each []*spot, byPlace map[Place]*spot) {
 	each, byPlace = make([]*spot, 0, len(f.History.Events)), map[Place]*spot{}
 	for i := range f.History.Events {
@@ -173,19 +166,18 @@ func (f *Facts) spots() (each []*spot, byPlace map[Place]*spot) {
 // key with the writer.
 const ReadersTogether = "readers and writers share a key, and none is named alone"
 
-// SharedByReaders says that the lock is such a one.
+// SharedByReaders reports whether the lock's readers share one key with the writer.
 func (f *Facts) SharedByReaders() bool {
 	return f.History.Header.Kind == history.KindRW && len(f.Keys.several) > 0
 }
 
-// Cryptic says whether the client left a key during its acquire that may be the
-// lock itself, in a form that names nobody.
+// Cryptic reports whether the acquire left a key that has no owner but may be the lock itself.
 func (k *Keys) Cryptic(a *Acquisition) bool {
 	return slices.ContainsFunc(k.opaque[a.Client], func(at int) bool { return a.InvokeIndex < at && at < a.DoneIndex })
 }
 
-// Nameless says whether the lock keeps all its holders in such a form. Readers that are
-// only counted are no sign of it: a writer has a name.
+// Nameless reports whether every hold is [Keys.Cryptic] and has no token. It is false for a
+// read-write lock, which may count its readers but names its writer.
 func (f *Facts) Nameless() bool {
 	holds := f.Holds()
 	return f.History.Header.Kind != history.KindRW && len(holds) > 0 &&
@@ -193,7 +185,7 @@ func (f *Facts) Nameless() bool {
 }
 
 func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
-	if s.PTTL == -2 && s.Owner != "" { // an expiry that still names who it took the key from
+	if s.PTTL == -2 && s.Owner != "" { // an expiry event that names the last owner
 		gone := *s
 		gone.Owner = ""
 		s = &gone
@@ -226,15 +218,14 @@ func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
 	} else if !slices.Contains(pseudo, s.Cmd) {
 		k.anonymous++
 	}
-	counted := f.History.Header.Kind == history.KindRW && s.Value != "" // readers without names
+	counted := f.History.Header.Kind == history.KindRW && s.Value != "" // anonymous readers
 	if strings.Contains(s.Owner, ",") || counted {
 		k.several[p] = true
 	}
 }
 
-// after fills in what the key was before, from the event before on the same
-// place. Redis keeps the moment at which a key ends by its own wall clock, so
-// that moment is what is compared: a clock that jumps moves no expiry.
+// after sets Before and Moved from the previous event on the same place. Redis stores an expiry
+// as a time on its own wall clock, so those times are compared: a clock jump moves no expiry.
 func (s *Touch) after(last *Touch, noise int64) {
 	s.Before = last.Owner
 	if last.PTTL < 0 {
@@ -245,7 +236,7 @@ func (s *Touch) after(last *Touch, noise int64) {
 	}
 	was, now := last.Clock/1e6+last.PTTL, s.Clock/1e6
 	if now > was+noise && s.Cmd != history.Expired && s.Client != "" {
-		s.Before = "" // nobody had looked at it since its time was up
+		s.Before = "" // expired, but not accessed since
 		return
 	}
 	switch {
@@ -257,10 +248,9 @@ func (s *Touch) after(last *Touch, noise int64) {
 	}
 }
 
-// expiredUnder corrects a command that seems to have deleted a key which, as the
-// next event says, expired. A deleted key cannot expire: a real server's trace
-// tells a script's effect when the script is over, and the key's time may have
-// been up by then.
+// expiredUnder corrects a command that seems to have deleted a key which, according to the next
+// event, expired. A deleted key cannot expire. A real server's trace reports a script's effect
+// when the script ends, and the key may have expired by then:
 //
 //	0.95  the trace sees c3's script begin
 //	1.00  c1's key expires; the script is reported now, and finds it absent
@@ -273,7 +263,7 @@ func (s *Touch) expiredUnder() {
 	}
 }
 
-// inherit takes over who made the key, and when it was last written.
+// inherit sets Maker and Written from the previous event on the same place.
 func (s *Touch) inherit(last *Touch) {
 	s.Maker, s.Written = last.Maker, last.Written
 	if last.Wrote() {
@@ -281,7 +271,7 @@ func (s *Touch) inherit(last *Touch) {
 	}
 	switch {
 	case !last.Sure:
-		s.Maker = "" // made unseen
+		s.Maker = "" // the trace missed its creation
 	case last.Made():
 		if s.Maker = last.Client; s.Maker == "" {
 			s.Maker = OwnerOf(last.Owner)
@@ -289,7 +279,7 @@ func (s *Touch) inherit(last *Touch) {
 	}
 }
 
-// Restarted says whether a node died or came back in a stretch of time.
+// Restarted reports whether a node was down or restarting at some time in [from, to].
 func (f *Facts) Restarted(node string, from, to int64) bool {
 	for _, x := range f.Faults {
 		died := x.Fault == "kill" && slices.Contains(x.On, node) || x.Fault == "failover" && len(x.On) > 0 && x.On[0] == node
@@ -300,33 +290,31 @@ func (f *Facts) Restarted(node string, from, to int64) bool {
 	return false
 }
 
-// First is the first step at an event or after it.
+// First returns the position in Touches of the first step at or after an event.
 func (k *Keys) First(index int) int {
 	return sort.Search(len(k.Touches), func(i int) bool { return k.Touches[i].Index >= index })
 }
 
-// OwnerOf is the client that wrote a token first: c1 for c1#2.
+// OwnerOf returns the client that first wrote a token: c1 for c1#2.
 func OwnerOf(token string) string {
 	client, _, _ := strings.Cut(token, "#")
 	return client
 }
 
-// Carries says whether a key's owners include a token.
+// Carries reports whether a key's comma-separated owners include a token.
 func Carries(owners, token string) bool {
 	return owners == token || strings.Contains(","+owners+",", ","+token+",")
 }
 
-// IsOf says whether a key is a lock's. Where there are several locks, it has the
-// lock's name in its own, and not as a part of another one's: lock:orders-eu is the
-// key of orders-eu, not of orders.
+// IsOf reports whether a key belongs to a lock. With several locks, the key must contain the
+// lock's name, and not as part of another lock's: lock:orders-eu belongs to orders-eu, not orders.
 func (f *Facts) IsOf(key, lock string) bool {
 	return len(f.Locks) < 2 || strings.Contains(key, lock) && !slices.ContainsFunc(f.Locks, func(other string) bool {
 		return len(other) > len(lock) && strings.Contains(other, lock) && strings.Contains(key, other)
 	})
 }
 
-// Untraced says why the server trace cannot tell who did what; empty where it
-// can.
+// Untraced returns the reason why the server trace is unusable for the checks, or "".
 func (f *Facts) Untraced() string {
 	h := &f.History.Header
 	switch {
@@ -348,32 +336,31 @@ func (f *Facts) Untraced() string {
 	return ""
 }
 
-// Succeeds says whether the node began to serve the key with this event, and had
-// it from the one before.
+// Succeeds reports whether the node took the key over from another node with this event.
 func (s *Touch) Succeeds() bool { return s.Cmd == history.Promoted || s.Cmd == history.Moved }
 
-// Between are the steps between two events.
+// Between returns the steps between two events.
 func (k *Keys) Between(from, to int) []Touch {
 	return k.Touches[k.First(from):max(k.First(from), k.First(to))]
 }
 
-// Of are the steps of a client between two events.
+// Of returns a client's steps between two events.
 func (k *Keys) Of(client string, from, to int) []*Touch {
 	_, later := Split(k.ByClient[client], from)
 	steps, _ := Split(later, to)
 	return steps
 }
 
-// During are the steps of an acquisition's client while its acquire was under way.
+// During returns the steps of an acquisition's client during the acquire.
 func (k *Keys) During(a *Acquisition) []*Touch { return k.Of(a.Client, a.InvokeIndex, a.DoneIndex) }
 
-// Split cuts steps in two, before an event.
+// Split divides steps into those before an event and the rest.
 func Split(steps []*Touch, index int) (before, from []*Touch) {
 	n := sort.Search(len(steps), func(i int) bool { return steps[i].Index >= index })
 	return steps[:n], steps[n:]
 }
 
-// SplitAt cuts steps in two, before a time.
+// SplitAt divides steps into those before t and the rest.
 func SplitAt(steps []*Touch, t int64) (before, from []*Touch) {
 	n := sort.Search(len(steps), func(i int) bool { return steps[i].T >= t })
 	return steps[:n], steps[n:]

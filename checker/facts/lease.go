@@ -10,31 +10,27 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Unreachable is the code of a call of which the client knows that no request
-// left, so that nothing can have changed on a server. Every other refusal was a
-// server's answer.
+// Unreachable is the error code of a call that sent no request, and so changed nothing on a
+// server. Every other refusal is a server's answer.
 const Unreachable = "REDIS_CONNECTION"
 
-// errorReplies are the codes of a server that answered with an error of its own:
-// it did not look at who holds the lock, so it has not said "not you" either.
+// errorReplies are the codes of server errors. They imply nothing about who holds the lock.
 var errorReplies = []string{"OOM", "LUA_SCRIPT"}
 
-// stampLag is how much earlier than its stamp plus the TTL a key may lawfully
-// vanish on a real server. That Redis counts in whole milliseconds is no reason
-// for it: a key is gone when the clock reads more than its end, so that it lives
-// for the whole TTL and up to a millisecond longer.
+// stampLag is how much earlier than its timestamp plus the TTL a key may legitimately expire on
+// a real server. Rounding to milliseconds is not the reason: a key expires when the clock is past
+// its end, so it lives for the whole TTL and up to a millisecond longer.
 //
 //	0.9 ms    SET PX 10 runs; the clock reads 0, the key ends at 10
 //	10.95 ms  the clock reads 10, which is not more: the key is there
 //	11 ms     the key is gone, 10.1 ms after the SET
 //
-// But the server reads its clock once when it begins a command, or a whole
-// script, and counts the end from there; what the trace has is a later reading.
-// In the simulator the two are one.
+// The reason is that the server reads its clock once at the start of a command or script and
+// computes the expiry from that, while the trace has a later reading. In the simulator they agree.
 const stampLag = time.Millisecond
 
-// askedOf is the length of the lease that a lock can ask a server for: whole
-// milliseconds. A run with a TTL of 1.5 ms promises 1 ms.
+// requestableTTL truncates a TTL to whole milliseconds, which is what a lock can request from a
+// server. A TTL of 1.5 ms guarantees 1 ms.
 func askedOf(ttl time.Duration) time.Duration {
 	if ttl < time.Millisecond {
 		return ttl
@@ -48,14 +44,12 @@ type Extension struct {
 	Invoked, Done int64
 }
 
-// lease works out how long the lock stood by its promise: from the grant
-// to the first of release invoked and one TTL, less the lock's own drift
-// allowance, after the last confirmed acquire or extend.
+// lease computes the guaranteed lease. It lasts from the grant until the release is invoked, or
+// until one TTL, less the lock's drift allowance, after the last confirmed acquire or extend.
 //
-// An op is counted from its invoke: the server cannot have run it earlier.
-// Where the server trace shows the command itself, its own time counts, since
-// an acquire may have waited for long, and a lock that renews by itself shows
-// its client's history no extends at all:
+// An op counts from its invoke, since the server cannot have executed it earlier. If the server
+// trace shows the command, that time is used instead: an acquire may have waited long, and a
+// self-renewing lock records no extend calls.
 //
 //	0    c1 invokes acquire and polls, c2 holds the lock
 //	12   c1's SET runs: the lease runs to 12 + TTL, not to 0 + TTL
@@ -77,8 +71,8 @@ func (g *gatherer) lease(a *Acquisition) {
 	granted := max(lo, sort.SearchInts(trace, a.DoneIndex))
 	a.Alias, l.key = g.alias(a, trace[lo:granted])
 	if f.Permits() > 0 {
-		// A permit ends by a score that the trace does not show, and that may
-		// come from the client's clock: it counts from the invoke.
+		// A permit's expiry is a score that the trace does not show and that may come
+		// from the client's clock, so it counts from the invoke.
 		trace = trace[:lo]
 		granted = lo
 	}
@@ -94,7 +88,7 @@ func (g *gatherer) lease(a *Acquisition) {
 	if at, ok := l.sealed(); ok {
 		a.LeaseStart = max(a.LeaseStart, at)
 	}
-	a.Renewals = nil // what came before the grant is the grant
+	a.Renewals = nil // commands before the grant are not renewals
 
 	extends := a.Extends
 	for _, i := range trace[granted:] {
@@ -132,7 +126,7 @@ func (l *leaser) endAtExpiry() {
 	}
 }
 
-// Quorum is how many nodes have to carry a token.
+// Quorum returns the number of nodes that must store a token.
 func (f *Facts) Quorum() int {
 	if n := f.History.Header.Quorum; n > 0 {
 		return n
@@ -143,11 +137,11 @@ func (f *Facts) Quorum() int {
 	return 1
 }
 
-// leaser runs through the confirmations of one acquisition.
+// leaseTracker computes one acquisition's guaranteed lease from its renewals and extends.
 type leaser struct {
 	a           *Acquisition
 	facts       *Facts
-	key         string // on which the token was granted: another key renews nothing
+	key         string // stores the token; commands on other keys renew nothing
 	ttl, length time.Duration
 	lag         time.Duration
 	quorum      int
@@ -158,14 +152,13 @@ type leaser struct {
 	broken bool
 }
 
-// Reading are commands that cannot set an expiry, whatever they report: on a
-// node whose clock jumped back, a GET shows a longer PTTL than before.
+// Reading lists the commands that cannot set an expiry, whatever PTTL they report: after a
+// node's clock jumps back, a GET shows a longer PTTL than before.
 var Reading = []string{"GET", "HGET", "HGETALL", "HEXISTS", "EXISTS", "PTTL", "TTL", "STRLEN", "TYPE", "WATCH"}
 
-// command takes a command of the holder's client. It is a renewal if the key
-// names the acquisition's token afterwards and has clearly more time to live
-// than it would have had without: at least a twentieth of the TTL, so that a
-// slow clock on the node does not look like a renewal.
+// command processes a command of the holder's client. It is a renewal if the key then has the
+// acquisition's token and gained more than a twentieth of the TTL. The margin keeps a slow
+// clock on the node from looking like a renewal.
 func (l *leaser) command(i int, e *history.Event) {
 	s := e.Server
 	if l.a.Alias == "" || l.facts.token(s.Owner) != l.a.Alias || s.Key != l.key || IsError(s.Reply) || slices.Contains(Reading, s.Cmd) {
@@ -178,8 +171,8 @@ func (l *leaser) command(i int, e *history.Event) {
 	if set, ok := l.nodes[s.Node]; ok && (int64(left) <= After(set, l.ttl)-e.T+int64(l.ttl/20) || left > l.ttl && !l.touch(i).Change()) {
 		return
 	}
-	// A lock that sends an absolute expiry has used up its request's way to the
-	// node: the key ends TTL after the request was made, not after it ran.
+	// With an absolute expiry, the time in flight is deducted: the key expires one TTL
+	// after the request was created, not after it was executed.
 	set := l.facts.executed(e)
 	if short := l.ttl - left; short > 0 && (short <= l.ttl/20 || l.facts.Waited(l.touch(i), l.a)) {
 		set -= int64(short)
@@ -207,15 +200,15 @@ func (f *Facts) executed(e *history.Event) int64 {
 	return e.T
 }
 
-// RoundGap is the share of a TTL within which the votes of one round follow one
-// another: an acquire or a renewal goes from node to node.
+// RoundGap bounds the gap between consecutive votes of one round to TTL/RoundGap. An acquire or
+// a renewal may visit the nodes one by one.
 const RoundGap = 10
 
-// sealed is the time from which a quorum of nodes counts its TTL: with five
-// nodes set at 1, 2, 3, 8 and 9, three of them carry the token until 3 + TTL.
+// quorumStart returns the time from which a quorum of nodes counts the TTL: with five nodes set
+// at 1, 2, 3, 8 and 9, three of them store the token until 3 + TTL.
 //
-// What was set in the same round counts from the round's first vote, as Redlock
-// counts its validity: it promises to survive a minority that is lost.
+// Votes of one round count from the round's first vote, as Redlock's validity does, because
+// Redlock promises to survive the loss of a minority:
 //
 //	0.000 to 0.004  c1 gets the votes of n1 to n5
 //	3               n3 loses its data: four nodes carry the token
@@ -236,9 +229,8 @@ func (l *leaser) sealed() (int64, bool) {
 	return set[first], true
 }
 
-// extend takes a confirmed extend. One that was invoked after the lease had
-// ended promises nothing for the time between, in which another client may
-// have held the lock lawfully; it starts a new lease.
+// extend processes a confirmed extend. One that was invoked after the lease had ended starts a
+// new lease: another client may have legitimately held the lock in between.
 func (l *leaser) extend(x Extension) {
 	if l.a.ReleaseIndex >= 0 && x.Index > l.a.ReleaseIndex {
 		return
@@ -252,7 +244,7 @@ func (l *leaser) extend(x Extension) {
 	l.from, l.end = x.Done, until
 }
 
-// close writes down the lease up to its end or to the release.
+// close records the lease up to its end or to the release.
 func (l *leaser) close() {
 	a, end := l.a, l.end
 	if !l.broken {
@@ -270,8 +262,8 @@ func (l *leaser) close() {
 	l.broken = true
 }
 
-// IsError tells an error reply from an answer: Redis begins errors with a
-// word in capitals, such as READONLY.
+// IsError reports whether a reply is an error. Redis begins errors with an uppercase word, such
+// as READONLY.
 func IsError(reply string) bool {
 	word, _, _ := strings.Cut(reply, " ")
 	if word == "" || word == "OK" || word == "QUEUED" {

@@ -1,22 +1,21 @@
 package facts
 
-// In a Redis Cluster every key has a node of its own that counts, since slots
-// fail over and move by themselves. The functions of this file say for which
-// keys the same node counts.
+// In a Redis Cluster each key has its own primary, since slots fail over and migrate
+// independently. This file determines which keys share a primary.
 
-// Sharded says whether the nodes are a Redis Cluster and the lock is kept in it,
-// rather than on its nodes one by one.
+// Sharded reports whether the lock uses a Redis Cluster as one store, rather than its nodes
+// individually.
 func (f *Facts) Sharded() bool {
 	return f.History.Header.Topology == "cluster" && f.Quorum() == 1
 }
 
-// OneCounts says whether of all nodes one counts at a time: the primary.
+// OneCounts reports whether only one node, the primary, is authoritative for a key at a time.
 func (f *Facts) OneCounts() bool {
 	return f.History.Header.Replicates() || f.Sharded()
 }
 
-// realm is what changes its primary as a whole: all keys of a replicated
-// topology, which have no name, or one key of a Redis Cluster.
+// failoverUnit identifies the keys that change their primary together: the key itself in a Redis
+// Cluster, or "" for all keys of a replicated topology.
 func (f *Facts) realm(key string) string {
 	if f.Sharded() {
 		return key
@@ -24,14 +23,13 @@ func (f *Facts) realm(key string) string {
 	return ""
 }
 
-// succession is when a node ceased to be the one that counts in a realm.
+// succession records when a node stopped being the primary of a failover unit.
 type succession struct {
-	Place // the node, and the realm in place of the key
+	Place // Key holds the failover unit
 	t     int64
 }
 
-// Succeeded is when a node of a Redis Cluster ceased to serve a key, after a
-// moment.
+// Succeeded returns the first time at or after since when a Redis Cluster node stopped serving a key.
 func (f *Facts) Succeeded(p Place, since int64) (int64, bool) {
 	for _, s := range f.successions {
 		if s.Place == p && s.t >= since {

@@ -8,26 +8,24 @@ import (
 	"strings"
 )
 
-// Locks use keys in ways of their own. This file finds those of which the owner says
-// nothing about who may enter.
+// This file finds keys whose owner does not determine who holds the lock.
 
-// takes says whether a client's command put its own token in the place of another
-// client's.
+// takes reports whether a client's command replaced another client's token with its own.
 func (s *Touch) takes() bool {
 	return s.Client != "" && s.Sure && s.Before != "" && s.Owner != "" && OwnerOf(s.Before) != s.Client && OwnerOf(s.Owner) == s.Client &&
 		!strings.Contains(s.Before+s.Owner, ",")
 }
 
-// findRemarks finds keys that every holder writes over, beside another key of the same
-// lock that none does, and that is absent when nobody holds it:
+// findAuxiliaryKeys finds keys that every holder overwrites, beside a key of the same lock that
+// is never overwritten and is absent while the lock is free:
 //
 //	1    c1's script sets lock:orders = c1#1, PX 10000, and info:orders = "host a"
 //	2    c1 releases: lock:orders is deleted
 //	3    c2's script sets lock:orders = c2#1, PX 10000, and info:orders = "host b"
 //
-// The queue of a mutex is one too: it names those who wait. So is a key that has no end
-// and outlives the releases, such as a fence that is written with SET. If the lock declares
-// its keys, nothing is inferred: all others are remarks.
+// A mutex's queue of waiters is auxiliary too, and so is a key that has no expiry and survives
+// releases, such as a fence written with SET. If the lock declares its keys, nothing is inferred:
+// all other keys are auxiliary.
 func (f *Facts) findRemarks() {
 	k := f.Keys
 	k.remarks = map[string]bool{}
@@ -64,8 +62,8 @@ func (f *Facts) findRemarks() {
 	}
 }
 
-// private are the keys of a mutex on one node that named one client only, beside a key of
-// the same lock that named one after the other. A key of one's own keeps nobody out:
+// privateKeys returns the keys of a single-node mutex that only one client ever owned, beside a
+// key of the same lock that changed owners. A per-client key excludes nobody:
 //
 //	1    c2 is refused by lock:orders = c1#1, and leaves lock:orders:waits:9f3a = "1"
 //	3    c2's script deletes that, and sets lock:orders = c2#2
@@ -178,8 +176,8 @@ func (f *Facts) ofTwoAcquires(first, last *Touch) bool {
 	})
 }
 
-// lasting are the keys that never had an expiry, and that no client deleted although one
-// deleted another.
+// permanentKeys returns the keys that never had an expiry and that no client deleted, provided
+// that a client deleted some other key.
 func (k *Keys) lasting() map[string]bool {
 	keys, released := map[string]bool{}, false
 	for i := range k.Touches {
@@ -200,18 +198,18 @@ func (k *Keys) lasting() map[string]bool {
 	return keys
 }
 
-// fewTurns is how often a lock has to change hands before its key is known to stay.
+// minHandovers is how often a lock must change hands before its key counts as persistent.
 const fewTurns = 3
 
-// findStaying finds a lock's key that stays when the lock is free, so that its owner
-// and its time to live are not those of a lease. It is never absent, and whoever wrote
-// over another's token did so when nobody believed in the lock:
+// findPersistentKey finds a lock key that remains while the lock is free, so that its owner and
+// TTL do not describe a lease. Such a key is never absent, and a client overwrites another's
+// token only when nobody believes that it holds the lock:
 //
 //	1    c1's script finds no owner in the hash, and writes c1#1 and "until 11"
 //	2    c1 releases: the owner is taken out; the hash keeps the last fence, for ever
 //	3    c2's script finds no owner, and writes c2#1 and "until 13"
 func (f *Facts) findStaying() {
-	held, good := f.Grants(), map[string][]int64{} // how long leases were good and believed in
+	held, good := f.Grants(), map[string][]int64{} // until when leases were both valid and believed
 	for lock, all := range held {
 		good[lock] = Latest(all, func(a *Acquisition) int64 { return min(a.BeliefEnd, a.LeaseEnd) })
 	}
@@ -221,20 +219,20 @@ func (f *Facts) findStaying() {
 		switch {
 		case !f.Keys.homes[s.Key]:
 		case s.Before != "" && s.Owner == "" && s.PTTL == -2:
-			return // it goes
+			return // the key was removed
 		case s.Before != "" && s.Owner == "":
-			turns[s.Key]++ // it stays, and names nobody
+			turns[s.Key]++ // the key remains without an owner
 		case !s.takes():
 		case slices.ContainsFunc(f.Locks, func(lock string) bool {
 			n := sort.Search(len(held[lock]), func(i int) bool { return held[lock][i].Done >= s.T })
 			return n > 0 && good[lock][n-1] > s.T && f.IsOf(s.Key, lock)
 		}):
-			return // it was another's
+			return // overwritten while another client held the lock
 		default:
 			turns[s.Key]++
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(turns)) { // of several always the same is named
+	for _, key := range slices.Sorted(maps.Keys(turns)) { // sorted for a deterministic choice
 		if turns[key] >= fewTurns {
 			f.Keys.Stays = key
 			return

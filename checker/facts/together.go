@@ -4,13 +4,12 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Together says whether two acquisitions of one lock may be held at the same
-// time: two readers, or two holds of one thread on a lock that promises to be
-// re-entrant. What a semaphore allows is no matter of pairs, see seen_permits.go.
+// Together reports whether two acquisitions of one lock may be held at the same time: two
+// readers, or two holds of one thread on a re-entrant lock. A semaphore's limit cannot be
+// checked on pairs; see permits.go in package checker.
 //
-// It is the thread that may re-enter, not the client. A lock object that is
-// shared lets its threads in together, and two threads in a critical section
-// are two too many:
+// Only the thread may re-enter, not the client. A shared lock object that admits two of the
+// client's threads loses updates:
 //
 //	0    thread 1 of c1 acquires, reads version 3
 //	1    thread 2 of c1 acquires through the same object, reads version 3
@@ -22,8 +21,7 @@ func (f *Facts) Together(a, b *Acquisition) bool {
 		h.Reentrant && a.ThreadOf() == b.ThreadOf()
 }
 
-// Reentries are the acquisitions of re-entrant locks that a thread asked for while
-// it held the lock.
+// Reentries returns the acquisitions of a re-entrant lock that a thread invoked while holding it.
 func (f *Facts) Reentries() map[*Acquisition]bool {
 	inner := map[*Acquisition]bool{}
 	if !f.History.Header.Reentrant {
@@ -52,8 +50,7 @@ type Thread struct {
 
 func (a *Acquisition) ThreadOf() Thread { return Thread{a.Client, a.Thread} }
 
-// Permits is how many may hold the lock at once, 0 for a lock that is no
-// semaphore.
+// Permits returns the number of permits of a semaphore, or 0 for any other lock.
 func (f *Facts) Permits() int {
 	if f.History.Header.Kind != history.KindSemaphore {
 		return 0

@@ -5,16 +5,15 @@ import (
 	"strings"
 )
 
-// followTokens finds locks that change their token with every renewal, and lets
-// all tokens of one hold count as the first. A token follows another if a
-// command of the client replaces the one by the other, on a key that named the
-// first, while the client holds the lock and asks for no other:
+// followTokens handles locks that change their token with every renewal, by mapping all tokens of
+// one hold to the first. A token follows another if the client replaces the old with the new
+// while it holds the lock and has no acquire pending:
 //
 //	0    c1's SET leaves c1#1, TTL 10; c1 is granted the lock
 //	3    c1's script finds c1#1 and leaves c1#2, TTL 10: the same hold goes on
 //	13   c1#2 ends, and c1's lease with it
 //
-// A token that has been seen before follows none: an old request brought it back.
+// A token that was seen before starts no new link: a delayed request restored it.
 func (f *Facts) followTokens() {
 	f.follows = map[string]string{}
 	seen := map[string]bool{}
@@ -52,7 +51,7 @@ func (f *Facts) followTokens() {
 	}
 }
 
-// token is the token of a hold, whichever of its tokens a key names.
+// token returns the first token of the hold that owner belongs to.
 func (f *Facts) token(owner string) string {
 	if first, ok := f.follows[owner]; ok {
 		return first
@@ -60,8 +59,8 @@ func (f *Facts) token(owner string) string {
 	return owner
 }
 
-// holdsOnly says whether a client holds a lock at a time and has no acquire
-// under way. Its acquisitions are in the order of their invokes.
+// holdsOnly reports whether a client holds a lock at t and has no acquire pending. The client's
+// acquisitions must be in invoke order.
 func holdsOnly(all []*Acquisition, t int64) bool {
 	n := sort.Search(len(all), func(i int) bool { return all[i].Invoked > t })
 	holds, released := false, 0

@@ -6,33 +6,32 @@ import (
 	"time"
 )
 
-// TTLTolerance is how far a TTL may be from what was asked for, as a share:
-// a twentieth leaves room for a lock that takes its own allowance off.
+// TTLTolerance bounds the deviation from the requested TTL to TTL/TTLTolerance, which leaves
+// room for a lock that subtracts its own allowance.
 const TTLTolerance = 20
 
-// Waited says whether a TTL is short by the time for which a fault held its command
-// up. An absolute end (PXAT, EXAT, PEXPIREAT), which a script may hide, is one TTL
-// after the request was made, whenever it arrives:
+// Waited reports whether a key's TTL is short because a fault delayed the command. An absolute
+// expiry (PXAT, EXAT, PEXPIREAT), possibly inside a script, is one TTL after the request was
+// created, whenever it arrives:
 //
 //	3    c1 makes a renewal, "until 13", and is paused before it sends it
 //	6    it goes on; the command leaves 7, and the lease is longer than before
 //
-// The request cannot have been made before the acquire, nor a renewal before the
-// key's last end was set: a lease that became shorter became shorter.
+// A request cannot predate its acquire, and a renewal that shortens the lease is never excused.
 func (f *Facts) Waited(s *Touch, a *Acquisition) bool {
 	made := s.T - int64(Millis(f.History.Header.TTL.Milliseconds()-s.PTTL))
 	if made < a.Invoked || !s.Made() && s.Moved < 0 {
 		return false
 	}
 	return f.Struck(made, s.T, func(x *Fault) bool {
-		// At the end of a standstill a request goes on its way.
+		// A request is delivered as soon as a halting fault ends.
 		gone := slices.Contains(standstill, x.Fault) && After(x.Ends(), f.History.Header.TTL/TTLTolerance) < s.T
 		return !gone && (x.Hits(s.Client, s.Node) || x.DelaysRequest(s.Client, s.Node))
 	})
 }
 
-// Millis is n milliseconds, or the longest time that there is: a server keeps a
-// TTL of half a thousand million years if a lock asks for it.
+// Millis returns n milliseconds, saturating on overflow: a server accepts a TTL of hundreds of
+// millions of years.
 func Millis(n int64) time.Duration {
 	const most = math.MaxInt64 / int64(time.Millisecond)
 	if n > most {

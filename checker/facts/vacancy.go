@@ -5,19 +5,18 @@ import (
 	"time"
 )
 
-// vacancy is the first moment at which an acquire can have been granted, where the
-// server trace does not show it: not while the lock was guaranteed to another, nor
-// so soon before that its own lease would have run into that. To count the lease of
-// one that waited for its turn from its invoke would blame it for the lock's
-// broken promise:
+// earliestGrant returns the earliest time at which an acquire can have been granted, for grants
+// that the server trace does not show. That is not during another guaranteed lease, nor so
+// shortly before one that the leases would overlap. Counting a waiter's lease from its invoke
+// would misreport a broken lock as an overrun:
 //
 //	0    c1 is granted the lock, and extends its lease up to 15
 //	2    c2 asks, and waits
 //	13   c1 releases; c2 is granted the lock; TTL 10
 //	14   c3 is granted it: c2's lease was good until 23, not until 12
 //
-// One that slept may have been granted the lock long before it heard of it, and the
-// lock is not to blame:
+// A paused client may have been granted the lock long before it learned of it, which is not
+// the lock's fault:
 //
 //	0    c1 asks, and is paused
 //	11   c2 is granted the lock
@@ -31,15 +30,14 @@ func (g *gatherer) vacancy(a *Acquisition, length time.Duration) int64 {
 		}
 		at = p.To
 	}
-	if at > a.Done { // whenever it was granted, a promise was broken: it had a lease then, and no more is known
+	if at > a.Done { // any grant time breaks a guarantee: assume only that it had a lease at Done
 		return max(a.Invoked, a.Done-int64(length)+1)
 	}
 	return at
 }
 
-// pledge notes the first guaranteed lease of an acquisition of a mutex, up to the
-// moment at which its holder was told that it holds nothing. They come in the order
-// of their grants.
+// recordGuarantee records the first guaranteed lease of an acquisition of a mutex, up to when its
+// holder was notified of a loss. It must be called in grant order.
 func (g *gatherer) pledge(a *Acquisition) {
 	h := &g.facts.History.Header
 	to := min(a.GuaranteedEnd, a.Gone)

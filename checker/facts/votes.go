@@ -7,15 +7,15 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// alike gives the votes of a quorum one key and one token, where a lock has others
-// on every node: five locks on one node each, say, that are taken as one. Everything
-// else looks for the same key and the same token on a quorum of nodes.
+// normalizeVotes gives the votes of a quorum one key and one token, for locks that use different
+// ones on each node, such as five single-node locks combined into one. The rest of the analysis
+// expects the same key and token on a quorum of nodes.
 //
 //	c1's acquire leaves   n1 orders:{n1} = c1#1   n2 orders:{n2} = c1#2   n3 ...
 //	it is read as         n1 orders:{n1} = c1#1   n2 orders:{n1} = c1#1   n3 ...
 //
-// That is done only if no key, or no token, is ever on two nodes. Any other history
-// comes back as it is.
+// This applies only if no key, or no token, ever appears on two nodes. Any other history is
+// returned unchanged.
 func alike(h *history.History) *history.History {
 	if (&Facts{History: h}).Quorum() < 2 {
 		return h
@@ -55,10 +55,10 @@ func alike(h *history.History) *history.History {
 	return same
 }
 
-// nodesOf maps a name to the only node that has it, or to none.
+// nodesOf maps a name to the only node that has it, or to "" if several do.
 type nodesOf map[string]string
 
-// add says whether the name is still on one node alone.
+// add records a name on a node and reports whether it is still on that node only.
 func (n nodesOf) add(name, node string) bool {
 	if at, ok := n[name]; ok && at != node {
 		node = ""
@@ -67,7 +67,7 @@ func (n nodesOf) add(name, node string) bool {
 	return node != ""
 }
 
-// apart says whether there are names on several nodes, and none on two.
+// apart reports whether several nodes have names and no name is on two nodes.
 func (n nodesOf) apart() bool {
 	nodes := map[string]bool{}
 	for _, node := range n {
@@ -79,18 +79,18 @@ func (n nodesOf) apart() bool {
 type votes struct {
 	history      *history.History
 	keys, tokens map[string]string
-	calls        map[string][]*call // the acquires of a client that are under way, and its last
+	calls        map[string][]*call // each client's pending acquires and its latest one
 }
 
-// call is an acquire, and the token that stands for all that it wrote.
+// call is an acquire and the token that represents all tokens that it wrote.
 type call struct {
 	acq   int
 	token string
 	over  bool
 }
 
-// nameKeys calls the first key of a lock on each node by one name, and so the
-// second: a lock uses them in the same order everywhere.
+// nameKeys gives the nth key of a lock the same name on every node, assuming that the lock uses
+// its keys in the same order everywhere.
 func (v *votes) nameKeys() {
 	var locks []string
 	for _, e := range v.history.Events {
@@ -116,8 +116,8 @@ func (v *votes) nameKeys() {
 	}
 }
 
-// nameTokens calls all that a client wrote during one acquire by the first of it. Of
-// several that are under way it is the last: nothing says whose a command was.
+// nameTokens maps all tokens that a client wrote during one acquire to the first. The trace does
+// not show which of several pending acquires sent a command, so the latest is assumed.
 func (v *votes) nameTokens() {
 	for _, e := range v.history.Events {
 		switch s, op := e.Server, e.Op; {

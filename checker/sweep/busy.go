@@ -2,13 +2,11 @@ package sweep
 
 import "slices"
 
-// answers decides, after exclusion has found nothing, whether each refused
-// acquire had somebody in its way at some moment of its call. It reports a
-// contradiction, or leaves it to the search by setting contested.
+// answers checks, once exclusion holds, that each refused acquire met a holder at some instant of
+// its call. It returns a contradiction, or sets contested to defer to the search.
 //
-// One that meets a core (touching is enough: at the instant of a grant the lock
-// can be found held after it) is explained in every order of the calls. What is
-// left lies between two cores and touches neither.
+// A refusal that touches a core is explained in every order: at the instant of a grant, it can be
+// ordered after the grant. The remaining ones lie strictly between two cores.
 func (j *judge) answers() *finding {
 	differs := j.nextOfOtherClass()
 	at := 0
@@ -32,10 +30,9 @@ func (j *judge) answers() *finding {
 	return j.gaps()
 }
 
-// settled says that the cores of a mutex have one order, and lists them in it.
-// A core may be an instant: a release called at the instant at which its
-// acquire returned. It comes before a core that starts then, but two of those
-// at one instant may come either way:
+// settled reports whether the cores of a mutex have a unique order, and sorts them into it. A core
+// is a single instant if the release was called just as the acquire returned. It precedes a core
+// that starts at that instant, but two such cores may come in either order:
 //
 //	A [1  5][5        20]    if A comes first, B is held from 5 up to 20,
 //	B    [3 5][5   9]        if B comes first, A is
@@ -87,9 +84,9 @@ func (j *judge) nextOfOtherClass() []int32 {
 	return next
 }
 
-// surelyHeld says whether a refusal meets a core, where i is the first block that
-// ends after its call. Whoever is of its own class is not in its way, but the next
-// block may be of another one, and start before it returned:
+// surelyHeld reports whether a refusal meets a core; i is the first block that ends after its call.
+// A block of the refusal's own class does not exclude it, but the next block of another class may
+// start before it returned:
 //
 //	A [1 2]........[9 10]            a reader
 //	no       [4          13]         a reader: refused by B at 12, not by A
@@ -135,9 +132,8 @@ func (j *judge) surelyHeld(b busy, i int, differs []int32) bool {
 //	no                  [9 10]     ... and was gone before A held, so not here
 //	B                         [11 12]
 //
-// An acquire that may serve this gap may serve every later one as
-// well: gaps come in order, and so do their first returns and their ends. So any
-// will do.
+// An acquire that can serve this gap can serve every later one too, since gaps, their first returns
+// and their ends are all in order. So it does not matter which one is chosen.
 func (j *judge) gaps() *finding {
 	arrange(j.open, func(a, b busy) bool { return a.ret < b.ret })
 	byCall := j.optional
@@ -183,12 +179,12 @@ type gap struct {
 	before, after int32
 }
 
-// after is the first core that starts after a refusal.
+// after returns the index of the first core that starts after a refusal.
 func (j *judge) after(b busy, near int) int {
 	return seek(len(j.solids), near, func(i int) bool { return j.solids[i].from > b.ret })
 }
 
-// gapOf finds the gap that a refusal returned in, near the place of another.
+// gapOf returns the gap in which a refusal returned, and its index. The search starts at near.
 func (j *judge) gapOf(b busy, near int) (gap, int) {
 	g := gap{start: -Infinity, end: Infinity, late: -Infinity, early: Infinity, before: -1, after: -1}
 	i := j.after(b, near)
@@ -211,7 +207,7 @@ type waiting struct {
 
 func (w *waiting) add(free int64) { w.later.push(free) }
 
-// by counts those that may end by t. It is asked with rising t.
+// by counts the acquires that may end by t. Successive calls must not decrease t.
 func (w *waiting) by(t int64) int {
 	for len(w.later) > 0 && w.later[0] <= t {
 		w.later.pop()
