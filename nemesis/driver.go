@@ -19,13 +19,13 @@ type Driver struct {
 	cluster cluster.Cluster
 	ttl     time.Duration
 	record  func(history.Event)
-	// heals run on this context: it outlives the run's own, so that Ctrl-C
-	// heals what it interrupts.
+	// ctx is used for injecting and healing. It outlives the run's context, so that faults
+	// are healed after Ctrl-C.
 	ctx context.Context
 
 	mu      sync.Mutex
-	counts  []int  // matches so far, a step each
-	struck  []bool // whether it was injected, a step each
+	counts  []int  // matching events so far, per step
+	struck  []bool // whether each step was injected
 	holders []string
 	active  map[int]*active
 	nextID  int
@@ -44,8 +44,8 @@ type active struct {
 // ErrInject is wrapped by the error for a fault that could not be injected.
 var ErrInject = errors.New("inject")
 
-// errNoHolder is why a fault that aims at the holder hits nobody. That is the lock's
-// doing and no failure of the run: the fault is listed as one that never struck.
+// errNoHolder means that a fault targets the holder while there is none. That depends on the lock
+// and does not fail the run: the fault is listed as never triggered.
 var errNoHolder = errors.New("no client holds the lock at this moment")
 
 // errNoKey is like errNoHolder, for a fault that aims at a key.
@@ -94,7 +94,7 @@ func (d *Driver) Observe(ev history.Event) {
 	}
 }
 
-// follow keeps the stack of clients that believe they hold the lock.
+// follow maintains the stack of clients that believe they hold the lock.
 func (d *Driver) follow(ev history.Event) {
 	if ev.Op == nil {
 		return
@@ -113,14 +113,14 @@ func (d *Driver) follow(ev history.Event) {
 	}
 }
 
-// apart puts the steps of a plan a nanosecond apart from each other, since two
-// timers that fire at one instant run in any order:
+// staggered offsets a wait by a few nanoseconds, since timers that fire at the same instant run in
+// any order. The steps of a plan start one nanosecond apart:
 //
 //	at 0.5ttl: cut c1 from n3    0.5 TTL
 //	at 0.5ttl: cut c2 from n1    0.5 TTL and 1 ns
 //
-// Ends are further apart, by as many nanoseconds as there are steps, so that none
-// meets another step's beginning.
+// Their durations are offset by multiples of the number of steps, so that no end coincides with
+// another step's start.
 func apart(wait time.Duration, by int) time.Duration {
 	if wait <= 0 {
 		return wait
@@ -128,7 +128,7 @@ func apart(wait time.Duration, by int) time.Duration {
 	return wait + time.Duration(by)
 }
 
-// after runs f now or later; Close waits for it.
+// after runs f after wait, or immediately if wait is not positive. HealAll cancels or waits for it.
 func (d *Driver) after(wait time.Duration, f func()) {
 	if wait <= 0 {
 		f()
@@ -146,7 +146,7 @@ func (d *Driver) after(wait time.Duration, f func()) {
 	}))
 }
 
-// scene describes the moment to a fault.
+// scene returns the Scene for a fault triggered by ev.
 func (d *Driver) scene(ev history.Event) Scene {
 	s := Scene{Cluster: d.cluster, TTL: d.ttl}
 	if ev.Op != nil {
@@ -173,7 +173,7 @@ func (d *Driver) inject(number int, ev history.Event) {
 		d.mu.Unlock()
 		return
 	}
-	d.pending.Add(1) // HealAll must not pass by a fault that is being injected
+	d.pending.Add(1) // so that HealAll waits for this injection
 	defer d.pending.Done()
 	d.nextID++
 	id := d.nextID

@@ -66,7 +66,7 @@ func Kinds() []Fault {
 	}
 }
 
-// verbs finds the interface with a fault's verbs in a world.
+// clusterAs returns the scene's cluster as the interface T that a fault needs.
 func verbs[T any](s Scene) (T, error) {
 	v, ok := s.Cluster.(T)
 	if !ok {
@@ -84,8 +84,8 @@ const (
 	wordNodes    = "nodes"
 	wordPrimary  = "primary"
 	wordReplicas = "replicas"
-	wordMinority = "minority" // the largest set of nodes that is no quorum, from the last on
-	wordMajority = "majority" // the smallest quorum, from the last node on
+	wordMinority = "minority" // the largest set that is not a quorum, taken from the last nodes
+	wordMajority = "majority" // the smallest quorum, taken from the last nodes
 	// wordSentinels are the servers without data that watch the nodes.
 	wordSentinels = "sentinels"
 )
@@ -164,11 +164,10 @@ func (s Scene) resolveOne(target string) ([]string, error) {
 	return nil, fmt.Errorf("unknown target %q: nodes are %v, clients %v, keywords %v", target, nodes, clients, Words())
 }
 
-// shardTimeout bounds the question who serves the lock's slot.
+// shardTimeout bounds the query for the node that serves the lock's slot.
 const shardTimeout = 5 * time.Second
 
-// shard is the node of a Redis Cluster that serves the lock's slot, and its
-// replicas.
+// shard returns the Redis Cluster node that serves the lock's slot, and its replicas.
 func (s Scene) shard() (primary string, replicas []string, err error) {
 	e, err := verbs[cluster.Sharded](s)
 	if err != nil {
@@ -179,7 +178,7 @@ func (s Scene) shard() (primary string, replicas []string, err error) {
 	return e.Shard(ctx)
 }
 
-// witnesses are the servers without data; none in most clusters.
+// witnesses returns the servers without data, such as sentinels.
 func (s Scene) witnesses() []string {
 	if w, ok := s.Cluster.(cluster.Witnessed); ok {
 		return w.Witnesses()
@@ -187,8 +186,7 @@ func (s Scene) witnesses() []string {
 	return nil
 }
 
-// primary is the node that clients of a replicated cluster reach, and the
-// first node elsewhere.
+// primary returns the primary of a replicated cluster, or else the first node.
 func (s Scene) primary() string {
 	if p, ok := s.Cluster.(cluster.Promoter); ok {
 		return p.PrimaryNode()
@@ -196,7 +194,7 @@ func (s Scene) primary() string {
 	return s.Cluster.Nodes()[0]
 }
 
-// one resolves a target that must be a single name.
+// resolveSingle resolves a target that must match exactly one name.
 func (s Scene) one(target, fallback string) (string, error) {
 	if target == "" {
 		target = fallback

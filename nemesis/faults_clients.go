@@ -6,7 +6,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// onClient finds the verbs and the one client of a fault.
+// onClient returns the cluster as T, and the single client that a fault targets.
 func onClient[T any](s Scene, target, fallback string) (v T, client string, err error) {
 	if v, err = verbs[T](s); err != nil {
 		return v, "", err

@@ -30,10 +30,10 @@ type Failover struct {
 	Mode string `yaml:"mode" words:"kill,force,takeover"`
 }
 
-// modeKill is the word for an election after the primary's death.
+// modeKill is the mode in which the primary is killed and the others elect a new one.
 const modeKill = "kill"
 
-// deposes says that the old primary runs on, in a Redis Cluster.
+// keepsOldPrimary reports whether the mode leaves a Redis Cluster's old primary running.
 func (f Failover) deposes() bool { return f.Mode != "" && f.Mode != modeKill }
 
 // Kind implements [Fault].
@@ -86,7 +86,7 @@ func (f Failover) Inject(ctx context.Context, s Scene) (Effect, error) {
 	return Effect{On: []string{old, to}, What: what}, nil
 }
 
-// elected takes the primary away and leaves the rest to the sentinels.
+// elected makes the primary unavailable and leaves the election to the sentinels.
 func (f Failover) elected(ctx context.Context, s Scene, v cluster.Servers) (Effect, error) {
 	if f.To != "" {
 		return Effect{}, fmt.Errorf("failover to %s: the new primary cannot be chosen in this topology", f.To)
@@ -110,8 +110,8 @@ func (f Failover) elected(ctx context.Context, s Scene, v cluster.Servers) (Effe
 	return e, nil
 }
 
-// inShard is a failover of the shard that has the lock's slot. It does not wait
-// for an election: that takes the nodes a second or two, in which clients go on.
+// inShard fails over the shard that owns the lock's slot. It does not wait for the election, which
+// takes a second or two while clients keep running.
 func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 	e, err := verbs[cluster.Sharded](s)
 	if err != nil {
@@ -191,13 +191,13 @@ func (f Migrate) Inject(ctx context.Context, s Scene) (Effect, error) {
 	return Effect{
 		On: []string{from, to}, What: fmt.Sprintf("the lock's slot moves from %s to %s", from, to),
 		Heal: func(ctx context.Context) error {
-			// What was written to the old node after the first move moves now.
+			// Move the keys that were written to the old node after the first move.
 			return errors.Join(mover.end(), m.MoveKeys(ctx, from, to), m.CloseSlot(ctx, from, to))
 		},
 	}, nil
 }
 
-// target is the primary that gets the slot.
+// target returns the primary that receives the slot.
 func (f Migrate) target(ctx context.Context, m cluster.Migrator, from string) (string, error) {
 	primaries, err := m.Shards(ctx)
 	if err != nil {
@@ -213,7 +213,7 @@ func (f Migrate) target(ctx context.Context, m cluster.Migrator, from string) (s
 	return "", fmt.Errorf("the slot is on %s and cannot move to %q: the other primaries are %v", from, f.To, others)
 }
 
-// mover moves keys once, after a while, unless it is ended before.
+// mover moves keys once, after a delay, unless it is ended first.
 type mover struct {
 	cancel context.CancelFunc
 	done   sync.WaitGroup
@@ -225,7 +225,7 @@ func newMover(s Scene, pause Span, move func(context.Context) error) *mover {
 	m := &mover{cancel: cancel}
 	after := pause.Of(s.TTL)
 	if after <= 0 {
-		m.err = move(ctx) // before the client that set it off goes on
+		m.err = move(ctx) // before the triggering client continues
 		return m
 	}
 	m.done.Go(func() {
@@ -240,8 +240,7 @@ func newMover(s Scene, pause Span, move func(context.Context) error) *mover {
 	return m
 }
 
-// end waits for a move that is under way; one that has not begun is left to
-// whoever ends it.
+// end cancels the mover and waits for it. The caller must move any remaining keys.
 func (m *mover) end() error {
 	m.cancel()
 	m.done.Wait()

@@ -123,7 +123,7 @@ func names(links []cluster.Link) []string {
 	return out
 }
 
-// describe says which pairs are hit: "c1-n4, c1-n5" for both directions.
+// describe lists the affected links: "c1-n4, c1-n5" for both directions.
 func describe(links []cluster.Link) string {
 	var out []string
 	for _, l := range links {
@@ -167,7 +167,7 @@ func (f Partition) Inject(ctx context.Context, s Scene) (Effect, error) {
 		}
 		groups[i] = names
 	}
-	// Clients have no links among themselves, so cutting them is nothing.
+	// There are no links between clients.
 	clients := s.Cluster.Clients()
 	links := slices.DeleteFunc(Grudge(groups, f.Asymmetric), func(l cluster.Link) bool {
 		return slices.Contains(clients, l.From) && slices.Contains(clients, l.To)
@@ -322,16 +322,16 @@ func (f Strike) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if err != nil {
 		return Effect{}, err
 	}
-	blow := cluster.Strike{
+	strike := cluster.Strike{
 		Client: client, Node: node, Command: f.Command, Nth: max(f.Nth, 1), Deed: f.Deed, By: f.By.Of(s.TTL),
 	}
-	if err := v.Strike(ctx, blow); err != nil {
+	if err := v.Strike(ctx, strike); err != nil {
 		return Effect{}, err
 	}
-	return Effect{On: []string{cluster.Link{From: client, To: node}.String()}, What: f.words(blow), Deed: f.Deed}, nil
+	return Effect{On: []string{cluster.Link{From: client, To: node}.String()}, What: f.words(strike), Deed: f.Deed}, nil
 }
 
-// words says what the blow does: "the reply of command 3 from c1 to n1 is lost".
+// description describes a strike: "the reply of command 3 from c1 to n1 is lost".
 func (f Strike) words(b cluster.Strike) string {
 	command := "command"
 	if b.Command != "" {

@@ -51,7 +51,7 @@ func (f Disconnect) Inject(ctx context.Context, s Scene) (Effect, error) {
 	return onNodes(ctx, s, f.Node, "off the network", v.Disconnect, v.Reconnect)
 }
 
-// onNodes does one thing to several nodes, or to none if one of them fails.
+// onNodes applies do to each target node. If one fails, it undoes the earlier ones.
 func onNodes(ctx context.Context, s Scene, targets []string, what string,
 	do, undo func(context.Context, string) error) (Effect, error) {
 	if len(targets) == 0 {

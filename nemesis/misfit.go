@@ -36,11 +36,10 @@ func (p Plan) Misfit(t cluster.Topology, nodes int) string {
 	return ""
 }
 
-// hasReplicas says whether some nodes of a topology copy others.
+// hasReplicas reports whether a topology has replicas.
 func hasReplicas(t cluster.Topology) bool { return t.Replicates() || t == cluster.RedisCluster }
 
-// shardMisfit says why a fault of primaries and replicas cannot be played on a
-// topology.
+// shardMisfit returns the reason why a failover or migration cannot run on a topology, or "".
 func shardMisfit(f Fault, t cluster.Topology) string {
 	switch f := f.(type) {
 	case Failover:
@@ -62,8 +61,7 @@ func shardMisfit(f Fault, t cluster.Topology) string {
 	return ""
 }
 
-// isSentinel says whether a name is that of a sentinel, and isSentinelOf
-// whether a topology has it.
+// isSentinel reports whether a name has the form of a sentinel's, such as s1.
 func isSentinel(name string) bool {
 	digits, ok := strings.CutPrefix(name, "s")
 	_, err := strconv.Atoi(digits)
@@ -82,7 +80,7 @@ func count(nodes int) string {
 	return fmt.Sprintf("%d nodes", nodes)
 }
 
-// nodesOf are the names and words that a fault gives where nodes may stand.
+// nodesOf returns a fault's targets that may be nodes.
 func nodesOf(f Fault) []string {
 	switch f := f.(type) {
 	case Stall:

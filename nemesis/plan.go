@@ -71,13 +71,13 @@ type Trigger struct {
 // AnyCommand in a trigger matches every command, as does "*".
 const AnyCommand = "any"
 
-// timed says that the trigger is a time and no event.
+// timed reports whether the trigger is a time rather than an event.
 func (t Trigger) timed() bool { return t.Op == "" && t.Command == "" }
 
 // Matches reports whether an event matches the trigger.
 func (t Trigger) Matches(ev history.Event) bool { return !t.timed() && t.matches(ev) }
 
-// matches says whether an event counts for the trigger.
+// matches reports whether an event counts toward the trigger.
 func (t Trigger) matches(ev history.Event) bool {
 	switch {
 	case t.Op != "" && ev.Op != nil:
@@ -91,9 +91,9 @@ func (t Trigger) matches(ev history.Event) bool {
 	return false
 }
 
-// commands says whether a server event is one of the trigger's commands. A
-// script that the node did not know has done nothing and comes again as EVAL:
-// counted twice, the "first command" of a lock would fall before its grant.
+// matchesCommand reports whether a server event is one of the trigger's commands. A NOSCRIPT reply
+// does not count: the script did nothing and is resent as EVAL, so a lock's "first command" would
+// otherwise precede its grant.
 func (t Trigger) commands(ev history.Server) bool {
 	if strings.HasPrefix(ev.Reply, "NOSCRIPT") {
 		return false
@@ -103,8 +103,8 @@ func (t Trigger) commands(ev history.Server) bool {
 
 func (t Trigger) any() bool { return t.Command == "*" || strings.EqualFold(t.Command, AnyCommand) }
 
-// sameCommand treats EVAL and EVALSHA as one: which of them is sent depends
-// on what the script cache holds, and a scenario should not.
+// sameCommand treats EVAL and EVALSHA as equal, so that a scenario does not depend on the state of
+// the script cache.
 func sameCommand(want, got string) bool {
 	trim := func(s string) string { return strings.TrimSuffix(strings.ToUpper(s), "SHA") }
 	return trim(want) == trim(got)

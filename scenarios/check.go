@@ -13,13 +13,13 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// The shapes of names. They stand in the schema too.
+// The patterns of valid names. The schema has the same ones.
 var (
 	nameShape    = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
 	commandShape = regexp.MustCompile(`^([A-Za-z]+|\*)$`)
 )
 
-// check finds the mistakes that show only when all fields are known.
+// check finds the errors that can only be detected once all fields are decoded.
 func (d *decoder) check(f *document) {
 	switch {
 	case f.Name == "":
@@ -60,7 +60,7 @@ func (d *decoder) check(f *document) {
 	}
 }
 
-// mostLag is the largest min-replicas-max-lag, in seconds.
+// maxReplicaLag is the largest min-replicas-max-lag, in seconds.
 const mostLag = 60
 
 // checkServers checks the settings of the nodes.
@@ -91,7 +91,7 @@ const (
 	maxNames   = 5
 )
 
-// checkWorkload checks who does what with how many locks.
+// checkWorkload checks the workload's threads, roles, locks and windows.
 func (d *decoder) checkWorkload(f *document) {
 	w := f.Workload
 	for key, n := range map[string]struct{ n, most int }{"depth": {w.Depth, maxDepth}, "threads": {w.Threads, maxThreads}} {
@@ -132,8 +132,7 @@ func (d *decoder) checkWorkload(f *document) {
 	}
 }
 
-// checkNames checks the names of the locks of a run. Keys carry them, and are
-// told apart by them.
+// checkNames checks the names of a run's locks. Keys are attributed to locks by these names.
 func (d *decoder) checkNames(path string, names []string) {
 	d.count(path, int64(len(names)), 1, maxNames)
 	for i, name := range names {
@@ -164,8 +163,7 @@ func (d *decoder) checkLocks(locks []string) {
 	}
 }
 
-// checkKnown checks that there are such locks: an expectation of a lock that is
-// misspelt would be met by every run.
+// checkKnown checks that the named locks exist. An expectation for a misspelled lock would never fail.
 func (d *decoder) checkKnown(f *document) {
 	known := func(path, lock string) {
 		if d.locks != nil && lock != "" && lock != Default && !infile.IsYAML(lock) && !slices.Contains(d.locks, lock) {
@@ -187,7 +185,7 @@ func (d *decoder) checkKnown(f *document) {
 	}
 }
 
-// negative spans: a span has either part, and never both in a file.
+// negative reports whether a span is negative. A span in a file has only one of its two parts.
 func negative(s nemesis.Span) bool { return s.TTLs < 0 || s.Fixed < 0 }
 
 // Upper bounds on every duration in a scenario. The built-in scenarios last a few TTLs; a
@@ -218,12 +216,12 @@ func (d *decoder) positive(path string, s nemesis.Span) {
 
 // checkStep checks one item of the nemesis list.
 func (d *decoder) checkStep(path string, s *nemesis.Step, f *document) {
-	plays := s.Topologies
-	if d.has(path+"/topologies") && len(plays) == 0 {
+	topologies := s.Topologies
+	if d.has(path+"/topologies") && len(topologies) == 0 {
 		d.fail(path+"/topologies", "list at least one topology, or omit this key to allow all")
 	}
-	if len(plays) == 0 {
-		plays = f.topologies()
+	if len(topologies) == 0 {
+		topologies = f.topologies()
 	}
 	for i, t := range s.Topologies {
 		if !slices.Contains(f.topologies(), t) {
@@ -233,13 +231,13 @@ func (d *decoder) checkStep(path string, s *nemesis.Step, f *document) {
 	if d.has(path + "/for") {
 		d.positive(path+"/for", s.For)
 	}
-	c := cast{clients: f.Clients, plays: plays, timed: !d.has(path+"/when/op") && !d.has(path+"/when/command")}
-	for i, t := range plays {
+	c := cast{clients: f.Clients, plays: topologies, timed: !d.has(path+"/when/op") && !d.has(path+"/when/command")}
+	for i, t := range topologies {
 		c.nodes = max(c.nodes, f.nodesOf(t))
 		if i == 0 {
 			c.witnesses = t.Witnesses()
 		}
-		c.witnesses = min(c.witnesses, t.Witnesses()) // a step hits what all have
+		c.witnesses = min(c.witnesses, t.Witnesses()) // a target must exist in every topology
 	}
 	d.checkTrigger(path+"/when", s.When, c)
 	d.checkFault(path+"/"+s.Fault.Kind(), s.Fault, c)
@@ -301,7 +299,7 @@ func (d *decoder) checkTrigger(path string, t nemesis.Trigger, c cast) {
 	d.notNegative(path+"/after", t.After)
 }
 
-// anchorOf names the key that says what kind of trigger it is.
+// anchorOf returns the key that determines the kind of a trigger.
 func anchorOf(has func(string) bool) string {
 	for _, key := range []string{"op", "command"} {
 		if has(key) {

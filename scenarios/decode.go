@@ -31,22 +31,21 @@ func (e *Error) Error() string {
 // position in the file.
 type position struct{ line, column int }
 
-// decoder turns a YAML tree into values and remembers where each stood, so
-// that a mistake found later, when all fields are known, still has its place.
-// goccy's own decoder forgets the places and cannot name the nearest key.
+// decoder converts a YAML tree to values and records their positions, so that errors found by later
+// validation have one. goccy's own decoder drops positions and cannot suggest the nearest key.
 type decoder struct {
 	file string
-	// at maps the path of a value ("/nemesis/0/when/op") to its place. A
-	// path that is missing here was not written in the file.
+	// at maps the path of a value ("/nemesis/0/when/op") to its position. It has only the
+	// paths that the file sets.
 	at   map[string]position
 	errs []*Error
-	// locks that there are; nil if that is not known.
+	// locks lists the valid lock names, or is nil if they are unknown.
 	locks []string
 	// ifEmpty is the advice for an empty file that is not a scenario.
 	ifEmpty string
 }
 
-// own is a type that reads itself from the tree.
+// yamlDecodable is a type that decodes itself from the tree.
 type own interface {
 	decodeYAML(d *decoder, path string, n ast.Node)
 }
@@ -59,7 +58,7 @@ func topologyWords() []string {
 	return words
 }
 
-// words of each type that has a fixed set of them.
+// wordsOf lists the valid values of each enumerated type.
 var wordsOf = map[reflect.Type][]string{
 	reflect.TypeFor[cluster.Topology](): topologyWords(),
 	reflect.TypeFor[cluster.CutMode]():  {string(cluster.Drop), string(cluster.Reset)},
@@ -72,13 +71,13 @@ var wordsOf = map[reflect.Type][]string{
 		string(history.Invoke), string(history.OK), string(history.Fail), string(history.Info), string(history.Note)},
 }
 
-// has says whether the file sets a path.
+// has reports whether the file sets a path.
 func (d *decoder) has(path string) bool {
 	_, ok := d.at[path]
 	return ok
 }
 
-// where is the place of a path, or of the nearest thing around it.
+// where returns the position of a path, or of its closest enclosing value.
 func (d *decoder) where(path string) position {
 	for path != "" {
 		if p, ok := d.at[path]; ok {
@@ -99,7 +98,7 @@ func (d *decoder) fail(path, format string, args ...any) {
 	d.failAt(d.where(path), format, args...)
 }
 
-// err joins what went wrong in the order of the file.
+// err joins the errors in file order.
 func (d *decoder) err() error {
 	slices.SortStableFunc(d.errs, func(a, b *Error) int {
 		if a.Line != b.Line {
@@ -114,7 +113,7 @@ func (d *decoder) err() error {
 	return errors.Join(all...)
 }
 
-// word checks a word against the right ones and reports it at a path.
+// word reports whether a value is one of the valid ones, and records an error if not.
 func (d *decoder) word(path, word string, among []string) bool {
 	if slices.Contains(among, word) {
 		return true
@@ -155,7 +154,7 @@ func (d *decoder) decode(path string, n ast.Node, v reflect.Value) {
 func (d *decoder) decodeText(path string, n ast.Node, into encoding.TextUnmarshaler) {
 	s, ok := text(n)
 	switch n.(type) {
-	case *ast.IntegerNode, *ast.FloatNode: // 0 is a span, and 5 gets the message of a span
+	case *ast.IntegerNode, *ast.FloatNode: // 0 is a valid span; 5 should get the error for an invalid span
 		s, ok = n.GetToken().Value, true
 	}
 	if !ok {
@@ -196,7 +195,7 @@ func (d *decoder) decodeScalar(path string, n ast.Node, v reflect.Value) {
 	}
 }
 
-// integer reads a number that no field would outgrow.
+// integer reads an integer that fits in every field.
 func integer(n ast.Node) (int64, bool) {
 	i, ok := n.(*ast.IntegerNode)
 	if !ok {
@@ -232,8 +231,8 @@ func (d *decoder) decodeSlice(path string, n ast.Node, v reflect.Value) {
 	v.Set(out)
 }
 
-// keyOf is a field's key in the file. Types of package history carry their
-// names in JSON; a scenario writes them with hyphens as all its keys.
+// keyOf returns a field's key in the file. Types of package history have JSON tags only, whose
+// underscores become hyphens.
 func keyOf(f reflect.StructField) string {
 	if key, ok := f.Tag.Lookup("yaml"); ok {
 		return key
@@ -268,12 +267,12 @@ func (d *decoder) decodeStruct(path string, n ast.Node, v reflect.Value) {
 	}
 }
 
-// unknownKey names the nearest right key, or all of them.
+// unknownKey records an error that suggests the nearest valid key, or lists them all.
 func (d *decoder) unknownKey(path string, p pair, keys []string) {
 	d.failAt(p.at, "there is no key %q%s%s", p.key, inside(path), meant(p.key, keys))
 }
 
-// inside says where a key stands: " in workload", or nothing at the top.
+// inside describes where a key is: " in workload", or "" at the top level.
 func inside(path string) string {
 	for path != "" {
 		i := strings.LastIndexByte(path, '/')

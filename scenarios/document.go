@@ -33,7 +33,7 @@ func ReadDocument(file string, data []byte, into any, schema *jsonschema.Schema,
 		return d.err()
 	}
 	d.decode("", root, reflect.ValueOf(into).Elem())
-	if len(d.errs) > 0 { // half a document has no meaning to check
+	if len(d.errs) > 0 { // a partly decoded document cannot be validated
 		return d.err()
 	}
 	check(&Places{d})

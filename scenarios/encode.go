@@ -35,8 +35,7 @@ func Encode(s *Scenario) ([]byte, error) {
 	if len(s.Locks) > 0 {
 		put("locks", s.Locks)
 	}
-	// The workload and the final phase are written in full: a zero in them is
-	// not what a file gets that leaves the key out.
+	// Write the workload and the final phase in full, since their defaults are not zero.
 	put("workload", e.all(reflect.ValueOf(s.Workload)))
 	put("length", e.value(reflect.ValueOf(s.Length)))
 	var steps []yaml.MapSlice
@@ -78,7 +77,7 @@ func (e *encoder) value(v reflect.Value) any {
 		e.fail("the duration %v mixes TTLs and time units, which a scenario file cannot express", span)
 	}
 	if r, ok := v.Interface().(LockRetries); ok {
-		return r.N // a number, and no text in quotes
+		return r.N // unquoted
 	}
 	if m, ok := v.Interface().(encoding.TextMarshaler); ok {
 		b, err := m.MarshalText()
@@ -128,8 +127,8 @@ func (e *encoder) fields(v reflect.Value, zeros bool) yaml.MapSlice {
 	out := yaml.MapSlice{}
 	for i := range v.NumField() {
 		f := v.Field(i)
-		// An empty word or list and a count of zero are never right in a file;
-		// what they stand for is the default.
+		// An empty string, an empty list or a zero count is never valid in a file, and
+		// stands for the default.
 		if f.IsZero() && (!zeros || slices.Contains(notZero, f.Kind()) || optional(f)) {
 			continue
 		}
@@ -138,10 +137,10 @@ func (e *encoder) fields(v reflect.Value, zeros bool) yaml.MapSlice {
 	return out
 }
 
-// notZero are the kinds of value of which a file never has the zero.
+// notZero lists the kinds whose zero value is never written to a file.
 var notZero = []reflect.Kind{reflect.String, reflect.Slice, reflect.Int}
 
-// optional says whether leaving a field out is the only way to write its zero.
+// optional reports whether a field's zero value can only be expressed by omitting it.
 func optional(f reflect.Value) bool {
 	switch f.Interface().(type) {
 	case LockTTL, LockRetries:
@@ -169,7 +168,7 @@ func (e *encoder) step(st nemesis.Step) yaml.MapSlice {
 	return append(out, yaml.MapItem{Key: st.Fault.Kind(), Value: e.set(reflect.ValueOf(st.Fault))})
 }
 
-// expect writes the long form, which holds for every expectation.
+// expect writes the per-lock form, which can express every expectation.
 func (e *encoder) expect(x Expect) yaml.MapSlice {
 	out := yaml.MapSlice{}
 	for _, lock := range slices.Sorted(maps.Keys(x)) {

@@ -8,13 +8,12 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
 
-// verdicts that may be expected of every check. "any" leaves open which answer
-// a check gives, as long as it gives one: whether Redlock's fences go backwards
-// in a run is luck. "error" is none of them: a scenario that expects the
-// harness to fail expects nothing of a lock.
+// verdicts lists what may be expected of every check. "any" accepts every verdict but an error, for
+// outcomes that depend on chance, such as whether Redlock's fences go backwards. "error" cannot be
+// expected, since a harness failure proves nothing about a lock.
 var verdicts = []string{"pass", "violation", "unknown", "any"}
 
-// values that may be expected of a check.
+// values returns what may be expected of a check.
 func values(check string) []string { return append(slices.Clone(verdicts), checks.Of(check).Kinds...) }
 
 // decodeYAML reads either form: a flat map from checks to values, which holds

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// document is a scenario as its file has it.
+// document is the file representation of a scenario.
 type document struct {
 	Name     string           `yaml:"name"`
 	About    string           `yaml:"about"`
@@ -28,7 +28,7 @@ type document struct {
 	Coverage history.Coverage `yaml:"coverage"`
 }
 
-// defaults are what a file may leave out. They are documented at the fields.
+// defaults returns the values of omitted keys. They are documented on the fields.
 func defaults() document {
 	return document{
 		Topology: topologyMap{Default: cluster.Single, quorumLock: cluster.Independent},
@@ -53,7 +53,7 @@ func defaults() document {
 	}
 }
 
-// scenario makes the exported form of a document without mistakes.
+// scenario converts a valid document to its exported form.
 func (f *document) scenario() *Scenario {
 	s := &Scenario{
 		Name: f.Name, About: f.About, Source: f.Source,
@@ -144,7 +144,7 @@ func (c *nodeCounts) decodeYAML(d *decoder, path string, n ast.Node) {
 		case cluster.Replicated, cluster.Sentinel:
 			least = 2 // a primary and something to fail over to
 		case cluster.RedisCluster:
-			least = 6 // three primaries, the least there can be, and a replica each
+			least = 6 // the minimum of three primaries, with one replica each
 		}
 		if d.count(at, i, least, most) {
 			out[cluster.Topology(p.key)] = int(i)

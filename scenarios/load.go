@@ -28,7 +28,7 @@ func Names() []string {
 	for _, e := range entries {
 		out = append(out, strings.TrimSuffix(e.Name(), ".yaml"))
 	}
-	slices.Sort(out) // as names: permits.yaml comes after permits-clock-jump.yaml
+	slices.Sort(out) // by name: permits.yaml sorts after permits-clock-jump.yaml
 	return out
 }
 
@@ -44,8 +44,7 @@ func NamesIn(world cluster.World) []string {
 	})
 }
 
-// parsed keeps the embedded scenarios that have been read: a campaign plays the
-// same few thousands of times.
+// parsed caches the embedded scenarios, since a campaign runs each thousands of times.
 var parsed sync.Map // name -> *Scenario
 
 // Load returns an embedded scenario. Its maps and slices are shared between callers and must
@@ -106,15 +105,15 @@ func ParseFor(file string, data []byte, locks []string) (*Scenario, error) {
 	}
 	doc := defaults()
 	d.decode("", root, reflect.ValueOf(&doc).Elem())
-	if len(d.errs) > 0 { // half a document has no meaning to check
+	if len(d.errs) > 0 { // a partly decoded document cannot be validated
 		return nil, d.err()
 	}
 	d.check(&doc)
 	if len(d.errs) > 0 {
 		return nil, d.err()
 	}
-	// Our own checks come first, since they say it better; the schema comes
-	// last, so that it never refuses what the loader takes.
+	// The checks above give better messages. The schema comes last, so that the loader
+	// never accepts what the schema rejects.
 	d.checkSchema(root)
 	if len(d.errs) > 0 {
 		return nil, d.err()

@@ -22,9 +22,8 @@ func Nearest(word string, among []string) string {
 	return best
 }
 
-// distance counts the letters to insert, delete, replace or swap with their
-// neighbour (Damerau and Levenshtein, in the variant that touches no letter
-// twice): swapped letters are the commonest slip of all.
+// distance returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions,
+// replacements and swaps of adjacent letters. Swaps are the most common typo.
 func distance(a, b string) int {
 	x, y := []rune(a), []rune(b)
 	rows := make([][]int, len(x)+1)
@@ -50,8 +49,8 @@ func distance(a, b string) int {
 	return rows[len(x)][len(y)]
 }
 
-// meant ends a message about a wrong word: with the nearest right one, or with
-// all of them when none is near.
+// didYouMean returns the end of a message about an invalid word: a suggestion, or all valid words if
+// none is close.
 func meant(word string, among []string) string {
 	if len([]rune(word)) <= 64 { // the search is quadratic, and no word is that long
 		if n := Nearest(word, among); n != "" {

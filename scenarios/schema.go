@@ -41,18 +41,18 @@ func CompiledSchema(url string, text []byte) func() *jsonschema.Schema {
 	})
 }
 
-// checkSchema reports what the published schema refuses.
+// checkSchema validates the tree against the published scenario schema.
 func (d *decoder) checkSchema(root ast.Node) { d.refuse(compiled(), root) }
 
-// refuse reports what a schema refuses.
+// validateSchema records an error if the tree violates a schema.
 func (d *decoder) refuse(schema *jsonschema.Schema, root ast.Node) {
 	err := schema.Validate(plain(root))
 	var refused *jsonschema.ValidationError
 	if !errors.As(err, &refused) {
 		return
 	}
-	// The innermost cause is the most telling; of alternatives the last is the
-	// general one, such as a length that is not the bare 0.
+	// The innermost cause is the most specific. Among alternatives the last is the general
+	// one, such as a duration other than a bare 0.
 	for len(refused.Causes) > 0 {
 		refused = refused.Causes[len(refused.Causes)-1]
 	}
@@ -63,7 +63,7 @@ func (d *decoder) refuse(schema *jsonschema.Schema, root ast.Node) {
 	d.fail(path, "schema validation failed: %s", refused.ErrorKind.LocalizedString(message.NewPrinter(language.English)))
 }
 
-// plain turns the tree into the values of JSON.
+// plain converts the tree to JSON values.
 func plain(n ast.Node) any {
 	switch n := n.(type) {
 	case ast.MapNode:

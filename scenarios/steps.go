@@ -13,11 +13,11 @@ import (
 
 var typeOfTopology = reflect.TypeFor[cluster.Topology]()
 
-// step is one item of the nemesis list: a fault under its own key, and beside
-// it when it starts, for how long, and in which topologies.
+// step is one item of the nemesis list: a fault under its own key, with its trigger, duration and
+// topologies.
 type step struct{ nemesis.Step }
 
-// stepKeys stand beside the fault.
+// stepKeys are the keys of a step other than the fault.
 var stepKeys = []string{"when", "for", "topologies"}
 
 // faultKinds are the keys of faults, in the order of the documentation.
@@ -72,8 +72,7 @@ func (d *decoder) fault(path string, p pair) nemesis.Fault {
 	v := reflect.New(reflect.TypeOf(nemesis.Kinds()[i])).Elem()
 	if m, ok := p.value.(ast.MapNode); ok {
 		for it := m.MapRange(); it.Next(); {
-			// The one mistake that everybody makes: the length of a fault is
-			// the step's, and reads like the fault's.
+			// A common error is to put a step's key, such as its duration, inside the fault.
 			if key := it.Key().GetToken(); slices.Contains(stepKeys, key.Value) {
 				d.failAt(placeOf(key), "%q belongs next to %s, not inside it", key.Value, p.key)
 				return nil
@@ -84,7 +83,7 @@ func (d *decoder) fault(path string, p pair) nemesis.Fault {
 	return v.Interface().(nemesis.Fault)
 }
 
-// trigger is [nemesis.Trigger] as files have it.
+// trigger is the file representation of [nemesis.Trigger].
 type trigger struct {
 	At      nemesis.Span `yaml:"at"`
 	Op      string       `yaml:"op"`
@@ -98,7 +97,7 @@ type trigger struct {
 
 func (t trigger) of() nemesis.Trigger {
 	if slices.Contains(notes, t.Op) && t.Type == "" {
-		t.Type = history.Note // a note has no other type, so it need not be said
+		t.Type = history.Note // the only possible type, so it may be omitted
 	}
 	return nemesis.Trigger{
 		At: t.At, Op: t.Op, Type: t.Type, Command: t.Command, Node: t.Node,

@@ -49,7 +49,7 @@ func Beyond(name string, lock impl.Spec) bool {
 		return lock.OneCall
 	case "client-clock-ahead":
 		return !lock.WallClock
-	case "client-clock-back": // a holder that is told nothing overruns without any jump
+	case "client-clock-back": // without notification, a holder overruns even without a jump
 		return !lock.WallClock || !slices.Contains(lock.Abilities, impl.AbilityLost) && !slices.Contains(lock.Abilities, impl.AbilityUntil)
 	}
 	return false

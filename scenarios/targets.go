@@ -11,17 +11,17 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// cast is who is there when a step is played.
+// stepScope describes the participants that exist when a step runs.
 type cast struct {
 	clients, nodes, witnesses int
-	// plays are the topologies in which it is played.
+	// topologies are those in which the step runs.
 	plays []cluster.Topology
-	// timed steps start at a time, so that no client has called them.
+	// timed is true for a step triggered by time, which has no caller.
 	timed bool
 }
 
-// class says what a target may be: words, and the first letters of plain
-// names. Package nemesis resolves the words; a test holds both together.
+// targetClass lists the valid targets: keywords, and the first letters of numbered names. Package
+// nemesis resolves the keywords; a test keeps the two consistent.
 type class struct {
 	words   []string
 	letters string
@@ -40,8 +40,8 @@ var (
 		"sentinels", cluster.Resource}}
 )
 
-// checkTarget checks a word or a plain name: c3 of two clients is a slip that
-// would otherwise show only when the fault strikes.
+// checkTarget checks a keyword or a numbered name. An error such as c3 with two clients would
+// otherwise show only when the fault is injected.
 func (d *decoder) checkTarget(path, name string, of class, c cast) {
 	most := map[byte]int{'c': c.clients, 'n': c.nodes, 's': c.witnesses}
 	if i, ok := numbered(name); ok && strings.IndexByte(of.letters, name[0]) >= 0 {
@@ -74,17 +74,17 @@ func (d *decoder) checkTarget(path, name string, of class, c cast) {
 	}
 }
 
-// replicates says that a step is played only where nodes replicate.
+// replicates reports whether the step runs only in topologies with replicas.
 func (c cast) replicates() bool {
 	return !slices.ContainsFunc(c.plays, func(t cluster.Topology) bool { return !t.Replicates() && t != cluster.RedisCluster })
 }
 
-// sharded says that a step is played in a Redis Cluster only.
+// sharded reports whether the step runs only in a Redis Cluster.
 func (c cast) sharded() bool {
 	return !slices.ContainsFunc(c.plays, func(t cluster.Topology) bool { return t != cluster.RedisCluster })
 }
 
-// checkFailover checks that there is somebody to fail over to, and how.
+// checkFailover checks that the topology has a replica and supports the failover's mode.
 func (d *decoder) checkFailover(path string, f nemesis.Failover, c cast) {
 	switch {
 	case !c.replicates():
@@ -105,7 +105,7 @@ func numbered(name string) (int, bool) {
 	return i, err == nil && name[1:] == strconv.Itoa(i)
 }
 
-// span of plain names: "n1 to n5".
+// span formats a range of names: "n1 to n5".
 func span(letter byte, most int) string {
 	if most == 1 {
 		return fmt.Sprintf("%c1", letter)
@@ -183,7 +183,7 @@ func (d *decoder) checkFault(path string, f nemesis.Fault, c cast) {
 	}
 }
 
-// optional targets have a default that the fault itself knows.
+// optional checks a target if the file sets it. Otherwise the fault's default applies.
 func (d *decoder) optional(path, name string, of class, c cast) {
 	if d.has(path) {
 		d.checkTarget(path, name, of, c)

@@ -31,7 +31,7 @@ func placeOf(t *token.Token) position {
 // place returns the position at which n starts.
 func place(n ast.Node) position { return placeOf(yamlfile.First(n)) }
 
-// inLine says that a value stands beside its key and not below it.
+// inLine reports whether a value is on the same line as its key.
 func inLine(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.MappingNode:
@@ -44,7 +44,7 @@ func inLine(n ast.Node) bool {
 	return true
 }
 
-// describe names what stands there for a message.
+// describe describes a node for an error message.
 func describe(n ast.Node) string {
 	switch n.(type) {
 	case ast.MapNode:
@@ -68,7 +68,7 @@ type pair struct {
 	value ast.Node
 }
 
-// pairs lists a map. The place of a value is known before it is decoded.
+// pairs returns the entries of a map, and records the position of each value.
 func (d *decoder) pairs(path string, n ast.Node) ([]pair, bool) {
 	m, ok := n.(ast.MapNode)
 	if !ok {
@@ -79,7 +79,7 @@ func (d *decoder) pairs(path string, n ast.Node) ([]pair, bool) {
 	for it := m.MapRange(); it.Next(); {
 		key, ok := it.Key().(*ast.StringNode)
 		at := placeOf(it.Key().GetToken())
-		if !ok { // a key that stands twice is a syntax error and does not come here
+		if !ok { // duplicate keys were already rejected as a syntax error
 			d.failAt(at, "a key must be a plain string, got %s", it.Key().GetToken().Value)
 			continue
 		}
@@ -106,7 +106,7 @@ func (d *decoder) items(path string, n ast.Node) ([]ast.Node, bool) {
 	return s.Values, true
 }
 
-// text is a scalar that was meant as text.
+// text returns the value of a string scalar.
 func text(n ast.Node) (string, bool) {
 	switch n := n.(type) {
 	case *ast.StringNode:

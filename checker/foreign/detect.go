@@ -33,7 +33,7 @@ func Detect(head []byte) Format {
 	}
 	if !bytes.HasPrefix(rest, []byte("{")) {
 		if inList && len(rest) > 0 && rest[0] == ']' {
-			return Jepsen // an empty one, whichever it is
+			return Jepsen // an empty list fits either format
 		}
 		return ""
 	}
@@ -57,8 +57,8 @@ func Detect(head []byte) Format {
 	return ""
 }
 
-// isTable recognises a line of Jepsen's history.txt: process, type, f and value. Its
-// reader says where the times are.
+// isTable reports whether head starts with a line of Jepsen's history.txt: process, type, f and
+// value. That format has no times; it is detected so that the reader can explain what to use.
 func isTable(head []byte) bool {
 	line, _, _ := bytes.Cut(head, []byte("\n"))
 	words := bytes.Fields(line)

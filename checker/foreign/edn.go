@@ -7,12 +7,11 @@ import (
 	"unicode/utf8"
 )
 
-// edn reads Clojure's notation: https://github.com/edn-format/edn. Of tagged
-// values it reads the value and forgets the tag; Jepsen writes its entries as
-// #jepsen.history.Op{...} at times.
+// edn parses Clojure's EDN: https://github.com/edn-format/edn. It ignores tags and returns the
+// tagged value; Jepsen sometimes writes entries as #jepsen.history.Op{...}.
 type edn struct{ *source }
 
-// space passes white space, commas, comments, and values behind #_.
+// space skips white space, commas, comments, and values discarded with #_.
 func (e edn) space(depth int) error {
 	for {
 		b, ok := e.peek()
@@ -70,7 +69,7 @@ func (e edn) value(depth int) (value, error) {
 	return e.bare()
 }
 
-// dispatch reads what stands behind a #.
+// dispatch reads what follows a #.
 func (e edn) dispatch(depth int) (value, error) {
 	b, ok := e.peek()
 	switch {
@@ -118,7 +117,7 @@ func (e edn) items(depth int, k kind, closing byte) (value, error) {
 			return v, err
 		}
 		v.items = append(v.items, item)
-		// get finds the keys of an entry by their names, so :time and "time" are one.
+		// get looks up an entry's keys by name, so :time and "time" are the same key.
 		if k == dict && len(v.items)%2 == 1 && seen.again(v.items, depth == entryDepth) {
 			return v, e.errorf("the key %s appears twice in the map that begins in line %d", item, opened)
 		}
@@ -126,7 +125,7 @@ func (e edn) items(depth int, k kind, closing byte) (value, error) {
 	}
 }
 
-// closes passes space and the closing bracket, if it comes.
+// closes skips space and reports whether the closing bracket follows, consuming it if so.
 func (e edn) closes(depth int, closing byte, opened int) (bool, error) {
 	if err := e.space(depth); err != nil {
 		return false, err
@@ -181,7 +180,7 @@ func (e edn) character() (value, error) {
 	return value{kind: other, text: e.word(e.token)}, err
 }
 
-// ends says whether a byte ends a word.
+// ends reports whether a byte ends a token.
 func ends(b byte) bool {
 	switch b {
 	case ' ', '\n', '\t', '\r', ',', '\f', ';', '"', '(', ')', '[', ']', '{', '}':
@@ -190,7 +189,7 @@ func ends(b byte) bool {
 	return false
 }
 
-// rest reads on to the end of a word.
+// rest reads the remainder of a token.
 func (e edn) rest() error {
 	for b, ok := e.peek(); ok && !ends(b); b, ok = e.peek() {
 		if err := e.add(b); err != nil {
@@ -240,7 +239,7 @@ func isNumber(t []byte) bool {
 	return len(t) > 0 && t[0] >= '0' && t[0] <= '9'
 }
 
-// numeric is a whole number if the text is one and fits.
+// numeric parses a number, as an integer if it is one and fits in an int64.
 func numeric(t []byte, s *source) value {
 	digits := bytes.TrimSuffix(t, []byte("N"))
 	if n, err := strconv.ParseInt(string(digits), 10, 64); err == nil {

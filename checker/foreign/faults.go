@@ -6,9 +6,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/sweep"
 )
 
-// healers are the actions of a nemesis that end others, by the faults that they end: those
-// of jepsen.nemesis.combined and jepsen.nemesis.time, and what people call the same.
-// One that is called stop-x, x-stop or reset-x ends x.
+// healers maps a nemesis action to the faults that it ends. It covers jepsen.nemesis.combined,
+// jepsen.nemesis.time and common synonyms. In addition, stop-x, x-stop and reset-x end x.
 var healers = map[string][]string{
 	"restart": {"kill"}, "revive": {"kill"}, "resume": {"pause"}, "heal": {"partition"},
 	"reset": {"bump", "strobe"}, "reset-clock": {"bump-clock", "strobe-clock"},
@@ -21,30 +20,30 @@ const unnamed = "fault"
 // harmless actions break nothing.
 var harmless = map[string]bool{"check-offsets": true, "check-clock-offsets": true}
 
-// nemesis gathers the stretches of time in which something was broken. Jepsen writes
-// each action twice, when it begins and when it is done.
+// nemesis collects the intervals in which faults were active. Jepsen records each action twice,
+// when it begins and when it completes.
 type nemesis struct {
 	h    *History
 	open map[string]*window
-	// doing is the action whose first entry was the last one.
+	// doing is the action that has begun and not yet completed.
 	doing string
-	// starts says that start is said of the processes of the system, and not of a fault.
+	// starts is true if "start" means restarting killed processes rather than starting a fault.
 	starts bool
 }
 
-// window is the last stretch of a fault.
+// window is the latest interval of a fault.
 type window struct {
 	at int // in the history's faults
-	// on are the nodes whose clocks are wrong, where the entries say it: a reset puts
-	// some of them right.
+	// on holds the nodes whose clocks are wrong, if the entries name them. A reset may
+	// fix only some of them.
 	on   map[string]bool
 	over bool
-	// ending says that the action that ended it is not done yet.
+	// ending is true until the action that ended the fault completes.
 	ending bool
 }
 
-// acts notes an entry. The :f may be a list, as nemesis/f-map makes them: what stands
-// before the action tells it from those of other systems.
+// addEntry records a nemesis entry. With nemesis/f-map, :f is a list whose leading items identify
+// the system that the action applies to.
 func (n *nemesis) acts(f, on value, at int64) {
 	action, of := f.String(), ""
 	if name, ok := f.named(); ok {
@@ -75,7 +74,7 @@ func (n *nemesis) acts(f, on value, at int64) {
 	}
 }
 
-// ended are the faults that an action ends, nil if it begins one.
+// ended returns the faults that an action ends, or nil if it begins one.
 func ended(action string) []string {
 	if names := healers[action]; names != nil {
 		return names
@@ -91,7 +90,7 @@ func ended(action string) []string {
 	return nil
 }
 
-// begun is the fault that an action begins.
+// begun returns the fault that an action begins.
 func begun(action string) string {
 	if action == "start" {
 		return unnamed

@@ -13,15 +13,14 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 )
 
-// mostText is how much text of one history is read: some hundred million entries.
+// maxInputSize is the maximum size of a history in bytes: about a hundred million entries.
 const mostText = 16 << 30
 
-// older is the end of the name of a test.fressian, which Jepsen wrote before there was
-// test.jepsen.
+// legacyExt is the extension of test.fressian, Jepsen's format before test.jepsen.
 const older = ".fressian"
 
-// DetectFile guesses from the beginning of a file and its name what wrote it, "" for
-// none of the formats of this package and for what cannot be read.
+// DetectFile guesses a file's format from its first bytes and its name. It returns "" if the file
+// is unreadable or in none of this package's formats.
 func DetectFile(path string) Format {
 	f, err := infile.Open(os.OpenFile, path)
 	if err != nil {
@@ -42,8 +41,7 @@ func DetectFile(path string) Format {
 	return Jepsen
 }
 
-// InFolder is the history in the folder of one of Jepsen's tests, and any other path
-// itself.
+// InFolder returns the history file in a Jepsen test directory. Any other path is returned unchanged.
 func InFolder(path string) string {
 	for _, name := range []string{"history.edn", "test.jepsen"} {
 		if info, err := os.Stat(filepath.Join(path, name)); err == nil && info.Mode().IsRegular() {
@@ -53,7 +51,7 @@ func InFolder(path string) string {
 	return path
 }
 
-// ReadFile reads a file in a format, and gives the SHA-256 of its bytes too.
+// ReadFile reads a file in the given format, and also returns the SHA-256 of its bytes.
 func ReadFile(path string, format Format) (*History, string, error) {
 	f, err := infile.Open(os.OpenFile, path)
 	if err != nil {
@@ -69,11 +67,11 @@ func ReadFile(path string, format Format) (*History, string, error) {
 	sum := sha256.New()
 	var from io.Reader = io.TeeReader(f, sum)
 	if _, ok := isStored(f); ok {
-		from = f // read here and there, and hashed behind
+		from = f // read by random access, and hashed afterwards
 	}
 	h, err := Read(from, format)
 	if err == nil {
-		_, err = io.Copy(sum, f) // what a packed file has behind its end
+		_, err = io.Copy(sum, f) // hash whatever the parser did not consume
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)

@@ -10,25 +10,24 @@ import (
 	"unicode/utf8"
 )
 
-// fressian reads the binary notation of Clojure's values that Jepsen stores its tests
-// in: https://github.com/Datomic/fressian/wiki. It gives the same values as EDN.
+// fressian parses the binary encoding in which Jepsen stores its tests:
+// https://github.com/Datomic/fressian/wiki. It produces the same values as the EDN parser.
 type fressian struct {
 	rest []byte
-	// Values and tags that the writer has numbered, to name them in a byte or two
-	// when they come again.
+	// The caches of values and tags, which later occurrences refer to by index.
 	known []value
 	tags  []tag
 	words map[string]string
 }
 
-// tag of a value that is made of others.
+// tag describes a struct type.
 type tag struct {
 	name   string
 	fields int
 }
 
-// The codes that a value begins with. Between those of a pair lies a small number: the
-// length of a text or list, or the place of a value that is known.
+// The codes that begin a value. Each From/To pair is a range that encodes a small number: a length
+// or a cache index.
 const (
 	knownFrom, knownTo            = 0x80, 0xa0
 	tagFrom, tagTo                = 0xa0, 0xb0
@@ -51,7 +50,7 @@ const (
 	codeEnd, codeForget           = 0xfd, 0xfe
 )
 
-// others are values of a fixed number of fields that nothing here looks into.
+// others gives, by code, the number of fields of the types that are not interpreted.
 var others = [256]int{0xc3: 1, 0xc4: 1, 0xc5: 1, 0xc6: 1, codeBigDecimal: 2, 0xc8: 1}
 
 var errCut = errors.New("a value is cut off")
@@ -112,7 +111,7 @@ func (f *fressian) coded(c byte, depth int) (value, error) {
 	return f.named(c, depth)
 }
 
-// named reads what has a code of its own.
+// named reads a value whose type has a dedicated code.
 func (f *fressian) named(c byte, depth int) (value, error) {
 	switch c {
 	case codeNil:
@@ -174,8 +173,8 @@ func (f *fressian) named(c byte, depth int) (value, error) {
 	return value{}, fmt.Errorf("no value begins with %#x", c)
 }
 
-// packed are the whole numbers by their first bytes: how many more there are, and the
-// first byte that stands for 0.
+// packed describes the integer encodings by first byte: how many bytes follow, and which first byte
+// means 0.
 var packed = []struct {
 	below byte
 	more  int
@@ -200,7 +199,7 @@ func (f *fressian) number(c byte) (int64, error) {
 	return n, err
 }
 
-// count is how many items or bytes follow. There are no more than bytes are left.
+// count reads a number of items or bytes, which must not exceed the remaining input.
 func (f *fressian) count() (int, error) {
 	v, err := f.value(maxDepth)
 	switch {
@@ -253,7 +252,7 @@ func (f *fressian) list(n, depth int) (value, error) {
 	return v, nil
 }
 
-// until reads a list that ends with a mark.
+// until reads a list that ends with codeEnd.
 func (f *fressian) until(depth int) (value, error) {
 	v := value{kind: list}
 	for {
@@ -269,13 +268,13 @@ func (f *fressian) until(depth int) (value, error) {
 	}
 }
 
-// fields reads a value that nothing here looks into.
+// fields reads an uninterpreted value with n fields.
 func (f *fressian) fields(n, depth int) (value, error) {
 	v, err := f.list(n, depth)
 	return value{kind: other, text: "a value of another kind", items: v.items}, err
 }
 
-// tagged reads a value of which Jepsen or its libraries have made their own kind.
+// tagged reads a value of a custom type of Jepsen or its libraries.
 func (f *fressian) tagged(n int64, depth int) (value, error) {
 	if n >= int64(len(f.tags)) {
 		return value{}, fmt.Errorf("tag %d is referenced before it is defined", n)
@@ -303,10 +302,10 @@ func (f *fressian) tagged(n int64, depth int) (value, error) {
 	return v, nil
 }
 
-// opFields are those of an entry, in the order of the file. A map of all others follows.
+// opFields are the fields of an entry, in file order. A map of any other fields follows them.
 var opFields = []string{"index", "time", "type", "process", "f", "value"}
 
-// word reads a keyword or a symbol: the name of its namespace, or nil, and its own.
+// word reads a keyword or a symbol: its namespace, or nil, and its name.
 func (f *fressian) word(c byte, depth int) (value, error) {
 	v, err := f.list(2, depth)
 	if err != nil {
@@ -322,7 +321,7 @@ func (f *fressian) word(c byte, depth int) (value, error) {
 	return value{kind: map[byte]kind{codeKeyword: keyword, codeSymbol: symbol}[c], text: f.same(name)}, nil
 }
 
-// parts gathers what is written in pieces: n bytes, and after a part those that follow.
+// parts reads chunked data: n bytes and, if more is set, the chunks that follow.
 func (f *fressian) parts(n int, more bool, from, to, part, last byte) ([]byte, error) {
 	b, err := f.take(n)
 	for err == nil && more {
@@ -364,7 +363,7 @@ func (f *fressian) text(n int, more bool) (value, error) {
 	return value{kind: text, text: f.same(string(b))}, nil
 }
 
-// same gives equal texts one memory.
+// intern deduplicates short strings.
 func (f *fressian) same(s string) string {
 	if w, ok := f.words[s]; ok {
 		return w
@@ -378,8 +377,8 @@ func (f *fressian) same(s string) string {
 	return s
 }
 
-// halves makes UTF-8 of what Java makes of letters beyond 16 bits: three bytes for
-// each half of their UTF-16.
+// decodeSurrogates converts Java's modified UTF-8, which encodes each UTF-16 surrogate as three
+// bytes, to UTF-8.
 func halves(b []byte) []byte {
 	var units []uint16
 	for i := 0; i < len(b); {

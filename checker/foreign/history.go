@@ -20,12 +20,12 @@ type Format string
 const (
 	// Jepsen is a vector of maps, or one map after the other, in EDN or JSON.
 	Jepsen Format = "jepsen"
-	// Porcupine is a list of operations, or one after the other, in JSON.
+	// Porcupine is a list or a sequence of operations in JSON.
 	Porcupine Format = "porcupine"
 )
 
-// Call is what the file says about one call. Its place in [History.Calls] is the
-// ID of its [sweep.Op]. There are millions, so it is small and points nowhere.
+// Call is one call in the file. Its index in [History.Calls] is the ID of its [sweep.Op]. There
+// may be millions, so it is small and has no pointers.
 type Call struct {
 	Process int64
 	Call    int64
@@ -35,17 +35,17 @@ type Call struct {
 	// it, 0 for none. Entry and DoneEntry are the entries, counted from 0.
 	Line, Done       int32
 	Entry, DoneEntry int32
-	lock             int32 // into the names of the builder, 0 if the entry says none
+	lock             int32 // index into builder.names; 0 if the entry names no lock
 	word             uint8 // into spellings
-	named            bool  // the entry says which lock
+	named            bool  // the entry names its lock
 	sort             sort
 	outcome          sweep.Outcome
 }
 
-// F is what the call is in the words of the file.
+// F returns the call's operation as the file spells it.
 func (c *Call) F() string { return spellings[c.word] }
 
-// sort of call that a word stands for.
+// sort is the kind of operation that a word stands for.
 type sort uint8
 
 const (
@@ -56,7 +56,7 @@ const (
 	writeRelease
 )
 
-// words of the calls, with those that people use for the same.
+// words maps operation names, including common synonyms, to their kinds.
 var words = map[string]sort{
 	"acquire": acquire, "lock": acquire,
 	"write-acquire": acquire, "acquire-write": acquire, "write-lock": acquire, "lock-write": acquire,
@@ -66,7 +66,7 @@ var words = map[string]sort{
 	"read-release": readRelease, "release-read": readRelease, "read-unlock": readRelease, "unlock-read": readRelease,
 }
 
-// spellings are the words in order, and wordOf their places.
+// spellings are the sorted words, and wordOf maps each to its index.
 var (
 	spellings = slices.Sorted(maps.Keys(words))
 	wordOf    = func() map[string]uint8 {
@@ -80,12 +80,12 @@ var (
 
 func (s sort) acquires() bool { return s == acquire || s == readAcquire }
 
-// known lists the words for a refusal.
+// validWords lists the operation names for an error message.
 func known() string {
 	return strings.Join(spellings, ", ")
 }
 
-// Lock is what was done to one lock.
+// Lock holds the calls on one lock.
 type Lock struct {
 	Name string
 	// Ops are the calls for package sweep. A release that failed is not among
@@ -95,11 +95,11 @@ type Lock struct {
 	Strays []int
 	// failed maps an acquire to the first failed attempt to release it.
 	failed map[int]int
-	// moved is how much later the times of Ops are than those of the file.
+	// moved is the offset of the times in Ops from those in the file.
 	moved int64
 }
 
-// Fault is a stretch of time in which something was broken on purpose.
+// Fault is an interval in which an injected fault was active.
 type Fault struct {
 	Name     string
 	From, To int64
@@ -111,18 +111,17 @@ type History struct {
 	Calls  []Call  // in the order in which they were made
 	Locks  []*Lock // in the order of their names
 	Faults []Fault
-	// Processes that made calls, and the last time of the file.
+	// Processes is the number of processes that made calls, and End is the last time in the file.
 	Processes int
 	End       int64
-	// nowhere is the line of the first acquire that names no lock, where others do.
+	// firstUnnamedLine is the line of the first acquire without a lock name, if others have one.
 	nowhere int
 	// reads is the line of the first call that only a reader/writer lock has.
 	reads int
 }
 
-// Read reads a file in a format. It may have been saved anew by another program, or
-// packed by gzip; see package infile. Jepsen's binary tests are read where r is a file,
-// or another [io.ReaderAt].
+// Read reads a history in the given format. The input may have been re-encoded by an editor or
+// compressed with gzip; see package infile. Jepsen's binary format requires r to be an [io.ReaderAt].
 func Read(r io.Reader, format Format) (*History, error) {
 	in := bufio.NewReaderSize(infile.Text(r, mostText), sniffSize)
 	s := newSource(in)
@@ -158,16 +157,16 @@ func Read(r io.Reader, format Format) (*History, error) {
 	return b.h, nil
 }
 
-// builder gathers calls and gives them to their locks.
+// builder collects calls and assigns them to their locks.
 type builder struct {
 	h     *History
 	calls []Call
-	// names of the locks, and lockOf their places.
+	// names are the names of the locks, and lockOf maps each to its index.
 	names  []string
 	lockOf map[string]int32
 }
 
-// lock is the place of a name.
+// lock returns the index of a lock name, adding it if needed.
 func (b *builder) lock(name string) int32 {
 	at, ok := b.lockOf[name]
 	if !ok {
@@ -177,19 +176,18 @@ func (b *builder) lock(name string) int32 {
 	return at
 }
 
-// held is an acquisition that a process has not given back, as far as it knows.
+// held is an acquisition that its process has not yet released successfully.
 type held struct {
 	lock int32
 	hold int
 	kind sweep.Kind
-	// asked says that a release of it had no answer.
+	// asked is true if a release of it went unanswered.
 	asked bool
 }
 
-// finish pairs releases with acquires, in the order of the calls. A release
-// gives back what its process got last. One without an answer may have: the
-// next release of the process may be the same once more, or of what it got
-// before:
+// finish pairs releases with acquires, in call order. A release applies to its process's latest
+// acquisition. After an unanswered release, the next one may be a retry or may apply to the
+// previous acquisition:
 //
 //	acquire A, release no answer, release ok             both of A
 //	acquire A, acquire B, release no answer, release ok  first B, then A
@@ -237,9 +235,8 @@ func (b *builder) finish() error {
 	return nil
 }
 
-// nameless refuses a history in which some acquires were granted on a lock with a name,
-// and others on one without: a name that is missing, or a misspelt nil, would part two
-// holders who met.
+// checkLockNames rejects a history in which some granted acquires name a lock and others do not.
+// A missing name or a misspelled nil would put two conflicting holders on different locks.
 func (b *builder) nameless() error {
 	var named, bare *Call
 	nowhere := int32(0)
@@ -265,15 +262,14 @@ func (b *builder) nameless() error {
 	return fmt.Errorf("line %d: the acquire names no lock, but the one in line %d names %q; name the lock in every acquire or in none", bare.Line, named.Line, b.names[named.lock])
 }
 
-// gathered is a lock, and whether anybody called it.
+// gathered is a lock, and whether it has any calls.
 type gathered struct {
 	Lock
 	called bool
 }
 
-// locks makes the locks that were named, with room for each acquire and one
-// release of each that may have succeeded: a list that has to grow takes twice
-// its size while it does.
+// locks creates the locks, with capacity for each acquire and for one release of each that may
+// have succeeded. Growing a slice would temporarily double its memory.
 func (b *builder) locks() []gathered {
 	locks, calls := make([]gathered, len(b.names)), make([]int, len(b.names))
 	for i := range b.calls {
@@ -290,14 +286,14 @@ func (b *builder) locks() []gathered {
 	return locks
 }
 
-// process is what one has called so far.
+// process holds the state of one process while calls are paired.
 type process struct {
 	owner int
 	last  int // its last call
 	stack []held
 }
 
-// among finds what a release gives back.
+// releaseTarget returns the index in stack of the acquisition that a release applies to, or -1.
 func (c *Call) among(stack []held) int {
 	again := -1
 	for i := len(stack) - 1; i >= 0; i-- {
@@ -316,8 +312,8 @@ func (c *Call) among(stack []held) int {
 	return again
 }
 
-// add puts a call to its lock. A release gives back what is at a place of its
-// process's stack, or nothing.
+// add adds a call to the lock. For a release, at is the index of its acquisition in the process's
+// stack, or -1.
 func (l *Lock) add(id int, c *Call, p *process, at int) {
 	op := sweep.Op{ID: id, Owner: p.owner, Outcome: c.outcome, Call: c.Call, Return: c.ret, Fence: c.fence}
 	switch {
@@ -352,8 +348,8 @@ func (l *Lock) add(id int, c *Call, p *process, at int) {
 	l.Ops = append(l.Ops, op)
 }
 
-// Leased gives every hold a lease: from so long after its acquire was called, it
-// may end without a release.
+// Leased gives every hold a lease: it may end without a release once that much time has passed
+// since its acquire was called.
 func (h *History) Leased(lease int64) {
 	for _, l := range h.Locks {
 		ends := map[int64]bool{}
@@ -367,8 +363,8 @@ func (h *History) Leased(lease int64) {
 	}
 }
 
-// offZero moves all times of a lock by as little as makes no lease end at 0, which
-// is no end to package sweep. Nothing but the order of times says anything.
+// avoidZeroLeaseEnd shifts all times of a lock by the smallest offset with which no lease ends at
+// 0, which means "never" to package sweep. Only the order of the times matters.
 func (l *Lock) offZero(ends map[int64]bool) {
 	by := int64(0)
 	for ends[-by] {
@@ -387,7 +383,7 @@ func (l *Lock) offZero(ends map[int64]bool) {
 	}
 }
 
-// Suits says why a model cannot judge the history, with the line.
+// Suits returns an error, with a line number, if the model cannot check the history.
 func (h *History) Suits(m sweep.Model) error {
 	if m != sweep.ReadWrite && h.reads > 0 {
 		return fmt.Errorf("line %d: a read lock, which only the model rw has", h.reads)
@@ -398,8 +394,8 @@ func (h *History) Suits(m sweep.Model) error {
 	return h.fenced()
 }
 
-// fenced wants a fence of every acquire that was granted. The sweep binds none
-// without one, so a lock that handed fences to some only would pass.
+// fenced requires a fence on every granted acquire. The sweep does not constrain acquires without
+// one, so a lock that issued fences only sometimes would pass.
 func (h *History) fenced() error {
 	bare, fences := int32(0), false
 	for i := range h.Calls {
@@ -420,8 +416,8 @@ func (h *History) fenced() error {
 	return fmt.Errorf("line %d: the acquire was granted without a fence, so a fenced model cannot check it", bare)
 }
 
-// gotFence notes the fence of a granted acquire. It is kept as one more, since 0
-// is none to package sweep, and there are locks whose first fence is 0.
+// gotFence records the fence of a granted acquire. It stores n+1, since 0 means no fence to package
+// sweep and some locks start at 0.
 func (c *Call) gotFence(n int64) {
 	if c.sort.acquires() {
 		c.fence = uint64(n) + 1

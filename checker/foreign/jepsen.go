@@ -7,8 +7,8 @@ import (
 // jepsen reads a history as Jepsen stores it: a vector of maps, or one map after
 // the other, each with :process, :type, :f, :time in nanoseconds and a :value.
 //
-// What a client is told binds the lock as Jepsen means it: :ok happened, :fail
-// did not, :info may have and may still, and retires the process.
+// Results have Jepsen's meaning: :ok happened, :fail did not, and :info may have happened or may
+// still, and retires the process.
 type jepsen struct {
 	edn
 	*builder
@@ -63,7 +63,7 @@ func (j *jepsen) read() error {
 	}
 }
 
-// nothing wants the end of the file.
+// expectEOF returns an error unless only white space remains.
 func (j *jepsen) nothing() error {
 	if err := j.space(0); err != nil {
 		return err
@@ -166,9 +166,8 @@ func (j *jepsen) complete(who int64, word, name string, at int64, line int, v va
 	return j.told(c, v, line)
 }
 
-// told reads a :value. It is nothing, the fence as a number, the name of the
-// lock, a map with :lock and :fence, or a pair of the lock and any of these, as
-// independent tests have.
+// readValue reads a :value: nil, a fence, a lock name, a map with :lock and :fence, or a pair of a
+// lock and a value, as in jepsen.independent tests.
 func (j *jepsen) told(c *Call, v value, line int) error {
 	switch v.kind {
 	case none, truth:
@@ -193,9 +192,8 @@ func (j *jepsen) told(c *Call, v value, line int) error {
 	return j.errorAt(line, "a :value must be nil, a fence, the name of a lock, a map with :lock and :fence, or a pair [lock value], not %s", v)
 }
 
-// facts reads a map as a :value. A key that is not known is refused: it may be a
-// fence, misspelt. Known are :client and :uid too, which stand beside :fence in
-// histories of Hazelcast's locks and say nothing that is judged.
+// readValueMap reads a :value that is a map. Unknown keys are rejected, since one may be a misspelled
+// :fence. The keys :client and :uid, which appear in Hazelcast's lock histories, are ignored.
 func (j *jepsen) facts(c *Call, v value, line int) error {
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(v.items); i += 2 {

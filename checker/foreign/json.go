@@ -14,7 +14,7 @@ func (j jsonText) space() {
 	}
 }
 
-// next passes space and gives the next byte, which must be there.
+// next skips space and returns the next byte without consuming it. End of input is an error.
 func (j jsonText) next() (byte, error) {
 	j.space()
 	b, ok := j.peek()
@@ -24,7 +24,7 @@ func (j jsonText) next() (byte, error) {
 	return b, nil
 }
 
-// pass passes a byte that must come.
+// pass consumes the expected byte.
 func (j jsonText) pass(want byte) error {
 	b, err := j.next()
 	if err != nil {
@@ -147,7 +147,7 @@ func (j jsonText) items(depth int, k kind, closing byte) (value, error) {
 	}
 }
 
-// key reads the key of an object and the colon behind it.
+// key reads an object key and the colon after it.
 func (j jsonText) key() (value, error) {
 	b, err := j.next()
 	if err != nil {

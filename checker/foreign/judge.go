@@ -12,8 +12,8 @@ import (
 // Contradiction is a set of calls on one lock that no valid order explains.
 type Contradiction struct {
 	Lock *Lock
-	// Calls are the fewest that contradict each other, as places in
-	// [History.Calls], and Around are some before, between and after them.
+	// Calls is a minimal set of contradicting calls, and Around are nearby calls for
+	// context. Both are indices into [History.Calls].
 	Calls, Around []int
 	// Text is one sentence that names them by process and line.
 	Text string
@@ -23,7 +23,7 @@ type Contradiction struct {
 // each lock that could not be checked.
 func (h *History) Judge(rules sweep.Rules) (found []Contradiction, undecided []string) {
 	if rules.StrictBusy && h.nowhere > 0 {
-		rules.StrictBusy = false // its refusal, or the hold that it may have got, is of another lock
+		rules.StrictBusy = false // the unnamed acquire may belong to any lock
 		undecided = append(undecided, fmt.Sprintf("the acquire of line %d names no lock although others do, so refusals cannot be checked", h.nowhere))
 	}
 	for _, l := range h.Locks {
@@ -70,8 +70,8 @@ var (
 	at  = regexp.MustCompile(`\b(by|before|until|between|and) (-?\d+)\b`)
 )
 
-// inWords replaces the numbers of calls by their processes and lines, fences by
-// those in the file, and nanoseconds, which have been moved, by seconds.
+// inWords rewrites a message of package sweep in terms of the file: call IDs become processes and
+// lines, fences get their original values, and shifted nanoseconds become seconds.
 func (h *History) inWords(s string, moved int64) string {
 	call := func(number string) string {
 		i, err := strconv.Atoi(number)
@@ -105,8 +105,7 @@ func (h *History) inWords(s string, moved int64) string {
 	})
 }
 
-// near is how many acquisitions are shown before and behind a contradiction, and
-// most how many in all.
+// near is how many acquisitions are shown before and after a contradiction, and most is the total.
 const (
 	near = 3
 	most = 20
@@ -143,7 +142,7 @@ func (h *History) around(l *Lock, calls []int) []int {
 	return out
 }
 
-// Op is the call as package sweep judges it, if it does.
+// Op returns the op that package sweep checks for a call, if there is one.
 func (l *Lock) Op(call int) (sweep.Op, bool) {
 	i, ok := slices.BinarySearchFunc(l.Ops, call, func(op sweep.Op, id int) int { return op.ID - id })
 	if !ok {
@@ -161,7 +160,7 @@ func (c *Call) Says() string {
 	return s
 }
 
-// Return is when the call returned, [sweep.Infinity] for never.
+// Return returns when the call returned, or [sweep.Infinity] if it had no answer.
 func (c *Call) Return() int64 {
 	if c.outcome == sweep.Unknown {
 		return sweep.Infinity

@@ -1,24 +1,24 @@
 package foreign
 
-// keys are those of a map that is being read. One that comes again is refused:
-// whichever of its values is taken, the other is a fact that is not read.
+// keys detects duplicate keys in a map that is being read. Duplicates are rejected, since one of
+// the values would be ignored.
 type keys struct {
 	seen map[scalar]bool
 }
 
-// scalar is what tells keys apart.
+// scalar is the comparable form of a key.
 type scalar struct {
 	kind kind
 	n    int64
 	text string
 }
 
-// few keys are compared with each other; real entries have no more.
+// few is the number of keys up to which a linear search is used. Real entries have no more.
 const few = 16
 
-// again says whether the last of the items of a map, a key, is there before. A
-// list or a map as a key is not compared: nothing here looks one up. byName takes
-// keywords, symbols and strings of one text for the same.
+// isDuplicate reports whether the last of a map's items, a key, occurred before. Lists and maps
+// are not compared, since they are never looked up. With byName, a keyword, a symbol and a string
+// with the same text are equal.
 func (k *keys) again(items []value, byName bool) bool {
 	last := len(items) - 1
 	key := items[last].scalar(byName)

@@ -26,8 +26,7 @@ func (p *porcupine) read() error {
 	})
 }
 
-// only refuses keys that have no meaning here, since one that is misspelt would
-// be a fact that is not read.
+// checkKeys rejects unknown keys, since a misspelled one would be silently ignored.
 func (p *porcupine) only(v value, what string, line int, keys ...string) error {
 	if v.kind != dict {
 		return p.errorAt(line, "%s must be an object, not %s", what, v)
@@ -54,8 +53,8 @@ func (p *porcupine) operation(v value, line int) error {
 	if err := p.input(&c, in, line); err != nil {
 		return err
 	}
-	out, told := v.get("Output")
-	if !told {
+	out, hasOutput := v.get("Output")
+	if !hasOutput {
 		return p.errorAt(line, "the operation has no Output; use null if there was no response")
 	}
 	if err := p.output(&c, out, line); err != nil {

@@ -14,7 +14,7 @@ import (
 	"io"
 )
 
-// errorf is a refusal at the line that is being read.
+// errorf returns an error at the current line.
 func (s *source) errorf(format string, args ...any) error {
 	return s.errorAt(s.line, format, args...)
 }
@@ -26,7 +26,7 @@ func (s *source) errorAt(line int, format string, args ...any) error {
 	return fmt.Errorf("line %d: %s", line, fmt.Sprintf(format, args...))
 }
 
-// Bounds of what is read. Real entries stay far below them.
+// Input limits. Real entries stay far below them.
 const (
 	// maxDepth of nested values: a stack trace in an :exception has a dozen.
 	maxDepth = 100
@@ -40,7 +40,7 @@ const (
 	maxTime = int64(1) << 61
 )
 
-// begins is the line of an entry that begins here.
+// entryLine returns the current line, for an entry that begins here.
 func (s *source) begins() (int, error) {
 	if s.line > maxLine {
 		return 0, s.errorf("a history has at most %d lines", maxLine)
@@ -57,9 +57,9 @@ type source struct {
 	err      error
 	// token is the text of the last word or string, valid until the next.
 	token []byte
-	// entry is where the items of an entry are put: the next one replaces it.
+	// entry is the buffer for the items of an entry, reused by the next one.
 	entry []value
-	// words are texts seen before, so that a million equal ones are one.
+	// words interns short strings.
 	words map[string]string
 }
 
@@ -67,7 +67,7 @@ func newSource(r io.Reader) *source {
 	return &source{r: r, buf: make([]byte, 1<<16), line: 1, words: map[string]string{}}
 }
 
-// peek is the next byte; ok is false at the end and after an error of reading.
+// peek returns the next byte; ok is false at the end of the input or after a read error.
 func (s *source) peek() (b byte, ok bool) {
 	if s.pos < s.end {
 		return s.buf[s.pos], true
@@ -92,7 +92,7 @@ func (s *source) fill() (byte, bool) {
 	return 0, false
 }
 
-// second is the byte behind the one that was peeked at, 0 for none.
+// second returns the byte after the peeked one, or 0.
 func (s *source) second() byte {
 	for s.pos+1 >= s.end {
 		first := s.buf[s.pos]
@@ -105,7 +105,7 @@ func (s *source) second() byte {
 	return s.buf[s.pos+1]
 }
 
-// skip passes the byte that was peeked at.
+// skip consumes the peeked byte.
 func (s *source) skip() {
 	if s.buf[s.pos] == '\n' {
 		s.line++
@@ -113,8 +113,8 @@ func (s *source) skip() {
 	s.pos++
 }
 
-// room is room for the items of a list at a depth, and keep keeps it for the
-// next entry.
+// itemBuffer returns the reusable buffer for the items of an entry, or nil at other depths. keep
+// stores it for the next entry.
 func (s *source) room(depth int) []value {
 	if depth == entryDepth {
 		return s.entry[:0]
@@ -131,7 +131,7 @@ func (s *source) keep(depth int, items []value) {
 // entryDepth is how deep the entries of a history are nested.
 const entryDepth = 1
 
-// word makes a string of a token.
+// word returns a token as an interned string.
 func (s *source) word(token []byte) string {
 	if w, ok := s.words[string(token)]; ok {
 		return w
@@ -158,7 +158,7 @@ type kind uint8
 const (
 	none kind = iota // nil, null
 	truth
-	whole // a whole number that fits an int64
+	whole // fits in an int64
 	number
 	text
 	keyword
@@ -182,7 +182,7 @@ type value struct {
 	items []value
 }
 
-// named is the text of a keyword, symbol or string.
+// named returns the text of a keyword, symbol or string, and whether v is one.
 func (v value) named() (string, bool) {
 	return v.text, v.kind == text || v.kind == keyword || v.kind == symbol
 }

@@ -9,21 +9,20 @@ import (
 	"io"
 )
 
-// stored is a test as Jepsen keeps it in test.jepsen: blocks of Fressian, an index that
-// says where they begin, and a map of the whole test that names the block with the
-// history. The comment at the head of jepsen/store/format.clj describes it.
+// stored is a test.jepsen file: blocks of Fressian, an index of their offsets, and a map of the
+// test that refers to the history's block. See the comment at the top of jepsen/store/format.clj.
 //
 //	JEPSEN | version | where the index is | block | block | ...
 //
-// Jepsen writes the same entries one a line into history.edn, so the number of an entry
-// is called its line here too.
+// Jepsen writes the same entries to history.edn, one per line, so an entry's number is reported
+// as its line.
 type stored struct {
 	file   io.ReaderAt
-	blocks map[int32]int64 // from the number of a block to its place
+	blocks map[int32]int64 // offsets by block number
 	root   int32
 }
 
-// magic begins every such file, and export says how to do without it.
+// magic begins every such file, and exportAdvice names the alternative in errors.
 const (
 	magic  = "JEPSEN"
 	export = "check the history.edn that Jepsen writes in the same directory"
@@ -38,14 +37,14 @@ const (
 	blockVector = 5 // names blocks with its parts
 )
 
-// The head of a block: its length with the head, a checksum, its kind, and room.
+// The block header: length including the header, checksum, kind, and padding.
 const (
 	headSize = 28
 	crcAt    = 8
 	kindAt   = 12
 )
 
-// isStored says whether a reader has a binary test, and gives what reads it anywhere.
+// isStored reports whether r is a binary test, and returns it as an io.ReaderAt.
 func isStored(r io.Reader) (io.ReaderAt, bool) {
 	file, ok := r.(io.ReaderAt)
 	if !ok {
@@ -73,7 +72,7 @@ func (j *jepsen) stored(file io.ReaderAt) error {
 	return nil
 }
 
-// entryError is a refusal of what an entry says, and not of the file.
+// entryError is an error in an entry's content, as opposed to the file's structure.
 type entryError struct{ error }
 
 // open reads the head of the file and its index.
@@ -100,7 +99,7 @@ func (s *stored) open() error {
 	return nil
 }
 
-// block reads the block at a place of the file.
+// block reads the block at a file offset.
 func (s *stored) block(at int64) (kind uint16, data []byte, err error) {
 	head := make([]byte, headSize)
 	if at < 0 {
@@ -113,7 +112,7 @@ func (s *stored) block(at int64) (kind uint16, data []byte, err error) {
 	if size < 0 || size > mostText-at {
 		return 0, nil, fmt.Errorf("a block at byte %d has an impossible length", at)
 	}
-	var b bytes.Buffer // grows with what is there, not with what the head says
+	var b bytes.Buffer // grows with the actual data, not with the declared length
 	if n, err := io.Copy(&b, io.NewSectionReader(s.file, at+headSize, size)); err != nil || n < size {
 		return 0, nil, fmt.Errorf("a block at byte %d is cut off", at)
 	}
@@ -133,7 +132,7 @@ func (s *stored) numbered(id int32) (kind uint16, data []byte, err error) {
 	return s.block(at)
 }
 
-// history finds the block with the history by the map of the test, and reads it.
+// history looks up the history's block in the test's map, and reads it.
 func (s *stored) history(j *jepsen) error {
 	kind, b, err := s.numbered(s.root)
 	if err != nil {

@@ -2,15 +2,14 @@ package sweep
 
 import "slices"
 
-// block is a stretch of time, open at both ends, in which the solid holds let
-// nobody of another class in: the union of overlapping cores or, for a
-// semaphore, a stretch in which all permits are taken. Two cores that only
-// touch are two blocks, because a hold of no length fits between them:
+// block is an open interval in which the solid holds exclude every other class: the union of
+// overlapping cores or, for a semaphore, an interval in which all permits are taken. Two cores
+// that only touch are two blocks, because a hold of zero length fits between them:
 //
 //	A [1 2]........[5 6]            core 2 to 5
 //	B           [4 5].......[8 9]   core 5 to 8, and a moment at 5 for others
 //
-// Its hold means nothing.
+// The hold field of a block is unused.
 type block = core
 
 // exclusion decides the history without its refused acquires: it is
@@ -21,11 +20,10 @@ type block = core
 //   - each hold that is not solid finds a moment outside all blocks;
 //   - fences rise.
 //
-// Necessary, since a hold surely holds during its core. Sufficient, since
-// nothing forces a hold beyond its core: grant each solid hold as late and free
-// it as early as its calls allow, and let the others hold for a moment only.
-// Holds for a moment never exclude each other. An acquire without an answer that
-// nothing proves is left out, which only leaves the lock free more often.
+// This is necessary, since a hold certainly holds during its core. It is sufficient, since nothing
+// forces a hold beyond its core: grant each solid hold as late and free it as early as its calls
+// allow, and let the others hold for an instant only. Instantaneous holds never exclude each other.
+// An unanswered acquire with no evidence of success is omitted, which only frees the lock more.
 //
 // Placing an acquire anywhere earlier than its return would be wrong:
 //
@@ -54,8 +52,8 @@ func (j *judge) exclusion() *finding {
 	return j.placeFenced(chain)
 }
 
-// overlap sweeps over the cores in the order of their starts. It lists the
-// blocks if anybody will ask for them.
+// overlap sweeps the cores in order of their starts and finds a conflict. It builds the blocks
+// only if a later step needs them.
 func (j *judge) overlap() *finding {
 	if j.unsorted {
 		arrange(j.solids, func(a, b core) bool { return a.from < b.from })
@@ -84,13 +82,13 @@ func (j *judge) overlap() *finding {
 	case nested:
 		j.unite()
 	default: // each is a block of its own
-		j.solids = slices.Clip(j.solids) // whoever appends to it makes another list
+		j.solids = slices.Clip(j.solids) // so that an append copies and leaves the blocks intact
 		j.blocks = j.solids
 	}
 	return nil
 }
 
-// unite makes blocks of cores that overlap only where they are of one class.
+// mergeCores merges overlapping cores into blocks. Only cores of one class may overlap.
 func (j *judge) unite() {
 	j.blocks = make([]block, 0, len(j.solids))
 	for _, c := range j.solids {
@@ -102,15 +100,13 @@ func (j *judge) unite() {
 	}
 }
 
-// permitted is overlap for a semaphore: it sweeps over the starts and ends of
-// cores, ends first, since cores are open at both ends and a permit that is given
-// back can be taken at that instant:
+// sweepPermits is overlap for a semaphore. It sweeps the starts and ends of the cores, ends first,
+// since cores are open intervals and a released permit can be taken at the same instant:
 //
 //	A [1 2]....[5 5]              one permit: starts first, there would be two
 //	B      [4 5]....[8 9]         holds at 5
 //
-// Its blocks have no class: whoever asks finds all permits
-// taken.
+// Its blocks have no class: they exclude everybody.
 func (j *judge) permitted(wanted bool) *finding {
 	ends := make([]int64, len(j.solids))
 	for i := range j.solids {
@@ -147,8 +143,8 @@ func (j *judge) permitted(wanted bool) *finding {
 	return nil
 }
 
-// room is the first moment from t on at which a hold of the class can hold for
-// a moment. The end of a block always is one.
+// nextFreeInstant returns the first instant at or after t at which a hold of the class fits. The
+// end of a block always qualifies.
 func (j *judge) room(t int64, class int32) int64 {
 	i := seek(len(j.blocks), j.near, func(i int) bool { return j.blocks[i].to > t })
 	j.near = i
@@ -158,9 +154,9 @@ func (j *judge) room(t int64, class int32) int64 {
 	return t
 }
 
-// fences sorts the holds that carry one, and pulls deadlines forward: a hold
-// was granted before every hold with a higher fence, so by the first of their
-// returns. Within a nest this bites where a call overlaps an inner one:
+// fences sorts the holds that have a fence, and tightens their grant deadlines: a hold was granted
+// before every hold with a higher fence, and so by the earliest of their returns. Among nested
+// holds this matters if a call overlaps an inner one:
 //
 //	outer [1        10]  fence 5     granted by 6, since the inner one came later
 //	inner    [2   6]     fence 6
@@ -175,7 +171,7 @@ func (j *judge) fences() ([]ticket, *finding) {
 	arrange(chain, func(a, b ticket) bool {
 		return a.fence < b.fence || a.fence == b.fence && a.granted < b.granted
 	})
-	// by is the hold that the deadline of those with lower fences stems from.
+	// by is the hold that sets the deadline for those with lower fences.
 	by := int32(-1)
 	deadline := Infinity
 	for end := len(chain); end > 0; {
@@ -218,11 +214,10 @@ type ticket struct {
 	hold            int32
 }
 
-// disorder is told of an answered acquire with a fence that does not come after
-// the one before, j.last, in every respect: fence, grant and return. Where all do,
-// the fences say nothing that the times do not, and need not be sorted. Nothing
-// makes the grant of an answered acquire earlier than its return, since no release
-// of it was called before that.
+// noteFenceDisorder records an answered acquire whose fence or return time does not exceed that of
+// the previous one, j.last. If both always increase, the fences add nothing to the times and need
+// no sorting. The grant deadline of an answered acquire is its return, since none of its releases
+// was called earlier.
 func (j *judge) disorder(op *Op) {
 	t := ticket{fence: op.Fence, called: op.Call, granted: op.Return, hold: int32(len(j.holds))}
 	switch {
@@ -237,10 +232,9 @@ func (j *judge) disorder(op *Op) {
 	}
 }
 
-// timely says that the order of the times is that of the fences, except where two
-// grants are at one instant: each hold that is not solid held at the instant of
-// its return, each with a lower fence returned before that, and each with a higher
-// one after. Of two at one instant, only the fences know which came first:
+// fencesFollowTime reports whether the time order equals the fence order, apart from simultaneous
+// grants: each hold that is not solid held at the instant of its return, those with lower fences
+// returned before, and those with higher fences after. Only the fences order simultaneous grants:
 //
 //	A [1 5].......[9 10]  fence 1    A held from before B on, and at 5, so B had no
 //	B [4 5][5 6]          fence 2    place; by their times, B may have come first
@@ -253,7 +247,7 @@ func (j *judge) disorder(op *Op) {
 //	     lease ends at 3
 func (j *judge) timely() bool { return !j.mixed && !j.loose }
 
-// tickets lists the holds with fences as they stand in the history.
+// tickets lists the holds with fences in history order.
 func (j *judge) tickets() []ticket {
 	chain := make([]ticket, 0, len(j.holds))
 	for i := range j.holds {
@@ -266,7 +260,7 @@ func (j *judge) tickets() []ticket {
 	return chain
 }
 
-// pull makes a hold granted by a deadline that another one set.
+// pull moves a hold's grant deadline forward to the one set by another hold.
 func (j *judge) pull(at int32, deadline int64, by int32) {
 	if j.pulled == nil {
 		j.pulled = map[int32]int32{}
@@ -276,7 +270,7 @@ func (j *judge) pull(at int32, deadline int64, by int32) {
 	j.pulled[h.acquire] = by
 }
 
-// repeated judges holds that carry one fence: only a nest may.
+// repeated checks holds that share a fence. Only a nest (one owner's unbroken re-entries) may.
 func (j *judge) repeated(group []ticket) *finding {
 	if len(group) == 1 {
 		return nil
@@ -295,10 +289,9 @@ func (j *judge) repeated(group []ticket) *finding {
 		if h.class != one.class {
 			return j.twice(one, h)
 		}
-		// Each is granted while an earlier one surely holds, or else whether it
-		// can have been depends on what the calls around them leave room for. If
-		// it was granted at the very end of the one before, somebody else who
-		// must have held at that instant breaks the nest:
+		// Each must be granted while an earlier one certainly holds; otherwise the
+		// surrounding calls decide, in the search. If it was granted at the very end of
+		// the previous one, another hold at that instant breaks the nest:
 		//
 		//	A [5 5]  fence 2, lease ends at 9
 		//	X      [9 9]  lease ended, held at 9    before X, C cannot be granted:
@@ -311,24 +304,24 @@ func (j *judge) repeated(group []ticket) *finding {
 	return nil
 }
 
-// placeFenced places the holds that are not solid in the order of their
-// fences, each as early as it can be. Early is best: whoever comes later in the
-// order only needs it to have been granted. At its return would be wrong:
+// placeFenced places the holds that are not solid in fence order, each as early as possible. That
+// is optimal, since later holds only need it to have been granted. Placing it at its return would
+// be wrong:
 //
 //	A [1     5]          fence 1, lease ends at 2     A held at 2, and not at 5
 //	X    [3 4]..[6 7]    no fence
 //
-// And so would be as early as its own call allows: one before it in the order may
-// hold until later, though nothing but the fences says that it came before.
+// So would placing it as early as its own call allows: a hold with a lower fence may last longer,
+// even if only the fences show that it came first.
 //
-// Repeated fences that are contested are left to the search, which places all.
+// If repeated fences are contested, the search places all holds instead.
 func (j *judge) placeFenced(chain []ticket) *finding {
 	if j.contested || len(j.brief) == 0 {
 		return nil
 	}
 	last, reach := -Infinity, -Infinity // the last grant, the end of the last class's cores
 	class := int32(-1)
-	run := 0 // since when each was pushed by the one before
+	run := 0 // start of the run in which each hold was pushed back by the previous one
 	for i, c := range chain {
 		h := &j.holds[c.hold]
 		if h.solid() {

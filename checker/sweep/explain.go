@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// ids lists the IDs of calls in the order of their calls.
+// ids returns the IDs of ops, sorted by call time.
 func (j *judge) ids(ops []int32) []int {
 	sorted := slices.Clone(ops)
 	slices.SortFunc(sorted, func(a, b int32) int {
@@ -21,8 +21,7 @@ func (j *judge) ids(ops []int32) []int {
 	return out
 }
 
-// holdOps are the calls that say when a hold began and ended at the latest and
-// at the earliest.
+// holdOps returns the calls that bound the start and end of the holds.
 func (j *judge) holdOps(holds ...*hold) []int32 {
 	var ops []int32
 	for _, h := range holds {
@@ -40,8 +39,7 @@ func (j *judge) holdOps(holds ...*hold) []int32 {
 	return ops
 }
 
-// proof are the calls that show that the hold was granted, and for a moment at
-// which its caller had heard of it.
+// proof returns the calls that show that a hold was granted, and by when.
 func (j *judge) proof(h *hold) []int32 {
 	a := &j.ops[h.acquire]
 	if _, pulled := j.pulled[h.acquire]; a.Outcome == OK && !pulled && (a.LeaseEnd == 0 || a.LeaseEnd > a.Return) {
@@ -52,7 +50,7 @@ func (j *judge) proof(h *hold) []int32 {
 
 // reduce drops acquisitions from a contradiction that does not need them.
 func (j *judge) reduce(f *finding) {
-	const most = 48 // acquisitions: reducing takes one small check for each
+	const most = 48 // acquisitions; each costs one small check
 	of := map[int][]Op{}
 	for _, o := range f.ops {
 		of[j.ops[o].Hold] = nil
@@ -60,7 +58,7 @@ func (j *judge) reduce(f *finding) {
 	if len(of) <= 2 || len(of) > most {
 		return
 	}
-	// With all their calls, since without its releases a hold would never end.
+	// Include all their calls: without its releases a hold would never end.
 	for i := range j.ops {
 		if calls, ok := of[j.ops[i].Hold]; ok {
 			of[j.ops[i].Hold] = append(calls, j.ops[i])
@@ -76,7 +74,7 @@ func (j *judge) reduce(f *finding) {
 	f.ops = slices.DeleteFunc(f.ops, func(o int32) bool { return of[j.ops[o].Hold] == nil })
 }
 
-// illegalAlone says whether acquisitions contradict each other.
+// illegalAlone reports whether the acquisitions contradict each other by themselves.
 func (j *judge) illegalAlone(acquisitions map[int][]Op) bool {
 	rules := j.rules
 	rules.StrictBusy = false
@@ -90,7 +88,7 @@ func (j *judge) illegalAlone(acquisitions map[int][]Op) bool {
 
 func (j *judge) id(op int32) int { return j.ops[op].ID }
 
-// by is the moment by which a hold was granted, and how that is known.
+// by describes the time by which a hold was granted, and how that is known.
 func (j *judge) by(h *hold) string {
 	by, pulled := j.pulled[h.acquire]
 	switch {
@@ -107,7 +105,7 @@ func (j *judge) since(h *hold) string {
 	return fmt.Sprintf("acquire %d, granted by %s", j.id(h.acquire), j.by(h))
 }
 
-// until says why a hold cannot have ended before it was free to.
+// until describes the earliest end of a hold.
 func (j *judge) until(h *hold) string {
 	switch {
 	case h.ended >= 0 && h.free == h.called:
@@ -127,7 +125,7 @@ func (j *judge) collision(one, two *hold) *finding {
 			j.id(two.acquire), j.by(two), j.since(one), j.until(one))}
 }
 
-// ending is the call before which the hold cannot have ended.
+// ending returns the call before which the hold cannot have ended, if any.
 func (j *judge) ending(h *hold) []int32 {
 	if h.ended < 0 {
 		return nil
@@ -135,7 +133,7 @@ func (j *judge) ending(h *hold) []int32 {
 	return []int32{h.ended}
 }
 
-// crowd names the holds that take all permits of a semaphore.
+// tooManyHolders describes a grant while all permits of a semaphore were taken.
 func (j *judge) crowd(h *hold) *finding {
 	f := &finding{ops: j.proof(h)}
 	var names []string
@@ -151,8 +149,8 @@ func (j *judge) crowd(h *hold) *finding {
 	return f
 }
 
-// noRoom names a hold that can only have held for moments at which others
-// surely held, and as few of those as fill its time.
+// noRoom describes a hold whose whole possible interval was certainly held by others, naming as
+// few of them as cover it.
 func (j *judge) noRoom(h *hold) *finding {
 	f := &finding{ops: j.holdOps(h)}
 	var names []string
@@ -165,8 +163,8 @@ func (j *judge) noRoom(h *hold) *finding {
 	return f
 }
 
-// filling picks holds whose cores leave h no room: of those that start first,
-// the one that reaches furthest, and so on, for a semaphore once per permit.
+// filling greedily picks holds whose cores cover h's interval: of those that start early enough,
+// the one that reaches furthest, and so on. A semaphore needs one such cover per permit.
 func (j *judge) filling(h *hold) []*hold {
 	var out []*hold
 	reach := []int64{-Infinity}
@@ -197,9 +195,8 @@ func (j *judge) filling(h *hold) []*hold {
 	return out
 }
 
-// noPlace names a hold that finds no moment in the order of fences, and those
-// that push it: the ones before it in the order, up to where none was pushed,
-// and whoever surely held meanwhile.
+// noPlace describes a hold that fits nowhere in fence order. It includes the earlier holds that
+// pushed it back, and those that certainly held in the meantime.
 func (j *judge) noPlace(h *hold, pushers []ticket) *finding {
 	f := &finding{ops: j.holdOps(h)}
 	from := h.called
@@ -235,7 +232,7 @@ func (j *judge) twice(one, two *hold) *finding {
 		text: fmt.Sprintf("acquires %d and %d both got fence %d", j.id(one.acquire), j.id(two.acquire), j.fence(one))}
 }
 
-// selfContradiction notes a hold that was gone before it can have ended.
+// selfContradiction records a hold that was gone before its earliest end.
 func (j *judge) selfContradiction(h *hold) {
 	gone := &j.ops[h.deadline]
 	why := "whose return was"
@@ -246,7 +243,7 @@ func (j *judge) selfContradiction(h *hold) {
 		gone.ID, why, gone.Return, j.id(h.acquire), j.until(h)), j.holdOps(h)...)
 }
 
-// unexplained names a refusal that nobody can have been in the way of.
+// unexplained describes a refusal during which nobody can have held the lock.
 func (j *judge) unexplained(b *busy, g gap, used int) *finding {
 	f := &finding{ops: []int32{b.op}}
 	text := fmt.Sprintf("acquire %d was refused between %d and %d although nobody can have held the lock",
@@ -268,8 +265,8 @@ func (j *judge) unexplained(b *busy, g gap, used int) *finding {
 	return f
 }
 
-// stuck names what the search could not fit in. It lists the call itself and
-// the calls around it that had not returned or still held.
+// stuck describes the call that the search could not place, with the calls that were pending or
+// holding at the time.
 func (j *judge) stuck(f *frontier, e event) *finding {
 	var found finding
 	switch e.kind {
@@ -314,9 +311,8 @@ func (j *judge) stuck(f *frontier, e event) *finding {
 	return &found
 }
 
-// explained judges a history that the search was stuck in at a moment once
-// more, with no refusals but those that it is stuck for: of the last few, and in
-// a history that is quick to judge.
+// minimizeRefusals checks again a history on which the search got stuck at now, with only the
+// refusals needed for the contradiction. It considers the last few, and only in small histories.
 func (j *judge) explained(now int64) (Report, bool) {
 	const most, quick = 16, 20_000
 	var kept []busy
@@ -341,7 +337,7 @@ func (j *judge) explained(now int64) (Report, bool) {
 	return j.with(kept), true
 }
 
-// with judges the history with no refused acquires other than these.
+// checkWithRefusals checks the history with only the given refused acquires.
 func (j *judge) with(refusals []busy) Report {
 	without := map[int]bool{}
 	for _, b := range j.busy {

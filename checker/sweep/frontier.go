@@ -7,26 +7,22 @@ import (
 	"sort"
 )
 
-// The exact search. It walks through time once and keeps every way in which the
-// calls so far can have gone, as far as it makes a difference later: usually
-// one. A step is taken only when a return demands it: an acquire that returned
-// must have been granted, a refused one must have met somebody, a release that
-// returned must have freed. Until then, waiting loses nothing:
+// The exact search makes one pass through time and keeps every state that the calls so far allow,
+// as far as the difference matters later: usually just one. It takes a step only when a return
+// requires it: a returned acquire must have been granted, a refused one must have met a holder,
+// and a returned release must have freed its hold. Deferring steps until then loses nothing:
 //
-//   - A hold is freed when a grant needs its place, or by its deadline. Held
-//     longer, it only explains more refusals.
-//   - A solid hold, or an acquire without an answer, is granted at its deadline
-//     (or never), or at the moment at which it explains its first refusal.
-//     Granted later, it only leaves the lock free for longer.
-//   - One of several ways for a hold to have gone may have to be taken earlier,
-//     or not at all. Then the states go on with and without it.
-//   - A hold that is not solid may also be granted just before a grant that
-//     shuts it out.
-//   - A refusal that meets somebody in its way is explained for good.
-//   - Acquires without an answer are interchangeable once they may end, and
-//     before that the one that may end first is the best to use: whatever the
-//     other would have done later, it can do in its stead, for by then it may
-//     end as well. Where both hold at once, of a semaphore, they swap ends.
+//   - A hold is freed when a grant needs its place, or by its deadline. Holding longer only
+//     explains more refusals.
+//   - A solid hold, or an unanswered acquire, is granted at its deadline (or never), or when it
+//     explains its first refusal. Granting later only leaves the lock free for longer.
+//   - One of a forked hold's alternatives may have to be taken earlier, or not at all. The
+//     search then continues both with and without it.
+//   - A hold that is not solid may also be granted just before a grant that excludes it.
+//   - A refusal that has met a holder stays explained.
+//   - Unanswered acquires are interchangeable once they may end. Before that, the one that may
+//     end first is the best choice, since the other can take its role later. If both hold a
+//     semaphore at once, they swap ends.
 //   - A semaphore frees the hold whose deadline comes first.
 //
 // Taking the acquire without an answer that was called first would be wrong:
@@ -49,11 +45,10 @@ import (
 //	C         [4 5]
 //	no                 [8 9]
 //
-// What grows without bound is the number of holds that are not solid and wait
-// at one moment, with the ways to order them between refusals and fences, and
-// the choice of an owner, if refusals are explained by acquires without an
-// answer of several owners of a re-entrant lock: which owner's to spend now is
-// only told by the refusals that come later. The budget bounds it.
+// Two things can grow without bound, and the budget limits both. One is the number of orders of
+// pending holds that are not solid, among refusals and fences. The other is the choice of owner
+// when unanswered acquires of several owners of a re-entrant lock can explain a refusal: only
+// later refusals show which one to use.
 
 // candidate is one way for a hold to be granted.
 type candidate struct {
@@ -69,28 +64,27 @@ type candidate struct {
 
 func (c *candidate) solid() bool { return c.free > c.granted }
 
-// lone is the class of anybody in a pool of mutex holds or writers.
+// exclusiveClass is the class of every member of a pool of mutex holds or writers.
 const lone = -2
 
-// excludes says whether holds of two classes exclude each other.
+// excludes reports whether holds of two classes exclude each other.
 func excludes(a, b int32) bool { return a != b || a == lone }
 
-// What may happen at an instant, in the order in which it is looked at. Calls
-// come first, since a call and a return at one instant are concurrent. A hold must
-// be granted before it must end, and a refusal explained before the hold is gone
-// that explains it:
+// The kinds of event, in the order in which simultaneous ones are processed. Calls come first,
+// since a call and a return at one instant are concurrent. A hold must be granted before it ends,
+// and a refusal explained before the hold that explains it is gone:
 //
 //	A  [1    5][5 5]        A held at 5 and only then: freed before the refusal is
 //	no    [3 5]             asked for, it would not explain it; freed before it is
 //	no              [7 8]   granted, it would hold on, and explain this one, too
 //
-// Of two that return at one instant, the one with the lower fence is asked for first.
+// Of two simultaneous returns, the one with the lower fence is processed first.
 const (
 	enters  uint8 = iota // a window starts
 	opens                // a candidate can be granted
 	asks                 // a refused acquire is called
 	ripens               // an acquire without an answer may end
-	lasts                // a candidate of two can be granted for the last time
+	lasts                // the last chance to grant an optional or alternative candidate
 	refused              // a refused acquire returns
 	grants               // an acquire returns
 	frees                // a hold must end
@@ -107,7 +101,7 @@ type event struct {
 type pool struct {
 	unripe []int32 // candidates that may not end yet, the first to end first
 	ripe   int32   // how many may end
-	any    int32   // the candidate that stands for each of those
+	any    int32   // the candidate that represents those
 	class  int32
 }
 
@@ -119,20 +113,20 @@ type frontier struct {
 	pools   []pool
 	pending []int32 // candidates that can be granted and need not have been
 	waiting []int32 // open refusals, called and not returned
-	next    int     // into the solid holds: the first not returned yet
-	passed  int     // into the solid holds, and of those passed, the ones that hold
+	next    int     // index of the first solid hold that has not returned
+	passed  int     // index of the first solid hold not yet considered for inside
 	inside  []core
 	now     int64
 	limit   int64 // of the last window
 	ways    []*state
-	spare   []*state // that nobody has any more
+	spare   []*state // free list
 	steps   int
 	budget  int
 }
 
 var errBudget = errors.New("budget")
 
-// search decides by walking through all events.
+// search runs the exact search.
 func (j *judge) search() Report {
 	f := &frontier{j: j, budget: j.rules.Budget, of: map[int32][]int32{}, ways: []*state{{}}}
 	if f.budget <= 0 {
@@ -154,7 +148,7 @@ func (j *judge) search() Report {
 	return r
 }
 
-// prepare makes candidates of holds.
+// prepare builds the candidates from the holds.
 func (f *frontier) prepare() {
 	j := f.j
 	f.first = make([]int32, len(j.holds))
@@ -187,7 +181,7 @@ func (f *frontier) prepare() {
 	}
 }
 
-// pool numbers the pool of a hold.
+// pool returns the index of a hold's pool, creating it if needed.
 func (f *frontier) pool(numbers map[int32]int32, h *hold) int32 {
 	class := h.class
 	switch f.j.rules.Model {
@@ -207,8 +201,8 @@ func (f *frontier) pool(numbers map[int32]int32, h *hold) int32 {
 	return p
 }
 
-// events lists what happens in the windows, and everything about acquires
-// without an answer, since these serve one window or another.
+// events lists the events within the windows, and all events of unanswered acquires, since those
+// may serve any window.
 func (f *frontier) events(windows []window) []event {
 	events := make([]event, 0, 3*len(f.cands)+2*(len(windows)+len(f.j.open)))
 	add := func(at int64, kind uint8, index int32) {
@@ -337,7 +331,7 @@ func (f *frontier) ripen(cand int32) {
 	}
 }
 
-// close forgets what no later event asks about.
+// close drops the state that no later event needs.
 func (f *frontier) close(e event) {
 	switch e.kind {
 	case refused:

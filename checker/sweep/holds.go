@@ -10,10 +10,9 @@ import (
 // moment of [called, granted] and freed at some moment of [free, freed], not
 // before it was granted. Between granted and free it surely held: its core.
 //
-// A release that says yes frees its hold within its own interval. A release
-// that says no must find the hold gone, so it was freed by its return. A
-// release without an answer, and the end of the lease, let the hold be freed at
-// any later time or never. So the freedom of a hold is one interval:
+// A successful release frees its hold within its own interval. A failed release found the hold
+// gone, so it was freed by that return. An unanswered release, or the end of the lease, lets the
+// hold be freed at any later time or never. So the possible times of freeing form one interval:
 //
 //	acquire   [1 2]
 //	release A       [4  5] no answer      may free from 4 on
@@ -22,31 +21,31 @@ type hold struct {
 	called, granted, free, freed int64
 	// class: holds of one class never exclude each other, see class.
 	class int32
-	// acquire is an index into the ops, and so are ended, the call that set
-	// free (or -1 for the lease), and deadline, the one that set freed (or -1).
+	// acquire, ended and deadline are indices into the ops. ended is the call that set free
+	// (-1 for the lease), and deadline the one that set freed (or -1).
 	acquire, ended, deadline int32
-	// yes is the release that surely freed it, or -1.
+	// yes is the successful release that certainly freed the hold, or -1.
 	yes int32
 	// optional: the acquire has no answer and nothing shows that it took effect.
 	optional bool
-	// forked: the hold cannot use all of its two intervals at once, but can have
-	// gone in one of several ways. One that is granted and freed at once, at any
-	// moment at which it may, always is one of them.
+	// forked: not every combination from the two intervals is possible, and judge.ways
+	// lists the alternatives. They always include being granted and freed at once, at
+	// any allowed instant.
 	forked bool
 }
 
-// way is one way for an acquisition to have gone.
+// way is one alternative for when a hold was granted and freed.
 type way struct{ called, granted, free, freed int64 }
 
-// solid says that there is a moment at which it surely held. A hold that may
-// end before its caller hears of it is not:
+// solid reports whether there is an instant at which the hold certainly held. There is none if it
+// may have ended before its acquire returned:
 //
 //	acquire [1          9]     lease ends at 5: it held at some moment of
 //	               5           [1 9], and nobody knows which
 func (h *hold) solid() bool { return h.free > h.granted }
 
-// core is what most rules need of a solid hold. It is a third as long, and a
-// million of them are walked through as often as the rules need.
+// core is the part of a solid hold that most rules need. It is a third of the size, which speeds
+// up the repeated passes over millions of holds.
 type core struct {
 	from, to    int64 // granted and free of the hold
 	class, hold int32
@@ -56,7 +55,7 @@ func (h *hold) core(at int32) core {
 	return core{from: h.granted, to: h.free, class: h.class, hold: at}
 }
 
-// fence of a hold, 0 for none.
+// fence returns the fence of a hold, or 0.
 func (j *judge) fence(h *hold) uint64 {
 	if op := &j.ops[h.acquire]; j.fenced() && op.Outcome == OK {
 		return op.Fence
@@ -71,13 +70,13 @@ type busy struct {
 	op        int32
 }
 
-// read turns calls into holds. It returns why the calls are no history.
+// read converts calls to holds. It returns the reason if the calls are malformed.
 func (j *judge) read() string {
 	if reason := j.rules.validate(); reason != "" {
 		return reason
 	}
 	index := j.borrow()
-	var early []int32 // releases that stand before their acquires, in the list
+	var early []int32 // releases listed before their acquires
 	fenced := j.fenced()
 	for i := range j.ops {
 		op := &j.ops[i]
@@ -123,7 +122,7 @@ func (j *judge) read() string {
 	j.memory.solids = room(j.memory.solids, len(j.holds))
 	j.solids = j.memory.solids
 	for i := range j.holds {
-		// Of a solid hold with answers all is known, and so of most.
+		// Most holds are solid and answered, and need no further work.
 		if h := &j.holds[i]; h.optional || h.free <= h.granted || h.free > h.freed {
 			j.settle(int32(i))
 		}
@@ -134,8 +133,7 @@ func (j *judge) read() string {
 
 func (op *Op) acquires() bool { return op.Kind == Acquire || op.Kind == RAcquire }
 
-// place lists a hold with the solid ones, with those that are not, or with those
-// that need not have been.
+// place adds a hold to the solid, brief or optional holds.
 func (j *judge) place(at int32) {
 	switch h := &j.holds[at]; {
 	case h.optional:
@@ -182,9 +180,9 @@ func (j *judge) class(op int32) int32 {
 // readers is the class of every reader.
 const readers = 0
 
-// release adds a release to its acquisition, which is known to the index. Until all of them are known, free
-// is when the hold may end by itself, by a lost release or, if its acquire had
-// an answer, by a lenient yes, and freed when an answer shows it gone.
+// release adds release r to its acquisition; known is the acquisition's entry in the index. Until
+// the hold is settled, free is the earliest time at which it may end by its lease, an unanswered
+// release or (if its acquire was answered) a lenient success. freed is when an answer shows it gone.
 func (j *judge) release(known, r int32) string {
 	op := &j.ops[r]
 	at := known - 1
@@ -227,7 +225,7 @@ func (j *judge) release(known, r int32) string {
 	return ""
 }
 
-// settle works out the interval in which a hold was freed.
+// settle computes the interval in which a hold was freed.
 func (j *judge) settle(at int32) {
 	h := &j.holds[at]
 	switch {
@@ -248,11 +246,10 @@ func (j *judge) settle(at int32) {
 	}
 }
 
-// released settles a hold whose acquire had no answer, and that a release surely
-// freed. This is the proof that it took effect, by the release's return.
+// released settles an unanswered acquire that has a successful release. That proves that the
+// acquire took effect by the release's return.
 //
-// Another release of it, that was told no, came after that, or, for an acquire
-// without an answer, before it took effect:
+// Any failed release of it came either after that, or before the acquire took effect:
 //
 //	acquire [1 ...  no answer
 //	release A  [2 3] no        either granted after 2 ...
@@ -266,8 +263,8 @@ func (j *judge) released(at int32) {
 	}
 }
 
-// freedBy takes the release that surely freed the hold: neither the lease nor a
-// release without an answer says more about when it may have been freed.
+// freedBy applies the release that certainly freed the hold. It overrides the lease and any
+// unanswered release:
 //
 //	acquire [1 2]     lease ends at 5
 //	release A     [3 ...   no answer
@@ -279,12 +276,11 @@ func (j *judge) freedBy(h *hold, yes *Op) {
 	}
 }
 
-// lost settles an acquire without an answer that nothing shows to have taken
-// effect. It can be left out of any explanation of the other holds, since the
-// lock is only free more often without it; it matters to a refused acquire.
+// lost settles an unanswered acquire with no evidence that it took effect. It matters only for
+// refused acquires: omitting it just leaves the lock free more often.
 //
-// A release of it that was answered, by a no or a lenient yes, may have come
-// first. The hold may then be granted after the release, and stay:
+// A release of it that failed, or succeeded leniently, may have come first. The hold may then be
+// granted after the release, and remain:
 //
 //	acquire [1 ...  no answer, its request is still on the way
 //	release   [2 3] no
@@ -308,18 +304,16 @@ func (j *judge) fork(at int32, ways []way) {
 	j.holds[at].forked, j.ways[at] = true, ways
 }
 
-// possible are the ways in which an acquire without an answer can have gone,
-// given what releases of it were told. Of the moments from which it may have
-// been granted, it is enough to look at the calls of these releases. Those
-// called by then may have come first and found nothing, and those called later
-// found it gone, or freed it with a lenient yes. One called by then may have
-// freed it, too:
+// possible returns the alternatives for an unanswered acquire, given the results of its releases.
+// Only the call times of those releases need to be considered as earliest grant times. Releases
+// called by then may have come first and found nothing; later ones found the hold gone, or freed
+// it with a lenient success. One called by then may also have freed it:
 //
 //	acquire [1 ...         no answer
 //	release A  [2     6]   yes    freed it, when it had been granted after 4
 //	release B     [3 4]    yes    came before it was granted
 //
-// The way in which all releases came first is the first of them.
+// The alternative in which all releases came first is listed first.
 func (j *judge) possible(answers []int32, whole way) []way {
 	slices.SortFunc(answers, func(a, b int32) int { return cmp.Compare(j.ops[a].Call, j.ops[b].Call) })
 	var ways []way
@@ -350,7 +344,7 @@ func (j *judge) possible(answers []int32, whole way) []way {
 	return ways
 }
 
-// endBy takes a release that found the hold gone, or freed it.
+// endBy applies a release that found the hold gone, or freed it.
 func (w *way) endBy(op *Op) {
 	w.freed = min(w.freed, op.Return)
 	if op.Outcome == OK {
@@ -358,7 +352,7 @@ func (w *way) endBy(op *Op) {
 	}
 }
 
-// contradict notes the first contradiction of an acquisition with itself.
+// contradict records the first contradiction within one acquisition.
 func (j *judge) contradict(text string, ops ...int32) {
 	if j.found == nil {
 		j.found = &finding{ops: ops, text: text}

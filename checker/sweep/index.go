@@ -2,23 +2,22 @@ package sweep
 
 import "slices"
 
-// index finds an acquisition: its hold's place plus 1, or the place of its
-// refused acquire as -1 minus it, or 0.
+// index maps an acquisition's number to its hold's position plus 1, or to -1 minus the position
+// of its refused acquire, or to 0 if unknown.
 //
-// Most callers number most acquisitions without large holes, and a table is then
-// many times as fast as a map. Those far from the others are in a map.
+// Most callers number acquisitions densely, and a table is then many times faster than a map.
+// Outliers go into the map.
 type index struct {
 	table  []int32
 	first  int
 	sparse map[int]int32
 }
 
-// sampled is how many calls are looked at to see where numbers lie, and how many
-// calls there are of a kind. A wrong guess costs time only.
+// sampled is how many calls are sampled to estimate the range of numbers and the counts by kind.
+// A wrong estimate only costs time.
 const sampled = 1024
 
-// newIndex is an index for the acquisitions of calls, in the place of a table
-// that nobody needs any more.
+// newIndex returns an empty index sized for ops, reusing the memory of table.
 func newIndex(ops []Op, table []int32) index {
 	x := index{sparse: map[int]int32{}}
 	if len(ops) == 0 {

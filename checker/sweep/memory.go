@@ -2,9 +2,8 @@ package sweep
 
 import "sync"
 
-// memory is what a judge needs for the whole of a history. The next judge uses it
-// again, since to ask for it and to clear it takes a quarter of the time of a
-// check. Nobody reads what another one wrote: lists are taken empty.
+// memory holds a judge's large buffers. They are pooled, since allocating and clearing them takes
+// a quarter of the time of a check. Slices are reset to zero length before reuse.
 type memory struct {
 	holds  []hold
 	busy   []busy
@@ -14,7 +13,7 @@ type memory struct {
 
 var memories = sync.Pool{New: func() any { return &memory{} }}
 
-// borrow takes memory for the history, and makes the index of its acquisitions.
+// borrow takes buffers from the pool and returns an empty index for the acquisitions.
 func (j *judge) borrow() index {
 	j.memory = memories.Get().(*memory)
 	holds, refusals := shares(j.ops)
@@ -24,7 +23,7 @@ func (j *judge) borrow() index {
 	return x
 }
 
-// giveBack lets the next judge have it. The judge is of no use any more.
+// returnMemory returns the buffers to the pool. The judge must not be used afterwards.
 func (j *judge) giveBack() {
 	if j.memory == nil {
 		return
@@ -34,7 +33,7 @@ func (j *judge) giveBack() {
 	j.memory, j.holds, j.busy, j.solids, j.blocks = nil, nil, nil, nil, nil
 }
 
-// room is an empty list with room for so many.
+// emptyWithCap returns an empty slice with a capacity of at least n, reusing list if possible.
 func room[T any](list []T, n int) []T {
 	if cap(list) >= n {
 		return list[:0]
@@ -42,8 +41,8 @@ func room[T any](list []T, n int) []T {
 	return make([]T, 0, n)
 }
 
-// shares guesses how many calls are acquires that may have taken effect, and how
-// many are refused ones, with some more to be safe.
+// estimateCounts estimates, with a margin, how many acquires may have taken effect and how many
+// were refused.
 func shares(ops []Op) (holds, refusals int) {
 	stride := max(1, len(ops)/sampled)
 	for i := 0; i < len(ops); i += stride {

@@ -5,13 +5,12 @@ import (
 	"slices"
 )
 
-// Minimal cuts an illegal report down to calls that contradict each other, so
-// few that without any one of them the others can be explained. It gives their
-// IDs in the order of the calls. If the history is too large to be cut in good
-// time, it gives the calls of the report, and false.
+// Minimal reduces an illegal report to a set of contradicting calls that becomes linearizable if
+// any one is removed. It returns their IDs in call order. If the history is too large to reduce
+// quickly, it returns the report's calls and false.
 //
-// A call that is left out must not make a contradiction of its own. So it counts
-// as not known, and not as never made:
+// Removing a call must not create a contradiction, so a removed call is treated as unknown rather
+// than as never made:
 //
 //   - Without its release, a hold may end at any time. (If it were held for ever,
 //     leaving out a release would make every contradiction worse.)
@@ -29,7 +28,7 @@ func Minimal(rules Rules, ops []Op, report Report) ([]int, bool) {
 	if report.Verdict != Illegal {
 		return nil, true
 	}
-	// What contradicts each other without the refusals is easier to see.
+	// Prefer a contradiction without refusals, which is easier to understand.
 	plain := rules
 	plain.StrictBusy = false
 	c := newCutter(plain, ops)
@@ -51,7 +50,7 @@ func Minimal(rules Rules, ops []Op, report Report) ([]int, bool) {
 	return c.listed(), true
 }
 
-// Bounds of cutting: a check of few calls is quick, many of many are not.
+// Limits that keep minimization fast: the number of calls, and the search budget per check.
 const (
 	cutCalls  = 30_000
 	cutBudget = 400_000
@@ -61,7 +60,7 @@ const (
 type acquisition struct {
 	acquire  int32
 	releases []int32
-	cut      []int32 // those of its releases that count as not known
+	cut      []int32 // the releases that are treated as unknown
 	// called and gone bound the time in which it may have held.
 	called, gone int64
 	kept         bool
@@ -101,11 +100,10 @@ func newCutter(rules Rules, ops []Op) *cutter {
 	return c
 }
 
-// refusal says whether an acquisition is a refused acquire.
+// refusal reports whether an acquisition is a refused acquire.
 func (c *cutter) refusal(a *acquisition) bool { return c.ops[a.acquire].Outcome == Busy }
 
-// start keeps what a report names, and what may be in the way of a refusal that
-// it names.
+// start keeps the calls that a report names, and the holds that may explain its refusals.
 func (c *cutter) start(ids []int) {
 	named := map[int]bool{}
 	for _, id := range ids {
@@ -129,7 +127,7 @@ func (c *cutter) start(ids []int) {
 	}
 }
 
-// blocks says whether an acquisition may have been in the way of a refusal.
+// blocks reports whether an acquisition may have caused a refusal.
 func (c *cutter) blocks(a, refused *acquisition) bool {
 	x, y := &c.ops[a.acquire], &c.ops[refused.acquire]
 	if a.called > y.Return || a.gone < y.Call || x.Outcome == Busy {
@@ -144,7 +142,7 @@ func (c *cutter) blocks(a, refused *acquisition) bool {
 	return true
 }
 
-// part is the history of what is kept.
+// part returns the history of the kept calls.
 func (c *cutter) part() []Op {
 	var part []Op
 	for i := range c.acqs {
@@ -155,7 +153,7 @@ func (c *cutter) part() []Op {
 		op := c.ops[a.acquire]
 		if len(a.cut) > 0 {
 			op.LeaseEnd = op.Call
-			if op.LeaseEnd == 0 { // which would be none
+			if op.LeaseEnd == 0 { // 0 would mean no lease end
 				op.LeaseEnd = -1
 			}
 		}
@@ -173,8 +171,7 @@ func (c *cutter) illegal() bool {
 	return (&judge{rules: c.rules, ops: c.part(), again: true}).check().Verdict == Illegal
 }
 
-// cutAcquires leaves out many at once as long as there are many, then one by
-// one until none can be.
+// cutAcquires removes acquisitions in chunks of halving size, until no single one can be removed.
 func (c *cutter) cutAcquires() {
 	var kept []*acquisition
 	for i := range c.acqs {
@@ -182,7 +179,7 @@ func (c *cutter) cutAcquires() {
 			kept = append(kept, a)
 		}
 	}
-	// Refusals first: without them, nobody must stay for their sake.
+	// Refusals first: once they are gone, no hold has to be kept to explain them.
 	slices.SortStableFunc(kept, func(a, b *acquisition) int {
 		return cmp.Or(-cmp.Compare(rank(c.refusal(a)), rank(c.refusal(b))), cmp.Compare(a.called, b.called))
 	})
@@ -209,8 +206,8 @@ func rank(b bool) int {
 	return 0
 }
 
-// without leaves out those of some that may be, if the rest is still illegal,
-// and says whether it did.
+// without removes the removable acquisitions among some if the rest is still illegal, and reports
+// whether it did.
 func (c *cutter) without(some []*acquisition) bool {
 	var out []*acquisition
 	for _, a := range some {
@@ -228,7 +225,7 @@ func (c *cutter) without(some []*acquisition) bool {
 	return false
 }
 
-// needed says whether an acquisition must stay for the sake of a refusal.
+// needed reports whether an acquisition must be kept because it may explain a kept refusal.
 func (c *cutter) needed(a *acquisition) bool {
 	if !c.rules.StrictBusy {
 		return false
@@ -256,7 +253,7 @@ func (c *cutter) cutReleases() {
 	}
 }
 
-// listed are the calls that are kept.
+// listed returns the IDs of the kept calls.
 func (c *cutter) listed() []int {
 	var out []int32
 	for i := range c.acqs {

@@ -5,11 +5,9 @@ import (
 	"sort"
 )
 
-// arrange sorts what is nearly sorted. Clients write down their calls as these
-// happen, so a list taken from a history has an element out of place by a few
-// places at most, and inserting each where it belongs takes one pass over
-// memory. A list that is not nearly sorted is given up after a few moves for
-// each element, and sorted like any other.
+// sortNearlySorted is a stable sort for nearly sorted input. Clients record calls as they happen, so
+// elements are at most a few places off, and insertion sort takes one pass. After a few moves per
+// element it falls back to a general sort.
 func arrange[T any](list []T, less func(a, b T) bool) {
 	moves := 8 * len(list)
 	for i := 1; i < len(list); i++ {
@@ -35,7 +33,7 @@ func arrange[T any](list []T, less func(a, b T) bool) {
 	}
 }
 
-// merge puts more into a sorted list.
+// merge inserts more into a sorted list.
 func merge[T any](list, more []T, less func(a, b T) bool) []T {
 	arrange(more, less)
 	i := len(list) - 1
@@ -51,9 +49,8 @@ func merge[T any](list, more []T, less func(a, b T) bool) []T {
 	return list
 }
 
-// seek is sort.Search for one after the other in a list: it looks around the
-// place found before, which is nearly always the right one, instead of jumping
-// through all of the list.
+// seek is like sort.Search, but gallops outward from the previous result, before, which is nearly
+// always correct or close.
 func seek(n, before int, reached func(int) bool) int {
 	low, high := 0, n // reached is false below low and true from high on
 	if before = min(before, n-1); before < 0 {

@@ -7,24 +7,22 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// The reference is the sequential lock itself, for porcupine to search with: what
-// the sweep is tested against, and what porcupine's viewer shows. It shares
-// nothing with the sweep: each call is one operation over the whole
-// interval in which it can have happened, the end of a lease is one more, and
-// the state is what became of each acquisition.
+// The reference is the sequential lock as a porcupine model. The sweep is tested against it, and
+// porcupine's viewer shows it. It shares no logic with the sweep: each call is one operation over
+// the whole interval in which it can have happened, the end of a lease is another, and the state
+// is the status of each acquisition.
 
 // refInput is an operation of the reference.
 type refInput struct {
 	op     Op
 	expiry bool
 	at     int // the acquisition's place in the state, -1 for a refused acquire
-	// label says the operation in the viewer.
+	// label describes the operation in the viewer.
 	label string
 }
 
-// refState says for each acquisition whether it is yet to be granted ('.'),
-// holds ('h') or has ended ('e'), what the last fence is, and whether the lock
-// was held without a break since it was given.
+// refState holds the status of each acquisition ('.' not yet granted, 'h' holding, 'e' ended), the
+// last fence, and whether the lock has been held continuously since that fence was issued.
 type refState struct {
 	holds string
 	fence uint64
@@ -123,7 +121,7 @@ func (ref *reference) acquire(s refState, in refInput) []refState {
 	return []refState{n}
 }
 
-// grantable says whether the lock can be granted to a caller.
+// grantable reports whether the lock can be granted to a caller.
 func (ref *reference) grantable(s refState, op Op) bool {
 	holders := 0
 	for i, a := range ref.acquires {

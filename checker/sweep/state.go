@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// state is one way in which the calls so far can have gone. All lists are sorted,
-// and never changed but replaced, since states share them.
+// state is one possible outcome of the calls so far. Its slices are sorted and shared between
+// states, so they are replaced and never modified.
 type state struct {
 	// active are the candidates that hold.
 	active []int32
@@ -14,11 +14,11 @@ type state struct {
 	early []int32
 	// explained are the refusals explained although they have not returned.
 	explained []int32
-	// spent are the acquires without an answer that took effect, except for
-	// those of a pool that may end by now: of these, used counts.
+	// spent are the unanswered acquires that took effect. Those that may have ended by now
+	// are only counted, per pool, in used.
 	spent []int32
 	used  []int32
-	// fence is the last one, and open says that its nest goes on.
+	// fence is the last fence, and open is true while its nest continues.
 	fence uint64
 	open  bool
 }
@@ -44,7 +44,7 @@ func has(list []int32, x int32) bool {
 	return found
 }
 
-// key is equal for states that differ only in what makes one better.
+// key is equal for states that differ only in the fields that covers compares.
 func (s *state) key() string {
 	b := make([]byte, 0, 4*(len(s.active)+len(s.early)+1)+8)
 	b = binary.LittleEndian.AppendUint64(b, s.fence)
@@ -60,8 +60,8 @@ func (s *state) key() string {
 	return string(b)
 }
 
-// covers says that s, with the same key, can do whatever o can: it explained at
-// least as much and used up no more.
+// covers reports whether s dominates o, which has the same key: s has explained at least as much
+// and used up no more.
 func (s *state) covers(o *state) bool {
 	for i, n := range s.used {
 		if n > 0 && (i >= len(o.used) || n > o.used[i]) {
@@ -75,7 +75,7 @@ func subset(a, b []int32) bool {
 	return !slices.ContainsFunc(a, func(x int32) bool { return !has(b, x) })
 }
 
-// use counts one more of a pool.
+// use counts one more used member of a pool.
 func (s *state) use(pool int32) {
 	used := make([]int32, max(len(s.used), int(pool)+1))
 	copy(used, s.used)
@@ -94,10 +94,10 @@ func (s *state) ripen(f *frontier, cand, standIn int32) *state {
 	return &n
 }
 
-// perState is what it costs to go on from a state, in comparisons of two.
+// perState is the budget cost of expanding a state, in comparisons.
 const perState = 16
 
-// alike says that two states have the same key.
+// alike reports whether two states have the same key.
 func (s *state) alike(o *state) bool {
 	return s.fence == o.fence && s.open == o.open && slices.Equal(s.active, o.active) && slices.Equal(s.early, o.early)
 }
@@ -109,14 +109,14 @@ type collection struct {
 	dropped []*state
 	// byKey finds states with the same key, once there are more than a few.
 	byKey map[string][]int
-	// steps counts comparisons, which are what many states cost.
+	// steps counts comparisons, which dominate the cost when there are many states.
 	steps int
 }
 
 // few states are quicker to compare one by one than to look up.
 const few = 16
 
-// add says whether the state was new.
+// add adds a state unless another covers it, and reports whether it did.
 func (c *collection) add(s *state) bool {
 	c.steps++
 	var among []int

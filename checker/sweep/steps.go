@@ -2,7 +2,7 @@ package sweep
 
 import "slices"
 
-// meets says whether a refused acquire finds somebody in its way.
+// meets reports whether a hold in s excludes a refused acquire.
 func (f *frontier) meets(s *state, open int32) bool {
 	if f.j.rules.Model == Semaphore {
 		return len(s.active) >= f.j.permits()
@@ -11,23 +11,21 @@ func (f *frontier) meets(s *state, open int32) bool {
 	return slices.ContainsFunc(s.active, func(a int32) bool { return excludes(f.cands[a].class, class) })
 }
 
-// explain notes a refusal that is explained. The state is changed: nobody else
-// may have it yet, or still.
+// explain marks a refusal as explained if it meets a holder. It modifies s, which must not be shared.
 func (f *frontier) explain(s *state, open int32) {
 	if !has(s.explained, open) && f.meets(s, open) {
 		s.explained = with(s.explained, open)
 	}
 }
 
-// helps says whether a hold of the class would help to explain a refusal.
+// helps reports whether a hold of the class would help to explain a pending refusal.
 func (f *frontier) helps(s *state, class int32) bool {
 	return slices.ContainsFunc(f.waiting, func(b int32) bool {
 		return !has(s.explained, b) && (f.j.rules.Model == Semaphore || excludes(class, f.j.open[b].class))
 	})
 }
 
-// demand replaces the ways so far by all those that end with what the event
-// demands.
+// demand replaces the current states with all their successors that satisfy the event.
 func (f *frontier) demand(e event) error {
 	if len(f.ways) == 1 && f.obvious(e) {
 		return nil
@@ -80,12 +78,11 @@ func (f *frontier) explore(s *state, e event, out *collection) error {
 		}
 	}
 	f.steps += seen.steps
-	f.spare = append(append(f.spare, seen.all...), seen.dropped...) // what went on is a copy
+	f.spare = append(append(f.spare, seen.all...), seen.dropped...) // the results are copies
 	return nil
 }
 
-// put adds a state that nobody else has. If another one covers it, nobody has it
-// any more.
+// put adds an unshared state to c. If another state covers it, it goes to the free list.
 func (f *frontier) put(c *collection, s *state) bool {
 	if c.add(s) {
 		return true
@@ -94,8 +91,7 @@ func (f *frontier) put(c *collection, s *state) bool {
 	return false
 }
 
-// copy makes a state of its own of another one, in the place of one that nobody
-// has any more.
+// copy returns a shallow copy of s, reusing a state from the free list if possible.
 func (f *frontier) copy(s *state) *state {
 	if last := len(f.spare) - 1; last >= 0 {
 		n := f.spare[last]
@@ -107,7 +103,7 @@ func (f *frontier) copy(s *state) *state {
 	return &n
 }
 
-// obvious takes the step if there is one state and one step, as nearly always.
+// fastPath handles the usual case of one state and one possible step, and reports whether it did.
 func (f *frontier) obvious(e event) bool {
 	s := f.ways[0]
 	if f.met(s, e) {
@@ -128,8 +124,7 @@ func (f *frontier) obvious(e event) bool {
 	return true
 }
 
-// met says whether a demand is met already, and if so notes it in the state,
-// which nobody else may have.
+// met reports whether s already satisfies an event, and if so updates s, which must not be shared.
 func (f *frontier) met(s *state, e event) bool {
 	switch e.kind {
 	case refused:
@@ -157,7 +152,7 @@ func (f *frontier) finish(s *state, e event, out *collection) {
 	case lasts:
 		hold := f.cands[e.index].hold
 		if has(s.early, hold) || has(s.spent, hold) {
-			return // it went its other way
+			return // another alternative was taken
 		}
 		if n := f.grant(s, e.index); n != nil {
 			f.put(out, n)
@@ -188,18 +183,16 @@ func (f *frontier) candidates(hold int32) []int32 {
 
 // choices are the grants that may have come before the demand is met.
 //
-// Of the solid holds that a semaphore may grant early, the one that returns first
-// is the best: were another one granted in its stead, the two could change
-// places, since both can be granted now, both by the first return, and both hold
-// beyond it:
+// Of the solid holds that a semaphore may grant early, the one that returns first is the best
+// choice. Any other could swap places with it, since both can be granted now, both by the first
+// return, and both hold beyond it:
 //
 //	A [1        9]..[20 21]        for the refusal, grant A at 6 and B at 9, and
 //	B    [3          12]..[15 16]  not B at 6 and A at 9: from 9 on it is all one
 //	no        [5 6]
 //
-// Before a hold is freed, only those matter that need it to hold: of a
-// semaphore, to have all permits taken for a refusal; of a nest whose fence is
-// repeated, to keep the nest going.
+// Before a hold is freed, only grants that depend on it matter: those that fill a semaphore to
+// explain a refusal, and those that continue a nest whose fence is repeated.
 func (f *frontier) choices(s *state, e event) []int32 {
 	var out []int32
 	first := int32(-1)
@@ -239,9 +232,8 @@ func (f *frontier) choices(s *state, e event) []int32 {
 	return out
 }
 
-// nest says that a grant to the class would keep a nest going in which the
-// last fence may be repeated, which a hold is about to leave. Granted at its own
-// deadline, it would come too late:
+// nest reports whether a grant to the class would continue a nest with a repeated fence that a hold
+// is about to leave. A grant at its own deadline would come too late:
 //
 //	A [1 2]..[4 5]          fence 7
 //	B    [3          9]     fence 7, of the same owner: granted by 5, while A held
@@ -249,9 +241,9 @@ func (f *frontier) nest(s *state, e event, class int32) bool {
 	return e.kind == frees && f.j.repeats[s.fence] && f.cands[e.index].class == class
 }
 
-// shut says that a solid hold cannot be granted yet, because one that excludes
-// it is to be granted before its own caller hears of it. For one that is not solid
-// this would be wrong, since it may come and go before:
+// blockedByEarlierCore reports whether a solid hold cannot be granted yet, because a hold that
+// excludes it must be granted before its acquire returns. This does not apply to a hold that is not
+// solid, which may begin and end before that:
 //
 //	no      [4 5]                 refused by B, gone by 6, although A is to hold
 //	A            [6 7]..[8 9]     before B's caller hears of it
@@ -269,7 +261,7 @@ func (f *frontier) shut(c *candidate) bool {
 	return false
 }
 
-// pick is the best acquire without an answer to use of a pool, or -1.
+// pick returns the best unanswered acquire to use from a pool, or -1.
 func (f *frontier) pick(s *state, p int32) int32 {
 	pool := &f.pools[p]
 	used := int32(0)
@@ -287,7 +279,7 @@ func (f *frontier) pick(s *state, p int32) int32 {
 	return -1
 }
 
-// grant is the state after a grant at this moment, or nil.
+// grant returns the state after granting candidate c now, or nil if that is impossible.
 func (f *frontier) grant(s *state, c int32) *state {
 	cand := &f.cands[c]
 	if cand.called > f.now || cand.granted < f.now {
@@ -307,7 +299,7 @@ func (f *frontier) grant(s *state, c int32) *state {
 		n.fence, n.open = cand.fence, true
 	}
 	at, _ := slices.BinarySearch(n.active, c)
-	n.active = slices.Insert(n.active, at, c) // a list of its own
+	n.active = slices.Insert(n.active, at, c) // not shared: makeRoom allocated it
 	switch {
 	case cand.hold < 0:
 		n.use(cand.pool)

@@ -1,15 +1,13 @@
-// Package sweep judges the history of one lock: is there an order of its calls
-// in which a correct lock would have given these answers? It sorts and sweeps
-// where a general linearizability checker searches, because a hold is a pair of
-// calls that name each other, and the pair says nearly everything.
+// Package sweep checks the history of one lock for linearizability: is there an order of its calls
+// in which a correct lock would give these results? It sorts and sweeps where a general checker
+// searches, because an acquire and its release form a known pair that fixes most of the order.
 //
-// It is no general checker, knows nothing of recorded histories or clients, and
-// never guesses: what it cannot decide within its budget is Unknown.
+// It handles only locks, and does not depend on package history. It never guesses: what it cannot
+// decide within its budget is [Undecided].
 //
-// Read holds.go (what one acquisition says about itself), cores.go (which
-// acquisitions exclude each other), busy.go (who was in the way of a refused
-// acquire) and frontier.go (the exact search for the few places where these
-// rules leave a choice; windows.go says where), in that order.
+// Read the files in this order: holds.go (the constraints of one acquisition), cores.go (mutual
+// exclusion), busy.go (refused acquires), and frontier.go (the exact search for the few cases that
+// those rules leave open, within the intervals that windows.go selects).
 package sweep
 
 import (
@@ -20,7 +18,7 @@ import (
 // Infinity is the time of what never happens, or is not known to have.
 const Infinity = int64(math.MaxInt64)
 
-// Kind is what a call asked for.
+// Kind is the operation of a call.
 type Kind uint8
 
 // Acquire and Release serve every model; with ReadWrite they are the writer's.
@@ -31,17 +29,17 @@ const (
 	RRelease
 )
 
-// Outcome is what the caller was told.
+// Outcome is the result of a call.
 type Outcome uint8
 
 const (
-	// OK is a yes.
+	// OK means that the call succeeded.
 	OK Outcome = iota
-	// Busy is a no: an acquire was refused because somebody else holds the
+	// Busy means that the call was refused: an acquire because somebody else holds the
 	// lock, a release because its acquisition does not.
 	Busy
-	// Unknown is no answer, or one that does not say what happened. The call
-	// took effect or not, at any moment since it was made: Return is not read.
+	// Unknown means that there was no answer, or an inconclusive one. The call may take
+	// effect at any time after it was made, or never. Return is ignored.
 	Unknown
 )
 
@@ -94,19 +92,18 @@ const (
 	Semaphore
 )
 
-// Rules say what a correct lock is. The zero value is a mutex.
+// Rules define a correct lock. The zero value is a mutex.
 type Rules struct {
 	Model Model
 	// Permits of a semaphore, 1 if not set.
 	Permits int
-	// StrictBusy demands for every refused acquire a moment of its call at which
-	// the lock could not be granted to it. Without, a refusal may be spurious.
+	// StrictBusy requires that every refused acquire has an instant at which the lock
+	// could not be granted to it. Otherwise a refusal may be spurious.
 	StrictBusy bool
-	// LenientRelease takes a release that says yes although its acquisition
-	// holds nothing (any more).
+	// LenientRelease allows a release to succeed when its acquisition does not hold the lock.
 	LenientRelease bool
-	// Budget bounds the steps of the exact search. A step is a comparison of two
-	// states, some 50 ns. 0 is 4,000,000, and 64 for each call of the history.
+	// Budget bounds the steps of the exact search. A step compares two states and takes about
+	// 50 ns. The default is 4,000,000 plus 64 per call.
 	Budget int
 	_      struct{}
 }
@@ -132,18 +129,18 @@ type Report struct {
 	Verdict Verdict
 	// Reason for an undecided verdict.
 	Reason string
-	// Ops of an illegal history are the IDs of the calls that contradict each
-	// other, in order of their calls, and Text says how, in one sentence.
+	// Ops are the IDs of the contradicting calls of an illegal history, in call order.
+	// Text describes the contradiction in one sentence.
 	Ops  []int
 	Text string
-	// Searched says that the exact search was needed, and Steps how far it went.
+	// Searched is true if the exact search was needed, and Steps is the work that it did.
 	Searched bool
 	Steps    int
 	_        struct{}
 }
 
-// Check judges all calls on one lock, in any order. It needs O(n log n) time,
-// plus the exact search where the rules leave a choice.
+// Check checks all calls on one lock, given in any order. It takes O(n log n) time, plus the
+// exact search where the rules leave a choice.
 func Check(rules Rules, ops []Op) Report {
 	return (&judge{rules: rules, ops: ops}).check()
 }
@@ -176,7 +173,7 @@ func (j *judge) decide() Report {
 	return Report{Verdict: Linearizable}
 }
 
-// judge carries one Check.
+// judge holds the state of one Check.
 type judge struct {
 	rules Rules
 	ops   []Op
@@ -192,35 +189,35 @@ type judge struct {
 	// owners numbers the owners of a re-entrant lock, from 1 to known.
 	owners index
 	known  int32
-	// mixed says that the holds with fences do not stand in the order of these,
-	// or that their returns do not rise with them; last is the one read last.
+	// mixed is true if the fences, or their return times, do not increase in history
+	// order. last is the latest fenced hold read.
 	mixed bool
 	last  ticket
-	// tied are those of them whose returns are equal to another one's.
+	// tied are the fenced holds that share their return time with another.
 	tied []ticket
 	// repeats are the fences that more than one hold carries.
 	repeats map[uint64]bool
 	blocks  []block
-	near    int // the place in blocks that was looked at last
+	near    int // the last position found in blocks, as a search hint
 	// solids are the cores of the solid holds, in order of their grants once
 	// exclusion has sorted them, if need be. The other holds are brief, or
 	// optional.
 	solids          []core
 	unsorted        bool
 	brief, optional []int32
-	// loose says that some brief hold may have been granted at several moments.
+	// loose is true if some brief hold has more than one possible grant time.
 	loose bool
-	// pulled maps the acquire of a hold to the hold with a higher fence that it
-	// must have come before, if that says more about granted than its own calls.
+	// pulled maps a hold's acquire to the hold with a higher fence that moved its grant
+	// deadline forward.
 	pulled map[int32]int32
-	// whole makes the search walk through all time, to test that it need not.
+	// whole disables windows, so that tests can compare with a search over all time.
 	whole  bool
 	memory *memory
-	// again is set for a part of a history that is judged to explain the whole.
+	// subproblem is set when part of a history is checked to explain the whole.
 	again bool
 	// contested is set if the rules leave a choice.
 	contested bool
-	// open are the refused acquires that nobody was surely in the way of.
+	// open are the refused acquires that no core explains.
 	open []busy
 }
 

@@ -16,12 +16,12 @@ type Shown struct {
 	Op
 	// Client is the lane, from 0.
 	Client int
-	// Who called, and What in the words of the history.
+	// Who is the caller and What describes the call, as the history names them.
 	Who, What string
 }
 
-// viewerPatience is how long porcupine may look for the longest part of the
-// calls that can be explained. Without it the viewer shows the calls alone.
+// viewerTimeout bounds porcupine's search for the longest linearizable prefix. After a timeout
+// the viewer may show only the calls.
 const viewerPatience = 2 * time.Second
 
 // View writes an HTML page of porcupine's viewer with the calls, how far they can
@@ -32,7 +32,7 @@ func View(w io.Writer, rules Rules, calls []Shown, notes []porcupine.Annotation)
 	slices.SortStableFunc(calls, func(a, b Shown) int { return cmp.Compare(a.Call, b.Call) })
 	ops := make([]Op, len(calls))
 	shown := map[int]Shown{}
-	end := int64(0) // of what has one
+	end := int64(0) // the latest finite time
 	for i, c := range calls {
 		c.ID = i
 		ops[i] = c.Op
@@ -54,8 +54,8 @@ func View(w io.Writer, rules Rules, calls []Shown, notes []porcupine.Annotation)
 		}
 		history[i].Input = in
 		if history[i].Return == Infinity {
-			// Open ends are drawn to just behind everything else. Porcupine gives
-			// two calls of a client that share a time one lane each.
+			// Draw open-ended calls to just past everything else. Porcupine puts a client's
+			// overlapping calls in separate lanes.
 			history[i].Return = max(end, history[i].Call) + 1
 		}
 	}
@@ -72,8 +72,7 @@ func View(w io.Writer, rules Rules, calls []Shown, notes []porcupine.Annotation)
 	return nil
 }
 
-// describe says who holds in the states that porcupine keeps, which are all that
-// the calls so far leave possible.
+// describe lists the holders in each state that the calls so far allow.
 func describe(state any, ops []Op, shown map[int]Shown) string {
 	var acquires []Op
 	for _, op := range ops {

@@ -5,13 +5,12 @@ import (
 	"sort"
 )
 
-// window is a stretch of time that the search has to walk through: around open
-// refusals, up to the next instants at which it is known who holds.
+// window is an interval that the search must cover: around open refusals, out to the nearest
+// instants at which the holders are known.
 //
-// Such an instant is the start of a block whose class differs from that of the
-// block before, with no acquire under way that is not solid. There, everybody
-// of another class is gone, and those of the block's own class who are granted
-// early or late make no difference: they hold beside each other.
+// Such an instant is the start of a block whose class differs from the previous block's, while no
+// acquire that is not solid is pending. All holds of other classes have ended by then, and those of
+// the block's own class may overlap, so their exact grant times do not matter.
 //
 //	A [1 2]..[5 6]               B [8 9]..[12 13]         C [20 21]..[25 26]
 //	no              [7 7]                                     no      [27 27]
@@ -22,8 +21,8 @@ import (
 // before can still explain a refusal.
 type window struct {
 	from, to int64
-	// limit is the start of the first block after the window of another class
-	// than the one that it ends in. Who joined that one must be gone by then:
+	// limit is the start of the first later block whose class differs from that of the block
+	// in which the window ends. Holds that joined the latter must have ended by then:
 	//
 	//	U [1 ...                                       a reader, no answer, lease until 50
 	//	no           [6 7]                             a writer, by U only
@@ -32,13 +31,12 @@ type window struct {
 	//
 	// The window ends at 10, where A holds, and U may hold as well; its limit is 21.
 	limit int64
-	// fence is the highest given before the window.
+	// fence is the highest fence issued before the window.
 	fence uint64
 }
 
-// Of a semaphore it is known who holds when a block starts: whose cores are in it
-// hold all permits, so nobody else does. (With the last permit untaken, one more
-// might.)
+// A semaphore's holders are known at the start of any block: its cores take all permits. With a
+// permit to spare, there might be another holder.
 //
 //	A [1 2]..............[9 10]      two permits: known at 4, and at 8, but not
 //	B [3 4]..[5 6]                   at 2, when somebody may hold beside A
@@ -73,17 +71,16 @@ func (f *frontier) windows() []window {
 	return out
 }
 
-// known lists the instants at which it is known who holds. A hold that is not
-// solid spoils those from its call to the first start of a block that it must
-// have come before: not only while it may still be granted, but also after, for
-// nothing else shows that a reader stayed:
+// known lists the instants at which the holders are known. A hold that is not solid rules out those
+// from its call to the first block that must follow it. That includes time after its grant, since
+// nothing else shows whether a reader stayed:
 //
 //	A [1 2]..[3 4]                    C [9 9]..[12 13]     writer A, reader C
 //	B          [4 7], free from 6 on                       a reader, may stay
 //	no                                        [14 14]      a writer, by B
 func (f *frontier) known() []int64 {
 	j := f.j
-	// spoilt counts, as differences, holds that are not solid.
+	// spoilt is a difference array that counts the uncertain holds at each block.
 	spoilt := make([]int32, len(j.blocks)+2)
 	for _, at := range j.unsure() {
 		h := &j.holds[at]
@@ -109,7 +106,7 @@ func (f *frontier) known() []int64 {
 	return out
 }
 
-// unsure lists the holds that took effect at moments that nobody knows.
+// unsure lists the holds whose grant times are uncertain.
 func (j *judge) unsure() []int32 {
 	out := slices.Clone(j.brief)
 	for at := range j.ways {
@@ -121,7 +118,7 @@ func (j *judge) unsure() []int32 {
 	return out
 }
 
-// limits completes the windows with what lies between them.
+// limits sets the limit and fence of each window.
 func (f *frontier) limits(windows []window) {
 	j := f.j
 	differs := j.nextOfOtherClass()
@@ -150,9 +147,8 @@ func (f *frontier) limits(windows []window) {
 	}
 }
 
-// enter starts a window: everybody who held before has gone or is of the class
-// of the first block. Of a semaphore, those in the first block hold, and the last
-// of them is granted now.
+// enter starts a window. All earlier holds have ended or are of the first block's class. For a
+// semaphore, the holds of the first block are active, and the last of them is granted now.
 func (f *frontier) enter(w *window) {
 	active := f.within(w.from)
 	var fresh collection
@@ -169,8 +165,8 @@ func (f *frontier) enter(w *window) {
 	}
 }
 
-// within lists the holds of a semaphore that were granted before an instant and
-// surely hold at it. It is asked with rising instants.
+// within lists the holds of a semaphore that were granted before t and certainly hold at t.
+// Successive calls must not decrease t.
 func (f *frontier) within(t int64) []int32 {
 	j := f.j
 	if j.rules.Model != Semaphore {
@@ -188,8 +184,8 @@ func (f *frontier) within(t int64) []int32 {
 	return active
 }
 
-// leave ends a window: an acquire without an answer that still holds must be
-// able to go before somebody of another class holds.
+// leave ends a window. An unanswered acquire that still holds must be able to end before a hold
+// of another class begins.
 func (f *frontier) leave(w *window) {
 	f.limit = w.limit
 	f.ways = slices.DeleteFunc(f.ways, func(s *state) bool {
