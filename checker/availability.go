@@ -24,7 +24,7 @@ const (
 //	7.5 to 10   c2 believes; at 10 all is healed
 //
 // Of 7 s with a fault the lock was held for 1.2 and 2.5 s: 53 %. It was free for
-// 3.3 s at a stretch.
+// at most 3.3 s in a row.
 func (f evidence) availability(figures map[string]float64) {
 	if len(f.Locks) != 1 {
 		return

@@ -14,7 +14,7 @@ import (
 // stepScope describes the participants that exist when a step runs.
 type cast struct {
 	clients, nodes, witnesses int
-	// topologies are those in which the step runs.
+	// runsOn lists the topologies in which the step runs.
 	plays []cluster.Topology
 	// timed is true for a step triggered by time, which has no caller.
 	timed bool
