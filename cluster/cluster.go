@@ -1,6 +1,6 @@
-// Package cluster names what a world offers: nodes, links, clocks and clients,
-// and the verbs with which a fault breaks and heals them. The worlds
-// themselves are the folders below; faults are package nemesis.
+// Package cluster defines what a world offers: nodes, links, clocks and clients, and the operations with
+// which faults break and heal them. The worlds are implemented in its subdirectories, and the faults in
+// package nemesis.
 package cluster
 
 import (
@@ -11,24 +11,23 @@ import (
 	"time"
 )
 
-// World is where a run happens.
+// World is where a run executes.
 type World string
 
 // The worlds.
 const (
 	Sim     World = "sim"
 	Process World = "process"
-	// Container is the world of containers, with clients on this machine.
+	// Container runs the servers in containers and the clients on this machine.
 	Container World = "container"
-	// External is the world of servers that run already.
+	// External uses servers that are already running.
 	External World = "external"
 )
 
-// Real says that a world has real servers and client processes, and the time of
-// the wall clock.
+// Real reports whether the world has real servers and client processes and runs in real time.
 func (w World) Real() bool { return w != Sim && w != "" }
 
-// Topology is how the nodes of a world hang together.
+// Topology is the arrangement of a world's nodes.
 type Topology string
 
 // The topologies. A replicated cluster offers its clients one endpoint,
@@ -37,30 +36,27 @@ const (
 	Single      Topology = "single"
 	Replicated  Topology = "replicated"
 	Independent Topology = "independent"
-	// Sentinel is a primary with replicas and three sentinels that promote one
-	// of them when the primary is gone.
+	// Sentinel is a primary with replicas, and three sentinels that promote a replica when the primary fails.
 	Sentinel Topology = "sentinel"
-	// RedisCluster is three primaries that share the keys, each with a replica.
+	// RedisCluster is three primaries that shard the keys, each with a replica.
 	RedisCluster Topology = "cluster"
-	// Etcd, ZooKeeper and Postgres are what locks other than Redis's run on: an
-	// ensemble of three, of three, and one server.
+	// Etcd, ZooKeeper and Postgres are for non-Redis locks. Etcd and ZooKeeper have three nodes, and
+	// Postgres has one.
 	Etcd      Topology = "etcd"
 	ZooKeeper Topology = "zookeeper"
 	Postgres  Topology = "postgres"
 )
 
-// Topologies are all there are, in the order of messages. No world has them
-// all.
+// Topologies returns all topologies, in the order in which messages list them. No world supports all.
 func Topologies() []Topology {
 	return []Topology{Single, Replicated, Independent, Sentinel, RedisCluster, Etcd, ZooKeeper, Postgres}
 }
 
-// Replicates says whether one node of a topology has the say and the others
-// follow it.
+// Replicates reports whether the topology has one primary that the other nodes follow.
 func (t Topology) Replicates() bool { return t == Replicated || t == Sentinel }
 
-// Store says whether the nodes of a topology are no Redis servers but those of
-// another store. The locks that are kept there run nowhere else.
+// Store reports whether the topology's nodes are servers of a store other than Redis. Locks built on
+// such a store run in no other topology.
 func (t Topology) Store() bool { return t == Etcd || t == ZooKeeper || t == Postgres }
 
 // MasterName is the name under which the sentinels monitor the primary.
@@ -74,26 +70,25 @@ const (
 	Resource = "resource"
 )
 
-// Simulated says whether the simulator has a topology. The others need programs
-// that it does not imitate.
+// Simulated reports whether the simulator's built-in model supports the topology. The others need real
+// server programs.
 func (t Topology) Simulated() bool { return t == Single || t == Replicated || t == Independent }
 
-// Witnesses is how many servers without data a topology has beside its nodes.
+// Witnesses returns the number of servers without data that the topology has in addition to its nodes.
 func (t Topology) Witnesses() int {
 	if t == Sentinel {
-		return 3 // the least of which a majority survives the loss of one
+		return 3 // the smallest number that keeps a majority after losing one
 	}
 	return 0
 }
 
-// NodeName gives the name of the i-th node, counted from 1.
+// NodeName returns the name of the i-th node, counted from 1.
 func NodeName(i int) string { return fmt.Sprintf("n%d", i) }
 
-// WitnessName gives the name of the i-th server without data, counted from 1: a
-// sentinel.
+// WitnessName returns the name of the i-th server without data (a sentinel), counted from 1.
 func WitnessName(i int) string { return fmt.Sprintf("s%d", i) }
 
-// ClientName gives the name of the i-th client, counted from 1.
+// ClientName returns the name of the i-th client, counted from 1.
 func ClientName(i int) string { return fmt.Sprintf("c%d", i) }
 
 // Link is one direction between two parties: a client and a node, a client
@@ -103,7 +98,7 @@ type Link struct{ From, To string }
 
 func (l Link) String() string { return l.From + "->" + l.To }
 
-// Back is the other direction.
+// Back returns the opposite direction.
 func (l Link) Back() Link { return Link{From: l.To, To: l.From} }
 
 // CutMode is how a cut link behaves.
@@ -112,11 +107,11 @@ type CutMode string
 // The modes. Dropped bytes are lost for good: a connection that lost some is
 // reset when the link heals, since TCP never delivers a stream with a hole.
 const (
-	Drop  CutMode = "drop"  // bytes vanish; the sender notices by time-out only
+	Drop  CutMode = "drop"  // bytes are dropped; the sender notices only by a timeout
 	Reset CutMode = "reset" // connections are reset and new ones refused at once
 )
 
-// Data is what a node has when it comes back.
+// Data specifies how much data a node keeps across a restart.
 type Data string
 
 // What is left after a restart.
@@ -126,8 +121,8 @@ const (
 	Fsynced Data = "fsync" // what had reached the disk at the last fsync (every second)
 )
 
-// Ability is something a world can do. A scenario that needs one that its
-// world lacks is unknown, with the reason, and never a pass.
+// Ability is a feature that a world may support. A scenario that needs an ability that its world lacks
+// gets the verdict unknown, with the reason, and never passes.
 type Ability string
 
 // The abilities.
@@ -153,47 +148,45 @@ const (
 	CanShutdown    Ability = "shutdown"
 	CanEvict       Ability = "evict"
 	CanStrike      Ability = "strike"
-	CanTrack       Ability = "client-tracking" // what some client libraries cache with
+	CanTrack       Ability = "client-tracking" // used by some client libraries for client-side caching
 	CanMigrate     Ability = "migrate-slot"
 	// CanRefuseRequests is the part of CanErrorReply that needs no help from the server; see [RaisedInScripts].
 	CanRefuseRequests Ability = "refuse-requests"
 	// CanExceedMemory: a node has a memory limit and eviction policies. The built-in model has neither.
 	CanExceedMemory Ability = "maxmemory"
-	// CanCountReplicas: a primary knows what its replicas have acknowledged, as
-	// WAIT needs.
+	// CanCountReplicas: a primary tracks what its replicas have acknowledged, as WAIT requires.
 	CanCountReplicas Ability = "replica-acks"
-	// CanDemandReplicas: it refuses writes that too few would have, as
-	// min-replicas-to-write wants.
+	// CanDemandReplicas: a primary refuses writes when it has too few replicas (min-replicas-to-write).
 	CanDemandReplicas Ability = "min-replicas"
 )
 
-// ErrUnsupported says that this world cannot do a fault.
+// ErrUnsupported means that the world does not support a fault.
 var ErrUnsupported = errors.New("this world cannot do that")
 
-// Cluster is a world that runs. Its verbs are in the interfaces below; a
-// world has those that its abilities name.
+// Cluster is a running world. Its fault operations are in the interfaces below; a world implements those
+// that correspond to its abilities.
 type Cluster interface {
 	World() World
 	Topology() Topology
-	// Nodes in order n1..nN. In a replicated cluster n1 is the first primary.
+	// Nodes returns the nodes in the order n1..nN. In a replicated cluster n1 is the initial primary.
 	Nodes() []string
 	Clients() []string
 	Abilities() []Ability
 }
 
-// Pauser stops and continues clients, as SIGSTOP and SIGCONT do.
+// Pauser pauses and resumes clients, as SIGSTOP and SIGCONT do.
 type Pauser interface {
 	PauseClient(ctx context.Context, client string) error
 	ResumeClient(ctx context.Context, client string) error
-	// CrashClient ends a client for good.
+	// CrashClient terminates a client permanently.
 	CrashClient(ctx context.Context, client string) error
 }
 
-// Linker breaks single directions of single pairs.
+// Linker injects faults into individual links.
 type Linker interface {
 	Cut(ctx context.Context, l Link, mode CutMode) error
 	Mend(ctx context.Context, l Link) error
-	// Delay adds to the link's latency; zero takes it away.
+	// Delay adds to the link's latency. Zero removes the delay.
 	Delay(ctx context.Context, l Link, by time.Duration) error
 	// LoseReply drops the reply of the nth command (counted from 1, from now
 	// on) that client sends to node and whose name matches (empty matches
@@ -201,46 +194,46 @@ type Linker interface {
 	LoseReply(ctx context.Context, client, node, command string, nth int) error
 }
 
-// Deed is what a strike does to one command.
+// Deed is the action that a [Strike] applies to a command.
 type Deed string
 
-// The deeds. After a lost request or reply the connection is closed.
+// The actions. After a lost request or reply the connection is closed.
 const (
 	LoseRequest  Deed = "lose-request"  // never executed
-	LoseReply    Deed = "lose-reply"    // executed; its sender does not hear
+	LoseReply    Deed = "lose-reply"    // executed, but the sender gets no reply
 	DelayRequest Deed = "delay-request" // executed late, even if its sender has gone
-	DelayReply   Deed = "delay-reply"   // executed at once, heard of late
+	DelayReply   Deed = "delay-reply"   // executed at once, but the reply arrives late
 )
 
-// Strike is a fault of the nth command (counted from 1, from now on) that a client
-// sends to a node and whose name matches; an empty name matches all.
+// Strike is a fault that hits one command: the nth (counted from 1, from now on) that a client sends to
+// a node and whose name matches. An empty name matches all.
 type Strike struct {
 	Client, Node, Command string
 	Nth                   int
 	Deed                  Deed
-	By                    time.Duration // of a delay
+	By                    time.Duration // length of a delay
 }
 
-// Blow is the old name.
+// Blow is the former name of [Strike].
 //
 // Deprecated: use [Strike].
 type Blow = Strike
 
-// Striker strikes single commands.
+// Striker injects faults into individual commands.
 type Striker interface {
 	Strike(ctx context.Context, s Strike) error
 }
 
-// Clocks moves a node's wall clock. Its monotonic clock is never touched.
+// Clocks changes a node's wall clock. Its monotonic clock is not affected.
 type Clocks interface {
 	JumpClock(ctx context.Context, node string, by time.Duration) error
 	// RateClock makes the clock run at a multiple of real time from now on.
 	RateClock(ctx context.Context, node string, rate float64) error
-	// ResetClock puts the clock back to real time and rate.
+	// ResetClock restores the clock's real time and rate.
 	ResetClock(ctx context.Context, node string) error
 }
 
-// ClientClocks moves a client's wall clock. Its monotonic clock is never touched.
+// ClientClocks changes a client's wall clock. Its monotonic clock is not affected.
 type ClientClocks interface {
 	JumpClientClock(ctx context.Context, client string, by time.Duration) error
 }
@@ -249,8 +242,8 @@ type ClientClocks interface {
 type Servers interface {
 	Kill(ctx context.Context, node string) error
 	Restart(ctx context.Context, node string, data Data) error
-	// Stall makes a node answer nothing until Unstall; its clock runs on and
-	// requests queue up, as under SIGSTOP.
+	// Stall keeps a node from answering until Unstall. As under SIGSTOP, its clock keeps running and
+	// requests queue up.
 	Stall(ctx context.Context, node string) error
 	Unstall(ctx context.Context, node string) error
 	// Flush deletes all keys of a node, or its script cache only.
@@ -259,17 +252,15 @@ type Servers interface {
 
 // Disconnector takes nodes off the network.
 type Disconnector interface {
-	// Disconnect loses whatever is sent to a node and by it, and tells nobody.
-	// The node itself runs on, and so does its clock. Cuts of single links are
-	// another matter: neither verb touches them.
+	// Disconnect silently drops all traffic to and from a node. The node and its clock keep running.
+	// Disconnect and Reconnect do not affect links cut with [Linker.Cut].
 	Disconnect(ctx context.Context, node string) error
-	// Reconnect puts the node back. Where whole servers are taken off a network
-	// of their own, requests of connections that have survived may still be
-	// executed then, late; where links are cut, they are lost.
+	// Reconnect undoes Disconnect. In worlds that detach the server from a network, requests on
+	// surviving connections may then be executed late. In worlds that cut links, they are lost.
 	Reconnect(ctx context.Context, node string) error
 }
 
-// Canceller cancels the context of the call that a client has under way.
+// Canceller cancels the context of a client's current call.
 type Canceller interface {
 	CancelCall(ctx context.Context, client string) error
 }
@@ -296,12 +287,12 @@ type MemoryLimiter interface {
 	ExceedMemory(ctx context.Context, node, policy string) (bool, error)
 }
 
-// Erring makes a node answer commands with an error, as a server does that is
-// out of memory, loading, busy or unable to persist.
+// Erring makes a node answer commands with an error, like a server that is out of memory, loading, busy
+// or unable to persist.
 type Erring interface {
-	// ErrorReply makes the node refuse, with the reply, what a server refuses
-	// that is in the state which the first word names, such as "OOM command not
-	// allowed when used memory > 'maxmemory'."; an empty reply ends it.
+	// ErrorReply puts the node in the error state named by the first word of reply, such as "OOM command
+	// not allowed when used memory > 'maxmemory'.". The node returns reply for the commands that Redis
+	// refuses in that state. An empty reply ends the state.
 	ErrorReply(ctx context.Context, node, reply string) error
 }
 
@@ -314,49 +305,46 @@ func RaisedInScripts(reply string) bool {
 
 // Promoter makes a replica the primary, for replicated clusters.
 type Promoter interface {
-	// Primary is the node that clients reach now.
+	// PrimaryNode returns the node that clients currently reach.
 	PrimaryNode() string
 	Promote(ctx context.Context, node string) error
 }
 
-// Deposition is how a replica of a Redis Cluster takes the place of a primary
-// that runs.
+// Deposition is the way in which a replica in a Redis Cluster replaces a running primary.
 type Deposition string
 
-// The depositions.
+// The options of CLUSTER FAILOVER.
 const (
 	Force    Deposition = "force"    // the other primaries vote; the old one is not asked
-	Takeover Deposition = "takeover" // nobody is asked
+	Takeover Deposition = "takeover" // there is no vote
 )
 
-// Sharded is a Redis Cluster, whose keys are shared by several primaries.
+// Sharded is a Redis Cluster, whose keys are spread over several primaries.
 type Sharded interface {
-	// Shard is the node that serves the slot of the lock, and its replicas.
+	// Shard returns the node that serves the lock's slot, and its replicas.
 	Shard(ctx context.Context) (primary string, replicas []string, err error)
-	// Depose makes a replica the primary of its shard and returns when it
-	// serves.
+	// Depose makes a replica the primary of its shard, and returns once it is serving.
 	Depose(ctx context.Context, replica string, how Deposition) error
 }
 
 // Migrator moves the slot of the lock from one primary of a Redis Cluster to
 // another, a step at a time: open, move as often as needed, close.
 type Migrator interface {
-	// Shards are the nodes that serve slots, in order.
+	// Shards returns the nodes that serve slots, in order.
 	Shards(ctx context.Context) ([]string, error)
 	OpenSlot(ctx context.Context, from, to string) error
 	MoveKeys(ctx context.Context, from, to string) error
 	CloseSlot(ctx context.Context, from, to string) error
 }
 
-// Elector is a cluster whose nodes may make another one the primary by
-// themselves. Nobody can tell them which.
+// Elector is a cluster whose nodes may elect a new primary on their own. The caller cannot choose which.
 type Elector interface {
-	// Elects says whether they do in this cluster's topology.
+	// Elects reports whether they do so in this cluster's topology.
 	Elects() bool
 }
 
 // Witnessed is a cluster that may have servers without data.
 type Witnessed interface {
-	// Witnesses in order s1..sN; none in most topologies.
+	// Witnesses returns them in the order s1..sN. Most topologies have none.
 	Witnesses() []string
 }

@@ -5,15 +5,15 @@ import (
 	"sync"
 )
 
-// KeyNames says what a history calls the keys of all nodes, which have several
-// databases each. One name in two databases is two keys; the plain name is that of the
-// first that was used. The zero value is ready, for several goroutines too.
+// KeyNames assigns the names under which keys appear in a history. The same name in two databases is two
+// keys: the one used first keeps the plain name, and the other gets a suffix. The zero value is ready to
+// use and safe for concurrent use.
 type KeyNames struct {
 	mu    sync.Mutex
-	homes map[string]int // databases, by name
+	homes map[string]int // the database in which each name was first used
 }
 
-// Of names a key.
+// Of returns the history's name for a key in a database.
 func (k *KeyNames) Of(db int, name string) string {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -8,18 +8,18 @@ import (
 	"unicode"
 )
 
-// Hashes identifies the owners in a hash. There are four ways to write an owner and a
-// count, and each may leave something behind when the owner has gone:
+// Hashes identifies the owners in a Redis hash. Locks store an owner and a count in one of four layouts,
+// each of which may leave fields behind after a release:
 //
 //	{TOKEN: 2}                     a field named after the owner holds the count
 //	{owner: TOKEN, fence: 7}       a field holds the owner, beside one that counts
-//	{mode: write, TOKEN: 1}        as the first, beside a word that says how
+//	{mode: write, TOKEN: 1}        like the first, with a field for the mode
 //	{index: 7}                     the owner is a number, which was set and not counted
 //	{fence: 7}, {owner: "", ...}   nobody
 //
-// The zero value is ready. It is not safe for use by several goroutines.
+// The zero value is ready to use. It is not safe for concurrent use.
 type Hashes struct {
-	// labels are fields that stood beside an owner in a value: they name none.
+	// labels are the fields of hashes that had their owner in a value. Their names are not owners.
 	labels map[string]bool
 	// assigned reports for each short word whether that field has only been set, never incremented.
 	assigned map[string]bool
@@ -44,7 +44,7 @@ func (h *Hashes) Observe(name string, args []string) {
 	}
 }
 
-// Owners says whom a hash names, in a fixed order, and the one number in it.
+// Owners returns the owners in a hash, in a fixed order, and its numeric value if it has exactly one.
 func (h *Hashes) Owners(fields map[string]string) (tokens []string, count string) {
 	var names []string // of fields that hold a number
 	for _, f := range slices.Sorted(maps.Keys(fields)) {
@@ -62,7 +62,7 @@ func (h *Hashes) Owners(fields map[string]string) (tokens []string, count string
 	if len(fields) == 1 && len(names) == 1 && h.assigned[names[0]] && !h.labels[names[0]] {
 		return []string{names[0] + "=" + count}, ""
 	}
-	// What is no word names better than what is one.
+	// A string with non-letters is more likely to be a token than a plain word is.
 	better := slices.ContainsFunc(names, notWord)
 	if len(tokens) > 0 && (slices.ContainsFunc(tokens, notWord) || !better) {
 		h.label(fields)
@@ -80,13 +80,13 @@ func (h *Hashes) label(fields map[string]string) {
 	}
 }
 
-// IsNumber tells a fence or a count from a token.
+// IsNumber reports whether value is an integer, such as a fence or a count, rather than a token.
 func IsNumber(value string) bool {
 	_, err := strconv.ParseInt(value, 10, 64)
 	return err == nil && len(value) < 20
 }
 
-// notWord says that a text is not of letters alone, as few tokens are.
+// notWord reports whether s has a character other than a letter or underscore, as most tokens do.
 func notWord(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsLetter(r) && r != '_' })
 }

@@ -2,22 +2,21 @@ package cluster
 
 import "context"
 
-// Host is what a client's world is to a lock that is a program of its own, in a process beside
-// this one. Other locks need none: they see the world's clock, and stand still with their
-// client.
+// Host connects a lock that runs as a separate program to its client's world. In-process locks do not
+// need one: they see the world's clock and pause with their client.
 type Host struct {
-	// Lost ends the run: the program is gone, or cannot be played, and nothing that follows
-	// says anything about a lock.
+	// Lost aborts the run because the program has exited or cannot be run. Later events are no evidence
+	// about the lock.
 	Lost func(error)
 
-	// The others are nil on real servers, where the program lives in real time too.
+	// The remaining fields are nil on real servers, where the program also runs in real time.
 
-	// Step stands still while the client is paused.
+	// Step blocks while the client is paused.
 	Step func()
-	// Slot is a nanosecond within the microsecond for this program alone: two that wake at
-	// the same instant would race.
+	// Slot returns a nanosecond offset within the microsecond that is unique to this program, because
+	// two programs that woke at the same instant would race.
 	Slot func() int64
-	// Busy says that the program computes, which takes no virtual time.
+	// Busy signals that the program is computing, which takes no virtual time.
 	Busy func()
 	// Stacks is set in a run that looks for the source lines of commands. It registers wrote,
 	// which is called whenever the client writes to a node. The program passes the call stack of
@@ -25,17 +24,17 @@ type Host struct {
 	Stacks func(wrote func()) (report func(stack []string))
 }
 
-// Virtual says whether the world's time is not the machine's.
+// Virtual reports whether the world runs in virtual time.
 func (h *Host) Virtual() bool { return h != nil && h.Step != nil }
 
 type hostKey struct{}
 
-// WithHost gives a client's context its host.
+// WithHost returns a client's context with h attached.
 func WithHost(ctx context.Context, h *Host) context.Context {
 	return context.WithValue(ctx, hostKey{}, h)
 }
 
-// HostOf is the host of a client's context; nil where there is none.
+// HostOf returns the host of a client's context, or nil if it has none.
 func HostOf(ctx context.Context) *Host {
 	h, _ := ctx.Value(hostKey{}).(*Host)
 	return h

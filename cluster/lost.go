@@ -2,21 +2,19 @@ package cluster
 
 import "errors"
 
-// ErrLost is in the chain of every error that tells of a part of a world that is
-// gone although nobody has taken it away.
+// ErrLost matches every error that reports an unplanned failure of a part of the world.
 var ErrLost = errors.New("a part of the world is gone")
 
 // ErrNotSimulated is wrapped by the error of a run in which a program used a feature that the
 // simulator lacks. The result of such a run is unknown.
 var ErrNotSimulated = errors.New("not simulated")
 
-// Lost says that something of the world is gone that nobody has taken away: a
-// server died by itself, or a proxy accepts nobody any more. It is no fault of
-// any plan, so what happens to clients from then on says nothing about a lock.
+// Lost reports that a part of the world failed without an injected fault: a server died, or a proxy
+// stopped accepting connections. What happens to clients afterwards is no evidence about the lock.
 type Lost struct {
-	// What happened, in words: server n1 ended by itself.
+	// What describes the failure, such as "server n1 ended by itself".
 	What string
-	// Err says how; nil where nothing does.
+	// Err is the cause, or nil if it is unknown.
 	Err error
 }
 
@@ -28,8 +26,8 @@ func (l *Lost) Error() string {
 	return l.What + ": " + l.Err.Error()
 }
 
-// Unwrap gives the error that says how.
+// Unwrap returns the cause.
 func (l *Lost) Unwrap() error { return l.Err }
 
-// Is says that this is what [ErrLost] names.
+// Is reports whether target is [ErrLost].
 func (l *Lost) Is(target error) bool { return target == ErrLost }

@@ -11,10 +11,10 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// What a node says of itself. It is a server with Redis's default settings that
-// saves no snapshots; figures that it does not have are those of an idle server.
+// This file has the introspection commands. A node presents itself as a server with Redis's default
+// settings that saves no snapshots. Statistics that it does not track are those of an idle server.
 
-// info is INFO.
+// info implements INFO.
 func (n *node) info(peer *asker, args []string, _ bool) {
 	wanted := map[string]bool{}
 	for _, section := range args[1:] {
@@ -97,13 +97,13 @@ func (n *node) aboutMessages() []string {
 	}
 }
 
-// follower is a replica as its primary sees it.
+// replicaInfo is a replica as its primary sees it.
 type follower struct {
 	port   int
 	offset int64
 }
 
-// followers are the replicas that are connected.
+// connectedReplicas returns the replicas that are connected.
 func (n *node) followers() (all []follower) {
 	for i, other := range n.world.nodes {
 		if at, known := n.acks[other.name]; known && !other.down.Load() {
@@ -149,7 +149,7 @@ func (n *node) aboutKeys() (lines []string) {
 	return lines
 }
 
-// role is ROLE.
+// role implements ROLE.
 func (n *node) role(peer *asker, _ []string, _ bool) {
 	if n.replica {
 		peer.WriteLen(5)
@@ -173,12 +173,12 @@ func (n *node) role(peer *asker, _ []string, _ bool) {
 	}
 }
 
-// noCluster answers the commands of a Redis Cluster, which a node is no part of.
+// noCluster rejects Redis Cluster commands, as a standalone server does.
 func (n *node) noCluster(peer *asker, _ []string, _ bool) {
 	fail(peer, "ERR This instance has cluster support disabled")
 }
 
-// forbidden answers what a server allows only if its settings say so.
+// forbidden rejects the commands that Redis disables by default.
 func (n *node) forbidden(peer *asker, args []string, _ bool) {
 	name := strings.ToUpper(args[0])
 	if name == "MODULE" && !strings.Contains(strings.ToUpper(args[1]), "LOAD") {
@@ -189,7 +189,7 @@ func (n *node) forbidden(peer *asker, args []string, _ bool) {
 		"you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.")
 }
 
-// acl is ACL, for clients that ask who they are.
+// acl implements ACL WHOAMI.
 func (n *node) acl(peer *asker, args []string, _ bool) {
 	if !strings.EqualFold(args[1], "WHOAMI") {
 		n.unsimulated(peer, "ACL "+strings.ToUpper(args[1]))
@@ -198,7 +198,7 @@ func (n *node) acl(peer *asker, args []string, _ bool) {
 	peer.WriteBulk("default")
 }
 
-// settings are Redis's defaults, a name and a value in each line.
+// settings holds Redis's default configuration, one name and value per line.
 //
 //go:embed settings.txt
 var settings string
@@ -214,7 +214,7 @@ var defaults = sync.OnceValue(func() map[string]string {
 
 const noticeSetting = "notify-keyspace-events"
 
-// config is CONFIG. One setting can be changed, the one that locks change.
+// config implements CONFIG. Only notify-keyspace-events, which some locks set, can be changed.
 func (n *node) config(peer *asker, args []string, _ bool) {
 	sub := strings.ToUpper(args[1])
 	switch {
@@ -230,7 +230,7 @@ func (n *node) config(peer *asker, args []string, _ bool) {
 		fail(peer, wrongArity("config|set"))
 	case len(args) > 4 || !strings.EqualFold(args[2], noticeSetting):
 		n.unsimulated(peer, "CONFIG SET "+cString(args[2]))
-	case strings.ContainsAny(args[3], "nm"): // events of new keys, and of those that are missed
+	case strings.ContainsAny(args[3], "nm"): // new-key and key-miss events
 		n.unsimulated(peer, "CONFIG SET "+noticeSetting+" "+cString(args[3]))
 	default:
 		set, ok := parseNotices(args[3])
@@ -259,7 +259,7 @@ func (n *node) configGet(peer *asker, patterns []string) {
 	}
 }
 
-// setting is the value of one, which may have changed.
+// setting returns the current value of a setting, given its default.
 func (n *node) setting(name, value string) string {
 	switch {
 	case name == noticeSetting:

@@ -8,25 +8,24 @@ import (
 	"github.com/alicebob/miniredis/v2/server"
 )
 
-// asker is who gets the reply to a command: a client, a script, or nobody. The
-// replies that locks see most are written here, since a node answers one at a time
-// and needs neither the lock of miniredis's peer nor package fmt.
+// replyWriter receives the reply to a command, for a client or a script, or to discard it. It writes the
+// most common replies itself for speed: a node answers one command at a time, so it needs neither the
+// mutex of miniredis's peer nor package fmt.
 type asker struct {
 	*server.Peer
 	w *bufio.Writer
 }
 
-// newAsker is one whose replies go to w. What is behind it is memory, so a buffer
-// before that has nothing to save.
+// newReplyWriter returns a replyWriter that writes to w. The buffer is small because w is in memory.
 func newAsker(w io.Writer) *asker {
 	buf := bufio.NewWriterSize(w, 64)
 	return &asker{Peer: server.NewPeer(buf), w: buf}
 }
 
-// WriteRaw writes a reply as it is. An error is one of memory, as in all of these.
+// WriteRaw writes s unchanged. Like the other methods it ignores errors, since it writes to memory.
 func (a *asker) WriteRaw(s string) { _, _ = a.w.WriteString(s) }
 
-// Flush hands on what was written.
+// Flush flushes the buffer.
 func (a *asker) Flush() { _ = a.w.Flush() }
 
 // WriteOK writes the status OK.
@@ -45,7 +44,7 @@ func (a *asker) WriteBulk(s string) {
 	a.WriteRaw("\r\n")
 }
 
-// WriteNull writes that there is nothing.
+// WriteNull writes a null reply.
 func (a *asker) WriteNull() {
 	if a.Resp3 {
 		a.WriteRaw("_\r\n")

@@ -33,7 +33,7 @@ type Request struct {
 	// Name is the command in upper case. It and Args are empty if Raw is not an array of strings.
 	Name string
 	Args []string
-	// Callers are the calls that sent it; see [Config.OnCallers].
+	// Callers is the call stack that sent it; see [Config.OnCallers].
 	Callers []uintptr
 	// Strike, if not nil, loses or delays the reply. Pass it to [Peer.Send].
 	Strike *cluster.Strike
@@ -48,8 +48,8 @@ type Peer struct {
 	in       string
 	senders  senders
 	queued   []string // the commands of an open transaction, from MULTI on
-	delayed  bool     // a strike holds up the first request of in
-	released bool     // and has just let it go
+	delayed  bool     // a strike is delaying the first request of in
+	released bool     // that delay has just ended
 	closing  bool     // the client has closed the connection behind that request
 	listens  atomic.Bool
 }
@@ -134,7 +134,7 @@ func (p *Peer) ended() bool {
 	return p.conn.dead || p.conn.finished
 }
 
-// struck returns the strike that hits a request. The commands of a transaction count at its EXEC.
+// strikeFor returns the strike that hits a request. The commands of a transaction count at its EXEC.
 func (p *Peer) struck(name string) (strike *cluster.Strike) {
 	names := append(p.queued, name)
 	switch {

@@ -10,32 +10,31 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// waiter is a request that waits on the node until one of its keys has something
-// for it, or until its time is up:
+// waiter is a request that blocks on the node until one of its keys has an element or its timeout expires:
 //
 //	c1   BLPOP signal 5   ......  signal, 1
 //	c2   BLPOP signal 5   ...........................  nil, after 5 s
 //	c3                    RPUSH signal 1
 //
-// Who came first is served first.
+// Waiters are served in order of arrival.
 type waiter struct {
 	s     *nodeSession
 	name  string
 	args  []string
 	keys  []string
-	until int64           // the node's wall clock in ms after which it is over; 0 for never
-	blow  *cluster.Strike // that fell on the request, and has yet to hit its reply
-	// replicas, change: how many replicas are to have which change; for WAIT.
+	until int64           // deadline on the node's wall clock in ms; 0 for none
+	blow  *cluster.Strike // hit the request, and is yet to be applied to the reply
+	// For WAIT: the number of replicas that must acknowledge change.
 	replicas int
 	change   int64
 }
 
-// blocks says what each blocking command pops, and where from.
+// blockingKeyTypes maps each blocking command to the type of key that it pops from.
 var blocks = map[string]string{
 	"BLPOP": "list", "BRPOP": "list", "BLMOVE": "list", "BRPOPLPUSH": "list", "BZPOPMIN": "zset", "BZPOPMAX": "zset",
 }
 
-// blockingPop answers at once if it can. In a transaction nobody waits.
+// blockingPop replies at once if it can, and otherwise blocks. Inside a transaction it never blocks.
 func (n *node) blockingPop(peer *asker, args []string, _ bool) {
 	name := strings.ToUpper(args[0])
 	keys := args[1 : len(args)-1]
@@ -75,8 +74,8 @@ func (n *node) blockingPop(peer *asker, args []string, _ bool) {
 
 func isSide(s string) bool { return strings.EqualFold(s, "LEFT") || strings.EqualFold(s, "RIGHT") }
 
-// timeout turns seconds, or whole milliseconds, into an instant of the wall clock
-// in milliseconds.
+// timeout parses a timeout in seconds or whole milliseconds, and returns the deadline in wall-clock
+// milliseconds.
 func (n *node) timeout(s string, unit time.Duration) (until int64, problem string) {
 	number, err := strconv.ParseFloat(s, 64)
 	_, whole := integer(s)
@@ -85,7 +84,7 @@ func (n *node) timeout(s string, unit time.Duration) (until int64, problem strin
 		return 0, "ERR timeout is not an integer or out of range"
 	case err != nil && !math.IsInf(number, 0) || math.IsNaN(number):
 		return 0, "ERR timeout is not a float or out of range"
-	case ms < 0 || ms >= math.MaxInt64: // C turns what is too large into the least number
+	case ms < 0 || ms >= math.MaxInt64: // in C, an overflowing conversion yields the minimum value
 		return 0, "ERR timeout is negative"
 	case ms == 0:
 		return 0, ""
@@ -96,7 +95,7 @@ func (n *node) timeout(s string, unit time.Duration) (until int64, problem strin
 	}
 }
 
-// pop takes an element off a key that has one.
+// pop removes an element from a non-empty key.
 func (n *node) pop(peer *asker, name string, args []string, key string) {
 	plain := name[1:] // LPOP for BLPOP
 	switch name {
@@ -127,7 +126,7 @@ func (n *node) pop(peer *asker, name string, args []string, key string) {
 	peer.WriteBulk(value)
 }
 
-// extreme is the first or the last member of a sorted set.
+// extreme returns the first or last member of a sorted set.
 func (n *node) extreme(key string, last bool) (member string, score float64) {
 	set, _ := n.db.SortedSet(key) // its type is checked
 	first := true
@@ -140,15 +139,14 @@ func (n *node) extreme(key string, last bool) (member string, score float64) {
 	return member, score
 }
 
-// hold lets a request wait, and what comes in behind it on its connection.
+// hold blocks a request, and all later requests on its connection.
 func (n *node) hold(w *waiter) {
 	n.waiting = append(n.waiting, w)
 	w.s.waits, w.s.blocked = w, true
 	w.s.kept.Store(true)
 }
 
-// wake serves those who wait for the keys that the last request has filled. What
-// they take or move may fill others.
+// wake serves the waiters on keys that the last request filled. Serving them may fill more keys.
 func (n *node) wake() {
 	for len(n.ready) > 0 {
 		id := n.ready[0]
@@ -194,8 +192,8 @@ func (n *node) release(s *nodeSession) {
 	s.waits, s.blocked = nil, false
 }
 
-// giveUp answers those whose time is up: strictly after it, by the node's wall
-// clock, which a jump moves.
+// timeOutWaiters answers the waiters whose deadline is strictly before ms on the node's wall clock, so
+// clock jumps affect them.
 func (n *node) giveUp(ms int64) {
 	var late []*waiter
 	for _, w := range n.waiting {

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// borrowed are the commands that miniredis runs as Redis does, once the requests are
-// set right on which they differ: a test holds each against a real server. What
-// miniredis has beside these is not simulated.
+// miniredisCommands are the commands that are delegated to miniredis. With the corrections in
+// [node.overrideMiniredis] they behave as in Redis; a test compares each with a real server. The other
+// commands of miniredis are not simulated.
 var borrowed = map[string]bool{
 	"APPEND": true, "DBSIZE": true, "ECHO": true, "GETBIT": true, "GETRANGE": true, "INCRBYFLOAT": true, "MGET": true, "QUIT": true, "RANDOMKEY": true,
 	"SETBIT": true, "SETNX": true, "SETRANGE": true, "STRLEN": true, "TOUCH": true, "TYPE": true,
@@ -24,13 +24,13 @@ var borrowed = map[string]bool{
 	"ZREVRANGE": true, "ZREVRANGEBYLEX": true, "ZREVRANGEBYSCORE": true, "ZREVRANK": true, "ZSCORE": true,
 }
 
-// positive reads a count, which may not be below zero.
+// positive parses a non-negative integer.
 func positive(s string) (int64, bool) {
 	v, ok := integer(s)
 	return v, ok && v >= 0
 }
 
-// float reads a number with a fraction.
+// float parses a floating-point number.
 func float(s string) (float64, bool) {
 	v, err := strconv.ParseFloat(s, 64)
 	return v, err == nil || errors.Is(err, strconv.ErrRange)
@@ -38,8 +38,7 @@ func float(s string) (float64, bool) {
 
 const errPositive = "ERR value is out of range, must be positive"
 
-// inResp3 runs a command whose answer has another type in RESP3, which miniredis does
-// not know.
+// inResp3 runs a command whose reply has a different type in RESP3, which miniredis does not implement.
 func (n *node) inResp3(peer *asker, args []string) {
 	n.scratch.Reset()
 	n.scratchPeer.Resp3 = true
@@ -54,13 +53,13 @@ func (n *node) inResp3(peer *asker, args []string) {
 	peer.WriteRaw(reply)
 }
 
-// setRight answers a request that miniredis reads in another way than Redis, and says
-// whether it has.
+// overrideMiniredis answers a request that miniredis would handle differently from Redis, and reports
+// whether it did.
 func (n *node) setRight(peer *asker, name string, args []string) bool {
 	problem := ""
 	kind := n.db.Type(args[min(1, len(args)-1)])
 	switch name {
-	case "LINDEX", "LSET", "INCRBYFLOAT": // they look at the type first
+	case "LINDEX", "LSET", "INCRBYFLOAT": // Redis checks the type first
 		want := "list"
 		if name == "INCRBYFLOAT" {
 			want = "string"
@@ -127,8 +126,7 @@ func (n *node) setRight(peer *asker, name string, args []string) bool {
 	return problem != ""
 }
 
-// notToAdd says why a number cannot be added to a field of a hash, or nothing if it can or
-// if miniredis says why not.
+// hashIncrError returns the error of a HINCRBYFLOAT, or "" if there is none or miniredis reports it correctly.
 func (n *node) notToAdd(key, field, by string) string {
 	v, ok := float(by)
 	switch {

@@ -11,11 +11,10 @@ import (
 // that stands still while any of them can run and jumps to the next timer when
 // none can. It returns when all of them have ended.
 //
-// This file is the only one that knows testing/synctest. Its contract, which
-// bubble_test.go guards: it works outside a test binary, a goroutine that is
-// left behind for ever becomes an error here and not a crash, and so does a
-// panic of f itself. A panic on another goroutine of the bubble ends the whole
-// process; campaigns therefore run in child processes.
+// This is the only file that uses testing/synctest. bubble_test.go checks the contract: Bubble works
+// outside a test binary, and it returns an error instead of crashing if a goroutine stays blocked
+// forever or f panics. A panic on another goroutine of the bubble ends the whole process, so campaigns
+// run in child processes.
 func Bubble(f func()) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -34,5 +33,5 @@ func Bubble(f func()) (err error) {
 	return failed
 }
 
-// Settle waits until nothing can happen any more without time going on.
+// Settle waits until every other goroutine of the bubble is blocked, without advancing time.
 func Settle() { synctest.Wait() }

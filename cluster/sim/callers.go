@@ -5,21 +5,20 @@ import (
 	"slices"
 )
 
-// A lock's client writes on the goroutine that called it, so that the calls above a
-// Write lead to the line of the lock that sent the command:
+// A Redis client writes on its caller's goroutine, so the call stack of a Write leads to the line of the
+// lock that sent the command:
 //
 //	(*conn).Write            here
 //	(*Client).Process        go-redis
 //	(*lease).Release         the lock
 //
-// They go with the bytes to the node, and with the command into the trace.
+// The stack travels with the bytes to the node, and with the command into the trace.
 
-// deepest is how many calls above a Write are noted: a client library has about 15 of
-// its own.
+// maxCallers is the number of frames recorded for a Write. A client library takes about 15 of them.
 const deepest = 64
 
-// callers are the program counters of the calls above a Write, the innermost first;
-// nil if nobody wants to know.
+// callers returns the program counters of a Write's callers, innermost first, or nil if they are not
+// being recorded.
 func (c *conn) callers() []uintptr {
 	if c.w.cfg.OnCallers == nil || c.sess.resource != nil {
 		return nil
@@ -32,14 +31,14 @@ func (c *conn) callers() []uintptr {
 	return calls
 }
 
-// senders tells who sent which of the bytes that came in on a connection: a pipeline has
-// many requests in one Write, and a long request takes many.
+// senders maps the bytes received on a connection to the call stacks that wrote them. A pipeline has
+// many requests in one Write, and a long request spans many Writes.
 type senders struct {
 	received int
-	writes   []written // those with bytes of which nothing has come yet
+	writes   []written // those whose bytes have not all been consumed
 }
 
-// written is a Write: the count of bytes received with its last one, and its callers.
+// writeRecord describes a Write: the stream offset at which it ends, and its callers.
 type written struct {
 	end int
 	by  []uintptr
@@ -52,8 +51,8 @@ func (s *senders) add(size int, by []uintptr) {
 	}
 }
 
-// of are the callers of the Write that completed a request, behind which so many bytes
-// have come in already.
+// of returns the callers of the Write that completed a request. behind is the number of bytes received
+// after that request.
 func (s *senders) of(behind int) []uintptr {
 	for len(s.writes) > 0 && s.writes[0].end < s.received-behind {
 		s.writes = s.writes[1:]

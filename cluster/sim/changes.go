@@ -6,20 +6,18 @@ import (
 	"strings"
 )
 
-// What a command does to a key is told to those who listen: transactions that
-// watch it, subscribers of keyspace notifications, requests that wait for it, and
-// clients that keep what they have read. Redis tells it command by command and not
-// by comparing values: a SET of the same value is a change, and an HDEL of nothing
-// is none.
+// Changes to a key are reported to transactions that watch it, subscribers to keyspace notifications,
+// requests blocked on it, and clients that cache it. Redis reports changes by command, not by comparing
+// values: a SET of the same value is a change, and an HDEL of a missing field is not.
 
-// heard says whether anybody listens. Most locks need nobody to, and then
-// nothing here costs anything.
+// hasListeners reports whether anything observes changes. For most locks nothing does, and the work in
+// this file is skipped.
 func (n *node) heard() bool {
 	return len(n.trackers) > 0 || len(n.waiting) > 0 || n.notices != "" && len(n.subscriptions) > 0 ||
 		slices.ContainsFunc(n.databases, func(db *database) bool { return len(db.watchers) > 0 })
 }
 
-// changed tells of one change, by the name that Redis gives it.
+// changed reports a change to key under Redis's name for the event.
 func (n *node) changed(key, event string) {
 	if !n.heard() {
 		return
@@ -35,7 +33,7 @@ func (n *node) changed(key, event string) {
 	}
 }
 
-// wasSet tells that a string was set, with a time to live or without.
+// wasSet reports that a string was set, with or without a TTL.
 func (n *node) wasSet(key string, expires bool) {
 	n.changed(key, "set")
 	if expires {
@@ -43,7 +41,7 @@ func (n *node) wasSet(key string, expires bool) {
 	}
 }
 
-// aliveOr gives the event, or that of a deletion if the key is gone.
+// aliveOr returns event if the key exists, and "del" otherwise.
 func (n *node) aliveOr(event, key string) string {
 	if n.db.Exists(key) {
 		return event
@@ -51,14 +49,13 @@ func (n *node) aliveOr(event, key string) string {
 	return "del"
 }
 
-// stirring are the commands that count as a change of a key which they leave as
-// it was.
+// alwaysModifies are the commands that count as a change even if they leave the key as it was.
 var stirring = map[string]bool{
 	"HSET": true, "HMSET": true, "HINCRBYFLOAT": true, "INCRBYFLOAT": true, "APPEND": true, "SETBIT": true, "LSET": true, "LTRIM": true,
 	"LMOVE": true, "RPOPLPUSH": true,
 }
 
-// dispatch lets miniredis run a command and finds out what it has changed.
+// dispatch runs a command in miniredis and reports the changes that it made.
 func (n *node) dispatch(peer *asker, name string, args, keys []string) {
 	if n.setRight(peer, name, args) {
 		return
@@ -85,11 +82,11 @@ func (n *node) dispatch(peer *asker, name string, args, keys []string) {
 	reply := n.held.String()
 	peer.WriteRaw(reply)
 	if strings.HasPrefix(reply, "-") || strings.HasPrefix(reply, "$-1") || strings.HasPrefix(reply, "_") {
-		return // an error, or nothing to do it with
+		return // an error or a null reply: nothing changed
 	}
 	moves := name == "LMOVE" || name == "RPOPLPUSH"
 	for i, key := range keys {
-		if moves { // it puts before it takes
+		if moves { // Redis pushes before it pops
 			i = len(keys) - 1 - i
 		} else if slices.Index(keys, key) < i {
 			continue // it was named twice
@@ -98,7 +95,7 @@ func (n *node) dispatch(peer *asker, name string, args, keys []string) {
 	}
 }
 
-// compare tells what a command has done to its i-th key.
+// notifyIfChanged reports what a command did to its i-th key.
 func (n *node) compare(name string, args []string, key string, i int, was keyState) {
 	is := n.stateOf(key)
 	if !stirring[name] && reflect.DeepEqual(was, is) || was.kind == "" && is.kind == "" {
@@ -110,7 +107,7 @@ func (n *node) compare(name string, args []string, key string, i int, was keySta
 	}
 }
 
-// eventOf is what Redis calls the deed of a command on its i-th key.
+// eventOf returns Redis's event name for the effect of a command on its i-th key.
 func eventOf(name string, args []string, i int) string {
 	side := func(word, deed string) string {
 		if strings.EqualFold(word, "LEFT") {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// wallClock is a client's time of day: the bubble's, and all its jumps. A jump counts from the
-// instant after it, or the scheduler would decide whether a look in the same instant sees it.
+// wallClock is a client's wall clock: the bubble's time plus all jumps. A jump takes effect just after
+// its instant; otherwise the scheduler would decide whether a read at the same instant sees it.
 type wallClock struct {
 	mu            sync.Mutex
 	jumped        time.Time
@@ -42,5 +42,5 @@ func (w *World) JumpClientClock(_ context.Context, name string, by time.Duration
 	return err
 }
 
-// WallClock gives the time of day of a client.
+// WallClock returns a function that reads a client's wall clock.
 func (w *World) WallClock(name string) func() time.Time { return w.clients[name].clock.read }

@@ -5,20 +5,20 @@ import (
 	"time"
 )
 
-// clock is a node's wall clock. It runs beside the bubble's time, which plays
-// the part of every machine's monotonic clock and is never touched.
+// clock is a node's wall clock. It is derived from the bubble's time, which serves as every machine's
+// monotonic clock and is never changed.
 type clock struct {
 	since time.Time // bubble time of the last change
 	wall  time.Time // what the clock showed then
 	rate  float64
-	skew  time.Duration // of a healthy clock
+	skew  time.Duration // offset when there is no fault
 }
 
 func newClock(now time.Time, skew time.Duration) clock {
 	return clock{since: now, wall: now.Add(skew), rate: 1, skew: skew}
 }
 
-// now is the wall clock at a bubble time.
+// now returns the wall-clock time at bubble time t.
 func (c *clock) now(t time.Time) time.Time {
 	d := t.Sub(c.since)
 	if c.rate != 1 {
@@ -27,7 +27,7 @@ func (c *clock) now(t time.Time) time.Time {
 	return c.wall.Add(d)
 }
 
-// jump moves the clock; rate changes how fast it runs from now on.
+// jump moves the clock at bubble time t.
 func (c *clock) jump(t time.Time, by time.Duration) {
 	c.wall = c.now(t).Add(by)
 	c.since = t
@@ -39,8 +39,8 @@ func (c *clock) setRate(t time.Time, rate float64) {
 	c.rate = rate
 }
 
-// until is how long the bubble must wait for the clock to show a wall time: for
-// ever, nearly, if the clock all but stands still.
+// until returns the bubble time from t until the clock shows wall. The result is capped, for clocks that
+// have almost stopped.
 func (c *clock) until(t, wall time.Time) time.Duration {
 	d := wall.Sub(c.now(t))
 	if c.rate == 1 || d <= 0 {

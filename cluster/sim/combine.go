@@ -10,14 +10,15 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
 )
 
-// Unions, intersections and differences of sets and of sorted ones. A set counts as a sorted one whose scores are 1.
+// This file implements union, intersection and difference of sets and sorted sets. A set is treated as a
+// sorted set whose scores are 1.
 
-// combination is a request for one.
+// combination is a parsed request for a set operation.
 type combination struct {
 	deed       string // UNION, INTER or DIFF
-	into       string // the key of the result; empty where it is the answer
+	into       string // destination key; empty if the result is returned
 	ofSets     bool
-	cardinal   bool // only how many there are is wanted
+	cardinal   bool // only the cardinality is returned
 	keys       []string
 	weights    []float64
 	aggregate  string
@@ -25,7 +26,7 @@ type combination struct {
 	limit      int64
 }
 
-// combine answers ZUNION, ZINTERSTORE, SDIFF and their like.
+// combine implements ZUNION, ZINTERSTORE, SDIFF and related commands.
 func (n *node) combine(peer *asker, args []string) {
 	name := strings.ToUpper(args[0])
 	c := combination{ofSets: name[0] == 'S', aggregate: "SUM"}
@@ -56,8 +57,8 @@ func (n *node) combine(peer *asker, args []string) {
 	n.answerCombination(peer, strings.ToLower(name), &c, c.of(sources))
 }
 
-// parseCombination reads the keys of sorted sets and the options behind them. A key
-// of a wrong type is an error that comes before those of the options.
+// parseCombination parses the keys and options of a sorted-set operation. A key of the wrong type is
+// reported before an error in the options.
 func (n *node) parseCombination(c *combination, name string, args []string) (problem string) {
 	count, ok := integer(args[0])
 	switch {
@@ -104,7 +105,7 @@ func (n *node) parseCombination(c *combination, name string, args []string) (pro
 	return ""
 }
 
-// scores are the members of a key; false if it is no set.
+// scores returns the members of a key with their scores. ok is false if the key has the wrong type.
 func (n *node) scores(key string, setsOnly bool) (all map[string]float64, ok bool) {
 	s := n.stateOf(key)
 	switch {
@@ -120,7 +121,7 @@ func (n *node) scores(key string, setsOnly bool) (all map[string]float64, ok boo
 	return nil, s.kind == ""
 }
 
-// of works the combination out.
+// of computes the result of the operation.
 func (c *combination) of(sources []map[string]float64) map[string]float64 {
 	out := map[string]float64{}
 	weigh := func(i int, score float64) float64 {
@@ -161,7 +162,7 @@ func (c *combination) of(sources []map[string]float64) map[string]float64 {
 	return out
 }
 
-// orZero is what Redis makes of infinity less infinity.
+// orZero turns NaN, such as infinity minus infinity, into 0, as Redis does.
 func orZero(v float64) float64 {
 	if math.IsNaN(v) {
 		return 0
@@ -199,7 +200,7 @@ func (n *node) answerCombination(peer *asker, event string, c *combination, resu
 	}
 }
 
-// storeCombination puts the result in the place of whatever was there.
+// storeCombination replaces the destination key with the result.
 func (n *node) storeCombination(event string, c *combination, members []string, result map[string]float64) {
 	existed := n.db.Exists(c.into)
 	switch {

@@ -11,13 +11,13 @@ import (
 	"sync"
 )
 
-// COMMAND tells clients that spread keys over several nodes where a command has its
-// keys. Its answer is Redis's own, as a server gave it in RESP3.
+// recorded is a real server's RESP3 reply to COMMAND, from which cluster clients learn the key positions
+// of each command.
 //
 //go:embed command.resp3.gz
 var recorded []byte
 
-// commandInfo has the answer about each command, in the order of the recording.
+// commandInfo is the recorded reply for one command, in both protocols.
 type commandInfo struct {
 	name         string
 	resp2, resp3 string
@@ -26,13 +26,13 @@ type commandInfo struct {
 var commandInfos = sync.OnceValue(func() []commandInfo {
 	packed, err := gzip.NewReader(bytes.NewReader(recorded))
 	if err != nil {
-		panic(err) // it is part of the program
+		panic(err) // the data is embedded
 	}
 	text, err := io.ReadAll(packed)
 	if err != nil {
 		panic(err)
 	}
-	_, rest, _ := strings.Cut(string(text), "\r\n") // how many there are
+	_, rest, _ := strings.Cut(string(text), "\r\n") // skip the array header
 	var all []commandInfo
 	for rest != "" {
 		one := commandInfo{resp3: rest}
@@ -44,7 +44,7 @@ var commandInfos = sync.OnceValue(func() []commandInfo {
 	return all
 })
 
-// inResp2 takes one value off the front of a text in RESP3, and gives it in RESP2.
+// inResp2 converts the first RESP3 value in s to RESP2, and returns it and the rest of s.
 func inResp2(s string) (value, rest string) {
 	line, rest, _ := strings.Cut(s, "\r\n")
 	size, _ := strconv.Atoi(line[1:])
@@ -68,7 +68,7 @@ func inResp2(s string) (value, rest string) {
 	return out.String(), rest
 }
 
-// tables is COMMAND.
+// commandCommand implements COMMAND.
 func (n *node) tables(peer *asker, args []string, _ bool) {
 	all, wanted := commandInfos(), []string(nil)
 	switch {

@@ -8,7 +8,7 @@ import (
 // dataHandler answers a command on keys.
 type dataHandler func(n *node, peer *asker, args []string)
 
-// ownData finds the commands on keys that the node answers itself.
+// ownDataHandler returns the handler of a key command that the node implements itself, or nil.
 func ownData(name string) dataHandler {
 	switch name {
 	case "FLUSHALL", "FLUSHDB":
@@ -35,12 +35,12 @@ func ownData(name string) dataHandler {
 	return stringHandler(name)
 }
 
-// handler answers one command; nested says that a script calls it.
+// handler answers one command. nested is true if a script calls it.
 type handler func(n *node, peer *asker, args []string, nested bool)
 
-// own finds the commands that the node answers itself: scripts, because their
-// Lua states are pooled; the hand-shake, because it names the server; time,
-// because the node has a clock of its own.
+// ownHandler returns the handler of any other command that the node implements itself, or nil. These
+// include scripts, because their Lua states are pooled; the handshake, because it identifies the server;
+// and TIME, because the node has its own clock.
 func own(name string) handler {
 	switch name {
 	case "EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO":
@@ -99,8 +99,7 @@ func own(name string) handler {
 	return nil
 }
 
-// counted says where a command has the number of the keys that follow; 0 if it has
-// none.
+// numKeysIndex returns the position of a command's numkeys argument, or 0 if it has none.
 func counted(name string) int {
 	switch name {
 	case "ZUNION", "ZINTER", "ZDIFF", "ZINTERCARD", "SINTERCARD", "LMPOP", "ZMPOP":
@@ -117,7 +116,7 @@ func keysOf(name string, args []string) []string {
 	return c.keys(name, args)
 }
 
-// keys is [keysOf] for a request of this shape.
+// keys is [keysOf] for a command with this spec.
 func (c shape) keys(name string, args []string) []string {
 	if strings.HasPrefix(name, "EVAL") {
 		keys, _, problem := scriptArgs(args)
@@ -131,7 +130,7 @@ func (c shape) keys(name string, args []string) []string {
 		if n, ok := positive(args[at]); ok && n < int64(len(args)-at) {
 			keys = append(keys, args[at+1:at+1+int(n)]...)
 		}
-		if at == 2 && name[0] == 'B' { // a time-out comes first
+		if at == 2 && name[0] == 'B' { // the first argument is a timeout
 			keys = keys[1:]
 		}
 		return keys
@@ -191,7 +190,7 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 	case readOnly && s.flags.has(declared) && !s.flags.has(noWrites):
 		fail(peer, "ERR Can not execute a script with write flag using *_ro command.")
 		return
-	case n.mood() == stuck && !s.flags.has(declared): // it may not run on old data unless it says that it can
+	case n.mood() == stuck && !s.flags.has(declared): // a script runs on stale data only if its flags allow it
 		fail(peer, n.errReply)
 		return
 	}
@@ -201,10 +200,10 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 	n.wrote, n.allowOOM = false, s.flags.has(allowOOM)
 	n.fallsBack(s.source, keys, argv)
 	n.runScript(peer, s, keys, argv, readOnly)
-	n.use(n.session.db) // whatever it has selected
+	n.use(n.session.db) // undo any SELECT by the script
 }
 
-// scriptOf finds a script by its name, or compiles its source.
+// scriptOf looks up a script by its SHA, or compiles its source.
 func (n *node) scriptOf(word string, bySha bool) (s *script, problem string) {
 	if !bySha {
 		s, err := compile(word)

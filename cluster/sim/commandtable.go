@@ -1,8 +1,7 @@
 package sim
 
-// shapes are the commands of Redis 7.0.15, as its COMMAND tells them; a test
-// compares them with a real server's. A command that is in here and that
-// neither miniredis nor the node has is not simulated.
+// commandSpecs are the commands of Redis 7.0.15, as COMMAND reports them; a test compares them with a
+// real server's. A command listed here that neither miniredis nor the node implements is not simulated.
 var shapes = map[string]shape{
 	"ACL":                  {-2, 0, 0, 0, container},
 	"APPEND":               {3, 1, 1, 1, write | denyoom},

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// conn is a client's connection to a node or to the protected resource, with
-// the network in between. Both directions and the far end live in it.
+// conn is a client's connection to a node or to the protected resource. It holds the state of both
+// directions and of the server's end.
 type conn struct {
 	w      *World
 	client *client
@@ -26,26 +26,26 @@ type conn struct {
 	// or at once. There is one Read at a time.
 	timer *time.Timer
 
-	// Under the world's lock.
+	// Guarded by the world's lock.
 	lastUp, lastDown int64
 	outbox           []*queued // what the client did during a pause, in order
 	sent             [2]string // the latest requests
-	cutsUp, cutsDown int       // the links' counts when it was opened
+	cutsUp, cutsDown int       // the links' cut counts when it was opened
 	holed            bool      // bytes were lost; only a reset can follow
-	// reading: a Read is under way. duplex: there was a Write meanwhile.
+	// reading: a Read is in progress. duplex: a Write has overlapped with a Read.
 	reading, duplex atomic.Bool
-	dead            bool // the far end is gone
+	dead            bool // the server's end is gone
 	finished        bool // the node has closed its end and reads no more
-	ending          bool // and the client is about to learn it
+	ending          bool // a reset is on its way to the client
 	coming          []arrival
 	buf             []byte
-	err             error // of the stream, after what is in buf
+	err             error // returned once buf is drained
 	closed          bool
 	deadline        time.Time
-	waits           bool // a Read does
+	waits           bool // a Read is blocked
 }
 
-// session is the far end: a node's or the resource's.
+// session is the server's end of a connection.
 type session struct {
 	node     *node // nil for the resource
 	boot     int64 // the node's [node.boots] when the connection was opened
@@ -74,8 +74,8 @@ func (c *conn) fail(op string, err error) error {
 	return &net.OpError{Op: op, Net: "sim", Source: c.LocalAddr(), Addr: c.RemoteAddr(), Err: err}
 }
 
-// open makes the connection's state. It returns no connection where packets
-// vanish, and an error where the other side refuses.
+// open creates a connection. It returns neither a connection nor an error if the link drops packets, and
+// an error if the other side refuses.
 func (w *World) open(cl *client, target string) (*conn, time.Duration, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -128,7 +128,7 @@ func (w *World) open(cl *client, target string) (*conn, time.Duration, error) {
 	return c, time.Duration(back-now.UnixNano()) + 1, nil
 }
 
-// writeLocked sends a chunk on its way.
+// writeLocked schedules the delivery of a chunk.
 func (c *conn) writeLocked(b []byte, by []uintptr) error {
 	c.catchUp()
 	switch {
@@ -146,8 +146,8 @@ func (c *conn) writeLocked(b []byte, by []uintptr) error {
 	return nil
 }
 
-// text is a request as a string. Who waits for a lock sends the same one or two over and
-// over, and they are copied once.
+// text converts a request to a string. It caches the last two, because a client that polls for a lock
+// repeats the same one or two requests.
 func (c *conn) text(b []byte) string {
 	for _, s := range c.sent {
 		if s == string(b) {
@@ -158,7 +158,7 @@ func (c *conn) text(b []byte) string {
 	return c.sent[0]
 }
 
-// arriveUp is the moment at which a request reaches the far end.
+// arriveUp delivers a request to the server's end.
 func (c *conn) arriveUp(at int64, chunk string, by []uintptr) {
 	w := c.w
 	w.mu.Lock()
@@ -179,7 +179,7 @@ func (c *conn) arriveUp(at int64, chunk string, by []uintptr) {
 		c.reply(c.sess.resource.feed(chunk), false, 0)
 		return
 	}
-	if c.sess.node.isStalled() { // only then is there a function to keep
+	if c.sess.node.isStalled() { // allocate the closure only when it is needed
 		c.sess.node.arrive(func() { c.serve(chunk, by...) })
 		return
 	}
@@ -204,8 +204,8 @@ func (n *node) arrive(f func()) {
 	f()
 }
 
-// serve executes requests and sends the replies. The trace goes out first: a
-// fault may strike between the command and its reply.
+// serve executes requests and sends the replies. The trace is emitted first, so that a fault can fire
+// between a command and its reply.
 func (c *conn) serve(chunk string, by ...uintptr) {
 	n := c.sess.node
 	c.w.mu.Lock()
@@ -227,7 +227,7 @@ func (c *conn) serve(chunk string, by ...uintptr) {
 	c.closedMeanwhile()
 }
 
-// reply sends bytes back, late if they are held up; end closes the connection
+// reply sends bytes to the client, with an extra delay of late. If end is set, the connection is closed
 // after them.
 func (c *conn) reply(b []byte, end bool, late time.Duration) {
 	if len(b) == 0 && !end {
@@ -274,16 +274,15 @@ func (c *conn) shutLocked(err error) {
 	c.notify()
 }
 
-// forget takes a connection off the list.
+// forget removes a connection from the world's list.
 func (w *World) forget(c *conn) {
 	if i := slices.Index(w.conns, c); i >= 0 {
 		w.conns = slices.Delete(w.conns, i, i+1)
 	}
 }
 
-// resetConns ends connections from the far end. The client learns it from a
-// packet, which takes its time like any other and gets lost on a cut link; so
-// two clients never learn it at the same instant.
+// resetConns resets connections from the server's end. The reset is a packet like any other: it has
+// latency and is lost on a cut link, so two clients never see it at the same instant.
 func (w *World) resetConns(which func(*conn) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

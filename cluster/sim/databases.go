@@ -9,16 +9,16 @@ import (
 	"github.com/alicebob/miniredis/v2"
 )
 
-// databaseCount is how many a server has unless its configuration says otherwise.
+// databaseCount is Redis's default number of databases.
 const databaseCount = 16
 
-// database is one of a node's, with keys of its own.
+// database is one of a node's numbered databases.
 type database struct {
 	*miniredis.RedisDB
 	number    int
 	deadlines map[string]int64 // key -> wall clock in ms
 	watchers  map[string][]*nodeSession
-	context   any // what miniredis keeps of a connection that has selected it
+	context   any // miniredis's state for a connection that has selected it
 }
 
 // keyID names a key of a node.
@@ -27,7 +27,7 @@ type keyID struct {
 	name string
 }
 
-// use makes a database the one that commands are about.
+// use selects the database on which commands operate.
 func (n *node) use(number int) {
 	if n.db != nil && n.db.number == number {
 		return
@@ -41,10 +41,10 @@ func (n *node) use(number int) {
 	n.db = n.databases[i]
 }
 
-// id is a key of the database in use.
+// id returns the ID of a key in the selected database.
 func (n *node) id(key string) keyID { return keyID{n.db.number, key} }
 
-// ids adds keys of the database in use to a list.
+// ids appends the IDs of keys in the selected database to list.
 func (n *node) ids(list []keyID, keys []string) []keyID {
 	for _, key := range keys {
 		list = append(list, n.id(key))
@@ -52,7 +52,7 @@ func (n *node) ids(list []keyID, keys []string) []keyID {
 	return list
 }
 
-// each does something in every database that has been used.
+// each selects each database that has been used, and calls f.
 func (n *node) each(f func()) {
 	was := n.db
 	for _, db := range n.databases {
@@ -62,7 +62,7 @@ func (n *node) each(f func()) {
 	n.db = was
 }
 
-// ask lets miniredis run a command in the database in use.
+// runMiniredis runs a command in miniredis, in the selected database.
 func (n *node) ask(peer *asker, args []string) {
 	if n.db.context == nil && n.db.number != 0 {
 		n.commands().Dispatch(n.nobody.Peer, []string{"SELECT", fmt.Sprint(n.db.number)})
@@ -72,7 +72,7 @@ func (n *node) ask(peer *asker, args []string) {
 	n.commands().Dispatch(peer.Peer, args)
 }
 
-// selectDB is SELECT. That of a script ends with it.
+// selectDB implements SELECT. In a script, the selection ends with the script.
 func (n *node) selectDB(peer *asker, args []string, nested bool) {
 	number, problem := databaseOf(args[1])
 	if problem != "" {
@@ -99,7 +99,7 @@ func databaseOf(s string) (number int, problem string) {
 	return int(v), ""
 }
 
-// flush is FLUSHALL and FLUSHDB.
+// flush implements FLUSHALL and FLUSHDB.
 func (n *node) flush(peer *asker, args []string) {
 	if len(args) > 2 || len(args) == 2 && !strings.EqualFold(args[1], "SYNC") && !strings.EqualFold(args[1], "ASYNC") {
 		fail(peer, errSyntax)
@@ -114,8 +114,8 @@ func (n *node) flush(peer *asker, args []string) {
 	peer.WriteOK()
 }
 
-// empty deletes all keys of the database in use. That is no event of a key, but a
-// change to those who watch it.
+// empty deletes all keys of the selected database. This sends no keyspace notifications, but counts as a
+// change for WATCH.
 func (n *node) empty() {
 	for _, key := range n.db.Keys() {
 		n.drop(key)
@@ -130,7 +130,7 @@ func (n *node) drop(key string) {
 	n.written = append(n.written, n.id(key))
 }
 
-// move is MOVE: a key goes to another database, unless that has one of its name.
+// move implements MOVE, which moves a key to another database unless it already exists there.
 func (n *node) move(peer *asker, args []string) {
 	to, problem := databaseOf(args[2])
 	if problem == "" && to == n.db.number {
@@ -169,7 +169,7 @@ func (n *node) putIn(number int, key string, s keyState, event string) {
 	n.db = was
 }
 
-// copyKey is COPY.
+// copyKey implements COPY.
 func (n *node) copyKey(peer *asker, args []string) {
 	to, replace, problem := n.db.number, false, ""
 	for i := 3; i < len(args) && problem == ""; i++ {
@@ -197,7 +197,7 @@ func (n *node) copyKey(peer *asker, args []string) {
 	}
 }
 
-// rename is RENAME and RENAMENX.
+// rename implements RENAME and RENAMENX.
 func (n *node) rename(peer *asker, args []string) {
 	from, to, unless := args[1], args[2], strings.EqualFold(args[0], "RENAMENX")
 	switch {

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// dial opens a connection. It costs one round trip, like TCP's hand-shake.
+// dial opens a connection. It takes one round trip, like the TCP handshake.
 func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, error) {
 	cl.gate.pass()
 	c, wait, err := w.handshake(ctx, cl, target)
@@ -37,11 +37,11 @@ func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, 
 	return c, nil
 }
 
-// lastSYN is how long Linux waits for the answer to its seventh SYN. It waits a second for
-// the first, and twice as long each time (RFC 6298, tcp_syn_retries).
+// lastSYN is how long Linux waits for the answer to its seventh and last SYN. It waits one second for
+// the first, and doubles the wait each time (RFC 6298, tcp_syn_retries).
 const lastSYN = 64 * time.Second
 
-// handshake sends a SYN again as long as it, or its answer, is lost.
+// handshake retransmits the SYN while it or its answer is lost.
 func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn, time.Duration, error) {
 	w.mu.Lock()
 	cl.asked[target]++
@@ -54,7 +54,7 @@ func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn
 		select {
 		case <-ctx.Done():
 			err = ctx.Err()
-		case <-time.After(silence + w.moment(cl, target)): // not in the instant of a deadline, or of a heal
+		case <-time.After(silence + w.moment(cl, target)): // never at the instant of a deadline or a heal
 			if err = syscall.ETIMEDOUT; silence < lastSYN {
 				c, trip, err = w.open(cl, target)
 			}
@@ -66,11 +66,10 @@ func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn
 	return c, trip, err
 }
 
-// giveUp lets a moment pass that a client has for this target alone, before it
-// goes on after a failure; see [failures]. A dial does so too before it says that it
-// timed out: go-redis dials on another goroutine than the one that waits for the
-// dial, and a lock may bound both by the same span. Ended at the same instant, the
-// two would race for which error the caller sees.
+// staggerFailure sleeps after a failure for a short time that is unique to the client and target; see
+// [failureStagger]. A dial also calls it before it reports a timeout: go-redis dials on one goroutine
+// and waits for the dial on another, and a lock may give both the same timeout. If both ended at the
+// same instant, they would race for which error the caller sees.
 func (w *World) giveUp(cl *client, target string) {
 	time.Sleep(w.moment(cl, target))
 	cl.gate.pass()

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// expireHandler finds the commands on times to live. They are the node's own:
-// it alone knows the deadlines.
+// expireHandler returns the handler of a TTL command, or nil. The node implements these itself, because
+// miniredis does not know the deadlines.
 func expireHandler(name string) dataHandler {
 	switch name {
 	case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT":
@@ -19,8 +19,8 @@ func expireHandler(name string) dataHandler {
 	return nil
 }
 
-// expireAt gives a key its deadline. A key is there up to and including its
-// last millisecond; one whose time is up already goes at once.
+// expireAt sets a key's deadline. A key exists up to and including its last millisecond. If that has
+// passed, the key is removed at once.
 func (n *node) expireAt(key string, deadline int64) {
 	if deadline < n.wall().UnixMilli() {
 		n.remove(key)
@@ -29,8 +29,8 @@ func (n *node) expireAt(key string, deadline int64) {
 	n.db.deadlines[key] = deadline
 }
 
-// expireBy is what commands do that set nothing but a deadline: one that has come
-// removes the key, sooner than expiry itself, which waits for it to be over.
+// expireBy is expireAt for commands that only set a deadline. As in Redis, they remove the key even if
+// the deadline is the current millisecond.
 func (n *node) expireBy(key string, deadline int64) {
 	if deadline <= n.wall().UnixMilli() {
 		n.remove(key)
@@ -105,7 +105,7 @@ func expireOptions(words []string) (nx, xx, gt, lt bool, problem string) {
 	return nx, xx, gt, lt, problem
 }
 
-// ttl answers how long, or until when, a key lives.
+// ttl implements TTL, PTTL, EXPIRETIME and PEXPIRETIME.
 func (n *node) ttl(peer *asker, args []string) {
 	name := strings.ToUpper(args[0])
 	at, set := n.db.deadlines[args[1]]

@@ -5,18 +5,16 @@ import (
 	"time"
 )
 
-// gate is where a paused client stops. Everything that a client does to the
-// outside world passes it: reads that return, writes, dials, and the steps of
-// its workload.
+// gate blocks a paused client. Every interaction of a client with the outside passes through it: reads
+// that return, writes, dials, and the steps of its workload.
 type gate struct {
 	mu      sync.Mutex
 	shut    bool
-	waiting []func() // in the order in which they came
+	waiting []func() // in order of arrival
 }
 
-// apart is how long after one another the goroutines of a client go on after
-// a pause. Let go together they would race for what they share, and the same
-// seed would give two histories.
+// resumeStagger is the interval at which a client's goroutines resume after a pause. If they resumed
+// together they would race for shared state, and one seed could give two histories.
 const apart = time.Microsecond
 
 // pass returns at once while the gate is open, and otherwise when it opens.
@@ -40,7 +38,7 @@ func (g *gate) isShut() bool {
 	return g.shut
 }
 
-// later keeps f for when the gate opens, and says false while it is open.
+// later queues f to run when the gate opens. If the gate is open, it does nothing and returns false.
 func (g *gate) later(f func()) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -50,7 +48,7 @@ func (g *gate) later(f func()) bool {
 	return g.shut
 }
 
-// close stops whoever comes. It says whether the gate was open.
+// close closes the gate and reports whether it was open.
 func (g *gate) close() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -59,7 +57,7 @@ func (g *gate) close() bool {
 	return was
 }
 
-// open lets everybody go on, in the order in which they came.
+// open opens the gate and resumes the waiters in order of arrival.
 func (g *gate) open() {
 	g.mu.Lock()
 	waiting := g.waiting

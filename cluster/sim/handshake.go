@@ -5,12 +5,11 @@ import (
 	"strings"
 )
 
-// What a connection says of itself, and is told of itself. Nodes have one user, who
-// needs no password.
+// This file has the connection management commands. A node has one user, without a password.
 
 const errWrongPass = "WRONGPASS invalid username-password pair or user is disabled."
 
-// hello is HELLO, with which clients choose a protocol.
+// hello implements HELLO, with which clients choose a protocol.
 func (n *node) hello(peer *asker, args []string, _ bool) {
 	version := int64(0)
 	if len(args) > 1 {
@@ -49,7 +48,7 @@ func (n *node) hello(peer *asker, args []string, _ bool) {
 	n.introduce(peer)
 }
 
-// introduce is the answer to HELLO.
+// introduce writes the reply to HELLO.
 func (n *node) introduce(peer *asker) {
 	role, proto := "master", 2
 	if n.replica {
@@ -71,10 +70,10 @@ func (n *node) introduce(peer *asker) {
 	peer.WriteLen(0)
 }
 
-// redisVersion is the Redis whose replies the node gives.
+// redisVersion is the version of Redis that the node imitates.
 const redisVersion = "7.0.15"
 
-// setName gives a connection a name, or says what is wrong with that.
+// setName sets a connection's name, or returns an error message if the name is invalid.
 func setName(peer *asker, name string) (problem string) {
 	if strings.ContainsFunc(name, func(r rune) bool { return r < '!' || r > '~' }) {
 		return "ERR Client names cannot contain spaces, newlines or special characters."
@@ -96,7 +95,7 @@ func (n *node) auth(peer *asker, args []string, _ bool) {
 	}
 }
 
-// reset makes a connection as good as new.
+// reset implements RESET, which restores a connection's initial state.
 func (n *node) reset(peer *asker, _ []string, _ bool) {
 	s := n.session
 	n.untrack(s)
@@ -106,7 +105,7 @@ func (n *node) reset(peer *asker, _ []string, _ bool) {
 	peer.WriteInline("RESET")
 }
 
-// client is CLIENT. SETINFO, NO-TOUCH and MAINT_NOTIFICATIONS are newer than Redis 7.0.
+// client implements CLIENT. SETINFO, NO-TOUCH and MAINT_NOTIFICATIONS are newer than Redis 7.0.
 func (n *node) client(peer *asker, args []string, _ bool) {
 	problem := ""
 	switch sub := strings.ToUpper(args[1]); sub {
@@ -118,7 +117,7 @@ func (n *node) client(peer *asker, args []string, _ bool) {
 		n.trackingInfo(peer)
 	case "CACHING":
 		n.cache(peer, args)
-	case "GETREDIR": // nobody can redirect
+	case "GETREDIR": // redirection is not simulated
 		peer.WriteInt(map[bool]int{false: -1}[n.session.tracking.on])
 	case "GETNAME":
 		writeValue(peer, peer.ClientName, peer.ClientName != "")
@@ -126,7 +125,7 @@ func (n *node) client(peer *asker, args []string, _ bool) {
 		if problem = setName(peer, args[2]); problem == "" {
 			peer.WriteOK()
 		}
-	case "NO-EVICT": // no client ever is
+	case "NO-EVICT": // clients are never evicted
 		if !strings.EqualFold(args[2], "ON") && !strings.EqualFold(args[2], "OFF") {
 			problem = errSyntax
 			break
@@ -146,7 +145,7 @@ func (n *node) client(peer *asker, args []string, _ bool) {
 	}
 }
 
-// unblock ends the wait of another connection.
+// unblock implements CLIENT UNBLOCK.
 func (n *node) unblock(peer *asker, args []string) {
 	withError := len(args) == 4 && strings.EqualFold(args[3], "ERROR")
 	id, ok := integer(args[2])

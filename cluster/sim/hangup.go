@@ -7,16 +7,15 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// A node keeps things for a connection: keys that it watches, channels that it
-// listens to, a request that waits. It forgets them when it learns that the
-// connection is over, which takes a packet like everything else:
+// A node keeps state for a connection: watched keys, subscriptions, a blocked request. It drops that
+// state when it learns that the connection has ended, which takes a packet:
 //
-//	c1 closes its connection   FIN   ---- 0.3 ms ---->   n1 forgets it
-//	the same over a cut link   FIN   --X                 n1 goes on, until the link is mended
+//	c1 closes its connection   FIN   ---- 0.3 ms ---->   n1 drops the state
+//	the same over a cut link   FIN   --X                 n1 keeps it until the link heals
 //
-// Only a node that keeps something is told.
+// The FIN is sent only to a node that has such state.
 
-// hangUp sends the node word of a connection's end. It holds the world's lock.
+// hangUp sends the node a FIN. The caller must hold the world's lock.
 func (w *World) hangUp(c *conn) {
 	if kept := c.sess.peer != nil || c.sess.redis != nil && c.sess.redis.kept.Load(); !kept || slices.Contains(w.halfOpen, c) {
 		return
@@ -45,8 +44,8 @@ func (w *World) hangUp(c *conn) {
 	})
 }
 
-// arriveFIN tells the node that the connection is over. It does not overtake a request that
-// a fault delays: [conn.closedMeanwhile] sends it again after that request.
+// arriveFIN delivers a FIN to the node. It does not overtake a request that a fault delays:
+// [conn.closedMeanwhile] sends it again after that request.
 func (c *conn) arriveFIN() {
 	c.w.mu.Lock()
 	dead := c.dead
@@ -56,17 +55,16 @@ func (c *conn) arriveFIN() {
 	}
 }
 
-// shared says whether several goroutines of the client may use the connection, as
-// they do where it listens to messages, or where one writes while another reads.
-// go-redis guards it with a mutex then, and
-// holds that over a Write or a Close; rueidis spins until its writer is back. Neither
-// lets virtual time go on, so that these two must not wait for the end of a pause.
+// shared reports whether several of the client's goroutines may be using the connection: it has
+// subscribed to messages, or a Write has overlapped with a Read. go-redis then holds a mutex across
+// Write and Close, and rueidis spins until its writer returns. Both stop virtual time, so Write and
+// Close must not block until the end of a pause.
 func (c *conn) shared() bool {
 	return c.duplex.Load() || c.sess.redis != nil && c.sess.redis.listened.Load() || c.sess.peer != nil && c.sess.peer.listens.Load()
 }
 
-// closedMeanwhile sends word again for a connection whose last request came to
-// something after its client had closed it.
+// closedMeanwhile resends the FIN if a request created state on the node after the client had closed the
+// connection.
 func (c *conn) closedMeanwhile() {
 	if !c.sess.redis.kept.Load() {
 		return
@@ -78,7 +76,7 @@ func (c *conn) closedMeanwhile() {
 	}
 }
 
-// hangUpAgain sends what was lost on a link that is whole again.
+// hangUpAgain resends the FINs that were lost on a link that has now healed.
 func (w *World) hangUpAgain(l *link) {
 	var lost []*conn
 	w.halfOpen = slices.DeleteFunc(w.halfOpen, func(c *conn) bool {

@@ -9,39 +9,36 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// Latency of a link, before any delay: uniform between the two, drawn per
-// chunk from the connection's own random stream.
+// The bounds of a link's latency without an injected delay. It is drawn uniformly for each chunk from
+// the connection's own random stream.
 const (
 	minLatency = 100 * time.Microsecond
 	maxLatency = 500 * time.Microsecond
 )
 
-// slots is how many links can have instants of their own: the last three
-// digits of a delivery's nanosecond are the link's number.
+// slots is the number of links that can have distinct delivery instants: the last three digits of a
+// delivery's time in nanoseconds are the link's number.
 const slots = 1000
 
-// link is one direction between two parties. Two deliveries never happen at
-// the same instant: across links because their last digits differ, on one
-// link because busy refuses. With that the order of everything that follows
-// is fixed by construction and not by the scheduler.
+// link is one direction between two parties. No two deliveries happen at the same instant: on different
+// links their last digits differ, and on one link busy excludes the instants already taken. This makes
+// the order of events independent of the Go scheduler.
 type link struct {
 	id    cluster.Link
 	slot  int64
-	cut   cluster.CutMode // empty while whole; settle says what it is
-	asked cluster.CutMode // by Cut
-	off   int             // ends that are off the network
+	cut   cluster.CutMode // effective mode, set by updateCut; empty if not cut
+	asked cluster.CutMode // set by Cut
+	off   int             // number of ends that are disconnected
 	delay time.Duration
-	busy  []int64 // instants of what is on its way
-	// cuts counts how often the link was cut, so that a connection can tell
-	// whether it lost something since.
+	busy  []int64 // arrival instants of the deliveries in flight
+	// cuts counts how often the link was cut, so that a connection can detect that it may have lost data.
 	cuts int
 	// dialing has the dials that began at the instant dialedAt; see [World.startDial].
 	dialedAt time.Time
 	dialing  []*pendingDial
 }
 
-// settle says how the link is cut now: as it was asked to be, or because one of
-// its ends is off the network.
+// updateCut computes the effective cut mode: the requested one, or Drop if an end is disconnected.
 func (l *link) settle() {
 	l.cut = l.asked
 	if l.cut == "" && l.off > 0 {
@@ -49,8 +46,8 @@ func (l *link) settle() {
 	}
 }
 
-// arrival gives the instant, in nanoseconds of the bubble's clock, at which a
-// chunk sent now arrives: after the one before it on the same stream.
+// arrival reserves and returns the instant, in nanoseconds of the bubble's clock, at which a chunk sent
+// now arrives. It is later than after, the previous arrival on the same stream.
 func (l *link) arrival(now time.Time, rng *rand.Rand, after int64) int64 {
 	lat := minLatency + time.Duration(rng.Int64N(int64(maxLatency-minLatency)))
 	at := now.Add(lat + l.delay).UnixNano()
@@ -63,14 +60,14 @@ func (l *link) arrival(now time.Time, rng *rand.Rand, after int64) int64 {
 	return at
 }
 
-// arrived frees the instant.
+// arrived releases a reserved instant.
 func (l *link) arrived(at int64) {
 	if i := slices.Index(l.busy, at); i >= 0 {
 		l.busy = slices.Delete(l.busy, i, i+1)
 	}
 }
 
-// link finds a direction by name.
+// link looks up a link by its ID.
 func (w *World) link(id cluster.Link) (*link, error) {
 	l, ok := w.links[id]
 	if !ok {
@@ -79,7 +76,7 @@ func (w *World) link(id cluster.Link) (*link, error) {
 	return l, nil
 }
 
-// addLinks makes both directions of a pair.
+// addLinks creates the links in both directions between a and b.
 func (w *World) addLinks(a, b string) {
 	for _, id := range []cluster.Link{{From: a, To: b}, {From: b, To: a}} {
 		w.links[id] = &link{id: id, slot: int64(len(w.links)+1) % slots}

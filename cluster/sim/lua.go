@@ -14,16 +14,15 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
 )
 
-// A Lua state costs about 100 microseconds to prepare and a script about two to
-// run, so states are kept and scripts are compiled once. A script leaves
-// nothing behind in its state: what it could change is sealed, as in Redis, and KEYS
-// and ARGV are set anew.
+// Preparing a Lua state takes about 100 microseconds and running a script about two, so states are
+// pooled and scripts are compiled once. A script leaves nothing behind in its state: as in Redis, the
+// globals are read-only, and KEYS and ARGV are set for each call.
 var (
-	luaStates sync.Pool // of *machine
+	luaStates sync.Pool // of *luaMachine
 	compiled  sync.Map  // source -> *script
 )
 
-// script is one that is compiled, and what its first line says.
+// script is a compiled script with the flags of its shebang line.
 type script struct {
 	sha    string
 	source string
@@ -31,19 +30,19 @@ type script struct {
 	flags  scriptFlags
 }
 
-// machine is one prepared Lua state.
+// luaMachine is a prepared Lua state.
 type machine struct {
 	L         *lua.LState
 	lib       *redislua.Library
 	functions map[*script]*lua.LFunction
 	onError   *lua.LFunction
-	// of the script that runs now
+	// State of the running script.
 	node     *node
 	peer     *asker // gets the replies to its commands
 	buf      *bytes.Buffer
 	args     [8]string // of the command that it calls
 	readOnly bool
-	silent   bool // what it writes does not reach the replicas
+	silent   bool // its writes do not reach the replicas
 }
 
 func newMachine() *machine {
@@ -80,7 +79,7 @@ func sha(script string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// compile reads a script once per process.
+// compile compiles a script, once per process.
 func compile(source string) (*script, error) {
 	if s, ok := compiled.Load(source); ok {
 		return s.(*script), nil
@@ -127,7 +126,7 @@ func (n *node) runScript(peer *asker, s *script, keys, argv []string, readOnly b
 	m.lib.Rest()
 }
 
-// forgetScripts is what SCRIPT FLUSH does.
+// forgetScripts implements SCRIPT FLUSH.
 func (n *node) forgetScripts() {
 	n.scripts = map[string]*script{}
 	n.lua.Forget()
@@ -141,9 +140,8 @@ func (m *machine) list(values []string) *lua.LTable {
 	return t
 }
 
-// whereItFailed gets each error that ends a script, where it is raised. It makes a
-// table of it that says the place: if a function of Redis has failed, the line that
-// called it.
+// addErrorLocation is the error handler of scripts. It converts the error to a table with the source and
+// line. If a Redis function failed, that is the line that called it.
 func whereItFailed(L *lua.LState) int {
 	t, ok := L.Get(1).(*lua.LTable)
 	if !ok {
@@ -168,14 +166,14 @@ func whereItFailed(L *lua.LState) int {
 	return 1
 }
 
-// scriptError words the error that has ended a script.
+// scriptError formats the error that ended a script.
 func scriptError(err error, sha string) string {
 	var api *lua.ApiError
 	if !errors.As(err, &api) {
 		return "ERR " + err.Error()
 	}
 	t, ok := api.Object.(*lua.LTable)
-	if !ok { // there was no room to ask where it failed
+	if !ok { // there was no stack space for the error handler
 		return fmt.Sprintf("ERR %s script: %s", redislua.Words(api.Object.String()), sha)
 	}
 	msg, _ := redislua.Text(t.RawGetString("err"))
@@ -187,9 +185,8 @@ func scriptError(err error, sha string) string {
 	return fmt.Sprintf("%s script: %s, on %s:%s.", msg, sha, source, line)
 }
 
-// oneField is a table with one field, as Redis gives a status and an error. One of
-// [lua.LState.NewTable] has room for sixty-four values, which costs more than the
-// command.
+// oneField returns a table with one field, the form in which Redis passes a status or an error. It
+// avoids [lua.LState.NewTable], which allocates room for 64 values and costs more than the command.
 func oneField(L *lua.LState, field, text string) *lua.LTable {
 	t := L.CreateTable(0, 1)
 	t.RawSetString(field, lua.LString(text))

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
 )
 
-// openRedis makes the table redis, which is how a script reaches its server.
+// openRedis creates the redis table, through which a script calls its server.
 func (m *machine) openRedis() {
 	redis := m.L.RegisterModule("redis", map[string]lua.LGFunction{
 		"call":          func(L *lua.LState) int { return m.call(L, true) },
@@ -21,7 +21,7 @@ func (m *machine) openRedis() {
 		"setresp":       m.setResp,
 		"set_repl":      m.setReplication,
 		"acl_check_cmd": m.mayRun,
-		"breakpoint":    func(L *lua.LState) int { L.Push(lua.LFalse); return 1 }, // nobody debugs
+		"breakpoint":    func(L *lua.LState) int { L.Push(lua.LFalse); return 1 }, // there is no debugger
 		"debug":         func(*lua.LState) int { return 0 },
 		"replicate_commands": func(L *lua.LState) int {
 			L.Push(lua.LTrue)
@@ -37,13 +37,13 @@ func (m *machine) openRedis() {
 	m.L.SetField(redis, "REDIS_VERSION", lua.LString(redisVersion))
 }
 
-// Where the writes of a script can go.
+// The destinations of a script's writes, for redis.set_repl.
 const (
 	replAOF     = 1
 	replReplica = 2
 )
 
-// call is redis.call, which raises errors, and redis.pcall, which returns them.
+// call implements redis.call, which raises errors, and redis.pcall, which returns them.
 func (m *machine) call(L *lua.LState, raise bool) int {
 	args := m.args[:0]
 	for i := 1; i <= L.GetTop(); i++ {
@@ -72,8 +72,7 @@ func (m *machine) call(L *lua.LState, raise bool) int {
 
 func errTable(L *lua.LState, msg string) *lua.LTable { return oneField(L, "err", msg) }
 
-// result returns a value, or raises it if it is an error and errors are to be
-// raised.
+// result returns v to Lua, or raises it if it is an error and raise is set.
 func result(L *lua.LState, v lua.LValue, raise bool) int {
 	if t, ok := v.(*lua.LTable); ok && raise && t.RawGetString("err") != lua.LNil {
 		L.Error(t, 0)
@@ -83,7 +82,7 @@ func result(L *lua.LState, v lua.LValue, raise bool) int {
 	return 1
 }
 
-// refuse raises an error of a function of the table redis.
+// refuse raises an error from a function of the redis table.
 func refuse(L *lua.LState, msg string) int { return result(L, errTable(L, "ERR "+msg), true) }
 
 // replyText is the one argument of error_reply and status_reply.
@@ -110,7 +109,7 @@ func errorReply(L *lua.LState) int {
 	return 1
 }
 
-// errorCode gives an error of one word the code that it lacks.
+// errorCode prefixes a one-word error with the default code ERR.
 func errorCode(msg string) string {
 	code, text, found := strings.Cut(msg, " ")
 	if !found {
@@ -123,12 +122,12 @@ func sha1hex(L *lua.LState) int {
 	if L.GetTop() != 1 {
 		return refuse(L, "wrong number of arguments")
 	}
-	s, _ := redislua.Text(L.Get(1)) // anything else counts as nothing
+	s, _ := redislua.Text(L.Get(1)) // any other type counts as ""
 	L.Push(lua.LString(sha(s)))
 	return 1
 }
 
-// log checks its arguments. Nobody reads the server's log.
+// log implements redis.log. It only validates its arguments.
 func log(L *lua.LState) int {
 	level, ok := redislua.Number(L.Get(1))
 	switch {
@@ -167,7 +166,7 @@ func (m *machine) setReplication(L *lua.LState) int {
 	return 0
 }
 
-// mayRun is whether the user may run a command: there is one user, who may.
+// aclCheckCmd implements redis.acl_check_cmd. The only user may run every command.
 func (m *machine) mayRun(L *lua.LState) int {
 	name, ok := redislua.Text(L.Get(1))
 	if L.GetTop() == 0 {

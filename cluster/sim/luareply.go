@@ -10,14 +10,14 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
 )
 
-// replyReader turns a reply into the value that redis.call returns, as Redis's
-// documentation of the conversion lists them.
+// replyReader converts a reply to the value that redis.call returns, following Redis's documented
+// conversion rules.
 type replyReader struct {
 	L    *lua.LState
 	rest []byte
 }
 
-// line reads the mark of a reply and what is behind it.
+// line reads a reply's type byte and the rest of its line.
 func (r *replyReader) line() (mark byte, text []byte) {
 	end := bytes.IndexByte(r.rest, '\r')
 	if end < 1 {
@@ -28,7 +28,7 @@ func (r *replyReader) line() (mark byte, text []byte) {
 	return mark, text
 }
 
-// count reads what a server has written as a number.
+// count parses an integer written by the server.
 func count(text []byte) int64 {
 	n, _ := strconv.ParseInt(string(text), 10, 64)
 	return n
@@ -109,7 +109,7 @@ type luaWriter struct {
 	booleans bool // the script has chosen RESP3, which has them
 }
 
-// maxDepth is how deep the tables can lie in each other that a script returns.
+// maxDepth is the maximum nesting depth of the tables that a script returns.
 const maxDepth = 7994
 
 func (w *luaWriter) value(v lua.LValue, depth int) {
@@ -142,7 +142,7 @@ func (w *luaWriter) value(v lua.LValue, depth int) {
 	}
 }
 
-// array ends at its first nil.
+// array writes a table as an array, up to its first nil.
 func (w *luaWriter) array(t *lua.LTable, depth int) {
 	n := 0
 	for t.RawGetInt(n+1) != lua.LNil {
@@ -154,8 +154,8 @@ func (w *luaWriter) array(t *lua.LTable, depth int) {
 	}
 }
 
-// special looks for the fields that make a table something else than an array, in
-// the order in which Redis does.
+// special writes a table that stands for a reply other than an array, and reports whether t is one. It
+// checks the fields in the same order as Redis.
 func (w *luaWriter) special(t *lua.LTable, depth int) bool {
 	if s, ok := t.RawGetString("err").(lua.LString); ok {
 		fail(w.asker, cString(string(s)))

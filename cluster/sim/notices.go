@@ -5,14 +5,13 @@ import (
 	"strings"
 )
 
-// Keyspace notifications tell subscribers what happens to keys, if the server is
-// set to: CONFIG SET notify-keyspace-events Ex. A server that restarts has
-// forgotten that.
+// Keyspace notifications report changes of keys to subscribers, if they are enabled, as by CONFIG SET
+// notify-keyspace-events Ex. A restart clears that setting.
 
 // noticeClasses are the classes of events that A stands for.
 const noticeClasses = "g$lshzxetd"
 
-// parseNotices reads the setting, and writes it as Redis does.
+// parseNotices parses the setting and normalizes it as Redis does.
 func parseNotices(s string) (set string, ok bool) {
 	var b strings.Builder
 	all := strings.Contains(s, "A")

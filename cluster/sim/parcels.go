@@ -5,18 +5,18 @@ import (
 	"time"
 )
 
-// parcel is what the node sends to a connection whose request is not the one at
-// hand: a message, or the answer to a request that had to wait.
+// outputChunk is output for a connection. Besides direct replies, that is a push message or the reply to
+// a request that was blocked.
 type parcel struct {
 	to   *nodeSession
 	b    []byte
 	end  bool          // the connection ends after it
-	late time.Duration // how long it is held up
-	goOn bool          // requests have come in behind the one that is answered
+	late time.Duration // extra delay
+	goOn bool          // more requests are queued behind the one that it answers
 }
 
-// post keeps a parcel until the request at hand is done with. What goes to one
-// connection goes together, as a server writes it.
+// post holds a chunk until the current request is complete. Chunks for one connection are merged, as a
+// real server writes them together.
 func (n *node) post(p parcel) {
 	for i := len(n.parcels) - 1; i >= 0; i-- {
 		q := &n.parcels[i]
@@ -32,16 +32,15 @@ func (n *node) post(p parcel) {
 	n.parcels = append(n.parcels, p)
 }
 
-// collect takes the parcels that are to go out.
+// collect removes and returns the pending chunks.
 func (n *node) collect() []parcel {
 	all := n.parcels
 	n.parcels = nil
 	return all
 }
 
-// queue adds parcels to the node's output. Before they are sent, the trace can trigger a
-// fault and an earlier parcel can resume a request. Both produce more output, which must
-// not overtake them.
+// queue adds chunks to the node's output. Before they are sent, the trace can trigger a fault and an
+// earlier chunk can resume a request. Both produce more output, which must not overtake them.
 func (n *node) queue(parcels ...parcel) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -65,7 +64,7 @@ func (n *node) drain() {
 	}
 }
 
-// deliver emits a trace and then sends parcels. The caller must hold no lock.
+// deliver emits a trace and then sends chunks. The caller must hold no lock.
 func (n *node) deliver(trace []event, parcels []parcel) {
 	n.queue(parcels...)
 	n.world.emit(trace)
@@ -74,7 +73,7 @@ func (n *node) deliver(trace []event, parcels []parcel) {
 	}
 }
 
-// send takes a parcel of the node to its client.
+// send sends a chunk from the node to the client.
 func (c *conn) send(p parcel) {
 	c.reply(p.b, p.end, p.late)
 	if p.goOn {

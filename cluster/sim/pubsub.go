@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// medium is one of the three kinds of channels that Redis has.
+// channelKind is one of Redis's three kinds of Pub/Sub channels.
 type medium byte
 
 const (
@@ -15,7 +15,7 @@ const (
 	shards                 // SSUBSCRIBE
 )
 
-// mediumOf reads the kind off a command's first letters.
+// channelKindOf derives the kind from a command's name.
 func mediumOf(name string) medium {
 	switch {
 	case strings.HasPrefix(name, "P") && name != "PUBLISH":
@@ -26,16 +26,15 @@ func mediumOf(name string) medium {
 	return channels
 }
 
-// subscription is one connection's to one channel, or to all that match a
-// pattern. A node keeps them in the order in which they were made, which is the
-// order in which messages go out.
+// subscription is a connection's subscription to a channel or pattern. A node keeps subscriptions in
+// order of creation, and delivers messages in that order.
 type subscription struct {
 	by   medium
 	name string
 	s    *nodeSession
 }
 
-// subscriptionsOf are a session's own.
+// subscriptionsOf returns the names of a session's subscriptions of the given kinds.
 func (n *node) subscriptionsOf(s *nodeSession, by ...medium) (names []string) {
 	for _, sub := range n.subscriptions {
 		if sub.s == s && slices.Contains(by, sub.by) {
@@ -45,13 +44,13 @@ func (n *node) subscriptionsOf(s *nodeSession, by ...medium) (names []string) {
 	return names
 }
 
-// listens says whether a connection is one that only listens: in RESP2 a message
-// cannot be told from a reply, so that it may ask for nothing else.
+// inSubscribedMode reports whether a connection is restricted to Pub/Sub commands. That applies to
+// subscribers in RESP2, where a message cannot be distinguished from a reply.
 func (n *node) listens(s *nodeSession) bool {
 	return !s.peer.Resp3 && len(n.subscriptions) > 0 && len(n.subscriptionsOf(s, channels, patterns, shards)) > 0
 }
 
-// whileListening are the commands of a connection that only listens.
+// subscribedModeCommands are the commands allowed in subscribed mode.
 var whileListening = map[string]bool{
 	"SUBSCRIBE": true, "PSUBSCRIBE": true, "SSUBSCRIBE": true, "UNSUBSCRIBE": true, "PUNSUBSCRIBE": true, "SUNSUBSCRIBE": true,
 	"PING": true, "QUIT": true, "RESET": true,
@@ -92,8 +91,7 @@ func (n *node) unsubscribe(peer *asker, args []string, _ bool) {
 	}
 }
 
-// confirm answers one channel of a SUBSCRIBE or UNSUBSCRIBE, with how many are
-// left.
+// confirm writes the reply for one channel of a SUBSCRIBE or UNSUBSCRIBE, with the subscription count.
 func (n *node) confirm(peer *asker, name string, channel *string) {
 	count := len(n.subscriptionsOf(n.session, channels, patterns))
 	if mediumOf(name) == shards {
@@ -121,7 +119,7 @@ func (n *node) publishCommand(peer *asker, args []string, _ bool) {
 	peer.WriteInt(n.publish(mediumOf(strings.ToUpper(args[0])), args[1], args[2]))
 }
 
-// publish sends a message to everybody who listens, and says to how many.
+// publish sends a message to all subscribers and returns their number.
 func (n *node) publish(by medium, channel, message string) (receivers int) {
 	for _, sub := range n.subscriptions {
 		if sub.by == by && sub.name == channel {
@@ -142,8 +140,7 @@ func (n *node) publish(by medium, channel, message string) (receivers int) {
 	return receivers
 }
 
-// push sends a connection what it has not asked for. To the one whose request is
-// executed it goes after the reply.
+// push sends a push message. The session whose request is running gets it after the reply.
 func (n *node) push(to *nodeSession, words ...string) {
 	mark := "*"
 	if to.peer.Resp3 {
@@ -203,8 +200,7 @@ func (n *node) pubsub(peer *asker, args []string, _ bool) {
 	}
 }
 
-// matches says whether a text fits a pattern of Redis: * ? [a-c] [^a] and \ before
-// a character that stands for itself.
+// matches reports whether s matches a Redis glob pattern: * ? [a-c] [^a], with \ as the escape.
 func matches(pattern, s string) bool {
 	for len(pattern) > 0 {
 		switch pattern[0] {
@@ -244,8 +240,8 @@ func matches(pattern, s string) bool {
 	return s == ""
 }
 
-// inClass reads what stands behind a bracket, up to and with the closing one. A
-// class that is not closed ends with the pattern.
+// inClass matches c against the character class after an opening bracket, and returns the pattern after
+// the closing one. An unclosed class extends to the end of the pattern.
 func inClass(class string, c byte) (ok bool, rest string) {
 	not := strings.HasPrefix(class, "^")
 	if not {

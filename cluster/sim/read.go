@@ -10,16 +10,16 @@ import (
 	"time"
 )
 
-// arrival is a reply on its way. Nobody but the client's Read waits for it, so it
-// is looked at when something asks about the connection, and not before.
+// arrival is a reply in flight. Only the client's Read waits for it, so it is processed lazily, by
+// [conn.catchUp].
 type arrival struct {
 	at  int64
 	b   []byte
 	end bool
 }
 
-// catchUp takes in what has arrived by now. It comes before every look at the
-// connection, and before every change of its link.
+// catchUp processes the replies that have arrived by now. It must be called before the connection's
+// state is inspected and before its link changes.
 func (c *conn) catchUp() {
 	if len(c.coming) == 0 {
 		return
@@ -51,17 +51,15 @@ func (c *conn) arriveDown(a arrival) {
 	}
 }
 
-// notify sets the timer of the Read that waits anew, after anything that may matter
-// to it.
+// notify resets the timer of a blocked Read after a change that may affect it.
 func (c *conn) notify() {
 	if c.waits {
 		c.timer.Reset(c.wait())
 	}
 }
 
-// Read returns what has arrived. Data that has arrived wins over a deadline
-// that has passed meanwhile, as for a process that was stopped: its socket
-// buffer is full when it comes back, and the poller looks there first.
+// Read implements [net.Conn]. Data that has arrived takes precedence over a deadline that has passed, as
+// for a stopped process: when it resumes, the poller first finds the data in the socket buffer.
 func (c *conn) Read(b []byte) (int, error) {
 	if c.probing() {
 		return 0, c.fail("read", os.ErrDeadlineExceeded)
@@ -92,7 +90,7 @@ func (c *conn) probing() bool {
 	return time.Until(c.deadline) == probeTimeout
 }
 
-// take gets what is there. If there is nothing, it has set the timer.
+// take returns the buffered data or an error. If there is neither, it sets the timer.
 func (c *conn) take(b []byte) (n int, err error) {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
@@ -122,8 +120,7 @@ func (c *conn) take(b []byte) (n int, err error) {
 // forever is how long a Read without a deadline waits.
 const forever = math.MaxInt64
 
-// wait is how long a Read has to wait: to the next arrival, to the deadline, or not
-// at all.
+// wait returns how long a Read must block: until the next arrival or the deadline, or not at all.
 func (c *conn) wait() time.Duration {
 	if c.closed || c.err != nil {
 		return 0
@@ -133,9 +130,9 @@ func (c *conn) wait() time.Duration {
 		next = c.coming[0].at
 	}
 	if !c.deadline.IsZero() {
-		// A nanosecond late, so that a context which ends at the same instant
-		// has ended: go-redis gives a connection the deadline of its context,
-		// and the scheduler would decide which of the two a lock meets first.
+		// Time out a nanosecond late, after any context with the same deadline. go-redis gives a
+		// connection its context's deadline, and otherwise the scheduler would decide which of the two
+		// errors a lock sees.
 		next = min(next, c.deadline.UnixNano()+1)
 	}
 	return time.Duration(next - time.Now().UnixNano())

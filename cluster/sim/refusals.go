@@ -5,29 +5,27 @@ import (
 	"strings"
 )
 
-// A server in trouble refuses what it cannot do then, and does the rest. OOM stops
-// a SET and lets a DEL through, so that a lock can be given back on a node that
-// nobody can take one on. The flags of the commands decide, as in Redis.
+// A server in an error state refuses only some commands. OOM rejects a SET but allows a DEL, so a lock
+// can be released on a node where it cannot be acquired. As in Redis, the command flags decide.
 
-// order is a request as a server looks at it before it runs it. An EXEC is looked at
-// with all that it would run.
+// requestTraits are the properties of a request that a server checks before running it. For an EXEC they
+// cover all queued commands.
 type order struct {
 	name        string
 	own         flags // of the command itself
-	some, every flags // that one command has, and that all have
+	some, every flags // the union and the intersection over all commands
 	keyed       bool  // it names keys
 	script      bool
-	queued      bool // for an EXEC that may follow
+	queued      bool // it is to be queued in a transaction
 }
 
-// mood is a state in which a server refuses some commands, with an error that
-// begins with the word.
+// errorState is a state in which a server refuses some commands, with an error that begins with word.
 type mood struct {
 	word    string
 	refuses func(o order) bool
 }
 
-// moods are in the order in which Redis looks at them.
+// errorStates are in the order in which Redis checks them.
 var moods = []mood{
 	{"NOAUTH", func(o order) bool { return o.own&noauth == 0 }},
 	{"CLUSTERDOWN", func(o order) bool { return o.keyed }},
@@ -39,17 +37,17 @@ var moods = []mood{
 	{"LOADING", func(o order) bool { return o.every&loading == 0 }},
 	{"BUSY", func(o order) bool { return o.own&busy == 0 }},
 	{"NOSCRIPT", func(o order) bool { return strings.HasPrefix(o.name, "EVALSHA") }},
-	// Nobody knows in which state a server says anything else.
+	// Any other error has no known state, so it applies to all key commands and scripts.
 	{"", func(o order) bool { return o.keyed || o.script }},
 }
 
-// readOnly is the mood of a replica, and stuck the first that comes after the look
-// at what a connection may ask that only listens.
+// readOnlyState is the state of a replica. masterDownState is the first state that Redis checks after
+// the restrictions of subscribed mode.
 var readOnly, stuck = moodOf("READONLY"), moodOf("MASTERDOWN")
 
 const errReadOnly = "READONLY You can't write against a read only replica."
 
-// moodOf is the place in moods of an error.
+// errorStateOf returns the index in errorStates for an error reply.
 func moodOf(reply string) int {
 	word, _, _ := strings.Cut(reply, " ")
 	if i := slices.IndexFunc(moods, func(m mood) bool { return m.word == word }); i >= 0 {
@@ -58,7 +56,7 @@ func moodOf(reply string) int {
 	return len(moods) - 1
 }
 
-// mood is the node's place in moods; none while it is well.
+// currentErrorState returns the node's index in errorStates, or -1 if no error is injected.
 func (n *node) mood() int {
 	if n.errReply == "" {
 		return -1
@@ -66,11 +64,10 @@ func (n *node) mood() int {
 	return moodOf(n.errReply)
 }
 
-// look gives the command that a request names, and words what is wrong with the
-// request itself.
+// lookupCommand returns the spec of a request's command, and an error message if the request is invalid.
 func (n *node) look(name string, args []string, nested bool) (c shape, problem string) {
 	c, known := find(name, args)
-	if !known || name != "SET" && newerOption(name, args) != "" { // SET looks at its own options
+	if !known || name != "SET" && newerOption(name, args) != "" { // SET checks its own options
 		if what, later := fromLater(name, args); later && !n.probed(what, args) {
 			return c, n.world.cannot(what)
 		}
@@ -78,7 +75,7 @@ func (n *node) look(name string, args []string, nested bool) (c shape, problem s
 	return c, c.problem(known, args, nested)
 }
 
-// refusal words why the node does not even begin to run a command of a client.
+// refusal returns the error with which the node rejects a client's command before running it, or "".
 func (n *node) refusal(s *nodeSession, name string, args []string, c shape) string {
 	if s.tx.open && c.flags&nomulti != 0 {
 		return "ERR Command not allowed inside a transaction"
@@ -100,7 +97,7 @@ func (n *node) refusal(s *nodeSession, name string, args []string, c shape) stri
 	return ""
 }
 
-// misplaced is the error for what a connection that only listens may not ask.
+// subscribedModeError returns the error for a command that is not allowed in subscribed mode, or "".
 func (n *node) misplaced(s *nodeSession, name string, args []string) string {
 	if n.listens(s) && !whileListening[name] {
 		return "ERR Can't execute '" + fullName(args) + errListens
@@ -126,8 +123,8 @@ func (n *node) orderOf(s *nodeSession, name string, args []string, c shape) orde
 	return o
 }
 
-// flagsOf are a command's. A script that says in its first line what it does is taken
-// at its word, and any other one is let through until it does it.
+// flagsOf returns a command's flags. A script with a shebang line has the flags that it declares. Any
+// other script is admitted, and its calls are checked one by one.
 func (n *node) flagsOf(name string, args []string, c shape) flags {
 	if !strings.HasPrefix(name, "EVAL") {
 		return c.flags
@@ -154,8 +151,8 @@ func (n *node) flagsOf(name string, args []string, c shape) flags {
 // unqueued are the commands that end a transaction.
 var unqueued = map[string]bool{"EXEC": true, "DISCARD": true, "QUIT": true, "RESET": true}
 
-// refusesCall is the error that a script gets for a command, and can go on after. One
-// that has changed something already is not stopped halfway.
+// refusesCall returns the error, which a script can catch, for a command that the script calls, or "". A
+// script that has already written is not stopped halfway.
 func (n *node) refusesCall(name string, args []string, c shape) string {
 	if n.errReply == "" && !n.replica {
 		return ""

@@ -12,9 +12,9 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// keyState is all of one key: enough to put it on another node or back after
-// a crash. Replication sends states and not commands, which is what Redis does
-// for scripts and for everything with an expiry: effects, with absolute times.
+// keyState is the complete state of a key, enough to copy it to another node or restore it after a
+// crash. Replication sends states rather than commands. Redis likewise replicates effects, with absolute
+// times, for scripts and for commands that set an expiry.
 type keyState struct {
 	kind     string
 	str      string
@@ -37,7 +37,7 @@ func (n *node) stateOf(key string) keyState {
 		s.hash = n.hash(key)
 	case "zset":
 		set, _ := n.db.SortedSet(key)
-		s.zset = maps.Clone(set) // miniredis gives what it works on
+		s.zset = maps.Clone(set) // miniredis returns its own map
 	case "list":
 		list, _ := n.db.List(key)
 		s.list = slices.Clone(list)
@@ -47,7 +47,7 @@ func (n *node) stateOf(key string) keyState {
 	return s
 }
 
-// hash gives the fields of one; nothing if the key is none.
+// hash returns the fields of a hash. The result is empty if the key is not a hash.
 func (n *node) hash(key string) map[string]string {
 	all := map[string]string{}
 	fields, _ := n.db.HKeys(key)
@@ -57,7 +57,7 @@ func (n *node) hash(key string) map[string]string {
 	return all
 }
 
-// put makes a key what a state says.
+// put replaces a key with the given state.
 func (n *node) put(key string, s keyState) {
 	n.remove(key)
 	switch s.kind {
@@ -102,10 +102,9 @@ func (n *node) restore(all map[keyID]keyState) {
 	n.putAll(all)
 }
 
-// hideOverdue takes the keys away whose time is up on a replica, until a command is
-// done with. Nobody sees them, and they stay until the primary says DEL: this clock
-// may be ahead, or the primary may have prolonged them. DBSIZE counts them all the
-// same.
+// hideOverdue removes a replica's expired keys for the duration of one command, and returns them.
+// Clients must not see them, but they stay until the primary sends DEL: the replica's clock may be
+// ahead, or the primary may have extended them. DBSIZE still counts them.
 func (n *node) hideOverdue(command string) map[keyID]keyState {
 	if !n.replica || command == "DBSIZE" {
 		return nil
@@ -146,7 +145,7 @@ type disk struct {
 
 const fsyncEvery = time.Second
 
-// write notes a key's new state; sync moves what is old enough to the disk.
+// write records a key's new state. It becomes durable at the next fsync.
 func (d *disk) write(now time.Time, key keyID, s keyState) {
 	d.sync(now)
 	d.pending[key] = s
@@ -161,7 +160,7 @@ func (d *disk) sync(now time.Time) {
 	d.at = d.at.Add(now.Sub(d.at).Truncate(fsyncEvery))
 }
 
-// propagate carries what a command wrote to the disk and to the replicas.
+// propagate sends a command's writes to the disk and to the replicas.
 func (n *node) propagate() {
 	replicates := n.world.cfg.Topology == cluster.Replicated && !n.replica
 	if len(n.written) == 0 || n.disk == nil && !replicates {
@@ -191,14 +190,13 @@ func (n *node) propagate() {
 type stream struct {
 	rng  *rand.Rand
 	last int64
-	// torn: something was lost on the way; nothing more is sent until a full
-	// resynchronisation after the link has healed.
+	// needsResync: data was lost, so nothing more is sent until a full resynchronization after the link
+	// has healed.
 	torn bool
 }
 
-// replicate sends the states of keys to every replica, with the link's latency
-// and the configured lag. What a script or a transaction has written arrives as a
-// whole or not at all.
+// replicate sends the states of keys to every replica, with the link's latency and the configured lag.
+// The writes of a script or a transaction arrive atomically.
 func (w *World) replicate(from *node, batch map[keyID]keyState, change int64) {
 	for _, to := range w.nodes {
 		if to != from {
@@ -210,8 +208,8 @@ func (w *World) replicate(from *node, batch map[keyID]keyState, change int64) {
 	}
 }
 
-// send delivers an effect over a replication link. It holds the sender's lock
-// and takes only the world's.
+// send delivers an effect over a replication link. The caller must hold the sender's lock; send takes
+// only the world's.
 func (w *World) send(from, to *node, apply func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -246,7 +244,7 @@ func (w *World) send(from, to *node, apply func()) {
 	})
 }
 
-// resync gives a replica everything its primary has, once the link is whole.
+// resync sends a replica a full copy of its primary's data, unless the link is cut.
 func (w *World) resync(from, to *node) {
 	if from == to {
 		return

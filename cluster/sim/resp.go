@@ -17,9 +17,8 @@ const maxBulk = 512 << 20
 // maxInline bounds an inline command, and a line that holds a number.
 const maxInline = 64 << 10
 
-// parseCommand takes one whole request off the front of b. It returns nil
-// arguments and no error while the request is incomplete. The arguments are put
-// into room, which is not nil, if they fit.
+// parseCommand parses the first request in b. It returns nil arguments and no error if the request is
+// incomplete. The arguments are stored in room, which must not be nil, if they fit.
 func parseCommand(b string, room []string) (args []string, rest string, err error) {
 	if b != "" && b[0] != '*' {
 		return parseInline(b, room[:0])
@@ -40,7 +39,7 @@ func parseCommand(b string, room []string) (args []string, rest string, err erro
 	return slices.Clip(found), rest, nil // not nil, even if empty
 }
 
-// upper is [strings.ToUpper], with no new string for the words that locks send most.
+// upper is [strings.ToUpper] without an allocation for the words that locks send most.
 func upper(word string) string {
 	switch word {
 	case "evalsha":
@@ -71,9 +70,9 @@ var (
 	bulkHeader  = &header{'$', 0, maxBulk, "too big bulk count string", "invalid bulk length"}
 )
 
-// parse takes the line off the front of b. Like Redis, it does not look at the byte after "\r".
+// parse parses the header at the start of b. Like Redis, it ignores the byte after "\r".
 func (h *header) parse(b string) (n int64, rest string, ok bool, err error) {
-	if len(b) >= 4 && b[0] == h.mark && b[1]-'0' <= 9 && b[2] == '\r' { // one digit, as most have
+	if len(b) >= 4 && b[0] == h.mark && b[1]-'0' <= 9 && b[2] == '\r' { // fast path for one digit
 		return int64(b[1] - '0'), b[4:], true, nil
 	}
 	end := strings.IndexByte(b[:min(len(b), maxInline+1)], '\r')
@@ -92,7 +91,7 @@ func (h *header) parse(b string) (n int64, rest string, ok bool, err error) {
 	return n, b[end+2:], true, nil
 }
 
-// parseInline is parseCommand for a line of words, as people type it.
+// parseInline is parseCommand for an inline command: a line of words.
 func parseInline(b string, args []string) (_ []string, rest string, err error) {
 	end := strings.IndexByte(b[:min(len(b), maxInline+1)], '\n')
 	switch {
@@ -116,7 +115,7 @@ func parseInline(b string, args []string) (_ []string, rest string, err error) {
 
 const spaces = " \t\r\v\f"
 
-// cutWord takes a word off the front of a line. A quotation may begin anywhere in it, and ends it.
+// cutWord splits the first word off a line. A quotation may begin anywhere in the word, and ends it.
 func cutWord(line string) (word, rest string, ok bool) {
 	end := strings.IndexAny(line, " \t\r\"'")
 	if end < 0 {

@@ -9,11 +9,11 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
 )
 
-// SCAN and its like go through a hash table a few entries at a time. What is there
-// all the while is found, whatever comes and goes: the cursor is a place in the order
-// of hashes, not a count of entries.
+// The SCAN commands iterate over a hash table a few entries at a time. An entry that exists throughout
+// is always returned, whatever else is added or removed, because the cursor is a position in hash order
+// rather than a count of entries.
 
-// entry is what a scan finds: a key, or a member with what belongs to it.
+// entry is a result of a scan: a key, or a member with its value or score.
 type entry struct {
 	name, value string
 	place       uint64
@@ -33,7 +33,7 @@ func parseScan(cursor string, words []string, ofKeys bool) (o scanOptions, probl
 	if err != nil && cursor != "" {
 		return o, "ERR invalid cursor"
 	}
-	if o.cursor = place; negative { // C takes it for a very large number
+	if o.cursor = place; negative { // in C it wraps around to a very large number
 		o.cursor = -place
 	}
 	for i := 0; i < len(words); i += 2 {
@@ -59,12 +59,12 @@ func parseScan(cursor string, words []string, ofKeys bool) (o scanOptions, probl
 	return o, ""
 }
 
-// keys is KEYS.
+// keys implements KEYS.
 func (n *node) keys(peer *asker, args []string) {
 	writeList(peer, slices.DeleteFunc(n.db.Keys(), func(key string) bool { return !matches(args[1], key) }))
 }
 
-// scanKeys is SCAN.
+// scanKeys implements SCAN.
 func (n *node) scanKeys(peer *asker, args []string) {
 	o, problem := parseScan(args[1], args[2:], true)
 	if problem != "" {
@@ -82,14 +82,14 @@ func (n *node) scanKeys(peer *asker, args []string) {
 	writeScan(peer, next, found, false)
 }
 
-// most entries of a small hash, a small sorted set and a set of integers, which come
-// all at once; and the longest of them in bytes.
+// The limits, in entries and in bytes per entry, up to which Redis encodes a hash, a sorted set or a set
+// of integers compactly. A scan returns such a key in one page.
 const (
 	smallHash, smallZset, smallSet = 512, 128, 512
 	smallValue                     = 64
 )
 
-// scanMembers is HSCAN, SSCAN and ZSCAN.
+// scanMembers implements HSCAN, SSCAN and ZSCAN.
 func (n *node) scanMembers(peer *asker, args []string) {
 	if _, problem := parseScan(args[2], nil, false); problem != "" {
 		fail(peer, problem)
@@ -135,7 +135,7 @@ func (n *node) scanMembers(peer *asker, args []string) {
 	writeScan(peer, next, found, want != "set")
 }
 
-// page gives the entries from the cursor on, and the next cursor.
+// page returns the next cursor and a page of entries, starting at the request's cursor.
 func (o scanOptions) page(all []entry, whole bool) (next uint64, found []entry) {
 	for i := range all {
 		all[i].place = fnv1a(all[i].name)>>16 + 1 // 0 is the beginning

@@ -11,17 +11,16 @@ import (
 // of the time growing its stack.
 type schedule struct {
 	mu sync.Mutex
-	// queue has what is due first at its end. Few deliveries are under way at a
-	// time, so that looking for a place costs less than a heap. Two never share
-	// an instant; see link.go.
+	// queue is sorted with the earliest delivery last. Few deliveries are in flight at a time, so a
+	// linear insertion is cheaper than a heap. No two share an instant; see link.go.
 	queue  []delivery
-	timer  *time.Timer // rings when the first delivery is due, or the schedule is closed
-	busy   bool        // the loop is at work, and looks for what comes next by itself
+	timer  *time.Timer // fires when the first delivery is due, or the schedule is closed
+	busy   bool        // the loop is running, and will find new deliveries without the timer
 	closed bool
 	done   chan struct{}
 }
 
-// delivery is a request on its way, as nearly all are, or else a function.
+// delivery is a request in flight (the common case) or a function to call.
 type delivery struct {
 	at int64 // nanoseconds of the bubble's clock
 	f  func()
@@ -45,7 +44,7 @@ func newSchedule() *schedule {
 	return s
 }
 
-// add lets a delivery arrive at its instant.
+// add schedules a delivery.
 func (s *schedule) add(d delivery) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -61,7 +60,7 @@ func (s *schedule) add(d delivery) {
 
 func untilDue(at int64) time.Duration { return time.Duration(at - time.Now().UnixNano()) }
 
-// loop ends when the schedule is closed; what is on its way then is lost.
+// loop runs deliveries until the schedule is closed. Those still in flight are dropped.
 func (s *schedule) loop() {
 	defer close(s.done)
 	for {
@@ -75,7 +74,7 @@ func (s *schedule) loop() {
 	}
 }
 
-// next gives what is due. If nothing is, it has set the timer.
+// next returns the next delivery if it is due. Otherwise it sets the timer.
 func (s *schedule) next() (d delivery, due bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

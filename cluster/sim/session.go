@@ -15,38 +15,38 @@ type nodeSession struct {
 	node   *node
 	client string
 	id     int // of the connection, from its first request on
-	db     int // that it has selected
+	db     int // the selected database
 	in     string
 	out    bytes.Buffer
 	peer   *asker
 	tx     transaction
-	// args has the words of the request at hand, until the next is read.
+	// args holds the arguments of the current request, until the next is parsed.
 	args [8]string
-	// executing: an EXEC of it runs.
+	// executing is true while an EXEC of the session runs.
 	executing bool
 	senders   senders
-	by        []uintptr // callers of the request at hand, or that waits
+	by        []uintptr // callers of the current or blocked request
 	tracking  tracking
-	declared  []string // keys of the request at hand
-	// probes are what it has just tried of a later server.
+	declared  []string // keys of the current request
+	// probes are its recent attempts to use commands of a newer server.
 	probes []*probe
-	// change is the last that the node had made when it last answered.
+	// change is the node's replication offset at the session's latest reply.
 	change int64
 	// waits is the request that the node has yet to answer.
 	waits *waiter
-	// send takes to the client what is no reply to the request at hand.
+	// send sends output to the client.
 	send func(parcel)
 	// closed reports whether the connection is closed. It is nil for a session without one.
 	closed func() bool
 	// firstSeen and lastSeen are the times of its first and latest request, on the node's clock.
 	firstSeen, lastSeen time.Time
-	// blocked: a request is held up, and all behind it wait; delayed: it has
-	// been, and is executed next.
+	// blocked: a request is held up, and all later ones wait. delayed: a strike has delayed the request
+	// that is executed next.
 	blocked, delayed bool
-	// kept: the node keeps something for the session that outlives a request, and
-	// has to learn of its end.
+	// hasState is set if the node keeps state for the session between requests, and so must be notified
+	// when the connection ends.
 	kept atomic.Bool
-	// listened: it has asked for messages or notices, at some time.
+	// listened is set once the session has subscribed or enabled tracking.
 	listened atomic.Bool
 }
 
@@ -56,10 +56,10 @@ func (n *node) newSession(client string) *nodeSession {
 	return s
 }
 
-// slab is memory for many short slices, got in one piece.
+// slab allocates many short slices from one larger allocation.
 type slab[T any] []T
 
-// copyOf is [slices.Clone].
+// copyOf is like [slices.Clone], but allocates from the slab.
 func (s *slab[T]) copyOf(from []T) []T {
 	const piece = 32
 	if len(from) > cap(*s)-len(*s) {
@@ -70,17 +70,17 @@ func (s *slab[T]) copyOf(from []T) []T {
 	return slices.Clip((*s)[at:])
 }
 
-// fed is what became of a chunk.
+// feedResult is the outcome of processing a chunk of input.
 type fed struct {
 	reply []byte
 	end   bool          // the connection must end
-	trace []event       // what the server trace saw
-	late  time.Duration // how long the replies are held up
-	again time.Duration // when the request at hand may be executed
-	mail  []parcel      // what goes to other connections
+	trace []event       // events for the server trace
+	late  time.Duration // delay of the replies
+	again time.Duration // delay after which the current request may be executed
+	mail  []parcel      // output for other connections
 }
 
-// feed executes the requests that are complete. The chunk was sent by these callers.
+// feed appends a chunk to the input and executes the complete requests. by is the chunk's call stack.
 func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 	n := s.node
 	n.mu.Lock()
@@ -116,8 +116,8 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 	return f
 }
 
-// one executes a request, unless a blow falls on it. It says whether the
-// request is done with.
+// executeOne executes a request, unless a strike drops or delays it. It reports whether the request was
+// consumed.
 func (s *nodeSession) one(args []string, f *fed) (done bool) {
 	name := upper(args[0])
 	var blow *cluster.Strike
@@ -157,8 +157,8 @@ func (s *nodeSession) one(args []string, f *fed) (done bool) {
 	return true
 }
 
-// struck gives the blow that falls on a request. What is queued in a transaction
-// is counted when EXEC runs it: a blow on one of its commands is one on all.
+// strikeFor returns the strike that hits a request, or nil. Commands queued in a transaction are counted
+// when EXEC runs them, and a strike on one of them hits the whole transaction.
 func (s *nodeSession) struck(name string) *cluster.Strike {
 	w, tx := s.node.world, &s.tx
 	if !tx.open || atOnce[name] && name != "EXEC" {
@@ -176,7 +176,7 @@ func (s *nodeSession) struck(name string) *cluster.Strike {
 	return falls
 }
 
-// over forgets what the node keeps for a session whose connection has ended.
+// cleanUp drops the node's state for a session whose connection has ended.
 func (s *nodeSession) over() {
 	n := s.node
 	s.in = ""
@@ -188,7 +188,7 @@ func (s *nodeSession) over() {
 	s.kept.Store(false)
 }
 
-// forgetClients is what a crash does.
+// forgetClients drops all connection state, as a crash does.
 func (n *node) forgetClients() {
 	n.each(func() { clear(n.db.watchers) })
 	clear(n.readers)
@@ -197,7 +197,7 @@ func (n *node) forgetClients() {
 	n.notices = ""
 }
 
-// hangUp is the moment at which the node learns that its client has gone.
+// hangUp is called when the node learns that the client has disconnected.
 func (s *nodeSession) hangUp() {
 	s.node.mu.Lock()
 	defer s.node.mu.Unlock()

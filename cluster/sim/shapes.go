@@ -2,30 +2,30 @@ package sim
 
 import "strings"
 
-// shape is what a server asks of a command before it runs it.
+// commandSpec is what a server checks about a command before running it.
 type shape struct {
-	arity             int // arguments with the name; negative: at least so many
+	arity             int // number of arguments including the name; if negative, the minimum
 	first, last, step int // where the keys are; a negative last counts from the end
 	flags             flags
 }
 
-// flags are Redis's own, those that decide whether a command runs.
+// flags are the Redis command flags that decide whether a command may run.
 type flags uint16
 
 const (
 	write     flags = 1 << iota
-	reads           // keys, and changes nothing
+	reads           // reads keys and changes nothing
 	denyoom         // may need memory
 	noscript        // no script may call it
 	loading         // runs while the server loads its data
 	stale           // runs on a replica that has lost its primary
-	noauth          // runs before its client has said who it is
-	busy            // runs while a script does that takes too long
+	noauth          // runs before the client has authenticated
+	busy            // runs while a slow script blocks the server
 	nomulti         // does not run in a transaction
-	container       // is a command only together with its subcommand
+	container       // requires a subcommand
 )
 
-// find gives the command that a request names, in capitals, and says whether Redis has it.
+// find returns the spec of a request's command, and reports whether Redis has it. name is in upper case.
 func find(name string, args []string) (c shape, known bool) {
 	c, known = shapes[name]
 	if known && c.flags&container != 0 && len(args) > 1 {
@@ -34,8 +34,8 @@ func find(name string, args []string) (c shape, known bool) {
 	return c, known
 }
 
-// problem words what is wrong with a request before it runs. A server words it
-// in one way to a client and in another to a script.
+// problem returns the error for an invalid request, or "". The message for a script differs from that
+// for a client.
 func (s shape) problem(known bool, args []string, nested bool) string {
 	fits := len(args) == s.arity || s.arity < 0 && len(args) >= -s.arity
 	switch {
@@ -59,7 +59,7 @@ func wrongArity(name string) string {
 	return "ERR wrong number of arguments for '" + strings.ToLower(name) + "' command"
 }
 
-// fullName is a command's with its subcommand, as Redis words it.
+// fullName returns the name of a command with its subcommand, in Redis's format.
 func fullName(args []string) string {
 	name := strings.ToLower(args[0])
 	if len(args) > 1 && shapes[strings.ToUpper(name)].flags&container != 0 {
@@ -68,7 +68,7 @@ func fullName(args []string) string {
 	return name
 }
 
-// unknownCommand repeats the first 128 bytes or so of the arguments.
+// unknownCommand returns the error for an unknown command, which quotes about 128 bytes of the arguments.
 func unknownCommand(args []string) string {
 	if name := strings.ToUpper(args[0]); shapes[name].flags&container != 0 {
 		return "ERR unknown subcommand '" + cString(args[1][:min(len(args[1]), 128)]) + "'. Try " + name + " HELP."
@@ -83,13 +83,13 @@ func unknownCommand(args []string) string {
 	return "ERR unknown command '" + cString(args[0][:min(len(args[0]), 128)]) + "', with args beginning with: " + b.String()
 }
 
-// cString ends where C ends a string.
+// cString truncates s at its first NUL byte.
 func cString(s string) string {
 	s, _, _ = strings.Cut(s, "\x00")
 	return s
 }
 
-// oneError keeps an error on its line.
+// singleLine replaces line breaks with spaces.
 func oneError(s string) string {
 	if !strings.ContainsAny(s, "\r\n") {
 		return s

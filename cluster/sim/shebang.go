@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// scriptFlags are what a script says of itself in its first line:
+// scriptFlags are the flags that a script declares in its first line:
 //
 //	#!lua flags=no-writes,allow-stale
 type scriptFlags uint8
 
 const (
-	declared scriptFlags = 1 << iota // it has such a line, if without flags
+	declared scriptFlags = 1 << iota // the script has a shebang line, possibly without flags
 	noWrites
 	allowOOM
 	allowStale
@@ -27,8 +27,7 @@ var scriptFlagNames = map[string]scriptFlags{
 
 func (f scriptFlags) has(flag scriptFlags) bool { return f&flag != 0 }
 
-// shebang takes the first line off a script, but for its end, so that the other lines
-// keep their numbers.
+// shebang parses a script's shebang line. The body keeps that line's newline, to preserve line numbers.
 func shebang(source string) (flags scriptFlags, body string, err error) {
 	if !strings.HasPrefix(source, "#!") {
 		return 0, source, nil
@@ -64,8 +63,8 @@ func shebang(source string) (flags scriptFlags, body string, err error) {
 	return flags, source[end:], nil
 }
 
-// splitWords splits a line at its spaces, but for those in quotation marks, and says
-// false if a mark is not closed or not followed by a space.
+// splitWords splits a line at unquoted spaces. ok is false if a quotation is not closed or is not
+// followed by a space.
 func splitWords(line string) (words []string, ok bool) {
 	const space, end = " \n\r\t\v\f", " \n\r\t"
 	for line = strings.TrimLeft(line, space); line != ""; line = strings.TrimLeft(line, space) {
@@ -89,7 +88,7 @@ func splitWords(line string) (words []string, ok bool) {
 	return words, true
 }
 
-// quoted reads up to a closing mark. Double ones know the escapes of C.
+// quoted reads up to the closing quote. Double quotes support C escapes.
 func quoted(s string, mark byte) (inner, rest string, closed bool) {
 	var out strings.Builder
 	for i := 0; i < len(s); i++ {

@@ -39,7 +39,7 @@ func (w *World) Strike(_ context.Context, b cluster.Strike) error {
 	return nil
 }
 
-// Pending says in words which blows have hit nothing yet.
+// Pending describes the strikes that have not hit a command yet.
 func (w *World) Pending() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -54,8 +54,8 @@ func (w *World) Pending() []string {
 	return out
 }
 
-// struck counts a command and gives the blow that falls on it, if any. The
-// hand-shake of a connection is no command of the lock and is not counted.
+// strikeFor counts a command and returns the strike that hits it, or nil. The handshake of a connection
+// is not sent by the lock, and is not counted.
 func (w *World) struck(client, node, command string) *cluster.Strike {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -70,7 +70,7 @@ func (w *World) struck(client, node, command string) *cluster.Strike {
 		b.Nth--
 		if b.Nth == 0 {
 			w.blows = slices.DeleteFunc(w.blows, func(x *cluster.Strike) bool { return x == b })
-			if falls == nil { // two blows on one command are one too many
+			if falls == nil { // only the first strike on a command applies
 				falls = b
 			}
 		}
@@ -78,8 +78,7 @@ func (w *World) struck(client, node, command string) *cluster.Strike {
 	return falls
 }
 
-// resume executes a request that a blow has held up, and what has come in on
-// its connection meanwhile.
+// resume executes, after a wait, a request that a strike delayed and the requests queued behind it.
 func (c *conn) resume(wait time.Duration) {
 	c.later(wait, func() {
 		c.sess.node.arrive(func() {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Replies that several commands give.
+// Error replies shared by several commands.
 const (
 	errWrongType = "WRONGTYPE Operation against a key holding the wrong kind of value"
 	errInteger   = "ERR value is not an integer or out of range"
@@ -16,8 +16,7 @@ const (
 	errOverflow  = "ERR increment or decrement would overflow"
 )
 
-// fail answers with an error as it is; the peer's own way replaces bytes that
-// are no UTF-8.
+// fail writes an error reply. It bypasses miniredis's method, which replaces invalid UTF-8.
 func fail(peer *asker, msg string) { peer.WriteRaw("-" + oneError(msg) + "\r\n") }
 
 // integer reads a number as Redis does: no plus, no spaces, no leading zeros.
@@ -26,9 +25,9 @@ func integer(s string) (int64, bool) {
 	return v, err == nil && strconv.FormatInt(v, 10) == s
 }
 
-// stringHandler finds the commands on strings that the node answers itself:
-// those that set an expiry, those that miniredis reads more kindly than Redis
-// does, and the three with which most locks look and release.
+// stringHandler returns the handler of a string command that the node implements itself, or nil. These
+// are the commands that set an expiry, those that miniredis parses more leniently than Redis, and GET,
+// EXISTS and DEL, which most locks use.
 func stringHandler(name string) dataHandler {
 	switch name {
 	case "GET":
@@ -60,12 +59,12 @@ func stringHandler(name string) dataHandler {
 // setOptions are the options of SET and GETEX.
 type setOptions struct {
 	nx, xx, get, keep, persist bool
-	unit                       string // EX, PX, EXAT, PXAT or nothing
+	unit                       string // EX, PX, EXAT, PXAT or empty
 	expire                     string
 }
 
-// parseSetOptions says false for what Redis calls a syntax error. One unit may
-// come twice, and the last one counts; two units may not come together.
+// parseSetOptions returns ok == false for a syntax error. The same unit may appear twice, and the last
+// one wins; different units may not be combined.
 func parseSetOptions(args []string, getEx bool) (o setOptions, ok bool) {
 	for i := 0; i < len(args); i++ {
 		switch word := upper(args[i]); {
@@ -90,8 +89,7 @@ func parseSetOptions(args []string, getEx bool) (o setOptions, ok bool) {
 	return o, true
 }
 
-// deadline turns an expiry into the wall clock's milliseconds, or into an
-// error.
+// deadline converts an expiry to wall-clock milliseconds, or returns an error message.
 func (n *node) deadline(command, unit, expire string) (at int64, problem string) {
 	at, ok := integer(expire)
 	if !ok {
@@ -111,8 +109,8 @@ func (n *node) deadline(command, unit, expire string) (at int64, problem string)
 	return at, ""
 }
 
-// store sets a string, with a deadline or, at zero, without. A key whose time
-// is up already is not there for anybody.
+// store sets a string with a deadline, or with none if it is zero. If the deadline has passed, the key
+// is removed.
 func (n *node) store(key, value string, deadline int64) {
 	if t := n.db.Type(key); t != "" && t != "string" {
 		n.db.Del(key)
@@ -130,7 +128,7 @@ func (n *node) remove(key string) {
 	delete(n.db.deadlines, key)
 }
 
-// load gets a string, and says false after it has answered with an error.
+// load gets a string. If the key has another type, it writes an error reply and ok is false.
 func (n *node) load(peer *asker, key string) (value string, found, ok bool) {
 	switch n.db.Type(key) {
 	case "":
@@ -388,7 +386,7 @@ func (n *node) hasField(key, field string) bool {
 	return err == nil && slices.Contains(fields, field)
 }
 
-// add says false for an overflow.
+// add returns a+b, and false if it overflows.
 func add(a, b int64) (int64, bool) {
 	sum := a + b
 	return sum, (sum > a) == (b > 0)

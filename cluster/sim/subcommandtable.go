@@ -1,6 +1,6 @@
 package sim
 
-// subcommands are those of the commands that are containers.
+// subcommands are the subcommands of the container commands.
 var subcommands = map[string]shape{
 	"ACL|CAT":                       {-2, 0, 0, 0, noscript | loading | stale},
 	"ACL|DELUSER":                   {-3, 0, 0, 0, noscript | loading | stale},

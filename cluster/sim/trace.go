@@ -10,19 +10,19 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// traced says whether the server trace shows a key.
+// traced reports whether the server trace includes a key.
 func (w *World) traced(key string) bool {
 	return slices.ContainsFunc(w.cfg.LockNames, func(name string) bool { return strings.Contains(key, name) }) || slices.Contains(w.cfg.LockKeys, key)
 }
 
-// event is one of the trace, with the callers of its command; nil where they are not
-// noted, or nobody sent it.
+// event is a trace event with the callers of its command. by is nil if callers are not recorded or no
+// client sent the command.
 type event struct {
 	history.Server
 	by []uintptr
 }
 
-// describe tells what a key holds now.
+// describe returns an event with the current state of a key.
 func (n *node) describe(client, key string) history.Server {
 	now := n.clock.now(time.Now())
 	ev := history.Server{Node: n.name, Clock: now.Sub(n.world.start).Nanoseconds(), Key: n.world.keyNames.Of(n.db.number, key), PTTL: -2}
@@ -51,8 +51,8 @@ func (n *node) describe(client, key string) history.Server {
 	}
 	ev.PTTL = -1
 	if at, ok := n.db.deadlines[key]; ok {
-		// A replica keeps a key until its primary says DEL, and a node that
-		// comes back with old data has keys whose time was up meanwhile.
+		// The deadline may have passed: a replica keeps a key until its primary sends DEL, and a node
+		// that restarts with old data has keys that expired in the meantime.
 		ev.PTTL = max(0, at-now.UnixMilli())
 	}
 	return ev
@@ -64,8 +64,8 @@ func (w *World) ownersIn(hash map[string]string) (tokens []string, count string)
 	return w.hashes.Owners(hash)
 }
 
-// counts notes what a command did to the numbers of keys: one that was counted up
-// to is a counter, and one that was set is a token that looks like a number.
+// trackCounters records which keys are counters. A number that was incremented is a counter; one that
+// was set is a token that looks like a number.
 func (n *node) counts(name string, args, keys []string) {
 	n.world.mu.Lock()
 	defer n.world.mu.Unlock()
@@ -81,7 +81,7 @@ func (n *node) counts(name string, args, keys []string) {
 		if !n.world.counted[n.id(key)] {
 			continue
 		}
-		// What is set only where there is nothing writes over no counter.
+		// SET NX cannot overwrite a counter.
 		over := name == "SET" && !slices.ContainsFunc(args[3:], isNX) || name == "SETEX" || name == "PSETEX" || name == "GETSET" || name == "MSET"
 		if over || !n.db.Exists(key) {
 			delete(n.world.counted, n.id(key))
@@ -91,18 +91,17 @@ func (n *node) counts(name string, args, keys []string) {
 
 func isNX(option string) bool { return strings.EqualFold(option, "NX") }
 
-// isCounted says whether a number in a key is a count. On the lock's own key
-// every value is a token, whatever it looks like.
+// isCounted reports whether a number in a key is a counter. In the lock's own key every value is a token.
 func (w *World) isCounted(key keyID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.counted[key] && !slices.Contains(w.cfg.LockKeys, key.name)
 }
 
-// mostOthers bounds the list of keys that the trace does not show.
+// maxUntraced bounds the list of keys that the trace omits.
 const mostOthers = 10
 
-// untraced notes a key that a client used and that the trace does not show.
+// untraced records a key that a client used and that the trace omits.
 func (w *World) untraced(client, key string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,8 +110,8 @@ func (w *World) untraced(client, key string) {
 	}
 }
 
-// Untraced are keys that clients used and that the trace does not show, since no
-// lock's name is in theirs; ten at most, in the order of first use.
+// Untraced returns keys that clients used but that the trace omits because they contain no lock's name.
+// It returns at most ten, in order of first use.
 func (w *World) Untraced() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -122,7 +121,7 @@ func (w *World) Untraced() []string {
 // Subscribed reports whether a client has subscribed to a channel.
 func (w *World) Subscribed() bool { return w.subscribed.Load() }
 
-// distinct leaves out what was there before.
+// distinct returns all without duplicates, in the original order.
 func distinct[T comparable](all []T) []T {
 	if len(all) < 2 {
 		return all
@@ -144,9 +143,8 @@ func (w *World) aliasesOf(client string, tokens []string) string {
 	return strings.Join(out, ",")
 }
 
-// aliasOf gives the name that stands for a token in the history: the client
-// that first wrote it and a count. Histories are the same bytes for the same
-// seed although tokens are random, and a person can read them.
+// aliasOf returns the name that stands for a token in the history: the client that first wrote it, and a
+// count. Aliases keep histories readable, and identical for one seed although tokens are random.
 func (w *World) aliasOf(client, token string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -162,8 +160,8 @@ func (w *World) aliasOf(client, token string) string {
 	return a
 }
 
-// emit hands events to the run, outside all locks: an event may fire a fault
-// that acts on this very node.
+// emit passes events to the run. The caller must hold no lock, because an event may trigger a fault on
+// the same node.
 func (w *World) emit(events []event) {
 	if w.cfg.OnServer == nil {
 		return
@@ -176,8 +174,7 @@ func (w *World) emit(events []event) {
 	}
 }
 
-// Leftovers are the lock keys that are still there, as the last events of a
-// run.
+// Leftovers returns the lock keys that still exist, as the final events of a run.
 func (w *World) Leftovers() []history.Server {
 	var out []history.Server
 	for _, n := range w.nodes {
@@ -188,7 +185,7 @@ func (w *World) Leftovers() []history.Server {
 	return out
 }
 
-// every describes each traced key of a node under a pseudo command.
+// describeAll returns an event with the pseudo command cmd for each traced key of the node.
 func (n *node) every(cmd string) []event {
 	n.mu.Lock()
 	defer n.mu.Unlock()

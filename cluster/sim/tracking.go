@@ -6,27 +6,27 @@ import (
 	"strings"
 )
 
-// tracking is what a connection wants to be told of the keys that it has read, so
-// that its client may keep them (CLIENT TRACKING):
+// tracking is a connection's CLIENT TRACKING state. The server notifies the client when a key that it
+// has read changes, so that the client can cache the key:
 //
 //	c1   GET k    v
 //	c2   SET k w
-//	c1   <- invalidate k      once; c1 reads it again, or is not told any more
+//	c1   <- invalidate k      only once, unless c1 reads k again
 type tracking struct {
 	on     bool
-	mode   string // OPTIN, OPTOUT or nothing
-	noloop bool   // nothing of its own changes
-	// caching: CLIENT CACHING turns the mode about for the next command.
+	mode   string // OPTIN, OPTOUT or empty
+	noloop bool   // no notifications for its own changes
+	// caching is set by CLIENT CACHING, which inverts the mode's default for the next command.
 	caching bool
 }
 
-// remembers says whether the keys of the next read are remembered.
+// remembers reports whether the keys of the next read are tracked.
 func (t *tracking) remembers() bool {
 	return t.on && (t.mode != "OPTIN" || t.caching) && (t.mode != "OPTOUT" || !t.caching)
 }
 
-// remember notes who has read keys. A read by a script counts for all the keys that
-// the script has declared.
+// remember records that the current session has read keys. A read by a script counts for all the keys
+// that the script declared.
 func (n *node) remember(name string, keys []string, nested bool) {
 	s := n.session
 	if s == nil || !s.tracking.remembers() || shapes[name].flags&reads == 0 {
@@ -43,7 +43,7 @@ func (n *node) remember(name string, keys []string, nested bool) {
 	s.kept.Store(true)
 }
 
-// invalidate tells those who have read a key that it is another now.
+// invalidate notifies the readers of a key that it has changed.
 func (n *node) invalidate(key string) {
 	readers := n.readers[key]
 	delete(n.readers, key)
@@ -54,8 +54,7 @@ func (n *node) invalidate(key string) {
 	}
 }
 
-// invalidateAll is what a flush does: everybody who keeps keys is told to drop all
-// of them.
+// invalidateAll notifies all tracking clients that every key is invalid, as a flush does.
 func (n *node) invalidateAll() {
 	clear(n.readers)
 	for _, s := range n.trackers {
@@ -64,12 +63,12 @@ func (n *node) invalidateAll() {
 }
 
 func (n *node) pushInvalid(to *nodeSession, keys string) {
-	if to.peer.Resp3 { // RESP2 has no way to say it
+	if to.peer.Resp3 { // RESP2 has no push messages
 		n.pushRaw(to, []byte(">2\r\n$10\r\ninvalidate\r\n"+keys))
 	}
 }
 
-// untrack ends what a session was told of.
+// untrack turns tracking off for a session.
 func (n *node) untrack(s *nodeSession) {
 	if !s.tracking.on {
 		return
@@ -84,7 +83,7 @@ func (n *node) untrack(s *nodeSession) {
 	}
 }
 
-// track is CLIENT TRACKING, without broadcasts and redirections.
+// track implements CLIENT TRACKING, without BCAST and REDIRECT.
 func (n *node) track(peer *asker, args []string) {
 	s := n.session
 	want := tracking{on: strings.EqualFold(args[2], "ON")}
@@ -127,7 +126,7 @@ func (n *node) track(peer *asker, args []string) {
 	peer.WriteOK()
 }
 
-// trackingInfo is CLIENT TRACKINGINFO.
+// trackingInfo implements CLIENT TRACKINGINFO.
 func (n *node) trackingInfo(peer *asker) {
 	t := n.session.tracking
 	flags, redirect := []string{"off"}, -1
@@ -155,7 +154,7 @@ func (n *node) trackingInfo(peer *asker) {
 	peer.WriteLen(0)
 }
 
-// cache is CLIENT CACHING.
+// cache implements CLIENT CACHING.
 func (n *node) cache(peer *asker, args []string) {
 	t := &n.session.tracking
 	word := strings.ToUpper(args[2])

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// transaction is what a connection has between MULTI and EXEC, and the keys that
-// it watches:
+// transaction is a connection's state between MULTI and EXEC, and its watched keys:
 //
 //	WATCH k     from now on a change of k, by anybody, makes it dirty
 //	GET k
@@ -14,20 +13,20 @@ import (
 //	SET k v     QUEUED
 //	EXEC        runs all that is queued, or, if it is dirty, nothing
 //
-// A key that expires has changed.
+// Expiry counts as a change.
 type transaction struct {
 	open    bool
 	queue   [][]string
-	by      [][]uintptr // callers of each in the queue
-	broken  bool        // a command could not even be queued: EXEC runs nothing
+	by      [][]uintptr // callers of each queued command
+	broken  bool        // a command was rejected instead of queued: EXEC runs nothing
 	dirty   bool        // a watched key has changed: EXEC runs nothing
 	watched []keyID
 }
 
-// atOnce are the commands that are not queued in a transaction.
+// neverQueued are the commands that run immediately even in a transaction.
 var atOnce = map[string]bool{"EXEC": true, "DISCARD": true, "MULTI": true, "WATCH": true, "QUIT": true, "RESET": true}
 
-// runs are the commands that an EXEC would run now.
+// runs returns the commands that an EXEC would run now.
 func (tx *transaction) runs() [][]string {
 	if tx.broken || tx.dirty {
 		return nil
@@ -46,7 +45,7 @@ func (n *node) enqueue(s *nodeSession, name string, args []string) {
 	s.peer.Flush()
 }
 
-// spoil refuses a command of a transaction, after which nothing of that runs.
+// rejectInTransaction rejects a command of a transaction, which aborts the whole transaction.
 func (n *node) spoil(s *nodeSession, name, problem string) {
 	switch {
 	case name != "EXEC":
@@ -92,7 +91,7 @@ func (n *node) exec(s *nodeSession) {
 	s.executing = false
 }
 
-// writeNullArray writes no array at all, which RESP2 tells from no string.
+// writeNullArray writes a null array, which in RESP2 differs from a null string.
 func writeNullArray(peer *asker) {
 	if peer.Resp3 {
 		peer.WriteNull()
@@ -147,7 +146,7 @@ func (n *node) unwatchAll(peer *asker, _ []string, _ bool) {
 	peer.WriteOK()
 }
 
-// unwatch takes a session off the lists of those who watch keys.
+// unwatch removes a session from the watchers of all its keys.
 func (s *nodeSession) unwatch() {
 	n, was := s.node, s.node.db
 	for _, id := range s.tx.watched {
@@ -160,7 +159,7 @@ func (s *nodeSession) unwatch() {
 	n.db, s.tx.watched = was, nil
 }
 
-// touch makes the transactions dirty that watch a key.
+// touch marks the transactions that watch a key as dirty.
 func (n *node) touch(key string) {
 	for _, s := range slices.Clone(n.db.watchers[key]) {
 		s.tx.dirty = true

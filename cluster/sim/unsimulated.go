@@ -6,18 +6,17 @@ import (
 	"strings"
 )
 
-// What the simulator cannot answer as Redis does it refuses by name: an error
-// that no server gives, and a run that proves nothing. An invented answer would
-// be taken for the server's, and what the lock made of it for the lock's fault.
+// A request that the simulator cannot answer as Redis would gets a distinctive error, and the run then
+// proves nothing. An invented reply would be mistaken for Redis's, and the lock would be blamed for the
+// consequences.
 
-// mostUnsimulated bounds the list of what a run asked for and did not get.
+// maxUnsimulated bounds the list of unsimulated features that a run records.
 const mostUnsimulated = 10
 
-// unsimulated refuses what a client or a script has asked for, such as
-// "XREAD BLOCK" or "redis.setresp(3)".
+// unsimulated rejects a feature that a client or a script requested, such as "XREAD BLOCK".
 func (n *node) unsimulated(peer *asker, what string) { fail(peer, n.world.cannot(what)) }
 
-// cannot notes what is not simulated, and gives the error that says so.
+// recordUnsimulated records the use of an unsimulated feature and returns its error message.
 func (w *World) cannot(what string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -27,9 +26,9 @@ func (w *World) cannot(what string) string {
 	return "ERR the simulator does not know " + what
 }
 
-// newer are commands of later servers, Redis's and Valkey's, that a lock may be built on.
-// Redis 7.0 calls them unknown, but whoever has such a lock has such a server. The
-// questions that clients ask to find out what a server can do are not among them.
+// newerCommands are commands of newer Redis and Valkey servers on which a lock may be built. Redis 7.0
+// rejects them as unknown, but users of such a lock run a newer server, so they count as not simulated.
+// Commands that clients use for feature detection are not listed.
 var newer = map[string]bool{
 	"DELEX": true, "DELIFEQ": true, "DIGEST": true, "MSETEX": true, "WAITAOF": true,
 	"HEXPIRE": true, "HPEXPIRE": true, "HEXPIREAT": true, "HPEXPIREAT": true, "HTTL": true, "HPTTL": true, "HEXPIRETIME": true, "HPEXPIRETIME": true,
@@ -39,8 +38,8 @@ var newer = map[string]bool{
 	"VRANDMEMBER": true, "VREM": true, "VSETATTR": true, "VSIM": true,
 }
 
-// newerOptions are what later servers have added to commands of Redis 7.0, all of which
-// follow the key and one more argument.
+// newerOptions are options that newer servers add to commands of Redis 7.0. All of them come after the
+// key and one more argument.
 var newerOptions = map[string][]string{
 	"SET":      {"IFEQ", "IFNE", "IFDEQ", "IFDNE"},
 	"ZRANK":    {"WITHSCORE"},
@@ -49,7 +48,7 @@ var newerOptions = map[string][]string{
 	"ZSCAN":    {"NOSCORES"},
 }
 
-// newerOption returns the option of a later server that a request has, or "".
+// newerOption returns the request's option that needs a newer server, or "".
 func newerOption(name string, args []string) string {
 	options, ok := newerOptions[name]
 	if !ok {
@@ -63,7 +62,7 @@ func newerOption(name string, args []string) string {
 	return ""
 }
 
-// fromLater says whether a request is one for a later server, or for one with modules.
+// needsNewerServer reports whether a request needs a newer server or a module, and names the feature.
 func fromLater(name string, args []string) (what string, yes bool) {
 	if option := newerOption(name, args); option != "" {
 		return name + " " + option, true
@@ -74,25 +73,25 @@ func fromLater(name string, args []string) (what string, yes bool) {
 	return name, newer[name] || strings.Contains(name, ".") && shapes[name].arity == 0
 }
 
-// probe is a compare-and-delete or compare-and-set of a later server. Some locks try it, and on
-// the error of an older server do the same with a script, as Spring Integration's does.
+// probe is a compare-and-delete or compare-and-set of a newer server. Some locks, such as Spring
+// Integration's, try it first and fall back to a script if the server returns an error.
 type probe struct {
 	what, key, token string
-	passed           int // scripts since
+	passed           int // scripts run since the probe
 }
 
-// mostPassed scripts of other threads may come between a probe and its stand-in.
+// maxScriptsBetween is how many scripts of other threads may run between a probe and its fallback.
 const mostPassed = 1
 
-// standIns are what a script calls that takes the place of a probe.
+// fallbackPatterns match the source of a script that is the fallback for a probe.
 var standIns = map[string]*regexp.Regexp{
 	"DELEX":    regexp.MustCompile(`(?i)['"](del|unlink)['"]`),
 	"SET IFEQ": regexp.MustCompile(`(?i)['"](set|p?expire)['"]`),
 }
 
-// probed says whether a request may be a probe, and so gets the error of Redis 7.0. It counts as
-// not simulated until a script has taken its place, unless its key is absent and not the lock's:
-// such a request only finds out what the server can do.
+// probed reports whether a request may be a probe, and so gets the error of Redis 7.0. It counts as not
+// simulated until a fallback script follows, unless its key is absent and not the lock's: such a request
+// is only feature detection.
 func (n *node) probed(what string, args []string) bool {
 	at := slices.IndexFunc(args, func(arg string) bool { return strings.EqualFold(arg, "IFEQ") })
 	if standIns[what] == nil || n.session == nil || at < 2 || at == len(args)-1 {
@@ -107,7 +106,7 @@ func (n *node) probed(what string, args []string) bool {
 	return true
 }
 
-// fallsBack notes a script that does what its connection has just probed for.
+// detectFallback records whether a script is the fallback for a recent probe on its connection.
 func (n *node) fallsBack(source string, keys, argv []string) {
 	n.session.probes = slices.DeleteFunc(n.session.probes, func(p *probe) bool {
 		if slices.Contains(keys, p.key) && slices.Contains(argv, p.token) && standIns[p.what].MatchString(source) {
@@ -127,8 +126,8 @@ func (w *World) spare(what string) {
 	}
 }
 
-// Unsimulated is what clients asked for and the simulator does not know, ten at
-// most, in the order of first use. What became of a run after that proves nothing.
+// Unsimulated returns the unsimulated features that clients requested: at most ten, in order of first
+// use. The rest of a run after such a request proves nothing.
 func (w *World) Unsimulated() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -40,14 +40,13 @@ func (w *World) ResumeClient(_ context.Context, name string) error {
 	dead := c.dead
 	w.mu.Unlock()
 	if dead {
-		return nil // it died while it was paused; its gate stays shut
+		return nil // it crashed while paused; its gate stays shut
 	}
 	c.gate.open()
 	return nil
 }
 
-// CrashClient implements [cluster.Pauser]: the client's connections end and
-// nothing it does reaches anybody any more.
+// CrashClient implements [cluster.Pauser]. It resets the client's connections and blocks all its further I/O.
 func (w *World) CrashClient(_ context.Context, name string) error {
 	c, err := w.client(name)
 	if err != nil {
@@ -61,16 +60,15 @@ func (w *World) CrashClient(_ context.Context, name string) error {
 	return nil
 }
 
-// OnCancel says how to cancel the call that a client has under way.
+// OnCancel registers the function that cancels a client's current call.
 func (w *World) OnCancel(name string, cancel func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.clients[name].cancel = cancel
 }
 
-// heard is how long after a cancellation the call hears of it. In the same
-// instant the fault is still being recorded, by another goroutine, and which of
-// the two came first would be up to the scheduler.
+// cancelDelay is the time from CancelCall to the cancellation. At the same instant another goroutine is
+// still recording the fault, and the scheduler would decide which came first.
 const heard = 500 * time.Nanosecond
 
 // CancelCall implements [cluster.Canceller].
@@ -105,7 +103,7 @@ func (w *World) Cut(_ context.Context, id cluster.Link, mode cluster.CutMode) er
 	return nil
 }
 
-// sever cuts a link. What has arrived over it by now has arrived.
+// sever cuts a link. Replies that have already arrived are kept.
 func (w *World) sever(l *link) {
 	for _, c := range w.conns {
 		if c.down == l {
@@ -131,7 +129,7 @@ func (w *World) Mend(_ context.Context, id cluster.Link) error {
 	return nil
 }
 
-// mended follows a change that may have made a link whole again.
+// afterHeal is called after a change that may have healed a link.
 func (w *World) mended(l *link) {
 	w.mu.Lock()
 	l.settle()
@@ -151,8 +149,7 @@ func (w *World) mended(l *link) {
 	}
 }
 
-// Disconnect implements [cluster.Disconnector]: every link of the node drops
-// what passes.
+// Disconnect implements [cluster.Disconnector] by dropping all traffic on the node's links.
 func (w *World) Disconnect(_ context.Context, name string) error {
 	n, err := w.node(name)
 	if err != nil {
@@ -195,8 +192,8 @@ func (w *World) SetDisconnected(server string, off bool) {
 	}
 }
 
-// linksOf are the links of a party in an order of their own: what follows from
-// a change to them must not depend on the order of a map.
+// linksOf returns the links of a party in a fixed order, so that the effects of changing them do not
+// depend on map iteration order.
 func (w *World) linksOf(name string) []*link {
 	var out []*link
 	for id, l := range w.links {
@@ -239,7 +236,7 @@ func (w *World) RateClock(_ context.Context, name string, rate float64) error {
 	if err != nil {
 		return err
 	}
-	if !(rate > 0) { // not a number is not above 0 either
+	if !(rate > 0) { // also rejects NaN
 		return fmt.Errorf("clock of %s: the rate must be positive, got %g", name, rate)
 	}
 	n.moveClock(func(c *clock, t time.Time) { c.setRate(t, rate) })
@@ -256,8 +253,7 @@ func (w *World) ResetClock(_ context.Context, name string) error {
 	return nil
 }
 
-// Kill implements [cluster.Servers]. What was in the node stays there until
-// Restart says what is left of it.
+// Kill implements [cluster.Servers]. The node's data stays in place until Restart decides what survives.
 func (w *World) Kill(_ context.Context, name string) error {
 	n, err := w.node(name)
 	if err != nil {
@@ -281,8 +277,8 @@ func (w *World) Kill(_ context.Context, name string) error {
 	return nil
 }
 
-// Restart implements [cluster.Servers]. The server comes back with its clock
-// as it is; keys whose time was up meanwhile expire.
+// Restart implements [cluster.Servers]. The node's clock is unchanged, and keys whose deadline passed in
+// the meantime expire.
 func (w *World) Restart(_ context.Context, name string, data cluster.Data) error {
 	n, err := w.node(name)
 	if err != nil {
@@ -328,14 +324,13 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 	return nil
 }
 
-// gone is an event of a key that is no longer there.
+// gone returns ev changed to describe a key that no longer exists.
 func gone(ev event) event {
 	ev.Owner, ev.Value, ev.PTTL = "", "", -2
 	return ev
 }
 
-// rejoin makes a node that comes back a replica of the primary, unless it is
-// the primary.
+// rejoin makes a restarted node a replica of the primary, unless it is the primary.
 func (w *World) rejoin(n *node) {
 	w.mu.Lock()
 	primary := w.primary
@@ -368,9 +363,8 @@ func (w *World) Stall(_ context.Context, name string) error {
 	return nil
 }
 
-// Unstall implements [cluster.Servers]. What has queued up runs at once, in
-// the order of its arrival, after what expired meanwhile. Whose wait was over
-// meanwhile is told last: a server reads before it looks at the time.
+// Unstall implements [cluster.Servers]. Overdue keys expire first, then the backlog runs in order of
+// arrival. Blocked requests time out last, because Redis reads its input before it checks timeouts.
 func (w *World) Unstall(_ context.Context, name string) error {
 	n, err := w.node(name)
 	if err != nil {

@@ -8,17 +8,16 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// A primary counts the changes that it sends to its replicas, and a replica says
-// how many it has when it is asked:
+// A primary numbers the changes that it sends to its replicas, and a replica reports its offset on request:
 //
 //	c1  SET, WAIT 1   n1 ---- change 7 ----> n2
 //	                  n1 ---- how far? ----> n2
 //	    1             n1 <------- 7 -------- n2
 //
-// WAIT is about what its own connection had seen when it last got a reply.
+// WAIT covers the changes made up to the previous reply on its connection.
 
-// waitForReplicas answers when enough replicas have what the connection has
-// written, or when its time is up.
+// waitForReplicas implements WAIT. It replies when enough replicas have the connection's writes, or when
+// the timeout expires.
 func (n *node) waitForReplicas(peer *asker, args []string, _ bool) {
 	replicas, ok := integer(args[1])
 	until, problem := n.timeout(args[2], time.Millisecond)
@@ -46,7 +45,7 @@ func (n *node) waitForReplicas(peer *asker, args []string, _ bool) {
 	}
 }
 
-// have is how many replicas have a change.
+// replicasWith returns the number of running replicas that have acknowledged a change.
 func (n *node) have(change int64) int {
 	count := 0
 	for _, other := range n.world.nodes {
@@ -57,8 +56,8 @@ func (n *node) have(change int64) int {
 	return count
 }
 
-// acknowledge lets a replica tell the primary what it has. It holds the
-// replica's lock and takes only the world's.
+// acknowledge sends a replica's offset to the primary. The caller must hold the replica's lock;
+// acknowledge takes only the world's.
 func (w *World) acknowledge(replica *node, change int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -81,8 +80,7 @@ func (w *World) acknowledge(replica *node, change int64) {
 	})
 }
 
-// acknowledged answers those for whom a replica's word was the last that they
-// needed.
+// acknowledged records a replica's offset and answers the WAIT requests that are now satisfied.
 func (n *node) acknowledged(replica string, change int64) {
 	n.mu.Lock()
 	n.trace = n.trace[:0]
@@ -97,8 +95,8 @@ func (n *node) acknowledged(replica string, change int64) {
 	n.deliver(nil, mail)
 }
 
-// nothing is the answer to a request that waits no longer: how many replicas
-// there are, or no element.
+// writeFinalReply writes the reply to a request that stops waiting without an element: the number of
+// replicas for WAIT, and null for a blocking pop.
 func (w *waiter) nothing(peer *asker) {
 	if strings.HasPrefix(w.name, "B") {
 		writeNullArray(peer)

@@ -2,14 +2,13 @@
 // simulated Redis nodes in one process. Lock code runs in it unmodified, since
 // it sees an ordinary clock, ordinary connections and an ordinary Redis.
 //
-// A world lives inside a [Bubble]. Everything in it is decided by the seed:
-// the same seed gives the same history, byte by byte, on any machine and with
-// any number of cores. Three things make it so: latencies come from a random
-// stream per connection, no two deliveries share an instant (see link.go), and
-// a node executes a command where its bytes arrive (see node.go).
+// A world runs inside a [Bubble] and is deterministic: the same seed gives the same history, byte for
+// byte, on any machine and with any number of cores. Three things ensure this: latencies come from a
+// random stream per connection, no two deliveries share an instant (see link.go), and a node executes a
+// command on the goroutine that delivers it (see node.go).
 //
-// The built-in model of Redis has no Sentinel and no Redis Cluster; for those, a [Backend]
-// supplies real servers. Package process is the same in real time.
+// The built-in model of Redis has no Sentinel and no Redis Cluster; for those, a [Backend] supplies real
+// servers. Package process is the real-time counterpart of this package.
 package sim
 
 import (
@@ -32,28 +31,25 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
-// Config of a world.
+// Config configures a world.
 type Config struct {
 	Topology cluster.Topology
 	Nodes    int
 	Clients  int
 	Seed     uint64
-	// LockNames select the keys that the server trace shows: those that
-	// contain it.
+	// LockNames select the keys in the server trace: those that contain one of the names.
 	LockNames []string
-	// LockKeys are the locks' own keys, where they are known: what one holds is a
-	// token, even if it is a number.
+	// LockKeys are the locks' own keys, if known. Their values are tokens, even if they are numbers.
 	LockKeys []string
 	// ReplicationLag is added to the latency between primary and replicas.
 	ReplicationLag time.Duration
-	// Fsync keeps what restarts as of the last fsync need, at some cost.
+	// Fsync tracks the state needed to restart a node from its last fsync, at some cost in speed.
 	Fsync bool
-	// OnServer gets the server trace, in order, outside all locks. An event is its
-	// to keep.
+	// OnServer receives the server trace, in order and with no lock held. It may retain the event.
 	OnServer func(*history.Server)
-	// OnCallers is told, before OnServer gets an event, which calls sent its command:
-	// program counters as of [runtime.Callers], from the client library's Write
-	// outwards. Nil notes none, which saves time and changes nothing else.
+	// OnCallers is called before OnServer with the call stack that sent the event's command: program
+	// counters as from [runtime.Callers], from the client library's Write outwards. If it is nil, no
+	// stacks are recorded, which saves time and changes nothing else.
 	OnCallers func(ev *history.Server, calls []uintptr)
 	// OnWrite, if set with OnCallers, is called for each Write to a node. OnCallers later gets
 	// the same slice for each command of that Write.
@@ -67,7 +63,7 @@ type Config struct {
 	_ struct{} // named fields only
 }
 
-// World implements [cluster.Cluster] and every verb of package cluster.
+// World implements [cluster.Cluster] and the fault interfaces of package cluster that match [Abilities].
 type World struct {
 	cfg     Config
 	start   time.Time
@@ -82,30 +78,30 @@ type World struct {
 	links   map[cluster.Link]*link
 	streams map[cluster.Link]*stream
 	conns   []*conn // in the order in which they were opened
-	// halfOpen are connections that are over, and whose node does not know it.
+	// halfOpen are connections that have ended without their node knowing.
 	halfOpen   []*conn
 	primary    *node
 	blows      []*cluster.Strike
 	aliases    map[string]string
 	tokens     map[string]int
-	counted    map[keyID]bool // keys whose number was counted up to, not set
+	counted    map[keyID]bool // keys whose number was incremented, not set
 	keyNames   cluster.KeyNames
 	hashes     cluster.Hashes
 	subscribed atomic.Bool // a client has subscribed to a channel
-	others     []string    // keys of clients that the trace does not show
-	unknown    []string    // what clients asked for and is not simulated
-	spared     []string    // those of them that the lock does without
+	others     []string    // keys used by clients that the trace omits
+	unknown    []string    // unsimulated features that clients requested
+	spared     []string    // those for which the lock has a fallback
 	closed     bool
 }
 
-// client is one client's place in the network.
+// client is the network state of one client.
 type client struct {
 	name  string
 	gate  gate
 	dials map[string]int
-	asked map[string]int // dials of each target, those that failed too
-	// pools are the options that the lock was given for each target, as its author has
-	// left them.
+	asked map[string]int // per target, including failed ones
+	// pools are the go-redis options handed to the lock for each target, including any changes that the
+	// lock made to them.
 	pools map[string][]*redis.Options
 	dead  bool
 	// cancel ends the context of the client's current call.
@@ -113,7 +109,7 @@ type client struct {
 	clock  wallClock
 }
 
-// New makes a world. It must be called inside a [Bubble].
+// New creates a world. It must be called inside a [Bubble].
 func New(cfg Config) (*World, error) {
 	if cfg.Nodes < 1 || cfg.Clients < 1 || cfg.Nodes > 15 || cfg.Clients > 30 {
 		return nil, fmt.Errorf("the simulator supports 1 to 15 nodes and 1 to 30 clients, not %d and %d", cfg.Nodes, cfg.Clients)
@@ -181,13 +177,13 @@ func (w *World) connectNodes() {
 	}
 }
 
-// stream is a random stream of its own for a connection, so that what one does
-// never shifts another's.
+// stream returns a separate random stream for a connection, so that one connection's traffic never
+// changes another's latencies.
 func (w *World) stream(from, to string, number int) *rand.Rand {
 	return rand.New(rand.NewPCG(w.cfg.Seed, fnv1a(from+">"+to+">"+strconv.Itoa(number))))
 }
 
-// fnv1a is the hash of that name, without the allocation and the package for it.
+// fnv1a returns the FNV-1a hash of s. Unlike hash/fnv, it does not allocate.
 func fnv1a(s string) uint64 {
 	h := uint64(14695981039346656037)
 	for i := range len(s) {
@@ -229,7 +225,7 @@ func (w *World) Clients() []string { return slices.Clone(w.names) }
 // Abilities implements [cluster.Cluster].
 func (w *World) Abilities() []cluster.Ability { return Abilities(w.cfg.Topology) }
 
-// Abilities of the simulator with a topology, known without running one.
+// Abilities returns the simulator's abilities for a topology, without creating a world.
 func Abilities(t cluster.Topology) []cluster.Ability {
 	can := []cluster.Ability{
 		cluster.CanPauseClient, cluster.CanPauseAtStep, cluster.CanStallNode, cluster.CanCut, cluster.CanDisconnect, cluster.CanDelay,
@@ -244,8 +240,8 @@ func Abilities(t cluster.Topology) []cluster.Ability {
 	return can
 }
 
-// Endpoints gives a client its nodes: one that follows the primary in a
-// replicated topology, all of them otherwise.
+// Endpoints returns the nodes that a client connects to: one endpoint that follows the primary in a
+// replicated topology, and all nodes otherwise.
 func (w *World) Endpoints(name string) []impl.Node {
 	endpoint := func(target string, port int) impl.Node {
 		return w.Endpoint(name, target, cluster.SimAddress(port), func(ctx context.Context) (net.Conn, error) { return w.Dial(ctx, name, target) })
@@ -277,14 +273,13 @@ func (w *World) Dials(clients ...string) (total int) {
 	return total
 }
 
-// poolSize is how many connections a client of go-redis has at most, unless the
-// lock's author says otherwise.
+// poolSize is the size of a go-redis connection pool, unless the lock overrides it.
 const poolSize = 10
 
 // bufferSize is more than the longest command of a lock, in bytes.
 const bufferSize = 4 << 10
 
-// room is how many connections the smallest pool has that a client has for a target.
+// minPoolSize returns the size of the client's smallest connection pool for a target.
 func (cl *client) room(target string) int {
 	least := poolSize
 	for _, o := range cl.pools[target] {
@@ -297,9 +292,8 @@ func (cl *client) room(target string) int {
 	return least
 }
 
-// Crowded says whether a caller may have waited for a connection: as many were
-// dialled by one client to one node as a pool has. With fewer there is always
-// room for one more.
+// Crowded reports whether a caller may have waited for a pooled connection, that is, whether some client
+// has dialed one node at least as often as its pool has connections.
 func (w *World) Crowded() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -345,10 +339,10 @@ func (w *World) Endpoint(client, target, addr string, dial func(context.Context)
 	}
 }
 
-// failures lets a moment of its own pass after each failure of one client's
-// go-redis on one node. A lock may ask its nodes side by side, and calls that began
-// at one instant time out at one; the pauses before the next tries come from a
-// random source that all share, and the scheduler would decide who draws first.
+// failureStagger delays a client's go-redis after each failure on a node, by a time unique to that
+// client and node. A lock may call its nodes concurrently, and calls that start together time out
+// together. Their retry backoffs come from a shared random source, so the scheduler would otherwise
+// decide which draws first.
 type failures struct {
 	w      *World
 	client *client
@@ -358,7 +352,7 @@ type failures struct {
 // Allow implements [redis.Limiter].
 func (f failures) Allow() error { return nil }
 
-// ReportResult implements [redis.Limiter]. What a server answers is no failure.
+// ReportResult implements [redis.Limiter]. An error reply from the server does not count as a failure.
 func (f failures) ReportResult(err error) {
 	if _, answer := err.(redis.Error); err != nil && !answer { //nolint:errorlint // as it comes
 		f.w.giveUp(f.client, f.target)
@@ -370,11 +364,11 @@ func (w *World) DialResource(ctx context.Context, name string) (net.Conn, error)
 	return w.dial(ctx, w.clients[name], cluster.Resource)
 }
 
-// Step is where a client's workload stands still while it is paused.
+// Step blocks a client's workload while the client is paused.
 func (w *World) Step(name string) { w.clients[name].gate.pass() }
 
-// Close ends all connections and lets paused and dead clients run to their
-// end. Timers of the nodes stop.
+// Close closes all connections, stops the nodes' timers, and lets paused and crashed clients run to
+// completion.
 func (w *World) Close() error {
 	w.mu.Lock()
 	w.closed = true
@@ -400,7 +394,7 @@ func (w *World) Close() error {
 	return nil
 }
 
-// Topologies that this world knows, in the order of messages.
+// Topologies returns the topologies that this world supports, in the order in which messages list them.
 func Topologies() []cluster.Topology {
 	return []cluster.Topology{cluster.Single, cluster.Replicated, cluster.Independent}
 }
