@@ -13,10 +13,9 @@ import (
 	"strings"
 )
 
-// callerAmong names the process, of those given, that holds the other end of a
-// connection between two sockets of this machine; empty for none of them. The
-// kernel lists sockets with their addresses and inodes, and a process's open
-// files name the inodes of its sockets.
+// callerAmong returns the name of the process in pids that holds the other end of a local connection, or
+// "". The kernel lists sockets with their addresses and inodes, and a process's open files give the
+// inodes of its sockets.
 func callerAmong(conn net.Conn, pids map[string]int) string {
 	return callerOf(conn, maps.All(pids))
 }
@@ -58,7 +57,7 @@ func callerOf(conn net.Conn, pids iter.Seq2[string, int]) string {
 	return ""
 }
 
-// inodeOf is the inode of the socket with a local and a remote address.
+// inodeOf returns the inode of the socket with the given local and remote address.
 func inodeOf(from, to netip.AddrPort) string {
 	for table, write := range map[string]func(netip.AddrPort) string{
 		"/proc/net/tcp": hex4, "/proc/net/tcp6": hex4in6,
@@ -87,20 +86,19 @@ func inodeIn(table, local, remote string) string {
 	return ""
 }
 
-// hex4 writes an address as the kernel's tables do: in the byte order of the
-// machine, which every platform of ours has little-endian.
+// hex4 formats an address as the kernel's tables do: in host byte order, which is little-endian on all
+// supported platforms.
 func hex4(a netip.AddrPort) string {
 	ip := a.Addr().Unmap().As4()
 	return fmt.Sprintf("%08X:%04X", binary.LittleEndian.Uint32(ip[:]), a.Port())
 }
 
-// hex4in6 writes it as an IPv4 address of an IPv6 socket, which is what Java
-// opens.
+// hex4in6 formats it as an IPv4-mapped IPv6 address, because Java opens IPv6 sockets.
 func hex4in6(a netip.AddrPort) string {
 	return "0000000000000000FFFF0000" + hex4(a)
 }
 
-// holds says whether a process has a file open under a name.
+// holds reports whether a process has the named file open.
 func holds(pid int, name string) bool {
 	dir := "/proc/" + strconv.Itoa(pid) + "/fd"
 	files, err := os.ReadDir(dir)

@@ -16,26 +16,26 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
-// Unfit says why a server that runs already cannot be used.
+// Unfit is the error for an existing server that cannot be used.
 type Unfit struct {
 	Err error
-	// Try is what to do about it, for whoever wrote the address.
+	// Try suggests a fix to the user.
 	Try string
 }
 
 // Error implements error.
 func (u *Unfit) Error() string { return u.Err.Error() }
 
-// Unwrap gives the error without the advice.
+// Unwrap returns the error without the advice.
 func (u *Unfit) Unwrap() error { return u.Err }
 
 func unfit(try, format string, args ...any) error {
 	return &Unfit{Err: fmt.Errorf(format, args...), Try: try}
 }
 
-// CheckServers says why servers that run already cannot be used: one that does
-// not answer, a replica, a node of a cluster, or two addresses of one server,
-// which would be two votes of one memory. It writes nothing. Errors are [Unfit].
+// CheckServers checks that existing servers can be used. It rejects a server that does not answer, a
+// replica, a Redis Cluster node, and two addresses of one server, which would count twice in a quorum.
+// It writes nothing. Errors are [Unfit].
 func CheckServers(ctx context.Context, servers []Existing) error {
 	seen := map[string]string{} // address by run id
 	for _, s := range servers {
@@ -71,26 +71,26 @@ func check(ctx context.Context, c *redis.Client, s Existing, seen map[string]str
 	return nil
 }
 
-// unreachable says why a server gives no service, and what to do.
+// unreachable turns the error of a failed PING into an [Unfit] with advice.
 func (s Existing) unreachable(err error) error {
 	scheme := "redis"
 	if s.TLS {
 		scheme = "rediss"
 	}
-	says, named := err.Error(), s.Username != "" || s.Password != ""
+	msg, named := err.Error(), s.Username != "" || s.Password != ""
 	var plain tls.RecordHeaderError
 	switch {
-	case strings.HasPrefix(says, "NOAUTH") && !named:
+	case strings.HasPrefix(msg, "NOAUTH") && !named:
 		return unfit("--on "+scheme+"://:PASSWORD@"+s.Addr+", or "+scheme+"://USER:PASSWORD@"+s.Addr, "the server at %s requires a password: %w", s.Addr, err)
-	case strings.HasPrefix(says, "WRONGPASS"), strings.HasPrefix(says, "NOAUTH"), strings.Contains(says, "invalid password"):
+	case strings.HasPrefix(msg, "WRONGPASS"), strings.HasPrefix(msg, "NOAUTH"), strings.Contains(msg, "invalid password"):
 		return unfit("check the user name and password: --on "+scheme+"://USER:PASSWORD@"+s.Addr+", or "+scheme+"://:PASSWORD@"+s.Addr+" without a user; in a password, encode / @ and : as %2F %40 and %3A", "the server at %s rejected the user name or password: %w", s.Addr, err)
-	case strings.Contains(says, "without any password"):
+	case strings.Contains(msg, "without any password"):
 		return unfit("--on "+scheme+"://"+s.Addr+" without a password", "the server at %s has no password configured: %w", s.Addr, err)
-	case strings.Contains(says, "DB index"):
+	case strings.Contains(msg, "DB index"):
 		return unfit("use a database number that exists on the server (they start at 0): --on "+scheme+"://"+s.Addr+"/0", "the server at %s has no database %d: %w", s.Addr, s.DB, err)
-	case strings.HasPrefix(says, "NOPERM"):
+	case strings.HasPrefix(msg, "NOPERM"):
 		return unfit("grant the user permission to run PING, INFO and every command that the lock uses", "the server at %s denied access to this user: %w", s.Addr, err)
-	case strings.HasPrefix(says, "LOADING"), strings.HasPrefix(says, "BUSY"):
+	case strings.HasPrefix(msg, "LOADING"), strings.HasPrefix(msg, "BUSY"):
 		return unfit("wait until it is ready", "the server at %s is busy: %w", s.Addr, err)
 	case answered(err):
 		return unfit("check the server's reply to: redis-cli -h HOST -p PORT ping", "the server at %s rejected the request: %w", s.Addr, err)
@@ -106,9 +106,9 @@ func (s Existing) unreachable(err error) error {
 	return unfit(try, "the server at %s does not answer: %w", s.Addr, err)
 }
 
-// TryWriting writes a key to each server and removes it, under the mark that is
-// in all keys of a run: a server that is full or refuses writes would make a lock
-// look bad. Errors are [Unfit].
+// TryWriting writes and deletes a key on each server, because a server that is full or rejects writes
+// would make a lock look faulty. The key begins with mark, which all keys of a run contain. Errors are
+// [Unfit].
 func TryWriting(ctx context.Context, servers []Existing, mark string) error {
 	for _, s := range servers {
 		c := s.own()
@@ -121,15 +121,15 @@ func TryWriting(ctx context.Context, servers []Existing, mark string) error {
 }
 
 func tryWriting(ctx context.Context, c *redis.Client, addr, key string) error {
-	const forgotten = 10 * time.Second // should nobody be there any more to remove it
+	const forgotten = 10 * time.Second // TTL, in case this process dies before the delete
 	if err := c.Set(ctx, key, "holdfast was here", forgotten).Err(); err != nil {
 		try := "configure the server to accept writes"
-		switch says := err.Error(); {
-		case strings.HasPrefix(says, "OOM"):
+		switch msg := err.Error(); {
+		case strings.HasPrefix(msg, "OOM"):
 			try = "give the server more memory: redis-cli config get maxmemory"
-		case strings.HasPrefix(says, "NOPERM"):
+		case strings.HasPrefix(msg, "NOPERM"):
 			try = "grant the user permission to write keys whose names contain holdfast:"
-		case strings.HasPrefix(says, "READONLY"):
+		case strings.HasPrefix(msg, "READONLY"):
 			try = "use the primary's address"
 		}
 		return unfit(try, "the server at %s rejects writes: %w", addr, err)

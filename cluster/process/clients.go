@@ -65,7 +65,7 @@ func (w *World) PauseClient(ctx context.Context, name string) error {
 	return c.Stop(ctx)
 }
 
-// ResumeClient lets a paused client go on.
+// ResumeClient resumes a paused client.
 func (w *World) ResumeClient(ctx context.Context, name string) error {
 	c, err := w.client("resume", name)
 	if err != nil {
@@ -74,7 +74,7 @@ func (w *World) ResumeClient(ctx context.Context, name string) error {
 	return c.Resume(ctx)
 }
 
-// CrashClient ends a client's process with SIGKILL and waits for its end.
+// CrashClient kills a client's process with SIGKILL and waits for it to exit.
 func (w *World) CrashClient(ctx context.Context, name string) error {
 	c, err := w.client("crash", name)
 	if err != nil {

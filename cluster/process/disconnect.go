@@ -10,7 +10,7 @@ import (
 
 var _ cluster.Disconnector = (*World)(nil)
 
-// networked is a server with a network of its own, from which it can be taken.
+// networked is a server that can be detached from its network.
 type networked interface {
 	Disconnect(ctx context.Context) error
 	Connect(ctx context.Context) error
@@ -18,8 +18,8 @@ type networked interface {
 
 var errOff = errors.New("the node is off the network")
 
-// Disconnect takes a node off the network: really so where the place has one,
-// and otherwise by dropping what passes on any of its links.
+// Disconnect takes a node off the network. It detaches the server if the place supports that, and
+// otherwise drops all traffic on the node's links.
 func (w *World) Disconnect(ctx context.Context, name string) error {
 	return w.onNode(ctx, "disconnect", name, func(n *node) error {
 		if n.server == nil {
@@ -40,8 +40,7 @@ func (w *World) Disconnect(ctx context.Context, name string) error {
 	})
 }
 
-// Reconnect undoes Disconnect. A node that has been started again meanwhile is
-// put back too.
+// Reconnect undoes Disconnect, even if the node was restarted in between.
 func (w *World) Reconnect(ctx context.Context, name string) error {
 	return w.onNode(ctx, "reconnect", name, func(n *node) error {
 		if !n.off {
@@ -59,8 +58,7 @@ func (w *World) Reconnect(ctx context.Context, name string) error {
 	})
 }
 
-// switchLinks counts the ends of a node's links that are off the network up or
-// down.
+// switchLinks adds by to the count of disconnected ends on each of a node's links.
 func (w *World) switchLinks(name string, by int) {
 	w.linkMu.Lock()
 	defer w.linkMu.Unlock()
@@ -71,9 +69,8 @@ func (w *World) switchLinks(name string, by int) {
 	}
 }
 
-// disconnectAgain takes a server that was started off the network, if its node
-// is. It was on it until it was ready: nobody could see otherwise that it is.
-// The caller holds n.mu.
+// disconnectAgain detaches a newly started server if its node is disconnected. The server stays on the
+// network until it is ready, since readiness could not be probed otherwise. The caller holds n.mu.
 func (n *node) disconnectAgain(ctx context.Context) error {
 	s, ok := n.server.(networked)
 	if !n.off || !ok {
@@ -82,7 +79,7 @@ func (n *node) disconnectAgain(ctx context.Context) error {
 	return s.Disconnect(ctx)
 }
 
-// outOfReach says that not even we reach the node. The caller holds n.mu.
+// unreachable reports whether even direct connections cannot reach the node. The caller holds n.mu.
 func (n *node) outOfReach() bool {
 	_, ok := n.server.(networked)
 	return n.off && ok

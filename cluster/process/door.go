@@ -7,11 +7,10 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process/proxies"
 )
 
-// buildDoors makes one for every port of every server, where the address of a
-// server goes away with it. A proxy leads there instead of to the server: of a
-// server that is down the door refuses connections at once, as the machine of a
-// process that has died does. Without, whoever dials one waits for seconds, and
-// so does everybody behind him at the same proxy.
+// buildPortRelays starts a relay for every port of every server, in places where a server's address
+// disappears with it. Proxies dial the relay instead of the server. While the server is down, the relay
+// refuses connections at once, as the host of a dead process does. Without it a dial would hang for
+// seconds, and block all later dials through the same proxy.
 func (w *World) buildDoors() error {
 	if !w.place.OwnAddresses() {
 		return nil
@@ -34,7 +33,7 @@ func (w *World) buildDoors() error {
 	return nil
 }
 
-// way is the address at which a proxy reaches a port of a server.
+// upstreamAddr returns the address at which a proxy reaches a port of a server.
 func (w *World) way(n *node, port string) string {
 	if door := w.doors[endpointOf(n.name, port)]; door != nil {
 		return door.Addr()

@@ -20,21 +20,21 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
-// Existing is a server that runs already and is not ours: it is reached through
-// proxies like any other, and nothing else is done to it.
+// Existing is a running server that holdfast does not manage. Clients reach it through proxies like any
+// other, but no fault is applied to the server itself.
 type Existing struct {
 	Addr               string // host:port
 	Username, Password string
 	DB                 int
-	// TLS says that the server speaks TLS. What is said there cannot be read,
-	// so that no single reply can be lost.
+	// TLS is set if the server uses TLS. The proxies then cannot parse the traffic, so they cannot drop
+	// individual replies.
 	TLS bool
 }
 
-// asks is a list of hosts with parameters behind it, in which an @ may stand.
+// queryPattern matches a list of hosts followed by a query string, which may contain an @.
 var asks = regexp.MustCompile(`^[^:@/?]+(:\d+)?(,[^:@/?]+(:\d+)?)*(/\d*)?\?`)
 
-// hostName is what may stand for a host: nothing else is looked up.
+// hostName matches a valid host. Nothing else is looked up.
 var hostName = regexp.MustCompile(`^[\pL\pN._:%-]+$`)
 
 // ParseServers reads redis://[user:password@]host:port[,host:port...][/db], with
@@ -88,11 +88,11 @@ func ParseServers(address string) ([]Existing, error) {
 	return out, nil
 }
 
-// Redacted is an address of servers as it may be shown and stored: with the
-// word PASSWORD in the place of a password.
+// Redacted returns a server address that is safe to print and store, with the word PASSWORD in place of
+// the password.
 func Redacted(address string) string { return secret.Hide(address) }
 
-// Options connect to the server at an address, which may be a proxy's.
+// Options returns the options for connecting to the server at addr, which may be a proxy's address.
 func (e Existing) Options(addr string) *redis.Options {
 	o := &redis.Options{Addr: addr, Username: e.Username, Password: e.Password, DB: e.DB}
 	if e.TLS {
@@ -102,7 +102,7 @@ func (e Existing) Options(addr string) *redis.Options {
 	return o
 }
 
-// own is a client of our own, past all proxies.
+// directClient returns a client that bypasses the proxies.
 func (e Existing) own() *redis.Client {
 	o := e.Options(e.Addr)
 	o.PoolSize, o.MaxRetries, o.DialerRetries, o.DisableIdentity, o.ContextTimeoutEnabled = 2, -1, 1, true, true
@@ -111,7 +111,7 @@ func (e Existing) own() *redis.Client {
 	return redis.NewClient(o)
 }
 
-// existingServer is the software of a node that is not ours.
+// existingServer is the software of a node that is an [Existing] server.
 type existingServer struct{}
 
 var _ software = existingServer{}
@@ -122,8 +122,8 @@ func (existingServer) program(_ context.Context, n *node) (Program, error) {
 	return Program{Server: n.name}, nil
 }
 
-// probe asks past all proxies. An error is an answer too: [CheckServers] has told
-// what it means.
+// probe pings the server directly. An error reply counts as an answer: [CheckServers] has already
+// reported what it means.
 func (existingServer) probe(n *node) error {
 	ctx, cancel := context.WithTimeout(n.w.ctx, probeLimit)
 	defer cancel()
@@ -141,7 +141,7 @@ func (existingServer) can(a cluster.Ability) bool {
 	return a == cluster.CanLoseReply || a == cluster.CanTrack
 }
 
-// ExistingAbilities are those of a world whose servers are not ours.
+// ExistingAbilities returns the abilities of a world of existing servers.
 func ExistingAbilities() []cluster.Ability {
 	return []cluster.Ability{
 		cluster.CanPauseClient, cluster.CanCrashClient, cluster.CanCut, cluster.CanDisconnect, cluster.CanDelay,
@@ -149,13 +149,12 @@ func ExistingAbilities() []cluster.Ability {
 	}
 }
 
-// ExistingTopologies are those that servers can be without any doing of ours.
+// ExistingTopologies returns the topologies that existing servers can form without being reconfigured.
 func ExistingTopologies() []cluster.Topology {
 	return []cluster.Topology{cluster.Single, cluster.Independent}
 }
 
-// removeKeys deletes every key that contains the world's mark from the servers
-// that are not ours.
+// removeKeys deletes every key that contains [Config.KeyMark] from the existing servers.
 func (w *World) removeKeys(ctx context.Context) error {
 	if w.cfg.KeyMark == "" {
 		return nil

@@ -16,8 +16,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// external is the place of servers that run already: it starts and stops
-// nothing, and only looks whether they are there.
+// external is the [Place] of existing servers. It neither starts nor stops them, and only monitors their
+// health.
 type external struct {
 	gateway string
 	servers map[string]Existing // by node
@@ -38,12 +38,12 @@ func newExternal(gateway string, servers []Existing) *external {
 
 func (*external) World() cluster.World   { return cluster.External }
 func (*external) Host(string) string     { return "" }    // each server has its own
-func (*external) OwnAddresses() bool     { return false } // we kill none
+func (*external) OwnAddresses() bool     { return false } // no server is ever killed
 func (e *external) Gateway() string      { return e.gateway }
 func (*external) Preload() string        { return "" }
 func (*external) Caller(net.Conn) string { return "" }
 
-// Start only begins to look whether the server is there.
+// Start only starts the health checks of the server.
 func (e *external) Start(_ context.Context, p Program) (Server, error) {
 	at, known := e.servers[p.Server]
 	if !known {
@@ -59,7 +59,7 @@ func (e *external) Start(_ context.Context, p Program) (Server, error) {
 	return s, nil
 }
 
-// Close stops looking. The servers go on.
+// Close stops the health checks. The servers keep running.
 func (e *external) Close() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -70,9 +70,8 @@ func (e *external) Close() error {
 	return errors.Join(errs...)
 }
 
-// foreignServer is somebody else's, and is asked again and again whether it is
-// there: when it is not, nothing that clients see from then on is the lock's
-// deed.
+// foreignServer is an existing server whose health is polled. If it goes away, what clients observe
+// afterwards cannot be attributed to the lock.
 type foreignServer struct {
 	at     Existing
 	client *redis.Client
@@ -86,22 +85,21 @@ type foreignServer struct {
 }
 
 const (
-	// lookEvery is the time between two questions.
+	// healthCheckEvery is the interval between health checks.
 	lookEvery = 200 * time.Millisecond
-	// lookAgain is the time after one that failed, so that the end of a server is
-	// known soon after the end of our connection.
+	// healthCheckRetry is the interval after a failed check, so that a server's death is detected soon
+	// after the connection ends.
 	lookAgain = 20 * time.Millisecond
-	// lookLimit bounds one question.
+	// healthCheckTimeout bounds one check.
 	lookLimit = time.Second
-	// silence is for how long a server may give no answer, to more than one
-	// question. A busy machine keeps one waiting for tenths of a second, and a
-	// shorter bound would fail good runs.
+	// maxSilence is how long a server may fail to answer, over several checks. A busy machine delays a
+	// reply by tenths of a second, so a shorter bound would fail good runs.
 	silence = 2 * time.Second
 )
 
-// look asks until the server is gone or nobody wants to know any more.
+// monitor polls the server until it is gone or ctx is done.
 func (s *foreignServer) look(ctx context.Context) {
-	var since time.Time // of the first of the questions without an answer
+	var since time.Time // start of the first unanswered check
 	id := ""
 	for pause := time.Duration(0); wait.For(ctx, pause) == nil; {
 		if since.IsZero() {
@@ -128,9 +126,8 @@ func (s *foreignServer) look(ctx context.Context) {
 	}
 }
 
-// ask gives the name that the server has given itself at its start: another one
-// has other memories. It is empty where a server does not tell it: one that
-// refuses to is there all the same.
+// runID returns the server's run_id, which changes when it restarts. A server that refuses INFO counts
+// as alive, with an empty ID.
 func (s *foreignServer) ask(ctx context.Context) (id string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
@@ -141,7 +138,7 @@ func (s *foreignServer) ask(ctx context.Context) (id string, err error) {
 	return "", err
 }
 
-// answered says whether an error is none, or an answer of a server.
+// answered reports whether err is nil or an error reply from a server.
 func answered(err error) bool {
 	var refusal redis.Error
 	return err == nil || errors.As(err, &refusal)
@@ -165,7 +162,7 @@ func (s *foreignServer) close() error {
 func (*foreignServer) Stop(context.Context) error   { return cluster.ErrUnsupported }
 func (*foreignServer) Resume(context.Context) error { return cluster.ErrUnsupported }
 
-// End stops looking: the server goes on.
+// End stops the health checks. The server keeps running.
 func (s *foreignServer) End(context.Context) error { return s.close() }
 
 func (s *foreignServer) Done() <-chan struct{} { return s.done }

@@ -6,9 +6,9 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Standing asks every node how it stands to the others: whom it copies, and of
-// which cluster it is. Nodes tell it to whoever asks, so a lock could know as
-// well before it counts them as independent.
+// Standing asks every node about its relationship to the others: which one it replicates, and which
+// cluster it belongs to. Any client can ask this, so a lock could check it before it treats the nodes as
+// independent.
 func (w *World) Standing(ctx context.Context) ([]history.Given, error) {
 	d := w.admin()
 	for _, name := range w.nodeNames {
@@ -25,9 +25,7 @@ func (w *World) Standing(ctx context.Context) ([]history.Given, error) {
 	return d.Relationships(ctx)
 }
 
-// Redirects are how often the nodes that answer have sent somebody to another
-// node since they were started: for good, with MOVED, and for one command, with
-// ASK.
+// Redirects returns how many MOVED and ASK redirections the responsive nodes have sent since they started.
 func (w *World) Redirects(ctx context.Context) (moved, asked int, err error) {
 	if !w.clustered() {
 		return 0, 0, nil

@@ -11,10 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/relay"
 )
 
-// junction is one port of a server as the others know it: the address that it
-// announces. Servers tell each other such addresses, so all of them dial the
-// same one; the junction finds out who calls and leads the connection through
-// the proxy of that pair, so that any pair can still be cut by itself.
+// junction is the address that a server announces for one of its ports. Servers pass such addresses to
+// each other, so they all dial the same one. The junction identifies the caller and routes the
+// connection through the proxy of that pair, so that each pair can still be cut separately.
 //
 //	n1 --dials--> junction of n2 --> proxy n1->n2 --> n2
 //	s1 --dials--> junction of n2 --> proxy s1->n2 --> n2
@@ -30,15 +29,15 @@ type junction struct {
 
 // Close closes the junction and its connections.
 func (j *junction) Close() error {
-	err := j.Relay.Close() // which waits for every call of lead
+	err := j.Relay.Close() // waits for all calls of route
 	for _, r := range j.naming {
 		r.Close()
 	}
 	return err
 }
 
-// buildJunctions makes one for every port of every server, where servers dial
-// each other.
+// buildJunctions starts a junction for every port of every server, in topologies where servers dial each
+// other.
 func (w *World) buildJunctions() error {
 	if !w.layout.meshed {
 		return nil
@@ -59,7 +58,8 @@ func (w *World) buildJunctions() error {
 	return nil
 }
 
-// lead finds the proxy of a pair. One that is cut by resets refuses.
+// route returns the address of the proxy for a connection's caller. That proxy refuses connections while
+// its link is cut with resets.
 func (j *junction) lead(c net.Conn) (addr string, hello []byte, err error) {
 	caller := ""
 	if j.isElection() {
@@ -127,8 +127,7 @@ func (w *World) clientPids() map[string]int {
 	return pids
 }
 
-// announced is the host and the port under which the others know a port of a
-// server; i counts its ports from 0.
+// announced returns the host and port under which the other servers know a server's i-th port, counted from 0.
 func (w *World) announced(server string, i int) (host, port string, err error) {
 	endpoint := server
 	if i > 0 {
@@ -141,9 +140,8 @@ func (w *World) announced(server string, i int) (host, port string, err error) {
 	return net.SplitHostPort(j.Addr())
 }
 
-// Announced are the addresses under which clients hear of the nodes from the
-// nodes themselves, and the node of each. It is empty where nodes do not name
-// one another.
+// Announced maps the addresses that the nodes announce to clients to the nodes' names. It is empty in
+// topologies where nodes do not refer to each other.
 func (w *World) Announced() map[string]string {
 	found := make(map[string]string)
 	for _, name := range w.servers() {

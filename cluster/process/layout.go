@@ -7,29 +7,27 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// layout is how the servers of a topology hang together.
+// layout describes the servers of a topology and how they are connected.
 type layout struct {
 	// node is what n1, n2, ... run.
 	node software
-	// witness is what s1, s2, ... run, which keep no data; nil where there are
-	// none.
+	// witness is what the servers without data, s1, s2, ..., run. It is nil if there are none.
 	witness software
-	// traced says that the nodes are Redis servers that tell what they do.
+	// traced is set if the nodes are Redis servers, which provide a server trace.
 	traced bool
-	// meshed says that the servers dial each other, at addresses that all of
-	// them share: each is known to the others under its junctions.
+	// meshed is set if the servers dial each other at announced addresses, which are their junctions.
 	meshed bool
-	// elects says that the nodes make another one the primary by themselves.
+	// elects is set if the nodes elect a new primary on their own.
 	elects bool
-	// keeps says that a server does not come back without its data.
+	// needsData is set if a server cannot restart without its data.
 	keeps bool
 	// boot starts all servers; nil starts them all at once.
 	boot func(ctx context.Context, w *World) error
-	// names of what a client's lock dials; nil means the nodes.
+	// dialed are the endpoints that a client's lock dials; nil means the nodes.
 	dialed []string
 }
 
-// layout of a config.
+// layout returns the config's layout, and whether its topology is supported.
 func (c *Config) layout() (layout, bool) {
 	if c.Existing == nil {
 		return layoutOf(c.Topology)
@@ -64,8 +62,8 @@ func layoutOf(t cluster.Topology) (layout, bool) {
 	return layout{}, false
 }
 
-// Topologies that this world knows, in the order of messages. Whether this
-// machine has what they need says [AvailableFor].
+// Topologies returns the topologies that this world supports, in the order in which messages list them.
+// [AvailableFor] checks whether this machine has the programs for one.
 func Topologies() []cluster.Topology {
 	return []cluster.Topology{
 		cluster.Single, cluster.Replicated, cluster.Independent, cluster.Sentinel, cluster.RedisCluster,

@@ -12,13 +12,12 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process/children"
 )
 
-// pidFile of a server, in its folder. The server deletes it when it ends in good
-// order, so one that is still there tells of a kill.
+// pidFile is in a server's directory. The server deletes it on a clean shutdown, so a remaining one
+// means that the server was killed.
 const pidFile = "redis.pid"
 
-// RemoveRemains deletes what the servers of a world left outside its folder,
-// when the world was killed and could not clean up. The folder itself is the
-// caller's, and nothing of that world may be alive.
+// RemoveRemains deletes what the servers of a killed world left outside the world's directory. The
+// caller removes the directory itself. No process of that world may still be alive.
 func RemoveRemains(dir string) error {
 	files, err := filepath.Glob(filepath.Join(dir, "*", pidFile))
 	if err != nil {
@@ -51,12 +50,11 @@ func RemoveRemains(dir string) error {
 	return errors.Join(errs...)
 }
 
-// homeMark is a file in a folder that a world made outside its own.
+// homeMark is the file that marks a directory that a world created outside its own.
 const homeMark = "holdfast-home"
 
-// moveOut gives a node a folder outside of the world's, which is closed to
-// others as a rule: a server that runs as another user could not get there. A
-// link in the world's folder leads to it, for [RemoveRemains].
+// moveOut gives a node a directory outside the world's, which a server running as another user usually
+// cannot enter. A symbolic link in the world's directory points to it, for [RemoveRemains].
 func (n *node) moveOut() error {
 	home, err := os.MkdirTemp("", "holdfast-"+n.name+"-")
 	if err != nil {
@@ -72,8 +70,8 @@ func (n *node) moveOut() error {
 	return nil
 }
 
-// removeHome ends the processes that still work in a folder of moveOut, and
-// removes it. A server that was stopped does not notice that its parent died.
+// removeHome kills the processes still working in a directory created by moveOut, and removes it. A
+// stopped server does not notice that its parent has died.
 func removeHome(home string) error {
 	all, err := children.Processes()
 	if err != nil {
@@ -94,8 +92,7 @@ func removeHome(home string) error {
 	return errors.Join(errs...)
 }
 
-// removePostmasterFiles deletes what libfaketime left of a server whose first
-// process wrote its number.
+// removePostmasterFiles deletes libfaketime's files for the PostgreSQL server whose PID file is in dir.
 func removePostmasterFiles(dir string) error {
 	text, err := os.ReadFile(filepath.Join(dir, postmasterFile))
 	if errors.Is(err, os.ErrNotExist) {

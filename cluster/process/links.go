@@ -13,10 +13,10 @@ import (
 
 var _ cluster.Linker = (*World)(nil)
 
-// pair is a dialer and what it dials by which name, at which port.
+// pair is a dialer, the endpoint name that it dials, and the target server and port behind that name.
 type pair struct{ dialer, endpoint, target, port string }
 
-// pairs are all that need a proxy.
+// pairs returns all pairs that need a proxy.
 func (w *World) pairs() []pair {
 	var all []pair
 	for _, client := range w.clientNames {
@@ -50,12 +50,11 @@ func (w *World) pairs() []pair {
 	return all
 }
 
-// endpointOf is the name of a further port of a server.
+// endpointOf returns the endpoint name of a server's additional port.
 func endpointOf(server, port string) string { return server + ":" + port }
 
-// buildLinks makes the state of every link, and then the proxies on them: from
-// then on the map of links is read by their connections. The nodes need not
-// run yet.
+// buildLinks creates the state of every link before it starts the proxies, whose connections read the
+// map of links. The nodes need not be running yet.
 func (w *World) buildLinks() error {
 	if err := w.buildDoors(); err != nil {
 		return err
@@ -73,8 +72,7 @@ func (w *World) buildLinks() error {
 	for _, p := range all {
 		made := &proxies.Proxy{
 			Dialer: p.dialer, Target: p.target,
-			// Replication and the resource do not speak in requests and
-			// replies of Redis.
+			// Replication and the resource do not use Redis requests and replies.
 			Resp: p.port == redisPort && w.nodes[p.dialer] == nil,
 			Dirs: func(l cluster.Link) *proxies.Direction { return w.dirs[l] },
 		}
@@ -96,9 +94,8 @@ func (w *World) buildLinks() error {
 	return w.buildJunctions()
 }
 
-// resolve gives the directions that a link names. "primary" stands for the
-// node that is the primary at the time of the call; to heal, it stands for all
-// nodes, since the primary may have changed in between.
+// resolve returns the directions that a link refers to. "primary" stands for the current primary. When
+// healing, it stands for all nodes, since the primary may have changed in between.
 func (w *World) resolve(l cluster.Link, heal bool) ([]*proxies.Direction, error) {
 	if l.From != cluster.Primary && l.To != cluster.Primary {
 		d := w.dirs[l]
@@ -132,9 +129,8 @@ func (w *World) resolve(l cluster.Link, heal bool) ([]*proxies.Direction, error)
 	return found, nil
 }
 
-// Cut breaks one direction. Dropped bytes vanish; [cluster.Reset] ends the
-// connections of the pair at once and refuses new ones, which is felt in both
-// directions, as a TCP reset is.
+// Cut breaks one direction. [cluster.Drop] discards bytes. [cluster.Reset] closes the pair's connections
+// at once and refuses new ones, which affects both directions, as a TCP reset does.
 func (w *World) Cut(ctx context.Context, l cluster.Link, mode cluster.CutMode) error {
 	if mode != cluster.Drop && mode != cluster.Reset {
 		return fmt.Errorf("cut %s: mode %q: %w", l, mode, cluster.ErrUnsupported)
@@ -142,13 +138,12 @@ func (w *World) Cut(ctx context.Context, l cluster.Link, mode cluster.CutMode) e
 	return w.changeLink(ctx, "cut", l, false, func(d *proxies.Direction) { d.Cut = mode })
 }
 
-// Mend undoes Cut. Connections that have lost bytes end.
+// Mend undoes Cut. Connections that have lost bytes are closed.
 func (w *World) Mend(ctx context.Context, l cluster.Link) error {
 	return w.changeLink(ctx, "mend", l, true, func(d *proxies.Direction) { d.Cut = "" })
 }
 
-// Delay adds to the latency of one direction, for what is sent from now on.
-// What is on its way arrives when it would have.
+// Delay adds to the latency of one direction for data sent from now on. Data in flight is not affected.
 func (w *World) Delay(ctx context.Context, l cluster.Link, by time.Duration) error {
 	if by < 0 {
 		return fmt.Errorf("delay %s by %s: a delay cannot be negative", l, by)
@@ -156,9 +151,9 @@ func (w *World) Delay(ctx context.Context, l cluster.Link, by time.Duration) err
 	return w.changeLink(ctx, "delay", l, by == 0, func(d *proxies.Direction) { d.Delay = by })
 }
 
-// LoseReply loses the reply of one command and ends its connection. With an
-// empty command, those with which a library sets up a connection count too:
-// go-redis sends four, and for a pipeline it may open a connection of its own.
+// LoseReply drops the reply to one command and closes its connection. If command is empty, the commands
+// with which a library sets up a connection count too: go-redis sends four, and may open a separate
+// connection for a pipeline.
 func (w *World) LoseReply(ctx context.Context, client, node, command string, nth int) error {
 	l := cluster.Link{From: client, To: node}
 	if p := w.proxies[l]; p == nil || !p.Resp {
@@ -209,7 +204,7 @@ func (w *World) changeLink(
 	return nil
 }
 
-// isReset says whether a pair's proxy must be shut.
+// isReset reports whether a pair's proxy must be shut.
 func (w *World) isReset(a, b string) bool {
 	link := cluster.Link{From: a, To: b}
 	for _, l := range []cluster.Link{link, link.Back()} {
@@ -220,7 +215,7 @@ func (w *World) isReset(a, b string) bool {
 	return false
 }
 
-// openProxies shuts and opens proxies as the links say.
+// openProxies shuts or opens each proxy according to the state of its links.
 func (w *World) openProxies() error {
 	var errs []error
 	for _, p := range w.proxies {
@@ -229,7 +224,7 @@ func (w *World) openProxies() error {
 	return errors.Join(errs...)
 }
 
-// healLinks makes all links whole.
+// healLinks removes all faults from all links.
 func (w *World) healLinks() error {
 	w.linkMu.Lock()
 	defer w.linkMu.Unlock()

@@ -13,14 +13,13 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process/children"
 )
 
-// local is this machine as a place for servers. All of them share the world's
-// loopback address.
+// local is the [Place] that runs servers on this machine. They all share the world's loopback address.
 type local struct {
 	tools tools
 	host  string
 	spawn *children.Spawner
-	track func(func()) // counts goroutines
-	// bindsSource says that Redis nodes can be told which address to dial from.
+	track func(func()) // runs a goroutine that the world waits for
+	// bindsSource reports whether Redis nodes can be configured with a source address.
 	bindsSource func() bool
 
 	mu      sync.Mutex
@@ -36,20 +35,20 @@ func newLocal(t tools, host string, spawn *children.Spawner, track func(func()))
 	}
 }
 
-// World is [cluster.Process].
+// World returns [cluster.Process].
 func (l *local) World() cluster.World { return cluster.Process }
 
-// Host is the world's own address for all servers.
+// Host returns the world's address for every server.
 func (l *local) Host(string) string { return l.host }
 
-// OwnAddresses is false: a killed process leaves its machine.
+// OwnAddresses returns false: the address outlives a killed process.
 func (l *local) OwnAddresses() bool { return false }
 
-// Gateway is the same.
+// Gateway returns the world's address.
 func (l *local) Gateway() string { return l.host }
 
-// Preload puts the C library behind libfaketime: without it the allocator of
-// redis-server asks for the time before libfaketime is ready, and hangs.
+// Preload lists the C library after libfaketime. Without it, the allocator of redis-server reads the
+// time before libfaketime is ready, and hangs.
 func (l *local) Preload() string {
 	if l.tools.faketime == "" {
 		return ""
@@ -77,7 +76,7 @@ func (l *local) Start(_ context.Context, p Program) (Server, error) {
 		if err != nil {
 			return nil, fmt.Errorf("start %s: %w", p.Server, err)
 		}
-		defer func() { _ = out.Close() }() // the child has it by then
+		defer func() { _ = out.Close() }() // the child has its own copy by then
 		cmd.Stdout, cmd.Stderr = out, out
 	}
 	c, err := l.spawn.Start("node "+p.Server, cmd, l.track)
@@ -105,7 +104,7 @@ func (l *local) Caller(conn net.Conn) string {
 	return callerAmong(conn, pids)
 }
 
-// Close ends what still runs.
+// Close kills the servers that are still running.
 func (l *local) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,7 +125,7 @@ func (s *localServer) Resume(ctx context.Context) error { return s.child.Resume(
 func (s *localServer) Done() <-chan struct{}            { return s.child.Exited }
 func (s *localServer) Err() error                       { return s.child.Err }
 
-// End kills the child, and removes what libfaketime leaves behind then.
+// End kills the child and removes the files that libfaketime leaves behind.
 func (s *localServer) End(ctx context.Context) error {
 	if err := s.child.End(ctx); err != nil {
 		return err

@@ -14,36 +14,36 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// Lost is the old name.
+// Lost is the former name of [cluster.Lost].
 //
 // Deprecated: use [cluster.Lost].
 type Lost = cluster.Lost
 
-// life is a server from one start to its end.
+// serverRun is one run of a server, from start to exit.
 type life struct {
 	server Server
 
 	mu     sync.Mutex
-	wanted bool // somebody ends it
+	wanted bool // the server is being killed on purpose
 }
 
-// expectEnd is called before the server is ended. One that has ended by then has
-// done so by itself, and that stays true.
+// expectEnd must be called before the server is killed. If it has already exited, the exit still counts
+// as unexpected.
 func (l *life) expectEnd() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.wanted = !over(l.server)
 }
 
-// diedAlone says that the server has ended and nobody wanted it.
+// exitedUnexpectedly reports whether the server has exited without being killed on purpose.
 func (l *life) diedAlone() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return over(l.server) && !l.wanted
 }
 
-// watch tells of the end of the node's server if nobody has wanted it. The
-// goroutine lasts as long as the server, or as the world. The caller holds n.mu.
+// watch starts a goroutine that reports an unexpected exit of the node's server. The goroutine ends with
+// the server or the world. The caller holds n.mu.
 func (n *node) watch() {
 	l := &life{server: n.server}
 	n.life = l
@@ -58,12 +58,12 @@ func (n *node) watch() {
 	})
 }
 
-// obituary says that a server has ended by itself, and what it said last.
+// exitError describes a server's unexpected exit, with its last output.
 func (n *node) obituary(s Server) *cluster.Lost {
 	err := s.Err()
 	var lost *cluster.Lost
 	if errors.As(err, &lost) {
-		return lost // somebody else's server
+		return lost // from an existing server
 	}
 	if err == nil {
 		err = errors.New("exit status 0")
@@ -71,7 +71,7 @@ func (n *node) obituary(s Server) *cluster.Lost {
 	return &cluster.Lost{What: fmt.Sprintf("server %s exited unexpectedly", n.name), Err: fmt.Errorf("%w; its last output: %s", err, n.logTail())}
 }
 
-// lost hands it to whoever wants to know.
+// lost logs l and passes it to [Config.OnLost].
 func (w *World) lost(l *cluster.Lost) {
 	w.cfg.Log.Warn("lost", "what", l.What, "err", l.Err)
 	if w.cfg.OnLost != nil {
@@ -79,11 +79,10 @@ func (w *World) lost(l *cluster.Lost) {
 	}
 }
 
-// Attest returns when every server has answered that nobody keeps from it. It is
-// for the end of a run, whose last moments nobody has looked at yet: the death
-// of a server is known only a moment after it. One that has died is told to
-// [Config.OnLost], by the time that [World.Close] returns at the latest; one that
-// stays silent is a [cluster.Lost].
+// Attest waits for an answer from every server that is not killed, stalled or unreachable. Call it at
+// the end of a run, because a server's death is detected only after a short delay. A server that has
+// died is reported to [Config.OnLost] before [World.Close] returns. For one that does not answer, Attest
+// returns a [cluster.Lost].
 func (w *World) Attest(ctx context.Context) error {
 	return each(w.servers(), func(name string) error {
 		n := w.nodes[name]
@@ -110,11 +109,11 @@ func (w *World) Attest(ctx context.Context) error {
 	})
 }
 
-// deafProxy is what toxiproxy logs before one of its proxies stops to accept,
-// which it tells nobody else: proxy.go, server.
+// acceptErrorMessage is what toxiproxy logs when a proxy stops accepting connections. It reports this in
+// no other way; see server in its proxy.go.
 const deafProxy = "Error while accepting client"
 
-// deafness is a logger that tells of such a proxy and writes nothing.
+// toxiproxyLogger returns a logger that reports such a proxy as lost and discards all output.
 func (w *World) deafness() zerolog.Logger {
 	return zerolog.New(io.Discard).Level(zerolog.WarnLevel).Hook(zerolog.HookFunc(
 		func(_ *zerolog.Event, _ zerolog.Level, message string) {

@@ -24,8 +24,7 @@ import (
 var _ cluster.Servers = (*World)(nil)
 
 const (
-	// waitBound is the longest that any verb waits for something that a healthy
-	// machine does in milliseconds.
+	// waitBound is the timeout for anything that takes milliseconds on a healthy machine.
 	waitBound = children.WaitBound
 	// startBound is the longest that a server may take to come up.
 	startBound = 30 * time.Second
@@ -33,16 +32,16 @@ const (
 
 // software is what a node runs.
 type software interface {
-	// ports that a node listens on; the first is the one that clients dial.
+	// ports returns the names of the ports that a node listens on. Clients dial the first.
 	ports() []string
-	// program is what to start, with the node's folder as it is now. It may
+	// program returns the program to start, given the current contents of the node's directory. It may
 	// write files there.
 	program(ctx context.Context, n *node) (Program, error)
-	// probe asks the node once whether it serves.
+	// probe checks once whether the node is serving.
 	probe(n *node) error
-	// started is called when the node serves, at every start.
+	// started is called after every start, once the node is serving.
 	started(ctx context.Context, n *node) error
-	// can says whether this software can do what a verb asks of it.
+	// can reports whether this software supports an ability.
 	can(a cluster.Ability) bool
 }
 
@@ -54,26 +53,26 @@ type node struct {
 	addr  string            // of the port that clients dial
 	addrs map[string]string // of every port, by its name
 	dir   string
-	home  string // a folder elsewhere that has dir and more; empty for none
+	home  string // a directory outside the world's that contains dir; empty for none
 	clock *clock
 
 	// Of a Redis node only.
 	direct *redis.Client // bypasses the proxies
-	// patient: a sentinel that could not be told to ping more often.
+	// fixedPeriods is set for a sentinel whose ping period could not be shortened.
 	patient bool
 	own     sync.Map // local addresses (string) of direct's connections
 
 	serving atomic.Pointer[Server] // nil until it answers, and while killed
 
-	mu      sync.Mutex // orders the verbs on this node
+	mu      sync.Mutex // serializes the operations on this node
 	server  Server     // nil while killed
 	life    *life      // of server
 	stalled bool
-	off     bool // the network
-	closed  bool // the world is at its end: nothing may be started
+	off     bool // from the network
+	closed  bool // the world is closing: nothing may be started
 }
 
-// newNode makes a node whose ports start at a number.
+// newNode creates a node whose first port is port.
 func newNode(w *World, name string, k software, port int) (*node, error) {
 	n := &node{w: w, name: name, runs: k, addrs: make(map[string]string), dir: filepath.Join(w.cfg.Dir, name)}
 	for i, p := range k.ports() {
@@ -98,7 +97,7 @@ func newNode(w *World, name string, k software, port int) (*node, error) {
 	return n, nil
 }
 
-// port of one of the node's addresses.
+// port returns the number of the named port.
 func (n *node) port(name string) string {
 	_, port, err := net.SplitHostPort(n.addrs[name])
 	if err != nil {
@@ -154,7 +153,7 @@ func (n *node) awaitReady(ctx context.Context) error {
 	}
 }
 
-// logFile is where every server writes what it has to say, in its folder.
+// logFile is the name of a server's log, in its directory.
 const logFile = "server.log"
 
 func (n *node) logTail() string {
@@ -194,7 +193,7 @@ func (n *node) close(ctx context.Context) error {
 	return err
 }
 
-// onNode runs a verb on one node, one at a time.
+// onNode runs an operation on a node, holding the node's lock.
 func (w *World) onNode(ctx context.Context, what, name string, f func(n *node) error) error {
 	n, err := w.node(name)
 	if err != nil {
@@ -213,10 +212,10 @@ func (w *World) onNode(ctx context.Context, what, name string, f func(n *node) e
 
 var errDown = errors.New("the node is not running")
 
-// up says whether the server can be asked something. The caller holds n.mu.
+// up reports whether the server is running and not stalled. The caller holds n.mu.
 func (n *node) up() bool { return n.server != nil && !n.stalled && !over(n.server) }
 
-// answering is up of a node, after the verb that is at work on it.
+// answering returns [node.up] once any operation in progress on the node has finished.
 func (w *World) answering(name string) bool {
 	n := w.nodes[name]
 	n.mu.Lock()
@@ -224,7 +223,7 @@ func (w *World) answering(name string) bool {
 	return n.up()
 }
 
-// answeringNow waits for no verb: a node that one is at work on does not answer.
+// answeringNow is like answering, but returns false instead of waiting for an operation in progress.
 func (w *World) answeringNow(name string) bool {
 	n := w.nodes[name]
 	if !n.mu.TryLock() {
@@ -244,12 +243,11 @@ func (w *World) Kill(ctx context.Context, name string) error {
 	})
 }
 
-// Restart starts a node that was killed, with what it had acknowledged
-// ([cluster.Keep]) or with nothing ([cluster.Lose]); a running one is killed
-// first. [cluster.Fsynced] cannot be had here, and a member of an ensemble that
-// has lost its data is one to be replaced, not restarted. A node that is not the primary
-// of a replicated cluster comes back as a replica of the primary; Restart does
-// not wait until it is in sync, since a cut may keep it from that.
+// Restart starts a node again, with all acknowledged data ([cluster.Keep]) or with none
+// ([cluster.Lose]). A running node is killed first. [cluster.Fsynced] is not supported, and neither is
+// Lose for the non-Redis stores: an ensemble member that has lost its data must be replaced, not
+// restarted. In a replicated cluster, a node other than the primary comes back as a replica. Restart
+// does not wait until it is in sync, since a cut may prevent that.
 func (w *World) Restart(ctx context.Context, name string, data cluster.Data) error {
 	if data != cluster.Keep && (data != cluster.Lose || w.layout.keeps) {
 		return fmt.Errorf("restart node %s with data %q: %w", name, data, cluster.ErrUnsupported)
@@ -271,8 +269,7 @@ func (w *World) Restart(ctx context.Context, name string, data cluster.Data) err
 	})
 }
 
-// loseData deletes what the node has written, but for the files that its
-// software keeps.
+// loseData deletes the node's files, except those that its software keeps.
 func (n *node) loseData() error {
 	var kept []string
 	if k, ok := n.runs.(interface{ keeps() []string }); ok {
@@ -305,7 +302,7 @@ func (w *World) Stall(ctx context.Context, name string) error {
 	})
 }
 
-// Unstall lets a stalled node go on.
+// Unstall resumes a stalled node.
 func (w *World) Unstall(ctx context.Context, name string) error {
 	return w.onNode(ctx, "unstall", name, func(n *node) error {
 		if n.server == nil {
@@ -319,7 +316,7 @@ func (w *World) Unstall(ctx context.Context, name string) error {
 	})
 }
 
-// Flush deletes all keys of a node, or its script cache only, past all links.
+// Flush deletes all keys of a node, or only its script cache. It bypasses the proxies.
 func (w *World) Flush(ctx context.Context, name string, scriptsOnly bool) error {
 	return w.onNode(ctx, "flush", name, func(n *node) error {
 		if n.direct == nil {

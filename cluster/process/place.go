@@ -11,28 +11,27 @@ import (
 // default, or in containers. Clients, proxies and the protected resource are
 // always on this machine.
 type Place interface {
-	// World is the name of a world whose servers run here.
+	// World returns the name of a world whose servers run here.
 	World() cluster.World
 	// Host is the IP address at which a server listens. It is known before the
 	// server is started, and stays the same when it is started again.
 	Host(server string) string
-	// OwnAddresses says that a server's address is its own and goes away with it:
-	// who dials it then gets no answer at all, where this machine would refuse.
-	// Where servers have none they can dial from any loopback address.
+	// OwnAddresses reports whether each server has its own address that disappears with it. A dial to a
+	// dead server then gets no answer, whereas this machine would refuse it. Servers without their own
+	// address can dial from any loopback address.
 	OwnAddresses() bool
-	// Gateway is the IP address at which servers reach what listens in this
-	// process.
+	// Gateway is the IP address at which servers reach listeners in this process.
 	Gateway() string
-	// Preload is what LD_PRELOAD must be for a server whose clock can be moved;
-	// empty where libfaketime is not at hand.
+	// Preload is the LD_PRELOAD value for a server whose clock can be moved. It is empty if libfaketime
+	// is not available.
 	Preload() string
 	// Start starts a program and returns once it runs, which may be before it
 	// answers. A server that has ended may be started again.
 	Start(ctx context.Context, p Program) (Server, error)
-	// Caller names the server at the other end of a connection; empty where it
-	// is none of this place's.
+	// Caller returns the name of the server at the other end of a connection, or "" if that is not one
+	// of this place's servers.
 	Caller(conn net.Conn) string
-	// Close ends all servers and removes what the place has made.
+	// Close kills all servers and removes everything that the place has created.
 	Close() error
 }
 
@@ -45,35 +44,32 @@ type Program struct {
 	Args []string
 	// Env is added to the environment: KEY=value.
 	Env []string
-	// Dir is the server's folder, the only one that it may write to. It is the
-	// same inside of a container and outside.
+	// Dir is the server's directory, the only one that it may write to. Its path is the same inside and
+	// outside a container.
 	Dir string
 	// User that the program runs as; empty for that of this process. It owns
 	// Dir.
 	User string
-	// Output is a file that gets what the program writes; empty drops it.
+	// Output is the file that receives the program's output. If it is empty, the output is discarded.
 	Output string
-	// Forks says that its children leave its process group, so that whoever
-	// signals the group has not reached them.
+	// Forks is set if its children leave its process group, so that signaling the group misses them.
 	Forks bool
 }
 
 // Server is a program that was started.
 type Server interface {
-	// Stop freezes it, as SIGSTOP does, and returns when it stands still.
+	// Stop suspends it, as SIGSTOP does, and returns once it has stopped.
 	Stop(ctx context.Context) error
-	// Resume lets it go on.
+	// Resume undoes Stop.
 	Resume(ctx context.Context) error
-	// End kills it, as SIGKILL does, and returns when it is gone. One that has
-	// ended already is fine.
+	// End kills it, as SIGKILL does, and returns once it has exited. It is not an error if it already has.
 	End(ctx context.Context) error
-	// Done is closed when it has ended; Err says how, and is valid from then
-	// on.
+	// Done is closed when it has exited. Err then returns the reason.
 	Done() <-chan struct{}
 	Err() error
 }
 
-// over says whether a server has ended by itself.
+// hasExited reports whether a server has exited.
 func over(s Server) bool {
 	select {
 	case <-s.Done():

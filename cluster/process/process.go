@@ -1,18 +1,15 @@
-// Package process is the world of real servers and real processes on one
-// machine: redis-server children on a loopback address of their own, one
-// toxiproxy proxy for every pair of parties, libfaketime in front of every
-// node's wall clock, and client processes that SIGSTOP really stops.
+// Package process is the world of real servers and real processes on one machine: redis-server child
+// processes on their own loopback address, a toxiproxy proxy for every pair of parties, libfaketime for
+// every node's wall clock, and client processes that are paused with SIGSTOP.
 //
-// It only breaks and records; what a client does is the business of the
-// program that is started with [World.StartClient], and what a record means is
-// the business of package checker.
+// It only injects faults and records. Client behavior is up to the program started with
+// [World.StartClient], and package checker interprets the records.
 //
-// # What the server trace is worth
+// # Accuracy of the server trace
 //
-// Every node sends its commands (MONITOR) and its key space events over one
-// connection, in the order in which it executed them. Whether a SET NX took
-// effect, which commands of a script ran, when a key expired: all this is read
-// from that stream and is exact. Approximate are:
+// Every node sends its commands (MONITOR) and its keyspace events over one connection, in execution
+// order. Whether a SET NX took effect, which commands of a script ran and when a key expired are read
+// from that stream, and are exact. The following are approximate:
 //
 //   - the time on the machine's clock: it is derived from the node's own time
 //     stamp and the clock offset that was set, and falls back to the time of
@@ -21,20 +18,19 @@
 //     to the key are filled in;
 //   - the first commands after a restart, which may be missed until the
 //     connection is up again; the keys found then are the new starting point;
-//   - in a Redis Cluster, the moment at which a replica has become the primary:
-//     its role is looked at twenty times a second;
+//   - in a Redis Cluster, the moment at which a replica became the primary:
+//     its role is polled twenty times a second;
 //   - the client: it is known from CLIENT SETNAME or HELLO SETNAME on its
 //     connection, and empty for connections without.
 //
-// # What it cannot do
+// # Limitations
 //
-// A node restarted "as of the last fsync" cannot be had by killing a process,
-// since the kernel keeps what was written. Clients cannot be paused between
-// the sending of a command and the reading of its reply.
+// A node cannot be restarted as of its last fsync, because the kernel keeps what a killed process has
+// written. A client cannot be paused between sending a command and reading its reply.
 //
-// World is in world.go. The trace begins in trace.go; stream.go says in which order it
-// comes, and package keyspace what commands make of keys. What versions of Redis differ
-// in is in versions.go.
+// World is in world.go. The trace begins in trace.go; package redistrace orders its events, and package
+// keyspace models the effect of commands on keys. The differences between Redis versions are listed in
+// versions.go.
 package process
 
 import (
@@ -51,65 +47,58 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Config says what world to start.
+// Config describes the world to start.
 type Config struct {
 	Topology cluster.Topology
 	// Nodes and Clients are counts; both must be at least one, and a single
 	// topology has exactly one node.
 	Nodes   int
 	Clients int
-	// Witnesses is how many servers without data the topology has beside its
-	// nodes: the sentinels.
+	// Witnesses is the number of servers without data (sentinels) in addition to the nodes.
 	Witnesses int
 	// Place is where the servers run; nil is this machine. The world closes it.
 	Place Place
 	// RedisServer is the program of the Redis nodes and their sentinels on this machine.
 	// Empty takes the first redis-server or valkey-server of the search path.
 	RedisServer string
-	// Existing are servers that run already, one for each node. The world does
-	// nothing to them but lead clients there, and removes the keys that contain
-	// KeyMark from them at its end.
+	// Existing are running servers to use, one for each node. The world only routes clients to them and,
+	// when it closes, deletes their keys that contain KeyMark.
 	Existing []Existing
 	KeyMark  string
-	// Dir is the scratch folder. [World.Close] removes it with all it holds.
-	// Empty means a new folder among the machine's temporary files.
+	// Dir is the scratch directory, which [World.Close] removes with its contents. If it is empty, a new
+	// temporary directory is used.
 	Dir string
-	// LockNames select the keys to trace: those that contain it.
+	// LockNames select the keys to trace: those that contain one of the names.
 	LockNames []string
-	// LockKeys are the locks' own keys, where they are known: what one holds is a
-	// token, even if it is a number.
+	// LockKeys are the locks' own keys, if known. Their values are tokens, even if they are numbers.
 	LockKeys []string
-	// OnServer is told the server trace; nil means that there is none. At is
-	// in nanoseconds on the machine's CLOCK_MONOTONIC, and Clock is the node's
-	// wall clock on the same scale, so that the two agree while the node's
-	// clock is right. It is called from one goroutine per node. It may break
-	// things, but must not wait for the trace, as Restart, Promote, SyncTrace,
-	// EndTrace and Close do.
+	// OnServer receives the server trace; nil disables it. at is in nanoseconds on the machine's
+	// CLOCK_MONOTONIC, and Clock is the node's wall clock on the same scale, so the two agree while the
+	// node's clock is correct. It is called from one goroutine per node. It may inject faults, but must
+	// not call methods that wait for the trace: Restart, Promote, SyncTrace, EndTrace and Close.
 	OnServer func(ev history.Server, at int64)
 	// MinReplicas and MaxLag are the nodes' min-replicas-to-write and
 	// min-replicas-max-lag, the latter in seconds; 0 leaves both off.
 	MinReplicas, MaxLag int
-	// OnPromoted is told that the nodes have made another one their primary by
-	// themselves: at is when, and told when the first of those that clients ask
-	// led them there, both on the clock of OnServer. It may be nil.
+	// OnPromoted is called when the nodes have elected a new primary on their own. at is the time of the
+	// promotion, and told is when a sentinel first reported it, both on the clock of OnServer. It may be
+	// nil.
 	OnPromoted func(old, name string, at, told int64)
-	// ResourceHandler gives a session of the protected resource for one
-	// connection of a client: a function from a request line to a reply line,
-	// both without the newline. A nil reply hangs up. A nil handler means that
-	// there is no resource.
+	// ResourceHandler returns a session of the protected resource for one connection of a client: a
+	// function from a request line to a reply line, both without the newline. A nil reply closes the
+	// connection. A nil handler means that there is no resource.
 	ResourceHandler func(client string) func(line []byte) []byte
-	// OnClientExit is told when a client process has ended, with the error of
-	// [exec.Cmd.Wait], after its output has been copied. It may be nil.
+	// OnClientExit is called with the error of [exec.Cmd.Wait] when a client process has exited and its
+	// output has been copied. It may be nil.
 	OnClientExit func(client string, err error)
-	// OnLost is told what is gone that nobody has taken away, such as a server that
-	// died by itself, at once and once each, from goroutines that the world waits
-	// for in Close. It may be nil.
+	// OnLost is called promptly, once for each unplanned failure such as the death of a server, from
+	// goroutines that Close waits for. It may be nil.
 	OnLost func(lost *cluster.Lost)
 	// Log may be nil.
 	Log *slog.Logger
 }
 
-// world is the name of the world for messages.
+// world returns the name of the world, for messages.
 func (c *Config) world() cluster.World {
 	switch {
 	case c.Place != nil:
@@ -151,15 +140,14 @@ func (c *Config) check() error {
 
 const install = "apt-get install -y --no-install-recommends redis-server libfaketime"
 
-// Available is nil when this machine has what the world needs. Otherwise the
-// error names the command that installs it.
+// Available returns nil if this machine has the programs that the world needs. Otherwise the error names
+// the command that installs them.
 func Available() error {
 	_, err := findTools("")
 	return err
 }
 
-// AvailableFor is nil when this machine has what the topology needs, and
-// otherwise an error that names the command that installs it.
+// AvailableFor is like [Available], for the programs of one topology.
 func AvailableFor(t cluster.Topology) error {
 	if !t.Store() {
 		return Available()
@@ -189,14 +177,14 @@ func AvailableFor(t cluster.Topology) error {
 	return nil
 }
 
-// tools are the files of the machine that a node is started with.
+// tools are the paths of the files needed to start a node.
 type tools struct {
 	server   string // redis-server or valkey-server
 	faketime string // libfaketime.so.1
 	libc     string // libc.so.6
 }
 
-// findTools takes the server that is named, or one from the search path.
+// findTools locates the tools. If server is empty, it searches PATH for one.
 func findTools(server string) (tools, error) {
 	if runtime.GOOS != "linux" {
 		return tools{}, errors.New("the process world needs Linux")
@@ -212,7 +200,7 @@ func findTools(server string) (tools, error) {
 		}
 		return found, nil
 	}
-	// A folder that comes first in the path is the user's choice, whatever its server is called.
+	// The first directory in PATH that has either server is the user's choice.
 	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
 		for _, name := range []string{redisPath, "valkey-server"} {
 			if found.server, err = exec.LookPath(filepath.Join(dir, name)); err == nil {
@@ -223,15 +211,14 @@ func findTools(server string) (tools, error) {
 	return found, fmt.Errorf("neither redis-server nor valkey-server is installed: %s", install)
 }
 
-// findFaketime finds what moves a server's clock.
+// findFaketime locates libfaketime and the matching C library.
 func findFaketime() (faketime, libc string, err error) {
 	faketime = firstFile("/usr/lib/*/faketime/libfaketime.so.1", "/usr/lib/faketime/libfaketime.so.1",
 		"/usr/lib64/faketime/libfaketime.so.1", "/usr/local/lib/faketime/libfaketime.so.1")
 	if faketime == "" {
 		return "", "", fmt.Errorf("libfaketime.so.1 is missing: %s", install)
 	}
-	// The C library must be the one of the same architecture, which lies in
-	// the folder of the same name.
+	// The C library must be for the same architecture, so look first in the directory of the same name.
 	triplet := filepath.Base(filepath.Dir(filepath.Dir(faketime)))
 	libc = firstFile("/lib/"+triplet+"/libc.so.6", "/lib/*/libc.so.6", "/lib64/libc.so.6", "/lib/libc.so.6")
 	if libc == "" {

@@ -11,16 +11,13 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// turn notes the role that a node has from now on. A replica that becomes a
-// primary has the keys that it reports now, and nothing else; a primary that
-// becomes a replica gives up what it has for the data of another. The caller
-// holds tr.mu.
+// setRole records a node's new role. A replica that becomes a primary has exactly the keys that it
+// reports now; a primary that becomes a replica replaces its data with another node's. The caller holds
+// tr.mu.
 //
-// A sentinel ends the connections of a node that it turns, the trace's own
-// among them, so that the trace mostly learns of it when it connects again,
-// some milliseconds later. No client knows of the new primary by then: the
-// sentinels tell of it when the node has confirmed its role, up to a second
-// later.
+// A sentinel closes the connections of a node that it reconfigures, including the trace's, so the trace
+// usually sees the new role when it reconnects a few milliseconds later. No client knows the new primary
+// by then: the sentinels announce it once the node has confirmed its role, up to a second later.
 func (tr *tracer) turn(role string, shown time.Time) {
 	was := tr.role
 	tr.role = role
@@ -34,7 +31,7 @@ func (tr *tracer) turn(role string, shown time.Time) {
 	}
 }
 
-// takeTurn takes a REPLICAOF, if that is what a command is.
+// handleReplicaOf updates the node's role if c is a REPLICAOF.
 func (tr *tracer) takeTurn(c keyspace.Command) {
 	const args = 3
 	if (c.Name != "REPLICAOF" && c.Name != "SLAVEOF") || len(c.Args) != args || !tr.trace.w.layout.elects {
@@ -47,7 +44,7 @@ func (tr *tracer) takeTurn(c keyspace.Command) {
 	tr.turn(role, c.Shown)
 }
 
-// askRole asks the node for its role, where that changes by itself.
+// askRole queries the node's role in topologies with elections, and returns "" in others.
 func (tr *tracer) askRole(ctx context.Context) (string, error) {
 	if !tr.trace.w.layout.elects {
 		return "", nil
@@ -59,19 +56,19 @@ func (tr *tracer) askRole(ctx context.Context) (string, error) {
 	return redisadmin.Field(info, "role"), nil
 }
 
-// roleNow is the role that the trace knows of.
+// roleNow returns the role that the trace last saw.
 func (tr *tracer) roleNow() string {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	return tr.role
 }
 
-// confirmEvery is the time between two questions to the sentinels.
+// confirmEvery is the interval at which confirm polls the sentinels.
 const confirmEvery = 10 * time.Millisecond
 
-// confirm waits until a sentinel calls a node the primary, and makes it known
-// then with the time of its promotion. A promotion that the sentinels give up,
-// and never tell anybody of, is none: no client is ever led to it.
+// confirm waits until a sentinel reports a node as the primary, and then calls [Config.OnPromoted] with
+// the time of its promotion. A promotion that the sentinels abandon without announcing it does not
+// count, because no client is ever directed to that node.
 func (w *World) confirm(name string, at int64) {
 	for {
 		if err := wait.For(w.trace.ctx, confirmEvery); err != nil || w.trace.tracers[name].roleNow() != redisadmin.Master {
@@ -89,7 +86,7 @@ func (w *World) confirm(name string, at int64) {
 			w.primary = name
 			w.linkMu.Unlock()
 			if old != name {
-				w.tilted.set("") // late, but carried out
+				w.tilted.set("") // the failover happened after all
 				w.cfg.OnPromoted(old, name, at, Monotonic())
 			}
 			return
@@ -97,7 +94,7 @@ func (w *World) confirm(name string, at int64) {
 	}
 }
 
-// askSentinelIfUp asks a sentinel that is neither dead nor frozen.
+// askSentinelIfUp asks a sentinel for the primary, unless it is down or stalled.
 func (w *World) askSentinelIfUp(ctx context.Context, name string) (string, error) {
 	if !w.answeringNow(name) {
 		return "", errDown

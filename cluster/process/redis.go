@@ -16,8 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
-// redisServer is a Redis node that knows of no others but the primary that it
-// replicates.
+// redisServer is a Redis node that knows no other node, except its primary if it is a replica.
 type redisServer struct{}
 
 var _ software = redisServer{}
@@ -27,7 +26,7 @@ const redisPort = "redis"
 
 func (redisServer) ports() []string { return []string{redisPort} }
 
-// connect gives a Redis node the connections of our own.
+// connect creates the world's direct client for a Redis node.
 func (n *node) connect() {
 	options := &redis.Options{
 		Addr: n.addr, Dialer: n.dialDirect, PoolSize: 4, MaxRetries: 2,
@@ -37,14 +36,14 @@ func (n *node) connect() {
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 	}
 	if n.w.clustered() {
-		// Else a replica sends whoever asks for a key to its primary.
+		// Otherwise a replica redirects every key command to its primary.
 		options.OnConnect = func(ctx context.Context, c *redis.Conn) error { return c.ReadOnly(ctx).Err() }
 	}
 	n.direct = redis.NewClient(options)
 }
 
-// dialDirect notes the addresses of the world's own connections, whose commands
-// are not part of the trace.
+// dialDirect dials the node and records the connection's local address, so that the trace can omit the
+// world's own commands.
 func (n *node) dialDirect(ctx context.Context, network, addr string) (net.Conn, error) {
 	dialer := net.Dialer{Timeout: time.Second}
 	c, err := dialer.DialContext(ctx, network, addr)
@@ -55,7 +54,7 @@ func (n *node) dialDirect(ctx context.Context, network, addr string) (net.Conn, 
 	return ownConn{Conn: c, own: &n.own}, nil
 }
 
-// ownConn forgets its address when it is closed: a client may get it next.
+// ownConn removes its address from that record when it is closed, because a client may reuse it.
 type ownConn struct {
 	net.Conn
 	own *sync.Map
@@ -93,8 +92,8 @@ func redisArgs(n *node) []string {
 // probe is a PING.
 func (redisServer) probe(n *node) error { return n.ping() }
 
-// started finds out how the clock runs. Where clients may be at work already that
-// waits until the rate has to change, see [clock.calibrate].
+// started calibrates the clock. If clients may already be running, that is deferred until the rate has
+// to change; see [clock.calibrate].
 func (redisServer) started(ctx context.Context, n *node) error {
 	if n.w.place.Preload() == "" || n.w.booted.Load() && n.clock.runsRight() {
 		return nil
@@ -104,13 +103,13 @@ func (redisServer) started(ctx context.Context, n *node) error {
 
 func (redisServer) can(cluster.Ability) bool { return true }
 
-// knock is how long a server that is coming up may take to accept. One with an
-// address of its own does not refuse before it is there: a dial that began a
-// moment too early would wait for TCP to try again.
+// startupDialTimeout bounds a dial to a server that is starting. A server with its own address does not
+// refuse connections before it is up, so a dial that began slightly too early would wait for a TCP
+// retransmission.
 const knock = 100 * time.Millisecond
 
-// ping asks over a raw connection: a pool remembers failed dials for a while
-// and would see the server late.
+// ping sends a PING over a raw connection. A pool caches dial failures for a while, and would notice the
+// server late.
 func (n *node) ping() error {
 	c, err := net.DialTimeout("tcp", n.addr, knock)
 	if err != nil {

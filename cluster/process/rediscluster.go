@@ -21,14 +21,13 @@ var _ software = clusterServer{}
 
 const (
 	busPort = "bus"
-	// busApart is between the two ports. A server can be told another distance only
-	// from Redis 7 on.
+	// busPortOffset is the distance between the two ports. It is configurable only from Redis 7.
 	busApart = 10000
 )
 
 func (clusterServer) ports() []string { return []string{redisPort, busPort} }
 
-// program announces the junctions, so that every pair can be cut by itself.
+// program makes the node announce its junctions, so that each pair can be cut separately.
 func (clusterServer) program(_ context.Context, n *node) (Program, error) {
 	host, port, err := n.w.announced(n.name, 0)
 	if err != nil {
@@ -46,11 +45,10 @@ func (clusterServer) program(_ context.Context, n *node) (Program, error) {
 	return Program{Server: n.name, Path: redisPath, Args: args, Dir: n.dir}, nil
 }
 
-// sourceOf is the address that a node dials from, where it has none by itself:
-// one of its own, by which a junction knows it at once. To ask the kernel whose a connection
-// is takes a look at all of the machine's, and the nodes of a cluster dial one
-// that is dead ten times a second each. The world's own address is 127.77.x.y,
-// and no other world has that x and y.
+// sourceOf returns a distinct source address for a local node, by which a junction identifies it
+// cheaply, or "" if that is not possible. Asking the kernel for a connection's owner scans all of the
+// machine's sockets, and each cluster node dials a dead one ten times a second. The address reuses the x
+// and y of the world's address 127.77.x.y, which no other world has.
 func (w *World) sourceOf(name string) string {
 	if here, ok := w.place.(*local); !ok || !here.bindsSource() {
 		return ""
@@ -78,13 +76,12 @@ func (w *World) bySource(from net.Addr) string {
 	return ""
 }
 
-// identity are the files that a node keeps that loses its data: without its
-// name it would come back as a stranger whom nobody has asked in.
+// keeps returns the files that survive a loss of data. Without its node ID, the node would come back
+// unknown to the rest of the cluster.
 func (clusterServer) keeps() []string { return []string{redisadmin.ClusterFile} }
 
-// bootCluster starts all nodes and makes a cluster of them: n1 to n3 share the
-// slots, n4 copies n1, n5 copies n2 and n6 copies n3. It takes two seconds,
-// which is how long a node takes for granted that it knows too little to serve.
+// bootCluster starts all nodes and forms a cluster: n1 to n3 share the slots, and n4, n5 and n6
+// replicate n1, n2 and n3. It takes two seconds, because a new node waits that long before it serves.
 func bootCluster(ctx context.Context, w *World) error {
 	if err := w.startAll(ctx, w.nodeNames); err != nil {
 		return err
@@ -126,8 +123,7 @@ func (w *World) setNoFailover(ctx context.Context, value string) error {
 	})
 }
 
-// meet introduces a node to others, so that it has not to wait until word of
-// them gets around. To meet somebody twice does no harm.
+// meet introduces a node to others, so that it need not wait for gossip. Repeating it is harmless.
 func (w *World) meet(ctx context.Context, from string, others []string) error {
 	for _, to := range others {
 		if to == from {
@@ -148,7 +144,7 @@ func (w *World) meet(ctx context.Context, from string, others []string) error {
 	return nil
 }
 
-// replicate makes a node copy another, once it has heard of it.
+// replicate makes the node a replica of primary, retrying until it knows that node.
 func (n *node) replicate(ctx context.Context, primary *node) error {
 	id, err := n.w.admin().ID(ctx, primary.name)
 	if err != nil {
@@ -171,10 +167,9 @@ func (n *node) replicate(ctx context.Context, primary *node) error {
 	}
 }
 
-// awaitCluster waits until every node serves and knows who copies whom. An
-// introduction is forgotten when it takes longer than the node time-out, as it
-// may on a busy machine, and one of the two may know the other by then: it is
-// made again.
+// awaitCluster waits until every node is serving and knows all replication relationships. It repeats
+// CLUSTER MEET, because a handshake is dropped if it takes longer than the node timeout, as it can on a
+// busy machine, possibly after only one side has learned of the other.
 func (w *World) awaitCluster(ctx context.Context) error {
 	err := each(w.nodeNames, func(name string) error {
 		n, met := w.nodes[name], time.Now()
@@ -200,5 +195,5 @@ func (w *World) awaitCluster(ctx context.Context) error {
 	return each(w.nodeNames[w.admin().Primaries():], func(name string) error { return w.nodes[name].awaitLink(ctx) })
 }
 
-// clustered says whether the nodes are a Redis Cluster.
+// clustered reports whether the nodes are a Redis Cluster.
 func (w *World) clustered() bool { return w.cfg.Topology == cluster.RedisCluster }

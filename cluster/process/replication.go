@@ -15,13 +15,11 @@ import (
 
 var _ cluster.Promoter = (*World)(nil)
 
-// bootReplicated starts all servers at once. Replicas keep dialing until their
-// primary is there.
+// bootReplicated starts the primary and its replicas, and waits until they are in sync.
 func bootReplicated(ctx context.Context, w *World) error {
 	err := each(w.nodeNames, func(name string) error {
 		if name != w.primary {
-			// A replica that finds nobody waits a whole second before it
-			// dials again.
+			// A replica that cannot reach its primary waits a whole second before it retries.
 			if err := w.nodes[w.primary].awaitPort(ctx); err != nil {
 				return err
 			}
@@ -48,8 +46,7 @@ func (n *node) awaitPort(ctx context.Context) error {
 	}
 }
 
-// awaitReplicas waits until every replica has its primary's data, and the
-// primary sends it every command as it comes.
+// awaitReplicas waits until every replica has finished its initial sync and is receiving the command stream.
 func (w *World) awaitReplicas(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, waitBound)
 	defer cancel()
@@ -79,8 +76,7 @@ func (n *node) awaitLink(ctx context.Context) error {
 	}
 }
 
-// masterOf is the address at which a node finds its primary: its own proxy to
-// it. It is empty for a primary.
+// masterOf returns the address of the proxy through which a node reaches its primary, or "" for a primary.
 func (w *World) masterOf(name string) string {
 	w.linkMu.Lock()
 	defer w.linkMu.Unlock()
@@ -90,8 +86,8 @@ func (w *World) masterOf(name string) string {
 	return w.proxies[cluster.Link{From: name, To: w.primary}].Addr
 }
 
-// PrimaryNode is the node that clients reach as "primary"; where the cluster is
-// not replicated it is the first.
+// PrimaryNode returns the node that clients reach as "primary", or the first node if the cluster is not
+// replicated.
 func (w *World) PrimaryNode() string {
 	if !w.cfg.Topology.Replicates() {
 		return w.nodeNames[0]
@@ -101,10 +97,9 @@ func (w *World) PrimaryNode() string {
 	return w.primary
 }
 
-// Promote makes a node the primary with the data it has, and leads the clients
-// to it: their connections to the old primary end. The other replicas follow
-// the new primary. The old primary is left as it is, as when a failover cannot
-// reach it: it still takes itself for the primary until it is restarted.
+// Promote makes a node the primary with the data that it has, and routes the clients to it, closing
+// their connections to the old primary. The other replicas follow the new primary. The old primary is
+// left as it is, as when a failover cannot reach it: it acts as a primary until it is restarted.
 func (w *World) Promote(ctx context.Context, name string) error {
 	if w.cfg.Topology != cluster.Replicated {
 		return fmt.Errorf("promote node %s of a %s cluster: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
@@ -140,8 +135,8 @@ func (w *World) Promote(ctx context.Context, name string) error {
 	return errors.Join(errs...)
 }
 
-// follow turns a replica to the primary of now. One that is down finds it when
-// it is restarted, and one that is stalled or out of reach stays with the old one.
+// follow points a replica at the current primary. A replica that is down finds the primary when it
+// restarts, and one that is stalled or unreachable stays with the old one.
 func (w *World) follow(ctx context.Context, name string) error {
 	return w.onNode(ctx, "turn to the new primary", name, func(n *node) error {
 		if n.server == nil || n.stalled || n.outOfReach() {

@@ -11,9 +11,8 @@ import (
 // maxLine is the longest request that the protected resource reads.
 const maxLine = 1 << 20
 
-// resourceServer serves the protected resource to one client. Each client has
-// a listener of its own, so that the server knows who is calling without
-// having to trust what it is told.
+// resourceServer serves the protected resource to one client. Each client has its own listener, so the
+// server can identify the caller without trusting the request.
 type resourceServer struct {
 	client  string
 	session func(client string) func(line []byte) []byte
@@ -23,7 +22,7 @@ type resourceServer struct {
 	closed bool
 	conns  map[net.Conn]struct{}
 	wg     sync.WaitGroup
-	err    error // the first that was not the end of the server
+	err    error // the first error not caused by close
 }
 
 func newResourceServer(host, client string, session func(string) func([]byte) []byte) (*resourceServer, error) {
@@ -52,7 +51,7 @@ func (r *resourceServer) accept() {
 		r.mu.Lock()
 		if r.closed {
 			r.mu.Unlock()
-			_ = c.Close() // nobody is left to be told
+			_ = c.Close() // the server is closing
 			return
 		}
 		r.conns[c] = struct{}{}
@@ -61,8 +60,8 @@ func (r *resourceServer) accept() {
 	}
 }
 
-// serve ends with its connection. A client that is cut off, killed or hangs up
-// is nothing to report: that is what the world is for.
+// serve handles a connection until it ends. It reports no errors, because clients are expected to be cut
+// off, killed or to disconnect.
 func (r *resourceServer) serve(c net.Conn) {
 	defer func() {
 		_ = c.Close()

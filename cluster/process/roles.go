@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// watchRoles learns which nodes of a Redis Cluster are primaries, and goes on
-// looking: they change places by themselves. It ends with the trace.
+// watchRoles finds the primaries of a Redis Cluster and keeps polling, because the nodes change roles on
+// their own. The polling ends with the trace.
 func (t *trace) watchRoles(ctx context.Context) error {
 	for _, name := range t.w.nodeNames {
 		role, _, err := redisadmin.Role(ctx, t.w.nodes[name].direct)
@@ -25,7 +25,7 @@ func (t *trace) watchRoles(ctx context.Context) error {
 	return nil
 }
 
-// roleEvery is how often a node is asked what it is.
+// roleEvery is the interval at which a node's role is polled.
 const roleEvery = 50 * time.Millisecond
 
 func (tr *tracer) watchRole() {
@@ -59,13 +59,12 @@ func (tr *tracer) setPrimary(is bool) {
 	tr.primary = is
 }
 
-// promoted reports what a new primary has of the keys that it serves now, and
-// what it has not: a key that was lost with the old primary is lost whether or
-// not anybody asks for it.
+// promoted reports which known keys in its slots a new primary has, and which it lacks. A key lost with
+// the old primary counts as lost even if no client asks for it.
 func (tr *tracer) promoted(ctx context.Context) {
 	self, err := redisadmin.Myself(ctx, tr.node.direct)
 	if err != nil {
-		return // it will be looked at again
+		return // the next poll retries
 	}
 	// Without this the last replicated commands could come after the report.
 	if err := tr.sync(ctx); err != nil {
@@ -78,8 +77,8 @@ func (tr *tracer) promoted(ctx context.Context) {
 	tr.stream.PromotedInCluster(self, known, tr.node.clock.shows())
 }
 
-// deposed looks at a node anew once it copies its new primary: what it had is
-// replaced by what the other has, and no command says so.
+// deposed takes a new snapshot of a node once it replicates its new primary. A full sync replaces its
+// data without any command in the trace.
 func (tr *tracer) deposed(ctx context.Context) {
 	info, err := tr.node.direct.Info(ctx, "replication").Result()
 	if err != nil || redisadmin.Field(info, "master_link_status") != "up" {
@@ -89,11 +88,11 @@ func (tr *tracer) deposed(ctx context.Context) {
 	defer tr.mu.Unlock()
 	tr.primary = false
 	if tr.conn != nil {
-		_ = tr.conn.Close() // the session begins anew, and looks
+		_ = tr.conn.Close() // the next session takes a snapshot
 	}
 }
 
-// knownKeys are all lock keys that any node was seen with.
+// knownKeys returns all lock keys seen on any node.
 func (t *trace) knownKeys() (known []string) {
 	for _, tr := range t.tracers {
 		tr.mu.Lock()

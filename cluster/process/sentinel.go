@@ -19,39 +19,35 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// MasterName is what the sentinels call the set of one primary and its
-// replicas.
+// MasterName is the name under which the sentinels monitor the primary and its replicas.
 const MasterName = cluster.MasterName
 
-// bootDownAfter holds until everybody is there and the trace runs: nobody
-// is to be elected by then, however slow the machine is.
+// bootDownAfter is down-after-milliseconds until all servers are up and the trace runs. It prevents an
+// election during startup, however slow the machine is.
 const bootDownAfter = startBound
 
-// settled bounds the time in which the sentinels and the nodes become whole
-// again once everything has been healed. A node that comes back as a second
-// primary is turned within about two seconds, and then copies the data. Patient
-// sentinels ask it every ten seconds what it is, and turn it when they have
-// heard so twice, eight seconds apart.
+// recoveryBound bounds the time for the sentinels and nodes to recover once all faults are healed. A
+// node that comes back as a second primary is demoted within about two seconds, and then syncs.
+// slowRecoveryBound is for sentinels with fixed periods, which poll its role every ten seconds and
+// demote it after two reports at least eight seconds apart.
 const (
 	settled        = 20 * time.Second
 	patientSettled = 50 * time.Second
 )
 
-// watchedServer is a Redis node that sentinels watch over. It keeps who it
-// replicates in a file of its own, which it rewrites when the sentinels turn
-// it, and comes back as what that file says.
+// watchedServer is a Redis node monitored by sentinels. It stores its primary in its configuration file,
+// rewrites the file when the sentinels reconfigure it, and restarts in the role that the file gives it.
 type watchedServer struct{ redisServer }
 
 var _ software = watchedServer{}
 
-// nodeConfig and sentinelConfig are files in the folder of their server.
+// nodeConfig and sentinelConfig are files in their server's directory.
 const (
 	nodeConfig     = "redis.conf"
 	sentinelConfig = "sentinel.conf"
 )
 
-// keeps are the files that stay when a node loses its data: who it replicates is
-// no data.
+// keeps returns the files that survive a loss of data: the node's role is not data.
 func (watchedServer) keeps() []string { return []string{nodeConfig} }
 
 func (watchedServer) program(_ context.Context, n *node) (Program, error) {
@@ -84,8 +80,8 @@ func (sentinelServer) ports() []string { return []string{"sentinel"} }
 
 func (sentinelServer) keeps() []string { return []string{sentinelConfig} }
 
-// program tells a sentinel at its first start of everybody there is: it would
-// find out by itself, but only after a second or two.
+// program lists all servers in a sentinel's initial configuration. It would discover them itself, but
+// only after a second or two.
 func (sentinelServer) program(_ context.Context, n *node) (Program, error) {
 	w := n.w
 	host, port, err := w.announced(n.name, 0)
@@ -129,8 +125,7 @@ func sentinelID(n *node) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// writeOnce writes a configuration where there is none: later on it is the
-// server's own.
+// writeOnce writes a configuration file unless it exists. After the first start, the server owns it.
 func writeOnce(file string, lines []string) error {
 	if _, err := os.Stat(file); err == nil {
 		return nil
@@ -143,17 +138,16 @@ func writeOnce(file string, lines []string) error {
 
 func (sentinelServer) probe(n *node) error { return n.ping() }
 
-// started makes the sentinel look more often than once a second, where this
-// version lets itself be told. It must ping more often than downAfter: of a
-// server that it has just come to know anew, as all are after an election, it
-// counts the silence from that moment, and pings for the first time one period
-// later. With a period of downAfter or more every election is followed by the
-// next one, for nothing. A version that keeps its period gets more patience
-// instead. It must not ping much more often either: in an election a replica
-// counts only if its last INFO is younger than five ping periods. How often they
-// ask each other stays at once a second: asked more often, all find at the same
-// moment that they agree, each votes for itself, and the next try is four
-// seconds away.
+// started shortens the sentinel's periods from the default of one second, if its version allows that.
+//
+// The ping period must be shorter than down-after. After an election a sentinel rediscovers every
+// server, counts its silence from that moment, and first pings it one period later; with a longer
+// period, every election would trigger another. A version with fixed periods gets a longer down-after
+// instead. The period must not be much shorter either: a replica is eligible only if its last INFO is
+// younger than five ping periods.
+//
+// The sentinels still query each other once a second. If they did so more often, all would detect the
+// quorum at the same moment and vote for themselves, delaying the election by four seconds.
 func (sentinelServer) started(ctx context.Context, n *node) error {
 	if n.direct == nil {
 		n.connect()
@@ -169,7 +163,7 @@ func (sentinelServer) started(ctx context.Context, n *node) error {
 	return nil
 }
 
-// arm makes the sentinels as impatient as they are in a run.
+// arm lowers the sentinels' down-after time from bootDownAfter to its value for the run.
 func (w *World) arm(ctx context.Context) error {
 	if !w.layout.elects {
 		return nil
@@ -186,7 +180,7 @@ func (w *World) arm(ctx context.Context) error {
 	})
 }
 
-// can names what a sentinel is asked for beside being killed and stalled.
+// can reports what a sentinel supports besides being killed and stalled.
 func (sentinelServer) can(a cluster.Ability) bool { return a == cluster.CanRestartKept }
 
 // bootSentinel starts the primary and its replicas, and then the sentinels.
@@ -200,14 +194,13 @@ func bootSentinel(ctx context.Context, w *World) error {
 	return w.AwaitWhole(ctx)
 }
 
-// Elects says whether the nodes make another one the primary by themselves when
-// the primary is gone. It implements [cluster.Elector].
+// Elects reports whether the nodes elect a new primary on their own when the primary fails. It
+// implements [cluster.Elector].
 func (w *World) Elects() bool { return w.layout.elects }
 
-// AwaitWhole returns when every server serves its part again: one node that all
-// sentinels call the primary, and all others in sync with it. Where nothing is
-// elected there is nothing to wait for. It is for the time after all links and
-// servers have been healed; an error says who is not there yet.
+// AwaitWhole waits until the servers have recovered: all sentinels agree on one primary, and all other
+// nodes are in sync with it. In topologies without elections it returns at once. Call it after all links
+// and servers have been healed. An error names the server that has not recovered.
 func (w *World) AwaitWhole(ctx context.Context) error {
 	if !w.layout.elects {
 		return nil
@@ -218,7 +211,7 @@ func (w *World) AwaitWhole(ctx context.Context) error {
 			bound = patientSettled
 		}
 		if w.inTilt(ctx, name) {
-			tilt = redisadmin.TiltPeriod // until then it turns nobody
+			tilt = redisadmin.TiltPeriod // it reconfigures no node in TILT mode
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, bound+tilt)

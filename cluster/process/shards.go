@@ -16,9 +16,8 @@ var (
 	_ cluster.Migrator = (*World)(nil)
 )
 
-// Shard is the node that serves the slot of the lock, and those that copy it.
-// Where two claim the slot it is the one with the higher epoch, to whom the
-// other will yield.
+// Shard returns the node that serves the lock's slot, and its replicas. If two nodes claim the slot, it
+// returns the one with the higher epoch, to which the other will yield.
 func (w *World) Shard(ctx context.Context) (primary string, replicas []string, err error) {
 	if !w.clustered() {
 		return "", nil, fmt.Errorf("the shard of the lock in topology %s: %w", w.cfg.Topology, cluster.ErrUnsupported)
@@ -26,9 +25,9 @@ func (w *World) Shard(ctx context.Context) (primary string, replicas []string, e
 	return w.admin().Shard(ctx, redisadmin.LockSlot(w.cfg.LockKeys, w.cfg.LockNames))
 }
 
-// Depose makes a replica the primary of its shard while the old one runs. With
-// [cluster.Force] the other primaries vote for it, with [cluster.Takeover] it
-// asks nobody. Depose returns when the replica serves.
+// Depose makes a replica the primary of its shard while the old primary is running. With [cluster.Force]
+// the other primaries vote for it; with [cluster.Takeover] there is no vote. Depose returns once the
+// replica is the primary.
 func (w *World) Depose(ctx context.Context, replica string, how cluster.Deposition) error {
 	if !w.clustered() {
 		return fmt.Errorf("demote the primary in topology %s: %w", w.cfg.Topology, cluster.ErrUnsupported)
@@ -54,18 +53,18 @@ func (w *World) Depose(ctx context.Context, replica string, how cluster.Depositi
 	})
 }
 
-// OpenSlot begins to move the lock's slot: from now on its node sends to the
-// other, by ASK, whoever wants a key that it does not have.
+// OpenSlot starts migrating the lock's slot. From then on, the source node answers requests for keys
+// that it does not have with an ASK redirection.
 func (w *World) OpenSlot(ctx context.Context, from, to string) error {
 	return w.migrate(ctx, from, to, redisadmin.Migration.Open)
 }
 
-// MoveKeys moves every key of the lock's slot that is there.
+// MoveKeys moves all keys that are currently in the lock's slot.
 func (w *World) MoveKeys(ctx context.Context, from, to string) error {
 	return w.migrate(ctx, from, to, redisadmin.Migration.Move)
 }
 
-// CloseSlot ends the move: the other node has the slot.
+// CloseSlot completes the migration by assigning the slot to the target node.
 func (w *World) CloseSlot(ctx context.Context, from, to string) error {
 	return w.migrate(ctx, from, to, redisadmin.Migration.Close)
 }
@@ -77,5 +76,5 @@ func (w *World) migrate(ctx context.Context, from, to string, step func(redisadm
 	return step(redisadmin.Migration{Deployment: w.admin(), Slot: redisadmin.LockSlot(w.cfg.LockKeys, w.cfg.LockNames), From: from, To: to}, ctx)
 }
 
-// Shards are the nodes that serve slots now, in order.
+// Shards returns the nodes that currently serve slots, in order.
 func (w *World) Shards(ctx context.Context) ([]string, error) { return w.admin().Shards(ctx) }

@@ -10,9 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redistrace"
 )
 
-// connected starts from what the node holds now: nothing at first, and after a
-// restart whatever was left. Keys that are gone, or that name somebody else by
-// now, were lost with the crash, or have expired meanwhile.
+// connected resets the trace to the node's current keys: none on the first connection, and a snapshot on
+// later ones. Keys that are missing or have another owner were lost in a crash or have expired since.
 func (tr *tracer) connected(ctx context.Context) error {
 	first := tr.connections == 0
 	found := make(keyspace.Space)
@@ -49,15 +48,15 @@ func (tr *tracer) connected(ctx context.Context) error {
 	return nil
 }
 
-// snapshot asks for the lock keys of a node.
+// snapshot reads the lock keys of a node.
 func (tr *tracer) snapshot(ctx context.Context) (keyspace.Space, error) {
 	conn := tr.node.direct.Conn()
 	found, err := tr.trace.keys.Snapshot(ctx, conn)
 	return found, errors.Join(err, conn.Close())
 }
 
-// whoIsThere asks for the names of connections that were made before the trace
-// was connected, as happens after a restart.
+// connectionNames returns the client names, by address, of connections that were opened before the trace
+// connected, as happens after a restart.
 func (tr *tracer) whoIsThere(ctx context.Context) (map[string]string, error) {
 	list, err := tr.node.direct.ClientList(ctx).Result()
 	if err != nil {

@@ -18,23 +18,22 @@ import (
 // clientPort is the first port of every store: the one that locks dial.
 const clientPort = "client"
 
-// storeServer is what the servers of the other stores have in common: package
-// programs describes them, and they are asked in their own words whether they
-// serve.
+// storeServer is the software of the non-Redis stores. Package programs describes how to start each one
+// and how to probe it in its own protocol.
 //
-// None of them tells what it executes, as Redis does, so there is no server
-// trace, and none speaks in requests and replies that a proxy could count.
+// None of them reports the commands that it executes, so there is no server trace, and the proxies
+// cannot count their requests and replies.
 type storeServer struct {
-	others []string // ports beside the one for clients
-	// describe the server of a node.
+	others []string // ports other than the client port
+	// describe returns the command that starts a node's server.
 	describe func(n *node) (programs.Command, error)
-	// alone says that it is ready whatever its peers do.
+	// standalone is set if its readiness does not depend on peers.
 	alone bool
-	// jumps says that it sees the clock of libfaketime.
+	// usesFaketime is set if libfaketime can move its clock.
 	jumps bool
-	// forks says that its processes leave its process group.
+	// forks is set if its processes leave its process group.
 	forks bool
-	// user it runs as where this process is root.
+	// user is the user to run it as if this process is root.
 	user string
 }
 
@@ -42,7 +41,7 @@ var _ software = storeServer{}
 
 func (s storeServer) ports() []string { return append([]string{clientPort}, s.others...) }
 
-// program writes the files of the description, and runs what has to run before.
+// program writes the command's files and runs its setup step, if any.
 func (s storeServer) program(ctx context.Context, n *node) (Program, error) {
 	cmd, err := s.describe(n)
 	if err != nil {
@@ -73,8 +72,7 @@ func (s storeServer) asProgram(n *node, cmd programs.Command) Program {
 	}
 }
 
-// userOf is whom to run as: nobody else where we are no root, who alone can
-// choose.
+// userOf returns name if this process is root, and otherwise "", since only root can switch users.
 func userOf(name string) string {
 	if os.Geteuid() != 0 {
 		return ""
@@ -82,7 +80,7 @@ func userOf(name string) string {
 	return name
 }
 
-// preparedFile is there once a node's first program has done its work.
+// preparedFile is created once a node's setup step has succeeded.
 const preparedFile = "prepared"
 
 func (n *node) prepared() bool {
@@ -90,7 +88,7 @@ func (n *node) prepared() bool {
 	return err == nil
 }
 
-// runFirst runs a program to its end.
+// runFirst runs a setup program to completion.
 func (n *node) runFirst(ctx context.Context, p Program) error {
 	ctx, cancel := context.WithTimeout(ctx, startBound)
 	defer cancel()
@@ -109,12 +107,11 @@ func (n *node) runFirst(ctx context.Context, p Program) error {
 	return os.WriteFile(filepath.Join(n.dir, preparedFile), nil, 0o600)
 }
 
-// probeLimit bounds one question to a store.
+// probeLimit bounds one probe of a server.
 const probeLimit = 2 * time.Second
 
-// probe asks whether the node serves, which most of them do only in sight of
-// their peers. Once the world runs, a member that is restarted need only listen:
-// whether it finds its peers is what a fault may be about.
+// probe checks whether the node is serving, which for most stores requires its peers. After startup, a
+// restarted member only has to accept connections, because a fault may be keeping it from its peers.
 func (s storeServer) probe(n *node) error {
 	cmd, err := s.describe(n)
 	if err != nil {
@@ -149,8 +146,8 @@ func (s storeServer) can(a cluster.Ability) bool {
 	return false
 }
 
-// etcdServer is a member of an etcd cluster. It is a Go program, which asks the
-// kernel for the time and sees no preloaded clock.
+// etcdServer is a member of an etcd cluster. As a Go program it gets the time directly from the kernel,
+// so libfaketime has no effect on it.
 func etcdServer() storeServer {
 	return storeServer{others: []string{"peer"}, describe: func(n *node) (programs.Command, error) {
 		var all []programs.Member
@@ -168,8 +165,8 @@ func etcdServer() storeServer {
 	}}
 }
 
-// zookeeperServer is a member of a ZooKeeper ensemble. Java was not seen to work
-// with a preloaded clock, and ZooKeeper counts its sessions on the monotonic one.
+// zookeeperServer is a member of a ZooKeeper ensemble. Java has not been seen to work with libfaketime,
+// and ZooKeeper times its sessions on the monotonic clock.
 func zookeeperServer() storeServer {
 	return storeServer{others: []string{"quorum", electionPort}, describe: func(n *node) (programs.Command, error) {
 		var all []programs.Member
@@ -194,22 +191,20 @@ func zookeeperServer() storeServer {
 	}}
 }
 
-// postgresServer is a PostgreSQL server. What it takes for the time of day is
-// libfaketime's.
+// postgresServer is a PostgreSQL server. Its wall clock is controlled by libfaketime.
 func postgresServer() storeServer {
 	return storeServer{alone: true, jumps: true, forks: true, user: programs.PostgresUser, describe: func(n *node) (programs.Command, error) {
 		return programs.Postgres{Dir: n.dir, Listen: n.addr}.Command()
 	}}
 }
 
-// postmasterFile is in the data folder of a PostgreSQL server that runs, or was
-// killed.
+// postmasterFile exists in the data directory of a PostgreSQL server that is running or was killed.
 const postmasterFile = "data/postmaster.pid"
 
-// removeSharedMemory deletes the segment that a killed PostgreSQL server leaves
-// in the kernel. The server would do so at its next start in that folder, which
-// may never come. The seventh line of its file has the segment's key and id.
-// Source: "postmaster.pid" in PostgreSQL's documentation, miscadmin.h.
+// removeSharedMemory deletes the segment that a killed PostgreSQL server leaves in the kernel. The
+// server would do so at its next start in that directory, which may never come. The seventh line of its
+// PID file has the segment's key and ID. Source: "postmaster.pid" in PostgreSQL's documentation,
+// miscadmin.h.
 func removeSharedMemory(dir string) error {
 	text, err := os.ReadFile(filepath.Join(dir, postmasterFile))
 	if errors.Is(err, os.ErrNotExist) {

@@ -24,7 +24,7 @@ func Monotonic() int64 {
 	return ts.Nano()
 }
 
-// asUser gives a folder to a user and returns what a process needs to run as that user.
+// asUser makes a user the owner of dir and returns the attributes for running a process as that user.
 func asUser(name, dir string) (*syscall.SysProcAttr, error) {
 	u, err := user.Lookup(name)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The world does not run here, as [Available] says; these only let the program compile.
+// This world does not run on Windows, as [Available] reports. These stubs only let the package compile.
 
 var began = time.Now()
 

@@ -9,11 +9,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// tiltEvery is the time between two looks at the sentinels.
+// tiltEvery is the interval at which the sentinels are polled.
 const tiltEvery = 250 * time.Millisecond
 
-// unattended remembers a failover that was due and that the sentinels did not carry out
-// since they were in TILT.
+// missedFailover records a failover that was due but that the sentinels skipped because they were in
+// TILT mode.
 type unattended struct {
 	mu  sync.Mutex
 	why string
@@ -25,15 +25,15 @@ func (u *unattended) set(why string) {
 	u.why = why
 }
 
-// Unattended says why the sentinels did not replace a primary that they missed; empty
-// where they did, or missed none. Nothing follows for a lock from such a run.
+// Unattended returns the reason why the sentinels did not replace a primary that they found down, or ""
+// if no failover was missed. Such a run is no evidence about the lock.
 func (w *World) Unattended() string {
 	w.tilted.mu.Lock()
 	defer w.tilted.mu.Unlock()
 	return w.tilted.why
 }
 
-// watchSentinels looks for failovers that nobody carries out, until the world ends.
+// watchSentinels polls for missed failovers until the world is closed.
 func (w *World) watchSentinels() {
 	for wait.For(w.ctx, tiltEvery) == nil {
 		d := w.admin()

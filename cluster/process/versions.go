@@ -6,23 +6,22 @@ import (
 	"strconv"
 )
 
-// The oldest server that the worlds are made for is Redis 6.2. What came after it is not
-// asked for, such as CLUSTER ADDSLOTSRANGE, cluster-port and several words in one
-// argument of the command line. This file has what differs all the same:
+// The oldest supported server is Redis 6.2. The worlds avoid newer features, such as CLUSTER
+// ADDSLOTSRANGE, cluster-port and several words in one command-line argument. These differences remain:
 //
 //	from    what                            without it
 //	7.0     PEXPIRETIME                     PTTL and TIME, for all versions: timeLeft
 //	7.0     bind-source-addr                callers are found by their sockets: bindsSource
-//	7.0     SENTINEL DEBUG sets periods     sentinels get more patience: sentinelServer.started
+//	7.0     SENTINEL DEBUG sets periods     a longer down-after time: sentinelServer.started
 //	7.0     small hashes are listpacks      ziplists: keyspace.Undump
-//	7.4     fields of a hash expire         nothing ends: keyspace.Key.Lapse
+//	7.4     fields of a hash expire         no field expires: keyspace.Key.Lapse
 //
-// Where a command has its keys is asked of each server: keyspace.PositionsOf.
+// The key positions of commands are queried from each server: keyspace.PositionsOf.
 
-// versionText is in what every server says to --version, Valkey's too.
+// versionText matches the major version in the --version output of Redis and Valkey.
 var versionText = regexp.MustCompile(` v=(\d+)\.`)
 
-// bindsSource says whether a server has the setting bind-source-addr.
+// bindsSource reports whether a server has the setting bind-source-addr.
 func bindsSource(server string) bool {
 	out, err := exec.Command(server, "--version").Output()
 	found := versionText.FindSubmatch(out)

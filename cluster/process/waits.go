@@ -13,40 +13,37 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// How long servers are kept waiting by the machine is read from the kernel's own
-// account of it: the time for which a thread was ready to run and had no core. It
-// counts another's work, a quota that is used up and a virtual machine's own
-// scheduler alike, and neither a thread that sleeps nor one that was stopped. With
-// eight busy loops on two cores it agreed with what a ping over a connection of its
-// own lost to the server, to the millisecond, and costs the server nothing.
+// The scheduling delay of a server is read from the kernel's schedstat: the time for which a thread was
+// runnable but had no core. This covers competing load, an exhausted quota and a hypervisor's
+// scheduling, and excludes sleeping and stopped threads. With eight busy loops on two cores, it matched
+// the extra latency of a ping on a separate connection to the millisecond, and it costs the server
+// nothing.
 //
-// Servers that are not of this machine are asked, since nobody else can tell; what
-// a PING takes longer than the quickest one is the network's time as well as the
-// server's.
+// Existing servers are pinged instead. The amount by which a PING exceeds the fastest one includes the
+// network's delay as well as the server's.
 
-// Waited is told for how long a server was kept waiting up to a moment on
-// [Monotonic]'s clock, since the one before. A wait counts when it is over, so that it
-// may have begun earlier.
+// Waited receives the time that a server lost to waiting between from and to on the [Monotonic] clock. A
+// wait is counted when it ends, so it may have begun before from.
 type Waited func(server string, from, to int64, lost time.Duration)
 
 const (
-	// waitsEvery is how often the kernel's account is read. Reading it takes a fiftieth
-	// of the time at most, unless that would be seldom.
+	// waitsEvery is the minimum interval between readings of schedstat. The interval grows, up to
+	// waitsMaxInterval, so that reading takes at most 1/waitsEffort of the time.
 	waitsEvery  = 20 * time.Millisecond
 	waitsEffort = 50
 	waitsSeldom = 100 * time.Millisecond
-	// pingEvery is how often a server is asked that the kernel does not know.
+	// pingEvery is the interval at which existing servers are pinged.
 	pingEvery = 50 * time.Millisecond
 )
 
-// FollowWaits tells how long servers are kept waiting, until ctx ends. It may tell
-// it from several goroutines at once, one for each server at most.
-func (w *World) FollowWaits(ctx context.Context, tell Waited) {
+// FollowWaits reports the servers' scheduling delays until ctx ends. It may call report concurrently,
+// from at most one goroutine per server.
+func (w *World) FollowWaits(ctx context.Context, report Waited) {
 	var asked sync.WaitGroup
 	defer asked.Wait()
 	for i, s := range w.cfg.Existing {
 		asked.Go(func() {
-			pings(ctx, s, func(from, to int64, lost time.Duration) { tell(w.nodeNames[i], from, to, lost) })
+			pings(ctx, s, func(from, to int64, lost time.Duration) { report(w.nodeNames[i], from, to, lost) })
 		})
 	}
 	if w.cfg.Existing != nil {
@@ -60,23 +57,23 @@ func (w *World) FollowWaits(ctx context.Context, tell Waited) {
 			if accounts[name] == nil {
 				accounts[name] = &account{alone: w.nodes[name].direct != nil}
 			}
-			tell(name, last, now, accounts[name].since(ctx, w.nodes[name].serving.Load()))
+			report(name, last, now, accounts[name].since(ctx, w.nodes[name].serving.Load()))
 		}
 		last = now
 		pause = min(max(waitsEvery, waitsEffort*time.Duration(Monotonic()-now)), waitsSeldom)
 	}
 }
 
-// numbered is a server with a process that this machine's kernel knows.
+// hasPID is a server whose process is known to this machine's kernel.
 type numbered interface {
 	// PID is 0 where it is not known.
 	PID(ctx context.Context) int
 }
 
-// PID implements numbered.
+// PID implements hasPID.
 func (s *localServer) PID(context.Context) int { return s.child.Pid }
 
-// account is what the kernel says of one server.
+// schedStats tracks the kernel's scheduling statistics for one server.
 type account struct {
 	alone  bool    // one thread runs all commands, as in Redis
 	server *Server // that pid belongs to
@@ -84,9 +81,8 @@ type account struct {
 	waited map[string]time.Duration // by thread
 }
 
-// since is the longest time that one of the server's threads has waited since the
-// call before. Threads wait side by side, and most of them for nothing: what a
-// request loses is the wait of the one that serves it.
+// since returns the longest time that one of the server's threads has waited since the previous call. It
+// is not the sum: threads wait concurrently, and a request is delayed only by the thread that serves it.
 func (a *account) since(ctx context.Context, server *Server) time.Duration {
 	if server == nil {
 		return 0
@@ -118,8 +114,8 @@ func (a *account) since(ctx context.Context, server *Server) time.Duration {
 	return most
 }
 
-// threadsOf are the folders of a process's threads, and of its children's first
-// ones: PostgreSQL serves each connection in a child.
+// threadsOf returns the /proc directories of a process's threads and of its children's main threads.
+// PostgreSQL serves each connection in a child process.
 func threadsOf(pid int) []string {
 	own := filepath.Join("/proc", strconv.Itoa(pid), "task")
 	tasks, _ := os.ReadDir(own) // none where the process has ended
@@ -134,22 +130,22 @@ func threadsOf(pid int) []string {
 	return out
 }
 
-// waitedFor reads for how long a thread has waited for a core in its life: the
-// second number of three, in nanoseconds.
+// waitedFor returns the total time that a thread has waited for a core: the second of the three numbers
+// in schedstat, in nanoseconds.
 func waitedFor(thread string) (time.Duration, bool) {
 	text, err := os.ReadFile(filepath.Join(thread, "schedstat"))
 	if err != nil {
-		return 0, false // the thread has ended, or the kernel keeps no account
+		return 0, false // the thread has exited, or the kernel has no schedstat
 	}
 	var ran, waited, turns int64
 	_, err = fmt.Sscan(string(text), &ran, &waited, &turns)
 	return time.Duration(waited), err == nil
 }
 
-// pings asks a server again and again, on a connection of its own.
-func pings(ctx context.Context, at Existing, tell func(from, to int64, lost time.Duration)) {
+// pings pings a server on a separate connection until ctx ends, and reports the extra latency.
+func pings(ctx context.Context, at Existing, report func(from, to int64, lost time.Duration)) {
 	c := at.own()
-	defer func() { _ = c.Close() }() // nothing is left to be told
+	defer func() { _ = c.Close() }() // only used for pings
 	usual := time.Duration(0)
 	for last := Monotonic(); wait.For(ctx, pingEvery) == nil; {
 		asked := Monotonic()
@@ -157,12 +153,12 @@ func pings(ctx context.Context, at Existing, tell func(from, to int64, lost time
 		now := Monotonic()
 		took := time.Duration(now - asked)
 		switch {
-		case !answered(err): // what is wrong with the server is found out elsewhere
+		case !answered(err): // server failures are detected elsewhere
 			took = usual
 		case usual == 0 || took < usual:
 			usual = took
 		}
-		tell(last, now, took-usual)
+		report(last, now, took-usual)
 		last = now
 	}
 }

@@ -38,7 +38,7 @@ type World struct {
 	nodes        map[string]*node           // and witnesses
 	resource     map[string]*resourceServer // by client
 
-	// linkMu orders changes to links and to who the primary is.
+	// linkMu serializes changes to the links and to primary.
 	linkMu  sync.Mutex
 	dirs    map[cluster.Link]*proxies.Direction
 	proxies map[cluster.Link]*proxies.Proxy // by dialer and the endpoint it dials
@@ -66,9 +66,8 @@ type World struct {
 
 var _ cluster.Cluster = (*World)(nil)
 
-// Start makes a world and returns when every node answers, replicas are in
-// sync, and the trace runs. The context bounds the start only: the world lives
-// until [World.Close]. Errors name the node.
+// Start creates a world and returns when every node answers, replicas are in sync, and the trace runs.
+// The context bounds only the start: the world lives until [World.Close]. Errors name the node.
 func Start(ctx context.Context, cfg Config) (*World, error) {
 	if err := cfg.check(); err != nil {
 		err = fmt.Errorf("start the %s world: %w", cfg.world(), err)
@@ -130,7 +129,7 @@ func (w *World) start(ctx context.Context) error {
 	return w.arm(ctx)
 }
 
-// takePlace is this machine unless the config names another.
+// takePlace selects the place: this machine, unless the config specifies another.
 func (w *World) takePlace() error {
 	switch {
 	case w.place != nil:
@@ -152,7 +151,7 @@ func (w *World) takePlace() error {
 	return nil
 }
 
-// servers are the names of all nodes and witnesses.
+// servers returns the names of all nodes and witnesses.
 func (w *World) servers() []string { return slices.Concat(w.nodeNames, w.witnessNames) }
 
 func (w *World) makeNodes() error {
@@ -227,18 +226,17 @@ func (w *World) makeDir() error {
 }
 
 const (
-	guardPort = 17700 // held by the world as long as it lives: the address is taken
+	guardPort = 17700 // held for the world's lifetime, to reserve its address
 	nodePort  = 17701 // of n1, and so on
 
-	// portsApart is between the ports of one node.
+	// portSpacing is the distance between the ports of one node.
 	portsApart = 100
 )
 
 var hostsTried atomic.Uint32
 
-// takeHost finds an address 127.77.x.y that no other world has, in this process
-// or another. Worlds start their search at different places, so that they
-// seldom meet.
+// takeHost reserves an address 127.77.x.y that no other world has, in this process or another. Worlds
+// start their search at different addresses, so that they rarely collide.
 func (w *World) takeHost() error {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(strconv.Itoa(os.Getpid()))) // a hash never fails
@@ -269,19 +267,19 @@ func each(names []string, f func(name string) error) error {
 	return errors.Join(errs...)
 }
 
-// World is that of the place where the servers run.
+// World returns the world of the place where the servers run.
 func (w *World) World() cluster.World { return w.place.World() }
 
-// Topology is the one of the config.
+// Topology returns the configured topology.
 func (w *World) Topology() cluster.Topology { return w.cfg.Topology }
 
-// Nodes are n1 and so on.
+// Nodes returns the node names n1, n2, ...
 func (w *World) Nodes() []string { return append([]string(nil), w.nodeNames...) }
 
-// Witnesses are s1 and so on.
+// Witnesses returns the witness names s1, s2, ...
 func (w *World) Witnesses() []string { return append([]string(nil), w.witnessNames...) }
 
-// Dialed are the endpoints that a client's lock gets as its nodes.
+// Dialed returns the endpoints that a client's lock gets as its nodes.
 func (w *World) Dialed() []string {
 	if w.layout.dialed != nil {
 		return slices.Clone(w.layout.dialed)
@@ -289,10 +287,10 @@ func (w *World) Dialed() []string {
 	return w.Nodes()
 }
 
-// Clients are c1 and so on, started or not.
+// Clients returns the client names c1, c2, ..., whether or not they are started.
 func (w *World) Clients() []string { return append([]string(nil), w.clientNames...) }
 
-// Abilities are what works here; see the package comment for what does not.
+// Abilities returns the world's abilities. The package comment lists its limitations.
 func (w *World) Abilities() []cluster.Ability {
 	if w.cfg.Existing != nil {
 		return ExistingAbilities()
@@ -304,15 +302,15 @@ func (w *World) Abilities() []cluster.Ability {
 	return can
 }
 
-// WithoutClocks are the abilities of a place whose servers see the machine's
-// clock and no other.
+// WithoutClocks returns can without the clock abilities, for a place whose servers always use the
+// machine's clock.
 func WithoutClocks(can []cluster.Ability) []cluster.Ability {
 	return slices.DeleteFunc(slices.Clone(can), func(a cluster.Ability) bool {
 		return a == cluster.CanJumpClock || a == cluster.CanRateClock
 	})
 }
 
-// Abilities of a topology's world, known without starting one.
+// Abilities returns the abilities of a topology's world, without starting one.
 func Abilities(t cluster.Topology) []cluster.Ability {
 	l, known := layoutOf(t)
 	if !known {
@@ -337,15 +335,14 @@ func Abilities(t cluster.Topology) []cluster.Ability {
 		can = append(can, cluster.CanPromote, cluster.CanCountReplicas, cluster.CanMigrate)
 	}
 	if t.Store() {
-		can = append(can, cluster.Ability(t)) // as locks ask for it
+		can = append(can, cluster.Ability(t)) // the ability that the store's locks require
 	}
 	return can
 }
 
-// Endpoints are the addresses that a client dials: "primary" in a replicated
-// cluster, every node by its name in any, and "resource" where there is one.
-// They stay the same for the life of the world. It is nil for an unknown
-// client.
+// Endpoints returns the addresses that a client dials: every node by its name, "primary" in a replicated
+// cluster, and "resource" if there is one. They stay the same for the life of the world. It returns nil
+// for an unknown client.
 func (w *World) Endpoints(client string) map[string]string {
 	var found map[string]string
 	for link, p := range w.proxies {
@@ -360,7 +357,7 @@ func (w *World) Endpoints(client string) map[string]string {
 	return found
 }
 
-// Version is that of the redis-server in use; empty where none is.
+// Version returns the version of the Redis server in use, or "" if there is none.
 func (w *World) Version(ctx context.Context) (string, error) {
 	if !w.layout.traced {
 		return "", nil
@@ -376,10 +373,9 @@ func (w *World) node(name string) (*node, error) {
 	return n, nil
 }
 
-// Close heals all links, ends all children, waits for everything and deletes
-// the scratch folder. It always does all of it, whatever fails on the way. A
-// trace that still runs is ended as with [World.EndTrace]. Further calls return
-// the same error.
+// Close heals all links, kills all child processes, waits for all goroutines and deletes the scratch
+// directory. It performs every step even if some fail. A running trace is ended as by [World.EndTrace].
+// Further calls return the same error.
 func (w *World) Close() error {
 	w.closeOnce.Do(func() { w.closeErr = w.close() })
 	return w.closeErr
@@ -410,15 +406,14 @@ func (w *World) close() error {
 	for _, r := range w.resource {
 		errs = append(errs, r.close())
 	}
-	// Not before the proxies are shut: what they still hold could arrive later.
+	// Only after the proxies are shut, or requests that they still hold could arrive later.
 	errs = append(errs, w.removeKeys(ctx))
 	w.cancel()
 	errs = append(errs, each(slices.Collect(maps.Keys(w.nodes)), func(name string) error { return w.nodes[name].close(ctx) }))
 	if w.place != nil {
 		errs = append(errs, w.place.Close())
 	}
-	// With its thread the last children die, should one have outlived the
-	// attempts above.
+	// Closing the spawner kills any child that survived the steps above.
 	w.spawn.Close()
 	w.wg.Wait()
 	if w.guard != nil {

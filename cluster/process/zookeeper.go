@@ -19,11 +19,11 @@ const (
 	electionV2 = -65535
 )
 
-// maxElectionAddress is the longest text of addresses that ZooKeeper takes.
+// maxElectionAddress is the maximum length of the address field that ZooKeeper accepts.
 // Source: QuorumCnxManager.InitialMessage.
 const maxElectionAddress = 512
 
-// isElection says whether the junction leads to an election port.
+// isElection reports whether the junction is for an election port.
 func (j *junction) isElection() bool { return strings.HasSuffix(j.endpoint, ":"+electionPort) }
 
 // electionHello reads the first message of a ZooKeeper server to another's
@@ -31,10 +31,9 @@ func (j *junction) isElection() bool { return strings.HasSuffix(j.endpoint, ":"+
 //
 //	8 bytes version, 8 bytes number of the server, 4 bytes length, addresses
 //
-// It names the caller, whose socket is often gone by now: a server with a lower
-// number only says hello and hangs up, to be dialled back. The address for that
-// is the caller's own, which would lead past every proxy, so the message that is
-// to be sent on has the caller's junction instead.
+// The message identifies the caller, whose socket is often gone by now: a server with a lower number
+// only sends it and disconnects, expecting to be dialed back. The address in it is the caller's own,
+// which would bypass the proxies, so the returned message has the caller's junction instead.
 func (j *junction) electionHello(c net.Conn) (hello []byte, caller string, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(waitBound)); err != nil {
 		return nil, "", err

@@ -10,11 +10,11 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
 )
 
-// Sorted sets are miniredis's, with two differences to Redis 7.0 set right on
-// the way in and out: it reads numbers more kindly, and it writes scores in
-// the shortest form, which Redis does since 7.2.
+// Sorted sets are implemented by miniredis. This file corrects two differences from Redis 7.0: miniredis
+// parses numbers more leniently, and it formats scores in the shortest form, as Redis does only from
+// 7.2.
 
-// integersAt says where a command on sorted sets takes integers.
+// integersAt gives the positions of the integer arguments of sorted-set commands.
 var integersAt = map[string][]int{
 	"ZRANGE": {2, 3}, "ZREVRANGE": {2, 3}, "ZREMRANGEBYRANK": {2, 3},
 }
@@ -27,8 +27,8 @@ var scoreRanges = map[string]bool{
 // notANumber makes miniredis refuse an argument that Redis would refuse.
 const notANumber = "x"
 
-// strictZ rewrites arguments so that miniredis refuses what Redis refuses and
-// takes what Redis takes, or says what is wrong itself.
+// strictZ rewrites arguments so that miniredis accepts and rejects the same requests as Redis, or
+// returns an error message.
 func strictZ(name string, args []string) (strict []string, problem string) {
 	options := map[string]int{}
 	if len(args) > 4 {
@@ -64,7 +64,7 @@ func strictZ(name string, args []string) (strict []string, problem string) {
 	switch {
 	case byScore:
 		for _, i := range []int{2, 3} {
-			switch strict[i] { // C reads no digits as zero
+			switch strict[i] { // C parses an empty string as zero
 			case "":
 				strict[i] = "0"
 			case "(":
@@ -85,7 +85,7 @@ func strictZ(name string, args []string) (strict []string, problem string) {
 	return strict, ""
 }
 
-// strictAdd looks at the options of ZADD in the order in which Redis does.
+// strictAdd validates the options of ZADD in the same order as Redis.
 func strictAdd(args []string) (strict []string, problem string) {
 	options := map[string]bool{}
 	i := 2
@@ -111,7 +111,7 @@ func strictAdd(args []string) (strict []string, problem string) {
 
 var zaddOptions = map[string]bool{"NX": true, "XX": true, "GT": true, "LT": true, "CH": true, "INCR": true}
 
-// strictScore refuses what is not a number. A small sorted set keeps whole numbers
+// strictScore makes miniredis reject NaN, and turns -0 into 0: a small sorted set stores whole numbers
 // as integers, which have no negative zero.
 func strictScore(s string) string {
 	if strings.EqualFold(strings.TrimLeft(s, "+-"), "nan") {
@@ -164,20 +164,19 @@ func (n *node) zset(peer *asker, name string, args []string) {
 	peer.WriteRaw(longScores(reply, every, pairs))
 }
 
-// unmet says whether an increment is refused because it would not go the way that GT
-// or LT asks for.
+// failsGTOrLT reports whether a ZADD INCR is rejected by its GT or LT option.
 func (n *node) unmet(name string, args []string) bool {
 	at := len(args) - 2
 	if name != "ZADD" || !anyIs(args[:at], "INCR") {
 		return false
 	}
 	by, ok := float(args[at])
-	set, _ := n.db.SortedSet(args[1]) // nothing, if it is none
+	set, _ := n.db.SortedSet(args[1]) // nil if the key is not a sorted set
 	old, there := set[args[at+1]]
 	return ok && there && (anyIs(args[:at], "GT") && old+by <= old || anyIs(args[:at], "LT") && old+by >= old)
 }
 
-// endless says whether an increment would add infinity to its opposite.
+// incrYieldsNaN reports whether an increment would add infinity to its opposite.
 func (n *node) endless(name string, args []string) bool {
 	at := len(args) - 2
 	if name == "ZINCRBY" {
@@ -190,7 +189,7 @@ func (n *node) endless(name string, args []string) bool {
 	return err == nil && errOld == nil && math.IsNaN(by+old)
 }
 
-// answersScores says whether scores are in the reply.
+// answersScores reports whether the reply contains scores.
 func answersScores(name string, args []string) bool {
 	switch name {
 	case "ZSCORE", "ZINCRBY", "ZMSCORE", "ZPOPMIN", "ZPOPMAX":
@@ -210,9 +209,9 @@ func anyIs(args []string, word string) bool {
 	return false
 }
 
-// longScores writes the scores of a reply with seventeen digits. In RESP2 each
-// bulk string whose number is a multiple of every is one; in RESP3, where every is 0,
-// they have a type of their own. It pairs up a flat RESP3 reply where that is wanted.
+// longScores reformats the scores in a reply with 17 digits. In RESP2, the scores are the bulk strings
+// whose position is a multiple of every. In RESP3, every is 0 and scores have their own type. If pairs
+// is set, a flat RESP3 reply is grouped into pairs.
 func longScores(reply []byte, every int, pairs bool) string {
 	var out strings.Builder
 	for bulks := 0; ; {

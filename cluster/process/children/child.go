@@ -1,5 +1,5 @@
-// Package children starts processes that end with this one, stops and continues them,
-// and finds what they have started in turn.
+// Package children starts child processes that die with this one, stops and resumes them, and finds
+// their descendants.
 package children
 
 import (
@@ -36,7 +36,7 @@ func NewSpawner() *Spawner {
 	go func() {
 		defer close(s.done)
 		runtime.LockOSThread()
-		defer runtime.UnlockOSThread() // or the thread would end, and kill what others started on it
+		defer runtime.UnlockOSThread() // otherwise the thread would exit, killing children that others started on it
 		for job := range s.jobs {
 			job()
 		}
@@ -53,18 +53,18 @@ func (s *Spawner) Close() {
 	}
 }
 
-// Child is one process of ours with its process group.
+// Child is a child process with its own process group.
 type Child struct {
 	name   string
 	cmd    *exec.Cmd
 	Pid    int
 	Exited chan struct{} // closed when it has been reaped
-	Err    error         // what Wait said; valid once Exited is closed
+	Err    error         // the result of Wait; valid once Exited is closed
 	Forks  bool          // its children have process groups of their own
 }
 
-// Start runs cmd in a process group of its own. The goroutine that reaps it is
-// counted by the caller's function track.
+// Start runs cmd in its own process group. It passes the function that reaps the process to track, which
+// must run it in a goroutine.
 func (s *Spawner) Start(name string, cmd *exec.Cmd, track func(func())) (*Child, error) {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
@@ -84,7 +84,7 @@ func (s *Spawner) Start(name string, cmd *exec.Cmd, track func(func())) (*Child,
 	cut := child.Tie(c.Pid)
 	track(func() {
 		c.Err = cmd.Wait()
-		// What the process left in its group has lost its owner.
+		// Kill the orphans that the process left in its group.
 		if err := kill(-c.Pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
 			c.Err = errors.Join(c.Err, fmt.Errorf("end the group of %s: %w", name, err))
 		}
@@ -103,7 +103,7 @@ func (c *Child) Gone() bool {
 	}
 }
 
-// signal reaches the whole process group.
+// signal sends sig to the whole process group.
 func (c *Child) signal(sig syscall.Signal) error {
 	if c.Gone() {
 		return fmt.Errorf("signal %s to %s: %w", sig, c.name, os.ErrProcessDone)
@@ -114,8 +114,8 @@ func (c *Child) signal(sig syscall.Signal) error {
 	return nil
 }
 
-// Stop sends SIGSTOP and waits until every thread has stopped, since a signal
-// that is only on its way lets the process go on for a while.
+// Stop sends SIGSTOP and waits until every thread has stopped, because the process keeps running until
+// the signal is delivered.
 func (c *Child) Stop(ctx context.Context) error {
 	if err := c.signal(sigStop); err != nil {
 		return err
@@ -123,7 +123,7 @@ func (c *Child) Stop(ctx context.Context) error {
 	if err := await(ctx, c, c.Pid, "stop", standsStill); err != nil || !c.Forks {
 		return err
 	}
-	// Who stands still has no further children.
+	// A stopped process cannot fork more children.
 	return c.eachDescendant(ctx, sigStop, "stop", standsStill)
 }
 
@@ -167,8 +167,7 @@ func (c *Child) endGroup(ctx context.Context) error {
 	}
 }
 
-// await waits until all threads of the child, or of a process below it, are in
-// a state.
+// await waits until ok accepts the state of every thread of pid, which is the child or a descendant.
 func await(ctx context.Context, c *Child, pid int, what string, ok func(state string) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, WaitBound)
 	defer cancel()
@@ -209,8 +208,8 @@ func threadStates(pid int) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The command name before the state may hold spaces and brackets, so
-		// the last closing bracket counts.
+		// The command name before the state may contain spaces and parentheses, so look for the last
+		// closing parenthesis.
 		_, rest, found := strings.Cut(string(text[strings.LastIndexByte(string(text), ')')+1:]), " ")
 		if found && rest != "" {
 			states = append(states, rest[:1])
@@ -219,5 +218,5 @@ func threadStates(pid int) ([]string, error) {
 	return states, nil
 }
 
-// WaitBound is the longest that a process may take to stop, to go on or to end.
+// WaitBound is the longest that a process may take to stop, resume or exit.
 const WaitBound = 10 * time.Second

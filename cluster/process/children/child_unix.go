@@ -4,7 +4,6 @@ package children
 
 import "syscall"
 
-// apart gives a child a process group of its own. The kernel has no signal for a
-// parent's death: [process.Available] refuses these systems, and this file only lets
-// the package compile there.
+// setProcessGroup gives a child its own process group. These systems have no parent-death signal, so
+// [process.Available] rejects them; this file only lets the package compile there.
 func apart(attr *syscall.SysProcAttr) { attr.Setpgid = true }

@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// Processes cannot be stopped here. What needs that refuses this system, and this file
-// only lets the package compile.
+// Windows cannot stop processes with signals. Features that need that are rejected there; this file only
+// lets the package compile.
 const (
 	sigStop syscall.Signal = 19
 	sigCont syscall.Signal = 18

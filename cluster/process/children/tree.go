@@ -14,17 +14,17 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// A PostgreSQL server is a process with children that each lead a session of
-// their own, so that a signal to its process group reaches only the first.
+// Each child of a PostgreSQL server leads its own session, so a signal to the server's process group
+// reaches only the parent.
 
-// Process is a line of the kernel's table of processes.
+// Process is an entry in the kernel's process table.
 type Process struct {
 	Pid, parent int
 	state       string
-	begun       string // tells it from another that gets its number later
+	begun       string // distinguishes it from a later process with the same PID
 }
 
-// Processes reads the kernel's table.
+// Processes reads the process table.
 func Processes() ([]Process, error) {
 	files, err := filepath.Glob("/proc/[0-9]*/stat")
 	if err != nil {
@@ -39,13 +39,13 @@ func Processes() ([]Process, error) {
 	return out, nil
 }
 
-// readProcess reads one line, if the process is still there.
+// readProcess reads a stat file, and reports whether the process still exists.
 func readProcess(file string) (Process, bool) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return Process{}, false
 	}
-	// The name, in brackets, may hold anything.
+	// The name, in parentheses, may contain any character.
 	end := strings.LastIndexByte(string(text), ')')
 	fields := strings.Fields(string(text[end+1:]))
 	const stateAt, parentAt, begunAt = 0, 1, 19
@@ -57,7 +57,7 @@ func readProcess(file string) (Process, bool) {
 	return Process{Pid: pid, parent: parent, state: fields[stateAt], begun: fields[begunAt]}, errPid == nil && errParent == nil
 }
 
-// Descendants of a process: its children, theirs, and so on.
+// Descendants returns a process's children, their children, and so on.
 func Descendants(pid int) ([]Process, error) {
 	all, err := Processes()
 	if err != nil {
@@ -78,8 +78,8 @@ func Descendants(pid int) ([]Process, error) {
 	return out, nil
 }
 
-// eachDescendant sends a signal to all below the child, and waits for what it
-// does. One that ends meanwhile is fine.
+// eachDescendant signals all descendants of the child and waits until ok accepts their state.
+// Descendants that exit in the meantime are ignored.
 func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what string, ok func(state string) bool) error {
 	below, err := Descendants(c.Pid)
 	if err != nil {
@@ -99,7 +99,7 @@ func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what str
 	return nil
 }
 
-// Over says whether the process has ended, reaped or not.
+// Over reports whether the process has exited, reaped or not.
 func (p Process) Over() bool {
 	now, ok := readProcess(fmt.Sprintf("/proc/%d/stat", p.Pid))
 	return !ok || now.begun != p.begun || now.state == "Z" || now.state == "X"
@@ -108,9 +108,9 @@ func (p Process) Over() bool {
 // Kill ends the process as SIGKILL does.
 func (p Process) Kill() error { return kill(p.Pid, syscall.SIGKILL) }
 
-// endFamily kills the child and all below it, and waits until none is left: one
-// that lived on would keep the server from being started again. The child is
-// stopped first, so that it has no more children meanwhile.
+// endTree kills the child and all its descendants, and waits until none is left, because a survivor
+// would prevent a restart of the server. It stops the child first, so that it cannot fork in the
+// meantime.
 func (c *Child) endFamily(ctx context.Context) error {
 	if err := c.signal(sigStop); err == nil {
 		_ = await(ctx, c, c.Pid, "stop", standsStill) // it may have ended by itself
@@ -128,7 +128,7 @@ func (c *Child) endFamily(ctx context.Context) error {
 	return AwaitOver(ctx, c.name, below)
 }
 
-// AwaitOver waits until all have ended; name is for errors: whose they were.
+// AwaitOver waits until all the processes have exited. name identifies their owner in errors.
 func AwaitOver(ctx context.Context, name string, all []Process) error {
 	ctx, cancel := context.WithTimeout(ctx, WaitBound)
 	defer cancel()

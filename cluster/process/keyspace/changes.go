@@ -7,17 +7,16 @@ import (
 	"strings"
 )
 
-// Notice is a key space event.
+// Notice is a keyspace event.
 type Notice struct {
 	ID
 	Event string
 }
 
-// ends are the events after which a key is not there any more. All others tell of
-// a key that is.
+// removalEvents are the events after which a key no longer exists. After any other, it exists.
 var ends = []string{"del", "expired", "evicted", "rename_from", "move_from"}
 
-// ByItself says whether a key came to its end without a command.
+// ByItself reports whether the key was removed without a command, by expiry or eviction.
 func (n Notice) ByItself() bool { return n.Event == "expired" || n.Event == "evicted" }
 
 // change is a command that has run, with the events that it caused.
@@ -25,13 +24,12 @@ type change struct {
 	Command
 	ks     Space
 	events []Notice
-	reply  string // where it follows from what happened
+	reply  string // empty unless it can be inferred
 }
 
-// Apply takes in a command and the events that it caused, in their order, and gives
-// the reply where it follows from them. A write without an event did nothing. What
-// the events tell of a key always holds; whom the key names then is known where
-// [effects] has the command.
+// Apply applies a command and the events that it caused, in order, and returns the reply if it can be
+// inferred from them. A write without an event had no effect. The events always determine whether a key
+// exists; its owners are known only if the command is in [effects].
 func (ks Space) Apply(c Command, events []Notice) (reply string) {
 	ch := &change{Command: c, ks: ks, events: events}
 	switch act := effects[c.Name]; {
@@ -54,7 +52,7 @@ func (ks Space) Apply(c Command, events []Notice) (reply string) {
 	return ch.reply
 }
 
-// id is the key that an argument names.
+// id returns the ID of the key in argument at.
 func (c *change) id(at int) ID {
 	if at >= len(c.Args) {
 		return ID{DB: c.DB}
@@ -62,7 +60,7 @@ func (c *change) id(at int) ID {
 	return ID{DB: c.DB, Name: c.Args[at]}
 }
 
-// last is the last event on a key; empty where there was none.
+// last returns the last event on a key, or "".
 func (c *change) last(id ID) string {
 	for _, n := range slices.Backward(c.events) {
 		if n.ID == id {
@@ -72,14 +70,13 @@ func (c *change) last(id ID) string {
 	return ""
 }
 
-// did says whether the command caused an event on a key.
+// did reports whether the command caused the given event on a key.
 func (c *change) did(event string, id ID) bool {
 	return slices.Contains(c.events, Notice{ID: id, Event: event})
 }
 
-// effects say what commands make of the keys that they change, for all that can name
-// somebody. A test holds them against the commands of every server there is, and
-// what they say against what the server then holds.
+// effects models the effect on keys of every command that can store an owner. A test checks the table
+// against the command list of each available server, and the modeled keys against the server's.
 var effects = map[string]func(*change){
 	"SET": onKey(set), "SETNX": onKey(set), "GETSET": onKey(set), "SETEX": onKey(set), "PSETEX": onKey(set),
 	"MSET": setMany, "MSETNX": setMany, "APPEND": onKey(appendTo), "SETRANGE": onKey(setRange),
@@ -103,12 +100,12 @@ var effects = map[string]func(*change){
 	"RENAME": rename, "RENAMENX": rename, "COPY": copyKey, "MOVE": move, "RESTORE": restore, "RESTORE-ASKING": restore,
 }
 
-// overwriting are commands whose result names nobody, and has no time to live.
+// overwriting are the commands that replace a key with a value that has no owner and no TTL.
 var overwriting = strings.Fields(`SORT BITOP SUNIONSTORE SINTERSTORE SDIFFSTORE ZRANGESTORE
 	GEORADIUS GEORADIUSBYMEMBER GEOSEARCHSTORE`)
 
-// onKey is for commands that change the key in their first argument. Where nothing
-// happened to it, the command was refused.
+// onKey wraps the effect of a command that changes the key in its first argument. If the key had no
+// event, the command was rejected.
 func onKey(act func(k *Key, c *change)) func(*change) {
 	return func(c *change) {
 		id := c.id(1)
@@ -117,10 +114,10 @@ func onKey(act func(k *Key, c *change)) func(*change) {
 		switch last {
 		case "":
 			if at, _ := c.until(); at != 0 && at <= c.Shown.UnixMilli() {
-				c.reply = "" // Valkey carries it out, and has no event of the command's own
+				c.reply = "" // Valkey executes it without an event for the command
 			}
 			return
-		case "del": // a time to live that is over already
+		case "del": // the TTL had already passed
 			return
 		}
 		k := c.ks[id]
@@ -135,8 +132,8 @@ func onKey(act func(k *Key, c *change)) func(*change) {
 	}
 }
 
-// onFields is for commands that change a hash or a sorted set. One whose content is
-// not known stays unknown.
+// onFields wraps the effect of a command that changes a hash or a sorted set. A key whose content is
+// unknown stays unknown.
 func onFields(holds Kind, act func(k *Key, c *change)) func(*change) {
 	return onKey(func(k *Key, c *change) {
 		if k.Kind == absent {
@@ -151,10 +148,10 @@ func onFields(holds Kind, act func(k *Key, c *change)) func(*change) {
 func onHash(act func(k *Key, c *change)) func(*change)   { return onFields(Hash, act) }
 func onSorted(act func(k *Key, c *change)) func(*change) { return onFields(Sorted, act) }
 
-// absent is what a key was before the command that made it.
+// absent is the kind of a key before the command that creates it.
 const absent Kind = -1
 
-// answer is a reply that follows from whether the command has changed anything.
+// answer has a command's replies for when it did and did not take effect.
 type answer struct{ done, refused string }
 
 var (
@@ -178,7 +175,7 @@ func (c *change) answer(done bool) {
 	}
 	isGet := func(option string) bool { return strings.EqualFold(option, "GET") }
 	if c.Name == "SET" && slices.ContainsFunc(c.Args[min(3, len(c.Args)):], isGet) {
-		c.reply = "" // what was there before
+		c.reply = "" // the reply is the previous value
 	}
 }
 
@@ -198,7 +195,7 @@ func remove(c *change) {
 // removeIf applies a conditional delete. The condition held if the key was deleted.
 func removeIf(c *change) { c.answer(c.did("del", c.id(1))) }
 
-// rename gives a key that is not known another name all the same.
+// rename applies RENAME and RENAMENX, even to a key whose content is unknown.
 func rename(c *change) {
 	from, to := c.id(1), c.id(2)
 	done := c.did("rename_to", to)
@@ -212,7 +209,7 @@ func rename(c *change) {
 	}
 }
 
-// put makes a key hold what another held.
+// put stores a copy of k under id.
 func (ks Space) put(id ID, k *Key) {
 	if k == nil {
 		k = &Key{Kind: Other}
@@ -246,7 +243,7 @@ func move(c *change) {
 	}
 }
 
-// restore takes what DUMP gave, for example a key that comes with its slot.
+// restore applies RESTORE, which a slot migration uses to transfer a key.
 func restore(c *change) {
 	const ttlAt, payloadAt = 2, 3
 	id := c.id(1)
@@ -268,7 +265,7 @@ func restore(c *change) {
 	c.answer(true)
 }
 
-// unname is for all others: lists, sets, streams and bits name nobody.
+// markOther applies any other command. Lists, sets, streams and bitmaps have no owner.
 func (c *change) unname(keepsTTL bool) {
 	for _, n := range c.events {
 		k := &Key{Kind: Other}
@@ -279,8 +276,7 @@ func (c *change) unname(keepsTTL bool) {
 	}
 }
 
-// Swap exchanges two databases, if that is what a command does, and gives all keys
-// in them. No event tells of it.
+// Swap applies c if it is a SWAPDB, which causes no events, and returns all keys of the two databases.
 func (ks Space) Swap(c Command) []ID {
 	const args = 3
 	if c.Name != "SWAPDB" || len(c.Args) != args {
@@ -305,11 +301,11 @@ func (ks Space) Swap(c Command) []ID {
 	return SortedKeys(both)
 }
 
-// Wiped are the keys that a command has flushed. No event tells of them.
+// Wiped returns the keys that c deletes if it is a FLUSHALL or FLUSHDB, which cause no events.
 func (ks Space) Wiped(c Command) []ID {
 	all := c.Name == "FLUSHALL"
 	if !all && c.Name != "FLUSHDB" || len(c.Args) > 2 || len(c.Args) == 2 && !isLazy(c.Args[1]) {
-		return nil // the server knows no such option
+		return nil // not a flush, or one that the server rejects
 	}
 	return slices.DeleteFunc(SortedKeys(ks), func(id ID) bool { return !all && id.DB != c.DB })
 }

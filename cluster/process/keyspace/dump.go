@@ -8,10 +8,9 @@ import (
 	"strconv"
 )
 
-// Undump reads what RESTORE is given, so that the trace knows what a key holds
-// that was moved to a node. The form is that of Redis's data files: a byte for
-// the type, the value, two bytes of version and eight of a checksum. A type
-// that no lock uses becomes a key of another kind.
+// Undump decodes the payload of a RESTORE, so that the trace knows the content of a key that was moved
+// to a node. The format is that of RDB files: a type byte, the value, two bytes of version and eight of
+// checksum. A type that no lock uses gives a key of kind [Other].
 func Undump(payload string) (*Key, error) {
 	const footer = 10
 	if len(payload) < footer+1 {
@@ -54,7 +53,7 @@ const (
 	dumpSortedPacked = 17
 )
 
-// dumpReader reads from the front. After an error it reads zeros.
+// dumpReader consumes a dump. After an error it returns zeros.
 type dumpReader struct {
 	rest []byte
 	err  error
@@ -72,7 +71,7 @@ func (r *dumpReader) take(n int) []byte {
 	return b
 }
 
-// length reads a length, or says that a number in the form given follows.
+// length reads a length. If isNumber is set, an encoded value of the format number follows instead.
 func (r *dumpReader) length() (n int, number byte, isNumber bool) {
 	const short, middle, long, long64 = 0, 1, 0x80, 0x81
 	first := r.take(1)[0]
@@ -100,7 +99,7 @@ func (r *dumpReader) fail(format string, args ...any) {
 	}
 }
 
-// many is the number of what follows. A broken one reads as none.
+// many reads an element count. It returns 0 if the count is invalid.
 func (r *dumpReader) many() int {
 	n, _, isNumber := r.length()
 	if isNumber || n > len(r.rest) {
@@ -123,7 +122,7 @@ func (r *dumpReader) text() string {
 	case 2:
 		return strconv.Itoa(int(int32(binary.LittleEndian.Uint32(r.take(4))))) //nolint:gosec // it is signed
 	}
-	r.fail("a compressed text") // nodes are told not to
+	r.fail("a compressed text") // compression is disabled on the nodes
 	return ""
 }
 
@@ -136,8 +135,7 @@ func (r *dumpReader) pairs(n int) map[string]string {
 	return fields
 }
 
-// packing is a form in which small hashes and sorted sets are one string: a head, the
-// entries, and 0xff.
+// packing is an encoding of a small hash or sorted set as one string: a header, the entries, and 0xff.
 type packing struct {
 	head  int // bytes
 	entry func(*dumpReader) string
@@ -148,7 +146,7 @@ var (
 	ziplist  = packing{head: 10, entry: (*dumpReader).zipped}
 )
 
-// packed reads names and values in turn.
+// packed reads alternating names and values.
 func (r *dumpReader) packed(form packing) map[string]string {
 	pack := &dumpReader{rest: []byte(r.text())}
 	pack.take(form.head)
@@ -167,8 +165,8 @@ func (r *dumpReader) packed(form packing) map[string]string {
 	return fields
 }
 
-// zipped reads an entry of a ziplist: the length of the one before, what it is, and the
-// bytes. Source: ziplist.c of Redis 6.2.
+// zipped reads a ziplist entry: the length of the previous entry, the encoding, and the data. Source:
+// ziplist.c of Redis 6.2.
 func (r *dumpReader) zipped() string {
 	const long = 0xfe
 	if r.take(1)[0] == long {
@@ -194,8 +192,8 @@ func (r *dumpReader) zipped() string {
 	return strconv.Itoa(int(first) - least)
 }
 
-// entry of a listpack: what it is, the bytes, and their number once more, in
-// sevens, for reading backwards. Source: listpack.c of Redis 7.
+// entry reads a listpack entry: the encoding, the data, and the entry's length in 7-bit groups, for
+// backward traversal. Source: listpack.c of Redis 7.
 func (r *dumpReader) entry() string {
 	before := len(r.rest)
 	first := r.take(1)[0]
@@ -230,7 +228,7 @@ func (r *dumpReader) entry() string {
 	return value
 }
 
-// signed reads a number of that many bytes, the lowest first.
+// signed reads a little-endian signed integer of size bytes.
 func (r *dumpReader) signed(size int) string {
 	var n uint64
 	b := r.take(size)

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// untils say how a command writes a time to live, in the words of SET's options.
+// expiryUnits maps a command to the option of SET that has the same time format.
 var untils = map[string]string{
 	"EXPIRE": "EX", "PEXPIRE": "PX", "EXPIREAT": "EXAT", "PEXPIREAT": "PXAT", "SETEX": "EX", "PSETEX": "PX",
 	"HEXPIRE": "EX", "HPEXPIRE": "PX", "HEXPIREAT": "EXAT", "HPEXPIREAT": "PXAT",
 }
 
-// until is when the key, or the fields that a command names, will end by themselves; 0
-// for never. It keeps what was said before where there is a KEEPTTL.
+// until returns the expiry time that the command gives its key or fields, or 0 for none. keeps reports
+// whether it has the KEEPTTL option.
 func (c *change) until() (at int64, keeps bool) {
 	if option, known := untils[c.Name]; known && len(c.Args) > 2 {
 		return expiry(option, c.Args[2], c.Shown), false
@@ -31,7 +31,7 @@ func (c *change) until() (at int64, keeps bool) {
 				return expiry(option, c.Args[i+1], c.Shown), false
 			}
 		case "IFEQ", "IFNE", "IFDEQ", "IFDNE":
-			i++ // what it is compared with
+			i++ // skip the comparison value
 		case "KEEPTTL":
 			return 0, true
 		case "FIELDS":
@@ -51,7 +51,7 @@ func (c Command) ExpiresFieldsAtOnce(id ID) bool {
 
 func expire(k *Key, c *change) { k.Expire, _ = c.until() }
 
-// expiry is the instant in Unix milliseconds that an option such as PX gives.
+// expiry returns the time in Unix milliseconds that an option such as PX specifies.
 func expiry(option, value string, now time.Time) int64 {
 	n, err := strconv.ParseInt(value, 10, 64)
 	if err != nil {

@@ -37,7 +37,7 @@ func deleteFields(k *Key, c *change) {
 	}
 }
 
-// setFieldsUntil takes HSETEX, which sets all of its fields or none.
+// setFieldsUntil applies HSETEX, which sets all of its fields or none.
 func setFieldsUntil(k *Key, c *change) {
 	until, keeps := c.until()
 	names := fieldsAfter(c.Args, 2)
@@ -49,7 +49,7 @@ func setFieldsUntil(k *Key, c *change) {
 	}
 }
 
-// expireFields takes the commands on the times to live of fields.
+// expireFields applies the commands that change the TTL of fields.
 func expireFields(k *Key, c *change) {
 	until, _ := c.until()
 	is := func(word string) bool { return len(c.Args) > 3 && strings.EqualFold(c.Args[3], word) }
@@ -66,7 +66,7 @@ func expireFields(k *Key, c *change) {
 	}
 }
 
-// end says when a field goes by itself; 0 for never.
+// setFieldExpiry sets a field's expiry time; 0 means none.
 func (k *Key) end(field string, at int64) {
 	if at == 0 {
 		delete(k.due, field)
@@ -78,8 +78,8 @@ func (k *Key) end(field string, at int64) {
 	k.due[field] = at
 }
 
-// Lapse drops the fields whose time is up. The event that tells of them names none, and
-// comes when the server looks.
+// Lapse removes the expired fields. The server's event for them does not name the fields, and is sent
+// only when the server notices the expiry.
 func (k *Key) Lapse(now time.Time) {
 	for name, at := range k.due {
 		if at < now.UnixMilli() {
@@ -89,8 +89,8 @@ func (k *Key) Lapse(now time.Time) {
 	}
 }
 
-// fieldsAfter are the names after the word FIELDS and their number, which the newer
-// commands on a part of a hash have; step is from one to the next.
+// fieldsAfter returns the field names that follow "FIELDS numfields" in the newer hash commands. step is
+// the distance between names.
 func fieldsAfter(args []string, step int) []string {
 	at := slices.IndexFunc(args, func(a string) bool { return strings.EqualFold(a, "FIELDS") })
 	if at < 0 || at+2 > len(args) {

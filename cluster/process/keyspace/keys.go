@@ -1,6 +1,5 @@
-// Package keyspace is what a trace knows of the keys on one server: it reads the lines
-// of MONITOR and the key space events, and follows what each command makes of a key. It
-// talks to no server.
+// Package keyspace models the keys of one server for the trace. It parses MONITOR lines and keyspace
+// events, and tracks the effect of each command on the keys. It does not connect to servers.
 package keyspace
 
 import (
@@ -16,30 +15,29 @@ import (
 type Kind int
 
 const (
-	Text    Kind = iota // a string that is written as it is: a token
-	Counter             // a string that is counted: a fence
+	Text    Kind = iota // a string that was set: a token
+	Counter             // a string that was incremented: a fence
 	Hash                // a hash whose fields are tokens
 	Sorted              // a sorted set whose members are tokens
-	Other               // what names nobody, or nobody that is known
+	Other               // a value with no owner, or an unknown one
 )
 
-// Key is what a node is known to hold.
+// Key is the known state of a key on a node.
 type Key struct {
 	Kind   Kind
 	Value  string
 	Fields map[string]string // of a hash; members and scores of a sorted set
-	due    map[string]int64  // when fields of a hash end by themselves, as expire
+	due    map[string]int64  // expiry times of hash fields, in the unit of Expire
 	Expire int64             // Unix milliseconds on the node's clock; 0 for never
-	// Told: its time was up when a command named it that did not look at it, and
-	// its end has been reported.
+	// Told is set once the key's expiry has been reported ahead of the server's event, because a command
+	// named the overdue key without accessing it.
 	Told bool
 }
 
-// Over says whether the key's time is up: it is there up to and including its
-// last millisecond.
+// Over reports whether the key has expired. It exists up to and including its last millisecond.
 func (k *Key) Over(now time.Time) bool { return k.Expire != 0 && k.Expire < now.UnixMilli() }
 
-// PTTL is what PTTL would say.
+// PTTL returns what the PTTL command would return.
 func (k *Key) PTTL(now time.Time) int64 {
 	switch {
 	case k == nil:
@@ -50,32 +48,30 @@ func (k *Key) PTTL(now time.Time) int64 {
 	return max(0, k.Expire-now.UnixMilli())
 }
 
-// clone is a copy that shares nothing.
+// clone returns a deep copy.
 func (k *Key) clone() *Key {
 	c := *k
 	c.Fields, c.due = maps.Clone(k.Fields), maps.Clone(k.due)
 	return &c
 }
 
-// ID names a key: each database of a node has its own.
+// ID identifies a key by its database and name.
 type ID struct {
 	DB   int
 	Name string
 }
 
-// Space is what one node is known to hold, from its commands and the
-// key space events that each of them caused.
+// Space is the known set of keys on one node, derived from its commands and their keyspace events.
 type Space map[ID]*Key
 
-// SortedKeys are the keys by name.
+// SortedKeys returns the IDs in ks, sorted by name.
 func SortedKeys(ks Space) []ID {
 	return slices.SortedFunc(maps.Keys(ks), func(a, b ID) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.DB, b.DB))
 	})
 }
 
-// Same says whether a key still names the same owners. How often a hash counts
-// them, and how far a counter has got, does not matter.
+// Same reports whether a key still has the same owners. It ignores hold counts and counter values.
 func (k *Key) Same(now *Key) bool {
 	switch {
 	case now == nil || k.Kind != now.Kind:

@@ -8,12 +8,11 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Positions say where a command has its keys, as the server's own table of
-// commands has it: of the first, of the last, which counts from the end where it is
-// negative, and from one to the next.
+// Positions are the positions of a command's keys, from the server's command table: the first, the last
+// (counted from the end if negative), and the step between them.
 type Positions struct{ first, last, step int }
 
-// PositionsOf reads the table of a server.
+// PositionsOf extracts the key positions from a server's command table.
 func PositionsOf(table map[string]*redis.CommandInfo) map[string]Positions {
 	all := make(map[string]Positions, len(table))
 	for name, c := range table {
@@ -36,22 +35,21 @@ func ParsePositions(reply []any) map[string]Positions {
 	return all
 }
 
-// counted are commands that say how many keys follow: the index of that number.
+// numKeysIndex maps commands that take a numkeys argument to its position.
 var counted = map[string]int{
 	"EVAL": 2, "EVALSHA": 2, "EVAL_RO": 2, "EVALSHA_RO": 2, "FCALL": 2, "FCALL_RO": 2,
 	"ZUNION": 1, "ZINTER": 1, "ZDIFF": 1, "ZINTERCARD": 1, "SINTERCARD": 1, "LMPOP": 1, "ZMPOP": 1, "MSETEX": 1,
 	"BLMPOP": 2, "BZMPOP": 2, "ZUNIONSTORE": 2, "ZINTERSTORE": 2, "ZDIFFSTORE": 2,
 }
 
-// KeysOf are the keys among a command's arguments. For scripts these are the
-// declared ones. What SORT and GEORADIUS store their result in is not among them:
-// the events name it.
+// KeysOf returns the keys among a command's arguments. For scripts these are the declared ones. The
+// STORE destination of SORT and GEORADIUS is not included; the events name it.
 func KeysOf(c Command, table map[string]Positions) []string {
 	if at, ok := counted[c.Name]; ok {
 		return countedKeys(c, at)
 	}
 	switch c.Name {
-	case "OBJECT", "MEMORY", "XINFO", "XGROUP": // a word comes first
+	case "OBJECT", "MEMORY", "XINFO", "XGROUP": // a subcommand comes first
 		return c.Args[min(2, len(c.Args)):min(3, len(c.Args))]
 	}
 	at, known := table[c.Name]
@@ -93,7 +91,7 @@ func countedKeys(c Command, at int) []string {
 	return keys
 }
 
-// IsScript says whether a command runs a script or a function.
+// IsScript reports whether a command runs a script or a function.
 func IsScript(name string) bool {
 	return strings.HasPrefix(name, "EVAL") || strings.HasPrefix(name, "FCALL")
 }

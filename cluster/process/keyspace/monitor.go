@@ -10,9 +10,8 @@ import (
 	"time"
 )
 
-// ReadItem reads the next thing that a monitoring connection carries: a line
-// of MONITOR, or a message of a subscription as its strings. Both are empty for
-// anything else.
+// ReadItem reads the next item from a monitoring connection: a MONITOR line, or a push message as its
+// strings. Both results are empty for anything else.
 func ReadItem(r *bufio.Reader) (line string, push []string, err error) {
 	head, err := readLine(r)
 	if err != nil {
@@ -76,7 +75,7 @@ type Command struct {
 	DB    int       // the database it ran in
 	From  string    // the address, or "lua" for a command of a script
 	Args  []string
-	Name  string // args[0] in capitals
+	Name  string // Args[0] in upper case
 }
 
 // ParseMonitor reads a line such as
@@ -107,8 +106,8 @@ func ParseMonitor(line string) (Command, bool) {
 	return c, true
 }
 
-// ParseNotice reads a key space event: its channel is __keyevent@0__:set, and what it
-// says is the key.
+// ParseNotice parses a keyspace event. Its channel has the form __keyevent@0__:set, and its message is
+// the key's name.
 func ParseNotice(channel, name string) (Notice, bool) {
 	db, event, found := strings.Cut(strings.TrimPrefix(channel, "__keyevent@"), "__:")
 	n, err := strconv.Atoi(db)

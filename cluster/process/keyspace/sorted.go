@@ -8,19 +8,19 @@ import (
 	"strings"
 )
 
-// score of a member; there is none for one that is not there.
+// score returns a member's score, and whether the member exists.
 func (k *Key) score(member string) (score float64, there bool) {
 	text, there := k.Fields[member]
 	score, _ = strconv.ParseFloat(text, 64) // it was written by Rate
 	return score, there
 }
 
-// Rate gives a member its score.
+// Rate sets a member's score.
 func (k *Key) Rate(member string, score float64) {
 	k.Fields[member] = strconv.FormatFloat(score, 'g', -1, 64)
 }
 
-// addMembers takes ZADD, and ZINCRBY, which is ZADD INCR.
+// addMembers applies ZADD, and ZINCRBY, which is ZADD INCR.
 func addMembers(k *Key, c *change) {
 	options := map[string]bool{"INCR": c.Name == "ZINCRBY"}
 	at := 2
@@ -54,7 +54,7 @@ func removeMembers(k *Key, c *change) {
 	}
 }
 
-// ranked are the members from the lowest score up, those of one score by their bytes.
+// ranked returns the members in ascending order of score, with ties in byte order.
 func (k *Key) ranked() []string {
 	members := make([]string, 0, len(k.Fields))
 	for member := range k.Fields {
@@ -93,7 +93,7 @@ func removeRange(k *Key, c *change) {
 	}
 }
 
-// rank is an index, which counts from the end where it is negative.
+// rank parses an index, which counts from the end if it is negative.
 func rank(text string, size int) int {
 	n, err := strconv.Atoi(text)
 	if err == nil && n < 0 {
@@ -102,8 +102,7 @@ func rank(text string, size int) int {
 	return n
 }
 
-// atLeast says whether a score is not below a bound of ZRANGEBYSCORE, such as
-// 5, (5 or -inf.
+// atLeast reports whether a score satisfies a lower bound of ZRANGEBYSCORE, such as 5, (5 or -inf.
 func atLeast(score float64, bound string) bool {
 	value, open := strings.CutPrefix(bound, "(")
 	least, err := strconv.ParseFloat(value, 64)
@@ -121,7 +120,7 @@ func negated(bound string) string {
 	return value
 }
 
-// after says whether a member is not below a bound of ZRANGEBYLEX: [a, (a, - or +.
+// after reports whether a member satisfies a lower bound of ZRANGEBYLEX: [a, (a, - or +.
 func after(member, bound string) bool {
 	switch {
 	case bound == "-":
@@ -132,7 +131,7 @@ func after(member, bound string) bool {
 	return member > bound[1:] || member == bound[1:] && bound[0] == '['
 }
 
-// beyond turns an upper bound into the lower one of what lies above it.
+// beyond converts an upper bound to the lower bound of the range above it.
 func beyond(bound string) string {
 	switch {
 	case strings.HasPrefix(bound, "["):
@@ -143,8 +142,7 @@ func beyond(bound string) string {
 	return bound
 }
 
-// pop takes the commands that remove from one end of the first sorted set that has
-// members.
+// pop applies the commands that pop from the first non-empty sorted set.
 func pop(c *change) {
 	for _, n := range c.events {
 		k := c.ks[n.ID]
@@ -161,7 +159,7 @@ func pop(c *change) {
 	}
 }
 
-// popped is how many members a command asks for.
+// popped returns the number of members that a pop requests.
 func (c *change) popped() int {
 	for i, word := range c.Args {
 		if i+1 < len(c.Args) && (strings.EqualFold(word, "COUNT") || c.Name == "ZPOPMIN" && i == 1 || c.Name == "ZPOPMAX" && i == 1) {
@@ -173,7 +171,7 @@ func (c *change) popped() int {
 	return 1
 }
 
-// combine takes ZUNIONSTORE and its kin.
+// combine applies ZUNIONSTORE, ZINTERSTORE and ZDIFFSTORE.
 func combine(c *change) {
 	id := c.id(1)
 	if last := c.last(id); last == "" || last == "del" {
@@ -223,7 +221,7 @@ func combining(options []string, sets int) (weights []float64, aggregate func(a,
 		switch {
 		case strings.EqualFold(word, "WEIGHTS") && i+sets < len(options):
 			for j := range weights {
-				weights[j], _ = strconv.ParseFloat(options[i+1+j], 64) // the server has read it
+				weights[j], _ = strconv.ParseFloat(options[i+1+j], 64) // the server has validated it
 			}
 		case strings.EqualFold(word, "MIN"):
 			aggregate = math.Min

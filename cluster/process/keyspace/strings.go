@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// set takes a string that was written over whatever there was.
+// set applies a command that overwrites a key with a string.
 func set(k *Key, c *change) {
 	valueAt := 2
 	if strings.HasSuffix(c.Name, "SETEX") {
@@ -56,7 +56,7 @@ func incrementUntil(k *Key, c *change) {
 	}
 }
 
-// readable says whether the string in a key is known, or empty since there is none.
+// readable reports whether the key's string value is known. An absent key counts as an empty string.
 func (k *Key) readable() bool {
 	return k.Kind == absent || k.Kind == Text || k.Kind == Counter && k.Value != ""
 }
@@ -84,8 +84,7 @@ func setRange(k *Key, c *change) {
 	k.Kind, k.Value = Text, string(b)
 }
 
-// increment takes INCR and its kin. Where the number before is not known, the
-// one after is not either.
+// increment applies INCR and related commands. If the old value is unknown, so is the new one.
 func increment(k *Key, c *change) {
 	by := "1"
 	if len(c.Args) > 2 {
@@ -104,9 +103,8 @@ func increment(k *Key, c *change) {
 	c.reply = k.Value
 }
 
-// sum adds two numbers as Redis does, which writes fractions with up to 17 places
-// after it has counted with the 64 bits of a long double. It is empty where one is
-// no number.
+// sum adds two numbers as Redis does: fractions are computed as long doubles with a 64-bit mantissa and
+// formatted with up to 17 decimal places. It returns "" if either is not a number.
 func sum(a, b string) string {
 	x, errX := strconv.ParseInt(a, 10, 64)
 	y, errY := strconv.ParseInt(b, 10, 64)

@@ -11,16 +11,15 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// gateType is the name of our toxic. Every proxy has one per direction from
-// its start to its end. Toxiproxy's own toxics are added and removed while
-// connections run, and a chunk that arrives while one is taken away can block
-// its chain for good; they also cannot tell which two directions belong to one
-// connection, which a lost reply needs.
+// gateType is the name of this package's toxic. Every proxy has one per direction for its whole life.
+// Toxiproxy's own toxics are unsuitable: they are added and removed on live connections, and a chunk
+// that arrives during a removal can block the chain forever. They also cannot pair the two directions of
+// a connection, which losing a reply requires.
 const gateType = "holdfast_gate"
 
 var registerGate = sync.OnceFunc(func() { toxics.Register(gateType, new(gate)) })
 
-// gates finds the proxy of a gate, since toxiproxy builds toxics from JSON.
+// gates lets a gate find its proxy, since toxiproxy builds toxics from JSON.
 var gates sync.Map // proxy id (string) to *Proxy
 
 // gate is a toxic that asks its link what to do with each chunk. The fields
@@ -48,17 +47,17 @@ func (g *gate) Pipe(stub *toxics.ToxicStub) {
 		s.run(stub)
 	}
 	stub.Close()
-	// Whoever feeds us may be blocked on a chunk, and must come to its end.
+	// Drain the input, so that a sender blocked on a chunk can finish.
 	for range stub.Input { //nolint:revive // drained for its effect only
 	}
 }
 
-// Direction is the state of one link, shared by all connections over it. Its fields
-// are for [Direction.Change].
+// Direction is the state of one link, shared by all connections over it. Change its fields only through
+// [Direction.Change].
 type Direction struct {
 	mu      sync.Mutex
-	Cut     cluster.CutMode // empty while whole
-	Off     int             // ends that are off the network
+	Cut     cluster.CutMode // empty if not cut
+	Off     int             // number of ends that are disconnected
 	Delay   time.Duration
 	Losses  []*Loss
 	Refusal *Refusal      // of requests
@@ -71,10 +70,10 @@ type Loss struct {
 	Left    int // matching commands up to and including the one that is hit
 }
 
-// NewDirection is whole and without delay.
+// NewDirection returns a Direction without faults.
 func NewDirection() *Direction { return &Direction{changed: make(chan struct{})} }
 
-// State is what holds now; changed is closed when that is over.
+// State returns the current state. changed is closed at the next change.
 func (d *Direction) State() (cut cluster.CutMode, delay time.Duration, changed <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -85,7 +84,7 @@ func (d *Direction) State() (cut cluster.CutMode, delay time.Duration, changed <
 	return cut, d.Delay, d.changed
 }
 
-// Change changes the fields, and lets the connections know.
+// Change calls f to update the fields, and notifies the connections.
 func (d *Direction) Change(f func(d *Direction)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -94,7 +93,7 @@ func (d *Direction) Change(f func(d *Direction)) {
 	d.changed = make(chan struct{})
 }
 
-// hit counts a command and says whether its reply is to be lost.
+// hit counts a command and reports whether its reply is to be lost.
 func (d *Direction) hit(command string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -120,7 +119,7 @@ type conn struct {
 	once sync.Once
 
 	mu       sync.Mutex
-	requests int // sent on so far
+	requests int // forwarded so far
 	lose     int // number of the request whose reply is lost; 0 for none
 	// refusal is the latest that replaced a request. Its reply may come after the fault is over.
 	refusal *Refusal
@@ -137,10 +136,10 @@ type side struct {
 
 	requests requestScanner
 	replies  replyScanner
-	lost     bool // bytes have been dropped: TCP cannot go on
+	lost     bool // bytes have been dropped, so the TCP stream cannot continue
 }
 
-// waiting is a chunk on its way.
+// queuedChunk is a chunk in flight.
 type waiting struct {
 	chunk *stream.StreamChunk
 	due   time.Time
@@ -158,8 +157,8 @@ func (s *side) run(stub *toxics.ToxicStub) {
 		if cut != "" && len(queue) > 0 {
 			s.lost, queue = true, nil
 		}
-		// While the link drops, its end of stream is lost like any other
-		// byte: a peer that dies behind a cut is not seen to die.
+		// While the link drops bytes, the end of the stream is lost too: the death of a peer behind a
+		// cut goes unnoticed.
 		if cut == cluster.Reset || cut == "" && (s.lost || ended && len(queue) == 0) {
 			return
 		}
@@ -180,8 +179,7 @@ func (s *side) run(stub *toxics.ToxicStub) {
 			if chunk == nil {
 				input, ended = nil, true
 			} else {
-				// What is sent under a delay is late, healed or not, as a
-				// packet on its way is.
+				// Data sent during a delay arrives late even if the link heals first, like a packet in flight.
 				_, delay, _ := s.dir.State()
 				queue = append(queue, waiting{chunk: chunk, due: chunk.Timestamp.Add(delay)})
 			}
@@ -193,7 +191,7 @@ func (s *side) run(stub *toxics.ToxicStub) {
 	}
 }
 
-// forward sends a chunk on. It says no when the connection is over.
+// forward forwards a chunk. It returns false if the connection is over.
 func (s *side) forward(stub *toxics.ToxicStub, chunk *stream.StreamChunk) bool {
 	data, goOn := chunk.Data, true
 	if s.resp && s.up {
@@ -213,8 +211,8 @@ func (s *side) forward(stub *toxics.ToxicStub, chunk *stream.StreamChunk) bool {
 	}
 }
 
-// count notes the requests in a chunk before it is sent on, so that the reply
-// cannot be there first.
+// count records the requests in a chunk. It runs before the chunk is forwarded, so that no reply can
+// arrive first.
 func (s *side) count(data []byte) {
 	s.conn.mu.Lock()
 	defer s.conn.mu.Unlock()
@@ -226,8 +224,8 @@ func (s *side) count(data []byte) {
 	}
 }
 
-// filter gives the replies that may pass. Replies pass whole, so that a lost
-// one leaves nothing of itself behind.
+// filter returns the replies that may pass. It forwards only complete replies, so that no part of a lost
+// one gets through.
 func (s *side) filter(data []byte) (pass []byte, goOn bool) {
 	s.conn.mu.Lock()
 	lose, refusal := s.conn.lose, s.conn.refusal

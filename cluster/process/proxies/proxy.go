@@ -1,7 +1,6 @@
-// Package proxies stands between the parties of a world of real servers: it cuts and
-// delays single directions, loses single replies, and leads connections on. gate.go is
-// what happens to the bytes that pass, proxy.go the connections of one pair, and
-// relay.go an address that many dial.
+// Package proxies sits between the parties of a world of real servers. It cuts and delays individual
+// directions, drops individual replies, and relays connections. gate.go handles the bytes in transit,
+// proxy.go the connections of one pair, and relay.go addresses that several parties dial.
 package proxies
 
 import (
@@ -22,14 +21,14 @@ import (
 // proxyIDs makes proxy ids unique in this process, over all worlds.
 var proxyIDs atomic.Int64
 
-// Proxy stands between one dialer and one target.
+// Proxy forwards the connections from one dialer to one target.
 type Proxy struct {
 	id     string
 	Dialer string // a client, or a node that replicates
-	Resp   bool   // they speak in requests and replies of Redis, which are counted
+	Resp   bool   // the traffic is Redis requests and replies, which are counted
 	toxi   *toxiproxy.Proxy
-	Dirs   func(cluster.Link) *Direction // of all links of the world
-	Addr   string                        // where the dialer dials; stays the same for good
+	Dirs   func(cluster.Link) *Direction // looks up any link of the world
+	Addr   string                        // the address that the dialer dials; it never changes
 
 	mu      sync.Mutex
 	Target  string // the node behind it, or the resource
@@ -37,8 +36,8 @@ type Proxy struct {
 	conns   map[*conn]struct{}
 }
 
-// NewProxy starts a proxy on a free port of host. The port stays its own for
-// good, since no other program uses that address.
+// NewProxy starts a proxy on a free port of host. The port stays available to it even while it is shut,
+// since no other program uses that address.
 func NewProxy(server *toxiproxy.ApiServer, p *Proxy, host, upstream string) error {
 	registerGate()
 	p.id = fmt.Sprintf("%s-%s-%d", p.Dialer, p.Target, proxyIDs.Add(1))
@@ -61,12 +60,12 @@ func NewProxy(server *toxiproxy.ApiServer, p *Proxy, host, upstream string) erro
 	return nil
 }
 
-// NewToxiServer is what the proxies of one world share.
+// NewToxiServer returns the toxiproxy server that the proxies of one world share.
 func NewToxiServer(logger zerolog.Logger) *toxiproxy.ApiServer {
 	return toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), logger)
 }
 
-// newSide makes one direction of a new connection.
+// newSide creates one direction of a new connection.
 func (p *Proxy) newSide(up bool) *side {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -90,8 +89,7 @@ func (p *Proxy) newSide(up bool) *side {
 	return &side{conn: c, dir: p.Dirs(link), up: up, resp: p.Resp}
 }
 
-// Pass opens or shuts the proxy. Shut, it has no connections and refuses new
-// ones.
+// Pass opens or shuts the proxy. Shutting it closes its connections and refuses new ones.
 func (p *Proxy) Pass(open bool) error {
 	p.toxi.Lock()
 	enabled := p.toxi.Enabled
@@ -106,9 +104,8 @@ func (p *Proxy) Pass(open bool) error {
 	return nil
 }
 
-// reopen listens on the proxy's port again. A process that is just being
-// started holds a copy of all our sockets until it has become another program,
-// the closed listener among them, so the port may be taken for a moment.
+// reopen listens on the proxy's port again. The port may be busy for a moment: between fork and exec, a
+// starting process holds a copy of all of this process's sockets, including the closed listener.
 func (p *Proxy) reopen() error {
 	deadline := time.Now().Add(time.Second)
 	for {

@@ -12,18 +12,17 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// dialBound is the longest that a relay waits for the one it leads to.
+// dialBound is the timeout of a relay's upstream dial.
 const dialBound = 10 * time.Second
 
-// Relay takes connections at an address of its own and leads each on to where
-// it belongs.
+// Relay accepts connections at its own address and forwards each to a destination chosen per connection.
 type Relay struct {
 	what string // for errors: junction of n2
 	ln   net.Listener
-	// lead says where a connection goes, and what is sent there ahead of it. An
-	// error refuses it.
+	// route returns a connection's destination, and bytes to send there first. An error refuses the
+	// connection.
 	lead func(c net.Conn) (addr string, ahead []byte, err error)
-	lost func(lost *cluster.Lost) // told when it accepts nobody any more
+	lost func(lost *cluster.Lost) // called if accepting fails
 
 	ctx    context.Context // bounds the dials
 	cancel context.CancelFunc
@@ -66,13 +65,13 @@ func (r *Relay) accept() {
 	}
 }
 
-// keep notes a connection, so that close can end it. It refuses one that came
-// too late.
+// track registers a connection so that Close can close it. If the relay is already closed, it closes the
+// connection and returns false.
 func (r *Relay) keep(c net.Conn) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.closed {
-		_ = c.Close() // nobody is left to be told
+		_ = c.Close() // the relay is closing
 		return false
 	}
 	r.conns[c] = struct{}{}
@@ -83,10 +82,10 @@ func (r *Relay) drop(c net.Conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.conns, c)
-	_ = c.Close() // its peer learns of it, which is all there is to say
+	_ = c.Close() // there is nothing to do about an error
 }
 
-// serve leads one connection on. Where nobody takes it the caller is refused too.
+// serve forwards one connection. If the destination refuses it, the caller's connection is reset.
 func (r *Relay) serve(c net.Conn) {
 	defer r.drop(c)
 	addr, ahead, err := r.lead(c)
@@ -114,8 +113,8 @@ func (r *Relay) serve(c net.Conn) {
 	both.Wait()
 }
 
-// pour copies one direction to its end. What ends in order is passed on as an
-// end of that direction only; anything else ends both.
+// copyStream copies one direction until it ends. A clean EOF is passed on as a half-close; any error
+// resets both connections.
 func pour(to, from net.Conn) {
 	_, err := io.Copy(to, from)
 	half, ok := to.(*net.TCPConn)
@@ -129,9 +128,9 @@ func pour(to, from net.Conn) {
 // reset closes a connection so that its peer sees an RST.
 func reset(c net.Conn) {
 	if tcp, ok := c.(*net.TCPConn); ok {
-		_ = tcp.SetLinger(0) // at worst the peer sees an orderly end
+		_ = tcp.SetLinger(0) // at worst the peer sees a normal close
 	}
-	_ = c.Close() // given up
+	_ = c.Close() // the connection is abandoned
 }
 
 func (r *Relay) Close() error {

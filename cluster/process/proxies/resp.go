@@ -11,8 +11,7 @@ type requestScanner struct {
 	buf []byte
 }
 
-// feed takes the next bytes and gives the names of the commands that are
-// complete with them.
+// feed consumes more bytes and returns the names of the commands that they complete.
 func (r *requestScanner) feed(data []byte) []string {
 	r.buf = append(r.buf, data...)
 	var names []string
@@ -39,7 +38,7 @@ func (r *requestScanner) feed(data []byte) []string {
 	return names
 }
 
-// firstBulk is the first bulk string of an array that is complete.
+// firstBulk returns the first bulk string of a complete array.
 func firstBulk(array []byte) string {
 	_, rest, _ := bytes.Cut(array, []byte("\r\n"))
 	_, rest, _ = bytes.Cut(rest, []byte("\r\n"))
@@ -47,17 +46,15 @@ func firstBulk(array []byte) string {
 	return string(name)
 }
 
-// replyScanner counts the replies in a stream. Push messages of RESP3 are no
-// replies; those of RESP2 (after SUBSCRIBE) cannot be told from replies and
-// are counted.
+// replyScanner counts the replies in a stream. RESP3 push messages are not counted. RESP2 messages
+// (after SUBSCRIBE) cannot be distinguished from replies, and are.
 type replyScanner struct {
 	buf   []byte
 	count int
 }
 
-// feed takes the next bytes and gives those of complete replies. With lose
-// above zero it holds back the reply of that number and all that follows, and
-// says that the stream is over.
+// feed consumes more bytes and returns those of complete replies. If lose is positive, it withholds the
+// reply with that number and all later ones, and reports that the stream is over.
 func (r *replyScanner) feed(data []byte, lose int) (pass []byte, goOn bool) {
 	r.buf = append(r.buf, data...)
 	done := 0
@@ -84,8 +81,8 @@ func (r *replyScanner) feed(data []byte, lose int) (pass []byte, goOn bool) {
 	return pass, true
 }
 
-// replyLen is the length of the RESP value at the start of b: 0 when it is not
-// complete yet, -1 when it is none.
+// replyLen returns the length of the RESP value at the start of b: 0 if it is incomplete, and -1 if b
+// does not start with one.
 func replyLen(b []byte) int {
 	end := bytes.Index(b, []byte("\r\n"))
 	if end < 0 {
@@ -128,7 +125,7 @@ func aggregateLen(b []byte, end int) int {
 		size *= 2
 	}
 	if b[0] == '|' {
-		size++ // attributes stand before the value that they belong to
+		size++ // attributes precede the value that they belong to
 	}
 	for range size {
 		n := replyLen(b[at:])

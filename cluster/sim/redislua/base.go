@@ -11,7 +11,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// baseLibrary are the functions of the language that differ.
+// baseLibrary has the base functions in which gopher-lua differs from Redis's Lua.
 var baseLibrary = map[string]function{
 	textName: func(c call) int {
 		v := c.Get(1)
@@ -53,17 +53,16 @@ var baseLibrary = map[string]function{
 	"gcinfo":         func(c call) int { return c.refuse("gcinfo") },
 }
 
-// fail raises an error that names no line.
+// fail raises an error without a source position.
 func (c call) fail(msg string) int {
 	c.Error(lua.LString(msg), 0)
 	return 0
 }
 
-// refuse raises the error of what is not simulated.
+// refuse raises the error for a feature that is not simulated.
 func (c call) refuse(what string) int { return c.fail(c.lib.server.Cannot(what)) }
 
-// raiseValue is error. It says where the function is that called it, or one further
-// up.
+// raiseValue implements error. It prefixes a message with the position of the caller at the given level.
 func raiseValue(c call) int {
 	v, level := c.Get(1), c.optional(2, 1)
 	if s, ok := Text(v); ok && level > 0 {
@@ -87,7 +86,7 @@ func assert(c call) int {
 	return c.raise("%s", msg)
 }
 
-// toString gives tables and functions, which have an address on a server, a number.
+// toString implements tostring. Tables and functions get a sequence number in place of their address.
 func toString(c call) int {
 	if c.GetTop() == 0 {
 		return c.wrong(1, "value expected")
@@ -140,7 +139,7 @@ func toNumber(c call) int {
 		digits = digits[2:]
 	}
 	n, err := strconv.ParseUint(digits, base, 64)
-	if err != nil && n != math.MaxUint64 { // too large is the largest
+	if err != nil && n != math.MaxUint64 { // on overflow, n is the maximum
 		return c.pushAll(lua.LNil)
 	}
 	if s[0] == '-' {
@@ -149,15 +148,14 @@ func toNumber(c call) int {
 	return c.pushNumber(float64(n))
 }
 
-// walk is how far a script has gone through a table.
+// walk is a script's position in an iteration over a table.
 type walk struct {
 	table *lua.LTable
 	keys  []lua.LValue
 	at    int
 }
 
-// next finds the key that follows another. The walk keeps the keys, as each call
-// would have to find their order again.
+// next implements next. The walk caches the keys, so that their order is not recomputed for each call.
 func (c call) next(w *walk) int {
 	t, after := c.lib.inside(c.table(1)), c.Get(2)
 	if after == lua.LNil || w.table != t || w.at >= len(w.keys) || w.keys[w.at] != after {
@@ -180,7 +178,7 @@ func (c call) next(w *walk) int {
 	return c.pushAll(lua.LNil)
 }
 
-// protected is pcall, which gives the text of an error reply and not its table.
+// protected implements pcall. For an error reply it returns the message instead of the table.
 func protected(c call) int {
 	if c.GetTop() == 0 {
 		return c.wrong(1, "value expected")
@@ -188,8 +186,7 @@ func protected(c call) int {
 	if f := c.Get(1); f.Type() != lua.LTFunction && c.GetMetaField(f, "__call") == lua.LNil {
 		return c.pushAll(lua.LFalse, lua.LString("attempt to call a "+f.Type().String()+" value"))
 	}
-	// With a handler the machine leaves the variables of those functions alone that
-	// the error does not end.
+	// With an error handler, the VM preserves the variables of the functions that the error does not unwind.
 	if err := c.PCall(c.GetTop()-1, lua.MultRet, c.lib.same); err != nil {
 		return c.pushAll(lua.LFalse, errorText(err))
 	}
@@ -248,7 +245,7 @@ func load(c call) int {
 	}
 }
 
-// load compiles what a script has put together.
+// load compiles source code that a script has built.
 func (c call) load(source string, name lua.LValue) int {
 	chunk, ok := Text(name)
 	if !ok {
@@ -269,15 +266,14 @@ func (c call) load(source string, name lua.LValue) int {
 	return c.pushAll(c.lib.Function(p))
 }
 
-// Function makes a function whose globals are those of scripts.
+// Function returns a compiled script as a function with the scripts' globals.
 func (lib *Library) Function(s *Script) *lua.LFunction {
 	f := lib.L.NewFunctionFromProto(s.proto)
 	f.Env = lib.globals
 	return f
 }
 
-// collectGarbage has nothing to do. How much memory a server's Lua uses is not
-// simulated.
+// collectGarbage implements collectgarbage as a no-op. Lua's memory usage is not simulated.
 func collectGarbage(c call) int {
 	if what := c.Get(1); what != lua.LNil && what != lua.LString("collect") && what != lua.LString("step") {
 		return c.refuse("collectgarbage('" + c.text(1) + "')")

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// bitLibrary is bit, which works on numbers of 32 bits and gives them a sign.
+// bitLibrary is the bit library. It operates on 32-bit integers and returns signed results.
 var bitLibrary = map[string]function{
 	"tobit":   func(c call) int { return c.pushBits(c.bits(1)) },
 	"bnot":    func(c call) int { return c.pushBits(^c.bits(1)) },
@@ -23,7 +23,7 @@ var bitLibrary = map[string]function{
 	"tohex":   toHex,
 }
 
-// bits are the lowest 32 of an argument, which is rounded: half to even.
+// bits returns the low 32 bits of an argument, rounded half to even.
 func (c call) bits(n int) uint32 {
 	return uint32(math.Float64bits(c.number(n) + (1<<52 + 1<<51)))
 }
@@ -47,14 +47,14 @@ func shift(by func(b uint32, n int) uint32) function {
 	}
 }
 
-// toHex writes the last digits, in capitals if their number is negative.
+// toHex implements bit.tohex. A negative digit count selects upper case.
 func toHex(c call) int {
 	b, digits := c.bits(1), int32(8)
 	if c.GetTop() > 1 {
 		digits = int32(c.bits(2))
 	}
 	size := min(max(digits, -digits), 8)
-	if size < 0 { // the least number has no opposite
+	if size < 0 { // negating MinInt32 overflows
 		size = 8
 	}
 	s := fmt.Sprintf("%08x", b)[8-size:]

@@ -8,26 +8,25 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// Script is one that is compiled.
+// Script is a compiled script.
 type Script struct {
 	proto *lua.FunctionProto
-	// long: it has a loop or a function, and may never end.
+	// long is set if it has a loop or a function, and so might not terminate.
 	long bool
 }
 
-// maxSteps is how many steps a script may take. They last about a second. A server
-// would go on for ever, and answer others that it is busy.
+// maxSteps is the number of VM instructions that a script may execute, about a second's worth. A real
+// server would run it forever and reply BUSY to other clients.
 const maxSteps = 5_000_000
 
-// Start is called before a script runs, and [Library.Rest] after it.
+// Start must be called before a script runs, and [Library.Rest] after it.
 func (lib *Library) Start(s *Script) {
 	if s.long {
 		lib.L.SetContext(&budget{steps: lib.steps, server: lib.server})
 	}
 }
 
-// budget ends a script that takes too many steps. The machine asks it before each one
-// whether it is done.
+// budget is a context that aborts a script after too many steps. The VM calls Done before each instruction.
 type budget struct {
 	steps  int
 	server Server
@@ -57,13 +56,12 @@ func (b *budget) Deadline() (time.Time, bool) { return time.Time{}, false }
 // Value implements [context.Context].
 func (b *budget) Value(any) any { return nil }
 
-// AfterFunc is what package context looks for, or it would start a goroutine for each
-// coroutine.
+// AfterFunc keeps package context from starting a goroutine for each coroutine.
 func (b *budget) AfterFunc(func()) (stop func() bool) { return func() bool { return true } }
 
 var _ context.Context = (*budget)(nil)
 
-// limitCoroutines lets coroutines take their steps from the same budget.
+// limitCoroutines makes coroutines share the script's step budget.
 func (lib *Library) limitCoroutines() {
 	t := lib.L.GetGlobal("coroutine").(*lua.LTable)
 	for _, name := range []string{"create", "wrap"} {

@@ -11,14 +11,14 @@ import (
 	"github.com/yuin/gopher-lua/parse"
 )
 
-// Compile reads a script. Where the machine that runs it would differ from Redis's,
-// it makes the script say something else, with names that no script can write:
+// Compile compiles a script. Where gopher-lua would behave differently from Redis's Lua, it rewrites the
+// syntax tree, using names that no script can spell:
 //
-//	'at ' .. now          'at ' .. text(now)           a number has fourteen digits there
+//	'at ' .. now          'at ' .. text(now)           Redis formats a number with 14 digits
 //	{a = 1, b = 2, c = 3} made({a = 1, b = 2, c = 3}, 3)           for [Library.Pairs]
-//	for i = 1, ARGV[1]    for i = 1, bound(ARGV[1])    a text may be a number there
+//	for i = 1, ARGV[1]    for i = 1, bound(ARGV[1])    Redis accepts a numeric string
 //	KEYS = {}             readonly_KEYS = {}           globals cannot be set
-//	redis.call(...)       redis_call(...)              it is the same, and sooner found
+//	redis.call(...)       redis_call(...)              the same, with a faster lookup
 func Compile(script, name string) (*Script, error) {
 	chunk, err := parse.Parse(strings.NewReader(script), name)
 	if err != nil {
@@ -33,11 +33,11 @@ func Compile(script, name string) (*Script, error) {
 	if err != nil {
 		return nil, compileError(err, script, name)
 	}
-	p.IsVarArg &^= lua.VarArgNeedsArg // a table "arg" for each call, which Redis does not give
+	p.IsVarArg &^= lua.VarArgNeedsArg // Redis creates no table "arg" for each call
 	return &Script{proto: p, long: t.long}, nil
 }
 
-// mark begins the names that no script can write.
+// mark is the prefix of the names that no script can spell.
 const (
 	mark      = "\x00"
 	textName  = mark + "text"
@@ -50,11 +50,11 @@ var shortcuts = []string{"call", "pcall"}
 
 func shortcut(name string) string { return mark + "redis." + name }
 
-// translator goes through a script and knows which names are local.
+// translator rewrites a script's syntax tree, tracking which names are local.
 type translator struct {
 	locals []string
-	long   bool // as [Script] has it
-	goes   int  // the line of a goto or a label, which this Lua does not have
+	long   bool // see [Script]
+	goes   int  // line of a goto or a label, which Lua 5.1 lacks
 }
 
 func (t *translator) global(e ast.Expr) (name string, ok bool) {
@@ -65,7 +65,7 @@ func (t *translator) global(e ast.Expr) (name string, ok bool) {
 	return i.Value, true
 }
 
-// in goes through a block whose own names end with it.
+// scopedBlock translates a block in a new scope that declares names.
 func (t *translator) in(stmts []ast.Stmt, names ...string) {
 	outside := len(t.locals)
 	t.locals = append(t.locals, names...)
@@ -73,7 +73,7 @@ func (t *translator) in(stmts []ast.Stmt, names ...string) {
 	t.locals = t.locals[:outside]
 }
 
-// bound is the start, the limit or the step of a loop.
+// bound translates the start, limit or step of a loop.
 func (t *translator) bound(at *ast.Expr) {
 	t.expression(at)
 	if *at != nil && !isNumber(*at) {
@@ -90,7 +90,7 @@ func (t *translator) block(stmts []ast.Stmt) {
 			}
 			t.all(s.Rhs)
 		case *ast.LocalAssignStmt:
-			if len(s.Exprs) == 1 && isFunction(s.Exprs[0]) { // it knows itself
+			if len(s.Exprs) == 1 && isFunction(s.Exprs[0]) { // the function can refer to itself
 				t.locals = append(t.locals, s.Names...)
 				t.all(s.Exprs)
 				continue
@@ -105,7 +105,7 @@ func (t *translator) block(stmts []ast.Stmt) {
 			t.long = true
 			t.expression(&s.Condition)
 			t.in(s.Stmts)
-		case *ast.RepeatStmt: // its condition knows the names of its block
+		case *ast.RepeatStmt: // the condition is in the scope of the block
 			t.long = true
 			outside := len(t.locals)
 			t.block(s.Stmts)
@@ -150,12 +150,12 @@ func (t *translator) function(f *ast.FunctionExpr, names ...string) {
 	t.in(f.Stmts, append(names, f.ParList.Names...)...)
 }
 
-// target is what a value is given to.
+// target translates the target of an assignment.
 func (t *translator) target(e ast.Expr) {
 	switch e := e.(type) {
 	case *ast.IdentExpr:
 		if _, ok := t.global(e); ok {
-			e.Value = mark + e.Value // there is none, and none can be made
+			e.Value = mark + e.Value // this global does not exist and cannot be created
 		}
 	case *ast.AttrGetExpr:
 		t.expression(&e.Object)
@@ -208,7 +208,7 @@ func (t *translator) expression(at *ast.Expr) {
 		t.joined(&e.Lhs)
 		t.joined(&e.Rhs)
 	case *ast.UnaryMinusOpExpr:
-		if t.expression(&e.Expr); !isNumber(e.Expr) { // so that an error can say what it is
+		if t.expression(&e.Expr); !isNumber(e.Expr) { // so that an error can name the operand's type
 			*at = placed(&ast.ArithmeticOpExpr{Operator: "*", Lhs: e.Expr, Rhs: placed(&ast.NumberExpr{Value: "-1"}, e)}, e)
 		}
 	case *ast.UnaryNotOpExpr:
@@ -217,12 +217,13 @@ func (t *translator) expression(at *ast.Expr) {
 		t.expression(&e.Expr)
 	case *ast.FunctionExpr:
 		t.function(e)
-	case *ast.IdentExpr: // what it loads can do anything
+	case *ast.IdentExpr: // loaded code might not terminate
 		t.long = t.long || e.Value == "load" || e.Value == "loadstring"
 	}
 }
 
-// table says with how many keys a table begins. A small one is as if it had grown.
+// table records how many keys a table constructor has. A small table has the same layout as one that
+// grew, and needs no record.
 func (t *translator) table(at *ast.Expr, e *ast.TableExpr) {
 	keyed := 0
 	for _, f := range e.Fields {
@@ -237,7 +238,7 @@ func (t *translator) table(at *ast.Expr, e *ast.TableExpr) {
 	}
 }
 
-// joined is one side of a concatenation.
+// joined translates an operand of a concatenation.
 func (t *translator) joined(at *ast.Expr) {
 	t.expression(at)
 	switch e := (*at).(type) {
@@ -251,7 +252,7 @@ func (t *translator) joined(at *ast.Expr) {
 	*at = callOurs(textName, *at, *at)
 }
 
-// placed gives an expression the line of another.
+// withPosition gives e the source lines of at.
 func placed(e, at ast.Expr) ast.Expr {
 	e.SetLine(at.Line())
 	e.SetLastLine(at.LastLine())

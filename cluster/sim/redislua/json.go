@@ -9,15 +9,14 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// jsonSettings are what scripts can set in cjson. It stays for the scripts that
-// follow.
+// jsonSettings are the cjson settings that scripts can change. They persist across scripts.
 type jsonSettings struct {
 	convertSparse             bool
 	sparseRatio, sparseSafe   int
 	encodeDepth, decodeDepth  int
 	digits                    int
 	keepBuffer, decodeInvalid bool
-	encodeInvalid             int // one of invalidNumbers
+	encodeInvalid             int // index in invalidNumbers
 }
 
 var invalidNumbers = []string{"off", "on", "null"}
@@ -55,7 +54,7 @@ func jsonLibrary(of func(*Library) *jsonSettings) map[string]function {
 		"encode_keep_buffer":      func(c call) int { return c.only(c.flag(1, &of(c.lib).keepBuffer)) },
 		"decode_invalid_numbers":  func(c call) int { return c.only(c.flag(1, &of(c.lib).decodeInvalid)) },
 		"encode_invalid_numbers":  func(c call) int { return c.only(c.choice(1, &of(c.lib).encodeInvalid, invalidNumbers)) },
-		// new gives the library once more, with settings of its own.
+		// new returns another instance of the library, with its own settings.
 		"new": func(c call) int {
 			t, own := c.NewTable(), newJSONSettings()
 			for name, f := range jsonLibrary(func(*Library) *jsonSettings { return &own }) {
@@ -73,13 +72,13 @@ func (c call) atMost(arguments int) {
 	}
 }
 
-// only returns the value of a setting that is alone.
+// only returns v from a settings function that takes at most one argument.
 func (c call) only(v lua.LValue) int {
 	c.atMost(1)
 	return c.pushAll(v)
 }
 
-// size sets a number if the script gives one, and tells what it is.
+// size updates a numeric setting if argument n is given, and returns its value.
 func (c call) size(n int, setting *int, least, most int) lua.LValue {
 	if c.Get(n) != lua.LNil {
 		v := int(int32(c.integer(n)))
@@ -101,7 +100,7 @@ func (c call) flag(n int, setting *bool) lua.LValue {
 	return lua.LBool(*setting)
 }
 
-// choice sets one of several words, of which the first two are also false and true.
+// choice updates a setting whose value is one of words. The first two can also be given as false and true.
 func (c call) choice(n int, setting *int, words []string) lua.LValue {
 	switch v := c.Get(n).(type) {
 	case *lua.LNilType:
@@ -124,7 +123,7 @@ func (c call) choice(n int, setting *int, words []string) lua.LValue {
 	return lua.LString(words[*setting])
 }
 
-// jsonWriter is a cjson.encode that runs.
+// jsonWriter is the state of a call to cjson.encode.
 type jsonWriter struct {
 	call
 	*jsonSettings
@@ -157,7 +156,7 @@ func (w *jsonWriter) value(v lua.LValue, depth int) {
 	}
 }
 
-// string escapes what it has to, and the slash.
+// string writes a JSON string. Like cjson, it also escapes the slash.
 func (w *jsonWriter) string(s string) {
 	w.out = append(w.out, '"')
 	for _, b := range []byte(s) {
@@ -185,8 +184,7 @@ func (w *jsonWriter) number(v lua.LNumber) {
 	}
 }
 
-// table writes an array if all keys are positive integers, and an object if not or
-// if there is none.
+// table writes an array if t is not empty and all its keys are positive integers, and an object otherwise.
 func (w *jsonWriter) table(t *lua.LTable, depth int) {
 	if depth > w.encodeDepth {
 		w.raise("Cannot serialise, excessive nesting (%d)", depth)
@@ -225,8 +223,8 @@ func (w *jsonWriter) table(t *lua.LTable, depth int) {
 	w.out = append(w.out, '}')
 }
 
-// arraySize is the length of a table that is an array, or -1. Few values under
-// high numbers are an error.
+// arraySize returns the length of a table that is an array, or -1. An excessively sparse array is an
+// error by default.
 func (w *jsonWriter) arraySize(t *lua.LTable) int {
 	most, items := 0, 0
 	for k := range w.lib.Pairs(t) {

@@ -9,7 +9,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// jsonReader is a cjson.decode that runs.
+// jsonReader is the state of a call to cjson.decode.
 type jsonReader struct {
 	call
 	*jsonSettings
@@ -18,8 +18,7 @@ type jsonReader struct {
 	depth int
 }
 
-// token is a piece of JSON, by the name that errors give it. In place of a name
-// there can be what is wrong.
+// token is a JSON token. name is the name that error messages use for it, or describes why it is invalid.
 type token struct {
 	name  string
 	at    int
@@ -31,7 +30,7 @@ const (
 	tokenString = "T_STRING"
 )
 
-// marks are the tokens of one character.
+// marks are the single-character tokens.
 var marks = map[byte]string{
 	'{': "T_OBJ_BEGIN", '}': "T_OBJ_END", '[': "T_ARR_BEGIN", ']': "T_ARR_END", ':': "T_COLON", ',': "T_COMMA",
 }
@@ -46,7 +45,7 @@ func readJSON(c call, settings *jsonSettings, s string) lua.LValue {
 	return v
 }
 
-// want raises an error unless a token is one of some.
+// want raises an error unless the token has one of the given names.
 func (r *jsonReader) want(what string, t token, names ...string) token {
 	for _, name := range names {
 		if t.name == name {
@@ -133,8 +132,8 @@ func (r *jsonReader) next() token {
 	return r.number()
 }
 
-// number reads one as C does, which takes more than JSON has: NaN, infinity and
-// hexadecimal ones, unless the script has forbidden them.
+// number parses a number as C does. Unless the script has disabled them, that includes NaN, infinity and
+// hexadecimal numbers, which JSON lacks.
 func (r *jsonReader) number() token {
 	rest := r.s[r.at:]
 	begins := rest[0] == '-' || rest[0] >= '0' && rest[0] <= '9'
@@ -151,7 +150,7 @@ func (r *jsonReader) number() token {
 	return t
 }
 
-// notJSON says whether what may be a number is none of JSON's.
+// notJSON reports whether s begins with a number format that JSON does not allow.
 func notJSON(s string) bool {
 	if s[0] == '+' {
 		return true
@@ -163,7 +162,7 @@ func notJSON(s string) bool {
 	return strings.HasPrefix(s, "inf") || strings.HasPrefix(s, "nan")
 }
 
-// string reads a string whose first character is the quotation mark.
+// string parses a string, starting at its opening quote.
 func (r *jsonReader) string() token {
 	at := r.at
 	var out []byte
@@ -189,7 +188,7 @@ func (r *jsonReader) string() token {
 	}
 }
 
-// unescape reads what begins with a backslash. Without a size it says what is wrong.
+// unescape decodes the escape sequence at the start of s. If size is 0, char is an error message.
 func unescape(s string) (char string, size int) {
 	if len(s) > 1 && s[1] != 'u' {
 		if i := strings.IndexByte(`"\/bfnrt`, s[1]); i >= 0 {

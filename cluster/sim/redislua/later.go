@@ -7,16 +7,16 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// Later servers give scripts more than Redis 7.0 does. A script that uses such a feature is
-// treated as 7.0 treats it, and the server is told, so that the run ends as unknown.
+// Newer servers offer scripts more than Redis 7.0 does. A script that uses such a feature behaves as on
+// 7.0, and the server is notified, so that the run ends as unknown.
 
-// laterGlobals maps the globals of later servers to their members; nil stands for any.
+// laterGlobals maps the globals of newer servers to their members; nil stands for any.
 var laterGlobals = map[string][]string{
 	"os":     {"clock"}, // Redis 7.4 and Valkey 8
 	"server": nil,       // Valkey's name for redis
 }
 
-// laterFields are what later servers have added to the libraries of Redis 7.0.
+// laterFields are the fields that newer servers add to the libraries of Redis 7.0.
 var laterFields = map[string][]string{
 	"redis": {"SERVER_NAME", "VALKEY_VERSION", "VALKEY_VERSION_NUM"},
 	"cjson": {"decode_array_with_array_mt"},
@@ -26,8 +26,8 @@ var laterFields = map[string][]string{
 // the feature is known by its full name.
 func laterMember(global, member string) string { return mark + global + "." + member }
 
-// missingGlobal notes the use of a later server's global. It returns the name of the global
-// as the script spells it.
+// missingGlobal records the use of a newer server's global. It returns the name of the global as the
+// script spells it.
 func (lib *Library) missingGlobal(name string) string {
 	global, member := name, ""
 	if full, substituted := strings.CutPrefix(name, mark); substituted {
@@ -40,7 +40,7 @@ func (lib *Library) missingGlobal(name string) string {
 	return global
 }
 
-// watchLaterFields notes the use of the fields that a library has only on later servers.
+// watchLaterFields records the use of the fields that a library has only on newer servers.
 func (lib *Library) watchLaterFields(name string, library *lua.LTable) {
 	fields := laterFields[name]
 	if fields == nil {

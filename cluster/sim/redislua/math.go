@@ -6,8 +6,8 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// random is the generator of math.random: the one of 48 bits that C calls lrand48.
-// A server begins with the same seed each time and goes on from script to script.
+// random is the generator behind math.random, C's 48-bit lrand48. A server always starts with the same
+// seed, and keeps the state across scripts.
 type random struct{ state uint64 }
 
 const bits48 = 1<<48 - 1
@@ -16,13 +16,13 @@ func newRandom() random { return random{state: 0x1234_ABCD_330E} }
 
 func (r *random) seed(s int32) { r.state = uint64(uint32(s))<<16 | 0x330E }
 
-// next is a number of 31 bits.
+// next returns a 31-bit number.
 func (r *random) next() int64 {
 	r.state = (r.state*0x5_DEEC_E66D + 0xB) & bits48
 	return int64(r.state >> 17)
 }
 
-// numberLibrary are the functions of the math library that differ.
+// numberLibrary has the math functions in which gopher-lua differs from Redis's Lua.
 var numberLibrary = map[string]function{
 	"max":    func(c call) int { return c.extreme(func(a, b float64) bool { return a > b }) },
 	"min":    func(c call) int { return c.extreme(func(a, b float64) bool { return a < b }) },
@@ -33,7 +33,7 @@ var numberLibrary = map[string]function{
 	},
 }
 
-// openMath lets all functions read numbers out of strings as Redis does.
+// openMath makes all math functions convert string arguments to numbers as Redis does.
 func (lib *Library) openMath() {
 	t := lib.L.GetGlobal("math").(*lua.LTable)
 	t.ForEach(func(name, v lua.LValue) {
@@ -65,7 +65,7 @@ func (c call) extreme(better func(a, b float64) bool) int {
 	return c.pushNumber(best)
 }
 
-// randomNumber is one below 1, or an integer up to or between its arguments.
+// randomNumber implements math.random.
 func randomNumber(c call) int {
 	const most = math.MaxInt32
 	v := float64(c.lib.server.Memory().random.next()%most) / most

@@ -26,16 +26,16 @@ var packLibrary = map[string]function{
 	},
 }
 
-// maxNesting is how deep tables can lie in tables; what is deeper becomes nil.
+// maxNesting is the maximum nesting depth of tables. Deeper tables are encoded as nil.
 const maxNesting = 16
 
-// packWriter is a cmsgpack.pack that runs.
+// packWriter is the state of a call to cmsgpack.pack.
 type packWriter struct {
 	lib *Library
 	out []byte
 }
 
-// head writes a mark and a number of some bytes, the highest first.
+// head writes a type byte and a big-endian number of the given width.
 func (w *packWriter) head(mark byte, bytes int, n uint64) {
 	w.out = append(w.out, mark)
 	w.out = append(w.out, binary.BigEndian.AppendUint64(nil, n)[8-bytes:]...)
@@ -64,7 +64,7 @@ func (w *packWriter) value(v lua.LValue, depth int) {
 	}
 }
 
-// size writes how much follows: into the mark if it fits, or in 8, 16 or 32 bits.
+// size writes a length: inside the type byte if it fits, and otherwise in 8, 16 or 32 bits.
 func (w *packWriter) size(n int, short byte, most int, mark8, mark16, mark32 byte) {
 	switch {
 	case n <= most:
@@ -78,7 +78,7 @@ func (w *packWriter) size(n int, short byte, most int, mark8, mark16, mark32 byt
 	}
 }
 
-// number takes the shortest form that keeps the value.
+// number writes v in the shortest form that preserves it.
 func (w *packWriter) number(v float64) {
 	n := Integer(v)
 	switch {
@@ -107,7 +107,7 @@ func (w *packWriter) number(v float64) {
 	}
 }
 
-// table writes an array if the keys are 1 to their number.
+// table writes an array if the keys are 1 to n, and a map otherwise.
 func (w *packWriter) table(t *lua.LTable, depth int) {
 	most, count, array := 0.0, 0, true
 	for k := range w.lib.Pairs(t) {
@@ -130,8 +130,8 @@ func (w *packWriter) table(t *lua.LTable, depth int) {
 	}
 }
 
-// unpack gives values from an offset on, up to a limit. With either it gives first
-// where the next value begins, or -1 at the end.
+// unpack decodes up to limit values, starting at offset. Unless both are 0, its first result is the
+// offset of the next value, or -1 at the end.
 func (c call) unpack(limit, offset int64) int {
 	s := c.text(1)
 	if offset < 0 || limit < 0 {
@@ -157,14 +157,14 @@ func (c call) unpack(limit, offset int64) int {
 	return c.pushAll(append([]lua.LValue{next}, values...)...)
 }
 
-// packReader is a cmsgpack.unpack that runs.
+// packReader is the state of a call to cmsgpack.unpack.
 type packReader struct {
 	call
-	s     string // what is left
-	stack int    // how much lies on Redis's, which is what bounds the depth
+	s     string // the remaining input
+	stack int    // slots that Redis would be using on the Lua stack, which limits the depth
 }
 
-// push takes a place on the stack until pop is called.
+// push occupies a stack slot until pop is called.
 func (r *packReader) push(why string) (pop func()) {
 	if r.stack++; r.stack > maxStack {
 		r.raise("stack overflow (%s)", why)
@@ -181,7 +181,7 @@ func (r *packReader) take(bytes int) string {
 	return out
 }
 
-// unsigned reads a number, its highest byte first.
+// unsigned reads a big-endian unsigned integer.
 func (r *packReader) unsigned(bytes int) uint64 {
 	return binary.BigEndian.Uint64(append(make([]byte, 8-bytes), r.take(bytes)...))
 }
@@ -208,7 +208,7 @@ func (r *packReader) value() lua.LValue {
 		return lua.LNumber(math.Float32frombits(uint32(r.unsigned(4))))
 	case 0xcb:
 		return lua.LNumber(math.Float64frombits(r.unsigned(8)))
-	case 0xcc, 0xcd, 0xce, 0xcf: // Redis reads the longest as if it had a sign
+	case 0xcc, 0xcd, 0xce, 0xcf: // Redis reads a uint64 as signed
 		return lua.LNumber(int64(r.unsigned(1 << (mark - 0xcc))))
 	case 0xd0, 0xd1, 0xd2, 0xd3:
 		bytes := 1 << (mark - 0xd0)

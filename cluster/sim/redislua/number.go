@@ -10,8 +10,8 @@ import (
 
 var inf = math.Inf(1)
 
-// Text is a string, or a number as Lua writes it where it needs a string: with
-// fourteen digits, so that 1704067200123456 becomes 1.7040672001235e+15.
+// Text converts a string or number to a string. Like Lua, it formats a number with 14 digits, so that
+// 1704067200123456 becomes 1.7040672001235e+15.
 func Text(v lua.LValue) (string, bool) {
 	switch v := v.(type) {
 	case lua.LString:
@@ -33,8 +33,8 @@ func FormatG(v float64, digits int) string {
 	return strconv.FormatFloat(v, 'g', digits, 64)
 }
 
-// notFinite is how C writes what is no finite number. The NaN that a division
-// makes has the sign of a negative number.
+// notFinite formats an infinity or NaN as C does, and returns "" for other values. The NaN that a
+// division produces has its sign bit set.
 func notFinite(v float64) string {
 	word := ""
 	switch {
@@ -51,7 +51,7 @@ func notFinite(v float64) string {
 	return word
 }
 
-// Number is a number, or what a string says if it says one.
+// Number converts a number or a numeric string to a number.
 func Number(v lua.LValue) (float64, bool) {
 	switch v := v.(type) {
 	case lua.LNumber:
@@ -62,8 +62,7 @@ func Number(v lua.LValue) (float64, bool) {
 	return 0, false
 }
 
-// Integer cuts off the fraction. What is out of range becomes the least integer,
-// whatever the machine.
+// Integer truncates v. A value out of range becomes MinInt64 on every architecture.
 func Integer(v float64) int64 {
 	if !(v >= math.MinInt64 && v < math.MaxInt64) {
 		return math.MinInt64
@@ -71,7 +70,7 @@ func Integer(v float64) int64 {
 	return int64(v)
 }
 
-// unsigned is an integer without a sign; a negative number counts from the top.
+// unsigned converts v to an unsigned integer. Negative values wrap around.
 func unsigned(v float64) uint64 {
 	if v >= math.MaxInt64 {
 		return uint64(Integer(v-math.MaxInt64)) ^ 1<<63
@@ -81,15 +80,14 @@ func unsigned(v float64) uint64 {
 
 const space = " \f\n\r\t\v"
 
-// parseNumber reads a number and nothing else but spaces around it.
+// parseNumber parses a number that has only white space around it.
 func parseNumber(s string) (float64, bool) {
 	s = strings.TrimLeft(cString(s), space)
 	v, n := strtod(s)
 	return v, n > 0 && strings.Trim(s[n:], space) == ""
 }
 
-// strtod is C's: it reads the number with which a string begins, and says how long
-// it is.
+// strtod parses the number at the start of s as C's strtod does, and returns it with its length.
 func strtod(s string) (v float64, n int) {
 	sign := 0
 	if s != "" && (s[0] == '-' || s[0] == '+') {
@@ -109,9 +107,9 @@ func strtod(s string) (v float64, n int) {
 		end := exponent(s, n, "pP")
 		text := s[:end]
 		if end == n {
-			text += "p0" // Go wants the exponent
+			text += "p0" // Go requires an exponent
 		}
-		v, _ = strconv.ParseFloat(text, 64) // what is too large is infinite
+		v, _ = strconv.ParseFloat(text, 64) // an overflow yields infinity
 		return v, end
 	default:
 		if n = mantissa(s, sign, "0123456789"); n == 0 {
@@ -123,7 +121,7 @@ func strtod(s string) (v float64, n int) {
 	return v, n
 }
 
-// mantissa finds the end of digits with a point among them, or 0 if there is none.
+// mantissa returns the end of a run of digits with at most one point, or 0 if there are no digits.
 func mantissa(s string, from int, digits string) (end int) {
 	found, point := false, false
 	for end = from; end < len(s); end++ {
@@ -139,7 +137,7 @@ func mantissa(s string, from int, digits string) (end int) {
 	return end
 }
 
-// exponent finds the end of an exponent, if one begins there.
+// exponent returns the end of the exponent that begins at from, or from if there is none.
 func exponent(s string, from int, marks string) (end int) {
 	if from >= len(s) || strings.IndexByte(marks, s[from]) < 0 {
 		return from

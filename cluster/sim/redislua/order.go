@@ -8,10 +8,9 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// Pairs goes through a table in the order of Redis's Lua: first the array, then the
-// other keys as they lie in its hash table, whose places follow from the keys, from
-// the order in which they came, and from the size with which the table was made.
-// That order reaches clients, in what cjson writes and in RESP3's maps.
+// Pairs iterates over a table in the same order as Redis's Lua: first the array part, then the hash part
+// in slot order. The slots depend on the keys, their insertion order and the table's initial size.
+// Clients can observe the order in the output of cjson and in RESP3 maps.
 func (lib *Library) Pairs(t *lua.LTable) iter.Seq2[lua.LValue, lua.LValue] {
 	return func(yield func(k, v lua.LValue) bool) {
 		t = lib.inside(t)
@@ -28,7 +27,7 @@ func (lib *Library) Pairs(t *lua.LTable) iter.Seq2[lua.LValue, lua.LValue] {
 			}
 		}
 		for _, k := range lib.places(t, hashed) {
-			if v := t.RawGetH(k); v != lua.LNil && !yield(k, v) { // it may have gone meanwhile
+			if v := t.RawGetH(k); v != lua.LNil && !yield(k, v) { // the key may have been deleted since
 				return
 			}
 		}
@@ -55,7 +54,7 @@ func (lib *Library) places(t *lua.LTable, keys []lua.LValue) []lua.LValue {
 	return out
 }
 
-// hash is where the keys of a table lie. Its size is a power of two.
+// hash models the slots of the hash part of a table. Its size is a power of two.
 type hash struct {
 	nodes []lua.LValue
 	free  int // no node from here on is free
@@ -75,8 +74,8 @@ func (h *hash) resize(keys int) {
 	}
 }
 
-// insert puts a key where it belongs. If another lies there, the one that does not
-// belong there goes to the last free place.
+// insert puts a key in its main position. On a collision, the occupant moves to the last free slot if
+// this is not its main position; otherwise the new key goes there.
 func (h *hash) insert(k lua.LValue) {
 	if len(h.nodes) == 0 {
 		h.resize(1)
@@ -106,8 +105,8 @@ func (h *hash) insert(k lua.LValue) {
 	}
 }
 
-// home is the place where a key belongs. That of a table or a function depends on
-// its address on a server, which nobody knows.
+// mainPosition returns the slot that a key hashes to. For a table or function, that depends on its
+// address in a real server and cannot be reproduced.
 func (h *hash) home(k lua.LValue) int {
 	size := uint32(len(h.nodes))
 	switch k := k.(type) {

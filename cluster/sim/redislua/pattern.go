@@ -6,26 +6,26 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// A pattern of Lua is matched from left to right, with a step back where a
-// repetition has taken too much.
+// Lua patterns are matched from left to right, with backtracking.
 
 const (
 	maxCaptures = 32
-	// What the size of a capture can be besides a length.
+	// Special values of a capture's size.
 	unclosed, position = -1, -2
 )
 
-// capture is a part of a subject that brackets in a pattern have kept.
+// capture is a part of the subject matched by a parenthesized group.
 type capture struct{ from, size int }
 
-// matcher is a match that runs.
+// matcher is the state of a pattern match.
 type matcher struct {
 	call
 	s, p     string
 	captures []capture
 }
 
-// match finds where the pattern ends that begins at p if it matches from s on, or -1.
+// match matches the pattern from index p against the subject from index s. It returns the end of the
+// match, or -1.
 func (m *matcher) match(s, p int) int {
 	for p < len(m.p) {
 		switch {
@@ -88,7 +88,7 @@ func (m *matcher) match(s, p int) int {
 	return s
 }
 
-// keep opens a capture and takes it back if the rest does not match.
+// startCapture opens a capture, and removes it again if the rest does not match.
 func (m *matcher) keep(c capture, s, p int) int {
 	if len(m.captures) >= maxCaptures {
 		m.raise("too many captures")
@@ -118,7 +118,7 @@ func (m *matcher) close(s, p int) int {
 	return -1
 }
 
-// closed is the capture that a digit names.
+// closed returns the index of the closed capture that a digit refers to.
 func (m *matcher) closed(digit byte) int {
 	i := int(digit) - '1'
 	if i < 0 || i >= len(m.captures) || m.captures[i].size == unclosed {
@@ -127,7 +127,7 @@ func (m *matcher) closed(digit byte) int {
 	return i
 }
 
-// balanced matches from one character to its counterpart.
+// balanced matches %b: a delimiter up to its balancing counterpart.
 func (m *matcher) balanced(s, p int) int {
 	if p+1 >= len(m.p) {
 		m.raise("unbalanced pattern")
@@ -148,7 +148,7 @@ func (m *matcher) balanced(s, p int) int {
 	return -1
 }
 
-// frontier matches between two characters of which only the second is in a set.
+// frontier matches %f: a position where the next character is in a set and the previous one is not.
 func (m *matcher) frontier(s, p int) (end int) {
 	if p >= len(m.p) || m.p[p] != '[' {
 		m.raise("missing '[' after '%%f' in pattern")
@@ -196,7 +196,7 @@ func (m *matcher) least(s, p, end int) int {
 	}
 }
 
-// item finds the end of what matches one character.
+// item returns the end of the single-character pattern item at p.
 func (m *matcher) item(p int) (end int) {
 	end = p + 1
 	switch m.p[p] {
@@ -211,7 +211,7 @@ func (m *matcher) item(p int) (end int) {
 		}
 		for first := true; first || m.p[end] != ']'; first = false {
 			if end < len(m.p) && m.p[end] == '%' {
-				end++ // what follows it is no end
+				end++ // skip the escaped character
 			}
 			if end++; end >= len(m.p) {
 				m.raise("malformed pattern (missing ']')")
@@ -222,7 +222,7 @@ func (m *matcher) item(p int) (end int) {
 	return end
 }
 
-// single says whether one character matches an item.
+// single reports whether one character matches an item.
 func (m *matcher) single(s, p, end int) bool {
 	if s >= len(m.s) {
 		return false
@@ -239,7 +239,7 @@ func (m *matcher) single(s, p, end int) bool {
 	return m.p[p] == c
 }
 
-// set says whether a character is in what stands between [ and ].
+// set reports whether c is in the set between [ and ].
 func (m *matcher) set(c byte, p, end int) bool {
 	inside := m.p[p+1 : end-1]
 	found := true
@@ -265,8 +265,7 @@ func (m *matcher) set(c byte, p, end int) bool {
 	return !found
 }
 
-// inClass knows the letters that stand for kinds of characters: a capital for those
-// that are of none.
+// inClass reports whether c is in a character class such as %a. An upper-case letter negates the class.
 func inClass(c, class byte) bool {
 	lower := class | 0x20
 	letter := c|0x20 >= 'a' && c|0x20 <= 'z'
@@ -299,7 +298,7 @@ func inClass(c, class byte) bool {
 	return in == (class == lower)
 }
 
-// value is a capture; the first is the whole match if there is none.
+// value returns capture i. If the pattern has no captures, capture 0 is the whole match.
 func (m *matcher) value(i, from, end int) lua.LValue {
 	if i >= len(m.captures) {
 		if i != 0 {
@@ -318,7 +317,7 @@ func (m *matcher) value(i, from, end int) lua.LValue {
 	}
 }
 
-// values are all captures.
+// values returns all captures.
 func (m *matcher) values(from, end int, whole bool) []lua.LValue {
 	var out []lua.LValue
 	for i := range m.captures {

@@ -1,10 +1,9 @@
-// Package redislua is what Redis 7.0 gives its scripts besides the language: the
-// libraries cjson, cmsgpack, struct and bit, random numbers of its own, and the
-// way in which its Lua turns numbers into text and text into numbers. Each answers
-// as it does on a server, errors included; the differential test in package sim
-// holds them against one.
+// Package redislua provides the Lua environment of Redis 7.0 on top of gopher-lua: the cjson, cmsgpack,
+// struct and bit libraries, Redis's random numbers, and its conversions between numbers and strings.
+// Each behaves as on a real server, including its errors; the differential test in package sim compares
+// them with one.
 //
-// It knows no Redis: package sim has the table redis and the replies.
+// The redis table and the conversion of replies are in package sim.
 package redislua
 
 import (
@@ -14,47 +13,47 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// Memory is what the Lua of one server keeps from script to script.
+// Memory is the Lua state that a server keeps across scripts.
 type Memory struct {
 	json   jsonSettings
 	random random
 }
 
-// NewMemory is that of a server which has just started.
+// NewMemory returns the Memory of a server that has just started.
 func NewMemory() *Memory { return &Memory{json: newJSONSettings(), random: newRandom()} }
 
-// Forget is what SCRIPT FLUSH does: it makes the libraries anew, but the random
-// numbers are the server's and go on.
+// Forget resets the libraries' settings, as SCRIPT FLUSH does. The random number generator belongs to
+// the server and is not reset.
 func (m *Memory) Forget() { m.json = newJSONSettings() }
 
-// Server is the one on which a state runs at the time.
+// Server is the server for which a Lua state is currently running a script.
 type Server interface {
-	// Memory is what its Lua keeps.
+	// Memory returns the state that it keeps across scripts.
 	Memory() *Memory
-	// Cannot words that it lacks something that a server has.
+	// Cannot records the use of a feature that is not simulated, and returns an error message.
 	Cannot(what string) string
 }
 
-// Library is what a state has got.
+// Library is the Redis environment installed in one Lua state.
 type Library struct {
 	L      *lua.LState
 	server Server
-	// globals is the real table of the globals, seen what scripts have as _G.
+	// globals is the real table of globals. visibleGlobals is what scripts see as _G.
 	globals, seen *lua.LTable
-	// sealed are the tables behind those that cannot be changed.
+	// sealed maps each read-only proxy to the real table.
 	sealed map[*lua.LTable]*lua.LTable
 	// Metatables as scripts see them.
 	ofGlobals, ofStrings *lua.LTable
-	// made says with how many keys a script has made a table.
+	// tableSizes has the number of keys with which the script constructed each table.
 	made map[*lua.LTable]int
-	// names are those of tables and functions as tostring gives them.
+	// names has the numbers that tostring has assigned to tables and functions.
 	names map[lua.LValue]int
 	walk  walk
-	steps int            // that a script may take
-	same  *lua.LFunction // gives what it gets
+	steps int            // step budget of a script
+	same  *lua.LFunction // returns its argument
 }
 
-// Open prepares a state. The table redis is there before, as it gets sealed too.
+// Open installs the environment in L. The redis table must already exist, because Open makes it read-only.
 func Open(L *lua.LState, server Server) *Library {
 	lib := &Library{
 		L: L, server: server, steps: maxSteps,
@@ -82,7 +81,7 @@ func Open(L *lua.LState, server Server) *Library {
 	return lib
 }
 
-// Rest forgets what belongs to the script that has run.
+// Rest clears the state of the script that has just run.
 func (lib *Library) Rest() {
 	lib.L.RemoveContext()
 	if len(lib.made) > 0 {
@@ -94,10 +93,10 @@ func (lib *Library) Rest() {
 	lib.walk = walk{}
 }
 
-// function is one of a library's.
+// function is a library function.
 type function func(c call) int
 
-// call is a call of a function of a library, which knows its name for its errors.
+// call is a call of a library function. The name is used in error messages.
 type call struct {
 	*lua.LState
 	lib  *Library
@@ -122,29 +121,29 @@ func (lib *Library) add(name string, functions map[string]function, values map[s
 	}
 }
 
-// Options are those of a state that has room for what scripts may do on a server.
+// Options configures a Lua state with enough stack for what scripts can do on a real server.
 var Options = lua.Options{
 	SkipOpenLibs: true, CallStackSize: 16384, MinimizeStackMemory: true, RegistryMaxSize: 1 << 20, RegistryGrowStep: 1 << 13,
 }
 
-// maxStack is how many values a function of Redis can have at hand.
+// maxStack is the number of values that a C function in Redis can have on the Lua stack.
 const maxStack = 8000
 
-// Null is the null of JSON, which can stand in a table: a pointer to nowhere.
+// Null is cjson.null, a null pointer that, unlike nil, can be stored in a table.
 var Null = &lua.LUserData{Metatable: lua.LNil}
 
-// Raise ends the function that runs with an error. It names the line of the script
-// if it was the script that called.
+// Raise raises an error in the running function. If the script called that function, the message
+// includes the script's line.
 func Raise(L *lua.LState, format string, args ...any) int {
 	L.Error(lua.LString(Caller(L)+fmt.Sprintf(format, args...)), 0)
 	return 0
 }
 
-// Caller is the place in the script from which the running function was called, as
-// errors begin with it, or nothing if another function of Redis called it.
+// Caller returns the position in the script from which the running function was called, as a prefix for
+// error messages. It returns "" if the caller is another library function.
 func Caller(L *lua.LState) string { return place(L, 1) }
 
-// place is that of the script in the function at a level above the running one.
+// place is like [Caller], for the function at the given level of the stack.
 func place(L *lua.LState, level int) string {
 	at, ok := L.GetStack(level)
 	if !ok {
@@ -158,7 +157,7 @@ func place(L *lua.LState, level int) string {
 
 func (c call) raise(format string, args ...any) int { return Raise(c.LState, format, args...) }
 
-// wrong says what is wrong with an argument.
+// argError raises an error about argument n.
 func (c call) wrong(n int, format string, args ...any) int {
 	return c.raise("bad argument #%d to '%s' (%s)", n, c.name, fmt.Sprintf(format, args...))
 }
@@ -171,7 +170,7 @@ func (c call) wrongType(n int, want string) int {
 	return c.wrong(n, "%s expected, got %s", want, got)
 }
 
-// number is an argument that is a number, or text of one.
+// number returns argument n, which must be a number or a numeric string.
 func (c call) number(n int) float64 {
 	v, ok := Number(c.Get(n))
 	if !ok {
@@ -180,10 +179,10 @@ func (c call) number(n int) float64 {
 	return v
 }
 
-// integer is a number whose fraction does not count.
+// integer returns argument n, truncated to an integer.
 func (c call) integer(n int) int64 { return Integer(c.number(n)) }
 
-// small is an integer of 32 bits; what is beyond them is lost.
+// optionalInt32 returns argument n, or otherwise if it is nil, truncated to 32 bits.
 func (c call) small(n int, otherwise int) int { return int(int32(c.optional(n, int64(otherwise)))) }
 
 func (c call) optional(n int, otherwise int64) int64 {
@@ -193,7 +192,7 @@ func (c call) optional(n int, otherwise int64) int64 {
 	return c.integer(n)
 }
 
-// text is an argument that is a string, or a number, which becomes one.
+// text returns argument n, which must be a string or a number, as a string.
 func (c call) text(n int) string {
 	s, ok := Text(c.Get(n))
 	if !ok {
@@ -210,7 +209,7 @@ func (c call) table(n int) *lua.LTable {
 	return t
 }
 
-// pushAll returns values.
+// pushAll pushes values as results and returns their number.
 func (c call) pushAll(values ...lua.LValue) int {
 	for _, v := range values {
 		c.Push(v)

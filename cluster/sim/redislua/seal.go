@@ -6,15 +6,13 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// A script can change neither the globals nor the libraries, so that it leaves
-// nothing to the next one. What scripts see of each of those tables is another one,
-// empty, which gets everything from the first and refuses to take anything. Only the
-// names of globals are looked up in the real table: [Compile] sees to it that none is
-// set.
+// A script can change neither the globals nor the libraries, so it cannot affect later scripts. In place
+// of each of those tables it sees an empty proxy that forwards reads and rejects writes. Only global
+// variables are looked up in the real table; [Compile] ensures that none is assigned.
 
 const errReadOnly = "Attempt to modify a readonly table"
 
-// seal is the last step of a state's preparation.
+// seal makes the globals and libraries read-only, once they are all installed.
 func (lib *Library) seal() {
 	inner := lib.L.GetGlobal("_G").(*lua.LTable)
 	for _, name := range []string{
@@ -59,7 +57,7 @@ func (lib *Library) unknownGlobal(L *lua.LState) int {
 	return Raise(L, "Script attempted to access nonexistent global variable '%s'", cString(lib.missingGlobal(name)))
 }
 
-// behind makes the table through which scripts see another.
+// readOnlyProxy returns the proxy through which scripts see t.
 func (lib *Library) behind(t *lua.LTable) *lua.LTable {
 	outer, meta := lib.L.NewTable(), lib.L.NewTable()
 	meta.RawSetString("__index", t)
@@ -69,7 +67,7 @@ func (lib *Library) behind(t *lua.LTable) *lua.LTable {
 	return outer
 }
 
-// inside is what is in a table.
+// unwrap returns the real table behind a proxy, or t if it is not a proxy.
 func (lib *Library) inside(t *lua.LTable) *lua.LTable {
 	if inner, ok := lib.sealed[t]; ok {
 		return inner
@@ -77,12 +75,12 @@ func (lib *Library) inside(t *lua.LTable) *lua.LTable {
 	return t
 }
 
-// SetGlobal is how the server changes a global, such as KEYS.
+// SetGlobal sets a global, such as KEYS, on behalf of the server.
 func (lib *Library) SetGlobal(name string, v lua.LValue) {
 	lib.globals.RawSetString(name, v)
 }
 
-// open is a table that the script may change.
+// writableTable returns argument n, which must be a table that the script may change.
 func (c call) open(n int) *lua.LTable {
 	t := c.table(n)
 	if _, ok := c.lib.sealed[t]; ok {
@@ -106,7 +104,7 @@ func setMetatable(c call) int {
 	if old, ok := t.Metatable.(*lua.LTable); ok && old.RawGetString("__metatable") != lua.LNil {
 		return c.raise("cannot change a protected metatable")
 	}
-	if ok && meta.RawGetString("__len") != lua.LNil { // Redis's Lua does not look at it, and ours would
+	if ok && meta.RawGetString("__len") != lua.LNil { // Redis's Lua ignores it, but gopher-lua would not
 		return c.refuse("__len in a metatable")
 	}
 	t = c.open(1)
@@ -117,7 +115,7 @@ func setMetatable(c call) int {
 	return c.pushAll(t)
 }
 
-// getMetatable gives none of a sealed library.
+// getMetatable implements getmetatable. It hides the metatable of a library's proxy.
 func getMetatable(c call) int {
 	v := c.Get(1)
 	if c.GetTop() == 0 {

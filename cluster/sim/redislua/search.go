@@ -6,7 +6,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// searchLibrary are the functions of the string library that take patterns.
+// searchLibrary has the string functions that take patterns.
 var searchLibrary = map[string]function{
 	"find":   func(c call) int { return c.search(true) },
 	"match":  func(c call) int { return c.search(false) },
@@ -14,8 +14,7 @@ var searchLibrary = map[string]function{
 	"gsub":   replace,
 }
 
-// search looks for a pattern from a position on, and gives where it is or what it
-// has captured.
+// search implements string.find and string.match.
 func (c call) search(find bool) int {
 	plain := c.text(2)
 	m := &matcher{call: c, s: c.text(1), p: cString(plain)}
@@ -41,8 +40,7 @@ func (c call) search(find bool) int {
 	return c.pushAll(m.values(begins, end, true)...)
 }
 
-// from finds the first match at a place or behind it. One with an anchor can only be
-// at the place.
+// from returns the first match at or after at. An anchored pattern matches only at that index.
 func (m *matcher) from(at int) (from, end int) {
 	anchored := strings.HasPrefix(m.p, "^")
 	p := 0
@@ -65,7 +63,7 @@ func eachMatch(c call) int {
 	s, p, at := c.text(1), cString(c.text(2)), 0
 	return c.pushAll(c.lib.function("?", func(c call) int {
 		m := &matcher{call: c, s: s, p: p}
-		for ; at <= len(s); at++ { // here an anchor is none
+		for ; at <= len(s); at++ { // gmatch does not treat ^ as an anchor
 			m.captures = m.captures[:0]
 			end := m.match(at, 0)
 			if end < 0 {
@@ -73,7 +71,7 @@ func eachMatch(c call) int {
 			}
 			from := at
 			at = end
-			if end == from { // an empty match, or it would come again
+			if end == from { // advance past an empty match, or it would repeat
 				at++
 			}
 			return c.pushAll(m.values(from, end, true)...)
@@ -82,7 +80,7 @@ func eachMatch(c call) int {
 	}))
 }
 
-// replace puts something else in the place of each match, up to a number of them.
+// replace implements string.gsub.
 func replace(c call) int {
 	m := &matcher{call: c, s: c.text(1), p: cString(c.text(2))}
 	with := c.Get(3)
@@ -125,7 +123,7 @@ func replace(c call) int {
 	return c.pushAll(lua.LString(out), lua.LNumber(count))
 }
 
-// replacement is what comes in the place of a match.
+// replacement returns the text that replaces a match.
 func (m *matcher) replacement(with lua.LValue, from, end int) string {
 	var v lua.LValue
 	switch w := with.(type) {
@@ -152,7 +150,7 @@ func (m *matcher) replacement(with lua.LValue, from, end int) string {
 	return text
 }
 
-// fill puts captures into a text: %1 to %9, and %0 for the whole match.
+// fill expands %1 to %9 in text to the captures, and %0 to the whole match.
 func (m *matcher) fill(text string, from, end int) string {
 	if !strings.Contains(text, "%") {
 		return text
@@ -166,7 +164,7 @@ func (m *matcher) fill(text string, from, end int) string {
 		i++
 		switch {
 		case i == len(text):
-			out.WriteByte(0) // as C ends a string
+			out.WriteByte(0) // C reads the terminating NUL
 		case text[i] == '0':
 			out.WriteString(m.s[from:end])
 		case text[i] > '0' && text[i] <= '9':

@@ -9,16 +9,16 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// structLibrary is struct, which packs values into bytes as a C structure has them.
+// structLibrary is the struct library, which packs values into bytes with the layout of a C struct.
 var structLibrary = map[string]function{"pack": structPack, "unpack": structUnpack, "size": structSize}
 
-// The longest integer, and the alignment of ! without a number.
+// The maximum size of an integer, and the alignment of ! without a number.
 const (
 	maxInteger   = 32
 	defaultAlign = 8
 )
 
-// layout reads a format: what each option is and where it lies.
+// layout parses a format string and computes the size and alignment of each option.
 type layout struct {
 	call
 	format string
@@ -28,8 +28,8 @@ type layout struct {
 
 func newLayout(c call) *layout { return &layout{call: c, format: cString(c.text(1)), align: 1} }
 
-// next gives the next option, how many bytes it takes, and how many come before it
-// so that it is aligned. The size of s, and of c0, is that of the string.
+// next returns the next option, its size and the padding before it. The size is 0 for s and c0, where it
+// depends on the string.
 func (l *layout) next(at int) (option byte, size, padding int) {
 	option, l.format = l.format[0], l.format[1:]
 	switch option {
@@ -71,7 +71,7 @@ func (l *layout) count(otherwise int) int {
 	return n
 }
 
-// control follows an option that stands for no value.
+// control applies an option that has no value.
 func (l *layout) control(option byte) {
 	switch option {
 	case ' ':
@@ -86,8 +86,7 @@ func (l *layout) control(option byte) {
 	}
 }
 
-// order turns bytes from the lowest to the highest into those of the layout, and
-// back.
+// order converts bytes between little-endian order and that of the layout.
 func (l *layout) order(b []byte) []byte {
 	if l.big {
 		slices.Reverse(b)
@@ -97,7 +96,7 @@ func (l *layout) order(b []byte) []byte {
 
 func structPack(c call) int {
 	l := newLayout(c)
-	c.Push(lua.LNil) // as Redis does, which says so if there are too few values
+	c.Push(lua.LNil) // as in Redis; it shows in the error for too few values
 	var out []byte
 	for arg := 2; l.format != ""; {
 		option, size, padding := l.next(len(out))
@@ -160,7 +159,7 @@ func structUnpack(c call) int {
 		case 'd':
 			push(lua.LNumber(math.Float64frombits(binary.LittleEndian.Uint64(l.order([]byte(here[:8]))))))
 		case 'c':
-			if size == 0 { // the number before says it
+			if size == 0 { // the previous value is the size
 				before, ok := Number(c.Get(-1))
 				if found == 0 || !ok {
 					c.raise("format 'c0' needs a previous size")
@@ -189,7 +188,7 @@ func structUnpack(c call) int {
 	return found
 }
 
-// integerFrom reads an integer from its lowest byte on. Those above eight are lost.
+// integerFrom decodes a little-endian integer. Bytes after the eighth are ignored.
 func integerFrom(b []byte, signed bool) float64 {
 	size := min(len(b), 8)
 	v := binary.LittleEndian.Uint64(append(slices.Clip(b[:size]), make([]byte, 8)...))

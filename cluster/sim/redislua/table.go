@@ -6,7 +6,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// tableLibrary are the functions on arrays that differ.
+// tableLibrary has the table functions in which gopher-lua differs from Redis's Lua.
 var tableLibrary = map[string]function{
 	"concat": func(c call) int {
 		sep := ""
@@ -81,8 +81,7 @@ var tableLibrary = map[string]function{
 	},
 }
 
-// sorter sorts as Lua does, since the order of equal elements shows how: around the
-// middle one of the first, the middle and the last.
+// sorter implements Lua's median-of-three quicksort, because scripts can observe how it orders equal elements.
 type sorter struct {
 	call
 	t    *lua.LTable
@@ -115,7 +114,7 @@ func (s *sorter) swap(i, j int) {
 	s.t.RawSetInt(j, a)
 }
 
-// order swaps two elements if they stand the wrong way round.
+// order swaps two elements if they are out of order.
 func (s *sorter) order(i, j int) {
 	if s.before(s.t.RawGetInt(j), s.t.RawGetInt(i)) {
 		s.swap(i, j)

@@ -10,7 +10,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// textLibrary are the functions of the string library that take no pattern.
+// textLibrary has the string functions that take no pattern.
 var textLibrary = map[string]function{
 	"format":  format,
 	"len":     func(c call) int { return c.pushNumber(float64(len(c.text(1)))) },
@@ -45,7 +45,7 @@ var textLibrary = map[string]function{
 	"gfind": func(c call) int { return c.raise("'string.gfind' was renamed to 'string.gmatch'") },
 }
 
-// part is what lies between two places in a string; negative ones count from the end.
+// part returns a substring as string.sub does. Negative indices count from the end.
 func part(s string, from, to int64) string {
 	size := int64(len(s))
 	if from < 0 {
@@ -72,8 +72,7 @@ func repeat(c call) int {
 	return c.pushText(strings.Repeat(s, int(n)))
 }
 
-// arithmetic is how strings that say a number are added, and so on: the machine would
-// take 010 for 8.
+// arithmetic has the metamethods for arithmetic on numeric strings. gopher-lua would parse 010 as 8.
 var arithmetic = map[string]func(a, b float64) float64{
 	"__add": func(a, b float64) float64 { return a + b },
 	"__sub": func(a, b float64) float64 { return a - b },
@@ -113,7 +112,7 @@ func (lib *Library) openStrings() {
 	lib.L.SetMetatable(lua.LString(""), meta)
 }
 
-// mapBytes moves the bytes in a range; letters beyond ASCII stay as they are.
+// mapBytes adds by to the bytes in a range. Non-ASCII letters are unchanged.
 func mapBytes(s string, from, to byte, by int) string {
 	out := []byte(s)
 	for i, b := range out {
@@ -124,7 +123,7 @@ func mapBytes(s string, from, to byte, by int) string {
 	return string(out)
 }
 
-// format is C's printf, as far as Lua lets it through.
+// format implements string.format, Lua's subset of C's printf.
 func format(c call) int {
 	f := c.text(1)
 	var out []byte
@@ -168,7 +167,7 @@ func (c call) directive(f string) string {
 	return f[:end+1]
 }
 
-// digits says how many digits a string begins with, up to two.
+// digits returns the number of leading digits in s, at most two.
 func digits(s string) int {
 	n := 0
 	for n < min(len(s), 2) && s[n] >= '0' && s[n] <= '9' {
@@ -211,7 +210,7 @@ func (c call) directed(spec string, arg int) string {
 	return ""
 }
 
-// cInt is a number as an int of C, which has no room for large ones.
+// cInt converts v to a C int. A value out of range becomes MinInt32.
 func cInt(v float64) int32 {
 	if !(v > math.MinInt32-1 && v < math.MaxInt32+1) {
 		return math.MinInt32
@@ -241,7 +240,7 @@ func formatFloat(how string, letter byte, v float64) string {
 	return fmt.Sprintf(how+string(letter), v)
 }
 
-// formatString pads and cuts bytes, where Go counts characters.
+// formatString pads and truncates by bytes, whereas package fmt counts runes.
 func formatString(how, s string) string {
 	width, precision, cut := strings.Cut(strings.TrimLeft(how, "%+ #0-"), ".")
 	if n, _ := strconv.Atoi(precision); cut { // without digits it is 0
@@ -255,7 +254,7 @@ func formatString(how, s string) string {
 	return padding + s
 }
 
-// quote writes a string so that Lua can read it.
+// quote implements %q: it returns s as a Lua string literal.
 func quote(s string) string {
 	return `"` + strings.NewReplacer(`"`, `\"`, `\`, `\\`, "\n", "\\\n", "\r", `\r`, "\x00", `\000`).Replace(s) + `"`
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/yuin/gopher-lua/parse"
 )
 
-// machineWords are the errors of the machine that runs the scripts, and what Redis's
-// Lua says in their place. It would name the variable too.
+// vmErrorRewrites maps gopher-lua's runtime errors to the messages of Redis's Lua, which would also name
+// the variable.
 var machineWords = []struct {
 	pattern *regexp.Regexp
 	words   string
@@ -29,7 +29,7 @@ var machineWords = []struct {
 	{regexp.MustCompile(`for statement (limit|step) must be a number$`), "'for' $1 must be a number"},
 }
 
-// Words puts an error of the machine into Lua's words.
+// Words rewrites a gopher-lua error message as Redis's Lua would phrase it.
 func Words(msg string) string {
 	for _, w := range machineWords {
 		if w.pattern.MatchString(msg) {
@@ -44,8 +44,7 @@ func Words(msg string) string {
 	return msg
 }
 
-// compileError words what is wrong with a script as Lua does, as far as the reader of
-// scripts knows it.
+// compileError formats a syntax error as Lua does, as far as the parser provides the details.
 func compileError(err error, script, name string) error {
 	var syntax *parse.Error
 	var other *lua.CompileError
