@@ -1,26 +1,23 @@
 //go:build !small
 
-// Package container runs servers in containers, for worlds whose servers shall
-// not be children of this process: every server has an address of its own on a
-// network of its own, which is known before the server starts, and can be
-// frozen, killed, and cut from the network.
+// Package container runs servers in containers instead of as child processes. Each server has its own
+// address on a private network, known before the server starts, and can be frozen, killed and
+// disconnected.
 //
-// It is a place for servers and nothing more ([process.Place]): it knows no
-// topology and no faults, and of Redis only what the executable is called. Clients and proxies stay in this process and reach a server at its
-// address ([Place.Host]); a server reaches what listens in this process at
-// [Place.Gateway], and is seen there under its own address. This needs an engine
-// on this very machine: one in a virtual machine, or without root, has networks
-// that cannot be reached from outside, and [Open] says so.
+// The package only implements [process.Place]: it knows nothing of topologies or faults, and of Redis
+// only the executable's name. Clients and proxies stay on this machine and reach a server at
+// [Place.Host]. A server reaches listeners in this process at [Place.Gateway], and appears there under
+// its own address. This requires a Docker engine on this machine: the networks of one that is rootless
+// or in a virtual machine are unreachable, and [Open] reports that.
 //
-// # What is left behind
+// # Cleanup
 //
-// Nothing, after [Place.Close]. A run that was killed leaves its containers
-// running; they carry labels that name its process, and the next [Open] removes
-// what belongs to processes that are gone. Testcontainers has a helper container
-// for this, which must be pulled from a registry and is therefore not used.
+// [Place.Close] removes everything. A run that is killed leaves its containers running. Their labels
+// identify its process, and the next [Open] removes those of dead processes. Testcontainers' reaper
+// container is not used for this, because it must be pulled from a registry.
 //
-// Place is here, its servers are in server.go, what is asked of the engine is in
-// engine.go, of an image in image.go, and the removal of leftovers in sweep.go.
+// Place is in this file, its servers in server.go, the engine connection in engine.go, image inspection
+// in image.go, and the removal of leftovers in sweep.go.
 package container
 
 import (
@@ -43,17 +40,16 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// bound is the longest that a step of the engine may take. Each takes well under
-// a second on an idle machine.
+// bound is the timeout of one engine operation. Each takes well under a second on an idle machine.
 const bound = 30 * time.Second
 
-// Config says where servers shall run.
+// Config configures a [Place].
 type Config struct {
-	// Image has the programs that are started. Empty means [DefaultImage]. An
-	// image that is not here is pulled, unless it is the default one.
+	// Image contains the programs to start. Empty means [DefaultImage]. Any other image is pulled if it
+	// is not available locally.
 	Image string
-	// Dir is a folder of this machine that every server sees under the same path.
-	// It must exist. [Place.Close] leaves it alone.
+	// Dir is a host directory that every server sees under the same path. It must exist, and
+	// [Place.Close] does not remove it.
 	Dir string
 }
 
@@ -75,8 +71,8 @@ type Place struct {
 
 var _ process.Place = (*Place)(nil)
 
-// Open makes a network and removes what runs that are gone have left behind. An
-// error says what to type where an engine or the image is missing.
+// Open creates a network, and removes the leftovers of dead runs. If the engine or the image is missing,
+// the error names the command that fixes it.
 func Open(ctx context.Context, c Config) (*Place, error) {
 	if c.Image == "" {
 		c.Image = DefaultImage
@@ -107,9 +103,9 @@ func (p *Place) open(ctx context.Context) error {
 	return reachable(p.gateway())
 }
 
-// makeNetwork takes the first free subnet among 256. Whether one is free is for
-// the engine to say, which knows its other networks and is asked by others too;
-// it does not look at this machine's own networks, so those are left out first.
+// makeNetwork creates a network on the first free one of 256 subnets. Only the engine can decide whether
+// a subnet is free, since other processes use it too. It does not check the host's own networks, so
+// those are excluded first.
 func (p *Place) makeNetwork(ctx context.Context) error {
 	own, err := ownNetworks()
 	if err != nil {
@@ -136,16 +132,16 @@ func (p *Place) makeNetwork(ctx context.Context) error {
 	return errors.New("create a container network: all 256 subnets of 10.77.0.0/16 are in use")
 }
 
-// World is [cluster.Container].
+// World returns [cluster.Container].
 func (p *Place) World() cluster.World { return cluster.Container }
 
-// Preload is empty where the image carries no libfaketime.
+// Preload returns the image's LD_PRELOAD value, or "" if it has no libfaketime.
 func (p *Place) Preload() string { return p.image.Preload }
 
-// Image is what the servers are made of.
+// Image returns the image that the servers run.
 func (p *Place) Image() Image { return p.image }
 
-// Caller knows a server by its address, which no other party has.
+// Caller identifies a server by its address, which is unique.
 func (p *Place) Caller(conn net.Conn) string {
 	from, err := netip.ParseAddrPort(conn.RemoteAddr().String())
 	if err != nil {
@@ -161,9 +157,8 @@ func (p *Place) Caller(conn net.Conn) string {
 	return ""
 }
 
-// Host is the address at which a server of that name will listen, also after a
-// restart. It is the same for every call, and "" when the 250 addresses of the
-// network are given out.
+// Host returns the address at which the named server listens, which stays the same across calls and
+// restarts. It returns "" once the network's 250 addresses are used up.
 func (p *Place) Host(name string) string {
 	addr := p.host(name)
 	if !addr.IsValid() {
@@ -189,17 +184,16 @@ func (p *Place) host(name string) netip.Addr {
 	return addr
 }
 
-// OwnAddresses is true: an address is that of a container.
+// OwnAddresses returns true: each address belongs to a container.
 func (p *Place) OwnAddresses() bool { return true }
 
-// Gateway is this machine's address on the network: what listens there in this
-// process is reached by the servers.
+// Gateway returns this machine's address on the network, at which servers reach listeners in this process.
 func (p *Place) Gateway() string { return p.gateway().String() }
 
 func (p *Place) gateway() netip.Addr { return gatewayOf(p.subnet) }
 
-// Close ends every server and removes the network. It takes its own time, since
-// it must also work after an interrupt.
+// Close kills every server and removes the network. It uses its own timeout instead of a context,
+// because it must also work after an interrupt.
 func (p *Place) Close() error {
 	p.mu.Lock()
 	if p.closed {
@@ -227,7 +221,7 @@ func (p *Place) Close() error {
 	return errors.Join(append(errs, p.api.Close())...)
 }
 
-// removeNetwork tries again while the engine still unhooks the last container.
+// removeNetwork removes a network, retrying while the engine is still detaching the last container.
 func removeNetwork(ctx context.Context, api *engine, id string) error {
 	for {
 		_, err := api.NetworkRemove(ctx, id, client.NetworkRemoveOptions{})

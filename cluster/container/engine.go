@@ -20,16 +20,14 @@ import (
 
 const startEngine = "start one, or run the command through scripts/with-docker.sh"
 
-// engine is one connection to the engine, through which testcontainers makes
-// containers too: by itself it opens one more for each, and leaves that of a
-// container that does not start open.
+// engine is a connection to the Docker engine that testcontainers also uses to create containers. By
+// default it opens another for each container, and leaks it if the container fails to start.
 type engine struct {
 	client.APIClient
 	provider *testcontainers.DockerProvider
 }
 
-// silence is called once: the logger is one for the process, and several runs
-// connect at once.
+// silenceLogger runs once, because the logger is process-wide and several runs connect concurrently.
 var silence = sync.OnceFunc(func() { tclog.SetDefault(tclog.NewNoopLogger()) })
 
 // connect finds the engine as testcontainers does: DOCKER_HOST, the current
@@ -38,9 +36,8 @@ func connect(ctx context.Context) (*engine, error) {
 	if runtime.GOOS != "linux" {
 		return nil, errors.New("the container world needs Linux: on other systems the Docker engine runs in a virtual machine whose networks are unreachable")
 	}
-	// Both are settings of the whole process, and testcontainers offers no
-	// other. Its helper container would have to be pulled and is replaced by our
-	// labels; its log is a banner on stderr and a line for every step.
+	// Both settings are process-wide; testcontainers has no other kind. Its reaper container would have
+	// to be pulled, and the labels replace it. Its logger prints a banner and a line per step to stderr.
 	if os.Getenv("TESTCONTAINERS_RYUK_DISABLED") == "" {
 		if err := os.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true"); err != nil {
 			return nil, fmt.Errorf("find a Docker engine: %w", err)
@@ -57,8 +54,8 @@ func connect(ctx context.Context) (*engine, error) {
 	return api, nil
 }
 
-// dial turns a panic of testcontainers, which it has where it finds no socket at
-// all, into an error.
+// dial connects to the engine. It converts the panic that testcontainers raises when it finds no socket
+// into an error.
 func dial(ctx context.Context) (api *engine, err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -76,7 +73,7 @@ func dial(ctx context.Context) (api *engine, err error) {
 	return api, nil
 }
 
-// isGone says that the engine no longer knows what it was asked about.
+// isGone reports whether the engine did not find the requested object.
 func isGone(err error) bool { return errdefs.IsNotFound(err) }
 
 // reachable checks that the gateway of a network is an address of this machine.
@@ -94,7 +91,7 @@ func reachable(gateway netip.Addr) error {
 		"that runs as root, not rootless or in a virtual machine", gateway)
 }
 
-// ownNetworks are this machine's addresses with their networks.
+// ownNetworks returns this machine's addresses with their prefixes.
 func ownNetworks() ([]netip.Prefix, error) {
 	addrs, err := net.InterfaceAddrs()
 	if err != nil {
@@ -109,9 +106,8 @@ func ownNetworks() ([]netip.Prefix, error) {
 	return out, nil
 }
 
-// subnets are 10.77.0.0/24 to 10.77.255.0/24 without those that are in use here.
-// Every process begins at another one, so that two that start at the same time
-// seldom ask for the same.
+// subnets returns 10.77.0.0/24 to 10.77.255.0/24, except those in use on this machine. The starting
+// point depends on the PID, so that concurrent processes rarely ask for the same one.
 func subnets(own []netip.Prefix) []netip.Prefix {
 	var out []netip.Prefix
 	for i := range 256 {

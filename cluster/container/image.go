@@ -19,14 +19,13 @@ import (
 // DefaultImage is what "make image" builds.
 const DefaultImage = "holdfast/redis:local"
 
-// PublicImage is what is taken where nobody names an image and the default one
-// was not built: it is pulled.
+// PublicImage is pulled and used if no image is specified and the default one has not been built.
 const PublicImage = "redis:7.4"
 
 const makeImage = "run make image, or choose another image with --image"
 
-// Available is nil when an engine answers and the image is here or can be had.
-// Otherwise the error says what to type. Empty means [DefaultImage].
+// Available returns nil if an engine responds and the image is available locally or can be pulled.
+// Otherwise the error names the command that fixes it. An empty image means [DefaultImage].
 func Available(ctx context.Context, image string) error {
 	if image == "" {
 		image = DefaultImage
@@ -38,20 +37,19 @@ func Available(ctx context.Context, image string) error {
 	return errors.Join(ensureImage(ctx, api, image), api.Close())
 }
 
-// Choose says which image a run shall have: the one that is named; else the
-// default one where it is here, and the public one where it is not. An image that
-// is not here is pulled, and say is told before that. Empty stands for the
-// default one, also in what is returned.
-func Choose(ctx context.Context, image string, say func(string)) (string, error) {
+// Choose returns the image for a run: the given one, or else the default one if it is available locally,
+// or else the public one. It pulls a missing image, calling notify first. An empty string stands for the
+// default image, in the result too.
+func Choose(ctx context.Context, image string, notify func(string)) (string, error) {
 	api, err := connect(ctx)
 	if err != nil {
 		return "", err
 	}
-	image, err = choose(ctx, api, image, say)
+	image, err = choose(ctx, api, image, notify)
 	return image, errors.Join(err, api.Close())
 }
 
-func choose(ctx context.Context, api *engine, image string, say func(string)) (string, error) {
+func choose(ctx context.Context, api *engine, image string, notify func(string)) (string, error) {
 	if image == "" || image == DefaultImage {
 		_, err := api.ImageInspect(ctx, DefaultImage)
 		switch {
@@ -60,11 +58,11 @@ func choose(ctx context.Context, api *engine, image string, say func(string)) (s
 		case image == DefaultImage || !errdefs.IsNotFound(err):
 			return "", ensureImage(ctx, api, DefaultImage)
 		}
-		say("image " + DefaultImage + " is not available locally (make image builds it)")
+		notify("image " + DefaultImage + " is not available locally (make image builds it)")
 		image = PublicImage
 	}
 	if _, err := api.ImageInspect(ctx, image); errdefs.IsNotFound(err) {
-		say("pulling image " + image)
+		notify("pulling image " + image)
 	}
 	found, err := inspect(ctx, api, image)
 	if err != nil {
@@ -73,7 +71,7 @@ func choose(ctx context.Context, api *engine, image string, say func(string)) (s
 	return found.Ref, nil
 }
 
-// ensureImage pulls an image that is not here. Our own is in no registry.
+// ensureImage pulls an image unless it is available locally. [DefaultImage] is in no registry.
 func ensureImage(ctx context.Context, api *engine, image string) error {
 	_, err := api.ImageInspect(ctx, image)
 	switch {
@@ -88,7 +86,7 @@ func ensureImage(ctx context.Context, api *engine, image string) error {
 	if err != nil {
 		return fmt.Errorf("image %s is not available locally and cannot be pulled: %s (%w)", image, makeImage, err)
 	}
-	_, err = io.Copy(io.Discard, pull) // the pull goes on as long as its report is read
+	_, err = io.Copy(io.Discard, pull) // the pull runs only while its progress is read
 	if err := errors.Join(err, pull.Close()); err != nil {
 		return fmt.Errorf("pull image %s: %w", image, err)
 	}
@@ -98,24 +96,22 @@ func ensureImage(ctx context.Context, api *engine, image string) error {
 	return nil
 }
 
-// Image is what is known of an image.
+// Image describes a container image.
 type Image struct {
-	// Ref is how it was asked for, and ID what it is: sha256:...
+	// Ref is the requested reference, and ID the content hash: sha256:...
 	Ref, ID string
 	// Server is the full path of redis-server in it, or of valkey-server.
 	Server string
-	// Preload is the value of LD_PRELOAD with which a server of the image shows
-	// a clock that can be set: libfaketime and, behind it, the C library, without
-	// which servers with jemalloc hang at their start. It is empty where the image
-	// carries no libfaketime with a glibc.
+	// Preload is the LD_PRELOAD value that makes a server's clock settable: libfaketime followed by the
+	// C library, without which servers with jemalloc hang at startup. It is empty unless the image has
+	// libfaketime and glibc.
 	Preload string
 }
 
-// NoFaketime says why clocks of servers of an image cannot jump.
+// NoFaketime returns the reason why the clocks of the image's servers cannot be moved.
 func (i Image) NoFaketime() string { return "the image " + i.Ref + " has no libfaketime" }
 
-// Inspect looks into an image, and pulls it where it is not here. Empty means
-// [DefaultImage].
+// Inspect describes an image, pulling it if necessary. An empty image means [DefaultImage].
 func Inspect(ctx context.Context, image string) (Image, error) {
 	if image == "" {
 		image = DefaultImage
@@ -128,8 +124,8 @@ func Inspect(ctx context.Context, image string) (Image, error) {
 	return found, errors.Join(err, api.Close())
 }
 
-// inspected remembers images by their id, which names their content: a look
-// inside takes a container, and a campaign has thousands of runs.
+// inspected caches images by their ID, a content hash. Inspecting one needs a container, and a campaign
+// has thousands of runs.
 var inspected sync.Map
 
 func inspect(ctx context.Context, api *engine, ref string) (Image, error) {
@@ -147,27 +143,26 @@ func inspect(ctx context.Context, api *engine, ref string) (Image, error) {
 		found.Server, found.Preload = known.(Image).Server, known.(Image).Preload
 		return found, nil
 	}
-	folders := []string{"/usr/local/bin", "/usr/bin", "/bin"}
+	dirs := []string{"/usr/local/bin", "/usr/bin", "/bin"}
 	if is.Config != nil {
 		for _, e := range is.Config.Env {
 			if list, ok := strings.CutPrefix(e, "PATH="); ok {
-				folders = strings.Split(list, ":")
+				dirs = strings.Split(list, ":")
 			}
 		}
 	}
-	if err := found.look(ctx, api, folders); err != nil {
+	if err := found.look(ctx, api, dirs); err != nil {
 		return Image{}, fmt.Errorf("inspect image %s: %w", ref, err)
 	}
 	inspected.Store(is.ID, found)
 	return found, nil
 }
 
-// servers are the programs that speak Redis, the first one found wins.
+// servers are the names of the Redis server programs, in order of preference.
 var servers = []string{"redis-server", "valkey-server"}
 
-// look finds the files that matter. A container that is never started shows those
-// of its image.
-func (i *Image) look(ctx context.Context, api *engine, folders []string) (err error) {
+// findFiles locates the server and libfaketime in the image, using a container that is never started.
+func (i *Image) look(ctx context.Context, api *engine, dirs []string) (err error) {
 	making, cancel := context.WithTimeout(context.WithoutCancel(ctx), bound) // see Place.start
 	defer cancel()
 	made, err := api.ContainerCreate(making, client.ContainerCreateOptions{
@@ -183,15 +178,15 @@ func (i *Image) look(ctx context.Context, api *engine, folders []string) (err er
 	}()
 	var programs []string
 	for _, name := range servers {
-		for _, folder := range folders {
-			programs = append(programs, path.Join(folder, name))
+		for _, dir := range dirs {
+			programs = append(programs, path.Join(dir, name))
 		}
 	}
 	if i.Server, err = first(ctx, api, made.ID, programs); err != nil {
 		return err
 	}
 	if i.Server == "" {
-		return fmt.Errorf("there is no redis-server and no valkey-server in %s", strings.Join(folders, ", "))
+		return fmt.Errorf("there is no redis-server and no valkey-server in %s", strings.Join(dirs, ", "))
 	}
 	faketime, err1 := first(ctx, api, made.ID, faketimes)
 	libc, err2 := first(ctx, api, made.ID, libcs)
@@ -201,7 +196,7 @@ func (i *Image) look(ctx context.Context, api *engine, folders []string) (err er
 	return errors.Join(err1, err2)
 }
 
-// The folders in which distributions and images keep libfaketime.
+// faketimes are the paths at which distributions and images install libfaketime.
 var faketimes = []string{
 	"/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1", "/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1",
 	"/usr/lib/faketime/libfaketime.so.1", "/usr/lib64/faketime/libfaketime.so.1",
@@ -213,7 +208,7 @@ var libcs = []string{
 	"/lib/x86_64-linux-gnu/libc.so.6", "/lib/aarch64-linux-gnu/libc.so.6", "/lib64/libc.so.6", "/lib/libc.so.6",
 }
 
-// first is the first of some files that a container has, or "".
+// firstExisting returns the first of files that exists in a container, or "".
 func first(ctx context.Context, api *engine, id string, files []string) (string, error) {
 	for _, file := range files {
 		_, err := api.ContainerStatPath(ctx, id, client.ContainerStatPathOptions{Path: file})

@@ -37,17 +37,16 @@ type Server struct {
 	attached client.HijackedResponse
 	copied   chan struct{} // closed when all output has been read
 
-	cancel context.CancelFunc // gives up waiting for the end
+	cancel context.CancelFunc // stops waiting for the exit
 	done   chan struct{}      // closed when the container is gone
 	err    error              // valid once done is closed
 }
 
-// Start runs a program, and is not interrupted when ctx ends meanwhile. The container goes away with its end, and the address is
-// free again once [Server.Done] is closed. A program that ends at once is no
-// error of Start.
+// Start runs a program in a new container. Once begun, it is not interrupted by ctx. The container is
+// removed when the program exits, and its address is free once [Server.Done] is closed. An immediate
+// exit is not an error of Start.
 //
-// A program that is called redis-server is the image's own, whatever its name
-// and folder are there.
+// The program redis-server stands for the image's server, whatever its name and path in the image.
 func (p *Place) Start(ctx context.Context, prog process.Program) (process.Server, error) {
 	s, err := p.start(ctx, prog)
 	if err != nil {
@@ -78,16 +77,15 @@ func (p *Place) start(ctx context.Context, prog process.Program) (*Server, error
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	// What the engine has been asked for it makes, whether or not anybody waits
-	// for the answer, and only the answer says what there is to remove.
+	// The engine completes a request even if the caller stops waiting, and only its response identifies
+	// the container to remove.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), bound)
 	defer cancel()
 	c, err := s.create(ctx, prog, s.addr)
 	if err != nil {
 		return nil, errors.Join(err, s.remove())
 	}
-	// A program that ends at once takes its container along, so who waits and
-	// who listens must be there before it starts.
+	// A program that exits at once removes its container, so attach and start waiting before it starts.
 	if err := s.follow(ctx); err != nil {
 		return nil, errors.Join(err, s.remove())
 	}
@@ -100,8 +98,7 @@ func (p *Place) start(ctx context.Context, prog process.Program) (*Server, error
 	return s, nil
 }
 
-// create makes the container and does not start it. The id is set whenever there
-// is something to remove.
+// create creates the container without starting it. It sets s.id whenever there is something to remove.
 func (s *Server) create(ctx context.Context, prog process.Program, addr netip.Addr) (testcontainers.Container, error) {
 	req := testcontainers.GenericContainerRequest{ContainerRequest: testcontainers.ContainerRequest{Image: s.place.image.ID}}
 	for _, option := range s.place.options(prog, addr) {
@@ -116,7 +113,7 @@ func (s *Server) create(ctx context.Context, prog process.Program, addr netip.Ad
 	return c, err
 }
 
-// adopt makes the place the owner of a server.
+// register makes the place the owner of a server.
 func (p *Place) adopt(s *Server) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,10 +124,9 @@ func (p *Place) adopt(s *Server) error {
 	return nil
 }
 
-// options describe the container. It runs as this process's user, so that its
-// files in the folder can be removed again, and publishes no port: servers are
-// reached at their address, and an unprotected one must not be reached by the
-// neighbours of this machine.
+// options returns the container's configuration. It runs as this process's user, so that its files can
+// be removed afterwards. It publishes no port: servers are reached at their own address, and other hosts
+// must not reach an unprotected server.
 func (p *Place) options(prog process.Program, addr netip.Addr) []testcontainers.ContainerCustomizer {
 	env := make(map[string]string, len(prog.Env))
 	for _, e := range prog.Env {
@@ -167,8 +163,8 @@ func (p *Place) options(prog process.Program, addr netip.Addr) []testcontainers.
 				s.IPAMConfig = &network.EndpointIPAMConfig{IPv4Address: addr}
 			}
 		}),
-		// Testcontainers publishes every port that an image exposes, whatever the
-		// modifiers above say; its own hook has run when this one does.
+		// Testcontainers publishes every port that an image exposes, regardless of the modifiers above.
+		// This hook runs after the one that does so.
 		testcontainers.WithAdditionalLifecycleHooks(testcontainers.ContainerLifecycleHooks{
 			PreCreates: []testcontainers.ContainerRequestHook{func(context.Context, testcontainers.ContainerRequest) error {
 				host.PortBindings = nil
@@ -178,8 +174,7 @@ func (p *Place) options(prog process.Program, addr netip.Addr) []testcontainers.
 	}
 }
 
-// follow reads the output and waits for the end. Both goroutines are the
-// server's, and close waits for them.
+// follow starts two goroutines, which read the output and wait for the exit. close waits for them.
 func (s *Server) follow(ctx context.Context) error {
 	attached, err := s.place.api.ContainerAttach(ctx, s.id, client.ContainerAttachOptions{
 		Stream: true, Stdout: true, Stderr: true,
@@ -190,8 +185,7 @@ func (s *Server) follow(ctx context.Context) error {
 	s.attached = attached.HijackedResponse
 	go func() {
 		defer close(s.copied)
-		// An error is the end of the output as well: the connection ends with the
-		// container or is closed by us.
+		// An error only marks the end of the output: the connection ends with the container or in close.
 		_, _ = stdcopy.StdCopy(&s.out, &s.out, s.attached.Reader)
 	}()
 	life, cancel := context.WithCancel(context.Background())
@@ -209,7 +203,7 @@ func (s *Server) follow(ctx context.Context) error {
 	return nil
 }
 
-// exitError is nil for a program that ended with 0.
+// exitError returns the error for a container's exit, or nil for status 0.
 func exitError(name string, r container.WaitResponse) error {
 	switch {
 	case r.Error != nil && r.Error.Message != "":
@@ -222,8 +216,7 @@ func exitError(name string, r container.WaitResponse) error {
 	return nil
 }
 
-// PID is the server's process as this machine's kernel numbers it; 0 where the
-// engine does not tell.
+// PID returns the server's process ID on the host, or 0 if the engine does not report it.
 func (s *Server) PID(ctx context.Context) int {
 	info, err := s.place.api.ContainerInspect(ctx, s.id, client.ContainerInspectOptions{})
 	if err != nil || info.Container.State == nil {
@@ -235,7 +228,7 @@ func (s *Server) PID(ctx context.Context) int {
 // Done is closed when the container is gone.
 func (s *Server) Done() <-chan struct{} { return s.done }
 
-// Err says how the program ended: nil before that, and for exit status 0.
+// Err returns the program's exit error. It is nil while the program runs, and for exit status 0.
 func (s *Server) Err() error {
 	select {
 	case <-s.done:
@@ -245,17 +238,17 @@ func (s *Server) Err() error {
 	}
 }
 
-// Log is the last 64 kB of what the program has written to its two outputs.
+// Log returns the last 64 kB of the program's standard output and standard error.
 func (s *Server) Log() string { return s.out.String() }
 
-// Stop freezes every thread of the server, as SIGSTOP would: connections stay,
-// the kernel accepts new ones, nobody answers.
+// Stop freezes every thread of the server, as SIGSTOP would. Connections stay open and the kernel
+// accepts new ones, but the server does not answer.
 func (s *Server) Stop(ctx context.Context) error {
 	_, err := s.place.api.ContainerPause(ctx, s.id, client.ContainerPauseOptions{})
 	return s.wrap("freeze", err)
 }
 
-// Resume lets a frozen server go on.
+// Resume unfreezes the server.
 func (s *Server) Resume(ctx context.Context) error {
 	_, err := s.place.api.ContainerUnpause(ctx, s.id, client.ContainerUnpauseOptions{})
 	return s.wrap("resume", err)
@@ -278,8 +271,7 @@ func (s *Server) End(ctx context.Context) error {
 	}
 }
 
-// Disconnect takes the server off the network: what is sent to it and by it is
-// lost, and neither side is told.
+// Disconnect detaches the server from the network. Its traffic is dropped silently in both directions.
 func (s *Server) Disconnect(ctx context.Context) error {
 	_, err := s.place.api.NetworkDisconnect(ctx, s.place.net.ID, client.NetworkDisconnectOptions{Container: s.id})
 	return s.wrap("disconnect", err)
@@ -303,7 +295,7 @@ func (s *Server) wrap(what string, err error) error {
 	return fmt.Errorf("%s %s at %s: %w", what, s.name, s.addr, err)
 }
 
-// remove takes away a container that was made but not started.
+// remove removes a container that was created but not started.
 func (s *Server) remove() error {
 	if s.id == "" {
 		return nil

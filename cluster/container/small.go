@@ -1,6 +1,6 @@
 //go:build small
 
-// Package container has no containers in a small program: see package small.
+// Package container is a stub in a small build; see package small.
 package container
 
 import (
@@ -10,13 +10,13 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/small"
 )
 
-// The images, as a whole program has them.
+// The image names, as in a full build.
 const (
 	DefaultImage = "holdfast/redis:local"
 	PublicImage  = "redis:7.4"
 )
 
-// Config, Image, Place and Thing stand for those of a whole program.
+// Config, Image, Place and Thing are stubs of the types of a full build.
 type (
 	Config struct{ Image, Dir string }
 	Image  struct{ Ref, ID, Preload string }
@@ -24,23 +24,23 @@ type (
 	Thing  struct{}
 )
 
-// NoFaketime is never asked for.
+// NoFaketime is never called.
 func (Image) NoFaketime() string { return "" }
 
-// Image is never asked for.
+// Image is never called.
 func (*Place) Image() Image { return Image{} }
 
-// Available says that there are no containers.
+// Available returns [small.Err].
 func Available(context.Context, string) error { return small.Err }
 
-// Choose says that there are no containers.
+// Choose returns [small.Err].
 func Choose(context.Context, string, func(string)) (string, error) { return "", small.Err }
 
-// Inspect says that there are no containers.
+// Inspect returns [small.Err].
 func Inspect(context.Context, string) (Image, error) { return Image{}, small.Err }
 
-// Open says that there are no containers.
+// Open returns [small.Err].
 func Open(context.Context, Config) (*Place, error) { return nil, small.Err }
 
-// Sweep finds nothing.
+// Sweep does nothing.
 func Sweep(context.Context) ([]Thing, error) { return nil, nil }

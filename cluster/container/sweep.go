@@ -13,40 +13,39 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// The labels of everything that a run makes. A pid alone would name another
-// process after a while, and the same pid is another process in another machine
-// or container that shares the engine.
+// The labels of everything that a run creates. A PID alone is not enough: it is reused over time, and
+// means a different process on another machine or container that shares the engine.
 const (
-	labelRun    = "holdfast"         // the run's id, unique
-	labelPid    = "holdfast.pid"     // of the process that made it
+	labelRun    = "holdfast"         // unique ID of the run
+	labelPid    = "holdfast.pid"     // of the process that created it
 	labelBirth  = "holdfast.birth"   // when that process was started, in ticks since boot
-	labelWhere  = "holdfast.machine" // the boot and the pid namespace in which the pid counts
+	labelWhere  = "holdfast.machine" // the boot ID and PID namespace in which the PID is valid
 	labelServer = "holdfast.server"  // the server's name; not on networks
 )
 
-// maker names one process for good.
+// processIdentity identifies a process even after its PID is reused.
 type maker struct {
 	pid   int
 	birth string
 	where string
 }
 
-// self is this process.
+// self returns the identity of this process.
 func self() maker {
-	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // empty is a name too: it matches no other
+	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // an empty ID is safe: it matches no real one
 	ns, _ := os.Readlink("/proc/self/ns/pid")
 	return maker{pid: os.Getpid(), birth: birthOf(os.Getpid()), where: strings.TrimSpace(string(boot)) + " " + ns}
 }
 
-// birthOf is "" for a process that is not there, or that has ended and waits to be
-// reaped, which can take for ever where the first process is no real init.
+// startTimeOf returns a process's start time, or "" if it does not exist or is a zombie. A zombie can
+// remain forever if PID 1 is not a real init.
 func birthOf(pid int) string {
 	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 	if err != nil {
 		return ""
 	}
-	// The command name may hold spaces and brackets, so the last closing
-	// bracket counts. The start time is field 22 of proc(5), the 20th after it.
+	// The command name may contain spaces and parentheses, so look for the last closing parenthesis. The
+	// start time is field 22 of proc(5), the 20th after it.
 	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
 	if len(fields) < 20 || fields[0] == "Z" || fields[0] == "X" {
 		return ""
@@ -61,8 +60,8 @@ func labelsOf(p maker) map[string]string {
 	}
 }
 
-// orphaned says that the process which made something is certainly gone. What
-// was made in another boot or pid namespace is nobody's to judge here.
+// orphaned reports whether the process that created an object is certainly gone. That cannot be
+// determined for objects from another boot or PID namespace.
 func orphaned(labels map[string]string, here maker) bool {
 	pid, err := strconv.Atoi(labels[labelPid])
 	if err != nil || labels[labelWhere] != here.where {
@@ -71,13 +70,13 @@ func orphaned(labels map[string]string, here maker) bool {
 	return birthOf(pid) != labels[labelBirth]
 }
 
-// Thing is a container or a network that a run has made.
+// Thing is a container or a network that a run has created.
 type Thing struct {
 	Kind string // "container" or "network"
 	ID   string
-	// Maker is the pid of the process that made it, 0 for none that is known.
+	// Maker is the PID of the process that created it, or 0 if that is unknown.
 	Maker int
-	// State is the engine's word for how a container is: running, paused.
+	// State is a container's state as the engine reports it, such as running or paused.
 	State string
 	// Labels are those of the run, and others.
 	Labels map[string]string
@@ -87,8 +86,8 @@ func (t Thing) String() string {
 	return fmt.Sprintf("%s %.12s of process %s (%s)", t.Kind, t.ID, t.Labels[labelPid], t.Labels[labelServer])
 }
 
-// Things lists what the runs of this engine have made and not removed, running
-// or not: containers, then networks.
+// Things lists the containers, and then the networks, that runs on this engine have created and not
+// removed, running or not.
 func Things(ctx context.Context) ([]Thing, error) {
 	api, err := connect(ctx)
 	if err != nil {
@@ -119,12 +118,11 @@ func things(ctx context.Context, api *engine) ([]Thing, error) {
 }
 
 func thing(kind, id, state string, labels map[string]string) Thing {
-	pid, _ := strconv.Atoi(labels[labelPid]) // 0 for what has no such label
+	pid, _ := strconv.Atoi(labels[labelPid]) // 0 if the label is missing
 	return Thing{Kind: kind, ID: id, Maker: pid, State: state, Labels: labels}
 }
 
-// Sweep removes the containers and networks of processes that are gone, and says
-// which they were. [Open] does it too.
+// Sweep removes and returns the containers and networks of dead processes. [Open] does the same.
 func Sweep(ctx context.Context) ([]Thing, error) {
 	api, err := connect(ctx)
 	if err != nil {
@@ -143,7 +141,7 @@ func sweep(ctx context.Context, api *engine, here maker) ([]Thing, error) {
 	}
 	var removed []Thing
 	var errs []error
-	for _, t := range all { // containers come first, which a network waits for
+	for _, t := range all { // containers first: a network cannot be removed before them
 		if !orphaned(t.Labels, here) {
 			continue
 		}
@@ -161,7 +159,7 @@ func (t Thing) remove(ctx context.Context, api *engine) error {
 		return removeNetwork(ctx, api, t.ID)
 	}
 	_, err := api.ContainerRemove(ctx, t.ID, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
-	// Two that sweep at once meet here: it is gone, or about to be.
+	// A concurrent sweep may have removed it, or be removing it.
 	if err != nil && !isGone(err) && !strings.Contains(err.Error(), "already in progress") {
 		return err
 	}

@@ -121,8 +121,8 @@ func TryWriting(ctx context.Context, servers []Existing, mark string) error {
 }
 
 func tryWriting(ctx context.Context, c *redis.Client, addr, key string) error {
-	const forgotten = 10 * time.Second // TTL, in case this process dies before the delete
-	if err := c.Set(ctx, key, "holdfast was here", forgotten).Err(); err != nil {
+	const ttl = 10 * time.Second // TTL, in case this process dies before the delete
+	if err := c.Set(ctx, key, "holdfast was here", ttl).Err(); err != nil {
 		try := "configure the server to accept writes"
 		switch msg := err.Error(); {
 		case strings.HasPrefix(msg, "OOM"):

@@ -79,7 +79,7 @@ func (n *node) disconnectAgain(ctx context.Context) error {
 	return s.Disconnect(ctx)
 }
 
-// unreachable reports whether even direct connections cannot reach the node. The caller holds n.mu.
+// isUnreachable reports whether even direct connections cannot reach the node. The caller holds n.mu.
 func (n *node) outOfReach() bool {
 	_, ok := n.server.(networked)
 	return n.off && ok

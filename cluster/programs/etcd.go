@@ -17,29 +17,27 @@ import (
 type Etcd struct {
 	// Name of the member, as in Cluster.
 	Name string
-	// Dir is the data folder. A member that finds its data there goes on with
-	// it; in an empty one it begins anew.
+	// Dir is the data directory. A member resumes from existing data, and starts afresh if it is empty.
 	Dir string
 	// ListenClient and ListenPeer are the addresses, host:port, it listens on.
 	ListenClient, ListenPeer string
-	// AdvertiseClient is what it tells clients that ask for the members; empty
-	// takes ListenClient. The locks here never ask.
+	// AdvertiseClient is the address given to clients that list the members; empty means ListenClient.
+	// holdfast's locks never list them.
 	AdvertiseClient string
-	// Cluster lists all members, this one included, by the addresses at which
-	// they are dialled. It is the same for every member: etcd makes the
-	// cluster's id of it.
+	// Cluster lists all members, including this one, with the addresses at which they are dialed. It
+	// must be the same for every member, because etcd derives the cluster ID from it.
 	Cluster []Member
-	// Token tells clusters apart that are started at the same addresses.
+	// Token distinguishes clusters that are started at the same addresses.
 	Token string
-	// Heartbeat and Election are etcd's own settings: 50 and 500 ms if zero,
-	// half of its default. The least lease is 1.5 times Election, rounded up to
-	// a second: 1 s with 500 ms. Source: minTTL in etcdserver.NewServer.
+	// Heartbeat and Election are etcd's heartbeat interval and election timeout. They default to 50 and
+	// 500 ms, half of etcd's defaults. The minimum lease is 1.5 times Election, rounded up to a second:
+	// 1 s with 500 ms. Source: minTTL in etcdserver.NewServer.
 	Heartbeat, Election time.Duration
 
 	_ struct{} // named fields only
 }
 
-// FindEtcd gives the path of the program.
+// FindEtcd returns the path of the etcd program.
 func FindEtcd() (string, error) {
 	path, err := exec.LookPath("etcd")
 	if err != nil {
@@ -48,8 +46,8 @@ func FindEtcd() (string, error) {
 	return path, nil
 }
 
-// Command describes the member. It fails with [ErrMissing] where there is no
-// etcd, and for a member that its own cluster does not list.
+// Command returns the command that starts the member. It fails with [ErrMissing] if etcd is not
+// installed, and with another error if Cluster does not list the member.
 func (e Etcd) Command() (Command, error) {
 	path, err := FindEtcd()
 	if err != nil {
@@ -81,7 +79,7 @@ func (e Etcd) Command() (Command, error) {
 			"--initial-advertise-peer-urls", own,
 			"--initial-cluster", strings.Join(all, ","),
 			"--initial-cluster-token", "holdfast-" + e.Token,
-			"--initial-cluster-state", "new", // members that have data go on with it
+			"--initial-cluster-state", "new", // ignored by members that already have data
 			"--heartbeat-interval", milliseconds(e.Heartbeat, 50*time.Millisecond),
 			"--election-timeout", milliseconds(e.Election, 500*time.Millisecond),
 			"--logger", "zap",
@@ -93,7 +91,7 @@ func (e Etcd) Command() (Command, error) {
 	}, nil
 }
 
-// milliseconds is a length as etcd and ZooKeeper want it, or the default's.
+// milliseconds formats d, or the default if d is zero, in milliseconds.
 func milliseconds(d, otherwise time.Duration) string {
 	if d == 0 {
 		d = otherwise
@@ -101,8 +99,7 @@ func milliseconds(d, otherwise time.Duration) string {
 	return fmt.Sprint(d.Milliseconds())
 }
 
-// etcdReady asks /health, which is well when a member knows a leader and a read
-// through the quorum works.
+// etcdReady queries /health, which succeeds once the member knows a leader and a quorum read works.
 func etcdReady(ctx context.Context, dial Dial) error {
 	return talk(ctx, dial, func(conn net.Conn) error {
 		if _, err := io.WriteString(conn, "GET /health HTTP/1.1\r\nHost: etcd\r\nConnection: close\r\n\r\n"); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // Postgres is one PostgreSQL server.
 type Postgres struct {
-	// Dir holds the data folder, which initdb fills if it is not there yet.
+	// Dir contains the data directory, which initdb creates if it does not exist.
 	Dir string
 	// Listen is the address, host:port.
 	Listen string
@@ -29,15 +29,15 @@ type Postgres struct {
 // loopback address only.
 const PostgresUser = "postgres"
 
-// FindPostgres gives the folder of postgres and initdb: the newest version's
-// where several are installed, and otherwise that of the search path.
+// FindPostgres returns the directory of postgres and initdb: that of the newest version under
+// /usr/lib/postgresql, or else the one on the search path.
 func FindPostgres() (string, error) {
 	dirs, err := filepath.Glob("/usr/lib/postgresql/*/bin")
 	if err != nil {
 		return "", fmt.Errorf("postgres: %w", err)
 	}
 	version := func(dir string) int {
-		n, _ := strconv.Atoi(filepath.Base(filepath.Dir(dir))) // 0 for what is no number
+		n, _ := strconv.Atoi(filepath.Base(filepath.Dir(dir))) // 0 if it is not a number
 		return n
 	}
 	slices.SortFunc(dirs, func(a, b string) int { return version(b) - version(a) })
@@ -53,9 +53,9 @@ func FindPostgres() (string, error) {
 	return filepath.Dir(path), nil
 }
 
-// Command describes the server. Its Before is initdb, which the caller leaves
-// out where the data folder ([Postgres.Data]) is there already. It fails with
-// [ErrMissing] where there is no PostgreSQL.
+// Command returns the command that starts the server. Its Before is initdb, which the caller skips if
+// the data directory ([Postgres.Data]) exists. It fails with [ErrMissing] if PostgreSQL is not
+// installed.
 func (p Postgres) Command() (Command, error) {
 	bin, err := FindPostgres()
 	if err != nil {
@@ -86,10 +86,10 @@ func (p Postgres) Command() (Command, error) {
 			"-c", "unix_socket_directories=", // none: fixed paths collide
 			"-c", "max_connections=200",
 			"-c", "shared_buffers=16MB",
-			"-c", "dynamic_shared_memory_type=mmap", // in the data folder, and gone with it
+			"-c", "dynamic_shared_memory_type=mmap", // in the data directory, and removed with it
 			"-c", "log_min_messages=fatal",
-			// A server whose backend died by itself ends all sessions and starts them
-			// anew, which nobody is told. Like this it ends, and is seen to end.
+			// By default, the server silently resets all sessions after a backend crashes. With this it
+			// exits instead, so the crash is noticed.
 			"-c", "restart_after_crash=off",
 		},
 		Dirs:   []string{p.Dir},
@@ -101,12 +101,12 @@ func (p Postgres) Command() (Command, error) {
 	}, nil
 }
 
-// Data is the folder that initdb fills.
+// Data returns the data directory.
 func (p Postgres) Data() string { return filepath.Join(p.Dir, "data") }
 
-// postgresReady begins a session: a server that starts up or recovers answers
-// with an error. Source: "Message Flow" and "Message Formats" of PostgreSQL's
-// documentation; 196608 is version 3.0 of the protocol.
+// postgresReady starts a session, which a server rejects while it is starting or recovering. Source:
+// "Message Flow" and "Message Formats" of PostgreSQL's documentation; 196608 is version 3.0 of the
+// protocol.
 func postgresReady(ctx context.Context, dial Dial) error {
 	return talk(ctx, dial, func(conn net.Conn) error {
 		words := "user\x00" + PostgresUser + "\x00database\x00postgres\x00\x00"
@@ -119,10 +119,10 @@ func postgresReady(ctx context.Context, dial Dial) error {
 		if err != nil {
 			return err
 		}
-		if kind != 'R' { // authentication: none to do, or the first word of it
+		if kind != 'R' { // AuthenticationOk, or an authentication request
 			return fmt.Errorf("postgres replied with message type %q", kind)
 		}
-		// Goodbye; whether it arrives does not matter.
+		// Send Terminate; it does not matter whether it arrives.
 		_, _ = conn.Write([]byte{'X', 0, 0, 0, 4})
 		return nil
 	})

@@ -1,10 +1,8 @@
-// Package programs says how the servers of the other stores are started: etcd,
-// ZooKeeper and PostgreSQL. A description names the program, its arguments and
-// environment, the files to write first, the user to run as, and how to ask
-// over TCP whether the server is ready.
+// Package programs describes how to start the servers of the non-Redis stores: etcd, ZooKeeper and
+// PostgreSQL. A description gives the program, its arguments and environment, the files to write first,
+// the user to run as, and a readiness check over TCP.
 //
-// It starts nothing. Who starts, pauses and kills a server is a world's own
-// affair, and worlds differ in it.
+// It starts nothing itself, because each world starts, pauses and kills servers in its own way.
 package programs
 
 import (
@@ -15,32 +13,31 @@ import (
 	"os"
 )
 
-// ErrMissing says that a program is not installed here.
+// ErrMissing means that a program is not installed.
 var ErrMissing = errors.New("not installed")
 
-// Command is one server to start.
+// Command describes how to start one server.
 type Command struct {
 	// Path of the program, and its arguments without the program's own name.
 	Path string
 	Args []string
 	// Env is what is added to the environment, as "NAME=value".
 	Env []string
-	// WorkDir is where to start it.
+	// WorkDir is the working directory.
 	WorkDir string
-	// Dirs to make first, mode 0700. They and the files belong to User.
+	// Dirs are created first, with mode 0700. They and the files belong to User.
 	Dirs []string
 	// Files to write after that.
 	Files []File
-	// Before is a program to run to its end before this one, as the same user;
-	// nil for none.
+	// Before is a program to run to completion first, as the same user, or nil.
 	Before *Command
-	// User to run as where the caller is root and the program refuses to run
-	// as root; empty keeps the caller.
+	// User is the user to run as if the caller is root and the program refuses to run as root. Empty
+	// means the caller.
 	User string
-	// Stop is the signal for an orderly end. SIGKILL is a crash to each of them.
+	// Stop is the signal for a clean shutdown. SIGKILL is a crash for all of these servers.
 	Stop os.Signal
-	// Ready makes one try over a fresh connection to the port for clients. Nil
-	// says that the server answers clients; in a cluster, that it has a leader.
+	// Ready makes one check over a new connection to the client port. It returns nil if the server is
+	// serving clients, which in a cluster means that it has a leader.
 	Ready func(ctx context.Context, dial Dial) error
 
 	_ struct{} // named fields only
@@ -58,18 +55,15 @@ type File struct {
 
 // Member is one server of a cluster as the others dial it.
 type Member struct {
-	// Name as in [Etcd.Name]; ZooKeeper's members are numbered by their place
-	// in the list, from 1.
+	// Name is as in [Etcd.Name]. ZooKeeper's members are numbered by their position in the list, from 1.
 	Name string
-	// Peer is the address, host:port, for what the servers say to each other.
-	// ZooKeeper calls it the quorum port.
+	// Peer is the address, host:port, for traffic between servers. ZooKeeper calls it the quorum port.
 	Peer string
 	// Election is ZooKeeper's second port; empty for etcd.
 	Election string
 }
 
-// talk opens a connection, and closes it when f is done with it. What f reads
-// and writes is bounded by the context's deadline.
+// withConn opens a connection, calls f and closes it. The context's deadline bounds f's reads and writes.
 func talk(ctx context.Context, dial Dial, f func(net.Conn) error) error {
 	conn, err := dial(ctx)
 	if err != nil {

@@ -15,22 +15,19 @@ import (
 
 // ZooKeeper is one server of a ZooKeeper ensemble.
 type ZooKeeper struct {
-	// ID is the server's number, from 1, and its place in Ensemble.
+	// ID is the server's number: its position in Ensemble, counted from 1.
 	ID int
-	// Dir is the folder for its data, its configuration and myid.
+	// Dir is the directory for its data, its configuration and myid.
 	Dir string
 	// ListenClient is the address, host:port, for clients.
 	ListenClient string
-	// Ensemble lists all servers in the order of their ids, as this one dials
-	// them. Its own line is what it listens on, and what it tells others in an
-	// election: a server with a higher number that is dialled by one with a
-	// lower closes that connection and dials the address that it was told. So
-	// the way back goes around a proxy that only the others' lines name.
-	// Source: QuorumCnxManager.handleConnection.
+	// Ensemble lists all servers in ID order, with the addresses at which this one dials them. Its own
+	// entry is the address that it listens on and announces in elections. When a server is dialed by one
+	// with a lower ID, it closes the connection and dials back at the announced address, which bypasses
+	// a proxy that only the other servers' entries name. Source: QuorumCnxManager.handleConnection.
 	Ensemble []Member
-	// Tick is ZooKeeper's basic unit; 200 ms if zero. A session's timeout lies
-	// between 2 ticks, so 400 ms, and 40 s, the most that ZooKeeper's own
-	// default of 2 s allows.
+	// Tick is ZooKeeper's basic time unit; 200 ms if zero. A session's timeout is between 2 ticks (400
+	// ms) and 40 s, the maximum with ZooKeeper's default tick of 2 s.
 	Tick time.Duration
 
 	_ struct{} // named fields only
@@ -43,7 +40,7 @@ const zookeeperJar = "/usr/share/java/zookeeper.jar"
 // logJar writes the log to stderr.
 const logJar = "/usr/share/java/slf4j-simple.jar"
 
-// FindZooKeeper gives the paths of java and of the class path.
+// FindZooKeeper returns the path of java and ZooKeeper's class path.
 func FindZooKeeper() (java, classPath string, err error) {
 	java, err = exec.LookPath("java")
 	if err != nil {
@@ -55,8 +52,8 @@ func FindZooKeeper() (java, classPath string, err error) {
 	return java, zookeeperJar + ":" + logJar, nil
 }
 
-// Command describes the server. It fails with [ErrMissing] where there is no
-// Java or no ZooKeeper, and for a number outside the ensemble.
+// Command returns the command that starts the server. It fails with [ErrMissing] if Java or ZooKeeper is
+// not installed, and with another error if ID is outside the ensemble.
 func (z ZooKeeper) Command() (Command, error) {
 	java, classPath, err := FindZooKeeper()
 	if err != nil {
@@ -73,14 +70,13 @@ func (z ZooKeeper) Command() (Command, error) {
 	return Command{
 		Path: java,
 		Args: []string{
-			// A small machine that is up at once: the first compiler only, the
-			// serial collector, and no shared file of counters in /tmp.
+			// A small JVM that starts quickly: only the C1 compiler, the serial collector, and no
+			// performance data file in /tmp.
 			"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xshare:auto", "-Xmx128m",
 			"-Dzookeeper.admin.enableServer=false",
 			"-Dzookeeper.jmx.log4j.disable=true",
-			// In milliseconds. A server that has lost the others asks for them
-			// less and less often, in the end once a minute, which suits a tick
-			// of 2 s.
+			// In milliseconds. A server that has lost its peers backs off up to a minute by default,
+			// which suits a tick of 2 s.
 			"-Dzookeeper.fastleader.maxNotificationInterval=1000",
 			"-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
 			"-cp", classPath,
@@ -97,7 +93,7 @@ func (z ZooKeeper) Command() (Command, error) {
 	}, nil
 }
 
-// config is the text of zoo.cfg. Syncing is left on, as in production.
+// config returns the text of zoo.cfg. Syncing to disk stays on, as in production.
 func (z ZooKeeper) config() (string, error) {
 	host, port, err := net.SplitHostPort(z.ListenClient)
 	if err != nil {
@@ -105,14 +101,14 @@ func (z ZooKeeper) config() (string, error) {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "tickTime=%s\n", milliseconds(z.Tick, 200*time.Millisecond))
-	// In ticks. A server that is not in step after so many leaves the ensemble.
+	// In ticks. A server that is not in sync after that long leaves the ensemble.
 	fmt.Fprintf(&b, "initLimit=25\nsyncLimit=5\n")
 	fmt.Fprintf(&b, "maxSessionTimeout=40000\n")
 	fmt.Fprintf(&b, "dataDir=%s\n", z.Dir)
 	fmt.Fprintf(&b, "clientPort=%s\nclientPortAddress=%s\n", port, host)
 	fmt.Fprintf(&b, "4lw.commands.whitelist=srvr\n")
 	fmt.Fprintf(&b, "maxClientCnxns=0\n") // unlimited: all clients come from one address
-	// In KiB. 64 MiB are written ahead for each log otherwise.
+	// In KiB. The default preallocates 64 MiB for each log.
 	fmt.Fprintf(&b, "preAllocSize=1024\n")
 	if len(z.Ensemble) == 1 {
 		return b.String(), nil
@@ -127,7 +123,7 @@ func (z ZooKeeper) config() (string, error) {
 	return b.String(), nil
 }
 
-// zookeeperReady asks srvr, which names a mode only while the server serves.
+// zookeeperReady sends srvr, whose reply includes a mode only while the server is serving.
 func zookeeperReady(ctx context.Context, dial Dial) error {
 	return talk(ctx, dial, func(conn net.Conn) error {
 		if _, err := io.WriteString(conn, "srvr"); err != nil {

@@ -109,11 +109,11 @@ func (n *node) compare(name string, args []string, key string, i int, was keySta
 
 // eventOf returns Redis's event name for the effect of a command on its i-th key.
 func eventOf(name string, args []string, i int) string {
-	side := func(word, deed string) string {
+	side := func(word, op string) string {
 		if strings.EqualFold(word, "LEFT") {
-			return "l" + deed
+			return "l" + op
 		}
-		return "r" + deed
+		return "r" + op
 	}
 	switch name {
 	case "SETNX":

@@ -31,11 +31,11 @@ func (n *node) combine(peer *asker, args []string) {
 	name := strings.ToUpper(args[0])
 	c := combination{ofSets: name[0] == 'S', aggregate: "SUM"}
 	rest := args[1:]
-	deed, stored := strings.CutSuffix(name[1:], "STORE")
+	op, stored := strings.CutSuffix(name[1:], "STORE")
 	if stored {
 		c.into, rest = rest[0], rest[1:]
 	}
-	c.deed, c.cardinal = strings.CutSuffix(deed, "CARD")
+	c.deed, c.cardinal = strings.CutSuffix(op, "CARD")
 	problem := ""
 	if c.ofSets {
 		c.keys = rest

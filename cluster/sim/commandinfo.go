@@ -68,7 +68,7 @@ func inResp2(s string) (value, rest string) {
 	return out.String(), rest
 }
 
-// commandCommand implements COMMAND.
+// describeCommands implements COMMAND.
 func (n *node) tables(peer *asker, args []string, _ bool) {
 	all, wanted := commandInfos(), []string(nil)
 	switch {

@@ -29,8 +29,8 @@ func (w *World) Evict(_ context.Context, name, key string) (found bool, err erro
 	})
 	n.propagate()
 	n.arm()
-	mail := n.collect()
+	output := n.collect()
 	n.mu.Unlock()
-	n.deliver(lost, mail)
+	n.deliver(lost, output)
 	return found, nil
 }

@@ -120,19 +120,19 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 // consumed.
 func (s *nodeSession) one(args []string, f *fed) (done bool) {
 	name := upper(args[0])
-	var blow *cluster.Strike
+	var strike *cluster.Strike
 	if !s.delayed {
-		blow = s.struck(name)
+		strike = s.struck(name)
 	}
 	s.delayed = false
-	if blow != nil {
-		switch blow.Deed {
+	if strike != nil {
+		switch strike.Deed {
 		case cluster.LoseRequest:
 			f.end = true
 			return true
 		case cluster.DelayRequest:
 			s.blocked, s.delayed = true, true // it is not struck twice
-			f.again = blow.By
+			f.again = strike.By
 			return false
 		}
 	}
@@ -144,15 +144,15 @@ func (s *nodeSession) one(args []string, f *fed) (done bool) {
 	}
 	f.end = s.peer.Closed()
 	if s.waits != nil {
-		s.waits.blow = blow // there is no reply yet
+		s.waits.blow = strike // there is no reply yet
 		return true
 	}
-	if blow != nil && blow.Deed == cluster.LoseReply {
+	if strike != nil && strike.Deed == cluster.LoseReply {
 		s.out.Truncate(before)
 		f.end = true
 	}
-	if blow != nil && blow.Deed == cluster.DelayReply {
-		f.late = blow.By
+	if strike != nil && strike.Deed == cluster.DelayReply {
+		f.late = strike.By
 	}
 	return true
 }
@@ -167,13 +167,13 @@ func (s *nodeSession) struck(name string) *cluster.Strike {
 	if name != "EXEC" {
 		return nil
 	}
-	var falls *cluster.Strike
+	var hit *cluster.Strike
 	for _, args := range append(tx.runs(), []string{name}) {
-		if b := w.struck(s.client, s.node.name, strings.ToUpper(args[0])); falls == nil {
-			falls = b
+		if b := w.struck(s.client, s.node.name, strings.ToUpper(args[0])); hit == nil {
+			hit = b
 		}
 	}
-	return falls
+	return hit
 }
 
 // cleanUp drops the node's state for a session whose connection has ended.

@@ -62,7 +62,7 @@ func (w *World) struck(client, node, command string) *cluster.Strike {
 	if command == "HELLO" || command == "CLIENT" {
 		return nil
 	}
-	var falls *cluster.Strike
+	var hit *cluster.Strike
 	for _, b := range slices.Clone(w.blows) {
 		if b.Client != client || b.Node != node || b.Command != "" && b.Command != command {
 			continue
@@ -70,12 +70,12 @@ func (w *World) struck(client, node, command string) *cluster.Strike {
 		b.Nth--
 		if b.Nth == 0 {
 			w.blows = slices.DeleteFunc(w.blows, func(x *cluster.Strike) bool { return x == b })
-			if falls == nil { // only the first strike on a command applies
-				falls = b
+			if hit == nil { // only the first strike on a command applies
+				hit = b
 			}
 		}
 	}
-	return falls
+	return hit
 }
 
 // resume executes, after a wait, a request that a strike delayed and the requests queued behind it.

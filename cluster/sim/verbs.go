@@ -415,9 +415,9 @@ func (w *World) Flush(_ context.Context, name string, scriptsOnly bool) error {
 	n.invalidateAll()
 	n.propagate()
 	n.arm()
-	mail := n.collect()
+	output := n.collect()
 	n.mu.Unlock()
-	n.deliver(lost, mail)
+	n.deliver(lost, output)
 	return nil
 }
 

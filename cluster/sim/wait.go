@@ -90,9 +90,9 @@ func (n *node) acknowledged(replica string, change int64) {
 			n.answer(w, w.nothing)
 		}
 	}
-	mail := n.collect()
+	output := n.collect()
 	n.mu.Unlock()
-	n.deliver(nil, mail)
+	n.deliver(nil, output)
 }
 
 // writeFinalReply writes the reply to a request that stops waiting without an element: the number of

@@ -29,8 +29,8 @@ type Key struct {
 	Fields map[string]string // of a hash; members and scores of a sorted set
 	due    map[string]int64  // expiry times of hash fields, in the unit of Expire
 	Expire int64             // Unix milliseconds on the node's clock; 0 for never
-	// Told is set once the key's expiry has been reported ahead of the server's event, because a command
-	// named the overdue key without accessing it.
+	// Told is set once the trace has reported the key's expiry ahead of the server, which notices it
+	// only when it accesses the key.
 	Told bool
 }
 

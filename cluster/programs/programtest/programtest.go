@@ -1,8 +1,7 @@
-// Package programtest starts the servers that package programs describes, for
-// the tests of what talks to them. They end with the test.
+// Package programtest starts the servers that package programs describes, for tests of their clients.
+// The servers stop when the test ends.
 //
-// It is not a world: it knows no proxies and no faults but the cut of a
-// client's own connections.
+// It is not a world: it has no proxies, and no faults beyond cutting a client's own connections.
 package programtest
 
 import (
@@ -34,16 +33,16 @@ const startLimit = 60 * time.Second
 // hosts counts the loopback addresses that were given out.
 var hosts atomic.Uint32
 
-// Host gives a loopback address that no other test uses: the process's id and a
-// counter are in it. On Linux all of 127/8 is there.
+// Host returns a loopback address that no other test uses, derived from the process ID and a counter. On
+// Linux, all of 127/8 is loopback.
 func Host() string {
 	n := hosts.Add(1)
 	pid := os.Getpid()
 	return fmt.Sprintf("127.%d.%d.%d", 128+pid>>8&0x3f, pid&0xff, 1+n%250)
 }
 
-// Or skips the test where a program is missing, and fails it where CI=true: a
-// test that is not run there must not look like one that was.
+// Or returns cmd if err is nil. If the program is missing it skips the test, or fails it if CI=true, so
+// that a test cannot go unrun in CI unnoticed.
 func Or(t testing.TB, cmd programs.Command, err error) programs.Command {
 	t.Helper()
 	if err != nil && !errors.Is(err, programs.ErrMissing) {
@@ -53,7 +52,7 @@ func Or(t testing.TB, cmd programs.Command, err error) programs.Command {
 	return cmd
 }
 
-// Server is one that runs.
+// Server is a running server.
 type Server struct {
 	// Addr is its address for clients.
 	Addr string
@@ -102,7 +101,7 @@ func Launch(cmd programs.Command, addr string) (*Server, error) {
 	return s, nil
 }
 
-// Ready waits until all servers are.
+// Ready waits until all servers are ready.
 func Ready(t testing.TB, ready func(context.Context, programs.Dial) error, servers ...*Server) {
 	t.Helper()
 	for _, s := range servers {
@@ -112,8 +111,7 @@ func Ready(t testing.TB, ready func(context.Context, programs.Dial) error, serve
 	}
 }
 
-// Wait waits until the server is ready, a minute at most, and fails with what
-// the server wrote if it is not.
+// Wait waits up to a minute for the server to be ready. An error includes the server's output.
 func (s *Server) Wait(ctx context.Context, ready func(context.Context, programs.Dial) error) error {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
@@ -145,8 +143,8 @@ func (s *Server) Kill() {
 	<-s.done
 }
 
-// Stop asks the server to end, so that it takes with it what a killed one would
-// leave, such as PostgreSQL's shared memory, and kills it if it does not.
+// Stop asks the server to shut down, so that it releases resources such as PostgreSQL's shared memory,
+// and kills it if it does not.
 func (s *Server) Stop() {
 	_ = s.process.Signal(syscall.SIGINT) // it may have ended by itself
 	timer := time.NewTimer(2 * time.Second)
@@ -158,7 +156,7 @@ func (s *Server) Stop() {
 	s.Kill()
 }
 
-// command is to run in a process group of its own.
+// command returns cmd as an [exec.Cmd] that runs in its own process group.
 func command(cmd programs.Command) (*exec.Cmd, error) {
 	c := exec.Command(cmd.Path, cmd.Args...)
 	c.Env = append(os.Environ(), cmd.Env...)
@@ -170,12 +168,12 @@ func command(cmd programs.Command) (*exec.Cmd, error) {
 	}
 	if other {
 		c.SysProcAttr.Credential = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
-		c.Dir = "/" // the caller's folder may be closed to the user
+		c.Dir = "/" // the user may have no access to the caller's directory
 	}
 	return c, nil
 }
 
-// owner gives the user to run as, if it is another than the caller.
+// owner returns the user to run as. other is false if that is the caller.
 func owner(name string) (uid, gid int, other bool, err error) {
 	if name == "" || os.Geteuid() != 0 {
 		return 0, 0, false, nil
@@ -191,7 +189,7 @@ func owner(name string) (uid, gid int, other bool, err error) {
 	return uid, gid, true, err
 }
 
-// prepare makes the folders and files.
+// prepare creates the command's directories and files.
 func prepare(cmd programs.Command) error {
 	uid, gid, other, err := owner(cmd.User)
 	if err != nil {
@@ -222,7 +220,7 @@ func prepare(cmd programs.Command) error {
 	return nil
 }
 
-// Dir makes a folder for a server, and removes it after the test.
+// Dir returns a directory for a server, which is removed after the test.
 func Dir(t testing.TB) string {
 	t.Helper()
 	dir, err := MakeDir()
@@ -237,8 +235,8 @@ func Dir(t testing.TB) string {
 	return filepath.Join(dir, "server")
 }
 
-// MakeDir makes a folder that another user can pass through, as a test's own
-// folder cannot be. The caller removes it.
+// MakeDir creates a directory that other users can traverse, unlike a test's own temporary directory.
+// The caller removes it.
 func MakeDir() (string, error) {
 	dir, err := os.MkdirTemp("", "holdfast-programs-")
 	if err != nil {
@@ -247,7 +245,7 @@ func MakeDir() (string, error) {
 	return dir, os.Chmod(dir, 0o711) //nolint:gosec // passable, not readable
 }
 
-// output keeps what a server writes, for the message of a failure.
+// output collects a server's output for failure messages.
 type output struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -263,7 +261,7 @@ func (o *output) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// String is what was written up to now.
+// String returns the output so far.
 func (o *output) String() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()

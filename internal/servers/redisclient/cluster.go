@@ -10,9 +10,9 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// reloadInterval is how old a client's slot map may be. By default go-redis reloads it after a
-// redirect, and otherwise once a minute (every 10 s before v9.22). A dead primary redirects nobody, so a client would learn
-// of its replacement a minute late, and a run would show nothing else.
+// reloadInterval is the maximum age of a client's slot map. By default go-redis reloads it after a
+// redirect, and otherwise once a minute (every 10 s before v9.22). A dead primary sends no redirects, so
+// a client would learn of its replacement a minute late, and a run would show nothing else.
 const reloadInterval = 500 * time.Millisecond
 
 // Cluster returns a client for a Redis Cluster. newNode creates the client of each node.

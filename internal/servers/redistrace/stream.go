@@ -23,7 +23,7 @@ import (
 // A script has therefore ended when a line arrives that is not its own, and notifications are
 // interpreted with the line after them.
 
-// Push takes a push message of the stream.
+// Push processes a push message of the stream.
 func (n *Node) Push(push []string) {
 	const parts, channelAt, keyAt = 4, 2, 3
 	if len(push) == parts && push[0] == "pmessage" {
@@ -33,7 +33,7 @@ func (n *Node) Push(push []string) {
 	}
 }
 
-// Command takes a line of MONITOR.
+// Command processes a line of MONITOR.
 func (n *Node) Command(c keyspace.Command) {
 	if n.backlog != nil {
 		n.catchUp(c)

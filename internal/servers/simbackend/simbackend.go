@@ -1,5 +1,5 @@
-// Package simbackend is what the simulator knows of real servers in virtual time. Package simservers
-// implements it, so that a test which needs only the built-in model does not compile that.
+// Package simbackend is the simulator's interface to real servers in virtual time. Package simservers
+// implements it, so that a test that needs only the built-in model does not compile that package.
 package simbackend
 
 import (

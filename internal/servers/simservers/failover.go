@@ -49,8 +49,8 @@ func (w *World) watchTilt(n *node) {
 	}
 	w.tilted = true
 	const interval = 500 * time.Millisecond
-	var look func()
-	look = func() {
+	var poll func()
+	poll = func() {
 		w.do(func() {
 			if w.closed {
 				return
@@ -58,10 +58,10 @@ func (w *World) watchTilt(n *node) {
 			if why := w.admin.MissedFailover(context.Background()); why != "" {
 				w.missed = why
 			}
-			time.AfterFunc(interval, look)
+			time.AfterFunc(interval, poll)
 		})
 	}
-	time.AfterFunc(time.Duration(align(w.net.now)+1-w.net.now), look) // not at the instant of another event
+	time.AfterFunc(time.Duration(align(w.net.now)+1-w.net.now), poll) // not at the instant of another event
 }
 
 // Pending returns the faults that have not taken effect.
@@ -80,8 +80,8 @@ func (w *World) Pending() []string {
 	return pending
 }
 
-// recoveryLimit is how long sentinels may need after all faults have healed. They turn a former
-// primary into a replica after two looks at it, which are ten seconds apart.
+// recoveryLimit is how long sentinels may need after all faults have healed. They turn a former primary
+// into a replica after polling it twice, ten seconds apart.
 const recoveryLimit = 50*time.Second + redisadmin.TiltPeriod
 
 // AwaitRecovery waits until the sentinels agree on a primary and all other nodes follow it. sleep

@@ -52,8 +52,8 @@ func lookPath(program string) (string, error) {
 	return "", errors.New("no redis-server or valkey-server is on the PATH: " + installHint)
 }
 
-// CheckVersion returns an error unless a program says that it is Redis or Valkey. That is much
-// cheaper than to find it out in every run.
+// CheckVersion returns an error unless a program identifies itself as Redis or Valkey. That is much
+// cheaper than discovering a wrong program in every run.
 func CheckVersion(program string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()

@@ -195,7 +195,7 @@ func (n *node) refresh() {
 func (n *node) observeRole() {
 	role, synced, err := redisadmin.Role(context.Background(), n.server)
 	if err != nil {
-		n.logged = true // it is blocked, so look again
+		n.logged = true // it is blocked, so retry later
 		return
 	}
 	wasReplica := n.replica
