@@ -15,7 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// plainName is one that a lock's file may have in every language.
+// plainName matches the lock names that are valid file names in every adapter language.
 var plainName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]*$`)
 
 func newNewAdapter(io streams) *cobra.Command {
@@ -56,7 +56,7 @@ Languages: ` + strings.Join(languages, ", ") + ".",
 	}
 }
 
-// begin writes the files of a new adapter here, and over none.
+// writeAdapter writes the files of a new adapter to the current directory. It overwrites nothing.
 func begin(io streams, l adapters.Language, name string) error {
 	l.Version = packageVersion(version())
 	start := l.Begin(name)

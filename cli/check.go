@@ -88,8 +88,8 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 	return cmd
 }
 
-// fitting refuses a header that no run can have: what follows from it would be
-// told as if it had been measured.
+// validateHeader rejects a header that no run can have produced. Figures derived from it
+// would be reported as if they had been measured.
 func fitting(hd history.Header) error {
 	switch {
 	case hd.Topology != "" && !slices.Contains(topologyNames(), hd.Topology):
@@ -102,8 +102,8 @@ func fitting(hd history.Header) error {
 	return nil
 }
 
-// noRun says of a path at which nothing is stored what to name instead: a run
-// below it, if there is one.
+// noRunError explains a not-exist error for a path that should hold a run. It suggests a
+// run stored below the path, if there is one.
 func noRun(verb, path string, err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -124,7 +124,7 @@ func noRun(verb, path string, err error) error {
 	case !errors.Is(jobErr, fs.ErrNotExist):
 		return fmt.Errorf("%s has no history: %w", dir, jobErr)
 	}
-	if below, _ := filepath.Glob(filepath.Join(path, "*", "*", "*", store.RunFile)); len(below) > 0 { // a path that is no pattern has none
+	if below, _ := filepath.Glob(filepath.Join(path, "*", "*", "*", store.RunFile)); len(below) > 0 { // a malformed pattern has no matches
 		return fmt.Errorf("%s %s (%w), but runs are stored below it\nTry: holdfast %s %s", path, what, err, verb, runs.Quote(filepath.Dir(below[0])))
 	}
 	return fmt.Errorf("%s %s (%w)\nTry: holdfast run kleppmann-gc-pause, then holdfast %s runs/kleppmann-gc-pause/basic/sim-1", path, what, err, verb)

@@ -73,7 +73,7 @@ cannot run in virtual time.`,
 	return cmd
 }
 
-// tryAdapter does not wait for a trial that is interrupted: its adapters end with this program.
+// tryAdapter runs the protocol checks. If ctx ends it does not wait: the adapters exit with this program.
 func tryAdapter(ctx context.Context, file *adapter.File) ([]trial.Step, error) {
 	var steps []trial.Step
 	done := make(chan error, 1)
@@ -92,7 +92,7 @@ func tryAdapter(ctx context.Context, file *adapter.File) ([]trial.Step, error) {
 
 var errTrialInterrupted = errors.New("interrupted before all steps had run")
 
-// tryRun checks that a run gets a verdict. Which one it gets is the lock's business.
+// tryRun checks that a run reaches a verdict. Any verdict will do, since that depends on the lock.
 func tryRun(ctx context.Context, io streams, job store.Job) (trial.Step, error) {
 	step := trial.Step{What: "gets a verdict in a run without faults"}
 	results := runs.Runner{Kit: io.has.kit, Child: io.has.child, Apart: io.has.apart}.Play(ctx, []store.Job{job})
@@ -107,7 +107,7 @@ func tryRun(ctx context.Context, io streams, job store.Job) (trial.Step, error) 
 	return step, nil
 }
 
-// printSteps prints each step, and the conversation where something is wrong.
+// printSteps prints each step, with the exchanged protocol lines of those that failed.
 func printSteps(io streams, steps ...trial.Step) {
 	for _, s := range steps {
 		if s.Wrong == "" {

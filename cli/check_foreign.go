@@ -21,7 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// The models that a history can be held against, by their names in flags.
+// models lists the values of --model.
 var models = []struct {
 	name  string
 	model sweep.Model
@@ -38,12 +38,12 @@ func modelNames() []string {
 	return names
 }
 
-// The formats of --from, and what a file of this program's own is.
+// nativeFormat is the value of --from for a history written by holdfast.
 const own = "holdfast"
 
 var formats = []string{own, string(foreign.Jepsen), string(foreign.Porcupine)}
 
-// judging is what the flags of check say about a foreign history.
+// checkFlags holds the flags of holdfast check for foreign histories, those written by other tools.
 type judging struct {
 	from    string
 	model   string
@@ -68,7 +68,7 @@ func (j *judging) flags(cmd *cobra.Command) {
 	complete(cmd, "model", modelNames)
 }
 
-// foreignFlags are those that only a foreign history has.
+// foreignFlags names the flags that apply only to foreign histories.
 var foreignFlags = []string{"model", "permits", "strict-busy", "lenient-release", "lease"}
 
 func (j *judging) rules(cmd *cobra.Command) (sweep.Rules, error) {
@@ -91,7 +91,7 @@ func (j *judging) rules(cmd *cobra.Command) (sweep.Rules, error) {
 	return rules, nil
 }
 
-// format says what wrote a file, by the flag or by its beginning.
+// format returns a file's format, from --from or from its content. It is empty for holdfast's own.
 func (j *judging) format(path string) foreign.Format {
 	switch j.from {
 	case "":
@@ -102,14 +102,13 @@ func (j *judging) format(path string) foreign.Format {
 	return foreign.Format(j.from)
 }
 
-// foreignGC is how much the heap may grow between collections, in percent, while
-// a history is read and judged.
+// foreignGC is the GOGC value used while a foreign history is read and checked.
 const foreignGC = 25
 
-// checkForeign judges a history that another tool wrote.
+// checkForeign checks a history that another tool wrote.
 func checkForeign(out streams, cmd *cobra.Command, sel selection, j judging, rules sweep.Rules, path string, format foreign.Format) error {
-	// A history of millions of calls is all that lives, and it has no pointers: to
-	// collect often costs little, and keeps what is needed near what there is.
+	// The live heap is one pointer-free history of up to millions of calls, so frequent
+	// collections are cheap and keep memory use close to its size.
 	if os.Getenv("GOGC") == "" {
 		defer debug.SetGCPercent(debug.SetGCPercent(foreignGC))
 	}
@@ -142,13 +141,13 @@ func checkForeign(out streams, cmd *cobra.Command, sel selection, j judging, rul
 	return finished(out, err, reports.ExitCode([]reports.Run{run}))
 }
 
-// rests says what a verdict rests on.
+// foreignStats summarizes the history on which a verdict is based.
 func rests(h *foreign.History) string {
 	return fmt.Sprintf("%s, calls: %d, processes: %d, locks: %d, acquires granted: %d, faults: %d",
 		h.Format, len(h.Calls), h.Processes, len(h.Locks), h.Granted(), len(h.Faults))
 }
 
-// run puts the verdict as that of a run.
+// run converts the outcome of a foreign check to a [reports.Run].
 func (j *judging) run(cmd *cobra.Command, h *foreign.History, path string, found []foreign.Contradiction, undecided []string) reports.Run {
 	r := checker.Result{Name: "linearizability", Verdict: checker.Pass, Applies: true,
 		Figures: map[string]float64{"lock_ops": float64(len(h.Calls))}}
@@ -191,8 +190,8 @@ func (j *judging) run(cmd *cobra.Command, h *foreign.History, path string, found
 	})
 }
 
-// drawn are the calls of the first contradiction, some around them, and the
-// faults of their time.
+// timelineCalls returns the calls of the first contradiction, some neighboring calls, and the
+// faults that overlap them.
 func drawn(h *foreign.History, found []foreign.Contradiction) (calls, faults []reports.Call) {
 	if len(found) == 0 {
 		return nil, nil
@@ -217,10 +216,10 @@ func drawn(h *foreign.History, found []foreign.Contradiction) (calls, faults []r
 	return calls, faults
 }
 
-// firstShown is how many calls the viewer shows where nothing contradicts.
+// firstShown is how many calls the viewer shows if there is no contradiction.
 const firstShown = 40
 
-// view writes the page of the first contradiction, or of the first calls.
+// view writes a porcupine visualization of the first contradiction, or else of the first calls.
 func (j *judging) view(h *foreign.History, rules sweep.Rules, found []foreign.Contradiction) error {
 	lock, calls := h.Locks[0], []int{}
 	if len(found) > 0 {

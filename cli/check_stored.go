@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// checkStored judges a run directory or a history file. The history is nil if the run has none.
+// checkStored checks a run directory or a history file. The history is nil if the run has none.
 func (s *stock) checkStored(ctx context.Context, name string) (reports.Run, *history.History, error) {
 	h, path, err := store.ReadHistory(name)
 	if r, ok := unchecked(path); ok && errors.Is(err, fs.ErrNotExist) {
@@ -51,7 +51,7 @@ func unchecked(path string) (reports.Run, bool) {
 	return r, err == nil && r.HistorySHA256 == ""
 }
 
-// rejudge judges the history that was read from path.
+// recheck checks the history that was read from path.
 func (s *stock) rejudge(ctx context.Context, h *history.History, path string) reports.Run {
 	if r, ok := unchecked(path); ok {
 		return r

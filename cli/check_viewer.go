@@ -12,12 +12,11 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// nearby is how many acquisitions the viewer shows before and behind those of a
-// violation of a stored run.
+// nearby is how many acquisitions the viewer shows before and after a violation.
 const nearby = 4
 
-// viewStored writes a page of porcupine's viewer with the first violation of
-// linearizability in a stored run and what is near it, or with the first calls.
+// viewStored writes a porcupine visualization of a stored run. It shows the first linearizability
+// violation in context, or the first calls if there is none.
 func viewStored(path string, h *history.History, r reports.Run) error {
 	facts := checker.Gather(h)
 	var blamed []int
@@ -48,11 +47,11 @@ func viewStored(path string, h *history.History, r reports.Run) error {
 	for _, f := range facts.Faults {
 		notes = append(notes, porcupine.Annotation{Tag: "faults", Description: f.String(), Start: f.Start, End: f.Stop})
 	}
-	// A release may say yes after the lease, and find nothing to free.
+	// A release may succeed after the lease has expired, without freeing anything.
 	return writeViewer(path, sweep.Rules{Model: sweep.Mutex, LenientRelease: true}, shown, notes)
 }
 
-// callsOf puts an acquisition of a run as calls.
+// callsOf converts an acquisition to its acquire call and, if there is one, its release call.
 func callsOf(a *checker.Acquisition, hold, client int) []sweep.Shown {
 	answer := map[history.Type]sweep.Outcome{history.OK: sweep.OK, history.Fail: sweep.Busy}
 	outcome := func(t history.Type) sweep.Outcome {

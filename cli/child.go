@@ -14,14 +14,13 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// childVerb is the hidden verb with which this program starts itself to play
-// jobs; see package campaign.
+// childVerb is the hidden subcommand that runs this program as a worker; see package campaign/runs.
 const childVerb = "campaign-child"
 
-// apart is [stock.child] for runs on real servers. Linux shares its cores
-// between sessions before it shares them within one (sched_autogroup_enabled), so
-// that a build in the same terminal cannot keep servers, proxies and clients from
-// running. With forty busy loops beside it a request then takes 0.1 ms and not 30.
+// sessionChild is like [dependencies.child], but starts the worker in its own session, for runs on
+// real servers. Linux divides CPU time between sessions first (sched_autogroup_enabled), so a
+// build in the same terminal cannot starve the servers, proxies and clients. Next to forty busy
+// loops, a request takes 0.1 ms instead of 30.
 func (h *stock) apart() *exec.Cmd {
 	cmd := h.child()
 	cmd.SysProcAttr = ownSession()
@@ -38,9 +37,9 @@ func workerProcess(verb string, std streams, serve serveFunc) *cobra.Command {
 	return &cobra.Command{
 		Use: verb, Hidden: true, Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// Ctrl-C goes to the whole group; the parent decides what it means,
-			// and tells it by another signal. That one may come twice, where
-			// somebody sends it to the group too, and must not end what saves.
+			// Ctrl-C reaches the whole process group. Only the parent handles it, and sends SIGTERM
+			// to its workers. If the group is sent that signal too, it arrives twice, and the
+			// second must not kill a worker that is saving its results.
 			signal.Ignore(syscall.SIGINT)
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGHUP)
 			defer stop()
@@ -49,19 +48,17 @@ func workerProcess(verb string, std streams, serve serveFunc) *cobra.Command {
 	}
 }
 
-// orphanLast is how long a child goes on whose parent is no more: enough to
-// end in order where there is nothing to do.
+// orphanGrace is how long a worker lives after its input ends: enough for an idle one to exit cleanly.
 const orphanLast = 100 * time.Millisecond
 
-// serveParent plays jobs until the parent wants no more, or is dead: then the
-// input ends although a job is being played, and nobody hears the answer. A
-// lock that spins would keep the process busy for seconds after that, and its
-// folder from the next run.
+// serveParent serves jobs until the parent closes the input or dies. If that happens during a
+// job, nobody will read the result, so the process exits after orphanGrace. Otherwise a spinning
+// lock would keep it alive for seconds, and keep the next run from using its directory.
 func serveParent(ctx context.Context, in io.Reader, out io.Writer, serve serveFunc) error {
 	jobs, forward := io.Pipe()
 	served := make(chan struct{})
 	defer close(served)
-	go func() { // lives as long as the program: nothing but its end ends a read
+	go func() { // never joined, since a blocked read cannot be interrupted
 		_, err := io.Copy(forward, in)
 		_ = forward.CloseWithError(err) // it never fails
 		select {

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// exploration are the flags of holdfast explore.
+// exploration holds the flags of holdfast explore.
 type exploration struct {
 	explore.Exploration
 	params     bool
@@ -26,7 +26,7 @@ type exploration struct {
 	quiet      bool
 }
 
-// Bounds of an exploration: beyond them the plans are too many to be played.
+// Limits of a fault search. Beyond them there are too many plans to run.
 const (
 	maxExploreNodes   = 9
 	maxExploreClients = 5
@@ -143,8 +143,7 @@ func exploreLock(ctx context.Context, io streams, x exploration) error {
 	}
 	x.Planned, x.Done, x.Lasts = bar.planned, bar.step, bar.lasts
 	if !x.quiet {
-		// The list at the end is the result; this is news, and news are no
-		// part of it.
+		// Interim findings go to stderr. Only the final list is the result.
 		x.Found = func(g explore.Group) { bar.say(newsLine(g)) }
 	}
 	found, err := x.Run(ctx)

@@ -9,13 +9,13 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// titleOf is a group in a few words.
+// titleOf returns a short title for a group of failures.
 func titleOf(g explore.Group) string {
 	what := g.Check
 	if g.Kind != g.Check {
 		what += ": " + g.Kind
 	}
-	// What struck nothing was not a fault but how the lock was used.
+	// A cause without an injection point describes how the lock was used, not a fault.
 	word := " after "
 	if g.Faults < 2 && !strings.Contains(g.Cause, " at ") && !strings.HasPrefix(g.Cause, "connection cut") && !g.Excused {
 		word = " with "
@@ -31,7 +31,7 @@ func newsLine(g explore.Group) string {
 	return "found  " + string(g.Severity) + "  " + titleOf(g) + excused
 }
 
-// sums are the figures of an exploration in a sentence.
+// searchStats returns the counts of a fault search as one sentence.
 func sums(f *explore.Findings) string {
 	s := fmt.Sprintf("%d injection points, %d runs in %.1f s", f.Points, f.Played, f.Seconds)
 	if f.Seconds > 0 {
@@ -55,13 +55,13 @@ func sums(f *explore.Findings) string {
 	return s
 }
 
-// what the exploration was, in a few words.
+// searchSetup returns a short description of a fault search's parameters.
 func setUp(f *explore.Findings) string {
 	return fmt.Sprintf("%s on %s, %s, %d clients, depth %d, seed %d", f.Lock, f.Topology,
 		count(f.Nodes, "node"), f.Clients, f.Depth, f.Seed)
 }
 
-// count is a number of things in words.
+// count formats a number with a noun, which is pluralized as needed.
 func count(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing
@@ -69,7 +69,7 @@ func count(n int, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
-// parts of the report: what is the lock's own, and what is nobody's.
+// splitExcused separates the lock's own failures from those that no lock can avoid.
 func split(f *explore.Findings) (own, excused []explore.Group) {
 	for _, g := range f.Groups {
 		if g.Excused {
@@ -106,7 +106,7 @@ func failures(b *strings.Builder, f *explore.Findings) {
 	}
 }
 
-// exploreMarkdown is the same as a table for a page.
+// exploreMarkdown prints the findings as Markdown tables.
 func exploreMarkdown(w io.Writer, f *explore.Findings) error {
 	var b strings.Builder
 	own, excused := split(f)

@@ -195,8 +195,8 @@ func (f *gateFlags) gate(cmd *cobra.Command, has *stock) (gate.Gate, error) {
 	return g, f.told.apart(cmd, read...)
 }
 
-// readSuite takes the file that is named, the one that lies here, or a
-// built-in gate.
+// readSuite reads the suite from --config or from holdfast.yaml in the current directory, or
+// selects a built-in one.
 func (f *gateFlags) readSuite(cmd *cobra.Command, has *stock) (*gate.Suite, error) {
 	path := f.config
 	named := cmd.Flags().Changed("suite")
@@ -239,7 +239,7 @@ func (f *gateFlags) readBaseline(g *gate.Gate) error {
 	}
 	b, err := store.ReadBaseline(f.baseline)
 	switch {
-	case errors.Is(err, os.ErrNotExist) && f.update: // the first one
+	case errors.Is(err, os.ErrNotExist) && f.update: // the baseline is being created
 		b = &gate.Baseline{}
 	case errors.Is(err, os.ErrNotExist):
 		return usage("holdfast gate --baseline "+runs.Quote(f.baseline)+" --update-baseline", "%v", err)
@@ -250,8 +250,9 @@ func (f *gateFlags) readBaseline(g *gate.Gate) error {
 	return nil
 }
 
-// simulatedOnly tells the runs of a user's lock whose faults real servers cannot have, and says
-// so once for each scenario. In a suite that holdfast has chosen they would fail every build.
+// simulatedOnly returns a filter that matches the jobs of a user's lock whose faults cannot be
+// injected on real servers. It prints one notice per scenario. In a built-in suite such jobs
+// would fail every build.
 func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
 	has, told := io.has, map[string]bool{}
 	return func(j store.Job) bool {
@@ -262,7 +263,7 @@ func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
 		}
 		cfg, err := has.kit.Configure(s, lock, j, "")
 		if err != nil || !j.Auto && !slices.Contains(scenarios.SuiteOf(lock), j.Scenario) {
-			return false // the run tells
+			return false // the run reports the error, if any
 		}
 		why, _ := cfg.World.Missing(ctx, cfg.WithDefaults())
 		if why != "" && !told[j.Scenario] {
@@ -322,7 +323,7 @@ func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 	bar := newProgress(io.err, list, f.quiet)
 	bar.planned(len(list) + searches*auto.SearchRuns)
 	g.Searched = bar.progress.step
-	if searches > 0 { // most of them are design limits
+	if searches > 0 { // most findings of a search are design limits
 		bar.label("run with findings", "runs with findings")
 	}
 	g.Runner = runs.Runner{Kit: io.has.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.has.child, Apart: io.has.apart, Done: bar.step}
@@ -336,15 +337,15 @@ func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 	return f.told.tell(io, result)
 }
 
-// baselinePatience is how long a gate waits for another one that writes its
-// findings, which takes milliseconds.
+// baselineTimeout is how long a gate waits for another gate to finish writing the baseline,
+// which takes milliseconds.
 const baselinePatience = 10 * time.Second
 
-// updateBaseline writes the baseline and judges the result again by it: what
-// has just been accepted does not fail.
+// updateBaseline writes the findings to the baseline and reevaluates the result, so that
+// newly accepted findings do not fail.
 //
-// The file is read again for it, while nobody else writes to its folder: another
-// gate may have written its own findings since this one began.
+// It rereads the file under a lock on its directory, since another gate may have updated it
+// after this one started.
 func updateBaseline(io streams, path string, g *reports.Gate) error {
 	release, err := store.AwaitClaim(filepath.Dir(path), baselinePatience)
 	if err != nil {

@@ -16,14 +16,14 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// The environment that GitHub gives its jobs.
+// Environment variables of GitHub Actions.
 const (
 	onGitHub      = "GITHUB_ACTIONS"
 	githubSummary = "GITHUB_STEP_SUMMARY"
 	githubEvent   = "GITHUB_EVENT_NAME"
 )
 
-// gateOutputs are where a gate's result goes: gate and merge share them.
+// gateOutputs holds the output flags that gate and merge share.
 type gateOutputs struct {
 	format      string
 	document    string
@@ -34,11 +34,11 @@ type gateOutputs struct {
 	runID       string
 }
 
-// variables in which a CI tells which of its runs this is. It is the same for all
-// jobs of a run, and for those that are tried again.
+// ciRuns lists the environment variables in which CI systems identify a pipeline run. The ID is
+// the same for all jobs of the run, including retries.
 var ciRuns = []string{"GITHUB_RUN_ID", "CI_PIPELINE_ID", "BUILDKITE_BUILD_ID", "BUILD_BUILDID", "CIRCLE_PIPELINE_ID", "BUILD_TAG"} // the last is Jenkins's
 
-// ciRun is the run of the CI that this program runs in, or empty.
+// ciRun returns the ID of the current CI run, or "".
 func ciRun() string {
 	for _, name := range ciRuns {
 		if id := os.Getenv(name); id != "" {
@@ -57,7 +57,7 @@ func (o *gateOutputs) flags(cmd *cobra.Command) {
 	f.StringVar(&o.junit, "junit", "", "also write JUnit XML to this file")
 	f.StringVar(&o.quality, "code-quality", "", "also write a GitLab Code Quality report to this file")
 	f.StringVar(&o.summary, "summary", os.Getenv(githubSummary), "also write a Markdown summary to this file (default: $"+githubSummary+")")
-	f.Lookup("summary").DefValue = "" // the help is the same everywhere
+	f.Lookup("summary").DefValue = "" // keeps the help independent of the environment
 	f.BoolVar(&o.annotations, "annotations", os.Getenv(onGitHub) == "true", "print GitHub Actions annotations to stderr (default: only if "+onGitHub+"=true)")
 	f.Lookup("annotations").DefValue = "false"
 	f.StringVar(&o.runID, "run-id", ciRun(), "identifier shared by all shards of one gate run and unique to that run (default: the CI system's run ID, if available)")
@@ -66,14 +66,14 @@ func (o *gateOutputs) flags(cmd *cobra.Command) {
 	complete(cmd, "format", gateFormats)
 }
 
-// outputFile is a file that a flag names.
+// outputFile is an output flag and its path.
 type outputFile struct{ flag, path string }
 
 func (o *gateOutputs) files() []outputFile {
 	return []outputFile{{"--output", o.document}, {"--junit", o.junit}, {"--code-quality", o.quality}, {"--summary", o.summary}}
 }
 
-// apart refuses results in the place of files that the command reads.
+// checkNotInput rejects an output file that is also one of the command's inputs.
 func (o *gateOutputs) apart(cmd *cobra.Command, read ...string) error {
 	for _, f := range o.files() {
 		if err := apart(cmd, f.flag, f.path, read...); err != nil {
@@ -101,7 +101,7 @@ func (o *gateOutputs) validate(try string) error {
 	return nil
 }
 
-// writable says before anything is played whether all can be written.
+// writable checks, before anything runs, that all output files can be written.
 func (o *gateOutputs) writable() error {
 	for _, f := range o.files() {
 		if f.path == os.Getenv(githubSummary) {
@@ -114,8 +114,8 @@ func (o *gateOutputs) writable() error {
 	return nil
 }
 
-// tell writes the result everywhere it should go, and gives the exit code. A
-// place that fails does not keep the result from the others.
+// publish writes the result to every output and returns the exit code as an error. An output
+// that fails does not stop the others.
 func (o *gateOutputs) tell(io streams, g *reports.Gate) error {
 	var errs []error
 	add := func(err error) { errs = append(errs, err) }
@@ -175,8 +175,8 @@ func inCheckout(g *reports.Gate, fallback string) *reports.Gate {
 	return &moved
 }
 
-// writeSummary appends to GitHub's file, to which other commands of the step
-// may have written, and replaces any other.
+// writeSummary writes the Markdown summary. It appends to GitHub's step summary, which other
+// commands may have written to, and replaces any other file.
 func writeSummary(path string, g *reports.Gate) error {
 	if path != os.Getenv(githubSummary) {
 		return intoFile("--summary", path, func(w io.Writer) error { return g.Markdown(w, reports.SummaryLimit) })

@@ -21,11 +21,11 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// passwordOfInspect has the servers' password where their addresses do not tell it; it is
-// the variable of redis-cli.
+// inspectPasswordEnv is the environment variable with the password for addresses that have none.
+// redis-cli uses the same one.
 const passwordOfInspect = "REDISCLI_AUTH"
 
-// inspection is what the command line asks for.
+// inspection holds the arguments and flags of holdfast inspect.
 type inspection struct {
 	has             *stock
 	name, lock, key string
@@ -103,13 +103,13 @@ func (in *inspection) run(ctx context.Context, out io.Writer) error {
 	}
 	defer func() {
 		for _, n := range nodes {
-			_ = n.Client.Close() // only read from
+			_ = n.Client.Close() // nothing was written
 		}
 	}()
 	for {
 		findings, err := inspect.Look(ctx, nodes, keys, in.timeout)
 		if ctx.Err() != nil {
-			return nil // Ctrl-C is how one leaves
+			return nil // Ctrl-C is the normal way to stop
 		}
 		if err != nil && !in.watch {
 			try := cmp.Or(refusal(err, passwordOfInspect), "start the server, or correct the address in --redis")
@@ -149,8 +149,8 @@ func (in *inspection) keys() ([]inspect.Key, error) {
 	return keys, nil
 }
 
-// namesHost is false where a host got lost, as after a slip beside a password: the client would
-// ask this machine instead.
+// namesHost reports whether a URL still has its host. A typo next to the password can lose it,
+// and the client would then connect to localhost.
 func namesHost(address string) bool {
 	u, err := url.Parse(address)
 	return err == nil && u.Opaque == "" && (u.Host != "" || u.User == nil)
@@ -186,7 +186,7 @@ func (in *inspection) connect() ([]inspect.Node, error) {
 	return nodes, nil
 }
 
-// print shows one look, and says whether something was flagged.
+// print prints one snapshot and reports whether a key was flagged for having no TTL.
 func (in *inspection) print(out io.Writer, findings []inspect.Finding, failed error) (flagged bool) {
 	var shown []inspect.Finding
 	for _, f := range findings {
@@ -206,7 +206,7 @@ func (in *inspection) print(out io.Writer, findings []inspect.Finding, failed er
 		if failed != nil {
 			doc.Error = failed.Error()
 		}
-		_ = json.NewEncoder(out).Encode(doc) // a broken pipe ends the program by its signal
+		_ = json.NewEncoder(out).Encode(doc) // on a broken pipe, SIGPIPE ends the program
 		return flagged
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -257,7 +257,7 @@ func (in *inspection) printOne(w io.Writer, at string, f inspect.Finding) {
 	}
 }
 
-// hide shortens tokens, unless they are asked for.
+// hide truncates the tokens in a finding, unless --tokens is set.
 func (in *inspection) hide(f inspect.Finding) inspect.Finding {
 	if in.tokens || f.Role == inspect.Fence || f.Role == inspect.Readers {
 		return f
@@ -276,8 +276,8 @@ func (in *inspection) hide(f inspect.Finding) inspect.Finding {
 	return f
 }
 
-// shownOfToken is how much of a token is shown, and never more than half of it:
-// enough to tell two apart.
+// tokenPrefixLen is how many characters of a token are shown, but never more than half of it.
+// That is enough to distinguish two tokens.
 const shownOfToken = 8
 
 func shortToken(s string) string {

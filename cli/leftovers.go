@@ -18,14 +18,14 @@ import (
 	"github.com/holdfast-io/holdfast/reports/plots"
 )
 
-// What a flag's file is, as an annotation of the flag.
+// Flag annotations that give the role of the file that a flag names.
 const (
-	resultFile = "holdfast-result" // others act on it: an old one must not be taken for a new one
-	sweepPlots = "holdfast-plots"  // a folder that gets those of a sweep
+	resultFile = "holdfast-result" // an output, of which a stale copy must not pass for a new one
+	sweepPlots = "holdfast-plots"  // the output directory for a sweep's plots
 	inputFile  = "holdfast-input"
 )
 
-// marked annotates flags.
+// annotateFlags adds an annotation to the named flags.
 func marked(cmd *cobra.Command, as string, flags ...string) {
 	for _, name := range flags {
 		if err := cmd.Flags().SetAnnotation(name, as, []string{}); err != nil {
@@ -34,13 +34,12 @@ func marked(cmd *cobra.Command, as string, flags ...string) {
 	}
 }
 
-// withdraw takes away the results that a command line will write, before anything
-// else is done. Whatever then goes wrong, with a flag that is misspelt, a suite that
-// has a mistake, or a kill, leaves no result rather than an old one.
+// removeStaleResults deletes the files that a command line will write, before anything else
+// happens. A later failure (a misspelled flag, an invalid suite, a kill) then leaves no result
+// instead of an old one.
 //
-// Only what holdfast has written as a result goes: a slip of the finger must cost
-// nobody a file of his own. A file that the command reads stays, and so does GitHub's
-// summary, to which everybody appends.
+// It deletes only files that it recognizes as holdfast results, so that a typo cannot destroy a
+// user's file. It keeps the command's inputs and GitHub's shared step summary.
 func withdraw(root *cobra.Command, args []string) error {
 	cmd, rest, err := root.Find(args)
 	if err != nil {
@@ -78,9 +77,8 @@ func withdraw(root *cobra.Command, args []string) error {
 	return nil
 }
 
-// heads are how the results begin that holdfast writes: a gate's in each of its forms,
-// pages, plots, and what a study or a viewer has written. A baseline, which is as much
-// JSON of ours, is none of them.
+// resultPrefixes match the start of the results that holdfast writes: gate results in each format,
+// studies, HTML pages, visualizations and plots. They deliberately do not match a baseline.
 var heads = []*regexp.Regexp{
 	regexp.MustCompile(`^\s*\{\s*"schema":\s*"holdfast/gate/`),
 	regexp.MustCompile(`^(<\?xml[^>]*>\s*)?<testsuites name="holdfast `),
@@ -92,7 +90,7 @@ var heads = []*regexp.Regexp{
 	regexp.MustCompile(`^<svg`),
 }
 
-// isResult says whether a file begins as a result of holdfast's does.
+// isResult reports whether a file starts like a holdfast result.
 func isResult(path string) bool {
 	f, err := infile.Open(os.OpenFile, path)
 	if err != nil {
@@ -103,8 +101,7 @@ func isResult(path string) bool {
 	return err == nil && (bytes.HasPrefix(head, []byte("\x89PNG")) || slices.ContainsFunc(heads, func(r *regexp.Regexp) bool { return r.Match(head) }))
 }
 
-// loosely reads a command line as the command would, and takes every value and
-// every flag for good.
+// parseLeniently parses a command's arguments, accepting unknown flags and invalid values.
 func loosely(cmd *cobra.Command, args []string) *pflag.FlagSet {
 	fs := pflag.NewFlagSet(cmd.Name(), pflag.ContinueOnError)
 	fs.ParseErrorsAllowlist.UnknownFlags = true
@@ -112,11 +109,11 @@ func loosely(cmd *cobra.Command, args []string) *pflag.FlagSet {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		fs.VarPF(new(word), f.Name, f.Shorthand, "").NoOptDefVal = f.NoOptDefVal
 	})
-	_ = fs.Parse(args) // what follows a mistake that even this cannot read is left alone
+	_ = fs.Parse(args) // arguments after a syntax error are ignored
 	return fs
 }
 
-// word is a flag's value, whatever it is.
+// rawValue is a flag value that accepts any string.
 type word string
 
 // The methods implement [pflag.Value].

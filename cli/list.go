@@ -39,7 +39,7 @@ type listedScenario struct {
 type listedLock struct {
 	Name       string   `json:"name"`
 	About      string   `json:"about"`
-	Store      string   `json:"store,omitempty"` // none for Redis
+	Store      string   `json:"store,omitempty"` // empty for Redis
 	Abilities  []string `json:"abilities"`
 	Mutant     bool     `json:"mutant"`
 	TwinOf     string   `json:"twin_of,omitempty"`
@@ -56,7 +56,7 @@ type listedCheck struct {
 	About string `json:"about"`
 }
 
-// parts are the words after holdfast list.
+// listCategories are the arguments that holdfast list accepts.
 var parts = []string{"scenarios", "locks", "faults", "checks", "worlds"}
 
 func newList(io streams) *cobra.Command {
@@ -122,7 +122,7 @@ func (h *stock) takeInventory(ctx context.Context, args []string) (inventory, er
 		for _, c := range checker.All() {
 			inv.Checks = append(inv.Checks, listedCheck{Name: c.Name, About: c.About})
 		}
-		// It needs no history, and no scenario may expect it.
+		// This check does not read the history, so checker.All does not list it.
 		inv.Checks = append(inv.Checks, listedCheck{Name: verdict.Conduct, About: "the lock does not panic, hang or exit the process (always checked; not allowed in expect)"})
 	}
 	if want("worlds") {
@@ -134,7 +134,7 @@ func (h *stock) takeInventory(ctx context.Context, args []string) (inventory, er
 func (h *stock) listWorlds(ctx context.Context) []part.World {
 	can := append(simbackend.Abilities(cluster.Sentinel), cluster.CanMigrate)
 	topologies := simbackend.Topologies()
-	if h.servers == nil { // they describe ZooKeeper
+	if h.servers == nil { // the non-Redis stores need real servers
 		topologies = slices.DeleteFunc(topologies, cluster.Topology.Store)
 	}
 	all := []part.World{{Name: string(cluster.Sim), Available: true, Abilities: can, Topologies: topologies}}
@@ -158,7 +158,7 @@ func listFaults(worlds []part.World) []listedFault {
 	return out
 }
 
-// print writes the inventory for people.
+// print writes the inventory as text.
 func (inv inventory) print(io streams) error {
 	w := tabwriter.NewWriter(io.out, 0, 0, 2, ' ', 0)
 	title := func(s string) { fmt.Fprintf(w, "%s\n", s) }

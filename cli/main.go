@@ -35,22 +35,20 @@ func (p Program) Main() {
 	runs.GrowHeap()
 	ctx, cancel := context.WithCancel(context.Background())
 	go cancelOnSignal(cancel) // lives as long as the program
-	// Locks under test share this process, and stdout is for results and for
-	// the lines between a parent and its children: what a lock prints goes to
-	// stderr.
+	// Locks under test share this process. Stdout is reserved for results and the worker
+	// protocol, so whatever a lock prints is redirected to stderr.
 	out := os.Stdout
 	os.Stdout = os.Stderr
 	os.Exit(p.execute(ctx, os.Args[1:], os.Stdin, out, os.Stderr))
 }
 
-// oneTap is how long further signals are taken for a part of the first: people
-// press Ctrl-C twice, and some shells and supervisors send two signals.
+// signalDebounce is how long further signals count as part of the first. People press Ctrl-C
+// twice, and some shells and supervisors send two signals.
 const oneTap = time.Second
 
-// cancelOnSignal ends the run in order at the first signal. Another one, once
-// oneTap has passed, ends the program, since a heal that hangs must not hold its
-// user up. What then still runs has been told to die with its parent, and what
-// is left lying about is taken away by the next run.
+// cancelOnSignal starts a graceful shutdown at the first signal. After signalDebounce, another
+// signal kills the program, so that a hang while healing a fault cannot block the user. Child
+// processes then die with their parent, and the next run cleans up what is left.
 func cancelOnSignal(cancel context.CancelFunc) {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)

@@ -122,7 +122,7 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 		fmt.Fprintln(io.out)
 		err = m.TextAvailability(io.out)
 	}
-	if pageFile != "" { // also where stdout is full
+	if pageFile != "" { // even if writing to stdout failed
 		failed := writePage(m, pageFile)
 		if failed == nil {
 			fmt.Fprintf(io.err, "holdfast: wrote the HTML matrix to %s\n", pageFile)
@@ -132,8 +132,8 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 	return conclude(ctx, io, sel, len(played), len(jobs), reports.ExitCode(played), err)
 }
 
-// reportShown writes the reports of stored runs that a page leads to and that
-// have none yet: of many runs only a few get one.
+// saveLinkedReports writes the missing HTML reports of the stored runs that the matrix page
+// links to. In a large matrix, most runs are stored without one.
 func reportShown(runs []reports.Run) error {
 	for _, i := range reports.ShownRuns(runs) {
 		r := &runs[i]
@@ -151,13 +151,13 @@ func reportShown(runs []reports.Run) error {
 	return nil
 }
 
-// writePage writes the matrix into a file.
+// writePage writes the matrix to an HTML file.
 func writePage(m reports.Matrix, file string) error {
 	return intoFile("--html", file, func(w io.Writer) error { return page.WriteMatrix(w, m, filepath.Dir(file)) })
 }
 
-// order gives the rows and columns: locks as in the catalogue, scenarios as
-// they were asked for.
+// order returns the matrix's rows and columns: locks in catalogue order, and scenarios in the
+// requested order.
 func (h *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []string) {
 	for _, name := range h.Names {
 		if slices.ContainsFunc(jobs, func(j store.Job) bool { return j.Lock == name }) {
@@ -165,7 +165,7 @@ func (h *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []st
 		}
 	}
 	for _, r := range runs {
-		if !slices.Contains(locks, r.Lock) { // it has a file of its own
+		if !slices.Contains(locks, r.Lock) { // a lock from an adapter file
 			locks = append(locks, r.Lock)
 		}
 		if !slices.Contains(columns, r.Scenario) {
@@ -175,8 +175,8 @@ func (h *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []st
 	return locks, columns
 }
 
-// claims are what the authors promise and which scenarios test it. Not every
-// promise has a scenario: those stand there as not tested.
+// claims returns what each lock's authors promise, with the scenarios that test it. A promise
+// whose scenarios did not run is shown as not tested.
 func (h *stock) claims(locks []string) []reports.Claim {
 	var out []reports.Claim
 	for _, name := range locks {
@@ -191,7 +191,7 @@ func (h *stock) claims(locks []string) []reports.Claim {
 		}
 		pause := []string{"kleppmann-gc-pause"}
 		if strings.Contains(p.GCPauseTolerance, "guarded") {
-			pause = []string{"kleppmann-fencing"} // the plain resource is outside the promise
+			pause = []string{"kleppmann-fencing"} // the promise does not cover an unfenced resource
 		}
 		for _, c := range []reports.Claim{
 			{Claim: "tolerance of GC pauses", Promise: p.GCPauseTolerance, Scenarios: pause},

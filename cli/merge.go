@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// mergePercent keeps the heap near what lives. Unlike the commands that play, merge keeps
-// nearly all that it reads.
+// mergePercent is the GOGC value for merge. It is low because merge, unlike the commands that
+// execute runs, retains nearly all that it allocates.
 const mergePercent = 25
 
 func newMerge(io streams) *cobra.Command {
@@ -49,7 +49,7 @@ Exit codes, for every format: the same as holdfast gate, for the combined result
 			}
 			named := cmd.Flags().Changed("run-id")
 			if !named && os.Getenv(githubEvent) == "workflow_run" {
-				told.runID = "" // the shards are of the workflow that started this one
+				told.runID = "" // the shards belong to the workflow that triggered this one
 			}
 			if os.Getenv("GOGC") == "" {
 				defer debug.SetGCPercent(debug.SetGCPercent(mergePercent))
@@ -76,7 +76,7 @@ func joinFiles(paths []string, runID string, named bool) (*reports.Gate, error) 
 			return nil, fmt.Errorf("read a shard: %w", err)
 		}
 		g, err := reports.ReadGate(f)
-		_ = f.Close() // it was read only
+		_ = f.Close() // nothing was written
 		if err == nil {
 			err = g.Belongs(runID, named)
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// intoFile writes what a flag names, whole or not at all; see package outfile.
+// intoFile writes the file that a flag names, completely or not at all; see package outfile.
 func intoFile(flag, path string, write func(io.Writer) error) error {
 	var b bytes.Buffer
 	if err := write(&b); err != nil {
@@ -32,8 +32,8 @@ func intoFile(flag, path string, write func(io.Writer) error) error {
 	return nil
 }
 
-// writable says before a long work whether its result can be written where a
-// flag says. An empty path is a flag that was not given.
+// writable checks, before long work starts, that the file named by a flag can be written. An
+// empty path means that the flag is unset.
 func writable(flag, path string) error {
 	if path == "" {
 		return nil
@@ -44,7 +44,7 @@ func writable(flag, path string) error {
 	return nil
 }
 
-// writableIn is writable, and makes the folder of the file first.
+// writableIn is like writable, but first creates the file's directory.
 func writableIn(flag, path string) error {
 	if path == "" {
 		return nil
@@ -55,7 +55,7 @@ func writableIn(flag, path string) error {
 	return writable(flag, path)
 }
 
-// apart refuses a result in the place of a file that the command reads.
+// rejectIfInput returns a usage error if an output file is also one of the command's inputs.
 func apart(cmd *cobra.Command, flag, path string, read ...string) error {
 	if !isAmong(path, read) {
 		return nil
@@ -63,7 +63,7 @@ func apart(cmd *cobra.Command, flag, path string, read ...string) error {
 	return usage(cmd.CommandPath()+" --help", "%s %s is also an input of %s: choose a different file", flag, path, cmd.CommandPath())
 }
 
-// isAmong says whether a file is one of some, by whatever name.
+// isAmong reports whether path is the same file as one of files, under any name.
 func isAmong(path string, files []string) bool {
 	return slices.ContainsFunc(files, func(f string) bool { return sameFile(f, path) })
 }
@@ -74,7 +74,7 @@ func sameFile(a, b string) bool {
 	return err == nil && failed == nil && os.SameFile(x, y)
 }
 
-// runFiles are the files of a stored run, by its folder or one of them.
+// runFiles returns the files of a stored run, given its directory or one of the files.
 func runFiles(path string) []string {
 	if isFile(path) {
 		path = filepath.Dir(path)
@@ -82,7 +82,7 @@ func runFiles(path string) []string {
 	return []string{filepath.Join(path, store.RunFile), filepath.Join(path, store.HistoryFile), filepath.Join(path, store.VerdictFile)}
 }
 
-// folderFor makes a folder for many files, and says whether one can write there.
+// ensureOutputDir creates the directory that a flag names and checks that it is writable.
 func folderFor(flag, dir string) error {
 	if dir == "" {
 		return nil
@@ -93,7 +93,7 @@ func folderFor(flag, dir string) error {
 	return nil
 }
 
-// scratchReady says before the first run whether real servers can have a folder.
+// scratchReady checks, before the first run, that real servers can get a temporary directory.
 func scratchReady() error {
 	dir, err := os.MkdirTemp("", "holdfast-")
 	if err != nil {
@@ -102,9 +102,8 @@ func scratchReady() error {
 	return os.Remove(dir)
 }
 
-// finished is the end of a verb whose result has been written, or not. A finding is
-// graver than a result that could not be written: a script that knows the
-// finding's exit code must not take it for an accident.
+// finalError combines a command's exit code with the error from writing its result. A violation
+// takes precedence over a write error, so that scripts do not take it for a harness failure.
 func finished(io streams, written error, code int) error {
 	if written == nil {
 		return exitError(code)
@@ -116,8 +115,7 @@ func finished(io streams, written error, code int) error {
 	return written
 }
 
-// withStep is the text of an error with what to do next, where the error does
-// not say it and the system's reason does.
+// errorWithHint returns an error's text with a "Try:" line, if it has none and its cause suggests one.
 func withStep(err error) string {
 	text := err.Error()
 	if step := stepAfter(err); step != "" && !strings.Contains(text, "\nTry: ") {
@@ -126,7 +124,7 @@ func withStep(err error) string {
 	return text
 }
 
-// stepAfter knows what to do about a file that cannot be written.
+// writeHint returns the remedy for a failure to write a file, or "".
 func stepAfter(err error) string {
 	var at *fs.PathError
 	switch {
@@ -138,7 +136,7 @@ func stepAfter(err error) string {
 		return "name a file, such as " + runs.Quote(filepath.Join(at.Path, "result"))
 	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, syscall.EEXIST):
 		return "choose another path: " + at.Path + " or one of its parents is a file, not a directory"
-	case at.Op != "write" && at.Op != "mkdir": // opened to be read
+	case at.Op != "write" && at.Op != "mkdir": // the file was opened for reading
 		return ""
 	case errors.Is(err, fs.ErrNotExist):
 		return "mkdir -p " + runs.Quote(filepath.Dir(at.Path))

@@ -26,40 +26,40 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// The words that stand for several locks of a program with some of its own.
+// Group names for --lock in a program that has its own locks.
 const (
 	allLocks = "all"
-	ownLocks = "own" // where holdfast's are there too, of which "all" means some
+	ownLocks = "own" // used alongside the built-in locks, where "all" selects those
 )
 
-// ownExample is the help's, where there are locks of one's own.
+// ownExample is the example in the help of a program that has its own locks.
 const ownExample = `  holdfast gate --suite auto      test your locks and fail on bugs
   holdfast run slow-work          run one scenario and show its timeline
   holdfast explore LOCK           search for failures by injecting faults systematically
   holdfast matrix                 run your locks against all scenarios
   holdfast list                   list scenarios, locks, faults, checks and worlds`
 
-// ownSet are the locks of who wrote the program.
+// ownSet is the set of locks that the program's author configured.
 type ownSet struct {
 	names   []string
 	configs []holdfast.Config
-	// seen is what short runs show of each lock. They are played when somebody wants it.
+	// probed returns the probe result of each lock. The probes run on first use.
 	seen func() map[string]seen
 	// isClient is set in a client process of a run on real servers, which must not start servers itself.
 	isClient bool
 }
 
-// seen is what short runs show of a lock: what the checks have to know before they judge.
+// probeResult is what a few short runs reveal about a lock. The checks depend on it.
 type seen struct {
-	// Lock is all but its code.
+	// Lock is the lock's specification, without its constructor.
 	Lock impl.Spec `json:"lock"`
-	// Plays are the scenarios that go test plays against it.
+	// Plays names the scenarios that go test runs against the lock.
 	Plays []string `json:"plays"`
-	// Wrong says why nothing was seen.
+	// Wrong is the error if probing failed.
 	Wrong string `json:"wrong,omitempty"`
 }
 
-// seenVariable tells the children what their parent has seen.
+// probeResultsEnv is the environment variable that passes the probe results to workers.
 const seenVariable = "HOLDFAST_SEEN"
 
 func ownOf(configs []holdfast.Config, errs io.Writer) (*ownSet, error) {
@@ -82,7 +82,7 @@ func ownOf(configs []holdfast.Config, errs io.Writer) (*ownSet, error) {
 	return o, nil
 }
 
-// look probes each lock in a worker process, so that one that panics cannot end the program.
+// probeAll probes each lock in a worker process, so that one that panics cannot end the program.
 // A worker gets the results from its parent.
 func (o *ownSet) look(errs io.Writer) map[string]seen {
 	all := map[string]seen{}
@@ -113,16 +113,16 @@ func (o *ownSet) look(errs io.Writer) map[string]seen {
 	return all
 }
 
-// told is what a child has to know.
+// probedJSON returns the probe results as JSON, for a worker.
 func (o *ownSet) told() string {
 	text, err := json.Marshal(o.seen())
 	if err != nil {
-		panic(err) // words and numbers
+		panic(err) // the results are always encodable
 	}
 	return string(text)
 }
 
-// find gives a lock with all that is known of it.
+// find returns the named lock, including what probing detected.
 func (o *ownSet) find(name string) (impl.Spec, bool) {
 	at := slices.Index(o.names, name)
 	if at < 0 {
@@ -136,8 +136,8 @@ func (o *ownSet) find(name string) (impl.Spec, bool) {
 	return lock, true
 }
 
-// beside are these locks, and after them those of a catalogue, which may be nil. Where
-// none is named, one's own are meant, or those of them that a scenario names.
+// withCatalogue returns the program's own locks followed by those of c, which may be nil. A
+// scenario runs by default against the own locks that it names, or all of them if it names none.
 func (o *ownSet) beside(c *part.Catalogue) gate.Locks {
 	all := gate.Locks{
 		Names: o.names, Find: o.find, Groups: []gate.Group{{Word: allLocks, Locks: o.names}},
@@ -171,19 +171,19 @@ func (o *ownSet) servers() *part.Servers {
 	return nil
 }
 
-// means says whether a word stands for some of these locks.
+// selectedBy reports whether a --lock value selects any of these locks.
 func (o *ownSet) means(word string) bool {
 	return slices.Contains(o.names, word) || word == ownLocks || word == allLocks
 }
 
-// entries are what a built-in suite plays: each lock in the scenarios in which a lock that
-// is written with care has no violation.
+// entries returns the entries of a built-in suite, based on like: each lock with the scenarios
+// that a correct lock of its kind passes.
 func (o *ownSet) entries(like gate.Entry) []gate.Entry {
 	var all []gate.Entry
 	for _, name := range o.names {
 		e := like
 		e.Locks, e.Scenarios = []string{name}, o.seen()[name].Plays
-		if len(e.Scenarios) == 0 { // it could not be looked at, which a run tells
+		if len(e.Scenarios) == 0 { // probing failed, and a run will report why
 			e.Scenarios = []string{"calm"}
 		}
 		all = append(all, e)
@@ -191,11 +191,11 @@ func (o *ownSet) entries(like gate.Entry) []gate.Entry {
 	return all
 }
 
-// errKnown says that a scenario would take a lock for another one.
+// errKnown means that a scenario's expectations for a built-in lock would apply to a user's lock.
 var errKnown = errors.New("a built-in lock has the same name, and the scenario's expectations are for that lock: give yours a different Name")
 
-// configure fits the runs of a kit to these locks: a built-in scenario gets the workload of
-// the lock's kind, and the world that the lock is configured for its TTL.
+// configure wraps kit.Configure for these locks. It adapts the workload of a built-in scenario to
+// the kind of lock, and applies Config.TTL in the world that the lock is configured for.
 func (o *ownSet) configure(kit runs.Kit) func(*scenarios.Scenario, impl.Spec, store.Job, string) (play.Config, error) {
 	return func(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
 		at := slices.Index(o.names, lock.Name)
@@ -217,7 +217,7 @@ func (o *ownSet) configure(kit runs.Kit) func(*scenarios.Scenario, impl.Spec, st
 	}
 }
 
-// nameIt has the help of all commands call the program as its user does.
+// applyProgramName rewrites the help of all commands to use the name by which the program was invoked.
 func nameIt(cmd *cobra.Command) {
 	cmd.Short, cmd.Long, cmd.Example = reports.AsCalled(cmd.Short), reports.AsCalled(cmd.Long), reports.AsCalled(cmd.Example)
 	if name := reports.Program(); !cmd.HasParent() && name != cmd.Name() {

@@ -36,7 +36,7 @@ func newPackageTest(std streams) *cobra.Command {
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a dead runner's pipes must not cut the cleanup short
 			ctx, cancel := context.WithCancel(cmd.Context())
 			defer cancel()
-			go func() { // lives as long as the program: nothing but its end ends a read
+			go func() { // never joined, since a blocked read cannot be interrupted
 				_, _ = io.Copy(io.Discard, std.in)
 				cancel()
 			}()

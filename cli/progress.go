@@ -15,35 +15,34 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// progress shows how far work has come that takes longer than a second. On a
-// terminal it is one line that is drawn over and over: a bar, the rate, the
-// time left, and what was found so far. In a pipe, or on a terminal that can
-// do no such thing, a plain line comes now and then, more and more seldom.
+// progress displays the state of work that takes longer than a second. On a terminal it redraws
+// one line with a bar, the rate, the time left and the number of findings. On a pipe or a dumb
+// terminal it prints plain lines at growing intervals.
 type progress struct {
 	w     io.Writer
 	look  look
 	color bool
 	began time.Time
-	quit  chan struct{} // nil when it is silent
+	quit  chan struct{} // nil if nothing is displayed
 	ended chan struct{}
 
-	// What is being done, before anything is done of it: "exploring basic".
+	// what describes the work until the first run finishes: "exploring basic".
 	what string
-	// What is found, in the singular and the plural.
+	// thing and things name what found counts, in the singular and the plural.
 	thing, things string
 
 	mu      sync.Mutex
 	total   int
 	done    int
 	found   int
-	playing func() string // what is being played now; may be nil
+	playing func() string // describes the current run; may be nil
 	shown   bool
-	// from and until are since the beginning, where it goes on for as long as a
-	// budget lasts and not until a number of runs is played.
+	// from and until are offsets from began. They are set if the work is limited by a time
+	// budget instead of a number of runs.
 	from, until time.Duration
 }
 
-// look is how progress is shown.
+// progressStyle is how progress is displayed.
 type look int
 
 const (
@@ -56,7 +55,7 @@ const (
 	progressAfter = time.Second
 	progressEvery = 200 * time.Millisecond
 	barWidth      = 24
-	narrowBar     = 10 // where there are less than 100 columns
+	narrowBar     = 10 // for terminals of fewer than 100 columns
 
 	// In a pipe the first line comes after ten seconds, and each gap is twice
 	// the one before, up to a minute: a log of an hour has 61 lines.
@@ -64,7 +63,7 @@ const (
 	widestPipeGap = time.Minute
 )
 
-// lookOf says how progress is shown on a stream.
+// progressStyleFor returns the style for a stream, and whether to use color.
 func lookOf(w io.Writer, quiet bool) (look, bool) {
 	f, ok := w.(*os.File)
 	switch {
@@ -76,7 +75,7 @@ func lookOf(w io.Writer, quiet bool) (look, bool) {
 	return drawnLook, os.Getenv("NO_COLOR") == ""
 }
 
-// newProgress shows how far runs have come.
+// newProgress starts displaying the progress of a list of jobs.
 func newProgress(w io.Writer, jobs []store.Job, quiet bool) *runProgress {
 	p := &runProgress{progress: &progress{w: w, total: len(jobs), thing: "not as expected", things: "not as expected"},
 		jobs: jobs, over: map[string]bool{}}
@@ -86,8 +85,8 @@ func newProgress(w io.Writer, jobs []store.Job, quiet bool) *runProgress {
 	return p
 }
 
-// newExploreProgress shows how far an exploration has come. How many runs it
-// will play is not known at the start.
+// newExploreProgress starts displaying the progress of a fault search, whose number of runs is
+// not yet known.
 func newExploreProgress(w io.Writer, lock string, quiet bool) *progress {
 	p := &progress{w: w, what: "exploring " + lock, thing: "cause found", things: "causes found"}
 	p.look, p.color = lookOf(w, quiet)
@@ -95,8 +94,8 @@ func newExploreProgress(w io.Writer, lock string, quiet bool) *progress {
 	return p
 }
 
-// newStudyProgress shows how far a study has come. It finds nothing that is not
-// as expected: then it fails.
+// newStudyProgress starts displaying the progress of a study. It counts no findings, since an
+// unexpected result fails the study.
 func newStudyProgress(w io.Writer, study string, quiet bool) *progress {
 	p := &progress{w: w, what: "study " + study, thing: "failed", things: "failed"}
 	p.look, p.color = lookOf(w, quiet)
@@ -104,7 +103,7 @@ func newStudyProgress(w io.Writer, study string, quiet bool) *progress {
 	return p
 }
 
-// newRiskProgress shows how far an estimate has come.
+// newRiskProgress starts displaying the progress of a risk estimate.
 func newRiskProgress(w io.Writer, lock string, quiet bool) *progress {
 	p := &progress{w: w, what: "injecting faults into " + lock}
 	p.look, p.color = lookOf(w, quiet)
@@ -118,11 +117,10 @@ func (p *progress) start() {
 		return
 	}
 	p.quit, p.ended = make(chan struct{}), make(chan struct{})
-	go p.tick() // ends with end
+	go p.tick() // stopped by end
 }
 
-// tick draws by the clock and not by finished runs, since a single run on real
-// servers takes seconds.
+// tick updates the display on a timer, since a single run on real servers takes seconds.
 func (p *progress) tick() {
 	defer close(p.ended)
 	ticker := time.NewTicker(progressEvery)
@@ -155,7 +153,7 @@ func (p *progress) draw(spent time.Duration) {
 		width = narrowBar
 	}
 	line := []rune(p.line(spent, width))
-	// A line that wraps cannot be taken back.
+	// A line that wraps cannot be erased.
 	cut := string(line[:min(len(line), columns-1)])
 	if n := p.findings(); p.color && p.found > 0 {
 		cut = strings.Replace(cut, n, "\x1b[31m"+n+"\x1b[0m", 1)
@@ -163,7 +161,7 @@ func (p *progress) draw(spent time.Duration) {
 	fmt.Fprintf(p.w, "\r%s\x1b[K", cut)
 }
 
-// tell writes a plain line.
+// printPlain prints the progress as a plain line.
 func (p *progress) tell(spent time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -179,7 +177,7 @@ func (p *progress) columns() int {
 	return 80
 }
 
-// line is the progress in words, behind a bar of some width, or of none.
+// line formats the progress, after a bar of the given width. A width of 0 omits the bar.
 func (p *progress) line(spent time.Duration, bar int) string {
 	var parts []string
 	switch {
@@ -230,7 +228,7 @@ func (p *progress) now() string {
 	return p.playing()
 }
 
-// rate is how fast it goes, in the unit in which that is a number to read.
+// rate formats the number of runs per second, or per minute if that is less than one.
 func rate(done int, spent time.Duration) string {
 	perSecond := float64(done) / max(spent.Seconds(), 0.001)
 	switch {
@@ -242,14 +240,14 @@ func rate(done int, spent time.Duration) string {
 	return fmt.Sprintf("%.1f a minute", 60*perSecond)
 }
 
-// planned says how many runs there are, when more become known.
+// planned updates the total number of runs.
 func (p *progress) planned(total int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.total = total
 }
 
-// lasts says that it goes on until a budget is spent.
+// setBudget switches to measuring progress against a time budget that starts now.
 func (p *progress) lasts(budget time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -266,7 +264,7 @@ func (p *progress) step() {
 	}
 }
 
-// say counts something found and prints it above the bar.
+// addFinding counts a finding and prints it above the bar.
 func (p *progress) say(line string) {
 	p.mu.Lock()
 	p.found++
@@ -284,7 +282,7 @@ func (p *progress) above(line string) {
 	fmt.Fprintln(p.w, line)
 }
 
-// end takes the bar away.
+// end stops the display and erases the bar.
 func (p *progress) end() {
 	if p.quit == nil {
 		return
@@ -300,8 +298,8 @@ func (p *progress) end() {
 type runProgress struct {
 	*progress
 	jobs  []store.Job
-	over  map[string]bool // runs that are done, by the command that repeats them
-	first int             // of the jobs, the first that is not done
+	over  map[string]bool // finished runs, keyed by their repeat command
+	first int             // index of the first unfinished job
 }
 
 // step counts a run.
@@ -315,7 +313,7 @@ func (p *runProgress) step(r reports.Run) {
 	}
 }
 
-// current is the first run that is not done.
+// current describes the first unfinished job.
 func (p *runProgress) current() string {
 	for p.first < len(p.jobs) && p.over[runs.Repeat(p.jobs[p.first])] {
 		p.first++

@@ -2,9 +2,8 @@ package cli
 
 import "strings"
 
-// refusal says what to do about a Redis server that is there and does not serve, by
-// what it says; it is empty where no server has said anything of the kind. A password
-// may come from a variable too.
+// redisErrorHint returns the remedy for an error reply from a Redis server, or "" if it knows
+// none. variable is the environment variable that can supply the password.
 func refusal(err error, variable string) string {
 	const wrong = "check the user name and password"
 	for _, r := range []struct{ says, do string }{

@@ -60,7 +60,7 @@ shown up to its last recorded event.`,
 	return cmd
 }
 
-// draw writes the plots of a run as pictures.
+// draw writes the plots of a run as images.
 func draw(io streams, r reports.Run, h *history.History, dir string) error {
 	if h == nil || len(h.Events) == 0 {
 		return fmt.Errorf("the run recorded no events, so there is nothing to plot")
@@ -68,7 +68,7 @@ func draw(io streams, r reports.Run, h *history.History, dir string) error {
 	return drawAll(io.out, plots.Of(checker.Gather(reports.Tame(h)), r.Checks), dir)
 }
 
-// drawAll writes plots into a folder, and lists them.
+// drawAll writes plots to a directory as PNG and SVG, and prints their paths to list.
 func drawAll(list io.Writer, all []plots.Plot, dir string) error {
 	if err := folderFor("--png", dir); err != nil {
 		return err
@@ -90,8 +90,8 @@ func drawAll(list io.Writer, all []plots.Plot, dir string) error {
 	return nil
 }
 
-// recorded reads a stored run for its report. What is missing, or breaks off,
-// after a run that died is said in the run's error.
+// loadRun reads a stored run for its report. If the run crashed and left a missing or truncated
+// history, the result's Error describes that.
 func (s *stock) recorded(ctx context.Context, dir string) (reports.Run, *history.History, error) {
 	if info, err := os.Stat(dir); err != nil {
 		return reports.Run{}, nil, noRun("report", dir, err)

@@ -13,12 +13,12 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// passwordVariable has the password of the protected resource's server where
-// the place does not tell it: a command line can be seen by everybody on the
-// machine, and a run that is played again has stored none.
+// passwordVariable is the environment variable with the password of the protected resource's
+// server, for an address that has none. A command line is visible to every user of the machine,
+// and a stored run does not include the password for its replay.
 const passwordVariable = "HOLDFAST_RESOURCE_PASSWORD"
 
-// resourceFlag is --resource, of all verbs that choose runs.
+// resourceFlag is the --resource flag of the commands that select runs.
 type resourceFlag struct {
 	text  secret.Address
 	place value.Place
@@ -29,8 +29,7 @@ func (r *resourceFlag) add(f *pflag.FlagSet) {
 		"(default: in memory); the password can be set in "+passwordVariable)
 }
 
-// parse reads the flag. What was written is not repeated: it may hold a
-// password.
+// parse parses the flag. Errors do not quote its value, which may contain a password.
 func (r *resourceFlag) parse(try string) error {
 	p, err := value.ParsePlace(r.text.Whole())
 	if err != nil {
@@ -38,8 +37,8 @@ func (r *resourceFlag) parse(try string) error {
 	}
 	r.place = withPassword(p)
 	if p.Kind() == value.KindRedis && r.place.Password() == "" {
-		// A word alone before the @ is a user, whom nobody asks for without a
-		// password, or the password itself, as redis-cli reads it.
+		// Drop a lone word before the @. It is either a user name, which is unused without a
+		// password, or the password itself, as redis-cli would read it.
 		scheme, rest, _ := strings.Cut(p.String(), "://")
 		r.place, err = value.ParsePlace(scheme + "://" + rest[strings.LastIndexByte(rest, '@')+1:])
 	}
@@ -50,7 +49,7 @@ func withPassword(p value.Place) value.Place {
 	return p.WithPassword(os.Getenv(passwordVariable))
 }
 
-// reach says before the first run whether the store can be used.
+// reach checks, before the first run, that the resource's database is usable.
 func (r *resourceFlag) reach(ctx context.Context, has *stock) error {
 	if err := has.reach(ctx, r.place); err != nil {
 		return fmt.Errorf("--resource: %w", err)
@@ -58,14 +57,14 @@ func (r *resourceFlag) reach(ctx context.Context, has *stock) error {
 	return nil
 }
 
-// What PostgreSQL says (SQLSTATE) where the server is there and does not want.
+// PostgreSQL error codes (SQLSTATE).
 const (
 	pgNoRight  = "42501"
 	pgNoColumn = "42703"
-	pgNoEntry  = "28" // the class of all that is wrong with a user or a password
+	pgNoEntry  = "28" // the class of authorization errors
 )
 
-// reach says whether a store can be used, and what to do if it cannot.
+// reach checks that a resource's database is usable. The error suggests a remedy.
 func (h *stock) reach(ctx context.Context, p value.Place) error {
 	if p.Kind() == value.KindBuiltin {
 		return nil
@@ -81,7 +80,7 @@ func (h *stock) reach(ctx context.Context, p value.Place) error {
 	if p.Kind() == value.KindRedis {
 		says = refusal(err, passwordVariable)
 	}
-	var refused interface{ SQLState() string } // by PostgreSQL
+	var refused interface{ SQLState() string } // an error from PostgreSQL
 	code := ""
 	if errors.As(err, &refused) {
 		code = refused.SQLState()

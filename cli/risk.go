@@ -18,9 +18,9 @@ import (
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
-// riskFlags are those of holdfast risk.
+// riskFlags holds the flags of holdfast risk.
 type riskFlags struct {
-	setting  risk.Setting // as far as flags say it
+	setting  risk.Setting // the part that flags can set
 	seed     uint64
 	holds    int
 	measure  time.Duration
@@ -104,7 +104,7 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 	return cmd
 }
 
-// question puts the flags over the file, and reads the logs.
+// question builds the input of the estimate from the settings file, the flags and the logs.
 func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (risk.Question, error) {
 	if err := notEmpty(cmd, "lock", "pauses", "work", "format", "png"); err != nil {
 		return risk.Question{}, err
@@ -182,7 +182,7 @@ func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *risk.Question) err
 	return nil
 }
 
-// over puts the flags that were given over what a file says.
+// loadSettings reads a settings file and reapplies the flags that were set, which override it.
 func (f *riskFlags) over(cmd *cobra.Command, path string) error {
 	logs, given := f.setting.Logs, map[*pflag.Flag]string{}
 	cmd.Flags().Visit(func(flag *pflag.Flag) { given[flag] = flag.Value.String() })
@@ -195,7 +195,7 @@ func (f *riskFlags) over(cmd *cobra.Command, path string) error {
 		if flag.Name == "pauses" {
 			f.setting.Logs = logs
 		} else if err := flag.Value.Set(value); err != nil {
-			return err // it was read from the command line before
+			return err // unlikely: the value was parsed once before
 		}
 	}
 	return nil

@@ -24,7 +24,7 @@ import (
 // codes are in package reports.
 const exitUsage = 64
 
-// usageError is a mistake on the command line.
+// usageError is an error in the command line.
 type usageError struct {
 	msg string
 	try string // what to type next; may be empty
@@ -46,8 +46,8 @@ type exitError int
 
 func (e exitError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
-// streams are where a verb reads and writes. Results go to out, everything
-// else to err. With them goes what the program has to play with.
+// streams holds a command's input and outputs, and the program's dependencies. Results go to
+// out, and everything else to err.
 type streams struct {
 	in  io.Reader
 	out io.Writer
@@ -55,7 +55,7 @@ type streams struct {
 	has *stock
 }
 
-// execute runs a command line and gives the exit code.
+// execute runs a command line and returns the exit code.
 func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	play.Silence()
 	has, err := p.stock(errs)
@@ -65,7 +65,7 @@ func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, 
 	}
 	io := streams{in: in, out: out, err: errs, has: has}
 	root := newRoot(io)
-	if len(args) > 0 && args[0] == "" { // which the parser takes for nothing at all
+	if len(args) > 0 && args[0] == "" { // cobra would treat this as no command
 		fmt.Fprintln(errs, blame.OwnWord, usage("holdfast --help", "the command is empty"))
 		return exitUsage
 	}
@@ -116,7 +116,7 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			if cmd.Hidden { // a child, or a shell that completes an empty word
+			if cmd.Hidden { // a worker, or shell completion of an empty word
 				return nil
 			}
 			if err := globalrand.Check(); err != nil {
@@ -146,7 +146,7 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 	if io.has.own != nil {
 		root.Example = ownExample
 	}
-	root.SetOut(io.out) // the completion commands take it when they are made
+	root.SetOut(io.out) // the completion commands capture it when they are created
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
 		if c.Name() == "completion" {
@@ -165,8 +165,7 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 	return root
 }
 
-// completionArgs makes the shells' own sub-commands refuse words as the rest of
-// the program does.
+// completionArgs makes the completion commands reject bad arguments like all other commands.
 func completionArgs(c *cobra.Command) {
 	var shells []string
 	for _, shell := range c.Commands() {
@@ -183,7 +182,7 @@ func completionArgs(c *cobra.Command) {
 	c.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 }
 
-// verbs lists the visible sub-commands.
+// verbs returns the names of the visible subcommands.
 func verbs(cmd *cobra.Command) []string {
 	var out []string
 	for _, c := range cmd.Root().Commands() {
@@ -194,11 +193,11 @@ func verbs(cmd *cobra.Command) []string {
 	return out
 }
 
-// fewWords is how many words a message lists where none of them is near.
+// fewWords is the largest number of valid choices that an error message lists.
 const fewWords = 8
 
-// unknownWord is the usage error for a word that is not among some, with the
-// nearest that is, or with all of them if they are few.
+// unknownWord returns the usage error for a value that is not among the valid choices. It
+// suggests the closest choice, or lists them all if they are few.
 func unknownWord(kind, word string, among []string, try string) error {
 	if kind == "lock" && small.Built {
 		try = "a build without -tags small, which includes the third-party locks"
@@ -215,8 +214,8 @@ func unknownWord(kind, word string, among []string, try string) error {
 	return usage(try, "there is no %s %q", kind, word)
 }
 
-// flagError turns what the flag parser says into a usage error that names the
-// nearest flag.
+// flagError converts a flag parsing error to a usage error. For an unknown flag it suggests
+// the closest one.
 func flagError(cmd *cobra.Command, err error) error {
 	try := cmd.CommandPath() + " --help"
 	word, unknown := strings.CutPrefix(err.Error(), "unknown flag: ")
@@ -243,7 +242,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	return unknownWord("flag", word, flags, try)
 }
 
-// wanted says what a flag of a type takes, in the words of the command line.
+// describeFlagType describes the values of a pflag type for an error message.
 func wanted(kind string) string {
 	switch kind {
 	case "duration":
@@ -256,7 +255,7 @@ func wanted(kind string) string {
 	return "a " + kind
 }
 
-// noArgs refuses arguments with a usage error.
+// noArgs rejects any argument with a usage error.
 func noArgs(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return usage(cmd.CommandPath()+" --help", "%s takes no arguments, got %q", cmd.CommandPath(), args[0])
@@ -264,7 +263,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// oneArg wants exactly one argument.
+// oneArg requires exactly one argument.
 func oneArg(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) != 1 {

@@ -79,7 +79,7 @@ func run(ctx context.Context, io streams, sel selection, names []string) error {
 	return conclude(ctx, io, sel, len(runs), len(jobs), reports.ExitCode(runs), err)
 }
 
-// tellFailures says why runs failed where a result has only their number.
+// printFailures prints the first harness error, for commands whose result only counts failed runs.
 func tellFailures(io streams, played []reports.Run) {
 	failed := slices.DeleteFunc(slices.Clone(played), func(r reports.Run) bool { return r.Error == "" })
 	if len(failed) > 0 {
@@ -88,8 +88,8 @@ func tellFailures(io streams, played []reports.Run) {
 	}
 }
 
-// conclude turns the end of a campaign into an exit code. One that was
-// interrupted is never a success: what it did not play, it has not shown.
+// conclude returns the exit code of a batch of runs as an error. An interrupted batch never
+// succeeds, since it proves nothing about the runs that it skipped.
 func conclude(ctx context.Context, io streams, sel selection, played, planned, code int, written error) error {
 	if ctx.Err() == nil {
 		return finished(io, written, code)
@@ -105,15 +105,15 @@ func conclude(ctx context.Context, io streams, sel selection, played, planned, c
 	return finished(io, written, reports.ExitError)
 }
 
-// plan checks the flags and lists the jobs of several scenarios. Help is what
-// to type where a flag is wrong.
+// plan validates the flags and returns the jobs for the named scenarios. help is the command
+// to suggest if a flag is invalid.
 func (s *selection) plan(names []string, help string) ([]store.Job, error) {
 	const try = "holdfast list"
 	if err := s.validate(help); err != nil {
 		return nil, err
 	}
 	var jobs []store.Job
-	from := map[string]string{} // folder to scenario
+	from := map[string]string{} // scenario by output directory
 	for _, name := range names {
 		sc, err := s.has.load(name, try)
 		if err != nil {
@@ -123,12 +123,12 @@ func (s *selection) plan(names []string, help string) ([]store.Job, error) {
 		if err != nil {
 			return nil, err
 		}
-		// Counted before the list is made: a long one fills the memory.
+		// Check the count first, since a huge list of jobs would exhaust memory.
 		if n := len(jobs) + len(locks)*s.seeds; n > maxRuns {
 			return nil, usage(help, "too many runs (%d or more): the limit is %d per command", n, maxRuns)
 		}
 		jobs = append(jobs, s.jobs(name, locks)...)
-		// Runs of one folder would overwrite each other.
+		// Runs that share a directory would overwrite each other.
 		dir := store.Job{Scenario: name}.Dir("")
 		if other, taken := from[dir]; taken {
 			return nil, usage(help, "%s and %s would be stored in the same directory: run them separately, each with its own --out", other, name)
@@ -138,8 +138,8 @@ func (s *selection) plan(names []string, help string) ([]store.Job, error) {
 	return jobs, folderFor("--out", s.out)
 }
 
-// prepare says what real servers are about to see, and that they are not there
-// before the first run rather than after it. Jobs get the image that there is.
+// prepare checks, before the first run, that the real servers are available, and prints what will
+// be done to the user's own. It sets the container image of the jobs to one that is available.
 func (s *selection) prepare(ctx context.Context, io streams, jobs []store.Job) error {
 	if s.in(cluster.Sim) {
 		return nil
@@ -151,7 +151,7 @@ func (s *selection) prepare(ctx context.Context, io streams, jobs []store.Job) e
 	if isAddress(c.On) {
 		c.Address = withServersPassword(s.on.Whole())
 	}
-	names, _ := s.has.Named(s.locks) // plan has found wrong words
+	names, _ := s.has.Named(s.locks) // plan has already rejected unknown names
 	for _, name := range names {
 		e, _ := s.has.Find(name)
 		c.Stores = append(c.Stores, e.Store)
@@ -159,14 +159,14 @@ func (s *selection) prepare(ctx context.Context, io streams, jobs []store.Job) e
 	return s.has.servers.Ready(ctx, c, jobs, io.err)
 }
 
-// onceMore says what a second Ctrl-C does; see cancelOnSignal.
+// interruptAgainHint explains what a second Ctrl-C does; see cancelOnSignal.
 const onceMore = "; to exit immediately, wait a second and interrupt again (the next run will clean up)"
 
-// interruptedRuns is said at Ctrl-C.
+// interruptedRuns is printed at Ctrl-C.
 const interruptedRuns = "\nholdfast: interrupted: undoing the injected faults and saving partial results" + onceMore
 
-// playJobs looks whether everything is there, and plays the jobs with progress on a
-// terminal.
+// runJobs checks the prerequisites and runs the jobs with a progress display. It resumes an
+// interrupted command that had the same jobs.
 func playJobs(ctx context.Context, io streams, sel selection, jobs []store.Job) (all []reports.Run, err error) {
 	if err := sel.prepare(ctx, io, jobs); err != nil {
 		return nil, err
@@ -205,20 +205,19 @@ func report(w io.Writer, sel selection, runs []reports.Run) error {
 	return printRuns(w, sel, runs)
 }
 
-// stored reads a run's history back for its diagram; without a stored history
-// there is no diagram.
+// storedHistory reads a run's history for its timeline. It returns nil if none is stored.
 func stored(r reports.Run) *history.History {
 	if r.History == "" {
 		return nil
 	}
 	h, _, err := store.ReadHistory(r.History)
 	if err != nil {
-		return nil // the verdict stands without its picture
+		return nil // the verdict is printed without a timeline
 	}
 	return h
 }
 
-// textOptions fit the output to where it goes.
+// textOptions returns the width and color setting for w.
 func textOptions(w io.Writer) reports.TextOptions {
 	opt := reports.TextOptions{Width: 100}
 	f, ok := w.(*os.File)

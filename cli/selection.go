@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// selection are the flags that say what to run; run and matrix share them.
+// selection holds the flags that select runs. The run and matrix commands share it.
 type selection struct {
 	has      *stock
 	locks    []string
@@ -35,22 +35,22 @@ type selection struct {
 	verbose  bool
 	pages    string
 	resource resourceFlag
-	// known takes all locks that a scenario is about where none is named.
+	// known selects every lock that a scenario applies to, if --lock is unset.
 	known bool
-	// availability is shown after a matrix.
+	// availability prints each lock's availability after a matrix.
 	availability bool
 	// auto is [store.Job.Auto].
 	auto bool
 }
 
-// Bounds that keep a slip of the finger from filling the memory or the day: a
-// scenario lasts several TTLs, and a list of all runs is made first.
+// Limits that keep a typo from exhausting time or memory: a scenario lasts several TTLs, and
+// the list of all runs is built up front.
 const (
 	maxTTL  = gate.MostTTL
 	maxRuns = gate.MaxRuns
 )
 
-// given refuses flags that were given and say nothing.
+// rejectEmpty rejects flags that were set to an empty or zero value.
 func (s *selection) given(cmd *cobra.Command) error {
 	if err := notEmpty(cmd, "lock", "scenario", "on", "format", "image", "server", "report", "resource"); err != nil {
 		return err
@@ -58,8 +58,8 @@ func (s *selection) given(cmd *cobra.Command) error {
 	return notZero(cmd, "ttl")
 }
 
-// notEmpty refuses flags that were given and are empty: an empty variable in a
-// script must not select something else than was meant.
+// notEmpty rejects flags that were set to an empty value. An unset variable in a script must
+// not silently select the default.
 func notEmpty(cmd *cobra.Command, flags ...string) error {
 	for _, flag := range flags {
 		f := cmd.Flags().Lookup(flag)
@@ -70,8 +70,7 @@ func notEmpty(cmd *cobra.Command, flags ...string) error {
 	return nil
 }
 
-// notZero refuses a zero that somebody wrote: left out, the flag has a default,
-// and zero would silently mean that one.
+// notZero rejects flags that were set to zero, which would silently select the default.
 func notZero(cmd *cobra.Command, flags ...string) error {
 	for _, flag := range flags {
 		f := cmd.Flags().Lookup(flag)
@@ -82,7 +81,7 @@ func notZero(cmd *cobra.Command, flags ...string) error {
 	return nil
 }
 
-// unique drops words that were there before.
+// unique removes duplicates and preserves the order.
 func unique(words []string) []string {
 	var out []string
 	for _, w := range words {
@@ -129,12 +128,12 @@ func complete(cmd *cobra.Command, flag string, words func() []string) {
 	}
 }
 
-// in says whether a world of ours is chosen.
+// in reports whether --on selects the world w.
 func (s *selection) in(w cluster.World) bool { return s.on.String() == string(w) }
 
 func worldNames() []string { return append(gateWorlds(), string(cluster.Container)) }
 
-// gateWorlds are those that a gate plays in.
+// gateWorlds returns the worlds that a gate can run in.
 func gateWorlds() []string { return []string{string(cluster.Sim), string(cluster.Process)} }
 
 func topologyNames() []string {
@@ -149,10 +148,10 @@ func pageNames() []string {
 	return []string{string(runs.PagesAlways), string(runs.PagesFailed), string(runs.PagesNever)}
 }
 
-// allPages is how many runs get an HTML report each without being asked for.
+// allPages is the largest number of runs that all get an HTML report by default.
 const allPages = 100
 
-// pagesFor says which of so many runs get an HTML report.
+// pagesFor returns the policy for HTML reports in a batch of n runs.
 func (s *selection) pagesFor(n int) runs.Pages {
 	switch {
 	case s.pages != "":
@@ -165,7 +164,7 @@ func (s *selection) pagesFor(n int) runs.Pages {
 
 func formatNames() []string { return []string{"text", "json", "markdown"} }
 
-// validate checks the flags' words.
+// validate checks the values of the flags.
 func (s *selection) validate(try string) error {
 	if on := s.on.String(); isAddress(on) {
 		if err := s.has.needsServers("--on " + on); err != nil {
@@ -237,13 +236,13 @@ func (h *stock) load(name, try string) (*scenarios.Scenario, error) {
 	return nil, unknownWord("scenario", name, scenarios.Names(), try)
 }
 
-// ofALock says whether a file describes a lock in another language.
+// isLockFile reports whether path is an adapter's lock file that this program can use.
 func (h *stock) ofALock(path string) bool {
 	_, err := adapter.Load(path)
 	return h.catalogue != nil && err == nil
 }
 
-// ownScenarios are those among some that are files, and not built in.
+// ownScenarios returns the names that are not built-in scenarios, and so are files.
 func ownScenarios(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(scenarios.Names(), name) })
 }
@@ -258,7 +257,7 @@ func isFile(path string) bool {
 	return err == nil && !info.IsDir()
 }
 
-// chosen turns --lock into names.
+// chosen returns the locks to run a scenario against: those of --lock, or else the default ones.
 func (s *selection) chosen(sc *scenarios.Scenario, try string) ([]string, error) {
 	switch {
 	case len(s.locks) == 0 && (s.known || s.has.own != nil):
@@ -269,7 +268,7 @@ func (s *selection) chosen(sc *scenarios.Scenario, try string) ([]string, error)
 	return s.has.lockWords(s.locks, try)
 }
 
-// lockWords turns what stands behind --lock into names.
+// expandLocks resolves the values of --lock, which may include groups, to lock names.
 func (h *stock) lockWords(words []string, try string) ([]string, error) {
 	var trimmed []string
 	for _, w := range words {
@@ -285,7 +284,7 @@ func (h *stock) lockWords(words []string, try string) ([]string, error) {
 	return names, nil
 }
 
-// unknownLock is the usage error for a word that is no lock. It may be the file of one.
+// unknownLock returns the usage error for an unknown lock, which may be an invalid lock file.
 func (h *stock) unknownLock(word string, among []string, try string) error {
 	if h.catalogue != nil && adapter.IsFile(word) {
 		_, err := h.catalogue.Lookup(word)
@@ -297,7 +296,7 @@ func (h *stock) unknownLock(word string, among []string, try string) error {
 	return unknownWord("lock", word, among, try)
 }
 
-// job is what the flags say of every run.
+// job returns the settings that all selected jobs share.
 func (s *selection) job() store.Job {
 	return played(store.Job{Image: s.image, Topology: s.topology, Server: s.server, Seed: s.seed, TTL: s.ttl, Resource: s.resource.place, Auto: s.auto}, s.on)
 }

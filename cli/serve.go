@@ -41,13 +41,13 @@ loopback unless --listen sets another address.`,
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := notEmpty(cmd, "listen"); err != nil { // which would be every address of this machine
+			if err := notEmpty(cmd, "listen"); err != nil { // an empty address would listen on every interface
 				return err
 			}
 			dir := "runs"
 			if len(args) == 1 {
 				dir = args[0]
-			} else if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && io.has.playground() != nil { // which is there all the same
+			} else if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && io.has.playground() != nil { // the playground needs no runs
 				empty, err := os.MkdirTemp("", "holdfast-serve-")
 				if err != nil {
 					return fmt.Errorf("create an empty runs directory: %w", err)
@@ -62,10 +62,10 @@ loopback unless --listen sets another address.`,
 	return cmd
 }
 
-// playPath is below what the playground is.
+// playPath is the URL prefix of the playground.
 const playPath = "/play/"
 
-// playground are its pages, which come with holdfast's own locks; nil without them.
+// playground returns the playground's handler by path, or nil if the program has no built-in locks.
 func (h *stock) playground() map[string]http.Handler {
 	if h.catalogue == nil {
 		return nil
@@ -94,7 +94,7 @@ func serveRuns(ctx context.Context, io streams, dir, listen string) error {
 	if pages != nil {
 		fmt.Fprintf(io.out, "http://%s%s   interactive playground\n", l.Addr(), playPath)
 	}
-	// A page that is drawn takes what its run needs, and not twice that.
+	// Collect often, so that rendering a report does not take twice the memory of its run.
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(50)
 	}
@@ -106,10 +106,10 @@ func serveRuns(ctx context.Context, io streams, dir, listen string) error {
 	case <-ctx.Done():
 		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		defer cancel()
-		if err = s.Shutdown(grace); errors.Is(err, context.DeadlineExceeded) { // somebody still reads, or never ends to ask
+		if err = s.Shutdown(grace); errors.Is(err, context.DeadlineExceeded) { // a client is still reading or sending
 			err = s.Close()
 		}
-		<-ended // it says that it was shut down
+		<-ended // always http.ErrServerClosed
 	}
 	return errors.Join(err, closeRoot())
 }

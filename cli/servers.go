@@ -17,19 +17,18 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// serversVariable has the password of servers that run already where the address
-// does not tell it: a command line can be seen by everybody on the machine, and
-// the line that repeats a run has only the word PASSWORD.
+// serversVariable is the environment variable with the password of existing servers, for an
+// address that has none. A command line is visible to every user of the machine, and a repeat
+// command contains only the placeholder PASSWORD.
 const serversVariable = "HOLDFAST_SERVERS_PASSWORD"
 
-// isAddress tells the address of servers that run already from the name of a
-// world.
+// isAddress reports whether a value of --on is the address of existing servers, not a world's name.
 func isAddress(on string) bool {
 	return strings.HasPrefix(on, "redis://") || strings.HasPrefix(on, "rediss://")
 }
 
-// withServersPassword puts the password into an address that has none, or has the
-// word for one.
+// withServersPassword adds the password from the environment to an address that has none, or
+// has the placeholder.
 func withServersPassword(address string) string {
 	password := os.Getenv(serversVariable)
 	if password == "" {
@@ -47,8 +46,8 @@ func withServersPassword(address string) string {
 	return scheme + "://" + user + ":" + url.PathEscape(password) + "@" + hosts
 }
 
-// played gives a job its place: a world's name, or the address of servers, of
-// which only the part without the password is kept with the run.
+// jobInWorld sets where a job runs: in a named world or on existing servers. Their address is
+// stored with the run only without its password.
 func played(j store.Job, on secret.Address) store.Job {
 	j.World = on.String()
 	if isAddress(j.World) {
@@ -72,7 +71,7 @@ func (l *addressList) String() string {
 // Type implements [pflag.Value].
 func (l *addressList) Type() string { return "strings" }
 
-// Set implements [pflag.Value]. What cannot be read may be a password anywhere.
+// Set implements [pflag.Value]. Errors do not quote the text, which may contain a password.
 func (l *addressList) Set(text string) error {
 	items, err := csv.NewReader(strings.NewReader(text)).Read()
 	if err != nil && text != "" {
@@ -84,19 +83,18 @@ func (l *addressList) Set(text string) error {
 	return nil
 }
 
-// credentials is an address of a store with a user or a password.
+// credentials matches a database URL with a user or a password.
 var credentials = regexp.MustCompile(`(?i)(redis|rediss|valkey|valkeys|postgres|postgresql)://.*(@|password=)`)
 
-// misplaced refuses an address with a password wherever it is not the value of a
-// flag that keeps one secret: every other word may be printed, stored, or become
-// the name of a file. A verb that is to take one declares its flag as a
-// [secret.Address].
+// rejectExposedPassword rejects an address with a password, unless it is the value of a flag that
+// redacts it. Any other argument may be printed, stored or used as a file name. To accept such an
+// address, a command declares its flag as a [secret.Address].
 func misplaced(root *cobra.Command, args []string) error {
 	cmd, _, err := root.Find(args)
 	if err != nil {
 		cmd = root
 	}
-	if end := slices.Index(args, "--"); cmd.Name() == testVerb && end >= 0 { // the program's words are redacted
+	if end := slices.Index(args, "--"); cmd.Name() == testVerb && end >= 0 { // the tested program's arguments are redacted
 		args = args[:end]
 	}
 	var places []string

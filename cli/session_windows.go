@@ -2,4 +2,4 @@ package cli
 
 import "syscall"
 
-func ownSession() *syscall.SysProcAttr { return nil } // there are none, and no real servers either
+func ownSession() *syscall.SysProcAttr { return nil } // Windows has neither sessions nor real servers

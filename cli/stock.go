@@ -30,7 +30,7 @@ type Program struct {
 	_ struct{} // named fields only
 }
 
-// stock is what the verbs have to play with.
+// dependencies is what the commands work with: the locks, and the optional parts of the program.
 type stock struct {
 	gate.Locks
 	kit       runs.Kit
@@ -39,7 +39,7 @@ type stock struct {
 	catalogue *part.Catalogue
 }
 
-// stock puts together what the program has.
+// assemble builds the program's dependencies.
 func (p Program) stock(errs io.Writer) (*stock, error) {
 	h := &stock{servers: p.Servers, catalogue: p.Catalogue}
 	switch {
@@ -75,7 +75,8 @@ func (h *stock) defaultWorld() cluster.World {
 	return cluster.Sim
 }
 
-// needsServers refuses what only real servers can do where the program has none.
+// needsServers returns a usage error if the program has no real servers. what names the feature
+// that needs them.
 func (h *stock) needsServers(what string) error {
 	if h.servers != nil {
 		return nil
@@ -84,8 +85,8 @@ func (h *stock) needsServers(what string) error {
 		"and call cli.Program{Locks: ..., Servers: servers.Real()}.Main()", what)
 }
 
-// suite is a built-in suite: of the scenarios that go test plays where the program has
-// locks of its own and none of the others is named.
+// suite returns a built-in suite. If the program has its own locks and no others are selected,
+// the suite has the scenarios that go test runs.
 func (h *stock) suite(name string, locks []string) (*gate.Suite, error) {
 	s, err := gate.Named(name)
 	if err == nil {
@@ -98,7 +99,7 @@ func (h *stock) suite(name string, locks []string) (*gate.Suite, error) {
 	return s, nil
 }
 
-// child starts this program again to play jobs.
+// child returns the command that starts this program as a worker.
 func (h *stock) child() *exec.Cmd {
 	if h.own == nil {
 		return again(childVerb)
@@ -106,14 +107,14 @@ func (h *stock) child() *exec.Cmd {
 	return workerCommand(childVerb, h.own.told())
 }
 
-// workerCommand starts a worker that knows what probing has found, as JSON.
+// workerCommand returns the command for a worker that is given the probe results as JSON.
 func workerCommand(verb, probed string) *exec.Cmd {
 	cmd := again(verb)
 	cmd.Env = append(os.Environ(), seenVariable+"="+probed)
 	return cmd
 }
 
-// again starts this program with other arguments, and under the name that it has.
+// selfCommand returns a command that runs this program, under the same name, with other arguments.
 func again(args ...string) *exec.Cmd {
 	self, err := os.Executable()
 	if err != nil {

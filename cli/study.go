@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
 )
 
-// mostSeeds of a study: it plays more than a hundred cases with each.
+// mostSeeds limits --seeds for a study, which runs more than a hundred cases per seed.
 const mostSeeds = 1000
 
 func newStudy(io streams) *cobra.Command {
@@ -67,7 +67,7 @@ Studies:
 	return cmd
 }
 
-// writeStudy plays a study with progress and writes its page when it is whole.
+// writeStudy runs a study with a progress display, and writes its page only if it completes.
 func writeStudy(ctx context.Context, io streams, s part.Study, seeds int, file string, quiet bool) error {
 	if err := writableIn("--out", file); err != nil {
 		return err

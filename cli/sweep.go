@@ -14,14 +14,14 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// sweepFlags are those of holdfast matrix --sweep.
+// sweepFlags holds the flags of holdfast matrix --sweep.
 type sweepFlags struct {
 	ranges   []string
 	steps    int
-	pictures string // folder for the plots; empty draws none
+	pictures string // directory for the plots; empty for no plots
 }
 
-// fits refuses flags that say nothing about what is asked for.
+// checkOutputs rejects --html with a sweep, and --png without one.
 func (f sweepFlags) fits(pageFile string) error {
 	switch sweep := len(f.ranges) > 0; {
 	case sweep && pageFile != "":
@@ -32,8 +32,7 @@ func (f sweepFlags) fits(pageFile string) error {
 	return nil
 }
 
-// axes reads the ranges: those of the flag, and those that follow it on the
-// command line.
+// axes parses the ranges, from the flag and from the arguments after it.
 func (f sweepFlags) axes(try string) ([]vary.Axis, error) {
 	var axes []vary.Axis
 	for _, text := range f.ranges {
@@ -61,11 +60,10 @@ func (f sweepFlags) axes(try string) ([]vary.Axis, error) {
 	return axes, nil
 }
 
-// mostTTLs bounds what a sweep makes longer: a run as long as a hundred leases
-// tells no more than one of ten.
+// mostTTLs limits the durations of a sweep. A run of a hundred leases shows no more than one of ten.
 const mostTTLs = 100
 
-// playSweep plays one scenario with several values of something.
+// runSweep runs one scenario over a grid of parameter values.
 func playSweep(ctx context.Context, io streams, sel selection, f sweepFlags, names []string) error {
 	const try = "holdfast matrix --sweep pause=0..2ttl --scenario kleppmann-gc-pause --lock basic --seeds 10"
 	axes, err := f.axes(try)
@@ -121,15 +119,14 @@ func playSweep(ctx context.Context, io streams, sel selection, f sweepFlags, nam
 	default:
 		err = result.Text(io.out, textOptions(io.out))
 	}
-	if f.pictures != "" { // also where stdout is full
+	if f.pictures != "" { // even if writing to stdout failed
 		err = errors.Join(err, drawAll(io.err, plots.OfSweep(result), f.pictures))
 	}
 	return conclude(ctx, io, sel, len(runs), len(jobs), sweepCode(runs), err)
 }
 
-// sweepCode is the exit code of a sweep: it measures and expects nothing, so
-// violations are results. Runs that failed, or all that proved nothing, are
-// not.
+// sweepCode returns the exit code of a sweep. A sweep only measures, so violations do not fail
+// it. It fails if any run had an error or all runs were inconclusive.
 func sweepCode(runs []reports.Run) int {
 	unproven := 0
 	for _, r := range runs {

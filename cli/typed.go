@@ -9,9 +9,9 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 )
 
-// typed is how the user has started this program: ./mylock, mylock, or go run ./cmd/mylock.
+// invocation returns how the user started this program: ./mylock, mylock, or go run ./cmd/mylock.
 func typed() string {
-	// go run builds into a folder go-build123/b001/exe, which is gone afterwards.
+	// go run builds into a temporary directory such as go-build123/b001/exe.
 	if at := filepath.Dir(os.Args[0]); filepath.Base(at) != "exe" || !strings.Contains(at, "go-build") {
 		return runs.Quote(os.Args[0])
 	}
@@ -23,8 +23,8 @@ func typed() string {
 	return "go run " + runs.Quote(source(here, info.Main.Path, info.Path))
 }
 
-// source is what go run is given for a package of a module: its folder seen from here, or
-// its path where the folder is not to be found.
+// goRunTarget returns the argument of go run for a package of a module: its directory relative
+// to here, or its import path if the directory cannot be found.
 func source(here, module, pkg string) string {
 	in, ours := strings.CutPrefix(pkg+"/", module+"/")
 	for root := here; ours && root != filepath.Dir(root); root = filepath.Dir(root) {

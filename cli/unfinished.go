@@ -19,34 +19,34 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// unfinishedDir is beside the runs, and has what interrupted commands have done. It is there
-// only while there are some.
+// unfinishedDir is the directory, next to the runs, with the checkpoints of interrupted commands.
+// It exists only while there are any.
 const unfinishedDir = "unfinished"
 
-// doneFile has a line of JSON for each run that is done.
+// doneFile has one line of JSON per completed run.
 const doneFile = "done.jsonl"
 
-// unfinished is a long command whose runs are noted as they are done. Who is interrupted,
-// by Ctrl-C or by a kill, and types the same again, goes on from there:
+// checkpoint records the runs of a long command as they complete. After Ctrl-C or a kill, the
+// same command resumes from it:
 //
-//	runs/unfinished/5f0c.../done.jsonl     calm / basic / 1, calm / basic / 2, ...
+//	runs/unfinished/5f0c.../done.jsonl   calm / basic / 1, calm / basic / 2, ...
 //
-// The folder is named after the jobs and this program: with another scenario in a file, or
-// another lock in the program, all is played anew. The nil value notes nothing.
+// The directory is named by a hash of the jobs and the executable, so a changed scenario file or
+// lock starts over. A nil checkpoint records nothing.
 type unfinished struct {
 	dir     string
 	file    *os.File
-	done    map[string]reports.Run // by the command that repeats them
+	done    map[string]reports.Run // keyed by repeat command
 	failed  error
 	release func()
 }
 
-// resume finds what an earlier command has done of the jobs. It is nil where there is
-// nothing to keep it in, and for a few runs, which are played faster than they are found.
+// resume opens the checkpoint for the jobs. It returns nil if runs are not stored, or if there
+// are so few that running them is faster than looking them up.
 func resume(keep runs.Keep, jobs []store.Job) (*unfinished, error) {
-	foreign := func(j store.Job) bool { return adapter.IsFile(j.Lock) } // whose program may have changed
+	foreign := func(j store.Job) bool { return adapter.IsFile(j.Lock) } // the adapter may have changed
 	if keep.Root == "" || len(jobs) <= maxOverview || slices.ContainsFunc(jobs, foreign) {
-		return nil, nil //nolint:nilnil // it notes nothing
+		return nil, nil //nolint:nilnil // a nil checkpoint is valid
 	}
 	name, err := nameOf(jobs)
 	if err != nil {
@@ -57,7 +57,7 @@ func resume(keep runs.Keep, jobs []store.Job) (*unfinished, error) {
 		return nil, err
 	}
 	u.release, err = store.Claim(u.dir)
-	if errors.Is(err, store.ErrClaimed) { // by the same command, which is at work
+	if errors.Is(err, store.ErrClaimed) { // the same command is still running
 		return nil, nil //nolint:nilnil // as above
 	}
 	if err == nil {
@@ -69,7 +69,7 @@ func resume(keep runs.Keep, jobs []store.Job) (*unfinished, error) {
 	return u, nil
 }
 
-// nameOf is the same for the same jobs of the same program.
+// checkpointName returns a hash of the jobs, their scenario files and this executable.
 func nameOf(jobs []store.Job) (string, error) {
 	sum, read := sha256.New(), map[string]bool{}
 	for _, j := range jobs {
@@ -96,16 +96,15 @@ func nameOf(jobs []store.Job) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	program := crc32.New(crc32.MakeTable(crc32.Castagnoli)) // a hundred megabytes in no time
+	program := crc32.New(crc32.MakeTable(crc32.Castagnoli)) // fast enough for an executable of 100 MB
 	if _, err := io.Copy(program, f); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("%x", sum.Sum(program.Sum(nil)))[:24], nil
 }
 
-// read takes the runs whose history is still the one that was judged, and whose page is there
-// if it is wanted. A line that breaks off was written when
-// the program was killed, and goes.
+// read loads the completed runs whose history is unchanged and whose HTML report, if wanted,
+// exists. It truncates a partial last line, which a kill leaves behind.
 func (u *unfinished) read(pages runs.Pages) error {
 	path := filepath.Join(u.dir, doneFile)
 	text, err := os.ReadFile(path)
@@ -132,8 +131,8 @@ func (u *unfinished) read(pages runs.Pages) error {
 	return u.file.Truncate(int64(len(whole)))
 }
 
-// unchanged says whether a run's history is the one that was judged: others may have played the
-// same since, and a kill may have cut it off.
+// unchanged reports whether a run's stored history is still the one that was checked. Another
+// command may have overwritten it, or a kill may have truncated it.
 func unchanged(r reports.Run) bool {
 	f, err := os.Open(r.History)
 	if err != nil {
@@ -145,7 +144,7 @@ func unchanged(r reports.Run) bool {
 	return err == nil && fmt.Sprintf("%x", sum.Sum(nil)) == r.HistorySHA256
 }
 
-// left are the jobs that are still to be played.
+// remaining returns the jobs that have not completed.
 func (u *unfinished) left(jobs []store.Job) []store.Job {
 	if u == nil {
 		return jobs
@@ -156,7 +155,7 @@ func (u *unfinished) left(jobs []store.Job) []store.Job {
 	})
 }
 
-// add notes a run. One that failed, or was interrupted, is played again.
+// add records a completed run. Failed and interrupted runs are omitted, so they are run again.
 func (u *unfinished) add(r reports.Run) {
 	if u == nil || r.Error != "" || u.failed != nil {
 		return
@@ -168,7 +167,7 @@ func (u *unfinished) add(r reports.Run) {
 	u.failed = err
 }
 
-// all puts the runs of before and those of now into the order of the jobs.
+// all merges the earlier runs with the new ones, in the order of the jobs.
 func (u *unfinished) all(jobs []store.Job, played []reports.Run) []reports.Run {
 	if u == nil || len(u.done) == 0 {
 		return played
@@ -185,7 +184,7 @@ func (u *unfinished) all(jobs []store.Job, played []reports.Run) []reports.Run {
 	return out
 }
 
-// end forgets what was noted where all is done.
+// end closes the checkpoint, and deletes it if all jobs completed.
 func (u *unfinished) end(whole bool) error {
 	if u == nil {
 		return nil
@@ -194,7 +193,7 @@ func (u *unfinished) end(whole bool) error {
 	err := errors.Join(u.failed, u.file.Close())
 	if whole {
 		err = errors.Join(err, os.RemoveAll(u.dir))
-		_ = os.Remove(filepath.Dir(u.dir)) // others may be unfinished
+		_ = os.Remove(filepath.Dir(u.dir)) // fails if other checkpoints remain
 	}
 	if err != nil {
 		return fmt.Errorf("record the completed runs: %w", err)

@@ -31,7 +31,7 @@ func newVersion(io streams) *cobra.Command {
 	}
 }
 
-// version is that of holdfast in this program.
+// version returns the version of holdfast in this program.
 func version() string {
 	info, _ := debug.ReadBuildInfo()
 	v, _ := builtFrom(info)
@@ -49,11 +49,11 @@ func packageVersion(v string) string {
 	return v
 }
 
-// pseudo ends with the commit: v0.0.0-20261222162613-9e7dfab249dd.
+// pseudoVersion captures the commit of a pseudo-version: v0.0.0-20261222162613-9e7dfab249dd.
 var pseudo = regexp.MustCompile(`\d{14}-([0-9a-f]{12})(\+.*)?$`)
 
-// builtFrom reads what the go command has written into the program: holdfast is its main
-// module, or one that it needs. Only who builds in a clone is told the whole commit.
+// builtFrom returns holdfast's version and commit from the build information, in which holdfast is
+// the main module or a dependency. Only a build in a Git checkout records the full commit hash.
 func builtFrom(info *debug.BuildInfo) (version, commit string) {
 	const unknown = "unknown"
 	if info == nil {

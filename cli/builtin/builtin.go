@@ -19,7 +19,7 @@ func Locks() *part.Catalogue {
 	return &part.Catalogue{Locks: suite.Catalogue(), Lookup: catalogue.Lookup, Keys: catalogue.KnownKeys, Studies: studies(), Playground: playground.Handler}
 }
 
-// studies is the table of them.
+// studies returns the built-in studies.
 func studies() []part.Study {
 	return []part.Study{
 		{Name: "redlock", About: "tests the claims made in the Redlock debate, and the effect of violating each assumption", Seeds: study.RedlockSeeds, Write: writer(study.Redlock)},

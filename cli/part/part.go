@@ -1,6 +1,6 @@
-// Package part has the types of what can be added to a command line of one's own locks:
-// real servers, which package cli/servers has, and holdfast's own locks, of package
-// cli/builtin. Package cli needs neither, and is small without them.
+// Package part defines the optional parts of a command line: real servers, provided by package
+// cli/servers, and holdfast's built-in locks, provided by package cli/builtin. Package cli imports
+// neither, so a program that does not use them stays small.
 package part
 
 import (
@@ -19,26 +19,25 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Servers are the worlds of real servers, and the databases in which the protected
-// resource may live.
+// Servers provides the worlds with real servers, and the databases that can hold the protected resource.
 type Servers struct {
-	// Config and RemoveRemains are those of a kit: see package campaign/runs.
+	// Config and RemoveRemains are as in the Kit type of package campaign/runs.
 	Config        func(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error)
 	RemoveRemains func(dir string) error
-	// WorkerVerb is the hidden verb with which the program starts itself as one client,
-	// and Work is that client's whole life.
+	// WorkerVerb is the hidden subcommand that runs the program as one client process, and Work is
+	// that process's main function.
 	WorkerVerb string
 	Work       func(ctx context.Context, find func(name string) (impl.Spec, bool), in io.Reader, out io.Writer) error
-	// Images says in words which image servers in containers have where none is named.
+	// Images describes the default container images, for the help.
 	Images string
-	// Worlds are those that there are.
+	// Worlds lists the worlds and whether each is available.
 	Worlds func(context.Context) []World
-	// Parse reads the address of servers that run already, to find its mistakes.
+	// Parse validates the address of existing servers.
 	Parse func(address string) error
-	// Ready says before the first run whether all is there that a choice needs. What is
-	// about to happen to servers of the user's goes to say.
+	// Ready checks, before the first run, that everything a Choice needs is available. It writes
+	// to notices what will be done to the user's own servers.
 	Ready func(ctx context.Context, c Choice, jobs []store.Job, say io.Writer) error
-	// Reach says whether the protected resource can live at a place.
+	// Reach checks that a database can hold the protected resource.
 	Reach func(context.Context, value.Place) error
 	// LockMonitor returns the function with which holdfast test asks a database about lock waits.
 	LockMonitor func() backend.Monitor
@@ -51,7 +50,7 @@ type Servers struct {
 // ForGoTest lets the servers be used as holdfast.Config.Servers.
 func (s *Servers) ForGoTest() realservers.World { return s.GoTest }
 
-// World is a world as a list shows it.
+// World describes a world for holdfast list.
 type World struct {
 	Name       string             `json:"name"`
 	Available  bool               `json:"available"`
@@ -60,45 +59,42 @@ type World struct {
 	Topologies []cluster.Topology `json:"topologies"`
 }
 
-// Choice is where runs are to be played.
+// Choice selects where runs execute.
 type Choice struct {
-	// On is the name of a world, or the address of servers that run already without its
-	// password.
+	// On is the name of a world, or the address of existing servers without the password.
 	On string
-	// Address is that with the password; empty for a world.
+	// Address is the address including the password. It is empty for a named world.
 	Address string
-	// Image is what the user wants the servers in containers to be made of.
+	// Image is the container image that the user asked for.
 	Image string
-	// Stores are what the locks are kept on that were named, empty for Redis.
+	// Stores lists the store of each selected lock, with "" for Redis.
 	Stores []string
 }
 
-// Catalogue has the locks that holdfast brings with it.
+// Catalogue holds holdfast's built-in locks.
 type Catalogue struct {
 	Locks gate.Locks
-	// Lookup is the Find of Locks with the reason why there is none.
+	// Lookup is like Locks.Find, but returns an error that explains a failure.
 	Lookup func(name string) (impl.Spec, error)
-	// Keys are those that a lock of a name may have on a live server.
+	// Keys returns the keys that a built-in lock with the given name may have on a live server.
 	Keys func(name string) []impl.Key
-	// Studies are the questions that can be asked about them.
+	// Studies are the built-in experiments on these locks.
 	Studies []Study
-	// Playground is a page on which people choose what goes wrong, and see who held one of
-	// these locks.
+	// Playground returns the interactive page on which users choose faults and see who held the lock.
 	Playground func() http.Handler
 
 	_ struct{} // named fields only
 }
 
-// Study is a question about locks that many runs answer.
+// Study is an experiment that answers a question about locks with many runs.
 type Study struct {
 	Name, About string
-	// Seeds is how many runs of each case there are unless --seeds says
-	// otherwise, and at least: with fewer, what happens sometimes may not show,
-	// and the study would fail.
+	// Seeds is the minimum number of runs per case, and the default unless Usual is set. With fewer,
+	// an intermittent behavior may not appear, which would fail the study.
 	Seeds int
-	// Usual is how many there are where --seeds is not given, if it is more.
+	// Usual is the default number of runs per case, if that is more than Seeds.
 	Usual int
-	// Write plays with so many seeds, and writes the page. It tells how many runs it
-	// has planned, and each that is done.
+	// Write runs the study with the given number of seeds and writes its page. It calls planned
+	// with the number of runs, and done after each.
 	Write func(ctx context.Context, page io.Writer, seeds int, planned func(int), done func()) error
 }

@@ -1,4 +1,4 @@
-// Command holdfast-site writes the playground as a folder for any host of static files.
+// Command holdfast-site writes the playground to a directory that any static file host can serve.
 // It builds the simulator for the browser, so it needs Go.
 package main
 

@@ -1,8 +1,7 @@
-// Command holdfast-wasm is holdfast's core for a web page: it plays one run in the
-// simulator and judges it. Built with GOOS=js GOARCH=wasm it gives JavaScript the
-// function holdfastPlay; built for any other system it reads a request from standard
-// input and writes the answer to standard output. The answers are the same, byte for
-// byte, and so is the history that the command holdfast stores.
+// Command holdfast-wasm executes and checks one simulated run for a web page. Built with
+// GOOS=js GOARCH=wasm, it exports the JavaScript function holdfastPlay. On other systems it reads
+// a request from standard input and writes the answer to standard output. Both builds give
+// byte-identical answers, with the same history that the holdfast command stores.
 package main
 
 import (
@@ -23,25 +22,25 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Request says what to play.
+// Request describes the run to execute.
 type Request struct {
-	// Scenario is the name of a built-in one; YAML is the text of another.
+	// Scenario names a built-in scenario. YAML, if set, is the source of one to use instead.
 	Scenario string `json:"scenario,omitempty"`
 	YAML     string `json:"yaml,omitempty"`
 	Lock     string `json:"lock"`
 	Seed     uint64 `json:"seed"`
-	// TTLMillis of the leases; 0 takes the simulator's default.
+	// TTLMillis is the lease TTL. Zero selects the simulator's default.
 	TTLMillis int64 `json:"ttl_ms,omitempty"`
 }
 
-// Answer is the judged run with its history as JSON lines, or why there is none.
+// Answer is the run's result and its history as JSON lines, or an error.
 type Answer struct {
 	Run     *reports.Run `json:"run,omitempty"`
 	History string       `json:"history,omitempty"`
 	Error   string       `json:"error,omitempty"`
 }
 
-// answer plays the run that a request asks for, both as JSON.
+// answer executes a JSON-encoded Request and returns the JSON-encoded Answer.
 func answer(ctx context.Context, request []byte) []byte {
 	a, err := playOne(ctx, request)
 	if err != nil {
@@ -49,7 +48,7 @@ func answer(ctx context.Context, request []byte) []byte {
 	}
 	out, err := json.Marshal(a)
 	if err != nil {
-		panic(err) // plain fields
+		panic(err) // an Answer is always encodable
 	}
 	return out
 }
@@ -72,7 +71,7 @@ func playOne(ctx context.Context, request []byte) (Answer, error) {
 	}.WithDefaults()
 	played := play.Play(ctx, c)
 	run := verdict.Of(c, played, "")
-	run.WallSeconds = 0 // an answer is the same wherever it is given
+	run.WallSeconds = 0 // keeps the answer deterministic
 	a := Answer{Run: &run}
 	if played.History != nil {
 		var text bytes.Buffer

@@ -8,21 +8,21 @@ import (
 	"github.com/holdfast-io/holdfast/playground"
 )
 
-// main gives JavaScript holdfastPlay(request), which returns a promise of the answer, and
-// holdfastAnswer for the playground's. Both are texts of JSON. Runs go one after the other.
+// main exports holdfastPlay(request) and the playground's holdfastAnswer(request) to JavaScript.
+// Each takes a JSON string and returns a promise of one. Runs execute sequentially.
 func main() {
-	debug.SetGCPercent(400) // a run leaves nothing, and there is one thread to collect on
+	debug.SetGCPercent(400) // little outlives a run, and the collector shares the only thread
 	offer("holdfastPlay", answer)
 	offer("holdfastAnswer", playground.Play)
 	js.Global().Set("holdfastRisk", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		go risk(args[0].String(), args[1], args[2])
 		return nil
 	}))
-	select {} // as long as the page
+	select {} // stay alive as long as the page
 }
 
-// risk is holdfastRisk(request, tell, between). It calls tell with each estimate. After each
-// run it calls between with a function, and waits until that is called with whether to go on.
+// risk implements holdfastRisk(request, onEstimate, between). It calls onEstimate with each estimate.
+// After each run it passes a callback to between, and waits for it to be called with whether to continue.
 func risk(request string, tell, between js.Value) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -44,7 +44,7 @@ func offer(name string, answer func(context.Context, []byte) []byte) {
 		request := []byte(args[0].String())
 		var start js.Func
 		start = js.FuncOf(func(_ js.Value, settle []js.Value) any {
-			go func() { // a callback must not wait, and a run does
+			go func() { // a JavaScript callback must not block, and a run does
 				defer start.Release()
 				settle[0].Invoke(string(answer(context.Background(), request)))
 			}()

@@ -1,6 +1,5 @@
-// Command holdfast tells whether a distributed lock holds: it plays scenarios
-// against locks, in virtual time or on real Redis servers, and says what
-// broke, whose fault it was and what it damaged.
+// Command holdfast tests distributed locks. It runs fault scenarios against a lock, in a
+// deterministic simulator or on real servers, and reports each violation with its cause and effect.
 package main
 
 import (
