@@ -1,6 +1,6 @@
-// Package campaign plays runs with every lock of the catalogue and in every world,
-// for the command line and for whoever drives holdfast from Go. How runs are played
-// is in its folders: runs, verdict and explore, which need neither.
+// Package campaign executes runs with all built-in locks and in all worlds, for the command line
+// and for programs that drive holdfast from Go. The implementation is in its subpackages, such as
+// runs, verdict and explore, which link neither the built-in locks nor real servers.
 package campaign
 
 import (
@@ -24,13 +24,13 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Kit has the locks of the catalogue, and all worlds. What the checks of a simulated run
-// only suspect is tried: see package demonstrate.
+// Kit returns a kit with all built-in locks and all worlds. It confirms suspicions by replay;
+// see package demonstrate.
 func Kit() runs.Kit {
 	return runs.Kit{Find: catalogue.Find, Names: lockNames, Config: configOf, RemoveRemains: process.RemoveRemains, Settle: demonstrate.Settle}
 }
 
-// lockNames are all names that a scenario may use.
+// lockNames returns all lock names that a scenario may use.
 func lockNames() []string {
 	var names []string
 	for _, e := range catalogue.Everything() {
@@ -39,7 +39,7 @@ func lockNames() []string {
 	return names
 }
 
-// configOf makes the run of a job.
+// configOf returns the run configuration for a job.
 func configOf(s *scenarios.Scenario, lock catalogue.Entry, j store.Job, dir string) (play.Config, error) {
 	c := harness.Config{
 		Scenario: s, Lock: lock, World: cluster.World(j.World), Seed: j.Seed, TTL: j.TTL,
@@ -54,15 +54,14 @@ func configOf(s *scenarios.Scenario, lock catalogue.Entry, j store.Job, dir stri
 	return c.Play()
 }
 
-// Runner plays many jobs: see [runs.Runner], which takes its locks and worlds from a
-// kit.
+// Runner is [runs.Runner] with the locks and worlds of [Kit].
 type Runner struct {
 	Keep
 	Child func() *exec.Cmd
 	Apart func() *exec.Cmd
-	// Given is the lock of all jobs where the catalogue does not have it.
+	// Given, if set, is the lock of all jobs, instead of one from the catalogue.
 	Given *catalogue.Entry
-	// Isolate has no effect: where there are children, they play every job.
+	// Isolate has no effect: if Child is set, every job runs in a worker process.
 	Isolate bool
 	Skip    func(store.Job) bool
 	Until   time.Time
@@ -71,7 +70,7 @@ type Runner struct {
 	_ struct{} // named fields only
 }
 
-// Play plays the jobs and returns the runs in the order of the jobs.
+// Play runs the jobs and returns their results in the same order.
 func (r Runner) Play(ctx context.Context, jobs []store.Job) []reports.Run {
 	return r.runner().Play(ctx, jobs)
 }
@@ -83,7 +82,7 @@ func (r Runner) runner() runs.Runner {
 	}
 }
 
-// with is the kit with another lock in place of the catalogue's.
+// kitWith returns [Kit], with the given lock replacing the catalogue if it is not nil.
 func with(given *catalogue.Entry) runs.Kit {
 	k := Kit()
 	if given != nil {
@@ -98,7 +97,7 @@ type Keep struct {
 	Pages Pages  `json:"pages,omitempty"`
 }
 
-// Play plays one job, judges it, and keeps of it what is wanted.
+// Play runs and checks one job, and stores it as k specifies.
 func (k Keep) Play(ctx context.Context, j store.Job) (reports.Run, *history.History) {
 	return Kit().Play(ctx, j, runs.Keep(k))
 }
@@ -113,22 +112,22 @@ const (
 	PagesNever  = runs.PagesNever
 )
 
-// What package verdict calls a lock that ends its run.
+// The check for a lock that panics, hangs or exits; see package verdict.
 const (
 	Conduct      = verdict.Conduct
 	ConductAbout = verdict.ConductAbout
 )
 
-// LoadScenario takes a built-in name or the path of a YAML file.
+// LoadScenario loads a scenario by its built-in name or the path of its YAML file.
 func LoadScenario(name string) (*scenarios.Scenario, error) { return Kit().LoadScenario(name) }
 
-// ScenarioOf gives the scenario of a job.
+// ScenarioOf returns the scenario of a job.
 func ScenarioOf(j store.Job) (*scenarios.Scenario, error) { return Kit().ScenarioOf(j) }
 
-// FindLock finds a lock of the catalogue, or says which name is nearest.
+// FindLock returns a lock from the catalogue, or an error that suggests the closest name.
 func FindLock(name string) (catalogue.Entry, error) { return Kit().Lock(name) }
 
-// Play plays one job and judges it. With a root it stores the run there.
+// Play runs and checks one job. If root is not empty, it stores the run under that directory.
 func Play(ctx context.Context, j store.Job, root string) (reports.Run, *history.History) {
 	return Keep{Root: root}.Play(ctx, j)
 }
@@ -138,7 +137,7 @@ func PlayScenario(ctx context.Context, s *scenarios.Scenario, lock catalogue.Ent
 	return Kit().PlayScenario(ctx, s, lock, j)
 }
 
-// Serve is the side of a child process: see [runs.Kit.Serve].
+// Serve is the main loop of a worker process; see [runs.Kit.Serve].
 func Serve(ctx context.Context, in io.Reader, out io.Writer) error { return Kit().Serve(ctx, in, out) }
 
 // Failed is [runs.Failed].

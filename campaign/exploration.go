@@ -14,7 +14,7 @@ import (
 // described there.
 type Exploration struct {
 	Lock string
-	// Given is the lock itself where the catalogue does not have it.
+	// Given, if set, is the lock to search, instead of one from the catalogue.
 	Given     *catalogue.Entry
 	Seed      uint64
 	TTL       time.Duration
@@ -36,7 +36,7 @@ type Exploration struct {
 	_ struct{} // named fields only
 }
 
-// Run explores.
+// Run runs the fault search.
 func (e Exploration) Run(ctx context.Context) (*Findings, error) {
 	return explore.Exploration{
 		Kit: with(e.Given), Lock: e.Lock, Seed: e.Seed, TTL: e.TTL, Nodes: e.Nodes, Clients: e.Clients,

@@ -11,19 +11,17 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// How much a random plan holds.
+// Limits of a random scenario.
 const (
 	mostFaults  = 4
 	mostClients = 4
 )
 
-// RandomScenario makes up a scenario with one to four faults that a correct
-// lock must survive on a guarded resource, the same one for the same seed and
-// topology. Whatever comes out as a violation of such a lock is a mistake of
-// the lock, of the simulator or of the checks.
+// RandomScenario generates a scenario with one to four faults that a correct lock must survive on
+// a guarded resource. It is deterministic for a seed and topology. A violation by such a lock is
+// a bug in the lock, the simulator or the checks.
 //
-// It leaves out what no lock with a lease survives: a clock that jumps, a node
-// that loses data, a failover.
+// It omits the faults that no lease-based lock survives: clock jumps, data loss and failovers.
 func RandomScenario(seed uint64, topology cluster.Topology) *scenarios.Scenario {
 	d := &dice{rng: rand.New(rand.NewPCG(seed, 0x9e3779b97f4a7c15)), topology: topology}
 	s := d.contest(fmt.Sprintf("random-%d", seed), "One to four random faults that a correct lock survives on a guarded resource.",
@@ -32,10 +30,10 @@ func RandomScenario(seed uint64, topology cluster.Topology) *scenarios.Scenario 
 	return s
 }
 
-// crowd draws how many clients contend.
+// clientCount draws the number of contending clients.
 func (d *dice) crowd() int { return 2 + d.rng.IntN(mostClients-1) }
 
-// contest draws a scenario in which nothing is broken yet.
+// baseScenario draws a scenario that has no faults yet.
 func (d *dice) contest(name, about string, clients int, resource string) *scenarios.Scenario {
 	return &scenarios.Scenario{
 		Name:     name,
@@ -53,7 +51,7 @@ func (d *dice) contest(name, about string, clients int, resource string) *scenar
 	}
 }
 
-// breakIt draws one to most faults for a scenario.
+// addFaults makes between one and most attempts to draw a fault, and adds those that succeed.
 func (d *dice) breakIt(s *scenarios.Scenario, most int, draw func() (nemesis.Step, bool)) {
 	d.clients = s.Clients
 	d.nodes = s.NodesOf(d.topology)
@@ -65,18 +63,16 @@ func (d *dice) breakIt(s *scenarios.Scenario, most int, draw func() (nemesis.Ste
 	}
 }
 
-// dice draws the parts of a plan.
+// generator draws the parts of a random scenario.
 type dice struct {
 	rng            *rand.Rand
 	topology       cluster.Topology
 	clients, nodes int
-	// free are the clients that no fault has stopped yet. A client is paused
-	// or crashed once: what is stopped already cannot be stopped, and the
-	// injection would fail the run.
+	// free lists the clients that no fault has stopped yet. Each is paused or crashed at most
+	// once, since stopping a stopped client would fail the run.
 	free []int
-	// downed and skewed: one node is killed or stalled, and one clock runs at
-	// another rate, at most once in a plan, for the same reason and for the
-	// bound at [dice.rate].
+	// downed and skewed limit a scenario to one killed or stalled node and one clock fault, for
+	// the same reason and to keep the bound described at [generator.rate].
 	downed, skewed bool
 }
 
@@ -89,7 +85,7 @@ func pick[T any](d *dice, among ...T) T { return among[d.rng.IntN(len(among))] }
 
 func (d *dice) client() string { return cluster.ClientName(1 + d.rng.IntN(d.clients)) }
 
-// node names one node; the others may be replicas that no client talks to.
+// node draws a node that clients talk to. Without independent nodes that is the first.
 func (d *dice) node() string {
 	if d.topology == cluster.Independent {
 		return cluster.NodeName(1 + d.rng.IntN(d.nodes))
@@ -97,7 +93,7 @@ func (d *dice) node() string {
 	return cluster.NodeName(1)
 }
 
-// endpoint is where the requests of clients go.
+// endpoint draws a destination of client requests.
 func (d *dice) endpoint() string {
 	if d.topology == cluster.Replicated {
 		return cluster.Primary
@@ -105,7 +101,7 @@ func (d *dice) endpoint() string {
 	return d.node()
 }
 
-// trigger draws the moment of a fault.
+// trigger draws when a fault starts.
 func (d *dice) trigger() nemesis.Trigger {
 	t := nemesis.Trigger{At: d.span(0, 3)}
 	switch d.rng.IntN(4) {
@@ -131,8 +127,7 @@ func (d *dice) trigger() nemesis.Trigger {
 	return t
 }
 
-// step draws one fault. It says no where the plan has had its share of that
-// kind.
+// step draws one fault. It returns false if the scenario cannot take another of that kind.
 func (d *dice) step() (nemesis.Step, bool) {
 	s := nemesis.Step{When: d.trigger(), For: d.span(0.05, 2.5)}
 	switch d.rng.IntN(12) {
@@ -168,7 +163,7 @@ func (d *dice) step() (nemesis.Step, bool) {
 	return s, true
 }
 
-// stopped takes a client that no other fault stops.
+// stopped reserves a client that no other fault stops.
 func (d *dice) stopped() (string, bool) {
 	if len(d.free) == 0 {
 		return "", false
@@ -182,12 +177,12 @@ func (d *dice) pause(s nemesis.Step) (nemesis.Step, bool) {
 	client, ok := d.stopped()
 	s.Fault = nemesis.Pause{Client: client}
 	if s.When.Op != "" || s.When.Command != "" {
-		s.When.Client = client // a pause is worth most in the middle of something
+		s.When.Client = client // a pause matters most in the middle of the client's own operation
 	}
 	return s, ok
 }
 
-// crash ends a client, but never the last one.
+// crash draws the crash of a client, but never of the last running one.
 func (d *dice) crash(s nemesis.Step) (nemesis.Step, bool) {
 	if len(d.free) < 2 {
 		return s, false
@@ -197,7 +192,7 @@ func (d *dice) crash(s nemesis.Step) (nemesis.Step, bool) {
 	return s, ok
 }
 
-// pair draws whose links are hit: to the nodes or to the resource.
+// pair draws the ends of the affected links: from clients to the nodes or the resource.
 func (d *dice) pair() (from, to []string) {
 	return []string{pick(d, "clients", d.client())}, []string{pick(d, "nodes", d.node(), cluster.Resource)}
 }
@@ -210,7 +205,7 @@ func (d *dice) cut() nemesis.Fault {
 	}
 }
 
-// down stops a node: killed and started again with all its data, or stalled.
+// down draws a stall of a node, or a restart that keeps its data.
 func (d *dice) down(s nemesis.Step) (nemesis.Step, bool) {
 	node := []string{d.node()}
 	s.Fault = pick(d, nemesis.Fault(nemesis.Kill{Node: node, Data: cluster.Keep}), nemesis.Fault(nemesis.Stall{Node: node}))
@@ -219,11 +214,9 @@ func (d *dice) down(s nemesis.Step) (nemesis.Step, bool) {
 	return s, ok
 }
 
-// rate lets a clock run up to half a percent off. The heal puts the clock back
-// to real time at once. After 1.5 TTL at a rate of 0.995 that is a step of
-// 0.0075 TTL forward, and a key of that moment lives so much shorter, which is
-// within the one percent that a lock with an allowance for drift allows for.
-// After 3 TTL it would not be.
+// rate draws a clock that runs up to 0.5% off. Healing resets the clock at once: after 1.5 TTL
+// at a rate of 0.995 it steps forward by 0.0075 TTL, which shortens a live key by as much. That
+// is within the 1% that a lock allows for drift. After 3 TTL it would not be.
 func (d *dice) rate(s nemesis.Step) (nemesis.Step, bool) {
 	s.For = d.span(0.1, 1.5)
 	s.Fault = nemesis.Clock{Node: []string{d.node()}, Rate: 0.995 + 0.01*d.rng.Float64()}
@@ -232,11 +225,11 @@ func (d *dice) rate(s nemesis.Step) (nemesis.Step, bool) {
 	return s, ok
 }
 
-// answer is a node that answers, but not with what was asked for.
+// errorFault draws a fault that makes a node reply with errors, or flushes its script cache.
 func (d *dice) answer(s *nemesis.Step) nemesis.Fault {
 	node := []string{d.node()}
 	if d.rng.IntN(3) == 0 {
-		s.For = nemesis.Span{} // a flush is over at once
+		s.For = nemesis.Span{} // a flush has no duration
 		return nemesis.Flush{Node: node, Scripts: true}
 	}
 	return nemesis.ErrorReply{Node: node, Reply: pick(d,

@@ -9,15 +9,13 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// mostTroubles is how many faults a plan of [RandomPlan] holds.
+// maxPlanFaults is the most faults that [RandomPlan] draws.
 const mostTroubles = 3
 
-// RandomPlan makes up a scenario with one to three faults of any kind, the
-// same one for the same seed and topology. Unlike [RandomScenario] it breaks
-// what no lock with a lease survives too: a clock that jumps, a node that
-// loses data, a failover, a plain resource that takes every late write. A
-// correct lock may break under it, but only by what the plan breaks, so every
-// finding has to be explained by one of its faults.
+// RandomPlan generates a scenario with one to three faults of any kind. It is deterministic for a
+// seed and topology. Unlike [RandomScenario], it includes what no lease-based lock survives: clock
+// jumps, data loss, failovers, and a plain resource that accepts late writes. A correct lock may
+// fail it, but every finding must be explained by one of the faults.
 func RandomPlan(seed uint64, topology cluster.Topology) *scenarios.Scenario {
 	d := &dice{rng: rand.New(rand.NewPCG(seed, 0xd1342543de82ef95)), topology: topology}
 	s := d.contest(fmt.Sprintf("plan-%d", seed), "One to three random faults of any kind.",
@@ -29,8 +27,8 @@ func RandomPlan(seed uint64, topology cluster.Topology) *scenarios.Scenario {
 	return s
 }
 
-// trouble draws one fault of any kind: half of the time what a correct lock
-// must survive, otherwise what it need not, or a blow at a single command.
+// anyFault draws one fault. Half of the time it is one that a correct lock must survive, and
+// otherwise one that it need not, or one aimed at a single command or call.
 func (d *dice) trouble() (nemesis.Step, bool) {
 	if d.rng.IntN(2) == 0 {
 		return d.step()
@@ -47,7 +45,7 @@ func (d *dice) trouble() (nemesis.Step, bool) {
 		s.For = nemesis.Span{}
 		s.Fault = nemesis.Cancel{Client: d.client()}
 		if s.When.At.TTLs == 0 {
-			s.When.At = d.span(0.01, 3) // at 0 nobody has called anything
+			s.When.At = d.span(0.01, 3) // at time 0 there is no call to cancel
 		}
 	case 3:
 		return d.jump(s)
@@ -66,7 +64,7 @@ func (d *dice) trouble() (nemesis.Step, bool) {
 	return s, true
 }
 
-// jump lets a clock step forward or back, or run at a rate far from real time.
+// jump draws a clock that steps forward or back, or runs at a rate far from real time.
 func (d *dice) jump(s nemesis.Step) (nemesis.Step, bool) {
 	by := d.span(0.05, 2)
 	switch d.rng.IntN(3) {
@@ -83,8 +81,7 @@ func (d *dice) jump(s nemesis.Step) (nemesis.Step, bool) {
 	return s, ok
 }
 
-// amnesia lets a node lose its keys: a flush, or a restart without data or as
-// of the last fsync.
+// dataLoss draws a loss of keys: a flush, or a restart without data or from the last fsync.
 func (d *dice) amnesia(s nemesis.Step) (nemesis.Step, bool) {
 	node := []string{d.node()}
 	if d.rng.IntN(3) == 0 {

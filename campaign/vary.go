@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// What package vary has.
+// Aliases for the types of package vary.
 type (
 	// Axis is [vary.Axis].
 	Axis = vary.Axis
@@ -16,7 +16,7 @@ type (
 	Cell = vary.Cell
 )
 
-// The quantities that a sweep varies, as package vary has them.
+// The parameters that a sweep can vary; see package vary.
 const (
 	AxisTTL   = vary.AxisTTL
 	AxisPause = vary.AxisPause

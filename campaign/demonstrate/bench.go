@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// bench is one run whose suspicions are tried.
+// confirmer tests the suspicions of one run by replaying it with variations, called experiments.
 type bench struct {
 	ctx   context.Context
 	kit   runs.Kit
@@ -30,22 +30,22 @@ type bench struct {
 	h     *history.History
 	facts *checker.Facts
 	ttl   time.Duration
-	// habits are the suspicions that were tried in another run.
+	// benign lists the suspicions that proved harmless in another run; see [Habits].
 	habits []string
-	// harm is what callers saw go wrong in the run itself, and seen its kinds: no
-	// experiment shows them.
+	// harm is the violations that callers saw in the original run. seen has their checks and
+	// kinds, which do not count as the result of an experiment.
 	harm []violation
 	seen map[string]bool
-	// unnoticed are the losses that holders are suspected to have heard of late, or never.
+	// unnoticed lists the lease losses that holders are suspected to have learned of late or never.
 	unnoticed []checker.Found
-	// played has what each experiment showed, by its key; nil for nothing.
+	// results caches what each experiment showed, by its key. The value is nil if it showed nothing.
 	played map[string]*checker.Shown
-	// outcomes has the step that each experiment ended in.
+	// outcomes has the last schedule step of each successful experiment.
 	outcomes map[*checker.Shown]checker.Step
-	// lossy: a node lost data, or a lease to a clock. Then anybody may be let in beside a
-	// holder, and that shows nothing of the lock.
+	// lossy is set if a node lost data, or a clock fault ended a lease early. A second holder is
+	// then no evidence against the lock.
 	lossy bool
-	// failure is why an experiment had no result, for a reason that lies outside the lock.
+	// failure is the first error, unrelated to the lock, that kept an experiment from a result.
 	failure error
 }
 
@@ -62,9 +62,9 @@ func newBench(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock imp
 	return b
 }
 
-// lossy says whether a node lost data, or a lease to a clock. Where no clock was set, a
-// lease that ends early was asked for too short. A lock may also keep a lease's end in a record
-// of its own, and replace it when the node's clock has passed that.
+// lossy reports whether a node lost data, or a clock fault ended a lease early. Without a clock
+// fault, a lease that ends early was requested too short. The lease check is used because a lock
+// may keep the expiry in its own record, and replace that once the node's clock has passed it.
 func lossy(h *history.History) bool {
 	if slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil && e.Server.Cmd == history.Lostkeys }) {
 		return true
@@ -78,17 +78,17 @@ func clockSet(h *history.History) bool {
 	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fault == nemesis.Clock{}.Kind() })
 }
 
-// experiment changes a run so that a suspicion comes true, if it is right.
+// experiment is a variation of a run that causes harm if a suspicion is right.
 type experiment struct {
-	// tried is what is done otherwise, in words: empty where the experiment is only there
-	// for comparison, and the run itself shows the harm. Key tells experiments apart.
+	// tried describes the variation. It is empty for a control experiment, when the original run
+	// already shows the harm. key identifies the experiment.
 	tried, key string
 	change     func(*scenarios.Scenario)
-	// see looks at the run; nil asks what callers saw that they had not seen before.
+	// see looks for harm in the experiment's history. If it is nil, [confirmer.newHarm] is used.
 	see func(*history.History) *checker.Shown
 }
 
-// try plays the experiments of a suspicion until one shows it.
+// try runs the experiments for a suspicion until one confirms it.
 func (b *bench) try(check string, v checker.Found) *checker.Shown {
 	for _, x := range b.experiments(check, v) {
 		shown, done := b.played[x.key]
@@ -96,8 +96,8 @@ func (b *bench) try(check string, v checker.Found) *checker.Shown {
 			shown = b.play(x)
 			b.played[x.key] = shown
 		}
-		// A free lock that nobody gets is another matter than two holders, and may come of
-		// the experiment: what it delays may be granted to nobody.
+		// A blocked lock confirms only a suspicion that predicts one. The experiment itself can
+		// cause it, by delaying an acquire whose grant then reaches nobody.
 		if shown != nil && (shown.Check != checks.Liveness || checks.Predicts(v.Kind, shown.Check)) {
 			return shown
 		}
@@ -105,7 +105,7 @@ func (b *bench) try(check string, v checker.Found) *checker.Shown {
 	return nil
 }
 
-// play plays one experiment.
+// runExperiment runs one experiment and returns the harm that it shows, or nil.
 func (b *bench) play(x experiment) *checker.Shown {
 	s := b.changed(x.change)
 	h := b.run(s)
@@ -125,22 +125,22 @@ func (b *bench) play(x experiment) *checker.Shown {
 	}
 	text, err := scenarios.Encode(s)
 	if err != nil {
-		return nil // nobody could play it again
+		return nil // the result could not be reproduced
 	}
 	shown.Tried, shown.Scenario = x.tried, string(text)
 	return shown
 }
 
-// explained says whether the faults of an experiment can have done what callers saw: they
-// may hit there what they missed in the run. Of a node that lost something anybody may be
-// let in beside a holder, and one whose clock is put back keeps leases for longer.
+// explained reports whether the experiment's faults alone can account for a violation of the given
+// check, since they may hit what they missed in the original run. A node that lost data may admit
+// a second holder, and one whose clock is set back keeps leases for longer.
 func (b *bench) explained(seen string, h *history.History) bool {
 	switch seen {
 	case checks.Load:
 		return false
 	case checks.Liveness:
 		return clockSet(h)
-	case checks.Updates: // a write that was held up comes late, whoever holds the lock
+	case checks.Updates: // a delayed write arrives late whoever holds the lock
 		if slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Nemesis != nil }) {
 			return true
 		}
@@ -148,7 +148,7 @@ func (b *bench) explained(seen string, h *history.History) bool {
 	return b.lossy || lossy(h)
 }
 
-// changed is the run's scenario after a change.
+// changed returns a modified copy of the run's scenario, without expectations or coverage.
 func (b *bench) changed(change func(*scenarios.Scenario)) *scenarios.Scenario {
 	s := *b.s
 	s.Nemesis, s.Workload.Windows = slices.Clone(s.Nemesis), slices.Clone(s.Workload.Windows)
@@ -170,9 +170,9 @@ func (b *bench) run(s *scenarios.Scenario) *history.History {
 	return res.History
 }
 
-// news is the first thing that callers saw go wrong and had not seen in the run itself.
+// newHarm returns the first violation that callers saw in h but not in the original run, or nil.
 func (b *bench) news(h *history.History) *checker.Shown {
-	// Any lease that is neither renewed nor reported to end can be outlived, with all that follows.
+	// A lease that is not renewed and does not report its end can always be overrun, and lose updates.
 	fixed, outlived := !b.tells() && !b.h.Header.Has(impl.AbilityRenews), false
 	for _, r := range checker.Seen(h) {
 		for _, v := range r.Violations {
@@ -188,11 +188,11 @@ func (b *bench) news(h *history.History) *checker.Shown {
 	return nil
 }
 
-// mostBlocked is for how many TTLs a free lock may be granted to nobody: a clean-up in
-// the background may need some of it, and less than a lease that nobody holds.
+// mostBlocked is how many TTLs a free lock may go ungranted. It allows for a background cleanup,
+// but is shorter than an orphaned lease.
 const mostBlocked = 0.45
 
-// blocked looks for a free lock that is granted to nobody from a moment on.
+// blocked returns a function that looks for a free lock that nobody is granted after the given time.
 func (b *bench) blocked(from int64) func(*history.History) *checker.Shown {
 	return func(h *history.History) *checker.Shown {
 		if d := checker.Blocked(h, from); d > b.share(mostBlocked) {
@@ -205,10 +205,10 @@ func (b *bench) blocked(from int64) func(*history.History) *checker.Shown {
 	}
 }
 
-// share is a part of the TTL.
+// share returns the fraction x of the TTL.
 func (b *bench) share(x float64) time.Duration { return time.Duration(x * float64(b.ttl)) }
 
-// since is a moment of the run, a share of the TTL later.
+// since returns the time that is later TTLs after t.
 func (b *bench) since(t int64, later float64) nemesis.Span {
 	return nemesis.Span{Fixed: (time.Duration(t) + b.share(later)).Truncate(time.Microsecond)}
 }

@@ -18,16 +18,16 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// errAnotherRun says that the second run was not the first again.
+// errAnotherRun means that a replay did not reproduce the original run.
 var errAnotherRun = errors.New("the replay differs from the run")
 
-// callersOf plays the run of a history again, which takes as long as the first time, and gives
-// the calls that sent the command of each server event, by its index in want.Events. The
-// other arguments are those of [runs.Kit.PlayScenario].
+// callersOf replays the run that produced want, which takes as long as the original. It returns the
+// call stack that sent each command, by index in want.Events. The other arguments are as in
+// [runs.Kit.PlayScenario].
 //
-// An event is missing where nobody can say: a key expired, or a library writes from a
-// goroutine of its own. Beside [errAnotherRun] there are the calls up to where each client
-// first did something else than in want; beside any other error there is nothing.
+// Events without a known caller are omitted, such as an expiry or a write from a library's own
+// goroutine. With [errAnotherRun], the result covers each client up to where it diverged from want.
+// With any other error it is nil.
 func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, want *history.History) (map[int]trail, error) {
 	if want == nil {
 		return nil, errors.New("cannot find callers: the run has no history")
@@ -55,9 +55,8 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 	return all, nil
 }
 
-// stacks returns the calls of the lock's code for each event that has some. Most
-// commands of a run come from few places, and to name the lines takes longer than to
-// note them, so each place is looked up once.
+// stacks returns the frames in the lock's code for each event that has any. Symbolizing is slow and
+// most commands come from a few call sites, so each distinct stack is resolved once.
 func stacks(callers map[int][]uintptr, own string) map[int]trail {
 	all, known := map[int]trail{}, map[string]trail{}
 	var key []byte

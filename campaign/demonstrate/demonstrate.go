@@ -29,18 +29,19 @@ import (
 )
 
 const (
-	// mostMoments is in how many places of a run a cause is tried.
+	// maxOccurrences is how many occurrences of one suspected cause are tested.
 	mostMoments = 2
-	// mostPlayed is how many experiments a run gets.
+	// maxExperiments limits the experiments for one run.
 	mostPlayed = 12
 )
 
-// Settle tries the suspicions of a judged run that its scenario does not expect, and is
-// made for [runs.Kit]. What is shown stays a violation, and says how; what is not becomes
-// a remark. Of all that is left it names the line of the lock's code.
+// Settle confirms or dismisses the suspicions of a checked run, except those that its scenario
+// expects. It is the usual value of [runs.Kit.Settle]. A confirmed suspicion stays a violation and
+// records its evidence; any other becomes a remark. The remaining violations get a schedule and
+// the lock's source lines.
 //
-// It knows of no other run: a verdict depends on the run alone, in whichever order and in
-// how many processes runs are played.
+// It keeps no state between runs, so a verdict does not depend on their order or on the number of
+// worker processes.
 func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	if cluster.World(run.World).Real() || lock.New == nil {
 		return elsewhere(ctx, kit, s, lock, j, run, h)
@@ -72,7 +73,7 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 	return verdict.Conclude(run)
 }
 
-// unsettled fails a run that has suspicions which could not be tried. They may be bugs.
+// failUnconfirmed fails a run whose suspicions could not be tested, since they may be bugs.
 func unsettled(run reports.Run, why error) reports.Run {
 	var err error
 	for i, r := range run.Checks {
@@ -87,8 +88,8 @@ func unsettled(run reports.Run, why error) reports.Run {
 	return verdict.Failed(run, err)
 }
 
-// settle tries the suspicions of one check. Those of one kind that one command gives rise
-// to have one cause: it is shown once.
+// confirmCheck tests the suspicions of one check. Those of the same kind from the same command
+// share a cause, which is confirmed once.
 func (b *bench) settle(r checker.Result) checker.Result {
 	shown, tried := map[string]*checker.Shown{}, map[string]int{}
 	cause := func(v checker.Found) string { return v.Kind + " " + causeOf(b.h, v) }
@@ -101,7 +102,7 @@ func (b *bench) settle(r checker.Result) checker.Result {
 			tried[key]++
 			shown[key] = b.try(r.Name, v)
 		}
-		if shown[key] == nil { // no experiment shows what callers have seen already
+		if shown[key] == nil { // experiments ignore harm that the original run already shows
 			shown[key] = b.confirmedInRun(r.Name, v)
 		}
 	}
@@ -120,8 +121,8 @@ func (b *bench) settle(r checker.Result) checker.Result {
 	return judge.Narrow(r, kept)
 }
 
-// Habits are the suspicions that a run raised and that harmed nobody when they were tried,
-// for the jobs of other runs of the lock: what it does with nothing broken is its design.
+// Habits returns the suspicions of a run that proved harmless, one per line, for [store.Job.Habits].
+// What a lock does without faults is part of its design, so its other runs need not test it again.
 func Habits(run reports.Run, h *history.History) string {
 	var all []string
 	for _, r := range run.Checks {
@@ -134,7 +135,7 @@ func Habits(run reports.Run, h *history.History) string {
 	return strings.Join(all, "\n")
 }
 
-// causeOf is the command that gave rise to a suspicion, and what its client was doing.
+// causeOf returns the command that raised a suspicion, and the call that its client was in.
 func causeOf(h *history.History, v checker.Found) string {
 	i := command(v)
 	if i < 0 {
@@ -152,8 +153,8 @@ func causeOf(h *history.History, v checker.Found) string {
 		}
 		break
 	}
-	return strings.TrimSuffix(s.Cmd, "SHA") + " in " + during // which of both is sent is the script cache's affair
+	return strings.TrimSuffix(s.Cmd, "SHA") + " in " + during // EVAL or EVALSHA depends only on the script cache
 }
 
-// command returns the event of the client command in question, or -1.
+// command returns the event index of the suspect command, or -1.
 func command(v checker.Found) int { return v.Roles.Event(checker.RoleCommand) }

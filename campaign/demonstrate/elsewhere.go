@@ -17,8 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Stored tries the suspicions of a history of which nobody has kept a verdict: as those of
-// a run, where its lock and its scenario are here.
+// Stored tests the suspicions of a stored history that has no verdict. If its lock and scenario are
+// available, it does the same as [Settle].
 //
 // Deprecated: Use [runs.Kit.Check], which also checks the history.
 func Stored(ctx context.Context, kit runs.Kit, j store.Job, run reports.Run, h *history.History) reports.Run {
@@ -30,10 +30,9 @@ func Stored(ctx context.Context, kit runs.Kit, j store.Job, run reports.Run, h *
 	return Settle(ctx, kit, s, lock, j, run, h)
 }
 
-// elsewhere tries the suspicions of a run that nobody can have again. What harmed its
-// callers is shown by the run itself. For the rest the same scenario is played in the
-// simulator: what the same lock shows there, of the same kind, is shown. Whatever is left
-// is neither a violation nor a pass.
+// confirmWithoutReplay tests the suspicions of a run that cannot be replayed. Harm in the run itself
+// confirms a suspicion. So does a confirmed violation of the same kind when the lock runs the same
+// scenario in the simulator. A check that has only unconfirmed suspicions becomes unknown.
 func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	var b *bench
 	var there reports.Run
@@ -76,7 +75,7 @@ func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 	return verdict.Conclude(run)
 }
 
-// shownIn finds what a simulated run shows of a kind of violation.
+// shownIn returns the evidence that a simulated run has for a kind of violation, or nil.
 func shownIn(there reports.Run, check, kind string, s *scenarios.Scenario) *checker.Shown {
 	for _, r := range there.Checks {
 		for _, v := range r.Violations {
@@ -87,7 +86,7 @@ func shownIn(there reports.Run, check, kind string, s *scenarios.Scenario) *chec
 			if shown.Scenario == "" {
 				text, err := scenarios.Encode(s)
 				if err != nil {
-					return nil // nobody could play it again
+					return nil // the result could not be reproduced
 				}
 				shown.Tried, shown.Scenario = "the same violation occurs", string(text)
 			}

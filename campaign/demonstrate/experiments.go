@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// experiments are what a suspicion predicts, the likeliest first.
+// experiments returns the experiments for a suspicion, the most promising first.
 func (b *bench) experiments(check string, v checker.Found) []experiment {
 	of := b.suspect(check, v)
 	switch check {
@@ -41,7 +41,7 @@ func (b *bench) experiments(check string, v checker.Found) []experiment {
 	return slices.Concat(of.stay(), of.isolate())
 }
 
-// trigger fires at an event of the run when it comes again.
+// trigger returns when with its Nth set so that a replay fires it at the event with index at.
 func (b *bench) trigger(at int, when nemesis.Trigger) nemesis.Trigger {
 	when.Nth = 0
 	for _, ev := range b.h.Events[:at+1] {
@@ -52,24 +52,24 @@ func (b *bench) trigger(at int, when nemesis.Trigger) nemesis.Trigger {
 	return when
 }
 
-// onCommand is the trigger of the command in question.
+// onCommand returns the trigger for the suspect command.
 func (x *suspicion) onCommand() nemesis.Trigger {
 	s := x.h.Events[x.command].Server
 	return x.trigger(x.command, nemesis.Trigger{Command: s.Cmd, Node: s.Node, Client: s.Client})
 }
 
-// works makes a hold that begins at a moment last for so many TTLs.
+// holdFor returns a window in which the hold that begins at from lasts for ttls TTLs.
 func (b *bench) works(from int64, ttls float64) scenarios.Window {
 	return scenarios.Window{From: b.since(from, 0), To: b.since(from, 0.02), Hold: nemesis.TTLs(ttls)}
 }
 
-// others lets everybody ask often as soon as the lock is free, and work for so many TTLs
-// where that is not 0. Only the author of the command in question has other things to do:
-// who comes back may take up what it has left.
+// others returns windows in which clients retry quickly once the lock is free, and hold it for ttls
+// TTLs unless that is 0. The sender of the suspect command stays away, since on returning it could
+// reuse what it left behind.
 func (x *suspicion) others(ttls float64) []scenarios.Window {
 	from, to := x.since(x.free, 0), x.since(x.free, 2*patience)
 	all := []scenarios.Window{{From: from, To: to, Hold: nemesis.TTLs(ttls), Rest: nemesis.TTLs(0.02)}}
-	onlyThreads := x.s.Clients == 1 && x.s.Workload.Wide() > 1 // then the others are the author's own threads
+	onlyThreads := x.s.Clients == 1 && x.s.Workload.Wide() > 1 // the rivals are then the sender's own threads
 	if x.command >= 0 && !onlyThreads {
 		author := scenarios.Window{From: from, To: to, Client: x.h.Events[x.command].Server.Client, Rest: nemesis.TTLs(2 * patience)}
 		all = append([]scenarios.Window{author}, all...)
@@ -77,23 +77,23 @@ func (x *suspicion) others(ttls float64) []scenarios.Window {
 	return all
 }
 
-// tells says whether holders learn of the end of their leases.
+// reportsLeaseEnd reports whether holders can learn when their leases end.
 func (b *bench) tells() bool {
 	return b.h.Header.Has(impl.AbilityUntil) || b.h.Header.Has(impl.AbilityLost)
 }
 
-// patience is for how many TTLs others ask when the author of a command has died: a
-// lock may watch a lease to its end before it takes over.
+// takeoverWait is how many TTLs the other clients keep trying after a crash. A lock may wait out a
+// whole lease before it takes over.
 const patience = 2
 
-// die ends the author of the command right after it.
+// crashSender crashes the sender of the suspect command right after it.
 func (x *suspicion) die() []experiment {
 	if x.command < 0 {
 		return nil
 	}
 	client := x.h.Events[x.command].Server.Client
 	var see func(*history.History) *checker.Shown
-	if x.Kind == checker.TooLong { // it is over at some time, and later than it was asked for
+	if x.Kind == checker.TooLong { // the key does expire, but later than requested
 		see = x.blocked(x.at + int64(x.share(1.05)))
 	}
 	return []experiment{{
@@ -107,7 +107,7 @@ func (x *suspicion) die() []experiment {
 	}}
 }
 
-// abandon ends a holder whose lease others lengthen, while they go on asking.
+// abandon crashes a holder whose lease the other clients extend, while they keep trying.
 func (x *suspicion) abandon() []experiment {
 	if len(x.holders) == 0 {
 		return nil
@@ -126,11 +126,11 @@ func (x *suspicion) abandon() []experiment {
 	}}
 }
 
-// ask lets the others ask for the lock when it is free.
+// acquireFree has the other clients try to acquire the lock once it is free.
 func (x *suspicion) ask() []experiment {
 	var all []experiment
 	from, waits := x.free+int64(x.share(0.001)), []float64{0.6, patience}
-	if x.Kind == checker.LeftForEver { // a lease that nobody knows of blocks for one TTL too
+	if x.Kind == checker.LeftForEver { // an ordinary orphaned lease also blocks for one TTL
 		from, waits = from+int64(x.ttl), waits[1:]
 	}
 	for _, wait := range waits {
@@ -147,12 +147,12 @@ func (x *suspicion) ask() []experiment {
 	return all
 }
 
-// stay lets holders go on with their work.
+// holdLonger prolongs the work of each affected holder.
 func (x *suspicion) stay() []experiment {
 	var all []experiment
 	for _, a := range x.holders {
 		long := 2.5
-		if !x.tells() { // who learns of no end has to leave before it
+		if !x.tells() { // a holder that is not notified must finish within its lease
 			long = 0.9 - float64(a.Done-a.LeaseStart)/float64(x.ttl)
 		}
 		if long <= 0 {
@@ -170,7 +170,7 @@ func (x *suspicion) stay() []experiment {
 	return all
 }
 
-// hurry is [suspicion.stay] for the likeliest holder while everybody asks often, so that a rival
+// hurry is [suspicion.holdLonger] for the likeliest holder while the others retry quickly, so that a rival
 // can get the lock before the holder's next extension reveals the loss.
 func (x *suspicion) hurry() []experiment {
 	stay := x.stay()
@@ -187,7 +187,7 @@ func (x *suspicion) hurry() []experiment {
 	}}
 }
 
-// freeze stops a holder right after its command, for less than is left of its lease.
+// freeze pauses a holder right after its command, for less than the rest of its lease.
 func (x *suspicion) freeze() []experiment {
 	if x.command < 0 {
 		return nil
@@ -210,9 +210,8 @@ func (x *suspicion) freeze() []experiment {
 	return nil
 }
 
-// isolate cuts a holder off right after its grant, or after the command that changed
-// its lease, and lets it work to the end that it is told, while others ask without a
-// rest when that comes near.
+// isolate partitions a holder right after its grant, or after the command that changed its lease.
+// The holder works until the reported end of its lease, near which the others retry continuously.
 func (x *suspicion) isolate() []experiment {
 	if !x.tells() || len(x.holders) == 0 {
 		return nil
@@ -229,7 +228,7 @@ func (x *suspicion) isolate() []experiment {
 	return x.cutOff(a, when, from, lease)
 }
 
-// believe is [suspicion.isolate] from the event on that told a later end.
+// isolateAfter is like [suspicion.isolate], but starts at the event that reported too late an end.
 func (x *suspicion) believe(told int) []experiment {
 	if len(x.holders) == 0 {
 		return nil
@@ -239,8 +238,8 @@ func (x *suspicion) believe(told int) []experiment {
 	return x.cutOff(x.holders[0], when, e.T, x.facts.UntilAt(told)-int64(x.share(1.15)))
 }
 
-// cutOff cuts a holder off at a trigger, which fires at from. Others ask without a rest at the
-// end of a lease that begins at lease.
+// cutOff partitions a holder at a trigger that fires at the time from. The others retry continuously
+// around the end of the lease that begins at the time lease.
 func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, lease int64) []experiment {
 	var nodes []string
 	for i := range x.h.Header.Nodes {
@@ -254,7 +253,7 @@ func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, l
 			s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, 2.5),
 				scenarios.Window{From: x.since(lease, 0.97), To: x.since(lease, 1.3), Rest: nemesis.TTLs(0.001)})
 			s.Length = x.since(from, 1.6)
-			// A holder whose extend fails gives up. None is made where that leaves the past as it was.
+			// A holder whose extend fails gives up, so disable extends unless that would change the past.
 			if !slices.ContainsFunc(x.h.Events, func(e history.Event) bool { return e.T <= from && e.Op != nil && e.Op.F == history.Extend }) {
 				s.Workload.Extend = nemesis.Span{}
 			}
@@ -262,8 +261,8 @@ func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, l
 	}}
 }
 
-// away stops a minority of the nodes that do not have the vote in question, so that
-// votes which were left behind count.
+// stopMinority stops a minority of the nodes, other than the one with the suspect vote, so that
+// leftover votes decide the quorum.
 func (x *suspicion) away() []experiment {
 	if x.h.Header.Topology != string(cluster.Independent) || x.command < 0 {
 		return nil
@@ -281,7 +280,7 @@ func (x *suspicion) away() []experiment {
 		tried: fmt.Sprintf("a minority of nodes (%d) is down while others wait", len(minority)),
 		key:   fmt.Sprintf("away %d %s", x.free, minority[0]),
 		change: func(s *scenarios.Scenario) {
-			for _, a := range x.facts.Acquisitions { // who holds it at that moment gives it back
+			for _, a := range x.facts.Acquisitions { // the current holder releases right away
 				if a.Held() && a.Done <= x.free && (a.ReleaseIndex < 0 || a.ReleaseInvoked > x.free) {
 					s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, float64(x.free-a.Done)/float64(x.ttl)+0.02))
 				}
@@ -294,8 +293,7 @@ func (x *suspicion) away() []experiment {
 	}}
 }
 
-// lateRelease holds up an old release of the same client, and lets the next holders
-// work for long.
+// lateRelease delays an earlier release of the same client, and prolongs the following holds.
 func (x *suspicion) lateRelease() []experiment {
 	if x.command < 0 {
 		return nil
@@ -333,8 +331,8 @@ func (x *suspicion) lateRelease() []experiment {
 	return all
 }
 
-// asksLate keeps all clients but the first from asking for two TTLs. What runs in the
-// background of a client that never held the lock is no renewer that was left running.
+// startLate delays the first acquire of all clients but one by two TTLs. Background commands from
+// a client that never held the lock cannot come from a leaked renewer.
 func (x *suspicion) asksLate() []experiment {
 	return []experiment{{
 		key: "asks late",
@@ -349,7 +347,7 @@ func (x *suspicion) asksLate() []experiment {
 				case e.Op != nil:
 					asked[e.Op.Client] = true
 				case e.Server != nil && e.Server.Client != "" && !asked[e.Server.Client]:
-					if sent[e.Server.Client]++; sent[e.Server.Client] > 1 { // the first may be made with the lock
+					if sent[e.Server.Client]++; sent[e.Server.Client] > 1 { // the first may come from building the lock
 						return nil
 					}
 				}
@@ -359,7 +357,7 @@ func (x *suspicion) asksLate() []experiment {
 	}}
 }
 
-// releaseCommand is the event of the first command of a release, or -1.
+// releaseCommand returns the event index of the first command of a release, or -1.
 func (b *bench) releaseCommand(a *checker.Acquisition) int {
 	for i := a.ReleaseIndex + 1; i < len(b.h.Events); i++ {
 		switch e := b.h.Events[i]; {

@@ -2,7 +2,7 @@ package demonstrate
 
 import "github.com/holdfast-io/holdfast/history"
 
-// parting is the first event in which two runs differ, or -1.
+// firstDifference returns the index of the first event in which two runs differ, or -1.
 func parting(a, b []history.Event) int {
 	for i := range min(len(a), len(b)) {
 		if a[i].String() != b[i].String() {
@@ -15,8 +15,8 @@ func parting(a, b []history.Event) int {
 	return -1
 }
 
-// matched moves what is known of one run's events to those of another, client by client,
-// for as long as the client did and was told the same in both. Times may differ.
+// matched maps the known stacks from the events of got to those of want. It goes client by client,
+// as long as the client's actions and replies agree in both. Times may differ.
 func matched(want, got []history.Event, known map[int]trail) map[int]trail {
 	all := map[int]trail{}
 	there := byClient(got)
@@ -33,7 +33,7 @@ func matched(want, got []history.Event, known map[int]trail) map[int]trail {
 	return all
 }
 
-// byClient are the places of each client's calls and commands.
+// byClient returns the event indices of each client's calls and commands.
 func byClient(events []history.Event) map[string][]int {
 	all := map[string][]int{}
 	for i, ev := range events {
@@ -44,7 +44,7 @@ func byClient(events []history.Event) map[string][]int {
 	return all
 }
 
-// deed is what a client did, without its time.
+// clientAction is a client's call or command, without its time.
 type deed struct {
 	client, what, kind, on, node, outcome, owner string
 	thread, acq                                  int

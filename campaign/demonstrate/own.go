@@ -10,14 +10,13 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// PackageOf is the package of the function that builds a lock.
+// PackageOf returns the import path of the package that defines a lock's constructor.
 func PackageOf(build impl.New) string {
 	pkg, _ := split(runtime.FuncForPC(reflect.ValueOf(build).Pointer()).Name())
 	return pkg
 }
 
-// program is what a program knows of itself: the paths of its module and of its package
-// main. Either may be empty.
+// program holds the import paths of the running program's module and main package. Either may be empty.
 type program struct{ module, main string }
 
 var self = sync.OnceValue(func() program {
@@ -28,21 +27,20 @@ var self = sync.OnceValue(func() program {
 	return program{module: info.Main.Path, main: info.Path}
 })
 
-// forges have a folder for each owner, with the repositories in it.
+// forges lists the hosts whose repository paths have the form host/owner/name.
 var forges = map[string]bool{
 	"github.com": true, "gitlab.com": true, "bitbucket.org": true, "codeberg.org": true, "gitee.com": true,
 }
 
-// repositoryOf tells where a package comes from, by its path, which is the same with
-// -trimpath, in a vendor folder and in a workspace:
+// repositoryOf derives a package's repository from its import path, which is the same with
+// -trimpath, in a vendor directory and in a workspace:
 //
 //	github.com/acme/shop/payouts   github.com/acme/shop
 //	acme.dev/shop/payouts          acme.dev/shop
 //	shop/payouts                   shop
 //
-// A program does not always know which modules it is made of, and a module would be too
-// narrow: the tests of a lock may be in one of their own beside it, so that not all who
-// import the lock get what its tests need.
+// Module paths would not do: a program does not always know its modules, and a lock's tests may be
+// in a separate module so that its users do not inherit their dependencies.
 func (p program) repositoryOf(pkg string) string {
 	if pkg == "main" || p.module != "" && strings.HasPrefix(pkg+"/", p.module+"/") {
 		pkg = p.module
@@ -58,8 +56,8 @@ func (p program) repositoryOf(pkg string) string {
 	return strings.Join(parts[:min(deep, len(parts))], "/")
 }
 
-// place is the folder of a package in the program's module, with a slash at its end;
-// empty for the module's own folder and for any other module.
+// packageDir returns a package's directory within the program's module, with a trailing slash. It
+// is empty for the module's root and for other modules.
 func (p program) place(pkg string) string {
 	if pkg == "main" {
 		pkg = p.main

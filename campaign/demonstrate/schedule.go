@@ -200,7 +200,7 @@ func (s *schedule) addAcquisition(a *checker.Acquisition) {
 	}
 }
 
-// isAnswer reports whether an event gives a caller news of its lock.
+// isAnswer reports whether an event gives a caller information about its lock.
 func isAnswer(op *history.Op) bool {
 	return op.Type != history.Invoke &&
 		slices.Contains([]string{history.Acquire, history.Release, history.Extend, history.Lost, history.Abandon, history.Renewal}, op.F)

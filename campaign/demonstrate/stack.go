@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// trail is the calls in a lock's code that sent a command, the innermost first.
+// callStack is the frames in a lock's code that sent a command, innermost first.
 type trail []frame
 
 // frame is a line in a function.
@@ -35,8 +35,8 @@ func (t trail) strings() []string {
 
 const (
 	holdfast = "github.com/holdfast-io/holdfast"
-	// hooks begins the names of the functions in which go-redis calls its user's hooks.
-	// What they do to every command on its way out is not what sent it.
+	// hooks prefixes the go-redis functions that call a user's hooks. A hook sees every outgoing
+	// command, so its frames do not identify the sender.
 	hooks = "(*hooksMixin)."
 )
 
@@ -126,9 +126,8 @@ func sourceLines(callers map[int]trail) map[int]string {
 	return lines
 }
 
-// split takes the name of a function apart, as in
-// "example.com/shop/payouts.(*Lock).Release". A dot in the last element of a package's
-// path is %2e there, and tests from outside a package are in one of their own.
+// split separates a function name such as "example.com/shop/payouts.(*Lock).Release" into package
+// and name. It decodes %2e in the package's last element, and drops the _test of an external test.
 func split(function string) (pkg, name string) {
 	dir, last := path.Split(function)
 	last, name, _ = strings.Cut(last, ".")

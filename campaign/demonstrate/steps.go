@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// describe puts a group of events into words.
+// describe returns the schedule step for a group of events.
 func (s *schedule) describe(g *group) checker.Step {
 	e := s.History.Events[g.shown]
 	step := checker.Step{T: e.T, Who: facts.ClientOf(&e)}

@@ -8,17 +8,17 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// suspicion is one violation with what experiments need to know of it.
+// suspicion is a suspected violation, with the facts that its experiments need.
 type suspicion struct {
 	*bench
 	violation
-	// command is the event of the command in question, or -1, and at its moment.
+	// command is the event index of the suspect command, or -1. at is the time of the violation.
 	command int
 	at      int64
-	// free is the last answer to a client that the violation names: from then on
-	// nobody may be in the way of others.
+	// free is the time of the last response that the violation refers to. From then on, nothing
+	// should block the other clients.
 	free int64
-	// holders are whose leases may be harmed, the likeliest first.
+	// holders are the acquisitions that may be harmed, the likeliest first.
 	holders []*checker.Acquisition
 	// ignoredLoss is set if the lock saw a loss and did not notify its holder.
 	ignoredLoss bool
@@ -31,8 +31,7 @@ func (b *bench) suspect(check string, v checker.Found) *suspicion {
 	return s
 }
 
-// moment is when a violation happened: with the command in question, or with the last
-// thing that it names.
+// moment returns the time of a violation: that of the suspect command, or else of its last event.
 func (b *bench) moment(v checker.Found) int64 {
 	i := command(v)
 	if i < 0 && len(v.Ops) > 0 {
@@ -60,11 +59,11 @@ func (x *suspicion) freed(v checker.Found) int64 {
 	return free
 }
 
-// mostHolders bounds whose leases are tried for one violation.
+// mostHolders limits the holders that are tested for one violation.
 const mostHolders = 3
 
-// holders are those whom a violation names, those who held the lock at its moment, and
-// the next one.
+// holders returns the acquisitions that a violation refers to, those that held the lock at its
+// time, and the next one.
 func (b *bench) holders(v checker.Found) []*checker.Acquisition {
 	at := b.moment(v)
 	var named, now []*checker.Acquisition

@@ -8,9 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// Finding is what a baseline knows the group by: its check, its kind and, in place of
-// a scenario, its cause. A lock that panics or hangs does so at one place in its code,
-// whatever made it.
+// Finding returns the group's identity in a baseline: its check, its kind, and its cause in place
+// of a scenario. For a panic or hang, the location in the code is used instead of the cause.
 func (f *Findings) Finding(g Group) reports.Finding {
 	cause := g.Cause
 	if at := place(g.Stack); g.Check == verdict.Conduct && at != "" {
@@ -19,8 +18,7 @@ func (f *Findings) Finding(g Group) reports.Finding {
 	return reports.Finding{Lock: f.Lock, Scenario: judge.SearchPrefix + cause, Check: g.Check, Kind: g.Kind}
 }
 
-// accept moves the groups that a baseline lists out of those that count. What no lock
-// can help needs no acceptance.
+// accept moves the groups that a baseline lists to f.Accepted. Excused groups need no acceptance.
 func (f *Findings) accept(known []reports.Finding) {
 	var rest []Group
 	for _, g := range f.Groups {
@@ -33,7 +31,7 @@ func (f *Findings) accept(known []reports.Finding) {
 	f.Groups = append([]Group{}, rest...)
 }
 
-// New are the findings that a baseline has to list for a search like this one to pass.
+// New returns the findings that a baseline must add for this search to pass.
 func (f *Findings) New() []reports.Finding {
 	var out []reports.Finding
 	for _, g := range f.Groups {

@@ -7,15 +7,15 @@ import (
 	"slices"
 )
 
-// first are the kinds of fault that nearly all failures of real locks need: they come
-// before the others, at every kind of step.
+// priorityFaults are the faults behind nearly all failures of real locks. They are tried before
+// the others, at every kind of step.
 var first = []string{
 	cutAfter, cutBefore, wakeupMissed, clientPause, "client crash", "cut off from a minority",
 	"node stall", "error replies", deletedKeys, "clock jump forward", "clock jump back",
 }
 
-// sureRuns are played whatever they cost: they have what matters most. Of the others a
-// search plays as many as its bound has room for, if they cost what those did.
+// sureRuns is how many of the highest-priority runs execute whatever they cost. Their average cost
+// decides how many more fit the budget.
 const sureRuns = 100
 
 // runPlanned runs the plans that the classes and the bounds select, and returns those that the
@@ -48,22 +48,22 @@ func (x *searcher) runPlanned(ctx context.Context, all []plan) []plan {
 	return clean
 }
 
-// long is the size from which a fault outlives a lease, in TTLs.
+// long is the duration, in TTLs, from which a fault outlasts a lease.
 const long = 1
 
-// way is one way to break one kind of step: a kind of fault of one length, in one kind
-// of base run. What it does at one such moment it mostly does at all of them.
+// planBucket holds the plans with one kind and length of fault, at one kind of step, in one base
+// run. They differ only in the injection point, and usually have the same effect.
 type way struct {
 	rank  int
 	plans []plan
 }
 
-// within chooses as many plans as a budget has room for, and counts those that are left
-// out. Each way comes once before any comes again, at a moment far from the last:
+// prioritize chooses up to most plans, and counts those left out. It takes one from every bucket
+// before a second from any, at an injection point far from the previous one:
 //
-//	round 1   what matters most at every kind of step, in calm runs
-//	          the other faults, lengths and runs
-//	round 2   the same at another moment
+//	round 1   the priority faults at every kind of step, in calm runs
+//	          the other faults, lengths and base runs
+//	round 2   the same at another injection point
 //	...
 func within(plans []plan, most int) (kept []plan, left int) {
 	most = max(most, 0)
@@ -78,17 +78,17 @@ func within(plans []plan, most int) (kept []plan, left int) {
 	return kept, len(plans) - len(kept)
 }
 
-// waysOf sorts plans by the way in which they break a run, the ones that matter most
-// first. Of equals the steps take turns, so that a small budget sees them all.
+// bucketsOf groups plans into buckets, highest priority first. Within a priority the faults are
+// interleaved, so that a small budget sees them all.
 func waysOf(plans []plan) []*way {
 	byKey := map[string]*way{}
-	turns := map[string]int{} // ways with one kind of fault so far
+	turns := map[string]int{} // buckets so far with each kind of fault
 	var out []*way
 	for _, p := range plans {
 		b := p.faults[0]
 		key := fmt.Sprintf("%s %v %v %s", p.cause(), b.size, p.ttl, p.family())
 		w := byKey[key]
-		if w == nil || p.staged { // no two of their moments are alike
+		if w == nil || p.staged { // each staged plan is unique
 			kind := fmt.Sprint(b.kind, b.size, p.family())
 			w = &way{rank: rank(p)*maxTurns + min(turns[kind], maxTurns-1)}
 			turns[kind]++
@@ -104,8 +104,8 @@ func waysOf(plans []plan) []*way {
 	return out
 }
 
-// apart orders the moments of a way so that the first few lie far from each other. A
-// script that the node did not know has done nothing, and comes last: it is sent again.
+// spreadPlans orders the plans of a bucket so that the first few are far apart in time. Script
+// cache misses come last, since they have no effect and are sent again.
 func apart(plans []plan) []plan {
 	var done, unknown, out []plan
 	for _, p := range plans {
@@ -123,11 +123,11 @@ func apart(plans []plan) []plan {
 	return out
 }
 
-// maxTurns is more than the kinds of step that a lock has.
+// maxTurns exceeds the number of kinds of step in any lock.
 const maxTurns = 1000
 
-// rank is 0 for what matters most, 1 for other faults that are as long as a lease or
-// have no length, and 2 for the rest.
+// rank returns 0 for the highest priority, 1 for other faults that outlast a lease or have no
+// duration, and 2 for the rest.
 func rank(p plan) int {
 	b := p.faults[0]
 	decisive := b.size == 0 || b.size >= long

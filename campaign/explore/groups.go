@@ -15,35 +15,34 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// checkLeak is what a lock has left running, which no check of a history sees.
+// checkLeak is the pseudo-check for what a lock leaves running, which a history does not record.
 const checkLeak = "leak"
 
-// Group is all that went wrong in one way for one cause.
+// Group is the runs that have the same violation and the same cause.
 type Group struct {
-	// Check and Kind of the gravest violation of each of its runs.
+	// Check and Kind identify the most severe violation of each of its runs.
 	Check string `json:"check"`
 	Kind  string `json:"kind"`
 	// Severity of that violation.
 	Severity checks.Severity `json:"severity"`
-	// Cause is the fault and what it struck: "lost reply at SET in acquire".
+	// Cause is the fault and where it was injected: "lost reply at SET in acquire".
 	Cause string `json:"cause"`
-	// Faults of the shortest plan, and the plan in words.
+	// Faults counts the faults of the shortest plan, and Plan describes it.
 	Faults int    `json:"faults"`
 	Plan   string `json:"plan"`
 	// Summary is the sentence of the violation in the shortest plan's run.
 	Summary string `json:"summary"`
-	// Plans that fell into the group.
+	// Plans is the number of plans in the group.
 	Plans int `json:"plans"`
-	// Also are further violations in runs of the group, with how many.
+	// Also counts the other violations in the group's runs, by name.
 	Also map[string]int `json:"also,omitempty"`
-	// Excused groups have a cause that no lock on the topology survives.
+	// Excused is set if no lock on this topology survives the cause.
 	Excused bool `json:"excused"`
-	// Remark says what is known about the cause.
+	// Remark is the reason for the exemption that applies, if any.
 	Remark string `json:"remark,omitempty"`
-	// Stack of a lock that panicked.
+	// Stack is the stack trace of a lock that panicked.
 	Stack string `json:"stack,omitempty"`
-	// File has the shortest plan as a scenario, Repeat is the command that
-	// plays it again.
+	// File is the path of the shortest plan, saved as a scenario. Repeat is the command that runs it.
 	File   string `json:"file,omitempty"`
 	Repeat string `json:"repeat,omitempty"`
 	// Shrunk is set if the plan was reduced: see [Exploration.Shrink].
@@ -54,12 +53,11 @@ type Group struct {
 	run reports.Run
 }
 
-// Scenario is the group's shortest plan, and the TTL to play it with, which is
-// zero where it is the exploration's own.
+// Scenario returns the group's shortest plan and its TTL, which is zero for the search's own.
 func (g Group) Scenario() (*scenarios.Scenario, time.Duration) { return g.best.scenario, g.best.ttl }
 
-// Unheard says that the fault kept a client from hearing what became of a request that
-// was carried out: the connection was cut, or the reply came too late.
+// Unheard reports whether the fault kept a client from learning the result of a request that was
+// executed: the connection was cut, or the reply was late.
 func (g Group) Unheard() bool {
 	return len(g.best.faults) == 1 && slices.Contains([]string{cutAfter, slowReply}, g.best.faults[0].kind)
 }
@@ -74,7 +72,7 @@ type violation struct {
 // name identifies the violation over all runs.
 func (v violation) name() string { return checks.Name(v.check, v.kind) + " " + string(v.severity) }
 
-// reading is what a run says about the lock.
+// assessment is the search's evaluation of one run.
 type reading struct {
 	run     reports.Run
 	found   []violation // most severe first
@@ -83,7 +81,7 @@ type reading struct {
 	failure string
 }
 
-// assumptions is the check without which no other says anything.
+// assumptions names the check that must be conclusive for the others to mean anything.
 const assumptions = "assumptions"
 
 // sorter puts runs into groups.
@@ -103,7 +101,7 @@ func newSorter() *sorter {
 	return &sorter{usual: map[string]bool{}, streamed: map[string]bool{}, bugs: map[string]bool{}, groups: map[string]*Group{}, causes: map[string]Group{}}
 }
 
-// habit records the violations of a run without faults.
+// recordUsual records the violations of a run without faults.
 func (s *sorter) habit(got reading) {
 	for _, v := range got.found {
 		s.usual[v.name()] = true
@@ -150,7 +148,7 @@ func (s *sorter) read(p plan, r reports.Run) reading {
 	return out
 }
 
-// grants is how many acquires of a run were granted.
+// grants returns the number of successful acquires in a run.
 func grants(r reports.Run) float64 {
 	for _, c := range r.Checks {
 		if c.Name == checks.Coverage {
@@ -160,9 +158,8 @@ func grants(r reports.Run) float64 {
 	return 0
 }
 
-// causeOf is the fault and what it struck. Of lost data it does not matter what
-// was under way, and of pairs, which are many, it would only tell the same story
-// over and over.
+// causeOf returns the faults and their injection points. It omits the points for an excused run,
+// since they do not matter to data loss, and for pairs, which would give many duplicate groups.
 func causeOf(p plan, got reading) string {
 	if p.drawn || !got.excused && !p.paired() {
 		return p.cause()
@@ -175,8 +172,8 @@ func causeOf(p plan, got reading) string {
 	return strings.Join(kinds, " and ")
 }
 
-// groupKey is the same for what is told as one: the same violation for the same
-// cause or, of a lock that panics or hangs, at the same place in its code.
+// groupKey identifies a group: the same violation with the same cause or, for a panic or hang, at
+// the same location in the code.
 func groupKey(p plan, got reading) string {
 	v := got.found[0]
 	key := v.name() + "\x00"
@@ -186,7 +183,7 @@ func groupKey(p plan, got reading) string {
 	return key + causeOf(p, got)
 }
 
-// stream tells of a group the first time that it is seen.
+// stream calls notify with a run's group the first time that the group is seen.
 func (s *sorter) stream(p plan, r reports.Run, tell func(Group)) {
 	got := s.read(p, r)
 	if len(got.found) == 0 || s.repeats(p, got) {
@@ -271,14 +268,13 @@ func (s *sorter) remember(p plan, got reading) {
 	}
 }
 
-// shorter orders plans: fewer faults, then smaller ones, then earlier ones. Of
-// equals the one that was planned first stays.
+// shorter reports whether a is simpler than b: it has fewer faults, or else shorter or earlier ones.
 func shorter(a, b plan) bool {
 	return cmp.Or(cmp.Compare(len(a.faults), len(b.faults)), cmp.Compare(a.size(), b.size()),
 		cmp.Compare(a.place(), b.place())) < 0
 }
 
-// sorted gives the groups, the gravest first and the excused last.
+// sorted returns the groups, the most severe first and the excused ones last.
 func (s *sorter) sorted() []Group {
 	out := []Group{}
 	for _, key := range slices.Sorted(maps.Keys(s.groups)) {
@@ -309,8 +305,8 @@ func (s *sorter) sorted() []Group {
 	return out
 }
 
-// place is the innermost function of a stack that is not the runtime's: where the
-// lock panicked or hangs, whatever made it.
+// crashSite returns the innermost function of a stack trace outside the standard library: where
+// the lock panicked or hangs.
 func place(stack string) string {
 	for line := range strings.Lines(stack) {
 		host, _, ok := strings.Cut(line, "/")

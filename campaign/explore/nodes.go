@@ -5,9 +5,8 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// troubles are what a node in trouble answers to the commands that it refuses, in
-// the words of Redis. go-redis asks again after some and hands others on at once; a lock may
-// take any for a "no".
+// errorReplies are the errors with which an unhealthy Redis refuses commands. go-redis retries
+// some and returns others at once. A lock may mistake any of them for "already held".
 var troubles = []string{
 	"OOM command not allowed when used memory > 'maxmemory'.",
 	"LOADING Redis is loading the dataset in memory",
@@ -16,8 +15,8 @@ var troubles = []string{
 	"MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk.",
 }
 
-// manyPoints of one base run are so many that each command gets one of the
-// troubles, in turn: commands that are alike lie side by side.
+// manyPoints is the number of injection points above which each command gets only one of the
+// errorReplies, in rotation. Similar commands are adjacent, so together they see them all.
 const manyPoints = 120
 
 func inTurn(b fault, i int) bool {
@@ -25,21 +24,21 @@ func inTurn(b fault, i int) bool {
 	return !ok || reply.Reply == troubles[i%len(troubles)]
 }
 
-// jumps of a node's clock, in TTLs. Each takes a fresh lease away at one of its
-// two ends: the jump itself, or the way back.
+// jumps are the steps of a node's clock, in TTLs. Each ends a fresh lease, either when the clock
+// jumps or when it is reset:
 //
-//	forward    the key set just now has expired at once
-//	back       the lease granted next is counted from the past; when the clock
-//	           is put right, half a TTL later, it has expired
+//	forward   the key that was just set expires at once
+//	back      the next lease is counted from the past, and expires when the
+//	          clock is reset half a TTL later
 var jumps = []struct {
 	kind     string
 	by, away float64
 }{
-	{"clock jump forward", 1.2, 0}, // the final phase puts it right
+	{"clock jump forward", 1.2, 0}, // the final phase resets it
 	{"clock jump back", -1.2, 0.5},
 }
 
-// jumpsAt lets each node's clock jump just when the lock is granted.
+// jumpsAt returns the faults in which one node's clock jumps just when the lock is granted.
 func jumpsAt(p point, nodes int) []fault {
 	var out []fault
 	for i := 1; i <= nodes; i++ {
@@ -53,9 +52,8 @@ func jumpsAt(p point, nodes int) []fault {
 	return out
 }
 
-// lossesAt lets each voter lose its data just when the lock is granted. A
-// command that the same happens at may come at another time, or never, when
-// something else is broken as well; the grant stays the grant.
+// lossesAt returns the faults in which one voter loses its data just when the lock is granted.
+// Next to a second fault a given command may come later or never, so the grant is a surer trigger.
 func lossesAt(p point, voters int) []fault {
 	var out []fault
 	for i := 1; i <= voters; i++ {

@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// batch is how many pairs are drawn at a time: enough for the start of child
-// processes to cost little, and few enough to keep to the budget.
+// batch is how many pairs are drawn at a time: enough to amortize starting the workers, and few
+// enough to stay within the budget.
 const batch = 400
 
-// pairs plays pairs of faults of which the lock survives each alone. The
-// stream of pairs is the seed's; how far it goes is the budget's.
+// pairs runs pairs of faults, each of which the lock survives alone. The seed determines their
+// sequence, and the budget how many run.
 func (x *searcher) pairs(ctx context.Context, clean []plan) {
-	if x.Runs > 0 { // what the single faults have left of the bound
+	if x.Runs > 0 { // use what the single faults left of the limit
 		left := x.Runs - x.findings.Plans
 		if left <= 0 {
 			return
@@ -51,18 +51,17 @@ func (x *searcher) pairs(ctx context.Context, clean []plan) {
 		x.runAll(ctx, some)
 	}
 	if whole.Err() == nil {
-		x.findings.Plans = x.findings.Played // the budget was the plan
+		x.findings.Plans = x.findings.Played // pairs that the budget cut off do not count as planned
 	}
 }
 
-// family is the base run that a plan changes.
+// family returns the name of the base run that a plan varies.
 func (p plan) family() string { return strings.TrimRight(p.scenario.Name, "-0123456789") }
 
-// urn is where pairs are drawn from. Two faults do together what neither does
-// alone if the second meets what the first has left: the same hold, a moment
-// later, and most often another node. So pairs that are near each other in
-// time and on different nodes are drawn more often. Each kind of fault is as
-// likely as any other, however many plans it has:
+// pairSampler draws pairs of faults. Two faults do more than either alone if the second meets the
+// effect of the first: in the same hold, a moment later, and usually on another node. So it
+// favors pairs that are close in time and on different nodes. All kinds of fault are equally
+// likely, however many plans they have. For example:
 //
 //	c1 cut off from n3 as it asks      it holds n1 and n2, a bare quorum
 //	n2 restarts without its data       n1 alone is left
@@ -74,7 +73,7 @@ type urn struct {
 	seen     map[string]bool
 }
 
-// brood is the plans of one base run, by kind and in the order of time.
+// planFamily holds the plans of one base run, by kind of fault and in time order.
 type brood struct {
 	size   int
 	kinds  []string
@@ -108,10 +107,10 @@ func newUrn(clean []plan, seed uint64) *urn {
 	return u
 }
 
-// tries is how often a pair is drawn anew before the urn counts as empty.
+// tries is the number of attempts per pair after which the sampler counts as exhausted.
 const tries = 50
 
-// draw makes up to n new pairs.
+// draw returns up to n new pairs.
 func (u *urn) draw(n int) []plan {
 	var out []plan
 	for i := 0; len(out) < n && i < tries*n && u.total > 1; i++ {
@@ -122,10 +121,10 @@ func (u *urn) draw(n int) []plan {
 	return out
 }
 
-// sameNode is the share of pairs on one node that are played.
+// sameNode is the probability that a pair on one node is kept.
 const sameNode = 0.3
 
-// pair draws one pair, or none if it was seen before or is no pair.
+// pair draws one pair. It returns false for a duplicate or a rejected pair.
 func (u *urn) pair() (plan, bool) {
 	b := u.family()
 	some := b.byKind[b.kinds[u.rng.IntN(len(b.kinds))]]
@@ -160,11 +159,11 @@ func (u *urn) family() brood {
 	return u.families[len(u.families)-1]
 }
 
-// nearness is the share of a kind's plans within which the partner of a plan
-// mostly lies: a base run has four holds or so.
+// nearness sets the mean distance to a plan's partner: 1/nearness of the plans of that kind. A base
+// run has about four holds.
 const nearness = 8
 
-// near draws a plan that is rather near another in time.
+// near draws a plan that is likely to be close in time to another.
 func (u *urn) near(to plan, from []plan) plan {
 	at := sort.Search(len(from), func(i int) bool { return from[i].place() >= to.place() })
 	step := int(u.rng.ExpFloat64() * max(2, float64(len(from))/nearness))

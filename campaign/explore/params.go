@@ -12,14 +12,13 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Odd parameters. A lock does right if it refuses the first ones when it is
-// built; the others are ordinary, but not whole seconds.
+// A lock should reject badTTLs when it is built. oddTTLs are valid, but not whole seconds.
 var (
 	badTTLs = []time.Duration{-5 * time.Second, 0, 500 * time.Microsecond}
 	oddTTLs = []time.Duration{800 * time.Millisecond, 1500 * time.Millisecond}
 )
 
-// mostParamNodes is how many nodes a quorum lock is tried with at most.
+// mostParamNodes is the largest number of nodes that a quorum lock is tried with.
 const mostParamNodes = 7
 
 // ttlPlans are the plans with invalid and unusual TTLs.
@@ -50,7 +49,7 @@ func (e Exploration) ttlPlans() (out []plan) {
 	return out
 }
 
-// params are the plans with odd parameters.
+// params returns the plans with invalid and unusual parameters.
 func (e Exploration) params() []plan {
 	out := append(e.ttlPlans(), e.choices()...)
 	if topology, _ := e.topology(); topology == cluster.Independent {
@@ -64,15 +63,14 @@ func (e Exploration) params() []plan {
 	return out
 }
 
-// oddRetries are numbers that users write who mean "never" or "once".
+// oddRetries are the retry counts that users write to mean "never" or "once".
 var oddRetries = []int{-1, 0, 1}
 
-// choices are the plans with what a lock lets its users choose beside the TTL:
-// the number of retries, in peace and with all clients at once, and the values
-// of its keys. The lock should keep what it promises with all of them; where it
-// never grants anything, it has refused the number, if late.
+// choices returns the plans for a lock's options other than the TTL: the retry count, with staggered
+// and simultaneous clients, and the token values. The lock should keep its promises with all of
+// them. Never granting the lock counts as rejecting a retry count below 1.
 func (e Exploration) choices() []plan {
-	lock, _ := e.lock() // Run has looked
+	lock, _ := e.lock() // Run reports the error
 	var out []plan
 	if lock.Retries {
 		for _, n := range oddRetries {
@@ -102,15 +100,15 @@ func (e Exploration) choices() []plan {
 	return out
 }
 
-// longWork fills nearly the whole lease, so that one which ends early shows.
+// longWork returns a run whose work fills nearly the whole lease, which exposes a lease that ends early.
 func (e Exploration) longWork() *scenarios.Scenario {
 	s := e.baseRun(calm)
 	s.Workload.Hold, s.Workload.Extend = nemesis.TTLs(0.9), nemesis.Span{}
 	return s
 }
 
-// badTTL builds the lock with a TTL that it should refuse. A lock that takes
-// it must still be free again after a holder has died.
+// badTTL builds the lock with a TTL that it should reject. If it accepts the TTL, it must still
+// become free after a holder crashes.
 func (e Exploration) badTTL(ttl time.Duration, crash bool) plan {
 	s := e.baseRun(calm)
 	s.Name += "-bad-ttl"
@@ -132,8 +130,7 @@ func (e Exploration) badTTL(ttl time.Duration, crash bool) plan {
 	return p
 }
 
-// badExtend lengthens a good lease by a length that no lease can have. A lock
-// that says yes must still have its key.
+// badExtend extends a valid lease by an invalid duration. If that succeeds, the key must still exist.
 func (e Exploration) badExtend(ttl time.Duration) plan {
 	s := e.baseRun(calm)
 	s.Name += "-bad-extend"
@@ -151,9 +148,8 @@ func nodesOf(n int) string {
 	return fmt.Sprintf("%d nodes", n)
 }
 
-// nodeCounts tries a number of nodes: in peace, with everybody asking at once,
-// with as many nodes down as leave a majority, and with the nodes in halves of
-// which each client reaches one.
+// nodeCounts returns the plans for n nodes: without faults, with simultaneous clients, with the
+// largest minority down, and with a partition into halves of which each client reaches one.
 func (e Exploration) nodeCounts(n int) []plan {
 	build := func(what string, steps ...nemesis.Step) plan {
 		s := e.baseRun(calm)

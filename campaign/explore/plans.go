@@ -15,30 +15,26 @@ import (
 
 // fault is one fault at one point.
 type fault struct {
-	// kind in words: "lost reply".
+	// kind names the fault: "lost reply".
 	kind string
-	// where it strikes; the cause of what follows is the kind and what was
-	// struck there.
+	// at is the injection point. The kind and at.struck together are the cause of a finding.
 	at   point
 	step nemesis.Step
-	// also is what has to happen at the same moment for the fault to matter.
+	// also has the further steps without which the fault would have no effect.
 	also []nemesis.Step
-	// whom the fault strikes beside what stands in at, in words.
+	// detail is added to the description, for what at does not show: " (n2)".
 	whom string
-	// size of the parameter in TTLs, for the shortest plan.
+	// size is the fault's duration in TTLs, used to choose the shortest plan.
 	size float64
-	// loses says that data is gone afterwards, jumps that a lease ended early
-	// because a clock jumped, which is as good as gone, and stops that a client
-	// stands still for longer than a lease.
+	// loses is set if data is lost, jumps if a clock jump ends a lease early, which has the same
+	// effect, and stops if a client is paused for longer than a lease.
 	loses, jumps, stops bool
-	// late faults keep an answer from coming in time, and aborts ones end a call at
-	// once.
+	// late is set if a reply does not arrive in time, and aborts if a call ends at once.
 	late, aborts bool
-	// brief faults are over at once: the liveness phase may follow directly. A
-	// slow request is none: it may set a key after everybody has given it up,
-	// which no lock can prevent.
+	// brief is set if the fault is over at once, so that the liveness phase may follow directly. A
+	// slow request is not brief: it may set a key after its sender gave up, which no lock can prevent.
 	brief bool
-	// alone says that the final phase follows directly, at its usual length.
+	// alone is set if the final phase follows directly, at its usual length.
 	alone bool
 }
 
@@ -46,7 +42,7 @@ func (b fault) cause() string {
 	return b.tell(b.at.struck)
 }
 
-// tell puts the kind before what it strikes.
+// describeAt joins the fault's kind and the description of an injection point.
 func (b fault) tell(struck string) string {
 	switch {
 	case struck == "":
@@ -57,7 +53,7 @@ func (b fault) tell(struck string) string {
 	return b.kind + " at " + struck
 }
 
-// words tell the fault exactly: "slow reply of 1.2 TTL at SET 1 from c1 to n1".
+// describe returns the fault's full description: "slow reply of 1.2 TTL at SET 1 from c1 to n1".
 func (b fault) words() string {
 	exact := b
 	exact.kind += b.whom
@@ -74,16 +70,15 @@ func (b fault) words() string {
 	return exact.tell(b.at.where())
 }
 
-// The lengths that are tried, in TTLs: one that a lease survives and one that
-// it does not.
+// The durations that are tried, in TTLs: one that a lease survives and one that it does not.
 var (
 	slows  = []float64{0.3, 1.2}
 	stalls = []float64{0.5, 1.2}
 )
 
-// afterwards are delays of an extend or a renewal after which it finds the lease
-// over, and the next holder there and gone: counted from the call, which the
-// last one precedes by a while, and from the command.
+// renewalDelays make an extend or renewal arrive after its lease has expired and the next holder
+// has come and gone. One is counted from the call, which comes a while after the previous
+// extend, and one from the command.
 //
 //	0      extend is called, 0.15 TTL after the last
 //	0.85   the lease ends; another is granted the lock
@@ -91,7 +86,7 @@ var (
 //	1.35   the command arrives, and finds a lock that nobody holds
 var afterwards = []float64{1.35, 1.5}
 
-// delays are the lengths for a moment.
+// delays returns the durations to try at p.
 func (p point) delays(usual []float64) []float64 {
 	if p.renews {
 		return slices.Concat(usual, afterwards)
@@ -99,18 +94,16 @@ func (p point) delays(usual []float64) []float64 {
 	return usual
 }
 
-// downtime is how long a restarted node is away, and one in trouble answers with
-// errors, in TTLs. One that loses its data is back sooner, as long as the lease
-// still runs that it has forgotten. silence is how long replies vanish: long
-// enough for the one that is on its way.
+// Durations in TTLs. downtime is how long a restarted node is down, or an unhealthy one returns
+// errors. dataLossDowntime is shorter, so that the lease that the node lost is still running when
+// it returns. silence is how long replies are dropped: enough for the one in flight.
 const (
 	downtime = 0.1
 	amnesia  = 0.02
 	silence  = 0.02
 )
 
-// faultsAt lists the single faults for a point, of a lock on so many nodes that
-// vote; a lock on one node has none.
+// faultsAt returns the single faults for a point. voters is 0 unless the lock uses a quorum.
 func faultsAt(p point, voters int) []fault {
 	var out []fault
 	if p.cmd != "" {
@@ -142,8 +135,7 @@ func faultsAt(p point, voters int) []fault {
 		return out
 	}
 	node := []string{p.node}
-	// Only the reply is lost, and the connection stays: its sender hears
-	// nothing until it stops waiting.
+	// Only the reply is lost. The connection stays open, so the client waits until it times out.
 	at(fault{kind: "lost reply", late: true},
 		nemesis.Cut{From: []string{p.client}, To: node, Direction: nemesis.Replies, Mode: cluster.Drop}, silence)
 	for _, length := range stalls {
@@ -160,7 +152,7 @@ func faultsAt(p point, voters int) []fault {
 	}
 	at(fault{kind: "script flush"}, nemesis.Flush{Node: node, Scripts: true}, 0)
 	if len(p.wakes) > 0 {
-		// Whoever gives the lock back next would wake them again.
+		// Crash the releaser, since the next release would wake the waiters again.
 		at(fault{kind: wakeupMissed, whom: " (" + strings.Join(p.wakes, ", ") + ")", alone: true,
 			also: []nemesis.Step{{When: p.when, Fault: nemesis.Crash{Client: p.client}}}},
 			nemesis.Cut{From: p.wakes, To: node, Direction: nemesis.Replies, Mode: cluster.Drop}, silence)
@@ -169,17 +161,17 @@ func faultsAt(p point, voters int) []fault {
 	return out
 }
 
-// wakeupMissed is that a waiter does not hear that the lock is free: the message, or
-// what its blocking command would have returned, is lost, and who sent it is gone. It
-// has to ask by itself, at the latest when the lease would have ended.
+// wakeupMissed is the fault in which a waiter does not learn that the lock is free: the message or
+// the reply to its blocking command is lost, and the releaser is gone. The waiter must retry by
+// itself, at the latest when the lease would have expired.
 const wakeupMissed = "missed wake-up"
 
 const clientPause, deletedKeys = "client pause", "deleted keys"
 
-// granted is the step at which a client is told that it has the lock.
+// granted is the step at which a client's acquire succeeds.
 const granted = history.Acquire + " " + string(history.OK)
 
-// others are the nodes beside one.
+// others returns the names of all voters except node.
 func others(node string, voters int) []string {
 	var out []string
 	for i := 1; i <= voters; i++ {
@@ -190,10 +182,8 @@ func others(node string, voters int) []string {
 	return out
 }
 
-// cutsAt cuts a client off as it asks for votes: from as many nodes as leave it
-// a majority, at either end of the list, and from so many that they do not.
-// These are faults of which a minority is no harm, but it leaves a bare quorum
-// to a second fault.
+// cutsAt partitions a client as it starts a call: from a minority at either end of the node list,
+// and from a majority. Losing a minority is harmless alone, but leaves a bare quorum for a second fault.
 func cutsAt(p point, voters int, at func(fault, nemesis.Fault, float64)) {
 	minority := (voters - 1) / 2
 	if minority == 0 {
@@ -214,7 +204,7 @@ func cutsAt(p point, voters int, at func(fault, nemesis.Fault, float64)) {
 	cut("a majority", minority+1, voters)
 }
 
-// strikesAt are the faults of one command on its way.
+// strikesAt returns the faults that lose or delay one command or its reply.
 func strikesAt(p point) []fault {
 	var out []fault
 	strike := func(kind string, deed cluster.Deed, by float64) {
@@ -238,8 +228,8 @@ func struck(p point, kind string, deed cluster.Deed, by float64) fault {
 		}}}
 }
 
-// The connection is closed before the node has the command, or when the node
-// has executed it and before its reply.
+// Kinds of fault. cutBefore closes the connection before the node receives the command, and
+// cutAfter between its execution and its reply.
 const (
 	cutBefore   = "connection cut before"
 	cutAfter    = "connection cut after"
@@ -247,27 +237,27 @@ const (
 	slowRequest = "slow request"
 )
 
-// plan is one run of an exploration.
+// plan is one run of a fault search.
 type plan struct {
 	scenario *scenarios.Scenario
 	faults   []fault
-	// ttl of the run; zero takes the exploration's own.
+	// ttl is the run's TTL. Zero selects the search's own.
 	ttl time.Duration
-	// refusable plans build a lock in a way that it is right to refuse.
+	// refusable plans build the lock with a parameter that it should reject.
 	refusable bool
-	// usual plans break a calm run, and leave it its length.
+	// usual plans vary the calm base run, and are not made by [impatient].
 	usual bool
-	// staged plans come first in a short search, and make no pairs: see [staged].
+	// staged plans come first in a short search, and are not paired; see [staged].
 	staged bool
-	// odd plans give a lock parameters instead of breaking a moment.
+	// odd plans vary the lock's parameters instead of injecting a fault at a point.
 	odd bool
-	// barren plans give a lock a parameter with which it may well grant nothing.
+	// mayNotGrant plans use a parameter with which the lock may legitimately grant nothing.
 	barren bool
 	// drawn plans have a random workload and random faults, which may be none.
 	drawn bool
 	// class is set by [classify].
 	class string
-	// base is the run that the plan changes.
+	// base is the run that the plan varies.
 	base *scenarios.Scenario
 }
 
@@ -282,7 +272,7 @@ func (p plan) cause() string {
 	return strings.Join(out, " and ")
 }
 
-// paired says that the plan has two faults, and not a parameter and one.
+// paired reports whether the plan has two faults, as opposed to a parameter and a fault.
 func (p plan) paired() bool { return len(p.faults) > 1 && !p.refusable }
 
 func (p plan) words() string {
@@ -296,7 +286,7 @@ func (p plan) words() string {
 	return strings.Join(out, ", and ")
 }
 
-// size and place order plans from the shortest on.
+// size returns the total duration of the faults. With position, it orders plans by simplicity.
 func (p plan) size() float64 {
 	sum := 0.0
 	for _, b := range p.faults {
@@ -313,7 +303,7 @@ func (p plan) place() int {
 	return at
 }
 
-// with makes a plan of a base run and faults.
+// newPlan returns the plan that adds faults to a base run.
 func with(base *scenarios.Scenario, faults ...fault) plan {
 	s := *base
 	p := plan{faults: faults, base: base}
@@ -329,12 +319,12 @@ func with(base *scenarios.Scenario, faults ...fault) plan {
 	return p
 }
 
-// impatience is the bound of the liveness phase right after a brief fault, in
-// TTLs. A key that its owner has forgotten blocks the others for a whole one.
+// quickRecovery is the liveness bound right after a brief fault, in TTLs. An orphaned key would
+// block the other clients for a whole TTL.
 const impatience = 0.75
 
-// impatient asks for liveness directly after a brief fault, and for no less
-// than a lock can give whose key is not left behind.
+// impatient returns a plan that checks liveness directly after a brief fault, with a bound that a
+// lock meets unless it leaves its key behind.
 func impatient(base *scenarios.Scenario, b fault, ttl time.Duration) plan {
 	p := with(base, b)
 	p.scenario.Name += "-impatient"
@@ -343,7 +333,7 @@ func impatient(base *scenarios.Scenario, b fault, ttl time.Duration) plan {
 	return p
 }
 
-// endAfter lets the final phase begin as soon as a fault is over.
+// endAfter starts the final phase as soon as a fault is over.
 func (p plan) endAfter(b fault, ttl time.Duration) {
 	late := min(b.size, p.scenario.Workload.AcquireTimeout.TTLs)
 	after := float64(b.at.t)/float64(ttl) + late + 0.05
@@ -375,7 +365,7 @@ func waitUntilSameTime(s *scenarios.Scenario, length float64) float64 {
 	return math.Round((s.Final.Wait.TTLs+s.Length.TTLs-length)*100) / 100
 }
 
-// singles lists all plans with one fault, each once.
+// singles returns all distinct plans with one fault.
 func singles(base *scenarios.Scenario, points []point, voters int, ttl time.Duration, m mood) []plan {
 	var out []plan
 	for i, pt := range points {
@@ -401,13 +391,13 @@ func singles(base *scenarios.Scenario, points []point, voters int, ttl time.Dura
 	return unalike(out)
 }
 
-// unalike drops plans of one base run that would play the same.
+// distinctPlans drops the plans of one base run that would execute identically.
 func unalike(plans []plan) []plan {
 	seen := map[string]bool{}
 	var out []plan
 	for _, p := range plans {
-		// With the type: a crash and a cancelled call of c1 have the same fields.
-		// All else is that of the one base run.
+		// The key includes the type, since a crash and a canceled call of c1 have the same fields.
+		// What it omits comes from the base run and is the same for all.
 		b := p.faults[0]
 		key := fmt.Sprintf("%T%v %v %v %v %v %v", b.step.Fault, b.step.Fault, b.step.When, b.step.For, len(b.also), p.scenario.Length, p.scenario.Final.Wait)
 		if !seen[key] {

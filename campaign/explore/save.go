@@ -41,7 +41,7 @@ func removePlans(dir string) error {
 		return fmt.Errorf("look for earlier plans: %w", err)
 	}
 	for _, path := range old {
-		text, _ := os.ReadFile(path) // what cannot be read is not known to be a plan
+		text, _ := os.ReadFile(path) // an unreadable file is not treated as a plan
 		if !strings.HasPrefix(string(text), "name: "+strings.TrimSuffix(filepath.Base(path), ".yaml")+"\n") {
 			continue
 		}

@@ -30,7 +30,7 @@ type searcher struct {
 	findings *Findings
 	sorter   *sorter
 	stalls   stallCounter
-	// tried are the suspicions that the calm base run raised and that harmed nobody.
+	// benign lists the suspicions of the calm base run that proved harmless; see [demonstrate.Habits].
 	tried string
 	// spent is the cost of all runs so far.
 	spent int
@@ -82,11 +82,11 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		if interrupted(run) {
 			continue
 		}
-		if m == calm && run.Error != "" && (h != nil || run.Failure == verdict.FailureNotBuilt) { // and so would all others
+		if m == calm && run.Error != "" && (h != nil || run.Failure == verdict.FailureNotBuilt) { // all other runs would fail too
 			return nil, fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
 		}
 		x.take(p, run)
-		if len(run.Checks) == 1 && run.Checks[0].Name == judge.WorldCheck { // nor could its plans be judged
+		if len(run.Checks) == 1 && run.Checks[0].Name == judge.WorldCheck { // its plans could not be judged either
 			h = nil
 		}
 		if m == calm && h == nil && x.findings.Inconclusive > 0 && !run.StoodStill {
@@ -95,13 +95,13 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 		habits = append(habits, x.sorter.read(p, run))
 		if h == nil {
-			continue // it died, which is a finding or a failure by now
+			continue // the run crashed, which take has recorded
 		}
 		if m == calm {
 			x.tried = demonstrate.Habits(run, h)
 			x.findings.untraced = untracedKey(h)
 		}
-		if unknown := h.Header.Unsimulated; len(unknown) > 0 { // and so would be all others
+		if unknown := h.Header.Unsimulated; len(unknown) > 0 { // all other runs would need them too
 			return nil, fmt.Errorf("%s cannot be explored: %w %s, which the lock needs: run a real server in it with --server PATH (Config.ServerPath)", x.Lock, errUnsupported, strings.Join(unknown, ", "))
 		}
 		points := pointsWithSites(h, res.Sites)
@@ -126,7 +126,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 
 // specialPlans lists the plans that depend on what the calm base run has shown of the lock.
 func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h *history.History, points []point) ([]plan, error) {
-	lock, _ := x.lock()                 // Run has looked
+	lock, _ := x.lock()                 // Run reports the error
 	lock.Abilities = h.Header.Abilities // the worker may have found that it renews
 	x.probed, x.twoNames = lock, canHoldTwo(lock, h)
 	heirs, err := x.takeovers(ctx, base)
@@ -259,8 +259,7 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 	case got.refused:
 		f.Refused++
 	case got.failure != "" && len(p.faults) > 1 && !p.drawn && r.Failure == verdict.FailureNotInjected:
-		// Two faults that cannot be had together, such as two restarts of one
-		// node at once, say nothing.
+		// The two faults are incompatible, such as two simultaneous restarts of one node.
 		f.Unstruck++
 	case got.failure != "":
 		f.Failures = append(f.Failures, p.words()+": "+got.failure)

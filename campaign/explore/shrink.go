@@ -182,7 +182,7 @@ func validate(s *scenarios.Scenario) error {
 	return nil
 }
 
-// unstruck reports whether a fault of the run was never triggered.
+// faultUntriggered reports whether a fault of the run was never triggered.
 func unstruck(r reports.Run) bool {
 	return slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Figures[checker.FigureUnstruck] > 0 })
 }

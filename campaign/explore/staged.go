@@ -13,21 +13,19 @@ import (
 )
 
 const (
-	// gap is for how many TTLs a client is held up: too few for its time-outs, after which
-	// it would begin again.
+	// gap is how long a client is delayed, in TTLs. It is too short for a timeout and retry.
 	gap = 0.03
-	// mostStaged is how many commands of an acquire get a plan.
+	// mostStaged limits how many commands of an acquire get a plan.
 	mostStaged = 6
-	// releaseUnheard is that the lock becomes free after a waiter was refused, and before it listens.
+	// releaseUnheard is the fault in which the lock is released between a waiter's refusal and its subscription.
 	releaseUnheard = "release before a waiter listens"
 )
 
-// heeded are delays of a reply, in TTLs, that most locks wait for, and that are more than they
-// allow for drift.
+// toleratedDelays are reply delays, in TTLs, that most locks wait out but that exceed their drift allowance.
 var heeded = []float64{0.08, 0.15}
 
-// staged are plans for known mistakes that the other plans pass over: they need a fault that
-// the lock does not notice, or work that is timed for it.
+// staged returns plans for known bugs that the other plans miss, because they need a fault that
+// the lock does not notice, or precisely timed work.
 func staged(base *scenarios.Scenario, h *history.History, points []point) (out []plan) {
 	if h.Header.Has(impl.AbilityFence) {
 		for _, p := range firstAcquire(h, points, cluster.ClientName(1)) {
@@ -57,9 +55,9 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 	return out
 }
 
-// votesUnheard delays the first reply of every node for longer than a quorum lock waits for one,
-// and for less than its caller does. A lock that gives up has to take back the votes that it
-// never heard of: all of them together keep everybody out.
+// slowVotes delays the first reply of every node beyond a quorum lock's per-node timeout, but not
+// beyond its caller's. A lock that gives up must release the votes that it never heard about,
+// since together they block everyone.
 func votesUnheard(base *scenarios.Scenario, asked []point) plan {
 	b := struck(asked[0], "slow replies of all nodes", cluster.DelayReply, 0.2)
 	nodes := []string{asked[0].node}
@@ -69,12 +67,12 @@ func votesUnheard(base *scenarios.Scenario, asked []point) plan {
 		}
 	}
 	p := stage(base, b)
-	p.scenario.Workload.AcquireTimeout = nemesis.TTLs(b.size * float64(len(nodes)+1)) // of one that asks them in turn
+	p.scenario.Workload.AcquireTimeout = nemesis.TTLs(b.size * float64(len(nodes)+1)) // enough for a lock that asks the nodes in turn
 	return p
 }
 
-// slowAnswers delay the replies to an acquire, and to the first renewal: a lease
-// that is counted from the reply ends that much too late.
+// slowAnswers delays the replies to an acquire and to the first renewal. A lock that counts its
+// lease from the reply then overestimates it by the delay.
 func slowAnswers(base *scenarios.Scenario, h *history.History, points []point) (out []plan) {
 	client := cluster.ClientName(1)
 	moments := firstAcquire(h, points, client)
@@ -89,8 +87,8 @@ func slowAnswers(base *scenarios.Scenario, h *history.History, points []point) (
 	return out
 }
 
-// renewalRefused answers with errors when most locks first renew, in work that outlasts the
-// lease: there is time to try again.
+// renewalRefused returns errors when most locks first renew, during work that outlasts the lease.
+// There is still time to retry.
 func renewalRefused(base *scenarios.Scenario) plan {
 	return inLongWork(base, refusal("a refused renewal"))
 }
@@ -109,14 +107,14 @@ func halfwayRenewalRefused(base *scenarios.Scenario) plan {
 	return p
 }
 
-// renewalInVain deletes the key before that renewal, whose answer has to reach the holder.
+// renewalAfterLoss deletes the key before that renewal, whose failure must reach the holder.
 func renewalInVain(base *scenarios.Scenario) plan {
 	node := cluster.NodeName(1)
-	return inLongWork(base, fault{kind: deletedKeys, loses: true, at: point{node: node, at: math.MaxInt}, // the last to stand for its cause
+	return inLongWork(base, fault{kind: deletedKeys, loses: true, at: point{node: node, at: math.MaxInt}, // sorts last among the plans for its cause
 		step: nemesis.Step{Fault: nemesis.Flush{Node: []string{node}}}})
 }
 
-// renewalAfterAnother puts another's whole hold before that renewal, which finds the lock free:
+// renewalAfterAnother puts another client's whole hold before that renewal, which finds the lock free:
 //
 //	0      c1 is granted the lock
 //	0.02   every node loses its keys
@@ -138,7 +136,7 @@ func inLongWork(base *scenarios.Scenario, b fault) plan {
 	return p
 }
 
-// firstAcquire are the commands of a client's first call, as far as they come before any release.
+// firstAcquire returns the commands of a client's first acquire that precede any release.
 func firstAcquire(h *history.History, points []point, client string) (out []point) {
 	end := slices.IndexFunc(h.Events, func(e history.Event) bool {
 		return e.Op != nil && (e.Op.F == history.Release || e.Op.Client == client && e.Op.Type != history.Invoke)
@@ -162,11 +160,11 @@ func overtaken(base *scenarios.Scenario, at point) plan {
 	return p
 }
 
-// releasedMeanwhile puts the only release behind a command of a waiter:
+// releasedMeanwhile puts the only release right after a command of a waiter:
 //
-//	0.1    c2 is refused, and stands still
-//	0.11   c1 releases the lock, tells those who listen, and stays away
-//	0.13   c2 begins to listen, and has to look again
+//	0.1    c2 is refused, and is paused
+//	0.11   c1 releases the lock, notifies its subscribers, and stays away
+//	0.13   c2 subscribes, and must check the lock again
 func releasedMeanwhile(base *scenarios.Scenario, at point, ttl time.Duration) plan {
 	p := stage(base, fault{kind: releaseUnheard, whom: " (paused)", at: at, size: gap,
 		step: nemesis.Step{When: at.when, Fault: nemesis.Pause{Client: at.client}, For: nemesis.TTLs(gap)}})
@@ -178,7 +176,7 @@ func releasedMeanwhile(base *scenarios.Scenario, at point, ttl time.Duration) pl
 	return p
 }
 
-// inTTLs is a moment, so many TTLs later, as a number that a scenario's file can have.
+// inTTLs returns the time later TTLs after t, in TTLs, rounded up for a scenario file.
 func inTTLs(t int64, ttl time.Duration, later float64) float64 {
 	return math.Ceil((float64(t)/float64(ttl)+later)*1000) / 1000
 }

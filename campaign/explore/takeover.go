@@ -9,14 +9,14 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// firstHolderDies as soon as it has the lock.
+// firstHolderDies crashes c1 as soon as it has the lock.
 var firstHolderDies = nemesis.Step{
 	When:  nemesis.Trigger{Op: history.Acquire, Type: history.OK, Client: cluster.ClientName(1), Nth: 1},
 	Fault: nemesis.Crash{Client: cluster.ClientName(1)},
 }
 
-// takeovers break the commands with which a client takes over the lease of a dead holder. No
-// other base run has them, so that one more is played to learn them:
+// takeovers delays the commands with which a client takes over the lease of a crashed holder. No
+// base run has them, so one more run is needed to find them:
 //
 //	0      c1 is granted the lock, and dies
 //	1.1    c2 reads that the lease is over; its DEL is slow
@@ -38,7 +38,7 @@ func (x *searcher) takeovers(ctx context.Context, calm *scenarios.Scenario) ([]p
 	}
 	points := firstAcquire(h, pointsOf(h), cluster.ClientName(2))
 	if len(points) < 2 {
-		return nil, nil // nothing comes between the parts of one command
+		return nil, nil // a single command is atomic
 	}
 	var out []plan
 	for _, at := range points[1:] {

@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// uses are plans in which a lock is used in a way that it offers, and that the base run has no
-// time for. Most need no fault: what one call does gets in the way of another's renewals.
+// usagePlans returns plans for supported uses of a lock that the base run does not cover. Most need
+// no fault: one call interferes with the renewals of another.
 func uses(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 	if lock.Kind == impl.KindSemaphore {
 		out = append(out, deadAmongHolders(base, lock.Permits))
@@ -20,11 +20,11 @@ func uses(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 	if !slices.Contains(lock.Abilities, impl.AbilityRenews) {
 		return out
 	}
-	// An acquire that does not heed its context waits for as long as the holder works.
+	// An acquire that ignores its context waits for as long as the holder works.
 	out = append(out, used(base, "a short deadline in long work", func(w *scenarios.Workload) {
 		w.Hold, w.AcquireTimeout = nemesis.TTLs(2.5), nemesis.TTLs(hurry)
 	}))
-	// A renewer that all holds share ends when it finds none, and has to begin again.
+	// A renewer that all holds share exits when there are none, and must be restarted.
 	for _, rest := range []float64{0.3, 0.45, 0.7, 1.1} {
 		out = append(out, longWorkAfter(base, rest))
 	}
@@ -46,12 +46,12 @@ func uses(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 	return out
 }
 
-// releasesBeside let a second thread take the lock through the same object while the release of
-// the first is not over. What the object keeps, a token or a renewer, is the second's by then:
+// overlappingReleases has a second thread acquire through the same lock object while the first is
+// still releasing. By then the object's state, a token or a renewer, belongs to the second:
 //
 //	0.45    the first thread's release has deleted the key; its reply is slow
 //	0.455   the second is granted the lock
-//	0.48    the first hears of it, and tidies up; or it gives up waiting, and sends it again
+//	0.48    the first gets the reply and cleans up, or times out and sends the release again
 func releasesBeside(base *scenarios.Scenario, lock impl.Spec, h *history.History, points []point) (out []plan) {
 	if lock.OneCall || lock.Quorum || lock.Kind != impl.KindMutex {
 		return nil
@@ -74,7 +74,7 @@ func releasesBeside(base *scenarios.Scenario, lock impl.Spec, h *history.History
 	return out
 }
 
-// used is the base run with other work, and nothing broken.
+// usagePlan returns the base run with a changed workload and no faults.
 func used(base *scenarios.Scenario, how string, change func(*scenarios.Workload)) plan {
 	p := stage(base, fault{kind: how})
 	p.scenario.Nemesis, p.scenario.About = nil, "A short run without faults: "+how+"."
@@ -83,12 +83,12 @@ func used(base *scenarios.Scenario, how string, change func(*scenarios.Workload)
 	return p
 }
 
-// lostBesideThreads takes a lease from one thread, which a renewer would keep for ever. The keys go
-// in the second hold, so that a counter which begins anew does not give the same token again:
+// lostBesideThreads deletes one thread's lease, which a renewer would otherwise keep forever. It does
+// so in the second hold, so that a restarted counter does not issue the same token again:
 //
 //	0.1    the second thread is granted the lock
 //	0.21   the node loses its keys; another thread is granted it, and the object has its token
-//	0.43   the second hears of its loss, and gives back what is not its own
+//	0.43   the second learns of its loss, and releases a lock that is not its own
 func lostBesideThreads(base *scenarios.Scenario) plan {
 	node := cluster.NodeName(1)
 	p := stage(base, fault{kind: deletedKeys, whom: " (beside other threads)", loses: true, at: point{node: node, at: math.MaxInt}, step: nemesis.Step{
@@ -111,8 +111,8 @@ func longWorkAfter(base *scenarios.Scenario, rest float64) plan {
 	return p
 }
 
-// deadAmongHolders lets a holder of a permit die, and more clients than there are permits go on
-// for longer than its lease and the bound of liveness. They keep a key alive that all share.
+// deadAmongHolders crashes the holder of a permit, while more clients than there are permits keep
+// working beyond its lease and the liveness bound. They keep alive a key that all holders share.
 func deadAmongHolders(base *scenarios.Scenario, permits int) plan {
 	p := stage(base, fault{kind: "a holder's crash among busy clients", step: firstHolderDies})
 	p.scenario.Clients, p.scenario.Length = min(permits+2, scenarios.MaxClients), nemesis.TTLs(4)

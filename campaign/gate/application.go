@@ -21,7 +21,7 @@ type Application struct {
 	_ struct{} // named fields only
 }
 
-// application is that section as the file has it.
+// application is the YAML form of [Application].
 type application struct {
 	Command []string `yaml:"command"`
 	Workers int      `yaml:"workers"`

@@ -15,9 +15,8 @@ const BaselineSchema = store.BaselineSchema
 // Baseline is [store.Baseline].
 type Baseline = store.Baseline
 
-// Misspelt says which findings of a baseline are of a scenario or a lock that there is
-// not, but one with nearly the same name: they excuse nothing. Names that are near to
-// none may be those of another suite.
+// Misspelt describes the baseline's findings whose scenario or lock does not exist but is close to
+// a known name. Such findings match nothing. Other unknown names may belong to another suite.
 func (s *Suite) Misspelt(locks Locks, b *Baseline) []string {
 	if b == nil {
 		return nil
@@ -28,7 +27,7 @@ func (s *Suite) Misspelt(locks Locks, b *Baseline) []string {
 			if !runs.IsPath(name) {
 				continue
 			}
-			if own, err := scenarios.ReadFile(name); err == nil { // or the suite was refused
+			if own, err := scenarios.ReadFile(name); err == nil { // an unreadable file fails the suite elsewhere
 				known = append(known, own.Name)
 			}
 		}

@@ -29,7 +29,7 @@ const schemaURL = "https://github.com/holdfast-io/holdfast/suite/suite.schema.js
 
 var compiled = scenarios.CompiledSchema(schemaURL, schema)
 
-// document is a suite as its file has it.
+// document is the YAML form of a [Suite].
 type document struct {
 	Name     string      `yaml:"name"`
 	Baseline string      `yaml:"baseline"`
@@ -41,7 +41,7 @@ type document struct {
 	Test     application `yaml:"test"`
 }
 
-// item is an entry as the file has it.
+// item is the YAML form of an [Entry].
 type item struct {
 	Locks     []string `yaml:"locks"`
 	Scenarios []string `yaml:"scenarios"`
@@ -64,8 +64,8 @@ func (d *duration) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// The bounds of a TTL: below the least the network's own latency decides the
-// run, and a scenario lasts several TTLs.
+// The limits of a TTL. Below the minimum, network latency decides the run. The maximum bounds a
+// scenario, which lasts several TTLs.
 const (
 	LeastTTL = impl.LeastTTL
 	MostTTL  = impl.MostTTL
@@ -80,8 +80,7 @@ func ReadFile(locks Locks, path string) (*Suite, error) {
 	return Parse(locks, path, data)
 }
 
-// Parse reads a suite. The error joins all mistakes, each with file, line and
-// column.
+// Parse parses a suite. The error joins all problems, each with its file, line and column.
 func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 	doc := document{On: string(cluster.Sim), Seed: 1, Seeds: 1}
 	if err := scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) { doc.check(locks, path, p) }); err != nil {
@@ -111,7 +110,7 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 	return s, nil
 }
 
-// check looks at the whole and hands the defaults down to the entries.
+// check validates the document and applies its defaults to the entries.
 func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 	numbers(p, "", doc.Seed, doc.Seeds, doc.TTL)
 	if p.Has("/baseline") && doc.Baseline == "" {
@@ -155,7 +154,7 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 	}
 }
 
-// listed is the path of an item, or of the word that stands for a list of one.
+// itemPath returns the document path of a list item, or of the scalar that stands for a list of one.
 func listed(p *scenarios.Places, list string, i int) string {
 	if at := fmt.Sprintf("%s/%d", list, i); p.Has(at) {
 		return at
@@ -163,7 +162,7 @@ func listed(p *scenarios.Places, list string, i int) string {
 	return list
 }
 
-// numbers checks what the file and its entries have in common.
+// checkNumbers validates the fields that the document and its entries have in common.
 func numbers(p *scenarios.Places, at string, seed, seeds int, ttl duration) {
 	if p.Has(at+"/seed") && seed < 0 {
 		p.Fail(at+"/seed", "a seed is a whole number from 0 up")
@@ -186,7 +185,7 @@ func checkScenario(p *scenarios.Places, at, path, name string) {
 	}
 }
 
-// scenarioPath is a built-in name, or a path that can be opened.
+// scenarioPath returns a built-in name unchanged, and resolves a path relative to the suite file.
 func scenarioPath(path, name string) string {
 	if runs.IsPath(name) {
 		return beside(path, name)
@@ -194,8 +193,8 @@ func scenarioPath(path, name string) string {
 	return name
 }
 
-// beside is a path that is written relative to a file's folder. It keeps a
-// slash, by which a path is told from a built-in name.
+// relativeTo resolves name relative to the directory of the file path. The result always has a
+// separator, which distinguishes a path from a built-in name.
 func beside(path, name string) string {
 	if filepath.IsAbs(name) {
 		return name

@@ -23,7 +23,7 @@ import (
 type Gate struct {
 	Suite *Suite
 	Shard Shard
-	// Locks are those that the suite is about.
+	// Locks are the locks that the suite may name.
 	Locks Locks
 	// Baseline may be nil; BaselineFile is how reports name it.
 	Baseline     *Baseline
@@ -31,12 +31,12 @@ type Gate struct {
 	// FailOn is the least severity that fails the gate. The default is bugs for the suite
 	// [Auto], and every finding for the others.
 	FailOn checks.Severity
-	// RunID is what all shards of this run have in common, and no other run has.
+	// RunID identifies this gate run. All of its shards share it.
 	RunID string
-	// Budget is after what time no run begins any more; zero is no limit.
+	// Budget is the time after which no further run starts. Zero is no limit.
 	Budget time.Duration
 	Runner runs.Runner
-	// Without takes runs out of the suite; it may be nil.
+	// Without, if set, reports whether to omit a job from the suite.
 	Without func(store.Job) bool
 	// Searched, if set, is called after each run of a fault search.
 	Searched func()
@@ -44,10 +44,10 @@ type Gate struct {
 	_ struct{} // named fields only
 }
 
-// pictureWidth keeps a diagram within a job's log and summary.
+// timelineWidth keeps a timeline within the width of a CI log and summary.
 const pictureWidth = 100
 
-// Plan lists the shard's jobs, and says which suite they are of.
+// Plan returns the shard's jobs and the identity of their suite.
 func (g Gate) Plan() ([]Job, reports.GateSuite, error) {
 	load := g.Runner.Kit.LoadScenario
 	id := reports.GateSuite{Name: g.Suite.Name, File: g.Suite.File}
@@ -75,7 +75,7 @@ func (g Gate) Plan() ([]Job, reports.GateSuite, error) {
 	return g.Shard.Cut(jobs), id, err
 }
 
-// omitsSearch reports whether the suite would search a lock that it runs in the only world that can.
+// omitsSearch reports whether the suite skips a lock's fault search because the simulator cannot run it.
 func (g Gate) omitsSearch(name string) bool {
 	if !g.Suite.automatic() || !cluster.World(g.Suite.World).Real() {
 		return false
@@ -157,7 +157,7 @@ func (g Gate) search(ctx context.Context, j Job) []reports.Case {
 	if !expired() {
 		cases = e.Cases(e.Run(ctx))
 	}
-	if expired() { // what it found stands, but it is not a pass
+	if expired() { // its findings count, but an incomplete search is not a pass
 		cases[0].Run, cases[0].Reason = nil, g.whyNotRun(ctx)
 	}
 	cases[0].Omitted = append(auto.Omitted(lock), cases[0].Omitted...)
@@ -185,8 +185,7 @@ func caseOf(j Job) reports.Case {
 	return c
 }
 
-// picture draws a stored run. Without a stored history there is none: the
-// verdict stands without it.
+// timelineOf draws the timeline of a run. It returns nil if the history is not stored.
 func picture(r reports.Run) []string {
 	if r.History == "" {
 		return nil

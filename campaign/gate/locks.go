@@ -11,27 +11,27 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Locks are those that a program knows: what its suites and its command line may name.
+// Locks is the set of locks that a program's suites and command line may name.
 type Locks struct {
-	// Names of all that lists have, in their order.
+	// Names lists the locks, in display order.
 	Names []string
-	// Find gives the lock of a name. It may know some that no list has.
+	// Find returns the named lock. It may also find locks that Names does not list.
 	Find func(name string) (impl.Spec, bool)
-	// Groups are the words that stand for several.
+	// Groups are the names that select several locks.
 	Groups []Group
-	// Known are the locks that play a scenario where none is named.
+	// Known returns the locks that a scenario runs against by default.
 	Known func(*scenarios.Scenario) []string
 
 	_ struct{} // named fields only
 }
 
-// Group is a word that stands for several locks.
+// Group is a name that selects several locks.
 type Group struct {
 	Word  string
 	Locks []string
 }
 
-// Words are all that may stand where locks are named.
+// Words returns the names of all locks and groups.
 func (l Locks) Words() []string {
 	words := slices.Clone(l.Names)
 	for _, g := range l.Groups {
@@ -40,11 +40,11 @@ func (l Locks) Words() []string {
 	return words
 }
 
-// Named turns words into the names of locks, each once. The first word that is
-// neither a lock nor a group with locks in it is returned as wrong.
+// Named resolves lock and group names to distinct lock names. It returns as wrong the first word
+// that is neither a lock nor a non-empty group.
 func (l Locks) Named(words []string) (names []string, wrong string) { return l.namedBeside("", words) }
 
-// namedBeside is Named for words that stand in a file, to which their paths are relative.
+// resolveIn is like Named for words from a file, to which their paths are relative.
 func (l Locks) namedBeside(file string, words []string) (names []string, wrong string) {
 	for _, word := range words {
 		for _, name := range l.meant(file, word) {
@@ -59,8 +59,8 @@ func (l Locks) namedBeside(file string, words []string) (names []string, wrong s
 	return names, ""
 }
 
-// meant are the locks that a word stands for. Those in other languages are files: one is
-// named with its ending or without, and a folder stands for all that lie in it.
+// expand returns the locks that a word selects. A lock in another language is a file, whose
+// extension may be omitted. A directory selects all lock files in it.
 func (l Locks) meant(file, word string) []string {
 	if at := slices.IndexFunc(l.Groups, func(g Group) bool { return g.Word == word && len(g.Locks) > 0 }); at >= 0 {
 		return l.Groups[at].Locks
@@ -80,7 +80,7 @@ func (l Locks) meant(file, word string) []string {
 		return []string{name}
 	}
 	var all []string
-	entries, _ := os.ReadDir(path) // what is no folder is a word that is wrong
+	entries, _ := os.ReadDir(path) // if it is no directory, the word is reported as unknown
 	for _, e := range entries {
 		if infile.IsYAML(e.Name()) && e.Name() != FileName {
 			all = append(all, filepath.Join(path, e.Name()))
@@ -92,8 +92,8 @@ func (l Locks) meant(file, word string) []string {
 	return all
 }
 
-// Distinct refuses two locks of one name: the runs and the findings of one would be taken for
-// those of the other.
+// Distinct returns an error if two locks have the same name, since their runs and findings would
+// be confused.
 func Distinct(locks []string) error {
 	called := map[string]string{}
 	for _, lock := range locks {
@@ -106,7 +106,8 @@ func Distinct(locks []string) error {
 	return nil
 }
 
-// One is the word itself, or the file of that name where there is no such lock.
+// One resolves the name of a single lock. If there is no such lock but a YAML file of that name,
+// it returns the file's name, and otherwise word itself.
 func (l Locks) One(word string) string {
 	for _, file := range []string{word + ".yaml", word + ".yml"} {
 		if _, err := os.Stat(file); err == nil && !l.has(word) {

@@ -11,14 +11,13 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Shard is one part of a suite, I of Of, counted from 1. The zero value is the
-// whole.
+// Shard is part I of Of parts of a suite, counted from 1. The zero value is the whole suite.
 type Shard struct{ I, Of int }
 
-// MaxShards bounds a slip of the finger.
+// MaxShards limits the number of shards, to catch typos.
 const MaxShards = 10_000
 
-// ParseShard reads "2/5"; an empty word is the whole.
+// ParseShard parses a shard such as "2/5". The empty string is the whole suite.
 func ParseShard(s string) (Shard, error) {
 	if s == "" {
 		return Shard{1, 1}, nil
@@ -37,7 +36,7 @@ func ParseShard(s string) (Shard, error) {
 	return Shard{a, n}, nil
 }
 
-// Cut gives the shard's jobs: every n-th, so that slow scenarios are shared out.
+// Cut returns the shard's jobs. It takes every nth, so that slow scenarios are spread evenly.
 func (s Shard) Cut(jobs []Job) []Job {
 	if s.Of <= 1 {
 		return jobs
@@ -49,17 +48,15 @@ func (s Shard) Cut(jobs []Job) []Job {
 	return out
 }
 
-// ByRounds sorts jobs so that every pair of lock and scenario gets its first
-// seed before any gets its second: what a budget leaves out is then the least
-// that can be.
+// ByRounds returns the jobs ordered so that every pair of lock and scenario runs its first seed
+// before any runs its second. An expired budget then loses as little coverage as possible.
 func ByRounds(jobs []Job) []Job {
 	out := slices.Clone(jobs)
 	slices.SortStableFunc(out, func(a, b Job) int { return a.Round - b.Round })
 	return out
 }
 
-// Fingerprint is the same for two lists of jobs only if they are the same
-// runs of the same scenarios: shards are joined only then.
+// Fingerprint returns a hash of the jobs and their scenarios. Shards are merged only if theirs match.
 func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (string, error) {
 	sum := sha256.New()
 	reported := map[string]bool{}

@@ -1,9 +1,8 @@
-// Package gate plays a suite, and compares what came out with what the scenarios expect
-// and with a baseline: the findings that are known and accepted.
+// Package gate runs a suite, and compares the results with the scenarios' expectations and with a
+// baseline of accepted findings.
 //
-// A suite says which locks are played, in which scenarios, with which seeds. It has a
-// name and is built in, or is read from a file whose mistakes are told with their line,
-// and can be cut into shards. What locks there are is given in [Locks].
+// A suite selects locks, scenarios and seeds. It is built in or read from a YAML file, and can be
+// split into shards. The caller supplies the available locks as [Locks].
 package gate
 
 import (
@@ -22,48 +21,46 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// MaxRuns bounds a suite: the list of its runs is made before the first.
+// MaxRuns limits the size of a suite, whose list of runs is built up front.
 const MaxRuns = 1_000_000
 
-// Suite is what to play.
+// Suite selects the locks, scenarios and seeds to run.
 type Suite struct {
-	// Name of a built-in suite, or of the file's own choice.
+	// Name is that of a built-in suite, or the one that the file gives.
 	Name string
-	// File it was read from; empty where it is built in. Paths in it are
-	// relative to the file's folder, and are stored here as they can be opened.
+	// File is the suite's path, or empty for a built-in suite. Paths in the file are relative to
+	// its directory, and are stored here already resolved.
 	File string
 	// World is sim or process.
 	World string
-	// Resource is where the protected resource lives; zero is the harness.
+	// Resource is where the protected resource is stored. The zero value keeps it in memory.
 	Resource value.Place
 	// Server is that of each [store.Job].
 	Server string
-	// Baseline is the path of the known findings; empty where there is none.
+	// Baseline is the path of the file of accepted findings, if any.
 	Baseline string
 	Entries  []Entry
-	// Only narrows the suite to some locks. Where an entry names no locks,
-	// each of these plays the scenarios that are about it, or all of them if
-	// the suite has none about it: a lock of one's own, or a library's.
+	// Only restricts the suite to these locks. In an entry that names no locks, each runs the
+	// scenarios that apply to it, or all of them if none does, as for a user's or a library's lock.
 	Only []string
 
 	_ struct{} // named fields only
 }
 
-// Entry is locks against scenarios.
+// Entry runs a set of locks against a set of scenarios.
 type Entry struct {
-	// Locks by name; empty means all that each scenario is about.
+	// Locks names the locks. If it is empty, each scenario runs against those that it applies to.
 	Locks []string
 	// Scenarios are built-in names or paths.
 	Scenarios []string
-	// Fitting leaves out the scenarios that are about other locks than the one
-	// at hand, unless the suite has none about it.
+	// Fitting skips the scenarios that do not apply to a lock, unless none in the suite does.
 	Fitting bool
 	// Topology replaces the scenarios' own; empty keeps it.
 	Topology string
-	// Seed is the first of Seeds.
+	// Seed is the first seed, and Seeds their number.
 	Seed  uint64
 	Seeds int
-	// TTL of the leases; zero is the world's own.
+	// TTL is the lease TTL. Zero selects the world's default.
 	TTL time.Duration
 
 	_ struct{} // named fields only
@@ -71,9 +68,9 @@ type Entry struct {
 
 // The built-in suites.
 const (
-	Quick    = "quick"    // a few stories, one seed: for every save
+	Quick    = "quick"    // a few scenarios, one seed: for every save
 	Standard = "standard" // every scenario, three seeds: for every change
-	Thorough = "thorough" // every scenario, fifty seeds: for every night
+	Thorough = "thorough" // every scenario, fifty seeds: for nightly builds
 	Auto     = auto.Name  // the scenarios that fit each lock, and the fault search
 )
 
@@ -83,7 +80,7 @@ func Names() []string { return []string{Quick, Standard, Thorough} }
 // automatic reports whether s is the built-in suite [Auto].
 func (s *Suite) automatic() bool { return s.Name == Auto && s.File == "" }
 
-// Named gives a built-in suite, in the simulator.
+// Named returns a built-in suite, set to run in the simulator.
 func Named(name string) (*Suite, error) {
 	e := Entry{Scenarios: scenarios.NamesIn(cluster.Sim), Seed: 1}
 	switch name {
@@ -105,9 +102,9 @@ func Named(name string) (*Suite, error) {
 // Job is one run of a suite.
 type Job struct {
 	store.Job
-	// Index is its place in the whole suite, counted from 0.
+	// Index is the job's position in the whole suite, counted from 0.
 	Index int
-	// Name of the scenario, which for a file is not its path.
+	// Name is the scenario's name, even if Scenario is a path.
 	Name string
 	// Round is 0 for the first seed of its entry, 1 for the second, and so on.
 	Round int
@@ -115,8 +112,7 @@ type Job struct {
 	Search bool
 }
 
-// Jobs lists the runs in the order of the suite. A run that stands in two
-// entries is played once.
+// Jobs returns the suite's jobs in order. A job that occurs in two entries is listed once.
 func (s *Suite) Jobs(locks Locks, load func(string) (*scenarios.Scenario, error)) ([]Job, error) {
 	l := &lister{suite: s, known: locks, seen: map[store.Job]bool{}}
 	all := slices.Clone(s.Only)
@@ -187,7 +183,7 @@ type lister struct {
 }
 
 func (l *lister) load(load func(string) (*scenarios.Scenario, error)) error {
-	folders := map[string]string{} // where runs are stored, to the scenario
+	folders := map[string]string{} // scenario by output directory and by name
 	for _, e := range l.suite.Entries {
 		var of []named
 		for _, asked := range e.Scenarios {
@@ -195,8 +191,8 @@ func (l *lister) load(load func(string) (*scenarios.Scenario, error)) error {
 			if err != nil {
 				return err
 			}
-			// Runs of one folder would overwrite each other, and findings
-			// of one name would be taken for each other.
+			// Runs in the same directory would overwrite each other, and findings with the same
+			// scenario name would be confused.
 			for _, key := range []string{store.Job{Scenario: asked}.Dir(""), "name " + sc.Name} {
 				if other, taken := folders[key]; taken && other != asked {
 					return fmt.Errorf("%s and %s have the same name", other, asked)
@@ -213,7 +209,7 @@ func (l *lister) load(load func(string) (*scenarios.Scenario, error)) error {
 // add lists the runs of one scenario.
 func (l *lister) add(e Entry, sc named) error {
 	locks := l.locks(e, sc)
-	// Counted before the list is made: a long one fills the memory.
+	// Check the count first, since a huge list of jobs would exhaust memory.
 	if n := len(l.jobs) + len(locks)*e.Seeds; n > MaxRuns {
 		return fmt.Errorf("that is %d runs or more: at most %d at a time", n, MaxRuns)
 	}
@@ -233,7 +229,7 @@ func (l *lister) add(e Entry, sc named) error {
 	return nil
 }
 
-// locks that play a scenario.
+// locks returns the locks that run a scenario.
 func (l *lister) locks(e Entry, sc named) []string {
 	only := l.suite.Only
 	switch {
@@ -252,8 +248,8 @@ func (l *lister) locks(e Entry, sc named) []string {
 	return out
 }
 
-// fitting are the locks that a scenario is about, and those that none is about. Unless its
-// user has chosen the scenarios, a lock in another language plays what go test would.
+// fitting keeps the locks that the scenario applies to, and those that no scenario applies to. Unless
+// the user chose the scenarios, a lock in another language runs the same ones as in go test.
 func (l *lister) fitting(locks []string, e Entry, sc named) []string {
 	chosen := l.suite.File != "" && !e.Fitting
 	return slices.DeleteFunc(slices.Clone(locks), func(lock string) bool {
@@ -266,7 +262,7 @@ func (l *lister) fitting(locks []string, e Entry, sc named) []string {
 	})
 }
 
-// isKnown says whether any scenario of the suite is about a lock.
+// isKnown reports whether any scenario of the suite applies to a lock.
 func (l *lister) isKnown(lock string) bool {
 	return slices.ContainsFunc(l.scenarios, func(of []named) bool {
 		return slices.ContainsFunc(of, func(sc named) bool { return sc.Knows(lock) })

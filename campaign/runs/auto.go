@@ -16,7 +16,7 @@ import (
 // renewing caches, by the path of a lock file, whether its lock was seen to renew.
 var renewing sync.Map
 
-// complete adds to a lock what the job says about it. In the automatic suite a lock that renews
+// complete adds the job's probed traits to a lock. In the automatic suite a lock that renews
 // its leases is held to that even if it does not declare it, as a Go lock is.
 func (k Kit) complete(ctx context.Context, lock impl.Spec, j store.Job) impl.Spec {
 	lock = probe.Apply(lock, j.Traits)

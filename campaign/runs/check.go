@@ -87,7 +87,7 @@ type recordedWorld struct {
 
 func (w recordedWorld) Name() cluster.World { return w.name }
 
-// recalled is a stored verdict, which stands in for the confirmation runs that led to it.
+// storedVerdict stands in for the confirmation runs that led to it.
 type recalled reports.Run
 
 func (r recalled) settle(_ context.Context, _ Kit, s *scenarios.Scenario, lock impl.Spec, _ store.Job, run reports.Run, h *history.History) reports.Run {

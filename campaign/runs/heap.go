@@ -5,12 +5,12 @@ import (
 	"runtime/debug"
 )
 
-// heapPercent lets the heap grow to five times what lives: a run needs a few megabytes,
-// and a campaign spends a sixth of its time collecting them.
+// heapPercent lets the heap grow to five times its live size. A run allocates a few megabytes, and
+// by default a campaign spends a sixth of its time collecting them.
 const heapPercent = 400
 
-// GrowHeap sets that for this process, unless its user has chosen with GOGC, and gives
-// what sets it back.
+// GrowHeap makes garbage collection less frequent in this process, unless GOGC is set. It returns
+// a function that restores the previous setting.
 func GrowHeap() (back func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}

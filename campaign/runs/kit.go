@@ -17,24 +17,24 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Kit is what runs are played with. The zero value knows no lock by name and plays
-// in the simulator.
+// Kit supplies what executing a job depends on: the locks, the worlds, and the confirmation of
+// suspicions. The zero value knows no lock by name and runs in the simulator.
 type Kit struct {
-	// Find gives the lock of a name, and Names are all that a scenario may use.
+	// Find returns the named lock. Names returns all lock names that a scenario may use.
 	Find  func(name string) (impl.Spec, bool)
 	Names func() []string
-	// Config makes the run of a job in its world; nil has the simulator only. What
-	// the world writes while it runs goes into dir.
+	// Config returns the run configuration for a job, whose world writes its files to dir. If it is
+	// nil, only the simulator is available.
 	Config func(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error)
-	// RemoveRemains takes away what the servers of a killed run have left outside
-	// its dir; nil where there are no servers.
+	// RemoveRemains removes what the servers of a killed run left outside its dir. It is nil if
+	// there are no real servers.
 	RemoveRemains func(dir string) error
 
-	// Settle tries what the checks of a run only suspect; nil tries nothing.
-	// See package demonstrate.
+	// Settle confirms or dismisses the violations that the checks of a run only suspect; see
+	// package demonstrate. If it is nil, suspicions are not tested.
 	Settle func(context.Context, Kit, *scenarios.Scenario, impl.Spec, store.Job, reports.Run, *history.History) reports.Run
 
-	// cost is that of all runs that one verdict takes; nil outside of one.
+	// cost accumulates the cost of all runs for the current verdict. It is nil outside of a job.
 	cost *int
 	// sites receives the call sites of a job that asks for them.
 	sites *map[int]int
@@ -42,12 +42,12 @@ type Kit struct {
 	_ struct{} // named fields only
 }
 
-// Of is the kit with one lock, whatever it is called.
+// Of returns a kit that resolves every name to the given lock.
 func Of(lock impl.Spec) Kit {
 	return Kit{Find: func(string) (impl.Spec, bool) { return lock, true }}
 }
 
-// Lock finds a lock, or says which name is nearest.
+// Lock returns the named lock, or an error that suggests the closest name.
 func (k Kit) Lock(name string) (impl.Spec, error) {
 	if k.Find != nil {
 		if s, ok := k.Find(name); ok {
@@ -61,7 +61,7 @@ func (k Kit) Lock(name string) (impl.Spec, error) {
 	return impl.Spec{}, fmt.Errorf("there is no lock %q%s", name, hint)
 }
 
-// names may be nil: then a scenario may name any.
+// names returns the known lock names. If it returns nil, a scenario may name any lock.
 func (k Kit) names() []string {
 	if k.Names == nil {
 		return nil
@@ -69,7 +69,7 @@ func (k Kit) names() []string {
 	return k.Names()
 }
 
-// Configure makes the run of a job. What its world writes while it runs goes into dir.
+// Configure returns the run configuration for a job, whose world writes its files to dir.
 func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
 	s = fit(s, lock, j)
 	if k.Config != nil {
@@ -96,7 +96,7 @@ func fit(s *scenarios.Scenario, lock impl.Spec, j store.Job) *scenarios.Scenario
 	return &fitted
 }
 
-// LoadScenario takes a built-in name or the path of a YAML file.
+// LoadScenario loads a scenario by its built-in name or the path of its YAML file.
 func (k Kit) LoadScenario(name string) (*scenarios.Scenario, error) {
 	if IsPath(name) {
 		text, err := scenarios.ReadText("scenario", name)
@@ -108,12 +108,12 @@ func (k Kit) LoadScenario(name string) (*scenarios.Scenario, error) {
 	return scenarios.Load(name)
 }
 
-// IsPath tells the path of a scenario from a built-in name.
+// IsPath reports whether name is the path of a scenario file, as opposed to a built-in name.
 func IsPath(name string) bool {
 	return strings.ContainsAny(name, `/\`) || infile.IsYAML(name)
 }
 
-// ScenarioOf gives the scenario of a job.
+// ScenarioOf returns the scenario of a job.
 func (k Kit) ScenarioOf(j store.Job) (*scenarios.Scenario, error) {
 	if j.Plan != "" {
 		return planjson.Decode(j.Plan)

@@ -9,38 +9,36 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Keep says what of a run stays on disk.
+// Keep specifies what is stored of a run.
 type Keep struct {
-	// Root is where runs are stored; empty stores nothing.
+	// Root is the directory for stored runs. If it is empty, nothing is stored.
 	Root string `json:"root,omitempty"`
-	// Pages says for which of them report.html is written.
+	// Pages selects the runs that get a report.html.
 	Pages Pages `json:"pages,omitempty"`
 }
 
-// Pages says which stored runs get an HTML report. The report of any stored run
-// can be written later, so nothing is lost without one.
+// Pages selects the stored runs that get an HTML report. A missing report can be generated later.
 type Pages string
 
-// The choices. The empty one is PagesNever.
+// The values of [Pages]. The empty string means PagesNever.
 const (
 	PagesAlways Pages = "always"
 	PagesFailed Pages = "failed" // runs that are not as expected
 	PagesNever  Pages = "never"
 )
 
-// Want says whether a run gets its page.
+// Want reports whether a run gets an HTML report.
 func (p Pages) Want(r reports.Run) bool {
 	return p == PagesAlways || p == PagesFailed && reports.Stand(r) != reports.AsExpected
 }
 
-// page writes the page of a stored run where it is wanted, and notes its path
-// in the run.
+// saveReport writes the HTML report of a stored run if it is wanted, and records its path in the run.
 func (k Keep) page(dir string, r reports.Run, h *history.History) reports.Run {
 	if !k.Pages.Want(r) {
 		return r
 	}
 	path, err := store.SaveReport(dir, r, h)
-	if err != nil { // as when the disk is full: what was asked for is not there
+	if err != nil { // a requested report that is missing, as on a full disk, is an error
 		r.Error = strings.TrimSpace(r.Error + "\n" + err.Error())
 		return verdict.Conclude(r)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Repeat is the command that plays a job again.
+// Repeat returns the command line that runs a job again.
 func Repeat(j store.Job) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s run %s --lock %s", reports.Program(), Quote(j.Scenario), Quote(j.Lock))
@@ -44,7 +44,7 @@ func Repeat(j store.Job) string {
 	return b.String()
 }
 
-// Quote protects a word from the shell where it needs it.
+// Quote quotes a word for the shell, if necessary.
 func Quote(s string) string {
 	if s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_+./:@") == "" {
 		return s

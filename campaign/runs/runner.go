@@ -19,19 +19,19 @@ var ErrNoChild = pool.ErrNoWorker
 // Runner runs jobs with the locks and worlds of a [Kit].
 type Runner struct {
 	Kit Kit
-	// Keep says which runs are stored.
+	// Keep specifies which runs are stored.
 	Keep
 	// Child starts a worker process that calls [Kit.Serve], or [Kit.Attend] if the command has
 	// a Stdout. If it is nil, simulated runs execute in this process.
 	Child func() *exec.Cmd
-	// Apart is Child for runs on real servers. Its command should start a session of its own,
+	// Apart is like Child, for runs on real servers. Its command should start a session of its own,
 	// so that other load in this one cannot delay the proxies between clients and servers.
 	Apart func() *exec.Cmd
-	// Crew, if set, keeps the workers between calls.
+	// Crew, if set, is the worker pool, which is then kept between calls.
 	Crew *Crew
 	// Histories is a directory in which [Seat.Play] stores the history of an unexpected run.
 	Histories string
-	// Skip, if set, is asked just before a job starts. It is called concurrently.
+	// Skip, if set, is called just before a job starts, possibly concurrently. It returns true to skip it.
 	Skip func(store.Job) bool
 	// Until, if set, is when no further run starts. A run that has started is completed.
 	Until time.Time
@@ -41,8 +41,8 @@ type Runner struct {
 	_ struct{} // named fields only
 }
 
-// Crew keeps worker processes, and the adapter programs that they have started, between calls
-// of a [Runner]. It must be ended.
+// Crew is a pool of worker processes. It keeps them, and the adapter programs that they have
+// started, between calls of a [Runner]. The zero value is ready to use. Call [Crew.End] when done.
 type Crew struct{ workers engine.Workers }
 
 // End stops the workers.
@@ -89,7 +89,7 @@ func (r Runner) Run(ctx context.Context, j store.Job, withHistory bool) (Result,
 	return e.Run(ctx, engine.Request{Job: j, Root: r.Root, Pages: string(r.Pages), History: withHistory})
 }
 
-// Serve is the worker's side of a [Runner]: it runs the jobs from in until in ends.
+// Serve is the main loop of a [Runner]'s worker process: it runs the jobs from in until in ends.
 func (k Kit) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	return engine.Serve(ctx, lockSubject{k}, in, out)
 }
@@ -98,7 +98,7 @@ func (k Kit) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 // a test binary. It returns when the parent has no more jobs, or has died.
 func (k Kit) Attend(ctx context.Context) error { return pool.Embedded(ctx, k.Serve) }
 
-// Seat runs jobs one after the other.
+// Seat runs jobs sequentially in one worker process.
 //
 // Deprecated: Use [Runner.Run] with a [Crew].
 type Seat struct {
@@ -125,7 +125,7 @@ func (s *Seat) Play(ctx context.Context, j store.Job) (reports.Run, error) {
 	return res.Run, err
 }
 
-// LastWords returns the output of the worker if the last job ended it.
+// LastWords returns the output of the worker process if it died during the last job.
 func (s *Seat) LastWords() string { return s.output }
 
 // End stops the worker.

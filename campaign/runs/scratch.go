@@ -10,11 +10,11 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// scratchPrefix begins the names of all scratch folders.
+// scratchPrefix starts the name of every scratch directory.
 const scratchPrefix = "holdfast-scratch-"
 
-// Scratch makes a folder for what a run needs only while it plays. The first
-// call of a process takes away what killed ones have left.
+// Scratch creates a temporary directory for one run. The first call in a process also removes the
+// directories of killed runs.
 func (k Kit) Scratch() (dir string, remove func() error, err error) {
 	sweepOnce.Do(func() { err = k.sweepScratch(os.TempDir()) })
 	if err != nil {
@@ -27,7 +27,7 @@ func (k Kit) Scratch() (dir string, remove func() error, err error) {
 		}
 		release, err := store.Claim(dir)
 		if errors.Is(err, store.ErrClaimed) || errors.Is(err, os.ErrNotExist) {
-			continue // another process's sweep was faster, and removes it
+			continue // another process's sweep claimed it first, and removes it
 		}
 		if err != nil {
 			return "", nil, errors.Join(err, os.RemoveAll(dir))
@@ -41,8 +41,8 @@ func (k Kit) Scratch() (dir string, remove func() error, err error) {
 
 var sweepOnce sync.Once
 
-// sweepScratch removes the scratch folders whose owner is dead, killed before
-// it could clean up, with what its servers left elsewhere.
+// sweepScratch removes the scratch directories of processes that were killed before they could
+// clean up, and whatever their servers left elsewhere.
 func (k Kit) sweepScratch(root string) error {
 	dirs, err := filepath.Glob(filepath.Join(root, scratchPrefix+"*"))
 	if err != nil {
@@ -51,7 +51,7 @@ func (k Kit) sweepScratch(root string) error {
 	for _, dir := range dirs {
 		release, err := store.Claim(dir)
 		if err != nil {
-			continue // it lives, or it is somebody else's, or gone by now
+			continue // it is in use, another user's, or already gone
 		}
 		if k.RemoveRemains != nil {
 			err = k.RemoveRemains(dir)

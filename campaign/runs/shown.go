@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// keepShown stores the scenarios that show what was suspected in a run beside it, that
-// of the first cause first, and puts the command that plays each into the violations.
+// saveEvidence stores, next to a run, the scenarios that confirmed its suspicions, starting with
+// that of the first cause. It adds the command that runs each to its violations.
 func keepShown(dir string, j store.Job, run reports.Run) (reports.Run, error) {
 	var texts []string
 	add := func(v checker.Found) {
@@ -38,7 +38,7 @@ func keepShown(dir string, j store.Job, run reports.Run) (reports.Run, error) {
 			if v.Shown == nil || paths[v.Shown.Scenario] == "" {
 				continue
 			}
-			shown, again := *v.Shown, Simulated(j, run) // others may have the same one
+			shown, again := *v.Shown, Simulated(j, run) // a copy, since violations may share one Shown
 			again.Scenario = paths[v.Shown.Scenario]
 			shown.Repeat = Repeat(again)
 			found[n].Shown = &shown
@@ -48,8 +48,7 @@ func keepShown(dir string, j store.Job, run reports.Run) (reports.Run, error) {
 	return run, err
 }
 
-// Simulated is the job of a run as the simulator plays it: no other world shows anything
-// a second time.
+// Simulated returns the equivalent of a run's job in the simulator, the only reproducible world.
 func Simulated(j store.Job, run reports.Run) store.Job {
 	if cluster.World(j.World).Real() {
 		j.World, j.Servers, j.Image, j.TTL = string(cluster.Sim), "", "", time.Duration(run.TTLNanos)

@@ -1,5 +1,5 @@
-// Package vary plays a scenario with several values of something: it lists the points of
-// a sweep with their runs, and puts together what came out.
+// Package vary implements parameter sweeps. It lists the jobs for each point of a grid of values
+// for one scenario, and aggregates their results.
 package vary
 
 import (
@@ -16,25 +16,25 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// The quantities that a sweep varies.
+// The parameters that a sweep can vary.
 const (
-	AxisTTL   = "ttl"   // of the leases
+	AxisTTL   = "ttl"   // the lease TTL
 	AxisPause = "pause" // how long each pause of the scenario lasts
 	AxisFault = "fault" // how long each fault lasts, pauses included
 	AxisHold  = "hold"  // how long holders work
 )
 
-// Axes lists them.
+// Axes returns the names of the parameters that a sweep can vary.
 func Axes() []string { return []string{AxisTTL, AxisPause, AxisFault, AxisHold} }
 
-// Axis is one quantity from one value to another, both included.
+// Axis is an inclusive range of values for one parameter.
 type Axis struct {
 	Name     string
 	From, To nemesis.Span
 }
 
-// ParseAxis reads "ttl=1s..30s" or "pause=0..2ttl". Both ends are in TTLs or
-// both in time; a TTL is in time.
+// ParseAxis parses a range such as "ttl=1s..30s" or "pause=0..2ttl". Both ends are in TTLs or both
+// are durations. The range of the TTL itself must be in durations.
 func ParseAxis(text string) (Axis, error) {
 	name, values, ok := strings.Cut(text, "=")
 	from, to, both := strings.Cut(values, "..")
@@ -65,8 +65,8 @@ func ParseAxis(text string) (Axis, error) {
 	return a, nil
 }
 
-// Points are n values from one end to the other, a TTL's in equal ratios, since
-// one second more matters to a TTL of one second and not to one of thirty.
+// Points returns n values that span the axis. TTLs are spaced geometrically, since one more second
+// matters to a TTL of 1s but not to one of 30s.
 func (a Axis) Points(n int) []nemesis.Span {
 	if n < 2 || a.From == a.To {
 		return []nemesis.Span{a.From}
@@ -86,10 +86,9 @@ func (a Axis) Points(n int) []nemesis.Span {
 	return points
 }
 
-// Vary gives a scenario and a job in which the quantity has one value. What the
-// scenario expects is left out, and what a run must have exercised: they were
-// said of another value. A pause that ends inside the lease shows nothing of
-// the scenario's story, and is a point of the sweep all the same.
+// Vary returns a scenario and a job in which one parameter has the value v. It drops the scenario's
+// expectations and coverage requirements, which were written for another value: a pause that ends
+// within the lease does not exercise the scenario, but is still a valid point of the sweep.
 func Vary(s *scenarios.Scenario, j store.Job, axis string, v nemesis.Span) (*scenarios.Scenario, store.Job, error) {
 	out := *s
 	out.Expect, out.Coverage = nil, history.Coverage{}
@@ -105,7 +104,7 @@ func Vary(s *scenarios.Scenario, j store.Job, axis string, v nemesis.Span) (*sce
 			if axis == AxisFault && !st.For.IsZero() || st.Fault.Kind() == AxisPause {
 				hit = true
 				if v.IsZero() {
-					continue // without a length it would last until everything heals
+					continue // a zero duration would mean "until the final heal"
 				}
 				st.For = v
 			}
@@ -119,15 +118,14 @@ func Vary(s *scenarios.Scenario, j store.Job, axis string, v nemesis.Span) (*sce
 	return &out, j, nil
 }
 
-// Cell is one point of a sweep and the runs that were played there.
+// Cell is one point of a sweep, with its jobs.
 type Cell struct {
 	Lock   string
 	Values []nemesis.Span // in the order of the axes
 	Jobs   []store.Job
 }
 
-// Grid lists the points of a sweep, and the runs of each: every lock with every
-// combination of values.
+// Grid returns the cells of a sweep: every lock with every combination of values.
 func Grid(s *scenarios.Scenario, locks []string, axes []Axis, steps int, base store.Job, seeds int) ([]Cell, error) {
 	combos := [][]nemesis.Span{nil}
 	for _, a := range axes {
@@ -162,7 +160,7 @@ func cellOf(s *scenarios.Scenario, lock string, axes []Axis, values []nemesis.Sp
 		}
 		name += "-" + a.Name + "-" + strings.ReplaceAll(values[i].String(), ".", "p")
 	}
-	varied.Name = name // runs of different points are different runs
+	varied.Name = name // each point needs its own run names
 	text, err := scenarios.Encode(varied)
 	if err != nil {
 		return Cell{}, err
@@ -177,7 +175,7 @@ func cellOf(s *scenarios.Scenario, lock string, axes []Axis, values []nemesis.Sp
 	return cell, nil
 }
 
-// SweepOf puts the runs of a grid together; some may be missing.
+// SweepOf aggregates the runs of a grid, some of which may be missing.
 func SweepOf(s *scenarios.Scenario, axes []Axis, cells []Cell, runs []reports.Run) reports.Sweep {
 	type point struct {
 		scenario, lock string
@@ -208,7 +206,7 @@ func SweepOf(s *scenarios.Scenario, axes []Axis, cells []Cell, runs []reports.Ru
 	return out
 }
 
-// unit is that of the numbers of an axis.
+// unit returns the unit of an axis's values.
 func (a Axis) unit() string {
 	if a.From.TTLs != 0 || a.To.TTLs != 0 {
 		return "TTLs"
@@ -216,7 +214,7 @@ func (a Axis) unit() string {
 	return "s"
 }
 
-// number is a value for a plot: TTLs, or seconds.
+// number returns a value for plotting, in TTLs or seconds.
 func number(v nemesis.Span) float64 {
 	if v.TTLs != 0 {
 		return v.TTLs
@@ -224,10 +222,10 @@ func number(v nemesis.Span) float64 {
 	return v.Fixed.Seconds()
 }
 
-// round cuts a number of TTLs to what a person would write.
+// round rounds a number of TTLs to three decimals.
 func round(x float64) float64 { return math.Round(x*1000) / 1000 }
 
-// geometric is the value at a share of the way in equal ratios.
+// geometric interpolates geometrically between two durations.
 func geometric(from, to time.Duration, share float64) time.Duration {
 	return time.Duration(float64(from) * math.Pow(float64(to)/float64(from), share)).Round(time.Millisecond)
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// What a lock can do that ends its run before a history could tell of it: the
-// check that no history is needed for, and its kinds.
+// Conduct names the check for a lock that ends its own run, which no history can record. The
+// other constants are its kinds of violation.
 const (
 	Conduct   = checks.Conduct
 	KindPanic = "panic"
@@ -22,17 +22,15 @@ const (
 	KindExit  = "exit"
 )
 
-// ConductAbout is what the check is about, in a line.
+// ConductAbout is the one-line description of the Conduct check.
 const ConductAbout = "the lock does not panic, spin, or end its process"
 
-// ErrProcessDied is the error of a run whose process is no more: a panic of a lock,
-// or a kill from outside. The last words of the process follow.
+// ErrProcessDied is the error of a run whose process died, because the lock panicked or the process
+// was killed. The error text continues with the process's last output.
 var ErrProcessDied = pool.ErrDied
 
-// conduct is the violation of a run that its lock has ended: it panicked or exited,
-// and took the process of the run or of a client with it, or it hangs. That is an
-// answer about the lock and no failure of the harness. A panic of the harness's own
-// code stays an error.
+// conduct converts a run's error to a violation if the lock caused it: the lock hung, or it panicked
+// or exited and so ended the run's or a client's process. A panic in the harness stays an error.
 func conduct(err error) (checker.Result, bool) {
 	if err == nil {
 		return checker.Result{}, false
@@ -56,7 +54,7 @@ func conduct(err error) (checker.Result, bool) {
 	}, true
 }
 
-// Misconduct is what a run says about its lock's conduct, if anything.
+// Misconduct returns the run's [Conduct] violation, if the lock panicked, hung or exited.
 func Misconduct(run reports.Run) (checker.Result, bool) {
 	if len(run.Checks) > 0 && run.Checks[0].Name == Conduct {
 		return run.Checks[0], true
@@ -68,13 +66,13 @@ func panicked(text string) string {
 	return "the lock panicked, which would crash the application: " + panicLine(text) + "."
 }
 
-// exitLine is what an error says of a lock that ended its process.
+// exitLine returns the line of an error that describes the lock's exit.
 func exitLine(text string) string {
 	at := strings.Index(text, blame.ErrLockExits.Error())
 	return reports.FirstLine(text[at:])
 }
 
-// panicLine is the line of a dying program that says why.
+// panicLine returns the panic or fatal error message from the output of a crashed program.
 func panicLine(text string) string {
 	for line := range strings.Lines(text) {
 		at := strings.Index(line, "panic: ")
@@ -82,7 +80,7 @@ func panicLine(text string) string {
 			at = strings.Index(line, "panic in the simulation: ")
 		}
 		if at >= 0 {
-			line, _, _ = strings.Cut(line[at:], " [recovered") // by sync.WaitGroup, which panics again
+			line, _, _ = strings.Cut(line[at:], " [recovered") // added when sync.WaitGroup panics again
 			return strings.TrimSpace(line)
 		}
 		if strings.HasPrefix(line, "fatal error:") {

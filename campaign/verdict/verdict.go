@@ -1,6 +1,5 @@
-// Package verdict says what a played run means: it lets the checks judge its history,
-// puts the answer beside what the scenario expects, and tells a lock that ends its
-// process from a run that failed.
+// Package verdict turns an executed run into a result. It checks the history, compares the outcome
+// with the scenario's expectations, and distinguishes a lock that crashed from a harness failure.
 package verdict
 
 import (
@@ -25,7 +24,7 @@ const (
 	FailureNotInjected = "fault-not-injected"
 )
 
-// failureOf is the kind of an error, or empty.
+// failureOf returns the kind of failure for an error, or "".
 func failureOf(err error) string {
 	switch {
 	case errors.Is(err, play.ErrInterrupted):
@@ -38,7 +37,7 @@ func failureOf(err error) string {
 	return ""
 }
 
-// Of judges what a run has left.
+// Of checks an executed run and returns its result. repeat is the command that runs it again.
 func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 	run := reports.Run{
 		Scenario: c.Scenario.Name, About: c.Scenario.About, Lock: c.Lock.Name,
@@ -63,12 +62,12 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 // StoodStill returns run.StoodStill.
 func StoodStill(run reports.Run) bool { return run.StoodStill }
 
-// Failed concludes a run that ended with an error, which may be nil, or may be the
-// lock's own doing.
+// Failed concludes a run that ended with err, which may be nil. An error that the lock caused
+// becomes a [Conduct] violation.
 func Failed(run reports.Run, err error) reports.Run {
 	if bad, ok := conduct(err); ok {
 		run.Checks = append([]checker.Result{bad}, run.Checks...)
-		run.Leaks = nil // it left all there was
+		run.Leaks = nil // an aborted run had no chance to clean up
 	} else if err != nil {
 		run.Error, run.Failure = secret.Redact(err.Error()), failureOf(err)
 	}

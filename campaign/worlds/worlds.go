@@ -1,4 +1,4 @@
-// Package worlds has only tests: the stories of the scenarios have the same end in the
-// simulator, on real servers and in containers. They are a package of their own
-// so that "make integration" runs no other real servers beside them.
+// Package worlds has only tests. They check that the scenarios have the same outcome in the
+// simulator, on real servers and in containers. They are a separate package so that
+// "make integration" runs no other real servers at the same time.
 package worlds

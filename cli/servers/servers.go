@@ -48,8 +48,7 @@ func parse(address string) error {
 	return err
 }
 
-// ready says what real servers are about to see, and that they are not there before the
-// first run rather than after it. Jobs get the image that there is.
+// ready implements [part.Servers.Ready]. For containers it also sets the image of the jobs.
 func ready(ctx context.Context, c part.Choice, jobs []store.Job, say io.Writer) error {
 	var err error
 	switch {
@@ -66,13 +65,13 @@ func ready(ctx context.Context, c part.Choice, jobs []store.Job, say io.Writer) 
 	return nil
 }
 
-// installed says whether this machine has the servers that the locks need.
+// installed checks that this machine has the server programs for the given stores.
 func installed(stores []string) error {
 	if len(stores) == 0 {
 		return process.Available()
 	}
 	for _, s := range stores {
-		needs := cluster.Single // of Redis, which all its topologies share
+		needs := cluster.Single // all Redis topologies use the same program
 		if s != "" {
 			needs = cluster.Topology(s)
 		}
@@ -83,7 +82,7 @@ func installed(stores []string) error {
 	return nil
 }
 
-// contained takes away what killed runs have left, and finds the image.
+// prepareContainers chooses the image for the jobs and removes the containers of killed runs.
 func contained(ctx context.Context, wanted string, jobs []store.Job, to io.Writer) error {
 	image, err := container.Choose(ctx, wanted, func(what string) { fmt.Fprintln(to, "holdfast: "+what) })
 	if err != nil {
@@ -98,19 +97,18 @@ func contained(ctx context.Context, wanted string, jobs []store.Job, to io.Write
 	return nil
 }
 
-// existingWarning is said before anything is written to servers that are not
-// ours.
+// existingWarning is printed before anything is written to the user's own servers.
 const existingWarning = `holdfast: locks will be acquired on %s.
   writes   keys whose names contain "holdfast:" and a number, such as basic:%sorders; each run deletes its own keys
   faults   clients are paused, disconnected and delayed by local proxies; no fault is injected into the servers
   limits   server-side activity is not traced, so checks that need it are skipped
 `
 
-// existing looks at servers that run already.
+// checkExisting checks that existing servers are reachable and writable.
 func existing(ctx context.Context, c part.Choice, say io.Writer) error {
 	servers, err := process.ParseServers(c.Address)
 	if err != nil {
-		return err // whoever has chosen has parsed it before
+		return err // unlikely: the caller has validated the address
 	}
 	unfit := func(err error) error { return unfit(c.On, secret.Error(err, servers[0].Password)) }
 	if err := process.CheckServers(ctx, servers); err != nil {
@@ -121,7 +119,7 @@ func existing(ctx context.Context, c part.Choice, say io.Writer) error {
 	return unfit(process.TryWriting(ctx, servers, mark))
 }
 
-// unfit says why servers that run already are of no use, and what to do.
+// explainUnusable adds the flag and a remedy to an error about existing servers.
 func unfit(on string, err error) error {
 	if err == nil {
 		return nil

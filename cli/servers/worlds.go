@@ -27,9 +27,9 @@ func worlds(ctx context.Context) []part.World {
 	return []part.World{real, boxed}
 }
 
-// onServers are the abilities of real servers in some topology.
+// realAbilities returns the abilities that real servers have in any of the topologies.
 func onServers(topologies []cluster.Topology) []cluster.Ability {
-	all := process.Abilities(cluster.Replicated) // which has most
+	all := process.Abilities(cluster.Replicated) // this topology has the most
 	for _, t := range topologies {
 		for _, a := range process.Abilities(t) {
 			if !slices.Contains(all, a) {

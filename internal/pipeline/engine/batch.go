@@ -18,7 +18,7 @@ type Batch struct {
 	Jobs []store.Job
 	// Root and Pages are those of each [Request].
 	Root, Pages string
-	// Skip, if set, is asked just before a job starts. It is called concurrently.
+	// Skip, if set, is called just before a job starts, possibly concurrently. It returns true to skip it.
 	Skip func(store.Job) bool
 	// Deadline, if set, is when no further job starts. A run that has started is completed.
 	Deadline time.Time
