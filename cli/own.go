@@ -43,7 +43,7 @@ const ownExample = `  holdfast gate --suite auto      test your locks and fail o
 type ownSet struct {
 	names   []string
 	configs []holdfast.Config
-	// probed returns the probe result of each lock. The probes run on first use.
+	// probeResults returns the probe result of each lock. The probes run on first use.
 	seen func() map[string]seen
 	// isClient is set in a client process of a run on real servers, which must not start servers itself.
 	isClient bool

@@ -8,18 +8,18 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// The words that stand for groups of locks.
+// The names of the groups of locks.
 const (
-	AllLocks  = "all"       // the five, their fenced variants and the reference
-	Libraries = "libraries" // what people use, unmodified
-	Baselines = "baselines" // what people use instead of Redis
-	Mutants   = "mutants"   // the locks with a mistake on purpose
+	AllLocks  = "all"       // the five main designs, their fenced variants and the reference lock
+	Libraries = "libraries" // unmodified third-party libraries
+	Baselines = "baselines" // locks on stores other than Redis
+	Mutants   = "mutants"   // locks with one deliberate bug
 )
 
-// Groups lists the words that stand for several locks.
+// Groups returns the names of the groups of locks.
 func Groups() []string { return []string{AllLocks, Libraries, Baselines, Mutants} }
 
-// Group lists the locks that a word stands for; nil where it stands for none.
+// Group returns the locks of the named group, or nil if there is no such group.
 func Group(word string) []catalogue.Entry {
 	switch word {
 	case AllLocks:
@@ -34,7 +34,7 @@ func Group(word string) []catalogue.Entry {
 	return nil
 }
 
-// Catalogue has the locks of the catalogue, as package gate takes them.
+// Catalogue returns the built-in locks in the form that package gate uses.
 func Catalogue() gate.Locks { return known() }
 
 var known = sync.OnceValue(func() gate.Locks {
@@ -59,9 +59,9 @@ func LockNames() []string { return names(catalogue.Everything()) }
 // Locks is [gate.Locks.Named].
 func Locks(words []string) (names []string, wrong string) { return Catalogue().Named(words) }
 
-// Known lists the locks of the catalogue that a scenario is about, the advanced
-// ones among them. One that needs more than a plain server is there only where
-// the scenario names it: elsewhere it would answer "unknown".
+// Known returns the built-in locks that a scenario applies to, including the advanced ones. A lock
+// that needs more than a plain server is included only if the scenario names it, since its result
+// would otherwise be unknown.
 func Known(sc *scenarios.Scenario) []string {
 	var out []string
 	for _, e := range append(catalogue.All(), catalogue.Advanced()...) {

@@ -1,5 +1,5 @@
-// Package suite says what a gate plays with the locks of the catalogue: package gate,
-// which has the suites, needs none of them.
+// Package suite provides the suites of package gate with holdfast's built-in locks. Package gate
+// itself does not link them.
 package suite
 
 import (
@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// What package gate has.
+// Aliases for the types of package gate.
 type (
 	// Entry is [gate.Entry].
 	Entry = gate.Entry

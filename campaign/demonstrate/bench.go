@@ -38,7 +38,7 @@ type bench struct {
 	seen map[string]bool
 	// unnoticed lists the lease losses that holders are suspected to have learned of late or never.
 	unnoticed []checker.Found
-	// results caches what each experiment showed, by its key. The value is nil if it showed nothing.
+	// shownByKey caches what each experiment showed, by its key. The value is nil if it showed nothing.
 	played map[string]*checker.Shown
 	// outcomes has the last schedule step of each successful experiment.
 	outcomes map[*checker.Shown]checker.Step

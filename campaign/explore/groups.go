@@ -108,7 +108,7 @@ func (s *sorter) habit(got reading) {
 	}
 }
 
-// read finds what went wrong in a run. Violations that no lock can avoid count only if the
+// assess finds the violations of a run. Violations that no lock can avoid count only if the
 // run has no others, and then the run is excused.
 func (s *sorter) read(p plan, r reports.Run) reading {
 	out := reading{run: r}

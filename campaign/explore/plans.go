@@ -82,7 +82,7 @@ var (
 //
 //	0      extend is called, 0.15 TTL after the last
 //	0.85   the lease ends; another is granted the lock
-//	1.3    the other gives it back
+//	1.3    the other releases it
 //	1.35   the command arrives, and finds a lock that nobody holds
 var afterwards = []float64{1.35, 1.5}
 
@@ -286,7 +286,7 @@ func (p plan) words() string {
 	return strings.Join(out, ", and ")
 }
 
-// size returns the total duration of the faults. With position, it orders plans by simplicity.
+// size returns the total duration of the faults. With lastPoint, it orders plans by simplicity.
 func (p plan) size() float64 {
 	sum := 0.0
 	for _, b := range p.faults {

@@ -118,7 +118,7 @@ func renewalInVain(base *scenarios.Scenario) plan {
 //
 //	0      c1 is granted the lock
 //	0.02   every node loses its keys
-//	0.1    c2 takes the lock, gives it back, and stays away
+//	0.1    c2 takes the lock, releases it, and stays away
 //	0.33   c1 renews: the only right answer is no
 func renewalAfterAnother(base *scenarios.Scenario, nodes int) plan {
 	p := inLongWork(base, fault{kind: deletedKeys, whom: " (before another's whole hold)", loses: true,
@@ -152,7 +152,7 @@ func firstAcquire(h *history.History, points []point, client string) (out []poin
 // overtaken puts a whole hold before a command:
 //
 //	0      c1 draws the fence 1; the request that takes the lock is slow
-//	0.01   c2 draws 2, takes the lock, and gives it back
+//	0.01   c2 draws 2, takes the lock, and releases it
 //	0.03   c1 takes it, with the older fence
 func overtaken(base *scenarios.Scenario, at point) plan {
 	p := stage(base, struck(at, slowRequest, cluster.DelayRequest, gap))

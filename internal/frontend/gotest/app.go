@@ -30,10 +30,10 @@ type App struct {
 	Baseline                 string
 }
 
-// oneApp keeps parallel tests apart: a run owns the process's random source.
+// oneApp serializes parallel tests, since a run owns the process's random source.
 var oneApp sync.Mutex
 
-// stallLimit is the real time after which a run is given up.
+// stallLimit is the real time after which a run is abandoned.
 const stallLimit = 30 * time.Second
 
 // Check searches for a schedule that breaks an application's invariant. It runs in this process,

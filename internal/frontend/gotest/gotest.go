@@ -150,7 +150,7 @@ func (s *session) adopt(found probe.Result, err error) bool {
 		return false
 	}
 	must(s.t, err)
-	// What the lock does harmlessly without faults need not be confirmed in every scenario.
+	// Suspicions that proved harmless without faults need not be tested again in every scenario.
 	if calm := found.Calm; s.Suite != "" && calm.Recorded != nil && !probe.Violated(calm.Run) {
 		s.job.Habits = demonstrate.Habits(calm.Run, calm.Recorded)
 	}

@@ -66,7 +66,7 @@ func (s *session) runOnServers() {
 	s.runner = runnerOnServers(s.lock, world, observations, func() *exec.Cmd { return clientCommand(s.call, observations) })
 	found, err := probeOnServers(s.t.Context(), s.lock, s.TTL, s.runner, observations)
 	if s.adopt(found, err) {
-		if flagValue("test.artifacts") == "true" { // a run cannot be repeated to get its history
+		if flagValue("test.artifacts") == "true" { // a real run cannot be replayed later to get its history
 			s.runner.Keep = runs.Keep{Root: s.t.ArtifactDir(), Pages: runs.PagesFailed}
 		}
 		s.runScenarios()
@@ -132,7 +132,7 @@ func ServeClient(ctx context.Context, work realservers.Work, find func(string) (
 	return errors.Join(err, observer.Save(observations))
 }
 
-// settleWithoutSimulator confirms suspicions only by what the run itself shows, and does not
+// confirmOnServers confirms suspicions only by what the run itself shows, and does not
 // blame the lock for a client that exits late.
 func settleWithoutSimulator(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	late := run.Leaks // clients that have not exited, which may be due to the rest of the test binary

@@ -17,7 +17,7 @@ import (
 // maxReplayTime is how long a run may have taken if it is replayed only to test determinism.
 const maxReplayTime = time.Second
 
-// pictureWidth is the width of a timeline in a job summary.
+// timelineWidth is the width of a timeline in a job summary.
 const pictureWidth = 120
 
 const notDeterministic = "This run is not reproducible: the same seed gave a different history. " +

@@ -58,7 +58,7 @@ func readBaseline(path string) (*store.Baseline, error) {
 // baselines lets parallel tests add to one file.
 var baselines sync.Mutex
 
-// accept adds what would fail the test to the baseline, as the file is now.
+// accept rereads the baseline and adds the findings that would fail the test.
 func (s *session) accept() error {
 	s.t.Helper()
 	found := s.report.Acceptable()

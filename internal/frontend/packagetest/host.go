@@ -111,7 +111,7 @@ func (t *test) containerCommand() []string {
 	if os.Getenv(imageVariable) == "" {
 		args = append(args, "--pull=never")
 	}
-	if uid := os.Getuid(); uid > 0 && !strings.Contains(h.engine, "podman") { // whose root is the user already
+	if uid := os.Getuid(); uid > 0 && !strings.Contains(h.engine, "podman") { // Podman already maps root to the user
 		args = append(args, "--user", fmt.Sprintf("%d:%d", uid, os.Getgid()))
 	}
 	if real, _ := t.Options["real"].([]any); len(real) > 0 {

@@ -19,8 +19,8 @@ func (t *test) result() (*judge.Report, error) {
 	return (*judge.Report)(gate), err
 }
 
-// conclusive reports whether any run was judged. A baseline may have accepted that none was, or
-// be about to.
+// conclusive reports whether any run reached a verdict. The exit code does not show that, since a
+// baseline can accept unknown results.
 func conclusive(r *judge.Report) bool {
 	return slices.ContainsFunc(r.Cases, func(c judge.Case) bool {
 		return len(c.Findings) > 0 || !slices.ContainsFunc(r.Gaps(&c), func(g judge.Gap) bool { return g.State != judge.Tolerated && g.Check != "" })

@@ -12,7 +12,7 @@ import (
 )
 
 // timelines returns an HTML page for each finding that fails the test. They only illustrate the
-// report, so one that cannot be had is left out.
+// report, so one that cannot be generated is omitted.
 func (t *test) timelines(ctx context.Context) []string {
 	if t.App != nil {
 		return pagesIn(t.out)

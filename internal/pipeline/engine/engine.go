@@ -63,11 +63,11 @@ type Result struct {
 	judge.Run
 	// Recorded is the history, if it was requested and the run produced one.
 	Recorded *history.History `json:"-"`
-	// Observed is what a probing job found out about the subject.
+	// Observed is what a probing job detected about the subject.
 	Observed json.RawMessage `json:"observed,omitempty"`
 	// Sites numbers the call site of each command by the index of its event, if the job asks.
 	Sites map[int]int `json:"sites,omitempty"`
-	// Idle is true if the subject got nothing done, which state from an earlier run may explain.
+	// Idle is true if the subject made no progress, which state left by an earlier run may explain.
 	Idle bool `json:"idle,omitempty"`
 	// Output is the standard error of a worker that was discarded after this run.
 	Output string `json:"-"`
@@ -82,15 +82,15 @@ type Workers struct {
 	cleared atomic.Int32
 }
 
-// doubts reports whether a run may have been idle only because its process was reused.
+// needsFreshProcess reports whether a run may have been idle only because its process was reused.
 func (w *Workers) doubts(res Result, reused bool) bool {
 	return reused && res.Idle && w.cleared.Load() < maxCleared
 }
 
-// maxCleared limits the runs that are repeated in vain: some faults keep any lock from being granted.
+// maxCleared limits the repeats that change nothing: some faults keep any lock from being granted.
 const maxCleared = 4
 
-// maxTainted is the number of such runs after which every job gets a fresh process.
+// maxTainted is the number of tainted runs after which every job gets a fresh process.
 const maxTainted = 2
 
 // Engine runs jobs.

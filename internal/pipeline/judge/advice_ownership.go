@@ -43,7 +43,7 @@ func (v violation) describeStaleRelease(d checks.Description, holder *checker.Ac
 	if holder == nil || command == nil {
 		return titleOwnKey, ""
 	}
-	if call := v.Roles.Event(checker.RoleCall); call >= 0 { // that of another thread
+	if call := v.Roles.Event(checker.RoleCall); call >= 0 { // the call is another thread's
 		if v.History.Events[call].Op.F != history.Release {
 			return titleOwnKey, ""
 		}

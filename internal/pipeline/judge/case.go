@@ -34,7 +34,7 @@ type Case struct {
 	Seed     uint64 `json:"seed"`
 	TTLNanos int64  `json:"ttl_ns,omitempty"`
 	Status   Status `json:"status"`
-	// Reason says why the case was not run.
+	// Reason is why the case was not run.
 	Reason string `json:"reason,omitempty"`
 	// File is the path of a scenario that is not built in.
 	File string `json:"file,omitempty"`
@@ -68,7 +68,7 @@ const (
 	ModeExplore Mode = "explore" // like ModeTest, for a full fault search
 )
 
-// State says whether a finding fails the suite.
+// State is the effect of a finding on the suite's result.
 type State string
 
 // The states, worst first.
@@ -123,7 +123,7 @@ func (r *Report) state(c *Case, f rating, all []rating) State {
 	if r.Mode == ModeExplore {
 		waiver = InSearch
 	}
-	// Where a run has a finding of the lock's own, what the servers lost in it is incidental.
+	// If a run also has a finding that is the lock's fault, data loss on its servers is incidental.
 	waivable := c.Part > 0 || r.Mode != ModeGate && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
 	switch {
 	case !f.Severity.AtLeast(cmp.Or(r.FailOn, checks.Limit)), waivable && Waived(f.Violation, waiver):

@@ -133,7 +133,7 @@ func (c Cause) explains(p part) bool {
 	case c.Severity() != checks.Bug:
 		return c.Severity() == p.severity
 	}
-	// What a server lost is not the doing of a bug in the same run.
+	// A server's data loss is not an effect of a bug in the same run.
 	return !ByServers(Representative(p.Result))
 }
 

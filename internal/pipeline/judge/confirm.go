@@ -88,7 +88,7 @@ func recallResult(r, old checker.Result, needsConfirmation bool) checker.Result 
 		kept = append(kept, v)
 	}
 	r = Narrow(r, kept)
-	if len(kept) == 0 { // unknown, if the suspicions could not be tried
+	if len(kept) == 0 { // the stored verdict is unknown if the suspicions could not be tested
 		r.Verdict, r.Reason = old.Verdict, old.Reason
 	}
 	return r

@@ -5,8 +5,8 @@ type Coverage struct {
 	Workers int `json:"workers"`
 	// Requests is the number of requests for which faults were planned.
 	Requests int `json:"requests"`
-	// Faults counts, by the name of the fault, the runs in which it struck. Missed counts those
-	// in which the worker did not get to the request.
+	// Faults counts, by the name of the fault, the runs in which it was triggered. Missed counts
+	// those in which the worker did not reach the request.
 	Faults map[string]int `json:"faults"`
 	Missed int            `json:"missed,omitempty"`
 	// Complete is true if all plans of the search, or of its shard, were run.
@@ -16,7 +16,7 @@ type Coverage struct {
 	Unreported []Finding `json:"unreported,omitempty"`
 }
 
-// Struck returns the number of runs in which a fault struck.
+// Struck returns the number of runs in which a fault was triggered.
 func (c *Coverage) Struck() (n int) {
 	for _, runs := range c.Faults {
 		n += runs

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Waiver says where an exempt violation does not count, whatever the severity threshold. The
+// Waiver specifies where an exempt violation does not count, whatever the severity threshold. The
 // fault search injects faults that no lock survives, so those must not fail it; a scenario
 // that a user selects by name is held to the threshold alone, unless the violation is harmless.
 type Waiver int
@@ -38,7 +38,7 @@ type Exemption struct {
 	applies func(violation) bool
 }
 
-// failsFast names the one exemption of a refused lock that no key on a server explains.
+// failsFast names the only exemption for refusals that no key on a server explains.
 const failsFast = "fails-fast"
 
 // exemptions is the complete list. The first rule that applies wins.

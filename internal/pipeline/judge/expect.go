@@ -166,7 +166,7 @@ func (s Standing) String() string {
 	return "NOT AS EXPECTED"
 }
 
-// Stand returns the standing of a run. It follows [Match], except that:
+// Stand returns how a run compares with its expectations. It follows [Match], except that:
 //
 //   - In a failed run, a missing violation is attributed to the failure, while an unexpected
 //     violation was seen before the failure and is still a surprise.

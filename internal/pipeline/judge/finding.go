@@ -20,7 +20,7 @@ type Finding struct {
 	// Kind is the kind of violation, "pass" if an expected violation did not occur, or
 	// "unknown" if the check was inconclusive.
 	Kind string `json:"kind"`
-	// Note says why the finding is accepted. It is not part of the identity.
+	// Note explains why the finding is accepted. It is not part of the identity.
 	Note string `json:"note,omitempty"`
 }
 

@@ -28,7 +28,7 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 		return ""
 	}
 	for _, v := range results[i].Violations {
-		tooShort := v.Kind == checker.TooShort && !h.Header.Has(impl.AbilityUntil) // or its holder knows, and is judged by that
+		tooShort := v.Kind == checker.TooShort && !h.Header.Has(impl.AbilityUntil) // with Until the holder knows the shorter lease, and is judged by it
 		if v.Kind != checker.TooLong && !tooShort || !setsFirstExpiry(h.Events, v.Ops[0]) {
 			continue
 		}

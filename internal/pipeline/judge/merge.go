@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// ErrAnotherRun is the error for a result that another execution of a gate has left.
+// ErrAnotherRun is the error for a result left by a different gate run.
 var ErrAnotherRun = errors.New("a result of another gate run")
 
 // Merge joins shards into the report that a single run would have produced. If a shard was

@@ -55,7 +55,7 @@ func reserveCPU(allowed *cpuSet) int {
 	}
 	best := -1
 	for i := range all {
-		cpu := all[(os.Getpid()+i)%len(all)] // other holdfast processes begin elsewhere
+		cpu := all[(os.Getpid()+i)%len(all)] // spread different holdfast processes over the CPUs
 		if best < 0 || load.workers[cpu] < load.workers[best] {
 			best = cpu
 		}

@@ -59,7 +59,7 @@ func NewObserver(mode string) *Observer {
 func (o *Observer) Result() json.RawMessage {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	text, _ := json.Marshal(o.seen) // strings, numbers and booleans
+	text, _ := json.Marshal(o.seen) // an observation is always encodable
 	return text
 }
 

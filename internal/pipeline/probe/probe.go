@@ -1,6 +1,6 @@
-// Package probe finds out, in a few runs without faults, what a Go lock can do: its kind, the
+// Package probe detects, in a few runs without faults, what a Go lock can do: its kind, the
 // abilities of its leases, whether it renews them and whether it uses a quorum. The checks need
-// to know that before they judge a history.
+// this before they judge a history.
 package probe
 
 import (
@@ -41,7 +41,7 @@ type traits struct {
 }
 
 func (t traits) String() string {
-	text, _ := json.Marshal(t) // strings, numbers and booleans
+	text, _ := json.Marshal(t) // traits are always encodable
 	return string(text)
 }
 
@@ -136,7 +136,7 @@ func (p Prober) check(res engine.Result, seen observation) error {
 		return fmt.Errorf("the lock could not be built: %s", seen.BuildError)
 	case seen.NilLease:
 		return impl.ErrNoLease
-	case res.StoodStill && (!seen.Granted || p.stalls(LongWork)): // then nearly every run would
+	case res.StoodStill && (!seen.Granted || p.stalls(LongWork)): // nearly every run would stall too
 		return fmt.Errorf("UNKNOWN: this lock cannot be tested. In a run without faults, %s", res.Checks[0].Reason)
 	case !seen.Granted:
 		why := cmp.Or(res.Error, inconclusive(res.Run), seen.Refusal, "no acquire returned")
