@@ -148,7 +148,7 @@ func (c Config) Spec() impl.Spec { return c.internal().Spec() }
 // Look probes the lock by running it a few times in this process. It returns [Config.Spec] with
 // the detected abilities added, and the names of the scenarios that [TestWith] would run. If the
 // configuration names none, they are those of [SuiteLease] or [SuiteQuorum].
-func (c Config) Look() (lock impl.Spec, plays []string, err error) {
+func (c Config) Look() (lock impl.Spec, scenarios []string, err error) {
 	lock = c.Spec()
 	return gotest.Describe(lock, c.Suite, c.Scenarios, c.TTL, runs.Runner{Kit: runs.Of(lock)})
 }

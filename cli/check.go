@@ -19,7 +19,7 @@ import (
 
 func newCheck(io streams) *cobra.Command {
 	var sel selection
-	var how judging
+	var opts judging
 	cmd := &cobra.Command{
 		Use:   "check PATH",
 		Short: "Check a stored history again, or check a Jepsen history",
@@ -39,7 +39,7 @@ to that point and never passes. A malformed line anywhere else is an error.`,
   holdfast check history.edn --model fenced --viewer contradiction.html`,
 		Args: oneArg("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			rules, err := how.rules(cmd)
+			rules, err := opts.rules(cmd)
 			if err != nil {
 				return err
 			}
@@ -47,14 +47,14 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 				return unknownWord("format", sel.format, formatNames(), "holdfast check --help")
 			}
 			file := foreign.InFolder(args[0])
-			if err := apart(cmd, "--viewer", how.viewer, append(runFiles(args[0]), file)...); err != nil {
+			if err := apart(cmd, "--viewer", opts.viewer, append(runFiles(args[0]), file)...); err != nil {
 				return err
 			}
-			if err := writable("--viewer", how.viewer); err != nil {
+			if err := writable("--viewer", opts.viewer); err != nil {
 				return err
 			}
-			if format := how.format(file); format != "" {
-				return checkForeign(io, cmd, sel, how, rules, file, format)
+			if format := opts.format(file); format != "" {
+				return checkForeign(io, cmd, sel, opts, rules, file, format)
 			}
 			for _, name := range foreignFlags {
 				if cmd.Flags().Changed(name) {
@@ -65,11 +65,11 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 			if err != nil {
 				return err
 			}
-			if how.viewer != "" {
+			if opts.viewer != "" {
 				if h == nil {
 					return fmt.Errorf("--viewer: %s has no history", args[0])
 				}
-				if err := viewStored(how.viewer, h, r); err != nil {
+				if err := viewStored(opts.viewer, h, r); err != nil {
 					return err
 				}
 			}
@@ -84,7 +84,7 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 	cmd.Flags().StringVar(&sel.format, "format", "text", "output format: text, json or markdown")
 	complete(cmd, "format", formatNames)
 	sel.verboseFlag(cmd)
-	how.flags(cmd)
+	opts.flags(cmd)
 	return cmd
 }
 

@@ -21,7 +21,7 @@ import (
 )
 
 // checkStored checks a run directory or a history file. The history is nil if the run has none.
-func (s *stock) checkStored(ctx context.Context, name string) (reports.Run, *history.History, error) {
+func (d *stock) checkStored(ctx context.Context, name string) (reports.Run, *history.History, error) {
 	h, path, err := store.ReadHistory(name)
 	if r, ok := unchecked(path); ok && errors.Is(err, fs.ErrNotExist) {
 		return r, nil, nil
@@ -33,7 +33,7 @@ func (s *stock) checkStored(ctx context.Context, name string) (reports.Run, *his
 	if err := fitting(h.Header); err != nil {
 		return reports.Run{}, nil, fmt.Errorf("%s: line 1: %w", path, err)
 	}
-	r := s.rejudge(ctx, h, path)
+	r := d.rejudge(ctx, h, path)
 	if cut {
 		r.Error = err.Error() + "; only the events before this point were checked, which proves nothing about the rest"
 		r = verdict.Conclude(r)
@@ -52,7 +52,7 @@ func unchecked(path string) (reports.Run, bool) {
 }
 
 // recheck checks the history that was read from path.
-func (s *stock) rejudge(ctx context.Context, h *history.History, path string) reports.Run {
+func (d *stock) rejudge(ctx context.Context, h *history.History, path string) reports.Run {
 	if r, ok := unchecked(path); ok {
 		return r
 	}
@@ -66,7 +66,7 @@ func (s *stock) rejudge(ctx context.Context, h *history.History, path string) re
 	if r, err := store.ReadVerdict(filepath.Dir(path)); err == nil {
 		original = &r
 	} else if noJob == nil {
-		original = s.repeat(ctx, job)
+		original = d.repeat(ctx, job)
 		if original != nil && original.HistorySHA256 == "" && original.Verdict == checker.Violation {
 			return *original // the lock ends its process, and would end this one
 		}
@@ -74,7 +74,7 @@ func (s *stock) rejudge(ctx context.Context, h *history.History, path string) re
 	if original != nil && hashesTo(path, original.HistorySHA256) {
 		original.HistorySHA256 = h.SHA256() // it differs if the run recorded invalid UTF-8, which reading replaces
 	}
-	r := s.kit.Check(ctx, job, h, original)
+	r := d.kit.Check(ctx, job, h, original)
 	r.History, r.Repeat = path, reports.Program()+" check "+runs.Quote(path)
 	return r
 }
@@ -87,11 +87,11 @@ func hashesTo(path, sum string) bool {
 
 // repeat recovers the lost verdict of a simulated job by running it again, in a worker because
 // the lock may panic. It returns nil if that would need a server or an external resource.
-func (s *stock) repeat(ctx context.Context, j store.Job) *reports.Run {
+func (d *stock) repeat(ctx context.Context, j store.Job) *reports.Run {
 	if j.World != string(cluster.Sim) || j.Resource.Kind() != value.KindBuiltin {
 		return nil
 	}
-	res, err := runs.Runner{Kit: s.kit, Child: s.child}.Run(ctx, j, false)
+	res, err := runs.Runner{Kit: d.kit, Child: d.child}.Run(ctx, j, false)
 	if err != nil {
 		return nil // the history is judged without it
 	}

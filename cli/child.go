@@ -21,8 +21,8 @@ const childVerb = "campaign-child"
 // real servers. Linux divides CPU time between sessions first (sched_autogroup_enabled), so a
 // build in the same terminal cannot starve the servers, proxies and clients. Next to forty busy
 // loops, a request takes 0.1 ms instead of 30.
-func (h *stock) apart() *exec.Cmd {
-	cmd := h.child()
+func (d *stock) apart() *exec.Cmd {
+	cmd := d.child()
 	cmd.SysProcAttr = ownSession()
 	return cmd
 }

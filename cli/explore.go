@@ -87,12 +87,12 @@ but do not affect the exit code.`,
 	return cmd
 }
 
-func (x *exploration) validate(cmd *cobra.Command, has *stock) error {
+func (x *exploration) validate(cmd *cobra.Command, d *stock) error {
 	const try = "holdfast explore --help"
-	e, ok := has.Find(x.Lock)
+	e, ok := d.Find(x.Lock)
 	switch {
 	case !ok:
-		return has.unknownLock(x.Lock, has.Names, "holdfast list locks")
+		return d.unknownLock(x.Lock, d.Names, "holdfast list locks")
 	case cmd.Flags().Changed("nodes") && !e.Quorum:
 		return usage("holdfast explore "+x.Lock, "--nodes applies only to quorum locks, and %s uses a single node", x.Lock)
 	}
@@ -108,7 +108,7 @@ func (x *exploration) validate(cmd *cobra.Command, has *stock) error {
 	if !slices.Contains(formatNames(), x.format) {
 		return unknownWord("format", x.format, formatNames(), try)
 	}
-	ttl := selection{has: has, on: secret.Of(string(cluster.Sim)), format: x.format, seeds: 1, ttl: x.TTL}
+	ttl := selection{has: d, on: secret.Of(string(cluster.Sim)), format: x.format, seeds: 1, ttl: x.TTL}
 	if err := ttl.validate(try); err != nil {
 		return err
 	}

@@ -129,7 +129,7 @@ func severityNames() (names []string) {
 const tryGate = "holdfast gate --help"
 
 // gate checks the flags and reads the suite and the baseline.
-func (f *gateFlags) gate(cmd *cobra.Command, has *stock) (gate.Gate, error) {
+func (f *gateFlags) gate(cmd *cobra.Command, d *stock) (gate.Gate, error) {
 	var none gate.Gate
 	if err := notEmpty(cmd, "config", "suite", "lock", "on", "resource", "baseline", "shard", "format", "run-id", "fail-on"); err != nil {
 		return none, err
@@ -137,15 +137,15 @@ func (f *gateFlags) gate(cmd *cobra.Command, has *stock) (gate.Gate, error) {
 	if err := f.told.validate(tryGate); err != nil {
 		return none, err
 	}
-	s, err := f.readSuite(cmd, has)
+	s, err := f.readSuite(cmd, d)
 	if err != nil {
 		return none, err
 	}
-	if s.Only, err = has.lockWords(f.locks, tryGate); err != nil {
+	if s.Only, err = d.lockWords(f.locks, tryGate); err != nil {
 		return none, err
 	}
-	if s.Name == gate.Auto && s.File == "" && len(s.Only) == 0 && has.own != nil {
-		s.Only = has.own.names
+	if s.Name == gate.Auto && s.File == "" && len(s.Only) == 0 && d.own != nil {
+		s.Only = d.own.names
 	}
 	if f.failOn != "" && !slices.Contains(severityNames(), f.failOn) {
 		return none, unknownWord("severity", f.failOn, severityNames(), tryGate)
@@ -169,8 +169,8 @@ func (f *gateFlags) gate(cmd *cobra.Command, has *stock) (gate.Gate, error) {
 			s.Entries[i].Seeds = f.seeds
 		}
 	}
-	g := gate.Gate{Suite: s, Locks: has.Locks, Budget: f.budget, RunID: f.told.runID, FailOn: checks.Severity(f.failOn)}
-	g.Runner.Kit = has.kit
+	g := gate.Gate{Suite: s, Locks: d.Locks, Budget: f.budget, RunID: f.told.runID, FailOn: checks.Severity(f.failOn)}
+	g.Runner.Kit = d.kit
 	if g.Shard, err = gate.ParseShard(f.shard); err != nil {
 		return none, usage(tryGate, "--shard %v", err)
 	}
@@ -184,7 +184,7 @@ func (f *gateFlags) gate(cmd *cobra.Command, has *stock) (gate.Gate, error) {
 	case f.update && g.Shard.Of > 1:
 		return none, usage("holdfast merge --help", "--update-baseline needs the whole suite and cannot be used with --shard")
 	}
-	f.adoptConfigs(&g, has.own, cmd.ErrOrStderr())
+	f.adoptConfigs(&g, d.own, cmd.ErrOrStderr())
 	if err := f.readBaseline(&g); err != nil {
 		return none, err
 	}
@@ -197,26 +197,26 @@ func (f *gateFlags) gate(cmd *cobra.Command, has *stock) (gate.Gate, error) {
 
 // readSuite reads the suite from --config or from holdfast.yaml in the current directory, or
 // selects a built-in one.
-func (f *gateFlags) readSuite(cmd *cobra.Command, has *stock) (*gate.Suite, error) {
+func (f *gateFlags) readSuite(cmd *cobra.Command, d *stock) (*gate.Suite, error) {
 	path := f.config
 	named := cmd.Flags().Changed("suite")
 	if path == "" && !named && isFile(gate.FileName) {
 		path = gate.FileName
 	}
-	if !named && has.own != nil && !slices.ContainsFunc(has.own.configs, func(c holdfast.Config) bool { return c.Suite != holdfast.SuiteAuto }) {
+	if !named && d.own != nil && !slices.ContainsFunc(d.own.configs, func(c holdfast.Config) bool { return c.Suite != holdfast.SuiteAuto }) {
 		f.suite = gate.Auto // as in go test
 	}
 	switch {
 	case f.config != "" && named:
 		return nil, usage(tryGate, "--config and --suite cannot be used together")
 	case path == "":
-		s, err := has.suite(f.suite, f.locks)
+		s, err := d.suite(f.suite, f.locks)
 		if err != nil {
 			return nil, unknownWord("suite", f.suite, suiteNames(), tryGate)
 		}
 		return s, nil
 	}
-	s, err := gate.ReadFile(has.Locks, path)
+	s, err := gate.ReadFile(d.Locks, path)
 	if err != nil && !isFile(path) {
 		return nil, usage(tryGate, "%v", err)
 	}
@@ -254,20 +254,20 @@ func (f *gateFlags) readBaseline(g *gate.Gate) error {
 // injected on real servers. It prints one notice per scenario. In a built-in suite such jobs
 // would fail every build.
 func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
-	has, told := io.has, map[string]bool{}
+	d, warned := io.has, map[string]bool{}
 	return func(j store.Job) bool {
-		lock, _ := has.Find(j.Lock)
-		s, err := has.kit.ScenarioOf(j)
-		if users := lock.File != "" || has.own != nil && has.own.means(j.Lock); !users && !j.Auto || err != nil || runs.IsPath(j.Scenario) {
+		lock, _ := d.Find(j.Lock)
+		s, err := d.kit.ScenarioOf(j)
+		if users := lock.File != "" || d.own != nil && d.own.means(j.Lock); !users && !j.Auto || err != nil || runs.IsPath(j.Scenario) {
 			return false
 		}
-		cfg, err := has.kit.Configure(s, lock, j, "")
+		cfg, err := d.kit.Configure(s, lock, j, "")
 		if err != nil || !j.Auto && !slices.Contains(scenarios.SuiteOf(lock), j.Scenario) {
 			return false // the run reports the error, if any
 		}
 		why, _ := cfg.World.Missing(ctx, cfg.WithDefaults())
-		if why != "" && !told[j.Scenario] {
-			told[j.Scenario] = true
+		if why != "" && !warned[j.Scenario] {
+			warned[j.Scenario] = true
 			fmt.Fprintf(io.err, "holdfast: skipping %s, which only the simulator can run: %s\n", j.Scenario, why)
 		}
 		return why != ""

@@ -93,7 +93,7 @@ func newList(io streams) *cobra.Command {
 	return cmd
 }
 
-func (h *stock) takeInventory(ctx context.Context, args []string) (inventory, error) {
+func (d *stock) takeInventory(ctx context.Context, args []string) (inventory, error) {
 	want := func(part string) bool { return len(args) == 0 || slices.Contains(args, part) }
 	var inv inventory
 	if want("scenarios") {
@@ -106,15 +106,15 @@ func (h *stock) takeInventory(ctx context.Context, args []string) (inventory, er
 		}
 	}
 	if want("locks") {
-		for _, name := range h.Names {
-			e, _ := h.Find(name)
+		for _, name := range d.Names {
+			e, _ := d.Find(name)
 			inv.Locks = append(inv.Locks, listedLock{
 				Name: e.Name, About: e.About, Store: e.Store, Abilities: append([]string{}, e.Abilities...),
 				Mutant: e.Mutant, TwinOf: e.TwinOf, Weaknesses: e.Weaknesses,
 			})
 		}
 	}
-	worlds := h.listWorlds(ctx)
+	worlds := d.listWorlds(ctx)
 	if want("faults") {
 		inv.Faults = listFaults(worlds)
 	}
@@ -131,15 +131,15 @@ func (h *stock) takeInventory(ctx context.Context, args []string) (inventory, er
 	return inv, nil
 }
 
-func (h *stock) listWorlds(ctx context.Context) []part.World {
+func (d *stock) listWorlds(ctx context.Context) []part.World {
 	can := append(simbackend.Abilities(cluster.Sentinel), cluster.CanMigrate)
 	topologies := simbackend.Topologies()
-	if h.servers == nil { // the non-Redis stores need real servers
+	if d.servers == nil { // the non-Redis stores need real servers
 		topologies = slices.DeleteFunc(topologies, cluster.Topology.Store)
 	}
 	all := []part.World{{Name: string(cluster.Sim), Available: true, Abilities: can, Topologies: topologies}}
-	if h.servers != nil {
-		all = append(all, h.servers.Worlds(ctx)...)
+	if d.servers != nil {
+		all = append(all, d.servers.Worlds(ctx)...)
 	}
 	return all
 }

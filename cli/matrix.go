@@ -22,7 +22,7 @@ import (
 func newMatrix(io streams) *cobra.Command {
 	var sel selection
 	var names []string
-	var over sweepFlags
+	var sweepOpts sweepFlags
 	var pageFile string
 	cmd := &cobra.Command{
 		Use:   "matrix",
@@ -48,7 +48,7 @@ runs, which are generated if missing.
   holdfast matrix --seeds 20 --html matrix.html
   holdfast matrix --scenario kleppmann-gc-pause --lock basic --seeds 20 --sweep ttl=1s..30s pause=0..2ttl`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 0 && len(over.ranges) == 0 {
+			if len(args) > 0 && len(sweepOpts.ranges) == 0 {
 				return noArgs(cmd, args)
 			}
 			return nil
@@ -57,15 +57,15 @@ runs, which are generated if missing.
 			if err := sel.given(cmd); err != nil {
 				return err
 			}
-			if err := over.fits(pageFile); err != nil {
+			if err := sweepOpts.fits(pageFile); err != nil {
 				return err
 			}
 			if cmd.Flags().Changed("steps") && !cmd.Flags().Changed("sweep") {
 				return usage("holdfast matrix --help", "--steps requires --sweep")
 			}
 			if cmd.Flags().Changed("sweep") {
-				over.ranges = append(over.ranges, args...)
-				return playSweep(cmd.Context(), io, sel, over, unique(names))
+				sweepOpts.ranges = append(sweepOpts.ranges, args...)
+				return playSweep(cmd.Context(), io, sel, sweepOpts, unique(names))
 			}
 			if err := apart(cmd, "--html", pageFile, ownScenarios(names)...); err != nil {
 				return err
@@ -77,9 +77,9 @@ runs, which are generated if missing.
 	cmd.Flags().StringSliceVar(&names, "scenario", nil, "scenarios to run, comma-separated (default: all built-in scenarios)")
 	cmd.Flags().BoolVar(&sel.availability, "availability", false, "also print each lock's availability during faults")
 	cmd.Flags().StringVar(&pageFile, "html", "", "also write the matrix to this HTML file")
-	cmd.Flags().StringSliceVar(&over.ranges, "sweep", nil, "vary a scenario parameter over a range: ttl=1s..30s, pause=0..2ttl, fault=..., hold=...; more ranges may follow")
-	cmd.Flags().IntVar(&over.steps, "steps", 5, "number of values to try in each --sweep range")
-	cmd.Flags().StringVar(&over.pictures, "png", "", "directory to write the --sweep plots to, as PNG and SVG")
+	cmd.Flags().StringSliceVar(&sweepOpts.ranges, "sweep", nil, "vary a scenario parameter over a range: ttl=1s..30s, pause=0..2ttl, fault=..., hold=...; more ranges may follow")
+	cmd.Flags().IntVar(&sweepOpts.steps, "steps", 5, "number of values to try in each --sweep range")
+	cmd.Flags().StringVar(&sweepOpts.pictures, "png", "", "directory to write the --sweep plots to, as PNG and SVG")
 	marked(cmd, resultFile, "html")
 	marked(cmd, sweepPlots, "png")
 	complete(cmd, "scenario", scenarios.Names)
@@ -98,18 +98,18 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 	if err := writableIn("--html", pageFile); err != nil {
 		return err
 	}
-	played, err := playJobs(ctx, io, sel, jobs)
+	results, err := playJobs(ctx, io, sel, jobs)
 	if err != nil {
 		return err
 	}
-	tellFailures(io, played)
+	tellFailures(io, results)
 	if pageFile != "" && sel.pages != string(runs.PagesNever) {
-		if err := reportShown(played); err != nil {
+		if err := reportShown(results); err != nil {
 			return err
 		}
 	}
-	locks, columns := io.has.order(jobs, played)
-	m := reports.MatrixOf(played, locks, columns, io.has.claims(locks))
+	locks, columns := io.has.order(jobs, results)
+	m := reports.MatrixOf(results, locks, columns, io.has.claims(locks))
 	switch sel.format {
 	case "json":
 		err = m.JSON(io.out)
@@ -129,7 +129,7 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 		}
 		err = errors.Join(err, failed)
 	}
-	return conclude(ctx, io, sel, len(played), len(jobs), reports.ExitCode(played), err)
+	return conclude(ctx, io, sel, len(results), len(jobs), reports.ExitCode(results), err)
 }
 
 // saveLinkedReports writes the missing HTML reports of the stored runs that the matrix page
@@ -158,8 +158,8 @@ func writePage(m reports.Matrix, file string) error {
 
 // order returns the matrix's rows and columns: locks in catalogue order, and scenarios in the
 // requested order.
-func (h *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []string) {
-	for _, name := range h.Names {
+func (d *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []string) {
+	for _, name := range d.Names {
 		if slices.ContainsFunc(jobs, func(j store.Job) bool { return j.Lock == name }) {
 			locks = append(locks, name)
 		}
@@ -177,10 +177,10 @@ func (h *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []st
 
 // claims returns what each lock's authors promise, with the scenarios that test it. A promise
 // whose scenarios did not run is shown as not tested.
-func (h *stock) claims(locks []string) []reports.Claim {
+func (d *stock) claims(locks []string) []reports.Claim {
 	var out []reports.Claim
 	for _, name := range locks {
-		e, ok := h.Find(name)
+		e, ok := d.Find(name)
 		if !ok || e.Mutant {
 			continue
 		}

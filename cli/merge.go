@@ -17,7 +17,7 @@ import (
 const mergePercent = 25
 
 func newMerge(io streams) *cobra.Command {
-	var told gateOutputs
+	var outs gateOutputs
 	cmd := &cobra.Command{
 		Use:   "merge FILE...",
 		Short: "Combine the results of a sharded gate",
@@ -38,10 +38,10 @@ Exit codes, for every format: the same as holdfast gate, for the combined result
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := told.validate("holdfast merge --help"); err != nil {
+			if err := outs.validate("holdfast merge --help"); err != nil {
 				return err
 			}
-			if err := told.apart(cmd, args...); err != nil {
+			if err := outs.apart(cmd, args...); err != nil {
 				return err
 			}
 			if err := notEmpty(cmd, "run-id"); err != nil {
@@ -49,22 +49,22 @@ Exit codes, for every format: the same as holdfast gate, for the combined result
 			}
 			named := cmd.Flags().Changed("run-id")
 			if !named && os.Getenv(githubEvent) == "workflow_run" {
-				told.runID = "" // the shards belong to the workflow that triggered this one
+				outs.runID = "" // the shards belong to the workflow that triggered this one
 			}
 			if os.Getenv("GOGC") == "" {
 				defer debug.SetGCPercent(debug.SetGCPercent(mergePercent))
 			}
-			g, err := joinFiles(args, told.runID, named)
+			g, err := joinFiles(args, outs.runID, named)
 			if errors.Is(err, reports.ErrAnotherRun) {
 				return usage("delete the results of earlier runs and merge only this run's files; to merge the shards of another run, pass its --run-id", "%v", err)
 			}
 			if err != nil {
 				return usage("holdfast merge --help", "%v", err)
 			}
-			return told.tell(io, g)
+			return outs.tell(io, g)
 		},
 	}
-	told.flags(cmd)
+	outs.flags(cmd)
 	return cmd
 }
 

@@ -24,7 +24,7 @@ import (
 )
 
 func newReport(io streams) *cobra.Command {
-	var out, pictures string
+	var out, pngDir string
 	cmd := &cobra.Command{
 		Use:   "report DIR",
 		Short: "Write the HTML report of a stored run",
@@ -40,8 +40,8 @@ shown up to its last recorded event.`,
 			if err != nil {
 				return err
 			}
-			if pictures != "" {
-				return draw(io, r, h, pictures)
+			if pngDir != "" {
+				return draw(io, r, h, pngDir)
 			}
 			path := cmp.Or(out, filepath.Join(args[0], store.ReportFile))
 			if err := apart(cmd, "--output", path, runFiles(args[0])...); err != nil {
@@ -54,7 +54,7 @@ shown up to its last recorded event.`,
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&pictures, "png", "", "write the plots to this directory as PNG and SVG, instead of the HTML report")
+	cmd.Flags().StringVar(&pngDir, "png", "", "write the plots to this directory as PNG and SVG, instead of the HTML report")
 	cmd.Flags().StringVarP(&out, "output", "o", "", "output file (default: report.html in the run directory)")
 	marked(cmd, resultFile, "output")
 	return cmd
@@ -92,15 +92,15 @@ func drawAll(list io.Writer, all []plots.Plot, dir string) error {
 
 // loadRun reads a stored run for its report. If the run crashed and left a missing or truncated
 // history, the result's Error describes that.
-func (s *stock) recorded(ctx context.Context, dir string) (reports.Run, *history.History, error) {
+func (d *stock) recorded(ctx context.Context, dir string) (reports.Run, *history.History, error) {
 	if info, err := os.Stat(dir); err != nil {
 		return reports.Run{}, nil, noRun("report", dir, err)
 	} else if !info.IsDir() {
-		folder := "runs/kleppmann-gc-pause/basic/sim-1"
+		runDir := "runs/kleppmann-gc-pause/basic/sim-1"
 		if isFile(filepath.Join(filepath.Dir(dir), store.RunFile)) { // a file of a run
-			folder = runs.Quote(filepath.Dir(dir))
+			runDir = runs.Quote(filepath.Dir(dir))
 		}
-		return reports.Run{}, nil, fmt.Errorf("%s is a file, not a run directory\nTry: holdfast report %s", dir, folder)
+		return reports.Run{}, nil, fmt.Errorf("%s is a file, not a run directory\nTry: holdfast report %s", dir, runDir)
 	}
 	h, path, err := store.ReadHistory(dir)
 	if err != nil && h == nil && !errors.Is(err, fs.ErrNotExist) {
@@ -116,7 +116,7 @@ func (s *stock) recorded(ctx context.Context, dir string) (reports.Run, *history
 		}
 		return runs.Failed(job, errors.New("the run recorded no history")), nil, nil
 	}
-	r := s.rejudge(ctx, h, path)
+	r := d.rejudge(ctx, h, path)
 	if jobErr == nil {
 		r.Repeat = runs.Repeat(job)
 	}

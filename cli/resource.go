@@ -50,8 +50,8 @@ func withPassword(p value.Place) value.Place {
 }
 
 // reach checks, before the first run, that the resource's database is usable.
-func (r *resourceFlag) reach(ctx context.Context, has *stock) error {
-	if err := has.reach(ctx, r.place); err != nil {
+func (r *resourceFlag) reach(ctx context.Context, d *stock) error {
+	if err := d.reach(ctx, r.place); err != nil {
 		return fmt.Errorf("--resource: %w", err)
 	}
 	return nil
@@ -65,20 +65,20 @@ const (
 )
 
 // reach checks that a resource's database is usable. The error suggests a remedy.
-func (h *stock) reach(ctx context.Context, p value.Place) error {
+func (d *stock) reach(ctx context.Context, p value.Place) error {
 	if p.Kind() == value.KindBuiltin {
 		return nil
 	}
-	if err := h.needsServers("a " + p.Kind() + " store"); err != nil {
+	if err := d.needsServers("a " + p.Kind() + " store"); err != nil {
 		return err
 	}
-	err := h.servers.Reach(ctx, p)
+	err := d.servers.Reach(ctx, p)
 	if err == nil {
 		return nil
 	}
-	what, says := "start the server, or check the host, port and database name", ""
+	what, redisHint := "start the server, or check the host, port and database name", ""
 	if p.Kind() == value.KindRedis {
-		says = refusal(err, passwordVariable)
+		redisHint = refusal(err, passwordVariable)
 	}
 	var refused interface{ SQLState() string } // an error from PostgreSQL
 	code := ""
@@ -94,8 +94,8 @@ func (h *stock) reach(ctx context.Context, p value.Place) error {
 		what = "check the user name; if the server requires a password, set " + passwordVariable
 	case strings.HasPrefix(code, pgNoEntry):
 		what = "check the user name and password"
-	case says != "":
-		what = says
+	case redisHint != "":
+		what = redisHint
 	case p.Kind() == value.KindSQLite:
 		what = "choose a file in a writable directory"
 	case p.Password() == "":

@@ -39,8 +39,8 @@ const (
 
 func newRisk(io streams) *cobra.Command {
 	var f riskFlags
-	said := risk.Unset()
-	f.setting = said
+	defaults := risk.Unset()
+	f.setting = defaults
 	cmd := &cobra.Command{
 		Use:   "risk [FILE]",
 		Short: "Estimate how many times a year a lock would fail",
@@ -85,13 +85,13 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 	fl.DurationVar(&s.Use.Every, "every", 0, "average time between grants, over all clients")
 	fl.DurationVar(&s.Use.Hold, "hold", 0, "how long the lock is held")
 	fl.StringVar(&s.Work, "work", "", "CSV file with the time and duration of each hold; replaces --every and --hold")
-	fl.IntVar(&s.Use.Clients, "clients", said.Use.Clients, "number of clients that share the lock")
+	fl.IntVar(&s.Use.Clients, "clients", defaults.Use.Clients, "number of clients that share the lock")
 	fl.StringSliceVar(&s.Logs, "pauses", nil, "comma-separated pause logs of the clients")
 	fl.DurationVar(&s.Observed, "observed", 0, "time covered by each log that does not show it")
-	fl.Float64Var(&s.Restarts.Yearly, "restarts", said.Restarts.Yearly, "restarts with data loss per node and year")
-	fl.Float64Var(&s.Failovers.Yearly, "failovers", said.Failovers.Yearly, "failovers per year")
-	fl.Float64Var(&s.Clocks.Yearly, "clock-steps", said.Clocks.Yearly, "clock jumps per node and year")
-	fl.Float64Var(&s.Partitions.Yearly, "partitions", said.Partitions.Yearly, "network partitions per client and year")
+	fl.Float64Var(&s.Restarts.Yearly, "restarts", defaults.Restarts.Yearly, "restarts with data loss per node and year")
+	fl.Float64Var(&s.Failovers.Yearly, "failovers", defaults.Failovers.Yearly, "failovers per year")
+	fl.Float64Var(&s.Clocks.Yearly, "clock-steps", defaults.Clocks.Yearly, "clock jumps per node and year")
+	fl.Float64Var(&s.Partitions.Yearly, "partitions", defaults.Partitions.Yearly, "network partitions per client and year")
 	fl.DurationVar(&f.measure, "measure", 0, "only record this machine's stalls for this long, as CSV on stdout")
 	deploymentFlags(cmd, &f.topology, &f.server)
 	fl.Uint64Var(&f.seed, "seed", 1, "random seed")
@@ -105,7 +105,7 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 }
 
 // question builds the input of the estimate from the settings file, the flags and the logs.
-func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (risk.Question, error) {
+func (f *riskFlags) question(cmd *cobra.Command, d *stock, args []string) (risk.Question, error) {
 	if err := notEmpty(cmd, "lock", "pauses", "work", "format", "png"); err != nil {
 		return risk.Question{}, err
 	}
@@ -124,8 +124,8 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 		}
 	}
 	s, example := &f.setting, "redlock"
-	if has.own != nil {
-		if example = has.own.names[0]; len(has.own.names) == 1 && s.Lock == "" {
+	if d.own != nil {
+		if example = d.own.names[0]; len(d.own.names) == 1 && s.Lock == "" {
 			s.Lock = example
 		}
 	}
@@ -149,9 +149,9 @@ func (f *riskFlags) question(cmd *cobra.Command, has *stock, args []string) (ris
 			return risk.Question{}, usage(try, "--%s is missing: %s", x.flag, cmd.Flags().Lookup(x.flag).Usage)
 		}
 	}
-	s.Lock = has.One(s.Lock)
-	if _, ok := has.Find(s.Lock); !ok {
-		return risk.Question{}, has.unknownLock(s.Lock, has.Names, "holdfast list locks")
+	s.Lock = d.One(s.Lock)
+	if _, ok := d.Find(s.Lock); !ok {
+		return risk.Question{}, d.unknownLock(s.Lock, d.Names, "holdfast list locks")
 	}
 	q, err := s.Load()
 	if err != nil {
@@ -186,11 +186,11 @@ func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *risk.Question) err
 func (f *riskFlags) over(cmd *cobra.Command, path string) error {
 	logs, given := f.setting.Logs, map[*pflag.Flag]string{}
 	cmd.Flags().Visit(func(flag *pflag.Flag) { given[flag] = flag.Value.String() })
-	said, err := risk.ReadFile(path)
+	loaded, err := risk.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	f.setting = said
+	f.setting = loaded
 	for flag, value := range given {
 		if flag.Name == "pauses" {
 			f.setting.Logs = logs

@@ -58,12 +58,12 @@ type streams struct {
 // execute runs a command line and returns the exit code.
 func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	play.Silence()
-	has, err := p.stock(errs)
+	d, err := p.stock(errs)
 	if err != nil {
 		fmt.Fprintln(errs, blame.OwnWord, err)
 		return reports.ExitError
 	}
-	io := streams{in: in, out: out, err: errs, has: has}
+	io := streams{in: in, out: out, err: errs, has: d}
 	root := newRoot(io)
 	if len(args) > 0 && args[0] == "" { // cobra would treat this as no command
 		fmt.Fprintln(errs, blame.OwnWord, usage("holdfast --help", "the command is empty"))

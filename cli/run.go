@@ -80,28 +80,28 @@ func run(ctx context.Context, io streams, sel selection, names []string) error {
 }
 
 // printFailures prints the first harness error, for commands whose result only counts failed runs.
-func tellFailures(io streams, played []reports.Run) {
-	failed := slices.DeleteFunc(slices.Clone(played), func(r reports.Run) bool { return r.Error == "" })
+func tellFailures(io streams, results []reports.Run) {
+	failed := slices.DeleteFunc(slices.Clone(results), func(r reports.Run) bool { return r.Error == "" })
 	if len(failed) > 0 {
 		first := failed[0]
-		fmt.Fprintf(io.err, "holdfast: %d of %d runs failed. First failure: %s\n  %s\n", len(failed), len(played), reports.Printable(first.Repeat), reports.Printable(reports.WhyFailed(first.Error)))
+		fmt.Fprintf(io.err, "holdfast: %d of %d runs failed. First failure: %s\n  %s\n", len(failed), len(results), reports.Printable(first.Repeat), reports.Printable(reports.WhyFailed(first.Error)))
 	}
 }
 
 // conclude returns the exit code of a batch of runs as an error. An interrupted batch never
 // succeeds, since it proves nothing about the runs that it skipped.
-func conclude(ctx context.Context, io streams, sel selection, played, planned, code int, written error) error {
+func conclude(ctx context.Context, io streams, sel selection, executed, planned, code int, written error) error {
 	if ctx.Err() == nil {
 		return finished(io, written, code)
 	}
 	kept := ""
-	if played > 0 && sel.out != "" {
+	if executed > 0 && sel.out != "" {
 		kept = "; partial results are stored under " + sel.out
 		if isFolder(filepath.Join(sel.out, unfinishedDir)) {
 			kept += "; run the same command again to resume"
 		}
 	}
-	fmt.Fprintf(io.err, "holdfast: interrupted: %d of %d runs were executed, and the last ones are incomplete%s\n", played, planned, kept)
+	fmt.Fprintf(io.err, "holdfast: interrupted: %d of %d runs were executed, and the last ones are incomplete%s\n", executed, planned, kept)
 	return finished(io, written, reports.ExitError)
 }
 
@@ -176,22 +176,22 @@ func playJobs(ctx context.Context, io streams, sel selection, jobs []store.Job) 
 	}
 	defer context.AfterFunc(ctx, func() { fmt.Fprintln(io.err, interruptedRuns) })()
 	keep := runs.Keep{Root: sel.out, Pages: sel.pagesFor(len(jobs))}
-	before, err := resume(keep, jobs)
+	saved, err := resume(keep, jobs)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, before.end(ctx.Err() == nil)) }()
-	left := before.left(jobs)
+	defer func() { err = errors.Join(err, saved.end(ctx.Err() == nil)) }()
+	left := saved.left(jobs)
 	if done := len(jobs) - len(left); done > 0 {
-		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done (delete %s to start over)\n", done, len(jobs), before.dir)
+		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done (delete %s to start over)\n", done, len(jobs), saved.dir)
 	}
 	bar := newProgress(io.err, left, sel.quiet)
 	defer bar.end()
-	played := runs.Runner{
+	results := runs.Runner{
 		Kit: io.has.kit, Keep: keep, Child: io.has.child, Apart: io.has.apart,
-		Done: func(r reports.Run) { before.add(r); bar.step(r) },
+		Done: func(r reports.Run) { saved.add(r); bar.step(r) },
 	}.Play(ctx, left)
-	return before.all(jobs, played), nil
+	return saved.all(jobs, results), nil
 }
 
 // report prints the runs in the chosen format.

@@ -92,15 +92,15 @@ func unique(words []string) []string {
 	return out
 }
 
-func (s *selection) flags(cmd *cobra.Command, has *stock) {
-	s.has = has
+func (s *selection) flags(cmd *cobra.Command, d *stock) {
+	s.has = d
 	f := cmd.Flags()
 	f.StringSliceVar(&s.locks, "lock", nil, "locks to run (comma-separated), or a group: all, libraries, baselines, mutants (default: the locks listed in the scenario)")
-	s.on = secret.Of(string(has.defaultWorld()))
+	s.on = secret.Of(string(d.defaultWorld()))
 	f.Var(&s.on, "on", "world to run in: sim (simulator, virtual time), process (real redis-server), container (real servers in containers), or "+
 		"existing servers as redis://host:port,host:port; their password can be set in "+serversVariable)
-	if has.servers != nil {
-		f.StringVar(&s.image, "image", "", "server image for --on container (default: "+has.servers.Images+")")
+	if d.servers != nil {
+		f.StringVar(&s.image, "image", "", "server image for --on container (default: "+d.servers.Images+")")
 	}
 	f.StringVar(&s.topology, "topology", "", "override the scenario's topology: single, replicated, independent, sentinel, cluster (non-Redis locks use their own)")
 	serverFlag(f, &s.server)
@@ -112,7 +112,7 @@ func (s *selection) flags(cmd *cobra.Command, has *stock) {
 	f.StringVar(&s.format, "format", "text", "output format: text, json or markdown")
 	f.StringVar(&s.pages, "report", "", "when to write report.html for a stored run: always, failed (unexpected results only) or never (default: always, or failed with more than 100 runs)")
 	f.BoolVar(&s.quiet, "quiet", false, "do not show progress")
-	complete(cmd, "lock", has.Words)
+	complete(cmd, "lock", d.Words)
 	complete(cmd, "on", worldNames)
 	complete(cmd, "topology", topologyNames)
 	complete(cmd, "format", formatNames)
@@ -213,8 +213,8 @@ func (s *selection) validate(try string) error {
 }
 
 // load finds a scenario, or explains what is wrong with its name or its file.
-func (h *stock) load(name, try string) (*scenarios.Scenario, error) {
-	s, err := h.kit.LoadScenario(name)
+func (d *stock) load(name, try string) (*scenarios.Scenario, error) {
+	s, err := d.kit.LoadScenario(name)
 	switch {
 	case err == nil:
 		return s, nil
@@ -222,7 +222,7 @@ func (h *stock) load(name, try string) (*scenarios.Scenario, error) {
 		return nil, usage(try, "%s is a directory: a scenario must be a built-in name or a YAML file", name)
 	case isFile(name) && !strings.ContainsRune(name, '/') && !infile.IsYAML(name):
 		return nil, usage("holdfast run ./"+name, "there is no scenario %q; to run a file, include its directory in the path", name)
-	case isFile(name) && h.ofALock(name):
+	case isFile(name) && d.ofALock(name):
 		return nil, usage("holdfast run kleppmann-gc-pause --lock "+runs.Quote(name), "%s is a lock's adapter file, not a scenario; pass it with --lock and name a scenario", name)
 	case slices.Contains(scenarios.Names(), name) || isFile(name):
 		return nil, &usageError{msg: err.Error()}
@@ -230,16 +230,16 @@ func (h *stock) load(name, try string) (*scenarios.Scenario, error) {
 		return nil, usage("holdfast run ./"+name+".yaml", "there is no scenario %q, but there is a file %s.yaml", name, name)
 	case strings.Contains(name, "/") || infile.IsYAML(name):
 		return nil, usage(try, "%v", err)
-	case slices.Contains(h.Names, name):
+	case slices.Contains(d.Names, name):
 		return nil, usage("holdfast run kleppmann-gc-pause --lock "+name, "%s is a lock, not a scenario; pass it with --lock and name a scenario", name)
 	}
 	return nil, unknownWord("scenario", name, scenarios.Names(), try)
 }
 
 // isLockFile reports whether path is an adapter's lock file that this program can use.
-func (h *stock) ofALock(path string) bool {
+func (d *stock) ofALock(path string) bool {
 	_, err := adapter.Load(path)
-	return h.catalogue != nil && err == nil
+	return d.catalogue != nil && err == nil
 }
 
 // ownScenarios returns the names that are not built-in scenarios, and so are files.
@@ -269,14 +269,14 @@ func (s *selection) chosen(sc *scenarios.Scenario, try string) ([]string, error)
 }
 
 // expandLocks resolves the values of --lock, which may include groups, to lock names.
-func (h *stock) lockWords(words []string, try string) ([]string, error) {
+func (d *stock) lockWords(words []string, try string) ([]string, error) {
 	var trimmed []string
 	for _, w := range words {
 		trimmed = append(trimmed, strings.TrimSpace(w))
 	}
-	names, wrong := h.Named(trimmed)
+	names, wrong := d.Named(trimmed)
 	if wrong != "" {
-		return nil, h.unknownLock(wrong, h.Words(), try)
+		return nil, d.unknownLock(wrong, d.Words(), try)
 	}
 	if err := gate.Distinct(names); err != nil {
 		return nil, usage(try, "%v", err)
@@ -285,12 +285,12 @@ func (h *stock) lockWords(words []string, try string) ([]string, error) {
 }
 
 // unknownLock returns the usage error for an unknown lock, which may be an invalid lock file.
-func (h *stock) unknownLock(word string, among []string, try string) error {
-	if h.catalogue != nil && adapter.IsFile(word) {
-		_, err := h.catalogue.Lookup(word)
+func (d *stock) unknownLock(word string, among []string, try string) error {
+	if d.catalogue != nil && adapter.IsFile(word) {
+		_, err := d.catalogue.Lookup(word)
 		return usage("holdfast check-adapter "+runs.Quote(word), "%v", err)
 	}
-	if h.catalogue != nil && (isFile(word) || isFolder(word)) {
+	if d.catalogue != nil && (isFile(word) || isFolder(word)) {
 		return usage("holdfast new-adapter --help", "%s is not a lock: for a lock in another language, give its YAML adapter file or a directory of such files", word)
 	}
 	return unknownWord("lock", word, among, try)

@@ -66,11 +66,11 @@ loopback unless --listen sets another address.`,
 const playPath = "/play/"
 
 // playground returns the playground's handler by path, or nil if the program has no built-in locks.
-func (h *stock) playground() map[string]http.Handler {
-	if h.catalogue == nil {
+func (d *stock) playground() map[string]http.Handler {
+	if d.catalogue == nil {
 		return nil
 	}
-	return map[string]http.Handler{playPath: h.catalogue.Playground()}
+	return map[string]http.Handler{playPath: d.catalogue.Playground()}
 }
 
 // serveRuns serves until the context ends.

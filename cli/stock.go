@@ -41,35 +41,35 @@ type stock struct {
 
 // assemble builds the program's dependencies.
 func (p Program) stock(errs io.Writer) (*stock, error) {
-	h := &stock{servers: p.Servers, catalogue: p.Catalogue}
+	d := &stock{servers: p.Servers, catalogue: p.Catalogue}
 	switch {
 	case len(p.Locks) > 0:
 		var err error
-		if h.own, err = ownOf(p.Locks, errs); err != nil {
+		if d.own, err = ownOf(p.Locks, errs); err != nil {
 			return nil, err
 		}
-		h.Locks, h.servers = h.own.beside(p.Catalogue), cmp.Or(p.Servers, h.own.servers())
+		d.Locks, d.servers = d.own.beside(p.Catalogue), cmp.Or(p.Servers, d.own.servers())
 	case p.Catalogue != nil:
-		h.Locks = p.Catalogue.Locks
+		d.Locks = p.Catalogue.Locks
 	default:
 		return nil, errors.New("this program has no locks: pass at least one holdfast.Config to cli.Main")
 	}
-	h.kit = runs.Kit{Find: h.Find, Settle: demonstrate.Settle}
-	if h.catalogue != nil {
-		h.kit.Names = func() []string { return h.Names }
+	d.kit = runs.Kit{Find: d.Find, Settle: demonstrate.Settle}
+	if d.catalogue != nil {
+		d.kit.Names = func() []string { return d.Names }
 	}
-	if h.servers != nil {
-		h.kit.Config, h.kit.RemoveRemains = h.servers.Config, h.servers.RemoveRemains
+	if d.servers != nil {
+		d.kit.Config, d.kit.RemoveRemains = d.servers.Config, d.servers.RemoveRemains
 	}
-	if h.own != nil {
-		h.kit.Config = h.own.configure(h.kit)
+	if d.own != nil {
+		d.kit.Config = d.own.configure(d.kit)
 	}
-	return h, nil
+	return d, nil
 }
 
 // defaultWorld returns the simulator, unless all of the program's own locks ask for real servers.
-func (h *stock) defaultWorld() cluster.World {
-	if h.own != nil && !slices.ContainsFunc(h.own.configs, func(c holdfast.Config) bool { return c.Servers == nil }) {
+func (d *stock) defaultWorld() cluster.World {
+	if d.own != nil && !slices.ContainsFunc(d.own.configs, func(c holdfast.Config) bool { return c.Servers == nil }) {
 		return cluster.Process
 	}
 	return cluster.Sim
@@ -77,8 +77,8 @@ func (h *stock) defaultWorld() cluster.World {
 
 // needsServers returns a usage error if the program has no real servers. what names the feature
 // that needs them.
-func (h *stock) needsServers(what string) error {
-	if h.servers != nil {
+func (d *stock) needsServers(what string) error {
+	if d.servers != nil {
 		return nil
 	}
 	return usage("", "%s: this program includes only the simulator; for real servers, import \"github.com/holdfast-io/holdfast/cli/servers\" "+
@@ -87,24 +87,24 @@ func (h *stock) needsServers(what string) error {
 
 // suite returns a built-in suite. If the program has its own locks and no others are selected,
 // the suite has the scenarios that go test runs.
-func (h *stock) suite(name string, locks []string) (*gate.Suite, error) {
+func (d *stock) suite(name string, locks []string) (*gate.Suite, error) {
 	s, err := gate.Named(name)
 	if err == nil {
-		s.World = string(h.defaultWorld())
+		s.World = string(d.defaultWorld())
 	}
-	if err != nil || name == gate.Auto || h.own == nil || slices.ContainsFunc(locks, func(word string) bool { return !h.own.means(word) }) {
+	if err != nil || name == gate.Auto || d.own == nil || slices.ContainsFunc(locks, func(word string) bool { return !d.own.means(word) }) {
 		return s, err
 	}
-	s.Entries = h.own.entries(s.Entries[0])
+	s.Entries = d.own.entries(s.Entries[0])
 	return s, nil
 }
 
 // child returns the command that starts this program as a worker.
-func (h *stock) child() *exec.Cmd {
-	if h.own == nil {
+func (d *stock) child() *exec.Cmd {
+	if d.own == nil {
 		return again(childVerb)
 	}
-	return workerCommand(childVerb, h.own.told())
+	return workerCommand(childVerb, d.own.told())
 }
 
 // workerCommand returns the command for a worker that is given the probe results as JSON.

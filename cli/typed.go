@@ -31,14 +31,14 @@ func source(here, module, pkg string) string {
 		if !isFile(filepath.Join(root, "go.mod")) {
 			continue
 		}
-		way, err := filepath.Rel(here, filepath.Join(root, filepath.FromSlash(in)))
-		if err != nil || !isFolder(filepath.Join(here, way)) {
+		rel, err := filepath.Rel(here, filepath.Join(root, filepath.FromSlash(in)))
+		if err != nil || !isFolder(filepath.Join(here, rel)) {
 			break
 		}
-		if way == "." || strings.HasPrefix(way, "..") {
-			return filepath.ToSlash(way)
+		if rel == "." || strings.HasPrefix(rel, "..") {
+			return filepath.ToSlash(rel)
 		}
-		return "./" + filepath.ToSlash(way)
+		return "./" + filepath.ToSlash(rel)
 	}
 	return pkg
 }

@@ -168,11 +168,11 @@ func (u *unfinished) add(r reports.Run) {
 }
 
 // all merges the earlier runs with the new ones, in the order of the jobs.
-func (u *unfinished) all(jobs []store.Job, played []reports.Run) []reports.Run {
+func (u *unfinished) all(jobs []store.Job, results []reports.Run) []reports.Run {
 	if u == nil || len(u.done) == 0 {
-		return played
+		return results
 	}
-	for _, r := range played {
+	for _, r := range results {
 		u.done[r.Repeat] = r
 	}
 	var out []reports.Run

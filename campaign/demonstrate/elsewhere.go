@@ -35,7 +35,7 @@ func Stored(ctx context.Context, kit runs.Kit, j store.Job, run reports.Run, h *
 // scenario in the simulator. A check that has only unconfirmed suspicions becomes unknown.
 func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	var b *bench
-	var there reports.Run
+	var simulated reports.Run
 	why := "and the run cannot be replayed because its lock or scenario is not available"
 	run.Checks = slices.Clone(run.Checks)
 	for i, r := range run.Checks {
@@ -48,14 +48,14 @@ func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 				why = "and confirming it needs the simulator"
 			} else if lock.New != nil {
 				why = "and running the same scenario in the simulator shows no harm either"
-				there, _ = kit.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
+				simulated, _ = kit.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
 			}
 		}
 		var kept, left []checker.Found
 		for _, v := range r.Violations {
 			if checks.Suspicion(r.Name, v.Kind) {
 				if v.Shown = b.confirmedInRun(r.Name, v); v.Shown == nil {
-					v.Shown = shownIn(there, r.Name, v.Kind, s)
+					v.Shown = shownIn(simulated, r.Name, v.Kind, s)
 				}
 				if v.Shown == nil {
 					left = append(left, v)
@@ -76,8 +76,8 @@ func elsewhere(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 }
 
 // shownIn returns the evidence that a simulated run has for a kind of violation, or nil.
-func shownIn(there reports.Run, check, kind string, s *scenarios.Scenario) *checker.Shown {
-	for _, r := range there.Checks {
+func shownIn(simulated reports.Run, check, kind string, s *scenarios.Scenario) *checker.Shown {
+	for _, r := range simulated.Checks {
 		for _, v := range r.Violations {
 			if r.Name != check || v.Kind != kind || v.Shown == nil {
 				continue

@@ -229,13 +229,13 @@ func (x *suspicion) isolate() []experiment {
 }
 
 // isolateAfter is like [suspicion.isolate], but starts at the event that reported too late an end.
-func (x *suspicion) believe(told int) []experiment {
+func (x *suspicion) believe(reported int) []experiment {
 	if len(x.holders) == 0 {
 		return nil
 	}
-	e := x.h.Events[told]
-	when := x.trigger(told, nemesis.Trigger{Op: e.Op.F, Type: e.Op.Type, Client: e.Op.Client})
-	return x.cutOff(x.holders[0], when, e.T, x.facts.UntilAt(told)-int64(x.share(1.15)))
+	e := x.h.Events[reported]
+	when := x.trigger(reported, nemesis.Trigger{Op: e.Op.F, Type: e.Op.Type, Client: e.Op.Client})
+	return x.cutOff(x.holders[0], when, e.T, x.facts.UntilAt(reported)-int64(x.share(1.15)))
 }
 
 // cutOff partitions a holder at a trigger that fires at the time from. The others retry continuously

@@ -184,7 +184,7 @@ func groupKey(p plan, got reading) string {
 }
 
 // stream calls notify with a run's group the first time that the group is seen.
-func (s *sorter) stream(p plan, r reports.Run, tell func(Group)) {
+func (s *sorter) stream(p plan, r reports.Run, notify func(Group)) {
 	got := s.read(p, r)
 	if len(got.found) == 0 || s.repeats(p, got) {
 		return
@@ -192,7 +192,7 @@ func (s *sorter) stream(p plan, r reports.Run, tell func(Group)) {
 	key := groupKey(p, got)
 	if !s.streamed[key] {
 		s.streamed[key] = true
-		tell(s.group(p, got))
+		notify(s.group(p, got))
 	}
 }
 

@@ -82,21 +82,21 @@ type brood struct {
 
 func newUrn(clean []plan, seed uint64) *urn {
 	u := &urn{rng: rand.New(rand.NewPCG(seed, 0x6a09e667f3bcc909)), seen: map[string]bool{}}
-	broods := map[string]*brood{}
+	byName := map[string]*brood{}
 	for _, p := range clean {
 		name := p.family()
 		if strings.HasSuffix(name, "-impatient") || len(p.faults) != 1 {
 			continue
 		}
-		if broods[name] == nil {
-			broods[name] = &brood{byKind: map[string][]plan{}}
+		if byName[name] == nil {
+			byName[name] = &brood{byKind: map[string][]plan{}}
 		}
-		b, kind := broods[name], p.faults[0].kind
+		b, kind := byName[name], p.faults[0].kind
 		b.size++
 		b.byKind[kind] = append(b.byKind[kind], p)
 	}
-	for _, name := range slices.Sorted(maps.Keys(broods)) {
-		b := broods[name]
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		b := byName[name]
 		b.kinds = slices.Sorted(maps.Keys(b.byKind))
 		for _, kind := range b.kinds {
 			slices.SortStableFunc(b.byKind[kind], func(a, b plan) int { return cmp.Compare(a.place(), b.place()) })

@@ -59,9 +59,9 @@ func (x *searcher) expired(ctx context.Context) bool {
 // fault is a finding of its own.
 func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 	var all []plan
-	var habits []reading
+	var baseResults []reading
 	defer func() {
-		for _, got := range habits {
+		for _, got := range baseResults {
 			x.sorter.habit(got)
 		}
 	}()
@@ -93,7 +93,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			x.findings.unrunnable = true
 			return nil, nil
 		}
-		habits = append(habits, x.sorter.read(p, run))
+		baseResults = append(baseResults, x.sorter.read(p, run))
 		if h == nil {
 			continue // the run crashed, which take has recorded
 		}
@@ -129,7 +129,7 @@ func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h
 	lock, _ := x.lock()                 // Run reports the error
 	lock.Abilities = h.Header.Abilities // the worker may have found that it renews
 	x.probed, x.twoNames = lock, canHoldTwo(lock, h)
-	heirs, err := x.takeovers(ctx, base)
+	takeoverPlans, err := x.takeovers(ctx, base)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +138,7 @@ func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h
 		return nil, err
 	}
 	all := slices.Concat(fallbacks, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points),
-		lateRelease(base, lock, h, points), heirs, incidents(base, lock, h, points))
+		lateRelease(base, lock, h, points), takeoverPlans, incidents(base, lock, h, points))
 	if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
 		all = append(all, failovers(base, points, t, x.TTL)...)
 	}

@@ -183,7 +183,7 @@ type lister struct {
 }
 
 func (l *lister) load(load func(string) (*scenarios.Scenario, error)) error {
-	folders := map[string]string{} // scenario by output directory and by name
+	seenAs := map[string]string{} // scenario by output directory and by name
 	for _, e := range l.suite.Entries {
 		var of []named
 		for _, asked := range e.Scenarios {
@@ -194,10 +194,10 @@ func (l *lister) load(load func(string) (*scenarios.Scenario, error)) error {
 			// Runs in the same directory would overwrite each other, and findings with the same
 			// scenario name would be confused.
 			for _, key := range []string{store.Job{Scenario: asked}.Dir(""), "name " + sc.Name} {
-				if other, taken := folders[key]; taken && other != asked {
+				if other, taken := seenAs[key]; taken && other != asked {
 					return fmt.Errorf("%s and %s have the same name", other, asked)
 				}
-				folders[key] = asked
+				seenAs[key] = asked
 			}
 			of = append(of, named{asked, sc})
 		}

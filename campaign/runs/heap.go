@@ -11,7 +11,7 @@ const heapPercent = 400
 
 // GrowHeap makes garbage collection less frequent in this process, unless GOGC is set. It returns
 // a function that restores the previous setting.
-func GrowHeap() (back func()) {
+func GrowHeap() (restore func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}

@@ -191,17 +191,17 @@ func SweepOf(s *scenarios.Scenario, axes []Axis, cells []Cell, runs []reports.Ru
 	}
 	for _, c := range cells {
 		p := reports.SweepPoint{Lock: c.Lock}
-		var played []reports.Run
+		var results []reports.Run
 		for _, j := range c.Jobs {
 			if r, ok := at[point{j.Scenario, j.Lock, j.Seed}]; ok {
-				played = append(played, r)
+				results = append(results, r)
 			}
 		}
 		for _, v := range c.Values {
 			p.Values = append(p.Values, v.String())
 			p.Numbers = append(p.Numbers, number(v))
 		}
-		out.Points = append(out.Points, p.With(played))
+		out.Points = append(out.Points, p.With(results))
 	}
 	return out
 }

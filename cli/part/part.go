@@ -36,7 +36,7 @@ type Servers struct {
 	Parse func(address string) error
 	// Ready checks, before the first run, that everything a Choice needs is available. It writes
 	// to notices what will be done to the user's own servers.
-	Ready func(ctx context.Context, c Choice, jobs []store.Job, say io.Writer) error
+	Ready func(ctx context.Context, c Choice, jobs []store.Job, notices io.Writer) error
 	// Reach checks that a database can hold the protected resource.
 	Reach func(context.Context, value.Place) error
 	// LockMonitor returns the function with which holdfast test asks a database about lock waits.

@@ -49,15 +49,15 @@ func parse(address string) error {
 }
 
 // ready implements [part.Servers.Ready]. For containers it also sets the image of the jobs.
-func ready(ctx context.Context, c part.Choice, jobs []store.Job, say io.Writer) error {
+func ready(ctx context.Context, c part.Choice, jobs []store.Job, notices io.Writer) error {
 	var err error
 	switch {
 	case c.Address != "":
-		return existing(ctx, c, say)
+		return existing(ctx, c, notices)
 	case c.On == string(cluster.Process):
 		err = installed(c.Stores)
 	case c.On == string(cluster.Container):
-		err = contained(ctx, c.Image, jobs, say)
+		err = contained(ctx, c.Image, jobs, notices)
 	}
 	if err != nil {
 		return fmt.Errorf("--on %s: %w", c.On, err)
@@ -105,7 +105,7 @@ const existingWarning = `holdfast: locks will be acquired on %s.
 `
 
 // checkExisting checks that existing servers are reachable and writable.
-func existing(ctx context.Context, c part.Choice, say io.Writer) error {
+func existing(ctx context.Context, c part.Choice, notices io.Writer) error {
 	servers, err := process.ParseServers(c.Address)
 	if err != nil {
 		return err // unlikely: the caller has validated the address
@@ -115,7 +115,7 @@ func existing(ctx context.Context, c part.Choice, say io.Writer) error {
 		return unfit(err)
 	}
 	mark := harness.NewMark()
-	fmt.Fprintf(say, existingWarning, c.On, mark)
+	fmt.Fprintf(notices, existingWarning, c.On, mark)
 	return unfit(process.TryWriting(ctx, servers, mark))
 }
 

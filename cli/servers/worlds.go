@@ -17,14 +17,14 @@ func worlds(ctx context.Context) []part.World {
 	if err := process.Available(); err != nil {
 		real.Available, real.Reason = false, err.Error()
 	}
-	boxed := part.World{
+	containers := part.World{
 		Name: string(cluster.Container), Available: true, Topologies: harness.ContainerTopologies(),
 		Abilities: onServers(harness.ContainerTopologies()),
 	}
 	if err := container.Available(ctx, ""); err != nil {
-		boxed.Available, boxed.Reason = false, reports.FirstLine(err.Error())
+		containers.Available, containers.Reason = false, reports.FirstLine(err.Error())
 	}
-	return []part.World{real, boxed}
+	return []part.World{real, containers}
 }
 
 // realAbilities returns the abilities that real servers have in any of the topologies.

@@ -69,13 +69,13 @@ func playOne(ctx context.Context, request []byte) (Answer, error) {
 	c := play.Config{
 		Scenario: s, Lock: lock, World: simulator.World{}, Seed: r.Seed, TTL: time.Duration(r.TTLMillis) * time.Millisecond,
 	}.WithDefaults()
-	played := play.Play(ctx, c)
-	run := verdict.Of(c, played, "")
+	result := play.Play(ctx, c)
+	run := verdict.Of(c, result, "")
 	run.WallSeconds = 0 // keeps the answer deterministic
 	a := Answer{Run: &run}
-	if played.History != nil {
+	if result.History != nil {
 		var text bytes.Buffer
-		if err := history.WriteAll(&text, played.History); err != nil {
+		if err := history.WriteAll(&text, result.History); err != nil {
 			return Answer{}, err
 		}
 		a.History = text.String()

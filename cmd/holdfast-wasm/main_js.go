@@ -23,7 +23,7 @@ func main() {
 
 // risk implements holdfastRisk(request, onEstimate, between). It calls onEstimate with each estimate.
 // After each run it passes a callback to between, and waits for it to be called with whether to continue.
-func risk(request string, tell, between js.Value) {
+func risk(request string, onEstimate, between js.Value) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	wanted := make(chan bool, 1)
@@ -32,7 +32,7 @@ func risk(request string, tell, between js.Value) {
 		return nil
 	})
 	defer goOn.Release()
-	playground.Risk(ctx, []byte(request), func(e []byte) { tell.Invoke(string(e)) }, func() {
+	playground.Risk(ctx, []byte(request), func(e []byte) { onEstimate.Invoke(string(e)) }, func() {
 		if between.Invoke(goOn); !<-wanted {
 			stop()
 		}
