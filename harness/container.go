@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 )
 
-// ContainerTopologies are those of the process world that Redis servers form:
-// an image has no others.
+// ContainerTopologies returns the topologies of the container world. An image has only Redis servers.
 func ContainerTopologies() []cluster.Topology {
 	redis := []cluster.Topology{
 		cluster.Single, cluster.Replicated, cluster.Independent, cluster.Sentinel, cluster.RedisCluster,
@@ -20,7 +19,7 @@ func ContainerTopologies() []cluster.Topology {
 	return slices.DeleteFunc(process.Topologies(), func(t cluster.Topology) bool { return !slices.Contains(redis, t) })
 }
 
-// missingInContainers says what servers of an image cannot do for the run.
+// missingInContainers returns why the image's servers cannot execute the run, or "".
 func missingInContainers(c play.Config, image container.Image) string {
 	can := process.Abilities(c.Topology)
 	if image.Preload != "" {
@@ -33,7 +32,7 @@ func missingInContainers(c play.Config, image container.Image) string {
 	return why
 }
 
-// place is where the servers of a real world run; nil leaves it to the world.
+// place returns where the servers run, or nil for the local machine.
 func (w servers) place(ctx context.Context) (process.Place, error) {
 	if w.name != cluster.Container {
 		return nil, nil //nolint:nilnil // nil is this machine
@@ -41,7 +40,7 @@ func (w servers) place(ctx context.Context) (process.Place, error) {
 	return container.Open(ctx, container.Config{Image: w.image, Dir: w.dir})
 }
 
-// addVersions adds what the servers of a world are to the versions of a run.
+// addVersions adds the image and server versions of a world to out.
 func addVersions(ctx context.Context, out map[string]string, world *process.World, place process.Place) error {
 	if p, ok := place.(*container.Place); ok {
 		image := p.Image()

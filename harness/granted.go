@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl/catalogue"
 )
 
-// withStoreLimits gives a lock on another store what is true of that store's sessions, whoever
-// opens them: the servers round their duration, and part of it may be over at a grant.
+// withStoreLimits applies the session limits of a non-Redis store to any lock that uses it: the
+// servers round a session's duration, and part of it may have elapsed at the time of a grant.
 func withStoreLimits(lock impl.Spec) impl.Spec {
 	if lock.Store == "" {
 		return lock
@@ -21,14 +21,13 @@ func withStoreLimits(lock impl.Spec) impl.Spec {
 	return lock
 }
 
-// negotiateLimit bounds the question for how long servers give a lease.
+// negotiateLimit is the timeout for querying the granted lease duration.
 const negotiateLimit = 20 * time.Second
 
-// negotiate asks the servers for how long they give a lease, where they do not give
-// what is asked for: ZooKeeper keeps a session for 2 to 20 ticks, and etcd counts whole
-// seconds. The run is played and judged with what they give. With what was asked for, a
-// session that ends at its time would be the service's broken promise, or one that is
-// still there a lock that nobody gets.
+// negotiate queries the lease duration that the servers actually grant: ZooKeeper keeps a session
+// for 2 to 20 ticks, and etcd counts whole seconds. The run is executed and judged with that duration.
+// With the requested one, a shorter session would look like a broken lease, and a longer one like an
+// unavailable lock.
 func (r *procRun) negotiate(ctx context.Context) error {
 	ask := r.cfg.Lock.Granted
 	if ask == nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Names whose place is now in a package of its own.
+// Aliases for types that are defined in subpackages.
 type (
 	// Result is [play.Result].
 	Result = play.Result

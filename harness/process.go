@@ -22,11 +22,11 @@ import (
 // servers is a world of real servers, with a process for each client.
 type servers struct {
 	name cluster.World
-	// dir is for what the servers write while they run.
+	// dir holds the servers' working files.
 	dir string
-	// image is what the servers in containers are made of.
+	// image is the container image of the servers.
 	image string
-	// existing are those that run already.
+	// existing are the servers of the external world.
 	existing []process.Existing
 	// client is [Config.Client].
 	client func() *exec.Cmd
@@ -58,15 +58,15 @@ func (w servers) Play(ctx context.Context, c play.Config) *play.Result {
 	r := newProcRun(ctx, w, c)
 	if err := r.setUp(ctx); err != nil {
 		if ctx.Err() != nil {
-			err = play.ErrInterrupted // the context's own words say no more
+			err = play.ErrInterrupted // the context's error adds nothing
 		}
 		return &play.Result{Err: errors.Join(err, r.close())}
 	}
 	return r.run.Play(ctx, r)
 }
 
-// NewMark makes what is in the names of all keys of one run on servers that are
-// not ours, so that they meet nobody else's and can be found again.
+// NewMark returns a random prefix for the keys of one run on existing servers. It avoids collisions
+// with other users' keys and lets cleanup find the run's own.
 func NewMark() string { return fmt.Sprintf("holdfast:%08x:", rand.Uint32()) }
 
 // procRun is the stage of one run on real servers.
@@ -76,7 +76,7 @@ type procRun struct {
 	cfg     play.Config
 	run     *play.Run
 	ctx     context.Context // of the caller
-	mark    string          // in every key on servers that are not ours
+	mark    string          // key prefix on existing servers
 	start   atomic.Int64    // on the machine's monotonic clock
 	begun   atomic.Bool
 	store   play.Store
@@ -87,15 +87,14 @@ type procRun struct {
 	mu       sync.Mutex
 	left     int // workers that have not ended
 	crashed  map[string]bool
-	stopping bool // from then on workers may end
-	closing  bool // from then on we end them
+	stopping bool // workers may now exit
+	closing  bool // workers are being killed
 	errs     []error
 	failed   chan struct{} // closed at the first error of a worker, and when a server is lost
 	done     chan struct{} // closed when no worker runs any more
 }
 
-// world is the world of processes under another name: embedded as World, it would
-// hide its own method World.
+// world is an alias, because an embedded field named World would hide the method of that name.
 type world = process.World
 
 func newProcRun(ctx context.Context, w servers, cfg play.Config) *procRun {
@@ -107,10 +106,10 @@ func newProcRun(ctx context.Context, w servers, cfg play.Config) *procRun {
 	return r
 }
 
-// clock is nanoseconds since the start of the run.
+// clock returns the nanoseconds since the start of the run.
 func (r *procRun) clock() int64 { return process.Monotonic() - r.start.Load() }
 
-// Whole implements [play.Stage]. What fails the run meanwhile is told by failure.
+// Whole implements [play.Stage]. If the run fails during the wait, the failure method reports it.
 func (r *procRun) Whole(ctx context.Context) error {
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -132,8 +131,8 @@ func (r *procRun) Whole(ctx context.Context) error {
 	return err
 }
 
-// Pending implements [play.Stage]. What strikes here strikes at once, but for what the
-// servers have to do themselves.
+// Pending implements [play.Stage]. Faults take effect immediately here, except for a failover that
+// the servers must perform themselves.
 func (r *procRun) Pending() []string {
 	if failover := r.Unattended(); failover != "" {
 		return []string{failover}
@@ -141,8 +140,8 @@ func (r *procRun) Pending() []string {
 	return nil
 }
 
-// End implements [play.Stage]. The servers end before the history does: the last of
-// what they tell comes late.
+// End implements [play.Stage]. It stops the servers before the history is finished, because their
+// last trace events arrive late.
 func (r *procRun) End(ctx context.Context, sound bool) error {
 	ctx = context.WithoutCancel(ctx)
 	var err error
@@ -152,21 +151,21 @@ func (r *procRun) End(ctx context.Context, sound bool) error {
 	err = errors.Join(err, r.redirects(ctx), r.EndTrace(ctx))
 	closed := r.close()
 	r.stalls.record(r.run.Recorder)
-	// Now all is told that has happened; causes come before what they lead to.
+	// All errors are known now. List causes before their effects.
 	return errors.Join(r.failure(), err, closed)
 }
 
 // Close implements [play.Stage].
 func (r *procRun) Close() error { return errors.Join(r.failure(), r.close()) }
 
-// bounded stops the run at the first event too many.
+// limitEvents stops the run when it exceeds its event limit.
 func (r *procRun) bounded(history.Event) {
 	if r.events.Add(1) == int64(r.cfg.MostEvents)+1 {
 		r.fail(r.cfg.TooMany())
 	}
 }
 
-// redirects asks how often clients were sent elsewhere.
+// redirects records how often a Redis Cluster redirected clients.
 func (r *procRun) redirects(ctx context.Context) error {
 	if r.cfg.Topology != cluster.RedisCluster {
 		return nil
@@ -178,8 +177,7 @@ func (r *procRun) redirects(ctx context.Context) error {
 	return nil
 }
 
-// close ends the world first: nobody calls the store any more then. A second call
-// does nothing.
+// close closes the world and then the store, so that no client can still use it. It is idempotent.
 func (r *procRun) close() error {
 	r.mu.Lock()
 	closed := r.closing
@@ -258,15 +256,14 @@ func (r *procRun) serverEvent(ev history.Server, at int64) history.Event {
 	return history.Event{T: max(at-start, 0), Server: &ev}
 }
 
-// promoted records that the nodes have made another one their primary. It is
-// told after the fact, and stands in the history where it happened.
-func (r *procRun) promoted(old, name string, at, told int64) {
-	r.run.RecordPromotion(old, name, max(at-r.start.Load(), 0), time.Duration(told-at))
+// promoted records a failover. The notification arrives late, so the event is inserted at the time
+// of the promotion.
+func (r *procRun) promoted(old, name string, at, announced int64) {
+	r.run.RecordPromotion(old, name, max(at-r.start.Load(), 0), time.Duration(announced-at))
 }
 
-// Begin implements [play.Stage]. Servers and workers took a while to come up;
-// none of that is part of the run. Faults of time zero strike before a client
-// takes its first step.
+// Begin implements [play.Stage]. It resets the clock to exclude the startup of servers and workers.
+// Faults at time zero are injected before any client starts.
 func (r *procRun) Begin(strike func()) error {
 	b := beginning{Start: process.Monotonic()}
 	r.start.Store(b.Start)
@@ -286,9 +283,8 @@ func (r *procRun) Begin(strike func()) error {
 	return nil
 }
 
-// CrashClient implements [cluster.Pauser]. It remembers whom the nemesis ends before
-// it does: the world may tell of the end of the process before the nemesis has
-// recorded its fault.
+// CrashClient implements [cluster.Pauser]. It marks the client as crashed before killing it, because
+// the world may report the exit before the nemesis has recorded the fault.
 func (r *procRun) CrashClient(ctx context.Context, client string) error {
 	r.mu.Lock()
 	r.crashed[client] = true
@@ -296,8 +292,8 @@ func (r *procRun) CrashClient(ctx context.Context, client string) error {
 	return r.world.CrashClient(ctx, client)
 }
 
-// Sleep implements [play.Stage]. What the machine takes away from a phase is added to
-// it, up to the phase's own length: too few rounds prove nothing.
+// Sleep implements [play.Stage]. It extends the wait by the time lost to machine stalls, by at most d,
+// because a phase with too few rounds proves nothing.
 func (r *procRun) Sleep(d time.Duration) (ended bool) {
 	before := r.stalls.own.lost.Load()
 	ended = r.sleep(d)
@@ -323,7 +319,7 @@ func (r *procRun) Finish(givenUp bool) (leaks []string) {
 	r.mu.Lock()
 	r.stopping = true
 	for _, w := range r.workers {
-		_, _ = io.WriteString(w.in, wordStop+"\n") // one that died needs no word
+		_, _ = io.WriteString(w.in, wordStop+"\n") // fails only if the worker has already exited
 	}
 	r.mu.Unlock()
 	if givenUp || r.failure() != nil {

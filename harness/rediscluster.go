@@ -11,9 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
-// whole is a Redis Cluster as a lock gets it: go-redis's own client for it. A
-// lock that makes its client from the address alone, or dials by itself, reaches
-// the first node, which sends it elsewhere with MOVED for what it has not.
+// clusterNode returns a Redis Cluster as a single node that connects with go-redis's cluster client.
+// A lock that uses only the address, or dials by itself, reaches the first node and gets MOVED
+// replies for the slots of the others.
 func (a *assignment) whole() impl.Node {
 	n := a.node(a.Nodes[0])
 	n.Name = "cluster"

@@ -1,9 +1,8 @@
-// Package harness has the worlds in which package play plays a run: the simulator and
-// real servers, with everything that these need. Who wants only the simulator imports
-// harness/simulator, and none of the servers' clients comes with it.
+// Package harness executes a run in any world: the simulator or real servers. Programs that need only
+// the simulator can import harness/simulator instead, and avoid depending on the servers' client libraries.
 //
-// process.go builds a world of real servers, in which clients are processes of their
-// own: worker.go is the other side of their pipe.
+// On real servers each client is a separate worker process. process.go sets up such a run, and
+// worker.go implements the worker.
 package harness
 
 import (
@@ -21,41 +20,39 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Config is one run.
+// Config describes one run.
 type Config struct {
 	Scenario *scenarios.Scenario
 	Lock     catalogue.Entry
 	World    cluster.World
 	Seed     uint64
-	// TTL of the leases; zero takes the world's default.
+	// TTL is the lease duration. Zero means the world's default.
 	TTL time.Duration
-	// Topology replaces the scenario's own for the lock; empty keeps it.
+	// Topology, if set, overrides the scenario's topology.
 	Topology cluster.Topology
 	// Server is [play.Config.Server].
 	Server string
-	// Resource is where the protected resource lives; zero is this process.
+	// Resource is where the protected resource is stored. Zero means in this process.
 	Resource resource.Place
-	// Dir is for what a world of real servers writes while it runs.
+	// Dir holds the working files of real servers.
 	Dir string
 	// Client returns the command of a client process on real servers, which must call [WorkWith]
 	// with its standard input and output. The default is this program with [WorkerVerb].
 	Client func() *exec.Cmd
-	// Image is what the servers of the container world are made of; empty takes
-	// the one that make image builds.
+	// Image is the server image of the container world. The default is the one that make image builds.
 	Image string
 	// Existing are the servers of the external world.
 	Existing []process.Existing
-	// WallLimit is how long a simulated run may take on the wall clock before
-	// it is given up; zero takes a limit that no run reaches unless the lock
-	// hangs.
+	// WallLimit is the wall-clock timeout of a simulated run. Zero means a default that only a hanging
+	// lock reaches.
 	WallLimit time.Duration
-	// MostEvents of the history; zero takes [MostEvents].
+	// MostEvents limits the size of the history. Zero means [MostEvents].
 	MostEvents int
 
 	_ struct{} // named fields only
 }
 
-// Play is the run as package play takes it.
+// Play converts c to a [play.Config].
 func (c Config) Play() (play.Config, error) {
 	out := play.Config{
 		Scenario: c.Scenario, Lock: withStoreLimits(c.Lock), Seed: c.Seed, TTL: c.TTL, Topology: c.Topology, Server: c.Server,
@@ -75,18 +72,18 @@ func (c Config) Play() (play.Config, error) {
 	return out, nil
 }
 
-// WithDefaults fills in what was left open.
+// WithDefaults returns c with defaults for its unset fields.
 func (c Config) WithDefaults() Config {
 	run, err := c.Play()
 	if err != nil {
-		return c // Run says so
+		return c // Run reports the error
 	}
 	run = run.WithDefaults()
 	c.World, c.Topology, c.TTL, c.Scenario = run.World.Name(), run.Topology, run.TTL, run.Scenario
 	return c
 }
 
-// Run plays the run in its world.
+// Run executes the run in its world.
 func Run(ctx context.Context, c Config) *Result {
 	run, err := c.Play()
 	if err != nil {

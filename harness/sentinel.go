@@ -14,16 +14,15 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
-// watched is what a client knows of a primary that sentinels name: where the
-// sentinels are, and which of its own proxies stands before each address that it
-// is told. All addresses are those that the servers announce.
+// sentinelConfig tells a client how to find the primary through Sentinel. Routes maps each address
+// that the servers announce to the client's own proxy. Sentinels has announced addresses too.
 type watched struct {
 	Master    string            `json:"master"`
 	Sentinels []string          `json:"sentinels"`
 	Routes    map[string]string `json:"routes"`
 }
 
-// watchedBy is nil where no sentinels watch.
+// sentinelConfigFor returns a client's configuration, or nil if the topology has no sentinels.
 func watchedBy(w *process.World, client string) *watched {
 	witnesses := w.Witnesses()
 	if w.Topology() != cluster.Sentinel {
@@ -41,7 +40,7 @@ func watchedBy(w *process.World, client string) *watched {
 	return s
 }
 
-// node is the primary as a lock gets it.
+// node returns the primary as an [impl.Node].
 func (s *watched) node(name, client string) impl.Node {
 	d := &impl.Discovery{MasterName: s.Master, Addrs: s.Sentinels, Dial: s.dial}
 	dialPrimary := func(ctx context.Context) (net.Conn, error) { return redisclient.DialPrimary(ctx, d) }
@@ -49,9 +48,8 @@ func (s *watched) node(name, client string) impl.Node {
 		Name: name,
 		Options: func() *redis.Options {
 			return redisclient.WithDefaults(&redis.Options{
-				// A lock that asks for no failover client is led to the
-				// primary of the moment at every dial. The address is never
-				// dialed, and an IP literal, which nobody looks up.
+				// A lock without a failover client reaches the current primary at every dial. The address
+				// is never dialed. It is an IP literal to avoid a DNS lookup.
 				Addr: "127.0.0.1:0", ClientName: client, PoolSize: 10,
 				Dialer: func(ctx context.Context, _, _ string) (net.Conn, error) { return dialPrimary(ctx) },
 			})
@@ -61,7 +59,7 @@ func (s *watched) node(name, client string) impl.Node {
 	}
 }
 
-// dial leads an announced address through the client's own proxy.
+// dial connects to an announced address through the client's own proxy.
 func (s *watched) dial(ctx context.Context, addr string) (net.Conn, error) {
 	own, ok := s.Routes[addr]
 	if !ok {

@@ -14,20 +14,18 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// A busy machine keeps clients, proxies and servers waiting, and a lock that misses
-// its time then is not to blame. So every part of a run is measured: this process and
-// the clients by a goroutine that dozes and looks how late it wakes, the servers as
-// package process can tell. What is worth telling goes into the history.
+// A busy machine delays clients, proxies and servers, and a lock that then misses a deadline is not at
+// fault. So every part of a run is monitored: this process and the clients by a goroutine that sleeps
+// and measures how late it wakes, the servers by package process. Significant stalls go into the history.
 
-// nap is for how long the goroutine dozes at a time. It costs a process a hundredth of a
-// core.
+// probeInterval is how long that goroutine sleeps at a time. It costs about 1% of a core.
 const nap = 10 * time.Millisecond
 
-// doze tells how late a goroutine of this process wakes, until ctx ends. While one of the
-// locks computes in a program of its own, all time is lost: a JVM loads its classes for seconds
-// on a busy machine, and who dozes beside it wakes in time.
+// measureDelays records how late a goroutine of this process wakes, until ctx is done. While a lock's
+// adapter process is computing, all time counts as lost: on a busy machine a JVM can load classes for
+// seconds while this goroutine still wakes on time.
 func doze(ctx context.Context, l *ledger, locks ...impl.Lock) {
-	var naps, computing int // the latter counts looks in a row
+	var naps, computing int // computing counts consecutive CPU checks
 	for from := process.Monotonic(); wait.For(ctx, nap) == nil; {
 		to := process.Monotonic()
 		if naps++; naps%napsALook == 0 {
@@ -45,7 +43,7 @@ func doze(ctx context.Context, l *ledger, locks ...impl.Lock) {
 	l.flush()
 }
 
-// napsALook: a look at a program reads a file for each of its threads.
+// probesPerCPUCheck spaces out the checks of an adapter process, which read one file per thread.
 const napsALook = 5
 
 func computes(lock impl.Lock) bool {
@@ -54,22 +52,20 @@ func computes(lock impl.Lock) bool {
 }
 
 const (
-	// busyShare is the part of a stretch that has to be lost, at least, where waits
-	// are short and many: a fifth. An idle machine loses a fiftieth.
+	// A slot with many short waits is busy if at least 1/busyShare of it is lost. An idle machine loses 2%.
 	busyShare = 5
-	// aloneFrom is how many slots a wait has to last to be told by itself.
+	// longWaitSlots is the length, in slots, from which a single wait is reported as its own stall.
 	aloneFrom = 4
 )
 
-// slotOf is the time over which small waits are added up: a twentieth of a TTL, which
-// is what a Redlock gives to one node, and as much as the judge forgives anyhow.
+// slotOf returns the interval over which short waits are summed: about TTL/20, which is Redlock's
+// timeout per node and also the judge's tolerance.
 func slotOf(ttl time.Duration) time.Duration {
 	return min(max(ttl/20, 2*nap), 100*time.Millisecond)
 }
 
-// ledger makes stalls of one part of a run out of many small waits, which come in
-// the order of time. Waits that are long stand alone; stretches with many short ones
-// are joined.
+// stallTracker turns the waits of one component, added in time order, into stalls. A long wait is a
+// stall by itself, and consecutive busy slots are merged into one.
 type ledger struct {
 	on    string
 	start int64 // of the run
@@ -77,10 +73,10 @@ type ledger struct {
 	tell  func(history.Event)
 
 	now, busy stretch
-	lost      atomic.Int64 // in all, of waits that are longer than an idle machine's
+	lost      atomic.Int64 // total, excluding waits as short as an idle machine's
 }
 
-// stretch is a time of which a part was lost.
+// lossInterval is an interval of which a part was lost to waiting.
 type stretch struct {
 	from, to      int64
 	lost, longest time.Duration
@@ -95,7 +91,7 @@ func (s stretch) and(o stretch) stretch {
 	return stretch{from: min(s.from, o.from), to: o.to, lost: s.lost + o.lost, longest: max(s.longest, o.longest)}
 }
 
-// add takes what was lost between two moments.
+// add records the time lost between from and to.
 func (l *ledger) add(from, to int64, lost time.Duration) {
 	if lost > nap/busyShare {
 		l.lost.Add(int64(lost))
@@ -111,7 +107,7 @@ func (l *ledger) add(from, to int64, lost time.Duration) {
 	}
 }
 
-// shut judges a slot: another busy one makes the stretch longer, a quiet one ends it.
+// closeSlot ends the current slot. A busy slot extends the current stall, and a quiet one ends it.
 func (l *ledger) shut() {
 	slot := l.now
 	l.now = stretch{}
@@ -123,7 +119,7 @@ func (l *ledger) shut() {
 	l.busy = stretch{}
 }
 
-// flush tells what is not told yet.
+// flush emits any pending stall.
 func (l *ledger) flush() {
 	l.shut()
 	l.out(l.busy)
@@ -136,7 +132,7 @@ func (l *ledger) out(s stretch) {
 	}
 }
 
-// stalls are those of a run.
+// stalls collects the stalls of a run.
 type stalls struct {
 	slot time.Duration
 	own  *ledger // of this process
@@ -172,14 +168,14 @@ func (s *stalls) ledger(on string, start int64) *ledger {
 	return &ledger{on: on, start: start, slot: s.slot, tell: s.add}
 }
 
-// add takes a stall, of a client too.
+// add records a stall of any component, including a client.
 func (s *stalls) add(ev history.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.events = append(s.events, ev)
 }
 
-// close ends the measuring. It may never have begun.
+// close stops measuring. It is safe to call without watch.
 func (s *stalls) close() {
 	if s.end != nil {
 		s.end()
@@ -187,8 +183,7 @@ func (s *stalls) close() {
 	s.all.Wait()
 }
 
-// record writes the stalls into the history. A client that the nemesis stops wakes
-// late as well, and that is no stall.
+// record writes the stalls to the history, excluding delays caused by the nemesis pausing a client.
 func (s *stalls) record(r *history.Recorder) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,7 +194,7 @@ func (s *stalls) record(r *history.Recorder) {
 	}
 	for _, ev := range s.events {
 		for _, left := range without(ev, pauses[ev.Stall.On]) {
-			if left.Stall.Lost >= s.slot && left.T < end { // after that servers are ended
+			if left.Stall.Lost >= s.slot && left.T < end { // later stalls come from stopping the servers
 				r.Append(left)
 			}
 		}
@@ -207,13 +202,13 @@ func (s *stalls) record(r *history.Recorder) {
 	s.events = nil
 }
 
-// span is a time for which a client was stopped.
+// span is an interval in which a client was paused.
 type span struct {
 	from, to int64
 	fault    int
 }
 
-// pausesOf are the times for which the nemesis had stopped each client.
+// pausesOf returns the intervals in which the nemesis paused each client.
 func pausesOf(events []history.Event) map[string][]span {
 	out := map[string][]span{}
 	for _, ev := range events {
@@ -235,9 +230,8 @@ func pausesOf(events []history.Event) map[string][]span {
 	return out
 }
 
-// without cuts pauses out of a stall. One for which its part stood still falls into
-// pieces; of one with many short waits nobody knows which were those of the pause, so
-// that its whole length is taken off.
+// subtractPauses removes pauses from a stall. A continuous stall is split around them. In a stall made
+// of many short waits their positions are unknown, so the whole overlap is subtracted from the lost time.
 func without(ev history.Event, pauses []span) []history.Event {
 	left := []span{{from: ev.T, to: ev.T + int64(ev.Stall.For)}}
 	lost := int64(ev.Stall.Lost)

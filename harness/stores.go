@@ -9,8 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/resource"
 )
 
-// OpenStore makes the value of one run at a place. Whoever opened it closes it,
-// or the value stays where it is.
+// OpenStore creates the protected value of one run at p. The caller must close the store to remove it.
 func OpenStore(ctx context.Context, p resource.Place, rule resource.Rule) (Store, error) {
 	switch p.Kind() {
 	case resource.KindBuiltin:
@@ -25,7 +24,7 @@ func OpenStore(ctx context.Context, p resource.Place, rule resource.Rule) (Store
 	return nil, fmt.Errorf("%w: unknown kind of store %q", resource.ErrStore, p.Kind())
 }
 
-// opened keeps a nil pointer from becoming a store that is not nil.
+// opened converts s to a Store without wrapping a nil pointer in a non-nil interface.
 func opened[S Store](s S, err error) (Store, error) {
 	if err != nil {
 		return nil, err
@@ -33,8 +32,7 @@ func opened[S Store](s S, err error) (Store, error) {
 	return s, nil
 }
 
-// CheckStore says whether a run can have its value at a place: it makes one,
-// uses it, and removes it.
+// CheckStore verifies that p is usable by creating, writing and removing a value there.
 func CheckStore(ctx context.Context, p resource.Place) (err error) {
 	play.Silence()
 	s, err := OpenStore(ctx, p, resource.Guarded)

@@ -17,25 +17,24 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// worker is one client process seen from here.
+// worker is the harness's handle on a client process.
 type worker struct {
 	name  string
 	in    io.WriteCloser
 	out   *io.PipeWriter
-	ready chan struct{} // closed when it has said so
+	ready chan struct{} // closed when the worker reports that it is ready
 	ended bool          // guarded by procRun.mu
 	cmd   *exec.Cmd
 	said  *blame.LastWords
 }
 
-// readyLimit is how long workers may take to come up, on any machine.
+// readyLimit is the timeout for workers to start.
 const readyLimit = 20 * time.Second
 
-// adapterLimit is how much longer one may take that starts an adapter and opens its lock.
+// adapterLimit is the extra time for a worker that starts an adapter and opens its lock.
 const adapterLimit = 90 * time.Second
 
-// startWorkers starts one process a client and waits until all are ready to
-// begin at the same instant.
+// startWorkers starts one process per client and waits until all are ready.
 func (r *procRun) startWorkers(ctx context.Context) error {
 	self, err := os.Executable()
 	if err != nil {
@@ -94,7 +93,7 @@ func (r *procRun) startWorker(self string, index int, name string) error {
 	return err
 }
 
-// assign tells a worker who it is.
+// assign returns a worker's assignment.
 func (r *procRun) assign(index int, name string) assignment {
 	cfg := r.cfg
 	a := assignment{
@@ -120,12 +119,11 @@ func (r *procRun) assign(index int, name string) assignment {
 	return a
 }
 
-// serve takes a worker's events. Faults strike while an event is kept, before
-// its ack goes out.
+// serve records a worker's events. Faults are triggered while an event is recorded, before its ack.
 func (r *procRun) serve(w *worker, rd *bufio.Reader) {
 	first, err := rd.ReadString('\n')
 	if err != nil {
-		return // exited says how
+		return // exited reports the cause
 	}
 	if first != wordReady+"\n" {
 		r.fail(fmt.Errorf("client %s sent %q before it was ready", w.name, first))
@@ -136,7 +134,7 @@ func (r *procRun) serve(w *worker, rd *bufio.Reader) {
 	for {
 		line, err := rd.ReadBytes('\n')
 		if err != nil {
-			return // the process has ended; exited says how
+			return // the process has ended; exited reports the cause
 		}
 		var ev history.Event
 		if err := json.Unmarshal(line, &ev); err != nil {
@@ -152,17 +150,16 @@ func (r *procRun) serve(w *worker, rd *bufio.Reader) {
 			continue
 		}
 		if _, err := w.in.Write([]byte(wordAck + "\n")); err != nil {
-			return // it died meanwhile; exited says how
+			return // the process has died; exited reports the cause
 		}
 	}
 }
 
-// exited is told by the world that a client's process has ended. One that ends
-// when nobody wanted it to fails the run, even with exit code 0. Its crash is
-// part of the history, or it would be believed to hold the lock for ever:
+// exited is called when a client process ends. An unexpected exit fails the run, even with status 0.
+// It is recorded as a crash, or the client would appear to hold the lock forever:
 //
 //	c1  acquire ok, and is killed from outside
-//	c2  acquire ok a TTL later        <- no second holder, there is no first
+//	c2  acquire ok a TTL later                   <- not a second holder: c1 is gone
 func (r *procRun) exited(name string, err error) {
 	r.mu.Lock()
 	w := r.workers[name]

@@ -8,13 +8,11 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 )
 
-// Availability is how much of a lock was to be had while something was broken,
-// as a mean over the runs of a cell.
+// Availability measures how available a lock was during faults, over the runs of a matrix cell.
 type Availability struct {
-	// HeldPercent is the share of that time in which somebody held the lock.
+	// HeldPercent is the mean share of that time in which a client held the lock.
 	HeldPercent float64 `json:"held_percent"`
-	// LongestFreeSeconds is the longest stretch in which nobody did, of the
-	// worst run.
+	// LongestFreeSeconds is the longest interval without a holder in any run.
 	LongestFreeSeconds float64 `json:"longest_free_seconds"`
 }
 
@@ -39,8 +37,7 @@ func availabilityOf(runs []Run) *Availability {
 	return &a
 }
 
-// TextAvailability writes the price of the matrix's outcomes: a line for each
-// cell in which something was broken for a while.
+// TextAvailability writes a table with the availability of each cell that had a lasting fault.
 func (m Matrix) TextAvailability(w io.Writer) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "scenario\tlock\toutcome\theld during faults\tlongest gap")

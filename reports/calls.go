@@ -11,24 +11,24 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Call is one call in a picture of calls that contradict each other.
+// Call is one call in a diagram of calls that cannot be linearized.
 type Call struct {
-	// Who called, and What: "acquire ok, fence 5".
+	// Who is the caller. What describes the call, such as "acquire ok, fence 5".
 	Who, What string
-	// From the call to its return; To is Open for a call without answer.
+	// From and To are the times of invocation and return. To is [Open] if the call never returned.
 	From, To int64
-	// Context says that it is drawn for orientation only.
+	// Context marks a call that is drawn only for orientation.
 	Context bool
 }
 
-// Open is the end of a call without an answer.
+// Open is the end time of a call that never returned.
 const Open = int64(math.MaxInt64)
 
-// mostCalls is how many calls are drawn. More are no picture.
+// maxDrawnCalls keeps the diagram readable.
 const mostCalls = 24
 
-// Calls draws calls and faults in the order of time, not to scale: what counts
-// is what came before what, and a contradiction may span nanoseconds or hours.
+// Calls draws calls and faults in time order. It does not draw to scale, because only the order
+// matters and a violation may span nanoseconds or hours.
 func Calls(calls []Call, faults []Call, width int, colour bool) []string {
 	left := max(0, len(calls)-mostCalls)
 	calls = slices.Clone(calls[:len(calls)-left])
@@ -78,8 +78,8 @@ func during(c Call, at func(int64) string) string {
 	return at(c.From) + " to " + at(c.To)
 }
 
-// toTell writes times in seconds with as many digits as it takes to tell them
-// apart.
+// timeFormatter returns a function that formats times in seconds, with enough digits to distinguish
+// those of the calls.
 func toTell(calls []Call) func(int64) string {
 	times := newOrder(calls, 1).times
 	digits, unit := 3, int64(1e6)
@@ -91,7 +91,7 @@ func toTell(calls []Call) func(int64) string {
 	return func(t int64) string { return fmt.Sprintf("%.*fs", digits, float64(t)/1e9) }
 }
 
-// order gives the instants of calls columns in their order.
+// order maps the instants of calls to evenly spaced columns.
 type order struct {
 	times []int64
 	cols  int
@@ -110,7 +110,7 @@ func newOrder(calls []Call, cols int) order {
 	return o
 }
 
-// col of a time is that of the first instant that is not before it.
+// col returns the column of the first instant at or after t.
 func (o order) col(t int64) int {
 	i, _ := slices.BinarySearch(o.times, t)
 	return min(i, len(o.times)) * (o.cols - 1) / max(1, len(o.times))
@@ -156,7 +156,7 @@ func (p *page) contradiction(r Run, h *history.History) {
 	}
 }
 
-// acquisition names one in a history.
+// acquisition identifies an acquisition in a history.
 type acquisition struct {
 	lock string
 	acq  int
@@ -164,8 +164,8 @@ type acquisition struct {
 
 func acquisitionOf(op *history.Op) acquisition { return acquisition{lock: op.Lock, acq: op.Acq} }
 
-// callsOf finds the calls that some events of a history belong to, the releases
-// of their acquisitions, and the faults of their time.
+// callsOf returns the calls that the given events belong to, the releases of their acquisitions, and
+// the faults that overlap them.
 func callsOf(h *history.History, events []int) (calls, faults []Call) {
 	invokes := map[int]int{} // the open call of a process
 	wanted := map[int]bool{}

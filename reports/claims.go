@@ -8,18 +8,18 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 )
 
-// Claim is what the author of a lock promises and the scenarios that test it.
+// Claim is a guarantee that a lock's author documents, with the scenarios that test it.
 type Claim struct {
 	Lock string `json:"lock"`
 	// Claim is the property: "tolerance of GC pauses".
 	Claim string `json:"claim"`
-	// Promise is the author's word for it: "high", "no", "with Lua".
+	// Promise is the author's own wording, such as "high", "no" or "with Lua".
 	Promise string `json:"promise"`
-	// Scenarios any one of which can refute the promise.
+	// Scenarios test the claim. Any one of them can refute it.
 	Scenarios []string `json:"scenarios"`
 }
 
-// The measured truths about a claim.
+// The results of testing a claim.
 const (
 	Refuted   = "refuted"    // promised, and a scenario broke it
 	Confirmed = "confirmed"  // a weakness was admitted, and a scenario showed it
@@ -27,28 +27,27 @@ const (
 	NotTested = "not tested" // no scenario ran to a verdict
 )
 
-// Measured is a claim beside the truth.
+// Measured is a claim with its test result.
 type Measured struct {
 	Claim
 	// Truth is refuted, confirmed, held or not tested.
 	Truth string `json:"truth"`
-	// Finding says it in words, with the scenarios: "refuted by kleppmann-gc-pause (overrun)".
+	// Finding describes the result, such as "refuted by kleppmann-gc-pause (overrun)".
 	Finding string `json:"finding"`
 }
 
-// admitted are the first words of a promise that promises nothing: a violation
-// then confirms the author instead of refuting him.
+// admitted lists the first words of promises that admit a weakness. A violation confirms such a
+// promise instead of refuting it.
 var admitted = []string{"no", "none", "not", "never", "low", "poor", "optional"}
 
-// admits says whether a promise admits the weakness.
+// admits reports whether the promise admits a weakness.
 func (c Claim) admits() bool {
 	words := strings.FieldsFunc(strings.ToLower(c.Promise), func(r rune) bool { return r < 'a' || r > 'z' })
 	return len(words) > 0 && slices.Contains(admitted, words[0])
 }
 
-// measure holds a claim against the runs. Any violation in one of its
-// scenarios counts, expected or not: that a scenario expects a lock to fail
-// makes the promise no truer.
+// measure tests a claim against the runs. Any violation in one of its scenarios counts, even an
+// expected one.
 func measure(c Claim, runs []Run) Measured {
 	var bad, good, open []string
 	for _, name := range c.Scenarios {
@@ -85,9 +84,9 @@ func measure(c Claim, runs []Run) Measured {
 	return m
 }
 
-// gaveUp says whether every holder of a run left before it wrote, since its lease
-// had ended. That broke nothing, and says nothing for a promise either: a lock that
-// never renews passes slow-work so.
+// holdersAbandoned reports whether every holder in a run gave up before writing because its lease
+// had ended. Such a run neither refutes nor supports a claim: it is how a lock without renewal
+// passes slow-work.
 func gaveUp(r Run) bool {
 	return slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Figures[checker.GaveUp] > 0 })
 }

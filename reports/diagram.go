@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// picture is a lane diagram in the making.
+// timelineDiagram is a lane diagram under construction.
 type picture struct {
 	frame
 	h        *history.History
@@ -21,14 +21,13 @@ type picture struct {
 	overlaps []Overlap
 	faults   []checker.Fault
 	badges   map[string]rune
-	// terse leaves out of the header how long the whole run was.
+	// terse omits the length of the run from the header.
 	terse bool
 }
 
-// Diagram draws the run, or the part of it that matters, with a lane for each
-// client, for what the nodes say, and for each fault. It is plain text of at
-// most width columns; colour marks what went wrong. It is empty for a history
-// without events.
+// Diagram draws the relevant part of a run as a text timeline of at most width columns, with a lane
+// for each client, each key on a node and each fault. If colour is set, it highlights violations.
+// It returns nil for a history without events.
 func Diagram(h *history.History, results []checker.Result, width int, colour bool) []string {
 	if h == nil || len(h.Events) == 0 {
 		return nil
@@ -36,13 +35,12 @@ func Diagram(h *history.History, results []checker.Result, width int, colour boo
 	return DiagramOf(checker.Gather(tame(h)), results, width, colour)
 }
 
-// DiagramOf is [Diagram] for facts that were gathered already, of a history
-// that went through [Tame].
+// DiagramOf is like [Diagram], but takes the facts of a history that has been passed through [Tame].
 func DiagramOf(facts *checker.Facts, results []checker.Result, width int, colour bool) []string {
 	return drawn(&picture{facts: facts}, results, width, colour)
 }
 
-// drawn draws a picture of its facts.
+// drawTimeline lays out p and returns its lines.
 func drawn(p *picture, results []checker.Result, width int, colour bool) []string {
 	facts := p.facts
 	h := facts.History
@@ -62,8 +60,8 @@ func drawn(p *picture, results []checker.Result, width int, colour bool) []strin
 	lanes := slices.Clone(clientLanes)
 	lanes = append(lanes, p.overlapLane()...)
 	lanes = append(lanes, p.leaseLane()...)
-	truth, leftNodes := p.truthLanes()
-	lanes = append(lanes, truth...)
+	keys, leftNodes := p.truthLanes()
+	lanes = append(lanes, keys...)
 	bands, leftFaults := p.faultLanes()
 	lanes = append(lanes, bands...)
 	lanes = append(lanes, p.machineLane()...)
@@ -80,14 +78,14 @@ func drawn(p *picture, results []checker.Result, width int, colour bool) []strin
 		out = append(out, ink.lane(l, gutter))
 	}
 	out = append(out, notes...)
-	return append(out, p.legend(clientLanes, truth, width)...)
+	return append(out, p.legend(clientLanes, keys, width)...)
 }
 
-// furthest is the latest instant that is drawn, about a year.
+// maxDrawnTime is the latest instant that is drawn, about a year.
 const furthest = int64(1) << 55
 
-// tame clamps times that no run can have, so that the arithmetic below cannot
-// overflow. Such a history is malformed, and its report must still be written.
+// clampTimes clamps impossible times so that the layout arithmetic cannot overflow. A malformed
+// history must still get a report.
 func tame(h *history.History) *history.History {
 	clamp := func(t int64) int64 { return min(max(t, 0), furthest) }
 	out := &history.History{Header: h.Header, Events: slices.Clone(h.Events)}
@@ -99,7 +97,7 @@ func tame(h *history.History) *history.History {
 	return out
 }
 
-// gutterOf is the width of the labels: as wide as the widest, within reason.
+// gutterOf returns the width of the label column.
 func gutterOf(h *history.History, width int) int {
 	labels, several, threaded := keyLabels(h), 0, 0
 	locks := map[string]bool{}
@@ -145,7 +143,7 @@ func (p *picture) header() string {
 	return s
 }
 
-// findOverlaps takes the overlaps that the frame shows.
+// findOverlaps collects the overlaps that are visible in the frame.
 func (p *picture) findOverlaps(results []checker.Result) {
 	for _, o := range Overlaps(p.facts, results) {
 		if slices.ContainsFunc(o.Times, func(i checker.Interval) bool { return p.shows(i.From, i.To) }) {
@@ -154,8 +152,8 @@ func (p *picture) findOverlaps(results []checker.Result) {
 	}
 }
 
-// chooseClients takes the clients of a violation first, then those that do
-// something in the frame, then the rest, and gives each a badge of one letter.
+// chooseClients selects the clients to draw: those in a violation first, then those active in the
+// frame, then the rest. It assigns every client a badge.
 func (p *picture) chooseClients() (chosen []string, left int) {
 	rank := map[string]int{}
 	offer := func(client string, r int) {
@@ -198,8 +196,8 @@ func (p *picture) chooseClients() (chosen []string, left int) {
 
 const badgeMarks = "123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
-// badge is the letter that stands for a client in the lanes of the nodes: the
-// last digit of its name where that is free, else the next free letter.
+// badge returns the character that stands for a client in the key lanes: the last digit of its name
+// if that is free, or else the next free character.
 func (p *picture) badge(client string) rune {
 	if b, ok := p.badges[client]; ok {
 		return b
@@ -235,34 +233,34 @@ func (p *picture) overlapLane() []*lane {
 	return []*lane{l}
 }
 
-// leaseLane shows the lease that the story turns on: of the two in the first
-// overlap the one that ends first, else the first in the frame.
+// leaseLane draws the most relevant lease: the one that ends first in the first overlap, or else the
+// first in the frame.
 func (p *picture) leaseLane() []*lane {
-	var its *checker.Acquisition
+	var lease *checker.Acquisition
 	for _, a := range p.holds {
 		if p.shows(a.Done, a.Done) {
-			its = a
+			lease = a
 			break
 		}
 	}
 	if len(p.overlaps) > 0 {
-		its = slices.MinFunc(p.overlaps[0].Holds, func(a, b *checker.Acquisition) int { return cmp.Compare(a.LeaseEnd, b.LeaseEnd) })
+		lease = slices.MinFunc(p.overlaps[0].Holds, func(a, b *checker.Acquisition) int { return cmp.Compare(a.LeaseEnd, b.LeaseEnd) })
 	}
 	ttl := int64(p.h.Header.TTL)
-	if its == nil || ttl <= 0 || !p.shows(its.LeaseStart, its.LeaseEnd) {
+	if lease == nil || ttl <= 0 || !p.shows(lease.LeaseStart, lease.LeaseEnd) {
 		return nil
 	}
-	l := &lane{label: its.Client + " lease", cells: blank(p.cols, ' ')}
+	l := &lane{label: lease.Client + " lease", cells: blank(p.cols, ' ')}
 	words := "TTL " + sec(ttl)
-	if its.LeaseEnd-its.LeaseStart > ttl+ttl/100 {
+	if lease.LeaseEnd-lease.LeaseStart > ttl+ttl/100 {
 		words = "lease, renewed"
 	}
-	p.bands(l, '-', band{its.LeaseStart, its.LeaseEnd, words})
+	p.bands(l, '-', band{lease.LeaseStart, lease.LeaseEnd, words})
 	return []*lane{l}
 }
 
 // legend explains the marks that were drawn, and no others.
-func (p *picture) legend(clients, truth []*lane, width int) []string {
+func (p *picture) legend(clients, keys []*lane, width int) []string {
 	used := map[rune]bool{}
 	for _, l := range clients {
 		for _, r := range l.cells {
@@ -279,7 +277,7 @@ func (p *picture) legend(clients, truth []*lane, width int) []string {
 		words = append(words, "^ "+p.clash())
 	}
 	owners := map[rune]bool{}
-	for _, l := range truth {
+	for _, l := range keys {
 		for _, r := range l.cells {
 			owners[r] = owners[r] || !l.counts
 		}

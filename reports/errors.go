@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Errors counts the errors that clients were told, and the findings that amount
-// to one, by code and in the order of the codes.
+// Errors counts the errors that clients received and the violations that have an error code, sorted
+// by code.
 func Errors(h *history.History, checks []checker.Result) []ErrorCount {
 	type key struct {
 		code  string
@@ -38,8 +38,8 @@ func Errors(h *history.History, checks []checker.Result) []ErrorCount {
 				add(v.Code, 1, true, v.Summary)
 			}
 		}
-		// A check lists only the first of very many. Where all are of one code,
-		// its figures count the rest.
+		// A check's list of violations may be truncated. If all listed ones have one code, attribute the
+		// rest to it too.
 		for code, n := range listed {
 			if n == len(c.Violations) {
 				add(code, found(c)-n, true, "")
@@ -59,22 +59,21 @@ func Errors(h *history.History, checks []checker.Result) []ErrorCount {
 	return out
 }
 
-// errorLine is "returned to clients: LOCK_TIMEOUT 12, UNLOCK_FAILED 1; found:
-// CONCURRENT_MODIFICATION 2".
-// quote is how a code is written.
+// errorLine returns, for example, "returned to clients: LOCK_TIMEOUT 12; detected:
+// CONCURRENT_MODIFICATION 2". It formats each code with quote.
 func errorLine(r Run, quote func(string) string) string {
-	var told, found []string
+	var returned, found []string
 	for _, e := range r.Errors {
 		s := fmt.Sprintf("%s %d", quote(e.Code), e.Count)
 		if e.Found {
 			found = append(found, s)
 		} else {
-			told = append(told, s)
+			returned = append(returned, s)
 		}
 	}
 	var parts []string
-	if len(told) > 0 {
-		parts = append(parts, "returned to clients: "+strings.Join(told, ", "))
+	if len(returned) > 0 {
+		parts = append(parts, "returned to clients: "+strings.Join(returned, ", "))
 	}
 	if len(found) > 0 {
 		parts = append(parts, "detected: "+strings.Join(found, ", "))

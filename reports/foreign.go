@@ -2,10 +2,9 @@ package reports
 
 import "io"
 
-// Foreign tells a person what was found in a history that another tool wrote: the
-// command that repeats it, the verdict, what contradicts what, and on what it
-// rests.
-func Foreign(w io.Writer, r Run, calls, faults []Call, rests string, opt TextOptions) error {
+// Foreign prints the result for a history recorded by another tool: the replay command, the verdict,
+// the conflicting calls, and a description of the input.
+func Foreign(w io.Writer, r Run, calls, faults []Call, input string, opt TextOptions) error {
 	p := newPage(opt)
 	p.add(Printable(repeatOf(r)))
 	p.verdict(r)
@@ -21,6 +20,6 @@ func Foreign(w io.Writer, r Run, calls, faults []Call, rests string, opt TextOpt
 		}
 	}
 	p.add("")
-	p.say("input    ", rests)
+	p.say("input    ", input)
 	return p.flush(w)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// How much of a run a picture shows, in TTLs. Six TTLs in about 85 columns
-// leave a lease 14 columns wide, the least in which a story can be read.
+// How much of a run a diagram shows, in TTLs. With six TTLs in about 85 columns a lease is 14 columns
+// wide, which is the narrowest that stays readable.
 const (
 	wholeRun  = 3
 	widest    = 6
@@ -26,7 +26,7 @@ type frame struct {
 	why      string
 }
 
-// span is a stretch of the run in nanoseconds.
+// span is an interval of the run in nanoseconds.
 type span struct{ from, to int64 }
 
 func (s span) join(o span) span {
@@ -57,7 +57,7 @@ func newFrame(facts *checker.Facts, results []checker.Result, cols int) frame {
 	return f
 }
 
-// focus is the interesting stretch and what it is.
+// focus returns the most relevant interval and a description of it.
 func focus(facts *checker.Facts, results []checker.Result, ttl, end int64) (span, string) {
 	if spans := violationSpans(facts, results, ttl); len(spans) > 0 {
 		s, shown := spans[0], 0
@@ -78,9 +78,8 @@ func focus(facts *checker.Facts, results []checker.Result, ttl, end int64) (span
 	return span{to: min(end, widest*ttl)}, "the start of the run"
 }
 
-// violationSpans gives a span for each violation, most severe first. It
-// takes in the holds that are concerned, but of a hold that was renewed for
-// hours no more than the last TTLs.
+// violationSpans returns a span for each violation, most severe first. A span includes the holds
+// involved, but at most lookBack TTLs of them on either side.
 func violationSpans(facts *checker.Facts, results []checker.Result, ttl int64) []span {
 	var spans []span
 	for _, r := range bySeverity(results) {
@@ -105,8 +104,7 @@ func violationSpans(facts *checker.Facts, results []checker.Result, ttl int64) [
 	return spans
 }
 
-// eventsOf gives the events that a violation names; an index that is out of
-// range, as in a history that was cut, is left out.
+// eventsOf returns the events that a violation refers to. It skips indices beyond a truncated history.
 func eventsOf(h *history.History, v checker.Found) []history.Event {
 	var events []history.Event
 	for _, i := range v.Ops {
@@ -120,7 +118,7 @@ func eventsOf(h *history.History, v checker.Found) []history.Event {
 // tickEvery is the number of columns between two labels of the axis.
 const tickEvery = 10
 
-// scale picks the finest column whose tenfold is a number a reader can add up.
+// scale picks the smallest round column width that fits the frame into cols columns.
 func (f *frame) scale(cols int) {
 	cols = max(cols, tickEvery)
 	need := float64(f.to-f.from) / float64(cols-1)
@@ -137,17 +135,17 @@ func (f *frame) scale(cols int) {
 	f.cols = int(min((f.to-f.from)/f.step+1, int64(cols)))
 }
 
-// col is the column of an instant, clipped to the frame.
+// col returns the column of an instant, clipped to the frame.
 func (f *frame) col(t int64) int {
 	return int(min(max((t-f.from)/f.step, 0), int64(f.cols-1)))
 }
 
-// shows says whether any of a stretch lies in the frame.
+// shows reports whether any part of an interval is in the frame.
 func (f *frame) shows(from, to int64) bool {
 	return to >= f.from && from < f.from+int64(f.cols)*f.step
 }
 
-// axis gives the two lines of the time axis.
+// axis returns the two lines of the time axis.
 func (f *frame) axis() (labels, ticks []rune) {
 	labels, ticks = blank(f.cols+8, ' '), blank(f.cols, '-')
 	free := 0
@@ -174,8 +172,8 @@ func blank(n int, r rune) []rune {
 	return cells
 }
 
-// sec writes a time in seconds, as short as it is exact to the millisecond;
-// below a millisecond it gives the microseconds.
+// sec formats a time in seconds without trailing zeros, rounded to milliseconds, or to microseconds
+// below one millisecond.
 func sec(ns int64) string {
 	digits := 3
 	if ns != 0 && ns < 1e6 && ns > -1e6 {

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
-// mostAnnotations is how many of one kind GitHub shows for a step.
+// maxAnnotations is how many annotations of one level GitHub shows for a step.
 const mostAnnotations = 10
 
 // Annotations writes GitHub workflow commands: an error for each defect that fails the suite, a

@@ -63,12 +63,12 @@ func checkCase(c *Case) error {
 	if r == nil {
 		return nil
 	}
-	for _, part := range []struct{ name, planned, played string }{
+	for _, part := range []struct{ name, planned, actual string }{
 		{"scenario", c.Scenario, r.Scenario}, {"lock", c.Lock, r.Lock}, {"command", c.Repeat, r.Repeat},
 		{"world", c.World, cmp.Or(r.World, c.World)}, {"topology", c.Topology, cmp.Or(r.Topology, c.Topology)},
 	} {
-		if part.planned != "" && part.planned != part.played {
-			return fmt.Errorf("it carries a run of another %s: %s", part.name, Printable(part.played))
+		if part.planned != "" && part.planned != part.actual {
+			return fmt.Errorf("it carries a run of another %s: %s", part.name, Printable(part.actual))
 		}
 	}
 	switch {

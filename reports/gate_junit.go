@@ -51,9 +51,8 @@ type (
 	}
 )
 
-// JUnit writes a test suite for each scenario and a test case for each lock
-// and seed. New findings are failures, with the sentences, the picture and the
-// command that repeats the run; what is unknown is skipped, with the reason.
+// JUnit writes a test suite for each scenario and a test case for each lock and seed. New findings are
+// failures, with a description, timeline and replay command. Unknown results are skipped, with the reason.
 func (g *Gate) JUnit(w io.Writer) error {
 	out := junitSuites{Name: "holdfast gate " + line(g.Suite.Name)}
 	at := map[string]int{}
@@ -104,8 +103,7 @@ func (g *Gate) JUnit(w io.Writer) error {
 
 func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
 
-// line is a foreign text on one line, without what a terminal or XML would
-// take for more than text.
+// line makes untrusted text a single line that is safe in a terminal and in XML.
 func line(s string) string { return inert(Printable(clip(s))) }
 
 // caseName distinguishes a case from the others of its scenario.

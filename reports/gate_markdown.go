@@ -8,19 +8,17 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
-// SummaryLimit is what GitHub takes as the summary of one step.
+// SummaryLimit is GitHub's size limit for the summary of one step, in bytes.
 const SummaryLimit = 1024 << 10
 
-// footRoom is kept free for the line that says what was left out.
+// footerBytes is reserved for the line that lists what was omitted.
 const footRoom = 1 << 10
 
-// block is a part of a summary. Its lines stay together, then come its rows,
-// each of which may be left out.
+// block is a part of a summary. Its lines are kept together, and the rows after them can be omitted.
 type block struct {
 	lines []string
 	rows  []string
-	// what the block and each of its rows are, for the line that says how many
-	// were left out: "finding", "picture".
+	// what and row name the block and its rows in the count of omissions, such as "finding".
 	what, row string
 }
 
@@ -65,7 +63,7 @@ func fit(blocks []block, limit int) string {
 		if len(bl.rows) > 0 {
 			first = bl.rows[0] + "\n"
 		}
-		if b.Len()+len(head)+len(first)+1 > room { // a table without a row says nothing
+		if b.Len()+len(head)+len(first)+1 > room { // omit a table that has no room for a row
 			leave(bl.what, 1)
 			leave(bl.row, len(bl.rows))
 			continue
@@ -166,5 +164,5 @@ func (g *Gate) groupTable() block {
 	return bl
 }
 
-// cell is a foreign text in a table.
+// cell clips and escapes untrusted text for a table cell.
 func cell(s string) string { return md(clip(s)) }

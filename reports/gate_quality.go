@@ -32,9 +32,8 @@ type (
 
 var qualitySeverities = map[checks.Severity]string{checks.Bug: "critical", checks.Availability: "major", checks.Limit: "minor"}
 
-// CodeQuality writes GitLab's code-quality report, with an issue for each finding, known
-// ones too: GitLab compares it with that of the target branch, and shows in the merge
-// request what is new and what is gone.
+// CodeQuality writes GitLab's code-quality report. It includes known findings, because GitLab compares
+// the report with the target branch's to show what is new and what is fixed.
 func (g *Gate) CodeQuality(w io.Writer) error {
 	out := make([]qualityIssue, 0, len(g.Findings))
 	for _, f := range g.Findings {
@@ -49,7 +48,7 @@ func (g *Gate) CodeQuality(w io.Writer) error {
 			CheckName:   line(f.Check + "/" + f.Kind),
 			Fingerprint: hex.EncodeToString(sum[:16]),
 			Severity:    severity,
-			// It wants a file. Where neither scenario nor suite has one, the module's stands for all.
+			// GitLab requires a path. Use go.mod if neither the scenario nor the suite has a file.
 			Location: qualityLocation{filepath.ToSlash(filepath.Clean(cmp.Or(file, g.Suite.File, "go.mod"))), qualityLines{1}},
 		})
 	}

@@ -5,9 +5,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// holdsOf gives the acquisitions that were granted, in the order of their
-// invokes. What their holders believed, and what was guaranteed to them, is
-// worked out by package checker, so that a picture and a verdict cannot differ.
+// holdsOf returns the granted acquisitions in invocation order. Their beliefs and guaranteed leases
+// come from package checker, so a diagram always agrees with the verdict.
 func holdsOf(facts *checker.Facts) []*checker.Acquisition {
 	var held []*checker.Acquisition
 	for _, a := range facts.Acquisitions {
@@ -18,7 +17,7 @@ func holdsOf(facts *checker.Facts) []*checker.Acquisition {
 	return held
 }
 
-// holdsIn gives the granted acquisitions that a violation names, each once.
+// holdsIn returns the distinct granted acquisitions that a violation refers to.
 func holdsIn(facts *checker.Facts, v checker.Found) []*checker.Acquisition {
 	var held []*checker.Acquisition
 	seen := map[int]bool{}
@@ -32,7 +31,7 @@ func holdsIn(facts *checker.Facts, v checker.Found) []*checker.Acquisition {
 	return held
 }
 
-// acqOf is the number of the acquisition that an event belongs to, or 0.
+// acqOf returns the number of an event's acquisition, or 0.
 func acqOf(e history.Event) int {
 	switch {
 	case e.Op != nil:
@@ -43,7 +42,7 @@ func acqOf(e history.Event) int {
 	return 0
 }
 
-// both gives the stretches that two lists of intervals share.
+// intersectIntervals returns the intersection of two lists of intervals.
 func both(as, bs []checker.Interval) []checker.Interval {
 	var out []checker.Interval
 	for _, a := range as {
@@ -56,8 +55,7 @@ func both(as, bs []checker.Interval) []checker.Interval {
 	return out
 }
 
-// without gives what is left of intervals when others, in ascending order and
-// disjoint, are taken away.
+// subtractIntervals returns as minus bs, which must be sorted and disjoint.
 func without(as, bs []checker.Interval) []checker.Interval {
 	var out []checker.Interval
 	for _, a := range as {

@@ -5,15 +5,15 @@ import (
 	"unicode"
 )
 
-// The colours that reports use: few, and each with one meaning.
+// The ANSI colors of reports. Each has one meaning.
 const (
-	red    = "31" // went wrong
-	green  = "32" // as it should be
-	yellow = "33" // look here
+	red    = "31" // failure
+	green  = "32" // success
+	yellow = "33" // warning
 	bold   = "1"
 )
 
-// ink colours text, or leaves it alone. The command decides which.
+// colorizer adds ANSI colors to text if on is set.
 type ink struct{ on bool }
 
 func (k ink) paint(code, s string) string {
@@ -23,7 +23,7 @@ func (k ink) paint(code, s string) string {
 	return "\x1b[" + code + "m" + s + "\x1b[0m"
 }
 
-// markColour is the colour of a mark in a client's lane.
+// markColour returns the color of a mark in a client's lane.
 func markColour(r rune, alarm bool) string {
 	switch {
 	case alarm || strings.ContainsRune("#!*X^", r):
@@ -38,7 +38,7 @@ func markColour(r rune, alarm bool) string {
 	return ""
 }
 
-// lane writes a lane with its label, coloured in runs of the same colour.
+// lane formats a lane with its label and colors.
 func (k ink) lane(l *lane, gutter int) string {
 	plain := row(l.label, l.cells, gutter)
 	if !k.on {
@@ -62,8 +62,8 @@ func (k ink) lane(l *lane, gutter int) string {
 	return b.String()
 }
 
-// Printable makes one line of any text and takes out control characters, so
-// that a name in a history cannot move the cursor of whoever reads the report.
+// Printable returns s as one line without control characters, so that text from a history cannot
+// control the reader's terminal.
 func Printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -76,13 +76,12 @@ func Printable(s string) string {
 	}, escapeInlineCommands(s))
 }
 
-// InLine is [Printable] for an error that may be several, each on a line: they are kept
-// apart.
+// InLine is like [Printable], but joins lines with semicolons, as suits joined errors.
 func InLine(s string) string {
 	return Printable(strings.Join(strings.FieldsFunc(s, func(r rune) bool { return r == '\n' }), "; "))
 }
 
-// Indented is [Printable] for a text that keeps its lines.
+// Indented is like [Printable], but keeps the lines and indents them.
 func Indented(text, indent string) (lines []string) {
 	for line := range strings.Lines(text) {
 		lines = append(lines, inert(indent+Printable(strings.TrimRight(line, "\r\n"))))
@@ -90,7 +89,7 @@ func Indented(text, indent string) (lines []string) {
 	return lines
 }
 
-// Wrap is the same for other packages.
+// Wrap breaks text into printable lines of at most width columns, and indents all but the first.
 func Wrap(text string, width int, indent string) []string { return wrap(text, width, indent) }
 
 // wrap breaks text into lines of at most width, the later ones indented. A

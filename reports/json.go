@@ -31,9 +31,8 @@ func GateJSONSchema() []byte {
 	return slices.Clone(gateSchema)
 }
 
-// JSON writes a document, indented and in a stable order. Lists that are
-// empty are written as empty lists, so that a reader never meets null. It
-// fails where a figure is not a number, and where w fails.
+// JSON writes a document, indented and in a stable order. Empty lists are written as [], not null.
+// It fails if a figure is NaN or infinite, or if w fails.
 func JSON(w io.Writer, d Document) error {
 	d.Schema = Schema
 	runs := make([]Run, 0, len(d.Runs))
@@ -44,11 +43,11 @@ func JSON(w io.Writer, d Document) error {
 	return WriteJSON(w, d)
 }
 
-// WriteJSON writes a document as people and CI servers can read it.
+// WriteJSON writes v as indented JSON that is safe to print to a terminal or a CI log.
 func WriteJSON(w io.Writer, v any) error {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
-	// Reasons and stacks are read by people: "a < b" must not become an escape.
+	// People read the reasons and stacks, so keep "a < b" unescaped.
 	e.SetEscapeHTML(false)
 	e.SetIndent("", "  ")
 	if err := e.Encode(v); err != nil {
@@ -60,10 +59,8 @@ func WriteJSON(w io.Writer, v any) error {
 	return nil
 }
 
-// inertJSON escapes what the encoder leaves in strings although a terminal or
-// a CI server would act on it: control characters beyond ASCII, marks that
-// turn the direction of text, commands to CI servers. All of them can stand in strings
-// only.
+// inertJSON escapes what encoding/json leaves in strings but a terminal or CI server would interpret:
+// non-ASCII control characters, bidirectional marks and CI commands. These can occur only in strings.
 func inertJSON(b []byte) []byte {
 	var out bytes.Buffer
 	for len(b) > 0 {
@@ -85,7 +82,7 @@ func inertJSON(b []byte) []byte {
 	return out.Bytes()
 }
 
-// filled copies the run with empty lists in the place of missing ones.
+// filled returns a copy of r with nil lists and maps replaced by empty ones.
 func filled(r Run) Run {
 	if r.Expected == nil {
 		r.Expected = map[string]string{}

@@ -7,8 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// symbol is one mark of a client's lane. Where several fall into one column
-// the later one in this table is drawn: what went wrong beats what went well.
+// symbol is a mark in a client's lane. If several fall into one column, the one that is later in
+// symbols wins, so problems hide normal activity.
 type symbol struct {
 	mark rune
 	says string
@@ -34,24 +34,24 @@ var symbols = []symbol{
 	{mark: 'X', says: "crashed"},
 }
 
-// firstPoint is where marks begin that stand for an instant, not a stretch.
+// firstPoint is the rank of the first mark that stands for an instant rather than an interval.
 var firstPoint = rankOf('e')
 
 func rankOf(mark rune) int {
 	return slices.IndexFunc(symbols, func(s symbol) bool { return s.mark == mark })
 }
 
-// lane is one line of a picture.
+// lane is one line of a diagram.
 type lane struct {
 	label string
 	cells []rune
-	// alarm says that the whole lane is bad news.
+	// alarm colors the whole lane as a failure.
 	alarm bool
-	// counts says that its digits are numbers, not badges of clients.
+	// counts is set if the lane's digits are counts rather than client badges.
 	counts bool
 }
 
-// paint draws a stretch.
+// paint draws a closed interval.
 func (l *lane) paint(f *frame, from, to int64, mark rune) {
 	if !f.shows(from, to) || to < from {
 		return
@@ -64,16 +64,15 @@ func (l *lane) paint(f *frame, from, to int64, mark rune) {
 	}
 }
 
-// stretches draws half-open intervals.
+// paintIntervals draws half-open intervals.
 func (l *lane) stretches(f *frame, is []checker.Interval, mark rune) {
 	for _, i := range is {
 		l.paint(f, i.From, i.To-1, mark)
 	}
 }
 
-// point draws an instant. A read and the write that follows at once would
-// share a column; the later one then moves over by one, since the order is
-// the story and one column is within the precision of the picture.
+// point draws an instant. If its column already has an instant, such as the read before a write, it
+// moves one column right: the order matters more than the exact position.
 func (l *lane) point(f *frame, t int64, mark rune) {
 	if !f.shows(t, t) {
 		return
@@ -104,8 +103,8 @@ func (p *picture) clientLanes(clients []string) (drawn []*lane, left int) {
 		l.stretches(&p.frame, a.Belief, mark)
 		l.stretches(&p.frame, Outlived(p.h, a), '#')
 	}
-	// Where only one of two overlapping holders has a good lease, the lanes
-	// already say whose fault it is. Two good leases are the service's fault.
+	// If only one of the holders has a valid lease, the lanes already show who is at fault. Two valid
+	// leases are the lock service's fault.
 	for _, o := range p.overlaps {
 		for _, a := range o.Holds {
 			if l := lanes.of(a); l != nil {
@@ -148,7 +147,7 @@ func (p *picture) paintWaits(lanes *seats) {
 		pending[op.Process] = op.Type == history.Invoke
 		waiting[op.Process] = op.Type == history.Invoke || op.Type == history.Fail
 	}
-	// What is pending at the end, or was at the client's death, waits until then.
+	// An acquire that never returned is drawn until the end of the run or the client's crash.
 	end := p.h.Events[len(p.h.Events)-1].T
 	for process, l := range lastOf {
 		to := end
@@ -163,8 +162,8 @@ func (p *picture) paintWaits(lanes *seats) {
 	}
 }
 
-// paintPauses draws pauses of clients. A pause hides what the client believes,
-// so the mark itself says whether its lease is over.
+// paintPauses draws client pauses. A pause covers the belief, so its mark shows whether the lease
+// has expired.
 func (p *picture) paintPauses(lanes *seats) {
 	for _, ft := range p.faults {
 		if ft.Fault != "pause" {

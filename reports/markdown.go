@@ -11,10 +11,9 @@ import (
 // markdownWidth keeps a diagram within the code block of a job summary.
 const markdownWidth = 100
 
-// Markdown tells runs for a job summary or for documentation: a table of all,
-// then each that found something or is not as expected, with its picture.
-// histories gives the history of a run, or nil where it is not at hand; it may
-// itself be nil.
+// Markdown writes runs for a job summary or documentation: a table of all runs, then the details and
+// diagram of each one that has a violation or is not as expected. The function histories, which may
+// be nil, returns a run's history or nil.
 func Markdown(w io.Writer, runs []Run, histories func(Run) *history.History) error {
 	var lines []string
 	add := func(more ...string) { lines = append(lines, more...) }
@@ -147,7 +146,7 @@ func historyLine(r Run) string {
 	return s
 }
 
-// InMarkdown is md for other packages.
+// InMarkdown escapes s for use on one line of Markdown, including in a table cell.
 func InMarkdown(s string) string { return md(s) }
 
 // md makes text safe inside a table cell: what markdown or HTML would read as
@@ -156,7 +155,7 @@ func md(s string) string {
 	return markdownEscapes.Replace(Printable(s))
 }
 
-// mdCode writes a code as one can search for it, without escapes inside.
+// mdCode formats s as inline code, which stays searchable because it needs no escapes.
 func mdCode(s string) string {
 	return "`" + strings.ReplaceAll(Printable(s), "`", "'") + "`"
 }

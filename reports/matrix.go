@@ -15,7 +15,7 @@ import (
 // MatrixSchema names the JSON format of a matrix.
 const MatrixSchema = "holdfast/matrix/v1"
 
-// Matrix is locks down and scenarios across.
+// Matrix is a table of results with a row for each lock and a column for each scenario.
 type Matrix struct {
 	Schema    string     `json:"schema"`
 	Scenarios []string   `json:"scenarios"`
@@ -38,26 +38,26 @@ type Cell struct {
 	Outcome string `json:"outcome"`
 	// Verdict of the worst run; empty where nothing was run.
 	Verdict checker.Verdict `json:"verdict,omitempty"`
-	// Count of the Runs had that outcome.
+	// Count is how many of the Runs had that outcome.
 	Count int `json:"count"`
 	Runs  int `json:"runs"`
 	// Rate of violations over the runs.
 	Rate Rate `json:"rate"`
-	// Expected says that every run of the cell is as expected.
+	// Expected is set if every run of the cell is as expected.
 	Expected bool `json:"as_expected"`
-	// Harmless: exclusion was violated and yet no run lost an update, as when
-	// a resource refuses the stale write.
+	// Harmless is set if exclusion was violated but no update was lost, as when the resource refuses
+	// the stale write.
 	Harmless bool `json:"harmless,omitempty"`
 	// Repeat is the command of the run that the cell shows, and Report the path
 	// of its HTML report, if one was written.
 	Repeat string `json:"repeat,omitempty"`
 	Report string `json:"report,omitempty"`
-	// Availability while something was broken; absent where nothing lasted.
+	// Availability during faults. It is nil if there was no lasting fault.
 	Availability *Availability `json:"availability,omitempty"`
 }
 
-// MatrixOf lays runs out. Locks and scenarios give the order and may name ones
-// that were not run; what they leave out follows in the order of the runs.
+// MatrixOf arranges runs in a matrix. The lists locks and scenarios set the order, and may name ones
+// that were not run. Unlisted ones follow in the order of the runs.
 func MatrixOf(runs []Run, locks, scenarios []string, claims []Claim) Matrix {
 	locks, scenarios = slices.Clone(locks), slices.Clone(scenarios)
 	cells := map[[2]string][]Run{}
@@ -85,8 +85,7 @@ func MatrixOf(runs []Run, locks, scenarios []string, claims []Claim) Matrix {
 	return m
 }
 
-// ShownRuns lists the places of the runs that a matrix of them shows: the worst
-// of each lock in each scenario.
+// ShownRuns returns the indices of the runs that a matrix shows: the worst for each lock and scenario.
 func ShownRuns(runs []Run) []int {
 	var order [][2]string
 	worst := map[[2]string]int{}
@@ -126,7 +125,7 @@ func cellOf(scenario string, runs []Run) Cell {
 	return c
 }
 
-// harmless says that runs violated exclusion and lost nothing.
+// harmless reports whether the runs violated exclusion without losing an update.
 func harmless(runs []Run) bool {
 	shared := false
 	for _, r := range runs {
@@ -142,8 +141,8 @@ func harmless(runs []Run) bool {
 	return shared
 }
 
-// worstOf is the run with the worst verdict, and among violations the gravest;
-// among equals the one that is not as expected. It is nil for no runs.
+// worstOf returns the run with the worst verdict, or nil if there are no runs. Ties go to the most
+// serious violation, and then to a run that is not as expected.
 func worstOf(runs []Run) *Run {
 	var worst *Run
 	for i := range runs {
@@ -164,8 +163,7 @@ func worse(a, b Run) bool {
 	) > 0
 }
 
-// gravest ranks what a run violated; the smaller the graver. A lock service
-// that broke its promise comes before a holder that outlived its lease.
+// gravest ranks a run's violations. Smaller is more serious, and broken ranks before overrun.
 func gravest(r Run) int {
 	bad := Violated(r.Checks)
 	if len(bad) == 0 {
@@ -178,7 +176,7 @@ func gravest(r Run) int {
 	return rank
 }
 
-// word is a cell in the text: "overrun! 3/20 (5.2-36 %)".
+// word returns the text of a cell, such as "overrun! 3/20 (5.2-36 %)".
 func (c Cell) word() string {
 	if c.Outcome == "" {
 		return "-"
@@ -190,7 +188,7 @@ func (c Cell) word() string {
 	return s
 }
 
-// Marks stand behind the outcome; [Matrix.Key] explains them.
+// Marks returns the marks that follow the outcome. [Matrix.Key] explains them.
 func (c Cell) Marks() string {
 	s := ""
 	if c.Harmless {
@@ -214,8 +212,7 @@ func (c Cell) colour() string {
 	return yellow
 }
 
-// Text writes the matrix for a person. Where the scenarios do not fit the
-// width, it goes on in a second block under the same locks.
+// Text writes the matrix as text. Scenarios that do not fit the width continue in further blocks.
 func (m Matrix) Text(w io.Writer, opt TextOptions) error {
 	p := newPage(opt)
 	first := len("lock")
@@ -292,7 +289,7 @@ func (m Matrix) Key() string {
 	return strings.Join(parts, "; ")
 }
 
-// claims writes promises beside what was measured.
+// claims adds the table of documented guarantees and measured results.
 func (m Matrix) claims(p *page) {
 	if len(m.Claims) == 0 {
 		return
@@ -333,7 +330,7 @@ func (m Matrix) Markdown(w io.Writer) error {
 	return p.flush(w)
 }
 
-// JSON writes the matrix for machines.
+// JSON writes the matrix as JSON.
 func (m Matrix) JSON(w io.Writer) error {
 	return WriteJSON(w, m)
 }

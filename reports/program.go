@@ -5,20 +5,19 @@ import (
 	"strings"
 )
 
-// program is how the commands begin that are told to people.
+// program is the program name used in printed commands.
 var program = "holdfast"
 
-// Program is how the commands begin that are told to people: holdfast, unless
-// [CallProgram] has said otherwise.
+// Program returns the program name used in printed commands: "holdfast", or the one set by [CallProgram].
 func Program() string { return program }
 
-// CallProgram sets the name, as the user has typed it. It is for the first line of a main.
+// CallProgram sets the program name as the user typed it. Call it at the start of main.
 func CallProgram(name string) { program = name }
 
-// commands are those that texts may tell.
+// commands matches holdfast commands in a text.
 var commands = regexp.MustCompile(`(^|[^\w/-])holdfast(\s+)(check-adapter|check|completion|explore|gate|help|inspect|list|matrix|merge|new-adapter|replay|report|risk|run|serve|study|test|version|--\w+)\b`)
 
-// AsCalled is a text that calls the program holdfast, with the name by which the user does.
+// AsCalled replaces "holdfast" with [Program] in the commands in text.
 func AsCalled(text string) string {
 	if program == "holdfast" {
 		return text

@@ -7,14 +7,12 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 )
 
-// Rate is a share of runs with its 95 % confidence interval: what the runs
-// that were played allow one to say about those that were not. A clean sheet of
-// few runs says little:
+// Rate is a proportion of runs with its 95 % confidence interval. A few clean runs prove little:
 //
 //	0 of   3 runs: the true rate may be as high as 56 %
 //	0 of 100 runs: it may be as high as 3.7 %
 type Rate struct {
-	// Hits of Of runs. Runs that proved nothing do not count.
+	// Hits out of Of runs. Inconclusive runs are not counted.
 	Hits int `json:"hits"`
 	Of   int `json:"of"`
 	// Low and High are from 0 to 1; 0 and 1 where there are no runs.
@@ -25,8 +23,8 @@ type Rate struct {
 // z95 is the quantile of the normal distribution for 95 % between both tails.
 const z95 = 1.959963984540054
 
-// RateOf gives the interval of Wilson's score, which, unlike the textbook's,
-// is right for few runs and for rates near 0 and 1. Source: E. B. Wilson,
+// RateOf returns a rate with its Wilson score interval, which, unlike the normal approximation,
+// is accurate for few runs and for rates near 0 and 1. Source: E. B. Wilson,
 // "Probable inference, the law of succession, and statistical inference",
 // Journal of the American Statistical Association 22 (1927).
 func RateOf(hits, of int) Rate {
@@ -39,7 +37,7 @@ func RateOf(hits, of int) Rate {
 	half := scale * z95 * math.Sqrt(p*(1-p)/n+z95*z95/(4*n*n))
 	r := Rate{Hits: hits, Of: of, Low: max(0, middle-half), High: min(1, middle+half)}
 	if hits == 0 {
-		r.Low = 0 // and no rounding error
+		r.Low = 0 // avoid a rounding error
 	}
 	if hits == of {
 		r.High = 1
@@ -47,7 +45,7 @@ func RateOf(hits, of int) Rate {
 	return r
 }
 
-// Violations is the share of runs with a violation among those with an answer.
+// Violations returns the rate of violations among the conclusive runs.
 func Violations(runs []Run) Rate {
 	hits, of := 0, 0
 	for _, r := range runs {
@@ -62,7 +60,7 @@ func Violations(runs []Run) Rate {
 	return RateOf(hits, of)
 }
 
-// Interval says the interval in percent: "(84-100 %)".
+// Interval formats the interval in percent, such as "(84-100 %)".
 func (r Rate) Interval() string {
 	if r.Of == 0 {
 		return ""
@@ -70,8 +68,8 @@ func (r Rate) Interval() string {
 	return fmt.Sprintf("(%s-%s %%)", percent(r.Low), percent(r.High))
 }
 
-// percent writes a share with one decimal where it is small, and with two
-// digits where even that would be none.
+// percent formats a proportion as a percentage: with one decimal below 10 %, and with two
+// significant digits below 0.1 %.
 func percent(p float64) string {
 	p *= 100
 	switch {

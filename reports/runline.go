@@ -2,13 +2,13 @@ package reports
 
 import "fmt"
 
-// runLine is where and how long it ran.
+// runLine describes where a run executed and how long it took.
 func runLine(r Run) string {
 	lasted, kind := num(r.VirtualSeconds)+" virtual", " wall"
 	if r.World != "sim" {
 		lasted, kind = num(r.VirtualSeconds)+" of real time", " including setup"
 	}
-	if r.WallSeconds > 0 { // a history that is judged again does not say
+	if r.WallSeconds > 0 { // unknown for a history that is checked again
 		lasted += ", " + num(r.WallSeconds) + kind
 	}
 	where, ttl := "", ""

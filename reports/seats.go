@@ -10,22 +10,21 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// seat is what a client's lane is about: one thread of it and one lock. In most
-// runs a client has one.
+// laneKey identifies a client lane: one thread and one lock. In most runs each client has one lane.
 type seat struct {
 	client string
 	thread int
 	lock   string
 }
 
-// seats are the lanes of the clients.
+// laneSet holds the lanes of the clients.
 type seats struct {
 	facts *checker.Facts
 	lanes map[seat]*lane
 	order []seat
 }
 
-// Seat is one lane of a client in a picture, with what is written beside it.
+// Seat is one client lane of a diagram, with its label.
 type Seat struct {
 	Client string
 	Thread int
@@ -33,8 +32,8 @@ type Seat struct {
 	Label  string
 }
 
-// Seats lists the lanes of some clients: one for each thread and each lock. The
-// locks stand in the order in which they were first asked for.
+// Seats returns the lanes of the given clients, one for each thread and lock. Locks are in the order
+// of their first request.
 func Seats(facts *checker.Facts, clients []string) []Seat {
 	used := map[seat]bool{}
 	threads := map[string]int{}
@@ -44,14 +43,14 @@ func Seats(facts *checker.Facts, clients []string) []Seat {
 	}
 	locks := facts.Locks
 	if len(locks) == 0 {
-		locks = []string{""} // nobody asked for any
+		locks = []string{""} // no lock was requested
 	}
 	var out []Seat
 	for _, client := range clients {
 		for thread := range threads[client] + 1 {
 			for i, lock := range locks {
 				at := seat{client, thread, lock}
-				// Who did nothing still has one lane, which says so.
+				// An idle client still gets one lane.
 				if used[at] || thread == 0 && i == 0 {
 					out = append(out, Seat{Client: client, Thread: thread, Lock: lock, Label: at.label(threads[client] > 0, len(locks) > 1)})
 				}
@@ -61,8 +60,7 @@ func Seats(facts *checker.Facts, clients []string) []Seat {
 	return out
 }
 
-// seatsOf makes the lanes of some clients, and says how many of their lanes do
-// not fit.
+// lanesFor creates the lanes of the given clients, and returns how many did not fit.
 func (p *picture) seatsOf(clients []string) (s *seats, left int) {
 	s = &seats{facts: p.facts, lanes: map[seat]*lane{}}
 	for _, x := range Seats(p.facts, clients) {
@@ -77,10 +75,10 @@ func (p *picture) seatsOf(clients []string) (s *seats, left int) {
 	return s, left
 }
 
-// mostLanes are as many as fit a screen with what the nodes say below.
+// maxClientLanes is how many client lanes fit on a screen above the key lanes.
 const mostLanes = 16
 
-// label names a lane: c1, c1/2 for the second thread, c1 stock for a lock.
+// label names a lane: "c1", "c1/2" for the second thread, or "c1 stock" for a lock named stock.
 func (at seat) label(threaded, several bool) string {
 	label := at.client
 	if threaded {
@@ -92,7 +90,7 @@ func (at seat) label(threaded, several bool) string {
 	return label
 }
 
-// of is the lane of an acquisition, or nil.
+// of returns the lane of an acquisition, or nil.
 func (s *seats) of(a *checker.Acquisition) *lane {
 	if a == nil {
 		return nil
@@ -100,7 +98,7 @@ func (s *seats) of(a *checker.Acquisition) *lane {
 	return s.lanes[seat{a.Client, a.Thread, a.Lock}]
 }
 
-// all are the lanes of a client.
+// all returns the lanes of a client.
 func (s *seats) all(client string) []*lane {
 	var out []*lane
 	for _, at := range s.order {
@@ -111,8 +109,7 @@ func (s *seats) all(client string) []*lane {
 	return out
 }
 
-// concern are the lanes that an op or an arrival is about: its acquisition's,
-// or all of the client's where it has none.
+// lanesOfEvent returns the lane of an event's acquisition, or all the client's lanes if it has none.
 func (s *seats) concern(client string, acq int) []*lane {
 	if l := s.of(s.facts.ByAcq[acq]); l != nil {
 		return []*lane{l}
@@ -120,7 +117,7 @@ func (s *seats) concern(client string, acq int) []*lane {
 	return s.all(client)
 }
 
-// drawn are the lanes from top to bottom.
+// drawn returns the lanes from top to bottom.
 func (s *seats) drawn() []*lane {
 	var out []*lane
 	for _, at := range s.order {
@@ -129,7 +126,7 @@ func (s *seats) drawn() []*lane {
 	return out
 }
 
-// overlapOf is when several holds were believed at once, and guaranteed.
+// overlapOf intersects the beliefs and the guaranteed leases of several holds.
 func overlapOf(holds []*checker.Acquisition) Overlap {
 	o := Overlap{Holds: holds, Times: holds[0].Belief, Promised: holds[0].Guaranteed}
 	for _, a := range holds[1:] {
@@ -139,8 +136,8 @@ func overlapOf(holds []*checker.Acquisition) Overlap {
 	return o
 }
 
-// counting says of which keys a node keeps a number rather than an owner, and
-// what it counts: permits, readers without names, or waiters in a queue.
+// countedKeys maps each key that holds a count rather than an owner to what it counts: permits,
+// anonymous readers, or waiters in a queue.
 func counting(h *history.History) map[string]string {
 	what := map[string]string{}
 	for _, e := range h.Events {
@@ -158,17 +155,17 @@ func counting(h *history.History) map[string]string {
 	return what
 }
 
-// countOf is the number that a node keeps after an event.
+// countOf returns the count in a key after an event.
 func countOf(s *history.Server, what string) int {
 	n := 0
 	if what == "readers" {
-		_, _ = fmt.Sscan(s.Value, &n) // 0 for what is no number
+		_, _ = fmt.Sscan(s.Value, &n) // 0 if it is not a number
 		return n
 	}
 	return strings.Count(s.Owner, ",") + 1
 }
 
-// digit is a number in one column.
+// digit returns n as one character.
 func digit(n int) rune {
 	if n > 9 {
 		return '+'
@@ -176,8 +173,8 @@ func digit(n int) rune {
 	return rune('0' + n)
 }
 
-// keyLabels names the lanes of the nodes' keys: n1 key where each node has one,
-// otherwise what tells the keys apart.
+// keyLabels returns the lane label of each key: "key" if there is only one, or else the part that
+// distinguishes it.
 func keyLabels(h *history.History) map[string]string {
 	keys, counted := map[string]bool{}, counting(h)
 	locks := map[string]bool{}
@@ -226,8 +223,7 @@ func (p *picture) theLocks() string {
 	return "s " + strings.Join(p.facts.Locks[:last], ", ") + " and " + p.facts.Locks[last]
 }
 
-// tooMany is the label of the lane that marks a violated exclusion, and clash
-// says it in words.
+// tooMany returns the label of the lane that marks an exclusion violation. clash returns its legend.
 func (p *picture) tooMany() string {
 	if p.h.Header.Kind == history.KindSemaphore {
 		return "too many"

@@ -11,27 +11,26 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Busy is a stretch in which the machine kept parts of a run waiting.
+// Busy is an interval in which the machine stalled parts of a run.
 type Busy struct {
 	checker.Interval
-	// On are the clients and nodes, and [history.Harness].
+	// On lists the stalled clients and nodes, and possibly [history.Harness].
 	On []string
-	// What says it in words: "the machine stalled, 1.2s".
+	// What is a description, such as "the machine stalled, 1.2s".
 	What string
 
 	stood bool
 }
 
-// The parts of a TTL that have to be lost for a stall to be drawn, and to be drawn by
-// itself among others: a tenth and a half.
+// Divisors of the TTL. A stall is drawn if it loses TTL/worthShowing, and a continuous one is drawn
+// separately if it lasts TTL/worthNaming.
 const (
 	worthShowing = 10
 	worthNaming  = 2
 )
 
-// BusyTimes are those of a history, in order. Where several had to wait at once they
-// are one; a time in which somebody stood still is told apart from one in which all
-// went on slowly.
+// BusyTimes returns the stalls of a history in order. Simultaneous stalls are merged, but continuous
+// ones are kept separate from periods of many short waits.
 func BusyTimes(h *history.History) []Busy {
 	var out []Busy
 	for _, stood := range []bool{true, false} {
@@ -59,7 +58,7 @@ func BusyTimes(h *history.History) []Busy {
 	return out
 }
 
-// together joins stretches, in order, that touch or nearly do.
+// mergeBusy merges sorted intervals that are at most gap apart.
 func together(all []Busy, gap int64) []Busy {
 	var out []Busy
 	for _, b := range all {
@@ -93,19 +92,17 @@ func (p *picture) machineLane() []*lane {
 }
 
 const (
-	// roomFor is how many times the longest wait a TTL has to be for it not to matter: a
-	// request meets several short ones, and roomForOne is for one that stands alone.
+	// The advised TTL is roomFor times the longest wait, since one request can meet several short
+	// waits, or roomForOne times a single long one.
 	roomFor, roomForOne = 20, 5
 	// longestAdvice is the longest TTL that is worth trying.
 	longestAdvice = 30 * time.Second
-	// busyPercent is the share of a run from which on a machine is called busy, and
-	// hopelessPercent that from which on no TTL helps: some locks give a node 50 ms,
-	// however long their lease is.
+	// A machine counts as busy if busyPercent of a run is lost. From hopelessPercent no TTL helps,
+	// because some locks give a node 50 ms whatever the TTL.
 	busyPercent, hopelessPercent = 20, 75
 )
 
-// machineLine says that the machine was too busy for the run's TTL, and what helps.
-// It is empty where it was not.
+// machineLine returns advice if the machine was too busy for the run's TTL, or "".
 func machineLine(h *history.History) string {
 	if h == nil || len(h.Events) == 0 {
 		return ""

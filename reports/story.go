@@ -103,16 +103,15 @@ func (t Told) String() string {
 	return s
 }
 
-// Overlap are two holds that were believed at once, or of a semaphore as many as
-// are too many.
+// Overlap is a set of holds whose beliefs overlap: two, or more than a semaphore's permits.
 type Overlap struct {
 	Holds []*checker.Acquisition
-	// Times when all believed; Promised is when moreover all had a
-	// guaranteed lease, which is the lock service's fault.
+	// Times is when all beliefs overlap. Promised is when all guaranteed leases do too, which is the
+	// lock service's fault.
 	Times, Promised []checker.Interval
 }
 
-// Overlaps reads from the verdict which holds overlapped.
+// Overlaps returns the overlaps that the exclusion check found.
 func Overlaps(facts *checker.Facts, results []checker.Result) []Overlap {
 	var out []Overlap
 	for _, r := range results {
@@ -130,33 +129,32 @@ func Overlaps(facts *checker.Facts, results []checker.Result) []Overlap {
 	return out
 }
 
-// Outlived gives when a holder believed beyond its guaranteed lease. Less than
-// a hundredth of a TTL is left out: the checker rounds guarantees down to the
-// granularity of the servers, and a picture would make much of it.
+// Outlived returns the parts of a belief outside its guaranteed lease. It omits parts shorter than
+// TTL/100, which come from rounding to the servers' granularity and would be exaggerated in a diagram.
 func Outlived(h *history.History, a *checker.Acquisition) []checker.Interval {
 	return slices.DeleteFunc(without(a.Belief, a.Guaranteed), func(i checker.Interval) bool {
 		return i.To-i.From < int64(h.Header.TTL)/100
 	})
 }
 
-// Tame clamps times that no run can have, so that arithmetic on them cannot
-// overflow: such a history is malformed, and its report must still be written.
+// Tame returns a copy of h with impossible times clamped, so that arithmetic on them cannot overflow.
+// A malformed history must still get a report.
 func Tame(h *history.History) *history.History { return tame(h) }
 
 // Natural orders c2 before c10.
 func Natural(a, b string) int { return natural(a, b) }
 
-// RunLine says where a run took place, for how long, and how much it did.
+// RunLine describes where a run executed, how long it took and how many operations it had.
 func RunLine(r Run) string { return runLine(r) }
 
-// Focus is the stretch of a run that a picture should show first, with a
-// margin; some is false for a run that is short enough to be shown whole.
+// Focus returns the interval of a run that a diagram should show first, with a margin. The result
+// some is false if the run is short enough to show in full.
 func Focus(facts *checker.Facts, results []checker.Result) (from, to int64, some bool) {
 	f := newFrame(facts, results, 100)
 	return f.from, f.to, f.from > 0 || f.to < f.end
 }
 
-// Wait is a stretch in which a client wants the lock.
+// Wait is an interval in which a client wants the lock.
 type Wait struct {
 	Client   string
 	Thread   int
@@ -164,8 +162,8 @@ type Wait struct {
 	From, To int64
 }
 
-// Waits gives the acquires that are pending, and the gaps between a refusal
-// and the next try of the same process: the client wants the lock all along.
+// Waits returns the intervals of pending acquires, including the gaps between a refusal and the
+// same process's next attempt.
 func Waits(f *checker.Facts) []Wait {
 	var out []Wait
 	open := map[int]int{} // process to its wait in out

@@ -39,9 +39,8 @@ func grouped(runs []Run) []*group {
 	return out
 }
 
-// Summary tells many runs to a person: a line for each scenario and lock with
-// its counts, each run that is not as expected with the command that repeats
-// it, and the sum.
+// Summary prints many runs: a line of counts for each scenario and lock, each unexpected run with its
+// replay command, and the totals.
 func Summary(w io.Writer, runs []Run, opt TextOptions) error {
 	p := newPage(opt)
 	for _, g := range grouped(runs) {
@@ -74,14 +73,14 @@ func Summary(w io.Writer, runs []Run, opt TextOptions) error {
 	return p.flush(w)
 }
 
-// worstFirst sorts surprises before failed runs before undecided ones.
+// worstFirst sorts unexpected verdicts before failed runs, and those before inconclusive ones.
 func worstFirst(runs []Run) []Run {
 	sorted := slices.Clone(runs)
 	slices.SortStableFunc(sorted, func(a, b Run) int { return cmp.Compare(Stand(b), Stand(a)) })
 	return sorted
 }
 
-// counts is "20 of 20 pass" or "18 of 20 overrun, 2 of 20 pass", most first.
+// counts returns, for example, "18 of 20 overrun, 2 of 20 pass", most frequent first.
 func (g *group) counts() string {
 	count := map[string]int{}
 	var words []string
@@ -99,7 +98,7 @@ func (g *group) counts() string {
 	return strings.Join(words, ", ")
 }
 
-// standing is "all as expected" or how many are not.
+// standing returns "all as expected", or the counts of the other runs.
 func (g *group) standing() string {
 	n := count(g.runs)
 	if n[AsExpected] == len(g.runs) {
@@ -114,7 +113,7 @@ func (g *group) standing() string {
 	return strings.Join(parts, ", ")
 }
 
-// outcomeOf is the run's own word, or is made from its checks.
+// outcomeOf returns the run's outcome, deriving it from the checks if it is not set.
 func outcomeOf(r Run) string {
 	if r.Outcome != "" {
 		return r.Outcome
@@ -130,7 +129,7 @@ func count(runs []Run) map[Standing]int {
 	return n
 }
 
-// tally is the last line: how many runs stand where.
+// tally returns the last line of a report: the number of runs by standing.
 func tally(runs []Run) string {
 	n := count(runs)
 	return fmt.Sprintf("%d run%s: %d as expected, %d not as expected, %d unknown, %d error%s",

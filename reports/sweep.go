@@ -11,7 +11,7 @@ import (
 // SweepSchema names the JSON format of a sweep.
 const SweepSchema = "holdfast/sweep/v1"
 
-// Sweep is a scenario played with several values of one quantity, or of two.
+// Sweep is a scenario run with several values of one or two parameters.
 type Sweep struct {
 	Schema   string   `json:"schema"`
 	Scenario string   `json:"scenario"`
@@ -36,12 +36,12 @@ type SweepPoint struct {
 	// Lost of all Writes that were acknowledged.
 	Lost   int `json:"lost"`
 	Writes int `json:"writes"`
-	// Errors are runs that failed, and Unproven those without an answer.
+	// Errors counts the runs that failed, and Unproven the inconclusive ones.
 	Errors   int `json:"errors"`
 	Unproven int `json:"unproven"`
 }
 
-// With fills in what the runs at the point say.
+// With returns p with the results of its runs filled in.
 func (p SweepPoint) With(runs []Run) SweepPoint {
 	p.Violations = Violations(runs)
 	shared, of := 0, 0
@@ -72,7 +72,7 @@ func (p SweepPoint) With(runs []Run) SweepPoint {
 // LostShare is the share of acknowledged writes that were lost.
 func (p SweepPoint) LostShare() float64 { return float64(p.Lost) / float64(max(p.Writes, 1)) }
 
-// rows are the points as a table, with its head.
+// rows returns the points as a table with a header.
 func (s Sweep) rows() [][]string {
 	rows := [][]string{append(append([]string{"lock"}, s.Axes...), "two holders at once", "any violation", "updates lost")}
 	for _, p := range s.Points {
@@ -90,7 +90,7 @@ func share(r Rate) string {
 	return strings.TrimSpace(fmt.Sprintf("%d/%d %s", r.Hits, r.Of, r.Interval()))
 }
 
-// key explains the columns.
+// sweepKey explains the columns.
 const sweepKey = "n/m: in n of m runs; (a-b %): 95 % confidence interval (Wilson); updates lost: share of the acknowledged writes of all runs"
 
 // Text writes the sweep as a table.
@@ -111,5 +111,5 @@ func (s Sweep) Markdown(w io.Writer) error {
 	return p.flush(w)
 }
 
-// JSON writes the sweep for machines.
+// JSON writes the sweep as JSON.
 func (s Sweep) JSON(w io.Writer) error { return WriteJSON(w, s) }

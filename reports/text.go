@@ -37,7 +37,7 @@ func (o TextOptions) width() int {
 	return o.Width
 }
 
-// mostViolations is how many violations of one check are listed.
+// maxListedViolations is how many violations of one check are listed.
 const mostViolations = 5
 
 // page gathers lines.
@@ -53,12 +53,12 @@ func newPage(opt TextOptions) *page {
 
 func (p *page) add(lines ...string) { p.lines = append(p.lines, lines...) }
 
-// say wraps a sentence; later lines are indented like the first.
+// addWrapped adds text after a label, wrapped with a hanging indent.
 func (p *page) say(head, text string) {
 	p.add(wrapBehind(head, text, p.width)...)
 }
 
-// wrapBehind puts text behind a head, wrapped within what is left of the width.
+// wrapBehind puts text after head and wraps it within the remaining width.
 func wrapBehind(head, text string, width int) []string {
 	n := len([]rune(head))
 	lines := wrap(text, width-n, "")
@@ -102,9 +102,9 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	if !compact || slices.ContainsFunc(s.Causes, func(x Explained) bool { return x.Check == checks.Linearizability }) {
 		p.contradiction(r, h)
 	}
-	if picture := Diagram(h, r.Checks, p.width, opt.Color); len(picture) > 0 {
+	if diagram := Diagram(h, r.Checks, p.width, opt.Color); len(diagram) > 0 {
 		p.add("")
-		p.add(picture...)
+		p.add(diagram...)
 	}
 	if !compact && len(r.Checks) > 0 {
 		p.add("")
@@ -125,7 +125,7 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	p.say("machine  ", machineLine(h))
 }
 
-// repeatOf is the command that repeats a run.
+// repeatOf returns the command that replays a run.
 func repeatOf(r Run) string {
 	if r.Repeat != "" {
 		return r.Repeat
@@ -133,8 +133,7 @@ func repeatOf(r Run) string {
 	return fmt.Sprintf("%s run %s --lock %s --on %s --seed %d", program, r.Scenario, r.Lock, r.World, r.Seed)
 }
 
-// headline is what happened, before whether it was expected:
-// "VIOLATION  exclusion: overrun, updates: lost-update".
+// headline returns the verdict and its detail, such as "VIOLATION" and "exclusion: overrun".
 func headline(r Run) (word, detail string) {
 	word = strings.ToUpper(string(r.Verdict))
 	if word == "" {
@@ -207,7 +206,7 @@ func (p *page) emphasize(line, word, colour, standing string) string {
 	return line + p.paint(bold+";"+red, standing)
 }
 
-// grounds says why a run is not as expected.
+// mismatchReasons returns why a run is not as expected.
 func grounds(r Run) []string {
 	if Stand(r) == AsExpected {
 		return nil
@@ -226,7 +225,7 @@ func grounds(r Run) []string {
 	return out
 }
 
-// story adds the causes of a run, who is responsible and what was damaged.
+// addCauses adds the causes of a run, who is responsible and what was damaged.
 func (p *page) story(r Run) Story {
 	if r.About != "" {
 		p.add("")
@@ -274,8 +273,8 @@ func (p *page) stack(lines []string) {
 	}
 }
 
-// found is how many violations a check found. It lists only the first of very
-// many; its kinds and figures count all.
+// found returns how many violations a check found. Its list may be truncated, but its kinds and
+// figures count all.
 func found(c checker.Result) int {
 	n := 0
 	for _, of := range c.Kinds {
@@ -290,9 +289,8 @@ func found(c checker.Result) int {
 	return n
 }
 
-// trim writes a number with one decimal, and none where that would be zero. A
-// small one keeps two digits, so that a share that is there is never told as
-// none: 2 of 6901 are 0.029 %.
+// trim formats v with at most one decimal. A small value keeps two significant digits so that it
+// never prints as zero: 2 of 6901 is 0.029 %.
 func trim(v float64) string {
 	if v > 0 && v < 0.95 {
 		return strconv.FormatFloat(v, 'g', 2, 64)
@@ -343,8 +341,7 @@ func (p *page) checkCounts(r Run) {
 	}
 }
 
-// answer is one word for a check: its kind, its verdict, or that it has
-// nothing to judge.
+// answer returns a check's entry in the table: its violation kind, its verdict, or "n/a".
 func answer(c checker.Result) string {
 	switch {
 	case !c.Applies:

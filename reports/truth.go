@@ -9,17 +9,17 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Limits of a picture that still fits a screen.
+// Limits that keep a diagram on one screen.
 const (
 	mostClients = 10
 	mostNodes   = 7
 	mostFaults  = 6
 )
 
-// says puts a fault in words: "c1 paused, 15s".
+// faultCaption describes a fault, such as "c1 paused, 15s".
 func says(ft checker.Fault) string {
 	words := ft.What
-	if words == "" { // a history from elsewhere
+	if words == "" { // a history from another tool
 		words = strings.Join(ft.On, " ")
 	}
 	if ft.StopIndex >= 0 {
@@ -55,14 +55,13 @@ func (p *picture) faultLanes() (lanes []*lane, left int) {
 	return lanes, left
 }
 
-// band is a stretch of time with words on it.
+// band is an interval with a caption.
 type band struct {
 	from, to int64
 	words    string
 }
 
-// bands draws the stretches of a lane, and then their words, so that none is cut off by
-// the next stretch.
+// bands draws a lane's intervals first and their captions second, so that no interval covers a caption.
 func (p *picture) bands(l *lane, fill rune, all ...band) {
 	for _, x := range all {
 		a, b := p.col(x.from), p.col(x.to)
@@ -81,8 +80,7 @@ func (p *picture) bands(l *lane, fill rune, all ...band) {
 	}
 }
 
-// caption writes the words of a stretch [~~~~] inside it, or behind it where there is no
-// room inside, or before it.
+// caption writes a band's caption inside it if there is room, or else after or before it.
 func (p *picture) caption(l *lane, x band) {
 	a, b := p.col(x.from), p.col(x.to)
 	text := []rune(" " + x.words + " ")
@@ -105,14 +103,14 @@ func (p *picture) caption(l *lane, x band) {
 	}
 }
 
-// change is who owns a key from an instant on.
+// change records a key's owner from time t on.
 type change struct {
 	t     int64
 	owner rune
 }
 
-// truthLanes draws who the nodes say owns the lock. Keys that never have an
-// owner, such as counters of fences, are left out.
+// keyLanes draws the owner of each key on each node. It omits keys that never have an owner, such as
+// fence counters.
 func (p *picture) truthLanes() (lanes []*lane, left int) {
 	type place struct{ node, key string }
 	changes := map[place][]change{}
@@ -150,7 +148,7 @@ func (p *picture) truthLanes() (lanes []*lane, left int) {
 	return lanes, left
 }
 
-// ownership gives each column to the owner that had most of it.
+// ownership assigns each column to the owner that held the key for most of it.
 func (p *picture) ownership(changes []change) []rune {
 	cells := blank(p.cols, '.')
 	share := make([]map[rune]int64, p.cols)

@@ -19,14 +19,14 @@ import (
 // BaselineSchema names the format of [Baseline].
 const BaselineSchema = "holdfast/baseline/v1"
 
-// Baseline is the findings that are accepted, which people commit beside their lock. Its bytes
-// depend on the findings alone.
+// Baseline lists the accepted findings, and is meant to be committed with the lock. Its encoding
+// depends only on the findings.
 type Baseline struct {
 	Schema   string            `json:"schema"`
 	Findings []reports.Finding `json:"findings"`
 }
 
-// maxBaselineBytes bounds the file: a finding has some hundred bytes.
+// maxBaselineBytes limits the file's size. A finding takes a few hundred bytes.
 const maxBaselineBytes = 16 << 20
 
 // ReadBaseline reads a baseline.
@@ -56,8 +56,8 @@ func ReadBaseline(path string) (*Baseline, error) {
 	return &b, nil
 }
 
-// Updated is the baseline after a gate: with what is new, without what has
-// vanished. What the gate did not test stays, and so do the notes.
+// Updated returns the baseline with the gate's new findings added and its vanished ones removed.
+// Notes, and findings that the gate did not test, are kept.
 func (b *Baseline) Updated(g *reports.Gate) *Baseline {
 	out := &Baseline{}
 	if b != nil {
@@ -80,8 +80,7 @@ func (b *Baseline) Add(f reports.Finding) {
 	}
 }
 
-// Write writes the baseline, whole or not at all, sorted. It leaves a file
-// alone that holds these bytes already.
+// Write atomically writes the sorted baseline. It does not touch a file that is already up to date.
 func (b *Baseline) Write(path string) error {
 	out := Baseline{Schema: BaselineSchema, Findings: append([]reports.Finding{}, b.Findings...)}
 	slices.SortStableFunc(out.Findings, reports.CompareFindings)

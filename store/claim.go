@@ -6,14 +6,11 @@ import (
 	"time"
 )
 
-// ErrClaimed is the error of a folder that another process, or another run of
-// this one, is writing to.
+// ErrClaimed means that another run, in this or another process, is writing to the directory.
 var ErrClaimed = errors.New("another run is writing to this directory; choose a different one with --out")
 
-// Claim makes a folder this run's own for as long as the process lives, or
-// until release is called. The claim is the kernel's: it leaves no file behind,
-// and it ends with the process however that ends, so a folder that can be claimed
-// has no living owner.
+// Claim locks a directory until release is called or the process exits. The lock is held by the
+// kernel and leaves no file behind, so a directory that can be claimed has no live owner.
 func Claim(dir string) (release func(), err error) {
 	release, err = lockFolder(dir)
 	if err != nil {
@@ -22,9 +19,9 @@ func Claim(dir string) (release func(), err error) {
 	return release, nil
 }
 
-// AwaitClaim is [Claim], but waits for a while for whoever has the folder.
-func AwaitClaim(dir string, patience time.Duration) (release func(), err error) {
-	for end := time.Now().Add(patience); ; time.Sleep(5 * time.Millisecond) {
+// AwaitClaim is like [Claim], but retries for up to timeout.
+func AwaitClaim(dir string, timeout time.Duration) (release func(), err error) {
+	for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) {
 		release, err = Claim(dir)
 		if !errors.Is(err, ErrClaimed) || time.Now().After(end) {
 			return release, err

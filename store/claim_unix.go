@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// lockFolder locks the folder itself.
+// lockDir takes an exclusive flock on the directory.
 func lockFolder(dir string) (release func(), err error) {
 	f, err := os.Open(dir)
 	if err != nil {
@@ -20,5 +20,5 @@ func lockFolder(dir string) (release func(), err error) {
 		}
 		return nil, errors.Join(err, f.Close())
 	}
-	return func() { _ = f.Close() }, nil // a folder opened to read has nothing to flush
+	return func() { _ = f.Close() }, nil // read-only, so there is nothing to flush
 }

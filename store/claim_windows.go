@@ -15,9 +15,8 @@ const (
 	inUse         = syscall.Errno(32) // ERROR_SHARING_VIOLATION
 )
 
-// lockFolder opens a file that nobody else may open meanwhile, and that goes with its
-// last handle. Folders cannot be locked here, and a file in one would keep it from
-// being removed, so it lies among the temporary ones, under a name made from the path.
+// lockDir exclusively opens a delete-on-close file. Windows cannot lock a directory, and an open file
+// inside it would prevent its removal, so the file is in the temporary directory, named after the path.
 func lockFolder(dir string) (release func(), err error) {
 	path, err := filepath.Abs(dir)
 	if err != nil {

@@ -7,12 +7,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 )
 
-// ErrNotRegular is wrapped by the error of a pipe, a folder or a device where a file
-// of a run belongs.
+// ErrNotRegular means that a run's file is a pipe, a directory or a device.
 var ErrNotRegular = infile.ErrNotRegular
 
-// OpenRegular opens a file to read, by [os.OpenFile] or the method of an
-// [os.Root]. It refuses what is no regular file, and never waits.
+// OpenRegular opens a regular file for reading with open, which is [os.OpenFile] or the method of an
+// [os.Root]. It rejects other file types and never blocks.
 //
 // Deprecated: [ReadHistory], [ReadJob] and [ReadVerdict] read the files of a run.
 func OpenRegular(open func(string, int, os.FileMode) (*os.File, error), path string) (*os.File, error) {

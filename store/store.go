@@ -1,13 +1,12 @@
-// Package store keeps runs on disk:
+// Package store saves and loads runs. Each run has a directory, runs/<scenario>/<lock>/<world>-<seed>:
 //
-//	runs/<scenario>/<lock>/<world>-<seed>/run.json       what was run: written before the start
-//	                                      history.jsonl  what happened: written before judging
-//	                                      verdict.json   what it means
-//	                                      report.html    the same as a page to look at: written last
-//	                                      shown.yaml     a scenario that shows what the run lets suspect, if there is one
+//	run.json       the configuration, written before the run
+//	history.jsonl  the events, written before they are checked
+//	verdict.json   the results of the checks
+//	report.html    the HTML report, written last
+//	shown.yaml     a scenario that reproduces a suspected violation, if any
 //
-// A run that crashes leaves what it had written, so that it can be judged, or
-// played again, later.
+// A run that crashes keeps the files written so far, so it can be checked or replayed later.
 package store
 
 import (
@@ -37,14 +36,13 @@ const (
 	HistoryFile = "history.jsonl"
 	VerdictFile = "verdict.json"
 	ReportFile  = "report.html"
-	shownFile   = "shown" // with a number from the second on, and .yaml
+	shownFile   = "shown" // shown.yaml, shown-2.yaml, ...
 )
 
-// mostDocument is how large a stored verdict or configuration may be. One with ten
-// thousand violations has 5 MiB.
+// maxDocumentBytes limits a stored verdict or configuration. 10,000 violations take about 5 MiB.
 const mostDocument = 256 << 20
 
-// Job says what to run: enough to play it again.
+// Job is the configuration of a run, complete enough to replay it.
 type Job struct {
 	// Scenario is a built-in name or the path of a file.
 	Scenario string `json:"scenario"`
@@ -54,17 +52,16 @@ type Job struct {
 	// password. Address is the same with it, and is never stored.
 	Servers string `json:"servers,omitempty"`
 	Address string `json:"-"`
-	// Image is what the servers of the container world are made of; empty is the
-	// one that make image builds.
+	// Image is the server image of the container world. The default is the one that make image builds.
 	Image string `json:"image,omitempty"`
 	// Server is a program that replaces the simulator's model of Redis, or is empty.
 	Server string `json:"server,omitempty"`
-	// Topology replaces the scenario's own; empty keeps it.
+	// Topology, if set, overrides the scenario's topology.
 	Topology string        `json:"topology,omitempty"`
 	Seed     uint64        `json:"seed"`
 	TTL      time.Duration `json:"ttl_ns,omitempty"`
-	// Resource is where the protected resource lives; zero is the harness. Its
-	// password is not stored.
+	// Resource is where the protected resource is stored. Zero means in the harness. Its password is
+	// not saved.
 	Resource value.Place `json:"resource,omitzero"`
 	// Inline is the text of a scenario that is not built in; Scenario is then
 	// its path or its name.
@@ -73,11 +70,10 @@ type Job struct {
 	// asks for the call site of each command. Both are internal to that search.
 	Plan  string `json:"plan,omitempty"`
 	Sites bool   `json:"sites,omitempty"`
-	// WallLimit gives a simulated run up that takes longer on the wall clock;
-	// zero leaves the default.
+	// WallLimit is the wall-clock timeout of a simulated run. Zero means the default.
 	WallLimit time.Duration `json:"wall_limit_ns,omitempty"`
-	// Habits are the suspicions that the lock raises with nothing broken and that were
-	// tried there, a line each: they are not tried again.
+	// Habits lists, one per line, the suspicions that the lock raises without any fault. They have
+	// already been tested and are not tested again.
 	Habits string `json:"habits,omitempty"`
 	// Auto runs the job as the automatic suite does: the scenario is fitted to the lock, its
 	// expectations are ignored, and a lock that is seen to renew its leases must keep doing so.
@@ -88,8 +84,8 @@ type Job struct {
 	Traits string `json:"traits,omitempty"`
 }
 
-// Dir is where a run lives under a root. A scenario from a file has its base
-// name without the ending.
+// Dir returns the run's directory under root. A scenario file contributes its base name without the
+// extension.
 func (j Job) Dir(root string) string {
 	name := strings.TrimSuffix(filepath.Base(j.Scenario), filepath.Ext(j.Scenario))
 	leaf := j.World
@@ -112,8 +108,7 @@ func (j Job) Dir(root string) string {
 	return filepath.Join(root, name, infile.Called(j.Lock), leaf)
 }
 
-// CheckRoot makes the folder for runs and says whether one can write there, so
-// that the answer does not come after the first run.
+// CheckRoot creates the runs directory and verifies that it is writable, before any run depends on it.
 func CheckRoot(root string) error {
 	if err := os.MkdirAll(root, 0o755); err != nil {
 		return fmt.Errorf("create the runs directory: %w", err)
@@ -125,9 +120,8 @@ func CheckRoot(root string) error {
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// Begin makes the run's folder anew, writes its configuration and claims it
-// until release is called. The error is [ErrClaimed] while another run writes
-// there.
+// Begin creates or clears the run's directory, claims it until release is called, and writes the
+// configuration. It returns [ErrClaimed] if another run is writing there.
 func Begin(dir string, j Job) (release func(), err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("create the run directory: %w", err)
@@ -150,10 +144,10 @@ func Begin(dir string, j Job) (release func(), err error) {
 			return nil, fmt.Errorf("remove the previous run: %w", err)
 		}
 	}
-	for _, name := range []string{RunFile, HistoryFile, VerdictFile, ReportFile} { // of runs that were killed
-		halves, err := outfile.Unfinished(dir, name)
-		for _, half := range halves {
-			err = errors.Join(err, os.Remove(half))
+	for _, name := range []string{RunFile, HistoryFile, VerdictFile, ReportFile} { // remove temporary files of killed runs
+		temps, err := outfile.Unfinished(dir, name)
+		for _, temp := range temps {
+			err = errors.Join(err, os.Remove(temp))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("remove the previous run: %w", err)
@@ -181,7 +175,7 @@ func SaveVerdict(dir string, r reports.Run) error {
 	return outfile.Write(filepath.Join(dir, VerdictFile), b.Bytes())
 }
 
-// mostShown bounds how many scenarios lie beside a run.
+// maxShownFiles limits the reproduction scenarios saved with a run.
 const mostShown = 8
 
 func shownName(i int) string {
@@ -191,8 +185,8 @@ func shownName(i int) string {
 	return fmt.Sprintf("%s-%d.yaml", shownFile, i+1)
 }
 
-// SaveShown writes the scenarios that show what was suspected in a run, each once and
-// the first ones only, and gives the path of each by its text.
+// SaveShown writes the first few distinct scenarios that reproduce a run's suspected violations. It
+// returns their paths, keyed by text.
 func SaveShown(dir string, texts []string) (map[string]string, error) {
 	paths := map[string]string{}
 	for _, text := range texts {
@@ -208,13 +202,13 @@ func SaveShown(dir string, texts []string) (map[string]string, error) {
 	return paths, nil
 }
 
-// SaveReport writes the page into a run's folder, and returns its path.
+// SaveReport writes the HTML report to a run's directory and returns its path.
 func SaveReport(dir string, r reports.Run, h *history.History) (string, error) {
 	path := filepath.Join(dir, ReportFile)
 	return path, WriteReport(path, r, h)
 }
 
-// WriteReport writes the page into any file.
+// WriteReport writes the HTML report to path.
 func WriteReport(path string, r reports.Run, h *history.History) error {
 	var b bytes.Buffer
 	if err := page.Write(&b, r, h); err != nil {
@@ -223,9 +217,8 @@ func WriteReport(path string, r reports.Run, h *history.History) error {
 	return outfile.Write(path, b.Bytes())
 }
 
-// ReadHistory reads a history, from its file or from a run's folder. It
-// returns the file's path too. Of a history that breaks off it returns what
-// can be read, with the error.
+// ReadHistory reads a history from a file or a run's directory, and also returns the file's path.
+// For a truncated history it returns the readable part along with the error.
 func ReadHistory(path string) (*history.History, string, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, HistoryFile)
@@ -245,7 +238,7 @@ func ReadHistory(path string) (*history.History, string, error) {
 	return h, path, nil
 }
 
-// ReadJob reads what was run, from a run's folder or any file in it.
+// ReadJob reads a run's configuration, given its directory or any file in it.
 func ReadJob(path string) (Job, error) {
 	var j Job
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
@@ -256,8 +249,7 @@ func ReadJob(path string) (Job, error) {
 	if err != nil {
 		return j, fmt.Errorf("read the run's configuration: %w", err)
 	}
-	// A key that is not known may be one that somebody meant, and the run would be
-	// another one without it.
+	// Reject unknown keys: ignoring one could silently replay a different run.
 	if err := infile.JSON(b, &j, true); err != nil {
 		return j, fmt.Errorf("%s: %w", path, err)
 	}
@@ -272,8 +264,7 @@ func ReadVerdict(dir string) (reports.Run, error) {
 	return VerdictOf(os.OpenFile, filepath.Join(dir, VerdictFile))
 }
 
-// VerdictOf reads a verdict from a file that is opened by [os.OpenFile] or the method
-// of an [os.Root].
+// VerdictOf reads a verdict file with open, which is [os.OpenFile] or the method of an [os.Root].
 func VerdictOf(open func(string, int, os.FileMode) (*os.File, error), path string) (reports.Run, error) {
 	b, err := infile.ReadFile(open, path, mostDocument)
 	if err != nil {
@@ -287,7 +278,7 @@ func VerdictOf(open func(string, int, os.FileMode) (*os.File, error), path strin
 		return reports.Run{}, fmt.Errorf("%s: does not contain exactly one run in the format %s", path, reports.Schema)
 	}
 	r := d.Runs[0]
-	for _, text := range []*string{&r.World, &r.Repeat, &r.Error} { // sweeps on servers once kept their address whole
+	for _, text := range []*string{&r.World, &r.Repeat, &r.Error} { // older sweeps stored server addresses with passwords
 		*text = secret.In(*text)
 	}
 	return r, nil

@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// AppendSummary adds a gate's result to the file in which GitHub collects the summary of
-// a step, behind what others have written there.
+// AppendSummary appends a gate's result to a GitHub step summary file.
 func AppendSummary(path string, g *reports.Gate) error {
 	limit := reports.SummaryLimit
 	if info, err := os.Stat(path); err == nil {

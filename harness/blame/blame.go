@@ -47,50 +47,47 @@ func Lock(stack string) bool {
 	return outside
 }
 
-// What a lock can do to the process that it is in. The process's last words
-// follow.
+// Errors for a lock that crashes or hangs its process. They are wrapped with the process's output.
 var (
 	ErrLockPanics = errors.New("the lock panicked")
 	ErrLockExits  = errors.New("the lock ended the process")
-	// ErrLockHangs: the stacks of the lock's goroutines follow.
+	// ErrLockHangs is wrapped with the stacks of the lock's goroutines.
 	ErrLockHangs = errors.New("the lock hangs")
-	// ErrRace: the stacks of both goroutines follow.
+	// ErrRace is wrapped with the stacks of both goroutines.
 	ErrRace = errors.New("the race detector found a data race")
 )
 
-// OwnWord begins what this program says before it exits with an error of its own.
+// OwnWord is the prefix of the error messages that holdfast prints before it exits.
 const OwnWord = "holdfast:"
 
-// Process says what the lock had to do with the end of a process of ours that was
-// not to end, by how it ended and what it wrote to stderr; nil if nothing points
-// to the lock:
+// Process returns the lock's part in the unexpected exit of a child process, judging by the exit
+// state and stderr. It returns nil if nothing points to the lock:
 //
-//	a signal                       a kill from outside
-//	the race detector's word       it found something, and was told to end there
-//	a fatal error of synctest      [ErrOutside]: a limit of virtual time
-//	a trace of the lock's code     it panicked
-//	any other trace                a mistake of this program
-//	our own word                   an error of this program
-//	none of these                  somebody called os.Exit, and that is the lock:
-//	                               nothing of ours does but the end of main
-func Process(state *os.ProcessState, words string) error {
+//	a signal                    nil: killed from outside
+//	a race detector report      ErrRace
+//	a fatal error of synctest   ErrOutside: a limit of virtual time
+//	a trace of the lock's code  ErrLockPanics
+//	any other trace             nil: a bug in holdfast
+//	a line with OwnWord         nil: an error in holdfast
+//	none of these               ErrLockExits: holdfast calls os.Exit only at the end of main
+func Process(state *os.ProcessState, stderr string) error {
 	switch {
 	case state == nil || !state.Exited():
 		return nil
-	case strings.HasPrefix(words, dataRace):
-		return fmt.Errorf("%w\n%s", ErrRace, words)
-	case crossedBubble.MatchString(words):
-		return UsedOutside(words)
-	case Lock(words):
-		return fmt.Errorf("%w\n%s", ErrLockPanics, words)
-	case firstGoroutine(words) != "" || ownWord(words):
+	case strings.HasPrefix(stderr, dataRace):
+		return fmt.Errorf("%w\n%s", ErrRace, stderr)
+	case crossedBubble.MatchString(stderr):
+		return UsedOutside(stderr)
+	case Lock(stderr):
+		return fmt.Errorf("%w\n%s", ErrLockPanics, stderr)
+	case firstGoroutine(stderr) != "" || ownWord(stderr):
 		return nil
 	}
-	return fmt.Errorf("%w with exit status %d\n%s", ErrLockExits, state.ExitCode(), words)
+	return fmt.Errorf("%w with exit status %d\n%s", ErrLockExits, state.ExitCode(), stderr)
 }
 
-func ownWord(words string) bool {
-	for line := range strings.Lines(words) {
+func ownWord(stderr string) bool {
+	for line := range strings.Lines(stderr) {
 		if strings.HasPrefix(line, OwnWord) {
 			return true
 		}
@@ -112,11 +109,10 @@ func firstGoroutine(dump string) string {
 	return first
 }
 
-// Waiting ends the states in which a goroutine of a bubble lets virtual time
-// go on.
+// Waiting is the suffix of the goroutine states that let a bubble's virtual time advance.
 const Waiting = "(durable)"
 
-// Stacks are those of all goroutines.
+// Stacks returns the stacks of all goroutines.
 func Stacks() string {
 	for size := 1 << 20; ; size *= 4 {
 		dump := make([]byte, size)
@@ -129,8 +125,8 @@ func Stacks() string {
 // bubbleOf finds the number of a goroutine's bubble in the first line of its stack.
 var bubbleOf = regexp.MustCompile(`^.*synctest bubble (\d+)`)
 
-// OfLastRun are the stacks of the youngest bubble. What stood still in an earlier run is
-// still there, and has no part in this one.
+// OfLastRun returns the stacks of the newest bubble. The dump may still have goroutines from earlier
+// runs that stalled.
 func OfLastRun(dump string) string {
 	var own []string
 	last := 0

@@ -12,11 +12,11 @@ import (
 
 // Prefixes of import paths.
 const (
-	// Module is that of holdfast's packages.
+	// Module is the prefix of holdfast's packages.
 	Module = "github.com/holdfast-io/holdfast/"
-	// LockDir is that of the built-in locks.
+	// LockDir is the prefix of the built-in locks.
 	LockDir = Module + "impl/"
-	// LibraryDir is that of the Redis client libraries.
+	// LibraryDir is the prefix of the Redis client libraries.
 	LibraryDir = "github.com/redis/"
 )
 

@@ -8,17 +8,16 @@ import (
 	"strings"
 )
 
-// ErrOutside says that a lock's code meets something that was not made in its run. In
-// a program that is usual; virtual time knows only what was made in its own bubble.
+// ErrOutside means that the lock uses a channel or timer from outside its run. That is normal in a
+// real program, but virtual time works only with objects created in the same bubble.
 var ErrOutside = errors.New("the simulation cannot continue")
 
 // crossedBubble matches the runtime's fatal errors about a channel, timer, sync.Cond or
 // sync.WaitGroup that is shared between a bubble and the outside, or between two bubbles.
 var crossedBubble = regexp.MustCompile(`(?m)^fatal error: .*synctest.* bubble`)
 
-// WaitsOutside is the error of a lock whose code waits on a channel that was made
-// outside its bubble, by a dump of all goroutines; nil if none does. Such a wait keeps
-// virtual time from going on, and the runtime does not call it durable.
+// WaitsOutside returns an error if a goroutine dump shows the lock waiting on a channel created
+// outside its bubble. Such a wait is not durable, so it stops virtual time.
 func WaitsOutside(dump string) error {
 	for g := range strings.SplitSeq(dump, "\n\n") {
 		head, _, _ := strings.Cut(g, "\n")
@@ -31,14 +30,14 @@ func WaitsOutside(dump string) error {
 	return nil
 }
 
-// UsedOutside is the error of a process that the runtime ended because a goroutine from
-// outside a bubble used what belongs to it, by the process's last words.
-func UsedOutside(words string) error {
-	if at := strings.Index(words, "fatal error: "); at > 0 {
-		words = words[at:]
+// UsedOutside returns the error for a process that crashed because a goroutine outside a bubble used
+// one of the bubble's objects. Its argument is the process's stderr.
+func UsedOutside(stderr string) error {
+	if at := strings.Index(stderr, "fatal error: "); at > 0 {
+		stderr = stderr[at:]
 	}
 	return fmt.Errorf("%w: %s uses a channel or a timer of the run in a goroutine that was started outside it: start the goroutine in New, or test on real servers (Config.Servers)\n%s",
-		ErrOutside, Line(firstGoroutine(words)), words)
+		ErrOutside, Line(firstGoroutine(stderr)), stderr)
 }
 
 // OwnLine is like [Line], but skips the Redis client libraries. It returns "" if there is no such position.

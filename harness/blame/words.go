@@ -8,24 +8,23 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
-// LastWords keeps what a process wrote to stderr before it ended. Where it panicked,
-// that is the panic and where it happened, which stand before the stacks of everybody
-// else; whatever it logged before gives way.
+// LastWords keeps a bounded part of a process's stderr: the end of the output or, after a panic, the
+// start of the panic report, which has the message and the panicking goroutine.
 type LastWords struct {
 	mu sync.Mutex
 	b  []byte
-	// died says that b begins with the panic.
+	// panicked is set if b begins with a panic report.
 	died bool
-	// cut says that the start of b was dropped.
+	// cut is set if the start of b was dropped.
 	cut bool
 }
 
 const mostWords = 8 << 10
 
-// end begins the line in which a program says why it dies.
+// end matches the first line of a crash report.
 var end = regexp.MustCompile(`(?m)^(panic: |fatal error: |` + dataRace + `)`)
 
-// dataRace begins what the race detector says.
+// dataRace is the start of a race detector report.
 const dataRace = "WARNING: DATA RACE"
 
 // Write implements [io.Writer].

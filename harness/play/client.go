@@ -14,9 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Client is one client process with its workload. The same code runs as a
-// group of goroutines in the simulator and as a process of its own on real
-// servers; what differs is handed in.
+// Client runs the workload of one client. The same code runs as a group of goroutines in the simulator
+// and as a separate process on real servers. The fields supply whatever differs between the two.
 type Client struct {
 	Name     string
 	Index    int // from 0
@@ -24,41 +23,38 @@ type Client struct {
 	TTL      time.Duration
 	Seed     uint64
 	Workload scenarios.Workload
-	// Locks are one object for each of the workload's names. All threads of the
-	// client share them.
+	// Locks has one object for each lock name in the workload. The client's threads share them.
 	Locks []impl.Lock
-	// Start of the run on this process's clock, and the time since then.
+	// Start is the start of the run on this process's clock. Clock returns the nanoseconds since then.
 	Start time.Time
 	Clock func() int64
-	// Record hands an event on; it returns when the client may go on.
+	// Record records an event, and blocks until the client may continue.
 	Record func(history.Event)
-	// Step stands still while the client is paused (simulator only; a real
-	// process is stopped by the kernel).
+	// Step blocks while the client is paused in the simulator. A real process is stopped by the kernel.
 	Step func()
-	// Least is the shortest wait outside the lock: virtual time goes on only while
-	// clients wait, and a real one needs none.
+	// Least is the minimum wait outside the lock. Virtual time advances only while clients wait, so it
+	// must be positive in the simulator.
 	Least time.Duration
 	// Dial connects to the protected value.
 	Dial func(ctx context.Context) (net.Conn, error)
-	// Stop says that no new round shall begin.
+	// Stop reports whether the client must not begin another round.
 	Stop func() bool
 
 	mu sync.Mutex
-	// calls are those to a lock that are under way, of every thread.
+	// calls are the pending lock calls of all threads.
 	calls []*call
 
 	draining, releaseCanceled atomic.Bool
 }
 
-// call is one call to a lock, within reach of [Client.Cancel].
+// call is a pending lock call that [Client.Cancel] can cancel.
 type call struct {
 	op     string
 	cancel context.CancelFunc
 }
 
-// Run plays rounds until Stop says so or the context ends. Each further thread
-// begins a stagger after the one before it, and a few microseconds, so that no
-// two threads of a run begin at the same instant.
+// Run executes rounds until Stop returns true or ctx is done. Threads start one stagger plus a few
+// microseconds apart, so that no two threads of a run start at the same instant.
 func (c *Client) Run(ctx context.Context) {
 	var others sync.WaitGroup
 	defer others.Wait()
@@ -73,8 +69,8 @@ func (c *Client) Run(ctx context.Context) {
 	c.actor(0).run(ctx)
 }
 
-// actor makes one thread of the client. Process numbers, acquisition numbers
-// and random streams of all threads of a run are apart.
+// actor creates one thread of the client. Each thread of a run has its own process numbers,
+// acquisition numbers and random stream.
 func (c *Client) actor(number int) *actor {
 	all := c.Clients * c.Workload.Wide()
 	first := number*c.Clients + c.Index
@@ -91,41 +87,38 @@ func (c *Client) actor(number int) *actor {
 	return a
 }
 
-// span is a duration of the workload for this run's TTL.
+// span resolves a workload duration with the run's TTL.
 func (c *Client) span(s interface {
 	Of(time.Duration) time.Duration
 }) time.Duration {
 	return s.Of(c.TTL)
 }
 
-// in is the moment a timeout from now, as nanoseconds of the run. The call
-// itself begins a little later, or much later if the client is paused first;
-// whoever judges by it allows for both.
+// deadlineAfter returns now plus timeout, in nanoseconds of the run. The call starts slightly later,
+// or much later if the client is paused first, and checks must allow for both.
 func (c *Client) in(timeout time.Duration) *int64 {
 	at := c.Clock() + timeout.Nanoseconds()
 	return &at
 }
 
-// call makes the context of one call to the lock, with a deadline and within
-// reach of [Client.Cancel].
+// call returns the context for one lock call. It has a timeout, and [Client.Cancel] can cancel it.
 func (c *Client) call(ctx context.Context, op string, timeout time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
-	its := &call{op: op, cancel: cancel}
+	pending := &call{op: op, cancel: cancel}
 	c.mu.Lock()
-	c.calls = append(c.calls, its)
+	c.calls = append(c.calls, pending)
 	c.mu.Unlock()
 	return ctx, func() {
 		cancel()
 		c.mu.Lock()
-		c.calls = slices.DeleteFunc(c.calls, func(x *call) bool { return x == its })
+		c.calls = slices.DeleteFunc(c.calls, func(x *call) bool { return x == pending })
 		c.mu.Unlock()
 	}
 }
 
-// Cancel cancels the contexts of the calls to the lock that are under way, as a
-// user does who gives up: a request that ends, a shutdown. In virtual time they
-// hear of it one after the other, for what several threads do in one instant has
-// no order.
+// Cancel cancels the contexts of all pending lock calls, as an aborted request or a shutdown would.
+// In virtual time they are canceled one after another, because the order of threads within one
+// instant is not deterministic.
 func (c *Client) Cancel() { c.cancel("") }
 
 // CancelRelease makes the client call its next release with a context that is already canceled.
@@ -145,20 +138,20 @@ func (c *Client) Draining() bool { return c.draining.Load() }
 func (c *Client) cancel(op string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i, its := range c.calls {
-		if op != "" && its.op != op {
+	for i, pending := range c.calls {
+		if op != "" && pending.op != op {
 			continue
 		}
 		if wait := time.Duration(i) * c.Least; wait > 0 {
-			time.AfterFunc(wait, its.cancel)
+			time.AfterFunc(wait, pending.cancel)
 			continue
 		}
-		its.cancel()
+		pending.cancel()
 	}
 }
 
-// BuildLocks builds one lock object for each name of the workload, with a mark
-// before it, and returns those that it has built, also beside an error.
+// BuildLocks builds one lock for each name in the workload, prefixed with mark. On error it also
+// returns the locks built so far.
 func BuildLocks(entry impl.Spec, w scenarios.Workload, mark string, env impl.Env) ([]impl.Lock, error) {
 	var locks []impl.Lock
 	for _, name := range w.Names() {

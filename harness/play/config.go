@@ -17,34 +17,31 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Config is one run.
+// Config describes one run.
 type Config struct {
 	Scenario *scenarios.Scenario
 	Lock     impl.Spec
 	World    World
 	Seed     uint64
-	// TTL of the leases; zero takes the world's default.
+	// TTL is the lease duration. Zero means the world's default.
 	TTL time.Duration
-	// Topology replaces the scenario's own for the lock; empty keeps it.
+	// Topology, if set, overrides the scenario's topology.
 	Topology cluster.Topology
 	// Server is a redis-server or valkey-server that replaces the simulator's model of Redis. If it is
 	// empty, the topologies that the model lacks use the one in the search path.
 	Server string
-	// Resource is where the protected resource lives; zero is this process.
+	// Resource is where the protected resource is stored. Zero means in this process.
 	Resource value.Place
-	// Running is how many servers there are in a world that starts none; else 0.
+	// Running is the number of existing servers in the external world, and 0 in other worlds.
 	Running int
-	// Open makes the resource's value at a place that is not this process. It may
-	// be nil where Resource is zero.
+	// Open creates the resource's value in an external store. It may be nil if Resource is zero.
 	Open func(context.Context, value.Place, value.Rule) (Store, error)
-	// WallLimit is how long a simulated run may take on the wall clock before
-	// it is given up; zero takes a limit that no run reaches unless the lock
-	// hangs.
+	// WallLimit is the wall-clock timeout of a simulated run. Zero means a default that only a hanging
+	// lock reaches.
 	WallLimit time.Duration
-	// MostEvents of the history; zero takes [MostEvents].
+	// MostEvents limits the size of the history. Zero means [MostEvents].
 	MostEvents int
-	// Callers wants [Result.Callers], in the simulator only. The history is the same
-	// with it and without.
+	// Callers enables [Result.Callers], in the simulator only. It does not change the history.
 	Callers bool
 
 	_ struct{} // named fields only
@@ -57,24 +54,20 @@ const (
 	// DefaultElectionTTL outlasts an election in a Redis Cluster, of two to three
 	// seconds: a second grant after the lease is over proves nothing.
 	DefaultElectionTTL = 5 * time.Second
-	// DefaultSentinelTTL: sentinels need about two seconds to agree that a
-	// primary is gone, to elect another and to tell clients of it, on a busy
-	// machine three. A second grant proves something only inside the first
-	// lease, so the lease has to be twice as long as that.
+	// DefaultSentinelTTL is twice the time of a failover, which takes about two seconds, or three on a
+	// busy machine. A second grant proves something only within the first lease.
 	DefaultSentinelTTL = 6 * time.Second
-	// DefaultStoreTTL is for locks on other stores. etcd counts leases in whole
-	// seconds, of which one is the least, and its client looks once a second
-	// whether a lease is over; and an ensemble that has lost its leader wants
-	// up to a second for another one, which a lease should outlast.
+	// DefaultStoreTTL is for stores other than Redis. etcd counts leases in whole seconds, and its client
+	// checks for expiry once a second. A lease should also outlast a leader election of up to a second.
 	DefaultStoreTTL = 2 * time.Second
 )
 
-// WithDefaults fills in what was left open.
+// WithDefaults returns c with defaults for its unset fields.
 func (c Config) WithDefaults() Config {
 	switch {
 	case c.Topology != "":
 	case c.Lock.Store != "":
-		c.Topology = cluster.Topology(c.Lock.Store) // whatever the scenario says of others
+		c.Topology = cluster.Topology(c.Lock.Store) // overrides the scenario
 	case c.Lock.Topology != "":
 		c.Topology = cluster.Topology(c.Lock.Topology)
 	default:
@@ -127,17 +120,15 @@ func defaultTTL(w cluster.World, t cluster.Topology) time.Duration {
 	return DefaultProcessTTL
 }
 
-// TaggedName is the name of the lock in a Redis Cluster, unless the scenario
-// names its locks itself. Only what stands in braces decides about the slot, so
-// that all keys of one lock have the same: a script that counts a fence beside
-// the lock's key is refused otherwise, with CROSSSLOT.
+// TaggedName is the default lock name in a Redis Cluster. The hash tag puts all keys of the lock in
+// one slot. Without it, a script that also increments a fence key fails with CROSSSLOT.
 const TaggedName = "{" + scenarios.LockName + "}"
 
 // header describes the run in its history.
 func (c Config) header(nodes int, store Store) history.Header {
 	s := c.Scenario
 	ttl := s.Workload.LockTTL.Of(c.TTL)
-	if ttl <= 0 { // nobody can promise it, and a history has a TTL
+	if ttl <= 0 { // an invalid TTL under test; the header needs a valid one
 		ttl = c.TTL
 	}
 	deep := s.Workload.Deep() > 1 || s.Workload.Wide() > 1
@@ -152,7 +143,7 @@ func (c Config) header(nodes int, store Store) history.Header {
 	}
 }
 
-// Servers are the settings of nodes that have replicas; others have none.
+// Servers returns the scenario's server settings, which apply only to topologies with replicas.
 func (c Config) Servers() scenarios.Servers {
 	if !c.Topology.Replicates() {
 		return scenarios.Servers{}
@@ -160,8 +151,7 @@ func (c Config) Servers() scenarios.Servers {
 	return c.Scenario.Servers
 }
 
-// Nodes is how many there are: as many as the scenario says, or as there are
-// servers that run already.
+// Nodes returns the number of nodes: the scenario's, or that of the existing independent servers.
 func (c Config) Nodes() int {
 	if c.Running > 0 && c.Topology == cluster.Independent {
 		return c.Running
@@ -169,9 +159,8 @@ func (c Config) Nodes() int {
 	return c.Scenario.NodesOf(c.Topology)
 }
 
-// quorum is 1 for a lock on one node that has independent ones to choose from, a
-// majority for one that takes the nodes of a Redis Cluster for independent, and
-// 0, what the topology says, otherwise.
+// quorum returns 1 for a single-node lock on independent nodes, a majority for a quorum lock on a
+// Redis Cluster, and otherwise 0, which means the topology's default.
 func (c Config) quorum() int {
 	switch {
 	case c.Topology == cluster.Independent && !c.Lock.Quorum:
@@ -194,8 +183,7 @@ func (c Config) LockKeys() []string {
 	return keys
 }
 
-// abilities are those of the lock's leases and what the lock itself promises,
-// as the checks ask for them.
+// abilities returns the features of the lock and its leases, as the checks name them.
 func (c Config) abilities() []string {
 	out := append([]string{}, c.Lock.Abilities...)
 	if c.Lock.Fair {
@@ -204,7 +192,7 @@ func (c Config) abilities() []string {
 	return out
 }
 
-// versions of what decides the outcome.
+// versions returns the versions of the components that affect the outcome.
 func versions(store Store) map[string]string {
 	out := map[string]string{}
 	if v := store.Version(); v != "" {
@@ -223,10 +211,10 @@ func versions(store Store) map[string]string {
 	return out
 }
 
-// Plan is the part of the scenario's nemesis that fits the run.
+// Plan returns the scenario's nemesis steps that apply to the run's topology.
 func (c Config) Plan() nemesis.Plan { return c.Scenario.Nemesis.For(c.Topology) }
 
-// Missing says in words what a world lacks for the scenario.
+// Missing returns why a world with these topologies and abilities cannot execute the run, or "".
 func (c Config) Missing(topologies []cluster.Topology, have []cluster.Ability) string {
 	switch own := c.Topology.Store(); {
 	case c.Lock.Store != "" && c.Lock.Store != string(c.Topology):
@@ -270,8 +258,8 @@ func (c Config) Missing(topologies []cluster.Topology, have []cluster.Ability) s
 	return c.unfit()
 }
 
-// unfit says why the workload is nothing for the lock. It is no pass: what a
-// lock does not offer has not been shown to work.
+// unfit returns why the workload does not apply to the lock, or "". Such a run is skipped rather
+// than passed, because it tests nothing.
 func (c Config) unfit() string {
 	w := c.Scenario.Workload
 	switch semaphore := c.Lock.Kind == impl.KindSemaphore; {
@@ -302,7 +290,7 @@ func jumpsClient(s nemesis.Step) bool {
 	return jumps
 }
 
-// Grace is how long after the stop clients may take to finish their round.
+// Grace returns how long clients may take to finish their round after being told to stop.
 func (c Config) Grace() time.Duration {
 	w := c.Scenario.Workload
 	one := w.AcquireTimeout.Of(c.TTL) + w.Hold.Of(c.TTL) + 2*w.CallTimeout.Of(c.TTL) + w.WriteTimeout.Of(c.TTL) + c.TTL

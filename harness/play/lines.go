@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// request and answer are the lines between a client and the value. They are JSON; the
-// usual ones are written and read here, since reflection would take a twentieth of a run.
+// request and answer are the JSON lines between a client and the resource. The common forms are
+// encoded and parsed by hand, because reflection would take 5% of a run.
 type request struct {
 	F       string  `json:"f"`
 	Process int     `json:"process"`
@@ -23,7 +23,7 @@ type answer struct {
 	Refused string `json:"refused,omitempty"`
 }
 
-// lineSize is more than a usual line has, in bytes.
+// lineSize is an upper bound on the bytes of a typical line.
 const lineSize = 96
 
 func (r request) line() []byte {
@@ -45,7 +45,7 @@ func (a answer) line() []byte {
 	return append(strconv.AppendInt([]byte(`{"version":`), a.Version, 10), '}')
 }
 
-// parseRequest takes a line for a usual one, and is right if it would write the same.
+// parseRequest tries a fast parse, and falls back to encoding/json unless the result encodes to line.
 func parseRequest(line []byte) (request, error) {
 	text := string(line)
 	r := request{F: history.Read, Process: int(after(text, `"process":`)), Acq: int(after(text, `"acq":`)), Seen: int64(after(text, `"seen":`))}
@@ -61,7 +61,7 @@ func parseRequest(line []byte) (request, error) {
 	return parse[request](line)
 }
 
-// parseAnswer does likewise.
+// parseAnswer is like parseRequest for an answer.
 func parseAnswer(line []byte) (answer, error) {
 	text := strings.TrimSuffix(string(line), "\n")
 	if a := (answer{Version: int64(after(text, `"version":`))}); string(a.line()) == text {
@@ -75,7 +75,7 @@ func parse[T any](line []byte) (v T, err error) {
 	return v, err
 }
 
-// after is the number that follows a key, or 0.
+// after returns the number that follows key in text, or 0.
 func after(text, key string) (n uint64) {
 	_, rest, _ := strings.Cut(text, key)
 	for i := 0; i < len(rest) && '0' <= rest[i] && rest[i] <= '9'; i++ {

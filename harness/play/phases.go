@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// liveness watches the final phase: it is over as soon as every client that
-// lives has been granted the lock once, which is all there is to show.
+// liveness tracks the final phase, which ends once every surviving client has been granted the lock.
 type liveness struct {
 	mu      sync.Mutex
 	final   bool
@@ -65,20 +64,20 @@ func (l *liveness) failsFast() bool {
 	return false
 }
 
-// shown says that nothing more can be learned.
+// allGranted reports whether every surviving client has been granted the lock in the final phase.
 func (l *liveness) shown() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.final && len(l.waiting) == 0
 }
 
-// finalEvent is the note that begins the phase.
+// finalEvent returns the note that starts the final phase.
 func finalEvent() history.Event {
 	return history.Event{Op: &history.Op{Process: -1, F: history.Phase, Type: history.Note, Error: history.Final}}
 }
 
-// finalLength is how long the phase may last: a little longer than the bound,
-// or a gap that is longer than the bound could not be seen.
+// finalLength returns the maximum length of the final phase. It exceeds the liveness bound, or a
+// violation of the bound could not be observed.
 func (c Config) finalLength() time.Duration {
 	return c.Scenario.Final.Wait.Of(c.TTL) + c.TTL/2
 }
@@ -88,7 +87,7 @@ func (c Config) finalLength() time.Duration {
 // two minutes, twice the usual timeout of a breaker.
 const recoveryTTLs = 12
 
-// Look is how often a phase asks whether it is over.
+// Look returns the interval at which a phase polls for its end.
 func (c Config) Look() time.Duration { return (c.TTL / checks).Truncate(time.Microsecond) }
 
 // firstPromotion is the ID of the first promotion among the faults. No plan has that many.

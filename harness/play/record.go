@@ -11,9 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// thread is one sequential thread of a client in the history. It gives every
-// event its process number and hands it on; the call returns when the client
-// may take its next step.
+// thread records the events of one sequential thread of a client under its process number.
+// Recording blocks until the client may continue.
 type thread struct {
 	client  string
 	number  int // among the client's threads
@@ -30,8 +29,8 @@ func (t *thread) note(op history.Op) {
 	t.record(history.Event{T: t.clock(), Op: &op})
 }
 
-// done records a completion, and retires the process after an unknown one:
-// from then on nobody knows what it is doing.
+// done records a completion. After an unknown outcome the thread takes a new process number, as in
+// Jepsen, because the call may still take effect.
 func (t *thread) done(op history.Op) {
 	t.note(op)
 	if op.Type == history.Info {
@@ -54,9 +53,9 @@ func outcome(op history.Op, err error) history.Op {
 	return op
 }
 
-// recorded is the only door to a lock: workloads never see the raw one. The
-// call is stamped before it is made and the return after, so a pause in
-// between can only shorten a believed interval, never invent an overlap.
+// recorded wraps a lock and records its calls. Workloads never use a lock directly. An invocation is
+// timestamped before the call and a completion after it, so a pause in between can only shorten a
+// belief, never create a false overlap.
 type recorded struct {
 	lock   impl.Lock
 	name   string
@@ -65,8 +64,7 @@ type recorded struct {
 	start  time.Time // of the run, on this client's clock
 }
 
-// deadlineOf gives a context's deadline as nanoseconds of the run, or nil where
-// it has none.
+// deadlineOf returns ctx's deadline in nanoseconds of the run, or nil if it has none.
 func deadlineOf(ctx context.Context, start time.Time) *int64 {
 	at, ok := ctx.Deadline()
 	if !ok {
@@ -85,13 +83,12 @@ type hold struct {
 	acq    int
 	mode   string
 	fence  *uint64
-	told   time.Time // latest validity end that was told
-	// renewal says that a failed renewal has been noted.
+	told   time.Time // the end of validity that the lease last reported
+	// renewal is set once a failed renewal has been recorded.
 	renewal bool
 }
 
-// acquire makes one attempt under an acquisition number, and in a mode if the
-// workload has readers.
+// acquire makes one attempt with acquisition number acq. The mode is empty unless the workload has readers.
 func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, error) {
 	r.thread.note(history.Op{F: history.Acquire, Type: history.Invoke, Lock: r.name, Acq: acq, Mode: mode, Deadline: deadlineOf(ctx, r.start)})
 	lease, err := r.ask(ctx, mode)
@@ -114,7 +111,7 @@ func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, er
 	return h, nil
 }
 
-// ask asks the lock itself.
+// callAcquire calls the lock's acquire method for the mode.
 func (r *recorded) ask(ctx context.Context, mode string) (impl.Lease, error) {
 	both, _ := r.lock.(impl.RWLock) // a run with readers has such a lock
 	switch mode {
@@ -126,7 +123,7 @@ func (r *recorded) ask(ctx context.Context, mode string) (impl.Lease, error) {
 	return r.lock.Acquire(ctx)
 }
 
-// op is an event of the acquisition.
+// op returns an event of this acquisition.
 func (h *hold) op(f string, t history.Type) history.Op {
 	return history.Op{F: f, Type: t, Lock: h.lock.name, Acq: h.acq}
 }
@@ -134,7 +131,7 @@ func (h *hold) op(f string, t history.Type) history.Op {
 // note records what the holder noticed or did.
 func (h *hold) note(f string) { h.thread.note(h.op(f, history.Note)) }
 
-// ask gets the validity end from the lease, as nanoseconds of the run.
+// refreshValidity returns the lease's end of validity in nanoseconds of the run, or nil if it has none.
 func (h *hold) ask() *int64 {
 	v, ok := h.lease.(impl.Validity)
 	if !ok {
@@ -145,8 +142,8 @@ func (h *hold) ask() *int64 {
 	return &until
 }
 
-// valid asks whether the lease still holds and notes the answer when it says
-// something new. A lease that tells nothing is believed in.
+// valid reports whether the lease still holds, and records any change. A lease that reports neither
+// validity nor loss is assumed to hold.
 func (h *hold) valid() bool {
 	h.askRenewal()
 	if h.isLost() {
@@ -170,8 +167,8 @@ func (h *hold) valid() bool {
 	return true
 }
 
-// askRenewal notes, once, that the renewal has ended with an error. The
-// workload does not act on it: an error in a log stops no holder.
+// askRenewal records the first renewal error. The workload ignores it, just as a logged error
+// would not stop a real holder.
 func (h *hold) askRenewal() {
 	s, ok := h.lease.(impl.SelfRenewing)
 	if !ok || h.renewal {
@@ -185,7 +182,7 @@ func (h *hold) askRenewal() {
 	}
 }
 
-// lost is the loss notice, or nil for ever where there is none.
+// lost returns the lease's loss channel, or nil if it has none.
 func (h *hold) lost() <-chan struct{} {
 	if l, ok := h.lease.(impl.LossNotifier); ok {
 		return l.Lost()
@@ -200,7 +197,7 @@ func (h *hold) extendable() bool {
 	return fixed || chosen
 }
 
-// extend asks for another TTL and says whether the lock said yes.
+// extend extends the lease and reports whether that succeeded.
 func (h *hold) extend(ctx context.Context, by scenarios.LockTTL) bool {
 	op := h.op(history.Extend, history.Invoke)
 	op.Deadline = deadlineOf(ctx, h.start)
@@ -220,8 +217,7 @@ func (h *hold) extend(ctx context.Context, by scenarios.LockTTL) bool {
 	return err == nil
 }
 
-// release gives the lock back, and says whether it was a clean end: given back
-// without an error, and no loss told up to then.
+// release releases the lock and reports whether it did so without an error or a loss notification.
 func (h *hold) release(ctx context.Context) (clean bool) {
 	h.askRenewal()
 	op := h.op(history.Release, history.Invoke)
@@ -242,8 +238,7 @@ func (h *hold) isLost() bool {
 	}
 }
 
-// lookBack looks at the loss notice some time after a clean release, where
-// there must be none.
+// checkLateLoss records a loss notification that arrives after a clean release, where none is allowed.
 func (h *hold) lookBack() {
 	if h.isLost() {
 		h.note(history.Lost)

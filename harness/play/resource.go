@@ -13,25 +13,22 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// Resource is the door to the protected resource: one versioned value that
-// clients read and write under the lock. It records everything in the order in
-// which the store behind it applied it: one call at a time goes through.
+// Resource serves the protected resource: one versioned value that clients read and write under the
+// lock. It serializes calls, so it records them in the order in which the store applies them.
 //
-// A plain resource applies every write. A guarded one remembers the highest
-// fence it has seen, on reads too, and refuses what is older; its store decides.
-// Reads must count, or a late write slips in between another's read and write:
+// A plain resource applies every write. The store of a guarded one remembers the highest fence it has
+// seen and refuses older ones. Reads must count too, or a late write can land between another
+// client's read and write:
 //
 //	A(33) reads v0, pauses
 //	B(34) reads v0                     the resource has seen 33 only
 //	A(33) writes v1 over v0, applied   33 is not older than 33
 //	B(34) writes v2 over v0, applied   A's write is lost
 //
-// A checked one looks at no fence: it refuses a write whose writer has not read
-// the version that is there.
+// A checked resource ignores fences, and refuses a write that is not based on the current version.
 //
-// After the first error of its store it is shut: it lets nothing through and
-// answers nobody, so that what is recorded is all that was applied, but for the
-// one call of which nobody knows.
+// After the first store error, a Resource neither forwards nor answers calls. The history then has
+// everything that was applied, except possibly the call that failed.
 type Resource struct {
 	store  Store
 	record func(history.Event)
@@ -39,30 +36,30 @@ type Resource struct {
 
 	mu      sync.Mutex
 	err     error
-	version int64 // what the last call left there
+	version int64 // after the last call
 }
 
-// Store is where the value lives; see package value.
+// Store holds the value. See package value.
 type Store interface {
-	// Do reads or writes. After an error it is not known whether it did.
+	// Do reads or writes the value. After an error the outcome is unknown.
 	Do(ctx context.Context, c value.Call) (value.Outcome, error)
-	// Version of what the value lives in, for the record; "" if it has none.
+	// Version returns the version of the store's software, or "".
 	Version() string
 	// Close removes the value.
 	Close(ctx context.Context) error
 }
 
-// closeLimit is how long a store may take to remove its value, in real time.
+// closeLimit is the wall-clock timeout for removing the value.
 const closeLimit = 10 * time.Second
 
-// CloseStore removes the value, also after Ctrl-C.
+// CloseStore removes the value, even after an interrupt.
 func CloseStore(s Store) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeLimit)
 	defer cancel()
 	return s.Close(ctx)
 }
 
-// OpenStore makes the value of this run.
+// OpenStore creates the value for this run.
 func (c Config) OpenStore(ctx context.Context) (Store, error) {
 	rule := value.Rule(c.Scenario.Workload.Resource)
 	if c.Resource.Kind() == value.KindBuiltin {
@@ -74,14 +71,13 @@ func (c Config) OpenStore(ctx context.Context) (Store, error) {
 	return c.Open(ctx, c.Resource, rule)
 }
 
-// NewResource makes the door to a store. Failed is told of the store's first
-// error, and may be nil.
+// NewResource returns a Resource backed by store. If failed is not nil, it gets the first store error.
 func NewResource(store Store, record func(history.Event), failed func(error)) *Resource {
 	return &Resource{store: store, record: record, failed: failed}
 }
 
-// Session serves one connection of a client: a request line in, an answer line
-// out, or nil where there will be no answer.
+// Session returns the handler for one client connection. The handler maps a request line to a reply
+// line, or to nil for no reply.
 func (r *Resource) Session(client string) func(line []byte) []byte {
 	return func(line []byte) []byte {
 		req, err := parseRequest(line)
@@ -124,13 +120,12 @@ func (r *Resource) serve(client string, req request) (_ answer, ok bool) {
 	return answer{Version: ev.Version, Refused: ev.Refused}, true
 }
 
-// follows says whether the store still had what the last call had left there. All
-// calls come through this door, so if it had not, no client of the run is to
-// blame, and no check can say what became of an update:
+// checkContinuity returns an error unless the store still had the version that the last call left.
+// All calls go through the Resource, so a mismatch is not a client's fault and invalidates the checks:
 //
-//	c1 writes version 4 over version 3, and is told so
-//	c2 reads version 3              <- the store forgot, or went back
-//	c2 reads version 10             <- or somebody else wrote
+//	c1  writes version 4 over version 3, acknowledged
+//	c2  reads version 3                    <- the store lost the write
+//	c2  reads version 10                   <- or something else wrote
 func (r *Resource) follows(got value.Outcome) error {
 	was := r.version
 	r.version = got.Version
@@ -141,7 +136,7 @@ func (r *Resource) follows(got value.Outcome) error {
 		value.ErrStore, got.Before, was)
 }
 
-// refusal says why a call was not applied.
+// refusal returns why a call was not applied.
 func refusal(req request, got value.Outcome) string {
 	if got.Unread {
 		return fmt.Sprintf("version %d was read and is not the newest, %d", req.Seen, got.Version)
@@ -149,25 +144,25 @@ func refusal(req request, got value.Outcome) string {
 	return fmt.Sprintf("fence %d is older than %d", *req.Fence, got.Highest)
 }
 
-// Err is the error that shut the door.
+// Err returns the first store error, if any.
 func (r *Resource) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.err
 }
 
-// errRefused: the resource saw a newer fence.
+// errRefused means that the resource saw a newer fence or version.
 var errRefused = errors.New("the resource refused the request")
 
-// storage is a client's connection to the value. It dials when it must.
+// storage is a client's connection to the resource. It dials on demand.
 type storage struct {
 	dial func(ctx context.Context) (net.Conn, error)
 	conn net.Conn
 	rd   *bufio.Reader
 }
 
-// call sends a request and waits for the answer. After an error the
-// connection is given up: what was sent may still arrive.
+// call sends a request and waits for the reply. After an error it closes the connection, but the
+// request may still arrive.
 func (s *storage) call(ctx context.Context, timeout time.Duration, req request) (answer, error) {
 	deadline := time.Now().Add(timeout)
 	if sooner, ok := ctx.Deadline(); ok && sooner.Before(deadline) {
@@ -209,7 +204,7 @@ func (s *storage) exchange(ctx context.Context, deadline time.Time, req request)
 
 func (s *storage) close() {
 	if s.conn != nil {
-		_ = s.conn.Close() // given up: its error tells nothing new
+		_ = s.conn.Close() // the connection is abandoned anyway
 		s.conn = nil
 	}
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// actor is one thread of a client: it plays one round after the other.
+// actor is one thread of a client. It executes rounds in sequence.
 type actor struct {
 	*Client
-	// all threads of the run, and which of them this one is.
+	// all is the number of threads in the run, and first is this thread's index.
 	all, first int
 	thread     *thread
 	locks      []*recorded
@@ -25,8 +25,7 @@ type actor struct {
 	acqs       int
 }
 
-// checks is how many times in a TTL a holder looks at its lease while it
-// works.
+// checks is how many times per TTL a working holder checks its lease.
 const checks = 20
 
 func (a *actor) run(ctx context.Context) {
@@ -37,14 +36,13 @@ func (a *actor) run(ctx context.Context) {
 	}
 }
 
-// next numbers acquisitions, apart from those of every other thread.
+// next returns an acquisition number that is unique in the run.
 func (a *actor) next() int {
 	a.acqs++
 	return (a.acqs-1)*a.all + a.first + 1
 }
 
-// round takes the lock, or several, and if that succeeds plays one critical
-// section.
+// round acquires the locks and, on success, executes one critical section.
 func (a *actor) round(ctx context.Context) {
 	w := a.Workload
 	held := a.take(ctx, a.mode())
@@ -63,7 +61,7 @@ func (a *actor) round(ctx context.Context) {
 	}
 }
 
-// mode of the next round: empty unless the workload has readers.
+// mode returns the mode of the next round. It is empty unless the workload has readers.
 func (a *actor) mode() string {
 	w := a.Workload
 	switch {
@@ -75,10 +73,9 @@ func (a *actor) mode() string {
 	return history.Writing
 }
 
-// patience is how long the client waits for a lock. Where it is meant to end in
-// the middle of things it ends between two of the instants, a microsecond apart,
-// at which replies arrive in the simulator: what comes first would be decided by
-// the scheduler otherwise.
+// acquireTimeout returns how long the client waits for a lock. A timeout that is expected to fire is
+// offset by half a microsecond. Simulated replies arrive on whole microseconds, and a tie would be
+// decided by the scheduler.
 func (a *actor) patience() time.Duration {
 	const between = time.Microsecond / 2
 	switch {
@@ -90,7 +87,7 @@ func (a *actor) patience() time.Duration {
 	return a.span(a.Workload.AcquireTimeout)
 }
 
-// order is that in which the client takes the locks.
+// order returns the locks in the order in which the client acquires them.
 func (a *actor) order() []*recorded {
 	order := slices.Clone(a.locks)
 	if a.Workload.Order == scenarios.Opposite && a.Index%2 == 1 {
@@ -99,11 +96,9 @@ func (a *actor) order() []*recorded {
 	return order
 }
 
-// take acquires all locks of a round, each inside the ones before it. The first
-// is asked for once: who is refused comes back with the next round. From then on
-// the client works for a while under what it has, and asks for the next one
-// again and again until its patience ends, as code does that must have both;
-// that is what deadlocks are made of.
+// acquireAll acquires the locks of a round, nested, or returns nil. It tries the first lock once. Before
+// each further lock it works for a while, and then retries until the timeout while holding the
+// earlier ones. That is the pattern that causes deadlocks.
 func (a *actor) take(ctx context.Context, mode string) []*hold {
 	var held []*hold
 	for i, lock := range a.order() {
@@ -136,8 +131,7 @@ func (a *actor) acquire(ctx context.Context, lock *recorded, mode string, timeou
 	return lock.acquire(ctx, a.next(), mode)
 }
 
-// giveBack releases what is held, the innermost first, and returns the holds
-// that ended cleanly.
+// releaseAll releases the locks, innermost first, and returns the holds that ended cleanly.
 func (a *actor) giveBack(ctx context.Context, held []*hold) (clean []*hold) {
 	for _, h := range slices.Backward(held) {
 		rctx, done := a.call(context.WithoutCancel(ctx), history.Release, a.span(a.Workload.CallTimeout))
@@ -175,8 +169,7 @@ func (a *actor) pause(ctx context.Context, d time.Duration) {
 	a.Step()
 }
 
-// jitter spreads a wait by a quarter to both sides, so that clients do not
-// march in step.
+// jitter varies a wait by up to 25% either way, so that clients do not run in lockstep.
 func (a *actor) jitter(d time.Duration) time.Duration {
 	if d <= 0 {
 		return 0

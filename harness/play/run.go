@@ -1,9 +1,9 @@
-// Package play plays one run in the world that it is given: it starts the clients
-// and the nemesis driver, plays the safety phase, heals everything, plays the
-// liveness phase, and gives back the history. It judges nothing.
+// Package play executes one run in a given world. It starts the clients and the nemesis, runs the
+// safety phase, heals all faults, runs the liveness phase and returns the history. It does not check
+// the history.
 //
-// The phases are in this file and the workload is in client.go, the same in every
-// world. What a world has to offer is in world.go.
+// The phases (run.go) and the workload (client.go) are the same in every world. world.go has the
+// interfaces that a world implements.
 package play
 
 import (
@@ -22,24 +22,24 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// Result is what a run leaves.
+// Result is the outcome of a run.
 type Result struct {
 	History *history.History
-	// Virtual is how long the run lasted on its own clock, Wall on ours.
+	// Virtual is the duration on the run's own clock, and Wall the duration in real time.
 	Virtual, Wall time.Duration
-	// Leaks are what the lock left running.
+	// Leaks describes what the lock left running.
 	Leaks []string
-	// Err is a failure of the run itself: a fault that could not be injected
-	// or healed, a world that broke. The history up to then is kept.
+	// Err is a failure of the run itself, such as a fault that could not be injected or healed, or a
+	// lost server. History has the events up to that point.
 	Err error
-	// Skipped says why the world could not play the scenario at all.
+	// Skipped is why the world could not run the scenario, if so.
 	Skipped string
-	// StoodStill says that it was skipped when it had begun: its goroutines are still there,
-	// with whatever they have locked.
+	// StoodStill is set if the run was skipped because it stalled. Its goroutines still exist and may
+	// hold mutexes.
 	StoodStill bool
-	// Callers are the calls that sent the command of a server event, by its index in
-	// the history: program counters as of [runtime.Callers], from the client library's
-	// Write outwards. An event that no client caused has none.
+	// Callers maps the history index of a server event to the call stack that sent its command: program
+	// counters as from [runtime.Callers], starting at the client library's Write. Events that no client
+	// caused have no entry.
 	Callers map[int][]uintptr
 	// Stacks replaces Callers for a lock that is a program of its own: the frames that the
 	// program reported, innermost first, each as "file:line function".
@@ -47,25 +47,24 @@ type Result struct {
 }
 
 var (
-	// ErrInterrupted says that the run was ended from outside, by Ctrl-C.
+	// ErrInterrupted means that the run was canceled, for example by Ctrl-C.
 	ErrInterrupted = errors.New("interrupted")
-	// ErrTooMany says that a run was stopped since its history would fill the memory.
+	// ErrTooMany means that the run was stopped because its history grew too large.
 	ErrTooMany = errors.New("the run was stopped")
 )
 
-// MostEvents is how many events the history of a run may have. Those of our
-// scenarios have some thousands; one event takes up to three kilobytes until it
-// is judged and drawn, so this is what a machine with two gigabytes can bear.
-// A run that outgrows it is stopped with [ErrTooMany].
+// MostEvents is the default limit on the events in a history. A run that exceeds it fails with
+// [ErrTooMany]. The built-in scenarios produce a few thousand. Checking and reporting take up to 3 KB
+// per event, so the limit suits a machine with 2 GB of memory.
 const MostEvents = 500_000
 
-// BuildLock begins the error of a lock that refused to be built.
+// BuildLock is the text of [ErrNotBuilt].
 const BuildLock = "build lock"
 
-// ErrNotBuilt is the error of a lock that refused to be built.
+// ErrNotBuilt means that the lock's constructor failed.
 var ErrNotBuilt = errors.New(BuildLock)
 
-// Play plays a run in its world.
+// Play executes a run in its world.
 func Play(ctx context.Context, c Config) *Result {
 	c = c.WithDefaults()
 	Silence()
@@ -87,23 +86,22 @@ func Play(ctx context.Context, c Config) *Result {
 	return r
 }
 
-// declareVoid notes in the history why nothing follows from it: what clients met
-// was the failure of something that is no part of what is tested, and nobody
-// knows what they would have done without.
+// declareVoid marks the history as void if the test infrastructure failed, because the clients'
+// behavior then proves nothing about the lock.
 func (r *Result) declareVoid() {
 	if r.History != nil && (errors.Is(r.Err, cluster.ErrLost) || errors.Is(r.Err, value.ErrStore)) {
 		r.History.Header.Void = r.Err.Error()
 	}
 }
 
-// Run is one run under way.
+// Run is a run in progress.
 type Run struct {
 	Config
 	Header history.Header
 	// Recorder keeps the history; Clock is nanoseconds since the start of the run.
 	Recorder *history.Recorder
 	Clock    func() int64
-	// Resource is the door to the protected value.
+	// Resource serves the protected value.
 	Resource *Resource
 
 	stage      Stage
@@ -112,8 +110,7 @@ type Run struct {
 	promotions atomic.Int64
 }
 
-// NewRun begins the history of a run. Failed is told of the first error of the
-// resource's store, and may be nil.
+// NewRun starts the history of a run. If failed is not nil, it gets the first error of the store.
 func NewRun(c Config, clock func() int64, store Store, failed func(error)) *Run {
 	r := &Run{Config: c, Header: c.header(c.Nodes(), store), Recorder: history.NewRecorder(clock), Clock: clock}
 	r.Recorder.SetHeader(r.Header)
@@ -121,7 +118,7 @@ func NewRun(c Config, clock func() int64, store Store, failed func(error)) *Run 
 	return r
 }
 
-// Play plays the phases of the run on a stage, and closes it.
+// Play executes the phases of the run on a stage, and closes the stage.
 func (r *Run) Play(ctx context.Context, s Stage) *Result {
 	r.stage = s
 	r.Recorder.SetHeader(r.Header)
@@ -137,15 +134,15 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 	}
 	ended := s.Sleep(r.Scenario.Length.Of(r.TTL))
 	if r.Scenario.Final.Heal {
-		// What goes wrong here is told once, by the last call below.
+		// The last call of HealAll below reports any error.
 		if healed := r.driver.HealAll(); healed == nil && !ended {
 			ended, res.Err = r.settle(ctx)
 		}
 	}
 	res.Leaks = s.Finish(ended || res.Err != nil)
-	res.Err = errors.Join(res.Err, r.driver.HealAll()) // what had no final phase
+	res.Err = errors.Join(res.Err, r.driver.HealAll()) // for scenarios without a final phase
 	r.unfired(append(r.driver.Unfired(), s.Pending()...))
-	// Causes come before what they lead to.
+	// List causes before their effects.
 	res.Err = errors.Join(s.End(ctx, res.Err == nil && !ended), res.Err)
 	res.Virtual = time.Duration(r.Clock())
 	r.Recorder.SetHeader(r.Header)
@@ -159,8 +156,7 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 
 func (r *Run) record(ev history.Event) { r.Recorder.Record(ev) }
 
-// settle plays the liveness phase once the nodes are whole again. Healed is what
-// we broke; what the nodes make of it takes a while.
+// runFinalPhase waits for the nodes to recover from the healed faults, then runs the liveness phase.
 func (r *Run) settle(ctx context.Context) (ended bool, err error) {
 	if err := r.stage.Whole(ctx); err != nil {
 		return false, err
@@ -188,29 +184,27 @@ func (r *Run) awaitGrants(limit time.Duration) (ended bool) {
 	return false
 }
 
-// unfired records faults that never happened: a run whose fault did not
-// strike proves nothing, and the coverage check says so.
+// unfired records the faults that never fired, so that the coverage check can reject the run.
 func (r *Run) unfired(faults []string) {
 	for _, what := range faults {
 		r.record(history.Event{Nemesis: &history.Nemesis{Fault: what, Phase: history.Never}})
 	}
 }
 
-// TooMany is the error of a run that is stopped by [Config.MostEvents].
+// TooMany returns the error for a run that exceeds [Config.MostEvents].
 func (c Config) TooMany() error {
 	return fmt.Errorf("%w: its history has more than %d events; shorten the scenario, or increase its waits (think, hold, retry)",
 		ErrTooMany, c.MostEvents)
 }
 
-// Silence keeps go-redis from logging every refused dial to stderr: refused
-// dials are what a nemesis is for, and the history has them. Where nobody breaks
-// anything the error that is returned says the same.
+// Silence disables go-redis's logging. Refused dials are expected under faults, and the history or
+// the returned error already reports them.
 func Silence() { silence.Do(func() { redis.SetLogger(quiet{}) }) }
 
-// quiet is a logger that says nothing.
+// quiet is a logger that discards everything.
 type quiet struct{}
 
 // Printf implements go-redis's logger.
 func (quiet) Printf(context.Context, string, ...any) {}
 
-var silence sync.Once // go-redis's logger is one for the process
+var silence sync.Once // go-redis's logger is global

@@ -11,10 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// section is what a round does under its locks. It ends early when a lease says
-// that it is over. The resource belongs to the lock that the scenario names
-// first, in whichever order they were taken: fences of two locks cannot be
-// compared.
+// section executes the critical section of a round. It ends early if a lease is no longer valid. The
+// resource uses the fence of the scenario's first lock, whatever the order of acquisition, because
+// fences of different locks are not comparable.
 func (a *actor) section(ctx context.Context, held []*hold) {
 	main := held[slices.IndexFunc(held, func(h *hold) bool { return h.lock == a.locks[0] })]
 	switch {
@@ -47,15 +46,14 @@ func (a *actor) update(ctx context.Context, held []*hold, main *hold) {
 	a.write(ctx, main, version)
 }
 
-// deeper works at every level of a re-entered lock: before the inner section
-// and after it, when a lock that does not count has let go of everything.
+// workNested works at every level of a reentered lock: before the inner section, and again after it,
+// when a lock without a hold count has already been released.
 //
 //	acquire, work
 //	    acquire again, work, release
 //	work, release
 //
-// It says whether every lease still held at the end. An inner acquire that is
-// refused leaves out the inner section.
+// It reports whether all leases still held at the end. A failed inner acquire skips the inner section.
 func (a *actor) deeper(ctx context.Context, held []*hold, main *hold, levels int) bool {
 	if !a.work(ctx, held) {
 		return false
@@ -74,7 +72,7 @@ func (a *actor) deeper(ctx context.Context, held []*hold, main *hold, levels int
 	return a.work(ctx, held)
 }
 
-// valid says whether every lease still holds.
+// valid reports whether every lease still holds.
 func valid(held []*hold) bool {
 	return !slices.ContainsFunc(held, func(h *hold) bool { return !h.valid() })
 }
@@ -111,11 +109,11 @@ func (a *actor) write(ctx context.Context, h *hold, seen int64) {
 	h.thread.done(storeOutcome(op, err))
 }
 
-// codeRefused stands on a request that the guarded resource refused.
+// codeRefused is the error code of a request that the resource refused.
 const codeRefused = "REFUSED"
 
-// storeOutcome completes a read or write: refused is definite, a reply is
-// definite, anything else may have happened or may happen later.
+// storeOutcome completes a read or write. A reply or a refusal is definite. After any other error
+// the call may have taken effect, or may do so later.
 func storeOutcome(op history.Op, err error) history.Op {
 	switch {
 	case err == nil:
@@ -128,8 +126,8 @@ func storeOutcome(op history.Op, err error) history.Op {
 	return op
 }
 
-// work holds the locks for a while, looking at the leases now and then if they
-// tell anything. It says whether they all still held at the end.
+// work holds the locks for a while, and periodically checks the leases that report validity or loss.
+// It reports whether all of them still held at the end.
 func (a *actor) work(ctx context.Context, held []*hold) bool {
 	left := a.Workload.HoldAt(a.Name, time.Duration(a.Clock()), a.TTL)
 	slice := left
@@ -174,8 +172,7 @@ func (a *actor) work(ctx context.Context, held []*hold) bool {
 	return true
 }
 
-// extend lengthens the lease by hand. A holder that does not get its yes
-// leaves without writing, whatever the reason.
+// extend extends the lease explicitly. On any failure the holder leaves without writing.
 func (a *actor) extend(ctx context.Context, h *hold) bool {
 	ectx, done := a.call(ctx, history.Extend, a.span(a.Workload.CallTimeout))
 	defer done()

@@ -7,39 +7,35 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// World is where runs are played: virtual time, or real servers.
+// World is where runs execute: in the simulator or on real servers.
 type World interface {
-	// Name is its word in histories and commands.
+	// Name returns the world's name in histories and on the command line.
 	Name() cluster.World
-	// Missing says what the world lacks for a run, or nothing; see
-	// [Config.Missing]. An error says that the world is not there at all.
+	// Missing returns why the world cannot execute the run, or "". See [Config.Missing]. An error means
+	// that the world is unavailable.
 	Missing(ctx context.Context, c Config) (string, error)
-	// Play builds a stage and lets [Run.Play] play the run on it.
+	// Play builds a stage and calls [Run.Play] with it.
 	Play(ctx context.Context, c Config) *Result
 }
 
-// Stage is a world that was built for one run, with its clients. Its verbs that
-// break things are the optional interfaces of package cluster.
+// Stage is an instance of a world and its clients, built for one run. It supports faults by
+// implementing the optional interfaces of package cluster.
 type Stage interface {
 	cluster.Cluster
-	// Begin starts the clock and the clients. Faults of time zero strike between
-	// the two, when it calls strike.
+	// Begin starts the clock, calls strike to inject the faults at time zero, and starts the clients.
 	Begin(strike func()) error
-	// Sleep lets the run go on for a while. It says whether the run has to end
-	// before its time: it was interrupted, or something broke.
+	// Sleep lets the run proceed for d. It reports whether an interrupt or a failure ended the run.
 	Sleep(d time.Duration) (ended bool)
-	// Whole waits until the nodes are one again after the heals. What ends the run
-	// meanwhile is no error here: Sleep tells it.
+	// Whole waits for the nodes to recover after healing. If the run ends during the wait, Sleep
+	// reports that instead.
 	Whole(ctx context.Context) error
-	// Finish lets the clients end their rounds, or not at all where the run has
-	// been given up. It says who did not end.
+	// Finish stops the clients and returns descriptions of those still running. Unless givenUp is set,
+	// it lets them finish their rounds first.
 	Finish(givenUp bool) (leaks []string)
-	// Pending are faults that were injected and have found nothing to strike.
+	// Pending returns the faults that were injected but have not taken effect.
 	Pending() []string
-	// End records all that is still to be told. Sound says that nothing went wrong
-	// up to here.
+	// End records the remaining events. The argument sound is true if nothing has failed so far.
 	End(ctx context.Context, sound bool) error
-	// Close takes down what Begin and the world have started. The history is
-	// complete by then.
+	// Close stops everything that Begin and the world started. The history is already complete.
 	Close() error
 }

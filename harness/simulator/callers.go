@@ -6,7 +6,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// callers keeps which calls sent the command of each server event.
+// callers stores the call stack that sent the command of each server event.
 type callers struct {
 	mu sync.Mutex
 	of map[*history.Server][]uintptr
@@ -18,7 +18,7 @@ func (c *callers) note(ev *history.Server, calls []uintptr) {
 	c.of[ev] = calls
 }
 
-// in gives them by the place of their event in the history.
+// in returns the call stacks by the index of their event in h.
 func (c *callers) in(h *history.History) map[int][]uintptr {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -87,7 +87,7 @@ func (s *stage) awaitBuild(m *member) {
 	}
 }
 
-// offBeat keeps a wait from ending at the same instant as a timeout of the lock, which would
+// tieBreak keeps a wait from ending at the same instant as a timeout of the lock, which would
 // leave their order to the scheduler.
 const offBeat = 750 * time.Nanosecond
 

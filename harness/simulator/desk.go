@@ -8,29 +8,27 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// desk serves a store from outside a bubble. Drivers of databases have
-// deadlines and connections of the real world, and a bubble has neither: its
-// clock stands in the year 2000, and moves on while its goroutines wait for
-// each other. Whoever waits for a channel from outside a bubble keeps its clock
-// where it is, so to the clients a call takes no time, however long it takes.
+// storeProxy runs a store's calls outside the bubble, because database drivers need real deadlines
+// and connections. A wait on a channel from outside a bubble stops the bubble's clock, so a call
+// takes no virtual time.
 type desk struct {
 	store   play.Store
 	calls   chan value.Call
 	answers chan reply
 	stop    chan struct{}
-	done    chan struct{} // closed when nobody serves any more
+	done    chan struct{} // closed when serve returns
 }
 
-// reply is what the store made of a call.
+// reply is the result of a store call.
 type reply struct {
 	out value.Outcome
 	err error
 }
 
-// errShut is told to a client of a bubble that was given up and still runs.
+// errRunOver is returned to clients that are still running in an abandoned bubble.
 var errShut = errors.New("the run is over")
 
-// newDesk starts to serve. It must be made outside the bubble.
+// newStoreProxy starts a proxy for s. It must be called outside the bubble.
 func newDesk(s play.Store) *desk {
 	d := &desk{
 		store: s, calls: make(chan value.Call), answers: make(chan reply, 1),
@@ -54,13 +52,13 @@ func (d *desk) serve() {
 	}
 }
 
-// end waits for the goroutine that serves.
+// end stops the proxy and waits for its goroutine.
 func (d *desk) end() {
 	close(d.stop)
 	<-d.done
 }
 
-// Do hands a call out of the bubble. The door lets one at a time through.
+// Do forwards a call out of the bubble. [play.Resource] serializes the calls.
 func (d *desk) Do(_ context.Context, c value.Call) (value.Outcome, error) {
 	select {
 	case d.calls <- c:
@@ -71,7 +69,7 @@ func (d *desk) Do(_ context.Context, c value.Call) (value.Outcome, error) {
 	}
 }
 
-// Version of the store.
+// Version returns the store's version.
 func (d *desk) Version() string { return d.store.Version() }
 
 // Close does nothing: the store is closed where it was opened, outside.

@@ -7,21 +7,21 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim"
 )
 
-// ResumeClient implements [cluster.Pauser]. The client goes on in the same instant, but only when
-// whoever ends its pause is done: that one has still to record the end, and may heal more. Which
-// of the two came first would be up to the scheduler otherwise.
+// ResumeClient implements [cluster.Pauser]. The client resumes at the same virtual instant, but only
+// after the caller has recorded the end of the pause and healed any other faults. Otherwise the
+// scheduler would decide the order.
 func (s *stage) ResumeClient(ctx context.Context, name string) error {
-	s.resumes.add(func() { _ = s.nodes.ResumeClient(ctx, name) }) // it knows a client that it has paused
+	s.resumes.add(func() { _ = s.nodes.ResumeClient(ctx, name) }) // cannot fail for a paused client
 	return nil
 }
 
-// deferred are things to do one after the other, each when nothing else in the bubble can run.
+// deferred is a queue of functions, each called when nothing else in the bubble can run.
 type deferred struct {
 	mu    sync.Mutex
 	queue []func()
 }
 
-// add leaves a goroutine until the queue is empty, which is before time goes on.
+// add queues f. A goroutine drains the queue before virtual time advances.
 func (d *deferred) add(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

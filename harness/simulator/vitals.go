@@ -10,33 +10,32 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// A lock that spins, or that waits for a mutex for ever, lets virtual time
-// stand. It is given up after so many looks at a history to which nothing was
-// added; looks are counted and not time, so that a machine that was stopped
-// itself blames nobody.
+// A lock that spins or waits forever for a mutex stops virtual time. The run is abandoned after
+// stallPolls polls without progress. Counting polls rather than elapsed time avoids blaming the lock
+// when the machine itself was suspended.
 const (
 	beat       = 25 * time.Millisecond
 	standstill = 120
 )
 
-// A run that is at rest will not move again, so it ends at one of these earlier looks: at the
-// first if its verdict is unknown, at the second if it hangs.
+// earlyPolls are the polls at which a run whose goroutines are all blocked ends early: at the first if
+// its verdict is unknown, and at the second if it hangs.
 var soon = []int{2, 10, 40}
 
-// vitals are what is seen of a run from outside its bubble.
+// watchdog monitors a run's progress from outside its bubble.
 type vitals struct {
 	rec    atomic.Pointer[history.Recorder]
 	beats  atomic.Int64 // events and steps of the run
 	events atomic.Int64 // events alone
-	// crowded says that callers may have waited for a connection; see pools.
+	// crowded is set if callers may have waited for a pooled connection. See processPools.
 	crowded atomic.Bool
-	// computes says that a program beside this one has been busy since the last look at it.
+	// computes is set if an external program has been busy since the last check.
 	computes atomic.Bool
 	last     int64
 	count    int
 }
 
-// stopped is the result of a run that has not moved for too long; nil for any other.
+// stopped returns the result of a run that has stalled, or nil if it has not.
 func (v *vitals) stopped() *play.Result {
 	if now := v.beats.Load(); now != v.last {
 		v.last, v.count = now, 0
@@ -44,7 +43,7 @@ func (v *vitals) stopped() *play.Result {
 	}
 	v.count++
 	long := v.count >= standstill
-	if long && v.count%10 != 0 || !long && !slices.Contains(soon, v.count) { // a look at all stacks stops the world
+	if long && v.count%10 != 0 || !long && !slices.Contains(soon, v.count) { // dumping all stacks stops the world
 		return nil
 	}
 	all := blame.Stacks()
@@ -68,7 +67,7 @@ func (v *vitals) stopped() *play.Result {
 	return nil
 }
 
-// saved keeps the history of a run that broke.
+// partialResult returns a result with err and the history recorded so far.
 func (v *vitals) saved(err error) *play.Result {
 	r := &play.Result{Err: err}
 	if p := v.rec.Load(); p != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// newLadder lays the steps out: each takes a row, and what is left of the
-// height goes to the long waits.
+// newLadder lays out the steps. Each takes a row, and the remaining height is shared in proportion
+// to the time between them.
 func newLadder(s *story, m measures) *Ladder {
 	d := &Ladder{story: s, measures: m}
 	y := float64(header + 12)
@@ -32,7 +32,7 @@ func (d *Ladder) x(lane string) float64 {
 	return d.left + d.gap*float64(slices.Index(d.lanes, lane))
 }
 
-// y is the height of an instant: of the step at it, or between two steps.
+// y returns the vertical position of an instant, interpolating between steps.
 func (d *Ladder) y(t int64) float64 {
 	i, found := slices.BinarySearchFunc(d.steps, t, func(s step, t int64) int { return cmp.Compare(s.t, t) })
 	switch {
@@ -47,7 +47,7 @@ func (d *Ladder) y(t int64) float64 {
 	return d.ys[i-1] + (d.ys[i]-d.ys[i-1])*(float64(t-a)/float64(b-a))
 }
 
-// Ink is a colour by its meaning: the name of a page's custom property.
+// Ink is a semantic color, identified by the name of a CSS custom property.
 type Ink string
 
 // The inks of the drawing.
@@ -63,7 +63,7 @@ const (
 	Over   Ink = "--over"
 )
 
-// Align is where a text stands to its point.
+// Align is the horizontal alignment of a text relative to its point.
 type Align string
 
 // The alignments, as SVG calls them.
@@ -73,7 +73,7 @@ const (
 	End    Align = "end"
 )
 
-// Text is a line of words, centred on its height.
+// Text is one line of text, vertically centered on Y.
 type Text struct {
 	Ink   Ink
 	Size  float64
@@ -83,10 +83,10 @@ type Text struct {
 	Says  string
 }
 
-// Point is measured from the top left, as one reads.
+// Point is a position measured from the top left.
 type Point struct{ X, Y float64 }
 
-// Pen draws on something.
+// Pen is a drawing backend.
 type Pen interface {
 	Line(ink Ink, width float64, dashes []float64, from, to Point)
 	Fill(ink Ink, corners ...Point)
@@ -104,7 +104,7 @@ func arrow(p Pen, ink Ink, dashes []float64, x0, y0, x1, y1 float64) {
 	p.Fill(ink, Point{x1, y1}, tip(0.4), tip(-0.4))
 }
 
-// Draw draws the story.
+// Draw draws the diagram with p.
 func (d *Ladder) Draw(p Pen) {
 	for _, lane := range d.lanes {
 		x := d.x(lane)
@@ -131,8 +131,7 @@ func (d *Ladder) Draw(p Pen) {
 	}
 }
 
-// hold draws what a client believed as a bar on its lane, and its lease as a
-// line beside.
+// hold draws a client's belief as a bar on its lane, and its guaranteed lease as a line beside it.
 func (d *Ladder) hold(p Pen, a *checker.Acquisition) {
 	x := d.x(a.Client)
 	for _, i := range a.Belief {
@@ -147,7 +146,7 @@ func (d *Ladder) hold(p Pen, a *checker.Acquisition) {
 	p.Line(Muted, 1, nil, Point{x, d.y(a.Done)}, Point{x, d.y(a.BeliefEnd)})
 }
 
-// pause hatches the lane of a client that does not run.
+// pause hatches the lane of a paused client.
 func (d *Ladder) pause(p Pen, x checker.Fault) {
 	at, a, b := d.x(x.On[0]), d.y(x.Start), d.y(x.Stop)
 	box(p, Paused, at-12, a, at-7, b)
@@ -182,10 +181,10 @@ func (d *Ladder) step(p Pen, s step, y float64) {
 	if sent := d.y(s.sent); s.sent > 0 && sent < y-d.row/2 {
 		start = sent
 		if slices.ContainsFunc(d.steps, func(n step) bool { return n.t == s.sent && n.from == serviceLane && n.to == "" }) {
-			start = min(sent+d.row, y) - 3 // below the words of a fault, which run across the lanes
+			start = min(sent+d.row, y) - 3 // below the fault's label, which spans the lanes
 		}
 	}
-	// The ends keep off the bars on the lanes.
+	// Keep the arrow's ends clear of the bars on the lanes.
 	off := float64(11)
 	if to < from {
 		off = -6
@@ -203,7 +202,7 @@ func (d *Ladder) step(p Pen, s step, y float64) {
 	d.label(p, c, s.alarm, Middle, d.x(serviceLane)+d.gap/2, y-8, s.words)
 }
 
-// over writes words that may be long, and takes the lanes away behind them.
+// over draws a label that may be long, and blanks the lanes behind it.
 func (d *Ladder) over(p Pen, c Ink, bold bool, x, y float64, s string) {
 	if w := boldWidth(clip(reports.Printable(s), longestLabel)); d.slim || w > d.gap-16 {
 		box(p, Paper, x-2, y-6, x+w+4, y+6)
@@ -211,7 +210,7 @@ func (d *Ladder) over(p Pen, c Ink, bold bool, x, y float64, s string) {
 	d.label(p, c, bold, Start, x, y, s)
 }
 
-// boldWidth is about how wide bold words of 8 points are.
+// boldWidth estimates the width of s in 8-point bold.
 func boldWidth(s string) float64 { return 4.7 * float64(len([]rune(s))) }
 
 // longestLabel and longestLane are how many characters of a text are drawn.
@@ -231,7 +230,7 @@ func clip(s string, most int) string {
 	return s
 }
 
-// seconds writes a time with up to so many digits behind the point.
+// seconds formats a time with at most the given number of decimals.
 func seconds(ns int64, digits int) string {
 	unit := math.Pow10(digits)
 	return strconv.FormatFloat(math.Round(float64(ns)/1e9*unit)/unit, 'f', -1, 64) + " s"

@@ -2,8 +2,7 @@ package ladder
 
 import _ "embed"
 
-// Palette is the style sheet with the inks, as custom properties, light and dark. All
-// pages have their colours from it.
+// Palette is the style sheet that defines the light and dark colors of all pages as custom properties.
 //
 //go:embed palette.css
 var Palette string

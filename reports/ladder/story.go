@@ -1,9 +1,8 @@
-// Package ladder draws the story of a run as messages between the clients, the lock
-// service and the storage, in the style of Martin Kleppmann's article on distributed
-// locking. It draws lines and words on whatever is given to it, and SVG by itself, without
-// fonts: the page of a run, the playground and the pictures have it from here.
+// Package ladder draws a run as a sequence diagram of the clients, the lock service and the storage,
+// in the style of Martin Kleppmann's article on distributed locking. It draws with any [Pen], and can
+// write SVG without loading fonts. The HTML report, the playground and package plots use it.
 //
-// The same run gives the same bytes.
+// The output is deterministic.
 package ladder
 
 import (
@@ -18,27 +17,26 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// The lanes of the diagram that are no client's.
+// The lanes that do not belong to a client.
 const (
 	serviceLane = "lock service"
 	storageLane = "storage"
 )
 
-// step is one thing that happens in the story: a message between two lanes, or
-// a note on one.
+// step is a message between two lanes, or a note on one.
 type step struct {
 	t        int64
 	sent     int64 // when a message left, if that was clearly before t
 	from, to string
 	words    string
-	// answer is what the storage made of it.
+	// answer is the storage's reply.
 	answer string
 	alarm  bool
-	// reply turns the pen to dashes.
+	// reply draws the arrow dashed.
 	reply bool
 }
 
-// story is what the diagram shows: two holds, or one, and what concerns them.
+// sequence is the content of the diagram: one or two holds and the events that concern them.
 type story struct {
 	facts  *checker.Facts
 	holds  []*checker.Acquisition
@@ -47,8 +45,8 @@ type story struct {
 	pauses []checker.Fault
 }
 
-// Of lays out the story of a run: time runs down, but not to scale. There is none for a
-// run in which nobody held the lock.
+// Of lays out the diagram of a run. Time runs downward and is not to scale. It returns false if no
+// client held the lock.
 func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
 	s := &story{facts: facts, holds: protagonists(facts, results)}
 	if len(s.holds) == 0 {
@@ -63,7 +61,7 @@ func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
 	if len(facts.Resource) > 0 {
 		s.lanes = append(s.lanes, storageLane)
 	}
-	s.faults() // first: of what happens at one instant the cause comes first
+	s.faults() // first, so that at equal times the cause is drawn first
 	s.nodes()
 	for _, a := range s.holds {
 		s.calls(a)
@@ -74,7 +72,7 @@ func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
 	return newLadder(s, wide), true
 }
 
-// Slim is the same drawing for a page that is as narrow as a telephone.
+// Slim returns the same diagram laid out for a phone screen.
 func (d *Ladder) Slim() *Ladder { return newLadder(d.story, slim) }
 
 // Label names the drawing.
@@ -85,7 +83,7 @@ const Label = "Sequence diagram"
 // Deprecated: Use [Label].
 const Title = "The story as messages"
 
-// Caption says how to read it.
+// Caption explains how to read the diagram.
 func (d *Ladder) Caption() string {
 	names := d.holds[0].Client
 	if len(d.holds) > 1 && d.holds[1].Client != names {
@@ -95,9 +93,8 @@ func (d *Ladder) Caption() string {
 		"A green bar is a client that holds the lock, a red bar one that holds an expired lease. The line beside a bar is the lease."
 }
 
-// protagonists are the holds that the story is about, those that a report tells of first:
-// believed at once, if possible by one whose write was over another's; or else those of a
-// violation; or those around a refused write; or the first two.
+// selectHolds chooses the holds to draw, in order of preference: overlapping holds with a lost update,
+// any overlapping holds, those of another violation, those around a refused write, or the first two.
 func protagonists(facts *checker.Facts, results []checker.Result) []*checker.Acquisition {
 	overlaps, bad := reports.Overlaps(facts, results), reports.Violated(results)
 	for _, r := range bad {
@@ -143,8 +140,7 @@ func protagonists(facts *checker.Facts, results []checker.Result) []*checker.Acq
 	return ordered(first)
 }
 
-// before is the hold of the last write that was applied before another one
-// arrived.
+// before returns the hold of the last write by another acquisition that was applied before w.
 func before(facts *checker.Facts, w checker.Arrival) []*checker.Acquisition {
 	for _, x := range slices.Backward(facts.Resource) {
 		if x.Index < w.Index && x.F == history.Write && x.Applied && x.Acq != w.Acq {
@@ -161,7 +157,7 @@ func held(a *checker.Acquisition) []*checker.Acquisition {
 	return []*checker.Acquisition{a}
 }
 
-// holdsOf gives the holds that ops belong to, in the order of their grants.
+// holdsOf returns the holds that ops belong to, in the order of their grants.
 func holdsOf(facts *checker.Facts, ops []int) []*checker.Acquisition {
 	var out []*checker.Acquisition
 	for _, i := range ops {
@@ -190,7 +186,7 @@ func ordered(holds []*checker.Acquisition) []*checker.Acquisition {
 	return holds[:min(len(holds), 2)]
 }
 
-// span is the stretch of time that the story takes.
+// span returns the interval that the diagram covers.
 func (s *story) span() (from, to int64) {
 	from, to = s.holds[0].Invoked, s.holds[0].BeliefEnd
 	for _, a := range s.holds {
@@ -212,7 +208,7 @@ func (s *story) about(acq int) *checker.Acquisition {
 func (s *story) calls(a *checker.Acquisition) {
 	wanted, granted := "lease", "ok"
 	for _, other := range s.holds {
-		if other.Lock != a.Lock { // or the two would look like holders of one
+		if other.Lock != a.Lock { // otherwise both would seem to hold the same lock
 			wanted = a.Lock
 			s.asksFor(a, other.Lock)
 		}
@@ -250,16 +246,15 @@ func (s *story) asksFor(a *checker.Acquisition, lock string) {
 	}
 }
 
-// leaseEnds adds the end of a lease that its holder did not give back in time.
+// leaseEnds adds the expiry of a lease that its holder did not release in time.
 func (s *story) leaseEnds(a *checker.Acquisition) {
 	if a.LeaseEnd < a.BeliefEnd {
 		s.steps = append(s.steps, step{t: a.LeaseEnd, from: serviceLane, words: a.Client + "'s lease expires"})
 	}
 }
 
-// arrivals adds reads and writes as they came to the storage. A write that was
-// called long before it arrived is drawn from its call, or from the end of the
-// pause that held it up.
+// arrivals adds reads and writes at the time they reached the storage. A delayed write is drawn from
+// its invocation, or from the end of the pause that delayed it.
 func (s *story) arrivals() {
 	called := map[int]int64{}
 	next := 0
@@ -291,7 +286,7 @@ func (s *story) arrivals() {
 	}
 }
 
-// write says what was asked of the storage and what it made of it.
+// write sets the labels of a write and of the storage's reply.
 func (st *step) write(w checker.Arrival) {
 	st.words = "write"
 	if w.Fence != nil {
@@ -307,8 +302,7 @@ func (st *step) write(w checker.Arrival) {
 	}
 }
 
-// nodes adds the moments at which a node no longer carried a token that its
-// holder believed in.
+// nodes adds the moments at which a node lost a token during its holder's belief.
 func (s *story) nodes() {
 	type place struct{ node, key string }
 	carried := map[place]string{}
@@ -336,8 +330,7 @@ func (s *story) nodes() {
 	}
 }
 
-// faults adds the pauses of the story's clients, and a note for each other
-// fault that begins meanwhile.
+// faults adds the pauses of the drawn clients, and notes for the first few other faults in the span.
 func (s *story) faults() {
 	from, to := s.span()
 	notes := 0
@@ -356,13 +349,13 @@ func (s *story) faults() {
 	}
 }
 
-// The measures of the drawing in points that are the same however wide it is.
+// Dimensions that do not depend on the width, in points.
 const header, stretch = 34, 150
 
-// measures are the others: between two lanes, beside them, and the least height of a row.
+// layoutMetrics has the other dimensions: the lane spacing, the margins and the minimum row height.
 type measures struct {
 	gap, left, right, row float64
-	// slim: long words go below their arrow, over the lanes.
+	// slim puts long labels below their arrow, across the lanes.
 	slim bool
 }
 
@@ -371,7 +364,7 @@ var (
 	slim = measures{gap: 84, left: 48, right: 26, row: 27, slim: true}
 )
 
-// Ladder is a story with a row for each step. Its measures are in points.
+// Ladder is a laid-out sequence diagram with a row for each step. Its dimensions are in points.
 type Ladder struct {
 	*story
 	measures

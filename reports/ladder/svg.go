@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// svg writes elements of a page that defines the colours, and takes the page's font.
+// svg is a [Pen] that writes SVG for embedding in a page, which supplies the colors and the font.
 type svg struct{ strings.Builder }
 
-// SVG gives the drawing as an element of a page. Its words are escaped.
+// SVG returns the diagram as an inline SVG element, with its text escaped.
 func (d *Ladder) SVG() string {
 	s := &svg{}
 	fmt.Fprintf(s, `<svg viewBox="0 0 %s %s" role="img" aria-label="%s">`, number(d.Width), number(d.Height), Label)

@@ -22,9 +22,8 @@ const (
 	resourceEvent = 3
 )
 
-// encoder writes a run as the data that the page's script reads. Strings stand
-// in a table, times are differences, and zeros at the end of an event are left
-// out: an event takes about 30 bytes, a fifth of its line in the history.
+// encoder writes a run as compact data for the page's script. Strings are interned, times are deltas,
+// and trailing zeros are omitted, so an event takes about 30 bytes, a fifth of its line in the history.
 type encoder struct {
 	b       []byte
 	index   map[string]int
@@ -32,12 +31,12 @@ type encoder struct {
 	clients []string
 	places  [][2]string
 	seats   []reports.Seat
-	lanes   map[reports.Seat]int64 // the place of a seat, without its label
+	lanes   map[reports.Seat]int64 // index in seats, keyed without the label
 }
 
-// encode gives the JSON. It is safe inside a script element, whatever stands in
-// the history: no "<", no "&" and no line separator is left unescaped.
-func encode(h *history.History, facts *checker.Facts, checks []checker.Result, told []violation) ([]byte, error) {
+// encode returns the run as JSON that is safe inside a script element: "<", "&" and line separators
+// are always escaped.
+func encode(h *history.History, facts *checker.Facts, checks []checker.Result, violations []violation) ([]byte, error) {
 	e := &encoder{index: map[string]int{"": 0}, strings: []string{""}, clients: clientsOf(h), places: placesOf(h)}
 	e.seats = reports.Seats(facts, e.clients)
 	e.lanes = make(map[reports.Seat]int64, len(e.seats))
@@ -68,7 +67,7 @@ func encode(h *history.History, facts *checker.Facts, checks []checker.Result, t
 		TTL        int64       `json:"ttl"`
 		End        int64       `json:"end"`
 	}{
-		Strings: e.strings, Seats: e.shownSeats(), Places: e.places, Faults: faultsOf(facts), Violations: links(told),
+		Strings: e.strings, Seats: e.shownSeats(), Places: e.places, Faults: faultsOf(facts), Violations: links(violations),
 		TTL: max(int64(h.Header.TTL), 0), End: max(facts.End, 1),
 	}
 	for i := range rest.Strings {
@@ -127,7 +126,7 @@ func (e *encoder) event(ev *history.Event, dt int64) {
 		s := ev.Stall
 		e.row(dt, nemesisEvent, 0, e.str("machine"), e.str(""), e.str(fmt.Sprintf("%s stalled for %v of %v, at most %v at a time", s.On,
 			s.Lost.Round(time.Millisecond), s.For.Round(time.Millisecond), s.Longest.Round(time.Millisecond))), e.str(""), e.str(""), e.str(s.On))
-	default: // a history from elsewhere; the index must stay right
+	default: // a history from another tool; keep the indices aligned
 		e.row(dt, nemesisEvent)
 	}
 }
@@ -137,8 +136,8 @@ func (e *encoder) op(o *history.Op, t, dt int64) {
 		optional(o.Version, 0), moment(o.Deadline, t), 0, moment(o.Until, t), e.str(o.Code), e.str(o.Error), int64(o.Thread), e.str(o.Mode))
 }
 
-// moment is optional for a time that somebody else has told: the zero time, say,
-// is three hundred years before the run, and the difference no longer a number.
+// optionalTime is like optional for an untrusted time, which it clamps. The zero time, for example,
+// is so far from the run that the difference would overflow.
 func moment(v *int64, t int64) int64 {
 	if v == nil {
 		return 0
@@ -160,11 +159,11 @@ func optional(v *int64, less int64) int64 {
 	return n
 }
 
-// exact is the largest whole number that a script's numbers keep exactly.
+// maxSafeInteger bounds the integers that JavaScript represents exactly.
 const exact = 1 << 53
 
-// fenced writes a row with a fence at one place. A fence may be any unsigned
-// number; one that a script would round is written as text.
+// fenced writes a row with a fence at index at. A fence that JavaScript would round is written as
+// a string.
 func (e *encoder) fenced(at int, fence *uint64, row ...int64) {
 	switch {
 	case fence == nil:
@@ -188,7 +187,7 @@ func (e *encoder) fenced(at int, fence *uint64, row ...int64) {
 	e.row(row...)
 }
 
-// row writes numbers without the zeros at the end, but for the first two.
+// row writes numbers without trailing zeros, but always the first two.
 func (e *encoder) row(row ...int64) {
 	for len(row) > 2 && row[len(row)-1] == 0 {
 		row = row[:len(row)-1]
@@ -207,7 +206,7 @@ func (e *encoder) numbers(row []int64) {
 	e.b = append(e.b, ']')
 }
 
-// str is the place of a text in the table.
+// str interns s and returns its index in the string table.
 func (e *encoder) str(s string) int64 {
 	i, ok := e.index[s]
 	if !ok {
@@ -224,8 +223,7 @@ func (e *encoder) lane(client string, thread int, lock string) (lane int64, know
 }
 
 // holds writes [acquisition, lane, [ops], [belief], [guaranteed], [outlived]].
-// The stretches are written one after the other as two numbers each, how long
-// after the grant it begins and how long it is.
+// Each interval is two numbers: its offset from the grant, and its length.
 func (e *encoder) holds(f *checker.Facts, sep func()) {
 	for _, a := range f.Acquisitions {
 		lane, known := e.lane(a.Client, a.Thread, a.Lock)
@@ -276,7 +274,7 @@ func (e *encoder) both(f *checker.Facts, checks []checker.Result, sep func()) {
 	}
 }
 
-// seat is a lane of a client.
+// clientLane is one lane of a client.
 type seat struct {
 	Client string `json:"client"`
 	Thread int    `json:"thread"`
@@ -292,7 +290,7 @@ func (e *encoder) shownSeats() []seat {
 	return out
 }
 
-// fault is one fault with the names of the clients and nodes that it hits.
+// fault is one fault with the names of the clients and nodes that it affects.
 type fault struct {
 	Fault   string   `json:"fault"`
 	What    string   `json:"what"`
@@ -329,9 +327,9 @@ type link struct {
 	Ops  []int  `json:"ops"`
 }
 
-func links(told []violation) []link {
+func links(violations []violation) []link {
 	out := []link{}
-	for _, v := range told {
+	for _, v := range violations {
 		l := link{Text: v.Sentence, Ops: v.Ops}
 		if l.Ops == nil {
 			l.Ops = []int{}
@@ -341,7 +339,7 @@ func links(told []violation) []link {
 	return out
 }
 
-// clientsOf lists the clients that do something, c2 before c10.
+// clientsOf returns the active clients in natural order: c2 before c10.
 func clientsOf(h *history.History) []string {
 	seen := map[string]bool{}
 	for _, e := range h.Events {
@@ -360,7 +358,7 @@ func clientsOf(h *history.History) []string {
 	return out
 }
 
-// placesOf lists the keys on the nodes that ever have an owner.
+// placesOf returns the (node, key) pairs that ever have an owner.
 func placesOf(h *history.History) [][2]string {
 	seen := map[[2]string]bool{}
 	for _, e := range h.Events {

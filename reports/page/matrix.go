@@ -24,12 +24,11 @@ var (
 	matrixLayout = template.Must(template.New("matrix").Parse(matrixHTML))
 )
 
-// stillPolicy is that of a page without a script.
+// noScriptPolicy is the Content Security Policy of a page without a script.
 const stillPolicy = "default-src 'none'; base-uri 'none'; form-action 'none'; style-src 'unsafe-inline'"
 
-// table is what the template of a matrix shows. Scenarios go down and locks
-// across, unlike in the text: names of scenarios are long and those of locks
-// are not.
+// table is the data of the matrix template. Unlike in the text form, scenarios are rows and locks are
+// columns, because scenario names are longer.
 type table struct {
 	Policy, Title, Key, Tally string
 	CSS                       template.CSS
@@ -50,13 +49,12 @@ type tableClaim struct {
 	Seen                                        []seen
 }
 
-// seen is a cell that a claim was held against.
+// seen links to a cell that tested a claim.
 type seen struct{ Scenario, ID string }
 
-// WriteMatrix writes a matrix as a page that lies in a folder: its cells lead
-// to the reports of their runs, by paths relative to the folder, so that both
-// can be moved together.
-func WriteMatrix(w io.Writer, m reports.Matrix, folder string) error {
+// WriteMatrix writes a matrix as an HTML page to be saved in dir. Cells link to their runs' reports
+// by paths relative to dir, so the page and the reports can be moved together.
+func WriteMatrix(w io.Writer, m reports.Matrix, dir string) error {
 	t := table{
 		Policy: stillPolicy, CSS: template.CSS(styleCSS + matrixCSS), Title: "Lock and scenario matrix",
 		Key: "The cells show " + shown(m.Key()), Tally: shown(m.Tally),
@@ -68,7 +66,7 @@ func WriteMatrix(w io.Writer, m reports.Matrix, folder string) error {
 	for i, scenario := range m.Scenarios {
 		row := tableRow{Scenario: shown(scenario)}
 		for k, r := range m.Rows {
-			c, err := tableCellOf(r.Cells[i], folder)
+			c, err := tableCellOf(r.Cells[i], dir)
 			if err != nil {
 				return err
 			}
@@ -96,7 +94,7 @@ func WriteMatrix(w io.Writer, m reports.Matrix, folder string) error {
 	return nil
 }
 
-func tableCellOf(c reports.Cell, folder string) (tableCell, error) {
+func tableCellOf(c reports.Cell, dir string) (tableCell, error) {
 	out := tableCell{Word: shown(c.Outcome), Repeat: shown(c.Repeat), Marks: c.Marks(), Class: "none"}
 	switch {
 	case c.Outcome == "":
@@ -117,14 +115,14 @@ func tableCellOf(c reports.Cell, folder string) (tableCell, error) {
 		return out, nil
 	}
 	var err error
-	out.Link, err = relative(folder, c.Report)
+	out.Link, err = relative(dir, c.Report)
 	return out, err
 }
 
-// relative is the way from a folder to a file as an address. It begins with a
-// dot, so that no name in it is taken for a scheme.
-func relative(folder, file string) (string, error) {
-	from, err := filepath.Abs(folder)
+// relative returns the relative URL of file from dir. It starts with a dot, so that no name in it can
+// be parsed as a scheme.
+func relative(dir, file string) (string, error) {
+	from, err := filepath.Abs(dir)
 	if err != nil {
 		return "", fmt.Errorf("linking to a report: %w", err)
 	}
@@ -143,7 +141,7 @@ func relative(folder, file string) (string, error) {
 	return strings.Join(slices.Insert(parts, 0, "."), "/"), nil
 }
 
-// truthClass is the colour of a measured truth.
+// truthClass returns the CSS class for the result of a claim.
 func truthClass(truth string) string {
 	switch truth {
 	case reports.Refuted:

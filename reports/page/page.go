@@ -1,10 +1,8 @@
-// Package page tells a run as one HTML file that needs nothing else: no
-// network, no other file. It says what the text report says, in the same words,
-// and draws the run as lanes that can be zoomed to a single command.
+// Package page renders a run as one self-contained HTML file. It has the same wording as the text
+// report, and a timeline that can be zoomed in to a single command.
 //
-// The same run gives the same bytes. Whatever comes from a history (names,
-// errors, replies) is text to be shown and never markup; the page's own policy
-// forbids every script but its own, and every request.
+// The output is deterministic. Text from a history (names, errors, replies) is always escaped, and
+// the page's Content Security Policy forbids all requests and all scripts but its own.
 package page
 
 import (
@@ -45,34 +43,32 @@ var (
 	policy = contentPolicy(script)
 )
 
-// Palette is the style sheet with the colours of all pages, as custom
-// properties, light and dark.
+// Palette returns the style sheet that defines the light and dark colors of all pages.
 func Palette() string { return ladder.Palette }
 
-// Policy is what a page of [Write] may do, for whoever sends one that he has not
-// written himself.
+// Policy returns the Content Security Policy of [Write]'s pages, for servers that send stored reports.
 func Policy() string { return policy }
 
-// Ours says whether a page begins as [Write] begins one now: with the same script.
+// Ours reports whether head is the start of a page with the same script as the current [Write].
 func Ours(head []byte) bool {
 	return strings.Contains(html.UnescapeString(string(head)), policy)
 }
 
-// contentPolicy allows the one script by its hash, and no request at all. A
-// name that found a way into the markup still could not run or fetch anything.
+// contentPolicy allows one script by its hash, and no requests. Even injected markup could not run or
+// fetch anything.
 func contentPolicy(script string) string {
 	sum := sha256.Sum256([]byte(script))
 	return "default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; style-src 'unsafe-inline'; script-src 'sha256-" +
 		base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }
 
-// mostTold is how many violations of one check the page tells.
+// maxListedViolations is how many violations of one check the page lists.
 const mostTold = 10
 
 // textWidth is the width of the diagram in text.
 const textWidth = 110
 
-// longest is how much of a text from a history is shown.
+// maxTextBytes limits each text from a history.
 const longest = 2000
 
 // content is what the template shows.
@@ -80,7 +76,7 @@ type content struct {
 	Policy, Word, Detail, Class string
 	// Plainly is the headline.
 	Plainly string
-	// Ladder is the story as messages, and Slim the same for narrow pages.
+	// Ladder is the sequence diagram, and Slim is its form for narrow screens.
 	Ladder, Slim            template.HTML
 	LadderCaption           string
 	Standing, StandingClass string
@@ -101,8 +97,7 @@ type content struct {
 	JS, Data                template.JS
 }
 
-// figure is a plot: markup that package plots made and escaped, and what it
-// shows in words.
+// figure is a plot with its caption. Package plots has already escaped the SVG.
 type figure struct {
 	SVG     template.HTML
 	Caption string
@@ -116,8 +111,8 @@ type violation struct {
 
 type check struct{ Name, Answer, Class, Expected, Reason string }
 
-// Write writes the page of a run. The history may be nil, as after a run that
-// died at once; there is no diagram then.
+// Write writes the HTML report of a run. If h is nil, as after a run that failed at startup, the
+// diagrams are omitted.
 func Write(w io.Writer, r reports.Run, h *history.History) error {
 	c := tell(r)
 	switch {
@@ -137,9 +132,8 @@ func Write(w io.Writer, r reports.Run, h *history.History) error {
 	return nil
 }
 
-// draw fills in what needs the history. A history that is malformed in a way
-// that nobody thought of costs the picture, never the page: the verdict is what
-// it is for.
+// draw fills in the parts that need the history. It recovers from panics on malformed histories, so
+// that the page still shows the verdict.
 func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -169,7 +163,7 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	return nil
 }
 
-// tell fills in what the verdict says.
+// newContent fills in the parts that come from the verdict.
 func tell(r reports.Run) content {
 	s := reports.Tell(r, mostTold)
 	c := content{
@@ -204,7 +198,7 @@ func tell(r reports.Run) content {
 		}
 		c.Checks = append(c.Checks, k)
 	}
-	r.WallSeconds = 0 // it differs each time, and the page must not
+	r.WallSeconds = 0 // keep the page deterministic
 	c.Config = [][2]string{{"run", shown(reports.RunLine(r))}}
 	if s.Errors != "" {
 		c.Config = append(c.Config, [2]string{"errors", shown(s.Errors)})
@@ -215,7 +209,7 @@ func tell(r reports.Run) content {
 	return c
 }
 
-// headerLines are what the history says of the run beyond the verdict.
+// headerLines returns the configuration rows that come from the history's header.
 func headerLines(h *history.History) [][2]string {
 	hd := h.Header
 	out := [][2]string{
@@ -250,8 +244,7 @@ func classOf(v checker.Verdict) string {
 	return string(checker.Unknown)
 }
 
-// shown is text from a run: on one line, without control characters, and not
-// longer than anybody reads.
+// displayText returns text from a run as one truncated line without control characters.
 func shown(s string) string { return clip(reports.Printable(s), longest) }
 
 func allShown(texts []string) (out []string) {

@@ -23,14 +23,12 @@ var sans = font.Font{Typeface: "Liberation", Variant: "Sans"}
 
 const boldWeight = xfont.WeightBold
 
-// chart is a figure in the making: time runs to the right, and the stretches
-// with faults are shaded.
+// chart is a figure under construction, with time on the x axis and fault intervals shaded.
 type chart struct {
 	*plot.Plot
 	name, caption string
 	facts         *checker.Facts
-	// style is the number of lines so far: each has its own dashes, since
-	// colour alone does not tell them apart for everybody.
+	// style counts the lines so far. Each gets its own dash pattern, for color-blind readers.
 	style int
 }
 
@@ -66,11 +64,11 @@ func style(p *plot.Plot) {
 	}
 }
 
-// room is what a legend gets of the width that it has in the fonts of the PNG: a browser may
-// take wider ones. Its words begin beside their line, so they never lie on it.
+// legendSlack widens a legend beyond its width in the PNG's fonts, because a browser may use wider
+// ones. Labels are to the right of their line samples, so they never cover them.
 const room = 1.15
 
-// done fixes the ranges; low and high are of the values, where they are given.
+// done sets the axis ranges and returns the plot. The y range is low to high if low < high.
 func (c *chart) done(low, high float64) (Plot, bool) {
 	c.X.Min, c.X.Max = 0, math.Max(seconds(c.facts.End), 1e-6)
 	if low < high {
@@ -87,7 +85,7 @@ func (c *chart) done(low, high float64) (Plot, bool) {
 	return Plot{Name: c.name, Title: c.Title.Text, Caption: c.caption, width: width, height: height, draw: inset}, true
 }
 
-// points adds a scatter; of those that would lie on one spot only one is drawn.
+// points adds a scatter series, drawing only one of any points that coincide.
 func (c *chart) points(xys plotter.XYs, name string, colour color.Color, shape shape, log bool) {
 	if len(xys) == 0 {
 		return
@@ -97,8 +95,8 @@ func (c *chart) points(xys plotter.XYs, name string, colour color.Color, shape s
 	c.Legend.Add(fmt.Sprintf("%s (%d)", name, len(xys)), s)
 }
 
-// thin keeps one point for each cell of a raster, so that 100,000 points draw
-// as fast, and look the same, as the few thousand that can be told apart.
+// thin keeps one point per cell of a grid, so that 100,000 points draw as fast as a few thousand and
+// look the same.
 func (c *chart) thin(xys plotter.XYs, log bool) plotter.XYs {
 	const across, up = 240, 60
 	lift := func(y float64) float64 {
@@ -124,8 +122,7 @@ func (c *chart) thin(xys plotter.XYs, log bool) plotter.XYs {
 	return out
 }
 
-// shape is what a point looks like: shapes, and not only colours, tell series
-// apart.
+// shape is the marker of a point. Series differ in shape as well as in color.
 type shape int
 
 const (
@@ -134,8 +131,7 @@ const (
 	triangle
 )
 
-// dots draws all points of a series as one path, which takes a fifth of the
-// bytes of as many single ones.
+// dots draws all points of a series as one path, which takes a fifth of the bytes of separate ones.
 type dots struct {
 	xys    plotter.XYs
 	colour color.Color
@@ -196,7 +192,7 @@ func (d dots) ink(c draw.Canvas, path vg.Path) {
 
 var dashes = [][]vg.Length{nil, {5, 2}, {2, 2}, {7, 2, 2, 2}, {1, 2}, {9, 3}, {4, 1, 1, 1}}
 
-// line adds a line; steps go sideways first and then up.
+// line adds a line, or a step function if steps is set.
 func (c *chart) line(xys plotter.XYs, name string, colour color.Color, steps bool) {
 	l := &plotter.Line{XYs: xys, LineStyle: draw.LineStyle{Color: colour, Width: 1.3, Dashes: dashes[c.style%len(dashes)]}}
 	c.style++
@@ -207,12 +203,12 @@ func (c *chart) line(xys plotter.XYs, name string, colour color.Color, steps boo
 	c.Legend.Add(name, l)
 }
 
-// level adds a line at one height.
+// level adds a horizontal line.
 func (c *chart) level(y float64, name string, colour color.Color) {
 	c.line(plotter.XYs{{X: 0, Y: y}, {X: seconds(c.facts.End), Y: y}}, name, colour, false)
 }
 
-// shade draws the stretches with faults over the whole height.
+// shade draws the fault intervals as full-height bands.
 type shade struct{ facts *checker.Facts }
 
 // Plot implements [plot.Plotter].
@@ -224,7 +220,7 @@ func (s shade) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 }
 
-// broken gives when any fault was active, in ascending order.
+// faultIntervals returns the merged intervals in which any fault was active, in ascending order.
 func broken(f *checker.Facts) []checker.Interval {
 	var all []checker.Interval
 	for _, x := range f.Faults {
@@ -255,7 +251,7 @@ func faultsIn(f *checker.Facts) string {
 	return strings.Join(words, "; ")
 }
 
-// round gives ticks at round numbers.
+// round returns ticks at round numbers.
 func round(low, high float64) []plot.Tick {
 	span := high - low
 	if !(span > 0) || math.IsInf(span, 0) {
@@ -283,13 +279,13 @@ func number(v float64) string {
 	return strconv.FormatFloat(v, 'g', 6, 64)
 }
 
-// whole gives ticks at whole numbers.
+// whole returns ticks at integers.
 func whole(low, high float64) []plot.Tick {
 	return slices.DeleteFunc(round(low, high), func(t plot.Tick) bool { return t.Value != math.Trunc(t.Value) })
 }
 
-// decades gives ticks at powers of ten of a second, with labels in the unit
-// that fits; a short axis has labels between them too.
+// decades returns ticks for a logarithmic time axis, labeled at powers of ten, and at 2 and 5 times
+// those on a short axis.
 func decades(low, high float64) []plot.Tick {
 	var out []plot.Tick
 	short := high/low < 300
@@ -308,7 +304,7 @@ func decades(low, high float64) []plot.Tick {
 	return out
 }
 
-// duration writes seconds in the unit that fits.
+// duration formats s seconds in a suitable unit.
 func duration(s float64) string {
 	switch {
 	case s < 0.95e-3:

@@ -1,9 +1,7 @@
-// Package plots draws a run as figures, as SVG and as PNG from the same code:
-// latencies, rates, time held against the TTL, clocks, waiting clients, and the
-// story of a run as a diagram of messages in the style of Martin Kleppmann's
-// article on distributed locking.
+// Package plots draws the figures of a run as SVG or PNG: latencies, rates, hold times against the
+// TTL, clock offsets, waiting clients, and the sequence diagram of package ladder.
 //
-// The same run gives the same bytes.
+// The output is deterministic.
 package plots
 
 import (
@@ -23,9 +21,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// The colours of figures. A figure inside a page takes the page's instead, by
-// the name beside each, so that it follows the theme; each is used for one
-// meaning.
+// The colors of figures, each with one meaning. An inline figure uses the CSS property named beside
+// each color instead, so that it follows the page's theme.
 var (
 	ink    = rgb(0x1b, 0x1f, 0x24) // --fg
 	muted  = rgb(0x57, 0x60, 0x6a) // --muted
@@ -50,14 +47,14 @@ func rgb(r, g, b uint8) color.NRGBA { return color.NRGBA{R: r, G: g, B: b, A: 25
 
 // Plot is one figure.
 type Plot struct {
-	// Name is a word for file names.
+	// Name identifies the plot in file names.
 	Name string
-	// Title and Caption say what it shows; the caption also what to look for.
+	// Title names the plot, and Caption explains how to read it.
 	Title, Caption string
 
 	width, height vg.Length
 	draw          func(draw.Canvas)
-	inline        func() string // nil makes it of what was drawn
+	inline        func() string // if nil, Inline derives it from draw
 }
 
 // The size of a figure in points.
@@ -66,11 +63,10 @@ const (
 	height = 220
 )
 
-// Story is the name of the diagram of messages.
+// Story is the name of the sequence diagram.
 const Story = "kleppmann"
 
-// Of lists the figures of a run that have anything to show, the diagram of its
-// story first.
+// Of returns the non-empty figures of a run, starting with the sequence diagram.
 func Of(facts *checker.Facts, results []checker.Result) []Plot {
 	var out []Plot
 	if p, ok := Sequence(facts, results); ok {
@@ -84,14 +80,14 @@ func Of(facts *checker.Facts, results []checker.Result) []Plot {
 	return out
 }
 
-// SVG gives the figure as a file of its own.
+// SVG returns the figure as a standalone SVG file.
 func (p Plot) SVG() []byte {
 	svg := p.svg(paper)
 	head, tail, _ := strings.Cut(svg, "\n\txmlns=")
 	return []byte(head + ` role="img" aria-label="` + attribute(p.Title+". "+p.Caption) + "\"\n\txmlns=" + tail)
 }
 
-// PNG writes the figure as a picture of twice the size, sharp on any screen.
+// PNG writes the figure at twice its nominal resolution, for high-density screens.
 func (p Plot) PNG(w io.Writer) error {
 	c := vgimg.NewWith(vgimg.UseWH(p.width, p.height), vgimg.UseDPI(144), vgimg.UseBackgroundColor(paper))
 	p.draw(draw.New(c))
@@ -106,8 +102,8 @@ var (
 	fonts   = regexp.MustCompile(`font-family:[^;"]*;font-variant:[^;"]*;font-weight:([^;"]*);font-style:[^;"]*;?`)
 )
 
-// Inline gives the figure as an element of a page that defines the colours. It
-// takes the page's font, and its words are escaped.
+// Inline returns the figure as an inline SVG element, with its text escaped. The page supplies the
+// colors and the font.
 func (p Plot) Inline() string {
 	if p.inline != nil {
 		return p.inline()
@@ -133,12 +129,12 @@ func (p Plot) svg(back color.Color) string {
 	p.draw(dc)
 	var b bytes.Buffer
 	if _, err := c.WriteTo(&b); err != nil {
-		panic(err) // a buffer takes everything
+		panic(err) // writing to a buffer cannot fail
 	}
 	return b.String()
 }
 
 var quotes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")
 
-// attribute makes any text the value of an attribute.
+// attribute escapes s for an attribute value.
 func attribute(s string) string { return quotes.Replace(reports.Printable(s)) }

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports/ladder"
 )
 
-// Sequence draws the story of a run as messages, see package ladder. There is none for a
-// run in which nobody held the lock.
+// Sequence returns the run's sequence diagram, drawn by package ladder. It returns false if no client
+// held the lock.
 func Sequence(facts *checker.Facts, results []checker.Result) (Plot, bool) {
 	l, ok := ladder.Of(facts, results)
 	if !ok {
@@ -31,7 +31,7 @@ type pen struct {
 	height vg.Length
 }
 
-// inks are the colours by the names of a page's.
+// inks maps CSS property names to colors.
 var inks = func() map[ladder.Ink]color.Color {
 	all := map[ladder.Ink]color.Color{}
 	for c, name := range themed {

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// least is the shortest latency that a logarithmic axis shows, in seconds.
+// minLatency is the shortest latency that a logarithmic axis shows, in seconds.
 const least = 1e-6
 
 // answered calls f for each acquire that returned.
@@ -26,7 +26,7 @@ func answered(facts *checker.Facts, f func(a *checker.Acquisition, latency float
 	}
 }
 
-// latency is how long each acquire took, by its outcome.
+// latency plots the duration of each acquire, by outcome.
 func latency(facts *checker.Facts) (Plot, bool) {
 	by := map[history.Type]plotter.XYs{}
 	low, high := math.Inf(1), 0.0
@@ -50,8 +50,7 @@ func (c *chart) logarithmic() {
 	c.Y.Scale, c.Y.Tick.Marker = plot.LogScale{}, plot.TickerFunc(decades)
 }
 
-// buckets are the stretches of equal length into which a run is cut for rates
-// and quantiles: more where there is more to count.
+// buckets divides a run into equal intervals for rates and quantiles. More samples get more buckets.
 type buckets struct {
 	end float64 // of the run, in seconds
 	n   int
@@ -66,7 +65,7 @@ func (b buckets) start(i int) float64  { return float64(i) * b.end / float64(b.n
 func (b buckets) middle(i int) float64 { return (float64(i) + 0.5) * b.end / float64(b.n) }
 func (b buckets) rate(n int) float64   { return float64(n) * float64(b.n) / b.end }
 
-// quantiles is how long granted acquires took, in each part of the run.
+// quantiles plots the latency quantiles of granted acquires over time.
 func quantiles(facts *checker.Facts) (Plot, bool) {
 	b := bucketsFor(facts, len(facts.Acquisitions))
 	all := make([][]float64, b.n)
@@ -103,7 +102,7 @@ func quantiles(facts *checker.Facts) (Plot, bool) {
 	return c.done(low/1.6, high*4)
 }
 
-// rates is how many acquires and releases there were in a second.
+// rates plots acquires and releases per second.
 func rates(facts *checker.Facts) (Plot, bool) {
 	b := bucketsFor(facts, len(facts.Acquisitions))
 	granted, refused, released := make([]int, b.n), make([]int, b.n), make([]int, b.n)
@@ -139,7 +138,7 @@ func rates(facts *checker.Facts) (Plot, bool) {
 	return c.done(0, math.Max(high*1.4, 1e-9))
 }
 
-// timeHeld is how long each holder believed in its hold, against the TTL.
+// timeHeld plots the length of each belief against the TTL.
 func timeHeld(facts *checker.Facts) (Plot, bool) {
 	var within, beyond plotter.XYs
 	high, ttl := 0.0, seconds(int64(facts.History.Header.TTL))
@@ -169,7 +168,7 @@ func timeHeld(facts *checker.Facts) (Plot, bool) {
 	return c.done(0, high*1.35)
 }
 
-// clocks is how far the wall clock of each node was off.
+// clocks plots the offset of each node's wall clock.
 func clocks(facts *checker.Facts) (Plot, bool) {
 	by := map[string]plotter.XYs{}
 	low, high := 0.0, 0.0
@@ -208,7 +207,7 @@ func clocks(facts *checker.Facts) (Plot, bool) {
 	return c.done(low-room, high+room*3)
 }
 
-// waiting is how many clients wanted the lock and did not have it.
+// waiting plots the number of clients waiting for the lock.
 func waiting(facts *checker.Facts) (Plot, bool) {
 	type change struct {
 		t  int64
@@ -246,7 +245,7 @@ func waiting(facts *checker.Facts) (Plot, bool) {
 	return c.done(0, float64(most)*1.3)
 }
 
-// envelope draws a long curve as the most and the fewest of each part of the run.
+// envelope draws a long curve as its minimum and maximum in each bucket.
 func (c *chart) envelope(xys plotter.XYs) {
 	b := bucketsFor(c.facts, len(xys))
 	low, high := make([]float64, b.n), make([]float64, b.n)
@@ -272,7 +271,7 @@ func (c *chart) envelope(xys plotter.XYs) {
 	}
 }
 
-// short is a name that fits into a figure.
+// short truncates a name to fit in a figure.
 func short(s string) string {
 	r := []rune(reports.Printable(s))
 	if len(r) > 18 {

@@ -15,11 +15,11 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// SweepNames are those of the plots of a sweep.
+// SweepNames are the names of a sweep's plots.
 var SweepNames = []string{"violations", "two-holders", "lost-updates"}
 
-// OfSweep draws what a sweep measured against the first quantity that was
-// varied: a line for each lock, and for each value of the other quantities.
+// OfSweep plots a sweep's results against its first parameter, with a line for each lock and each
+// value of the other parameters.
 func OfSweep(s reports.Sweep) []Plot {
 	if len(s.Axes) == 0 || len(s.Points) == 0 {
 		return nil
@@ -38,15 +38,14 @@ func OfSweep(s reports.Sweep) []Plot {
 	}
 }
 
-// curve is the line of one lock, with a bar at each point.
+// curve is the line of one lock, with an error bar at each point.
 type curve struct {
 	name   string
 	at     []bar
 	colour color.Color
 	dashes []vg.Length
 	shape  shape
-	// aside moves the line sideways, so that bars of different lines do not
-	// cover each other.
+	// aside shifts the line horizontally, so that the error bars of different lines do not overlap.
 	aside vg.Length
 }
 
@@ -92,8 +91,8 @@ func (c curve) ink(dc draw.Canvas, line, marks vg.Path) {
 	dots{colour: c.colour, shape: c.shape}.ink(dc, marks)
 }
 
-// curves puts the points of each line together. Where a sweep has several
-// locks, each has its colour, and the dashes tell the other quantities apart.
+// curves groups the points into lines. With several locks, color identifies the lock and the dash
+// pattern identifies the other parameters.
 func curves(s reports.Sweep, of func(reports.SweepPoint) (reports.Rate, bool)) []curve {
 	type key struct{ lock, rest string }
 	colours := []color.Color{blue, bad, good, purple, warn, ink, muted}
@@ -134,7 +133,7 @@ func curves(s reports.Sweep, of func(reports.SweepPoint) (reports.Rate, bool)) [
 	return out
 }
 
-// others names the values of all quantities but the first.
+// others describes the values of all parameters but the first.
 func others(s reports.Sweep, p reports.SweepPoint) string {
 	var words []string
 	for i := 1; i < len(s.Axes) && i < len(p.Values); i++ {
@@ -160,7 +159,7 @@ func sweepPlot(s reports.Sweep, name, what, caption string, of func(reports.Swee
 	if p.X.Min == p.X.Max {
 		p.X.Min, p.X.Max = 0.5*p.X.Min, 1.5*p.X.Max+1e-9
 	}
-	if s.Axes[0] == "ttl" { // its values are in equal ratios
+	if s.Axes[0] == "ttl" { // TTLs are spaced geometrically
 		p.X.Scale = plot.LogScale{}
 	}
 	if len(xs) <= 12 {
@@ -178,7 +177,7 @@ func sweepPlot(s reports.Sweep, name, what, caption string, of func(reports.Swee
 		}
 	}
 	p.Y.Max = min(100, 10*math.Ceil(highest/10+0.01)) // small shares would lie on the axis
-	const gap = 14                                    // so that the bars of the outer points are whole
+	const gap = 14                                    // keeps the outer error bars from being clipped
 	p.X.Padding, p.Y.Padding = 3, gap
 	return Plot{Name: name, Title: title, Caption: caption, width: 540, height: 250, draw: func(dc draw.Canvas) {
 		wide := room * legend.Rectangle(dc).Size().X
@@ -187,7 +186,7 @@ func sweepPlot(s reports.Sweep, name, what, caption string, of func(reports.Swee
 	}}
 }
 
-// measured has a tick at each value that was played.
+// measured is a ticker with a tick at each measured value.
 type measured []float64
 
 // Ticks implements [plot.Ticker].
@@ -199,7 +198,7 @@ func (m measured) Ticks(float64, float64) []plot.Tick {
 	return out
 }
 
-// axisLabel says what is varied and in which unit.
+// axisLabel returns the parameter's name and unit.
 func axisLabel(s reports.Sweep, axis int) string {
 	what := map[string]string{
 		"ttl": "lease TTL", "pause": "pause duration", "fault": "fault duration", "hold": "work duration",
