@@ -55,7 +55,7 @@ func (l *lock) turnOf(thread int) chan struct{} {
 	return l.turns[thread]
 }
 
-// heard takes a line of the adapter's standard output. Only the parser sees it unredacted.
+// handleLine handles a line of the adapter's standard output. Only the parser sees it unredacted.
 func (l *lock) heard(line string) {
 	if l.heardStack(line) {
 		return
@@ -98,7 +98,7 @@ func (l *lock) heard(line string) {
 	l.pending = slices.Delete(l.pending, at, at+1)
 }
 
-// begin sends a call. Its caller has the thread's turn.
+// begin sends a call. The caller must hold the thread's semaphore.
 func (l *lock) begin(thread int, verb protocol.Verb, args ...string) *pendingCall {
 	c := &pendingCall{Call: protocol.Call{Verb: verb, Args: args, Thread: thread}, answer: make(chan protocol.Answer, 1)}
 	l.mu.Lock()
@@ -139,13 +139,13 @@ func (l *lock) await(c *pendingCall) reply {
 	}
 }
 
-// errBusy says that a call was never made.
+// errBusy means that a call was never sent.
 var errBusy = fmt.Errorf("%w the previous call", impl.ErrUnanswered)
 
 // ask makes a call and waits for its answer until the context ends. It waits a moment longer if
 // the library knows of that end, as a timeout or a cancellation, and so is about to return.
 func (l *lock) ask(ctx context.Context, thread int, verb protocol.Verb, args ...string) (protocol.Answer, error) {
-	if ctx.Err() != nil { // with both ready, chance would decide
+	if ctx.Err() != nil { // if both cases below were ready, select would choose at random
 		return protocol.Answer{}, errBusy
 	}
 	turn := l.turnOf(thread)

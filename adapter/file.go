@@ -77,7 +77,7 @@ type File struct {
 	name, path, dir string
 	// secrets redacts everything that the adapter writes, where it enters this package.
 	secrets secret.Redactor
-	// prepared are what the locks of the next run are copies of.
+	// prepared are the adapter processes from which the next run's locks are copied.
 	prepared []*virtual.Original
 }
 
@@ -89,7 +89,7 @@ func IsFile(name string) bool {
 // maxScript is the size of the largest script whose line endings are checked.
 const maxScript = 1 << 20
 
-// mostPermits bounds the clients, each a process, that it takes to fill a semaphore.
+// maxPermits limits the number of clients, each a process, that it takes to fill a semaphore.
 const mostPermits = 8
 
 var abilities = []string{
@@ -158,8 +158,8 @@ func (f *File) check() error {
 	return f.checkScript()
 }
 
-// checkScript refuses a script whose lines end as on Windows, where the kernel or a shell would
-// read it: what they say of that names no cause.
+// checkScript rejects a script with CRLF line endings, for which the kernel's or the shell's own error
+// would be misleading.
 func (f *File) checkScript() error {
 	script := f.Command[0]
 	shell := len(f.Command) > 1 && slices.Contains([]string{"sh", "bash", "dash"}, filepath.Base(script))
@@ -171,16 +171,16 @@ func (f *File) checkScript() error {
 		path = filepath.Join(f.dir, path)
 	}
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxScript {
-		return nil // its start will tell
+		return nil // starting it will report the problem
 	}
-	text, _ := os.ReadFile(path) // and of this
+	text, _ := os.ReadFile(path) // likewise
 	if first, _, _ := strings.Cut(string(text), "\n"); strings.HasSuffix(first, "\r") && (shell || strings.HasPrefix(first, "#!")) {
 		return fmt.Errorf("command: %s has CRLF line endings, which break scripts on this system; save it with LF", script)
 	}
 	return nil
 }
 
-// environment is Env as programs get it.
+// environment returns Env as sorted NAME=value entries.
 func (f *File) environment() []string {
 	var env []string
 	for name, value := range f.Env {
@@ -203,7 +203,7 @@ func (f *File) Spec() impl.Spec {
 	case f.Permits > 0:
 		s.Kind = impl.KindSemaphore
 	}
-	if slices.Contains(f.Abilities, impl.AbilityExtend) { // the protocol always says by how much
+	if slices.Contains(f.Abilities, impl.AbilityExtend) { // the protocol's extend always has a duration
 		s.Abilities = append(slices.Clone(f.Abilities), impl.AbilityExtendFor)
 	}
 	s.Topology, s.ClientMode = f.Topology, f.Topology

@@ -27,8 +27,8 @@ func newLoss() *loss {
 // grant is one acquisition.
 type grant struct {
 	lock   *lock
-	thread int    // that acquired it, and makes its other calls
-	name   string // the adapter's
+	thread int    // the thread that acquired it, which also makes its other calls
+	name   string // the adapter's name for the lease
 	fence  uint64
 	lost   chan struct{}
 
@@ -39,12 +39,12 @@ type grant struct {
 func (g *grant) release(ctx context.Context) error {
 	l := g.lock
 	l.mu.Lock()
-	delete(l.lost, g.name) // what is given back is not lost
+	delete(l.lost, g.name) // ignore a loss that is reported after the release
 	l.mu.Unlock()
 	a, err := l.ask(ctx, g.thread, protocol.Release, g.name)
 	if errors.Is(err, errBusy) {
-		// A user of the library would give it back when the call before has returned. If nobody
-		// did, the library would be blamed for the key.
+		// A real user would release once the previous call had returned. Without this, the library
+		// would be blamed for the leftover key.
 		go func() { _, _ = l.ask(context.Background(), g.thread, protocol.Release, g.name) }() // ends with the adapter
 		err = fmt.Errorf("%w the previous call; this release will be sent after it", impl.ErrUnanswered)
 	}
@@ -52,7 +52,7 @@ func (g *grant) release(ctx context.Context) error {
 }
 
 func (g *grant) extend(ctx context.Context, ttl time.Duration) error {
-	if 0 < ttl && ttl < time.Millisecond { // the library would be judged by what it was never asked
+	if 0 < ttl && ttl < time.Millisecond { // rounding would test the library with a different request
 		return impl.ErrUnreachable.With(string(protocol.Extend), "", g.lock.env.Name, errors.New("the adapter protocol cannot express less than 1 ms"))
 	}
 	asked := time.Now()
@@ -68,12 +68,12 @@ func (g *grant) extend(ctx context.Context, ttl time.Duration) error {
 	return nil
 }
 
-// What a lease can do is known by its methods, so each ability is a type with its own, and a
-// lease is put together of them.
+// Callers detect a lease's abilities by its methods, so each ability is a type, and a lease embeds
+// those that it has.
 type (
 	plain   struct{ g *grant }
 	fences  struct{ g *grant }
-	tells   struct{ g *grant }
+	expires struct{ g *grant }
 	extends struct{ g *grant }
 )
 
@@ -93,59 +93,59 @@ func (e extends) Extend(ctx context.Context) error { return e.g.extend(ctx, e.g.
 func (e extends) ExtendFor(ctx context.Context, ttl time.Duration) error { return e.g.extend(ctx, ttl) }
 
 // Until implements [impl.Validity].
-func (t tells) Until() time.Time {
+func (t expires) Until() time.Time {
 	t.g.mu.Lock()
 	defer t.g.mu.Unlock()
 	return t.g.until
 }
 
-// lease has the methods of the abilities.
+// lease returns a lease that has exactly the methods of the given abilities.
 func (g *grant) lease(abilities []string) impl.Lease {
-	type can struct{ fence, until, extend bool }
-	p, f, t, e := plain{g}, fences{g}, tells{g}, extends{g}
-	switch (can{
+	type features struct{ fence, until, extend bool }
+	p, f, t, e := plain{g}, fences{g}, expires{g}, extends{g}
+	switch (features{
 		slices.Contains(abilities, impl.AbilityFence),
 		slices.Contains(abilities, impl.AbilityUntil),
 		slices.Contains(abilities, impl.AbilityExtend),
 	}) {
-	case can{fence: true}:
+	case features{fence: true}:
 		return struct {
 			plain
 			fences
 		}{p, f}
-	case can{until: true}:
+	case features{until: true}:
 		return struct {
 			plain
-			tells
+			expires
 		}{p, t}
-	case can{extend: true}:
+	case features{extend: true}:
 		return struct {
 			plain
 			extends
 		}{p, e}
-	case can{fence: true, until: true}:
+	case features{fence: true, until: true}:
 		return struct {
 			plain
 			fences
-			tells
+			expires
 		}{p, f, t}
-	case can{fence: true, extend: true}:
+	case features{fence: true, extend: true}:
 		return struct {
 			plain
 			fences
 			extends
 		}{p, f, e}
-	case can{until: true, extend: true}:
+	case features{until: true, extend: true}:
 		return struct {
 			plain
-			tells
+			expires
 			extends
 		}{p, t, e}
-	case can{fence: true, until: true, extend: true}:
+	case features{fence: true, until: true, extend: true}:
 		return struct {
 			plain
 			fences
-			tells
+			expires
 			extends
 		}{p, f, t, e}
 	}

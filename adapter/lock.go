@@ -15,25 +15,24 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// program is an adapter that runs. It is told where its lines go, and who hears of its end,
-// when it is started.
+// program is a running adapter. Its handlers for output and exit are set when it is started.
 type program interface {
 	Send(line string)
 	Close()
 }
 
-// lock is a lock behind an adapter, as one client has it.
+// lock is one client's lock behind an adapter.
 type lock struct {
 	file    *File
 	env     impl.Env
 	host    *cluster.Host
 	program program
-	over    chan struct{} // closed when the adapter is of no more use
+	over    chan struct{} // closed when the adapter has failed or been closed
 
 	mu      sync.Mutex
 	number  int
 	pending []*pendingCall // in the order in which they were sent
-	// turns has a semaphore for each thread, held from a call to its answer even if nobody waits for that.
+	// turns has a semaphore for each thread, held from a call to its answer, even if the caller gives up.
 	turns   map[int]chan struct{}
 	lost    map[string]*loss // by the adapter's name of a lease that is held
 	failure error
@@ -47,8 +46,7 @@ type lock struct {
 	dialed sync.Map
 }
 
-// Bounds of the two calls that come before all others. A library may want to connect at
-// once, and nodes may be down.
+// Timeouts of the first two calls. A library may connect immediately, and nodes may be down.
 const (
 	helloLimit = 30 * time.Second
 	openLimit  = time.Minute
@@ -83,7 +81,7 @@ func (f *File) newLock(env impl.Env, host *cluster.Host) *lock {
 	return &lock{file: f, env: env, host: host, turns: map[int]chan struct{}{}, over: make(chan struct{}), lost: map[string]*loss{}}
 }
 
-// shared is a lock that has readers.
+// shared is a read/write lock.
 type shared struct{ *lock }
 
 // AcquireRead implements [impl.RWLock].
@@ -116,14 +114,15 @@ func (l *lock) open(addresses []string) error {
 
 // Close implements io.Closer.
 func (l *lock) Close() error {
-	l.end(errClosed) // before its program says that it has ended
+	l.end(errClosed) // first, so that the program's exit is not reported as a failure
 	l.program.Close()
 	return nil
 }
 
 var errClosed = errors.New("the adapter was closed")
 
-// end keeps why the adapter is of no more use, and lets nobody wait for it.
+// end marks the adapter as unusable and wakes all waiting calls. It reports whether it was the first
+// to do so.
 func (l *lock) end(why error) (first bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -135,7 +134,7 @@ func (l *lock) end(why error) (first bool) {
 	return true
 }
 
-// broke is told that the adapter is gone, or talks nonsense. That is no fault of the lock.
+// abort ends the run because the adapter exited or violated the protocol. The lock is not blamed.
 func (l *lock) broke(why error) {
 	if l.end(why) && l.host != nil {
 		l.host.Lost(&cluster.Lost{What: fmt.Sprintf("the adapter of %s failed for client %s", l.file.name, l.env.Client), Err: why})
@@ -157,8 +156,7 @@ func (l *lock) echo(line string) {
 	l.file.Said(l.env.Client, "< "+text[strings.LastIndexByte(text, '\n')+1:])
 }
 
-// result is the error that an answer means for the caller of the lock. Refused is what no
-// means.
+// result converts an answer to the error for the lock's caller. The answer "no" becomes refused.
 func (l *lock) result(verb protocol.Verb, a protocol.Answer, err error, refused *impl.Error) error {
 	op := string(verb)
 	switch {
@@ -188,12 +186,12 @@ func (l *lock) Acquire(ctx context.Context) (impl.Lease, error) {
 }
 
 func (l *lock) acquire(ctx context.Context, verb protocol.Verb) (impl.Lease, error) {
-	asked, patience := time.Now(), l.env.TTL
+	asked, timeout := time.Now(), l.env.TTL
 	if at, ok := ctx.Deadline(); ok {
-		patience = max(0, time.Until(at))
+		timeout = max(0, time.Until(at))
 	}
 	thread := l.threadOf(ctx)
-	a, err := l.ask(ctx, thread, verb, protocol.Milliseconds(patience))
+	a, err := l.ask(ctx, thread, verb, protocol.Milliseconds(timeout))
 	if err := l.result(verb, a, err, impl.ErrNotObtained); err != nil {
 		return nil, err
 	}

@@ -18,17 +18,17 @@ const CopiesVariable = "HOLDFAST_COPIES"
 // originals are the started adapters of one lock, one for each client: copies of the same one
 // would draw the same tokens from generators that were seeded at its start.
 type originals struct {
-	of   string // all that decides what they are
+	of   string // cache key: everything that affects their state
 	each []*virtual.Original
 }
 
-// kept has those of the last locks that were played, the latest last. They end with this process.
+// originalsCache holds the originals of the most recently used locks, newest last, until this process exits.
 var kept struct {
 	sync.Mutex
 	all []*originals
 }
 
-// mostLocks keep their originals: those of a JVM take 150 MB each.
+// maxCachedLocks limits the cache, because each original of a JVM takes 150 MB.
 const mostLocks = 3
 
 // prepare is [impl.Spec.Prepare].
@@ -52,7 +52,8 @@ func (f *File) prepare(ctx context.Context, locks int) error {
 	return nil
 }
 
-// originals finds those of the lock, and makes room for them. Its caller has the lock of kept.
+// originals returns the lock's cache entry, evicting the oldest if necessary. The caller must hold
+// originalsCache's mutex.
 func (f *File) originals() *originals {
 	o := &originals{of: fmt.Sprint(f.path, f.dir, f.Command, f.Env, f.Abilities, f.Quorum, f.Readers, f.WarmUp, f.usesThreads(), os.Environ())}
 	if at := slices.IndexFunc(kept.all, func(k *originals) bool { return k.of == o.of }); at >= 0 {

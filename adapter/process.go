@@ -18,8 +18,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
-// process is an adapter in real time. It belongs to the process group of this program, so
-// that a client which is stopped stops with its adapter.
+// process is an adapter that runs in real time. It shares this program's process group, so pausing a
+// client also pauses its adapter.
 type process struct {
 	cmd    *exec.Cmd
 	in     io.WriteCloser
@@ -29,14 +29,14 @@ type process struct {
 	relays []*relay.Relay
 }
 
-// mostLine and mostOutput are what an adapter may write in a line, and in a run.
+// Limits on an adapter's output, per line and per run.
 const (
 	mostLine   = 64 << 10
 	mostOutput = 8 << 20
 )
 
-// startProcess starts a command that writes its lines to heard, and tells over why it ended.
-func startProcess(f *File, env []string, heard func(string), over func(error)) (*process, error) {
+// startProcess starts an adapter. It calls onLine for each line of output, and onExit when that ends.
+func startProcess(f *File, env []string, onLine func(string), onExit func(error)) (*process, error) {
 	args := f.arguments()
 	p := &process{cmd: exec.Command(args[0], args[1:]...)}
 	if strings.Contains(args[0], "/") && !filepath.IsAbs(args[0]) {
@@ -49,14 +49,14 @@ func startProcess(f *File, env []string, heard func(string), over func(error)) (
 	if err != nil {
 		return nil, err
 	}
-	// A pipe of our own: the command's would be closed before all of it was read.
+	// Not StdoutPipe: Wait would close it before all output was read.
 	out, w, err := os.Pipe()
 	if err != nil {
 		return nil, errors.Join(err, in.Close())
 	}
 	p.in, p.cmd.Stdout = in, w
 	p.ended, err = child.Start(p.cmd, syscall.SIGKILL)
-	_ = w.Close() // the adapter has its own
+	_ = w.Close() // the adapter has its own copy
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start the adapter: %w", err), out.Close())
 	}
@@ -65,17 +65,17 @@ func startProcess(f *File, env []string, heard func(string), over func(error)) (
 		_ = out.SetReadDeadline(time.Now().Add(leaving)) // a child of it may hold the pipe open
 	})
 	p.read.Go(func() {
-		why := listen(out, heard)
-		_ = out.Close() // whatever else it writes
+		why := listen(out, onLine)
+		_ = out.Close() // discard any further output
 		if why == nil {
 			why = p.silent()
 		}
-		over(why)
+		onExit(why)
 	})
 	return p, nil
 }
 
-// silent is why there are no more lines.
+// exitReason returns why the adapter's output ended.
 func (p *process) silent() error {
 	select {
 	case <-p.ended:
@@ -85,15 +85,15 @@ func (p *process) silent() error {
 	}
 }
 
-// listen hands on lines until there are no more; the error is of too many.
-func listen(out io.Reader, heard func(string)) error {
+// listen calls onLine for each line until EOF. It returns an error if the output exceeds a limit.
+func listen(out io.Reader, onLine func(string)) error {
 	lines := bufio.NewScanner(out)
 	lines.Buffer(nil, mostLine)
 	for total := 0; lines.Scan(); {
 		if total += len(lines.Bytes()) + 1; total > mostOutput {
 			return fmt.Errorf("it wrote too much output: more than %d bytes", mostOutput)
 		}
-		heard(lines.Text())
+		onLine(lines.Text())
 	}
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
 		return fmt.Errorf("it wrote too much output: a line has more than %d bytes", mostLine)
@@ -101,7 +101,7 @@ func listen(out io.Reader, heard func(string)) error {
 	return nil
 }
 
-// Computes says that a call is under way in real time, and that the adapter runs or wants to.
+// Computes reports whether a real-time adapter has a pending call and is running or runnable.
 func (l *lock) Computes() bool {
 	p, real := l.program.(*process)
 	return real && l.isCalling() && virtual.Awake(p.cmd.Process.Pid)
@@ -109,13 +109,13 @@ func (l *lock) Computes() bool {
 
 // Send implements program.
 func (p *process) Send(line string) {
-	_, _ = io.WriteString(p.in, line+"\n") // one that has ended is told of elsewhere
+	_, _ = io.WriteString(p.in, line+"\n") // an exit is reported by onExit
 }
 
-// leaving is how long an adapter may take to end by itself.
+// exitTimeout is how long an adapter may take to exit on its own.
 const leaving = time.Second
 
-// Close implements program: the adapter ends with its input, or is ended.
+// Close implements program. It closes the adapter's input, and kills it after exitTimeout.
 func (p *process) Close() {
 	_ = p.in.Close()
 	timer := time.AfterFunc(leaving, func() { _ = p.cmd.Process.Kill() })

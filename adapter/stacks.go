@@ -40,7 +40,7 @@ func (s *stacks) isEnabled() bool {
 	return s.enabled
 }
 
-// heardStack handles a line about stacks, and reports whether it was one.
+// handleStackLine handles a line about stacks, and reports whether it was one.
 func (l *lock) heardStack(line string) bool {
 	if !strings.HasPrefix(line, stackPrefix) {
 		return false

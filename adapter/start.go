@@ -16,11 +16,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/relay"
 )
 
-// start starts the adapter and gives the addresses of the nodes as it sees them. One that is a
-// copy has been greeted.
+// start starts the adapter and returns the addresses of the nodes as it sees them. The result greeted
+// is true for a copy, whose original has already answered hello.
 func (l *lock) start() (addresses []string, greeted bool, err error) {
 	nodes := l.env.Nodes
-	if !l.file.Quorum && l.file.Store == "" { // as locks on one node do that are given several
+	if !l.file.Quorum && l.file.Store == "" { // a single-node lock uses the first node
 		nodes = nodes[:1]
 	}
 	if !l.host.Virtual() {

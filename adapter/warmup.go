@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	// lead is how long before a run an adapter starts, by its own clock: longer than the calls
-	// of a warm-up may take.
+	// warmUpLead is how long before a run an adapter starts, by its own clock. It exceeds the longest
+	// possible warm-up.
 	lead = time.Hour
 
 	warmUpName = "warm-up"
 	warmUpTTL  = 2 * time.Second
-	// A warm-up opens so many locks, and takes each so often.
+	// The number of locks that a warm-up opens, and of acquires on each.
 	warmUpLocks, warmUpLeases = 4, 10
 )
 
@@ -56,16 +56,16 @@ func (f *File) World(clients int) (*sim.World, error) {
 }
 
 func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Original, error) {
-	epoch := time.Now() // of every bubble
+	epoch := time.Now() // the same in every bubble
 	world, warmUp, err := f.startupWorld(warmUp)
 	if err != nil {
 		return nil, err
 	}
-	defer time.Sleep(warmUpTTL) // for what ends by itself
+	defer time.Sleep(warmUpTTL) // let background goroutines exit
 	defer world.Close()
 	client := world.Clients()[0]
 	l := f.newLock(impl.Env{Client: client, Name: f.LockName(warmUpName), TTL: warmUpTTL}, &cluster.Host{
-		Step: func() {}, Slot: func() int64 { return 999 }, Busy: func() {}, Lost: func(error) {}, // its calls tell
+		Step: func() {}, Slot: func() int64 { return 999 }, Busy: func() {}, Lost: func(error) {}, // the calls return any error
 	})
 	nodes := world.Endpoints(client)
 	program := l.inVirtualTime(nodes, warmUpNetwork, lastWarmUpNetwork, runNetwork)
@@ -93,12 +93,12 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 			return nil, errKeepsAddress
 		}
 	}
-	time.Sleep(warmUpTTL) // it comes to rest
+	time.Sleep(warmUpTTL) // let the adapter become idle
 	return p.Keep(epoch, !strings.EqualFold(os.Getenv(CopiesVariable), "off"))
 }
 
-// warmUp goes through the calls, so that their code is loaded and compiled. What the lock
-// answers is for runs to judge. The last lease is not given back: the next lock has to wait.
+// warmUp exercises every call so that its code is loaded and compiled, and ignores the lock's answers.
+// It keeps the last lease, so that the next lock exercises waiting.
 func (l *lock) warmUp(addresses []string) error {
 	if err := l.open(addresses); err != nil {
 		return err

@@ -66,7 +66,7 @@ func keyAt(root ast.Node, line int) (key string) {
 	return key
 }
 
-// command is a program with its arguments: a line of words, or a list where one has a space.
+// command is a program with its arguments, written as one string or, if any contains a space, as a list.
 type command []string
 
 // UnmarshalYAML implements the interface of package yaml.
@@ -87,7 +87,7 @@ func (c *command) UnmarshalYAML(decode func(any) error) error {
 	return err
 }
 
-// variables are those of an environment.
+// variables are environment variables.
 type variables map[string]string
 
 // UnmarshalYAML implements the interface of package yaml.
@@ -104,7 +104,7 @@ func (v *variables) UnmarshalYAML(decode func(any) error) error {
 	return err
 }
 
-// word is a text as it was written: package yaml would make 1.1 of 1.10, and 8 of 010.
+// word is a scalar exactly as written. Package yaml would turn 1.10 into 1.1, and 010 into 8.
 type word string
 
 // UnmarshalYAML implements the interface of package yaml.
@@ -117,18 +117,18 @@ func (w *word) UnmarshalYAML(n ast.Node) error {
 	return yaml.NodeToValue(n, (*string)(w))
 }
 
-// yesOrNo reads a truth as people type it, in the words of older YAML too.
+// yesOrNo parses a boolean, including the yes, no, on and off of YAML 1.1.
 func yesOrNo(to *bool, text []byte) error {
-	var said string
-	err := yaml.Unmarshal(text, &said)
-	*to = slices.Contains([]string{"true", "yes", "on"}, strings.ToLower(said))
-	if err != nil || !*to && !slices.Contains([]string{"false", "no", "off"}, strings.ToLower(said)) {
+	var value string
+	err := yaml.Unmarshal(text, &value)
+	*to = slices.Contains([]string{"true", "yes", "on"}, strings.ToLower(value))
+	if err != nil || !*to && !slices.Contains([]string{"false", "no", "off"}, strings.ToLower(value)) {
 		return fmt.Errorf("expected true or false, got %q", bytes.TrimSpace(text))
 	}
 	return nil
 }
 
-// whole reads a number, of which package yaml would drop a fraction.
+// whole parses an integer. Package yaml would silently drop a fraction.
 func whole(to *int, text []byte) error {
 	var n float64
 	if err := yaml.Unmarshal(text, &n); err != nil || n != float64(int(n)) {
@@ -138,7 +138,7 @@ func whole(to *int, text []byte) error {
 	return nil
 }
 
-// share reads a number, and says what is wanted without the words of Go.
+// share parses a float, with an error message that does not mention Go types.
 func share(to *float64, text []byte) error {
 	if yaml.Unmarshal(text, to) != nil {
 		return fmt.Errorf("expected a number such as 0.01, got %q", bytes.TrimSpace(text))

@@ -28,9 +28,9 @@ type Language struct {
 	// Version is the version of that package, for generated files that must name it.
 	Version string
 
-	// That adapter: its file and its program.
+	// The starter adapter's lock file and source file.
 	file, program string
-	// Templates of what a new one calls its program, how that is started, and the same of its test.
+	// Templates for a generated adapter: the path and command of its program, and those of its test.
 	its, command, test, runTest string
 }
 
@@ -44,7 +44,7 @@ func Languages() []Language {
 		command: "java -XX:TieredStopAtLevel=1 -cp target/test-classes:target/classes:target/dependency/* {{.Class}}Adapter",
 		test:    "src/test/java/{{.Class}}HoldfastTest.java", runTest: "mvn -q dependency:copy-dependencies test",
 	}, {
-		// The ending is the one that a package of ES modules takes too.
+		// The .cjs extension also works in a package of ES modules.
 		Name: "node", Install: "npm install ioredis redlock@4",
 		file: "node-redlock.yaml", program: "node_redlock.js",
 		Package: "npm install --save-dev ./holdfast-VERSION.tgz",
@@ -83,12 +83,12 @@ type File struct {
 	Shared bool
 }
 
-// names are what templates know.
+// names is the data of the templates.
 type names struct{ Name, Word, Class, Gate, Redisson, Version string }
 
 var (
 	redissonVersion = regexp.MustCompile(`redisson</artifactId>\s*<version>(.*)<`)
-	// ofThisFolder are the lines of a kept lock's file that a new one has otherwise.
+	// replacedLines matches the lines of the starter's lock file that a generated one omits or replaces.
 	ofThisFolder = regexp.MustCompile(`(?m)^(#|about:|command:|env:).*\n`)
 )
 
@@ -123,15 +123,15 @@ func (l Language) Begin(name string) Start {
 func (n names) fill(text string) string {
 	var b strings.Builder
 	if err := template.Must(template.New("").Parse(text)).Execute(&b, n); err != nil {
-		panic(err) // a test fills them all
+		panic(err) // a test executes every template
 	}
 	return b.String()
 }
 
-func embedded(folder, name string) string {
-	text, err := files.ReadFile(path.Join(folder, name))
+func embedded(dir, name string) string {
+	text, err := files.ReadFile(path.Join(dir, name))
 	if err != nil {
-		panic(err) // a test reads them all
+		panic(err) // a test reads every file
 	}
 	return string(text)
 }

@@ -1,9 +1,8 @@
-// Package inspect looks at a lock on servers that are in use: who holds it, for
-// how long, who waits, and on several nodes how the votes stand.
+// Package inspect reads the state of a lock on live servers: who holds it, for how long, who is
+// waiting, and, with several nodes, how many votes each holder has.
 //
-// It only reads, in one transaction for each key and node, and never more than
-// a few members of a key, so that it can be pointed at production. It judges
-// no history: what it sees is one moment, on each node another one.
+// It is safe to use in production: it only reads, with one transaction per key and node, and fetches
+// only a few members of each key. The result is a snapshot, taken at a different instant on each node.
 package inspect
 
 import (
@@ -21,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
-// What a key is for; the words of the catalogue.
+// The roles of keys, as named in the catalogue.
 const (
 	Lock    = "lock"
 	Readers = "readers"
@@ -29,11 +28,11 @@ const (
 	Fence   = "fence"
 )
 
-// Key is one to look at.
+// Key is a key to inspect.
 type Key struct {
 	Name string
 	Role string
-	Lock string // whose it is; empty for one of the user's own
+	Lock string // the lock that uses it; empty for a key that the user named
 }
 
 // Node is one server.
@@ -42,13 +41,13 @@ type Node struct {
 	Client *redis.Client
 }
 
-// Times that PTTL gives, in milliseconds.
+// Special results of PTTL.
 const (
 	NoTTL  = -1
 	Absent = -2
 )
 
-// most is how many members of a key are read.
+// maxMembers is how many members of a key are read.
 const most = 10
 
 // State is a key on one node.
@@ -63,7 +62,7 @@ type State struct {
 	// Members are the value of a string, or the first few fields or members.
 	Members []Member `json:"members,omitempty"`
 	Error   string   `json:"error,omitempty"`
-	// MovedTo is the node of a Redis Cluster that has the key's slot, if this one has not.
+	// MovedTo is the Redis Cluster node that owns the key's slot, if it is not this one.
 	MovedTo string `json:"moved_to,omitempty"`
 	// Replica is true if the node only copies another, and so has no vote.
 	Replica bool `json:"replica,omitempty"`
@@ -71,10 +70,10 @@ type State struct {
 	EvictionPolicy string `json:"eviction_policy,omitempty"`
 }
 
-// Member is a token with what stands beside it.
+// Member is a token with its count or score.
 type Member struct {
 	Token string `json:"token"`
-	// Count of a hash's field: how often its owner is inside.
+	// Count is the value of a hash field: its owner's hold count.
 	Count int64 `json:"count,omitempty"`
 	// Score of a sorted set's member; for a permit it is the expiry in Unix
 	// milliseconds, and LeftMS is what is left of it on the node's clock.
@@ -100,8 +99,8 @@ type Vote struct {
 	Nodes []string `json:"nodes"`
 }
 
-// Look reads all keys on all nodes. The error says that no node answered; a
-// node that did not is told in its states.
+// Look reads all keys on all nodes. It returns an error only if no node answered. Other failures are
+// reported in [State.Error].
 func Look(ctx context.Context, nodes []Node, keys []Key, timeout time.Duration) ([]Finding, error) {
 	states := make([][]State, len(nodes))
 	var all sync.WaitGroup
@@ -132,8 +131,7 @@ func Look(ctx context.Context, nodes []Node, keys []Key, timeout time.Duration) 
 	return findings, nil
 }
 
-// look reads all keys on one node. After a first failure the node is not asked
-// again.
+// readKeys reads all keys on one node. It stops querying the node after the first failure.
 func (n Node) look(ctx context.Context, keys []Key, timeout time.Duration) []State {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -145,7 +143,7 @@ func (n Node) look(ctx context.Context, keys []Key, timeout time.Duration) []Sta
 			if err := n.read(ctx, k, &s); movedTo(err) != "" {
 				s.MovedTo = movedTo(err)
 			} else if err != nil {
-				failed = secret.Without(err.Error(), n.Client.Options().Password) // servers repeat what they refuse
+				failed = secret.Without(err.Error(), n.Client.Options().Password) // servers echo rejected commands
 				s = State{Node: n.Name, Type: "none", PTTL: Absent, Error: failed}
 			}
 		}
@@ -161,9 +159,8 @@ func (n Node) look(ctx context.Context, keys []Key, timeout time.Duration) []Sta
 	return states
 }
 
-// read asks for everything that a key may be in one transaction, since its
-// type is not known before and may change: a command for another type is
-// answered with WRONGTYPE and does no harm.
+// read sends the commands for every possible type in one transaction, because the key's type is
+// unknown and may change. Commands for the wrong type fail harmlessly with WRONGTYPE.
 func (n Node) read(ctx context.Context, k Key, s *State) error {
 	var kind *redis.StatusCmd
 	var ttl *redis.Cmd
@@ -210,8 +207,8 @@ func (n Node) read(ctx context.Context, k Key, s *State) error {
 	return nil
 }
 
-// why finds the reason behind a transaction that was thrown away: the server
-// tells it of the command that it refused, and go-redis of the transaction.
+// abortCause returns why a transaction was discarded. go-redis reports only the transaction's error,
+// so it repeats single commands to get the server's reason.
 func (n Node) why(ctx context.Context, k Key, err error) error {
 	for _, c := range []redis.Cmder{n.Client.Do(ctx, "PTTL", k.Name), n.Client.Type(ctx, k.Name)} {
 		if c.Err() != nil {
@@ -221,14 +218,14 @@ func (n Node) why(ctx context.Context, k Key, err error) error {
 	return err
 }
 
-// owners reads a hash: fields that name owners and count how often each is
-// inside, or one owner under "identifier" with its count under "count".
+// owners parses a hash that either maps owners to hold counts, or has one owner in "identifier" and
+// its count in "count".
 func owners(found []string) []Member {
 	var all []Member
 	values := map[string]string{}
 	for i := 0; i+1 < len(found); i += 2 {
 		values[found[i]] = found[i+1]
-		count, _ := strconv.ParseInt(found[i+1], 10, 64) // a field that counts nothing counts as 0
+		count, _ := strconv.ParseInt(found[i+1], 10, 64) // 0 if it is not a number
 		all = append(all, Member{Token: found[i], Count: count})
 	}
 	if id, ok := values["identifier"]; ok {
@@ -239,7 +236,7 @@ func owners(found []string) []Member {
 	return all
 }
 
-// votes counts who is named by how many nodes.
+// votes returns the nodes that hold each token, most votes first.
 func votes(f Finding) []Vote {
 	if f.Role != Lock {
 		return nil
@@ -258,7 +255,7 @@ func votes(f Finding) []Vote {
 	return all
 }
 
-// There says whether any node has the key.
+// There reports whether any node has the key.
 func (f Finding) There() bool {
 	for _, s := range f.Nodes {
 		if s.PTTL != Absent {
@@ -268,8 +265,7 @@ func (f Finding) There() bool {
 	return false
 }
 
-// Endless lists the nodes on which a key that should end has no TTL. A fencing
-// counter must not end.
+// Endless returns the nodes on which the key should expire but has no TTL. Fence counters are exempt.
 func (f Finding) Endless() []string {
 	var nodes []string
 	for _, s := range f.Nodes {
@@ -280,7 +276,7 @@ func (f Finding) Endless() []string {
 	return nodes
 }
 
-// Danger says what a key without a TTL leads to.
+// Danger describes the consequence of the key having no TTL.
 func (f Finding) Danger() string {
 	if f.Role == Queue {
 		return "a crashed waiter stays in it forever"
@@ -288,7 +284,7 @@ func (f Finding) Danger() string {
 	return "if its holder crashes, the lock is never freed"
 }
 
-// Sentence says in words what stands in a key.
+// Sentence describes the state of the key. It formats each token with the given function.
 func (f Finding) Sentence(token func(string) string) string {
 	if f.Elsewhere() {
 		return "its slot is on " + f.Nodes[0].MovedTo + ": add that node to --redis"
@@ -307,7 +303,7 @@ func (f Finding) Sentence(token func(string) string) string {
 	return ""
 }
 
-// one says what stands on one node.
+// one describes the key on one node.
 func (f Finding) one(s State, token func(string) string) string {
 	var words []string
 	switch {
@@ -345,7 +341,7 @@ func (f Finding) one(s State, token func(string) string) string {
 	return fmt.Sprintf("held by %s, %s", strings.Join(words, ", "), TTL(s.PTTL))
 }
 
-// tally says how the votes stand.
+// tally describes the votes.
 func (f Finding) tally(token func(string) string) string {
 	if len(f.Votes) == 0 {
 		return "free"
@@ -359,7 +355,7 @@ func (f Finding) tally(token func(string) string) string {
 				left = append(left, s.PTTL)
 			}
 		}
-		// A holder keeps its quorum until the last but quorum-1 of its keys end.
+		// A holder keeps its quorum until its Quorum-th longest-lived key expires.
 		sort.Slice(left, func(i, j int) bool { return lasting(left[i]) > lasting(left[j]) })
 		if len(left) >= f.Quorum {
 			shortest = left[f.Quorum-1]
@@ -382,7 +378,7 @@ func (f Finding) tally(token func(string) string) string {
 	return fmt.Sprintf("nobody has the %d votes needed for a quorum: %s", f.Quorum, strings.Join(words, ", "))
 }
 
-// lasting orders TTLs, none last.
+// ttlSortKey maps NoTTL to a value above every other TTL.
 func lasting(pttl int64) int64 {
 	if pttl == NoTTL {
 		return int64(1) << 62
@@ -390,7 +386,7 @@ func lasting(pttl int64) int64 {
 	return pttl
 }
 
-// TTL says a time that PTTL gave.
+// TTL formats a result of PTTL.
 func TTL(pttl int64) string {
 	switch {
 	case pttl == NoTTL:

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Request is the choices, and how many characters the text picture may be wide.
+// Request is the user's choices and the width of the text diagram in columns.
 type Request struct {
 	Choices
 	Columns int `json:"columns"`
@@ -24,23 +24,22 @@ type Request struct {
 
 // Answer is what the page shows.
 type Answer struct {
-	// Verdict is the run's. Headline says in a sentence what happened and whose fault it
-	// was, and Details when, to whom, and what it damaged.
+	// Verdict is the run's verdict. Headline summarizes what happened and who is responsible, and
+	// Details adds the times, clients and damage.
 	Verdict  string   `json:"verdict,omitempty"`
 	Headline string   `json:"headline,omitempty"`
 	Details  []string `json:"details,omitempty"`
-	// Picture is the story as messages, markup that package ladder has escaped, and Lanes
-	// who held the lock and what each node said, as text.
+	// Picture is the sequence diagram, as SVG that package ladder has escaped. Lanes is the text timeline.
 	Picture string `json:"picture,omitempty"`
 	Lanes   string `json:"lanes,omitempty"`
-	// Scenario is the file that plays the same run with Command.
+	// Scenario is a scenario file with which Command reproduces the run.
 	Scenario string `json:"scenario,omitempty"`
 	Command  string `json:"command,omitempty"`
 	SHA256   string `json:"sha256,omitempty"`
 	Error    string `json:"error,omitempty"`
 }
 
-// Play answers a request, both as JSON.
+// Play executes a JSON [Request] and returns a JSON [Answer].
 func Play(ctx context.Context, request []byte) []byte {
 	a, err := play(ctx, request)
 	if err != nil {
@@ -53,7 +52,7 @@ func Play(ctx context.Context, request []byte) []byte {
 	return out
 }
 
-// slimBelow is how many characters have to fit for the wide picture.
+// slimBelow is the width in columns below which the narrow sequence diagram is used.
 const slimBelow = 70
 
 // File is the name under which the page offers the scenario.
@@ -73,8 +72,8 @@ func play(ctx context.Context, request []byte) (Answer, error) {
 		return Answer{}, err
 	}
 	c := harness.Config{Scenario: s, Lock: r.lock(), World: simulator.World{}, Seed: r.Seed, TTL: seconds(r.TTL)}.WithDefaults()
-	played := harness.Play(ctx, c)
-	run, h := verdict.Of(c, played, ""), played.History
+	result := harness.Play(ctx, c)
+	run, h := verdict.Of(c, result, ""), result.History
 	if h == nil {
 		return Answer{}, fmt.Errorf("the run ended early: %s", run.Error)
 	}

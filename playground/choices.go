@@ -1,6 +1,6 @@
-// Package playground lets people play the argument about distributed locks: a few
-// choices make a run, which is played, judged and drawn as on the command line. It is a
-// page that needs no server, and one of the command's own.
+// Package playground is an interactive demonstration of distributed lock failures. A few controls
+// define a run, which is executed, checked and drawn as on the command line. The page can run entirely
+// in the browser, or be served by the holdfast command.
 package playground
 
 import (
@@ -14,19 +14,19 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Choices are what the controls of the page say. Times are in seconds.
+// Choices are the values of the page's controls. Times are in seconds.
 type Choices struct {
 	Lock string  `json:"lock"`
 	TTL  float64 `json:"ttl"`
-	// Pause is how long the first holder stands still, and Moment when it begins.
+	// Pause is how long the first holder is paused, and Moment is when the pause begins.
 	Pause  float64 `json:"pause"`
 	Moment string  `json:"moment"`
 	// Jump is by how much a node's clock jumps forward.
 	Jump float64 `json:"jump"`
-	// Forgets: a node restarts without its data. Lost: the first yes is not heard of.
+	// Forgets restarts a node without its data. Lost drops the reply to the first grant.
 	Forgets bool `json:"forgets"`
 	Lost    bool `json:"lost"`
-	// Resource is what the protected resource looks at: plain, guarded or checked.
+	// Resource is the rule of the protected resource: plain, guarded or checked.
 	Resource string `json:"resource"`
 	Seed     uint64 `json:"seed"`
 }
@@ -38,7 +38,7 @@ const (
 	BeforeYes   = "yes"
 )
 
-// Locks are those of the page, by their names on the command line.
+// Locks are the locks that the page offers, by their command-line names.
 var Locks = []string{"basic", "basic+fence", "watchdog", "redlock", "reference"}
 
 var resources = []string{scenarios.Plain, scenarios.Guarded, scenarios.Checked}
@@ -46,11 +46,11 @@ var resources = []string{scenarios.Plain, scenarios.Guarded, scenarios.Checked}
 const (
 	shortestTTL, longestTTL = 1, 60
 	longest                 = 90 // pause or jump
-	// work is how long a holder needs.
+	// work is how long a holder works.
 	work = 2 * time.Second
 )
 
-// check refuses what no control can say.
+// check rejects values that the controls cannot produce.
 func (c Choices) check() error {
 	if err := checkLock(c.Lock); err != nil {
 		return err
@@ -79,16 +79,16 @@ func seconds(s float64) time.Duration {
 	return time.Duration(s * float64(time.Second)).Round(time.Millisecond)
 }
 
-// lock finds the lock that was chosen.
+// lock returns the chosen lock.
 func (c Choices) lock() impl.Spec {
 	lock, _ := ownLock(c.Lock) // it has been checked
 	return lock
 }
 
-// independent says whether five nodes vote.
+// independent reports whether the lock uses five independent nodes.
 func (c Choices) independent() bool { return c.lock().Quorum }
 
-// scenario is the file that plays the choices: two clients, and what breaks.
+// scenario returns the scenario file for the choices: two clients and the chosen faults.
 func (c Choices) scenario() string {
 	var b strings.Builder
 	topology := cluster.Single
@@ -105,8 +105,8 @@ func (c Choices) scenario() string {
 	return b.String()
 }
 
-// faults are what breaks. Where five nodes vote, c1 and c2 reach three each, so that one
-// node in the middle decides: its clock, or its memory.
+// faults returns the nemesis steps. With five nodes, c1 and c2 each reach three, so a clock jump or
+// data loss on the one they share decides the outcome.
 func (c Choices) faults() []string {
 	var all []string
 	add := func(when, fault, lasts string) {
@@ -116,7 +116,7 @@ func (c Choices) faults() []string {
 		}
 		all = append(all, text)
 	}
-	node, votes := "n1", 1 // with which the lock is granted
+	node, votes := "n1", 1 // votes needed for a grant
 	if c.independent() {
 		node, votes = "n3", 3
 		if c.Jump > 0 || c.Forgets {

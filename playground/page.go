@@ -41,13 +41,13 @@ var (
 	riskJS string
 )
 
-// story is a choice to start from, each side of the dispute in its own strongest case.
+// preset is a predefined set of choices, such as the strongest case for each side of the Redlock debate.
 type story struct {
 	Name, About string
 	of          Choices
 }
 
-// Choices are the story's, for the page's script.
+// Choices returns the preset's choices as JSON for the page's script.
 func (s story) Choices() (string, error) {
 	b, err := json.Marshal(s.of)
 	return string(b), err
@@ -85,13 +85,13 @@ func locks() []choice {
 	return all
 }
 
-// Where the page's runs are played.
+// Where the page's runs execute.
 const (
 	inWorker = "worker" // in the browser
 	onServer = "server"
 )
 
-// pages are the files that a browser needs, wherever the runs are played.
+// pages returns the files that a browser needs with either engine.
 func pages(engine string) map[string][]byte {
 	return map[string][]byte{
 		"index.html": filled(indexHTML, engine), "play.js": []byte(commonJS + playJS),

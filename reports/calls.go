@@ -42,7 +42,7 @@ func Calls(calls []Call, faults []Call, width int, colour bool) []string {
 	}
 	who, what = min(who, 20), min(what, 30)
 	scale := newOrder(calls, max(12, width-who-what-when-8))
-	ink := ink{on: colour}
+	colors := colorizer{on: colour}
 	var out []string
 	for i, c := range rows {
 		bar, code := scale.bar(c, '='), ""
@@ -55,7 +55,7 @@ func Calls(calls []Call, faults []Call, width int, colour bool) []string {
 			code = red
 		}
 		line := fmt.Sprintf("  %-*s  %-*s  %s  %s", who, narrow(c.Who, who), what, narrow(c.What, what),
-			ink.paint(code, bar), during(c, at))
+			colors.paint(code, bar), during(c, at))
 		out = append(out, Printable(strings.TrimRight(line, " ")))
 	}
 	if left > 0 {

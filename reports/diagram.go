@@ -70,12 +70,12 @@ func drawn(p *picture, results []checker.Result, width int, colour bool) []strin
 	note(leftNodes, "key")
 	note(leftFaults, "fault")
 
-	ink := ink{on: colour}
+	colors := colorizer{on: colour}
 	out := wrap(p.header(), width, "")
 	labels, ticks := p.axis()
 	out = append(out, row("", labels, gutter), row("", ticks, gutter))
 	for _, l := range lanes {
-		out = append(out, ink.lane(l, gutter))
+		out = append(out, colors.lane(l, gutter))
 	}
 	out = append(out, notes...)
 	return append(out, p.legend(clientLanes, keys, width)...)

@@ -14,9 +14,9 @@ const (
 )
 
 // colorizer adds ANSI colors to text if on is set.
-type ink struct{ on bool }
+type colorizer struct{ on bool }
 
-func (k ink) paint(code, s string) string {
+func (k colorizer) paint(code, s string) string {
 	if !k.on || s == "" {
 		return s
 	}
@@ -39,7 +39,7 @@ func markColour(r rune, alarm bool) string {
 }
 
 // lane formats a lane with its label and colors.
-func (k ink) lane(l *lane, gutter int) string {
+func (k colorizer) lane(l *lane, gutter int) string {
 	plain := row(l.label, l.cells, gutter)
 	if !k.on {
 		return plain

@@ -42,13 +42,13 @@ const mostViolations = 5
 
 // page gathers lines.
 type page struct {
-	ink
+	colorizer
 	width int
 	lines []string
 }
 
 func newPage(opt TextOptions) *page {
-	return &page{ink: ink{on: opt.Color}, width: opt.width()}
+	return &page{colorizer: colorizer{on: opt.Color}, width: opt.width()}
 }
 
 func (p *page) add(lines ...string) { p.lines = append(p.lines, lines...) }

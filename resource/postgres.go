@@ -10,10 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// The statements of PostgreSQL. The guarded one decides by itself: where the
-// fence is too old it changes no row, and returns none. It takes the row's lock
-// and looks at the condition again under it, so two that come at once are
-// decided one after the other. A fence has 64 bits, and bigint has 63.
+// The PostgreSQL statements. The guarded one changes and returns no row if the fence is too old. It
+// rechecks its condition under the row lock, so concurrent calls are serialized. Fences are numeric
+// because they have 64 bits and bigint has 63.
 const (
 	postgresThere = `SELECT to_regclass('holdfast_resource') IS NOT NULL`
 	postgresMake  = `CREATE TABLE holdfast_resource (
@@ -27,16 +26,15 @@ WHERE id = $1 AND highest <= $3::text::numeric RETURNING version`
 WHERE id = $1 AND version = $3 RETURNING version`
 	postgresLook   = `SELECT version, highest::text FROM holdfast_resource WHERE id = $1`
 	postgresRemove = `DELETE FROM holdfast_resource WHERE id = $1`
-	// Only a table of our own: one that somebody else made for us stays.
+	// Drop only an empty table that this user owns, not one that an administrator created.
 	postgresSpent = `SELECT NOT EXISTS (SELECT FROM holdfast_resource) AND pg_get_userbyid(relowner) = current_user
 FROM pg_class WHERE oid = to_regclass('holdfast_resource')`
 	postgresDrop = `DROP TABLE holdfast_resource`
-	// Two runs that begin or end at once must not make and drop the table under
-	// each other. The number is any that others are unlikely to use.
+	// Serializes creating and dropping the table between concurrent runs. The key is arbitrary.
 	postgresAlone = `SELECT pg_advisory_xact_lock(7237955014)`
 )
 
-// Postgres is a row in a PostgreSQL database.
+// Postgres stores the value in a row of a PostgreSQL table.
 type Postgres struct {
 	place Place
 	id    string
@@ -44,7 +42,7 @@ type Postgres struct {
 	conn  *pgx.Conn
 }
 
-// OpenPostgres connects and makes the row of a run.
+// OpenPostgres connects and creates the row of a run.
 func OpenPostgres(ctx context.Context, p Place, rule Rule) (*Postgres, error) {
 	id, err := newID()
 	if err != nil {
@@ -62,7 +60,7 @@ func OpenPostgres(ctx context.Context, p Place, rule Rule) (*Postgres, error) {
 	return s, nil
 }
 
-// dialPostgres opens a store on a row that is there.
+// dialPostgres opens a store for an existing row.
 func dialPostgres(ctx context.Context, p Place, rule Rule, id string) (*Postgres, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectLimit)
 	defer cancel()
@@ -121,7 +119,7 @@ func (s *Postgres) Do(ctx context.Context, c Call) (Outcome, error) {
 	case !errors.Is(err, pgx.ErrNoRows):
 		return Outcome{}, s.place.Failed("update the row", err)
 	}
-	// The decision has fallen. What its message needs is looked up.
+	// The call was refused. Fetch the details for the message.
 	var highest string
 	if err := s.conn.QueryRow(ctx, postgresLook, s.id).Scan(&version, &highest); err != nil {
 		return Outcome{}, s.place.Failed("the row of the run is gone", err)
@@ -129,10 +127,10 @@ func (s *Postgres) Do(ctx context.Context, c Call) (Outcome, error) {
 	return refusal(s.place, s.rule, c, version, highest)
 }
 
-// Version of the server.
+// Version returns the server's version.
 func (s *Postgres) Version() string { return s.conn.PgConn().ParameterStatus("server_version") }
 
-// Close removes the row, and the table where no other run has one.
+// Close removes the row, and drops the table if that leaves it empty.
 func (s *Postgres) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()

@@ -16,7 +16,7 @@ var redisSource string
 
 var redisScript = redis.NewScript(redisSource)
 
-// Redis is a hash in a Redis database.
+// Redis stores the value in a Redis hash.
 type Redis struct {
 	place   Place
 	id      string
@@ -25,7 +25,7 @@ type Redis struct {
 	version string
 }
 
-// OpenRedis connects and makes the key of a run.
+// OpenRedis connects and creates the key of a run.
 func OpenRedis(ctx context.Context, p Place, rule Rule) (*Redis, error) {
 	id, err := newID()
 	if err != nil {
@@ -43,14 +43,14 @@ func OpenRedis(ctx context.Context, p Place, rule Rule) (*Redis, error) {
 	return s, nil
 }
 
-// dialRedis opens a store on a key that is there.
+// dialRedis opens a store for an existing key.
 func dialRedis(ctx context.Context, p Place, rule Rule, id string) (*Redis, error) {
 	opts, err := redis.ParseURL(p.URL())
 	if err != nil {
 		return nil, p.Failed("parse the address", err)
 	}
-	// A call that is sent twice may be applied twice. One connection: the door
-	// lets one call through at a time.
+	// No retries, because a repeated call may be applied twice. Calls are serialized, so one
+	// connection is enough.
 	opts.MaxRetries, opts.PoolSize = -1, 1
 	opts.DialerRetries = 1
 	opts.DialTimeout, opts.ReadTimeout, opts.WriteTimeout = connectLimit, callLimit, callLimit
@@ -101,7 +101,7 @@ func (s *Redis) Do(ctx context.Context, c Call) (Outcome, error) {
 	return refusal(s.place, s.rule, c, version, fmt.Sprint(reply[2]))
 }
 
-// Version of the server.
+// Version returns the server's version.
 func (s *Redis) Version() string { return s.version }
 
 // Close removes the key.

@@ -1,17 +1,13 @@
-// Package resource has the stores that a run's protected resource can live in:
-// one versioned value each, in this process ([Builtin]), in SQLite, in
-// PostgreSQL or in Redis.
+// Package resource implements the stores for a run's protected resource, a single versioned value:
+// in this process ([Builtin]), in SQLite, in PostgreSQL or in Redis.
 //
-// A guarded store remembers the highest fence that it has seen, on reads too,
-// and refuses what is older; a checked one looks at no fence and refuses a write
-// whose writer has not read the newest version; a plain one takes everything.
-// The store itself
-// decides, in one statement or one script, so that the decision holds against
-// everybody who uses it, and not against those only who come through one door.
+// A guarded store remembers the highest fence it has seen, including on reads, and refuses older ones.
+// A checked store ignores fences and refuses a write that is not based on the newest version. A plain
+// store accepts everything. Each decision is one atomic statement or script in the store, so it holds
+// for all of the store's users.
 //
-// What a store is and does is package value. What clients speak with the
-// resource, and what is recorded of it, is not here: see package harness/play,
-// whose door stands in front of the store.
+// Package value defines the common types. Package harness/play implements the clients' protocol and
+// records their calls.
 package resource
 
 import (
@@ -25,7 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// Names that are in package value.
+// Aliases for the types of package value.
 type (
 	// Rule is [value.Rule].
 	Rule = value.Rule
@@ -39,7 +35,7 @@ type (
 	Builtin = value.Builtin
 )
 
-// Rules and kinds of store, as package value has them.
+// Rules and kinds of store, from package value.
 const (
 	Plain   = value.Plain
 	Guarded = value.Guarded
@@ -63,8 +59,7 @@ func NewBuiltin(r Rule) *Builtin { return value.NewBuiltin(r) }
 // ParsePlace is [value.ParsePlace].
 func ParsePlace(text string) (Place, error) { return value.ParsePlace(text) }
 
-// How long one call to a store, and connecting to it, may take in real time.
-// Simulated clients do not notice: their clock stands while a store works.
+// Wall-clock timeouts for a call and for connecting. Virtual time does not advance during a call.
 const (
 	callLimit    = 10 * time.Second
 	connectLimit = 5 * time.Second
@@ -73,7 +68,7 @@ const (
 // prefix begins the names of all keys that a run writes.
 const prefix = "holdfast:"
 
-// newID names the row or the key of one run.
+// newID returns a random name for the row or key of one run.
 func newID() (string, error) {
 	var b [8]byte
 	if _, err := rand.Read(b[:]); err != nil {
@@ -82,12 +77,11 @@ func newID() (string, error) {
 	return prefix + hex.EncodeToString(b[:]), nil
 }
 
-// digits writes a fence so that the order of the texts is the order of the
-// numbers. Lua's numbers are exact up to 2^53 only, SQLite's up to 2^63-1, and
-// a fence has 64 bits.
+// digits zero-pads a fence so that string order is numeric order. Fences have 64 bits, but Lua's
+// numbers are exact only up to 2^53 and SQLite's up to 2^63-1.
 func digits(fence uint64) string { return fmt.Sprintf("%020d", fence) }
 
-// stepOf is what a call adds to the version.
+// stepOf returns what a call adds to the version.
 func stepOf(c Call) int64 {
 	if c.Write {
 		return 1
@@ -95,7 +89,7 @@ func stepOf(c Call) int64 {
 	return 0
 }
 
-// refusal is the outcome of a call that changed no row.
+// refusal returns the outcome of a call that changed no row.
 func refusal(p Place, r Rule, c Call, version int64, highest string) (Outcome, error) {
 	n, err := strconv.ParseUint(highest, 10, 64)
 	reason := r.Fenced(c) && n > *c.Fence || r.Compared(c) && version != c.Seen

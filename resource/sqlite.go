@@ -12,9 +12,8 @@ import (
 	_ "github.com/ncruces/go-sqlite3/driver" // SQLite as Go code: no C compiler is needed
 )
 
-// The statements of SQLite. The guarded one decides by itself: where the fence
-// is too old it changes no row, and returns none. Fences are texts of twenty
-// digits, whose order is that of the numbers.
+// The SQLite statements. The guarded one changes and returns no row if the fence is too old. Fences
+// are stored as text, zero-padded to 20 digits.
 const (
 	sqliteMake = `CREATE TABLE IF NOT EXISTS holdfast_resource (
 	id text PRIMARY KEY, version integer NOT NULL, highest text NOT NULL)`
@@ -31,7 +30,7 @@ WHERE id = ?1 AND version = ?3 RETURNING version`
 	sqliteDrop   = `DROP TABLE holdfast_resource`
 )
 
-// SQLite is a row in an SQLite database, in memory or in a file.
+// SQLite stores the value in a row of an SQLite database, in memory or in a file.
 type SQLite struct {
 	place   Place
 	id      string
@@ -40,8 +39,7 @@ type SQLite struct {
 	version string
 }
 
-// OpenSQLite makes the row of a run. Without a file the database is in memory
-// and ends with the store.
+// OpenSQLite creates the row of a run. Without a file, the database is in memory until Close.
 func OpenSQLite(ctx context.Context, p Place, rule Rule) (*SQLite, error) {
 	id, err := newID()
 	if err != nil {
@@ -50,7 +48,7 @@ func OpenSQLite(ctx context.Context, p Place, rule Rule) (*SQLite, error) {
 	return openSQLite(ctx, p, rule, id, true)
 }
 
-// openSQLite opens a store on a row, which it makes where it is new.
+// openSQLite opens a store for a row, and creates the row if fresh is set.
 func openSQLite(ctx context.Context, p Place, rule Rule, id string, fresh bool) (*SQLite, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectLimit)
 	defer cancel()
@@ -63,7 +61,7 @@ func openSQLite(ctx context.Context, p Place, rule Rule, id string, fresh bool) 
 	if err != nil {
 		return nil, p.Failed("open the database", err)
 	}
-	db.SetMaxOpenConns(1) // a database in memory is that of its connection
+	db.SetMaxOpenConns(1) // each connection would have its own in-memory database
 	s := &SQLite{place: p, id: id, rule: rule, db: db}
 	if err := s.prepare(ctx, fresh); err != nil {
 		return nil, errors.Join(p.Failed("create the run's row", err), db.Close())
@@ -75,7 +73,7 @@ func (s *SQLite) prepare(ctx context.Context, fresh bool) error {
 	if err := s.db.QueryRowContext(ctx, `SELECT sqlite_version()`).Scan(&s.version); err != nil || !fresh {
 		return err
 	}
-	// One transaction: another run that ends meanwhile drops an empty table.
+	// Use one transaction, or a concurrent run could drop the still empty table.
 	tx, err := s.db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -89,7 +87,7 @@ func (s *SQLite) prepare(ctx context.Context, fresh bool) error {
 	return tx.Commit()
 }
 
-// sqliteFile is the path behind sqlite:, or empty.
+// sqliteFile returns the path after "sqlite:", or "".
 func sqliteFile(p Place) string {
 	_, file, _ := strings.Cut(p.String(), ":")
 	return file
@@ -119,7 +117,7 @@ func (s *SQLite) Do(ctx context.Context, c Call) (Outcome, error) {
 	return s.refused(ctx, c)
 }
 
-// refused looks for what the message of a refusal needs.
+// refused fetches the details of a refusal.
 func (s *SQLite) refused(ctx context.Context, c Call) (Outcome, error) {
 	var version int64
 	var highest string
@@ -129,10 +127,10 @@ func (s *SQLite) refused(ctx context.Context, c Call) (Outcome, error) {
 	return refusal(s.place, s.rule, c, version, highest)
 }
 
-// Version of SQLite.
+// Version returns SQLite's version.
 func (s *SQLite) Version() string { return s.version }
 
-// Close removes the row, and the table where no other run has one.
+// Close removes the row, and drops the table if that leaves it empty.
 func (s *SQLite) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()

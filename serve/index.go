@@ -15,16 +15,15 @@ import (
 
 // entry is one stored run.
 type entry struct {
-	// ID is its folder below the root: scenario/lock/leaf.
+	// ID is the run's directory relative to the root: scenario/lock/leaf.
 	ID  string
 	At  time.Time
 	Run reports.Run
-	// Died says that there is no verdict.
+	// Died is set if the run has no readable verdict.
 	Died bool
 }
 
-// index knows the runs of a folder. Verdicts are read once and again when
-// their file has changed.
+// index lists the runs in a directory. It caches each verdict until its file changes.
 type index struct {
 	root *os.Root
 
@@ -36,7 +35,7 @@ func newIndex(root *os.Root) *index { return &index{root: root, known: map[strin
 
 // all lists the runs, the newest first.
 func (x *index) all() []entry {
-	found, _ := fs.Glob(x.root.FS(), "*/*/*/"+store.RunFile) // the pattern is fine; what cannot be read is no run
+	found, _ := fs.Glob(x.root.FS(), "*/*/*/"+store.RunFile) // the pattern is valid, and unreadable entries are skipped
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	runs := make([]entry, 0, len(found))
@@ -52,7 +51,7 @@ func (x *index) all() []entry {
 	return runs
 }
 
-// find gives one run.
+// find returns one run.
 func (x *index) find(id string) (entry, bool) {
 	if !valid(id) {
 		return entry{}, false
@@ -62,7 +61,7 @@ func (x *index) find(id string) (entry, bool) {
 	return x.load(id)
 }
 
-// load reads a run where it is not known as it is now. The caller holds mu.
+// load returns a run, reading it if the cached entry is missing or stale. The caller must hold mu.
 func (x *index) load(id string) (entry, bool) {
 	at, died := time.Time{}, false
 	info, err := x.root.Stat(id + "/" + store.VerdictFile)
@@ -92,15 +91,15 @@ func (x *index) verdict(id string) (reports.Run, error) {
 	return store.VerdictOf(x.root.OpenFile, id+"/"+store.VerdictFile)
 }
 
-// mostJob is how large a run.json may be: a scenario and a few words.
+// maxJobBytes limits a run.json, which holds at most a scenario and a few fields.
 const mostJob = 1 << 20
 
-// job is what is known of a run without a verdict.
+// job returns what is known about a run without a verdict.
 func (x *index) job(id string) reports.Run {
 	var j store.Job
 	text, err := infile.ReadFile(x.root.OpenFile, id+"/"+store.RunFile, mostJob)
 	if err == nil {
-		err = infile.JSON(text, &j, false) // one of a later version may say more
+		err = infile.JSON(text, &j, false) // a later version may add fields
 	}
 	if err != nil {
 		return reports.Run{Scenario: id, Outcome: "unreadable"}

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// mostRows is how many runs the table shows; filters find the others.
+// maxRows is how many runs the table shows. Filters reach the others.
 const mostRows = 500
 
 // row is a run in the table.
@@ -18,7 +18,7 @@ type row struct {
 	Class, Standing, When string
 }
 
-// filter is what the table is narrowed to.
+// filter restricts the table by one field.
 type filter struct {
 	Name, Value string
 	Words       []string
@@ -90,8 +90,7 @@ func rowOf(e entry) row {
 	return r
 }
 
-// classOf is the colour of a run: what matters first is whether it came out as
-// its scenario expects.
+// classOf returns the CSS class of a run. An expected violation has its own class.
 func classOf(e entry) string {
 	switch {
 	case e.Died:
@@ -102,7 +101,7 @@ func classOf(e entry) string {
 	return string(e.Run.Verdict)
 }
 
-// newest fills the matrix: the runs come newest first.
+// newest fills the matrix from runs, which must be sorted newest first.
 func (l *listing) newest(runs []entry) {
 	scenarios, locks := map[string]bool{}, map[string]bool{}
 	cells := map[[2]string]cell{}
@@ -143,7 +142,7 @@ type difference struct {
 type comparison struct {
 	A, B  side
 	Rows  []difference
-	Equal bool // the same history, byte by byte
+	Equal bool // the histories are byte-identical
 }
 
 func (s *server) compare(w http.ResponseWriter, r *http.Request) {
@@ -160,7 +159,7 @@ func (s *server) compare(w http.ResponseWriter, r *http.Request) {
 	var c comparison
 	for i, to := range []*side{&c.A, &c.B} {
 		if err := s.drawn.alone(r.Context(), func() error { *to = s.side(ids[i]); return nil }); err != nil {
-			return // nobody waits for it any more
+			return // the request was canceled
 		}
 	}
 	c.Equal = c.A.Run.HistorySHA256 != "" && c.A.Run.HistorySHA256 == c.B.Run.HistorySHA256
@@ -189,7 +188,7 @@ func (s *server) compare(w http.ResponseWriter, r *http.Request) {
 	render(w, pair, c)
 }
 
-// side reads one run with its picture in text.
+// side reads one run and renders its text report.
 func (s *server) side(id string) side {
 	e, _ := s.runs.find(id)
 	out := side{row: rowOf(e)}

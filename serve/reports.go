@@ -18,30 +18,28 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// mostKept is how many bytes of drawn pages are kept, packed. The page of the longest
-// run has 4 MB.
+// maxCacheBytes limits the cache of compressed pages. The page of the longest run takes 4 MB.
 const mostKept = 32 << 20
 
-// drawings are the pages that had to be drawn. To draw one takes as much memory as its
-// run has events, so one is drawn at a time, and who asks for the same one meanwhile
-// gets it too.
+// pageCache is an LRU cache of rendered reports. Rendering takes memory in proportion to the run's
+// events, so only one page is rendered at a time, and concurrent requests for it share the result.
 type drawings struct {
-	turn chan struct{} // holds a token while somebody draws
+	turn chan struct{} // a semaphore, held while rendering
 
 	mu   sync.Mutex
-	kept []drawing // the one that was asked for last stands last
+	kept []drawing // most recently used last
 }
 
-// drawing is a page, packed by gzip.
+// cachedPage is a gzip-compressed page.
 type drawing struct {
-	// of names the run, and its files as they were.
+	// of is the cache key. See server.stamp.
 	of   string
 	page []byte
 }
 
 func newDrawings() *drawings { return &drawings{turn: make(chan struct{}, 1)} }
 
-// alone calls f while nobody else draws, unless ctx ends before its turn comes.
+// exclusively calls f while nothing else is rendering, unless ctx is done first.
 func (d *drawings) alone(ctx context.Context, f func() error) error {
 	select {
 	case d.turn <- struct{}{}:
@@ -52,14 +50,14 @@ func (d *drawings) alone(ctx context.Context, f func() error) error {
 	}
 }
 
-// get gives a page that is kept, or lets it be drawn.
+// get returns a cached page, or renders it with draw.
 func (d *drawings) get(ctx context.Context, of string, draw func(io.Writer) error) ([]byte, error) {
 	if page, ok := d.find(of); ok {
 		return page, nil
 	}
 	var packed []byte
 	err := d.alone(ctx, func() error {
-		if page, ok := d.find(of); ok { // drawn while this one waited
+		if page, ok := d.find(of); ok { // rendered while this request waited
 			packed = page
 			return nil
 		}
@@ -87,7 +85,7 @@ func (d *drawings) find(of string) ([]byte, bool) {
 	return k.page, true
 }
 
-// keep keeps a page, and lets go of those that nobody has asked for lately.
+// keep adds a page and evicts the least recently used ones.
 func (d *drawings) keep(k drawing) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -101,14 +99,13 @@ func (d *drawings) keep(k drawing) {
 	}
 }
 
-// report sends the page of a run: the one that lies there, if this program would draw
-// the same, or one that is drawn anew, so that a run without a report has one too.
+// report serves the HTML report of a run. It renders one if the stored report is missing or stale.
 func (s *server) report(w http.ResponseWriter, r *http.Request, id string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", page.Policy()+"; frame-ancestors 'none'")
 	if f, ok := s.written(id); ok {
 		defer f.Close()
-		_, _ = io.Copy(w, f) // the browser may have gone
+		_, _ = io.Copy(w, f) // the client may have disconnected
 		return
 	}
 	packed, err := s.drawn.get(r.Context(), s.stamp(id), func(to io.Writer) error {
@@ -119,7 +116,7 @@ func (s *server) report(w http.ResponseWriter, r *http.Request, id string) {
 		return page.Write(to, run, h)
 	})
 	switch {
-	case r.Context().Err() != nil: // nobody waits for it any more
+	case r.Context().Err() != nil: // the request was canceled
 		return
 	case err != nil:
 		w.Header().Del("Content-Security-Policy")
@@ -132,20 +129,20 @@ func (s *server) report(w http.ResponseWriter, r *http.Request, id string) {
 		_, _ = w.Write(packed)
 		return
 	}
-	if z, err := gzip.NewReader(bytes.NewReader(packed)); err == nil { // it was packed here
+	if z, err := gzip.NewReader(bytes.NewReader(packed)); err == nil { // cannot fail: get compressed it
 		_, _ = io.Copy(w, z)
 	}
 }
 
-// written opens the report that lies in a run's folder, if it is newer than what it is
-// about and has the script of this program: another one would not be let run.
+// openStoredReport opens a run's stored report if it is no older than the verdict and history, and has
+// this program's script. The Content Security Policy would block any other script.
 func (s *server) written(id string) (*os.File, bool) {
 	f, err := infile.Open(s.root.OpenFile, id+"/"+store.ReportFile)
 	if err != nil {
 		return nil, false
 	}
 	head := make([]byte, 1<<10)
-	n, _ := io.ReadFull(f, head) // a short one is none of ours
+	n, _ := io.ReadFull(f, head) // a short file fails the check below
 	info, err := f.Stat()
 	ok := err == nil && page.Ours(head[:n])
 	for _, name := range []string{store.VerdictFile, store.HistoryFile} {
@@ -153,13 +150,13 @@ func (s *server) written(id string) (*os.File, bool) {
 		ok = ok && missing == nil && !about.ModTime().After(info.ModTime())
 	}
 	if _, err := f.Seek(0, io.SeekStart); err != nil || !ok {
-		_ = f.Close() // it was read only
+		_ = f.Close() // read-only
 		return nil, false
 	}
 	return f, true
 }
 
-// stamp is a run and what changes when one of its files does.
+// stamp returns a cache key that changes whenever one of the run's files does.
 func (s *server) stamp(id string) string {
 	for _, name := range []string{store.VerdictFile, store.HistoryFile, store.RunFile} {
 		if info, err := s.root.Stat(id + "/" + name); err == nil {

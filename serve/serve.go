@@ -1,10 +1,8 @@
-// Package serve shows stored runs in a browser: a table that can be filtered,
-// the newest verdict of each lock in each scenario, two runs side by side, and
-// every run's report.
+// Package serve shows stored runs in a browser: a filterable table, the newest verdict of each lock in
+// each scenario, a comparison of two runs, and each run's report.
 //
-// It only reads, and only below one folder: no path of a request is ever opened
-// that was not found there, and symbolic links that lead out are not followed.
-// It judges nothing; what it says is what the stored verdicts say.
+// It is read-only and confined to one directory. It opens only the files of runs found there, and does
+// not follow symbolic links that lead outside. It shows stored verdicts and never recomputes them.
 package serve
 
 import (
@@ -42,24 +40,24 @@ var (
 	pair  = template.Must(template.New("compare").Funcs(funcs).Parse(compareHTML))
 )
 
-// parts are the parts of a run's name, between which a narrow page may break it.
+// parts splits a run's ID at the points where a narrow page may wrap it.
 func parts(id string) []string { return strings.SplitAfter(id, "/") }
 
-// policy lets a page of ours run nothing and ask nobody. Reports bring a policy
-// of their own, which allows their one script.
+// policy is the Content Security Policy of the server's own pages: no scripts and no requests. Reports
+// have their own policy, which allows their script.
 const policy = "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-// server serves one folder.
+// server serves one directory.
 type server struct {
 	root  *os.Root
 	runs  *index
 	drawn *drawings
 }
 
-// New makes the handler for a folder of runs, and what closes it.
+// New returns a handler for a directory of runs, and a function that closes it.
 func New(dir string) (http.Handler, func() error, error) { return NewBeside(dir, nil) }
 
-// NewBeside is New with other pages beside it, each below its own path.
+// NewBeside is like [New], but also mounts each of pages under its path.
 func NewBeside(dir string, pages map[string]http.Handler) (http.Handler, func() error, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -76,9 +74,8 @@ func NewBeside(dir string, pages map[string]http.Handler) (http.Handler, func() 
 	return guarded(mux), root.Close, nil
 }
 
-// guarded refuses what a browser sends here on behalf of another site: names
-// other than this machine's own, by which a foreign page could read a server
-// that listens on loopback.
+// guarded prevents DNS rebinding: on a loopback address it rejects requests for any other host name,
+// through which another site could read the server.
 func guarded(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr); ok && local.IP.IsLoopback() && !ownName(r.Host) {
@@ -102,7 +99,7 @@ func ownName(host string) bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// pathOf is where a file of a run is served.
+// pathOf returns the URL path of a run's file.
 func pathOf(id, file string) string {
 	var parts []string
 	for _, p := range append(strings.Split(id, "/"), file) {
@@ -111,7 +108,7 @@ func pathOf(id, file string) string {
 	return "/run/" + strings.Join(parts, "/")
 }
 
-// render sends a page of ours.
+// render executes a template and sends the page.
 func render(w http.ResponseWriter, t *template.Template, content any) {
 	var b bytes.Buffer
 	if err := t.Execute(&b, content); err != nil {
@@ -120,10 +117,10 @@ func render(w http.ResponseWriter, t *template.Template, content any) {
 	}
 	w.Header().Set("Content-Security-Policy", policy)
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(b.Bytes()) // the browser may have gone
+	_, _ = w.Write(b.Bytes()) // the client may have disconnected
 }
 
-// file serves what a run left. Text of a run is shown as text, whatever is in it.
+// file serves one of a run's files. Everything but the report is served as plain text.
 func (s *server) file(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("scenario") + "/" + r.PathValue("lock") + "/" + r.PathValue("leaf")
 	if _, ok := s.runs.find(id); !ok {
@@ -145,7 +142,7 @@ func (s *server) file(w http.ResponseWriter, r *http.Request) {
 		}
 		defer f.Close()
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-		_, _ = io.Copy(w, f) // the browser may have gone
+		_, _ = io.Copy(w, f) // the client may have disconnected
 	default:
 		http.NotFound(w, r)
 	}
@@ -157,7 +154,7 @@ func (s *server) read(id string) (reports.Run, *history.History, error) {
 	var h *history.History
 	if err == nil {
 		defer f.Close()
-		// What can be read of a history that breaks off is better than nothing.
+		// A truncated history still returns its readable part.
 		h, err = history.ReadAll(f)
 	}
 	run, verdict := s.runs.verdict(id)
@@ -172,7 +169,7 @@ func (s *server) read(id string) (reports.Run, *history.History, error) {
 	return run, nil, errors.Join(verdict, err)
 }
 
-// valid says whether an id can be one: three plain names.
+// valid reports whether id is a well-formed run ID: a clean path of three elements.
 func valid(id string) bool {
 	return fs.ValidPath(id) && strings.Count(id, "/") == 2
 }

@@ -90,7 +90,7 @@ type Answer struct {
 	Text string
 }
 
-// mostValid keeps a validity from overflowing: a year.
+// maxValidity keeps a validity from overflowing.
 const mostValid = 365 * 24 * time.Hour
 
 // Parse reads a line of an adapter's standard output. Lines that do not begin with a number
@@ -126,7 +126,7 @@ func Parse(line string) (a Answer, ours bool, err error) {
 	return a, true, fmt.Errorf("an answer is ok, no, unknown or unsupported, not %q", word)
 }
 
-// fields reads what stands behind ok: words such as fence=7, each once at most.
+// fields parses the fields after ok, such as fence=7. Each may appear once.
 func (a *Answer) fields(text string) error {
 	seen := map[string]bool{}
 	for _, field := range strings.Fields(text) {
@@ -160,8 +160,7 @@ func (a *Answer) fields(text string) error {
 	return nil
 }
 
-// span reads milliseconds. A lease may be over before its answer is there, so they may be
-// less than none.
+// span parses milliseconds. They may be negative, since a lease can expire before the answer is sent.
 func span(value string) (time.Duration, error) {
 	ms, err := strconv.ParseInt(value, 10, 64)
 	if err != nil {

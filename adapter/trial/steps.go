@@ -13,14 +13,14 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
-// step is one thing to try. Without a vital one the others make no sense.
+// step is one check. If a vital step fails, the later ones are skipped.
 type step struct {
 	what  string
 	vital bool
 	try   func() string
 }
 
-// steps in their order. Clients are counted from 0.
+// steps returns the checks in order. Clients are numbered from 0.
 func (t *trial) steps() []step {
 	all := []step{
 		{"starts, answers hello and opens a lock", true, t.open},
@@ -54,7 +54,7 @@ func (t *trial) steps() []step {
 	if t.file.Readers {
 		all = append(all, step{"lets readers share the lock", false, t.readers})
 	}
-	if !t.spec.Quorum { // one that asks several nodes knows when too few answered
+	if !t.spec.Quorum { // a quorum lock can return a definite failure when too few nodes answer
 		all = append(all, step{"fails when the connection breaks before the reply", false, t.doubt})
 	} else {
 		all = append(all, step{"uses more than one node", false, t.several})
@@ -94,7 +94,7 @@ func (t *trial) again() string {
 		return wrong
 	}
 	outer := t.held[0]
-	defer func() { t.held[0] = outer; _ = t.release(0) }() // an earlier step was about that
+	defer func() { t.held[0] = outer; _ = t.release(0) }() // an earlier step checks release
 	if _, err := t.take(0, time.Second); err != nil {
 		return instead(err, "the file has reentrant: true; remove that if the lock is not reentrant")
 	}
@@ -116,19 +116,19 @@ func (t *trial) readers() string {
 		if err != nil {
 			return instead(err, "expected ok for acquire-read, because no writer holds the lock")
 		}
-		defer func() { _ = lease.Release(ctx) }() // an earlier step was about that
+		defer func() { _ = lease.Release(ctx) }() // an earlier step checks release
 	}
 	return ""
 }
 
 func (t *trial) refused() string {
-	patience := min(time.Second, t.ttl/4)
-	took, err := t.take(1, patience)
+	timeout := min(time.Second, t.ttl/4)
+	took, err := t.take(1, timeout)
 	switch {
 	case err == nil:
 		return "it answered ok while the first client holds the lock: do both use the lock name passed to open? If so, the lock itself admits two holders"
-	case took >= patience+t.ttl/10:
-		late := fmt.Sprintf("no answer within the timeout of %v", patience)
+	case took >= timeout+t.ttl/10:
+		late := fmt.Sprintf("no answer within the timeout of %v", timeout)
 		if !t.unblock() {
 			return late + ", nor after the lock was released"
 		}
@@ -229,7 +229,7 @@ func (t *trial) onServers(fault func(ctx context.Context, node string) error) (e
 	return err
 }
 
-// doubt lets a request arrive at a server that dies before it answers.
+// lostReply sends a request to a server that dies before it replies.
 func (t *trial) doubt() string {
 	if err := t.onServers(t.world.Stall); err != nil {
 		return err.Error()
@@ -237,7 +237,7 @@ func (t *trial) doubt() string {
 	dead := make(chan struct{})
 	time.AfterFunc(time.Second, func() {
 		defer close(dead)
-		_ = t.onServers(t.world.Kill) // nobody else does
+		_ = t.onServers(t.world.Kill) // the servers are still running, so this cannot fail
 	})
 	_, err := t.take(0, t.ttl)
 	<-dead
@@ -264,7 +264,7 @@ func reason(err error) string {
 	return word
 }
 
-// back restarts the server.
+// afterRestart restarts the server and checks that the lock can be acquired again.
 func (t *trial) back() string {
 	if t.spec.Quorum {
 		if err := t.onServers(t.world.Kill); err != nil {
@@ -275,7 +275,7 @@ func (t *trial) back() string {
 	if err := t.onServers(restart); err != nil {
 		return err.Error()
 	}
-	time.Sleep(2 * t.ttl) // leases that nobody knows of are over
+	time.Sleep(2 * t.ttl) // let orphaned leases expire
 	for range 3 {
 		if _, err := t.take(0, t.ttl); err == nil {
 			return ""

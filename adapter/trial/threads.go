@@ -18,7 +18,7 @@ func (t *trial) overlap() string {
 	defer func() { <-first }()
 	go func() {
 		defer close(first)
-		_, _ = t.take(1, t.ttl/5) // an earlier step was about that
+		_, _ = t.take(1, t.ttl/5) // an earlier step checks this
 	}()
 	time.Sleep(time.Millisecond)
 	timeout := t.ttl / 100

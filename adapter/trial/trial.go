@@ -36,13 +36,13 @@ type Step struct {
 	Lines []string
 }
 
-// name of the lock, and for how long its leases are good unless it has a fixed TTL.
+// The lock's name, and its TTL unless the lock has a fixed one.
 const (
 	name       = "orders"
 	defaultTTL = 10 * time.Second
 )
 
-// trial is one conversation, in its bubble.
+// trial is the state of one conformance test, inside its bubble.
 type trial struct {
 	file  *adapter.File
 	world adapter.Deployment
@@ -55,17 +55,16 @@ type trial struct {
 	refusal error
 	// remark is the note of the current step.
 	remark string
-	// askedOthers than the first node.
+	// askedOthers is set if the lock connected to any node but the first.
 	askedOthers atomic.Bool
 
 	mu    sync.Mutex
 	lines []string
-	said  int // lines in this step; the first of them are kept
+	said  int // in this step, including those that were dropped
 	lost  error
 }
 
-// mostLines of a step are shown: more than any needs, and less than an adapter that floods
-// its output writes.
+// maxStepLines is how many lines of a step are shown. Only an adapter that floods its output exceeds it.
 const mostLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
@@ -88,7 +87,7 @@ func Of(file *adapter.File) (steps []Step, err error) {
 			t.lines = append(t.lines, client+" "+shorten(line))
 		}
 	}
-	// A program that hangs is noticed by whoever waits for it, so that the bubble ends.
+	// Calls to a hanging adapter time out, so the bubble always ends.
 	bubble := sim.Bubble(func() { steps, err = t.play() })
 	if errors.Is(err, adapter.ErrNoServer) {
 		return []Step{{What: "can be checked", Wrong: err.Error(), Unknown: true}}, bubble
@@ -102,7 +101,7 @@ func Of(file *adapter.File) (steps []Step, err error) {
 // Failed reports whether the step did not pass.
 func (s Step) Failed() bool { return s.Wrong != "" }
 
-// copied starts the adapter as runs do.
+// checkStartup starts the adapter the way runs do.
 func copied(file *adapter.File) Step {
 	s := Step{What: "is ready for runs"}
 	o, err := file.Original(context.Background(), 0)
@@ -151,18 +150,18 @@ func (t *trial) play() ([]Step, error) {
 	return steps, nil
 }
 
-// close is the end of the world: connections first, so that no program waits for one.
+// close closes the world before the locks, so that no adapter is left waiting on a connection.
 func (t *trial) close() {
 	_ = t.world.Close()
 	for _, l := range t.locks {
 		if c, ok := l.(io.Closer); ok {
-			_ = c.Close() // its adapter is ended, whatever it says
+			_ = c.Close() // the adapter is stopped even on error
 		}
 	}
-	time.Sleep(t.ttl) // for what ends by itself, while the clock goes on
+	time.Sleep(t.ttl) // let background goroutines exit while the clock still runs
 }
 
-// host is what the adapters' programs need from their world.
+// host returns the simulator hooks for a client's adapter.
 func (t *trial) host(client string) *cluster.Host {
 	return &cluster.Host{
 		Step: func() { t.world.Step(client) },
@@ -176,7 +175,7 @@ func (t *trial) host(client string) *cluster.Host {
 	}
 }
 
-// nodes are a client's, and note whether it asks several.
+// nodes returns a client's nodes, instrumented to set askedOthers.
 func (t *trial) nodes(client string) []impl.Node {
 	nodes := slices.Clone(t.world.Endpoints(client))
 	for i, node := range nodes[1:] {
@@ -206,9 +205,9 @@ func (t *trial) open() string {
 	return ""
 }
 
-// take lets a client acquire, and says how long that took.
-func (t *trial) take(client int, patience time.Duration) (time.Duration, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+// take acquires the lock for a client, and returns how long that took.
+func (t *trial) take(client int, timeout time.Duration) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	began := time.Now()
 	lease, err := t.locks[client].Acquire(ctx)
@@ -225,7 +224,7 @@ func (t *trial) release(client int) error {
 	return t.held[client].Release(ctx)
 }
 
-// instead words an answer that was another than the one that is wanted.
+// unexpectedAnswer describes a wrong answer, followed by what was expected.
 func instead(err error, wanted string) string {
 	if err == nil {
 		return "it answered ok; " + wanted

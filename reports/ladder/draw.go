@@ -12,8 +12,8 @@ import (
 
 // newLadder lays out the steps. Each takes a row, and the remaining height is shared in proportion
 // to the time between them.
-func newLadder(s *story, m measures) *Ladder {
-	d := &Ladder{story: s, measures: m}
+func newLadder(s *sequence, m layoutMetrics) *Ladder {
+	d := &Ladder{sequence: s, layoutMetrics: m}
 	y := float64(header + 12)
 	first, last := s.steps[0].t, s.steps[len(s.steps)-1].t
 	for i, st := range s.steps {

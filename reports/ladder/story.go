@@ -37,7 +37,7 @@ type step struct {
 }
 
 // sequence is the content of the diagram: one or two holds and the events that concern them.
-type story struct {
+type sequence struct {
 	facts  *checker.Facts
 	holds  []*checker.Acquisition
 	lanes  []string
@@ -48,7 +48,7 @@ type story struct {
 // Of lays out the diagram of a run. Time runs downward and is not to scale. It returns false if no
 // client held the lock.
 func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
-	s := &story{facts: facts, holds: protagonists(facts, results)}
+	s := &sequence{facts: facts, holds: protagonists(facts, results)}
 	if len(s.holds) == 0 {
 		return nil, false
 	}
@@ -73,7 +73,7 @@ func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
 }
 
 // Slim returns the same diagram laid out for a phone screen.
-func (d *Ladder) Slim() *Ladder { return newLadder(d.story, slim) }
+func (d *Ladder) Slim() *Ladder { return newLadder(d.sequence, slim) }
 
 // Label names the drawing.
 const Label = "Sequence diagram"
@@ -187,7 +187,7 @@ func ordered(holds []*checker.Acquisition) []*checker.Acquisition {
 }
 
 // span returns the interval that the diagram covers.
-func (s *story) span() (from, to int64) {
+func (s *sequence) span() (from, to int64) {
 	from, to = s.holds[0].Invoked, s.holds[0].BeliefEnd
 	for _, a := range s.holds {
 		from, to = min(from, a.Invoked), max(to, a.BeliefEnd)
@@ -195,7 +195,7 @@ func (s *story) span() (from, to int64) {
 	return from, to
 }
 
-func (s *story) about(acq int) *checker.Acquisition {
+func (s *sequence) about(acq int) *checker.Acquisition {
 	for _, a := range s.holds {
 		if a.Acq == acq {
 			return a
@@ -205,7 +205,7 @@ func (s *story) about(acq int) *checker.Acquisition {
 }
 
 // calls adds the acquire, the release, and what the holder noticed.
-func (s *story) calls(a *checker.Acquisition) {
+func (s *sequence) calls(a *checker.Acquisition) {
 	wanted, granted := "lease", "ok"
 	for _, other := range s.holds {
 		if other.Lock != a.Lock { // otherwise both would seem to hold the same lock
@@ -237,7 +237,7 @@ func (s *story) calls(a *checker.Acquisition) {
 }
 
 // asksFor adds the moment at which a holder first wanted another lock as well.
-func (s *story) asksFor(a *checker.Acquisition, lock string) {
+func (s *sequence) asksFor(a *checker.Acquisition, lock string) {
 	for _, b := range s.facts.Acquisitions {
 		if b.Client == a.Client && b.Lock == lock && b.Invoked >= a.Done && b.Invoked < a.BeliefEnd {
 			s.steps = append(s.steps, step{t: b.Invoked, from: a.Client, words: "requests " + lock})
@@ -247,7 +247,7 @@ func (s *story) asksFor(a *checker.Acquisition, lock string) {
 }
 
 // leaseEnds adds the expiry of a lease that its holder did not release in time.
-func (s *story) leaseEnds(a *checker.Acquisition) {
+func (s *sequence) leaseEnds(a *checker.Acquisition) {
 	if a.LeaseEnd < a.BeliefEnd {
 		s.steps = append(s.steps, step{t: a.LeaseEnd, from: serviceLane, words: a.Client + "'s lease expires"})
 	}
@@ -255,7 +255,7 @@ func (s *story) leaseEnds(a *checker.Acquisition) {
 
 // arrivals adds reads and writes at the time they reached the storage. A delayed write is drawn from
 // its invocation, or from the end of the pause that delayed it.
-func (s *story) arrivals() {
+func (s *sequence) arrivals() {
 	called := map[int]int64{}
 	next := 0
 	for _, w := range s.facts.Resource {
@@ -303,7 +303,7 @@ func (st *step) write(w checker.Arrival) {
 }
 
 // nodes adds the moments at which a node lost a token during its holder's belief.
-func (s *story) nodes() {
+func (s *sequence) nodes() {
 	type place struct{ node, key string }
 	carried := map[place]string{}
 	for _, e := range s.facts.History.Events {
@@ -331,7 +331,7 @@ func (s *story) nodes() {
 }
 
 // faults adds the pauses of the drawn clients, and notes for the first few other faults in the span.
-func (s *story) faults() {
+func (s *sequence) faults() {
 	from, to := s.span()
 	notes := 0
 	for _, x := range s.facts.Faults {
@@ -353,21 +353,21 @@ func (s *story) faults() {
 const header, stretch = 34, 150
 
 // layoutMetrics has the other dimensions: the lane spacing, the margins and the minimum row height.
-type measures struct {
+type layoutMetrics struct {
 	gap, left, right, row float64
 	// slim puts long labels below their arrow, across the lanes.
 	slim bool
 }
 
 var (
-	wide = measures{gap: 130, left: 110, right: 216, row: 19}
-	slim = measures{gap: 84, left: 48, right: 26, row: 27, slim: true}
+	wide = layoutMetrics{gap: 130, left: 110, right: 216, row: 19}
+	slim = layoutMetrics{gap: 84, left: 48, right: 26, row: 27, slim: true}
 )
 
 // Ladder is a laid-out sequence diagram with a row for each step. Its dimensions are in points.
 type Ladder struct {
-	*story
-	measures
+	*sequence
+	layoutMetrics
 	Width, Height float64
 	ys            []float64 // of the steps, from the top
 }

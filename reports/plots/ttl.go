@@ -18,7 +18,7 @@ type (
 	CurvePoint = reports.CurvePoint
 )
 
-// OverTTL draws the harm above, and below it the wait that buys less of it.
+// OverTTL plots failure rates by TTL, and below them the cost of a longer TTL: the wait after a crash.
 func OverTTL(c Curve) Plot {
 	var xs, waits []float64
 	two := curve{name: "two holders at once", colour: bad, shape: triangle, aside: -2}
@@ -51,7 +51,7 @@ func OverTTL(c Curve) Plot {
 		inner := draw.Crop(dc, 4, -14, 3, -4)
 		all := [][]*plot.Plot{{harm}, {cost}}
 		upper, lower := draw.Crop(inner, 0, 0, low, 0), draw.Crop(inner, 0, 0, 0, low-(inner.Max.Y-inner.Min.Y)-6)
-		// Both have their axis at the same place, however wide their numbers are.
+		// Align the y axes, whatever the widths of their labels.
 		aligned := plot.Align(all, draw.Tiles{Rows: 2, Cols: 1}, inner)
 		upper.Min.X, lower.Min.X = aligned[0][0].Min.X, aligned[1][0].Min.X
 		harm.Draw(upper)
@@ -59,10 +59,10 @@ func OverTTL(c Curve) Plot {
 	}}
 }
 
-// seldom times a year is where the plot ends: less is drawn there.
+// minYearlyRate is the bottom of the axis. Lower rates are drawn there.
 const seldom = 1e-3
 
-// powers gives ticks at powers of ten, seven of them with a number at most.
+// powers returns ticks at powers of ten, at most seven of them labeled.
 func powers(low, high float64) []plot.Tick {
 	var out []plot.Tick
 	from, to := math.Ceil(math.Log10(low)-1e-9), math.Floor(math.Log10(high)+1e-9)

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
-// The kinds of store, as they begin the name of a place.
+// The kinds of store. Each is the scheme of a [Place].
 const (
 	KindBuiltin  = "" // in this process
 	KindSQLite   = "sqlite"
@@ -18,26 +18,25 @@ const (
 	KindRedis    = "redis"
 )
 
-// Place says where the protected resource of a run lives. The zero value is
-// this process. Whatever form a place is printed or stored in, its password is
-// not part of it: it travels in [Place.Password] only.
+// Place is the location of a run's protected resource. The zero value is this process. A Place is
+// always printed and marshaled without its password.
 type Place struct {
-	// shown is the place without its password, as one may write it again.
+	// shown is the place without its password, in a form that ParsePlace accepts.
 	shown    string
 	kind     string
 	password string
 }
 
-// ErrPlace says how a place is written. The text that was given is no part of
-// any message: a URL that cannot be read may hold a password anywhere.
+// ErrPlace describes the syntax of a place. It does not quote the input, because a malformed URL may
+// have a password anywhere.
 var ErrPlace = errors.New("use postgres://user:password@host:port/database, redis://host:port/0, sqlite or sqlite:FILE; in a password, encode / ? # @ and : as %2F %3F %23 %40 and %3A")
 
-// parameters that may follow the ? of a URL. None holds a secret.
+// parameters lists the allowed URL query parameters. None of them holds a secret.
 var parameters = map[string][]string{
 	KindPostgres: {"sslmode", "sslrootcert", "sslcert", "sslkey", "host", "port", "connect_timeout", "application_name", "search_path", "target_session_attrs"},
 }
 
-// ParsePlace reads a place; the empty text is this process.
+// ParsePlace parses a place. The empty string means this process.
 func ParsePlace(text string) (Place, error) {
 	switch scheme, rest, _ := strings.Cut(text, ":"); {
 	case text == "":
@@ -61,7 +60,7 @@ func parseURL(text, kind string) (Place, error) {
 	}
 	name := strings.TrimPrefix(u.Path, "/")
 	if strings.ContainsAny(name, "/@") || strings.ContainsAny(u.Host, "@/") {
-		return Place{}, ErrPlace // a password with such a sign in it, cut in two
+		return Place{}, ErrPlace // an unescaped password was split at one of these characters
 	}
 	for key := range u.Query() {
 		if !slices.Contains(parameters[kind], key) {
@@ -88,19 +87,19 @@ func parseURL(text, kind string) (Place, error) {
 	return p, nil
 }
 
-// String is the place without its password.
+// String returns the place without its password.
 func (p Place) String() string { return p.shown }
 
-// GoString is [Place.String]: %#v would show every field.
+// GoString keeps %#v from printing the password.
 func (p Place) GoString() string { return "resource.Place(" + p.shown + ")" }
 
-// Kind is one of the kinds of store.
+// Kind returns the kind of store.
 func (p Place) Kind() string { return p.kind }
 
-// Password is what must never be printed or stored.
+// Password returns the password, which must never be printed or stored.
 func (p Place) Password() string { return p.password }
 
-// WithPassword is the place with a password for it, unless it has one.
+// WithPassword returns p with the given password, unless it already has one.
 func (p Place) WithPassword(password string) Place {
 	if p.password == "" && (p.kind == KindPostgres || p.kind == KindRedis) {
 		p.password = password
@@ -117,11 +116,11 @@ func (p *Place) UnmarshalText(b []byte) (err error) {
 	return err
 }
 
-// URL is the place with its password, for a driver.
+// URL returns the place with its password, for a driver.
 func (p Place) URL() string {
 	u, err := url.Parse(p.shown)
 	if err != nil {
-		return p.shown // it was read once
+		return p.shown // unreachable: it was parsed before
 	}
 	if p.password != "" {
 		u.User = url.UserPassword(u.User.Username(), p.password)
@@ -129,12 +128,12 @@ func (p Place) URL() string {
 	return u.String()
 }
 
-// Failed is an error of a store at a place, in words that hold no password.
+// Failed wraps an error of the store at p. The result's text has no password.
 func (p Place) Failed(what string, err error) error {
 	return &storeError{place: p, what: what, err: err}
 }
 
-// storeError names the place, and what was tried there.
+// storeError is an error with the place and the operation that failed.
 type storeError struct {
 	place Place
 	what  string
@@ -143,7 +142,7 @@ type storeError struct {
 
 func (e *storeError) Error() string {
 	text := secret.Without(e.err.Error(), e.place.password)
-	var lines []string // PostgreSQL's driver tells a refusal once with and once without TLS
+	var lines []string // the PostgreSQL driver repeats an error, with and without TLS
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line != "" && !slices.Contains(lines, line) {
 			lines = append(lines, line)
@@ -152,5 +151,5 @@ func (e *storeError) Error() string {
 	return ErrStore.Error() + ": " + e.place.shown + ": " + e.what + ": " + strings.Join(lines, " ")
 }
 
-// Unwrap gives the cause, and that it is a store's.
+// Unwrap returns [ErrStore] and the cause.
 func (e *storeError) Unwrap() []error { return []error{ErrStore, e.err} }

@@ -1,11 +1,11 @@
-// Package value is the protected resource as a run knows it: one versioned value,
-// what its store refuses, and where it may live. The store inside this process is
-// here too; those in databases are package resource.
+// Package value defines the protected resource: one versioned value, the rules by which its store
+// refuses calls, and its location. It includes the in-process store. Package resource has the
+// database stores.
 package value
 
 import "errors"
 
-// Rule says what a store refuses. Its words are those of scenarios.
+// Rule determines which calls a store refuses. Its values are those used in scenarios.
 type Rule string
 
 // The rules.
@@ -15,18 +15,18 @@ const (
 	Checked Rule = "checked"
 )
 
-// Fenced says whether a call is decided by its fence.
+// Fenced reports whether the call's fence decides if it is applied.
 func (r Rule) Fenced(c Call) bool { return r == Guarded && c.Fence != nil }
 
-// Compared says whether a call is decided by the version that its caller has read.
+// Compared reports whether the version that the caller has read decides if the call is applied.
 func (r Rule) Compared(c Call) bool { return r == Checked && c.Write }
 
 // Call is one request to the store.
 type Call struct {
 	// Write adds one to the version; without it the call is a read.
 	Write bool
-	// Fence is the caller's fencing token; nil where its lock has none. A call
-	// without one is never refused: there is nothing to compare.
+	// Fence is the caller's fencing token, or nil if its lock has none. A guarded store never refuses
+	// a call without one.
 	Fence *uint64
 	// Seen is the version that the writer has read.
 	Seen int64
@@ -34,19 +34,18 @@ type Call struct {
 	_ struct{} // named fields only
 }
 
-// Outcome is what the store made of a call.
+// Outcome is the result of a call.
 type Outcome struct {
 	Applied bool
 	// Before and Version are the versions before and after the call.
 	Before, Version int64
-	// Highest is the fence for which a call was refused.
+	// Highest is the newer fence that caused a refusal.
 	Highest uint64
-	// Unread: a write was refused because its writer has not read Version.
+	// Unread is set if a write was refused because its writer had not read Version.
 	Unread bool
 
 	_ struct{} // named fields only
 }
 
-// ErrStore begins every error of a store. Whether a call that ended in one was
-// applied is not known.
+// ErrStore is wrapped by every error of a store. The failed call may or may not have been applied.
 var ErrStore = errors.New("the protected resource failed")

@@ -12,9 +12,9 @@ import (
 	"unicode/utf8"
 )
 
-// Document reads a text that is wanted whole, of at most so many bytes.
-func Document(r io.Reader, most int64) ([]byte, error) {
-	text, err := io.ReadAll(Text(r, most))
+// Document reads all of r as [Text] does, up to limit bytes. It rejects merge conflict markers.
+func Document(r io.Reader, limit int64) ([]byte, error) {
+	text, err := io.ReadAll(Text(r, limit))
 	if err != nil {
 		return nil, err
 	}
@@ -24,7 +24,7 @@ func Document(r io.Reader, most int64) ([]byte, error) {
 	return text, nil
 }
 
-// conflict finds the first mark of a merge that is not settled, or -1.
+// conflict returns the offset of the first merge conflict marker, or -1.
 func conflict(text []byte) int {
 	const mark = "<<<<<<< "
 	if bytes.HasPrefix(text, []byte(mark)) {
@@ -38,8 +38,8 @@ func conflict(text []byte) int {
 
 func lineOf(text []byte, at int) int { return 1 + bytes.Count(text[:at], []byte("\n")) }
 
-// UTF8 refuses text in one of the older encodings, of which nobody knows the right
-// one: to guess would make another name of a name. Comments may be in any.
+// UTF8 returns an error if text is not valid UTF-8. Guessing a legacy encoding could silently change
+// names. Callers may allow any encoding in comments.
 func UTF8(text []byte) error {
 	if utf8.Valid(text) {
 		return nil
@@ -54,25 +54,24 @@ func UTF8(text []byte) error {
 	}
 }
 
-// ErrEmpty is wrapped by the error of a file with nothing but space in it.
+// ErrEmpty means that a file contains only whitespace.
 var ErrEmpty = errors.New("the file is empty")
 
-// JSON reads the one JSON value of a text into v. Fields that v does not have are
-// refused if known is set, and what stands behind the value always is: it may be
-// what the file was meant to say.
-func JSON(text []byte, v any, known bool) error {
+// JSON decodes the single JSON value in text into v. If strict is set, unknown fields are errors.
+// Trailing data is always an error, because it may be the intended content.
+func JSON(text []byte, v any, strict bool) error {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return ErrEmpty
 	}
 	if err := UTF8(text); err != nil {
 		return err
 	}
-	// A decoder copies the text, which may be large. It is needed to say what is wrong.
-	if !known && json.Unmarshal(text, v) == nil {
+	// A Decoder copies the text, which may be large, so use one only to describe an error.
+	if !strict && json.Unmarshal(text, v) == nil {
 		return nil
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
-	if known {
+	if strict {
 		d.DisallowUnknownFields()
 	}
 	if err := d.Decode(v); err != nil {
@@ -86,9 +85,9 @@ func JSON(text []byte, v any, known bool) error {
 	return nil
 }
 
-// inJSON gives an error of package json its line.
+// inJSON converts an error of encoding/json to a Problem with a line number.
 func inJSON(text []byte, err error) *Problem {
-	at, says := 0, strings.TrimPrefix(err.Error(), "json: ")
+	at, message := 0, strings.TrimPrefix(err.Error(), "json: ")
 	var syntax *json.SyntaxError
 	var kind *json.UnmarshalTypeError
 	switch {
@@ -97,16 +96,16 @@ func inJSON(text []byte, err error) *Problem {
 	case errors.As(err, &syntax):
 		at = int(syntax.Offset) - 1
 	case errors.As(err, &kind):
-		at, says = int(kind.Offset)-1, mistaken(kind)
+		at, message = int(kind.Offset)-1, mistaken(kind)
 	default:
-		return &Problem{Says: says} // an unknown field is named, and its line is not known
+		return &Problem{Says: message} // an unknown field, which has no position
 	}
 	at = min(max(at, 0), len(text))
-	return &Problem{lineOf(text, at), says}
+	return &Problem{lineOf(text, at), message}
 }
 
-// InLine says an error of package json in plain words, for who reads a value a line and
-// knows which line it is.
+// InLine rewrites an error of encoding/json in plain words. It is for readers of JSON lines, which
+// add the line number themselves.
 func InLine(line []byte, err error) error {
 	var syntax *json.SyntaxError
 	switch {
@@ -119,15 +118,15 @@ func InLine(line []byte, err error) error {
 	return errors.New(inJSON(line, err).Says)
 }
 
-// words for what JSON can hold, by the names that package json has for it.
+// jsonTypeNames maps encoding/json's names of JSON types to descriptions for users.
 var words = map[string]string{
 	"object": "an object ({...})", "array": "a list ([...])", "string": "a string", "number": "a number", "bool": "true or false",
 }
 
-// mistaken says what stands where something else belongs. The types of Go, which are
-// all that package json tells, are nothing to whoever wrote the file.
+// describeTypeError describes a type mismatch in JSON terms, since Go types mean nothing to the
+// file's author.
 func mistaken(e *json.UnmarshalTypeError) string {
-	where, is := "here", e.Value // of a number, with its digits
+	where, is := "here", e.Value // includes the digits of a number
 	if e.Field != "" {
 		where = fmt.Sprintf("in %q", e.Field)
 	}

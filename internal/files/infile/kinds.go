@@ -7,7 +7,7 @@ import (
 
 const gzipMark = "\x1f\x8b"
 
-// kinds of files that people name by mistake, by their beginnings.
+// kinds lists the file types that users pass by accident, by their first bytes.
 var kinds = []struct{ begins, is, do string }{
 	{gzipMark, "compressed twice with gzip", "decompress it once"},
 	{"JEPSEN\x00", "a binary Jepsen test file", "only holdfast check reads it, and only uncompressed (use gunzip)"},
@@ -29,7 +29,7 @@ var kinds = []struct{ begins, is, do string }{
 	{"```", "a Markdown code block between ``` fences", "delete the first and the last line"},
 }
 
-// foreign says what a file is that does not begin as text does, or nil.
+// rejectNonText returns an error that names the file's type if head is not the start of plain text.
 func foreign(head []byte) error {
 	text := strings.ToLower(string(bytes.TrimLeft(head, " \t\r\n")))
 	for _, k := range kinds {

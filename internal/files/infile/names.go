@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// IsYAML tells the path of a file, where a name may stand too, by its ending.
+// IsYAML reports whether name has a YAML extension, and so is a path rather than a built-in name.
 func IsYAML(name string) bool {
 	name = strings.ToLower(name)
 	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml")
 }
 
-// Called is what a YAML file is called: its name without folder and ending. A word that is
-// none stays as it is.
+// BaseName returns a YAML file's name without its directory and extension. It returns any other name
+// unchanged.
 func Called(name string) string {
 	if !IsYAML(name) {
 		return name

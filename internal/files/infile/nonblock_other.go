@@ -2,4 +2,4 @@
 
 package infile
 
-const nonblock = 0 // no pipes in folders there
+const nonblock = 0 // these systems have no FIFOs in the file system

@@ -8,17 +8,15 @@ import (
 	"os"
 )
 
-// ErrNotRegular is wrapped by the error of a folder, a pipe or a device where a file
-// belongs.
+// ErrNotRegular means that a path is a directory, a pipe or a device.
 var ErrNotRegular = errors.New("is not a regular file")
 
 // Opener is [os.OpenFile], or the method of an [os.Root].
 type Opener func(string, int, fs.FileMode) (*os.File, error)
 
-// Open opens a file to read. It refuses what is not a regular file: to open a pipe
-// waits for somebody who writes to it, deaf to signals, and a device may never end.
-// It is opened without waiting and looked at then, since what was looked at before
-// may be another file by now.
+// Open opens a regular file for reading. It rejects other types, because opening a FIFO blocks until
+// it has a writer, ignoring signals, and a device may never end. To avoid a race, it opens the file
+// without blocking and checks the type afterwards.
 func Open(open Opener, path string) (*os.File, error) {
 	f, err := open(path, os.O_RDONLY|nonblock, 0)
 	if err != nil {
@@ -45,41 +43,41 @@ func notRegular(path string, mode fs.FileMode) error {
 	return fmt.Errorf("%s %w but %s: %s", path, ErrNotRegular, is, do)
 }
 
-// Fits refuses a file at once that has more than most bytes of text, however it is
-// encoded. One that is packed shows it when it is read.
-func Fits(f *os.File, most int64) error {
+// Fits returns an error if f's size alone shows that it has more than limit bytes of text, in any
+// encoding. A compressed file can still exceed the limit while it is read.
+func Fits(f *os.File, limit int64) error {
 	info, err := f.Stat()
-	if err == nil && info.Size()/2 > most { // UTF-16 has up to two bytes for one of UTF-8
-		return TooLarge(most)
+	if err == nil && info.Size()/2 > limit { // UTF-16 takes up to twice the bytes of UTF-8
+		return TooLarge(limit)
 	}
 	return err
 }
 
-// ReadBytes reads the whole of a file as it is, if it has no more than most bytes.
-func ReadBytes(open Opener, path string, most int64) ([]byte, error) {
+// ReadBytes returns the raw contents of a file of at most limit bytes.
+func ReadBytes(open Opener, path string, limit int64) ([]byte, error) {
 	f, err := Open(open, path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, most+1))
-	if err == nil && int64(len(b)) > most {
-		err = fmt.Errorf("%s: %w", path, TooLarge(most))
+	b, err := io.ReadAll(io.LimitReader(f, limit+1))
+	if err == nil && int64(len(b)) > limit {
+		err = fmt.Errorf("%s: %w", path, TooLarge(limit))
 	}
 	return b, err
 }
 
 // ReadFile reads the text of a whole file, as [Document] does.
-func ReadFile(open Opener, path string, most int64) ([]byte, error) {
+func ReadFile(open Opener, path string, limit int64) ([]byte, error) {
 	f, err := Open(open, path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	err = Fits(f, most)
+	err = Fits(f, limit)
 	var text []byte
 	if err == nil {
-		text, err = Document(f, most)
+		text, err = Document(f, limit)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)

@@ -1,9 +1,7 @@
-// Package infile reads the files that a user names, as people and programs save
-// them. A byte-order mark, UTF-16, the line ends of another system and gzip change
-// nothing; what is no text is called by its name, with what to do about it.
+// Package infile reads user-supplied text files. It accepts byte-order marks, UTF-16, any line endings
+// and gzip. For a file that is not text, the error names its type and what to do.
 //
-// It knows no format. What a scenario, a history or a baseline is, its own package
-// says, and hands every file through here first.
+// It is independent of file formats. The readers of scenarios, histories and baselines all use it.
 package infile
 
 import (
@@ -17,15 +15,15 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Problem is what is wrong with a file before its format matters.
+// Problem is an error in a file that does not depend on its format.
 type Problem struct {
 	// Line counts from 1; 0 is the file as a whole.
 	Line int
-	// Says names the thing and what to do about it.
+	// Says describes the problem and how to fix it.
 	Says string
 }
 
-// Error names the line, where there is one.
+// Error returns the message, with the line number if there is one.
 func (p *Problem) Error() string {
 	if p.Line == 0 {
 		return p.Says
@@ -33,24 +31,22 @@ func (p *Problem) Error() string {
 	return fmt.Sprintf("line %d: %s", p.Line, p.Says)
 }
 
-// Reader gives the text of a file.
+// Reader decodes the text of a file.
 type Reader struct {
 	src    io.Reader
 	opened bool
 	err    error
 	most   int64
 	read   int64
-	// cr says that the byte before was a carriage return, which has been given as
-	// the end of a line already.
+	// cr is set if the previous byte was a carriage return, already returned as a newline.
 	cr bool
 }
 
-// Text gives what r holds as UTF-8 without a byte-order mark, with \n at the end of
-// lines. It reads no more of r than is asked for, so r may be a stream. More than
-// most bytes of text are an error.
-func Text(r io.Reader, most int64) *Reader { return &Reader{src: r, most: most} }
+// Text returns a Reader that converts r to UTF-8 with \n line endings and no byte-order mark. It reads
+// r incrementally, so r may be a stream. More than limit bytes of text are an error.
+func Text(r io.Reader, limit int64) *Reader { return &Reader{src: r, most: limit} }
 
-// Read gives text. The first error is final; what is no text is a [*Problem].
+// Read implements [io.Reader]. The first error is final. Input that is not text causes a [*Problem].
 func (t *Reader) Read(p []byte) (int, error) {
 	if !t.opened {
 		t.opened = true
@@ -71,12 +67,12 @@ func (t *Reader) Read(p []byte) (int, error) {
 	return 0, t.err
 }
 
-// TooLarge is the refusal of what has more than most bytes.
-func TooLarge(most int64) error {
-	return &Problem{Says: fmt.Sprintf("the file is larger than the limit of %s: is this the right file?", size(most))}
+// TooLarge returns the error for a file of more than limit bytes.
+func TooLarge(limit int64) error {
+	return &Problem{Says: fmt.Sprintf("the file is larger than the limit of %s: is this the right file?", size(limit))}
 }
 
-// size is a limit in words.
+// size formats a number of bytes.
 func size(n int64) string {
 	for _, unit := range []struct {
 		name string
@@ -89,7 +85,7 @@ func size(n int64) string {
 	return fmt.Sprintf("%d bytes", n)
 }
 
-// lines makes every line end one \n, in place.
+// lines converts line endings to \n in place, and returns the new length.
 func (t *Reader) lines(p []byte) int {
 	if len(p) == 0 || !t.cr && bytes.IndexByte(p, '\r') < 0 {
 		return len(p)
@@ -97,7 +93,7 @@ func (t *Reader) lines(p []byte) int {
 	to := 0
 	for _, b := range p {
 		switch {
-		case b == '\n' && t.cr: // the end of this line has been given
+		case b == '\n' && t.cr: // the \n of a \r\n
 			t.cr = false
 			continue
 		case b == '\r':
@@ -111,7 +107,7 @@ func (t *Reader) lines(p []byte) int {
 	return to
 }
 
-// cut says of a compressed file that breaks off what it is. A plain one just ends.
+// gzipError converts the error of a corrupt or truncated gzip file to a Problem.
 func cut(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, gzip.ErrChecksum) || errors.Is(err, gzip.ErrHeader) {
 		return &Problem{Says: fmt.Sprintf("the gzip file is corrupt or truncated (%v): copy it again", err)}
@@ -119,7 +115,7 @@ func cut(err error) error {
 	return err
 }
 
-// marks of the encodings. The longer ones come first, since one begins as another.
+// marks are the byte-order marks. UTF-32 comes first, because its mark starts like that of UTF-16.
 var marks = []struct {
 	mark, name string
 	order      unicode.Endianness
@@ -132,7 +128,7 @@ var marks = []struct {
 	{mark: "\xfe\xff", name: "UTF-16", order: unicode.BigEndian, wide: true},
 }
 
-// open looks at the beginning of a file and gives what follows as UTF-8.
+// open detects a file's compression and encoding, and returns a reader of its text in UTF-8.
 func open(src io.Reader) (io.Reader, error) {
 	head, src, err := begin(src)
 	if err != nil {
@@ -153,7 +149,7 @@ func open(src io.Reader) (io.Reader, error) {
 		}
 		switch {
 		case m.wide:
-			// Its decoder takes the mark off, and replaces half characters.
+			// The decoder strips the mark and replaces unpaired surrogates.
 			return transform.NewReader(src, unicode.UTF16(m.order, unicode.ExpectBOM).NewDecoder()), nil
 		case m.name == "UTF-8":
 			_, err := io.CopyN(io.Discard, src, int64(len(m.mark)))
@@ -167,9 +163,8 @@ func open(src io.Reader) (io.Reader, error) {
 	return src, nil
 }
 
-// begin reads the first bytes, which the reader that it returns gives again. It
-// waits for four, the longest mark, and for no more: a live history may have no
-// second line yet.
+// begin returns the first bytes of src, and a reader of all of src. It waits for only four bytes, the
+// longest mark, because a live history may not have more yet.
 func begin(src io.Reader) ([]byte, io.Reader, error) {
 	head := make([]byte, 1<<10)
 	n, err := io.ReadAtLeast(src, head, 4)

@@ -1,7 +1,5 @@
-// Package outfile writes the files that a user names: results, pages, pictures,
-// baselines, and what a run leaves in its folder. A regular file is replaced
-// whole or not at all, and nothing else is touched: what the user has beside it
-// is never ours to remove.
+// Package outfile writes output files: results, reports, plots, baselines and the files of a run. It
+// replaces regular files atomically and never touches other files in their directory.
 package outfile
 
 import (
@@ -17,28 +15,26 @@ import (
 	"syscall"
 )
 
-// Mode of a file that was not there before, less the process's umask.
+// Mode is the permissions of a new file, before the umask.
 const Mode fs.FileMode = 0o644
 
-// Errors of a target wrap one of these or the system's own.
+// Errors wrap one of these or a system error.
 var (
-	// ErrFolder: the target is a folder.
+	// ErrFolder means that the target is a directory.
 	ErrFolder = errors.New("is a directory")
-	// ErrLinks: the target is a chain of links without an end.
+	// ErrLinks means that the target is a loop, or too long a chain, of symbolic links.
 	ErrLinks = errors.New("too many levels of symbolic links")
 )
 
-// Write puts b into the file at path.
+// Write writes b to the file at path.
 //
-//   - A regular file, or one that is not there, is written beside its place
-//     under a name that nobody else has, and renamed: a reader sees the old file
-//     or the new one. Many may write to one path at once; the last one wins. An
-//     old file's permissions stay.
-//   - A link is followed and stays; what it leads to is replaced.
-//   - A device, a FIFO, or a descriptor of this process such as /dev/stdout is
-//     written to as it is.
+//   - A regular or missing file is written under a unique temporary name and renamed, so readers see
+//     either the old or the new file. Of concurrent writers the last one wins. An existing file's
+//     permissions are kept.
+//   - A symbolic link is kept, and its target is replaced.
+//   - A device, a FIFO, or a descriptor of this process such as /dev/stdout is written directly.
 //
-// The errors are a [*fs.PathError] with the path as it was given.
+// Errors are of type [*fs.PathError], with the path as given.
 func Write(path string, b []byte) error {
 	t, err := find(path)
 	if err == nil {
@@ -47,8 +43,8 @@ func Write(path string, b []byte) error {
 	return named("write", path, err)
 }
 
-// Check says whether Write could write to path, without changing it: for what
-// takes long, and would know only at its end.
+// Check returns an error if [Write] could not write to path. It leaves the file unchanged, and lets a
+// long operation fail early.
 func Check(path string) error {
 	t, err := find(path)
 	if err == nil {
@@ -57,8 +53,7 @@ func Check(path string) error {
 	return named("write", path, err)
 }
 
-// Remove takes away the regular file that Write would replace, behind links too.
-// Where there is none it does nothing.
+// Remove removes the regular file that [Write] would replace, if there is one. It follows links.
 func Remove(path string) error {
 	t, err := find(path)
 	switch {
@@ -66,14 +61,13 @@ func Remove(path string) error {
 		return nil
 	case err == nil && t.descriptor < 0 && !t.direct:
 		if err = os.Remove(t.path); errors.Is(err, fs.ErrNotExist) {
-			err = nil // somebody else was quicker
+			err = nil // removed concurrently
 		}
 	}
 	return named("remove", path, err)
 }
 
-// named puts an error under the name that the user gave: a temporary one tells
-// nothing.
+// named rewrites an error to use the user's path instead of a temporary one.
 func named(op, path string, err error) error {
 	if err == nil {
 		return nil
@@ -89,34 +83,34 @@ func named(op, path string, err error) error {
 	return &fs.PathError{Op: op, Path: path, Err: err}
 }
 
-// target is where a path leads.
+// target is a resolved path.
 type target struct {
 	path string
 	// descriptor of this process, or -1.
 	descriptor int
-	// as it is: a device or a FIFO.
+	// direct is set for a device or a FIFO.
 	direct bool
-	// mode that an old file keeps, or zero.
+	// mode is the permissions of an existing file, or zero.
 	mode fs.FileMode
 }
 
-// mostLinks is how many links one path may lead through: the kernel's own bound.
+// maxSymlinks is the kernel's limit on the links in one path.
 const mostLinks = 40
 
-// find follows links to where the bytes will be.
+// find resolves the symbolic links in path.
 func find(path string) (target, error) {
 	t := target{path: path, descriptor: -1}
 	for range mostLinks {
-		// Links in the folders first: ".." behind a link is not what it seems.
-		folder, name := filepath.Split(t.path)
+		// Resolve the directory first, because ".." after a link cannot be removed lexically.
+		dir, name := filepath.Split(t.path)
 		if name == "" || name == "." || name == ".." {
 			return t, ErrFolder
 		}
-		folder, err := filepath.EvalSymlinks(cmp.Or(folder, "."))
+		dir, err := filepath.EvalSymlinks(cmp.Or(dir, "."))
 		if err != nil {
 			return t, err
 		}
-		t.path = filepath.Join(folder, name)
+		t.path = filepath.Join(dir, name)
 		if n, ok := ownDescriptor(t.path); ok {
 			t.descriptor = n
 			return t, nil
@@ -141,20 +135,19 @@ func find(path string) (target, error) {
 			return t, err
 		}
 		if !filepath.IsAbs(next) {
-			next = folder + string(filepath.Separator) + next
+			next = dir + string(filepath.Separator) + next
 		}
 		t.path = next
 	}
 	return t, ErrLinks
 }
 
-// ownDescriptor reads /proc/PID/fd/N of this process, to which /dev/stdout and
-// /dev/fd/N lead. Such a link shows where the descriptor leads, and to open that
-// is something else: a file that the shell has opened for us would be replaced
-// or cut under its writer, and a pipe or a socket cannot be opened at all.
+// ownDescriptor parses /proc/PID/fd/N of this process, which /dev/stdout and /dev/fd/N resolve to.
+// Such a link must not be followed: a file that the shell opened for this process would be replaced
+// or truncated under its writer, and a pipe or socket cannot be reopened at all.
 func ownDescriptor(path string) (int, bool) {
-	for _, folder := range []string{fmt.Sprintf("/proc/%d/fd/", os.Getpid()), "/dev/fd/"} {
-		if rest, ok := strings.CutPrefix(path, folder); ok {
+	for _, dir := range []string{fmt.Sprintf("/proc/%d/fd/", os.Getpid()), "/dev/fd/"} {
+		if rest, ok := strings.CutPrefix(path, dir); ok {
 			n, err := strconv.Atoi(rest)
 			return n, err == nil
 		}
@@ -199,12 +192,12 @@ func put(f *os.File, b []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// tries of a name that nobody has: of 64 random bits the first is free.
+// maxTempAttempts bounds the search for an unused name. With 64 random bits, the first one almost
+// always is.
 const tries = 100
 
-// beside makes the file that will be renamed, in the same folder: elsewhere it
-// could be another disk. [os.CreateTemp] would make it with a mode that is the
-// user's alone, and the umask cannot be asked for.
+// createTemp creates the temporary file in the target's directory, so that the rename stays on one
+// file system. It avoids [os.CreateTemp], which uses mode 0600 instead of applying the umask.
 func (t target) beside() (*os.File, error) {
 	var err error
 	for range tries {
@@ -218,16 +211,16 @@ func (t target) beside() (*os.File, error) {
 	return nil, err
 }
 
-// ending of a file that is not whole yet.
+// tempSuffix ends the name of an incomplete file.
 const ending = ".tmp"
 
-// short leaves room for what is added: a file's name has 255 bytes at most.
+// short truncates a name so that its temporary form fits the limit of 255 bytes.
 func short(name string) string { return name[:min(len(name), 200)] }
 
-// Unfinished are the files in a folder that killed writers of a file with a
-// name have left behind. Only who has the folder to itself may remove them.
-func Unfinished(folder, name string) ([]string, error) {
-	entries, err := os.ReadDir(folder)
+// Unfinished returns the temporary files that killed writers of name left in dir. Removing them is
+// safe only with exclusive use of the directory.
+func Unfinished(dir, name string) ([]string, error) {
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -236,7 +229,7 @@ func Unfinished(folder, name string) ([]string, error) {
 		rest, ours := strings.CutPrefix(e.Name(), "."+short(name)+".")
 		random, ends := strings.CutSuffix(rest, ending)
 		if _, err := strconv.ParseUint(random, 16, 64); ours && ends && err == nil && len(random) == 16 && e.Type().IsRegular() {
-			out = append(out, filepath.Join(folder, e.Name()))
+			out = append(out, filepath.Join(dir, e.Name()))
 		}
 	}
 	return out, nil
@@ -250,7 +243,7 @@ func (t target) check() error {
 			return err
 		}
 		return f.Close()
-	case t.direct: // to open a FIFO would wait for its reader
+	case t.direct: // opening a FIFO would block until it has a reader
 		return mayWrite(t.path)
 	}
 	f, err := t.beside()

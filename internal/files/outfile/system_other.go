@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// duplicate is for paths such as /dev/fd/3, which lead nowhere here.
+// duplicate is unsupported: paths such as /dev/fd/3 do not exist on these systems.
 func duplicate(int, string) (*os.File, error) { return nil, errors.ErrUnsupported }
 
-func mayWrite(string) error { return nil } // a device such as NUL says it when it is opened
+func mayWrite(string) error { return nil } // a device such as NUL reports any error when it is opened

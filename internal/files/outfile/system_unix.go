@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// duplicate is a descriptor of this process as a file that can be closed by itself.
+// duplicate returns a copy of a descriptor, which can be closed independently.
 func duplicate(descriptor int, name string) (*os.File, error) {
 	n, err := syscall.Dup(descriptor)
 	if err != nil {

@@ -1,9 +1,8 @@
-// Package secret keeps passwords out of what is shown and stored.
+// Package secret keeps passwords out of printed and stored output.
 //
-// An address that a user gives is an [Address] from the first moment on. Whoever
-// prints, compares or stores it gets one without a password; only who connects
-// asks for the whole. So a new verb, page or file cannot tell what it does not
-// have.
+// A user-supplied address is parsed into an [Address] immediately. It prints, compares and stores
+// without its password, and only code that connects asks for the full text. New commands and reports
+// are therefore safe by default.
 package secret
 
 import (
@@ -11,25 +10,24 @@ import (
 	"strings"
 )
 
-// Word stands where a password was.
+// Word replaces a password.
 const Word = "PASSWORD"
 
-// Address of one server or several, or any other text that was given in its
-// place. It is a value for a flag of the command line.
+// Address is the address of one or more servers, or whatever text the user gave instead. It can be
+// used as a flag value.
 type Address struct {
 	shown string
-	// whole is behind a pointer, since %+v of a struct that has an address shows
-	// every field.
+	// whole is a pointer so that %+v of an enclosing struct does not print it.
 	whole *string
 }
 
-// Of makes an address of what a user wrote.
+// Of returns the Address for a user's text.
 func Of(text string) Address { return Address{shown: Hide(text), whole: &text} }
 
-// String is the address without its password.
+// String returns the address without its password.
 func (a Address) String() string { return a.shown }
 
-// Whole is the address with its password: for who connects, and nobody else.
+// Whole returns the address with its password. Use it only to connect.
 func (a Address) Whole() string {
 	if a.whole == nil {
 		return ""
@@ -37,19 +35,19 @@ func (a Address) Whole() string {
 	return *a.whole
 }
 
-// Set reads a flag.
+// Set parses a flag value.
 func (a *Address) Set(text string) error { *a = Of(text); return nil }
 
-// Type is what the help calls the flag's value.
+// Type returns the name of the flag's type in help text.
 func (a *Address) Type() string { return "string" }
 
-// Hide gives an address without its password, in whatever way it is written:
+// Hide returns an address without its password, however it is written:
 //
 //	redis://:s/e@c@h:1,h:2/3    redis://:PASSWORD@h:1,h:2/3
 //	redis://word@h              redis://PASSWORD@h    which redis-cli takes for a password
 //	redis://h?password=secret   redis://h?PASSWORD
-//	se:cret@h                   PASSWORD@h            nothing says that "se" is a user
-//	h?a=s@cret                  PASSWORD              where it ends cannot be told
+//	se:cret@h                    PASSWORD@h             "se" may not be a user name
+//	h?a=s@cret                   PASSWORD               the password's extent is ambiguous
 func Hide(address string) string {
 	scheme, rest := "", address
 	if i := strings.Index(address, "://"); i >= 0 {
@@ -74,9 +72,8 @@ func Hide(address string) string {
 
 var addresses = regexp.MustCompile(`[A-Za-z][A-Za-z0-9+.-]*://\S+`)
 
-// In gives a text without the passwords of the addresses in it: for texts of which
-// nobody knows what they quote. Links to pages stay as they are, and so does a
-// word alone before the @: it may be the name of a user that was meant to be seen.
+// In hides the passwords of all URLs in an arbitrary text. It leaves plain web links unchanged, and
+// also a single word before the @, which may be a user name.
 func In(text string) string {
 	return addresses.ReplaceAllStringFunc(text, func(address string) string {
 		_, rest, _ := strings.Cut(address, "://")
@@ -88,9 +85,8 @@ func In(text string) string {
 	})
 }
 
-// Without gives a text without a password that is known, however it is encoded
-// there: drivers and servers repeat what they were sent. A common word such as "postgres"
-// is hidden only in the position of a password.
+// Without hides a known password in text, in any encoding, because drivers and servers echo what they
+// were sent. A common word such as "postgres" is hidden only in the position of a password.
 func Without(text, password string) string {
 	if password == "" {
 		return text
@@ -101,7 +97,7 @@ func Without(text, password string) string {
 	return replace(text, merge(occurrences(text, []string{password})), "***")
 }
 
-// Error is an error whose text goes through [Without].
+// Error wraps err so that its text is filtered by [Without].
 func Error(err error, password string) error {
 	if err == nil || password == "" {
 		return err

@@ -2,4 +2,6 @@ package child
 
 import "syscall"
 
-func dieWithParent(attr *syscall.SysProcAttr, farewell syscall.Signal) { attr.Pdeathsig = farewell }
+func dieWithParent(attr *syscall.SysProcAttr, deathSignal syscall.Signal) {
+	attr.Pdeathsig = deathSignal
+}

@@ -4,7 +4,7 @@ package child
 
 import "syscall"
 
-func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {} // cannot be had here
+func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {} // not supported on this system
 
-// Tie cannot be had here either.
+// Tie does nothing on this system.
 func Tie(int) (cut func()) { return func() {} }

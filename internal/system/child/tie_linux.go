@@ -2,8 +2,8 @@ package child
 
 import "golang.org/x/sys/unix"
 
-// Tie has the kernel kill a process group when this process ends, or when cut is called. The
-// signal of a parent's death reaches a child alone, and not what that has started.
+// Tie makes the kernel kill a process group when this process exits or cut is called. The parent-death
+// signal is not enough, because it does not reach grandchildren.
 //
 // A socket can signal a group when its peer is closed. This process holds both ends of a pair, so
 // that whichever is closed first is reported by the other. Where the kernel refuses, the group

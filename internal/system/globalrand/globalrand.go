@@ -1,17 +1,11 @@
-// Package globalrand makes the global source of math/rand a function of a seed.
-// go-redis draws its back-off from that source, and so do many locks, which take
-// no other: unless it is seeded, the same run does not come out the same twice.
+// Package globalrand seeds the global source of math/rand. go-redis and many locks use that source for
+// backoff and accept no other, so runs are reproducible only if it is seeded.
 //
-// Go lets a program seed it as long as GODEBUG says randseednop=0. Where that is
-// written down for a program (its go.mod, a //go:debug line) it holds for one way
-// of building it, and never for the program of somebody who imports us. So it is
-// set here, in the running process, whatever the environment says.
+// Seeding works only with GODEBUG=randseednop=0. A setting in go.mod or a //go:debug line applies to
+// one way of building, and never to programs that import holdfast, so this package sets it at run time.
 //
-// Go has promised the setting up to Go 1.27 only. In a program that was built
-// with a release without it, [Check] returns [ErrNoEffect], which the command
-// line and go test show. Runs are played and judged as ever there; those in which
-// something is drawn from this source come out differently each time, and nothing
-// else does.
+// Go guarantees the setting only up to Go 1.27. Without it, [Check] returns [ErrNoEffect], which the
+// command line and go test report. Runs still work, but those that use the source are not reproducible.
 package globalrand
 
 import (
@@ -23,35 +17,32 @@ import (
 	"time"
 )
 
-// ErrNoEffect says that this program cannot seed the source.
+// ErrNoEffect means that this program cannot seed the source.
 var ErrNoEffect = errors.New("this program was built with a Go release whose math/rand cannot be seeded: " +
 	"runs in which a lock or its client draws from it, as go-redis does between retries, do not repeat")
 
-// settings of GODEBUG without which the same seed is not the same run.
-// asynctimerchan=1 brings back older timers, which know no virtual time.
+// settings are the GODEBUG settings that reproducibility requires. The old timers of asynctimerchan=1
+// do not support virtual time.
 var settings = "randseednop=0,asynctimerchan=0"
 
-// Check sees to it that the source can be seeded, and says if it cannot. It does
-// not disturb a run that goes on in this process.
+// Check enables seeding, and returns an error if that fails. It does not disturb a run in progress.
 var Check = sync.OnceValue(enforce)
 
-// Seed seeds the source. Whoever calls it has the source for himself.
+// Seed seeds the source. The caller must have exclusive use of it.
 func Seed(seed uint64) error {
-	_ = Check()      // so that it never comes later
-	err := enforce() // the environment may be another than it was
+	_ = Check()      // so that its first call cannot reseed during a run
+	err := enforce() // GODEBUG may have changed since
 	//lint:ignore SA1019 this is the very source that libraries draw from
 	rand.Seed(int64(seed))
 	return err
 }
 
-// enforce sets what is not in force. What the source would have given next is
-// lost.
+// enforce applies the settings if they are not in effect. It resets the source's state.
 func enforce() error {
 	if inForce() {
 		return nil
 	}
-	// Of two words on one setting the last counts, and a running program follows
-	// what it sets itself.
+	// The last occurrence of a setting wins, and the runtime picks up changes made by os.Setenv.
 	if now := os.Getenv("GODEBUG"); !strings.HasSuffix(now, settings) {
 		if err := os.Setenv("GODEBUG", strings.TrimPrefix(now+","+settings, ",")); err != nil {
 			return errors.Join(ErrNoEffect, err)
@@ -63,9 +54,9 @@ func enforce() error {
 	return nil
 }
 
-// inForce says whether a seed has an effect, and timers are today's.
+// inForce reports whether seeding works and timer channels are synchronous.
 func inForce() bool {
-	const seed, first = 1, 5577006791947779410 // the first number after it, in every release
+	const seed, first = 1, 5577006791947779410 // the first number for that seed in every release
 	//lint:ignore SA1019 see Seed
 	rand.Seed(seed)
 	timer := time.NewTimer(time.Hour)

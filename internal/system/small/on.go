@@ -2,5 +2,5 @@
 
 package small
 
-// Built says whether this program is a small one.
+// Built reports whether this program was built with -tags small.
 const Built = true

@@ -1,5 +1,4 @@
-// Package wait is a sleep that a context can end: for locks that try more than
-// once or renew, and for whatever asks a server until it is ready.
+// Package wait provides context-aware waits for retry, renewal and polling loops.
 package wait
 
 import (
@@ -7,8 +6,7 @@ import (
 	"time"
 )
 
-// For sleeps for d or until ctx ends, whichever comes first, and returns the
-// context's error in the second case. A d of zero or less only looks at ctx.
+// For sleeps for d, or returns ctx's error if ctx is done first. If d <= 0, it only checks ctx.
 func For(ctx context.Context, d time.Duration) error {
 	if err := ctx.Err(); err != nil || d <= 0 {
 		return err
@@ -23,8 +21,8 @@ func For(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// Beyond gives a context that ends d after ctx does, for a request whose answer
-// is worth waiting for a little. The caller calls cancel when it is done.
+// WithGrace returns a context that is canceled d after ctx is done, for a request whose reply is worth
+// a short wait. The caller must call cancel.
 func Beyond(ctx context.Context, d time.Duration) (longer context.Context, cancel context.CancelFunc) {
 	longer, end := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {

@@ -1,7 +1,6 @@
-// Package damaged gives tests of parsers what becomes of texts on their way: letters
-// that were replaced, doubled, moved or lost, and files that break off. The same seed
-// gives the same damage, so a fuzz target that begins with it tries something in every
-// run of the tests, and go test -fuzz goes on from there.
+// Package damaged generates corrupted inputs for parser tests: replaced, duplicated, swapped or
+// deleted bytes, and truncation. The inputs are deterministic, so they serve as a seed corpus that
+// every test run exercises and go test -fuzz extends.
 package damaged
 
 import (
@@ -10,7 +9,7 @@ import (
 	"testing"
 )
 
-// Seeds gives a fuzz target some texts, and rounds damaged ones.
+// Seeds adds texts, and rounds corrupted copies of them, to the corpus of f.
 func Seeds(f *testing.F, rounds int, texts ...string) {
 	f.Helper()
 	for _, text := range texts {
@@ -22,7 +21,7 @@ func Seeds(f *testing.F, rounds int, texts ...string) {
 	}
 }
 
-// Text is a text with one to three damages.
+// Text returns text with one to three corruptions.
 func Text(r *rand.Rand, text string) []byte {
 	b := []byte(text)
 	for range 1 + r.IntN(3) {
@@ -37,7 +36,7 @@ func Text(r *rand.Rand, text string) []byte {
 			b[at] = byte(r.Uint32())
 		case 2:
 			b = b[:at+1]
-		case 3: // a part stands twice
+		case 3: // duplicate a part
 			b = slices.Insert(b, at, b[min(at, to):min(max(at, to), min(at, to)+50)]...)
 		case 4:
 			b[at], b[to] = b[to], b[at]

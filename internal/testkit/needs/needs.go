@@ -192,7 +192,7 @@ func FixedSeed(t testing.TB) {
 		_ = checks.Value.Set("3000")
 		return
 	}
-	if oldSeed == "0" && oldChecks == "100" { // both as they come
+	if oldSeed == "0" && oldChecks == "100" { // both at their defaults
 		_ = seed.Value.Set("1")
 		_ = checks.Value.Set("100")
 	}

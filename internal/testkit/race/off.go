@@ -1,8 +1,8 @@
 //go:build !race
 
-// Package race tells tests whether the race detector is on, which makes a run ten
-// times slower: sweeps are shorter then, or left to a run without it.
+// Package race reports whether the race detector is enabled. It makes runs ten times slower, so
+// tests shorten or skip their sweeps.
 package race
 
-// Enabled says that the race detector is on.
+// Enabled reports whether the race detector is enabled.
 const Enabled = false

@@ -1,5 +1,5 @@
-// Package saved writes a text as other programs save it, for the tests of whatever
-// reads files: each must be read as the text itself.
+// Package saved encodes a text in the ways that editors and tools save it, for testing file readers.
+// Every variant must be read as the original text.
 package saved
 
 import (
@@ -10,7 +10,7 @@ import (
 	"unicode/utf16"
 )
 
-// Ways gives a text as people's programs leave it, by what they did to it.
+// Variants returns the encodings of text, keyed by description.
 func Ways(text string) map[string][]byte {
 	const mark = "\ufeff"
 	bare := strings.TrimRight(text, "\n")
@@ -31,7 +31,7 @@ func Ways(text string) map[string][]byte {
 	}
 }
 
-// Wide is a text in UTF-16.
+// UTF16 encodes text as UTF-16.
 func Wide(text string, order binary.AppendByteOrder) []byte {
 	var b []byte
 	for _, u := range utf16.Encode([]rune(text)) {
@@ -40,11 +40,11 @@ func Wide(text string, order binary.AppendByteOrder) []byte {
 	return b
 }
 
-// Packed is what gzip makes of b.
+// Gzip compresses b.
 func Packed(b []byte) []byte {
 	var out bytes.Buffer
 	z := gzip.NewWriter(&out)
-	_, _ = z.Write(b) // a buffer takes everything
+	_, _ = z.Write(b) // writing to a buffer cannot fail
 	_ = z.Close()
 	return out.Bytes()
 }

@@ -9,8 +9,8 @@ import (
 	wire "github.com/alicebob/miniredis/v2/server"
 )
 
-// Dying starts a Redis that hangs up on every script after so many, as one that
-// dies in the middle of a run. It ends with the test.
+// FailingRedis starts a Redis that executes after scripts and then closes the connection on every
+// further one, like a server that dies during a run. It stops with the test.
 func Dying(t testing.TB, after int32) *miniredis.Miniredis {
 	t.Helper()
 	s := miniredis.RunT(t)

@@ -1,7 +1,5 @@
-// Package storetest starts the servers that tests of real protected resources
-// need, once for a test binary: a PostgreSQL and a Redis of their own, each with
-// a password. Where one is not installed a test is skipped, and fails if
-// CI=true.
+// Package storetest starts password-protected PostgreSQL, MariaDB and Redis servers for tests, once
+// per test binary. If a server is not installed, the test is skipped, or fails if CI=true.
 package storetest
 
 import (
@@ -24,11 +22,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// Secret is the password of the servers. It has signs that a URL must escape,
-// and no output may ever hold it.
+// Secret is the servers' password. It has characters that a URL must escape, and must never appear
+// in output.
 const Secret = "s3cr3t/#@pw"
 
-// server is one that was started, or why it was not.
+// server is a started server, or the error from starting it.
 type server struct {
 	url  string
 	err  error
@@ -53,7 +51,7 @@ func keep(s server) server {
 	return s
 }
 
-// Stop ends what was started. It belongs at the end of a TestMain.
+// Stop stops all started servers. Call it at the end of TestMain.
 func Stop() error {
 	mu.Lock()
 	defer mu.Unlock()
@@ -65,13 +63,13 @@ func Stop() error {
 	return errors.Join(errs...)
 }
 
-// Postgres gives the URL of the PostgreSQL server.
+// Postgres returns the URL of the PostgreSQL server.
 func Postgres(t testing.TB) string {
 	t.Helper()
 	return need(t, postgres)
 }
 
-// Redis gives the URL of a database of the Redis server.
+// Redis returns the URL of a database on the Redis server.
 func Redis(t testing.TB) string {
 	t.Helper()
 	return need(t, redis)
@@ -142,7 +140,7 @@ func startRedis() server {
 	}
 	for end := time.Now().Add(startLimit); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		if c, err := net.Dial("tcp", addr); err == nil {
-			_ = c.Close() // it was only asked whether it is there
+			_ = c.Close() // only a readiness probe
 			u := url.URL{Scheme: "redis", User: url.UserPassword("", Secret), Host: addr, Path: "/" + strconv.Itoa(database)}
 			return server{url: u.String(), stop: stop}
 		}
@@ -150,5 +148,5 @@ func startRedis() server {
 	return server{err: errors.Join(errors.New("redis-server did not come up"), stop())}
 }
 
-// database is not the first one: the number in the URL must count.
+// database is not 0, so that tests notice if the number in the URL is ignored.
 const database = 3
