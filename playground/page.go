@@ -105,22 +105,22 @@ func filled(layout, engine string) []byte {
 		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": stories, "Locks": locks(), "File": File, "Sliders": sliders,
 	})
 	if err != nil {
-		panic(err) // nothing in it comes from outside
+		panic(err) // the template and its data are fixed
 	}
 	return b.Bytes()
 }
 
-// policy lets the page run its own script and ask its own server. Its pictures have
-// styles in them.
+// policy is the page's Content Security Policy: only its own script and server. The diagrams need
+// inline styles.
 const policy = "default-src 'none'; script-src 'self'; connect-src 'self'; img-src data:; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// mostAsked is how long a request may be, and atOnce how many are played at a time.
+// Limits on the size of a request, and on how many are served at once.
 const (
 	mostAsked = 4096
 	atOnce    = 2
 )
 
-// Handler serves the page below a path that ends with a slash. Its runs are played here.
+// Handler serves the page and executes its runs. Mount it at a path that ends with a slash.
 func Handler() http.Handler {
 	mux := http.NewServeMux()
 	for name, text := range pages(onServer) {
@@ -131,7 +131,7 @@ func Handler() http.Handler {
 		mux.HandleFunc("GET /"+strings.Replace(name, "index.html", "{$}", 1), func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Security-Policy", policy)
 			w.Header().Set("Content-Type", kind+"; charset=utf-8")
-			_, _ = w.Write(text) // the browser may have gone
+			_, _ = w.Write(text) // the client may have disconnected
 		})
 	}
 	mux.Handle("POST /answer", seated(func(ctx context.Context, w http.ResponseWriter, request []byte) {
@@ -141,16 +141,16 @@ func Handler() http.Handler {
 	mux.Handle("POST /risk", seated(func(ctx context.Context, w http.ResponseWriter, request []byte) {
 		w.Header().Set("Content-Type", "application/x-ndjson")
 		Risk(ctx, request, func(line []byte) {
-			_, _ = w.Write(append(line, '\n')) // where the browser has gone, the context ends
+			_, _ = w.Write(append(line, '\n')) // if the client has disconnected, ctx is canceled
 			_ = http.NewResponseController(w).Flush()
 		}, nil)
 	}))
 	return http.NewCrossOriginProtection().Handler(mux)
 }
 
-// seated reads a request, and answers it when one of its own few seats is free.
+// limitConcurrency returns a handler that reads the request and calls answer, at most maxConcurrent at a time.
 func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.HandlerFunc {
-	seats := make(chan struct{}, atOnce)
+	slots := make(chan struct{}, atOnce)
 	return func(w http.ResponseWriter, r *http.Request) {
 		request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostAsked))
 		if err != nil {
@@ -158,8 +158,8 @@ func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.Hand
 			return
 		}
 		select {
-		case seats <- struct{}{}:
-			defer func() { <-seats }()
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
 		case <-r.Context().Done():
 			return
 		}
@@ -167,21 +167,21 @@ func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.Hand
 	}
 }
 
-// opening is the first story, played for a phone and for a desk, as JSON. The page shows it
-// while the simulator is on its way.
+// initialAnswer returns the result of the first preset as JSON, in narrow and wide layouts. The page
+// shows it while the simulator downloads.
 func opening() []byte {
-	played := func(columns int) []byte {
+	result := func(columns int) []byte {
 		request, err := json.Marshal(Request{Choices: stories[0].of, Columns: columns})
 		if err != nil {
 			panic(err) // plain fields
 		}
 		return Play(context.Background(), request)
 	}
-	return fmt.Appendf(nil, `{"slimBelow": %d, "slim": %s, "wide": %s}`, slimBelow, played(40), played(slimBelow))
+	return fmt.Appendf(nil, `{"slimBelow": %d, "slim": %s, "wide": %s}`, slimBelow, result(40), result(slimBelow))
 }
 
-// Site writes the page for any host of static files: with the simulator as WebAssembly,
-// and Go's own script that starts it.
+// Site writes the playground to dir as a static site. Its arguments program and support are the
+// simulator's WebAssembly binary and Go's wasm_exec.js.
 func Site(dir string, program, support []byte) error {
 	var packed bytes.Buffer
 	z, err := gzip.NewWriterLevel(&packed, gzip.BestCompression)

@@ -17,15 +17,15 @@ import (
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
-// slider is one number of the page that asks how often. It moves in steps, since a second
-// matters at one end and an hour at the other.
+// slider is a numeric control of the risk page. It has discrete steps, because its range may run from
+// seconds to hours.
 type slider struct {
 	Name, Says, Unit string
 	Usual            float64
 	Steps            []float64
 }
 
-// sliders under their legends.
+// sliders are the controls, grouped by legend.
 var sliders = []struct {
 	Legend string
 	Of     []slider
@@ -47,47 +47,47 @@ var sliders = []struct {
 	}},
 }
 
-// question is what the controls say.
+// question holds the values of the controls.
 type question struct {
 	Lock    string             `json:"lock"`
 	Numbers map[string]float64 `json:"numbers"`
 }
 
-// estimate is what the page shows of it, so far or in the end.
+// estimate is an intermediate or final result for the page.
 type estimate struct {
 	Headline []string `json:"headline,omitempty"`
-	// Causes and Changes are tables, each with its head.
+	// Causes and Changes are tables, each starting with its header.
 	Causes  [][]string     `json:"causes,omitempty"`
 	Changes [][]string     `json:"changes,omitempty"`
 	Curve   *reports.Curve `json:"curve,omitempty"`
 	Remarks []string       `json:"remarks,omitempty"`
 	Command string         `json:"command,omitempty"`
 	Runs    int            `json:"runs"`
-	// Settled says that the headline stays as it is, and Final that everything does.
+	// Settled is set once the headline will not change, and Final once nothing will.
 	Settled bool   `json:"settled"`
 	Final   bool   `json:"final"`
 	Error   string `json:"error,omitempty"`
 }
 
-// Risk answers how often a lock would fail. It tells an estimate each time that it has
-// narrowed, as JSON like the request; the last is final, unless the context ends first.
-// Between is called after each run, and may be nil.
-func Risk(ctx context.Context, request []byte, tell func([]byte), between func()) {
-	say := func(e estimate) {
+// Risk estimates how often a lock would fail. It calls emit with a JSON estimate each time the
+// estimate improves. The last one is final, unless ctx is done first. If between is not nil, it is
+// called after each run.
+func Risk(ctx context.Context, request []byte, emit func([]byte), between func()) {
+	send := func(e estimate) {
 		out, err := json.Marshal(e)
 		if err != nil {
 			panic(err) // plain fields
 		}
 		if ctx.Err() == nil {
-			tell(out)
+			emit(out)
 		}
 	}
-	if err := study(ctx, request, say, between); err != nil {
-		say(estimate{Error: err.Error(), Final: true})
+	if err := study(ctx, request, send, between); err != nil {
+		send(estimate{Error: err.Error(), Final: true})
 	}
 }
 
-func study(ctx context.Context, request []byte, say func(estimate), between func()) error {
+func study(ctx context.Context, request []byte, send func(estimate), between func()) error {
 	var c question
 	if err := infile.JSON(request, &c, true); err != nil {
 		return fmt.Errorf("read the choices: %w", err)
@@ -110,7 +110,7 @@ func study(ctx context.Context, request []byte, say func(estimate), between func
 	}
 	s.Narrowed = func(asked bool, now func() *model.Report) {
 		if r := now(); r != nil {
-			say(shown(r, !asked))
+			send(shown(r, !asked))
 		}
 	}
 	r, err := s.Report(ctx, q)
@@ -119,18 +119,18 @@ func study(ctx context.Context, request []byte, say func(estimate), between func
 	}
 	e := shown(r, true)
 	e.Remarks, e.Final = r.Remarks(), true
-	say(e)
+	send(e)
 	return nil
 }
 
-// check refuses what no control can say.
+// check rejects values that the controls cannot produce.
 func (c question) check() error {
 	if err := checkLock(c.Lock); err != nil {
 		return err
 	}
 	for _, group := range sliders {
 		for _, s := range group.Of {
-			if x, said := c.Numbers[s.Name]; !said || !slices.Contains(s.Steps, x) {
+			if x, ok := c.Numbers[s.Name]; !ok || !slices.Contains(s.Steps, x) {
 				return fmt.Errorf("%s: must be one of %v", s.Name, s.Steps)
 			}
 		}
@@ -138,8 +138,8 @@ func (c question) check() error {
 	return nil
 }
 
-// asked makes up a log for the sliders: its pauses get shorter by equal factors from the
-// longest down to a second.
+// modelQuestion converts the controls to a [model.Question]. It synthesizes a log whose pauses are
+// spaced geometrically between one second and the longest.
 func (c question) asked() model.Question {
 	n := c.Numbers
 	q := model.Question{
@@ -154,7 +154,7 @@ func (c question) asked() model.Question {
 	return q
 }
 
-// command writes the log and asks the same in a shell.
+// command returns shell commands that write the log and compute the same estimate.
 func command(q model.Question, holds int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `printf '%%s\n' '%s%gh'`, pauses.Said, q.Pauses.Observed.Hours())

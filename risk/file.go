@@ -65,7 +65,7 @@ func (s Setting) Load() (Question, error) {
 	return q, nil
 }
 
-// document is a setting as its file has it.
+// document is the YAML form of a setting.
 type document struct {
 	Lock       string   `yaml:"lock"`
 	TTL        duration `yaml:"ttl"`
@@ -82,7 +82,7 @@ type document struct {
 	Partitions lasting  `yaml:"partitions"`
 }
 
-// The rates, with the size of each by its own name.
+// The rates. They differ only in the YAML key of their size.
 type (
 	lasting struct {
 		Yearly float64  `yaml:"yearly"`
@@ -125,9 +125,9 @@ func Parse(path string, data []byte) (Setting, error) {
 	s := Unset()
 	doc := document{Clients: s.Use.Clients, Resource: s.Resource}
 	rates := []struct {
-		name string
-		of   *Rate
-		said func() lasting
+		name  string
+		of    *Rate
+		given func() lasting
 	}{
 		{"/restarts", &s.Restarts, func() lasting { return doc.Restarts }},
 		{"/failovers", &s.Failovers, func() lasting { return lasting(doc.Failovers) }},
@@ -139,15 +139,15 @@ func Parse(path string, data []byte) (Setting, error) {
 			p.Fail("/hold", "the work table provides the hold times; set hold or work, not both")
 		}
 		for _, r := range rates {
-			switch said := r.said(); {
+			switch given := r.given(); {
 			case !p.Has(r.name):
 				continue
 			case !p.Has(r.name + "/yearly"):
 				p.Fail(r.name, "the rate is missing; write {yearly: 2}, or {yearly: 0} if it never happens")
-			case said.Size > 0:
-				*r.of = Rate{Yearly: said.Yearly, Size: time.Duration(said.Size)}
+			case given.Size > 0:
+				*r.of = Rate{Yearly: given.Yearly, Size: time.Duration(given.Size)}
 			default:
-				*r.of = Rate{Yearly: said.Yearly, Size: r.of.Size}
+				*r.of = Rate{Yearly: given.Yearly, Size: r.of.Size}
 			}
 		}
 	})

@@ -50,14 +50,14 @@ func Assumed() Causes { return model.Assumed() }
 
 // Study runs simulations and estimates failure rates.
 type Study struct {
-	// Kit has the locks, and Child makes the processes that play them: see [runs.Runner].
+	// Kit provides the locks, and Child creates the processes that run them. See [runs.Runner].
 	Kit   runs.Kit
 	Child func() *exec.Cmd
 	Seed  uint64
 	// Holds is the number of holds simulated per cause; zero means [DefaultHolds].
 	Holds int
-	// Planned is called when more runs are planned, with their sum, and Done after each;
-	// both may be nil.
+	// Planned is called with the new total when more runs are planned, and Done after each run. Both
+	// may be nil.
 	Planned func(total int)
 	Done    func()
 }
@@ -69,11 +69,11 @@ func (s *Study) Ask(ctx context.Context, questions ...Question) ([]*Answer, erro
 	return m.Ask(ctx, questions...)
 }
 
-// slow is how long somebody waits before half an answer is worth telling.
+// progressDelay is how long a study runs before it reports intermediate answers.
 const slow = 3 * time.Second
 
-// Report is [model.Study.Report]. Where it takes long, soFar is called with the answer
-// each time that it has narrowed; it may be nil.
+// Report is [model.Study.Report]. If it takes long and soFar is not nil, it calls soFar each time the
+// answer improves.
 func (s *Study) Report(ctx context.Context, q Question, soFar func(*Answer)) (*Report, error) {
 	m, end := s.seated()
 	defer end()
@@ -89,8 +89,8 @@ func (s *Study) Report(ctx context.Context, q Question, soFar func(*Answer)) (*R
 	return m.Report(ctx, q)
 }
 
-// seated gives the model one worker per CPU. The workers last for the whole study, and so do
-// the adapter programs that they start.
+// withWorkers returns the model with one worker per CPU. The workers, and the adapter programs that
+// they start, last until end is called.
 func (s *Study) seated() (m *model.Study, end func()) {
 	m = &model.Study{Lock: s.Kit.Lock, Seed: s.Seed, Holds: s.Holds, Planned: s.Planned, Done: s.Done}
 	runner, workers := runs.Runner{Kit: s.Kit, Child: s.Child, Crew: &runs.Crew{}}, 1

@@ -16,10 +16,9 @@ import (
 // ComparisonSeeds is how many runs of each case the committed page has.
 const ComparisonSeeds = 5
 
-// Comparison plays the same faults against Redis in its shapes and against what
-// people are told to use instead, on real servers of this machine, and writes
-// the page. Unlike a study in the simulator it does not come out the same to
-// the byte: its text draws no conclusion that is not computed from the runs.
+// Comparison injects the same faults into Redis topologies and their usual alternatives, on real
+// local servers, and writes the page. The runs are not deterministic, so every conclusion in the text
+// is computed from them.
 func Comparison(ctx context.Context, w io.Writer, o Options) error {
 	o.Gaps, o.Parallel = true, parallelOnReal
 	var cases, fast []Case
@@ -41,7 +40,7 @@ func Comparison(ctx context.Context, w io.Writer, o Options) error {
 	if err != nil {
 		return err
 	}
-	// Alone: a figure of speed means nothing beside other runs.
+	// Measure speed one run at a time, or the runs would disturb each other.
 	o.Parallel, o.Seeds = 1, speedSeeds
 	quick, err := Gather(ctx, fast, o)
 	if err != nil {
@@ -63,12 +62,12 @@ func distinct(cases []Case) int {
 	return len(seen)
 }
 
-// comparison is the page in the making.
+// comparison is the page under construction.
 type comparison struct {
 	*page
 	book, quick Book
 	seeds       int
-	// notes say why faults were not played, in the order of the page.
+	// notes explain why faults were not run, in page order.
 	notes     []note
 	notPlayed map[note][]string
 }
@@ -97,7 +96,7 @@ func (c *comparison) write() {
 	c.again()
 }
 
-// choices answer the question that people come with, from the runs alone.
+// choices writes the recommendations, derived only from the runs.
 func (c *comparison) choices() {
 	c.heading(2, "For your case, choose ...")
 	var sound, steady, quick []string
@@ -125,10 +124,10 @@ func (c *comparison) choices() {
 	c.text(fmt.Sprintf("The last option is the weakest: a delayed write caused a lost write with %d of %d systems, and no lock can prevent that.", lates, of))
 }
 
-// quickEnough is how many times the shortest acquire still counts as quick.
+// quickEnough is the slowdown, relative to the fastest system, that still counts as fast.
 const quickEnough = 3
 
-// quickest is the shortest median of an acquire.
+// quickest returns the lowest median acquire latency of any system.
 func (c *comparison) quickest() time.Duration {
 	shortest := time.Duration(math.MaxInt64 / quickEnough)
 	for _, s := range systems() {
@@ -146,16 +145,16 @@ func (c *comparison) how() {
 		"confidence interval of its rate is %s, and that of an outcome never seen is %s. Each fault is injected at the worst "+
 		"moment. **The rates do not estimate how often this happens in production.**",
 		comparisonTTL, times(c.seeds), reports.RateOf(c.seeds, c.seeds).Interval(), reports.RateOf(0, c.seeds).Interval()))
-	var told []string
+	var items []string
 	for _, s := range systems() {
-		told = append(told, fmt.Sprintf("**%s** (`%s`): %s.", s.Name, s.Lock, s.About))
+		items = append(items, fmt.Sprintf("**%s** (`%s`): %s.", s.Name, s.Lock, s.About))
 	}
-	c.list(told...)
-	told = nil
+	c.list(items...)
+	items = nil
 	for _, t := range append(troubles(), apart) {
-		told = append(told, fmt.Sprintf("**%s** (%s): %s.", t.Name, scenarioLink(t.Scenario), t.About))
+		items = append(items, fmt.Sprintf("**%s** (%s): %s.", t.Name, scenarioLink(t.Scenario), t.About))
 	}
-	c.list(told...)
+	c.list(items...)
 }
 
 func times(n int) string {
@@ -172,10 +171,10 @@ func listed(words []string) string {
 	return strings.Join(words, ", ")
 }
 
-// allTroubles are those under which a fence may go wrong.
+// allFaults returns the faults under which fencing tokens are checked.
 func (c *comparison) allTroubles() []trouble { return append(troubles(), guarded, apart) }
 
-// hits is in how many runs of a system under a fault the answer was yes.
+// hits returns the number of a system's runs under a fault in which q was true.
 func (c *comparison) hits(s system, t trouble, q Question) int {
 	if e := c.evidence(s, t); e != nil {
 		return e.Ask(q).Hits
@@ -183,7 +182,7 @@ func (c *comparison) hits(s system, t trouble, q Question) int {
 	return 0
 }
 
-// under names the faults under which the answer was yes at least once.
+// faultsWithHits returns the names of the faults under which q was true at least once.
 func (c *comparison) under(s system, q Question, ts []trouble) []string {
 	var out []string
 	for _, t := range ts {
@@ -194,28 +193,28 @@ func (c *comparison) under(s system, q Question, ts []trouble) []string {
 	return out
 }
 
-// evidence of a system under a fault; nil where there is none.
+// evidence returns the runs of a system under a fault, or nil if there are none.
 func (c *comparison) evidence(s system, t trouble) *Evidence {
-	played, _ := s.plays(t)
-	if played.Scenario == "" {
+	key, _ := s.plays(t)
+	if key.Scenario == "" {
 		return nil
 	}
-	if e := c.book[played]; e != nil && len(e.Runs) > 0 {
+	if e := c.book[key]; e != nil && len(e.Runs) > 0 {
 		return e
 	}
 	return nil
 }
 
-// why there is no evidence.
+// absenceReason returns why there is no evidence.
 func (c *comparison) why(s system, t trouble) string {
-	played, reason := s.plays(t)
-	if e := c.book[played]; reason == "" && e != nil {
+	key, reason := s.plays(t)
+	if e := c.book[key]; reason == "" && e != nil {
 		reason = e.Absent
 	}
 	return reason
 }
 
-// cell is what a table says of a system under a fault.
+// cell returns the table cell for a system under a fault, and adds a note if it was not run.
 func (c *comparison) cell(s system, t trouble, show func(*Evidence) string) string {
 	if e := c.evidence(s, t); e != nil {
 		return show(e)
@@ -248,7 +247,7 @@ func (c *comparison) outcomes() {
 	c.table(head, rows)
 }
 
-// outcome is a cell: what went wrong, and in how many runs where it was not all.
+// outcome describes what went wrong, with the count if it did not happen in every run.
 func outcome(e *Evidence) string {
 	var parts []string
 	two, lost := e.Ask(TwoHolders), e.Ask(LostUpdate)
@@ -293,7 +292,7 @@ func (c *comparison) fences() {
 	c.table([]string{"system", "runs with a lost write, plain", "guarded", "tokens repeated or decreased under"}, rows)
 }
 
-// availability is the longest time without a grant.
+// availability writes the table of the longest times without a grant.
 func (c *comparison) availability() {
 	c.heading(2, "How long the lock is unavailable")
 	c.text("The longest time between two grants, in seconds (median of the runs). An unreleased lease must expire first, so most faults cost at least about one TTL.")
@@ -334,10 +333,10 @@ func (c *comparison) speeds() {
 	c.table([]string{"system", "acquire, median", "acquire, 99 of 100 within", "locks per second"}, rows)
 }
 
-// speedOf is what a system did alone; nil where it was not played.
+// speedOf returns a system's speed runs, or nil if there are none.
 func (c *comparison) speedOf(s system) *Evidence {
-	played, _ := s.plays(speed)
-	if e := c.quick[played]; e != nil && len(e.Runs) > 0 {
+	key, _ := s.plays(speed)
+	if e := c.quick[key]; e != nil && len(e.Runs) > 0 {
 		return e
 	}
 	return nil
@@ -345,11 +344,11 @@ func (c *comparison) speedOf(s system) *Evidence {
 
 func millis(d time.Duration) string { return fmt.Sprintf("%.2f ms", float64(d.Microseconds())/1000) }
 
-// again lists the commands.
+// reproduceSection writes the commands that reproduce the page.
 func (c *comparison) again() {
 	c.heading(2, "Reproducing the results")
 	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out docs/findings/comparison.md", c.seeds))
-	played, _ := systems()[1].plays(troubles()[0])
+	key, _ := systems()[1].plays(troubles()[0])
 	c.text("A single run, with its timeline:")
-	c.block("sh", campaign.Repeat(played.Job(1)))
+	c.block("sh", campaign.Repeat(key.Job(1)))
 }

@@ -6,27 +6,27 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// system is what a team could keep its lock in.
+// system is a lock service under comparison.
 type system struct {
 	Name, About string
 	Lock        string
 	Topology    cluster.Topology
-	// Instead replaces the scenario of a fault; an empty one says that the fault
-	// makes no sense here, for the reason in Absent.
+	// Instead overrides the scenario of a fault. An empty value means that the fault does not apply,
+	// for the reason in Absent.
 	Instead map[string]string
 	Absent  map[string]string
 }
 
-// trouble is a fault, and the scenario that plays it.
+// faultCase is a fault and the scenario that injects it.
 type trouble struct {
 	Name, About string
 	Scenario    string
-	// Own TTL of the topology: an election must fit into the lease, or a second
-	// grant proves nothing.
+	// OwnTTL selects the topology's default TTL, because a second grant proves nothing unless the
+	// election fits into the lease.
 	OwnTTL bool
 }
 
-// The faults, in the words of the tables.
+// The names of the faults in the tables, and the parameters of the runs.
 const (
 	holderPaused   = "holder paused"
 	pausedGuarded  = "holder paused, guarded"
@@ -61,10 +61,10 @@ func troubles() []trouble {
 // durable is why an acknowledged grant cannot be lost with one server.
 const durable = "a grant is acknowledged only after a majority has written it to disk"
 
-// frozen is why a clock was not moved.
+// frozen is why a clock jump was not tested.
 const frozen = "holdfast cannot move the clock of this server"
 
-// systems are the rows. Their locks hand out fences, but for the last.
+// systems returns the rows of the tables. All locks but the last issue fencing tokens.
 func systems() []system {
 	return []system{
 		{Name: "one Redis", Lock: "basic+fence", Topology: cluster.Single, About: "SET NX PX with a random token, a compare-and-delete script, and a counter as the fencing token"},
@@ -86,19 +86,19 @@ func systems() []system {
 	}
 }
 
-// serverTroubles are those that a client can do nothing about.
+// serverFaults returns the faults of the servers, over which a client has no control.
 func serverTroubles() []trouble { return troubles()[3:] }
 
-// apart is the fault that shows whether the fences come from one place.
+// apart is the fault that shows whether fencing tokens come from a single counter.
 var apart = trouble{Name: clientsApart, Scenario: "redlock-fence", About: "three clients reach different subsets of five nodes; run only with Redlock, because the other systems have a single token counter"}
 
-// guarded is the pause over a resource that refuses older fences.
+// guarded is the pause, with a resource that refuses older fences.
 var guarded = trouble{Name: pausedGuarded, Scenario: "kleppmann-fencing"}
 
-// speed is a client alone.
+// speed is a single client without faults.
 var speed = trouble{Name: speedOf, Scenario: speedScenario}
 
-// plays is the case of a fault, or why there is none.
+// caseFor returns the case that runs a fault on s, or the reason why there is none.
 func (s system) plays(t trouble) (Case, string) {
 	if t.Name == clientsApart && s.Topology != cluster.Independent {
 		return Case{}, "there is a single token counter"

@@ -9,14 +9,13 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Costs are what the clients of one run paid.
+// Costs measures the latency and availability that the clients of one run saw.
 type Costs struct {
-	// Waited is how long each acquire took that was asked for while a fault
-	// lasted and was granted in the end, as its caller saw it: with the waiting
-	// for other holders inside the lock. In a run without faults it has all.
+	// Waited is the latency of each granted acquire that began during the faults, including the wait
+	// for other holders. In a run without faults it covers all granted acquires.
 	Waited []time.Duration
-	// Grants while a fault lasted, and for how many TTLs that was; in a run
-	// without faults the whole run.
+	// Grants counts the grants during the faults, and Faulty is the length of that period in TTLs.
+	// Without faults, the period is the whole run.
 	Grants int
 	Faulty float64
 	// LongestGap, in TTLs, is the longest time from one grant to the next, or
@@ -61,7 +60,7 @@ func CostsOf(h *history.History) Costs {
 	return c
 }
 
-// Quantile of the waiting in all runs, by the nearest rank; 0 without a grant.
+// Quantile returns the nearest-rank quantile of acquire latency over all runs, or 0 without a grant.
 func (e *Evidence) Quantile(q float64) time.Duration {
 	var all []time.Duration
 	for _, c := range e.Costs {
@@ -75,8 +74,7 @@ func (e *Evidence) Quantile(q float64) time.Duration {
 	return all[min(max(rank, 1), len(all))-1]
 }
 
-// GrantsPerTTL is how many grants there were in a TTL while a fault lasted, in
-// all runs.
+// GrantsPerTTL returns the rate of grants during the faults, over all runs.
 func (e *Evidence) GrantsPerTTL() float64 {
 	grants, ttls := 0, 0.0
 	for _, c := range e.Costs {

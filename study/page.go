@@ -10,11 +10,10 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// page is markdown in the making. Paragraphs are wrapped, so that a change of
-// the evidence is a small change of the file.
+// page builds a Markdown document. It wraps paragraphs to keep diffs small.
 type page struct{ b strings.Builder }
 
-// columns of a line of text, and of a picture.
+// columns is the width of text and diagrams.
 const columns = 118
 
 func (p *page) heading(level int, text string) {
@@ -37,7 +36,7 @@ func (p *page) list(items ...string) {
 	p.b.WriteString("\n")
 }
 
-// table adds a table. A bar in a cell would end it.
+// table adds a table, escaping the bars in its cells.
 func (p *page) table(head []string, rows [][]string) {
 	line := func(cells []string) {
 		safe := make([]string, len(cells))
@@ -59,7 +58,7 @@ func (p *page) block(kind string, lines ...string) {
 	fmt.Fprintf(&p.b, "```%s\n%s\n```\n\n", kind, strings.Join(lines, "\n"))
 }
 
-// tests adds the table of what was played. Locks with the same outcome share a row.
+// tests adds the table of tests and their results. Locks with the same outcome share a row.
 func (p *page) tests(b Book, tests []Test) {
 	var rows [][]string
 	for _, t := range tests {
@@ -79,44 +78,42 @@ func (p *page) tests(b Book, tests []Test) {
 	p.table([]string{"scenario", "lock", "what happened"}, rows)
 }
 
-// scenarioLink leads from a page in docs/findings to the scenario's file.
+// scenarioLink returns a link from a page in docs/findings to a scenario's file.
 func scenarioLink(name string) string {
 	return fmt.Sprintf("[%s](../../scenarios/%s.yaml)", name, name)
 }
 
-// Picture is a run to look at, with the nodes whose key is of interest.
+// Picture selects a case to draw, and the nodes whose key lanes are shown.
 type Picture struct {
 	Case
 	Nodes []string
 }
 
-// picture adds the command that repeats a run, its lanes, and what the checks
-// say of it.
+// picture adds the replay command, timeline and violations of a case's first run.
 func (p *page) picture(b Book, pic Picture) {
 	e := b[pic.Case]
 	run := e.Runs[0]
 	p.block("console", "$ "+campaign.Repeat(e.Job(run.Seed)))
 	p.block("text", lanes(reports.Diagram(e.Shown, run.Checks, columns, false), pic.Nodes)...)
-	var said []string
+	var sentences []string
 	for _, t := range reports.Tell(run, 1).Violations {
-		if t.Check == checks.Exclusion || t.Check == checks.Updates || len(said) == 0 {
+		if t.Check == checks.Exclusion || t.Check == checks.Updates || len(sentences) == 0 {
 			sentence, _, _ := strings.Cut(t.Sentence, activeFault)
-			said = append(said, reports.Printable(sentence))
+			sentences = append(sentences, reports.Printable(sentence))
 		}
 	}
-	if len(said) > 0 {
-		p.list(said...)
+	if len(sentences) > 0 {
+		p.list(sentences...)
 	}
 }
 
-// activeFault begins what a sentence says of the faults, which have lanes.
+// activeFault starts the part of a violation that lists the faults, which the diagram already shows.
 const activeFault = " Active fault"
 
-// keyLegend begins what a diagram says of its key lanes.
+// keyLegend starts the legend entry for the key lanes.
 const keyLegend = "key lanes:"
 
-// lanes takes from a diagram the key lanes of nodes that are not of interest,
-// and what only they need to be understood.
+// lanes removes the key lanes of all but the given nodes from a diagram, and their legend if none remain.
 func lanes(diagram, nodes []string) []string {
 	var out []string
 	legend := []string{}
@@ -146,10 +143,10 @@ func lanes(diagram, nodes []string) []string {
 	return append(out, line)
 }
 
-// gap stands between two entries of a diagram's legend.
+// gap separates the entries of a diagram's legend.
 const gap = "   "
 
-// wrapped breaks a text between its words.
+// wrapped wraps text at word boundaries, with one prefix for the first line and one for the rest.
 func wrapped(text, first, later string) string {
 	var b strings.Builder
 	line, empty := first, true

@@ -13,13 +13,12 @@ import (
 type Question struct {
 	// Words finish the sentence "In how many runs ...".
 	Words string
-	// checks any of which is violated in a run for which the answer is yes.
+	// checks: the answer is yes if any of them is violated.
 	checks []string
 	// remark is a kind of finding that answers yes even when no caller was shown to be
 	// harmed, for a question about what happened on the servers.
 	remark string
-	// stretch, in TTLs: the answer is yes for a run in which nobody was granted
-	// the lock for that long.
+	// minGap, if positive, makes the answer yes if there was no grant for that many TTLs.
 	stretch float64
 }
 
@@ -37,13 +36,12 @@ var (
 // Answer counts the runs.
 type Answer struct {
 	reports.Rate
-	// Silent runs did not exercise their scenario, so that they prove nothing
-	// and are not counted in the rate: nobody was granted the lock while its
-	// fault lasted, for example.
+	// Silent counts the inconclusive runs, which are excluded from the rate. They did not exercise their
+	// scenario, for example because nobody was granted the lock during the fault.
 	Silent int
 }
 
-// Ask puts a question to every run of a case.
+// Ask evaluates a question over all runs of a case.
 func (e *Evidence) Ask(q Question) Answer {
 	hits, of, silent := 0, 0, 0
 	for i, r := range e.Runs {
@@ -61,8 +59,8 @@ func (e *Evidence) Ask(q Question) Answer {
 	return Answer{Rate: reports.RateOf(hits, of), Silent: silent}
 }
 
-// of answers for one run. A violation counts also where the run has not
-// exercised all of its scenario; its absence does not.
+// of evaluates the question for one run. A violation counts even if the run did not exercise its whole
+// scenario, but the absence of one does not.
 func (q Question) of(r reports.Run, c Costs) (yes, known bool) {
 	if q.stretch > 0 {
 		return c.LongestGap >= q.stretch, true
@@ -76,14 +74,12 @@ func (q Question) of(r reports.Run, c Costs) (yes, known bool) {
 			return true, true
 		}
 	}
-	// The first check is what the question is about; of the others an answer
-	// may be missing, as that of the updates where nothing was written.
+	// Only the first check must be conclusive. Another may not be, such as updates if nothing was written.
 	return false, known && answered(r, q.checks[0], false)
 }
 
-// answered says whether a check gave an answer; where passed, the right one.
-// One that does not apply, as coverage where a scenario asks for none, is no
-// hindrance.
+// answered reports whether a check reached a verdict, which must be a pass if passed is set. A check
+// that does not apply counts as answered.
 func answered(r reports.Run, check string, passed bool) bool {
 	for _, c := range r.Checks {
 		if c.Name == check {
@@ -93,20 +89,20 @@ func answered(r reports.Run, check string, passed bool) bool {
 	return false
 }
 
-// Share is what a text says of an answer.
+// Share classifies an answer as never, sometimes or always.
 type Share int
 
-// The shares. Seldom and sometimes are not told apart.
+// The shares.
 const (
 	Never Share = iota
 	Sometimes
 	Always
 )
 
-// String is the word of the page.
+// String returns the word that the page uses.
 func (s Share) String() string { return [...]string{"never", "sometimes", "always"}[s] }
 
-// Share of an answer.
+// Share classifies the answer.
 func (a Answer) Share() Share {
 	switch a.Hits {
 	case 0:
@@ -117,11 +113,10 @@ func (a Answer) Share() Share {
 	return Sometimes
 }
 
-// All is the answer over all runs, in which those that prove nothing count as
-// no: in how many runs it came to harm, whatever the reason of the others.
+// All returns the rate over all runs, counting the inconclusive ones as no.
 func (a Answer) All() reports.Rate { return reports.RateOf(a.Hits, a.Of+a.Silent) }
 
-// String is "20 of 20 (84-100 %)".
+// String returns, for example, "20 of 20 (84-100 %)".
 func (a Answer) String() string {
 	if a.Of == 0 {
 		return "no answer"
@@ -129,15 +124,14 @@ func (a Answer) String() string {
 	return fmt.Sprintf("%d of %d %s", a.Hits, a.Of, a.Interval())
 }
 
-// Test is a case, a question, and what the text around it relies on.
+// Test is a case, a question, and the answer that the page's text relies on.
 type Test struct {
 	Case
 	Asks Question
 	Want Share
 }
 
-// Check is an error where the runs do not say what the text says, and where any
-// of them proves nothing.
+// Check returns an error if the runs contradict the test, or if any of them is inconclusive.
 func (b Book) Check(t Test) error {
 	a := b[t.Case].Ask(t.Asks)
 	switch {

@@ -14,14 +14,14 @@ import (
 // RedlockSeeds is how many runs of each case the committed page has.
 const RedlockSeeds = 8
 
-// redlockTitle is the page's.
+// redlockTitle is the title of the page.
 const redlockTitle = "Redlock's claims, tested"
 
-// worthTitle is the heading of the table of assumptions, to which a claim leads.
+// worthTitle is the heading of the table of assumptions, to which a claim links.
 const worthTitle = "What each assumption is worth"
 
-// Redlock plays the dispute on Redlock and writes the page. The error says
-// which sentences of the page the runs contradict; nothing is written then.
+// Redlock tests the claims of the Redlock debate and writes the page. If the runs contradict any of
+// its statements, it writes nothing and returns an error that lists them.
 func Redlock(ctx context.Context, w io.Writer, o Options) error {
 	claims := redlockClaims()
 	cases := switchCases()
@@ -53,7 +53,7 @@ func Redlock(ctx context.Context, w io.Writer, o Options) error {
 	return nil
 }
 
-// contradictions are the claims whose runs say something else than the text.
+// contradictions returns an error for each statement that the runs contradict.
 func contradictions(b Book, claims []Claim) error {
 	var errs []error
 	for _, c := range claims {
@@ -106,7 +106,7 @@ func (p *page) introduction(seeds int) {
 	)
 }
 
-// counted is "8 of 8 (68-100 %)".
+// counted returns, for example, "8 of 8 (68-100 %)".
 func counted(r reports.Rate) string { return fmt.Sprintf("%d of %d %s", r.Hits, r.Of, r.Interval()) }
 
 func runs(n int) string {
@@ -118,7 +118,7 @@ func runs(n int) string {
 
 func link(text, party string) string { return fmt.Sprintf("[%s](%s)", text, sources[party]) }
 
-// summary is the list of claims in short.
+// summary writes the table of claims and conclusions.
 func (p *page) summary(claims []Claim) {
 	p.heading(2, "Summary")
 	var rows [][]string
@@ -129,7 +129,7 @@ func (p *page) summary(claims []Claim) {
 	p.table([]string{"claim", "made by", "who is right"}, rows)
 }
 
-// anchor is what GitHub makes of a heading of plain words.
+// anchor returns GitHub's anchor for a heading of plain words.
 func anchor(heading string) string {
 	return strings.ReplaceAll(strings.ToLower(strings.NewReplacer(",", "", ".", "").Replace(heading)), " ", "-")
 }
@@ -182,7 +182,7 @@ func (p *page) switches(b Book, seeds int) {
 		"them and %s with all. The simulator does not model disk latency, so the cost of an fsync on every write is not measured.", waits(bare), waits(full)))
 }
 
-// instead lists what a setting replaces, in the order of the attacks.
+// instead lists the scenarios that a setting substitutes, in the order of the hazards.
 func instead(s Setting) string {
 	var parts []string
 	for _, h := range hazards {

@@ -10,26 +10,25 @@ const (
 	ours      = "nobody; our conclusion"
 )
 
-// sources of the parties' words.
+// sources are the URLs of the parties' arguments.
 var sources = map[string]string{
 	kleppmann: "https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html",
 	antirez:   "http://antirez.com/news/101",
 	docs:      "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/",
 }
 
-// Claim is one sentence of the dispute and what became of it here.
+// Claim is one statement from the debate, with its tests and conclusion.
 type Claim struct {
-	// Name is short, and the heading.
+	// Name is the claim's heading.
 	Name string
 	By   string
-	// Says is the claim in our words.
+	// Says paraphrases the claim.
 	Says string
-	// Tests are what is played.
+	// Tests are the cases that test it.
 	Tests []Test
-	// Picture is one of them, where its outcome is not on the page yet.
+	// Picture is one case to draw, if the page has not yet shown that kind of outcome.
 	Picture Picture
-	// Untested says why nothing can be played here, or which part of the claim
-	// cannot; with neither this nor tests a claim has no place on the page.
+	// Untested explains which part of the claim cannot be tested. Every claim needs this or Tests.
 	Untested string
 	// Shows is what the runs show, in one sentence or two.
 	Shows string
@@ -39,18 +38,17 @@ type Claim struct {
 	_ struct{} // named fields only
 }
 
-// on is a test of a lock in a scenario.
+// on returns a test of a lock in a scenario.
 func on(scenario, lock string, asks Question, want Share) Test {
 	return Test{Case: Case{Scenario: scenario, Lock: lock}, Asks: asks, Want: want}
 }
 
-// shown is the picture of a case, with the keys of some nodes.
+// shown returns the picture of a case, with the key lanes of the given nodes.
 func shown(scenario, lock string, nodes ...string) Picture {
 	return Picture{Case: Case{Scenario: scenario, Lock: lock}, Nodes: nodes}
 }
 
-// redlockClaims are those of Kleppmann, of antirez and of the documentation, in
-// the order of the dispute.
+// redlockClaims returns the claims of Kleppmann, antirez and the documentation, in the order of the debate.
 func redlockClaims() []Claim {
 	return slices.Concat(
 		kleppmannOnHolders(), kleppmannOnNodes(), kleppmannOnAcquiring(), antirezClaims(), docsOnGranting(), docsOnDetails(),

@@ -7,13 +7,12 @@ import (
 	"time"
 )
 
-// hazard is a way in which the lock is attacked, and the scenario of it when
-// nothing is done about that.
+// hazard is a threat to the lock, with the scenario that shows it when there is no countermeasure.
 type hazard struct {
 	Name, Scenario string
 }
 
-// The hazards, in the words of the table.
+// The names of the hazards in the table.
 const (
 	pausedWrite   = "pause before the write"
 	lateWrite     = "late write"
@@ -36,22 +35,21 @@ var hazards = []hazard{
 	{Name: nodeForgets, Scenario: "crash-restart-amnesia"},
 }
 
-// Setting is which assumptions are granted: the lock that has its part of them
-// built in, and the scenarios in which the surroundings keep theirs.
+// Setting is a set of assumptions. Lock implements those about the client, and the substituted
+// scenarios satisfy those about the environment.
 type Setting struct {
 	Name, About string
 	Lock        string
-	Instead     map[string]string // scenario to the one that is played instead
+	Instead     map[string]string // substitutes, by the scenario that they replace
 	// Early is the share of each lease that its holder does not use.
 	Early float64
-	// Disk: each command waits for a disk, whose time is not simulated.
+	// Disk is set if each command waits for a disk write, whose latency is not simulated.
 	Disk bool
-	// Removes names the attacks that do no harm any more: what the text says,
-	// and the runs must bear out.
+	// Removes lists the hazards that the setting prevents. The runs must confirm it.
 	Removes []string
 }
 
-// scenario that the setting plays for a hazard.
+// scenario returns the scenario that the setting runs for a hazard.
 func (s Setting) scenario(h hazard) string {
 	if name, ok := s.Instead[h.Scenario]; ok {
 		return name
@@ -59,7 +57,7 @@ func (s Setting) scenario(h hazard) string {
 	return h.Scenario
 }
 
-// The scenarios that an assumption replaces, and by what.
+// The scenario substitutions of each assumption.
 var (
 	boundedRate    = map[string]string{"redlock-clock-rate-50": "redlock-clock-rate-10"}
 	noStep         = map[string]string{"kleppmann-clock-jump": "redlock-clock-slew"}
@@ -71,7 +69,7 @@ var (
 	}
 )
 
-// together is several assumptions at once.
+// together merges the substitutions of several assumptions.
 func together(parts ...map[string]string) map[string]string {
 	out := map[string]string{}
 	for _, p := range parts {
@@ -80,8 +78,7 @@ func together(parts ...map[string]string) map[string]string {
 	return out
 }
 
-// settings are the rows of the tables. The first has nothing; what each other
-// one changes is read against it.
+// settings returns the rows of the tables. The first is the baseline, without any assumption.
 func settings() []Setting {
 	const bare, telling, early = "redlock-bare", "redlock-bare-telling", 0.1
 	late := []string{pausedAcquire, slowAnswers, deadNodes} // votes that come too late
@@ -111,7 +108,7 @@ func settings() []Setting {
 	}
 }
 
-// switchCases are what the tables need.
+// switchCases returns the cases that the tables need.
 func switchCases() []Case {
 	var out []Case
 	for _, s := range settings() {
@@ -122,7 +119,7 @@ func switchCases() []Case {
 	return append(out, calmCases()...)
 }
 
-// calmCases compare what the safeguards cost when nothing breaks.
+// calmCases returns the cases that measure the cost of the safeguards without faults.
 func calmCases() []Case {
 	all := settings()
 	return []Case{{Scenario: "calm", Lock: all[0].Lock}, {Scenario: "calm", Lock: all[len(all)-1].Lock}}
@@ -131,7 +128,7 @@ func calmCases() []Case {
 // seldomGranted marks a cell with runs that were harmless for the wrong reason.
 const seldomGranted = "†"
 
-// switchTable says in how many runs each hazard did harm under each setting.
+// switchTable writes how many runs each hazard harmed under each setting.
 func (p *page) switchTable(b Book) {
 	head := []string{"assumption"}
 	for _, h := range hazards {
@@ -148,7 +145,7 @@ func (p *page) switchTable(b Book) {
 	p.table(head, rows)
 }
 
-// harmed is a cell.
+// harmed formats a cell of that table.
 func harmed(a Answer) string {
 	mark := ""
 	if a.Silent > 0 {
@@ -160,7 +157,7 @@ func harmed(a Answer) string {
 	return fmt.Sprintf("%d%s", a.Hits, mark)
 }
 
-// costTable says what each setting costs. Those that cost the same share a row.
+// costTable writes the cost of each setting. Settings with equal costs share a row.
 func (p *page) costTable(b Book) {
 	var rows [][]string
 	for _, s := range settings() {
@@ -183,12 +180,12 @@ func (p *page) costTable(b Book) {
 	}, rows)
 }
 
-// waits is the median and the 99th percentile.
+// waits formats the median and the 99th percentile of acquire latency.
 func waits(e *Evidence) string {
 	return fmt.Sprintf("%s / %s", short(e.Quantile(0.5)), short(e.Quantile(0.99)))
 }
 
-// short rounds to what a reader compares.
+// short formats a latency with only the digits that matter for comparison.
 func short(d time.Duration) string {
 	switch {
 	case d == 0:

@@ -1,13 +1,11 @@
-// Package study answers one question about locks with many runs, and writes the
-// answer as a page of markdown that says of each sentence how it was found and
-// how to find it again.
+// Package study answers a question about locks with many runs, and writes a Markdown page that gives
+// the evidence for each statement and the commands to reproduce it.
 //
-// study.go plays the runs, questions.go asks them, costs.go measures, and
-// page.go lays out; they know no study. A study is data that says what is
-// played and what must come out, and the text around it: redlock*.go. The page
-// is never written if a run comes out otherwise than its text says.
+// study.go executes the runs, questions.go and costs.go evaluate them, and page.go formats the page.
+// Each study, such as redlock*.go, is data: the cases to run, their expected results and the text. If
+// a result contradicts the text, the page is not written.
 //
-// It judges nothing: package checker does.
+// The verdicts come from package checker.
 package study
 
 import (
@@ -26,9 +24,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// Case is a scenario that one lock plays, in the simulator unless World says
-// otherwise, on the scenario's own topology and with the world's TTL unless
-// these are given.
+// Case is a scenario run with one lock. The defaults are the simulator, the scenario's topology and
+// the world's TTL.
 type Case struct {
 	Scenario, Lock string
 	World          cluster.World
@@ -36,7 +33,7 @@ type Case struct {
 	TTL            time.Duration
 }
 
-// Job is the run of a case with a seed.
+// Job returns the run of the case with a seed.
 func (c Case) Job(seed uint64) store.Job {
 	world := c.World
 	if world == "" {
@@ -47,53 +44,51 @@ func (c Case) Job(seed uint64) store.Job {
 	}
 }
 
-// Evidence is what the runs of a case left.
+// Evidence holds the results of a case's runs.
 type Evidence struct {
 	Case
 	// Runs in the order of their seeds, from 1.
 	Runs []reports.Run
 	// Costs of each run.
 	Costs []Costs
-	// Shown is the history of the first run, for its picture.
+	// Shown is the history of the first run, for its diagram.
 	Shown *history.History
-	// Absent says why the case could not be played at all.
+	// Absent is why the case could not be run, if so.
 	Absent string
 }
 
 // Book has the evidence of each case.
 type Book map[Case]*Evidence
 
-// Player plays one run: [campaign.Play] without a folder, or a test's.
+// Player executes one run. See [InProcess].
 type Player func(context.Context, store.Job) (reports.Run, *history.History)
 
-// InProcess plays a run in this process and keeps nothing on disk. The locks of
-// a study are known to come back, so they need no process of their own.
+// InProcess executes a run in this process and stores nothing on disk. The locks in a study are known
+// not to hang, so they need no isolation.
 func InProcess(ctx context.Context, j store.Job) (reports.Run, *history.History) {
 	return campaign.Play(ctx, j, "")
 }
 
 // Options of a study.
 type Options struct {
-	// Seeds is how many runs each case is played, from seed 1 up.
+	// Seeds is the number of runs per case, starting at seed 1.
 	Seeds int
-	// Play is [InProcess] unless it says otherwise.
+	// Play executes a run. The default is [InProcess].
 	Play Player
-	// Parallel is how many runs go side by side; 0 is one. It is for runs on real
-	// servers, which mostly wait.
+	// Parallel is the number of concurrent runs, and 0 means 1. It is for runs on real servers, which
+	// mostly wait.
 	Parallel int
-	// Gaps lets cases be absent that the world cannot play, for a page that says
-	// so, and plays a run again whose servers failed. Without it both end the study.
+	// Gaps allows cases that the world cannot run to be absent, and retries runs whose servers failed.
+	// Without it, either ends the study.
 	Gaps bool
-	// Planned is told the number of runs before the first, Done each run after
-	// it. They may be nil.
+	// Planned is called first with the number of runs, and Done after each run. Both may be nil.
 	Planned func(runs int)
 	Done    func(reports.Run)
 
 	_ struct{} // named fields only
 }
 
-// Gather plays every case. A run that failed ends it with an error: a page with
-// a hole in its evidence is worse than none.
+// Gather runs every case. It returns an error if any run fails, so that no page has missing evidence.
 func Gather(ctx context.Context, cases []Case, o Options) (Book, error) {
 	if o.Play == nil {
 		o.Play = InProcess
@@ -109,11 +104,11 @@ func Gather(ctx context.Context, cases []Case, o Options) (Book, error) {
 	if o.Planned != nil {
 		o.Planned(len(order) * o.Seeds)
 	}
-	var told sync.Mutex
+	var doneMu sync.Mutex
 	done := o.Done
 	o.Done = func(r reports.Run) {
-		told.Lock()
-		defer told.Unlock()
+		doneMu.Lock()
+		defer doneMu.Unlock()
 		if done != nil {
 			done(r)
 		}
@@ -129,7 +124,7 @@ func Gather(ctx context.Context, cases []Case, o Options) (Book, error) {
 	return book, nil
 }
 
-// gather plays the runs of one case, one after the other.
+// gather executes the runs of one case in sequence.
 func (e *Evidence) gather(ctx context.Context, o Options) error {
 	for seed := range o.Seeds {
 		if err := ctx.Err(); err != nil {
@@ -156,11 +151,11 @@ func (e *Evidence) gather(ctx context.Context, o Options) error {
 	return nil
 }
 
-// attempts on real servers: a server that a busy machine kept from starting says nothing
-// about a lock, and would cost the runs of an hour.
+// attempts limits the tries of a run on real servers. A server that fails to start on a busy machine
+// proves nothing about the lock, and should not waste an hour of runs.
 const attempts = 3
 
-// play is one run. One that came to an end is never played again, whatever it showed.
+// runSeed executes one run. It never retries a run that completed, whatever its result.
 func (e *Evidence) play(ctx context.Context, o Options, seed uint64) (run reports.Run, h *history.History) {
 	for range attempts {
 		if run, h = o.Play(ctx, e.Job(seed)); run.Error == "" || !o.Gaps || ctx.Err() != nil {
@@ -170,7 +165,7 @@ func (e *Evidence) play(ctx context.Context, o Options, seed uint64) (run report
 	return run, h
 }
 
-// skipped is why a world did not play a run; empty where it did.
+// skipped returns why the world skipped a run, or "".
 func skipped(r reports.Run) string {
 	for _, c := range r.Checks {
 		if c.Name == "world" && c.Verdict == checker.Unknown {

@@ -36,7 +36,7 @@ type Row struct {
 	Known string `json:"known_from"`
 }
 
-// conclude makes the rows. It says whether each of them has a run.
+// computeRows computes the rows and totals. It reports whether every cause has a result.
 func (a *Answer) conclude(seed uint64) bool {
 	var sums [harms]chance
 	a.Causes, a.Runs, a.Failed = nil, 0, 0

@@ -9,33 +9,33 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// cause is one way in which things break.
+// cause is one kind of failure.
 type cause struct {
 	name string
-	// of is what it happens to, in the words of the table.
+	// of is what it affects, as named in the table.
 	of string
-	// rate is the team's number; nil for pauses, which have a log.
+	// rate returns the configured rate. It is nil for causes that have a log.
 	rate func(*Causes) *Rate
-	// onNodes says that it happens to each node, and not to each client.
+	// onNodes is set if the rate is per node.
 	onNodes bool
-	// replicated says that it needs a replica, and so a lock on one node.
+	// replicated is set if it needs a replica, and so applies only to single-node locks.
 	replicated bool
-	// early says for how long after a grant it does harm, and hardly later: half of the
-	// runs are spent there. It may be nil.
+	// early, if not nil, returns the window after a grant in which nearly all harm occurs. Half of the
+	// trials sample that window.
 	early func(Rate) time.Duration
 	fault func(node string, r Rate) (f nemesis.Fault, lasts time.Duration)
-	// before is what is out of order when the fault strikes; it may be nil.
+	// before, if not nil, returns a fault that is already active when the main one is injected.
 	before func(Rate) nemesis.Fault
 }
 
-// victim is the client whose hold is attacked.
+// victim is the client whose hold gets the fault.
 const victim = "c1"
 
 var pausing = &cause{name: "pauses", of: "client", fault: func(_ string, r Rate) (nemesis.Fault, time.Duration) {
 	return nemesis.Pause{Client: victim}, r.Size
 }}
 
-// working breaks nothing: a hold may outlive its lease by itself.
+// working injects no fault: a hold may outlive its lease by itself.
 var working = &cause{name: "long work", of: "hold"}
 
 // causes in the order of the table.
@@ -62,7 +62,7 @@ var causes = []*cause{
 		}},
 }
 
-// strikes says whether a cause is asked about and can happen to a lock.
+// appliesTo reports whether the question includes the cause and it can affect the lock.
 func (c *cause) strikes(q Question, lock impl.Spec) bool {
 	if c == working {
 		return q.varied() || q.long(q.Use.Hold)
@@ -70,7 +70,7 @@ func (c *cause) strikes(q Question, lock impl.Spec) bool {
 	return (c.rate == nil || c.rate(&q.Causes).Yearly > 0) && !(c.replicated && lock.Quorum)
 }
 
-// nodesOf is how many nodes a lock has.
+// nodesOf returns how many nodes a lock uses.
 func nodesOf(lock impl.Spec) int {
 	if lock.Quorum {
 		return voters
@@ -78,7 +78,7 @@ func nodesOf(lock impl.Spec) int {
 	return 1
 }
 
-// voters of a lock that needs a quorum.
+// voters is the number of nodes of a quorum lock.
 const voters = 5
 
 // elects reports whether the runs of a part have servers that elect their primary.

@@ -13,16 +13,14 @@ type Estimate struct {
 	High   float64 `json:"high"`
 }
 
-// resamples is how many worlds an interval is made of.
+// resamples is the number of bootstrap samples behind an interval.
 const resamples = 2000
 
-// chance is an estimate in the making: in each of many worlds that could have given the
-// same runs and the same log, how often it would happen at least and at most.
+// sampledRate is a point estimate with bootstrap samples of its lower and upper bound.
 //
-// A thing that was seen k times weighs in each world as much as k exponential numbers
-// together, and one more thing is added that was not seen: to the high ends the worst that
-// could have been, to the low ends the best. For plain counts that gives the exact
-// intervals of Garwood and of Clopper and Pearson.
+// In each sample, an outcome seen k times has the weight of a sum of k exponential variates (a
+// Bayesian bootstrap). One unseen observation is added: the worst possible for the upper bound, and
+// the best for the lower. For plain counts this gives the exact Garwood and Clopper-Pearson intervals.
 type chance struct {
 	point     float64
 	low, high []float64
@@ -39,7 +37,7 @@ func (c *chance) add(d chance) {
 	}
 }
 
-// estimate gives the interval. However little a log says, no hold fails more than once.
+// estimate returns the 95 % interval, capped at one failure per grant.
 func (c chance) estimate(u Use) Estimate {
 	if c.low == nil {
 		return Estimate{}
@@ -54,13 +52,13 @@ func (c chance) estimate(u Use) Estimate {
 	return Estimate{Yearly: point, Low: min(point, at(c.low, 0.025)), High: max(point, at(c.high, 0.975))}
 }
 
-// busyShare is the share of all time in which somebody holds the lock or is at it.
+// busyShare returns the fraction of time in which a client holds the lock or is calling it.
 func (p *part) busyShare() float64 {
 	return min(1, float64(p.busy(p.question.Use.Hold))/float64(p.question.Use.Every))
 }
 
-// exposure is how often a year the cause strikes a hold; where it has a log, how often
-// one line of it does.
+// exposure returns how many times a year the cause occurs during a hold. For a cause with a log, the
+// rate is per log entry.
 func (p *part) exposure() float64 {
 	q := p.question
 	switch {
@@ -74,22 +72,22 @@ func (p *part) exposure() float64 {
 	return p.cause.rate(&q.Causes).Yearly * p.busyShare()
 }
 
-// done says that all trials are.
+// done reports whether all trials are done.
 func (p *part) done() bool {
 	return !slices.ContainsFunc(p.trials, func(t *trial) bool { return !t.done() })
 }
 
-// chance estimates one harm. It reports false if no trial has a result.
+// estimateHarm estimates one harm. It reports false if no trial has a result.
 //
 // A run may fail precisely because the fault did harm, so a failed trial counts as
 // harmful in the upper bound and as harmless in the lower bound. The point estimate uses
 // the other trials.
 func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
-	var played []*trial
+	var finished []*trial
 	judged := 0
 	for _, t := range p.trials {
 		if t.tells || t.failed() {
-			played = append(played, t)
+			finished = append(finished, t)
 		}
 		if t.tells && !t.failed() {
 			judged++
@@ -99,14 +97,14 @@ func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 		return chance{}, false
 	}
 	c := chance{low: make([]float64, resamples), high: make([]float64, resamples)}
-	if p.cause == working && p.done() && !slices.ContainsFunc(played, func(t *trial) bool { return t.hi[h] != never || t.failed() }) {
-		return c, true // with nothing broken all holds are alike but for when somebody asks
+	if p.cause == working && p.done() && !slices.ContainsFunc(finished, func(t *trial) bool { return t.hi[h] != never || t.failed() }) {
+		return c, true // without a fault, holds differ only in when another client asks
 	}
 	worst := p.worst(h)
-	count := p.counter(played, worst, h)
+	count := p.counter(finished, worst, h)
 	exact := count(nil, false)
 	seen := 0
-	for i, t := range played {
+	for i, t := range finished {
 		if !t.failed() || t.hi[h] != never { // harm that was seen before the failure stands
 			c.point += t.weight * exact(i, true)
 			seen++
@@ -115,19 +113,19 @@ func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 	exposure := p.exposure()
 	c.point *= exposure / float64(seen)
 	for b := range resamples {
-		c.low[b] = exposure * world(played, nil, count(rng, false), true, rng)
-		c.high[b] = exposure * world(played, worst, count(rng, true), false, rng)
+		c.low[b] = exposure * world(finished, nil, count(rng, false), true, rng)
+		c.high[b] = exposure * world(finished, worst, count(rng, true), false, rng)
 	}
 	return c, true
 }
 
-// worst is the trial that weighs most, with the harm that it may have done where none was
-// seen: a pause then ends no sooner than half a lease later, by when the holder has renewed
-// it or has most of it left, and no sooner than somebody else asks.
+// worst returns the heaviest trial, assuming that it could do harm even if none was seen. Such a pause
+// must last at least half a TTL, before which the lease is renewed or far from expiry, and must last
+// until another client asks.
 func (p *part) worst(h Harm) *trial {
 	var worst *trial
 	most := 0.0
-	for _, t := range p.trials { // played or not: the first few may all be light ones
+	for _, t := range p.trials { // including those not run yet, since the first few may all be light
 		x := &trial{part: p, weight: t.weight}
 		x.hi[h] = t.hi[h]
 		if x.hi[h] == never {
@@ -145,27 +143,27 @@ func (p *part) worst(h Harm) *trial {
 	return worst
 }
 
-// world weighs the trials anew. One more that was not played is the worst, or harmless.
-func world(played []*trial, worst *trial, harmful func(i int, surely bool) float64, surely bool, rng *rand.Rand) float64 {
+// resampleTrials returns one bootstrap sample of the mean harm. It adds one unseen trial, which is
+// worst, or harmless if worst is nil.
+func world(finished []*trial, worst *trial, harmful func(i int, surely bool) float64, surely bool, rng *rand.Rand) float64 {
 	sum, all := 0.0, 0.0
-	for i, t := range played {
+	for i, t := range finished {
 		x := rng.ExpFloat64()
 		all += x
 		sum += x * t.weight * harmful(i, surely)
 	}
 	x := rng.ExpFloat64()
 	if worst != nil {
-		sum += x * worst.weight * harmful(len(played), surely)
+		sum += x * worst.weight * harmful(len(finished), surely)
 	}
 	return sum / (all + x)
 }
 
-// counter gives, for each trial and then for the worst, how many pauses of the log would
-// have done harm in it: surely, or at most, where that is not known. Where the cause has no
-// log it is 0 or 1. With random numbers the log is one of those that could have been;
-// more adds a pause longer than all of them.
-func (p *part) counter(played []*trial, worst *trial, h Harm) func(rng *rand.Rand, more bool) func(i int, surely bool) float64 {
-	all := append(slices.Clone(played), worst)
+// counter returns a function that counts, for each trial and then for worst, the logged pauses that
+// would have done harm in it: certainly if surely is set, or else at most. Without a log the count is
+// 0 or 1. A non-nil rng resamples the log, and more adds a pause longer than any in it.
+func (p *part) counter(finished []*trial, worst *trial, h Harm) func(rng *rand.Rand, more bool) func(i int, surely bool) float64 {
+	all := append(slices.Clone(finished), worst)
 	if p.log() == nil {
 		return func(*rand.Rand, bool) func(int, bool) float64 {
 			return func(i int, surely bool) float64 {
@@ -177,7 +175,7 @@ func (p *part) counter(played []*trial, worst *trial, h Harm) func(rng *rand.Ran
 		}
 	}
 	log := p.log()
-	// How many of the log each trial is hit by, and the different numbers of them.
+	// Count the log entries that harm each trial, and collect the distinct counts.
 	type hit struct{ surely, atMost int }
 	hits := make([]hit, len(all))
 	var numbers []int
@@ -214,7 +212,7 @@ func (p *part) counter(played []*trial, worst *trial, h Harm) func(rng *rand.Ran
 	}
 }
 
-// gamma is the sum of n exponential numbers.
+// gamma returns the sum of n exponential variates.
 func gamma(n int, rng *rand.Rand) float64 {
 	const many = 100
 	if n > many {

@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// WallLimit gives a run up that hangs. Most take milliseconds, those in a JVM seconds.
+// WallLimit is the timeout of a run. Most take milliseconds, or seconds with a JVM.
 const WallLimit = time.Minute
 
 // JobName is the name of every job's scenario.
@@ -34,10 +34,10 @@ type Job struct {
 	Server string
 }
 
-// Player plays a job and judges it. An error ends the study.
+// Player executes and checks a job. An error ends the study.
 type Player func(context.Context, Job) (reports.Run, error)
 
-// here plays a job in this process.
+// runInProcess is the default [Player].
 func (s *Study) here(ctx context.Context, j Job) (reports.Run, error) {
 	scenario, err := scenarios.Parse(JobName, []byte(j.Scenario))
 	if err != nil {
@@ -51,8 +51,8 @@ func (s *Study) here(ctx context.Context, j Job) (reports.Run, error) {
 	return verdict.Of(c, play.Play(ctx, c), ""), nil
 }
 
-// play plays trials to their ends. None depends on another, so it makes no difference who
-// plays which.
+// runTrials runs trials to completion. They are independent, so the result does not depend on which
+// player runs which.
 func (s *Study) play(ctx context.Context, trials []*trial) error {
 	players := s.Players
 	if len(players) == 0 {
@@ -65,10 +65,10 @@ func (s *Study) play(ctx context.Context, trials []*trial) error {
 		left <- t
 	}
 	close(left)
-	var telling sync.Mutex
-	played := func(t *trial) {
-		telling.Lock()
-		defer telling.Unlock()
+	var progressMu sync.Mutex
+	onRun := func(t *trial) {
+		progressMu.Lock()
+		defer progressMu.Unlock()
 		if !t.done() {
 			s.more(1)
 		}
@@ -81,7 +81,7 @@ func (s *Study) play(ctx context.Context, trials []*trial) error {
 	for i, player := range players {
 		all.Go(func() {
 			for t := range left {
-				if errs[i] = t.play(ctx, player, played); errs[i] != nil {
+				if errs[i] = t.play(ctx, player, onRun); errs[i] != nil {
 					stop()
 					return
 				}
@@ -92,8 +92,8 @@ func (s *Study) play(ctx context.Context, trials []*trial) error {
 	return errors.Join(errs...)
 }
 
-// play plays the runs of a trial. That the context has ended is no error.
-func (t *trial) play(ctx context.Context, player Player, played func(*trial)) error {
+// runAll executes the runs of a trial. Cancellation of ctx is not an error.
+func (t *trial) play(ctx context.Context, player Player, onRun func(*trial)) error {
 	for !t.done() && ctx.Err() == nil {
 		text, err := scenarios.Encode(t.scenario())
 		if err != nil {
@@ -108,12 +108,12 @@ func (t *trial) play(ctx context.Context, player Player, played func(*trial)) er
 			return err
 		}
 		t.take(run)
-		played(t)
+		onRun(t)
 	}
 	return nil
 }
 
-// anything is expected of every check: what a run only suspects is not tried then.
+// anything accepts any verdict from every check, so that suspicions are not confirmed by replay.
 var anything = func() scenarios.Expect {
 	all := map[string]string{}
 	for _, c := range checks.All() {
@@ -124,7 +124,7 @@ var anything = func() scenarios.Expect {
 	return scenarios.Expect{scenarios.Default: all}
 }()
 
-// scenario is the hold of c1 and the first that another client wants.
+// scenario returns the trial's next run: one hold by c1, and another client's first attempt.
 func (t *trial) scenario() *scenarios.Scenario {
 	q, p := t.part.question, t.part
 	fixed := func(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
@@ -153,7 +153,7 @@ func (t *trial) scenario() *scenarios.Scenario {
 			node = "primary"
 		}
 		f, lasts := p.cause.fault(node, r)
-		if p.cause != pausing { // the hold and its lease are over by then, whatever goes on
+		if p.cause != pausing { // the hold and its lease have ended by then
 			lasts = min(lasts, hold+q.TTL)
 		}
 		s.Nemesis = nemesis.Plan{{When: nemesis.Trigger{At: fixed(t.at)}, Fault: f, For: fixed(lasts)}}
@@ -166,8 +166,8 @@ func (t *trial) scenario() *scenarios.Scenario {
 		}
 		end = max(end, t.at+lasts)
 	}
-	// The others come back as often as the lock is wanted. Beyond fifty times a TTL it
-	// makes no difference to who holds it when a lease ends.
+	// The other clients return at the lock's usual rate. More than fifty attempts per TTL would not
+	// change who holds the lock when a lease ends.
 	gap := time.Duration(float64(q.Use.Every) * float64(q.Use.Clients) / float64(q.Use.Clients-1))
 	length := end + usual + q.TTL/2
 	s.Length = fixed(length)
@@ -177,7 +177,7 @@ func (t *trial) scenario() *scenarios.Scenario {
 		Retry: nemesis.TTLs(0.025), Stagger: fixed(t.asks),
 		AcquireTimeout: nemesis.TTLs(4), CallTimeout: nemesis.TTLs(1), WriteTimeout: nemesis.TTLs(4),
 	}
-	if hold != usual { // the window is shut before the victim's second hold
+	if hold != usual { // the window closes before the victim's second hold
 		s.Workload.Windows = []scenarios.Window{{To: fixed(hold + q.TTL/100), Client: victim, Hold: fixed(hold)}}
 	}
 	return s

@@ -19,15 +19,15 @@ const Year = 365 * 24 * time.Hour
 
 // Use is how the lock is used.
 type Use struct {
-	// Every is the time from one grant to the next on average, over all clients.
+	// Every is the mean time between grants, over all clients.
 	Every time.Duration
-	// Hold is how long it is held; of a table of holds, on average.
+	// Hold is the hold time, or the mean of a table of holds.
 	Hold time.Duration
 	// Clients that share it, 2 or more.
 	Clients int
 }
 
-// Rate is how often something breaks, and how.
+// Rate is the frequency and size of a failure.
 type Rate struct {
 	// Yearly is how often it happens in a year to each client or node.
 	Yearly float64
@@ -37,20 +37,19 @@ type Rate struct {
 	Source string
 }
 
-// Causes are what breaks. A rate of zero leaves its cause out.
+// Causes are the failures to model. A rate of zero omits its cause.
 type Causes struct {
 	Pauses                                  pauses.Log
 	Restarts, Failovers, Clocks, Partitions Rate
 }
 
-// Question is what is asked about one lock.
+// Question describes a lock, its use and its failure rates.
 type Question struct {
 	Lock string
 	TTL  time.Duration
 	Use  Use
 	Causes
-	// Resource is what the protected resource looks at: see package scenarios. Empty is
-	// plain.
+	// Resource is the rule of the protected resource, as in package scenarios. Empty means plain.
 	Resource string
 	// Topology, if not empty, is that of all runs of a lock that needs no quorum. Server, if not
 	// empty, is a redis-server or valkey-server that replaces the simulator's model of Redis.
@@ -58,11 +57,10 @@ type Question struct {
 	Server   string
 
 	work  pauses.Log // see With
-	holds int        // that are attacked for each cause
+	holds int        // simulated per cause
 }
 
-// Bounds of what is believed. A run has to fit into a day, and the rest are slips of a
-// unit.
+// Limits on the input. A run must fit into a day, and other values beyond them suggest a wrong unit.
 const (
 	LeastTTL, MostTTL     = 100 * time.Millisecond, time.Hour
 	leastEvery, mostEvery = time.Millisecond, Year

@@ -16,7 +16,7 @@ import (
 // Schema names the format of a [Report] as JSON.
 const Schema = "holdfast/risk/v1"
 
-// Report is the answer, and what would change it.
+// Report is the answer to a question, with the estimates for some alternatives.
 type Report struct {
 	Schema string `json:"schema"`
 	Seed   uint64 `json:"seed"`
@@ -24,35 +24,34 @@ type Report struct {
 	// Inputs describes the files that the answer is based on.
 	Inputs  []pauses.Input `json:"inputs,omitempty"`
 	Changes []Change       `json:"changes"`
-	// TTLs are the same lock with others, the shortest first.
+	// TTLs are the answers for the same lock with various TTLs, shortest first.
 	TTLs []*Answer `json:"ttls"`
-	// Enough is the TTL from which on a longer one brings nothing that the logs and the
-	// runs could show; 0 where even the longest that was played still brought something,
-	// and where the logs are too short to tell.
+	// Enough is the TTL beyond which the logs and runs show no benefit. It is 0 if even the longest
+	// simulated TTL still helped, or if the logs are too short to decide.
 	Enough time.Duration `json:"enough_ttl_ns,omitempty"`
-	// Interrupted says that it is what was known when the study was ended.
+	// Interrupted is set if the study was canceled and the results are partial.
 	Interrupted bool `json:"interrupted,omitempty"`
 }
 
-// Change is the same use of something else.
+// Change is the answer for an alternative lock or resource under the same use.
 type Change struct {
 	What string `json:"what"`
 	*Answer
 }
 
-// careful is the lock that others are held against: it renews its lease, tells its holder
-// when it ends, and gives a fence.
+// referenceLock is the lock to compare with. It renews its lease, notifies its holder of a loss, and
+// issues fencing tokens.
 const careful = "reference"
 
-// Report answers a question, and then the same with a fence, with another lock and with
-// other TTLs, for which it attacks fewer holds.
+// Report answers a question, and then, with fewer holds, its variants with fencing, other locks and
+// other TTLs.
 func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	asked, err := s.plan([]Question{q})
 	if err != nil {
 		return nil, err
 	}
 	a := asked[0]
-	tell := func(asked bool, now func() *Report) func() {
+	notify := func(asked bool, now func() *Report) func() {
 		return func() {
 			if s.Narrowed != nil {
 				s.Narrowed(asked, now)
@@ -65,7 +64,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 		}
 		return nil
 	}
-	if err := s.narrow(ctx, asked, tell(true, alone)); err != nil {
+	if err := s.narrow(ctx, asked, notify(true, alone)); err != nil {
 		return nil, err
 	}
 	if !a.conclude(s.Seed) {
@@ -93,13 +92,13 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 		return nil, err
 	}
 	whole := func() *Report { return s.report(a, changes, answers) }
-	if err := s.narrow(ctx, answers, tell(false, whole)); err != nil {
+	if err := s.narrow(ctx, answers, notify(false, whole)); err != nil {
 		return nil, err
 	}
 	r := whole()
 	r.Interrupted = ctx.Err() != nil
 	if !r.Interrupted && !r.TwoHolders.vague() && !r.anyTTLFailed() {
-		// Under a TTL that is shorter than the work there may be no harm since no work ends.
+		// A TTL shorter than the work may show no harm only because no work finishes.
 		r.Enough = enough(slices.DeleteFunc(slices.Clone(r.TTLs), func(a *Answer) bool { return a.TTL <= q.Use.Hold }))
 	}
 	return r, nil
@@ -110,7 +109,7 @@ func (r *Report) anyTTLFailed() bool {
 	return slices.ContainsFunc(r.TTLs, func(a *Answer) bool { return a.Failed > 0 })
 }
 
-// report is what is known now. The others are the changes, and then the TTLs.
+// report builds a report from the runs so far. The answers in others are for changes, then the TTLs.
 func (s *Study) report(asked *Answer, changes []change, others []*Answer) *Report {
 	r := &Report{Schema: Schema, Seed: s.Seed, Answer: asked, Inputs: slices.Concat(asked.question.Pauses.Inputs, asked.question.work.Inputs)}
 	for i, other := range others {
@@ -132,10 +131,10 @@ type change struct {
 	question Question
 }
 
-// changes are what a team could do instead.
+// changes returns the alternatives to evaluate.
 func (s *Study) changes(q Question) []change {
 	var out []change
-	lock, _ := s.Lock(q.Lock) // it has been played
+	lock, _ := s.Lock(q.Lock) // it has already been run
 	add := func(what, name, resource string) {
 		if _, err := s.Lock(name); err == nil && (name != q.Lock || resource != q.Resource) {
 			x := q
@@ -161,7 +160,7 @@ func (s *Study) changes(q Question) []change {
 	return out
 }
 
-// ttlsAround are the TTLs of the plot but for the one that is asked about.
+// ttlsAround returns the other TTLs to evaluate.
 func ttlsAround(ttl time.Duration) []time.Duration {
 	var out []time.Duration
 	for _, x := range []float64{0.125, 0.25, 0.5, 2, 4, 8} {
@@ -172,14 +171,14 @@ func ttlsAround(ttl time.Duration) []time.Duration {
 	return out
 }
 
-// Less than a tenth of the harm, or one case in a hundred years, is nothing.
+// An improvement is negligible below a tenth of the harm, or below one case in a hundred years.
 const (
 	littleShare  = 0.1
 	littleYearly = 0.01
 )
 
-// enough is the first TTL that no longer one betters. Of the longest that was played nobody
-// knows that, unless it leaves next to nothing.
+// enough returns the first TTL that no longer one improves on, or 0. The longest qualifies only if
+// its remaining risk is negligible.
 func enough(all []*Answer) time.Duration {
 	for i, a := range all {
 		last := i == len(all)-1
@@ -199,7 +198,7 @@ func better(a, than Estimate) bool {
 	return than.Yearly-a.Yearly > max(littleShare*than.Yearly, littleYearly)
 }
 
-// Curve is the report as a plot over the TTL.
+// Curve returns the failure rates by TTL, for plotting.
 func (r *Report) Curve() reports.Curve {
 	c := reports.Curve{Lock: r.Lock, Enough: r.Enough.Seconds()}
 	three := func(e Estimate) [3]float64 { return [3]float64{e.Yearly, e.Low, e.High} }

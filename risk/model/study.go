@@ -19,13 +19,13 @@ type Study struct {
 	Seed    uint64
 	// Holds is the number of holds simulated per cause; zero means [DefaultHolds].
 	Holds int
-	// Planned is called when more runs are planned, with their sum, and Done after each;
-	// both may be nil.
+	// Planned is called with the new total when more runs are planned, and Done after each run. Both
+	// may be nil.
 	Planned func(total int)
 	Done    func()
-	// Narrowed is called each time that a report has twice the holds: first those of what
-	// was asked, then those of what would change it. Now works the report out, which is nil
-	// where a cause has no run yet. It may be nil.
+	// Narrowed, if not nil, is called each time the number of simulated holds doubles: with asked set
+	// for the question itself, and then for its alternatives. The function now computes the current
+	// report, or nil if a cause has no result yet.
 	Narrowed func(asked bool, now func() *Report)
 
 	planned int
@@ -37,9 +37,8 @@ const DefaultHolds = 80
 // ErrNothing is returned if a study is canceled before any run has finished.
 var ErrNothing = errors.New("interrupted before any run had finished")
 
-// Ask answers several questions at once, in their order. Where the context ends, the
-// answers are those that the runs so far allow, with wider intervals; an answer that has
-// none at all is nil.
+// Ask answers several questions, in order. If ctx is canceled, the answers are based on the runs so
+// far and have wider intervals. An answer without enough runs is nil.
 func (s *Study) Ask(ctx context.Context, questions ...Question) ([]*Answer, error) {
 	answers, err := s.plan(questions)
 	if err == nil {
@@ -85,11 +84,11 @@ func (s *Study) plan(questions []Question) ([]*Answer, error) {
 	return answers, nil
 }
 
-// hopeless is after how many trials a study ends of which all have failed.
+// maxInitialFailures is the number of trials after which a study stops if all have failed.
 const hopeless = 8
 
-// narrow plays one trial of each cause, then up to the second, the fourth and so on. So a
-// slow lock has a first answer soon, and an interruption finds all causes equally far.
+// narrow runs the trials in rounds that double the number done for each cause. A slow lock thus gets
+// a first answer early, and an interruption leaves all causes equally sampled.
 func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) error {
 	var parts []*part
 	most, failed := 0, 0
@@ -122,7 +121,7 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 	return nil
 }
 
-// more runs are planned.
+// addPlanned adds to the number of planned runs.
 func (s *Study) more(runs int) {
 	if s.planned += runs; s.Planned != nil {
 		s.Planned(s.planned)
@@ -136,8 +135,7 @@ func (s *Study) holds() int {
 	return DefaultHolds
 }
 
-// playable refuses locks of which two holders at once are no harm, or that the simulator
-// cannot have.
+// checkSupported rejects semaphores, and locks whose store the simulator lacks.
 func playable(lock impl.Spec) error {
 	switch {
 	case lock.Kind == impl.KindSemaphore:

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
-// known says where the rate of a cause comes from.
+// known describes the source of a cause's rate.
 func (p *part) known() string {
 	log := p.question.Pauses
 	switch {
@@ -34,10 +34,10 @@ func (p *part) known() string {
 	return text
 }
 
-// least times a year is the smallest number that is written out.
+// minPrintedRate is the smallest yearly rate that is printed as a number.
 const least = 0.001
 
-// often writes a number of times a year with two digits that count.
+// formatRate formats x with at least two significant digits.
 func often(x float64) string {
 	switch {
 	case x == 0:
@@ -55,7 +55,7 @@ func often(x float64) string {
 	return strings.TrimSuffix(strings.TrimRight(strconv.FormatFloat(x, 'f', digits, 64), "0"), ".")
 }
 
-// length writes a time with two units at most: 30d, 1d12h, 2m30s, 13.3s, 303ms.
+// length formats a duration with at most two units: 30d, 1d12h, 2m30s, 13.3s, 303ms.
 func length(d time.Duration) string {
 	units := []struct {
 		of   time.Duration
@@ -80,7 +80,7 @@ func length(d time.Duration) string {
 	return d.Round(100 * time.Microsecond).String()
 }
 
-// String is "4.1 (1.9 to 8.2)".
+// String returns, for example, "4.1 (1.9 to 8.2)".
 func (e Estimate) String() string {
 	if e.High < least {
 		return often(e.High)
@@ -88,14 +88,14 @@ func (e Estimate) String() string {
 	return fmt.Sprintf("%s (%s to %s)", often(e.Yearly), often(e.Low), often(e.High))
 }
 
-// vague says that the interval is all that is known.
+// vague reports whether the interval is too wide for the point estimate to be useful.
 func (e Estimate) vague() bool {
 	const far = 50
 	return e.High > far*max(e.Yearly, 1)
 }
 
-// sentence tells one harm. Where the high end is far above the rest, the number between
-// them would be taken for good news.
+// sentence describes one harm. It omits a point estimate that is far below the upper bound, which
+// would be falsely reassuring.
 func (e Estimate) sentence(what string) string {
 	switch {
 	case e.vague():

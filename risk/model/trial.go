@@ -16,7 +16,7 @@ import (
 // Harm is what can go wrong.
 type Harm int
 
-// The harms, each by the check that says so.
+// The harms. Each corresponds to one check.
 const (
 	TwoHolders Harm = iota
 	LostWrite
@@ -31,46 +31,44 @@ type part struct {
 	question Question
 	lock     impl.Spec
 	trials   []*trial
-	// cap is the longest length of its log that is played, and least the shortest that counts.
+	// cap is the longest log entry that is simulated, and least the shortest that counts.
 	cap, least time.Duration
 }
 
-// trial is one hold of c1, with a fault at one moment of it and another client that asks
-// at some time. A fault with a length is played with several, until it is known from which
-// on it does harm:
+// trial is one hold by c1, with a fault at one moment and another client's acquire at another. If the
+// fault's length comes from a log, the trial bisects for the shortest length that does harm:
 //
 //	harmless |------------- ? -------------| harmful
 //	         lo  <- another run in here -> hi
 //
-// What a pause does at a moment, a longer one at the same moment does too.
+// This assumes that if a pause does harm, so does a longer one at the same moment.
 type trial struct {
 	part *part
 	seed uint64
-	// at is when the fault strikes, and asks when the other client comes, since the
-	// victim asked.
+	// at is when the fault is injected, and asks is when the other client starts. Both are relative to
+	// the victim's acquire.
 	at, asks time.Duration
 	node     int
 	hold     time.Duration
-	// weight is how much rarer such a hold is than it is played.
+	// weight is the importance weight: the real probability of this case over its sampling probability.
 	weight float64
 
-	// calm says that the hold is to be played without a fault first, as it is so long that
-	// it may do harm by itself.
+	// needsControlRun is set if the hold is long enough to do harm by itself, and so must first be run
+	// without the fault.
 	calm bool
 	lo   [harms]time.Duration
-	hi   [harms]time.Duration // never: no pause that was played does harm
+	hi   [harms]time.Duration // never if no simulated length has done harm
 	runs int
-	// tells says that a run has shown what the fault does.
+	// informative is set once a run has shown the fault's effect.
 	tells bool
 	next  time.Duration
-	// broken ends a trial whose runs say nothing.
+	// failure is why a run ended without a verdict, which ends the trial.
 	broken string
 }
 
 const never = time.Duration(math.MaxInt64)
 
-// margin is added to a hold for the calls around it. A fault that strikes after they are
-// over finds nobody, and counts as harmless.
+// margin is the time added to a hold for its acquire and release. A fault after that is harmless.
 func margin(lock impl.Spec) time.Duration {
 	if lock.Quorum {
 		return 20 * time.Millisecond
@@ -78,36 +76,35 @@ func margin(lock impl.Spec) time.Duration {
 	return 5 * time.Millisecond
 }
 
-// busy is how long a hold takes with its calls.
+// busy returns the length of a hold including its calls.
 func (p *part) busy(hold time.Duration) time.Duration { return hold + margin(p.lock) }
 
-// firstAsk is when the first of the others asks, for a share of all cases from 0 to 1. Each
-// asks once in so many grants as there are clients, at any time of it.
+// firstAsk returns a quantile of the time until another client first tries to acquire. Each client
+// tries once in Clients grants, at a uniformly distributed time.
 func (u Use) firstAsk(share float64) time.Duration {
 	return time.Duration(float64(u.Clients) * float64(u.Every) * (1 - math.Pow(1-share, 1/float64(u.Clients-1))))
 }
 
-// askedBy is the share of all cases in which one of the others has asked by then.
+// askedBy returns the probability that another client has tried to acquire by time t.
 func (u Use) askedBy(t time.Duration) float64 {
 	whole := float64(u.Clients) * float64(u.Every)
 	return 1 - math.Pow(1-min(float64(t)/whole, 1), float64(u.Clients-1))
 }
 
-// mostPause is the longest pause that is played, so that a run fits into a day.
+// maxPause is the longest simulated pause, so that a run fits into a day.
 const mostPause = 6 * time.Hour
 
-// draw makes the trials. They are spread evenly over the moments of a hold, and over when
-// another client asks; a case that can do no harm, since nobody else asks in time, is not
-// played.
+// draw samples n trials, stratified over the moment in the hold and the time of the other client's
+// acquire. It omits cases in which no other client asks early enough for harm.
 func (p *part) draw(seed uint64, n int) {
 	q := p.question
-	rng := rand.New(rand.NewPCG(seed, 0x7269736b)) // the same for all, so that they can be compared
+	rng := rand.New(rand.NewPCG(seed, 0x7269736b)) // common random numbers, so that answers are comparable
 	p.cap = min(max(3*q.TTL, 2*q.Pauses.Longest()), mostPause)
 	p.least = q.TTL / 50
 	if p.cause == working {
 		p.cap, p.least = max(3*q.TTL, 2*q.work.Longest()), q.TTL/2
 	}
-	order := rng.Perm(n) // moments and askers in different orders
+	order := rng.Perm(n) // decorrelates the two strata
 	for i, hold := range p.struck(seed, n) {
 		busy := p.busy(hold)
 		a, b, late := p.askers(hold)
@@ -138,7 +135,7 @@ func (p *part) draw(seed uint64, n int) {
 			t.at = 0
 		}
 		if p.log() != nil {
-			// By then the lease is over, and the other client has asked, got it and written.
+			// By then the lease has expired, and the other client has acquired and written.
 			t.next = min(p.cap, max(t.asks-t.at, q.TTL)+q.TTL+hold).Truncate(time.Microsecond)
 			if p.cause == working { // some locks renew a lease a few times only
 				t.next = max(t.next, min(q.work.Longest(), renewedFor*q.TTL))
@@ -146,16 +143,15 @@ func (p *part) draw(seed uint64, n int) {
 		}
 		p.trials = append(p.trials, t)
 	}
-	// The first few of them are to be like all.
+	// Shuffle, so that any prefix of the trials is representative.
 	rng.Shuffle(n, func(i, j int) { p.trials[i], p.trials[j] = p.trials[j], p.trials[i] })
 }
 
-// renewedFor is for how many TTLs a lease has to last to be taken as renewed for ever.
+// renewedFor is the number of TTLs after which a lease is assumed to be renewed forever.
 const renewedFor = 20
 
-// askers gives the shares of all cases in which somebody asks by the end of a hold and its
-// lease, and by the end of the longest pause. Late says that those between the two are worth
-// half of the trials.
+// askers returns the probabilities that another client asks by the end of a hold and its lease (near),
+// and by the end of the longest pause (far). If late is true, the cases in between get half the trials.
 func (p *part) askers(hold time.Duration) (near, far float64, late bool) {
 	u, end := p.question.Use, p.busy(hold)+p.question.TTL
 	near, far = u.askedBy(end), u.askedBy(end)
@@ -168,7 +164,7 @@ func (p *part) askers(hold time.Duration) (near, far float64, late bool) {
 	return far, far, false
 }
 
-// early is for how long after a grant most of the harm is done, or 0.
+// early returns the window after a grant in which most harm occurs, or 0.
 func (p *part) early() time.Duration {
 	if p.cause.early == nil {
 		return 0
@@ -176,13 +172,13 @@ func (p *part) early() time.Duration {
 	return p.cause.early(*p.cause.rate(&p.question.Causes))
 }
 
-// done says that no further run is wanted.
+// done reports whether the trial needs no more runs.
 func (t *trial) done() bool { return t.next < 0 }
 
 // failed reports whether a run of the trial ended without a verdict.
 func (t *trial) failed() bool { return t.broken != "" }
 
-// take learns from a run.
+// recordRun updates the trial with the result of a run.
 func (t *trial) take(r reports.Run) {
 	if r.Failure == verdict.FailureInterrupted {
 		return
@@ -196,7 +192,7 @@ func (t *trial) take(r reports.Run) {
 	t.tells = !t.calm || harm[TwoHolders] || harm[LostWrite]
 	switch {
 	case t.calm:
-		// What the hold does by itself is no deed of the fault.
+		// Harm in the control run is not caused by the fault.
 		t.calm = false
 		if harm[TwoHolders] || harm[LostWrite] {
 			t.next = -1
@@ -221,11 +217,10 @@ func (t *trial) take(r reports.Run) {
 	t.next = t.search()
 }
 
-// alike is when two lengths are as good as one.
+// searchTolerance is the ratio below which two lengths count as equal.
 const alike = 1.03
 
-// search gives the length of the next pause, or -1. Only lengths between which the log has
-// a pause make a difference.
+// search returns the next length to simulate, or -1. It bisects only ranges that contain a log entry.
 func (t *trial) search() time.Duration {
 	log := t.part.log()
 	for h := range harms {
@@ -237,7 +232,7 @@ func (t *trial) search() time.Duration {
 		if between == 0 {
 			continue
 		}
-		if longest := log.Longest(); longest < hi { // none of the log may reach so far
+		if longest := log.Longest(); longest < hi { // the longest logged pause may already be harmless
 			return longest
 		}
 		return time.Duration(math.Sqrt(float64(lo) * float64(hi))).Truncate(time.Microsecond)
@@ -245,8 +240,8 @@ func (t *trial) search() time.Duration {
 	return -1
 }
 
-// harmIn reads the two checks of a run, or says why it tells nothing. Where nobody was ever
-// granted the lock, that two did not hold it at once is no good news.
+// harmIn returns the results of a run's two checks, or why the run is inconclusive. A run without
+// any grant does not count as safe.
 func harmIn(r reports.Run) (harm [harms]bool, wrong string) {
 	if r.Error != "" {
 		return harm, r.Error

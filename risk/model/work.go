@@ -27,14 +27,14 @@ func (q Question) With(w pauses.Work) Question {
 	return q
 }
 
-// varied says that holds have the lengths of a table.
+// varied reports whether the hold times come from a table.
 func (q Question) varied() bool { return len(q.work.Lengths) > 0 }
 
-// long says that a hold may outlive its lease with nothing broken.
+// long reports whether a hold may outlive its lease without any fault.
 func (q Question) long(hold time.Duration) bool { return 2*hold > q.TTL }
 
-// usual is the length of the holds around the one that is attacked. Of a table they are
-// harmless, so that all harm is that one's.
+// usual returns the length of the holds other than the victim's. With a table it is kept harmless, so
+// that all harm is due to the victim's hold.
 func (q Question) usual() time.Duration {
 	if q.varied() {
 		return min(q.Use.Hold, q.TTL/2)
@@ -42,8 +42,7 @@ func (q Question) usual() time.Duration {
 	return q.Use.Hold
 }
 
-// log has the lengths of a cause that does harm from some length on: pauses, and the holds
-// of a table. Of others it is nil.
+// log returns the observed lengths for pauses and for a table of holds, and nil for other causes.
 func (p *part) log() *pauses.Log {
 	switch {
 	case p.cause == pausing:
@@ -54,9 +53,8 @@ func (p *part) log() *pauses.Log {
 	return nil
 }
 
-// struck gives the lengths of n holds that a fault strikes, in any order. One of twice the
-// length is struck twice as often, so they are spread evenly over the time for which the
-// lock is held, and not over the grants.
+// sampleHolds returns the lengths of n holds in which a fault occurs, in random order. The sample is
+// weighted by length, because a hold that is twice as long is hit twice as often.
 func (p *part) struck(seed uint64, n int) []time.Duration {
 	q, out := p.question, make([]time.Duration, n)
 	if !q.varied() || p.cause == working {
