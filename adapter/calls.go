@@ -56,8 +56,8 @@ func (l *lock) turnOf(thread int) chan struct{} {
 }
 
 // handleLine handles a line of the adapter's standard output. Only the parser sees it unredacted.
-func (l *lock) heard(line string) {
-	if l.heardStack(line) {
+func (l *lock) handleLine(line string) {
+	if l.handleStackLine(line) {
 		return
 	}
 	l.echo(line)
@@ -87,7 +87,7 @@ func (l *lock) heard(line string) {
 		err = l.pending[at].Answers(a)
 	}
 	if err != nil {
-		go l.broke(fmt.Errorf("invalid answer %.200q: %w", l.file.secrets.Redact(line), l.file.secrets.Error(err)))
+		go l.abort(fmt.Errorf("invalid answer %.200q: %w", l.file.secrets.Redact(line), l.file.secrets.Error(err)))
 		return
 	}
 	if l.pending[at].Verb.Acquires() && a.Word == protocol.OK { // the next line may report its loss
@@ -198,6 +198,6 @@ func (l *lock) unanswered(c *pendingCall, why error) error {
 		return fmt.Errorf("%w %s: %w", impl.ErrUnanswered, c.Verb, why)
 	}
 	err := fmt.Errorf("invalid answer %.200q: an answer must start its line; end earlier output with a newline, or write it to standard error", buried)
-	l.broke(err)
+	l.abort(err)
 	return err
 }

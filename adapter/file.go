@@ -90,7 +90,7 @@ func IsFile(name string) bool {
 const maxScript = 1 << 20
 
 // maxPermits limits the number of clients, each a process, that it takes to fill a semaphore.
-const mostPermits = 8
+const maxPermits = 8
 
 var abilities = []string{
 	impl.AbilityFence, impl.AbilityExtend, impl.AbilityUntil, impl.AbilityLost, impl.AbilityRenews,
@@ -108,7 +108,7 @@ func Load(path string) (*File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, f.secrets.Error(err))
 	}
-	f.name = infile.Called(path)
+	f.name = infile.BaseName(path)
 	if f.path, err = filepath.Abs(path); err != nil {
 		return nil, err
 	}
@@ -136,8 +136,8 @@ func (f *File) check() error {
 		return fmt.Errorf("directory: %s is not a directory", f.dir)
 	case f.Env["PATH"] != "" && !strings.Contains(f.Command[0], "/"):
 		return fmt.Errorf("env: this PATH is not used to find the command; give its path, such as venv/bin/%s", f.Command[0])
-	case f.Permits < 0 || f.Permits > mostPermits:
-		return fmt.Errorf("permits: %d is out of range; use a number from 1 to %d, because a run needs more clients than permits", f.Permits, mostPermits)
+	case f.Permits < 0 || f.Permits > maxPermits:
+		return fmt.Errorf("permits: %d is out of range; use a number from 1 to %d, because a run needs more clients than permits", f.Permits, maxPermits)
 	case f.Permits > 0 && f.Readers:
 		return errors.New("permits and readers: a lock is a semaphore or a read/write lock, not both")
 	case !(f.Drift >= 0 && f.Drift < 1):

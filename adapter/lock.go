@@ -135,7 +135,7 @@ func (l *lock) end(why error) (first bool) {
 }
 
 // abort ends the run because the adapter exited or violated the protocol. The lock is not blamed.
-func (l *lock) broke(why error) {
+func (l *lock) abort(why error) {
 	if l.end(why) && l.host != nil {
 		l.host.Lost(&cluster.Lost{What: fmt.Sprintf("the adapter of %s failed for client %s", l.file.name, l.env.Client), Err: why})
 	}
@@ -171,11 +171,11 @@ func (l *lock) result(verb protocol.Verb, a protocol.Answer, err error, refused 
 	case a.Word == protocol.No:
 		return refused.With(op, "", l.env.Name, errors.New(a.Text))
 	case a.Word == protocol.Unsupported && verb == protocol.Acquire && l.file.usesThreads():
-		l.broke(fmt.Errorf("it does not support calls on threads, but %s.yaml declares threads or cancel: use the holdfast package of its language", l.file.name))
+		l.abort(fmt.Errorf("it does not support calls on threads, but %s.yaml declares threads or cancel: use the holdfast package of its language", l.file.name))
 	case a.Word == protocol.Unsupported && (verb == protocol.Acquire || verb == protocol.Release):
-		l.broke(fmt.Errorf("it does not support %s, which every lock needs", verb))
+		l.abort(fmt.Errorf("it does not support %s, which every lock needs", verb))
 	case a.Word == protocol.Unsupported:
-		l.broke(fmt.Errorf("it does not support %s, but %s.yaml declares that it does", verb, l.file.name))
+		l.abort(fmt.Errorf("it does not support %s, but %s.yaml declares that it does", verb, l.file.name))
 	}
 	return impl.ErrUnknownOutcome.With(op, "", l.env.Name, errors.New(strings.TrimSpace(string(a.Word)+" "+a.Text)))
 }
@@ -201,7 +201,7 @@ func (l *lock) acquire(ctx context.Context, verb protocol.Verb) (impl.Lease, err
 	}{{impl.AbilityFence, "fence", a.HasFence}, {impl.AbilityUntil, "valid", a.HasValid}} {
 		if slices.Contains(l.file.Abilities, has.ability) && !has.there {
 			err := fmt.Errorf("%s.yaml declares the ability %s, but the answer to acquire has no %s=", l.file.name, has.ability, has.field)
-			l.broke(err)
+			l.abort(err)
 			return nil, impl.ErrUnknownOutcome.With(string(protocol.Acquire), "", l.env.Name, err)
 		}
 	}

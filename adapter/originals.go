@@ -23,18 +23,18 @@ type originals struct {
 }
 
 // originalsCache holds the originals of the most recently used locks, newest last, until this process exits.
-var kept struct {
+var originalsCache struct {
 	sync.Mutex
 	all []*originals
 }
 
 // maxCachedLocks limits the cache, because each original of a JVM takes 150 MB.
-const mostLocks = 3
+const maxCachedLocks = 3
 
 // prepare is [impl.Spec.Prepare].
 func (f *File) prepare(ctx context.Context, locks int) error {
-	kept.Lock()
-	defer kept.Unlock()
+	originalsCache.Lock()
+	defer originalsCache.Unlock()
 	o := f.originals()
 	for len(o.each) < locks {
 		o.each = append(o.each, nil)
@@ -56,17 +56,17 @@ func (f *File) prepare(ctx context.Context, locks int) error {
 // originalsCache's mutex.
 func (f *File) originals() *originals {
 	o := &originals{of: fmt.Sprint(f.path, f.dir, f.Command, f.Env, f.Abilities, f.Quorum, f.Readers, f.WarmUp, f.usesThreads(), os.Environ())}
-	if at := slices.IndexFunc(kept.all, func(k *originals) bool { return k.of == o.of }); at >= 0 {
-		o = kept.all[at]
-		kept.all = slices.Delete(kept.all, at, at+1)
+	if at := slices.IndexFunc(originalsCache.all, func(k *originals) bool { return k.of == o.of }); at >= 0 {
+		o = originalsCache.all[at]
+		originalsCache.all = slices.Delete(originalsCache.all, at, at+1)
 	}
-	if kept.all = append(kept.all, o); len(kept.all) > mostLocks {
-		for _, old := range kept.all[0].each {
+	if originalsCache.all = append(originalsCache.all, o); len(originalsCache.all) > maxCachedLocks {
+		for _, old := range originalsCache.all[0].each {
 			if old != nil {
 				old.Close()
 			}
 		}
-		kept.all = kept.all[1:]
+		originalsCache.all = originalsCache.all[1:]
 	}
 	return o
 }

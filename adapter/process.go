@@ -23,7 +23,7 @@ import (
 type process struct {
 	cmd    *exec.Cmd
 	in     io.WriteCloser
-	words  virtual.LastWords
+	stderr virtual.LastWords
 	ended  <-chan struct{}
 	read   sync.WaitGroup
 	relays []*relay.Relay
@@ -31,8 +31,8 @@ type process struct {
 
 // Limits on an adapter's output, per line and per run.
 const (
-	mostLine   = 64 << 10
-	mostOutput = 8 << 20
+	maxLineBytes   = 64 << 10
+	maxOutputBytes = 8 << 20
 )
 
 // startProcess starts an adapter. It calls onLine for each line of output, and onExit when that ends.
@@ -42,8 +42,8 @@ func startProcess(f *File, env []string, onLine func(string), onExit func(error)
 	if strings.Contains(args[0], "/") && !filepath.IsAbs(args[0]) {
 		p.cmd.Path, p.cmd.Err = filepath.Join(f.dir, args[0]), nil
 	}
-	p.words.Redact = f.secrets.Redact
-	p.cmd.Dir, p.cmd.Stderr, p.cmd.WaitDelay = f.dir, &p.words, time.Second
+	p.stderr.Redact = f.secrets.Redact
+	p.cmd.Dir, p.cmd.Stderr, p.cmd.WaitDelay = f.dir, &p.stderr, time.Second
 	p.cmd.Env = append(p.cmd.Environ(), env...)
 	in, err := p.cmd.StdinPipe()
 	if err != nil {
@@ -62,13 +62,13 @@ func startProcess(f *File, env []string, onLine func(string), onExit func(error)
 	}
 	p.read.Go(func() {
 		<-p.ended
-		_ = out.SetReadDeadline(time.Now().Add(leaving)) // a child of it may hold the pipe open
+		_ = out.SetReadDeadline(time.Now().Add(exitTimeout)) // a child of it may hold the pipe open
 	})
 	p.read.Go(func() {
 		why := listen(out, onLine)
 		_ = out.Close() // discard any further output
 		if why == nil {
-			why = p.silent()
+			why = p.exitReason()
 		}
 		onExit(why)
 	})
@@ -76,27 +76,27 @@ func startProcess(f *File, env []string, onLine func(string), onExit func(error)
 }
 
 // exitReason returns why the adapter's output ended.
-func (p *process) silent() error {
+func (p *process) exitReason() error {
 	select {
 	case <-p.ended:
-		return fmt.Errorf("it exited unexpectedly (%v)%s", p.cmd.ProcessState, &p.words)
-	case <-time.After(p.cmd.WaitDelay + leaving):
-		return fmt.Errorf("%s%s", virtual.Mute, &p.words)
+		return fmt.Errorf("it exited unexpectedly (%v)%s", p.cmd.ProcessState, &p.stderr)
+	case <-time.After(p.cmd.WaitDelay + exitTimeout):
+		return fmt.Errorf("%s%s", virtual.Mute, &p.stderr)
 	}
 }
 
 // listen calls onLine for each line until EOF. It returns an error if the output exceeds a limit.
 func listen(out io.Reader, onLine func(string)) error {
 	lines := bufio.NewScanner(out)
-	lines.Buffer(nil, mostLine)
+	lines.Buffer(nil, maxLineBytes)
 	for total := 0; lines.Scan(); {
-		if total += len(lines.Bytes()) + 1; total > mostOutput {
-			return fmt.Errorf("it wrote too much output: more than %d bytes", mostOutput)
+		if total += len(lines.Bytes()) + 1; total > maxOutputBytes {
+			return fmt.Errorf("it wrote too much output: more than %d bytes", maxOutputBytes)
 		}
 		onLine(lines.Text())
 	}
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
-		return fmt.Errorf("it wrote too much output: a line has more than %d bytes", mostLine)
+		return fmt.Errorf("it wrote too much output: a line has more than %d bytes", maxLineBytes)
 	}
 	return nil
 }
@@ -113,12 +113,12 @@ func (p *process) Send(line string) {
 }
 
 // exitTimeout is how long an adapter may take to exit on its own.
-const leaving = time.Second
+const exitTimeout = time.Second
 
 // Close implements program. It closes the adapter's input, and kills it after exitTimeout.
 func (p *process) Close() {
 	_ = p.in.Close()
-	timer := time.AfterFunc(leaving, func() { _ = p.cmd.Process.Kill() })
+	timer := time.AfterFunc(exitTimeout, func() { _ = p.cmd.Process.Kill() })
 	<-p.ended
 	timer.Stop()
 	p.read.Wait()

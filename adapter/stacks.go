@@ -41,7 +41,7 @@ func (s *stacks) isEnabled() bool {
 }
 
 // handleStackLine handles a line about stacks, and reports whether it was one.
-func (l *lock) heardStack(line string) bool {
+func (l *lock) handleStackLine(line string) bool {
 	if !strings.HasPrefix(line, stackPrefix) {
 		return false
 	}

@@ -62,7 +62,7 @@ func (l *lock) startReal(nodes []impl.Node) (addresses []string, err error) {
 		}
 		relays, addresses = append(relays, r), append(addresses, r.Addr())
 	}
-	p, err := startProcess(l.file, l.file.environmentFor(addresses[0]), l.heard, l.broke)
+	p, err := startProcess(l.file, l.file.environmentFor(addresses[0]), l.handleLine, l.abort)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (l *lock) inVirtualTime(nodes []impl.Node, networks ...int) virtual.Program
 	}
 	return virtual.Program{
 		Args: l.file.arguments(), Dir: l.file.dir, Env: l.file.environmentFor(cluster.SimAddress(runNetwork + 1)),
-		Host: l.host, WallClock: l.env.WallClock, Slot: l.host.Slot(), Dial: dial, Line: l.heard, Ended: l.broke,
+		Host: l.host, WallClock: l.env.WallClock, Slot: l.host.Slot(), Dial: dial, Line: l.handleLine, Ended: l.abort,
 		Redact: l.file.secrets.Redact,
 	}
 }

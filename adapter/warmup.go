@@ -18,7 +18,7 @@ import (
 const (
 	// warmUpLead is how long before a run an adapter starts, by its own clock. It exceeds the longest
 	// possible warm-up.
-	lead = time.Hour
+	warmUpLead = time.Hour
 
 	warmUpName = "warm-up"
 	warmUpTTL  = 2 * time.Second
@@ -69,7 +69,7 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 	})
 	nodes := world.Endpoints(client)
 	program := l.inVirtualTime(nodes, warmUpNetwork, lastWarmUpNetwork, runNetwork)
-	program.Seed, program.Behind, program.Stopped = int64(nth+1), lead, ctx.Err
+	program.Seed, program.Behind, program.Stopped = int64(nth+1), warmUpLead, ctx.Err
 	p, err := program.Start()
 	if err != nil {
 		return nil, f.secrets.Error(err)

@@ -31,7 +31,7 @@ type Language struct {
 	// The starter adapter's lock file and source file.
 	file, program string
 	// Templates for a generated adapter: the path and command of its program, and those of its test.
-	its, command, test, runTest string
+	programPath, command, test, runTest string
 }
 
 // Languages returns the supported languages.
@@ -39,32 +39,32 @@ func Languages() []Language {
 	return []Language{{
 		Name: "java", Install: "mvn -q dependency:copy-dependencies test-compile",
 		file: "redisson.yaml", program: "RedissonLock.java",
-		Package: "mvn -q install:install-file -Dfile=holdfast-VERSION.jar -DpomFile=holdfast-VERSION.pom",
-		its:     "src/test/java/{{.Class}}Adapter.java",
-		command: "java -XX:TieredStopAtLevel=1 -cp target/test-classes:target/classes:target/dependency/* {{.Class}}Adapter",
-		test:    "src/test/java/{{.Class}}HoldfastTest.java", runTest: "mvn -q dependency:copy-dependencies test",
+		Package:     "mvn -q install:install-file -Dfile=holdfast-VERSION.jar -DpomFile=holdfast-VERSION.pom",
+		programPath: "src/test/java/{{.Class}}Adapter.java",
+		command:     "java -XX:TieredStopAtLevel=1 -cp target/test-classes:target/classes:target/dependency/* {{.Class}}Adapter",
+		test:        "src/test/java/{{.Class}}HoldfastTest.java", runTest: "mvn -q dependency:copy-dependencies test",
 	}, {
 		// The .cjs extension also works in a package of ES modules.
 		Name: "node", Install: "npm install ioredis redlock@4",
 		file: "node-redlock.yaml", program: "node_redlock.js",
-		Package: "npm install --save-dev ./holdfast-VERSION.tgz",
-		its:     "{{.Word}}_adapter.cjs", command: "node {{.Word}}_adapter.cjs",
+		Package:     "npm install --save-dev ./holdfast-VERSION.tgz",
+		programPath: "{{.Word}}_adapter.cjs", command: "node {{.Word}}_adapter.cjs",
 		test: "{{.Word}}_holdfast.test.cjs", runTest: "node --test {{.Word}}_holdfast.test.cjs",
 	}, {
 		Name: "php", Install: "pecl install redis && composer require --dev phpunit/phpunit",
 		file: "php-redis.yaml", program: "php_redis.php",
-		its: "{{.Word}}_adapter.php", command: "php {{.Word}}_adapter.php",
+		programPath: "{{.Word}}_adapter.php", command: "php {{.Word}}_adapter.php",
 		test: "{{.Class}}HoldfastTest.php", runTest: "vendor/bin/phpunit {{.Class}}HoldfastTest.php",
 	}, {
 		Name: "python", Install: "pip install redis pytest",
 		file: "redis-py.yaml", program: "redis_py.py",
-		Package: "pip install ./holdfast-*.whl",
-		its:     "{{.Word}}_adapter.py", command: "python3 {{.Word}}_adapter.py",
+		Package:     "pip install ./holdfast-*.whl",
+		programPath: "{{.Word}}_adapter.py", command: "python3 {{.Word}}_adapter.py",
 		test: "test_{{.Word}}_holdfast.py", runTest: "pytest test_{{.Word}}_holdfast.py",
 	}, {
 		Name: "ruby", Install: "gem install redis",
 		file: "ruby-redis.yaml", program: "ruby_redis.rb",
-		its: "{{.Word}}_adapter.rb", command: "ruby {{.Word}}_adapter.rb",
+		programPath: "{{.Word}}_adapter.rb", command: "ruby {{.Word}}_adapter.rb",
 		test: "{{.Word}}_holdfast_test.rb", runTest: "ruby {{.Word}}_holdfast_test.rb",
 	}}
 }
@@ -89,7 +89,7 @@ type names struct{ Name, Word, Class, Gate, Redisson, Version string }
 var (
 	redissonVersion = regexp.MustCompile(`redisson</artifactId>\s*<version>(.*)<`)
 	// replacedLines matches the lines of the starter's lock file that a generated one omits or replaces.
-	ofThisFolder = regexp.MustCompile(`(?m)^(#|about:|command:|env:).*\n`)
+	replacedLines = regexp.MustCompile(`(?m)^(#|about:|command:|env:).*\n`)
 )
 
 // Begin generates an adapter. The name may contain letters, digits, - and _.
@@ -103,13 +103,13 @@ func (l Language) Begin(name string) Start {
 	}
 	renamed := strings.NewReplacer("RedissonLock", n.Class+"Adapter", "../../packages/node/lib/adapter.js", "holdfast/adapter")
 	file := "# holdfast checks every guarantee declared here: remove those that your lock does not give.\n# https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md#the-file\n" +
-		"command: " + n.fill(l.command) + "\n" + ofThisFolder.ReplaceAllString(embedded(l.Name, l.file), "")
+		"command: " + n.fill(l.command) + "\n" + replacedLines.ReplaceAllString(embedded(l.Name, l.file), "")
 	program := renamed.Replace(embedded(l.Name, l.program))
 	if l.Name != "ruby" { // it has no hold
 		program += embedded("start", "shapes"+path.Ext(l.program)+".tmpl")
 	}
 	s := Start{Test: n.fill(l.runTest), Files: []File{
-		{Path: n.fill(l.its), About: "calls a popular lock library: replace it with your lock", Text: program},
+		{Path: n.fill(l.programPath), About: "calls a popular lock library: replace it with your lock", Text: program},
 		{Path: name + ".yaml", About: "how to start the adapter, and what the lock guarantees", Text: file},
 		{Path: n.fill(l.test), About: "the test", Text: n.fill(embedded("start", "test"+path.Ext(l.program)+".tmpl"))},
 		{Path: name + ".baseline.json", About: "the findings that the test accepts: none yet", Text: `{"schema": "holdfast/baseline/v1", "findings": []}` + "\n"},

@@ -77,13 +77,13 @@ func (r Runner) Play(ctx context.Context, jobs []store.Job) []reports.Run {
 
 func (r Runner) runner() runs.Runner {
 	return runs.Runner{
-		Kit: with(r.Given), Keep: runs.Keep(r.Keep), Child: r.Child, Apart: r.Apart,
+		Kit: kitWith(r.Given), Keep: runs.Keep(r.Keep), Child: r.Child, Apart: r.Apart,
 		Skip: r.Skip, Until: r.Until, Done: r.Done,
 	}
 }
 
 // kitWith returns [Kit], with the given lock replacing the catalogue if it is not nil.
-func with(given *catalogue.Entry) runs.Kit {
+func kitWith(given *catalogue.Entry) runs.Kit {
 	k := Kit()
 	if given != nil {
 		k.Find = runs.Of(*given).Find

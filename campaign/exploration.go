@@ -39,7 +39,7 @@ type Exploration struct {
 // Run runs the fault search.
 func (e Exploration) Run(ctx context.Context) (*Findings, error) {
 	return explore.Exploration{
-		Kit: with(e.Given), Lock: e.Lock, Seed: e.Seed, TTL: e.TTL, Nodes: e.Nodes, Clients: e.Clients,
+		Kit: kitWith(e.Given), Lock: e.Lock, Seed: e.Seed, TTL: e.TTL, Nodes: e.Nodes, Clients: e.Clients,
 		Depth: e.Depth, Budget: e.Budget, MostPairs: e.MostPairs, Params: e.Params, Runs: e.Runs, Accepted: e.Accepted, Child: e.Child, Out: e.Out,
 		Planned: e.Planned, Lasts: e.Lasts, Done: e.Done, Found: e.Found,
 	}.Run(ctx)

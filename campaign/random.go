@@ -23,18 +23,18 @@ const (
 //
 // It omits the faults that no lease-based lock survives: clock jumps, data loss and failovers.
 func RandomScenario(seed uint64, topology cluster.Topology) *scenarios.Scenario {
-	d := &dice{rng: rand.New(rand.NewPCG(seed, 0x9e3779b97f4a7c15)), topology: topology}
-	s := d.contest(fmt.Sprintf("random-%d", seed), "One to four random faults that a correct lock survives on a guarded resource.",
-		d.crowd(), scenarios.Guarded)
-	d.breakIt(s, mostFaults, d.step)
+	d := &generator{rng: rand.New(rand.NewPCG(seed, 0x9e3779b97f4a7c15)), topology: topology}
+	s := d.baseScenario(fmt.Sprintf("random-%d", seed), "One to four random faults that a correct lock survives on a guarded resource.",
+		d.clientCount(), scenarios.Guarded)
+	d.addFaults(s, mostFaults, d.step)
 	return s
 }
 
 // clientCount draws the number of contending clients.
-func (d *dice) crowd() int { return 2 + d.rng.IntN(mostClients-1) }
+func (d *generator) clientCount() int { return 2 + d.rng.IntN(mostClients-1) }
 
 // baseScenario draws a scenario that has no faults yet.
-func (d *dice) contest(name, about string, clients int, resource string) *scenarios.Scenario {
+func (d *generator) baseScenario(name, about string, clients int, resource string) *scenarios.Scenario {
 	return &scenarios.Scenario{
 		Name:     name,
 		About:    about,
@@ -52,7 +52,7 @@ func (d *dice) contest(name, about string, clients int, resource string) *scenar
 }
 
 // addFaults makes between one and most attempts to draw a fault, and adds those that succeed.
-func (d *dice) breakIt(s *scenarios.Scenario, most int, draw func() (nemesis.Step, bool)) {
+func (d *generator) addFaults(s *scenarios.Scenario, most int, draw func() (nemesis.Step, bool)) {
 	d.clients = s.Clients
 	d.nodes = s.NodesOf(d.topology)
 	d.free = d.rng.Perm(s.Clients)
@@ -64,7 +64,7 @@ func (d *dice) breakIt(s *scenarios.Scenario, most int, draw func() (nemesis.Ste
 }
 
 // generator draws the parts of a random scenario.
-type dice struct {
+type generator struct {
 	rng            *rand.Rand
 	topology       cluster.Topology
 	clients, nodes int
@@ -77,16 +77,16 @@ type dice struct {
 }
 
 // span draws a length in whole hundredths of a TTL.
-func (d *dice) span(from, to float64) nemesis.Span {
+func (d *generator) span(from, to float64) nemesis.Span {
 	return nemesis.TTLs(math.Round((from+d.rng.Float64()*(to-from))*100) / 100)
 }
 
-func pick[T any](d *dice, among ...T) T { return among[d.rng.IntN(len(among))] }
+func pick[T any](d *generator, among ...T) T { return among[d.rng.IntN(len(among))] }
 
-func (d *dice) client() string { return cluster.ClientName(1 + d.rng.IntN(d.clients)) }
+func (d *generator) client() string { return cluster.ClientName(1 + d.rng.IntN(d.clients)) }
 
 // node draws a node that clients talk to. Without independent nodes that is the first.
-func (d *dice) node() string {
+func (d *generator) node() string {
 	if d.topology == cluster.Independent {
 		return cluster.NodeName(1 + d.rng.IntN(d.nodes))
 	}
@@ -94,7 +94,7 @@ func (d *dice) node() string {
 }
 
 // endpoint draws a destination of client requests.
-func (d *dice) endpoint() string {
+func (d *generator) endpoint() string {
 	if d.topology == cluster.Replicated {
 		return cluster.Primary
 	}
@@ -102,7 +102,7 @@ func (d *dice) endpoint() string {
 }
 
 // trigger draws when a fault starts.
-func (d *dice) trigger() nemesis.Trigger {
+func (d *generator) trigger() nemesis.Trigger {
 	t := nemesis.Trigger{At: d.span(0, 3)}
 	switch d.rng.IntN(4) {
 	case 0:
@@ -128,7 +128,7 @@ func (d *dice) trigger() nemesis.Trigger {
 }
 
 // step draws one fault. It returns false if the scenario cannot take another of that kind.
-func (d *dice) step() (nemesis.Step, bool) {
+func (d *generator) step() (nemesis.Step, bool) {
 	s := nemesis.Step{When: d.trigger(), For: d.span(0.05, 2.5)}
 	switch d.rng.IntN(12) {
 	case 0, 1, 2:
@@ -158,13 +158,13 @@ func (d *dice) step() (nemesis.Step, bool) {
 	case 10:
 		return d.crash(s)
 	default:
-		s.Fault = d.answer(&s)
+		s.Fault = d.errorFault(&s)
 	}
 	return s, true
 }
 
 // stopped reserves a client that no other fault stops.
-func (d *dice) stopped() (string, bool) {
+func (d *generator) stopped() (string, bool) {
 	if len(d.free) == 0 {
 		return "", false
 	}
@@ -173,7 +173,7 @@ func (d *dice) stopped() (string, bool) {
 	return name, true
 }
 
-func (d *dice) pause(s nemesis.Step) (nemesis.Step, bool) {
+func (d *generator) pause(s nemesis.Step) (nemesis.Step, bool) {
 	client, ok := d.stopped()
 	s.Fault = nemesis.Pause{Client: client}
 	if s.When.Op != "" || s.When.Command != "" {
@@ -183,7 +183,7 @@ func (d *dice) pause(s nemesis.Step) (nemesis.Step, bool) {
 }
 
 // crash draws the crash of a client, but never of the last running one.
-func (d *dice) crash(s nemesis.Step) (nemesis.Step, bool) {
+func (d *generator) crash(s nemesis.Step) (nemesis.Step, bool) {
 	if len(d.free) < 2 {
 		return s, false
 	}
@@ -193,11 +193,11 @@ func (d *dice) crash(s nemesis.Step) (nemesis.Step, bool) {
 }
 
 // pair draws the ends of the affected links: from clients to the nodes or the resource.
-func (d *dice) pair() (from, to []string) {
+func (d *generator) pair() (from, to []string) {
 	return []string{pick(d, "clients", d.client())}, []string{pick(d, "nodes", d.node(), cluster.Resource)}
 }
 
-func (d *dice) cut() nemesis.Fault {
+func (d *generator) cut() nemesis.Fault {
 	from, to := d.pair()
 	return nemesis.Cut{
 		From: from, To: to, Mode: pick(d, cluster.Drop, cluster.Reset),
@@ -206,7 +206,7 @@ func (d *dice) cut() nemesis.Fault {
 }
 
 // down draws a stall of a node, or a restart that keeps its data.
-func (d *dice) down(s nemesis.Step) (nemesis.Step, bool) {
+func (d *generator) down(s nemesis.Step) (nemesis.Step, bool) {
 	node := []string{d.node()}
 	s.Fault = pick(d, nemesis.Fault(nemesis.Kill{Node: node, Data: cluster.Keep}), nemesis.Fault(nemesis.Stall{Node: node}))
 	ok := !d.downed
@@ -217,7 +217,7 @@ func (d *dice) down(s nemesis.Step) (nemesis.Step, bool) {
 // rate draws a clock that runs up to 0.5% off. Healing resets the clock at once: after 1.5 TTL
 // at a rate of 0.995 it steps forward by 0.0075 TTL, which shortens a live key by as much. That
 // is within the 1% that a lock allows for drift. After 3 TTL it would not be.
-func (d *dice) rate(s nemesis.Step) (nemesis.Step, bool) {
+func (d *generator) rate(s nemesis.Step) (nemesis.Step, bool) {
 	s.For = d.span(0.1, 1.5)
 	s.Fault = nemesis.Clock{Node: []string{d.node()}, Rate: 0.995 + 0.01*d.rng.Float64()}
 	ok := !d.skewed
@@ -226,7 +226,7 @@ func (d *dice) rate(s nemesis.Step) (nemesis.Step, bool) {
 }
 
 // errorFault draws a fault that makes a node reply with errors, or flushes its script cache.
-func (d *dice) answer(s *nemesis.Step) nemesis.Fault {
+func (d *generator) errorFault(s *nemesis.Step) nemesis.Fault {
 	node := []string{d.node()}
 	if d.rng.IntN(3) == 0 {
 		s.For = nemesis.Span{} // a flush has no duration

@@ -10,26 +10,26 @@ import (
 )
 
 // maxPlanFaults is the most faults that [RandomPlan] draws.
-const mostTroubles = 3
+const maxPlanFaults = 3
 
 // RandomPlan generates a scenario with one to three faults of any kind. It is deterministic for a
 // seed and topology. Unlike [RandomScenario], it includes what no lease-based lock survives: clock
 // jumps, data loss, failovers, and a plain resource that accepts late writes. A correct lock may
 // fail it, but every finding must be explained by one of the faults.
 func RandomPlan(seed uint64, topology cluster.Topology) *scenarios.Scenario {
-	d := &dice{rng: rand.New(rand.NewPCG(seed, 0xd1342543de82ef95)), topology: topology}
-	s := d.contest(fmt.Sprintf("plan-%d", seed), "One to three random faults of any kind.",
-		d.crowd(), pick(d, scenarios.Plain, scenarios.Guarded))
+	d := &generator{rng: rand.New(rand.NewPCG(seed, 0xd1342543de82ef95)), topology: topology}
+	s := d.baseScenario(fmt.Sprintf("plan-%d", seed), "One to three random faults of any kind.",
+		d.clientCount(), pick(d, scenarios.Plain, scenarios.Guarded))
 	if d.rng.IntN(3) == 0 {
 		s.Workload.Extend = d.span(0.1, 0.9)
 	}
-	d.breakIt(s, mostTroubles, d.trouble)
+	d.addFaults(s, maxPlanFaults, d.anyFault)
 	return s
 }
 
 // anyFault draws one fault. Half of the time it is one that a correct lock must survive, and
 // otherwise one that it need not, or one aimed at a single command or call.
-func (d *dice) trouble() (nemesis.Step, bool) {
+func (d *generator) anyFault() (nemesis.Step, bool) {
 	if d.rng.IntN(2) == 0 {
 		return d.step()
 	}
@@ -50,10 +50,10 @@ func (d *dice) trouble() (nemesis.Step, bool) {
 	case 3:
 		return d.jump(s)
 	case 4:
-		return d.amnesia(s)
+		return d.dataLoss(s)
 	default:
 		if d.topology != cluster.Replicated {
-			return d.amnesia(s)
+			return d.dataLoss(s)
 		}
 		ok := !d.downed
 		d.downed = true
@@ -65,7 +65,7 @@ func (d *dice) trouble() (nemesis.Step, bool) {
 }
 
 // jump draws a clock that steps forward or back, or runs at a rate far from real time.
-func (d *dice) jump(s nemesis.Step) (nemesis.Step, bool) {
+func (d *generator) jump(s nemesis.Step) (nemesis.Step, bool) {
 	by := d.span(0.05, 2)
 	switch d.rng.IntN(3) {
 	case 0:
@@ -82,7 +82,7 @@ func (d *dice) jump(s nemesis.Step) (nemesis.Step, bool) {
 }
 
 // dataLoss draws a loss of keys: a flush, or a restart without data or from the last fsync.
-func (d *dice) amnesia(s nemesis.Step) (nemesis.Step, bool) {
+func (d *generator) dataLoss(s nemesis.Step) (nemesis.Step, bool) {
 	node := []string{d.node()}
 	if d.rng.IntN(3) == 0 {
 		s.For, s.Fault = nemesis.Span{}, nemesis.Flush{Node: node}

@@ -118,7 +118,7 @@ func TestSameSeedSameBytesInSQLite(t *testing.T) {
 // TestAStoreThatDiesIsAnError and no verdict, although two clients did hold the
 // lock at once in what was recorded before.
 func TestAStoreThatDiesIsAnError(t *testing.T) {
-	s := storetest.Dying(t, 9)
+	s := storetest.FailingRedis(t, 9)
 	j := store.Job{Scenario: "kleppmann-gc-pause", Lock: "basic", World: "sim", Seed: 1, Resource: placeOf(t, "redis://"+s.Addr())}
 	root := t.TempDir()
 	run, h := Play(t.Context(), j, root)

@@ -8,7 +8,7 @@ import (
 )
 
 // maxListedProblems is the maximum number of problems listed for a malformed history.
-const mostProblems = 3
+const maxListedProblems = 3
 
 // assumptions checks that conclusions can be drawn from the history. A failure is not a violation
 // by the lock: the recording is faulty, or the simulator lacks a feature of the real server.
@@ -28,11 +28,11 @@ func assumptions(f evidence) Result {
 		return Result{Verdict: Pass, Applies: true, Reason: f.otherTTL()}
 	}
 	var words []string
-	for _, p := range problems[:min(len(problems), mostProblems)] {
+	for _, p := range problems[:min(len(problems), maxListedProblems)] {
 		words = append(words, p.String())
 	}
 	reason := "the history is malformed: " + strings.Join(words, "; ")
-	if more := len(problems) - mostProblems; more > 0 {
+	if more := len(problems) - maxListedProblems; more > 0 {
 		reason += fmt.Sprintf("; and %d more", more)
 	}
 	return Result{Verdict: Error, Applies: true, Reason: reason, Figures: map[string]float64{"problems": float64(len(problems))}}

@@ -147,7 +147,7 @@ var rules = map[string]func(evidence) Result{
 	checks.Updates:         updates,
 	checks.Fencing:         fencing,
 	checks.Linearizability: linearizability,
-	checks.Lease:           truth,
+	checks.Lease:           checkLease,
 	checks.Ownership:       ownership,
 	checks.Continuity:      continuity,
 	checks.Validity:        validity,
@@ -220,7 +220,7 @@ func run(c Check, f *Facts) (r Result) {
 	}()
 	r = c.Run(f)
 	r.Name = c.Name
-	if r.Verdict == Unknown && r.Applies && traced[c.Name].tokens && f.Nameless() {
+	if r.Verdict == Unknown && r.Applies && traceNeeds[c.Name].tokens && f.Nameless() {
 		r.Applies, r.Reason = false, r.Reason+": the lock is handed over, or stored as a list, set, record or counter, so only client-side checks apply"
 	}
 	e := evidence{f}

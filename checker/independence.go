@@ -51,14 +51,14 @@ func independence(f evidence) Result {
 	}
 	for _, c := range clusters {
 		if len(members[c]) > 1 {
-			found = append(found, Found{Kind: OneCluster, Ops: []int{}, Summary: oneCluster(members[c])})
+			found = append(found, Found{Kind: OneCluster, Ops: []int{}, Summary: describeCluster(members[c])})
 		}
 	}
-	return r.with(found, []string{OneCluster, Copies})
+	return r.withViolations(found, []string{OneCluster, Copies})
 }
 
 // describeCluster returns the summary for nodes that belong to one cluster.
-func oneCluster(all []history.Given) string {
+func describeCluster(all []history.Given) string {
 	var names, copies []string
 	for _, g := range all {
 		names = append(names, g.Node)

@@ -26,11 +26,11 @@ import (
 // are a violation on any machine. A pause by the nemesis is not a stall.
 
 // A machine counts as busy if stalls take more than 1/busyDivisor of the run.
-const busyFrom = 10
+const busyDivisor = 10
 
 // A quorum lock may get no votes if stalls take 1/slowDivisor of the time. Every request wakes five
 // processes in sequence, and a new connection sends four requests before the first vote.
-const slowFrom = 4
+const slowDivisor = 4
 
 // overdue is the margin by which a time limit was missed, with the client and interval in which
 // stalls could explain it.
@@ -40,7 +40,7 @@ type overdue struct {
 	by int64
 	// mostlyLocal means that the client depended on others only during its calls, so short
 	// waits add up only there.
-	asleep bool
+	mostlyLocal bool
 	// clock means that the miss depends on when a node read its clock.
 	clock bool
 }
@@ -56,7 +56,7 @@ func (f evidence) countStalls(r Result) Result {
 		return r
 	}
 	if unproven {
-		if lost := f.lostIn(stalls, overdue{Interval: Interval{To: f.End}}); lost > f.End/busyFrom {
+		if lost := f.lostIn(stalls, overdue{Interval: Interval{To: f.End}}); lost > f.End/busyDivisor {
 			r.Reason += fmt.Sprintf("; machine load delayed it for %s of its %s", f.At(lost), f.At(f.End))
 		}
 		return r
@@ -66,7 +66,7 @@ func (f evidence) countStalls(r Result) Result {
 		for _, l := range v.late {
 			if l.by > 0 && f.lostIn(stalls, l) >= l.by {
 				if why == "" {
-					why, what = f.tellStall(stalls, l), v.Summary
+					why, what = f.describeStall(stalls, l), v.Summary
 				}
 				return true
 			}
@@ -98,7 +98,7 @@ type stalled struct {
 }
 
 // frozen reports whether the participant did not run at all, as opposed to waiting repeatedly.
-func (s stalled) still() bool { return s.Lost == s.For }
+func (s stalled) frozen() bool { return s.Lost == s.For }
 
 func (f evidence) stalls() []stalled {
 	var out []stalled
@@ -111,7 +111,7 @@ func (f evidence) stalls() []stalled {
 }
 
 // stallMatters reports whether a stall of participant on can have contributed to l.
-func (f evidence) part(on string, l overdue, alone bool) bool {
+func (f evidence) stallMatters(on string, l overdue, alone bool) bool {
 	switch {
 	case on == l.client:
 		return true
@@ -131,7 +131,7 @@ func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
 		}
 	}
 	calls := []Interval{l.Interval}
-	if l.asleep {
+	if l.mostlyLocal {
 		calls = f.callsOf(l.client)
 	}
 	lost := int64(0)
@@ -155,12 +155,12 @@ func (f evidence) lostWithin(stalls []stalled, in Interval, l overdue, alone boo
 	nodes := map[string]int64{}
 	for _, s := range stalls {
 		both := Interval{From: max(s.From, in.From), To: min(s.To, in.To)}
-		if both.From >= both.To || !f.part(s.On, l, alone) {
+		if both.From >= both.To || !f.stallMatters(s.On, l, alone) {
 			continue
 		}
 		share := int64(float64(s.Lost) * float64(both.To-both.From) / float64(s.For))
 		switch {
-		case s.still():
+		case s.frozen():
 			still = append(still, both)
 		case alone:
 			waits = max(waits, min(share, int64(s.Longest)))
@@ -198,11 +198,11 @@ func (f evidence) callsOf(client string) []Interval {
 }
 
 // describeStall describes the one stall that explains l, or else who was delayed for how long.
-func (f evidence) tellStall(stalls []stalled, l overdue) string {
+func (f evidence) describeStall(stalls []stalled, l overdue) string {
 	var longest stalled
 	var waited []string
 	for _, s := range stalls {
-		if !s.Overlaps(l.Interval) || !f.part(s.On, l, false) {
+		if !s.Overlaps(l.Interval) || !f.stallMatters(s.On, l, false) {
 			continue
 		}
 		if longest.Stall == nil || s.Longest > longest.Longest {
@@ -212,12 +212,12 @@ func (f evidence) tellStall(stalls []stalled, l overdue) string {
 			waited = append(waited, s.On)
 		}
 	}
-	if !longest.still() || int64(longest.For) < l.by {
+	if !longest.frozen() || int64(longest.For) < l.by {
 		slices.Sort(waited)
 		return fmt.Sprintf("machine load delayed %s for a total of %s from %s to %s", strings.Join(waited, ", "), f.At(f.lostIn(stalls, l)), f.At(l.From), f.At(l.To))
 	}
 	who := "the machine"
-	if !slices.ContainsFunc(stalls, func(s stalled) bool { return s.On != longest.On && s.still() && s.Overlaps(longest.Interval) }) {
+	if !slices.ContainsFunc(stalls, func(s stalled) bool { return s.On != longest.On && s.frozen() && s.Overlaps(longest.Interval) }) {
 		who = longest.On
 	}
 	return fmt.Sprintf("%s stalled for %s at %s", who, f.At(int64(longest.For)), f.At(longest.From))
@@ -232,7 +232,7 @@ func (f evidence) overstays(at int64, holders ...*Acquisition) []overdue {
 			continue
 		}
 		if ended, by := a.Outstayed(at); ended <= at {
-			out = append(out, overdue{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: a.BeliefEnd}, by: by, asleep: true})
+			out = append(out, overdue{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: a.BeliefEnd}, by: by, mostlyLocal: true})
 		}
 	}
 	return out
@@ -249,7 +249,7 @@ func (f evidence) arrivedLate(a *Acquisition, at int64) []overdue {
 		return nil
 	}
 	ended, _ := a.Outstayed(at)
-	return []overdue{{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: at}, by: at - ended, asleep: true}}
+	return []overdue{{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: at}, by: at - ended, mostlyLocal: true}}
 }
 
 // wroteBetween returns the margins of a write that arrived between two accesses of another holder:
@@ -262,13 +262,13 @@ func (f evidence) wroteBetween(writer *Acquisition, at int64, other *Acquisition
 	if other.DoneIndex < writer.DoneIndex {
 		writer, other = other, writer
 	}
-	return append(late, f.doubled(writer, other)...)
+	return append(late, f.doubleGrant(writer, other)...)
 }
 
 // earlyExpiry returns the margins of a lease that a node ended early by the given time. A node that
 // stalls after reading its clock counts the lease from that reading, while the trace has the end of
 // the command. Alternatively, the command had an absolute expiry and was delayed.
-func (f evidence) misread(a *Acquisition, by int64) []overdue {
+func (f evidence) earlyExpiry(a *Acquisition, by int64) []overdue {
 	set := a.LeaseEnd - int64(f.History.Header.TTL)
 	out := []overdue{{Interval: Interval{From: set - by - f.Slack(), To: set + by + f.Slack()}, by: by, clock: true}}
 	var last *facts.Touch
@@ -277,7 +277,7 @@ func (f evidence) misread(a *Acquisition, by int64) []overdue {
 			last = s
 		}
 	}
-	if last != nil && by <= f.missing(last)+f.Slack() {
+	if last != nil && by <= f.ttlShortfall(last)+f.Slack() {
 		out = append(out, f.sentLate(last))
 	}
 	return out
@@ -285,29 +285,29 @@ func (f evidence) misread(a *Acquisition, by int64) []overdue {
 
 // doubleGrant returns the margins of two overlapping guaranteed leases, the first of which a node
 // may have ended early.
-func (f evidence) doubled(first, second *Acquisition) []overdue {
-	if _, good, twice := clash(first, second); twice {
-		return f.misread(first, first.LeaseEnd-good.From)
+func (f evidence) doubleGrant(first, second *Acquisition) []overdue {
+	if _, good, twice := overlappingGuarantees(first, second); twice {
+		return f.earlyExpiry(first, first.LeaseEnd-good.From)
 	}
 	return nil
 }
 
 // ttlShortfall returns how much less than a full TTL a command left on its key.
-func (f evidence) missing(s *facts.Touch) int64 {
+func (f evidence) ttlShortfall(s *facts.Touch) int64 {
 	return int64(f.History.Header.TTL - facts.Millis(s.PTTL))
 }
 
 // sentLate returns the margin of a command whose short TTL may be due to an absolute expiry and a
 // delay in flight.
 func (f evidence) sentLate(s *facts.Touch) overdue {
-	missing := f.missing(s)
+	missing := f.ttlShortfall(s)
 	return overdue{client: s.Client, Interval: Interval{From: s.T - missing, To: s.T}, by: missing - int64(f.History.Header.TTL)/facts.TTLTolerance}
 }
 
 // minNodeTimeout returns the least delay that may make a lock give up on a node. A quorum lock
 // allows each node a twentieth of the TTL, part of which a busy machine's usual latency takes. A
 // single-node lock waits longer.
-func (f evidence) patience() int64 {
+func (f evidence) minNodeTimeout() int64 {
 	ttl := int64(f.History.Header.TTL)
 	if f.Quorum() > 1 {
 		return min(ttl/20, int64(50*time.Millisecond)) / 2
@@ -317,7 +317,7 @@ func (f evidence) patience() int64 {
 
 // gaveUpOn returns the margin of a call in which a lock may have given up on a slow node.
 func (f evidence) gaveUpOn(client string, from, to int64) []overdue {
-	return []overdue{{client: client, Interval: Interval{From: from, To: to}, by: f.patience()}}
+	return []overdue{{client: client, Interval: Interval{From: from, To: to}, by: f.minNodeTimeout()}}
 }
 
 // leftKeys returns the margins of the failed acquires that may have left the key that caused a
@@ -346,7 +346,7 @@ func (f evidence) refusedFor(first, last span, bound int64) []overdue {
 	row := Interval{From: first.From, To: last.To}
 	by := row.To - row.From - bound
 	if f.Quorum() > 1 {
-		by = min(by, (row.To-row.From)/slowFrom)
+		by = min(by, (row.To-row.From)/slowDivisor)
 	}
 	return []overdue{{client: first.a.Client, Interval: row, by: by}}
 }

@@ -48,16 +48,16 @@ Languages: ` + strings.Join(languages, ", ") + ".",
 			if !plainName.MatchString(name) {
 				return usage("holdfast new-adapter "+args[0]+" orders", "invalid name %q: start with a letter, and use only letters, digits, - and _", name)
 			}
-			if slices.Contains(io.has.Words(), name) || strings.EqualFold(name, "holdfast") {
+			if slices.Contains(io.deps.Words(), name) || strings.EqualFold(name, "holdfast") {
 				return usage("holdfast new-adapter "+args[0]+" my-"+name, "the name %s is reserved", name)
 			}
-			return begin(io, adapters.Languages()[at], name)
+			return writeAdapter(io, adapters.Languages()[at], name)
 		},
 	}
 }
 
 // writeAdapter writes the files of a new adapter to the current directory. It overwrites nothing.
-func begin(io streams, l adapters.Language, name string) error {
+func writeAdapter(io streams, l adapters.Language, name string) error {
 	l.Version = packageVersion(version())
 	start := l.Begin(name)
 	there := func(f adapters.File) bool { _, err := os.Lstat(f.Path); return err == nil }

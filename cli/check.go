@@ -19,7 +19,7 @@ import (
 
 func newCheck(io streams) *cobra.Command {
 	var sel selection
-	var opts judging
+	var opts checkFlags
 	cmd := &cobra.Command{
 		Use:   "check PATH",
 		Short: "Check a stored history again, or check a Jepsen history",
@@ -47,7 +47,7 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 				return unknownWord("format", sel.format, formatNames(), "holdfast check --help")
 			}
 			file := foreign.InFolder(args[0])
-			if err := apart(cmd, "--viewer", opts.viewer, append(runFiles(args[0]), file)...); err != nil {
+			if err := rejectIfInput(cmd, "--viewer", opts.viewer, append(runFiles(args[0]), file)...); err != nil {
 				return err
 			}
 			if err := writable("--viewer", opts.viewer); err != nil {
@@ -61,7 +61,7 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 					return usage(cmd.CommandPath()+" --help", "--%s applies only to histories from other tools, and %s was written by holdfast", name, args[0])
 				}
 			}
-			r, h, err := io.has.checkStored(cmd.Context(), args[0])
+			r, h, err := io.deps.checkStored(cmd.Context(), args[0])
 			if err != nil {
 				return err
 			}
@@ -78,7 +78,7 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 			} else {
 				err = report(io.out, sel, []reports.Run{r})
 			}
-			return finished(io, err, reports.ExitCode([]reports.Run{r}))
+			return finalError(io, err, reports.ExitCode([]reports.Run{r}))
 		},
 	}
 	cmd.Flags().StringVar(&sel.format, "format", "text", "output format: text, json or markdown")
@@ -90,7 +90,7 @@ to that point and never passes. A malformed line anywhere else is an error.`,
 
 // validateHeader rejects a header that no run can have produced. Figures derived from it
 // would be reported as if they had been measured.
-func fitting(hd history.Header) error {
+func validateHeader(hd history.Header) error {
 	switch {
 	case hd.Topology != "" && !slices.Contains(topologyNames(), hd.Topology):
 		return fmt.Errorf("unknown topology %q", hd.Topology)
@@ -104,7 +104,7 @@ func fitting(hd history.Header) error {
 
 // noRunError explains a not-exist error for a path that should hold a run. It suggests a
 // run stored below the path, if there is one.
-func noRun(verb, path string, err error) error {
+func noRunError(verb, path string, err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -38,10 +38,10 @@ cannot run in virtual time.`,
   holdfast check-adapter mylock.yaml --server redis-server`,
 		Args: oneArg("file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if args[0] = io.has.One(args[0]); !adapter.IsFile(args[0]) {
+			if args[0] = io.deps.One(args[0]); !adapter.IsFile(args[0]) {
 				return usage("holdfast check-adapter mylock.yaml", "%s is not a lock file (.yaml)", args[0])
 			}
-			if _, err := io.has.catalogue.Lookup(args[0]); err != nil {
+			if _, err := io.deps.catalogue.Lookup(args[0]); err != nil {
 				return usage("holdfast new-adapter python", "%v", err)
 			}
 			if err := checkDeployment(cmd, "", &server, string(cluster.Sim)); err != nil {
@@ -66,7 +66,7 @@ cannot run in virtual time.`,
 				printSteps(io, step)
 				steps = append(steps, step)
 			}
-			return finished(io, printNextCommand(io, job, steps), exitOf(steps))
+			return finalError(io, printNextCommand(io, job, steps), exitOf(steps))
 		},
 	}
 	serverFlag(cmd.Flags(), &server)
@@ -95,7 +95,7 @@ var errTrialInterrupted = errors.New("interrupted before all steps had run")
 // tryRun checks that a run reaches a verdict. Any verdict will do, since that depends on the lock.
 func tryRun(ctx context.Context, io streams, job store.Job) (trial.Step, error) {
 	step := trial.Step{What: "gets a verdict in a run without faults"}
-	results := runs.Runner{Kit: io.has.kit, Child: io.has.child, Apart: io.has.apart}.Play(ctx, []store.Job{job})
+	results := runs.Runner{Kit: io.deps.kit, Child: io.deps.child, Apart: io.deps.sessionChild}.Play(ctx, []store.Job{job})
 	if ctx.Err() != nil || len(results) == 0 {
 		return step, errTrialInterrupted
 	}

@@ -39,12 +39,12 @@ func modelNames() []string {
 }
 
 // nativeFormat is the value of --from for a history written by holdfast.
-const own = "holdfast"
+const nativeFormat = "holdfast"
 
-var formats = []string{own, string(foreign.Jepsen), string(foreign.Porcupine)}
+var formats = []string{nativeFormat, string(foreign.Jepsen), string(foreign.Porcupine)}
 
 // checkFlags holds the flags of holdfast check for foreign histories, those written by other tools.
-type judging struct {
+type checkFlags struct {
 	from    string
 	model   string
 	permits int
@@ -54,7 +54,7 @@ type judging struct {
 	viewer  string
 }
 
-func (j *judging) flags(cmd *cobra.Command) {
+func (j *checkFlags) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&j.from, "from", "", "history format: "+strings.Join(formats, ", ")+"; detected by default")
 	f.StringVar(&j.model, "model", "mutex", "lock model for a foreign history: "+strings.Join(modelNames(), ", "))
@@ -63,7 +63,7 @@ func (j *judging) flags(cmd *cobra.Command) {
 	f.BoolVar(&j.lenient, "lenient-release", false, "a release may succeed although nothing was held (foreign histories)")
 	f.DurationVar(&j.lease, "lease", 0, "a hold may expire this long after its acquire was called (foreign histories)")
 	f.StringVar(&j.viewer, "viewer", "", "write the violation to this file as a porcupine visualization")
-	marked(cmd, resultFile, "viewer")
+	annotateFlags(cmd, resultFile, "viewer")
 	complete(cmd, "from", func() []string { return formats })
 	complete(cmd, "model", modelNames)
 }
@@ -71,7 +71,7 @@ func (j *judging) flags(cmd *cobra.Command) {
 // foreignFlags names the flags that apply only to foreign histories.
 var foreignFlags = []string{"model", "permits", "strict-busy", "lenient-release", "lease"}
 
-func (j *judging) rules(cmd *cobra.Command) (sweep.Rules, error) {
+func (j *checkFlags) rules(cmd *cobra.Command) (sweep.Rules, error) {
 	try := cmd.CommandPath() + " --help"
 	rules := sweep.Rules{StrictBusy: j.strict, LenientRelease: j.lenient, Permits: j.permits}
 	i := slices.Index(modelNames(), j.model)
@@ -92,11 +92,11 @@ func (j *judging) rules(cmd *cobra.Command) (sweep.Rules, error) {
 }
 
 // format returns a file's format, from --from or from its content. It is empty for holdfast's own.
-func (j *judging) format(path string) foreign.Format {
+func (j *checkFlags) format(path string) foreign.Format {
 	switch j.from {
 	case "":
 		return foreign.DetectFile(path)
-	case own:
+	case nativeFormat:
 		return ""
 	}
 	return foreign.Format(j.from)
@@ -106,7 +106,7 @@ func (j *judging) format(path string) foreign.Format {
 const foreignGC = 25
 
 // checkForeign checks a history that another tool wrote.
-func checkForeign(out streams, cmd *cobra.Command, sel selection, j judging, rules sweep.Rules, path string, format foreign.Format) error {
+func checkForeign(out streams, cmd *cobra.Command, sel selection, j checkFlags, rules sweep.Rules, path string, format foreign.Format) error {
 	// The live heap is one pointer-free history of up to millions of calls, so frequent
 	// collections are cheap and keep memory use close to its size.
 	if os.Getenv("GOGC") == "" {
@@ -133,22 +133,22 @@ func checkForeign(out streams, cmd *cobra.Command, sel selection, j judging, rul
 		}
 	}
 	if sel.format == "text" {
-		calls, faults := drawn(h, found)
-		err = reports.Foreign(out.out, run, calls, faults, rests(h), textOptions(out.out))
+		calls, faults := timelineCalls(h, found)
+		err = reports.Foreign(out.out, run, calls, faults, foreignStats(h), textOptions(out.out))
 	} else {
 		err = report(out.out, sel, []reports.Run{run})
 	}
-	return finished(out, err, reports.ExitCode([]reports.Run{run}))
+	return finalError(out, err, reports.ExitCode([]reports.Run{run}))
 }
 
 // foreignStats summarizes the history on which a verdict is based.
-func rests(h *foreign.History) string {
+func foreignStats(h *foreign.History) string {
 	return fmt.Sprintf("%s, calls: %d, processes: %d, locks: %d, acquires granted: %d, faults: %d",
 		h.Format, len(h.Calls), h.Processes, len(h.Locks), h.Granted(), len(h.Faults))
 }
 
 // run converts the outcome of a foreign check to a [reports.Run].
-func (j *judging) run(cmd *cobra.Command, h *foreign.History, path string, found []foreign.Contradiction, undecided []string) reports.Run {
+func (j *checkFlags) run(cmd *cobra.Command, h *foreign.History, path string, found []foreign.Contradiction, undecided []string) reports.Run {
 	r := checker.Result{Name: "linearizability", Verdict: checker.Pass, Applies: true,
 		Figures: map[string]float64{"lock_ops": float64(len(h.Calls))}}
 	switch {
@@ -192,7 +192,7 @@ func (j *judging) run(cmd *cobra.Command, h *foreign.History, path string, found
 
 // timelineCalls returns the calls of the first contradiction, some neighboring calls, and the
 // faults that overlap them.
-func drawn(h *foreign.History, found []foreign.Contradiction) (calls, faults []reports.Call) {
+func timelineCalls(h *foreign.History, found []foreign.Contradiction) (calls, faults []reports.Call) {
 	if len(found) == 0 {
 		return nil, nil
 	}
@@ -220,7 +220,7 @@ func drawn(h *foreign.History, found []foreign.Contradiction) (calls, faults []r
 const firstShown = 40
 
 // view writes a porcupine visualization of the first contradiction, or else of the first calls.
-func (j *judging) view(h *foreign.History, rules sweep.Rules, found []foreign.Contradiction) error {
+func (j *checkFlags) view(h *foreign.History, rules sweep.Rules, found []foreign.Contradiction) error {
 	lock, calls := h.Locks[0], []int{}
 	if len(found) > 0 {
 		lock, calls = found[0].Lock, slices.Concat(found[0].Calls, found[0].Around)

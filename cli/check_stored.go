@@ -21,19 +21,19 @@ import (
 )
 
 // checkStored checks a run directory or a history file. The history is nil if the run has none.
-func (d *stock) checkStored(ctx context.Context, name string) (reports.Run, *history.History, error) {
+func (d *dependencies) checkStored(ctx context.Context, name string) (reports.Run, *history.History, error) {
 	h, path, err := store.ReadHistory(name)
 	if r, ok := unchecked(path); ok && errors.Is(err, fs.ErrNotExist) {
 		return r, nil, nil
 	}
 	cut := errors.Is(err, history.ErrTruncated) && h != nil
 	if err != nil && !cut {
-		return reports.Run{}, nil, noRun("check", name, err)
+		return reports.Run{}, nil, noRunError("check", name, err)
 	}
-	if err := fitting(h.Header); err != nil {
+	if err := validateHeader(h.Header); err != nil {
 		return reports.Run{}, nil, fmt.Errorf("%s: line 1: %w", path, err)
 	}
-	r := d.rejudge(ctx, h, path)
+	r := d.recheck(ctx, h, path)
 	if cut {
 		r.Error = err.Error() + "; only the events before this point were checked, which proves nothing about the rest"
 		r = verdict.Conclude(r)
@@ -52,7 +52,7 @@ func unchecked(path string) (reports.Run, bool) {
 }
 
 // recheck checks the history that was read from path.
-func (d *stock) rejudge(ctx context.Context, h *history.History, path string) reports.Run {
+func (d *dependencies) recheck(ctx context.Context, h *history.History, path string) reports.Run {
 	if r, ok := unchecked(path); ok {
 		return r
 	}
@@ -87,7 +87,7 @@ func hashesTo(path, sum string) bool {
 
 // repeat recovers the lost verdict of a simulated job by running it again, in a worker because
 // the lock may panic. It returns nil if that would need a server or an external resource.
-func (d *stock) repeat(ctx context.Context, j store.Job) *reports.Run {
+func (d *dependencies) repeat(ctx context.Context, j store.Job) *reports.Run {
 	if j.World != string(cluster.Sim) || j.Resource.Kind() != value.KindBuiltin {
 		return nil
 	}

@@ -21,13 +21,13 @@ const childVerb = "campaign-child"
 // real servers. Linux divides CPU time between sessions first (sched_autogroup_enabled), so a
 // build in the same terminal cannot starve the servers, proxies and clients. Next to forty busy
 // loops, a request takes 0.1 ms instead of 30.
-func (d *stock) apart() *exec.Cmd {
+func (d *dependencies) sessionChild() *exec.Cmd {
 	cmd := d.child()
 	cmd.SysProcAttr = ownSession()
 	return cmd
 }
 
-func newChild(std streams) *cobra.Command { return workerProcess(childVerb, std, std.has.kit.Serve) }
+func newChild(std streams) *cobra.Command { return workerProcess(childVerb, std, std.deps.kit.Serve) }
 
 // serveFunc answers a parent's requests until in ends.
 type serveFunc func(ctx context.Context, in io.Reader, out io.Writer) error
@@ -49,7 +49,7 @@ func workerProcess(verb string, std streams, serve serveFunc) *cobra.Command {
 }
 
 // orphanGrace is how long a worker lives after its input ends: enough for an idle one to exit cleanly.
-const orphanLast = 100 * time.Millisecond
+const orphanGrace = 100 * time.Millisecond
 
 // serveParent serves jobs until the parent closes the input or dies. If that happens during a
 // job, nobody will read the result, so the process exits after orphanGrace. Otherwise a spinning
@@ -63,7 +63,7 @@ func serveParent(ctx context.Context, in io.Reader, out io.Writer, serve serveFu
 		_ = forward.CloseWithError(err) // it never fails
 		select {
 		case <-served:
-		case <-time.After(orphanLast):
+		case <-time.After(orphanGrace):
 			os.Exit(reports.ExitError)
 		}
 	}()

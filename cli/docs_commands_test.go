@@ -97,7 +97,7 @@ func unquoted(parts []syntax.WordPart) string {
 
 // commandChecker validates command lines against the repository and the real flags.
 type commandChecker struct {
-	has      *stock
+	has      *dependencies
 	makefile string
 }
 
@@ -199,7 +199,7 @@ func checkTestPatterns(dir string, args []string) error {
 
 // checkHoldfast verifies the command, its flags, and the scenarios and locks that it names.
 func (c commandChecker) checkHoldfast(args []string) error {
-	cmd, args, err := newRoot(streams{has: c.has}).Find(args)
+	cmd, args, err := newRoot(streams{deps: c.has}).Find(args)
 	if err != nil {
 		return err
 	}

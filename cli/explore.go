@@ -59,11 +59,11 @@ but do not affect the exit code.`,
   holdfast explore reference --depth 2 --budget 10m`,
 		Args: oneArg("lock"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			return io.has.Names, cobra.ShellCompDirectiveNoFileComp
+			return io.deps.Names, cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			x.Lock = io.has.One(args[0])
-			if err := x.validate(cmd, io.has); err != nil {
+			x.Lock = io.deps.One(args[0])
+			if err := x.validate(cmd, io.deps); err != nil {
 				return err
 			}
 			return exploreLock(cmd.Context(), io, x)
@@ -87,7 +87,7 @@ but do not affect the exit code.`,
 	return cmd
 }
 
-func (x *exploration) validate(cmd *cobra.Command, d *stock) error {
+func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	const try = "holdfast explore --help"
 	e, ok := d.Find(x.Lock)
 	switch {
@@ -108,7 +108,7 @@ func (x *exploration) validate(cmd *cobra.Command, d *stock) error {
 	if !slices.Contains(formatNames(), x.format) {
 		return unknownWord("format", x.format, formatNames(), try)
 	}
-	ttl := selection{has: d, on: secret.Of(string(cluster.Sim)), format: x.format, seeds: 1, ttl: x.TTL}
+	ttl := selection{deps: d, on: secret.Of(string(cluster.Sim)), format: x.format, seeds: 1, ttl: x.TTL}
 	if err := ttl.validate(try); err != nil {
 		return err
 	}
@@ -129,22 +129,22 @@ func (x *exploration) validate(cmd *cobra.Command, d *stock) error {
 	if cmd.Flags().Changed("budget") && x.Depth < 2 {
 		return usage("holdfast explore "+x.Lock+" --depth 2", "--budget limits the search for pairs of faults and requires --depth 2")
 	}
-	return folderFor("--out", x.Out)
+	return ensureOutputDir("--out", x.Out)
 }
 
 func exploreLock(ctx context.Context, io streams, x exploration) error {
 	defer context.AfterFunc(ctx, func() {
-		fmt.Fprintln(io.err, "\nholdfast: interrupted: saving the findings so far"+onceMore)
+		fmt.Fprintln(io.err, "\nholdfast: interrupted: saving the findings so far"+interruptAgainHint)
 	})()
 	bar := newExploreProgress(io.err, x.Lock, x.quiet)
-	x.Kit, x.Params, x.Child = io.has.kit, x.params, io.has.child
+	x.Kit, x.Params, x.Child = io.deps.kit, x.params, io.deps.child
 	if x.Shrink = checks.Limit; !x.exhaustive {
 		x.PerClass = explore.DefaultPerClass
 	}
-	x.Planned, x.Done, x.Lasts = bar.planned, bar.step, bar.lasts
+	x.Planned, x.Done, x.Lasts = bar.planned, bar.step, bar.setBudget
 	if !x.quiet {
 		// Interim findings go to stderr. Only the final list is the result.
-		x.Found = func(g explore.Group) { bar.say(newsLine(g)) }
+		x.Found = func(g explore.Group) { bar.addFinding(findingLine(g)) }
 	}
 	found, err := x.Run(ctx)
 	bar.end()
@@ -162,5 +162,5 @@ func exploreLock(ctx context.Context, io streams, x exploration) error {
 	if found.Interrupted {
 		fmt.Fprintf(io.err, "holdfast: interrupted: %d of %d runs were executed\n", found.Played, found.Plans)
 	}
-	return finished(io, err, found.ExitCode())
+	return finalError(io, err, found.ExitCode())
 }

@@ -23,7 +23,7 @@ func titleOf(g explore.Group) string {
 	return reports.Printable(what + word + g.Cause)
 }
 
-func newsLine(g explore.Group) string {
+func findingLine(g explore.Group) string {
 	excused := ""
 	if g.Excused {
 		excused = " (no lock on this topology can avoid this)"
@@ -32,7 +32,7 @@ func newsLine(g explore.Group) string {
 }
 
 // searchStats returns the counts of a fault search as one sentence.
-func sums(f *explore.Findings) string {
+func searchStats(f *explore.Findings) string {
 	s := fmt.Sprintf("%d injection points, %d runs in %.1f s", f.Points, f.Played, f.Seconds)
 	if f.Seconds > 0 {
 		s += fmt.Sprintf(" (%.0f per second)", float64(f.Played)/f.Seconds)
@@ -56,7 +56,7 @@ func sums(f *explore.Findings) string {
 }
 
 // searchSetup returns a short description of a fault search's parameters.
-func setUp(f *explore.Findings) string {
+func searchSetup(f *explore.Findings) string {
 	return fmt.Sprintf("%s on %s, %s, %d clients, depth %d, seed %d", f.Lock, f.Topology,
 		count(f.Nodes, "node"), f.Clients, f.Depth, f.Seed)
 }
@@ -70,7 +70,7 @@ func count(n int, thing string) string {
 }
 
 // splitExcused separates the lock's own failures from those that no lock can avoid.
-func split(f *explore.Findings) (own, excused []explore.Group) {
+func splitExcused(f *explore.Findings) (own, excused []explore.Group) {
 	for _, g := range f.Groups {
 		if g.Excused {
 			excused = append(excused, g)
@@ -86,16 +86,16 @@ const headExcused = "Failures that no lock on this topology can avoid"
 // exploreText prints the findings with one entry per cause.
 func exploreText(w io.Writer, f *explore.Findings, opt reports.TextOptions) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "explore %s\n%s\n\n", setUp(f), sums(f))
+	fmt.Fprintf(&b, "explore %s\n%s\n\n", searchSetup(f), searchStats(f))
 	if err := f.Report().Text(&b, opt); err != nil {
 		return err
 	}
-	failures(&b, f)
+	writeFailures(&b, f)
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-func failures(b *strings.Builder, f *explore.Findings) {
+func writeFailures(b *strings.Builder, f *explore.Findings) {
 	if len(f.Failures) == 0 {
 		return
 	}
@@ -109,8 +109,8 @@ func failures(b *strings.Builder, f *explore.Findings) {
 // exploreMarkdown prints the findings as Markdown tables.
 func exploreMarkdown(w io.Writer, f *explore.Findings) error {
 	var b strings.Builder
-	own, excused := split(f)
-	fmt.Fprintf(&b, "# explore %s\n\n%s, %s.\n", f.Lock, setUp(f), sums(f))
+	own, excused := splitExcused(f)
+	fmt.Fprintf(&b, "# explore %s\n\n%s, %s.\n", f.Lock, searchSetup(f), searchStats(f))
 	table := func(title string, groups []explore.Group, from int) {
 		fmt.Fprintf(&b, "\n## %s\n\n", title)
 		if len(groups) == 0 {
@@ -138,7 +138,7 @@ func exploreMarkdown(w io.Writer, f *explore.Findings) error {
 	if len(excused) > 0 {
 		table(headExcused, excused, len(own)+1)
 	}
-	failures(&b, f)
+	writeFailures(&b, f)
 	_, err := io.WriteString(w, b.String())
 	return err
 }

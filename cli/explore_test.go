@@ -163,12 +163,12 @@ func TestExploreBar(t *testing.T) {
 	for range 50 {
 		b.step()
 	}
-	b.say("found  something")
+	b.addFinding("found  something")
 	if got, want := b.line(10*time.Second, barWidth), "[######..................] 50 of 200 runs, 1 cause found, 5.0 a second, 30s left"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	b.began = time.Now().Add(-10 * time.Second)
-	b.lasts(40 * time.Second) // pairs: how many of them there will be says nothing
+	b.setBudget(40 * time.Second) // pairs: how many of them there will be says nothing
 	if got, want := b.line(22*time.Second, barWidth), "[#######.................] 50 runs, 1 cause found, 2.3 a second, 28s left"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

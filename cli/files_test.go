@@ -70,7 +70,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		if strings.Contains(want, "Try:") {
 			t.Errorf("%s: %s", name, want)
 		}
-		ways := saved.Ways(c.text)
+		ways := saved.Variants(c.text)
 		for _, way := range slices.Sorted(maps.Keys(ways)) {
 			if got := told(ways[way]); got != want {
 				t.Errorf("%s with %s:\n%.600s\nwant\n%.600s", name, way, got, want)

@@ -28,22 +28,22 @@ import (
 
 // gateFlags are the flags of holdfast gate.
 type gateFlags struct {
-	config   string
-	suite    string
-	locks    []string
-	seeds    int
-	on       secret.Address
-	topology string
-	server   string
-	baseline string
-	update   bool
-	failOn   string
-	shard    string
-	budget   time.Duration
-	out      string
-	quiet    bool
-	told     gateOutputs
-	resource resourceFlag
+	config        string
+	suite         string
+	locks         []string
+	seeds         int
+	on            secret.Address
+	topology      string
+	server        string
+	baseline      string
+	update        bool
+	failOn        string
+	shard         string
+	budget        time.Duration
+	out           string
+	quiet         bool
+	resultOutputs gateOutputs
+	resource      resourceFlag
 }
 
 func newGate(io streams) *cobra.Command {
@@ -52,7 +52,7 @@ func newGate(io streams) *cobra.Command {
 it applies to, or against the locks named by --lock. A lock in another language, named
 by its adapter file, runs the scenarios that a correct lock passes (docs/how-to/adapters.md).
 To gate your own Go lock, write a short main program (docs/how-to/your-own-lock.md).`
-	if io.has.own != nil {
+	if io.deps.own != nil {
 		standard = `the scenarios that go test runs
 against your locks, with three seeds. If their Config has SuiteAuto, that is the default.`
 	}
@@ -86,11 +86,11 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
   holdfast gate --suite thorough --budget 2m --format markdown`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			g, err := f.gate(cmd, io.has)
+			g, err := f.gate(cmd, io.deps)
 			if err != nil {
 				return err
 			}
-			return playGate(cmd.Context(), io, f, g)
+			return runGate(cmd.Context(), io, f, g)
 		},
 	}
 	fl := cmd.Flags()
@@ -108,11 +108,11 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	fl.DurationVar(&f.budget, "budget", 0, "start no new runs after this much time (default: no limit)")
 	fl.StringVar(&f.out, "out", "runs", `directory to store runs in; "" stores nothing and omits the timelines`)
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
-	f.told.flags(cmd)
-	marked(cmd, inputFile, "config", "baseline")
+	f.resultOutputs.flags(cmd)
+	annotateFlags(cmd, inputFile, "config", "baseline")
 	complete(cmd, "suite", suiteNames)
 	complete(cmd, "fail-on", severityNames)
-	complete(cmd, "lock", io.has.Words)
+	complete(cmd, "lock", io.deps.Words)
 	complete(cmd, "on", gateWorlds)
 	return cmd
 }
@@ -129,19 +129,19 @@ func severityNames() (names []string) {
 const tryGate = "holdfast gate --help"
 
 // gate checks the flags and reads the suite and the baseline.
-func (f *gateFlags) gate(cmd *cobra.Command, d *stock) (gate.Gate, error) {
+func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error) {
 	var none gate.Gate
 	if err := notEmpty(cmd, "config", "suite", "lock", "on", "resource", "baseline", "shard", "format", "run-id", "fail-on"); err != nil {
 		return none, err
 	}
-	if err := f.told.validate(tryGate); err != nil {
+	if err := f.resultOutputs.validate(tryGate); err != nil {
 		return none, err
 	}
 	s, err := f.readSuite(cmd, d)
 	if err != nil {
 		return none, err
 	}
-	if s.Only, err = d.lockWords(f.locks, tryGate); err != nil {
+	if s.Only, err = d.expandLocks(f.locks, tryGate); err != nil {
 		return none, err
 	}
 	if s.Name == gate.Auto && s.File == "" && len(s.Only) == 0 && d.own != nil {
@@ -169,7 +169,7 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *stock) (gate.Gate, error) {
 			s.Entries[i].Seeds = f.seeds
 		}
 	}
-	g := gate.Gate{Suite: s, Locks: d.Locks, Budget: f.budget, RunID: f.told.runID, FailOn: checks.Severity(f.failOn)}
+	g := gate.Gate{Suite: s, Locks: d.Locks, Budget: f.budget, RunID: f.resultOutputs.runID, FailOn: checks.Severity(f.failOn)}
 	g.Runner.Kit = d.kit
 	if g.Shard, err = gate.ParseShard(f.shard); err != nil {
 		return none, usage(tryGate, "--shard %v", err)
@@ -192,12 +192,12 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *stock) (gate.Gate, error) {
 	for _, e := range s.Entries {
 		read = append(read, ownScenarios(e.Scenarios)...)
 	}
-	return g, f.told.apart(cmd, read...)
+	return g, f.resultOutputs.checkNotInput(cmd, read...)
 }
 
 // readSuite reads the suite from --config or from holdfast.yaml in the current directory, or
 // selects a built-in one.
-func (f *gateFlags) readSuite(cmd *cobra.Command, d *stock) (*gate.Suite, error) {
+func (f *gateFlags) readSuite(cmd *cobra.Command, d *dependencies) (*gate.Suite, error) {
 	path := f.config
 	named := cmd.Flags().Changed("suite")
 	if path == "" && !named && isFile(gate.FileName) {
@@ -254,11 +254,11 @@ func (f *gateFlags) readBaseline(g *gate.Gate) error {
 // injected on real servers. It prints one notice per scenario. In a built-in suite such jobs
 // would fail every build.
 func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
-	d, warned := io.has, map[string]bool{}
+	d, warned := io.deps, map[string]bool{}
 	return func(j store.Job) bool {
 		lock, _ := d.Find(j.Lock)
 		s, err := d.kit.ScenarioOf(j)
-		if users := lock.File != "" || d.own != nil && d.own.means(j.Lock); !users && !j.Auto || err != nil || runs.IsPath(j.Scenario) {
+		if users := lock.File != "" || d.own != nil && d.own.selectedBy(j.Lock); !users && !j.Auto || err != nil || runs.IsPath(j.Scenario) {
 			return false
 		}
 		cfg, err := d.kit.Configure(s, lock, j, "")
@@ -274,7 +274,7 @@ func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
 	}
 }
 
-func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
+func runGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 	if g.Suite.File == "" && g.Suite.World == string(cluster.Process) {
 		g.Without = simulatedOnly(ctx, io)
 	}
@@ -282,27 +282,27 @@ func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 	if err != nil {
 		return usage(tryGate, "%v", err)
 	}
-	for _, odd := range g.Suite.Misspelt(io.has.Locks, g.Baseline) {
+	for _, odd := range g.Suite.Misspelt(io.deps.Locks, g.Baseline) {
 		fmt.Fprintf(io.err, "holdfast: %s: %s\n", f.baseline, odd)
 	}
 	if g.Suite.World == string(cluster.Process) {
-		if err := io.has.needsServers("--on process"); err != nil {
+		if err := io.deps.needsServers("--on process"); err != nil {
 			return err
 		}
-		if err := io.has.servers.Ready(ctx, part.Choice{On: g.Suite.World}, nil, io.err); err != nil {
+		if err := io.deps.servers.Ready(ctx, part.Choice{On: g.Suite.World}, nil, io.err); err != nil {
 			return err
 		}
 		if err := scratchReady(); err != nil {
 			return err
 		}
 	}
-	if err := f.resource.reach(ctx, io.has); err != nil {
+	if err := f.resource.reach(ctx, io.deps); err != nil {
 		return err
 	}
-	if err := folderFor("--out", f.out); err != nil {
+	if err := ensureOutputDir("--out", f.out); err != nil {
 		return err
 	}
-	if err := f.told.writable(); err != nil {
+	if err := f.resultOutputs.writable(); err != nil {
 		return err
 	}
 	if f.update {
@@ -326,7 +326,7 @@ func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 	if searches > 0 { // most findings of a search are design limits
 		bar.label("run with findings", "runs with findings")
 	}
-	g.Runner = runs.Runner{Kit: io.has.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.has.child, Apart: io.has.apart, Done: bar.step}
+	g.Runner = runs.Runner{Kit: io.deps.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.deps.child, Apart: io.deps.sessionChild, Done: bar.step}
 	result := g.Play(ctx, jobs, id)
 	bar.end()
 	if f.update && !result.Interrupted {
@@ -334,12 +334,12 @@ func playGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 			return err
 		}
 	}
-	return f.told.tell(io, result)
+	return f.resultOutputs.publish(io, result)
 }
 
 // baselineTimeout is how long a gate waits for another gate to finish writing the baseline,
 // which takes milliseconds.
-const baselinePatience = 10 * time.Second
+const baselineTimeout = 10 * time.Second
 
 // updateBaseline writes the findings to the baseline and reevaluates the result, so that
 // newly accepted findings do not fail.
@@ -347,7 +347,7 @@ const baselinePatience = 10 * time.Second
 // It rereads the file under a lock on its directory, since another gate may have updated it
 // after this one started.
 func updateBaseline(io streams, path string, g *reports.Gate) error {
-	release, err := store.AwaitClaim(filepath.Dir(path), baselinePatience)
+	release, err := store.AwaitClaim(filepath.Dir(path), baselineTimeout)
 	if err != nil {
 		return err
 	}

@@ -62,7 +62,7 @@ func (o *gateOutputs) flags(cmd *cobra.Command) {
 	f.Lookup("annotations").DefValue = "false"
 	f.StringVar(&o.runID, "run-id", ciRun(), "identifier shared by all shards of one gate run and unique to that run (default: the CI system's run ID, if available)")
 	f.Lookup("run-id").DefValue = ""
-	marked(cmd, resultFile, "output", "junit", "code-quality", "summary")
+	annotateFlags(cmd, resultFile, "output", "junit", "code-quality", "summary")
 	complete(cmd, "format", gateFormats)
 }
 
@@ -74,9 +74,9 @@ func (o *gateOutputs) files() []outputFile {
 }
 
 // checkNotInput rejects an output file that is also one of the command's inputs.
-func (o *gateOutputs) apart(cmd *cobra.Command, read ...string) error {
+func (o *gateOutputs) checkNotInput(cmd *cobra.Command, read ...string) error {
 	for _, f := range o.files() {
-		if err := apart(cmd, f.flag, f.path, read...); err != nil {
+		if err := rejectIfInput(cmd, f.flag, f.path, read...); err != nil {
 			return err
 		}
 	}
@@ -116,7 +116,7 @@ func (o *gateOutputs) writable() error {
 
 // publish writes the result to every output and returns the exit code as an error. An output
 // that fails does not stop the others.
-func (o *gateOutputs) tell(io streams, g *reports.Gate) error {
+func (o *gateOutputs) publish(io streams, g *reports.Gate) error {
 	var errs []error
 	add := func(err error) { errs = append(errs, err) }
 	if o.document != "" {
@@ -147,7 +147,7 @@ func (o *gateOutputs) tell(io streams, g *reports.Gate) error {
 	if o.annotations {
 		add(inCheckout(g, "").Annotations(io.err))
 	}
-	return finished(io, errors.Join(errs...), g.ExitCode)
+	return finalError(io, errors.Join(errs...), g.ExitCode)
 }
 
 // inCheckout returns a copy of a result whose files are relative to the repository's root, and

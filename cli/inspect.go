@@ -23,11 +23,11 @@ import (
 
 // inspectPasswordEnv is the environment variable with the password for addresses that have none.
 // redis-cli uses the same one.
-const passwordOfInspect = "REDISCLI_AUTH"
+const inspectPasswordEnv = "REDISCLI_AUTH"
 
 // inspection holds the arguments and flags of holdfast inspect.
 type inspection struct {
-	has             *stock
+	deps            *dependencies
 	name, lock, key string
 	servers         addressList
 	timeout, every  time.Duration
@@ -36,7 +36,7 @@ type inspection struct {
 }
 
 func newInspect(io streams) *cobra.Command {
-	in := inspection{has: io.has}
+	in := inspection{deps: io.deps}
 	cmd := &cobra.Command{
 		Use:   "inspect NAME --redis ADDR[,ADDR...]",
 		Short: "Show the state of a lock on live servers: holder, TTL, queue, votes",
@@ -79,7 +79,7 @@ or in the environment variable REDISCLI_AUTH.`,
 	f.BoolVar(&in.tokens, "tokens", false, "show tokens in full")
 	f.StringVar(&in.format, "format", "text", "output format: text or json")
 	complete(cmd, "format", func() []string { return []string{"text", "json"} })
-	complete(cmd, "lock", func() []string { return io.has.Names })
+	complete(cmd, "lock", func() []string { return io.deps.Names })
 	return cmd
 }
 
@@ -112,7 +112,7 @@ func (in *inspection) run(ctx context.Context, out io.Writer) error {
 			return nil // Ctrl-C is the normal way to stop
 		}
 		if err != nil && !in.watch {
-			try := cmp.Or(refusal(err, passwordOfInspect), "start the server, or correct the address in --redis")
+			try := cmp.Or(redisErrorHint(err, inspectPasswordEnv), "start the server, or correct the address in --redis")
 			return fmt.Errorf("%w\nTry: %s", err, try)
 		}
 		flagged := in.print(out, findings, err)
@@ -134,9 +134,9 @@ func (in *inspection) keys() ([]inspect.Key, error) {
 	if in.key != "" {
 		return []inspect.Key{{Name: in.key, Role: inspect.Lock}}, nil
 	}
-	known := in.has.catalogue.Keys(in.name)
+	known := in.deps.catalogue.Keys(in.name)
 	if in.lock != "" {
-		e, err := in.has.kit.Lock(in.lock)
+		e, err := in.deps.kit.Lock(in.lock)
 		if err != nil {
 			return nil, usage("holdfast list locks", "%v", err)
 		}
@@ -177,7 +177,7 @@ func (in *inspection) connect() ([]inspect.Node, error) {
 		}
 		seen[o.Addr] = true
 		if o.Password == "" {
-			o.Password = os.Getenv(passwordOfInspect)
+			o.Password = os.Getenv(inspectPasswordEnv)
 		}
 		o.MaxRetries, o.DialerRetries, o.PoolSize = -1, 1, 1
 		o.DialTimeout, o.ReadTimeout, o.ContextTimeoutEnabled = in.timeout, in.timeout, true
@@ -278,9 +278,9 @@ func (in *inspection) hide(f inspect.Finding) inspect.Finding {
 
 // tokenPrefixLen is how many characters of a token are shown, but never more than half of it.
 // That is enough to distinguish two tokens.
-const shownOfToken = 8
+const tokenPrefixLen = 8
 
 func shortToken(s string) string {
 	r := []rune(s)
-	return string(r[:min(shownOfToken, (len(r)+1)/2)]) + "..."
+	return string(r[:min(tokenPrefixLen, (len(r)+1)/2)]) + "..."
 }

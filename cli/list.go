@@ -57,7 +57,7 @@ type listedCheck struct {
 }
 
 // listCategories are the arguments that holdfast list accepts.
-var parts = []string{"scenarios", "locks", "faults", "checks", "worlds"}
+var listCategories = []string{"scenarios", "locks", "faults", "checks", "worlds"}
 
 func newList(io streams) *cobra.Command {
 	var asJSON bool
@@ -67,17 +67,17 @@ func newList(io streams) *cobra.Command {
 		Example: `  holdfast list
   holdfast list scenarios
   holdfast list --json`,
-		ValidArgs: parts,
+		ValidArgs: listCategories,
 		Args: func(_ *cobra.Command, args []string) error {
 			for _, a := range args {
-				if !slices.Contains(parts, a) {
-					return unknownWord("category", a, parts, "holdfast list --help")
+				if !slices.Contains(listCategories, a) {
+					return unknownWord("category", a, listCategories, "holdfast list --help")
 				}
 			}
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			inv, err := io.has.takeInventory(cmd.Context(), args)
+			inv, err := io.deps.takeInventory(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -93,7 +93,7 @@ func newList(io streams) *cobra.Command {
 	return cmd
 }
 
-func (d *stock) takeInventory(ctx context.Context, args []string) (inventory, error) {
+func (d *dependencies) takeInventory(ctx context.Context, args []string) (inventory, error) {
 	want := func(part string) bool { return len(args) == 0 || slices.Contains(args, part) }
 	var inv inventory
 	if want("scenarios") {
@@ -131,7 +131,7 @@ func (d *stock) takeInventory(ctx context.Context, args []string) (inventory, er
 	return inv, nil
 }
 
-func (d *stock) listWorlds(ctx context.Context) []part.World {
+func (d *dependencies) listWorlds(ctx context.Context) []part.World {
 	can := append(simbackend.Abilities(cluster.Sentinel), cluster.CanMigrate)
 	topologies := simbackend.Topologies()
 	if d.servers == nil { // the non-Redis stores need real servers

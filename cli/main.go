@@ -30,7 +30,7 @@ func (p Program) Main() {
 	if command := os.Getenv(packagetest.CommandVariable); command != "" {
 		reports.CallProgram(command)
 	} else if len(p.Locks) > 0 {
-		reports.CallProgram(typed())
+		reports.CallProgram(invocation())
 	}
 	runs.GrowHeap()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -44,7 +44,7 @@ func (p Program) Main() {
 
 // signalDebounce is how long further signals count as part of the first. People press Ctrl-C
 // twice, and some shells and supervisors send two signals.
-const oneTap = time.Second
+const signalDebounce = time.Second
 
 // cancelOnSignal starts a graceful shutdown at the first signal. After signalDebounce, another
 // signal kills the program, so that a hang while healing a fault cannot block the user. Child
@@ -54,6 +54,6 @@ func cancelOnSignal(cancel context.CancelFunc) {
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	<-signals
 	cancel()
-	time.Sleep(oneTap)
+	time.Sleep(signalDebounce)
 	signal.Stop(signals)
 }

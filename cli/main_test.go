@@ -32,9 +32,9 @@ var scratch string
 var whole = Program{Catalogue: builtin.Locks(), Servers: servers.Real()}
 
 // stocked is what its verbs have to play with.
-func stocked(t testing.TB) *stock {
+func stocked(t testing.TB) *dependencies {
 	t.Helper()
-	has, err := whole.stock(io.Discard)
+	has, err := whole.assemble(io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

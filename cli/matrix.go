@@ -54,10 +54,10 @@ runs, which are generated if missing.
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := sel.given(cmd); err != nil {
+			if err := sel.rejectEmpty(cmd); err != nil {
 				return err
 			}
-			if err := sweepOpts.fits(pageFile); err != nil {
+			if err := sweepOpts.checkOutputs(pageFile); err != nil {
 				return err
 			}
 			if cmd.Flags().Changed("steps") && !cmd.Flags().Changed("sweep") {
@@ -65,23 +65,23 @@ runs, which are generated if missing.
 			}
 			if cmd.Flags().Changed("sweep") {
 				sweepOpts.ranges = append(sweepOpts.ranges, args...)
-				return playSweep(cmd.Context(), io, sel, sweepOpts, unique(names))
+				return runSweep(cmd.Context(), io, sel, sweepOpts, unique(names))
 			}
-			if err := apart(cmd, "--html", pageFile, ownScenarios(names)...); err != nil {
+			if err := rejectIfInput(cmd, "--html", pageFile, ownScenarios(names)...); err != nil {
 				return err
 			}
 			return matrix(cmd.Context(), io, sel, unique(names), pageFile)
 		},
 	}
-	sel.flags(cmd, io.has)
+	sel.flags(cmd, io.deps)
 	cmd.Flags().StringSliceVar(&names, "scenario", nil, "scenarios to run, comma-separated (default: all built-in scenarios)")
 	cmd.Flags().BoolVar(&sel.availability, "availability", false, "also print each lock's availability during faults")
 	cmd.Flags().StringVar(&pageFile, "html", "", "also write the matrix to this HTML file")
 	cmd.Flags().StringSliceVar(&sweepOpts.ranges, "sweep", nil, "vary a scenario parameter over a range: ttl=1s..30s, pause=0..2ttl, fault=..., hold=...; more ranges may follow")
 	cmd.Flags().IntVar(&sweepOpts.steps, "steps", 5, "number of values to try in each --sweep range")
-	cmd.Flags().StringVar(&sweepOpts.pictures, "png", "", "directory to write the --sweep plots to, as PNG and SVG")
-	marked(cmd, resultFile, "html")
-	marked(cmd, sweepPlots, "png")
+	cmd.Flags().StringVar(&sweepOpts.plotDir, "png", "", "directory to write the --sweep plots to, as PNG and SVG")
+	annotateFlags(cmd, resultFile, "html")
+	annotateFlags(cmd, sweepPlots, "png")
 	complete(cmd, "scenario", scenarios.Names)
 	return cmd
 }
@@ -98,18 +98,18 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 	if err := writableIn("--html", pageFile); err != nil {
 		return err
 	}
-	results, err := playJobs(ctx, io, sel, jobs)
+	results, err := runJobs(ctx, io, sel, jobs)
 	if err != nil {
 		return err
 	}
-	tellFailures(io, results)
+	printFailures(io, results)
 	if pageFile != "" && sel.pages != string(runs.PagesNever) {
-		if err := reportShown(results); err != nil {
+		if err := saveLinkedReports(results); err != nil {
 			return err
 		}
 	}
-	locks, columns := io.has.order(jobs, results)
-	m := reports.MatrixOf(results, locks, columns, io.has.claims(locks))
+	locks, columns := io.deps.order(jobs, results)
+	m := reports.MatrixOf(results, locks, columns, io.deps.claims(locks))
 	switch sel.format {
 	case "json":
 		err = m.JSON(io.out)
@@ -134,7 +134,7 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 
 // saveLinkedReports writes the missing HTML reports of the stored runs that the matrix page
 // links to. In a large matrix, most runs are stored without one.
-func reportShown(runs []reports.Run) error {
+func saveLinkedReports(runs []reports.Run) error {
 	for _, i := range reports.ShownRuns(runs) {
 		r := &runs[i]
 		if r.Report != "" || r.History == "" {
@@ -158,7 +158,7 @@ func writePage(m reports.Matrix, file string) error {
 
 // order returns the matrix's rows and columns: locks in catalogue order, and scenarios in the
 // requested order.
-func (d *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []string) {
+func (d *dependencies) order(jobs []store.Job, runs []reports.Run) (locks, columns []string) {
 	for _, name := range d.Names {
 		if slices.ContainsFunc(jobs, func(j store.Job) bool { return j.Lock == name }) {
 			locks = append(locks, name)
@@ -177,7 +177,7 @@ func (d *stock) order(jobs []store.Job, runs []reports.Run) (locks, columns []st
 
 // claims returns what each lock's authors promise, with the scenarios that test it. A promise
 // whose scenarios did not run is shown as not tested.
-func (d *stock) claims(locks []string) []reports.Claim {
+func (d *dependencies) claims(locks []string) []reports.Claim {
 	var out []reports.Claim
 	for _, name := range locks {
 		e, ok := d.Find(name)

@@ -41,7 +41,7 @@ Exit codes, for every format: the same as holdfast gate, for the combined result
 			if err := outs.validate("holdfast merge --help"); err != nil {
 				return err
 			}
-			if err := outs.apart(cmd, args...); err != nil {
+			if err := outs.checkNotInput(cmd, args...); err != nil {
 				return err
 			}
 			if err := notEmpty(cmd, "run-id"); err != nil {
@@ -61,7 +61,7 @@ Exit codes, for every format: the same as holdfast gate, for the combined result
 			if err != nil {
 				return usage("holdfast merge --help", "%v", err)
 			}
-			return outs.tell(io, g)
+			return outs.publish(io, g)
 		},
 	}
 	outs.flags(cmd)

@@ -56,7 +56,7 @@ func writableIn(flag, path string) error {
 }
 
 // rejectIfInput returns a usage error if an output file is also one of the command's inputs.
-func apart(cmd *cobra.Command, flag, path string, read ...string) error {
+func rejectIfInput(cmd *cobra.Command, flag, path string, read ...string) error {
 	if !isAmong(path, read) {
 		return nil
 	}
@@ -83,7 +83,7 @@ func runFiles(path string) []string {
 }
 
 // ensureOutputDir creates the directory that a flag names and checks that it is writable.
-func folderFor(flag, dir string) error {
+func ensureOutputDir(flag, dir string) error {
 	if dir == "" {
 		return nil
 	}
@@ -104,28 +104,28 @@ func scratchReady() error {
 
 // finalError combines a command's exit code with the error from writing its result. A violation
 // takes precedence over a write error, so that scripts do not take it for a harness failure.
-func finished(io streams, written error, code int) error {
+func finalError(io streams, written error, code int) error {
 	if written == nil {
 		return exitError(code)
 	}
 	if code == reports.ExitViolation {
-		fmt.Fprintln(io.err, "holdfast:", withStep(written))
+		fmt.Fprintln(io.err, "holdfast:", errorWithHint(written))
 		return exitError(code)
 	}
 	return written
 }
 
 // errorWithHint returns an error's text with a "Try:" line, if it has none and its cause suggests one.
-func withStep(err error) string {
+func errorWithHint(err error) string {
 	text := err.Error()
-	if step := stepAfter(err); step != "" && !strings.Contains(text, "\nTry: ") {
+	if step := writeHint(err); step != "" && !strings.Contains(text, "\nTry: ") {
 		text += "\nTry: " + step
 	}
 	return text
 }
 
 // writeHint returns the remedy for a failure to write a file, or "".
-func stepAfter(err error) string {
+func writeHint(err error) string {
 	var at *fs.PathError
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):

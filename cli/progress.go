@@ -20,7 +20,7 @@ import (
 // terminal it prints plain lines at growing intervals.
 type progress struct {
 	w     io.Writer
-	look  look
+	style progressStyle
 	color bool
 	began time.Time
 	quit  chan struct{} // nil if nothing is displayed
@@ -31,24 +31,24 @@ type progress struct {
 	// thing and things name what found counts, in the singular and the plural.
 	thing, things string
 
-	mu      sync.Mutex
-	total   int
-	done    int
-	found   int
-	playing func() string // describes the current run; may be nil
-	shown   bool
+	mu         sync.Mutex
+	total      int
+	done       int
+	found      int
+	currentRun func() string // describes the current run; may be nil
+	shown      bool
 	// from and until are offsets from began. They are set if the work is limited by a time
 	// budget instead of a number of runs.
 	from, until time.Duration
 }
 
 // progressStyle is how progress is displayed.
-type look int
+type progressStyle int
 
 const (
-	noLook    look = iota
-	linesLook      // in a pipe
-	drawnLook      // on a terminal
+	styleSilent progressStyle = iota
+	styleLines                // in a pipe
+	styleBar                  // on a terminal
 )
 
 const (
@@ -64,23 +64,23 @@ const (
 )
 
 // progressStyleFor returns the style for a stream, and whether to use color.
-func lookOf(w io.Writer, quiet bool) (look, bool) {
+func progressStyleFor(w io.Writer, quiet bool) (progressStyle, bool) {
 	f, ok := w.(*os.File)
 	switch {
 	case quiet:
-		return noLook, false
+		return styleSilent, false
 	case !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb":
-		return linesLook, false
+		return styleLines, false
 	}
-	return drawnLook, os.Getenv("NO_COLOR") == ""
+	return styleBar, os.Getenv("NO_COLOR") == ""
 }
 
 // newProgress starts displaying the progress of a list of jobs.
 func newProgress(w io.Writer, jobs []store.Job, quiet bool) *runProgress {
 	p := &runProgress{progress: &progress{w: w, total: len(jobs), thing: "not as expected", things: "not as expected"},
 		jobs: jobs, over: map[string]bool{}}
-	p.playing = p.current
-	p.look, p.color = lookOf(w, quiet)
+	p.currentRun = p.current
+	p.style, p.color = progressStyleFor(w, quiet)
 	p.start()
 	return p
 }
@@ -89,7 +89,7 @@ func newProgress(w io.Writer, jobs []store.Job, quiet bool) *runProgress {
 // not yet known.
 func newExploreProgress(w io.Writer, lock string, quiet bool) *progress {
 	p := &progress{w: w, what: "exploring " + lock, thing: "cause found", things: "causes found"}
-	p.look, p.color = lookOf(w, quiet)
+	p.style, p.color = progressStyleFor(w, quiet)
 	p.start()
 	return p
 }
@@ -98,7 +98,7 @@ func newExploreProgress(w io.Writer, lock string, quiet bool) *progress {
 // unexpected result fails the study.
 func newStudyProgress(w io.Writer, study string, quiet bool) *progress {
 	p := &progress{w: w, what: "study " + study, thing: "failed", things: "failed"}
-	p.look, p.color = lookOf(w, quiet)
+	p.style, p.color = progressStyleFor(w, quiet)
 	p.start()
 	return p
 }
@@ -106,14 +106,14 @@ func newStudyProgress(w io.Writer, study string, quiet bool) *progress {
 // newRiskProgress starts displaying the progress of a risk estimate.
 func newRiskProgress(w io.Writer, lock string, quiet bool) *progress {
 	p := &progress{w: w, what: "injecting faults into " + lock}
-	p.look, p.color = lookOf(w, quiet)
+	p.style, p.color = progressStyleFor(w, quiet)
 	p.start()
 	return p
 }
 
 func (p *progress) start() {
 	p.began = time.Now()
-	if p.look == noLook {
+	if p.style == styleSilent {
 		return
 	}
 	p.quit, p.ended = make(chan struct{}), make(chan struct{})
@@ -131,10 +131,10 @@ func (p *progress) tick() {
 		case now := <-ticker.C:
 			spent := now.Sub(p.began)
 			switch {
-			case p.look == drawnLook && spent >= progressAfter:
+			case p.style == styleBar && spent >= progressAfter:
 				p.draw(spent)
-			case p.look == linesLook && spent >= next:
-				p.tell(spent)
+			case p.style == styleLines && spent >= next:
+				p.printPlain(spent)
 				gap = min(2*gap, widestPipeGap)
 				next += gap
 			}
@@ -162,7 +162,7 @@ func (p *progress) draw(spent time.Duration) {
 }
 
 // printPlain prints the progress as a plain line.
-func (p *progress) tell(spent time.Duration) {
+func (p *progress) printPlain(spent time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	fmt.Fprintln(p.w, "holdfast:", p.line(spent, 0))
@@ -222,10 +222,10 @@ func (p *progress) findings() string {
 }
 
 func (p *progress) now() string {
-	if p.playing == nil {
+	if p.currentRun == nil {
 		return ""
 	}
-	return p.playing()
+	return p.currentRun()
 }
 
 // rate formats the number of runs per second, or per minute if that is less than one.
@@ -248,7 +248,7 @@ func (p *progress) planned(total int) {
 }
 
 // setBudget switches to measuring progress against a time budget that starts now.
-func (p *progress) lasts(budget time.Duration) {
+func (p *progress) setBudget(budget time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.from = time.Since(p.began)
@@ -265,7 +265,7 @@ func (p *progress) step() {
 }
 
 // addFinding counts a finding and prints it above the bar.
-func (p *progress) say(line string) {
+func (p *progress) addFinding(line string) {
 	p.mu.Lock()
 	p.found++
 	p.mu.Unlock()

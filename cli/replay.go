@@ -28,25 +28,25 @@ servers, the verdicts must match.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			job, err := store.ReadJob(args[0])
 			if err != nil {
-				return noRun("replay", args[0], err)
+				return noRunError("replay", args[0], err)
 			}
 			before, path, err := store.ReadHistory(args[0])
 			if err != nil {
-				return noRun("replay", args[0], err)
+				return noRunError("replay", args[0], err)
 			}
 			job.Resource = withPassword(job.Resource)
 			if at := cmp.Or(job.Servers, job.World); isAddress(at) {
-				job = played(job, secret.Of(at))
+				job = jobInWorld(job, secret.Of(at))
 			}
-			if err := io.has.reach(cmd.Context(), job.Resource); err != nil {
+			if err := io.deps.reach(cmd.Context(), job.Resource); err != nil {
 				return fmt.Errorf("the run's resource: %w", err)
 			}
 			var old reports.Run
 			if job.World != string(cluster.Sim) { // before the new run replaces its files
-				old = io.has.rejudge(cmd.Context(), before, path)
+				old = io.deps.recheck(cmd.Context(), before, path)
 			}
 			// In a worker, as the first time: a simulated run is only deterministic on one CPU.
-			runner := runs.Runner{Kit: io.has.kit, Keep: runs.Keep{Root: sel.out, Pages: runs.PagesAlways}, Child: io.has.child}
+			runner := runs.Runner{Kit: io.deps.kit, Keep: runs.Keep{Root: sel.out, Pages: runs.PagesAlways}, Child: io.deps.child}
 			res, err := runner.Run(cmd.Context(), job, true)
 			if err != nil {
 				return err

@@ -36,7 +36,7 @@ shown up to its last recorded event.`,
   holdfast report runs/kleppmann-gc-pause/basic/sim-1 --png pictures`,
 		Args: oneArg("run directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r, h, err := io.has.recorded(cmd.Context(), args[0])
+			r, h, err := io.deps.loadRun(cmd.Context(), args[0])
 			if err != nil {
 				return err
 			}
@@ -44,7 +44,7 @@ shown up to its last recorded event.`,
 				return draw(io, r, h, pngDir)
 			}
 			path := cmp.Or(out, filepath.Join(args[0], store.ReportFile))
-			if err := apart(cmd, "--output", path, runFiles(args[0])...); err != nil {
+			if err := rejectIfInput(cmd, "--output", path, runFiles(args[0])...); err != nil {
 				return err
 			}
 			if err := store.WriteReport(path, r, h); err != nil {
@@ -56,7 +56,7 @@ shown up to its last recorded event.`,
 	}
 	cmd.Flags().StringVar(&pngDir, "png", "", "write the plots to this directory as PNG and SVG, instead of the HTML report")
 	cmd.Flags().StringVarP(&out, "output", "o", "", "output file (default: report.html in the run directory)")
-	marked(cmd, resultFile, "output")
+	annotateFlags(cmd, resultFile, "output")
 	return cmd
 }
 
@@ -70,7 +70,7 @@ func draw(io streams, r reports.Run, h *history.History, dir string) error {
 
 // drawAll writes plots to a directory as PNG and SVG, and prints their paths to list.
 func drawAll(list io.Writer, all []plots.Plot, dir string) error {
-	if err := folderFor("--png", dir); err != nil {
+	if err := ensureOutputDir("--png", dir); err != nil {
 		return err
 	}
 	for _, p := range all {
@@ -92,9 +92,9 @@ func drawAll(list io.Writer, all []plots.Plot, dir string) error {
 
 // loadRun reads a stored run for its report. If the run crashed and left a missing or truncated
 // history, the result's Error describes that.
-func (d *stock) recorded(ctx context.Context, dir string) (reports.Run, *history.History, error) {
+func (d *dependencies) loadRun(ctx context.Context, dir string) (reports.Run, *history.History, error) {
 	if info, err := os.Stat(dir); err != nil {
-		return reports.Run{}, nil, noRun("report", dir, err)
+		return reports.Run{}, nil, noRunError("report", dir, err)
 	} else if !info.IsDir() {
 		runDir := "runs/kleppmann-gc-pause/basic/sim-1"
 		if isFile(filepath.Join(filepath.Dir(dir), store.RunFile)) { // a file of a run
@@ -112,11 +112,11 @@ func (d *stock) recorded(ctx context.Context, dir string) (reports.Run, *history
 	job, jobErr := store.ReadJob(dir)
 	if h == nil {
 		if jobErr != nil {
-			return reports.Run{}, nil, noRun("report", dir, jobErr)
+			return reports.Run{}, nil, noRunError("report", dir, jobErr)
 		}
 		return runs.Failed(job, errors.New("the run recorded no history")), nil, nil
 	}
-	r := d.rejudge(ctx, h, path)
+	r := d.recheck(ctx, h, path)
 	if jobErr == nil {
 		r.Repeat = runs.Repeat(job)
 	}

@@ -50,7 +50,7 @@ func withPassword(p value.Place) value.Place {
 }
 
 // reach checks, before the first run, that the resource's database is usable.
-func (r *resourceFlag) reach(ctx context.Context, d *stock) error {
+func (r *resourceFlag) reach(ctx context.Context, d *dependencies) error {
 	if err := d.reach(ctx, r.place); err != nil {
 		return fmt.Errorf("--resource: %w", err)
 	}
@@ -59,13 +59,13 @@ func (r *resourceFlag) reach(ctx context.Context, d *stock) error {
 
 // PostgreSQL error codes (SQLSTATE).
 const (
-	pgNoRight  = "42501"
-	pgNoColumn = "42703"
-	pgNoEntry  = "28" // the class of authorization errors
+	pgInsufficientPrivilege = "42501"
+	pgNoColumn              = "42703"
+	pgAuthErrorClass        = "28" // the class of authorization errors
 )
 
 // reach checks that a resource's database is usable. The error suggests a remedy.
-func (d *stock) reach(ctx context.Context, p value.Place) error {
+func (d *dependencies) reach(ctx context.Context, p value.Place) error {
 	if p.Kind() == value.KindBuiltin {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (d *stock) reach(ctx context.Context, p value.Place) error {
 	}
 	what, redisHint := "start the server, or check the host, port and database name", ""
 	if p.Kind() == value.KindRedis {
-		redisHint = refusal(err, passwordVariable)
+		redisHint = redisErrorHint(err, passwordVariable)
 	}
 	var refused interface{ SQLState() string } // an error from PostgreSQL
 	code := ""
@@ -86,13 +86,13 @@ func (d *stock) reach(ctx context.Context, p value.Place) error {
 		code = refused.SQLState()
 	}
 	switch {
-	case code == pgNoRight:
+	case code == pgInsufficientPrivilege:
 		what = "allow the user to create tables in the schema (GRANT USAGE, CREATE ON SCHEMA), or connect as another user"
 	case code == pgNoColumn:
 		what = "use another database, or another schema with ?search_path=: this one has a holdfast_resource table that holdfast did not create"
-	case strings.HasPrefix(code, pgNoEntry) && p.Password() == "":
+	case strings.HasPrefix(code, pgAuthErrorClass) && p.Password() == "":
 		what = "check the user name; if the server requires a password, set " + passwordVariable
-	case strings.HasPrefix(code, pgNoEntry):
+	case strings.HasPrefix(code, pgAuthErrorClass):
 		what = "check the user name and password"
 	case redisHint != "":
 		what = redisHint

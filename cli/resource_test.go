@@ -122,7 +122,7 @@ func TestResourceOnRealServers(t *testing.T) {
 // a verdict.
 func TestResourceThatDiesOnRealServers(t *testing.T) {
 	needServers(t)
-	s, dir := storetest.Dying(t, 6), t.TempDir()
+	s, dir := storetest.FailingRedis(t, 6), t.TempDir()
 	r := invoke(t, "run", "calm", "--lock", "basic", "--on", "process", "--out", dir, "--resource", "redis://"+s.Addr())
 	if r.code != reports.ExitError || !strings.Contains(r.out, s.Addr()) {
 		t.Errorf("exit code %d\n%s%s", r.code, r.out, r.errs)

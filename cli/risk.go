@@ -27,7 +27,7 @@ type riskFlags struct {
 	format   string
 	topology string
 	server   string
-	pictures string
+	plotDir  string
 	quiet    bool
 }
 
@@ -69,14 +69,14 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 			if f.measure != 0 {
 				return measure(cmd, io, f.measure, args)
 			}
-			q, err := f.question(cmd, io.has, args)
+			q, err := f.question(cmd, io.deps, args)
 			if err != nil {
 				return err
 			}
 			if err := f.deploy(cmd, io, &q); err != nil {
 				return err
 			}
-			return askRisk(cmd.Context(), io, f, q)
+			return estimateRisk(cmd.Context(), io, f, q)
 		},
 	}
 	s, fl := &f.setting, cmd.Flags()
@@ -96,16 +96,16 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 	deploymentFlags(cmd, &f.topology, &f.server)
 	fl.Uint64Var(&f.seed, "seed", 1, "random seed")
 	fl.IntVar(&f.holds, "holds", risk.DefaultHolds, "holds to simulate per cause; more give narrower intervals")
-	fl.StringVar(&f.pictures, "png", "", "directory for a plot of risk against TTL")
+	fl.StringVar(&f.plotDir, "png", "", "directory for a plot of risk against TTL")
 	fl.StringVar(&f.format, "format", "text", "output format: text, json or markdown")
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
-	complete(cmd, "lock", func() []string { return io.has.Names })
+	complete(cmd, "lock", func() []string { return io.deps.Names })
 	complete(cmd, "format", formatNames)
 	return cmd
 }
 
 // question builds the input of the estimate from the settings file, the flags and the logs.
-func (f *riskFlags) question(cmd *cobra.Command, d *stock, args []string) (risk.Question, error) {
+func (f *riskFlags) question(cmd *cobra.Command, d *dependencies, args []string) (risk.Question, error) {
 	if err := notEmpty(cmd, "lock", "pauses", "work", "format", "png"); err != nil {
 		return risk.Question{}, err
 	}
@@ -119,7 +119,7 @@ func (f *riskFlags) question(cmd *cobra.Command, d *stock, args []string) (risk.
 		return risk.Question{}, usage("holdfast risk --help", "--holds %d: must be from %d to %d", f.holds, leastHolds, mostHolds)
 	}
 	if len(args) > 0 {
-		if err := f.over(cmd, args[0]); err != nil {
+		if err := f.loadSettings(cmd, args[0]); err != nil {
 			return risk.Question{}, err
 		}
 	}
@@ -160,7 +160,7 @@ func (f *riskFlags) question(cmd *cobra.Command, d *stock, args []string) (risk.
 	if err := q.Check(); err != nil {
 		return risk.Question{}, usage("holdfast risk --help", "%v", err)
 	}
-	return q, folderFor("--png", f.pictures)
+	return q, ensureOutputDir("--png", f.plotDir)
 }
 
 // deploy adds --topology and --server to a question.
@@ -169,7 +169,7 @@ func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *risk.Question) err
 		return err
 	}
 	q.Topology, q.Server = cluster.Topology(f.topology), f.server
-	if lock, err := io.has.kit.Lock(q.Lock); err == nil && lock.Quorum && q.Topology != "" { // the study reports the error
+	if lock, err := io.deps.kit.Lock(q.Lock); err == nil && lock.Quorum && q.Topology != "" { // the study reports the error
 		return usage("holdfast risk --help", "%s needs a quorum of independent nodes: omit --topology", q.Lock)
 	}
 	if q.Topology != cluster.Sentinel && q.Topology != cluster.RedisCluster {
@@ -183,7 +183,7 @@ func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *risk.Question) err
 }
 
 // loadSettings reads a settings file and reapplies the flags that were set, which override it.
-func (f *riskFlags) over(cmd *cobra.Command, path string) error {
+func (f *riskFlags) loadSettings(cmd *cobra.Command, path string) error {
 	logs, given := f.setting.Logs, map[*pflag.Flag]string{}
 	cmd.Flags().Visit(func(flag *pflag.Flag) { given[flag] = flag.Value.String() })
 	loaded, err := risk.ReadFile(path)
@@ -201,12 +201,12 @@ func (f *riskFlags) over(cmd *cobra.Command, path string) error {
 	return nil
 }
 
-func askRisk(ctx context.Context, io streams, f riskFlags, q risk.Question) error {
+func estimateRisk(ctx context.Context, io streams, f riskFlags, q risk.Question) error {
 	defer context.AfterFunc(ctx, func() {
-		fmt.Fprintln(io.err, "\nholdfast: interrupted; printing partial results"+onceMore)
+		fmt.Fprintln(io.err, "\nholdfast: interrupted; printing partial results"+interruptAgainHint)
 	})()
 	bar := newRiskProgress(io.err, q.Lock, f.quiet)
-	s := risk.Study{Kit: io.has.kit, Child: io.has.child, Seed: f.seed, Holds: f.holds, Planned: bar.planned, Done: bar.step}
+	s := risk.Study{Kit: io.deps.kit, Child: io.deps.child, Seed: f.seed, Holds: f.holds, Planned: bar.planned, Done: bar.step}
 	r, err := s.Report(ctx, q, func(a *risk.Answer) {
 		if !f.quiet {
 			bar.above(fmt.Sprintf("so far, after %d runs: %s", a.Runs, a.SoFar()))
@@ -224,11 +224,11 @@ func askRisk(ctx context.Context, io streams, f riskFlags, q risk.Question) erro
 	default:
 		err = r.Text(io.out, textOptions(io.out).Width)
 	}
-	if f.pictures != "" {
-		err = errors.Join(err, drawAll(io.err, []plots.Plot{plots.OverTTL(r.Curve())}, f.pictures))
+	if f.plotDir != "" {
+		err = errors.Join(err, drawAll(io.err, []plots.Plot{plots.OverTTL(r.Curve())}, f.plotDir))
 	}
 	if r.Interrupted {
-		return finished(io, err, reports.ExitError)
+		return finalError(io, err, reports.ExitError)
 	}
 	return err
 }

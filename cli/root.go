@@ -49,21 +49,21 @@ func (e exitError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 // streams holds a command's input and outputs, and the program's dependencies. Results go to
 // out, and everything else to err.
 type streams struct {
-	in  io.Reader
-	out io.Writer
-	err io.Writer
-	has *stock
+	in   io.Reader
+	out  io.Writer
+	err  io.Writer
+	deps *dependencies
 }
 
 // execute runs a command line and returns the exit code.
 func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	play.Silence()
-	d, err := p.stock(errs)
+	d, err := p.assemble(errs)
 	if err != nil {
 		fmt.Fprintln(errs, blame.OwnWord, err)
 		return reports.ExitError
 	}
-	io := streams{in: in, out: out, err: errs, has: d}
+	io := streams{in: in, out: out, err: errs, deps: d}
 	root := newRoot(io)
 	if len(args) > 0 && args[0] == "" { // cobra would treat this as no command
 		fmt.Fprintln(errs, blame.OwnWord, usage("holdfast --help", "the command is empty"))
@@ -72,9 +72,9 @@ func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, 
 	root.SetArgs(args)
 	root.SetOut(out)
 	root.SetErr(errs)
-	err = withdraw(root, args)
+	err = removeStaleResults(root, args)
 	if err == nil {
-		err = misplaced(root, args)
+		err = rejectExposedPassword(root, args)
 	}
 	if err == nil {
 		err = root.ExecuteContext(ctx)
@@ -90,7 +90,7 @@ func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, 
 		fmt.Fprintln(errs, blame.OwnWord, reports.Inert(reports.AsCalled(secret.In(wrong.Error()))))
 		return exitUsage
 	}
-	fmt.Fprintln(errs, blame.OwnWord, reports.Inert(reports.AsCalled(secret.In(withStep(err)))))
+	fmt.Fprintln(errs, blame.OwnWord, reports.Inert(reports.AsCalled(secret.In(errorWithHint(err)))))
 	return reports.ExitError
 }
 
@@ -137,13 +137,13 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 	}
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newRun(io), newMatrix(io), newList(io), newCheck(io), newReplay(io), newReport(io), newExplore(io), newRisk(io), newGate(io), newMerge(io), newServe(io), newVersion(io), newChild(io))
-	if io.has.catalogue != nil {
+	if io.deps.catalogue != nil {
 		root.AddCommand(newStudy(io), newTest(io), newTestWorker(io), newInspect(io), newCheckAdapter(io), newNewAdapter(io), newPackageTest(io))
 	}
-	if io.has.servers != nil {
+	if io.deps.servers != nil {
 		root.AddCommand(newWorker(io))
 	}
-	if io.has.own != nil {
+	if io.deps.own != nil {
 		root.Example = ownExample
 	}
 	root.SetOut(io.out) // the completion commands capture it when they are created
@@ -161,7 +161,7 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 			}
 			return target.Help()
 		}})
-	nameIt(root)
+	applyProgramName(root)
 	return root
 }
 
@@ -225,7 +225,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		if keepsSecret(f) {
 			return usage(try, "--%s: %v", f.Name, invalid.Unwrap())
 		}
-		return usage(try, "--%s %q is not %s", f.Name, invalid.GetValue(), wanted(f.Value.Type()))
+		return usage(try, "--%s %q is not %s", f.Name, invalid.GetValue(), describeFlagType(f.Value.Type()))
 	}
 	if short, ok := strings.CutPrefix(err.Error(), "unknown shorthand flag: "); ok {
 		return usage(try, "there is no flag %s; long flags start with two dashes", strings.Fields(short)[len(strings.Fields(short))-1])
@@ -243,7 +243,7 @@ func flagError(cmd *cobra.Command, err error) error {
 }
 
 // describeFlagType describes the values of a pflag type for an error message.
-func wanted(kind string) string {
+func describeFlagType(kind string) string {
 	switch kind {
 	case "duration":
 		return "a duration: use a value such as 500ms, 10s or 2m"

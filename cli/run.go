@@ -51,13 +51,13 @@ report writes one for any other run.`,
 			return scenarios.Names(), cobra.ShellCompDirectiveDefault
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := sel.given(cmd); err != nil {
+			if err := sel.rejectEmpty(cmd); err != nil {
 				return err
 			}
 			return run(cmd.Context(), io, sel, unique(args))
 		},
 	}
-	sel.flags(cmd, io.has)
+	sel.flags(cmd, io.deps)
 	sel.verboseFlag(cmd)
 	cmd.Flags().BoolVar(&sel.auto, "auto", false, "replay a run of gate --suite auto: fit the scenario to the lock and ignore its expectations, so that a finding of any severity exits with 10")
 	return cmd
@@ -68,7 +68,7 @@ func run(ctx context.Context, io streams, sel selection, names []string) error {
 	if err != nil {
 		return err
 	}
-	runs, err := playJobs(ctx, io, sel, jobs)
+	runs, err := runJobs(ctx, io, sel, jobs)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func run(ctx context.Context, io streams, sel selection, names []string) error {
 }
 
 // printFailures prints the first harness error, for commands whose result only counts failed runs.
-func tellFailures(io streams, results []reports.Run) {
+func printFailures(io streams, results []reports.Run) {
 	failed := slices.DeleteFunc(slices.Clone(results), func(r reports.Run) bool { return r.Error == "" })
 	if len(failed) > 0 {
 		first := failed[0]
@@ -92,17 +92,17 @@ func tellFailures(io streams, results []reports.Run) {
 // succeeds, since it proves nothing about the runs that it skipped.
 func conclude(ctx context.Context, io streams, sel selection, executed, planned, code int, written error) error {
 	if ctx.Err() == nil {
-		return finished(io, written, code)
+		return finalError(io, written, code)
 	}
 	kept := ""
 	if executed > 0 && sel.out != "" {
 		kept = "; partial results are stored under " + sel.out
-		if isFolder(filepath.Join(sel.out, unfinishedDir)) {
+		if isDirectory(filepath.Join(sel.out, unfinishedDir)) {
 			kept += "; run the same command again to resume"
 		}
 	}
 	fmt.Fprintf(io.err, "holdfast: interrupted: %d of %d runs were executed, and the last ones are incomplete%s\n", executed, planned, kept)
-	return finished(io, written, reports.ExitError)
+	return finalError(io, written, reports.ExitError)
 }
 
 // plan validates the flags and returns the jobs for the named scenarios. help is the command
@@ -115,7 +115,7 @@ func (s *selection) plan(names []string, help string) ([]store.Job, error) {
 	var jobs []store.Job
 	from := map[string]string{} // scenario by output directory
 	for _, name := range names {
-		sc, err := s.has.load(name, try)
+		sc, err := s.deps.load(name, try)
 		if err != nil {
 			return nil, err
 		}
@@ -135,7 +135,7 @@ func (s *selection) plan(names []string, help string) ([]store.Job, error) {
 		}
 		from[dir] = name
 	}
-	return jobs, folderFor("--out", s.out)
+	return jobs, ensureOutputDir("--out", s.out)
 }
 
 // prepare checks, before the first run, that the real servers are available, and prints what will
@@ -151,27 +151,27 @@ func (s *selection) prepare(ctx context.Context, io streams, jobs []store.Job) e
 	if isAddress(c.On) {
 		c.Address = withServersPassword(s.on.Whole())
 	}
-	names, _ := s.has.Named(s.locks) // plan has already rejected unknown names
+	names, _ := s.deps.Named(s.locks) // plan has already rejected unknown names
 	for _, name := range names {
-		e, _ := s.has.Find(name)
+		e, _ := s.deps.Find(name)
 		c.Stores = append(c.Stores, e.Store)
 	}
-	return s.has.servers.Ready(ctx, c, jobs, io.err)
+	return s.deps.servers.Ready(ctx, c, jobs, io.err)
 }
 
 // interruptAgainHint explains what a second Ctrl-C does; see cancelOnSignal.
-const onceMore = "; to exit immediately, wait a second and interrupt again (the next run will clean up)"
+const interruptAgainHint = "; to exit immediately, wait a second and interrupt again (the next run will clean up)"
 
 // interruptedRuns is printed at Ctrl-C.
-const interruptedRuns = "\nholdfast: interrupted: undoing the injected faults and saving partial results" + onceMore
+const interruptedRuns = "\nholdfast: interrupted: undoing the injected faults and saving partial results" + interruptAgainHint
 
 // runJobs checks the prerequisites and runs the jobs with a progress display. It resumes an
 // interrupted command that had the same jobs.
-func playJobs(ctx context.Context, io streams, sel selection, jobs []store.Job) (all []reports.Run, err error) {
+func runJobs(ctx context.Context, io streams, sel selection, jobs []store.Job) (all []reports.Run, err error) {
 	if err := sel.prepare(ctx, io, jobs); err != nil {
 		return nil, err
 	}
-	if err := sel.resource.reach(ctx, io.has); err != nil {
+	if err := sel.resource.reach(ctx, io.deps); err != nil {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { fmt.Fprintln(io.err, interruptedRuns) })()
@@ -181,14 +181,14 @@ func playJobs(ctx context.Context, io streams, sel selection, jobs []store.Job) 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, saved.end(ctx.Err() == nil)) }()
-	left := saved.left(jobs)
+	left := saved.remaining(jobs)
 	if done := len(jobs) - len(left); done > 0 {
 		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done (delete %s to start over)\n", done, len(jobs), saved.dir)
 	}
 	bar := newProgress(io.err, left, sel.quiet)
 	defer bar.end()
 	results := runs.Runner{
-		Kit: io.has.kit, Keep: keep, Child: io.has.child, Apart: io.has.apart,
+		Kit: io.deps.kit, Keep: keep, Child: io.deps.child, Apart: io.deps.sessionChild,
 		Done: func(r reports.Run) { saved.add(r); bar.step(r) },
 	}.Play(ctx, left)
 	return saved.all(jobs, results), nil
@@ -200,13 +200,13 @@ func report(w io.Writer, sel selection, runs []reports.Run) error {
 	case "json":
 		return reports.JSON(w, reports.Document{Schema: reports.Schema, Runs: runs})
 	case "markdown":
-		return reports.Markdown(w, runs, stored)
+		return reports.Markdown(w, runs, storedHistory)
 	}
 	return printRuns(w, sel, runs)
 }
 
 // storedHistory reads a run's history for its timeline. It returns nil if none is stored.
-func stored(r reports.Run) *history.History {
+func storedHistory(r reports.Run) *history.History {
 	if r.History == "" {
 		return nil
 	}

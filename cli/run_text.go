@@ -32,16 +32,16 @@ func printRuns(w io.Writer, sel selection, runs []reports.Run) error {
 	opt := sel.textOptions(w)
 	switch {
 	case len(runs) == 1 && sel.seeds <= 1:
-		return reports.Text(w, runs[0], stored(runs[0]), opt)
+		return reports.Text(w, runs[0], storedHistory(runs[0]), opt)
 	case sel.verbose:
 		for _, r := range runs {
-			if err := reports.Text(w, r, stored(r), opt); err != nil {
+			if err := reports.Text(w, r, storedHistory(r), opt); err != nil {
 				return err
 			}
 			fmt.Fprintf(w, "\n%s\n\n", strings.Repeat("_", opt.Width))
 		}
 	case sel.seeds <= 1 && len(runs) <= maxOverview:
-		return reports.Overview(w, runs, stored, opt)
+		return reports.Overview(w, runs, storedHistory, opt)
 	}
 	return reports.Summary(w, runs, opt)
 }

@@ -20,7 +20,7 @@ import (
 
 // selection holds the flags that select runs. The run and matrix commands share it.
 type selection struct {
-	has      *stock
+	deps     *dependencies
 	locks    []string
 	on       secret.Address
 	image    string
@@ -51,7 +51,7 @@ const (
 )
 
 // rejectEmpty rejects flags that were set to an empty or zero value.
-func (s *selection) given(cmd *cobra.Command) error {
+func (s *selection) rejectEmpty(cmd *cobra.Command) error {
 	if err := notEmpty(cmd, "lock", "scenario", "on", "format", "image", "server", "report", "resource"); err != nil {
 		return err
 	}
@@ -92,8 +92,8 @@ func unique(words []string) []string {
 	return out
 }
 
-func (s *selection) flags(cmd *cobra.Command, d *stock) {
-	s.has = d
+func (s *selection) flags(cmd *cobra.Command, d *dependencies) {
+	s.deps = d
 	f := cmd.Flags()
 	f.StringSliceVar(&s.locks, "lock", nil, "locks to run (comma-separated), or a group: all, libraries, baselines, mutants (default: the locks listed in the scenario)")
 	s.on = secret.Of(string(d.defaultWorld()))
@@ -167,16 +167,16 @@ func formatNames() []string { return []string{"text", "json", "markdown"} }
 // validate checks the values of the flags.
 func (s *selection) validate(try string) error {
 	if on := s.on.String(); isAddress(on) {
-		if err := s.has.needsServers("--on " + on); err != nil {
+		if err := s.deps.needsServers("--on " + on); err != nil {
 			return err
 		}
-		if err := s.has.servers.Parse(withServersPassword(s.on.Whole())); err != nil {
+		if err := s.deps.servers.Parse(withServersPassword(s.on.Whole())); err != nil {
 			return usage(try, "--on: %v", err)
 		}
 	} else if !slices.Contains(worldNames(), on) {
 		return unknownWord("world", on, append(worldNames(), "redis://host:port"), try)
 	} else if !s.in(cluster.Sim) {
-		if err := s.has.needsServers("--on " + on); err != nil {
+		if err := s.deps.needsServers("--on " + on); err != nil {
 			return err
 		}
 	}
@@ -213,16 +213,16 @@ func (s *selection) validate(try string) error {
 }
 
 // load finds a scenario, or explains what is wrong with its name or its file.
-func (d *stock) load(name, try string) (*scenarios.Scenario, error) {
+func (d *dependencies) load(name, try string) (*scenarios.Scenario, error) {
 	s, err := d.kit.LoadScenario(name)
 	switch {
 	case err == nil:
 		return s, nil
-	case isFolder(name) && !slices.Contains(scenarios.Names(), name):
+	case isDirectory(name) && !slices.Contains(scenarios.Names(), name):
 		return nil, usage(try, "%s is a directory: a scenario must be a built-in name or a YAML file", name)
 	case isFile(name) && !strings.ContainsRune(name, '/') && !infile.IsYAML(name):
 		return nil, usage("holdfast run ./"+name, "there is no scenario %q; to run a file, include its directory in the path", name)
-	case isFile(name) && d.ofALock(name):
+	case isFile(name) && d.isLockFile(name):
 		return nil, usage("holdfast run kleppmann-gc-pause --lock "+runs.Quote(name), "%s is a lock's adapter file, not a scenario; pass it with --lock and name a scenario", name)
 	case slices.Contains(scenarios.Names(), name) || isFile(name):
 		return nil, &usageError{msg: err.Error()}
@@ -237,7 +237,7 @@ func (d *stock) load(name, try string) (*scenarios.Scenario, error) {
 }
 
 // isLockFile reports whether path is an adapter's lock file that this program can use.
-func (d *stock) ofALock(path string) bool {
+func (d *dependencies) isLockFile(path string) bool {
 	_, err := adapter.Load(path)
 	return d.catalogue != nil && err == nil
 }
@@ -247,7 +247,7 @@ func ownScenarios(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(scenarios.Names(), name) })
 }
 
-func isFolder(path string) bool {
+func isDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }
@@ -260,16 +260,16 @@ func isFile(path string) bool {
 // chosen returns the locks to run a scenario against: those of --lock, or else the default ones.
 func (s *selection) chosen(sc *scenarios.Scenario, try string) ([]string, error) {
 	switch {
-	case len(s.locks) == 0 && (s.known || s.has.own != nil):
-		return s.has.Known(sc), nil
+	case len(s.locks) == 0 && (s.known || s.deps.own != nil):
+		return s.deps.Known(sc), nil
 	case len(s.locks) == 0:
 		return sc.Locks, nil
 	}
-	return s.has.lockWords(s.locks, try)
+	return s.deps.expandLocks(s.locks, try)
 }
 
 // expandLocks resolves the values of --lock, which may include groups, to lock names.
-func (d *stock) lockWords(words []string, try string) ([]string, error) {
+func (d *dependencies) expandLocks(words []string, try string) ([]string, error) {
 	var trimmed []string
 	for _, w := range words {
 		trimmed = append(trimmed, strings.TrimSpace(w))
@@ -285,12 +285,12 @@ func (d *stock) lockWords(words []string, try string) ([]string, error) {
 }
 
 // unknownLock returns the usage error for an unknown lock, which may be an invalid lock file.
-func (d *stock) unknownLock(word string, among []string, try string) error {
+func (d *dependencies) unknownLock(word string, among []string, try string) error {
 	if d.catalogue != nil && adapter.IsFile(word) {
 		_, err := d.catalogue.Lookup(word)
 		return usage("holdfast check-adapter "+runs.Quote(word), "%v", err)
 	}
-	if d.catalogue != nil && (isFile(word) || isFolder(word)) {
+	if d.catalogue != nil && (isFile(word) || isDirectory(word)) {
 		return usage("holdfast new-adapter --help", "%s is not a lock: for a lock in another language, give its YAML adapter file or a directory of such files", word)
 	}
 	return unknownWord("lock", word, among, try)
@@ -298,7 +298,7 @@ func (d *stock) unknownLock(word string, among []string, try string) error {
 
 // job returns the settings that all selected jobs share.
 func (s *selection) job() store.Job {
-	return played(store.Job{Image: s.image, Topology: s.topology, Server: s.server, Seed: s.seed, TTL: s.ttl, Resource: s.resource.place, Auto: s.auto}, s.on)
+	return jobInWorld(store.Job{Image: s.image, Topology: s.topology, Server: s.server, Seed: s.seed, TTL: s.ttl, Resource: s.resource.place, Auto: s.auto}, s.on)
 }
 
 // jobs lists the runs for one scenario.

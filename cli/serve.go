@@ -19,7 +19,7 @@ import (
 func newServe(io streams) *cobra.Command {
 	var listen string
 	short, play := "Browse stored runs: filter, compare, open reports", ""
-	if io.has.playground() != nil {
+	if io.deps.playground() != nil {
 		short = "Browse stored runs and open the interactive playground"
 		play = ` The interactive playground is at /play/: choose faults and see which
 clients held the lock.`
@@ -47,7 +47,7 @@ loopback unless --listen sets another address.`,
 			dir := "runs"
 			if len(args) == 1 {
 				dir = args[0]
-			} else if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && io.has.playground() != nil { // the playground needs no runs
+			} else if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && io.deps.playground() != nil { // the playground needs no runs
 				empty, err := os.MkdirTemp("", "holdfast-serve-")
 				if err != nil {
 					return fmt.Errorf("create an empty runs directory: %w", err)
@@ -66,7 +66,7 @@ loopback unless --listen sets another address.`,
 const playPath = "/play/"
 
 // playground returns the playground's handler by path, or nil if the program has no built-in locks.
-func (d *stock) playground() map[string]http.Handler {
+func (d *dependencies) playground() map[string]http.Handler {
 	if d.catalogue == nil {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (d *stock) playground() map[string]http.Handler {
 
 // serveRuns serves until the context ends.
 func serveRuns(ctx context.Context, io streams, dir, listen string) error {
-	pages := io.has.playground()
+	pages := io.deps.playground()
 	handler, closeRoot, err := serve.NewBeside(dir, pages)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("there is no directory %s (%w)\nTry: holdfast run kleppmann-gc-pause, which stores its results in ./runs, or holdfast serve DIR", dir, err)

@@ -48,7 +48,7 @@ func withServersPassword(address string) string {
 
 // jobInWorld sets where a job runs: in a named world or on existing servers. Their address is
 // stored with the run only without its password.
-func played(j store.Job, on secret.Address) store.Job {
+func jobInWorld(j store.Job, on secret.Address) store.Job {
 	j.World = on.String()
 	if isAddress(j.World) {
 		j.World, j.Servers, j.Address = string(cluster.External), on.String(), withServersPassword(on.Whole())
@@ -89,7 +89,7 @@ var credentials = regexp.MustCompile(`(?i)(redis|rediss|valkey|valkeys|postgres|
 // rejectExposedPassword rejects an address with a password, unless it is the value of a flag that
 // redacts it. Any other argument may be printed, stored or used as a file name. To accept such an
 // address, a command declares its flag as a [secret.Address].
-func misplaced(root *cobra.Command, args []string) error {
+func rejectExposedPassword(root *cobra.Command, args []string) error {
 	cmd, _, err := root.Find(args)
 	if err != nil {
 		cmd = root

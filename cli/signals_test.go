@@ -285,7 +285,7 @@ func TestInterrupt(t *testing.T) {
 
 // TestDoubleTap: people press Ctrl-C twice, and the history must not be the price.
 func TestDoubleTap(t *testing.T) {
-	for _, apart := range []time.Duration{10 * time.Millisecond, oneTap / 2} {
+	for _, apart := range []time.Duration{10 * time.Millisecond, signalDebounce / 2} {
 		t.Run(apart.String(), func(t *testing.T) {
 			t.Parallel()
 			v := launch(t)
@@ -432,7 +432,7 @@ func interruptTwice(t *testing.T) bool {
 	v.await("the first interrupt's message", func() bool {
 		return strings.Contains(v.said("stderr"), "to exit immediately, wait a second and interrupt again")
 	})
-	time.Sleep(oneTap + 100*time.Millisecond) // sooner, it is a part of the first
+	time.Sleep(signalDebounce + 100*time.Millisecond) // sooner, it is a part of the first
 	began := time.Now()
 	_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
 	state := v.exit()

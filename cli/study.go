@@ -22,7 +22,7 @@ func newStudy(io streams) *cobra.Command {
 	var seeds int
 	var quiet bool
 	var names, lines []string
-	for _, s := range io.has.catalogue.Studies {
+	for _, s := range io.deps.catalogue.Studies {
 		names = append(names, s.Name)
 		lines = append(lines, fmt.Sprintf("  %-10s %s", s.Name, s.About))
 	}
@@ -42,7 +42,7 @@ Studies:
 		ValidArgs: names,
 		Args:      oneArg("study"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			for _, s := range io.has.catalogue.Studies {
+			for _, s := range io.deps.catalogue.Studies {
 				if s.Name != args[0] {
 					continue
 				}
@@ -61,7 +61,7 @@ Studies:
 		},
 	}
 	cmd.Flags().StringVar(&file, "out", "", "output file (default: stdout)")
-	marked(cmd, resultFile, "out")
+	annotateFlags(cmd, resultFile, "out")
 	cmd.Flags().IntVar(&seeds, "seeds", 0, "number of runs per case, with seeds starting at 1 (default: set by the study)")
 	cmd.Flags().BoolVar(&quiet, "quiet", false, "do not show progress")
 	return cmd

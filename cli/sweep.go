@@ -16,17 +16,17 @@ import (
 
 // sweepFlags holds the flags of holdfast matrix --sweep.
 type sweepFlags struct {
-	ranges   []string
-	steps    int
-	pictures string // directory for the plots; empty for no plots
+	ranges  []string
+	steps   int
+	plotDir string // directory for the plots; empty for no plots
 }
 
 // checkOutputs rejects --html with a sweep, and --png without one.
-func (f sweepFlags) fits(pageFile string) error {
+func (f sweepFlags) checkOutputs(pageFile string) error {
 	switch sweep := len(f.ranges) > 0; {
 	case sweep && pageFile != "":
 		return usage("holdfast matrix --help", "--html cannot be used with --sweep; use --png to plot a sweep")
-	case !sweep && f.pictures != "":
+	case !sweep && f.plotDir != "":
 		return usage("holdfast matrix --help", "--png requires --sweep")
 	}
 	return nil
@@ -64,7 +64,7 @@ func (f sweepFlags) axes(try string) ([]vary.Axis, error) {
 const mostTTLs = 100
 
 // runSweep runs one scenario over a grid of parameter values.
-func playSweep(ctx context.Context, io streams, sel selection, f sweepFlags, names []string) error {
+func runSweep(ctx context.Context, io streams, sel selection, f sweepFlags, names []string) error {
 	const try = "holdfast matrix --sweep pause=0..2ttl --scenario kleppmann-gc-pause --lock basic --seeds 10"
 	axes, err := f.axes(try)
 	if err != nil {
@@ -76,7 +76,7 @@ func playSweep(ctx context.Context, io streams, sel selection, f sweepFlags, nam
 	if err := sel.validate(try); err != nil {
 		return err
 	}
-	s, err := io.has.load(names[0], "holdfast list scenarios")
+	s, err := io.deps.load(names[0], "holdfast list scenarios")
 	if err != nil {
 		return err
 	}
@@ -99,17 +99,17 @@ func playSweep(ctx context.Context, io streams, sel selection, f sweepFlags, nam
 	for _, c := range cells {
 		jobs = append(jobs, c.Jobs...)
 	}
-	if err := folderFor("--out", sel.out); err != nil {
+	if err := ensureOutputDir("--out", sel.out); err != nil {
 		return err
 	}
-	if err := folderFor("--png", f.pictures); err != nil {
+	if err := ensureOutputDir("--png", f.plotDir); err != nil {
 		return err
 	}
-	runs, err := playJobs(ctx, io, sel, jobs)
+	runs, err := runJobs(ctx, io, sel, jobs)
 	if err != nil {
 		return err
 	}
-	tellFailures(io, runs)
+	printFailures(io, runs)
 	result := vary.SweepOf(s, axes, cells, runs)
 	switch sel.format {
 	case "json":
@@ -119,8 +119,8 @@ func playSweep(ctx context.Context, io streams, sel selection, f sweepFlags, nam
 	default:
 		err = result.Text(io.out, textOptions(io.out))
 	}
-	if f.pictures != "" { // even if writing to stdout failed
-		err = errors.Join(err, drawAll(io.err, plots.OfSweep(result), f.pictures))
+	if f.plotDir != "" { // even if writing to stdout failed
+		err = errors.Join(err, drawAll(io.err, plots.OfSweep(result), f.plotDir))
 	}
 	return conclude(ctx, io, sel, len(runs), len(jobs), sweepCode(runs), err)
 }

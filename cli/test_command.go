@@ -71,7 +71,7 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(folderFor("--out", f.out), f.outputs.writable()); err != nil {
+	if err := errors.Join(ensureOutputDir("--out", f.out), f.outputs.writable()); err != nil {
 		return err
 	}
 	if f.update {
@@ -93,12 +93,12 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 		err = errors.Join(err, updateBaseline(io, f.baseline, result))
 	}
 	if err != nil {
-		fmt.Fprintln(io.err, "holdfast:", withStep(err))
+		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
 		if result.ExitCode != reports.ExitViolation {
 			result.ExitCode = reports.ExitError
 		}
 	}
-	return f.outputs.tell(io, result)
+	return f.outputs.publish(io, result)
 }
 
 // searchApplication returns the report of a search, or nil if it could not start.
@@ -115,12 +115,12 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 	search.Engine = engine.Engine{Subject: app.Subject{}, Command: testWorker, Workers: &engine.Workers{}}
 	defer search.Engine.Workers.Close()
 	bar := &progress{w: io.err, what: "running " + search.Name + " without faults", thing: "finding", things: "findings"}
-	bar.look, bar.color = lookOf(io.err, f.quiet)
+	bar.style, bar.color = progressStyleFor(io.err, f.quiet)
 	bar.start()
 	search.Planned, search.Ran = bar.planned, bar.step
 	search.Found = func(found *app.Finding) {
 		if !f.quiet {
-			bar.say("holdfast: found: " + found.Violation().Title)
+			bar.addFinding("holdfast: found: " + found.Violation().Title)
 		}
 	}
 	findings, cases := search.Run(ctx)
@@ -148,13 +148,13 @@ func writeTimeline(root string, f *app.Finding) error {
 // testWorkerVerb is the hidden command of the processes that execute an application's runs.
 const testWorkerVerb = "test-worker"
 
-func testWorker() *exec.Cmd { return again(testWorkerVerb) }
+func testWorker() *exec.Cmd { return selfCommand(testWorkerVerb) }
 
 func newTestWorker(std streams) *cobra.Command {
 	return workerProcess(testWorkerVerb, std, func(ctx context.Context, in io.Reader, out io.Writer) error {
 		var builder subprocess.Builder
-		if std.has.servers != nil && std.has.servers.LockMonitor != nil {
-			builder.Monitor = std.has.servers.LockMonitor()
+		if std.deps.servers != nil && std.deps.servers.LockMonitor != nil {
+			builder.Monitor = std.deps.servers.LockMonitor()
 		}
 		defer builder.Close()
 		return engine.Serve(ctx, app.Subject{Build: builder.Build}, in, out)

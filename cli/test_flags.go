@@ -63,8 +63,8 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.out, "out", "runs", `directory for the HTML timelines; "" writes none`)
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
 	f.outputs.flags(cmd)
-	marked(cmd, inputFile, "config", "baseline")
-	marked(cmd, redacted, "real", "setup", "check")
+	annotateFlags(cmd, inputFile, "config", "baseline")
+	annotateFlags(cmd, redacted, "real", "setup", "check")
 }
 
 // readConfig fills in the options that no flag has set.
@@ -133,7 +133,7 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 			return usage(tryTest, "--real %v", err)
 		}
 	}
-	return f.outputs.apart(cmd, append([]string{f.config, f.baseline}, f.Command...)...)
+	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.baseline}, f.Command...)...)
 }
 
 // search returns the search that the flags describe, without its engine.

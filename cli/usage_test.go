@@ -104,7 +104,7 @@ func TestScenariosThatWouldOverwriteEachOther(t *testing.T) {
 // TestExamplesParse keeps help texts honest: every command line that they
 // show is understood, down to its flags and words.
 func TestExamplesParse(t *testing.T) {
-	root := newRoot(streams{has: stocked(t)})
+	root := newRoot(streams{deps: stocked(t)})
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("my-scenario.yaml", []byte("name: my-scenario\nabout: Nothing breaks.\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -136,7 +136,7 @@ func parses(t *testing.T, line string) {
 		t.Errorf("%q is no command line of holdfast", line)
 		return
 	}
-	root := newRoot(streams{has: stocked(t)})
+	root := newRoot(streams{deps: stocked(t)})
 	var ran *cobra.Command
 	var args []string
 	commands := []*cobra.Command{root}
@@ -150,7 +150,7 @@ func parses(t *testing.T, line string) {
 		t.Errorf("%q: %v", line, err)
 		return
 	}
-	sel := selection{has: stocked(t), seeds: 1}
+	sel := selection{deps: stocked(t), seeds: 1}
 	world := string(cluster.Sim)
 	for flag, into := range map[string]*string{"on": &world, "format": &sel.format, "topology": &sel.topology} {
 		if f := ran.Flags().Lookup(flag); f != nil && f.Value.String() != "" {

@@ -50,7 +50,7 @@ func packageVersion(v string) string {
 }
 
 // pseudoVersion captures the commit of a pseudo-version: v0.0.0-20261222162613-9e7dfab249dd.
-var pseudo = regexp.MustCompile(`\d{14}-([0-9a-f]{12})(\+.*)?$`)
+var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})(\+.*)?$`)
 
 // builtFrom returns holdfast's version and commit from the build information, in which holdfast is
 // the main module or a dependency. Only a build in a Git checkout records the full commit hash.
@@ -72,7 +72,7 @@ func builtFrom(info *debug.BuildInfo) (version, commit string) {
 			}
 		}
 	}
-	if found := pseudo.FindStringSubmatch(m.Version); found != nil {
+	if found := pseudoVersion.FindStringSubmatch(m.Version); found != nil {
 		commit = cmp.Or(commit, found[1])
 	}
 	if commit == "" && len(m.Version) > 1 && m.Version[0] == 'v' {

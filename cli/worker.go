@@ -8,12 +8,12 @@ import (
 
 func newWorker(io streams) *cobra.Command {
 	return &cobra.Command{
-		Use: io.has.servers.WorkerVerb, Hidden: true, Args: noArgs,
+		Use: io.deps.servers.WorkerVerb, Hidden: true, Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if io.has.own != nil {
-				io.has.own.isClient = true
+			if io.deps.own != nil {
+				io.deps.own.isClient = true
 			}
-			return gotest.ServeClient(cmd.Context(), io.has.servers.Work, io.has.Find, io.in, io.out)
+			return gotest.ServeClient(cmd.Context(), io.deps.servers.Work, io.deps.Find, io.in, io.out)
 		},
 	}
 }

@@ -9,20 +9,20 @@ import (
 // keys: the one used first keeps the plain name, and the other gets a suffix. The zero value is ready to
 // use and safe for concurrent use.
 type KeyNames struct {
-	mu    sync.Mutex
-	homes map[string]int // the database in which each name was first used
+	mu      sync.Mutex
+	firstDB map[string]int // the database in which each name was first used
 }
 
 // Of returns the history's name for a key in a database.
 func (k *KeyNames) Of(db int, name string) string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.homes == nil {
-		k.homes = map[string]int{}
+	if k.firstDB == nil {
+		k.firstDB = map[string]int{}
 	}
-	home, known := k.homes[name]
+	home, known := k.firstDB[name]
 	if !known {
-		k.homes[name] = db
+		k.firstDB[name] = db
 	}
 	if !known || home == db {
 		return name

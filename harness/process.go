@@ -159,7 +159,7 @@ func (r *procRun) End(ctx context.Context, sound bool) error {
 func (r *procRun) Close() error { return errors.Join(r.failure(), r.close()) }
 
 // limitEvents stops the run when it exceeds its event limit.
-func (r *procRun) bounded(history.Event) {
+func (r *procRun) limitEvents(history.Event) {
 	if r.events.Add(1) == int64(r.cfg.MostEvents)+1 {
 		r.fail(r.cfg.TooMany())
 	}
@@ -206,7 +206,7 @@ func (r *procRun) setUp(ctx context.Context) error {
 	}
 	r.store = store
 	r.run = play.NewRun(cfg, r.clock, store, r.fail)
-	r.run.Recorder.Observe(r.bounded)
+	r.run.Recorder.Observe(r.limitEvents)
 	existing := r.where.existing
 	if r.where.name == cluster.External {
 		existing = existing[:nodes]
@@ -265,7 +265,7 @@ func (r *procRun) promoted(old, name string, at, announced int64) {
 // Begin implements [play.Stage]. It resets the clock to exclude the startup of servers and workers.
 // Faults at time zero are injected before any client starts.
 func (r *procRun) Begin(strike func()) error {
-	b := beginning{Start: process.Monotonic()}
+	b := startMessage{Start: process.Monotonic()}
 	r.start.Store(b.Start)
 	r.begun.Store(true)
 	r.stalls.watch(r.world, b.Start)
@@ -319,7 +319,7 @@ func (r *procRun) Finish(givenUp bool) (leaks []string) {
 	r.mu.Lock()
 	r.stopping = true
 	for _, w := range r.workers {
-		_, _ = io.WriteString(w.in, wordStop+"\n") // fails only if the worker has already exited
+		_, _ = io.WriteString(w.in, msgStop+"\n") // fails only if the worker has already exited
 	}
 	r.mu.Unlock()
 	if givenUp || r.failure() != nil {

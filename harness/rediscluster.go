@@ -14,7 +14,7 @@ import (
 // clusterNode returns a Redis Cluster as a single node that connects with go-redis's cluster client.
 // A lock that uses only the address, or dials by itself, reaches the first node and gets MOVED
 // replies for the slots of the others.
-func (a *assignment) whole() impl.Node {
+func (a *assignment) clusterNode() impl.Node {
 	n := a.node(a.Nodes[0])
 	n.Name = "cluster"
 	own := map[string]string{} // the client's proxies, by the addresses that the nodes announce

@@ -24,7 +24,7 @@ func TestRetriesThatAreOff(t *testing.T) {
 		var sets atomic.Int32
 		addr := deafServer(t, &sets)
 		a := &assignment{Client: "c1", Nodes: []endpoint{{Name: "n1", Addr: addr, Known: addr}}}
-		n := a.whole()
+		n := a.clusterNode()
 		o := n.Options()
 		o.MaxRetries, o.ReadTimeout, o.DialerRetries = c.retries, 200*time.Millisecond, 1
 		client := n.Client(o)

@@ -16,19 +16,19 @@ import (
 
 // sentinelConfig tells a client how to find the primary through Sentinel. Routes maps each address
 // that the servers announce to the client's own proxy. Sentinels has announced addresses too.
-type watched struct {
+type sentinelConfig struct {
 	Master    string            `json:"master"`
 	Sentinels []string          `json:"sentinels"`
 	Routes    map[string]string `json:"routes"`
 }
 
 // sentinelConfigFor returns a client's configuration, or nil if the topology has no sentinels.
-func watchedBy(w *process.World, client string) *watched {
+func sentinelConfigFor(w *process.World, client string) *sentinelConfig {
 	witnesses := w.Witnesses()
 	if w.Topology() != cluster.Sentinel {
 		return nil
 	}
-	s := &watched{Master: process.MasterName, Routes: map[string]string{}}
+	s := &sentinelConfig{Master: process.MasterName, Routes: map[string]string{}}
 	at := w.Endpoints(client)
 	for addr, name := range w.Announced() {
 		s.Routes[addr] = at[name]
@@ -41,7 +41,7 @@ func watchedBy(w *process.World, client string) *watched {
 }
 
 // node returns the primary as an [impl.Node].
-func (s *watched) node(name, client string) impl.Node {
+func (s *sentinelConfig) node(name, client string) impl.Node {
 	d := &impl.Discovery{MasterName: s.Master, Addrs: s.Sentinels, Dial: s.dial}
 	dialPrimary := func(ctx context.Context) (net.Conn, error) { return redisclient.DialPrimary(ctx, d) }
 	return impl.Node{
@@ -60,7 +60,7 @@ func (s *watched) node(name, client string) impl.Node {
 }
 
 // dial connects to an announced address through the client's own proxy.
-func (s *watched) dial(ctx context.Context, addr string) (net.Conn, error) {
+func (s *sentinelConfig) dial(ctx context.Context, addr string) (net.Conn, error) {
 	own, ok := s.Routes[addr]
 	if !ok {
 		return nil, fmt.Errorf("dial %s: no server announces that address", addr)

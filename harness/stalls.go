@@ -19,23 +19,23 @@ import (
 // and measures how late it wakes, the servers by package process. Significant stalls go into the history.
 
 // probeInterval is how long that goroutine sleeps at a time. It costs about 1% of a core.
-const nap = 10 * time.Millisecond
+const probeInterval = 10 * time.Millisecond
 
 // measureDelays records how late a goroutine of this process wakes, until ctx is done. While a lock's
 // adapter process is computing, all time counts as lost: on a busy machine a JVM can load classes for
 // seconds while this goroutine still wakes on time.
-func doze(ctx context.Context, l *ledger, locks ...impl.Lock) {
+func measureDelays(ctx context.Context, l *stallTracker, locks ...impl.Lock) {
 	var naps, computing int // computing counts consecutive CPU checks
-	for from := process.Monotonic(); wait.For(ctx, nap) == nil; {
+	for from := process.Monotonic(); wait.For(ctx, probeInterval) == nil; {
 		to := process.Monotonic()
-		if naps++; naps%napsALook == 0 {
+		if naps++; naps%probesPerCPUCheck == 0 {
 			if computing++; !slices.ContainsFunc(locks, computes) {
 				computing = 0
 			}
 		}
 		lost := time.Duration(to - from)
 		if computing < 2 {
-			lost = max(0, lost-nap)
+			lost = max(0, lost-probeInterval)
 		}
 		l.add(from, to, lost)
 		from = to
@@ -44,7 +44,7 @@ func doze(ctx context.Context, l *ledger, locks ...impl.Lock) {
 }
 
 // probesPerCPUCheck spaces out the checks of an adapter process, which read one file per thread.
-const napsALook = 5
+const probesPerCPUCheck = 5
 
 func computes(lock impl.Lock) bool {
 	program, ok := lock.(interface{ Computes() bool })
@@ -55,87 +55,87 @@ const (
 	// A slot with many short waits is busy if at least 1/busyShare of it is lost. An idle machine loses 2%.
 	busyShare = 5
 	// longWaitSlots is the length, in slots, from which a single wait is reported as its own stall.
-	aloneFrom = 4
+	longWaitSlots = 4
 )
 
 // slotOf returns the interval over which short waits are summed: about TTL/20, which is Redlock's
 // timeout per node and also the judge's tolerance.
 func slotOf(ttl time.Duration) time.Duration {
-	return min(max(ttl/20, 2*nap), 100*time.Millisecond)
+	return min(max(ttl/20, 2*probeInterval), 100*time.Millisecond)
 }
 
 // stallTracker turns the waits of one component, added in time order, into stalls. A long wait is a
 // stall by itself, and consecutive busy slots are merged into one.
-type ledger struct {
+type stallTracker struct {
 	on    string
 	start int64 // of the run
 	slot  time.Duration
-	tell  func(history.Event)
+	emit  func(history.Event)
 
-	now, busy stretch
+	now, busy lossInterval
 	lost      atomic.Int64 // total, excluding waits as short as an idle machine's
 }
 
 // lossInterval is an interval of which a part was lost to waiting.
-type stretch struct {
+type lossInterval struct {
 	from, to      int64
 	lost, longest time.Duration
 }
 
-func (s stretch) length() time.Duration { return time.Duration(s.to - s.from) }
+func (s lossInterval) length() time.Duration { return time.Duration(s.to - s.from) }
 
-func (s stretch) and(o stretch) stretch {
+func (s lossInterval) merge(o lossInterval) lossInterval {
 	if s.to == 0 {
 		return o
 	}
-	return stretch{from: min(s.from, o.from), to: o.to, lost: s.lost + o.lost, longest: max(s.longest, o.longest)}
+	return lossInterval{from: min(s.from, o.from), to: o.to, lost: s.lost + o.lost, longest: max(s.longest, o.longest)}
 }
 
 // add records the time lost between from and to.
-func (l *ledger) add(from, to int64, lost time.Duration) {
-	if lost > nap/busyShare {
+func (l *stallTracker) add(from, to int64, lost time.Duration) {
+	if lost > probeInterval/busyShare {
 		l.lost.Add(int64(lost))
 	}
-	if lost >= aloneFrom*l.slot {
+	if lost >= longWaitSlots*l.slot {
 		l.flush()
-		l.out(stretch{from: to - int64(lost), to: to, lost: lost, longest: lost})
+		l.emitStall(lossInterval{from: to - int64(lost), to: to, lost: lost, longest: lost})
 		return
 	}
-	l.now = l.now.and(stretch{from: min(from, to-int64(lost)), to: to, lost: lost, longest: lost})
+	l.now = l.now.merge(lossInterval{from: min(from, to-int64(lost)), to: to, lost: lost, longest: lost})
 	if l.now.length() >= l.slot {
-		l.shut()
+		l.closeSlot()
 	}
 }
 
 // closeSlot ends the current slot. A busy slot extends the current stall, and a quiet one ends it.
-func (l *ledger) shut() {
+func (l *stallTracker) closeSlot() {
 	slot := l.now
-	l.now = stretch{}
+	l.now = lossInterval{}
 	if slot.lost*busyShare >= slot.length() && slot.lost > 0 {
-		l.busy = l.busy.and(slot)
+		l.busy = l.busy.merge(slot)
 		return
 	}
-	l.out(l.busy)
-	l.busy = stretch{}
+	l.emitStall(l.busy)
+	l.busy = lossInterval{}
 }
 
 // flush emits any pending stall.
-func (l *ledger) flush() {
-	l.shut()
-	l.out(l.busy)
-	l.busy = stretch{}
+func (l *stallTracker) flush() {
+	l.closeSlot()
+	l.emitStall(l.busy)
+	l.busy = lossInterval{}
 }
 
-func (l *ledger) out(s stretch) {
+func (l *stallTracker) emitStall(s lossInterval) {
 	if s.lost >= l.slot {
-		l.tell(history.Event{T: s.from - l.start, Stall: &history.Stall{On: l.on, For: s.length(), Lost: min(s.lost, s.length()), Longest: s.longest}})
+		l.emit(history.Event{T: s.from - l.start, Stall: &history.Stall{On: l.on, For: s.length(), Lost: min(s.lost, s.length()), Longest: s.longest}})
 	}
 }
 
 // stalls collects the stalls of a run.
 type stalls struct {
 	slot time.Duration
-	own  *ledger // of this process
+	own  *stallTracker // of this process
 	end  context.CancelFunc
 	all  sync.WaitGroup
 
@@ -146,12 +146,12 @@ type stalls struct {
 // watch begins to measure this process and the servers.
 func (s *stalls) watch(w *process.World, start int64) {
 	ctx, cancel := context.WithCancel(context.Background())
-	s.own, s.end = s.ledger(history.Harness, start), cancel
-	s.all.Go(func() { doze(ctx, s.own) })
+	s.own, s.end = s.newTracker(history.Harness, start), cancel
+	s.all.Go(func() { measureDelays(ctx, s.own) })
 	s.all.Go(func() {
-		ledgers := map[string]*ledger{}
+		ledgers := map[string]*stallTracker{}
 		for _, name := range w.Nodes() {
-			ledgers[name] = s.ledger(name, start)
+			ledgers[name] = s.newTracker(name, start)
 		}
 		w.FollowWaits(ctx, func(server string, from, to int64, lost time.Duration) {
 			if l := ledgers[server]; l != nil {
@@ -164,8 +164,8 @@ func (s *stalls) watch(w *process.World, start int64) {
 	})
 }
 
-func (s *stalls) ledger(on string, start int64) *ledger {
-	return &ledger{on: on, start: start, slot: s.slot, tell: s.add}
+func (s *stalls) newTracker(on string, start int64) *stallTracker {
+	return &stallTracker{on: on, start: start, slot: s.slot, emit: s.add}
 }
 
 // add records a stall of any component, including a client.
@@ -193,7 +193,7 @@ func (s *stalls) record(r *history.Recorder) {
 		end = max(end, ev.T)
 	}
 	for _, ev := range s.events {
-		for _, left := range without(ev, pauses[ev.Stall.On]) {
+		for _, left := range subtractPauses(ev, pauses[ev.Stall.On]) {
 			if left.Stall.Lost >= s.slot && left.T < end { // later stalls come from stopping the servers
 				r.Append(left)
 			}
@@ -232,7 +232,7 @@ func pausesOf(events []history.Event) map[string][]span {
 
 // subtractPauses removes pauses from a stall. A continuous stall is split around them. In a stall made
 // of many short waits their positions are unknown, so the whole overlap is subtracted from the lost time.
-func without(ev history.Event, pauses []span) []history.Event {
+func subtractPauses(ev history.Event, pauses []span) []history.Event {
 	left := []span{{from: ev.T, to: ev.T + int64(ev.Stall.For)}}
 	lost := int64(ev.Stall.Lost)
 	for _, p := range pauses {

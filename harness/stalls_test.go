@@ -42,7 +42,7 @@ func TestLedger(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var got []history.Event
-			l := &ledger{on: "c1", start: 1000 * ms, slot: 50 * time.Millisecond, tell: func(ev history.Event) { got = append(got, ev) }}
+			l := &stallTracker{on: "c1", start: 1000 * ms, slot: 50 * time.Millisecond, emit: func(ev history.Event) { got = append(got, ev) }}
 			now := 1000 * ms
 			for _, w := range tt.waits {
 				for range w.times {

@@ -60,7 +60,7 @@ func converse(t *testing.T, change func(*assignment)) *conversation {
 			AcquireTimeout: nemesis.TTLs(1), CallTimeout: nemesis.TTLs(1), WriteTimeout: nemesis.TTLs(1),
 		},
 		Nodes: []endpoint{{Name: "n1", Addr: miniredis.RunT(t).Addr()}}, Resource: ln.Addr().String(),
-		Await: moments{{}},
+		Await: triggerSet{{}},
 	}
 	if change != nil {
 		change(&a)
@@ -98,11 +98,11 @@ func (c *conversation) say(v any) {
 // begin waits for ready and lets the worker begin.
 func (c *conversation) begin() {
 	c.t.Helper()
-	if line, err := c.out.ReadString('\n'); err != nil || line != wordReady+"\n" {
+	if line, err := c.out.ReadString('\n'); err != nil || line != msgReady+"\n" {
 		c.t.Fatalf("instead of ready it said %q, %v", line, err)
 	}
 	now := process.Monotonic()
-	c.say(beginning{Start: now, Clients: now})
+	c.say(startMessage{Start: now, Clients: now})
 }
 
 // next reads one event.
@@ -147,13 +147,13 @@ func TestWorkerWaitsForEachAck(t *testing.T) {
 		if n := c.out.Buffered(); n > 0 {
 			t.Fatalf("after %s, %d more bytes came before the ack", w, n)
 		}
-		c.say(wordAck)
+		c.say(msgAck)
 	}
-	c.say(wordStop)
+	c.say(msgStop)
 	if op := c.next(); op.F != history.Release || op.Type != history.OK {
 		t.Fatalf("it was stopped in its round, and went on with %+v", op)
 	}
-	c.say(wordAck)
+	c.say(msgAck)
 	if err := c.end(); err != nil {
 		t.Error(err)
 	}
@@ -166,7 +166,7 @@ func TestWorkerWaitsOnlyWhereFaultsMayStrike(t *testing.T) {
 		{When: nemesis.Trigger{Op: history.Write, Type: history.Invoke}, Fault: nemesis.Pause{}},
 		{When: nemesis.Trigger{At: nemesis.TTLs(1)}, Fault: nemesis.Pause{}},
 	}}
-	c := converse(t, func(a *assignment) { a.Await = momentsOf(s.Nemesis) })
+	c := converse(t, func(a *assignment) { a.Await = triggersOf(s.Nemesis) })
 	c.begin()
 	for range 2 {
 		for _, want := range []string{"acquire invoke", "acquire ok", "read invoke", "read ok", "worked note", "write invoke"} {
@@ -179,15 +179,15 @@ func TestWorkerWaitsOnlyWhereFaultsMayStrike(t *testing.T) {
 		if n := c.out.Buffered(); n > 0 {
 			t.Fatalf("%d more bytes came before the ack", n)
 		}
-		c.say(wordAck)
+		c.say(msgAck)
 		for range 3 {
 			c.next() // write ok, release invoke, release ok
 		}
 	}
-	c.say(wordStop)
+	c.say(msgStop)
 	go func() { // the round under way still waits at its write
 		for {
-			if _, err := io.WriteString(c.in, wordAck+"\n"); err != nil {
+			if _, err := io.WriteString(c.in, msgAck+"\n"); err != nil {
 				return
 			}
 			time.Sleep(100 * time.Millisecond)
@@ -220,7 +220,7 @@ func TestWorkerEndsWithItsHarness(t *testing.T) {
 	c.begin()
 	for range 4 {
 		c.next()
-		c.say(wordAck)
+		c.say(msgAck)
 	}
 	_ = c.in.Close()
 	if err := c.end(); err != nil {
@@ -251,14 +251,14 @@ func TestWorkerRefusesNonsense(t *testing.T) {
 			t.Errorf("%s: %v, want %q", name, err, c.say)
 		}
 	}
-	for _, word := range []string{"akc", wordAck + "\n" + wordAck} {
+	for _, word := range []string{"akc", msgAck + "\n" + msgAck} {
 		c := converse(t, nil)
 		c.begin()
 		c.next()
 		c.say(word)
 		go func() { // the round may go on
 			for {
-				if _, err := io.WriteString(c.in, wordAck+"\n"); err != nil {
+				if _, err := io.WriteString(c.in, msgAck+"\n"); err != nil {
 					return
 				}
 				time.Sleep(time.Millisecond)

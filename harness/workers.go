@@ -19,13 +19,13 @@ import (
 
 // worker is the harness's handle on a client process.
 type worker struct {
-	name  string
-	in    io.WriteCloser
-	out   *io.PipeWriter
-	ready chan struct{} // closed when the worker reports that it is ready
-	ended bool          // guarded by procRun.mu
-	cmd   *exec.Cmd
-	said  *blame.LastWords
+	name   string
+	in     io.WriteCloser
+	out    *io.PipeWriter
+	ready  chan struct{} // closed when the worker reports that it is ready
+	ended  bool          // guarded by procRun.mu
+	cmd    *exec.Cmd
+	stderr *blame.LastWords
 }
 
 // readyLimit is the timeout for workers to start.
@@ -76,8 +76,8 @@ func (r *procRun) startWorker(self string, index int, name string) error {
 	}
 	rd, wr := io.Pipe()
 	cmd.Stdout = wr
-	w := &worker{name: name, in: in, out: wr, ready: make(chan struct{}), cmd: cmd, said: &blame.LastWords{}}
-	cmd.Stderr = w.said
+	w := &worker{name: name, in: in, out: wr, ready: make(chan struct{}), cmd: cmd, stderr: &blame.LastWords{}}
+	cmd.Stderr = w.stderr
 	line, err := json.Marshal(r.assign(index, name))
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func (r *procRun) assign(index int, name string) assignment {
 	a := assignment{
 		Client: name, Index: index, Clients: cfg.Scenario.Clients, Lock: cmp.Or(cfg.Lock.File, cfg.Lock.Name),
 		TTL: cfg.TTL, Seed: cfg.Seed, Workload: cfg.Scenario.Workload, Mark: r.mark,
-		Await: momentsOf(cfg.Plan()),
+		Await: triggersOf(cfg.Plan()),
 		Wait:  time.Duration(index) * cfg.Scenario.Workload.Stagger.Of(cfg.TTL),
 	}
 	at, known := r.world.Endpoints(name), map[string]string{}
@@ -114,7 +114,7 @@ func (r *procRun) assign(index int, name string) assignment {
 		a.Nodes = append(a.Nodes, e)
 	}
 	a.Cluster = cfg.Topology == cluster.RedisCluster && !cfg.Lock.Quorum
-	a.Watched = watchedBy(r.world, name)
+	a.Watched = sentinelConfigFor(r.world, name)
 	a.Resource = at[cluster.Resource]
 	return a
 }
@@ -125,12 +125,12 @@ func (r *procRun) serve(w *worker, rd *bufio.Reader) {
 	if err != nil {
 		return // exited reports the cause
 	}
-	if first != wordReady+"\n" {
+	if first != msgReady+"\n" {
 		r.fail(fmt.Errorf("client %s sent %q before it was ready", w.name, first))
 		return
 	}
 	close(w.ready)
-	await := momentsOf(r.cfg.Plan())
+	await := triggersOf(r.cfg.Plan())
 	for {
 		line, err := rd.ReadBytes('\n')
 		if err != nil {
@@ -146,10 +146,10 @@ func (r *procRun) serve(w *worker, rd *bufio.Reader) {
 			continue
 		}
 		r.run.Recorder.Append(ev)
-		if !await.have(ev) {
+		if !await.matches(ev) {
 			continue
 		}
-		if _, err := w.in.Write([]byte(wordAck + "\n")); err != nil {
+		if _, err := w.in.Write([]byte(msgAck + "\n")); err != nil {
 			return // the process has died; exited reports the cause
 		}
 	}
@@ -181,11 +181,11 @@ func (r *procRun) exited(name string, err error) {
 	if early {
 		r.run.Recorder.Record(history.Event{Op: &history.Op{Process: -1, Client: name, F: history.Crash, Type: history.Note}})
 	}
-	switch lock := blame.Process(w.cmd.ProcessState, w.said.String()); {
+	switch lock := blame.Process(w.cmd.ProcessState, w.stderr.String()); {
 	case lock != nil:
 		err = lock
-	case w.said.String() != "":
-		err = fmt.Errorf("%w\n%s", err, w.said)
+	case w.stderr.String() != "":
+		err = fmt.Errorf("%w\n%s", err, w.stderr)
 	}
 	r.fail(fmt.Errorf("client %s exited unexpectedly: %w", name, err))
 }

@@ -56,7 +56,7 @@ func NewEncoder(w io.Writer, h Header) (*Encoder, error) {
 func (e *Encoder) Encode(ev Event) error { return e.encode(&ev) }
 
 func (e *Encoder) encode(ev *Event) error {
-	if err := ev.onePart(); err != nil {
+	if err := ev.checkOnePart(); err != nil {
 		return fmt.Errorf("line %d: %w", e.line+1, err)
 	}
 	e.buf = append(appendEvent(e.buf[:0], ev), '\n')
@@ -87,7 +87,7 @@ func encodeLine(v any) ([]byte, error) {
 }
 
 // checkOnePart returns an error unless exactly one part of the event is set.
-func (e *Event) onePart() error {
+func (e *Event) checkOnePart() error {
 	parts := 0
 	for _, set := range []bool{e.Op != nil, e.Nemesis != nil, e.Server != nil, e.Resource != nil, e.Stall != nil} {
 		if set {
@@ -132,7 +132,7 @@ func NewDecoder(r io.Reader) (*Decoder, error) {
 	if s.Schema != Schema {
 		return nil, fmt.Errorf("line 1: the schema is %q, want %q", s.Schema, Schema)
 	}
-	if err := strict(b, &d.header); err != nil {
+	if err := decodeStrict(b, &d.header); err != nil {
 		return nil, fmt.Errorf("line 1: cannot parse the header: %w", err)
 	}
 	d.events, d.header.Events = d.header.Events, 0 // describes the file, not the run
@@ -168,10 +168,10 @@ func (d *Decoder) decode() (Event, error) {
 		return Event{}, fmt.Errorf("line %d: the file has more events than the %d that its header declares", d.line, d.events)
 	}
 	var e Event
-	if err := strict(b, &e); err != nil {
+	if err := decodeStrict(b, &e); err != nil {
 		return Event{}, fmt.Errorf("line %d: %w", d.line, err)
 	}
-	if err := e.onePart(); err != nil {
+	if err := e.checkOnePart(); err != nil {
 		return Event{}, fmt.Errorf("line %d: %w", d.line, err)
 	}
 	return e, nil
@@ -182,7 +182,7 @@ func (d *Decoder) decode() (Event, error) {
 func (d *Decoder) next() ([]byte, error) {
 	b, err := d.r.ReadSlice('\n')
 	if err == bufio.ErrBufferFull {
-		b, err = d.long(bytes.Clone(b))
+		b, err = d.readLongLine(bytes.Clone(b))
 	}
 	switch {
 	case err == io.EOF && len(bytes.TrimSpace(b)) == 0:
@@ -200,7 +200,7 @@ func (d *Decoder) next() ([]byte, error) {
 		return nil, fmt.Errorf("line %d: invalid UTF-8: the file uses another encoding; save it as UTF-8", d.line)
 	case len(bytes.TrimSpace(b)) > 0:
 		return b, nil
-	case d.over():
+	case d.onlyBlankLinesLeft():
 		d.line--
 		return nil, io.EOF
 	}
@@ -208,7 +208,7 @@ func (d *Decoder) next() ([]byte, error) {
 }
 
 // onlyBlankLinesLeft reports whether the rest of the input is blank.
-func (d *Decoder) over() bool {
+func (d *Decoder) onlyBlankLinesLeft() bool {
 	for {
 		b, err := d.r.ReadByte()
 		switch {
@@ -221,7 +221,7 @@ func (d *Decoder) over() bool {
 }
 
 // readLongLine reads the rest of a line that is longer than the buffer.
-func (d *Decoder) long(line []byte) ([]byte, error) {
+func (d *Decoder) readLongLine(line []byte) ([]byte, error) {
 	for {
 		more, err := d.r.ReadSlice('\n')
 		line = append(line, more...)
@@ -235,7 +235,7 @@ func (d *Decoder) long(line []byte) ([]byte, error) {
 }
 
 // decodeStrict decodes one JSON value, rejecting unknown fields and trailing text.
-func strict(b []byte, v any) error {
+func decodeStrict(b []byte, v any) error {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(v); err != nil {

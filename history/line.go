@@ -40,9 +40,9 @@ func (o *object) op(v *Op) {
 	o.textIfAny("mode", v.Mode)
 	o.numberIfAny("acq", int64(v.Acq))
 	o.fence(v.Fence)
-	o.numberIfTold("until", v.Until)
-	o.numberIfTold("deadline", v.Deadline)
-	o.numberIfTold("version", v.Version)
+	o.numberIfSet("until", v.Until)
+	o.numberIfSet("deadline", v.Deadline)
+	o.numberIfSet("version", v.Version)
 	o.textIfAny("code", v.Code)
 	o.textIfAny("error", v.Error)
 	if v.Running {
@@ -141,7 +141,7 @@ func (o *object) numberIfAny(name string, v int64) {
 	}
 }
 
-func (o *object) numberIfTold(name string, v *int64) {
+func (o *object) numberIfSet(name string, v *int64) {
 	if v != nil {
 		o.number(name, *v)
 	}

@@ -63,7 +63,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	if err := WriteAll(&b, sample()); err != nil {
 		t.Fatal(err)
 	}
-	for way, file := range saved.Ways(b.String()) {
+	for way, file := range saved.Variants(b.String()) {
 		h, err := ReadAll(bytes.NewReader(file))
 		if err != nil || h.SHA256() != sample().SHA256() {
 			t.Errorf("%s: %v", way, err)

@@ -22,12 +22,12 @@ type Recorder struct {
 }
 
 // initialCapacity is the number of events in a short run.
-const usual = 512
+const initialCapacity = 512
 
 // NewRecorder returns a recorder that timestamps events with clock, which returns nanoseconds
 // since the start of the run. If clock is nil, Record keeps each event's T.
 func NewRecorder(clock func() int64) *Recorder {
-	return &Recorder{clock: clock, events: make([]Event, 0, usual)}
+	return &Recorder{clock: clock, events: make([]Event, 0, initialCapacity)}
 }
 
 // SetHeader sets the header that [Recorder.History] and [Recorder.Finish] return with the

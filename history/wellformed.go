@@ -35,10 +35,10 @@ const Longest = 100 * 365 * 24 * time.Hour
 // An invoke without a completion is valid anywhere: the run was stopped or the client crashed,
 // and the call is treated as info.
 func Validate(h *History) []Problem {
-	f := &form{
-		processes: map[int]*processForm{},
-		acqs:      map[int]*acqForm{},
-		faults:    map[int]*faultForm{},
+	f := &validator{
+		processes: map[int]*processState{},
+		acqs:      map[int]*acqState{},
+		faults:    map[int]*faultState{},
 	}
 	f.header(&h.Header)
 	last := int64(0)
@@ -60,35 +60,35 @@ func Validate(h *History) []Problem {
 }
 
 // validator holds the state of one pass over a history.
-type form struct {
-	index     int
-	problems  []Problem
-	processes map[int]*processForm
-	acqs      map[int]*acqForm
-	faults    map[int]*faultForm
-	final     bool
-	kept      *int64 // the resource's current version; nil before its first event
+type validator struct {
+	index           int
+	problems        []Problem
+	processes       map[int]*processState
+	acqs            map[int]*acqState
+	faults          map[int]*faultState
+	final           bool
+	resourceVersion *int64 // the resource's current version; nil before its first event
 }
 
-type processForm struct {
+type processState struct {
 	client  string
 	pending *Op
 	// ended is the reason why the process may have no more events, or empty.
 	ended string
 }
 
-type acqForm struct{ client, lock string }
+type acqState struct{ client, lock string }
 
-type faultForm struct {
+type faultState struct {
 	fault   string
 	stopped bool
 }
 
-func (f *form) problem(format string, args ...any) {
+func (f *validator) problem(format string, args ...any) {
 	f.problems = append(f.problems, Problem{Index: f.index, Text: fmt.Sprintf(format, args...)})
 }
 
-func (f *form) header(h *Header) {
+func (f *validator) header(h *Header) {
 	f.index = -1
 	if h.Schema != Schema {
 		f.problem("the schema is %q, want %q", h.Schema, Schema)
@@ -130,8 +130,8 @@ func (f *form) header(h *Header) {
 	}
 }
 
-func (f *form) event(e *Event) {
-	if err := e.onePart(); err != nil {
+func (f *validator) event(e *Event) {
+	if err := e.checkOnePart(); err != nil {
 		f.problem("%v", err)
 		return
 	}
@@ -149,7 +149,7 @@ func (f *form) event(e *Event) {
 	}
 }
 
-func (f *form) stall(s *Stall) {
+func (f *validator) stall(s *Stall) {
 	if s.On == "" {
 		f.problem("a stall event names no participant")
 	}
@@ -163,7 +163,7 @@ var (
 	notes = []string{Lost, Check, Abandon, Renewal, Worked, Crash, Phase}
 )
 
-func (f *form) op(op *Op) {
+func (f *validator) op(op *Op) {
 	if op.Type == Note {
 		f.note(op)
 		return
@@ -188,10 +188,10 @@ func (f *form) op(op *Op) {
 	f.complete(p, op)
 }
 
-func (f *form) process(op *Op) *processForm {
+func (f *validator) process(op *Op) *processState {
 	p := f.processes[op.Process]
 	if p == nil {
-		p = &processForm{client: op.Client}
+		p = &processState{client: op.Client}
 		f.processes[op.Process] = p
 	}
 	if op.Client == "" {
@@ -202,13 +202,13 @@ func (f *form) process(op *Op) *processForm {
 	return p
 }
 
-func (f *form) invoke(p *processForm, op *Op) {
+func (f *validator) invoke(p *processState, op *Op) {
 	if p.pending != nil {
 		f.problem("process %d invokes %s while its %s has not completed", op.Process, op.F, p.pending.F)
 	}
 	p.pending = op
 	if op.F != Acquire {
-		f.known(op)
+		f.checkAcquisition(op)
 		return
 	}
 	if !slices.Contains([]string{"", Reading, Writing}, op.Mode) {
@@ -220,11 +220,11 @@ func (f *form) invoke(p *processForm, op *Op) {
 	case f.acqs[op.Acq] != nil:
 		f.problem("acquisition %d was already invoked", op.Acq)
 	default:
-		f.acqs[op.Acq] = &acqForm{client: op.Client, lock: op.Lock}
+		f.acqs[op.Acq] = &acqState{client: op.Client, lock: op.Lock}
 	}
 }
 
-func (f *form) complete(p *processForm, op *Op) {
+func (f *validator) complete(p *processState, op *Op) {
 	in := p.pending
 	p.pending = nil
 	switch {
@@ -241,7 +241,7 @@ func (f *form) complete(p *processForm, op *Op) {
 }
 
 // checkAcquisition checks that an op or note refers to an acquisition of its own client.
-func (f *form) known(op *Op) {
+func (f *validator) checkAcquisition(op *Op) {
 	a := f.acqs[op.Acq]
 	switch {
 	case a == nil:
@@ -255,25 +255,25 @@ func (f *form) known(op *Op) {
 
 // note checks a standalone event. A loss notice arrives on its own goroutine, so it may
 // appear in the middle of a call or after the process's last call.
-func (f *form) note(op *Op) {
+func (f *validator) note(op *Op) {
 	switch op.F {
 	case Phase:
 		f.phase(op)
 	case Crash:
 		f.crash(op)
 	case Lost:
-		f.known(op)
+		f.checkAcquisition(op)
 	case Check, Abandon, Renewal, Worked:
 		if p := f.process(op); p.ended != "" {
 			f.problem("note %s by process %d, which ended: %s", op.F, op.Process, p.ended)
 		}
-		f.known(op)
+		f.checkAcquisition(op)
 	default:
 		f.problem("the note %q is not one of %s", op.F, strings.Join(notes, ", "))
 	}
 }
 
-func (f *form) phase(op *Op) {
+func (f *validator) phase(op *Op) {
 	if op.Error == "" {
 		f.problem("a phase note names no phase")
 	}
@@ -287,7 +287,7 @@ func (f *form) phase(op *Op) {
 
 // crash ends all processes of the client that have been seen so far. The
 // client may be started again; its threads are new processes then.
-func (f *form) crash(op *Op) {
+func (f *validator) crash(op *Op) {
 	if op.Client == "" {
 		f.problem("a crash note names no client")
 		return
@@ -299,7 +299,7 @@ func (f *form) crash(op *Op) {
 	}
 }
 
-func (f *form) nemesis(n *Nemesis) {
+func (f *validator) nemesis(n *Nemesis) {
 	if n.Fault == "" {
 		f.problem("a nemesis event names no fault")
 	}
@@ -314,7 +314,7 @@ func (f *form) nemesis(n *Nemesis) {
 		if n.Took < 0 {
 			f.problem("fault %d took %d ns to start", n.ID, n.Took)
 		}
-		f.faults[n.ID] = &faultForm{fault: n.Fault}
+		f.faults[n.ID] = &faultState{fault: n.Fault}
 	case Stop:
 		switch {
 		case started == nil:
@@ -331,7 +331,7 @@ func (f *form) nemesis(n *Nemesis) {
 	}
 }
 
-func (f *form) server(s *Server) {
+func (f *validator) server(s *Server) {
 	if s.Node == "" || s.Cmd == "" || s.Key == "" {
 		f.problem("a server event needs node, cmd and key; it has %q, %q and %q", s.Node, s.Cmd, s.Key)
 	}
@@ -340,7 +340,7 @@ func (f *form) server(s *Server) {
 	}
 }
 
-func (f *form) resource(r *Resource) {
+func (f *validator) resource(r *Resource) {
 	if r.Client == "" {
 		f.problem("a resource event names no client")
 	}
@@ -354,12 +354,12 @@ func (f *form) resource(r *Resource) {
 		f.problem("a %s was both applied and refused (%s)", r.F, r.Refused)
 	}
 	switch {
-	case f.kept != nil && r.Before != *f.kept:
-		f.problem("a %s by %s found version %d, but the previous event left version %d", r.F, r.Client, r.Before, *f.kept)
+	case f.resourceVersion != nil && r.Before != *f.resourceVersion:
+		f.problem("a %s by %s found version %d, but the previous event left version %d", r.F, r.Client, r.Before, *f.resourceVersion)
 	case r.F == Write && r.Applied && r.Version <= r.Before:
 		f.problem("a write by %s produced version %d from version %d, want a newer one", r.Client, r.Version, r.Before)
 	case !(r.F == Write && r.Applied) && r.Version != r.Before:
 		f.problem("a %s by %s wrote nothing but produced version %d from version %d", r.F, r.Client, r.Version, r.Before)
 	}
-	f.kept = &r.Version
+	f.resourceVersion = &r.Version
 }

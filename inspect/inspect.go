@@ -48,7 +48,7 @@ const (
 )
 
 // maxMembers is how many members of a key are read.
-const most = 10
+const maxMembers = 10
 
 // State is a key on one node.
 type State struct {
@@ -105,7 +105,7 @@ func Look(ctx context.Context, nodes []Node, keys []Key, timeout time.Duration) 
 	states := make([][]State, len(nodes))
 	var all sync.WaitGroup
 	for i, n := range nodes {
-		all.Go(func() { states[i] = n.look(ctx, keys, timeout) })
+		all.Go(func() { states[i] = n.readKeys(ctx, keys, timeout) })
 	}
 	all.Wait()
 	var findings []Finding
@@ -132,7 +132,7 @@ func Look(ctx context.Context, nodes []Node, keys []Key, timeout time.Duration) 
 }
 
 // readKeys reads all keys on one node. It stops querying the node after the first failure.
-func (n Node) look(ctx context.Context, keys []Key, timeout time.Duration) []State {
+func (n Node) readKeys(ctx context.Context, keys []Key, timeout time.Duration) []State {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	states := make([]State, 0, len(keys))
@@ -172,13 +172,13 @@ func (n Node) read(ctx context.Context, k Key, s *State) error {
 	_, err := n.Client.TxPipelined(ctx, func(p redis.Pipeliner) error {
 		kind, ttl, now = p.Type(ctx, k.Name), p.Do(ctx, "PTTL", k.Name), p.Time(ctx)
 		text = p.GetRange(ctx, k.Name, 0, 255)
-		size, fields = p.HLen(ctx, k.Name), p.HScan(ctx, k.Name, 0, "", most)
-		card, members = p.ZCard(ctx, k.Name), p.ZRangeWithScores(ctx, k.Name, 0, most-1)
+		size, fields = p.HLen(ctx, k.Name), p.HScan(ctx, k.Name, 0, "", maxMembers)
+		card, members = p.ZCard(ctx, k.Name), p.ZRangeWithScores(ctx, k.Name, 0, maxMembers-1)
 		length = p.LLen(ctx, k.Name)
 		return nil
 	})
 	if err != nil && (kind.Err() != nil || ttl.Err() != nil || ttl.Val() == nil) { // without a value, nothing was sent
-		return n.why(ctx, k, err)
+		return n.abortCause(ctx, k, err)
 	}
 	s.Type = kind.Val()
 	if s.PTTL, err = ttl.Int64(); err != nil {
@@ -190,7 +190,7 @@ func (n Node) read(ctx context.Context, k Key, s *State) error {
 	case "hash":
 		s.Length = size.Val()
 		found, _ := fields.Val()
-		s.Members = owners(found[:min(len(found), 2*most)])
+		s.Members = owners(found[:min(len(found), 2*maxMembers)])
 	case "zset":
 		s.Length = card.Val()
 		for _, z := range members.Val() {
@@ -209,7 +209,7 @@ func (n Node) read(ctx context.Context, k Key, s *State) error {
 
 // abortCause returns why a transaction was discarded. go-redis reports only the transaction's error,
 // so it repeats single commands to get the server's reason.
-func (n Node) why(ctx context.Context, k Key, err error) error {
+func (n Node) abortCause(ctx context.Context, k Key, err error) error {
 	for _, c := range []redis.Cmder{n.Client.Do(ctx, "PTTL", k.Name), n.Client.Type(ctx, k.Name)} {
 		if c.Err() != nil {
 			return c.Err()
@@ -356,7 +356,7 @@ func (f Finding) tally(token func(string) string) string {
 			}
 		}
 		// A holder keeps its quorum until its Quorum-th longest-lived key expires.
-		sort.Slice(left, func(i, j int) bool { return lasting(left[i]) > lasting(left[j]) })
+		sort.Slice(left, func(i, j int) bool { return ttlSortKey(left[i]) > ttlSortKey(left[j]) })
 		if len(left) >= f.Quorum {
 			shortest = left[f.Quorum-1]
 		}
@@ -379,7 +379,7 @@ func (f Finding) tally(token func(string) string) string {
 }
 
 // ttlSortKey maps NoTTL to a value above every other TTL.
-func lasting(pttl int64) int64 {
+func ttlSortKey(pttl int64) int64 {
 	if pttl == NoTTL {
 		return int64(1) << 62
 	}

@@ -68,7 +68,7 @@ func NewDriver(plan Plan, c cluster.Cluster, ttl time.Duration, record func(hist
 func (d *Driver) Start() {
 	for i := range d.plan {
 		if step := d.plan[i]; step.When.timed() {
-			d.after(apart(step.When.At.Of(d.ttl), i), func() { d.inject(i, history.Event{}) })
+			d.after(staggered(step.When.At.Of(d.ttl), i), func() { d.inject(i, history.Event{}) })
 		}
 	}
 }
@@ -89,7 +89,7 @@ func (d *Driver) Observe(ev history.Event) {
 		fire := d.counts[i] == max(step.When.Nth, 1) && !d.closed
 		d.mu.Unlock()
 		if fire {
-			d.after(apart(step.When.After.Of(d.ttl), i), func() { d.inject(i, ev) })
+			d.after(staggered(step.When.After.Of(d.ttl), i), func() { d.inject(i, ev) })
 		}
 	}
 }
@@ -121,7 +121,7 @@ func (d *Driver) follow(ev history.Event) {
 //
 // Their durations are offset by multiples of the number of steps, so that no end coincides with
 // another step's start.
-func apart(wait time.Duration, by int) time.Duration {
+func staggered(wait time.Duration, by int) time.Duration {
 	if wait <= 0 {
 		return wait
 	}
@@ -202,7 +202,7 @@ func (d *Driver) inject(number int, ev history.Event) {
 	case effect.Over:
 		d.heal(a)
 	case !step.For.IsZero():
-		d.after(apart(step.For.Of(d.ttl), number*len(d.plan)), func() { d.heal(a) })
+		d.after(staggered(step.For.Of(d.ttl), number*len(d.plan)), func() { d.heal(a) })
 	}
 }
 

@@ -293,7 +293,7 @@ func TestWords(t *testing.T) {
 	if _, err := (Scene{Cluster: f}).resolve([]string{"caller"}); err == nil {
 		t.Error("a scene without a caller has one")
 	}
-	if _, err := s.one("nodes", ""); err == nil {
+	if _, err := s.resolveSingle("nodes", ""); err == nil {
 		t.Error("a fault that hits one hit five")
 	}
 }

@@ -67,7 +67,7 @@ func Kinds() []Fault {
 }
 
 // clusterAs returns the scene's cluster as the interface T that a fault needs.
-func verbs[T any](s Scene) (T, error) {
+func clusterAs[T any](s Scene) (T, error) {
 	v, ok := s.Cluster.(T)
 	if !ok {
 		return v, fmt.Errorf("%s: %w", s.Cluster.World(), cluster.ErrUnsupported)
@@ -169,7 +169,7 @@ const shardTimeout = 5 * time.Second
 
 // shard returns the Redis Cluster node that serves the lock's slot, and its replicas.
 func (s Scene) shard() (primary string, replicas []string, err error) {
-	e, err := verbs[cluster.Sharded](s)
+	e, err := clusterAs[cluster.Sharded](s)
 	if err != nil {
 		return "", nil, err
 	}
@@ -195,7 +195,7 @@ func (s Scene) primary() string {
 }
 
 // resolveSingle resolves a target that must match exactly one name.
-func (s Scene) one(target, fallback string) (string, error) {
+func (s Scene) resolveSingle(target, fallback string) (string, error) {
 	if target == "" {
 		target = fallback
 	}

@@ -8,10 +8,10 @@ import (
 
 // onClient returns the cluster as T, and the single client that a fault targets.
 func onClient[T any](s Scene, target, fallback string) (v T, client string, err error) {
-	if v, err = verbs[T](s); err != nil {
+	if v, err = clusterAs[T](s); err != nil {
 		return v, "", err
 	}
-	client, err = s.one(target, fallback)
+	client, err = s.resolveSingle(target, fallback)
 	return v, client, err
 }
 

@@ -34,7 +34,7 @@ type Failover struct {
 const modeKill = "kill"
 
 // keepsOldPrimary reports whether the mode leaves a Redis Cluster's old primary running.
-func (f Failover) deposes() bool { return f.Mode != "" && f.Mode != modeKill }
+func (f Failover) keepsOldPrimary() bool { return f.Mode != "" && f.Mode != modeKill }
 
 // Kind implements [Fault].
 func (Failover) Kind() string { return "failover" }
@@ -49,11 +49,11 @@ func (f Failover) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if s.Cluster.Topology() == cluster.RedisCluster {
 		return f.inShard(ctx, s)
 	}
-	v, err := verbs[cluster.Servers](s)
+	v, err := clusterAs[cluster.Servers](s)
 	if err != nil {
 		return Effect{}, err
 	}
-	p, err := verbs[cluster.Promoter](s)
+	p, err := clusterAs[cluster.Promoter](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -65,7 +65,7 @@ func (f Failover) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if err != nil {
 		return Effect{}, err
 	}
-	to, err := s.one(f.To, replicas[0])
+	to, err := s.resolveSingle(f.To, replicas[0])
 	if err != nil {
 		return Effect{}, err
 	}
@@ -113,7 +113,7 @@ func (f Failover) elected(ctx context.Context, s Scene, v cluster.Servers) (Effe
 // inShard fails over the shard that owns the lock's slot. It does not wait for the election, which
 // takes a second or two while clients keep running.
 func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
-	e, err := verbs[cluster.Sharded](s)
+	e, err := clusterAs[cluster.Sharded](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -130,7 +130,7 @@ func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 	case !slices.Contains(replicas, to):
 		return Effect{}, fmt.Errorf("%s is not a replica of %s, which owns the lock's slot; its replicas are %v", to, old, replicas)
 	}
-	if f.deposes() {
+	if f.keepsOldPrimary() {
 		if err := e.Depose(ctx, to, cluster.Deposition(f.Mode)); err != nil {
 			return Effect{}, err
 		}
@@ -139,7 +139,7 @@ func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 		}[cluster.Deposition(f.Mode)]
 		return Effect{On: []string{old, to}, What: fmt.Sprintf("%s runs on, %s %s", old, to, how)}, nil
 	}
-	v, err := verbs[cluster.Servers](s)
+	v, err := clusterAs[cluster.Servers](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -168,11 +168,11 @@ func (Migrate) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanM
 
 // Inject implements [Fault].
 func (f Migrate) Inject(ctx context.Context, s Scene) (Effect, error) {
-	e, err := verbs[cluster.Sharded](s)
+	e, err := clusterAs[cluster.Sharded](s)
 	if err != nil {
 		return Effect{}, err
 	}
-	m, err := verbs[cluster.Migrator](s)
+	m, err := clusterAs[cluster.Migrator](s)
 	if err != nil {
 		return Effect{}, err
 	}

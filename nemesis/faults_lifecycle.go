@@ -85,13 +85,13 @@ func (f Evict) Needs() []cluster.Ability {
 // Inject implements [Fault].
 func (f Evict) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if f.Policy != "" && f.Key == "" {
-		v, err := verbs[cluster.MemoryLimiter](s)
+		v, err := clusterAs[cluster.MemoryLimiter](s)
 		if err != nil {
 			return Effect{}, err
 		}
 		return f.onNodes(ctx, s, "reaches maxmemory and evicts by "+f.Policy, f.Policy, v.ExceedMemory)
 	}
-	v, err := verbs[cluster.Evicter](s)
+	v, err := clusterAs[cluster.Evicter](s)
 	if err != nil {
 		return Effect{}, err
 	}

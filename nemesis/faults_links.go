@@ -79,7 +79,7 @@ func (f Cut) Inject(ctx context.Context, s Scene) (Effect, error) {
 
 // cutAll cuts every link or none.
 func cutAll(ctx context.Context, s Scene, links []cluster.Link, mode cluster.CutMode) (Effect, error) {
-	v, err := verbs[cluster.Linker](s)
+	v, err := clusterAs[cluster.Linker](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -89,16 +89,16 @@ func cutAll(ctx context.Context, s Scene, links []cluster.Link, mode cluster.Cut
 	if mode == "" {
 		mode = cluster.Drop
 	}
-	heal := func(ctx context.Context) error { return mendAll(ctx, v, links) }
+	heal := func(ctx context.Context) error { return restoreLinks(ctx, v, links) }
 	for i, l := range links {
 		if err := v.Cut(ctx, l, mode); err != nil {
-			return Effect{}, errors.Join(fmt.Errorf("cut %v: %w", l, err), mendAll(ctx, v, links[:i]))
+			return Effect{}, errors.Join(fmt.Errorf("cut %v: %w", l, err), restoreLinks(ctx, v, links[:i]))
 		}
 	}
 	return Effect{On: names(links), What: fmt.Sprintf("%s %s", describe(links), past(mode)), Heal: heal}, nil
 }
 
-func mendAll(ctx context.Context, v cluster.Linker, links []cluster.Link) error {
+func restoreLinks(ctx context.Context, v cluster.Linker, links []cluster.Link) error {
 	var errs []error
 	for _, l := range links {
 		if err := v.Mend(ctx, l); err != nil {
@@ -222,7 +222,7 @@ func (Delay) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanDel
 
 // Inject implements [Fault].
 func (f Delay) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Linker](s)
+	v, err := clusterAs[cluster.Linker](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -253,7 +253,7 @@ func (f Delay) Inject(ctx context.Context, s Scene) (Effect, error) {
 			return Effect{}, errors.Join(fmt.Errorf("delay %v: %w", l, err), heal(ctx))
 		}
 	}
-	return Effect{On: names(links), What: fmt.Sprintf("%s slower by %s", describe(links), f.By.words()), Heal: heal}, nil
+	return Effect{On: names(links), What: fmt.Sprintf("%s slower by %s", describe(links), f.By.humanString()), Heal: heal}, nil
 }
 
 // LoseReply drops the reply to the nth matching command after injection and closes the
@@ -277,7 +277,7 @@ func (f LoseReply) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if err != nil {
 		return Effect{}, err
 	}
-	node, err := s.one(f.Node, wordPrimary)
+	node, err := s.resolveSingle(f.Node, wordPrimary)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -318,7 +318,7 @@ func (f Strike) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if err != nil {
 		return Effect{}, err
 	}
-	node, err := s.one(f.Node, wordPrimary)
+	node, err := s.resolveSingle(f.Node, wordPrimary)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -328,11 +328,11 @@ func (f Strike) Inject(ctx context.Context, s Scene) (Effect, error) {
 	if err := v.Strike(ctx, strike); err != nil {
 		return Effect{}, err
 	}
-	return Effect{On: []string{cluster.Link{From: client, To: node}.String()}, What: f.words(strike), Deed: f.Deed}, nil
+	return Effect{On: []string{cluster.Link{From: client, To: node}.String()}, What: f.description(strike), Deed: f.Deed}, nil
 }
 
 // description describes a strike: "the reply of command 3 from c1 to n1 is lost".
-func (f Strike) words(b cluster.Strike) string {
+func (f Strike) description(b cluster.Strike) string {
 	command := "command"
 	if b.Command != "" {
 		command = strings.ToUpper(b.Command)
@@ -342,7 +342,7 @@ func (f Strike) words(b cluster.Strike) string {
 		part = "reply"
 	}
 	if b.Deed == cluster.DelayRequest || b.Deed == cluster.DelayReply {
-		does = "comes " + f.By.words() + " late"
+		does = "comes " + f.By.humanString() + " late"
 	}
 	return fmt.Sprintf("the %s of %s %d from %s to %s %s", part, command, b.Nth, b.Client, b.Node, does)
 }

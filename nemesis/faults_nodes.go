@@ -23,7 +23,7 @@ func (Stall) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanSta
 
 // Inject implements [Fault].
 func (f Stall) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Servers](s)
+	v, err := clusterAs[cluster.Servers](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -44,7 +44,7 @@ func (Disconnect) Needs() []cluster.Ability { return []cluster.Ability{cluster.C
 
 // Inject implements [Fault].
 func (f Disconnect) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Disconnector](s)
+	v, err := clusterAs[cluster.Disconnector](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -99,7 +99,7 @@ func (f Clock) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f Clock) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Clocks](s)
+	v, err := clusterAs[cluster.Clocks](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -117,9 +117,9 @@ func (f Clock) Inject(ctx context.Context, s Scene) (Effect, error) {
 
 func jumpWords(by Span, s Scene) string {
 	if by.Of(s.TTL) < 0 {
-		return fmt.Sprintf("clock jumps %s back", Span{TTLs: -by.TTLs, Fixed: -by.Fixed}.words())
+		return fmt.Sprintf("clock jumps %s back", Span{TTLs: -by.TTLs, Fixed: -by.Fixed}.humanString())
 	}
-	return fmt.Sprintf("clock jumps %s forward", by.words())
+	return fmt.Sprintf("clock jumps %s forward", by.humanString())
 }
 
 // Kill terminates nodes, like kill -9. Healing restarts them with the data selected by Data.
@@ -144,7 +144,7 @@ func (f Kill) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f Kill) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Servers](s)
+	v, err := clusterAs[cluster.Servers](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -178,7 +178,7 @@ func (Flush) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanFlu
 
 // Inject implements [Fault].
 func (f Flush) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Servers](s)
+	v, err := clusterAs[cluster.Servers](s)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -214,7 +214,7 @@ func (f ErrorReply) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f ErrorReply) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := verbs[cluster.Erring](s)
+	v, err := clusterAs[cluster.Erring](s)
 	if err != nil {
 		return Effect{}, err
 	}

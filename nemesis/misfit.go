@@ -48,7 +48,7 @@ func shardMisfit(f Fault, t cluster.Topology) string {
 			return fmt.Sprintf("the fault plan has a failover, but the %s topology has no replica", t)
 		case f.To != "" && t == cluster.Sentinel:
 			return fmt.Sprintf("the fault plan has a failover to %s, but the new primary cannot be chosen in the %s topology", f.To, t)
-		case f.deposes() && t != cluster.RedisCluster:
+		case f.keepsOldPrimary() && t != cluster.RedisCluster:
 			return fmt.Sprintf("the fault plan has a failover with mode %s, but the %s topology is not a Redis Cluster", f.Mode, t)
 		case f.Alive && t == cluster.RedisCluster:
 			return "the fault plan has a failover that leaves the primary running, which in the cluster topology requires mode: force or takeover"

@@ -84,7 +84,7 @@ func (t Trigger) matches(ev history.Event) bool {
 		return ev.Op.F == t.Op && (t.Type == "" || ev.Op.Type == t.Type) &&
 			(t.Client == "" || ev.Op.Client == t.Client)
 	case t.Command != "" && ev.Server != nil:
-		return ev.Server.Client != "" && t.commands(*ev.Server) &&
+		return ev.Server.Client != "" && t.matchesCommand(*ev.Server) &&
 			(t.Node == "" || ev.Server.Node == t.Node) &&
 			(t.Client == "" || ev.Server.Client == t.Client)
 	}
@@ -94,7 +94,7 @@ func (t Trigger) matches(ev history.Event) bool {
 // matchesCommand reports whether a server event is one of the trigger's commands. A NOSCRIPT reply
 // does not count: the script did nothing and is resent as EVAL, so a lock's "first command" would
 // otherwise precede its grant.
-func (t Trigger) commands(ev history.Server) bool {
+func (t Trigger) matchesCommand(ev history.Server) bool {
 	if strings.HasPrefix(ev.Reply, "NOSCRIPT") {
 		return false
 	}

@@ -39,7 +39,7 @@ func (s Span) String() string {
 }
 
 // humanString formats the span for messages: "1.5 TTL".
-func (s Span) words() string { return strings.Replace(s.String(), "ttl", " TTL", 1) }
+func (s Span) humanString() string { return strings.Replace(s.String(), "ttl", " TTL", 1) }
 
 // ParseSpan parses a span such as "1.5ttl", "-2ttl", "300ms", "1m30s" or "0".
 func ParseSpan(text string) (Span, error) {

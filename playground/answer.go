@@ -41,7 +41,7 @@ type Answer struct {
 
 // Play executes a JSON [Request] and returns a JSON [Answer].
 func Play(ctx context.Context, request []byte) []byte {
-	a, err := play(ctx, request)
+	a, err := runRequest(ctx, request)
 	if err != nil {
 		a = Answer{Error: err.Error()}
 	}
@@ -58,7 +58,7 @@ const slimBelow = 70
 // File is the name under which the page offers the scenario.
 const File = "playground.yaml"
 
-func play(ctx context.Context, request []byte) (Answer, error) {
+func runRequest(ctx context.Context, request []byte) (Answer, error) {
 	var r Request
 	if err := infile.JSON(request, &r, true); err != nil {
 		return Answer{}, fmt.Errorf("read the choices: %w", err)

@@ -42,18 +42,18 @@ var (
 )
 
 // preset is a predefined set of choices, such as the strongest case for each side of the Redlock debate.
-type story struct {
+type preset struct {
 	Name, About string
 	of          Choices
 }
 
 // Choices returns the preset's choices as JSON for the page's script.
-func (s story) Choices() (string, error) {
+func (s preset) Choices() (string, error) {
 	b, err := json.Marshal(s.of)
 	return string(b), err
 }
 
-var stories = []story{
+var presets = []preset{
 	{"Kleppmann: a long pause", "The holder is paused past the end of its lease just before it writes.",
 		Choices{Lock: "redlock", TTL: 10, Pause: 15, Moment: BeforeWrite, Resource: scenarios.Plain, Seed: 1}},
 	{"The same with fencing tokens", "The store rejects the late write because its fencing token is stale.",
@@ -94,15 +94,15 @@ const (
 // pages returns the files that a browser needs with either engine.
 func pages(engine string) map[string][]byte {
 	return map[string][]byte{
-		"index.html": filled(indexHTML, engine), "play.js": []byte(commonJS + playJS),
-		"risk.html": filled(riskHTML, engine), "risk.js": []byte(commonJS + riskJS),
+		"index.html": renderTemplate(indexHTML, engine), "play.js": []byte(commonJS + playJS),
+		"risk.html": renderTemplate(riskHTML, engine), "risk.js": []byte(commonJS + riskJS),
 	}
 }
 
-func filled(layout, engine string) []byte {
+func renderTemplate(layout, engine string) []byte {
 	var b bytes.Buffer
 	err := template.Must(template.New("").Parse(layout)).Execute(&b, map[string]any{
-		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": stories, "Locks": locks(), "File": File, "Sliders": sliders,
+		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": presets, "Locks": locks(), "File": File, "Sliders": sliders,
 	})
 	if err != nil {
 		panic(err) // the template and its data are fixed
@@ -116,8 +116,8 @@ const policy = "default-src 'none'; script-src 'self'; connect-src 'self'; img-s
 
 // Limits on the size of a request, and on how many are served at once.
 const (
-	mostAsked = 4096
-	atOnce    = 2
+	maxRequestBytes = 4096
+	maxConcurrent   = 2
 )
 
 // Handler serves the page and executes its runs. Mount it at a path that ends with a slash.
@@ -134,11 +134,11 @@ func Handler() http.Handler {
 			_, _ = w.Write(text) // the client may have disconnected
 		})
 	}
-	mux.Handle("POST /answer", seated(func(ctx context.Context, w http.ResponseWriter, request []byte) {
+	mux.Handle("POST /answer", limitConcurrency(func(ctx context.Context, w http.ResponseWriter, request []byte) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(Play(ctx, request))
 	}))
-	mux.Handle("POST /risk", seated(func(ctx context.Context, w http.ResponseWriter, request []byte) {
+	mux.Handle("POST /risk", limitConcurrency(func(ctx context.Context, w http.ResponseWriter, request []byte) {
 		w.Header().Set("Content-Type", "application/x-ndjson")
 		Risk(ctx, request, func(line []byte) {
 			_, _ = w.Write(append(line, '\n')) // if the client has disconnected, ctx is canceled
@@ -149,10 +149,10 @@ func Handler() http.Handler {
 }
 
 // limitConcurrency returns a handler that reads the request and calls answer, at most maxConcurrent at a time.
-func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.HandlerFunc {
-	slots := make(chan struct{}, atOnce)
+func limitConcurrency(answer func(context.Context, http.ResponseWriter, []byte)) http.HandlerFunc {
+	slots := make(chan struct{}, maxConcurrent)
 	return func(w http.ResponseWriter, r *http.Request) {
-		request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostAsked))
+		request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
 		if err != nil {
 			http.Error(w, "the request is too large", http.StatusRequestEntityTooLarge)
 			return
@@ -169,9 +169,9 @@ func seated(answer func(context.Context, http.ResponseWriter, []byte)) http.Hand
 
 // initialAnswer returns the result of the first preset as JSON, in narrow and wide layouts. The page
 // shows it while the simulator downloads.
-func opening() []byte {
+func initialAnswer() []byte {
 	result := func(columns int) []byte {
-		request, err := json.Marshal(Request{Choices: stories[0].of, Columns: columns})
+		request, err := json.Marshal(Request{Choices: presets[0].of, Columns: columns})
 		if err != nil {
 			panic(err) // plain fields
 		}
@@ -196,7 +196,7 @@ func Site(dir string, program, support []byte) error {
 	}
 	files := pages(inWorker)
 	files["worker.js"], files["wasm_exec.js"], files["holdfast.wasm.gz"] = []byte(workerJS), support, packed.Bytes()
-	files["play.js"] = bytes.Replace(files["play.js"], []byte("const opening = null"), append([]byte("const opening = "), opening()...), 1)
+	files["play.js"] = bytes.Replace(files["play.js"], []byte("const opening = null"), append([]byte("const opening = "), initialAnswer()...), 1)
 	sum := sha256.New()
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sum.Write(files[name])

@@ -36,7 +36,7 @@ func TestStories(t *testing.T) {
 		"No faults":                             "The lock held",
 	}
 	lost := regexp.MustCompile(`Damage: [1-9]`)
-	for _, s := range stories {
+	for _, s := range presets {
 		a := asked(t, s.of)
 		if want[s.Name] == "" || !strings.Contains(a.Headline, want[s.Name]) || a.Error != "" {
 			t.Errorf("%s: %q, want %q %s", s.Name, a.Headline, want[s.Name], a.Error)
@@ -95,7 +95,7 @@ func TestHandler(t *testing.T) {
 		"its script":    {"GET", "/play.js", "", "", 200},
 		"an answer":     {"POST", "/answer", s.URL, `{}`, 200},
 		"another site":  {"POST", "/answer", "https://example.com", `{}`, 403},
-		"too long":      {"POST", "/answer", s.URL, strings.Repeat(" ", mostAsked+1), 413},
+		"too long":      {"POST", "/answer", s.URL, strings.Repeat(" ", maxRequestBytes+1), 413},
 		"nothing there": {"GET", "/worker.js", "", "", 404},
 	} {
 		r, err := http.NewRequestWithContext(t.Context(), c.method, s.URL+c.path, strings.NewReader(c.body))

@@ -95,7 +95,7 @@ func study(ctx context.Context, request []byte, send func(estimate), between fun
 	if err := c.check(); err != nil {
 		return err
 	}
-	q, runs := c.asked(), 0
+	q, runs := c.modelQuestion(), 0
 	s := model.Study{Lock: ownLock, Seed: 1, Holds: int(c.Numbers["holds"]), Done: func() {
 		if runs++; between != nil {
 			between()
@@ -140,7 +140,7 @@ func (c question) check() error {
 
 // modelQuestion converts the controls to a [model.Question]. It synthesizes a log whose pauses are
 // spaced geometrically between one second and the longest.
-func (c question) asked() model.Question {
+func (c question) modelQuestion() model.Question {
 	n := c.Numbers
 	q := model.Question{
 		Lock: c.Lock, TTL: seconds(n["ttl"]), Causes: model.Assumed(),

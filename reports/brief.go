@@ -42,7 +42,7 @@ func (b Brief) Text(w io.Writer) error {
 		}
 	}
 	if b.Where != "" {
-		p.say("  Report: ", b.Where)
+		p.addWrapped("  Report: ", b.Where)
 	}
 	return p.flush(w)
 }

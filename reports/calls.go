@@ -25,16 +25,16 @@ type Call struct {
 const Open = int64(math.MaxInt64)
 
 // maxDrawnCalls keeps the diagram readable.
-const mostCalls = 24
+const maxDrawnCalls = 24
 
 // Calls draws calls and faults in time order. It does not draw to scale, because only the order
 // matters and a violation may span nanoseconds or hours.
 func Calls(calls []Call, faults []Call, width int, colour bool) []string {
-	left := max(0, len(calls)-mostCalls)
+	left := max(0, len(calls)-maxDrawnCalls)
 	calls = slices.Clone(calls[:len(calls)-left])
 	slices.SortStableFunc(calls, func(a, b Call) int { return int(max(-1, min(1, a.From-b.From))) })
 	rows := slices.Concat(calls, faults)
-	at := toTell(calls)
+	at := timeFormatter(calls)
 	who, what, when := 0, 0, 0
 	for _, c := range rows {
 		who, what = max(who, len([]rune(c.Who))), max(what, len([]rune(c.What)))
@@ -80,7 +80,7 @@ func during(c Call, at func(int64) string) string {
 
 // timeFormatter returns a function that formats times in seconds, with enough digits to distinguish
 // those of the calls.
-func toTell(calls []Call) func(int64) string {
+func timeFormatter(calls []Call) func(int64) string {
 	times := newOrder(calls, 1).times
 	digits, unit := 3, int64(1e6)
 	for i := 1; i < len(times); i++ {

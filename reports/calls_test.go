@@ -42,7 +42,7 @@ func TestCalls(t *testing.T) {
 	for i := range int64(40) {
 		many = append(many, Call{Who: "c", What: "acquire", From: i, To: i + 1})
 	}
-	if got := Calls(many, nil, 80, false); len(got) != mostCalls+1 || !strings.Contains(got[mostCalls], "16 more calls") {
+	if got := Calls(many, nil, 80, false); len(got) != maxDrawnCalls+1 || !strings.Contains(got[maxDrawnCalls], "16 more calls") {
 		t.Errorf("%d lines, %q", len(got), got[len(got)-1])
 	}
 	for _, line := range Calls(calls, faults, 60, false) {

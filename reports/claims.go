@@ -54,7 +54,7 @@ func measure(c Claim, runs []Run) Measured {
 		of := slices.DeleteFunc(slices.Clone(runs), func(r Run) bool { return r.Scenario != name || r.Lock != c.Lock })
 		worst := worstOf(of)
 		switch {
-		case worst == nil || worst.Verdict == checker.Unknown || worst.Verdict == checker.Error || gaveUp(*worst):
+		case worst == nil || worst.Verdict == checker.Unknown || worst.Verdict == checker.Error || holdersAbandoned(*worst):
 			open = append(open, name)
 		case worst.Verdict == checker.Violation:
 			bad = append(bad, fmt.Sprintf("%s (%s)", name, outcomeOf(*worst)))
@@ -87,6 +87,6 @@ func measure(c Claim, runs []Run) Measured {
 // holdersAbandoned reports whether every holder in a run gave up before writing because its lease
 // had ended. Such a run neither refutes nor supports a claim: it is how a lock without renewal
 // passes slow-work.
-func gaveUp(r Run) bool {
+func holdersAbandoned(r Run) bool {
 	return slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Figures[checker.GaveUp] > 0 })
 }

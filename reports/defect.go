@@ -43,7 +43,7 @@ func severityLabel(s checks.Severity) string { return strings.ToUpper(Printable(
 func (p *page) defect(d judge.Defect) {
 	p.heading(severityLabel(d.Severity), d.Title)
 	p.frames(lineLabel(d), shownCalls(d.Violation))
-	p.say("  VIOLATION ", clip(violationNames(d)+" in "+scenarioList(d)))
+	p.addWrapped("  VIOLATION ", clip(violationNames(d)+" in "+scenarioList(d)))
 	if d.Severity != checks.Limit || d.Check == judge.InvariantCheck {
 		p.schedule(d.Violation.Schedule)
 	}
@@ -52,13 +52,13 @@ func (p *page) defect(d judge.Defect) {
 		p.add(label + Printable(strings.TrimSuffix(l, "\n")))
 		label = strings.Repeat(" ", len(label))
 	}
-	p.say("  ", upper(clip(sentence(d.Violation))))
+	p.addWrapped("  ", upper(clip(sentence(d.Violation))))
 	if s := d.Violation.Shown; s != nil && s.Tried != "" && d.Severity != checks.Limit {
-		p.say("  ", clip(howShown(d.Violation)))
+		p.addWrapped("  ", clip(howShown(d.Violation)))
 	}
 	p.stack(stackLines(clip(d.Stack)))
 	if d.Fix != "" {
-		p.say("  Fix:    ", clip(d.Fix))
+		p.addWrapped("  Fix:    ", clip(d.Fix))
 	}
 	p.add("  Replay: " + Printable(clip(d.Repeat)))
 	if d.Timeline != "" {

@@ -13,7 +13,7 @@ import (
 )
 
 // timelineDiagram is a lane diagram under construction.
-type picture struct {
+type timelineDiagram struct {
 	frame
 	h        *history.History
 	facts    *checker.Facts
@@ -32,16 +32,16 @@ func Diagram(h *history.History, results []checker.Result, width int, colour boo
 	if h == nil || len(h.Events) == 0 {
 		return nil
 	}
-	return DiagramOf(checker.Gather(tame(h)), results, width, colour)
+	return DiagramOf(checker.Gather(clampTimes(h)), results, width, colour)
 }
 
 // DiagramOf is like [Diagram], but takes the facts of a history that has been passed through [Tame].
 func DiagramOf(facts *checker.Facts, results []checker.Result, width int, colour bool) []string {
-	return drawn(&picture{facts: facts}, results, width, colour)
+	return drawTimeline(&timelineDiagram{facts: facts}, results, width, colour)
 }
 
 // drawTimeline lays out p and returns its lines.
-func drawn(p *picture, results []checker.Result, width int, colour bool) []string {
+func drawTimeline(p *timelineDiagram, results []checker.Result, width int, colour bool) []string {
 	facts := p.facts
 	h := facts.History
 	gutter := gutterOf(h, width)
@@ -60,7 +60,7 @@ func drawn(p *picture, results []checker.Result, width int, colour bool) []strin
 	lanes := slices.Clone(clientLanes)
 	lanes = append(lanes, p.overlapLane()...)
 	lanes = append(lanes, p.leaseLane()...)
-	keys, leftNodes := p.truthLanes()
+	keys, leftNodes := p.keyLanes()
 	lanes = append(lanes, keys...)
 	bands, leftFaults := p.faultLanes()
 	lanes = append(lanes, bands...)
@@ -82,12 +82,12 @@ func drawn(p *picture, results []checker.Result, width int, colour bool) []strin
 }
 
 // maxDrawnTime is the latest instant that is drawn, about a year.
-const furthest = int64(1) << 55
+const maxDrawnTime = int64(1) << 55
 
 // clampTimes clamps impossible times so that the layout arithmetic cannot overflow. A malformed
 // history must still get a report.
-func tame(h *history.History) *history.History {
-	clamp := func(t int64) int64 { return min(max(t, 0), furthest) }
+func clampTimes(h *history.History) *history.History {
+	clamp := func(t int64) int64 { return min(max(t, 0), maxDrawnTime) }
 	out := &history.History{Header: h.Header, Events: slices.Clone(h.Events)}
 	out.Header.TTL = time.Duration(clamp(int64(h.Header.TTL)))
 	out.Header.Drift = min(max(h.Header.Drift, 0), 1)
@@ -131,7 +131,7 @@ func row(label string, cells []rune, gutter int) string {
 	return strings.TrimRight(string(name)+pad+string(cells), " ")
 }
 
-func (p *picture) header() string {
+func (p *timelineDiagram) header() string {
 	s := fmt.Sprintf("Who held the lock%s, %s to %s (%s", p.theLocks(), sec(p.from), sec(p.to), p.why)
 	if p.why != "the whole run" && !p.terse {
 		s += fmt.Sprintf("; the run lasted %s", sec(p.end))
@@ -144,7 +144,7 @@ func (p *picture) header() string {
 }
 
 // findOverlaps collects the overlaps that are visible in the frame.
-func (p *picture) findOverlaps(results []checker.Result) {
+func (p *timelineDiagram) findOverlaps(results []checker.Result) {
 	for _, o := range Overlaps(p.facts, results) {
 		if slices.ContainsFunc(o.Times, func(i checker.Interval) bool { return p.shows(i.From, i.To) }) {
 			p.overlaps = append(p.overlaps, o)
@@ -154,7 +154,7 @@ func (p *picture) findOverlaps(results []checker.Result) {
 
 // chooseClients selects the clients to draw: those in a violation first, then those active in the
 // frame, then the rest. It assigns every client a badge.
-func (p *picture) chooseClients() (chosen []string, left int) {
+func (p *timelineDiagram) chooseClients() (chosen []string, left int) {
 	rank := map[string]int{}
 	offer := func(client string, r int) {
 		if old, ok := rank[client]; client != "" && (!ok || r < old) {
@@ -187,8 +187,8 @@ func (p *picture) chooseClients() (chosen []string, left int) {
 		p.badge(c)
 	}
 	slices.SortStableFunc(all, func(a, b string) int { return rank[a] - rank[b] })
-	if len(all) > mostClients {
-		left, all = len(all)-mostClients, all[:mostClients]
+	if len(all) > maxDrawnClients {
+		left, all = len(all)-maxDrawnClients, all[:maxDrawnClients]
 	}
 	slices.SortFunc(all, natural)
 	return all, left
@@ -198,7 +198,7 @@ const badgeMarks = "123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxy
 
 // badge returns the character that stands for a client in the key lanes: the last digit of its name
 // if that is free, or else the next free character.
-func (p *picture) badge(client string) rune {
+func (p *timelineDiagram) badge(client string) rune {
 	if b, ok := p.badges[client]; ok {
 		return b
 	}
@@ -218,7 +218,7 @@ func (p *picture) badge(client string) rune {
 }
 
 // overlapLane marks when two clients hold at once.
-func (p *picture) overlapLane() []*lane {
+func (p *timelineDiagram) overlapLane() []*lane {
 	if len(p.overlaps) == 0 {
 		return nil
 	}
@@ -235,7 +235,7 @@ func (p *picture) overlapLane() []*lane {
 
 // leaseLane draws the most relevant lease: the one that ends first in the first overlap, or else the
 // first in the frame.
-func (p *picture) leaseLane() []*lane {
+func (p *timelineDiagram) leaseLane() []*lane {
 	var lease *checker.Acquisition
 	for _, a := range p.holds {
 		if p.shows(a.Done, a.Done) {
@@ -260,7 +260,7 @@ func (p *picture) leaseLane() []*lane {
 }
 
 // legend explains the marks that were drawn, and no others.
-func (p *picture) legend(clients, keys []*lane, width int) []string {
+func (p *timelineDiagram) legend(clients, keys []*lane, width int) []string {
 	used := map[rune]bool{}
 	for _, l := range clients {
 		for _, r := range l.cells {
@@ -270,7 +270,7 @@ func (p *picture) legend(clients, keys []*lane, width int) []string {
 	var words []string
 	for _, s := range symbols {
 		if used[s.mark] {
-			words = append(words, fmt.Sprintf("%c %s", s.mark, s.says))
+			words = append(words, fmt.Sprintf("%c %s", s.mark, s.meaning))
 		}
 	}
 	if len(p.overlaps) > 0 {

@@ -8,7 +8,7 @@ func Foreign(w io.Writer, r Run, calls, faults []Call, input string, opt TextOpt
 	p := newPage(opt)
 	p.add(Printable(repeatOf(r)))
 	p.verdict(r)
-	p.story(r)
+	p.addCauses(r)
 	if len(calls) > 0 {
 		p.add("", "Calls that cannot be linearized (=) and nearby calls (-), in order, not to scale")
 		p.add(Calls(calls, faults, p.width, p.on)...)
@@ -16,10 +16,10 @@ func Foreign(w io.Writer, r Run, calls, faults []Call, input string, opt TextOpt
 	for _, c := range r.Checks {
 		if c.Reason != "" {
 			p.add("")
-			p.say(c.Name+": ", c.Reason)
+			p.addWrapped(c.Name+": ", c.Reason)
 		}
 	}
 	p.add("")
-	p.say("input    ", input)
+	p.addWrapped("input    ", input)
 	return p.flush(w)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // maxAnnotations is how many annotations of one level GitHub shows for a step.
-const mostAnnotations = 10
+const maxAnnotations = 10
 
 // Annotations writes GitHub workflow commands: an error for each defect that fails the suite, a
 // warning for what is unknown and for a tolerated availability issue, and a notice for a design
@@ -49,7 +49,7 @@ func (g *Gate) Annotations(w io.Writer) error {
 	}
 	for _, list := range [][]annotation{errs, warnings, notices} {
 		for i, a := range list {
-			if i == mostAnnotations-1 && len(list) > mostAnnotations {
+			if i == maxAnnotations-1 && len(list) > maxAnnotations {
 				a.title, a.text = "holdfast: more", fmt.Sprintf("%d more; the job summary and the JSON document have them", len(list)-i)
 				out = append(out, a.String())
 				break

@@ -147,7 +147,7 @@ func TestAnnotationsSayHowManyMore(t *testing.T) {
 		runs = append(runs, &r)
 	}
 	lines := strings.Split(strings.TrimSpace(forms(t, gateOf(nil, 1, 1, runs...))["annotations"]), "\n")
-	if len(lines) != mostAnnotations || !strings.Contains(lines[len(lines)-1], "5 more") {
+	if len(lines) != maxAnnotations || !strings.Contains(lines[len(lines)-1], "5 more") {
 		t.Errorf("%d lines, the last is %s", len(lines), lines[len(lines)-1])
 	}
 	if lines := strings.Split(strings.TrimSpace(forms(t, gateOf(nil, 1, 1, runs[:10]...))["annotations"]), "\n"); len(lines) != 10 || strings.Contains(lines[9], "more") {
@@ -172,7 +172,7 @@ func TestSummaryIsCutBetweenRows(t *testing.T) {
 	for line := range strings.Lines(whole.String()) {
 		lines[line] = true
 	}
-	for limit := 2 * footRoom; limit < whole.Len()+footRoom; limit += 97 {
+	for limit := 2 * footerBytes; limit < whole.Len()+footerBytes; limit += 97 {
 		var b strings.Builder
 		if err := g.Markdown(&b, limit); err != nil {
 			t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 const SummaryLimit = 1024 << 10
 
 // footerBytes is reserved for the line that lists what was omitted.
-const footRoom = 1 << 10
+const footerBytes = 1 << 10
 
 // block is a part of a summary. Its lines are kept together, and the rows after them can be omitted.
 type block struct {
@@ -45,7 +45,7 @@ func (g *Gate) Markdown(w io.Writer, limit int) error {
 // fit writes blocks until there is no more room.
 func fit(blocks []block, limit int) string {
 	var b strings.Builder
-	room := limit - footRoom
+	room := limit - footerBytes
 	left := map[string]int{}
 	var order []string
 	leave := func(what string, n int) {

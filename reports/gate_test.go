@@ -217,7 +217,7 @@ func TestGatesSavedByOtherPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := again(t, g)
-	for way, file := range saved.Ways(b.String()) {
+	for way, file := range saved.Variants(b.String()) {
 		if got, err := ReadGate(bytes.NewReader(file)); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %v", way, err)
 		}

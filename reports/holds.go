@@ -43,7 +43,7 @@ func acqOf(e history.Event) int {
 }
 
 // intersectIntervals returns the intersection of two lists of intervals.
-func both(as, bs []checker.Interval) []checker.Interval {
+func intersectIntervals(as, bs []checker.Interval) []checker.Interval {
 	var out []checker.Interval
 	for _, a := range as {
 		for _, b := range bs {
@@ -56,7 +56,7 @@ func both(as, bs []checker.Interval) []checker.Interval {
 }
 
 // subtractIntervals returns as minus bs, which must be sorted and disjoint.
-func without(as, bs []checker.Interval) []checker.Interval {
+func subtractIntervals(as, bs []checker.Interval) []checker.Interval {
 	var out []checker.Interval
 	for _, a := range as {
 		for _, b := range bs {

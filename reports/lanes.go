@@ -10,28 +10,28 @@ import (
 // symbol is a mark in a client's lane. If several fall into one column, the one that is later in
 // symbols wins, so problems hide normal activity.
 type symbol struct {
-	mark rune
-	says string
+	mark    rune
+	meaning string
 }
 
 var symbols = []symbol{
-	{mark: '.', says: "idle"},
-	{mark: '-', says: "waiting"},
-	{mark: '=', says: "holding"},
-	{mark: ':', says: "holding for reading"},
-	{mark: '#', says: "holding past its guarantee"},
-	{mark: '!', says: "holding while another lease is also valid"},
-	{mark: 'p', says: "paused"},
-	{mark: 'P', says: "paused, lease expired"},
-	{mark: 'e', says: "lease extended"},
-	{mark: 'E', says: "extend failed"},
-	{mark: 'n', says: "notified of lease loss"},
-	{mark: 'a', says: "gave up without writing"},
-	{mark: 'r', says: "read"},
-	{mark: 'w', says: "write rejected"},
-	{mark: 'W', says: "write"},
-	{mark: '*', says: "lost update"},
-	{mark: 'X', says: "crashed"},
+	{mark: '.', meaning: "idle"},
+	{mark: '-', meaning: "waiting"},
+	{mark: '=', meaning: "holding"},
+	{mark: ':', meaning: "holding for reading"},
+	{mark: '#', meaning: "holding past its guarantee"},
+	{mark: '!', meaning: "holding while another lease is also valid"},
+	{mark: 'p', meaning: "paused"},
+	{mark: 'P', meaning: "paused, lease expired"},
+	{mark: 'e', meaning: "lease extended"},
+	{mark: 'E', meaning: "extend failed"},
+	{mark: 'n', meaning: "notified of lease loss"},
+	{mark: 'a', meaning: "gave up without writing"},
+	{mark: 'r', meaning: "read"},
+	{mark: 'w', meaning: "write rejected"},
+	{mark: 'W', meaning: "write"},
+	{mark: '*', meaning: "lost update"},
+	{mark: 'X', meaning: "crashed"},
 }
 
 // firstPoint is the rank of the first mark that stands for an instant rather than an interval.
@@ -65,7 +65,7 @@ func (l *lane) paint(f *frame, from, to int64, mark rune) {
 }
 
 // paintIntervals draws half-open intervals.
-func (l *lane) stretches(f *frame, is []checker.Interval, mark rune) {
+func (l *lane) paintIntervals(f *frame, is []checker.Interval, mark rune) {
 	for _, i := range is {
 		l.paint(f, i.From, i.To-1, mark)
 	}
@@ -88,8 +88,8 @@ func (l *lane) point(f *frame, t int64, mark rune) {
 
 // clientLanes draws the lanes of the clients: one each, or one for each thread
 // and each lock.
-func (p *picture) clientLanes(clients []string) (drawn []*lane, left int) {
-	lanes, left := p.seatsOf(clients)
+func (p *timelineDiagram) clientLanes(clients []string) (drawn []*lane, left int) {
+	lanes, left := p.lanesFor(clients)
 	p.paintWaits(lanes)
 	for _, a := range p.holds {
 		l := lanes.of(a)
@@ -100,15 +100,15 @@ func (p *picture) clientLanes(clients []string) (drawn []*lane, left int) {
 		if a.Mode == history.Reading {
 			mark = ':'
 		}
-		l.stretches(&p.frame, a.Belief, mark)
-		l.stretches(&p.frame, Outlived(p.h, a), '#')
+		l.paintIntervals(&p.frame, a.Belief, mark)
+		l.paintIntervals(&p.frame, Outlived(p.h, a), '#')
 	}
 	// If only one of the holders has a valid lease, the lanes already show who is at fault. Two valid
 	// leases are the lock service's fault.
 	for _, o := range p.overlaps {
 		for _, a := range o.Holds {
 			if l := lanes.of(a); l != nil {
-				l.stretches(&p.frame, o.Promised, '!')
+				l.paintIntervals(&p.frame, o.Promised, '!')
 			}
 		}
 	}
@@ -119,7 +119,7 @@ func (p *picture) clientLanes(clients []string) (drawn []*lane, left int) {
 
 // paintWaits draws acquires that are pending, and the gaps between a refusal
 // and the next try of the same process: the client wants the lock all along.
-func (p *picture) paintWaits(lanes *seats) {
+func (p *timelineDiagram) paintWaits(lanes *laneSet) {
 	since := map[int]int64{}
 	waiting, pending := map[int]bool{}, map[int]bool{}
 	died := map[string]int64{}
@@ -164,7 +164,7 @@ func (p *picture) paintWaits(lanes *seats) {
 
 // paintPauses draws client pauses. A pause covers the belief, so its mark shows whether the lease
 // has expired.
-func (p *picture) paintPauses(lanes *seats) {
+func (p *timelineDiagram) paintPauses(lanes *laneSet) {
 	for _, ft := range p.faults {
 		if ft.Fault != "pause" {
 			continue
@@ -172,11 +172,11 @@ func (p *picture) paintPauses(lanes *seats) {
 		paused := []checker.Interval{{From: ft.Start, To: ft.Stop}}
 		for _, on := range ft.On {
 			for _, l := range lanes.all(on) {
-				l.stretches(&p.frame, paused, 'p')
+				l.paintIntervals(&p.frame, paused, 'p')
 			}
 			for _, a := range p.holds {
 				if l := lanes.of(a); l != nil && a.Client == on {
-					l.stretches(&p.frame, both(paused, Outlived(p.h, a)), 'P')
+					l.paintIntervals(&p.frame, intersectIntervals(paused, Outlived(p.h, a)), 'P')
 				}
 			}
 		}
@@ -185,7 +185,7 @@ func (p *picture) paintPauses(lanes *seats) {
 
 // paintPoints draws reads, writes and notes. Writes are drawn as they arrived
 // at the resource, where the history has that.
-func (p *picture) paintPoints(lanes *seats) {
+func (p *timelineDiagram) paintPoints(lanes *laneSet) {
 	arrivals := slices.ContainsFunc(p.h.Events, func(e history.Event) bool { return e.Resource != nil })
 	for _, e := range p.h.Events {
 		client, mark := "", rune(0)
@@ -198,7 +198,7 @@ func (p *picture) paintPoints(lanes *seats) {
 		if mark == 0 {
 			continue
 		}
-		for _, l := range lanes.concern(client, acqOf(e)) {
+		for _, l := range lanes.lanesOfEvent(client, acqOf(e)) {
 			l.point(&p.frame, e.T, mark)
 		}
 	}

@@ -52,14 +52,14 @@ func firstSentence(r Run) string {
 	for _, x := range explainAll(r) {
 		return x.Label() + ": " + x.Title + ". " + x.Sentence
 	}
-	for _, g := range grounds(r) {
+	for _, g := range mismatchReasons(r) {
 		return g
 	}
 	return ""
 }
 
 func markdownRun(r Run, h *history.History) []string {
-	s, p := Tell(r, mostViolations), &page{}
+	s, p := Tell(r, maxListedViolations), &page{}
 	p.add("", fmt.Sprintf("### %s / %s, seed %d: %s", md(r.Scenario), md(r.Lock), r.Seed, md(s.Word)))
 	p.code(Printable(s.Repeat))
 	p.add("", fmt.Sprintf("%s (%s)", strings.TrimSpace("**"+md(s.Word)+"** "+md(s.Detail)), standingMark(r)))

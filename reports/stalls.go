@@ -19,7 +19,7 @@ type Busy struct {
 	// What is a description, such as "the machine stalled, 1.2s".
 	What string
 
-	stood bool
+	continuous bool
 }
 
 // Divisors of the TTL. A stall is drawn if it loses TTL/worthShowing, and a continuous one is drawn
@@ -37,17 +37,17 @@ func BusyTimes(h *history.History) []Busy {
 		var all []Busy
 		for _, e := range h.Events {
 			if s := e.Stall; s != nil && (s.Lost == s.For && s.For >= h.Header.TTL/worthNaming) == stood && s.Lost >= h.Header.TTL/worthShowing {
-				all = append(all, Busy{Interval: checker.Interval{From: e.T, To: e.T + int64(s.For)}, On: []string{s.On}, stood: stood})
+				all = append(all, Busy{Interval: checker.Interval{From: e.T, To: e.T + int64(s.For)}, On: []string{s.On}, continuous: stood})
 			}
 		}
-		out = append(out, together(all, int64(h.Header.TTL/worthShowing))...)
+		out = append(out, mergeBusy(all, int64(h.Header.TTL/worthShowing))...)
 	}
 	slices.SortStableFunc(out, func(a, b Busy) int { return cmp.Compare(a.From, b.From) })
 	for i := range out {
 		b := &out[i]
 		slices.SortFunc(b.On, natural)
 		switch who := strings.Join(b.On, ", "); {
-		case !b.stood:
+		case !b.continuous:
 			b.What = who + " stalled repeatedly"
 		case len(b.On) > 1:
 			b.What = "the machine stalled, " + sec(b.To-b.From)
@@ -59,7 +59,7 @@ func BusyTimes(h *history.History) []Busy {
 }
 
 // mergeBusy merges sorted intervals that are at most gap apart.
-func together(all []Busy, gap int64) []Busy {
+func mergeBusy(all []Busy, gap int64) []Busy {
 	var out []Busy
 	for _, b := range all {
 		n := len(out) - 1
@@ -76,7 +76,7 @@ func together(all []Busy, gap int64) []Busy {
 }
 
 // machineLane shows when the machine was busy.
-func (p *picture) machineLane() []*lane {
+func (p *timelineDiagram) machineLane() []*lane {
 	var bands []band
 	for _, b := range BusyTimes(p.h) {
 		if p.shows(b.From, b.To) {

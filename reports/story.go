@@ -52,7 +52,7 @@ type Answered struct {
 func Tell(r Run, most int) Story {
 	word, detail := headline(r)
 	s := Story{
-		Word: word, Detail: detail, Standing: Stand(r), Grounds: grounds(r), Causes: explainAll(r),
+		Word: word, Detail: detail, Standing: Stand(r), Grounds: mismatchReasons(r), Causes: explainAll(r),
 		Errors: errorLine(r, Printable), Repeat: repeatOf(r),
 	}
 	s.Blame = blame(s.Causes)
@@ -132,14 +132,14 @@ func Overlaps(facts *checker.Facts, results []checker.Result) []Overlap {
 // Outlived returns the parts of a belief outside its guaranteed lease. It omits parts shorter than
 // TTL/100, which come from rounding to the servers' granularity and would be exaggerated in a diagram.
 func Outlived(h *history.History, a *checker.Acquisition) []checker.Interval {
-	return slices.DeleteFunc(without(a.Belief, a.Guaranteed), func(i checker.Interval) bool {
+	return slices.DeleteFunc(subtractIntervals(a.Belief, a.Guaranteed), func(i checker.Interval) bool {
 		return i.To-i.From < int64(h.Header.TTL)/100
 	})
 }
 
 // Tame returns a copy of h with impossible times clamped, so that arithmetic on them cannot overflow.
 // A malformed history must still get a report.
-func Tame(h *history.History) *history.History { return tame(h) }
+func Tame(h *history.History) *history.History { return clampTimes(h) }
 
 // Natural orders c2 before c10.
 func Natural(a, b string) int { return natural(a, b) }

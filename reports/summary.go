@@ -61,11 +61,11 @@ func Summary(w io.Writer, runs []Run, opt TextOptions) error {
 		}
 		word, detail := headline(r)
 		p.add("", p.paint(bold+";"+red, s.String())+"  "+Printable(fmt.Sprintf("%s / %s seed %d: %s %s", r.Scenario, r.Lock, r.Seed, word, detail)))
-		for _, g := range grounds(r) {
-			p.say("  - ", g)
+		for _, g := range mismatchReasons(r) {
+			p.addWrapped("  - ", g)
 		}
 		if first := firstSentence(r); len(Violated(r.Checks)) > 0 {
-			p.say("  ", first)
+			p.addWrapped("  ", first)
 		}
 		p.add("  repeat: " + Printable(repeatOf(r)))
 	}

@@ -97,7 +97,7 @@ const sweepKey = "n/m: in n of m runs; (a-b %): 95 % confidence interval (Wilson
 func (s Sweep) Text(w io.Writer, opt TextOptions) error {
 	p := newPage(opt)
 	p.add(Printable(s.Scenario))
-	p.say("", s.About)
+	p.addWrapped("", s.About)
 	p.add("")
 	p.table(s.rows())
 	p.add("", sweepKey)

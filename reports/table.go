@@ -25,12 +25,12 @@ func (p *page) table(rows [][]string) {
 			head += fmt.Sprintf("%-*s  ", widths[i], Printable(cell))
 		}
 		if row[last] != "" && p.width-utf8.RuneCountInString(head) >= min(minLastColumn, widths[last]) {
-			p.say(head, row[last])
+			p.addWrapped(head, row[last])
 			continue
 		}
 		p.add(strings.TrimRight(head, " "))
 		if n > 0 {
-			p.say("    ", row[last])
+			p.addWrapped("    ", row[last])
 		}
 	}
 }

@@ -38,7 +38,7 @@ func (o TextOptions) width() int {
 }
 
 // maxListedViolations is how many violations of one check are listed.
-const mostViolations = 5
+const maxListedViolations = 5
 
 // page gathers lines.
 type page struct {
@@ -54,7 +54,7 @@ func newPage(opt TextOptions) *page {
 func (p *page) add(lines ...string) { p.lines = append(p.lines, lines...) }
 
 // addWrapped adds text after a label, wrapped with a hanging indent.
-func (p *page) say(head, text string) {
+func (p *page) addWrapped(head, text string) {
 	p.add(wrapBehind(head, text, p.width)...)
 }
 
@@ -92,11 +92,11 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	compact := opt.Compact || short
 	p.add(Printable(repeatOf(r)))
 	p.verdict(r)
-	s := p.story(r)
+	s := p.addCauses(r)
 	if !compact && len(s.Violations) > 1 {
 		p.add("", "All violations")
 		for _, v := range s.Violations {
-			p.say("  - ", v.String())
+			p.addWrapped("  - ", v.String())
 		}
 	}
 	if !compact || slices.ContainsFunc(s.Causes, func(x Explained) bool { return x.Check == checks.Linearizability }) {
@@ -113,16 +113,16 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	for i, s := range Remarks(r) {
 		if i == 0 {
 			p.add("")
-			p.say("remarks  ", aboutRemarks)
+			p.addWrapped("remarks  ", aboutRemarks)
 		}
-		p.say("  - ", s)
+		p.addWrapped("  - ", s)
 	}
 	p.add("")
 	if compact {
 		p.checkCounts(r)
 	}
 	p.foot(r, short)
-	p.say("machine  ", machineLine(h))
+	p.addWrapped("machine  ", machineLine(h))
 }
 
 // repeatOf returns the command that replays a run.
@@ -185,8 +185,8 @@ func (p *page) verdict(r Run) {
 	if before, after, has := strings.Cut(r.Error, ":\n"); has { // such as a stack, whose lines matter
 		r.Error, trace = before+":", after
 	}
-	for i, m := range grounds(r) {
-		p.say("  - ", m)
+	for i, m := range mismatchReasons(r) {
+		p.addWrapped("  - ", m)
 		if i == 0 {
 			p.add(Indented(trace, "      ")...)
 		}
@@ -207,7 +207,7 @@ func (p *page) emphasize(line, word, colour, standing string) string {
 }
 
 // mismatchReasons returns why a run is not as expected.
-func grounds(r Run) []string {
+func mismatchReasons(r Run) []string {
 	if Stand(r) == AsExpected {
 		return nil
 	}
@@ -226,12 +226,12 @@ func grounds(r Run) []string {
 }
 
 // addCauses adds the causes of a run, who is responsible and what was damaged.
-func (p *page) story(r Run) Story {
+func (p *page) addCauses(r Run) Story {
 	if r.About != "" {
 		p.add("")
-		p.say("", r.About)
+		p.addWrapped("", r.About)
 	}
-	s := Tell(r, mostViolations)
+	s := Tell(r, maxListedViolations)
 	for i, x := range s.Causes {
 		if !x.Minor || !s.Causes[i-1].Minor {
 			p.add("")
@@ -241,8 +241,8 @@ func (p *page) story(r Run) Story {
 	if s.Blame+s.Damage != "" {
 		p.add("")
 	}
-	p.say("Responsible: ", s.Blame)
-	p.say("Damage: ", s.Damage)
+	p.addWrapped("Responsible: ", s.Blame)
+	p.addWrapped("Damage: ", s.Damage)
 	return s
 }
 
@@ -253,18 +253,18 @@ func (p *page) cause(x Explained) {
 	}
 	p.heading(x.Label(), x.Title)
 	p.calls(x.Calls)
-	p.say("  ", x.Names())
+	p.addWrapped("  ", x.Names())
 	for _, step := range x.Schedule {
 		p.add("  " + step)
 	}
-	p.say("  ", x.Sentence)
+	p.addWrapped("  ", x.Sentence)
 	p.stack(x.Stack)
-	p.say("  ", x.Shown)
+	p.addWrapped("  ", x.Shown)
 	if x.Again != "" {
 		p.add("  " + Printable(x.Again))
 	}
-	p.say("  ", x.Harm)
-	p.say("  Fix: ", x.Do)
+	p.addWrapped("  ", x.Harm)
+	p.addWrapped("  Fix: ", x.Do)
 }
 
 func (p *page) stack(lines []string) {
@@ -332,11 +332,11 @@ func (p *page) checkCounts(r Run) {
 		if len(skipped) > 0 {
 			line += "; not applicable: " + strings.Join(skipped, ", ")
 		}
-		p.say("checks   ", line)
+		p.addWrapped("checks   ", line)
 	}
 	for _, c := range unknown {
 		if Met(c, r.Expected) { // the others are listed under the verdict
-			p.say(fmt.Sprintf("%-9s", c.Verdict), c.Name+": "+firstLine(c.Reason))
+			p.addWrapped(fmt.Sprintf("%-9s", c.Verdict), c.Name+": "+firstLine(c.Reason))
 		}
 	}
 }
@@ -357,10 +357,10 @@ func answer(c checker.Result) string {
 
 func (p *page) foot(r Run, short bool) {
 	for _, l := range r.Leaks {
-		p.say("leak     ", l)
+		p.addWrapped("leak     ", l)
 	}
 	if s := errorLine(r, Printable); s != "" {
-		p.say("errors   ", s)
+		p.addWrapped("errors   ", s)
 	}
 	if r.Report != "" {
 		p.add("report   " + Printable(r.Report))
@@ -374,5 +374,5 @@ func (p *page) foot(r Run, short bool) {
 	if r.HistorySHA256 != "" {
 		p.add("sha256   " + Printable(r.HistorySHA256))
 	}
-	p.say("run      ", runLine(r))
+	p.addWrapped("run      ", runLine(r))
 }

@@ -14,8 +14,8 @@ import (
 // rechecks its condition under the row lock, so concurrent calls are serialized. Fences are numeric
 // because they have 64 bits and bigint has 63.
 const (
-	postgresThere = `SELECT to_regclass('holdfast_resource') IS NOT NULL`
-	postgresMake  = `CREATE TABLE holdfast_resource (
+	postgresExists = `SELECT to_regclass('holdfast_resource') IS NOT NULL`
+	postgresCreate = `CREATE TABLE holdfast_resource (
 	id text PRIMARY KEY, version bigint NOT NULL, highest numeric(20) NOT NULL)`
 	postgresAdd   = `INSERT INTO holdfast_resource (id, version, highest) VALUES ($1, 0, 0)`
 	postgresPlain = `UPDATE holdfast_resource SET version = version + $2
@@ -24,14 +24,14 @@ WHERE id = $1 RETURNING version`
 WHERE id = $1 AND highest <= $3::text::numeric RETURNING version`
 	postgresChecked = `UPDATE holdfast_resource SET version = version + $2
 WHERE id = $1 AND version = $3 RETURNING version`
-	postgresLook   = `SELECT version, highest::text FROM holdfast_resource WHERE id = $1`
+	postgresSelect = `SELECT version, highest::text FROM holdfast_resource WHERE id = $1`
 	postgresRemove = `DELETE FROM holdfast_resource WHERE id = $1`
 	// Drop only an empty table that this user owns, not one that an administrator created.
-	postgresSpent = `SELECT NOT EXISTS (SELECT FROM holdfast_resource) AND pg_get_userbyid(relowner) = current_user
+	postgresDroppable = `SELECT NOT EXISTS (SELECT FROM holdfast_resource) AND pg_get_userbyid(relowner) = current_user
 FROM pg_class WHERE oid = to_regclass('holdfast_resource')`
 	postgresDrop = `DROP TABLE holdfast_resource`
 	// Serializes creating and dropping the table between concurrent runs. The key is arbitrary.
-	postgresAlone = `SELECT pg_advisory_xact_lock(7237955014)`
+	postgresAdvisoryLock = `SELECT pg_advisory_xact_lock(7237955014)`
 )
 
 // Postgres stores the value in a row of a PostgreSQL table.
@@ -82,15 +82,15 @@ func dialPostgres(ctx context.Context, p Place, rule Rule, id string) (*Postgres
 }
 
 func (s *Postgres) add(ctx context.Context, tx pgx.Tx) error {
-	if _, err := tx.Exec(ctx, postgresAlone); err != nil {
+	if _, err := tx.Exec(ctx, postgresAdvisoryLock); err != nil {
 		return err
 	}
 	var there bool
-	if err := tx.QueryRow(ctx, postgresThere).Scan(&there); err != nil {
+	if err := tx.QueryRow(ctx, postgresExists).Scan(&there); err != nil {
 		return err
 	}
 	if !there {
-		if _, err := tx.Exec(ctx, postgresMake); err != nil {
+		if _, err := tx.Exec(ctx, postgresCreate); err != nil {
 			return err
 		}
 	}
@@ -121,7 +121,7 @@ func (s *Postgres) Do(ctx context.Context, c Call) (Outcome, error) {
 	}
 	// The call was refused. Fetch the details for the message.
 	var highest string
-	if err := s.conn.QueryRow(ctx, postgresLook, s.id).Scan(&version, &highest); err != nil {
+	if err := s.conn.QueryRow(ctx, postgresSelect, s.id).Scan(&version, &highest); err != nil {
 		return Outcome{}, s.place.Failed("the row of the run is gone", err)
 	}
 	return refusal(s.place, s.rule, c, version, highest)
@@ -135,14 +135,14 @@ func (s *Postgres) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
 	err := pgx.BeginFunc(ctx, s.conn, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, postgresAlone); err != nil {
+		if _, err := tx.Exec(ctx, postgresAdvisoryLock); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, postgresRemove, s.id); err != nil {
 			return err
 		}
 		var spent bool
-		if err := tx.QueryRow(ctx, postgresSpent).Scan(&spent); err != nil || !spent {
+		if err := tx.QueryRow(ctx, postgresDroppable).Scan(&spent); err != nil || !spent {
 			return err
 		}
 		_, err := tx.Exec(ctx, postgresDrop)

@@ -280,7 +280,7 @@ func TestNothingIsLeft(t *testing.T) {
 		}
 		defer conn.Close(context.Background())
 		var there bool
-		if err := conn.QueryRow(t.Context(), postgresThere).Scan(&there); err != nil || there {
+		if err := conn.QueryRow(t.Context(), postgresExists).Scan(&there); err != nil || there {
 			t.Errorf("the table is still there: %v, %v", there, err)
 		}
 	})
@@ -425,7 +425,7 @@ func TestATableOfSomebodyElse(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	exec(postgresMake)
+	exec(postgresCreate)
 	defer exec(postgresDrop)
 	exec(`CREATE ROLE guest LOGIN PASSWORD '` + secret + `'`)
 	defer exec(`DROP OWNED BY guest; DROP ROLE guest`)

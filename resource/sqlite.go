@@ -15,7 +15,7 @@ import (
 // The SQLite statements. The guarded one changes and returns no row if the fence is too old. Fences
 // are stored as text, zero-padded to 20 digits.
 const (
-	sqliteMake = `CREATE TABLE IF NOT EXISTS holdfast_resource (
+	sqliteCreate = `CREATE TABLE IF NOT EXISTS holdfast_resource (
 	id text PRIMARY KEY, version integer NOT NULL, highest text NOT NULL)`
 	sqliteAdd   = `INSERT INTO holdfast_resource (id, version, highest) VALUES (?1, 0, ?2)`
 	sqlitePlain = `UPDATE holdfast_resource SET version = version + ?2
@@ -24,7 +24,7 @@ WHERE id = ?1 RETURNING version`
 WHERE id = ?1 AND highest <= ?3 RETURNING version`
 	sqliteChecked = `UPDATE holdfast_resource SET version = version + ?2
 WHERE id = ?1 AND version = ?3 RETURNING version`
-	sqliteLook   = `SELECT version, highest FROM holdfast_resource WHERE id = ?1`
+	sqliteSelect = `SELECT version, highest FROM holdfast_resource WHERE id = ?1`
 	sqliteRemove = `DELETE FROM holdfast_resource WHERE id = ?1`
 	sqliteEmpty  = `SELECT NOT EXISTS (SELECT 1 FROM holdfast_resource)`
 	sqliteDrop   = `DROP TABLE holdfast_resource`
@@ -78,7 +78,7 @@ func (s *SQLite) prepare(ctx context.Context, fresh bool) error {
 	if err != nil {
 		return err
 	}
-	if _, err = tx.ExecContext(ctx, sqliteMake); err == nil {
+	if _, err = tx.ExecContext(ctx, sqliteCreate); err == nil {
 		_, err = tx.ExecContext(ctx, sqliteAdd, s.id, digits(0))
 	}
 	if err != nil {
@@ -121,7 +121,7 @@ func (s *SQLite) Do(ctx context.Context, c Call) (Outcome, error) {
 func (s *SQLite) refused(ctx context.Context, c Call) (Outcome, error) {
 	var version int64
 	var highest string
-	if err := s.db.QueryRowContext(ctx, sqliteLook, s.id).Scan(&version, &highest); err != nil {
+	if err := s.db.QueryRowContext(ctx, sqliteSelect, s.id).Scan(&version, &highest); err != nil {
 		return Outcome{}, s.place.Failed("the row of the run is gone", err)
 	}
 	return refusal(s.place, s.rule, c, version, highest)

@@ -64,22 +64,22 @@ type Study struct {
 
 // Ask is [model.Study.Ask].
 func (s *Study) Ask(ctx context.Context, questions ...Question) ([]*Answer, error) {
-	m, end := s.seated()
+	m, end := s.withWorkers()
 	defer end()
 	return m.Ask(ctx, questions...)
 }
 
 // progressDelay is how long a study runs before it reports intermediate answers.
-const slow = 3 * time.Second
+const progressDelay = 3 * time.Second
 
 // Report is [model.Study.Report]. If it takes long and soFar is not nil, it calls soFar each time the
 // answer improves.
 func (s *Study) Report(ctx context.Context, q Question, soFar func(*Answer)) (*Report, error) {
-	m, end := s.seated()
+	m, end := s.withWorkers()
 	defer end()
 	began := time.Now()
 	m.Narrowed = func(asked bool, now func() *Report) {
-		if soFar == nil || !asked || time.Since(began) < slow {
+		if soFar == nil || !asked || time.Since(began) < progressDelay {
 			return
 		}
 		if r := now(); r != nil {
@@ -91,7 +91,7 @@ func (s *Study) Report(ctx context.Context, q Question, soFar func(*Answer)) (*R
 
 // withWorkers returns the model with one worker per CPU. The workers, and the adapter programs that
 // they start, last until end is called.
-func (s *Study) seated() (m *model.Study, end func()) {
+func (s *Study) withWorkers() (m *model.Study, end func()) {
 	m = &model.Study{Lock: s.Kit.Lock, Seed: s.Seed, Holds: s.Holds, Planned: s.Planned, Done: s.Done}
 	runner, workers := runs.Runner{Kit: s.Kit, Child: s.Child, Crew: &runs.Crew{}}, 1
 	if s.Child != nil {

@@ -15,8 +15,8 @@ import (
 
 // The patterns of valid names. The schema has the same ones.
 var (
-	nameShape    = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
-	commandShape = regexp.MustCompile(`^([A-Za-z]+|\*)$`)
+	namePattern    = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
+	commandPattern = regexp.MustCompile(`^([A-Za-z]+|\*)$`)
 )
 
 // check finds the errors that can only be detected once all fields are decoded.
@@ -24,7 +24,7 @@ func (d *decoder) check(f *document) {
 	switch {
 	case f.Name == "":
 		d.fail("/name", "the scenario has no name: add name:")
-	case !nameShape.MatchString(f.Name):
+	case !namePattern.MatchString(f.Name):
 		d.fail("/name", "%q is not a valid name: use lowercase words with hyphens, such as slow-work", f.Name)
 	}
 	if f.About == "" {
@@ -61,7 +61,7 @@ func (d *decoder) check(f *document) {
 }
 
 // maxReplicaLag is the largest min-replicas-max-lag, in seconds.
-const mostLag = 60
+const maxReplicaLag = 60
 
 // checkServers checks the settings of the nodes.
 func (d *decoder) checkServers(f *document) {
@@ -78,7 +78,7 @@ func (d *decoder) checkServers(f *document) {
 		}
 		return
 	}
-	d.count(at+"/min-replicas-max-lag", int64(f.Servers.MinReplicasMaxLag), 1, mostLag)
+	d.count(at+"/min-replicas-max-lag", int64(f.Servers.MinReplicasMaxLag), 1, maxReplicaLag)
 	if f.Servers.MinReplicasToWrite == 0 {
 		d.fail(at+"/min-replicas-max-lag", "this lag has no effect unless min-replicas-to-write is also set")
 	}
@@ -104,7 +104,7 @@ func (d *decoder) checkWorkload(f *document) {
 	}
 	for key, names := range map[string][]string{"readers": w.Readers, "impatient": w.Impatient} {
 		for i, name := range names {
-			d.checkTarget(fmt.Sprintf("/workload/%s/%d", key, i), name, onlyClientNames, cast{clients: f.Clients})
+			d.checkTarget(fmt.Sprintf("/workload/%s/%d", key, i), name, onlyClientNames, stepScope{clients: f.Clients})
 		}
 	}
 	d.notNegative("/workload/patience", w.Patience)
@@ -124,7 +124,7 @@ func (d *decoder) checkWorkload(f *document) {
 			d.fail(at, "this window overrides nothing: set hold or rest")
 		}
 		if x.Client != "" {
-			d.checkTarget(at+"/client", x.Client, onlyClientNames, cast{clients: f.Clients})
+			d.checkTarget(at+"/client", x.Client, onlyClientNames, stepScope{clients: f.Clients})
 		}
 	}
 	if w.Order == Opposite && len(w.Locks) < 2 {
@@ -137,7 +137,7 @@ func (d *decoder) checkNames(path string, names []string) {
 	d.count(path, int64(len(names)), 1, maxNames)
 	for i, name := range names {
 		at := fmt.Sprintf("%s/%d", path, i)
-		if !nameShape.MatchString(name) {
+		if !namePattern.MatchString(name) {
 			d.fail(at, "%q is not a valid name: use lowercase words with hyphens, such as orders", name)
 		}
 		for _, other := range names[:i] {
@@ -167,7 +167,7 @@ func (d *decoder) checkLocks(locks []string) {
 func (d *decoder) checkKnown(f *document) {
 	known := func(path, lock string) {
 		if d.locks != nil && lock != "" && lock != Default && !infile.IsYAML(lock) && !slices.Contains(d.locks, lock) {
-			d.fail(path, "there is no lock %q%s", lock, meant(lock, d.locks))
+			d.fail(path, "there is no lock %q%s", lock, didYouMean(lock, d.locks))
 		}
 	}
 	for i, lock := range f.Locks {
@@ -231,7 +231,7 @@ func (d *decoder) checkStep(path string, s *nemesis.Step, f *document) {
 	if d.has(path + "/for") {
 		d.positive(path+"/for", s.For)
 	}
-	c := cast{clients: f.Clients, plays: topologies, timed: !d.has(path+"/when/op") && !d.has(path+"/when/command")}
+	c := stepScope{clients: f.Clients, runsOn: topologies, timed: !d.has(path+"/when/op") && !d.has(path+"/when/command")}
 	for i, t := range topologies {
 		c.nodes = max(c.nodes, f.nodesOf(t))
 		if i == 0 {
@@ -262,7 +262,7 @@ func (f *document) nodesOf(t cluster.Topology) int {
 	return defaultNodes()[t]
 }
 
-func (d *decoder) checkTrigger(path string, t nemesis.Trigger, c cast) {
+func (d *decoder) checkTrigger(path string, t nemesis.Trigger, c stepScope) {
 	has := func(key string) bool { return d.has(path + "/" + key) }
 	event := has("op") || has("command")
 	switch {
@@ -283,7 +283,7 @@ func (d *decoder) checkTrigger(path string, t nemesis.Trigger, c cast) {
 	if has("op") {
 		d.checkOp(path, t, has("type"))
 	}
-	if has("command") && !commandShape.MatchString(t.Command) {
+	if has("command") && !commandPattern.MatchString(t.Command) {
 		d.fail(path+"/command", "%q is not a supported command: use SET, EVAL or any", t.Command)
 	}
 	if has("node") {

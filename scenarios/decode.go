@@ -46,7 +46,7 @@ type decoder struct {
 }
 
 // yamlDecodable is a type that decodes itself from the tree.
-type own interface {
+type yamlDecodable interface {
 	decodeYAML(d *decoder, path string, n ast.Node)
 }
 
@@ -118,14 +118,14 @@ func (d *decoder) word(path, word string, among []string) bool {
 	if slices.Contains(among, word) {
 		return true
 	}
-	d.fail(path, "%q is not a valid value%s", word, meant(word, among))
+	d.fail(path, "%q is not a valid value%s", word, didYouMean(word, among))
 	return false
 }
 
 // decode fills a value from a node. v is addressable.
 func (d *decoder) decode(path string, n ast.Node, v reflect.Value) {
 	switch into := v.Addr().Interface().(type) {
-	case own:
+	case yamlDecodable:
 		into.decodeYAML(d, path, n)
 		return
 	case encoding.TextUnmarshaler:
@@ -269,7 +269,7 @@ func (d *decoder) decodeStruct(path string, n ast.Node, v reflect.Value) {
 
 // unknownKey records an error that suggests the nearest valid key, or lists them all.
 func (d *decoder) unknownKey(path string, p pair, keys []string) {
-	d.failAt(p.at, "there is no key %q%s%s", p.key, inside(path), meant(p.key, keys))
+	d.failAt(p.at, "there is no key %q%s%s", p.key, inside(path), didYouMean(p.key, keys))
 }
 
 // inside describes where a key is: " in workload", or "" at the top level.

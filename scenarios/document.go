@@ -38,7 +38,7 @@ func ReadDocument(file string, data []byte, into any, schema *jsonschema.Schema,
 	}
 	check(&Places{d})
 	if len(d.errs) == 0 {
-		d.refuse(schema, root)
+		d.validateSchema(schema, root)
 	}
 	return d.err()
 }

@@ -47,7 +47,7 @@ func (d *decoder) expectation(path string, pairs []pair) map[string]string {
 	out := map[string]string{}
 	for _, p := range pairs {
 		if !slices.Contains(checks.Names(), p.key) {
-			d.failAt(p.at, "there is no check %q%s", p.key, meant(p.key, checks.Names()))
+			d.failAt(p.at, "there is no check %q%s", p.key, didYouMean(p.key, checks.Names()))
 			continue
 		}
 		at := path + "/" + p.key

@@ -34,7 +34,7 @@ func defaults() document {
 		Topology: topologyMap{Default: cluster.Single, quorumLock: cluster.Independent},
 		Nodes:    nodeCounts{},
 		Clients:  3,
-		Locks:    slices.Clone(five),
+		Locks:    slices.Clone(defaultLocks),
 		Workload: Workload{
 			Kind:           Update,
 			Patience:       nemesis.TTLs(0.2),
@@ -129,7 +129,7 @@ func (c *nodeCounts) decodeYAML(d *decoder, path string, n ast.Node) {
 	for _, p := range pairs {
 		at := path + "/" + p.key
 		if !slices.Contains(wordsOf[typeOfTopology], p.key) {
-			d.failAt(p.at, "there is no topology %q%s", p.key, meant(p.key, wordsOf[typeOfTopology]))
+			d.failAt(p.at, "there is no topology %q%s", p.key, didYouMean(p.key, wordsOf[typeOfTopology]))
 			continue
 		}
 		i, ok := integer(p.value)

@@ -66,7 +66,7 @@ func Load(name string) (*Scenario, error) {
 func load(name string) (*Scenario, error) {
 	data, err := files.ReadFile(name + ".yaml")
 	if err != nil {
-		return nil, fmt.Errorf("there is no scenario %q%s", name, meant(name, Names()))
+		return nil, fmt.Errorf("there is no scenario %q%s", name, didYouMean(name, Names()))
 	}
 	return Parse(name+".yaml", data)
 }

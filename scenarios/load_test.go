@@ -265,7 +265,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for way, b := range saved.Ways(text) {
+	for way, b := range saved.Variants(text) {
 		if got, err := Parse("f.yaml", b); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, %v", way, got, err)
 		}

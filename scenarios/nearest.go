@@ -51,7 +51,7 @@ func distance(a, b string) int {
 
 // didYouMean returns the end of a message about an invalid word: a suggestion, or all valid words if
 // none is close.
-func meant(word string, among []string) string {
+func didYouMean(word string, among []string) string {
 	if len([]rune(word)) <= 64 { // the search is quadratic, and no word is that long
 		if n := Nearest(word, among); n != "" {
 			return fmt.Sprintf("; did you mean %q?", n)

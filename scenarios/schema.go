@@ -42,10 +42,10 @@ func CompiledSchema(url string, text []byte) func() *jsonschema.Schema {
 }
 
 // checkSchema validates the tree against the published scenario schema.
-func (d *decoder) checkSchema(root ast.Node) { d.refuse(compiled(), root) }
+func (d *decoder) checkSchema(root ast.Node) { d.validateSchema(compiled(), root) }
 
 // validateSchema records an error if the tree violates a schema.
-func (d *decoder) refuse(schema *jsonschema.Schema, root ast.Node) {
+func (d *decoder) validateSchema(schema *jsonschema.Schema, root ast.Node) {
 	err := schema.Validate(plain(root))
 	var refused *jsonschema.ValidationError
 	if !errors.As(err, &refused) {

@@ -49,7 +49,7 @@ func (s *step) decodeYAML(d *decoder, path string, n ast.Node) {
 		case slices.Contains(faultKinds(), p.key):
 			faults = append(faults, p)
 		default:
-			d.failAt(p.at, "there is no fault %q%s", p.key, meant(p.key, append(faultKinds(), stepKeys...)))
+			d.failAt(p.at, "there is no fault %q%s", p.key, didYouMean(p.key, append(faultKinds(), stepKeys...)))
 			return
 		}
 	}

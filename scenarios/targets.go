@@ -12,37 +12,37 @@ import (
 )
 
 // stepScope describes the participants that exist when a step runs.
-type cast struct {
+type stepScope struct {
 	clients, nodes, witnesses int
 	// runsOn lists the topologies in which the step runs.
-	plays []cluster.Topology
+	runsOn []cluster.Topology
 	// timed is true for a step triggered by time, which has no caller.
 	timed bool
 }
 
 // targetClass lists the valid targets: keywords, and the first letters of numbered names. Package
 // nemesis resolves the keywords; a test keeps the two consistent.
-type class struct {
+type targetClass struct {
 	words   []string
 	letters string
 }
 
 // The classes of targets.
 var (
-	onlyNodeNames   = class{letters: "n"}
-	onlyClientNames = class{letters: "c"}
-	oneNode         = class{words: []string{"primary"}, letters: "n"}
-	oneClient       = class{words: []string{"holder", "caller"}, letters: "c"}
-	nodes           = class{words: []string{"nodes", "primary", "replicas", "minority", "majority"}, letters: "n"}
-	servers         = class{words: append(slices.Clone(nodes.words), "sentinels"), letters: "ns"}
-	parties         = class{letters: "ncs", words: []string{
+	onlyNodeNames   = targetClass{letters: "n"}
+	onlyClientNames = targetClass{letters: "c"}
+	oneNode         = targetClass{words: []string{"primary"}, letters: "n"}
+	oneClient       = targetClass{words: []string{"holder", "caller"}, letters: "c"}
+	nodes           = targetClass{words: []string{"nodes", "primary", "replicas", "minority", "majority"}, letters: "n"}
+	servers         = targetClass{words: append(slices.Clone(nodes.words), "sentinels"), letters: "ns"}
+	parties         = targetClass{letters: "ncs", words: []string{
 		"holder", "caller", "others", "clients", "nodes", "primary", "replicas", "minority", "majority",
 		"sentinels", cluster.Resource}}
 )
 
 // checkTarget checks a keyword or a numbered name. An error such as c3 with two clients would
 // otherwise show only when the fault is injected.
-func (d *decoder) checkTarget(path, name string, of class, c cast) {
+func (d *decoder) checkTarget(path, name string, of targetClass, c stepScope) {
 	most := map[byte]int{'c': c.clients, 'n': c.nodes, 's': c.witnesses}
 	if i, ok := numbered(name); ok && strings.IndexByte(of.letters, name[0]) >= 0 {
 		if name[0] == 's' && c.witnesses == 0 {
@@ -61,7 +61,7 @@ func (d *decoder) checkTarget(path, name string, of class, c cast) {
 				all = append(all, span(of.letters[i], n))
 			}
 		}
-		d.fail(path, "%q is not a valid target here%s", name, meant(name, all))
+		d.fail(path, "%q is not a valid target here%s", name, didYouMean(name, all))
 		return
 	}
 	switch {
@@ -75,17 +75,17 @@ func (d *decoder) checkTarget(path, name string, of class, c cast) {
 }
 
 // replicates reports whether the step runs only in topologies with replicas.
-func (c cast) replicates() bool {
-	return !slices.ContainsFunc(c.plays, func(t cluster.Topology) bool { return !t.Replicates() && t != cluster.RedisCluster })
+func (c stepScope) replicates() bool {
+	return !slices.ContainsFunc(c.runsOn, func(t cluster.Topology) bool { return !t.Replicates() && t != cluster.RedisCluster })
 }
 
 // sharded reports whether the step runs only in a Redis Cluster.
-func (c cast) sharded() bool {
-	return !slices.ContainsFunc(c.plays, func(t cluster.Topology) bool { return t != cluster.RedisCluster })
+func (c stepScope) sharded() bool {
+	return !slices.ContainsFunc(c.runsOn, func(t cluster.Topology) bool { return t != cluster.RedisCluster })
 }
 
 // checkFailover checks that the topology has a replica and supports the failover's mode.
-func (d *decoder) checkFailover(path string, f nemesis.Failover, c cast) {
+func (d *decoder) checkFailover(path string, f nemesis.Failover, c stepScope) {
 	switch {
 	case !c.replicates():
 		d.fail(path, "a failover requires the replicated topology: add topologies: [replicated]")
@@ -114,7 +114,7 @@ func span(letter byte, most int) string {
 }
 
 // checkFault checks a fault's parameters and targets.
-func (d *decoder) checkFault(path string, f nemesis.Fault, c cast) {
+func (d *decoder) checkFault(path string, f nemesis.Fault, c stepScope) {
 	switch f := f.(type) {
 	case nemesis.Pause:
 		d.optional(path+"/client", f.Client, oneClient, c)
@@ -161,7 +161,7 @@ func (d *decoder) checkFault(path string, f nemesis.Fault, c cast) {
 		if !c.sharded() {
 			d.fail(path, "slot migration requires a Redis Cluster: add topologies: [cluster]")
 		}
-		if f.To != "" && slices.Contains(c.plays, cluster.Sentinel) {
+		if f.To != "" && slices.Contains(c.runsOn, cluster.Sentinel) {
 			d.fail(path+"/to", "in the sentinel topology, the sentinels choose the new primary: remove to:")
 		}
 	case nemesis.Flush:
@@ -184,13 +184,13 @@ func (d *decoder) checkFault(path string, f nemesis.Fault, c cast) {
 }
 
 // optional checks a target if the file sets it. Otherwise the fault's default applies.
-func (d *decoder) optional(path, name string, of class, c cast) {
+func (d *decoder) optional(path, name string, of targetClass, c stepScope) {
 	if d.has(path) {
 		d.checkTarget(path, name, of, c)
 	}
 }
 
-func (d *decoder) targets(path string, names []string, of class, c cast) {
+func (d *decoder) targets(path string, names []string, of targetClass, c stepScope) {
 	if d.has(path) && len(names) == 0 {
 		d.fail(path, "a target is required")
 	}
@@ -200,7 +200,7 @@ func (d *decoder) targets(path string, names []string, of class, c cast) {
 }
 
 // ends checks the two ends of links.
-func (d *decoder) ends(path string, from, to []string, c cast) {
+func (d *decoder) ends(path string, from, to []string, c stepScope) {
 	if len(from) == 0 || len(to) == 0 {
 		d.fail(path, "the link is missing an end: set from and to")
 	}
@@ -208,7 +208,7 @@ func (d *decoder) ends(path string, from, to []string, c cast) {
 	d.targets(path+"/to", to, parties, c)
 }
 
-func (d *decoder) checkGroups(path string, groups [][]string, c cast) {
+func (d *decoder) checkGroups(path string, groups [][]string, c stepScope) {
 	if len(groups) < 2 {
 		d.fail(path, "a partition needs at least two groups")
 	}
@@ -229,13 +229,13 @@ type command struct {
 	nth                int
 }
 
-func (d *decoder) checkCommand(path string, f command, c cast) {
+func (d *decoder) checkCommand(path string, f command, c stepScope) {
 	d.optional(path+"/client", f.client, oneClient, c)
 	d.optional(path+"/node", f.node, oneNode, c)
 	if d.has(path+"/nth") && f.nth < 1 {
 		d.fail(path+"/nth", "%d is out of range: counting starts at 1", f.nth)
 	}
-	if f.name != "" && !commandShape.MatchString(f.name) {
+	if f.name != "" && !commandPattern.MatchString(f.name) {
 		d.fail(path+"/command", "%q is not a supported command: use SET or EVAL", f.name)
 	}
 }

@@ -92,12 +92,12 @@ func (x *index) verdict(id string) (reports.Run, error) {
 }
 
 // maxJobBytes limits a run.json, which holds at most a scenario and a few fields.
-const mostJob = 1 << 20
+const maxJobBytes = 1 << 20
 
 // job returns what is known about a run without a verdict.
 func (x *index) job(id string) reports.Run {
 	var j store.Job
-	text, err := infile.ReadFile(x.root.OpenFile, id+"/"+store.RunFile, mostJob)
+	text, err := infile.ReadFile(x.root.OpenFile, id+"/"+store.RunFile, maxJobBytes)
 	if err == nil {
 		err = infile.JSON(text, &j, false) // a later version may add fields
 	}

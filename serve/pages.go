@@ -10,7 +10,7 @@ import (
 )
 
 // maxRows is how many runs the table shows. Filters reach the others.
-const mostRows = 500
+const maxRows = 500
 
 // row is a run in the table.
 type row struct {
@@ -66,7 +66,7 @@ func (s *server) list(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	l.Found = len(shown)
-	for _, e := range shown[:min(len(shown), mostRows)] {
+	for _, e := range shown[:min(len(shown), maxRows)] {
 		l.Rows = append(l.Rows, rowOf(e))
 	}
 	l.newest(shown)
@@ -158,7 +158,7 @@ func (s *server) compare(w http.ResponseWriter, r *http.Request) {
 	}
 	var c comparison
 	for i, to := range []*side{&c.A, &c.B} {
-		if err := s.drawn.alone(r.Context(), func() error { *to = s.side(ids[i]); return nil }); err != nil {
+		if err := s.cache.exclusively(r.Context(), func() error { *to = s.side(ids[i]); return nil }); err != nil {
 			return // the request was canceled
 		}
 	}

@@ -19,28 +19,28 @@ import (
 )
 
 // maxCacheBytes limits the cache of compressed pages. The page of the longest run takes 4 MB.
-const mostKept = 32 << 20
+const maxCacheBytes = 32 << 20
 
 // pageCache is an LRU cache of rendered reports. Rendering takes memory in proportion to the run's
 // events, so only one page is rendered at a time, and concurrent requests for it share the result.
-type drawings struct {
+type pageCache struct {
 	turn chan struct{} // a semaphore, held while rendering
 
 	mu   sync.Mutex
-	kept []drawing // most recently used last
+	kept []cachedPage // most recently used last
 }
 
 // cachedPage is a gzip-compressed page.
-type drawing struct {
+type cachedPage struct {
 	// of is the cache key. See server.stamp.
 	of   string
 	page []byte
 }
 
-func newDrawings() *drawings { return &drawings{turn: make(chan struct{}, 1)} }
+func newPageCache() *pageCache { return &pageCache{turn: make(chan struct{}, 1)} }
 
 // exclusively calls f while nothing else is rendering, unless ctx is done first.
-func (d *drawings) alone(ctx context.Context, f func() error) error {
+func (d *pageCache) exclusively(ctx context.Context, f func() error) error {
 	select {
 	case d.turn <- struct{}{}:
 		defer func() { <-d.turn }()
@@ -51,12 +51,12 @@ func (d *drawings) alone(ctx context.Context, f func() error) error {
 }
 
 // get returns a cached page, or renders it with draw.
-func (d *drawings) get(ctx context.Context, of string, draw func(io.Writer) error) ([]byte, error) {
+func (d *pageCache) get(ctx context.Context, of string, draw func(io.Writer) error) ([]byte, error) {
 	if page, ok := d.find(of); ok {
 		return page, nil
 	}
 	var packed []byte
-	err := d.alone(ctx, func() error {
+	err := d.exclusively(ctx, func() error {
 		if page, ok := d.find(of); ok { // rendered while this request waited
 			packed = page
 			return nil
@@ -67,16 +67,16 @@ func (d *drawings) get(ctx context.Context, of string, draw func(io.Writer) erro
 			return err
 		}
 		packed = b.Bytes()
-		d.keep(drawing{of, packed})
+		d.keep(cachedPage{of, packed})
 		return nil
 	})
 	return packed, err
 }
 
-func (d *drawings) find(of string) ([]byte, bool) {
+func (d *pageCache) find(of string) ([]byte, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	i := slices.IndexFunc(d.kept, func(k drawing) bool { return k.of == of })
+	i := slices.IndexFunc(d.kept, func(k cachedPage) bool { return k.of == of })
 	if i < 0 {
 		return nil, false
 	}
@@ -86,13 +86,13 @@ func (d *drawings) find(of string) ([]byte, bool) {
 }
 
 // keep adds a page and evicts the least recently used ones.
-func (d *drawings) keep(k drawing) {
+func (d *pageCache) keep(k cachedPage) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.kept = append(d.kept, k)
 	size := 0
 	for i := len(d.kept) - 1; i >= 0; i-- {
-		if size += len(d.kept[i].page); size > mostKept {
+		if size += len(d.kept[i].page); size > maxCacheBytes {
 			d.kept = slices.Delete(d.kept, 0, i+1)
 			return
 		}
@@ -103,12 +103,12 @@ func (d *drawings) keep(k drawing) {
 func (s *server) report(w http.ResponseWriter, r *http.Request, id string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", page.Policy()+"; frame-ancestors 'none'")
-	if f, ok := s.written(id); ok {
+	if f, ok := s.openStoredReport(id); ok {
 		defer f.Close()
 		_, _ = io.Copy(w, f) // the client may have disconnected
 		return
 	}
-	packed, err := s.drawn.get(r.Context(), s.stamp(id), func(to io.Writer) error {
+	packed, err := s.cache.get(r.Context(), s.stamp(id), func(to io.Writer) error {
 		run, h, err := s.read(id)
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func (s *server) report(w http.ResponseWriter, r *http.Request, id string) {
 
 // openStoredReport opens a run's stored report if it is no older than the verdict and history, and has
 // this program's script. The Content Security Policy would block any other script.
-func (s *server) written(id string) (*os.File, bool) {
+func (s *server) openStoredReport(id string) (*os.File, bool) {
 	f, err := infile.Open(s.root.OpenFile, id+"/"+store.ReportFile)
 	if err != nil {
 		return nil, false

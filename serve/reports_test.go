@@ -21,7 +21,7 @@ import (
 // TestOneIsDrawnAtATime: however many ask, a page is drawn once, and two are never
 // drawn side by side.
 func TestOneIsDrawnAtATime(t *testing.T) {
-	d := newDrawings()
+	d := newPageCache()
 	var drawing, most, drawn atomic.Int32
 	draw := func(name string) func(io.Writer) error {
 		return func(w io.Writer) error {
@@ -50,19 +50,19 @@ func TestOneIsDrawnAtATime(t *testing.T) {
 	}
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := d.alone(t.Context(), func() error { return d.alone(gone, func() error { return nil }) }); !errors.Is(err, context.Canceled) {
+	if err := d.exclusively(t.Context(), func() error { return d.exclusively(gone, func() error { return nil }) }); !errors.Is(err, context.Canceled) {
 		t.Errorf("who has gone still waits: %v", err)
 	}
 }
 
 // TestFewPagesAreKept: those that were asked for last.
 func TestFewPagesAreKept(t *testing.T) {
-	d := newDrawings()
+	d := newPageCache()
 	for _, name := range []string{"a", "b", "c"} {
-		d.keep(drawing{name, make([]byte, mostKept/3)})
+		d.keep(cachedPage{name, make([]byte, maxCacheBytes/3)})
 	}
 	d.find("a")
-	d.keep(drawing{"d", make([]byte, mostKept/3)})
+	d.keep(cachedPage{"d", make([]byte, maxCacheBytes/3)})
 	for name, want := range map[string]bool{"a": true, "b": false, "c": true, "d": true} {
 		if _, ok := d.find(name); ok != want {
 			t.Errorf("%s is kept: %v", name, ok)

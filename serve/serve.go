@@ -51,7 +51,7 @@ const policy = "default-src 'none'; style-src 'unsafe-inline'; form-action 'self
 type server struct {
 	root  *os.Root
 	runs  *index
-	drawn *drawings
+	cache *pageCache
 }
 
 // New returns a handler for a directory of runs, and a function that closes it.
@@ -63,7 +63,7 @@ func NewBeside(dir string, pages map[string]http.Handler) (http.Handler, func() 
 	if err != nil {
 		return nil, nil, fmt.Errorf("open the runs directory: %w", err)
 	}
-	s := &server{root: root, runs: newIndex(root), drawn: newDrawings()}
+	s := &server{root: root, runs: newIndex(root), cache: newPageCache()}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.list)
 	mux.HandleFunc("GET /compare", s.compare)
@@ -78,7 +78,7 @@ func NewBeside(dir string, pages map[string]http.Handler) (http.Handler, func() 
 // through which another site could read the server.
 func guarded(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr); ok && local.IP.IsLoopback() && !ownName(r.Host) {
+		if local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr); ok && local.IP.IsLoopback() && !isLoopbackHost(r.Host) {
 			http.Error(w, "this server accepts only requests addressed to localhost", http.StatusForbidden)
 			return
 		}
@@ -90,7 +90,7 @@ func guarded(next http.Handler) http.Handler {
 	})
 }
 
-func ownName(host string) bool {
+func isLoopbackHost(host string) bool {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name
 	}

@@ -12,7 +12,7 @@ var ErrClaimed = errors.New("another run is writing to this directory; choose a 
 // Claim locks a directory until release is called or the process exits. The lock is held by the
 // kernel and leaves no file behind, so a directory that can be claimed has no live owner.
 func Claim(dir string) (release func(), err error) {
-	release, err = lockFolder(dir)
+	release, err = lockDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("claim %s: %w", dir, err)
 	}

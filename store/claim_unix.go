@@ -9,7 +9,7 @@ import (
 )
 
 // lockDir takes an exclusive flock on the directory.
-func lockFolder(dir string) (release func(), err error) {
+func lockDir(dir string) (release func(), err error) {
 	f, err := os.Open(dir)
 	if err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ const (
 
 // lockDir exclusively opens a delete-on-close file. Windows cannot lock a directory, and an open file
 // inside it would prevent its removal, so the file is in the temporary directory, named after the path.
-func lockFolder(dir string) (release func(), err error) {
+func lockDir(dir string) (release func(), err error) {
 	path, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err

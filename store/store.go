@@ -40,7 +40,7 @@ const (
 )
 
 // maxDocumentBytes limits a stored verdict or configuration. 10,000 violations take about 5 MiB.
-const mostDocument = 256 << 20
+const maxDocumentBytes = 256 << 20
 
 // Job is the configuration of a run, complete enough to replay it.
 type Job struct {
@@ -105,7 +105,7 @@ func (j Job) Dir(root string) string {
 		leaf += "-ttl" + j.TTL.String()
 	}
 	leaf += fmt.Sprintf("-%d", j.Seed)
-	return filepath.Join(root, name, infile.Called(j.Lock), leaf)
+	return filepath.Join(root, name, infile.BaseName(j.Lock), leaf)
 }
 
 // CheckRoot creates the runs directory and verifies that it is writable, before any run depends on it.
@@ -136,7 +136,7 @@ func Begin(dir string, j Job) (release func(), err error) {
 		}
 	}()
 	former := []string{HistoryFile, VerdictFile, ReportFile}
-	for i := range mostShown {
+	for i := range maxShownFiles {
 		former = append(former, shownName(i))
 	}
 	for _, old := range former {
@@ -176,7 +176,7 @@ func SaveVerdict(dir string, r reports.Run) error {
 }
 
 // maxShownFiles limits the reproduction scenarios saved with a run.
-const mostShown = 8
+const maxShownFiles = 8
 
 func shownName(i int) string {
 	if i == 0 {
@@ -190,7 +190,7 @@ func shownName(i int) string {
 func SaveShown(dir string, texts []string) (map[string]string, error) {
 	paths := map[string]string{}
 	for _, text := range texts {
-		if paths[text] != "" || len(paths) == mostShown {
+		if paths[text] != "" || len(paths) == maxShownFiles {
 			continue
 		}
 		path := filepath.Join(dir, shownName(len(paths)))
@@ -245,7 +245,7 @@ func ReadJob(path string) (Job, error) {
 		path = filepath.Dir(path)
 	}
 	path = filepath.Join(path, RunFile)
-	b, err := infile.ReadFile(os.OpenFile, path, mostDocument)
+	b, err := infile.ReadFile(os.OpenFile, path, maxDocumentBytes)
 	if err != nil {
 		return j, fmt.Errorf("read the run's configuration: %w", err)
 	}
@@ -266,7 +266,7 @@ func ReadVerdict(dir string) (reports.Run, error) {
 
 // VerdictOf reads a verdict file with open, which is [os.OpenFile] or the method of an [os.Root].
 func VerdictOf(open func(string, int, os.FileMode) (*os.File, error), path string) (reports.Run, error) {
-	b, err := infile.ReadFile(open, path, mostDocument)
+	b, err := infile.ReadFile(open, path, maxDocumentBytes)
 	if err != nil {
 		return reports.Run{}, fmt.Errorf("read the verdict: %w", err)
 	}

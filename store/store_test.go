@@ -130,13 +130,13 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	}
 	job := `{"scenario": "calm", "lock": "basic", "world": "sim", "seed": 3}` + "\n"
 	verdict := `{"schema": "` + reports.Schema + `", "runs": [{"scenario": "calm", "about": "caf\u00e9"}]}` + "\n"
-	for way, b := range saved.Ways(job) {
+	for way, b := range saved.Variants(job) {
 		put(RunFile, b)
 		if j, err := ReadJob(dir); err != nil || j.Scenario != "calm" || j.Seed != 3 {
 			t.Errorf("%s: %+v, %v", way, j, err)
 		}
 	}
-	for way, b := range saved.Ways(verdict) {
+	for way, b := range saved.Variants(verdict) {
 		put(VerdictFile, b)
 		if r, err := ReadVerdict(dir); err != nil || r.About != "caf\u00e9" {
 			t.Errorf("%s: %+v, %v", way, r, err)

@@ -23,12 +23,12 @@ func Comparison(ctx context.Context, w io.Writer, o Options) error {
 	o.Gaps, o.Parallel = true, parallelOnReal
 	var cases, fast []Case
 	for _, s := range systems() {
-		for _, t := range append(troubles(), guarded, apart) {
-			if c, _ := s.plays(t); c.Scenario != "" {
+		for _, t := range append(faultCases(), guarded, apart) {
+			if c, _ := s.caseFor(t); c.Scenario != "" {
 				cases = append(cases, c)
 			}
 		}
-		c, _ := s.plays(speed)
+		c, _ := s.caseFor(speed)
 		fast = append(fast, c)
 	}
 	planned := o.Planned
@@ -46,7 +46,7 @@ func Comparison(ctx context.Context, w io.Writer, o Options) error {
 	if err != nil {
 		return err
 	}
-	c := comparison{page: &page{}, book: book, quick: quick, seeds: len(book[cases[0]].Runs), notPlayed: map[note][]string{}}
+	c := comparison{page: &page{}, book: book, quick: quick, seeds: len(book[cases[0]].Runs), notRun: map[note][]string{}}
 	c.write()
 	if _, err := io.WriteString(w, strings.TrimRight(c.page.b.String(), "\n")+"\n"); err != nil {
 		return fmt.Errorf("write the page: %w", err)
@@ -68,8 +68,8 @@ type comparison struct {
 	book, quick Book
 	seeds       int
 	// notes explain why faults were not run, in page order.
-	notes     []note
-	notPlayed map[note][]string
+	notes  []note
+	notRun map[note][]string
 }
 
 // note is a system and the reason.
@@ -80,20 +80,20 @@ func (c *comparison) write() {
 	c.heading(1, "Redis locks compared with the alternatives")
 	c.text("The same faults, injected into real servers on one machine, against a Redis lock in each of its topologies and against the commonly recommended alternatives.")
 	c.choices()
-	c.how()
+	c.methodSection()
 	c.outcomes()
 	c.fences()
 	c.availability()
-	c.speeds()
+	c.speedSection()
 	if len(c.notes) > 0 {
 		c.heading(2, "Not tested")
 		var lines []string
 		for _, n := range c.notes {
-			lines = append(lines, fmt.Sprintf("%s, %s: %s.", n.system, strings.Join(c.notPlayed[n], ", "), n.reason))
+			lines = append(lines, fmt.Sprintf("%s, %s: %s.", n.system, strings.Join(c.notRun[n], ", "), n.reason))
 		}
 		c.list(lines...)
 	}
-	c.again()
+	c.reproductionSection()
 }
 
 // choices writes the recommendations, derived only from the runs.
@@ -102,18 +102,18 @@ func (c *comparison) choices() {
 	var sound, steady, quick []string
 	var lates, of int
 	for _, s := range systems() {
-		if c.hits(s, guarded, LostUpdate) == 0 && c.evidence(s, guarded) != nil && len(c.under(s, FenceBack, c.allTroubles())) == 0 {
+		if c.hits(s, guarded, LostUpdate) == 0 && c.evidence(s, guarded) != nil && len(c.faultsWithHits(s, FenceBack, c.allFaults())) == 0 {
 			sound = append(sound, s.Name)
 		}
-		if c.evidence(s, serverTroubles()[0]) != nil && len(c.under(s, TwoHolders, serverTroubles())) == 0 {
+		if c.evidence(s, serverFaults()[0]) != nil && len(c.faultsWithHits(s, TwoHolders, serverFaults())) == 0 {
 			steady = append(steady, s.Name)
 		}
 		if e := c.speedOf(s); e != nil && e.Quantile(0.5) <= quickEnough*c.quickest() {
 			quick = append(quick, s.Name)
 		}
-		if c.evidence(s, troubles()[1]) != nil {
+		if c.evidence(s, faultCases()[1]) != nil {
 			of++
-			lates += min(1, c.hits(s, troubles()[1], LostUpdate))
+			lates += min(1, c.hits(s, faultCases()[1], LostUpdate))
 		}
 	}
 	c.table([]string{"if ...", "choose", "evidence from the runs"}, [][]string{
@@ -138,7 +138,7 @@ func (c *comparison) quickest() time.Duration {
 	return shortest
 }
 
-func (c *comparison) how() {
+func (c *comparison) methodSection() {
 	c.heading(2, "Method")
 	c.text(fmt.Sprintf("The runs use real servers, one process per client and a proxy on every link. The TTL is %v, or longer where an election "+
 		"must fit into the lease. Each case was run %s. An outcome seen in every run is still not certain: the 95 percent Wilson "+
@@ -151,7 +151,7 @@ func (c *comparison) how() {
 	}
 	c.list(items...)
 	items = nil
-	for _, t := range append(troubles(), apart) {
+	for _, t := range append(faultCases(), apart) {
 		items = append(items, fmt.Sprintf("**%s** (%s): %s.", t.Name, scenarioLink(t.Scenario), t.About))
 	}
 	c.list(items...)
@@ -172,10 +172,10 @@ func listed(words []string) string {
 }
 
 // allFaults returns the faults under which fencing tokens are checked.
-func (c *comparison) allTroubles() []trouble { return append(troubles(), guarded, apart) }
+func (c *comparison) allFaults() []faultCase { return append(faultCases(), guarded, apart) }
 
 // hits returns the number of a system's runs under a fault in which q was true.
-func (c *comparison) hits(s system, t trouble, q Question) int {
+func (c *comparison) hits(s system, t faultCase, q Question) int {
 	if e := c.evidence(s, t); e != nil {
 		return e.Ask(q).Hits
 	}
@@ -183,7 +183,7 @@ func (c *comparison) hits(s system, t trouble, q Question) int {
 }
 
 // faultsWithHits returns the names of the faults under which q was true at least once.
-func (c *comparison) under(s system, q Question, ts []trouble) []string {
+func (c *comparison) faultsWithHits(s system, q Question, ts []faultCase) []string {
 	var out []string
 	for _, t := range ts {
 		if c.hits(s, t, q) > 0 {
@@ -194,8 +194,8 @@ func (c *comparison) under(s system, q Question, ts []trouble) []string {
 }
 
 // evidence returns the runs of a system under a fault, or nil if there are none.
-func (c *comparison) evidence(s system, t trouble) *Evidence {
-	key, _ := s.plays(t)
+func (c *comparison) evidence(s system, t faultCase) *Evidence {
+	key, _ := s.caseFor(t)
 	if key.Scenario == "" {
 		return nil
 	}
@@ -206,8 +206,8 @@ func (c *comparison) evidence(s system, t trouble) *Evidence {
 }
 
 // absenceReason returns why there is no evidence.
-func (c *comparison) why(s system, t trouble) string {
-	key, reason := s.plays(t)
+func (c *comparison) absenceReason(s system, t faultCase) string {
+	key, reason := s.caseFor(t)
 	if e := c.book[key]; reason == "" && e != nil {
 		reason = e.Absent
 	}
@@ -215,16 +215,16 @@ func (c *comparison) why(s system, t trouble) string {
 }
 
 // cell returns the table cell for a system under a fault, and adds a note if it was not run.
-func (c *comparison) cell(s system, t trouble, show func(*Evidence) string) string {
+func (c *comparison) cell(s system, t faultCase, show func(*Evidence) string) string {
 	if e := c.evidence(s, t); e != nil {
 		return show(e)
 	}
-	n := note{s.Name, c.why(s, t)}
-	if !slices.Contains(c.notPlayed[n], t.Name) {
-		if c.notPlayed[n] == nil {
+	n := note{s.Name, c.absenceReason(s, t)}
+	if !slices.Contains(c.notRun[n], t.Name) {
+		if c.notRun[n] == nil {
 			c.notes = append(c.notes, n)
 		}
-		c.notPlayed[n] = append(c.notPlayed[n], t.Name)
+		c.notRun[n] = append(c.notRun[n], t.Name)
 	}
 	return "-"
 }
@@ -233,13 +233,13 @@ func (c *comparison) outcomes() {
 	c.heading(2, "What breaks")
 	c.text("**Two holders**: two clients believed at the same time that they held the lock. **Lost write**: an update was lost on a resource that accepts every write.")
 	head := []string{"system"}
-	for _, t := range troubles() {
+	for _, t := range faultCases() {
 		head = append(head, t.Name)
 	}
 	var rows [][]string
 	for _, s := range systems() {
 		row := []string{s.Name}
-		for _, t := range troubles() {
+		for _, t := range faultCases() {
 			row = append(row, c.cell(s, t, outcome))
 		}
 		rows = append(rows, row)
@@ -286,8 +286,8 @@ func (c *comparison) fences() {
 			}
 			return fmt.Sprintf("%d of %d", a.Hits, a.Of)
 		}
-		wrong := func(*Evidence) string { return listed(c.under(s, FenceBack, c.allTroubles())) }
-		rows = append(rows, []string{s.Name, c.cell(s, troubles()[0], lost), c.cell(s, guarded, lost), c.cell(s, guarded, wrong)})
+		wrong := func(*Evidence) string { return listed(c.faultsWithHits(s, FenceBack, c.allFaults())) }
+		rows = append(rows, []string{s.Name, c.cell(s, faultCases()[0], lost), c.cell(s, guarded, lost), c.cell(s, guarded, wrong)})
 	}
 	c.table([]string{"system", "runs with a lost write, plain", "guarded", "tokens repeated or decreased under"}, rows)
 }
@@ -296,7 +296,7 @@ func (c *comparison) fences() {
 func (c *comparison) availability() {
 	c.heading(2, "How long the lock is unavailable")
 	c.text("The longest time between two grants, in seconds (median of the runs). An unreleased lease must expire first, so most faults cost at least about one TTL.")
-	columns := []trouble{troubles()[3], troubles()[4], troubles()[2]}
+	columns := []faultCase{faultCases()[3], faultCases()[4], faultCases()[2]}
 	head := []string{"system"}
 	for _, t := range columns {
 		head = append(head, t.Name)
@@ -314,7 +314,7 @@ func (c *comparison) availability() {
 	c.table(head, rows)
 }
 
-func (c *comparison) speeds() {
+func (c *comparison) speedSection() {
 	c.heading(2, "Speed without faults")
 	c.text("A single client acquires, reads, writes and releases as fast as it can, through the proxies. The systems are measured " +
 		"one after another on the same machine. The proxies and the recording add the same overhead to each, so use the figures to compare rows, not for capacity planning.")
@@ -335,7 +335,7 @@ func (c *comparison) speeds() {
 
 // speedOf returns a system's speed runs, or nil if there are none.
 func (c *comparison) speedOf(s system) *Evidence {
-	key, _ := s.plays(speed)
+	key, _ := s.caseFor(speed)
 	if e := c.quick[key]; e != nil && len(e.Runs) > 0 {
 		return e
 	}
@@ -345,10 +345,10 @@ func (c *comparison) speedOf(s system) *Evidence {
 func millis(d time.Duration) string { return fmt.Sprintf("%.2f ms", float64(d.Microseconds())/1000) }
 
 // reproduceSection writes the commands that reproduce the page.
-func (c *comparison) again() {
+func (c *comparison) reproductionSection() {
 	c.heading(2, "Reproducing the results")
 	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out docs/findings/comparison.md", c.seeds))
-	key, _ := systems()[1].plays(troubles()[0])
+	key, _ := systems()[1].caseFor(faultCases()[0])
 	c.text("A single run, with its timeline:")
 	c.block("sh", campaign.Repeat(key.Job(1)))
 }

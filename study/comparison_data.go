@@ -18,7 +18,7 @@ type system struct {
 }
 
 // faultCase is a fault and the scenario that injects it.
-type trouble struct {
+type faultCase struct {
 	Name, About string
 	Scenario    string
 	// OwnTTL selects the topology's default TTL, because a second grant proves nothing unless the
@@ -45,8 +45,8 @@ const (
 	parallelOnReal = 3
 )
 
-func troubles() []trouble {
-	return []trouble{
+func faultCases() []faultCase {
+	return []faultCase{
 		{Name: holderPaused, Scenario: "kleppmann-gc-pause", About: "the holder is paused for 1.5 TTL just before it writes (SIGSTOP)"},
 		{Name: writeLate, Scenario: "delayed-write", About: "the holder's write is delayed by 1.2 TTL, while the holder times out and releases"},
 		{Name: holderCut, Scenario: "partition-holder", About: "the holder is cut off from all servers for 2 TTL, and works for 1.5"},
@@ -87,19 +87,19 @@ func systems() []system {
 }
 
 // serverFaults returns the faults of the servers, over which a client has no control.
-func serverTroubles() []trouble { return troubles()[3:] }
+func serverFaults() []faultCase { return faultCases()[3:] }
 
 // apart is the fault that shows whether fencing tokens come from a single counter.
-var apart = trouble{Name: clientsApart, Scenario: "redlock-fence", About: "three clients reach different subsets of five nodes; run only with Redlock, because the other systems have a single token counter"}
+var apart = faultCase{Name: clientsApart, Scenario: "redlock-fence", About: "three clients reach different subsets of five nodes; run only with Redlock, because the other systems have a single token counter"}
 
 // guarded is the pause, with a resource that refuses older fences.
-var guarded = trouble{Name: pausedGuarded, Scenario: "kleppmann-fencing"}
+var guarded = faultCase{Name: pausedGuarded, Scenario: "kleppmann-fencing"}
 
 // speed is a single client without faults.
-var speed = trouble{Name: speedOf, Scenario: speedScenario}
+var speed = faultCase{Name: speedOf, Scenario: speedScenario}
 
 // caseFor returns the case that runs a fault on s, or the reason why there is none.
-func (s system) plays(t trouble) (Case, string) {
+func (s system) caseFor(t faultCase) (Case, string) {
 	if t.Name == clientsApart && s.Topology != cluster.Independent {
 		return Case{}, "there is a single token counter"
 	}

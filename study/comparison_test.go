@@ -20,8 +20,8 @@ import (
 // is not played has its reason.
 func TestComparisonCasesExist(t *testing.T) {
 	for _, s := range systems() {
-		for _, x := range append(troubles(), guarded, apart, speed) {
-			c, reason := s.plays(x)
+		for _, x := range append(faultCases(), guarded, apart, speed) {
+			c, reason := s.caseFor(x)
 			if c.Scenario == "" {
 				if reason == "" {
 					t.Errorf("%s under %q: neither played, nor is it said why not", s.Name, x.Name)
@@ -44,7 +44,7 @@ func TestComparisonCasesExist(t *testing.T) {
 }
 
 func known(name string) bool {
-	for _, x := range append(troubles(), guarded, apart, speed) {
+	for _, x := range append(faultCases(), guarded, apart, speed) {
 		if x.Name == name {
 			return true
 		}
@@ -94,7 +94,7 @@ func TestTheCommittedComparisonHasEveryRow(t *testing.T) {
 			t.Errorf("%s is missing: run holdfast study comparison --out docs/findings/comparison.md", s.Name)
 		}
 	}
-	for _, x := range troubles() {
+	for _, x := range faultCases() {
 		if !strings.Contains(page, " | "+x.Name+" |") || !strings.Contains(page, "**"+x.Name+"** ("+scenarioLink(x.Scenario)+")") {
 			t.Errorf("%q is missing: run holdfast study comparison --out docs/findings/comparison.md", x.Name)
 		}

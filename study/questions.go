@@ -19,7 +19,7 @@ type Question struct {
 	// harmed, for a question about what happened on the servers.
 	remark string
 	// minGap, if positive, makes the answer yes if there was no grant for that many TTLs.
-	stretch float64
+	minGap float64
 }
 
 // The questions of the studies.
@@ -30,7 +30,7 @@ var (
 	FenceBack  = Question{Words: "a later holder had the smaller fencing token", checks: []string{"fencing"}}
 	KeyLeft    = Question{Words: "an orphaned vote stayed on a node", checks: []string{"orphans"}}
 	ExtendLate = Question{Words: "a lease was extended after another client had held the lock", checks: []string{"continuity"}, remark: checker.OwnerBetween}
-	NoGrant    = Question{Words: "nobody was granted the lock for 0.9 TTL or longer", stretch: 0.9}
+	NoGrant    = Question{Words: "nobody was granted the lock for 0.9 TTL or longer", minGap: 0.9}
 )
 
 // Answer counts the runs.
@@ -62,8 +62,8 @@ func (e *Evidence) Ask(q Question) Answer {
 // of evaluates the question for one run. A violation counts even if the run did not exercise its whole
 // scenario, but the absence of one does not.
 func (q Question) of(r reports.Run, c Costs) (yes, known bool) {
-	if q.stretch > 0 {
-		return c.LongestGap >= q.stretch, true
+	if q.minGap > 0 {
+		return c.LongestGap >= q.minGap, true
 	}
 	known = answered(r, "coverage", true)
 	remarked := func(f checker.Found) bool { return q.remark != "" && f.Kind == q.remark }

@@ -45,7 +45,7 @@ func Redlock(ctx context.Context, w io.Writer, o Options) error {
 		p.claim(book, c)
 	}
 	p.switches(book, o.Seeds)
-	p.again()
+	p.reproduceSection()
 	_, err = io.WriteString(w, strings.TrimRight(p.b.String(), "\n")+"\n")
 	if err != nil {
 		return fmt.Errorf("write the page: %w", err)
@@ -193,7 +193,7 @@ func instead(s Setting) string {
 	return strings.Join(parts, ", ")
 }
 
-func (p *page) again() {
+func (p *page) reproduceSection() {
 	p.heading(2, "Reproducing the results")
 	p.text("The simulator is deterministic: the same seed gives a byte-identical run. One command generates this page. It fails and " +
 		"writes nothing if any result contradicts the text:")

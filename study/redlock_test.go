@@ -64,7 +64,7 @@ func TestPicturesShowDifferentOutcomes(t *testing.T) {
 				outcome += r.Kind + " "
 			}
 		}
-		if outcome == "" && CostsOf(h).LongestGap >= NoGrant.stretch {
+		if outcome == "" && CostsOf(h).LongestGap >= NoGrant.minGap {
 			outcome = "a long wait"
 		}
 		if shown[outcome] != "" {

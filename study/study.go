@@ -130,7 +130,7 @@ func (e *Evidence) gather(ctx context.Context, o Options) error {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("the study was interrupted: %w", err)
 		}
-		run, h := e.play(ctx, o, uint64(seed)+1) //nolint:gosec // a count is not negative
+		run, h := e.runSeed(ctx, o, uint64(seed)+1) //nolint:gosec // a count is not negative
 		if reason := skipped(run); reason != "" && h == nil && o.Gaps {
 			e.Absent = reason
 			for range o.Seeds - seed {
@@ -156,7 +156,7 @@ func (e *Evidence) gather(ctx context.Context, o Options) error {
 const attempts = 3
 
 // runSeed executes one run. It never retries a run that completed, whatever its result.
-func (e *Evidence) play(ctx context.Context, o Options, seed uint64) (run reports.Run, h *history.History) {
+func (e *Evidence) runSeed(ctx context.Context, o Options, seed uint64) (run reports.Run, h *history.History) {
 	for range attempts {
 		if run, h = o.Play(ctx, e.Job(seed)); run.Error == "" || !o.Gaps || ctx.Err() != nil {
 			break

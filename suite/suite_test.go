@@ -167,7 +167,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 		known:     func(path string) (any, error) { return ReadBaseline(path) },
 	} {
 		want := read([]byte(text), from)
-		for way, b := range saved.Ways(text) {
+		for way, b := range saved.Variants(text) {
 			if got := read(b, from); !reflect.DeepEqual(got, want) {
 				t.Errorf("%s: %+v, want %+v", way, got, want)
 			}

@@ -91,7 +91,7 @@ type Answer struct {
 }
 
 // maxValidity keeps a validity from overflowing.
-const mostValid = 365 * 24 * time.Hour
+const maxValidity = 365 * 24 * time.Hour
 
 // Parse reads a line of an adapter's standard output. Lines that do not begin with a number
 // and a space are the library's log output: ours is false for them. The error describes a
@@ -166,7 +166,7 @@ func span(value string) (time.Duration, error) {
 	if err != nil {
 		return 0, fmt.Errorf("expected whole milliseconds, counted from the call")
 	}
-	if most := mostValid.Milliseconds(); ms > most || ms < -most {
+	if most := maxValidity.Milliseconds(); ms > most || ms < -most {
 		return 0, fmt.Errorf("more than a year; expected milliseconds counted from the call, not a timestamp")
 	}
 	return time.Duration(ms) * time.Millisecond, nil

@@ -40,7 +40,7 @@ func (t *trial) steps() []step {
 		all = append(all, step{"renews a lease between calls", true, t.renewed})
 	}
 	all = append(all,
-		step{"releases a lock", false, t.givenBack},
+		step{"releases a lock", false, t.releaseFirst},
 		step{"acquires a released lock", true, t.freed},
 	)
 	if t.spec.SilentRelease {
@@ -49,22 +49,22 @@ func (t *trial) steps() []step {
 		all = append(all, step{"refuses to release a lease that has ended", false, t.ended})
 	}
 	if t.file.Reentrant {
-		all = append(all, step{"lets the holder acquire again", false, t.again})
+		all = append(all, step{"lets the holder acquire again", false, t.reenter})
 	}
 	if t.file.Readers {
 		all = append(all, step{"lets readers share the lock", false, t.readers})
 	}
 	if !t.spec.Quorum { // a quorum lock can return a definite failure when too few nodes answer
-		all = append(all, step{"fails when the connection breaks before the reply", false, t.doubt})
+		all = append(all, step{"fails when the connection breaks before the reply", false, t.lostReply})
 	} else {
-		all = append(all, step{"uses more than one node", false, t.several})
+		all = append(all, step{"uses more than one node", false, t.usesSeveralNodes})
 	}
-	return append(all, step{"recovers after a server restart", false, t.back})
+	return append(all, step{"recovers after a server restart", false, t.afterRestart})
 }
 
 func (t *trial) free(client int) string {
 	if _, err := t.take(client, 2*time.Second); err != nil {
-		return instead(err, "expected ok with lease=, because the lock is free")
+		return unexpectedAnswer(err, "expected ok with lease=, because the lock is free")
 	}
 	return ""
 }
@@ -89,19 +89,19 @@ func (t *trial) fill() string {
 	return wrong
 }
 
-func (t *trial) again() string {
+func (t *trial) reenter() string {
 	if wrong := t.free(0); wrong != "" {
 		return wrong
 	}
 	outer := t.held[0]
 	defer func() { t.held[0] = outer; _ = t.release(0) }() // an earlier step checks release
 	if _, err := t.take(0, time.Second); err != nil {
-		return instead(err, "the file has reentrant: true; remove that if the lock is not reentrant")
+		return unexpectedAnswer(err, "the file has reentrant: true; remove that if the lock is not reentrant")
 	}
-	return t.givenBack()
+	return t.releaseFirst()
 }
 
-func (t *trial) several() string {
+func (t *trial) usesSeveralNodes() string {
 	if !t.askedOthers.Load() {
 		return "it connected to only one node, but the file has quorum: true; remove that for a single-node lock"
 	}
@@ -114,7 +114,7 @@ func (t *trial) readers() string {
 	for _, lock := range t.locks {
 		lease, err := lock.(impl.RWLock).AcquireRead(ctx) // the file says that it has readers
 		if err != nil {
-			return instead(err, "expected ok for acquire-read, because no writer holds the lock")
+			return unexpectedAnswer(err, "expected ok for acquire-read, because no writer holds the lock")
 		}
 		defer func() { _ = lease.Release(ctx) }() // an earlier step checks release
 	}
@@ -135,7 +135,7 @@ func (t *trial) refused() string {
 		t.remark = late + ", which makes runs slow: pass acquire's timeout on to the library, or call its method that tries once, if it has either"
 		return t.free(0)
 	case !errors.Is(err, impl.ErrNotObtained):
-		return instead(err, "expected no within acquire's timeout, because another client holds the lock")
+		return unexpectedAnswer(err, "expected no within acquire's timeout, because another client holds the lock")
 	}
 	t.refusal = err
 	return ""
@@ -156,7 +156,7 @@ func (t *trial) extended() string {
 	defer cancel()
 	lease := t.held[0].(impl.Extender) // the file names the ability
 	if err := lease.Extend(ctx); err != nil {
-		return instead(err, "expected ok, because the lease is still valid")
+		return unexpectedAnswer(err, "expected ok, because the lease is still valid")
 	}
 	return ""
 }
@@ -174,11 +174,11 @@ func (t *trial) renewed() string {
 	return ""
 }
 
-func (t *trial) givenBack() string { return t.released(0) }
+func (t *trial) releaseFirst() string { return t.released(0) }
 
 func (t *trial) released(client int) string {
 	if err := t.release(client); err != nil {
-		return instead(err, "expected ok, because the client holds the lock")
+		return unexpectedAnswer(err, "expected ok, because the client holds the lock")
 	}
 	return ""
 }
@@ -210,9 +210,9 @@ func (t *trial) releasedAfterLoss() string {
 	const expected = "expected no, because the lock's key had been deleted; "
 	switch err := t.release(1); {
 	case err == nil:
-		return instead(err, expected+"if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
+		return unexpectedAnswer(err, expected+"if the library's release has no result, or its result does not say whether the lock was held, add silent_release: true to the file")
 	case !errors.Is(err, impl.ErrNotHeld):
-		return instead(err, expected+"if this error is how the library reports a lease that has ended, make the adapter answer no to it")
+		return unexpectedAnswer(err, expected+"if this error is how the library reports a lease that has ended, make the adapter answer no to it")
 	}
 	return ""
 }
@@ -230,7 +230,7 @@ func (t *trial) onServers(fault func(ctx context.Context, node string) error) (e
 }
 
 // lostReply sends a request to a server that dies before it replies.
-func (t *trial) doubt() string {
+func (t *trial) lostReply() string {
 	if err := t.onServers(t.world.Stall); err != nil {
 		return err.Error()
 	}
@@ -249,7 +249,7 @@ func (t *trial) doubt() string {
 	case reason(err) == reason(t.refusal):
 		t.remark = "it answered no, as for a lock that is held. That is right if the library hides the error; if the adapter does, let the error through"
 	default:
-		return instead(err, "expected unknown, because the request may have been executed")
+		return unexpectedAnswer(err, "expected unknown, because the request may have been executed")
 	}
 	return ""
 }
@@ -265,7 +265,7 @@ func reason(err error) string {
 }
 
 // afterRestart restarts the server and checks that the lock can be acquired again.
-func (t *trial) back() string {
+func (t *trial) afterRestart() string {
 	if t.spec.Quorum {
 		if err := t.onServers(t.world.Kill); err != nil {
 			return err.Error()

@@ -58,19 +58,19 @@ type trial struct {
 	// askedOthers is set if the lock connected to any node but the first.
 	askedOthers atomic.Bool
 
-	mu    sync.Mutex
-	lines []string
-	said  int // in this step, including those that were dropped
-	lost  error
+	mu        sync.Mutex
+	lines     []string
+	lineCount int // in this step, including those that were dropped
+	lost      error
 }
 
 // maxStepLines is how many lines of a step are shown. Only an adapter that floods its output exceeds it.
-const mostLines = 40
+const maxStepLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
 	if file.Store == string(cluster.ZooKeeper) {
-		s := copied(file)
+		s := checkStartup(file)
 		s.Remark = "single calls are checked only on Redis"
 		return []Step{s}, nil
 	}
@@ -83,26 +83,26 @@ func Of(file *adapter.File) (steps []Step, err error) {
 	file.Said = func(client, line string) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		if t.said++; t.said <= mostLines {
+		if t.lineCount++; t.lineCount <= maxStepLines {
 			t.lines = append(t.lines, client+" "+shorten(line))
 		}
 	}
 	// Calls to a hanging adapter time out, so the bubble always ends.
-	bubble := sim.Bubble(func() { steps, err = t.play() })
+	bubble := sim.Bubble(func() { steps, err = t.runSteps() })
 	if errors.Is(err, adapter.ErrNoServer) {
 		return []Step{{What: "can be checked", Wrong: err.Error(), Unknown: true}}, bubble
 	}
 	if err := errors.Join(err, bubble); err != nil || slices.ContainsFunc(steps, Step.Failed) {
 		return steps, err
 	}
-	return append(steps, copied(file)), nil
+	return append(steps, checkStartup(file)), nil
 }
 
 // Failed reports whether the step did not pass.
 func (s Step) Failed() bool { return s.Wrong != "" }
 
 // checkStartup starts the adapter the way runs do.
-func copied(file *adapter.File) Step {
+func checkStartup(file *adapter.File) Step {
 	s := Step{What: "is ready for runs"}
 	o, err := file.Original(context.Background(), 0)
 	if err != nil {
@@ -116,7 +116,7 @@ func copied(file *adapter.File) Step {
 	return s
 }
 
-func (t *trial) play() ([]Step, error) {
+func (t *trial) runSteps() ([]Step, error) {
 	world, err := t.file.Deploy(len(t.locks))
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (t *trial) play() ([]Step, error) {
 		if t.lost != nil {
 			wrong = t.lost.Error()
 		}
-		if more := t.said - len(t.lines); more > 0 {
+		if more := t.lineCount - len(t.lines); more > 0 {
 			t.lines = append(t.lines, fmt.Sprintf("... and %d more lines", more))
 		}
 		unknown := errors.Is(t.lost, virtual.ErrUnable)
@@ -140,7 +140,7 @@ func (t *trial) play() ([]Step, error) {
 				strings.Join(missing, ", "), t.spec.File)
 		}
 		steps = append(steps, Step{What: s.what, Wrong: wrong, Remark: t.remark, Unknown: unknown, Lines: t.lines})
-		t.lines, t.said, t.remark = nil, 0, ""
+		t.lines, t.lineCount, t.remark = nil, 0, ""
 		over := t.lost != nil || unknown || wrong != "" && s.vital
 		t.mu.Unlock()
 		if over {
@@ -225,7 +225,7 @@ func (t *trial) release(client int) error {
 }
 
 // unexpectedAnswer describes a wrong answer, followed by what was expected.
-func instead(err error, wanted string) string {
+func unexpectedAnswer(err error, wanted string) string {
 	if err == nil {
 		return "it answered ok; " + wanted
 	}

@@ -28,7 +28,7 @@ var errAnotherRun = errors.New("the replay differs from the run")
 // Events without a known caller are omitted, such as an expiry or a write from a library's own
 // goroutine. With [errAnotherRun], the result covers each client up to where it diverged from want.
 // With any other error it is nil.
-func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, want *history.History) (map[int]trail, error) {
+func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, want *history.History) (map[int]callStack, error) {
 	if want == nil {
 		return nil, errors.New("cannot find callers: the run has no history")
 	}
@@ -49,7 +49,7 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 	if lock.File == "" {
 		all = stacks(r.Callers, self().repositoryOf(cmp.Or(lock.Package, PackageOf(lock.New))))
 	}
-	if at := parting(want.Events, r.History.Events); at >= 0 {
+	if at := firstDifference(want.Events, r.History.Events); at >= 0 {
 		return matched(want.Events, r.History.Events, all), fmt.Errorf("%w from event %d on: the lock uses randomness that cannot be seeded, such as math/rand/v2, or keeps state between runs", errAnotherRun, at)
 	}
 	return all, nil
@@ -57,8 +57,8 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 
 // stacks returns the frames in the lock's code for each event that has any. Symbolizing is slow and
 // most commands come from a few call sites, so each distinct stack is resolved once.
-func stacks(callers map[int][]uintptr, own string) map[int]trail {
-	all, known := map[int]trail{}, map[string]trail{}
+func stacks(callers map[int][]uintptr, own string) map[int]callStack {
+	all, known := map[int]callStack{}, map[string]callStack{}
 	var key []byte
 	for i, calls := range callers {
 		key = key[:0]
@@ -80,8 +80,8 @@ func stacks(callers map[int][]uintptr, own string) map[int]trail {
 var reportedFrame = regexp.MustCompile(`^(.+):(\d{1,9}) (.+)$`)
 
 // reportedStacks parses the stacks that an adapter reported. Malformed frames are skipped.
-func reportedStacks(reported map[int][]string) map[int]trail {
-	all := map[int]trail{}
+func reportedStacks(reported map[int][]string) map[int]callStack {
+	all := map[int]callStack{}
 	for i, stack := range reported {
 		for _, text := range stack {
 			if m := reportedFrame.FindStringSubmatch(text); m != nil {

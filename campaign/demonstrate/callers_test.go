@@ -23,7 +23,7 @@ import (
 )
 
 // run plays a scenario and gives its history with the callers of its commands.
-func run(t *testing.T, scenario string, build impl.New) (*history.History, map[int]trail, error) {
+func run(t *testing.T, scenario string, build impl.New) (*history.History, map[int]callStack, error) {
 	t.Helper()
 	s, lock, job := load(t, scenario), impl.Spec{Name: "mine", New: build}, store.Job{Seed: 1}
 	_, h := runs.Kit{}.PlayScenario(t.Context(), s, lock, job)
@@ -42,7 +42,7 @@ func load(t *testing.T, scenario string) *scenarios.Scenario {
 
 // places gives, for each command that clients sent, the different stacks behind it. Of a
 // frame it has the function and the text of its line.
-func places(t *testing.T, h *history.History, all map[int]trail) map[string][]string {
+func places(t *testing.T, h *history.History, all map[int]callStack) map[string][]string {
 	t.Helper()
 	found := map[string][]string{}
 	for i, ev := range h.Events {

@@ -30,9 +30,9 @@ import (
 
 const (
 	// maxOccurrences is how many occurrences of one suspected cause are tested.
-	mostMoments = 2
+	maxOccurrences = 2
 	// maxExperiments limits the experiments for one run.
-	mostPlayed = 12
+	maxExperiments = 12
 )
 
 // Settle confirms or dismisses the suspicions of a checked run, except those that its scenario
@@ -44,37 +44,37 @@ const (
 // worker processes.
 func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	if cluster.World(run.World).Real() || lock.New == nil {
-		return elsewhere(ctx, kit, s, lock, j, run, h)
+		return confirmWithoutReplay(ctx, kit, s, lock, j, run, h)
 	}
 	if judge.HasOtherExpiry(run) {
-		run = newBench(ctx, kit, s, lock, j, h).judgeByLease(run)
+		run = newConfirmer(ctx, kit, s, lock, j, h).judgeByLease(run)
 	}
-	var b *bench
+	var b *confirmer
 	run.Checks = slices.Clone(run.Checks)
 	for i, r := range run.Checks {
 		if !judge.NeedsConfirmation(r, run.Expected) {
 			continue
 		}
 		if b == nil {
-			b = newBench(ctx, kit, s, lock, j, h)
+			b = newConfirmer(ctx, kit, s, lock, j, h)
 			if n := slices.IndexFunc(run.Checks, func(c checker.Result) bool { return c.Name == checks.LossNotice }); n >= 0 {
 				b.unnoticed = run.Checks[n].Violations
 			}
 		}
-		run.Checks[i] = b.settle(r)
+		run.Checks[i] = b.confirmCheck(r)
 	}
 	explain(run, h, b, findCallers(ctx, kit, s, lock, j, run, h))
 	if b != nil && ctx.Err() != nil {
 		b.failure = play.ErrInterrupted
 	}
 	if b != nil && b.failure != nil {
-		return unsettled(run, b.failure)
+		return failUnconfirmed(run, b.failure)
 	}
 	return verdict.Conclude(run)
 }
 
 // failUnconfirmed fails a run whose suspicions could not be tested, since they may be bugs.
-func unsettled(run reports.Run, why error) reports.Run {
+func failUnconfirmed(run reports.Run, why error) reports.Run {
 	var err error
 	for i, r := range run.Checks {
 		if len(r.Remarks) == 0 {
@@ -90,7 +90,7 @@ func unsettled(run reports.Run, why error) reports.Run {
 
 // confirmCheck tests the suspicions of one check. Those of the same kind from the same command
 // share a cause, which is confirmed once.
-func (b *bench) settle(r checker.Result) checker.Result {
+func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 	shown, tried := map[string]*checker.Shown{}, map[string]int{}
 	cause := func(v checker.Found) string { return v.Kind + " " + causeOf(b.h, v) }
 	for _, v := range r.Violations {
@@ -98,7 +98,7 @@ func (b *bench) settle(r checker.Result) checker.Result {
 		if !checks.Suspicion(r.Name, v.Kind) || shown[key] != nil {
 			continue
 		}
-		if tried[key] < mostMoments && !slices.Contains(b.habits, r.Name+" "+key) {
+		if tried[key] < maxOccurrences && !slices.Contains(b.benign, r.Name+" "+key) {
 			tried[key]++
 			shown[key] = b.try(r.Name, v)
 		}

@@ -14,35 +14,35 @@ import (
 )
 
 // experiments returns the experiments for a suspicion, the most promising first.
-func (b *bench) experiments(check string, v checker.Found) []experiment {
+func (b *confirmer) experiments(check string, v checker.Found) []experiment {
 	of := b.suspect(check, v)
 	switch check {
 	case checks.TTL, checks.Liveness:
-		return slices.Concat(of.die(), of.stay(), of.freeze(), of.isolate())
+		return slices.Concat(of.crashSender(), of.holdLonger(), of.freeze(), of.isolate())
 	case checks.Orphans:
-		return slices.Concat(of.ask(), of.away(), of.die())
+		return slices.Concat(of.acquireFree(), of.stopMinority(), of.crashSender())
 	case checks.Ownership:
 		switch v.Kind {
 		case checker.ForeignExtend:
-			return slices.Concat(of.stay(), of.abandon())
+			return slices.Concat(of.holdLonger(), of.abandon())
 		case checker.SharedToken, checker.StaleRelease:
-			return slices.Concat(of.stay(), of.lateRelease(), of.ask())
+			return slices.Concat(of.holdLonger(), of.lateRelease(), of.acquireFree())
 		}
-		return slices.Concat(of.stay(), of.ask(), of.hurry())
+		return slices.Concat(of.holdLonger(), of.acquireFree(), of.hurry())
 	case checks.Answers:
-		return slices.Concat(of.stay(), of.ask(), of.away())
+		return slices.Concat(of.holdLonger(), of.acquireFree(), of.stopMinority())
 	case checks.Validity:
 		if v.Kind == checker.TooLate {
-			return slices.Concat(of.stay(), of.isolate(), of.believe(v.Roles[checker.RoleAnswer]))
+			return slices.Concat(of.holdLonger(), of.isolate(), of.isolateAfter(v.Roles[checker.RoleAnswer]))
 		}
 	case checks.Load:
-		return of.asksLate()
+		return of.startLate()
 	}
-	return slices.Concat(of.stay(), of.isolate())
+	return slices.Concat(of.holdLonger(), of.isolate())
 }
 
 // trigger returns when with its Nth set so that a replay fires it at the event with index at.
-func (b *bench) trigger(at int, when nemesis.Trigger) nemesis.Trigger {
+func (b *confirmer) trigger(at int, when nemesis.Trigger) nemesis.Trigger {
 	when.Nth = 0
 	for _, ev := range b.h.Events[:at+1] {
 		if when.Matches(ev) {
@@ -59,7 +59,7 @@ func (x *suspicion) onCommand() nemesis.Trigger {
 }
 
 // holdFor returns a window in which the hold that begins at from lasts for ttls TTLs.
-func (b *bench) works(from int64, ttls float64) scenarios.Window {
+func (b *confirmer) holdFor(from int64, ttls float64) scenarios.Window {
 	return scenarios.Window{From: b.since(from, 0), To: b.since(from, 0.02), Hold: nemesis.TTLs(ttls)}
 }
 
@@ -67,27 +67,27 @@ func (b *bench) works(from int64, ttls float64) scenarios.Window {
 // TTLs unless that is 0. The sender of the suspect command stays away, since on returning it could
 // reuse what it left behind.
 func (x *suspicion) others(ttls float64) []scenarios.Window {
-	from, to := x.since(x.free, 0), x.since(x.free, 2*patience)
+	from, to := x.since(x.free, 0), x.since(x.free, 2*takeoverWait)
 	all := []scenarios.Window{{From: from, To: to, Hold: nemesis.TTLs(ttls), Rest: nemesis.TTLs(0.02)}}
 	onlyThreads := x.s.Clients == 1 && x.s.Workload.Wide() > 1 // the rivals are then the sender's own threads
 	if x.command >= 0 && !onlyThreads {
-		author := scenarios.Window{From: from, To: to, Client: x.h.Events[x.command].Server.Client, Rest: nemesis.TTLs(2 * patience)}
+		author := scenarios.Window{From: from, To: to, Client: x.h.Events[x.command].Server.Client, Rest: nemesis.TTLs(2 * takeoverWait)}
 		all = append([]scenarios.Window{author}, all...)
 	}
 	return all
 }
 
 // reportsLeaseEnd reports whether holders can learn when their leases end.
-func (b *bench) tells() bool {
+func (b *confirmer) reportsLeaseEnd() bool {
 	return b.h.Header.Has(impl.AbilityUntil) || b.h.Header.Has(impl.AbilityLost)
 }
 
 // takeoverWait is how many TTLs the other clients keep trying after a crash. A lock may wait out a
 // whole lease before it takes over.
-const patience = 2
+const takeoverWait = 2
 
 // crashSender crashes the sender of the suspect command right after it.
-func (x *suspicion) die() []experiment {
+func (x *suspicion) crashSender() []experiment {
 	if x.command < 0 {
 		return nil
 	}
@@ -102,7 +102,7 @@ func (x *suspicion) die() []experiment {
 		key:   fmt.Sprintf("die %d", x.command),
 		change: func(s *scenarios.Scenario) {
 			s.Nemesis = append(s.Nemesis, nemesis.Step{When: x.onCommand(), Fault: nemesis.Crash{Client: client}})
-			s.Length, s.Final = x.since(x.at, 0.05), scenarios.Final{Heal: true, Wait: nemesis.TTLs(patience)}
+			s.Length, s.Final = x.since(x.at, 0.05), scenarios.Final{Heal: true, Wait: nemesis.TTLs(takeoverWait)}
 		},
 	}}
 }
@@ -119,17 +119,17 @@ func (x *suspicion) abandon() []experiment {
 		change: func(s *scenarios.Scenario) {
 			granted := x.trigger(a.DoneIndex, nemesis.Trigger{Op: history.Acquire, Type: history.OK, Client: a.Client})
 			s.Nemesis = append(s.Nemesis, nemesis.Step{When: granted, Fault: nemesis.Crash{Client: a.Client}})
-			s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, 1))
-			s.Length, s.Final = x.since(a.Done, 0.05), scenarios.Final{Heal: true, Wait: nemesis.TTLs(patience)}
+			s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, 1))
+			s.Length, s.Final = x.since(a.Done, 0.05), scenarios.Final{Heal: true, Wait: nemesis.TTLs(takeoverWait)}
 		},
 		see: x.blocked(a.Done + int64(x.share(1.05))),
 	}}
 }
 
 // acquireFree has the other clients try to acquire the lock once it is free.
-func (x *suspicion) ask() []experiment {
+func (x *suspicion) acquireFree() []experiment {
 	var all []experiment
-	from, waits := x.free+int64(x.share(0.001)), []float64{0.6, patience}
+	from, waits := x.free+int64(x.share(0.001)), []float64{0.6, takeoverWait}
 	if x.Kind == checker.LeftForEver { // an ordinary orphaned lease also blocks for one TTL
 		from, waits = from+int64(x.ttl), waits[1:]
 	}
@@ -148,11 +148,11 @@ func (x *suspicion) ask() []experiment {
 }
 
 // holdLonger prolongs the work of each affected holder.
-func (x *suspicion) stay() []experiment {
+func (x *suspicion) holdLonger() []experiment {
 	var all []experiment
 	for _, a := range x.holders {
 		long := 2.5
-		if !x.tells() { // a holder that is not notified must finish within its lease
+		if !x.reportsLeaseEnd() { // a holder that is not notified must finish within its lease
 			long = 0.9 - float64(a.Done-a.LeaseStart)/float64(x.ttl)
 		}
 		if long <= 0 {
@@ -162,7 +162,7 @@ func (x *suspicion) stay() []experiment {
 			tried: fmt.Sprintf("%s holds the lock for longer", a.Client),
 			key:   fmt.Sprintf("stay %d", a.Acq),
 			change: func(s *scenarios.Scenario) {
-				s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, long))
+				s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, long))
 				s.Length = x.since(a.Done, long+0.1)
 			},
 		})
@@ -173,7 +173,7 @@ func (x *suspicion) stay() []experiment {
 // hurry is [suspicion.holdLonger] for the likeliest holder while the others retry quickly, so that a rival
 // can get the lock before the holder's next extension reveals the loss.
 func (x *suspicion) hurry() []experiment {
-	stay := x.stay()
+	stay := x.holdLonger()
 	if len(stay) == 0 {
 		return nil
 	}
@@ -202,7 +202,7 @@ func (x *suspicion) freeze() []experiment {
 			key:   fmt.Sprintf("freeze %d", x.command),
 			change: func(s *scenarios.Scenario) {
 				s.Nemesis = append(s.Nemesis, nemesis.Step{When: x.onCommand(), Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(0.6)})
-				s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, float64(x.at-a.Done)/float64(x.ttl)+0.7))
+				s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, float64(x.at-a.Done)/float64(x.ttl)+0.7))
 				s.Length = x.since(x.at, 1)
 			},
 		}}
@@ -213,7 +213,7 @@ func (x *suspicion) freeze() []experiment {
 // isolate partitions a holder right after its grant, or after the command that changed its lease.
 // The holder works until the reported end of its lease, near which the others retry continuously.
 func (x *suspicion) isolate() []experiment {
-	if !x.tells() || len(x.holders) == 0 {
+	if !x.reportsLeaseEnd() || len(x.holders) == 0 {
 		return nil
 	}
 	a := x.holders[0]
@@ -229,7 +229,7 @@ func (x *suspicion) isolate() []experiment {
 }
 
 // isolateAfter is like [suspicion.isolate], but starts at the event that reported too late an end.
-func (x *suspicion) believe(reported int) []experiment {
+func (x *suspicion) isolateAfter(reported int) []experiment {
 	if len(x.holders) == 0 {
 		return nil
 	}
@@ -250,7 +250,7 @@ func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, l
 		key:   fmt.Sprintf("isolate %d %d", a.Acq, from),
 		change: func(s *scenarios.Scenario) {
 			s.Nemesis = append(s.Nemesis, nemesis.Step{When: when, Fault: nemesis.Cut{From: []string{a.Client}, To: nodes, Mode: cluster.Drop}, For: nemesis.TTLs(1.4)})
-			s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, 2.5),
+			s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, 2.5),
 				scenarios.Window{From: x.since(lease, 0.97), To: x.since(lease, 1.3), Rest: nemesis.TTLs(0.001)})
 			s.Length = x.since(from, 1.6)
 			// A holder whose extend fails gives up, so disable extends unless that would change the past.
@@ -263,7 +263,7 @@ func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, l
 
 // stopMinority stops a minority of the nodes, other than the one with the suspect vote, so that
 // leftover votes decide the quorum.
-func (x *suspicion) away() []experiment {
+func (x *suspicion) stopMinority() []experiment {
 	if x.h.Header.Topology != string(cluster.Independent) || x.command < 0 {
 		return nil
 	}
@@ -282,7 +282,7 @@ func (x *suspicion) away() []experiment {
 		change: func(s *scenarios.Scenario) {
 			for _, a := range x.facts.Acquisitions { // the current holder releases right away
 				if a.Held() && a.Done <= x.free && (a.ReleaseIndex < 0 || a.ReleaseInvoked > x.free) {
-					s.Workload.Windows = append(s.Workload.Windows, x.works(a.Done, float64(x.free-a.Done)/float64(x.ttl)+0.02))
+					s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, float64(x.free-a.Done)/float64(x.ttl)+0.02))
 				}
 			}
 			s.Workload.Windows = append(s.Workload.Windows, x.others(0.01)...)
@@ -333,7 +333,7 @@ func (x *suspicion) lateRelease() []experiment {
 
 // startLate delays the first acquire of all clients but one by two TTLs. Background commands from
 // a client that never held the lock cannot come from a leaked renewer.
-func (x *suspicion) asksLate() []experiment {
+func (x *suspicion) startLate() []experiment {
 	return []experiment{{
 		key: "asks late",
 		change: func(s *scenarios.Scenario) {
@@ -358,7 +358,7 @@ func (x *suspicion) asksLate() []experiment {
 }
 
 // releaseCommand returns the event index of the first command of a release, or -1.
-func (b *bench) releaseCommand(a *checker.Acquisition) int {
+func (b *confirmer) releaseCommand(a *checker.Acquisition) int {
 	for i := a.ReleaseIndex + 1; i < len(b.h.Events); i++ {
 		switch e := b.h.Events[i]; {
 		case e.Server != nil && e.Server.Client == a.Client:

@@ -24,7 +24,7 @@ func unexpected(run reports.Run) []checker.Result {
 
 // findCallers replays a run to find the calls that sent each command. It returns nil if the
 // run only probes the lock, or if it only shows design limits.
-func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) map[int]trail {
+func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) map[int]callStack {
 	if j.Probe != "" {
 		return nil
 	}
@@ -58,7 +58,7 @@ const notReproducible = " This run is not reproducible: the same seed gave a dif
 func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) {
 	j.Scenario, j.Lock = s.Name, lock.Name
 	again := kit.Record(ctx, s, lock, j)
-	if again == nil || ctx.Err() != nil || parting(h.Events, again.Events) < 0 {
+	if again == nil || ctx.Err() != nil || firstDifference(h.Events, again.Events) < 0 {
 		return
 	}
 	for _, r := range unexpected(run) {
@@ -70,7 +70,7 @@ func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scena
 
 // explain adds calls to the unexpected violations of a run, and a schedule to the first of
 // each kind and severity. b is nil if no suspicion was tested.
-func explain(run reports.Run, h *history.History, b *bench, callers map[int]trail) {
+func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]callStack) {
 	var f *checker.Facts
 	if b != nil {
 		f = b.facts
@@ -133,7 +133,7 @@ func harmAfter(s *schedule, run reports.Run) *checker.Found {
 
 // withExperiment ends a schedule with the experiment that showed its harm: what was changed,
 // and what callers saw then.
-func (b *bench) withExperiment(steps []checker.Step, shown *checker.Shown) []checker.Step {
+func (b *confirmer) withExperiment(steps []checker.Step, shown *checker.Shown) []checker.Step {
 	outcome, ok := b.outcomes[shown]
 	if !ok { // it was shown in another world
 		outcome = checker.Step{T: steps[len(steps)-1].T, Who: "then", What: checks.Describe(shown.Check, shown.Kind).Title}

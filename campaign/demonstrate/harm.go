@@ -47,7 +47,7 @@ func observedHarm(h *history.History) []violation {
 //	1    c1 is granted the lock
 //	2    c2 deletes its key: a suspicion
 //	3    c3 is granted the lock beside c1: it is confirmed
-func (b *bench) confirmedInRun(check string, v checker.Found) *checker.Shown {
+func (b *confirmer) confirmedInRun(check string, v checker.Found) *checker.Shown {
 	if v.Kind == checker.NeverThere && !slices.ContainsFunc(b.h.Events, isCommand) {
 		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "No client sent a command to any server: clients on different machines would all hold the lock."}
 	}
@@ -72,7 +72,7 @@ func (b *bench) confirmedInRun(check string, v checker.Found) *checker.Shown {
 
 // hiddenLoss returns the loss that a client did not notice because its renewal extended the
 // next holder's key and so succeeded. Whatever confirms that loss confirms the renewal's bug.
-func (b *bench) hiddenLoss(v checker.Found) (checker.Found, bool) {
+func (b *confirmer) hiddenLoss(v checker.Found) (checker.Found, bool) {
 	if renewal := command(v); v.Kind == checker.ForeignExtend && renewal >= 0 {
 		for _, w := range b.unnoticed {
 			if loss, answer, ok := unnoticedSpan(w); ok && loss < renewal && renewal < answer &&
@@ -186,7 +186,7 @@ func (s *suspicion) holderSawLoss() bool {
 }
 
 // timeOf returns the time of the event that has a role in a violation.
-func (b *bench) timeOf(v violation, role checker.Role) int64 { return b.h.Events[v.Roles[role]].T }
+func (b *confirmer) timeOf(v violation, role checker.Role) int64 { return b.h.Events[v.Roles[role]].T }
 
 // isCommand reports whether an event is a client's command.
 func isCommand(e history.Event) bool { return e.Server != nil && e.Server.Client != "" }

@@ -23,7 +23,7 @@ func TestDataLossExplainsHarmToTheNextHolder(t *testing.T) {
 		harmed    int
 		explained bool
 	}{{checker.Overwritten, 1, false}, {checker.Overwritten, 2, true}, {checker.Deleted, 2, true}, {checker.DataLost, 2, false}} {
-		s := suspicion{bench: &bench{s: &scenarios.Scenario{}, lossy: true}, violation: of(checks.Lease, c.kind, 1)}
+		s := suspicion{confirmer: &confirmer{s: &scenarios.Scenario{}, lossy: true}, violation: of(checks.Lease, c.kind, 1)}
 		if got := s.explainedByDataLoss(of(checks.Exclusion, checker.Broken, c.harmed)); got != c.explained {
 			t.Errorf("%s, harm to holder %d: explained is %v", c.kind, c.harmed, got)
 		}

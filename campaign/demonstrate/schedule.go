@@ -254,14 +254,14 @@ type group struct {
 type groupKey struct {
 	event       int // of an event that is a group by itself
 	acquisition *checker.Acquisition
-	deed
+	clientAction
 	before  string
 	changed bool
 }
 
 func (s *schedule) keyOf(i int) groupKey {
 	e := s.History.Events[i]
-	key := groupKey{acquisition: s.acquisitionOf(i), deed: deedOf(e)}
+	key := groupKey{acquisition: s.acquisitionOf(i), clientAction: actionOf(e)}
 	key.what = strings.TrimSuffix(key.what, "SHA")
 	switch t := s.touch(i); {
 	case e.Op != nil && e.Op.F == history.Extend && i != s.culprit:

@@ -10,7 +10,7 @@ import (
 )
 
 // callStack is the frames in a lock's code that sent a command, innermost first.
-type trail []frame
+type callStack []frame
 
 // frame is a line in a function.
 type frame struct {
@@ -25,7 +25,7 @@ type frame struct {
 // String formats the frame as in "payouts.go:142 (*Lock).Release".
 func (f frame) String() string { return fmt.Sprintf("%s:%d %s", f.File, f.Line, f.Func) }
 
-func (t trail) strings() []string {
+func (t callStack) strings() []string {
 	var all []string
 	for _, f := range t {
 		all = append(all, f.String())
@@ -71,12 +71,12 @@ func resolve(pcs []uintptr) []call {
 //	redsync/redis/goredis.SetNX        a driver: not the package that the dependency was entered by
 //	redsync.(*Mutex).acquire           the lock
 //	orders.(*adapter).Acquire          the lock's adapter
-func (p program) lockFrames(calls []call, own string) trail {
+func (p program) lockFrames(calls []call, own string) callStack {
 	entry := map[string]string{} // by repository
 	for _, c := range calls {
 		entry[p.repositoryOf(c.pkg)] = c.pkg
 	}
-	var all trail
+	var all callStack
 	client := ""
 	for _, c := range calls {
 		repository := p.repositoryOf(c.pkg)
@@ -88,7 +88,7 @@ func (p program) lockFrames(calls []call, own string) trail {
 			if client == "" {
 				client = c.pkg // the lock speaks the protocol itself
 			}
-			c.File = p.place(c.pkg) + c.File
+			c.File = p.packageDir(c.pkg) + c.File
 			all = append(all, c.frame)
 		case !strings.Contains(repository, "."): // the standard library
 		case repository == holdfast && !strings.HasPrefix(c.pkg, holdfast+"/impl/"):
@@ -109,8 +109,8 @@ var majorVersion = regexp.MustCompile(`/v[0-9]+/`)
 
 // sourceLines returns the line that best identifies each command: its innermost call that is
 // not a helper through which all commands go.
-func sourceLines(callers map[int]trail) map[int]string {
-	var shared trail
+func sourceLines(callers map[int]callStack) map[int]string {
+	var shared callStack
 	first := true
 	for _, t := range callers {
 		if first {

@@ -10,7 +10,7 @@ import (
 
 // suspicion is a suspected violation, with the facts that its experiments need.
 type suspicion struct {
-	*bench
+	*confirmer
 	violation
 	// command is the event index of the suspect command, or -1. at is the time of the violation.
 	command int
@@ -24,15 +24,15 @@ type suspicion struct {
 	ignoredLoss bool
 }
 
-func (b *bench) suspect(check string, v checker.Found) *suspicion {
-	s := &suspicion{bench: b, violation: violation{check, v}, command: command(v), at: b.moment(v), holders: b.holders(v)}
+func (b *confirmer) suspect(check string, v checker.Found) *suspicion {
+	s := &suspicion{confirmer: b, violation: violation{check, v}, command: command(v), at: b.moment(v), holders: b.holders(v)}
 	s.free = s.freed(v)
 	s.ignoredLoss = check == checks.LossNotice && s.holderSawLoss()
 	return s
 }
 
 // moment returns the time of a violation: that of the suspect command, or else of its last event.
-func (b *bench) moment(v checker.Found) int64 {
+func (b *confirmer) moment(v checker.Found) int64 {
 	i := command(v)
 	if i < 0 && len(v.Ops) > 0 {
 		i = slices.Max(v.Ops)
@@ -64,7 +64,7 @@ const mostHolders = 3
 
 // holders returns the acquisitions that a violation refers to, those that held the lock at its
 // time, and the next one.
-func (b *bench) holders(v checker.Found) []*checker.Acquisition {
+func (b *confirmer) holders(v checker.Found) []*checker.Acquisition {
 	at := b.moment(v)
 	var named, now []*checker.Acquisition
 	var next *checker.Acquisition

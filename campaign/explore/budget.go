@@ -9,7 +9,7 @@ import (
 
 // priorityFaults are the faults behind nearly all failures of real locks. They are tried before
 // the others, at every kind of step.
-var first = []string{
+var priorityFaults = []string{
 	cutAfter, cutBefore, wakeupMissed, clientPause, "client crash", "cut off from a minority",
 	"node stall", "error replies", deletedKeys, "clock jump forward", "clock jump back",
 }
@@ -27,7 +27,7 @@ func (x *searcher) runPlanned(ctx context.Context, all []plan) []plan {
 	x.findings.Classes = classify(all)
 	plans := all
 	if x.Runs > 0 || x.PerClass > 0 {
-		plans, _ = within(all, len(all))
+		plans, _ = prioritize(all, len(all))
 	}
 	if x.PerClass > 0 {
 		plans = firstOfEachClass(plans, x.PerClass)
@@ -53,7 +53,7 @@ const long = 1
 
 // planBucket holds the plans with one kind and length of fault, at one kind of step, in one base
 // run. They differ only in the injection point, and usually have the same effect.
-type way struct {
+type planBucket struct {
 	rank  int
 	plans []plan
 }
@@ -65,9 +65,9 @@ type way struct {
 //	          the other faults, lengths and base runs
 //	round 2   the same at another injection point
 //	...
-func within(plans []plan, most int) (kept []plan, left int) {
+func prioritize(plans []plan, most int) (kept []plan, left int) {
 	most = max(most, 0)
-	ways := waysOf(plans)
+	ways := bucketsOf(plans)
 	for round := 0; len(kept) < min(most, len(plans)); round++ {
 		for _, w := range ways {
 			if round < len(w.plans) && len(kept) < most {
@@ -80,33 +80,33 @@ func within(plans []plan, most int) (kept []plan, left int) {
 
 // bucketsOf groups plans into buckets, highest priority first. Within a priority the faults are
 // interleaved, so that a small budget sees them all.
-func waysOf(plans []plan) []*way {
-	byKey := map[string]*way{}
+func bucketsOf(plans []plan) []*planBucket {
+	byKey := map[string]*planBucket{}
 	turns := map[string]int{} // buckets so far with each kind of fault
-	var out []*way
+	var out []*planBucket
 	for _, p := range plans {
 		b := p.faults[0]
 		key := fmt.Sprintf("%s %v %v %s", p.cause(), b.size, p.ttl, p.family())
 		w := byKey[key]
 		if w == nil || p.staged { // each staged plan is unique
 			kind := fmt.Sprint(b.kind, b.size, p.family())
-			w = &way{rank: rank(p)*maxTurns + min(turns[kind], maxTurns-1)}
+			w = &planBucket{rank: rank(p)*maxTurns + min(turns[kind], maxTurns-1)}
 			turns[kind]++
 			byKey[key] = w
 			out = append(out, w)
 		}
 		w.plans = append(w.plans, p)
 	}
-	slices.SortStableFunc(out, func(a, b *way) int { return cmp.Compare(a.rank, b.rank) })
+	slices.SortStableFunc(out, func(a, b *planBucket) int { return cmp.Compare(a.rank, b.rank) })
 	for _, w := range out {
-		w.plans = apart(w.plans)
+		w.plans = spreadPlans(w.plans)
 	}
 	return out
 }
 
 // spreadPlans orders the plans of a bucket so that the first few are far apart in time. Script
 // cache misses come last, since they have no effect and are sent again.
-func apart(plans []plan) []plan {
+func spreadPlans(plans []plan) []plan {
 	var done, unknown, out []plan
 	for _, p := range plans {
 		if b := p.faults[0]; b.at.cmd != "" && !b.at.fires {
@@ -132,7 +132,7 @@ func rank(p plan) int {
 	b := p.faults[0]
 	decisive := b.size == 0 || b.size >= long
 	switch {
-	case p.staged, decisive && p.usual && slices.Contains(first, b.kind):
+	case p.staged, decisive && p.usual && slices.Contains(priorityFaults, b.kind):
 		return 0
 	case decisive:
 		return 1

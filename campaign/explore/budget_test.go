@@ -21,7 +21,7 @@ func plansOf(t *testing.T, lock string) []plan {
 		voters = 0
 	}
 	var plans []plan
-	for _, m := range moods {
+	for _, m := range runVariants {
 		base := e.baseRun(m)
 		_, h := kit.PlayScenario(t.Context(), base, entry, store.Job{World: string(cluster.Sim), Seed: 1, TTL: m.ttl(e.TTL)})
 		plans = append(plans, singles(base, pointsOf(h), voters, e.TTL, m)...)
@@ -45,11 +45,11 @@ func TestASmallBudgetSeesEveryKind(t *testing.T) {
 				t.Errorf("%s: no %s is planned", lock, kind)
 			}
 		}
-		few, left := within(plans, 60)
+		few, left := prioritize(plans, 60)
 		if len(few) != 60 || left != len(plans)-60 {
 			t.Errorf("%s: %d kept, %d left of %d", lock, len(few), left, len(plans))
 		}
-		some, _ := within(plans, 150)
+		some, _ := prioritize(plans, 150)
 		for _, p := range few {
 			delete(kinds, p.faults[0].kind)
 			delete(steps, p.faults[0].at.struck)
@@ -66,18 +66,18 @@ func TestASmallBudgetSeesEveryKind(t *testing.T) {
 // TestWithinTakesEachPlanOnce, however large the budget.
 func TestWithinTakesEachPlanOnce(t *testing.T) {
 	plans := plansOf(t, "basic")
-	all, left := within(plans, len(plans)+5)
+	all, left := prioritize(plans, len(plans)+5)
 	if len(all) != len(plans) || left != 0 {
 		t.Fatalf("%d of %d kept, %d left", len(all), len(plans), left)
 	}
 	seen := map[string]bool{}
 	for _, p := range all {
-		seen[p.scenario.Name+p.words()] = true
+		seen[p.scenario.Name+p.describe()] = true
 	}
 	if len(seen) < len(plans)*9/10 { // words do not tell plans apart whose lengths alone differ
 		t.Errorf("only %d differ", len(seen))
 	}
-	if none, left := within(plans, -1); len(none) != 0 || left != len(plans) {
+	if none, left := prioritize(plans, -1); len(none) != 0 || left != len(plans) {
 		t.Errorf("%d kept by a budget that is spent", len(none))
 	}
 }

@@ -28,7 +28,7 @@ func (e Exploration) Case() reports.Case {
 	if e.TTL != 0 && e.TTL != play.DefaultSimTTL {
 		repeat += " --ttl " + e.TTL.String()
 	}
-	return reports.Case{Scenario: judge.SearchName, Lock: infile.Called(e.Lock), World: string(cluster.Sim), Seed: e.Seed, Repeat: repeat}
+	return reports.Case{Scenario: judge.SearchName, Lock: infile.BaseName(e.Lock), World: string(cluster.Sim), Seed: e.Seed, Repeat: repeat}
 }
 
 // Cases returns the result of [Exploration.Run] as cases of a suite. The first stands for the

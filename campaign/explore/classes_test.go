@@ -32,7 +32,7 @@ func TestEveryClassIsRun(t *testing.T) {
 		return b.String()
 	}
 	one, all := explored(t, Exploration{Lock: "basic", PerClass: 1, keep: crashes}), explored(t, Exploration{Lock: "basic", keep: crashes})
-	if one.ClassesRun != one.Classes || one.Classes != all.Classes || one.Played != one.Classes+len(moods)+1 || one.Played+one.Left != all.Played || one.Left == 0 {
+	if one.ClassesRun != one.Classes || one.Classes != all.Classes || one.Played != one.Classes+len(runVariants)+1 || one.Played+one.Left != all.Played || one.Left == 0 {
 		t.Errorf("%d of %d classes in %d runs, %d left out of %d", one.ClassesRun, one.Classes, one.Played, one.Left, all.Played)
 	}
 	if text := headline(one); !strings.Contains(text, ", all ") || strings.Contains(text, "classes of plans") {
@@ -71,8 +71,8 @@ func TestErrorRepliesDivideClasses(t *testing.T) {
 			plans = append(plans, planWith(b))
 		}
 	}
-	if n := classify(plans); n != len(troubles) {
-		t.Errorf("%d kinds of error are in %d classes", len(troubles), n)
+	if n := classify(plans); n != len(errorReplies) {
+		t.Errorf("%d kinds of error are in %d classes", len(errorReplies), n)
 	}
 }
 

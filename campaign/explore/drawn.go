@@ -101,7 +101,7 @@ func (d drawer) workload(s *scenarios.Scenario) *scenarios.Scenario {
 	vary(&w.Retry, 0.03, 0.05)
 	vary(&w.Stagger, 0, 0.01, 0.45, 1.1)
 	if d.oneIn(4) {
-		w.AcquireTimeout, w.CallTimeout = nemesis.TTLs(hurry), nemesis.TTLs(pick(d, hurry, 1))
+		w.AcquireTimeout, w.CallTimeout = nemesis.TTLs(hurriedTimeout), nemesis.TTLs(pick(d, hurriedTimeout, 1))
 	}
 	switch {
 	case d.has(impl.AbilityRenews) || w.Hold.TTLs < 1:
@@ -137,7 +137,7 @@ func (d drawer) actors(s *scenarios.Scenario) {
 
 // plan combines a workload with faults, which may be none.
 func (d drawer) plan(base *scenarios.Scenario, faults ...fault) plan {
-	p := with(base, faults...)
+	p := newPlan(base, faults...)
 	p.drawn = true
 	p.describeDrawn()
 	if len(faults) > 0 {
@@ -147,7 +147,9 @@ func (d drawer) plan(base *scenarios.Scenario, faults ...fault) plan {
 	return p
 }
 
-func (p plan) describeDrawn() { p.scenario.About = fmt.Sprintf("A drawn workload with %s.", p.words()) }
+func (p plan) describeDrawn() {
+	p.scenario.About = fmt.Sprintf("A drawn workload with %s.", p.describe())
+}
 
 // faults draws one to three faults that can be injected together, in the order of their points.
 func (d drawer) faults(points []point) []fault {
@@ -197,7 +199,7 @@ func (d drawer) fault(at point) fault {
 	switch f := b.step.Fault.(type) {
 	case nemesis.Strike:
 		if b.size > 0 {
-			b = struck(at, b.kind, f.Deed, length)
+			b = strikeAt(at, b.kind, f.Deed, length)
 		}
 	case nemesis.Pause:
 		b.size, b.step.For = length, nemesis.TTLs(length)

@@ -89,7 +89,7 @@ func TestShrinking(t *testing.T) {
 	at := func(client string, fault nemesis.Fault, ttls float64) nemesis.Step {
 		return nemesis.Step{When: nemesis.Trigger{Op: history.Acquire, Type: history.OK, Client: client}, Fault: fault, For: nemesis.TTLs(ttls)}
 	}
-	p := with(e.baseRun(calm),
+	p := newPlan(e.baseRun(calm),
 		fault{kind: "script flush", step: at("c1", nemesis.Flush{Scripts: true}, 0)},
 		fault{kind: clientPause, step: at("c1", nemesis.Pause{Client: "c1"}, 1.2)},
 		fault{kind: "client crash", step: nemesis.Step{When: nemesis.Trigger{At: nemesis.TTLs(3)}, Fault: nemesis.Crash{Client: "c4"}}})
@@ -116,7 +116,7 @@ func TestShrinking(t *testing.T) {
 // grant was attributed to the token of its earlier attempt, whose reply was lost.
 func TestAnAbandonedTokenIsNotTheHolders(t *testing.T) {
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: "testdata/abandoned-token.yaml", Lock: "signal", World: string(cluster.Sim), Seed: 11}, runs.Keep{})
-	if run.Error != "" || unstruck(run) || slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Name == checks.Validity && r.Verdict != checker.Pass }) {
+	if run.Error != "" || faultUntriggered(run) || slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Name == checks.Validity && r.Verdict != checker.Pass }) {
 		t.Errorf("%s %s", run.Error, run.Outcome)
 	}
 }
@@ -125,7 +125,7 @@ func TestAnAbandonedTokenIsNotTheHolders(t *testing.T) {
 // next before either has its reply.
 func TestGrantsInFlightKeepTheirTokens(t *testing.T) {
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: "testdata/two-grants-at-once.yaml", Lock: "reference", World: string(cluster.Sim), Seed: 1}, runs.Keep{})
-	if run.Error != "" || unstruck(run) || slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Name == checks.Continuity && r.Verdict != checker.Pass }) {
+	if run.Error != "" || faultUntriggered(run) || slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Name == checks.Continuity && r.Verdict != checker.Pass }) {
 		t.Errorf("%s %s", run.Error, run.Outcome)
 	}
 }

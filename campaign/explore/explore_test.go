@@ -217,8 +217,8 @@ func TestSavedPlansReproduce(t *testing.T) {
 				job.TTL = ttl
 			}
 		}
-		if g.best.ttl == briskTTL {
-			job.TTL = briskTTL
+		if g.best.ttl == shortLeaseTTL {
+			job.TTL = shortLeaseTTL
 		}
 		if g.Repeat != runs.Repeat(job) {
 			t.Errorf("repeat %q, want %q", g.Repeat, runs.Repeat(job))
@@ -248,7 +248,7 @@ func TestPlansReadBackEqual(t *testing.T) {
 		_, h := kit.PlayScenario(t.Context(), base, entry, store.Job{World: string(cluster.Sim), Seed: 1})
 		_, nodes := e.topology()
 		var plans []plan
-		for _, m := range moods {
+		for _, m := range runVariants {
 			plans = append(plans, singles(e.baseRun(m), pointsOf(h), nodes, e.TTL, m)...)
 		}
 		if n := len(slices.DeleteFunc(slices.Clone(plans), func(p plan) bool { return p.faults[0].kind != "client crash" })); n < 5 {
@@ -273,7 +273,7 @@ func TestPlansReadBackEqual(t *testing.T) {
 			}
 			key := string(text) + p.ttl.String()
 			if seen[key] {
-				t.Errorf("%s is planned twice", p.words())
+				t.Errorf("%s is planned twice", p.describe())
 			}
 			seen[key] = true
 		}
@@ -400,12 +400,12 @@ func TestPairs(t *testing.T) {
 	}
 	drawn := func(seed uint64) []string {
 		var out []string
-		u := newUrn(clean, seed)
+		u := newPairSampler(clean, seed)
 		for range 3 {
 			for _, p := range u.draw(20) {
-				out = append(out, p.family()+": "+p.words())
+				out = append(out, p.family()+": "+p.describe())
 				if p.faults[0].at.at >= p.faults[1].at.at {
-					t.Errorf("out of order: %s", p.words())
+					t.Errorf("out of order: %s", p.describe())
 				}
 			}
 		}

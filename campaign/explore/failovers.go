@@ -23,13 +23,13 @@ func failovers(base *scenarios.Scenario, points []point, topology cluster.Topolo
 			continue
 		}
 		for _, b := range failoversAt(at, topology) {
-			p := with(base, b)
+			p := newPlan(base, b)
 			p.ttl = ttl
 			p.scenario.Length = nemesis.TTLs(math.Ceil((float64(at.t)/float64(ttl)+electionTime)*100) / 100)
 			out = append(out, p)
 		}
 	}
-	return unalike(out)
+	return distinctPlans(out)
 }
 
 func failoversAt(at point, topology cluster.Topology) []fault {

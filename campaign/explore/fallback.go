@@ -51,7 +51,7 @@ func (x *searcher) fallbacks(ctx context.Context, calm *scenarios.Scenario, poin
 		})
 		for _, at := range sent[:min(len(sent), maxFallbackCommands)] {
 			for _, by := range fallbackDelays {
-				b := struck(at, p.cause()+" and "+slowRequest, cluster.DelayRequest, by)
+				b := strikeAt(at, p.cause()+" and "+slowRequest, cluster.DelayRequest, by)
 				b.also = []nemesis.Step{refused.step}
 				out = append(out, amongOthers(stage(calm, b)))
 			}

@@ -73,7 +73,7 @@ type violation struct {
 func (v violation) name() string { return checks.Name(v.check, v.kind) + " " + string(v.severity) }
 
 // assessment is the search's evaluation of one run.
-type reading struct {
+type assessment struct {
 	run     reports.Run
 	found   []violation // most severe first
 	excused bool
@@ -102,7 +102,7 @@ func newSorter() *sorter {
 }
 
 // recordUsual records the violations of a run without faults.
-func (s *sorter) habit(got reading) {
+func (s *sorter) recordUsual(got assessment) {
 	for _, v := range got.found {
 		s.usual[v.name()] = true
 	}
@@ -110,8 +110,8 @@ func (s *sorter) habit(got reading) {
 
 // assess finds the violations of a run. Violations that no lock can avoid count only if the
 // run has no others, and then the run is excused.
-func (s *sorter) read(p plan, r reports.Run) reading {
-	out := reading{run: r}
+func (s *sorter) assess(p plan, r reports.Run) assessment {
+	out := assessment{run: r}
 	for _, c := range judge.Parts(r.Checks) {
 		v := violation{check: c.Name, kind: judge.KindOf(c), found: judge.Representative(c)}
 		if v.severity = judge.SeverityOf(c.Name, v.found); c.Name == verdict.Conduct {
@@ -124,7 +124,7 @@ func (s *sorter) read(p plan, r reports.Run) reading {
 	for _, leak := range r.Leaks {
 		out.found = append(out.found, violation{check: checkLeak, kind: checkLeak, stack: leak, severity: checks.Bug, found: checker.Found{Summary: judge.FirstLine(leak)}})
 	}
-	if p.refusable || p.barren {
+	if p.refusable || p.mayNotGrant {
 		out.refused = r.Failure == verdict.FailureNotBuilt || r.Error == "" && grants(r) == 0 && len(out.found) == 0
 	}
 	if !out.refused {
@@ -160,7 +160,7 @@ func grants(r reports.Run) float64 {
 
 // causeOf returns the faults and their injection points. It omits the points for an excused run,
 // since they do not matter to data loss, and for pairs, which would give many duplicate groups.
-func causeOf(p plan, got reading) string {
+func causeOf(p plan, got assessment) string {
 	if p.drawn || !got.excused && !p.paired() {
 		return p.cause()
 	}
@@ -174,18 +174,18 @@ func causeOf(p plan, got reading) string {
 
 // groupKey identifies a group: the same violation with the same cause or, for a panic or hang, at
 // the same location in the code.
-func groupKey(p plan, got reading) string {
+func groupKey(p plan, got assessment) string {
 	v := got.found[0]
 	key := v.name() + "\x00"
 	if v.check == verdict.Conduct {
-		return key + place(v.stack)
+		return key + crashSite(v.stack)
 	}
 	return key + causeOf(p, got)
 }
 
 // stream calls notify with a run's group the first time that the group is seen.
 func (s *sorter) stream(p plan, r reports.Run, notify func(Group)) {
-	got := s.read(p, r)
+	got := s.assess(p, r)
 	if len(got.found) == 0 || s.repeats(p, got) {
 		return
 	}
@@ -196,10 +196,10 @@ func (s *sorter) stream(p plan, r reports.Run, notify func(Group)) {
 	}
 }
 
-func (s *sorter) group(p plan, got reading) Group {
+func (s *sorter) group(p plan, got assessment) Group {
 	v := got.found[0]
 	g := Group{
-		Check: v.check, Kind: v.kind, Cause: causeOf(p, got), Faults: len(p.faults), Plan: p.words(),
+		Check: v.check, Kind: v.kind, Cause: causeOf(p, got), Faults: len(p.faults), Plan: p.describe(),
 		Severity: v.severity, Summary: v.found.Summary, Stack: v.stack, Plans: 1, Excused: got.excused, best: p, run: got.run,
 	}
 	if e := judge.ExemptionOf(v.found); e != nil {
@@ -210,14 +210,14 @@ func (s *sorter) group(p plan, got reading) Group {
 
 // repeats reports whether a drawn plan shows a bug that is already known. Its other violations
 // may be effects of that bug.
-func (s *sorter) repeats(p plan, got reading) bool {
+func (s *sorter) repeats(p plan, got assessment) bool {
 	return p.drawn && slices.ContainsFunc(judge.Causes(got.run), func(c reports.Cause) bool {
 		return c.Severity() == checks.Bug && s.bugs[c.Name()]
 	})
 }
 
 // add puts a run into its group.
-func (s *sorter) add(p plan, got reading) {
+func (s *sorter) add(p plan, got assessment) {
 	if len(got.found) == 0 || s.repeats(p, got) {
 		return
 	}
@@ -257,7 +257,7 @@ func (s *sorter) add(p plan, got reading) {
 func defectKey(c reports.Cause) string { return string(c.Severity()) + " " + c.Title() }
 
 // remember keeps the shortest run of each defect that is not a design limit.
-func (s *sorter) remember(p plan, got reading) {
+func (s *sorter) remember(p plan, got assessment) {
 	for _, c := range judge.Causes(got.run) {
 		i := slices.IndexFunc(got.found, func(v violation) bool { return v.check == c.Check && v.kind == c.Kind })
 		if old, ok := s.causes[defectKey(c)]; i >= 0 && c.Severity() != checks.Limit && (!ok || shorter(p, old.best)) {
@@ -271,7 +271,7 @@ func (s *sorter) remember(p plan, got reading) {
 // shorter reports whether a is simpler than b: it has fewer faults, or else shorter or earlier ones.
 func shorter(a, b plan) bool {
 	return cmp.Or(cmp.Compare(len(a.faults), len(b.faults)), cmp.Compare(a.size(), b.size()),
-		cmp.Compare(a.place(), b.place())) < 0
+		cmp.Compare(a.lastPoint(), b.lastPoint())) < 0
 }
 
 // sorted returns the groups, the most severe first and the excused ones last.
@@ -300,14 +300,14 @@ func (s *sorter) sorted() []Group {
 	}
 	slices.SortStableFunc(out, func(a, b Group) int {
 		return cmp.Or(a.Severity.Compare(b.Severity), cmp.Compare(weight(a), weight(b)), cmp.Compare(a.Kind, b.Kind),
-			cmp.Compare(a.Faults, b.Faults), cmp.Compare(a.best.size(), b.best.size()), cmp.Compare(a.best.place(), b.best.place()))
+			cmp.Compare(a.Faults, b.Faults), cmp.Compare(a.best.size(), b.best.size()), cmp.Compare(a.best.lastPoint(), b.best.lastPoint()))
 	})
 	return out
 }
 
 // crashSite returns the innermost function of a stack trace outside the standard library: where
 // the lock panicked or hangs.
-func place(stack string) string {
+func crashSite(stack string) string {
 	for line := range strings.Lines(stack) {
 		host, _, ok := strings.Cut(line, "/")
 		if ok && strings.Contains(host, ".") && !strings.ContainsAny(host, " \t") {

@@ -74,7 +74,7 @@ func TestReadings(t *testing.T) {
 			{Name: "updates", Applies: true, Verdict: checker.Error, Reason: "fell over"}}}, want: "excused false refused false failure updates: fell over"},
 	} {
 		s := newSorter()
-		got := s.read(c.plan, c.run)
+		got := s.assess(c.plan, c.run)
 		var b strings.Builder
 		for _, v := range got.found {
 			fmt.Fprintf(&b, "%s/%s ", v.check, v.kind)
@@ -92,7 +92,7 @@ func TestGroupsKeepTheShortestPlan(t *testing.T) {
 	s := newSorter()
 	add := func(run reports.Run, faults ...fault) {
 		p := planWith(faults...)
-		s.add(p, s.read(p, run))
+		s.add(p, s.assess(p, run))
 	}
 	pause := func(size float64, at int) fault {
 		return fault{kind: "client pause", size: size, stops: size > 1, at: point{
@@ -128,7 +128,7 @@ func TestNoDefectHidesBehindAGroup(t *testing.T) {
 	s := newSorter()
 	for size, run := range []reports.Run{violating("exclusion broken"), violating("exclusion broken", "load storm")} {
 		p := planWith(fault{kind: "node stall", size: float64(size + 1)})
-		s.add(p, s.read(p, run))
+		s.add(p, s.assess(p, run))
 	}
 	if groups := s.sorted(); len(groups) != 2 || groups[1].Kind != checker.Storm {
 		t.Errorf("groups: %+v", groups)

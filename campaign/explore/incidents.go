@@ -42,7 +42,7 @@ func incidents(base *scenarios.Scenario, lock impl.Spec, h *history.History, poi
 		When: grantOf(1), Fault: nemesis.CancelRelease{Client: cluster.ClientName(1)},
 	}}))
 	if canHoldTwo(lock, h) {
-		out = append(out, used(base, "two locks held at once", func(w *scenarios.Workload) {
+		out = append(out, usagePlan(base, "two locks held at once", func(w *scenarios.Workload) {
 			if w.Locks, w.Hold = twoNamesOn(base), nemesis.TTLs(0.2); renews {
 				w.Hold = nemesis.TTLs(1.2) // the second lock may take over the renewer of the first
 			}
@@ -100,7 +100,7 @@ func evictions(base *scenarios.Scenario, h *history.History) (out []plan) {
 	when := grantOf(1)
 	when.After = nemesis.TTLs(during)
 	for _, key := range slices.Sorted(maps.Keys(exists))[:min(len(exists), maxEvictedKeys)] {
-		out = append(out, stage(base, fault{kind: evictedKey, whom: " (" + key + ")", loses: true, at: point{at: math.MaxInt},
+		out = append(out, stage(base, fault{kind: evictedKey, detail: " (" + key + ")", loses: true, at: point{at: math.MaxInt},
 			step: nemesis.Step{When: when, Fault: nemesis.Evict{Node: others("", h.Header.Nodes), Key: key}}}))
 	}
 	return out
@@ -120,8 +120,8 @@ func slowExtends(base *scenarios.Scenario, h *history.History, points []point) (
 			continue
 		}
 		for _, by := range []float64{0.25, 1.2} {
-			b := struck(points[i], slowReply, cluster.DelayReply, by)
-			b.whom = " (in long work)"
+			b := strikeAt(points[i], slowReply, cluster.DelayReply, by)
+			b.detail = " (in long work)"
 			p := stage(base, b)
 			p.scenario.Workload.Windows = []scenarios.Window{{To: nemesis.TTLs(0.05), Hold: nemesis.TTLs(2)}}
 			out = append(out, p)
@@ -144,8 +144,8 @@ func lateCleanups(base *scenarios.Scenario, h *history.History, points []point) 
 	seen := map[int]bool{}
 	for i, at := range asked {
 		if i > 0 && !seen[at.site] && len(out) < maxPlans {
-			b := struck(at, slowRequest, cluster.DelayRequest, delay)
-			b.whom = " (into its sender's hold)"
+			b := strikeAt(at, slowRequest, cluster.DelayRequest, delay)
+			b.detail = " (into its sender's hold)"
 			p := stage(base, b)
 			p.scenario.Length, p.scenario.Workload.Extend = nemesis.TTLs(1.5), nemesis.Span{} // an extend would notice the loss
 			p.scenario.Workload.Windows = []scenarios.Window{

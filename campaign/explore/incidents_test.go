@@ -131,7 +131,7 @@ func TestIncidentPlans(t *testing.T) {
 		{blindCleanup, "(OOM) at EVAL 1 from c1", "foreign-delete"},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
-			keep := func(p plan) bool { return strings.Contains(p.words(), c.plan) }
+			keep := func(p plan) bool { return strings.Contains(p.describe(), c.plan) }
 			if got := shown(t, runs.Of(newFlawed(c.bug)), "flawed", keep); !slices.Contains(got, c.kind) {
 				t.Errorf("found %q, want %s", got, c.kind)
 			}

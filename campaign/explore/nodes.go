@@ -7,7 +7,7 @@ import (
 
 // errorReplies are the errors with which an unhealthy Redis refuses commands. go-redis retries
 // some and returns others at once. A lock may mistake any of them for "already held".
-var troubles = []string{
+var errorReplies = []string{
 	"OOM command not allowed when used memory > 'maxmemory'.",
 	"LOADING Redis is loading the dataset in memory",
 	"READONLY You can't write against a read only replica.",
@@ -21,7 +21,7 @@ const manyPoints = 120
 
 func inTurn(b fault, i int) bool {
 	reply, ok := b.step.Fault.(nemesis.ErrorReply)
-	return !ok || reply.Reply == troubles[i%len(troubles)]
+	return !ok || reply.Reply == errorReplies[i%len(errorReplies)]
 }
 
 // jumps are the steps of a node's clock, in TTLs. Each ends a fresh lease, either when the clock
@@ -45,7 +45,7 @@ func jumpsAt(p point, nodes int) []fault {
 		at := p
 		at.node = cluster.NodeName(i)
 		for _, j := range jumps {
-			out = append(out, fault{kind: j.kind, whom: " (" + at.node + ")", jumps: true, at: at, step: nemesis.Step{
+			out = append(out, fault{kind: j.kind, detail: " (" + at.node + ")", jumps: true, at: at, step: nemesis.Step{
 				When: p.when, Fault: nemesis.Clock{Node: []string{at.node}, Jump: nemesis.TTLs(j.by)}, For: nemesis.TTLs(j.away)}})
 		}
 	}
@@ -61,9 +61,9 @@ func lossesAt(p point, voters int) []fault {
 		at.node = cluster.NodeName(i)
 		node, whom := []string{at.node}, " ("+at.node+")"
 		out = append(out,
-			fault{kind: "node restart without data", whom: whom, loses: true, at: at, step: nemesis.Step{
-				When: p.when, Fault: nemesis.Kill{Node: node, Data: cluster.Lose}, For: nemesis.TTLs(amnesia)}},
-			fault{kind: "deleted keys", whom: whom, loses: true, at: at, step: nemesis.Step{
+			fault{kind: "node restart without data", detail: whom, loses: true, at: at, step: nemesis.Step{
+				When: p.when, Fault: nemesis.Kill{Node: node, Data: cluster.Lose}, For: nemesis.TTLs(dataLossDowntime)}},
+			fault{kind: "deleted keys", detail: whom, loses: true, at: at, step: nemesis.Step{
 				When: p.when, Fault: nemesis.Flush{Node: node}, For: nemesis.TTLs(0)}})
 	}
 	return out

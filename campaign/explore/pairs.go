@@ -24,7 +24,7 @@ func (x *searcher) pairs(ctx context.Context, clean []plan) {
 		}
 		x.MostPairs = min(left, cmp.Or(x.MostPairs, left))
 	}
-	u := newUrn(clean, x.Seed)
+	u := newPairSampler(clean, x.Seed)
 	if x.Budget == 0 && x.MostPairs == 0 {
 		return
 	}
@@ -66,30 +66,30 @@ func (p plan) family() string { return strings.TrimRight(p.scenario.Name, "-0123
 //	c1 cut off from n3 as it asks      it holds n1 and n2, a bare quorum
 //	n2 restarts without its data       n1 alone is left
 //	c2 asks                            and is granted n2 and n3
-type urn struct {
+type pairSampler struct {
 	rng      *rand.Rand
-	families []brood
+	families []planFamily
 	total    int
 	seen     map[string]bool
 }
 
 // planFamily holds the plans of one base run, by kind of fault and in time order.
-type brood struct {
+type planFamily struct {
 	size   int
 	kinds  []string
 	byKind map[string][]plan
 }
 
-func newUrn(clean []plan, seed uint64) *urn {
-	u := &urn{rng: rand.New(rand.NewPCG(seed, 0x6a09e667f3bcc909)), seen: map[string]bool{}}
-	byName := map[string]*brood{}
+func newPairSampler(clean []plan, seed uint64) *pairSampler {
+	u := &pairSampler{rng: rand.New(rand.NewPCG(seed, 0x6a09e667f3bcc909)), seen: map[string]bool{}}
+	byName := map[string]*planFamily{}
 	for _, p := range clean {
 		name := p.family()
 		if strings.HasSuffix(name, "-impatient") || len(p.faults) != 1 {
 			continue
 		}
 		if byName[name] == nil {
-			byName[name] = &brood{byKind: map[string][]plan{}}
+			byName[name] = &planFamily{byKind: map[string][]plan{}}
 		}
 		b, kind := byName[name], p.faults[0].kind
 		b.size++
@@ -99,7 +99,7 @@ func newUrn(clean []plan, seed uint64) *urn {
 		b := byName[name]
 		b.kinds = slices.Sorted(maps.Keys(b.byKind))
 		for _, kind := range b.kinds {
-			slices.SortStableFunc(b.byKind[kind], func(a, b plan) int { return cmp.Compare(a.place(), b.place()) })
+			slices.SortStableFunc(b.byKind[kind], func(a, b plan) int { return cmp.Compare(a.lastPoint(), b.lastPoint()) })
 		}
 		u.families = append(u.families, *b)
 		u.total += b.size
@@ -111,7 +111,7 @@ func newUrn(clean []plan, seed uint64) *urn {
 const tries = 50
 
 // draw returns up to n new pairs.
-func (u *urn) draw(n int) []plan {
+func (u *pairSampler) draw(n int) []plan {
 	var out []plan
 	for i := 0; len(out) < n && i < tries*n && u.total > 1; i++ {
 		if p, ok := u.pair(); ok {
@@ -125,7 +125,7 @@ func (u *urn) draw(n int) []plan {
 const sameNode = 0.3
 
 // pair draws one pair. It returns false for a duplicate or a rejected pair.
-func (u *urn) pair() (plan, bool) {
+func (u *pairSampler) pair() (plan, bool) {
 	b := u.family()
 	some := b.byKind[b.kinds[u.rng.IntN(len(b.kinds))]]
 	a := some[u.rng.IntN(len(some))]
@@ -134,7 +134,7 @@ func (u *urn) pair() (plan, bool) {
 	if first.at.at > second.at.at {
 		first, second = second, first
 	}
-	key := a.family() + " " + first.words() + ", " + second.words()
+	key := a.family() + " " + first.describe() + ", " + second.describe()
 	switch {
 	case first.at.at == second.at.at, u.seen[key]:
 		return plan{}, false
@@ -144,12 +144,12 @@ func (u *urn) pair() (plan, bool) {
 	u.seen[key] = true
 	base := *a.base
 	base.Name = a.family() + "-pair"
-	p := with(&base, first, second)
+	p := newPlan(&base, first, second)
 	p.ttl = a.ttl
 	return p, true
 }
 
-func (u *urn) family() brood {
+func (u *pairSampler) family() planFamily {
 	n := u.rng.IntN(u.total)
 	for _, b := range u.families {
 		if n -= b.size; n < 0 {
@@ -164,8 +164,8 @@ func (u *urn) family() brood {
 const nearness = 8
 
 // near draws a plan that is likely to be close in time to another.
-func (u *urn) near(to plan, from []plan) plan {
-	at := sort.Search(len(from), func(i int) bool { return from[i].place() >= to.place() })
+func (u *pairSampler) near(to plan, from []plan) plan {
+	at := sort.Search(len(from), func(i int) bool { return from[i].lastPoint() >= to.lastPoint() })
 	step := int(u.rng.ExpFloat64() * max(2, float64(len(from))/nearness))
 	if u.rng.IntN(2) == 0 {
 		step = -step

@@ -39,11 +39,11 @@ func (e Exploration) ttlPlans() (out []plan) {
 	}
 	for _, ttl := range oddTTLs {
 		base := e.longWork()
-		base.Name += "-" + nameOf(ttl.String())
-		p := with(base, fault{kind: fmt.Sprintf("a TTL of %v", ttl)})
+		base.Name += "-" + slugOf(ttl.String())
+		p := newPlan(base, fault{kind: fmt.Sprintf("a TTL of %v", ttl)})
 		p.scenario.Nemesis = nil
 		p.ttl = ttl
-		p.scenario.About = fmt.Sprintf("Work of almost a TTL, with %s; no faults.", p.words())
+		p.scenario.About = fmt.Sprintf("Work of almost a TTL, with %s; no faults.", p.describe())
 		out = append(out, p)
 	}
 	return out
@@ -76,14 +76,14 @@ func (e Exploration) choices() []plan {
 		for _, n := range oddRetries {
 			for _, what := range []string{"nothing broken", "all clients at once"} {
 				s := e.baseRun(calm)
-				s.Name += "-retries-" + nameOf(what)
+				s.Name += "-retries-" + slugOf(what)
 				s.Workload.LockRetries = scenarios.LockRetries{Given: true, N: n}
-				p := with(s, fault{kind: fmt.Sprintf("retries set to %d, %s", n, what)})
+				p := newPlan(s, fault{kind: fmt.Sprintf("retries set to %d, %s", n, what)})
 				if p.scenario.Nemesis = nil; what != "nothing broken" {
 					p.scenario.Workload.Stagger = nemesis.Span{}
 				}
-				p.barren = n < 1
-				p.scenario.About = fmt.Sprintf("The locks are built with %s.", p.words())
+				p.mayNotGrant = n < 1
+				p.scenario.About = fmt.Sprintf("The locks are built with %s.", p.describe())
 				out = append(out, p)
 			}
 		}
@@ -92,9 +92,9 @@ func (e Exploration) choices() []plan {
 		s := e.baseRun(calm)
 		s.Name += "-tokens"
 		s.Workload.LockTokens = scenarios.Prefixes
-		p := with(s, fault{kind: "tokens of which one is the beginning of the next"})
+		p := newPlan(s, fault{kind: "tokens of which one is the beginning of the next"})
 		p.scenario.Nemesis = nil
-		p.scenario.About = fmt.Sprintf("The locks are given %s.", p.words())
+		p.scenario.About = fmt.Sprintf("The locks are given %s.", p.describe())
 		out = append(out, p)
 	}
 	return out
@@ -112,11 +112,11 @@ func (e Exploration) longWork() *scenarios.Scenario {
 func (e Exploration) badTTL(ttl time.Duration, crash bool) plan {
 	s := e.baseRun(calm)
 	s.Name += "-bad-ttl"
-	p := with(s, fault{kind: fmt.Sprintf("a TTL of %v", ttl)})
+	p := newPlan(s, fault{kind: fmt.Sprintf("a TTL of %v", ttl)})
 	p.refusable = true
 	p.scenario.Workload.LockTTL = scenarios.LockTTL{Given: true, TTL: ttl}
 	p.scenario.Nemesis = nil
-	p.scenario.About = fmt.Sprintf("The locks are built with %s; no faults.", p.words())
+	p.scenario.About = fmt.Sprintf("The locks are built with %s; no faults.", p.describe())
 	if crash {
 		p.scenario.Name += "-crash"
 		p.faults = append(p.faults, fault{kind: "client crash", at: point{
@@ -134,10 +134,10 @@ func (e Exploration) badTTL(ttl time.Duration, crash bool) plan {
 func (e Exploration) badExtend(ttl time.Duration) plan {
 	s := e.baseRun(calm)
 	s.Name += "-bad-extend"
-	p := with(s, fault{kind: fmt.Sprintf("an extend by %v", ttl)})
+	p := newPlan(s, fault{kind: fmt.Sprintf("an extend by %v", ttl)})
 	p.scenario.Workload.ExtendTTL = scenarios.LockTTL{Given: true, TTL: ttl}
 	p.scenario.Nemesis = nil
-	p.scenario.About = fmt.Sprintf("Holders ask for %s; no faults.", p.words())
+	p.scenario.About = fmt.Sprintf("Holders ask for %s; no faults.", p.describe())
 	return p
 }
 
@@ -153,11 +153,11 @@ func nodesOf(n int) string {
 func (e Exploration) nodeCounts(n int) []plan {
 	build := func(what string, steps ...nemesis.Step) plan {
 		s := e.baseRun(calm)
-		s.Name = fmt.Sprintf("%s-n%d-%s", s.Name, n, nameOf(what))
+		s.Name = fmt.Sprintf("%s-n%d-%s", s.Name, n, slugOf(what))
 		s.Nodes[cluster.Independent] = n
-		p := with(s, fault{kind: fmt.Sprintf("%s, %s", nodesOf(n), what)})
+		p := newPlan(s, fault{kind: fmt.Sprintf("%s, %s", nodesOf(n), what)})
 		p.scenario.Nemesis = steps
-		p.scenario.About = fmt.Sprintf("The lock on %s.", p.words())
+		p.scenario.About = fmt.Sprintf("The lock on %s.", p.describe())
 		return p
 	}
 	start := nemesis.Trigger{}

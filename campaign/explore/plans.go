@@ -23,7 +23,7 @@ type fault struct {
 	// also has the further steps without which the fault would have no effect.
 	also []nemesis.Step
 	// detail is added to the description, for what at does not show: " (n2)".
-	whom string
+	detail string
 	// size is the fault's duration in TTLs, used to choose the shortest plan.
 	size float64
 	// loses is set if data is lost, jumps if a clock jump ends a lease early, which has the same
@@ -39,11 +39,11 @@ type fault struct {
 }
 
 func (b fault) cause() string {
-	return b.tell(b.at.struck)
+	return b.describeAt(b.at.struck)
 }
 
 // describeAt joins the fault's kind and the description of an injection point.
-func (b fault) tell(struck string) string {
+func (b fault) describeAt(struck string) string {
 	switch {
 	case struck == "":
 		return b.kind
@@ -54,12 +54,12 @@ func (b fault) tell(struck string) string {
 }
 
 // describe returns the fault's full description: "slow reply of 1.2 TTL at SET 1 from c1 to n1".
-func (b fault) words() string {
+func (b fault) describe() string {
 	exact := b
-	exact.kind += b.whom
+	exact.kind += b.detail
 	if b.size > 0 {
 		word := " of"
-		if b.whom != "" {
+		if b.detail != "" {
 			word = " for"
 		}
 		exact.kind += fmt.Sprintf("%s %g TTL", word, b.size)
@@ -67,13 +67,13 @@ func (b fault) words() string {
 	if b.at.struck == "" {
 		return exact.kind
 	}
-	return exact.tell(b.at.where())
+	return exact.describeAt(b.at.where())
 }
 
 // The durations that are tried, in TTLs: one that a lease survives and one that it does not.
 var (
-	slows  = []float64{0.3, 1.2}
-	stalls = []float64{0.5, 1.2}
+	slowDurations = []float64{0.3, 1.2}
+	stalls        = []float64{0.5, 1.2}
 )
 
 // renewalDelays make an extend or renewal arrive after its lease has expired and the next holder
@@ -84,12 +84,12 @@ var (
 //	0.85   the lease ends; another is granted the lock
 //	1.3    the other releases it
 //	1.35   the command arrives, and finds a lock that nobody holds
-var afterwards = []float64{1.35, 1.5}
+var renewalDelays = []float64{1.35, 1.5}
 
 // delays returns the durations to try at p.
 func (p point) delays(usual []float64) []float64 {
 	if p.renews {
-		return slices.Concat(usual, afterwards)
+		return slices.Concat(usual, renewalDelays)
 	}
 	return usual
 }
@@ -98,9 +98,9 @@ func (p point) delays(usual []float64) []float64 {
 // errors. dataLossDowntime is shorter, so that the lease that the node lost is still running when
 // it returns. silence is how long replies are dropped: enough for the one in flight.
 const (
-	downtime = 0.1
-	amnesia  = 0.02
-	silence  = 0.02
+	downtime         = 0.1
+	dataLossDowntime = 0.02
+	silence          = 0.02
 )
 
 // faultsAt returns the single faults for a point. voters is 0 unless the lock uses a quorum.
@@ -145,15 +145,15 @@ func faultsAt(p point, voters int) []fault {
 		}
 	}
 	at(fault{kind: "node restart with its data"}, nemesis.Kill{Node: node, Data: cluster.Keep}, downtime)
-	at(fault{kind: "node restart without data", loses: true}, nemesis.Kill{Node: node, Data: cluster.Lose}, amnesia)
-	for _, reply := range troubles {
+	at(fault{kind: "node restart without data", loses: true}, nemesis.Kill{Node: node, Data: cluster.Lose}, dataLossDowntime)
+	for _, reply := range errorReplies {
 		word, _, _ := strings.Cut(reply, " ")
-		at(fault{kind: "error replies", whom: " (" + word + ")"}, nemesis.ErrorReply{Node: node, Reply: reply}, downtime)
+		at(fault{kind: "error replies", detail: " (" + word + ")"}, nemesis.ErrorReply{Node: node, Reply: reply}, downtime)
 	}
 	at(fault{kind: "script flush"}, nemesis.Flush{Node: node, Scripts: true}, 0)
 	if len(p.wakes) > 0 {
 		// Crash the releaser, since the next release would wake the waiters again.
-		at(fault{kind: wakeupMissed, whom: " (" + strings.Join(p.wakes, ", ") + ")", alone: true,
+		at(fault{kind: wakeupMissed, detail: " (" + strings.Join(p.wakes, ", ") + ")", alone: true,
 			also: []nemesis.Step{{When: p.when, Fault: nemesis.Crash{Client: p.client}}}},
 			nemesis.Cut{From: p.wakes, To: node, Direction: nemesis.Replies, Mode: cluster.Drop}, silence)
 	}
@@ -195,7 +195,7 @@ func cutsAt(p point, voters int, at func(fault, nemesis.Fault, float64)) {
 			nodes = append(nodes, cluster.NodeName(i))
 		}
 		for _, length := range stalls {
-			at(fault{kind: "cut off from " + what, whom: " (" + strings.Join(nodes, ", ") + ")", size: length, late: true},
+			at(fault{kind: "cut off from " + what, detail: " (" + strings.Join(nodes, ", ") + ")", size: length, late: true},
 				nemesis.Cut{From: []string{p.client}, To: nodes, Mode: cluster.Drop}, length)
 		}
 	}
@@ -208,20 +208,20 @@ func cutsAt(p point, voters int, at func(fault, nemesis.Fault, float64)) {
 func strikesAt(p point) []fault {
 	var out []fault
 	strike := func(kind string, deed cluster.Deed, by float64) {
-		out = append(out, struck(p, kind, deed, by))
+		out = append(out, strikeAt(p, kind, deed, by))
 	}
 	strike(cutAfter, cluster.LoseReply, 0)
 	strike(cutBefore, cluster.LoseRequest, 0)
-	for _, by := range p.delays(slows) {
+	for _, by := range p.delays(slowDurations) {
 		strike(slowRequest, cluster.DelayRequest, by)
 	}
-	for _, by := range slows {
+	for _, by := range slowDurations {
 		strike(slowReply, cluster.DelayReply, by)
 	}
 	return out
 }
 
-func struck(p point, kind string, deed cluster.Deed, by float64) fault {
+func strikeAt(p point, kind string, deed cluster.Deed, by float64) fault {
 	return fault{kind: kind, at: p, size: by, brief: by < 1 && deed != cluster.DelayRequest,
 		late: by > 0, aborts: by == 0, step: nemesis.Step{Fault: nemesis.Strike{
 			Client: p.client, Node: p.node, Command: p.cmd, Nth: p.nth, Deed: deed, By: nemesis.TTLs(by),
@@ -252,7 +252,7 @@ type plan struct {
 	// odd plans vary the lock's parameters instead of injecting a fault at a point.
 	odd bool
 	// mayNotGrant plans use a parameter with which the lock may legitimately grant nothing.
-	barren bool
+	mayNotGrant bool
 	// drawn plans have a random workload and random faults, which may be none.
 	drawn bool
 	// class is set by [classify].
@@ -275,13 +275,13 @@ func (p plan) cause() string {
 // paired reports whether the plan has two faults, as opposed to a parameter and a fault.
 func (p plan) paired() bool { return len(p.faults) > 1 && !p.refusable }
 
-func (p plan) words() string {
+func (p plan) describe() string {
 	if len(p.faults) == 0 {
 		return "no fault"
 	}
 	var out []string
 	for _, b := range p.faults {
-		out = append(out, b.words())
+		out = append(out, b.describe())
 	}
 	return strings.Join(out, ", and ")
 }
@@ -295,7 +295,7 @@ func (p plan) size() float64 {
 	return sum
 }
 
-func (p plan) place() int {
+func (p plan) lastPoint() int {
 	at := 0
 	for _, b := range p.faults {
 		at = max(at, b.at.at)
@@ -304,16 +304,16 @@ func (p plan) place() int {
 }
 
 // newPlan returns the plan that adds faults to a base run.
-func with(base *scenarios.Scenario, faults ...fault) plan {
+func newPlan(base *scenarios.Scenario, faults ...fault) plan {
 	s := *base
 	p := plan{faults: faults, base: base}
 	s.Nemesis = nil
 	for _, b := range faults {
 		s.Nemesis = append(append(s.Nemesis, b.step), b.also...)
 	}
-	s.About = fmt.Sprintf("A short run with one fault: %s.", p.words())
+	s.About = fmt.Sprintf("A short run with one fault: %s.", p.describe())
 	if len(faults) > 1 {
-		s.About = fmt.Sprintf("A short run with %d faults: %s.", len(faults), p.words())
+		s.About = fmt.Sprintf("A short run with %d faults: %s.", len(faults), p.describe())
 	}
 	p.scenario = &s
 	return p
@@ -321,15 +321,15 @@ func with(base *scenarios.Scenario, faults ...fault) plan {
 
 // quickRecovery is the liveness bound right after a brief fault, in TTLs. An orphaned key would
 // block the other clients for a whole TTL.
-const impatience = 0.75
+const quickRecovery = 0.75
 
 // impatient returns a plan that checks liveness directly after a brief fault, with a bound that a
 // lock meets unless it leaves its key behind.
 func impatient(base *scenarios.Scenario, b fault, ttl time.Duration) plan {
-	p := with(base, b)
+	p := newPlan(base, b)
 	p.scenario.Name += "-impatient"
 	p.endAfter(b, ttl)
-	p.scenario.Final.Wait = nemesis.TTLs(impatience)
+	p.scenario.Final.Wait = nemesis.TTLs(quickRecovery)
 	return p
 }
 
@@ -366,14 +366,14 @@ func waitUntilSameTime(s *scenarios.Scenario, length float64) float64 {
 }
 
 // singles returns all distinct plans with one fault.
-func singles(base *scenarios.Scenario, points []point, voters int, ttl time.Duration, m mood) []plan {
+func singles(base *scenarios.Scenario, points []point, voters int, ttl time.Duration, m runVariant) []plan {
 	var out []plan
 	for i, pt := range points {
 		for _, b := range faultsAt(pt, voters) {
-			if !m.worth(b) || len(points) > manyPoints && !inTurn(b, i) {
+			if !m.affectedBy(b) || len(points) > manyPoints && !inTurn(b, i) {
 				continue
 			}
-			p := with(base, b)
+			p := newPlan(base, b)
 			p.ttl, p.usual = m.ttl(ttl), m == calm
 			if b.alone {
 				p.endAfter(b, p.ttl)
@@ -388,11 +388,11 @@ func singles(base *scenarios.Scenario, points []point, voters int, ttl time.Dura
 			}
 		}
 	}
-	return unalike(out)
+	return distinctPlans(out)
 }
 
 // distinctPlans drops the plans of one base run that would execute identically.
-func unalike(plans []plan) []plan {
+func distinctPlans(plans []plan) []plan {
 	seen := map[string]bool{}
 	var out []plan
 	for _, p := range plans {

@@ -37,7 +37,7 @@ type header struct {
 func (f *Findings) Regression(c reports.Case) (name string, text []byte, err error) {
 	g := f.parts()[c.Part-1]
 	s := *g.best.scenario
-	s.Name = nameOf(g.Kind + " " + g.Cause)
+	s.Name = slugOf(g.Kind + " " + g.Cause)
 	first, err := json.Marshal(header{
 		Seed: f.Seed, TTL: cmp.Or(g.best.ttl, f.search.TTL).String(), Scenario: f.Finding(g).Scenario, Check: g.Check, Kind: g.Kind, Severity: g.Severity,
 	})
@@ -65,7 +65,7 @@ func (e Exploration) RunRegression(ctx context.Context, path string, text []byte
 	if err != nil {
 		return reports.Case{}, j, err
 	}
-	c, run, got := e.Case(), res.Run, newSorter().read(p, res.Run)
+	c, run, got := e.Case(), res.Run, newSorter().assess(p, res.Run)
 	c.Part, c.Scenario, run.Scenario = 1, h.Scenario, h.Scenario
 	failing := !got.excused && slices.ContainsFunc(got.found, func(v violation) bool {
 		return v.severity == checks.Bug || v.check == h.Check && v.kind == h.Kind && v.severity == h.Severity
@@ -76,7 +76,7 @@ func (e Exploration) RunRegression(ctx context.Context, path string, text []byte
 		return c, j, nil
 	case !refused && len(run.Checks) == 1:
 		c.Omitted = []string{fmt.Sprintf("the saved plan %s: %s", path, judge.FirstLine(run.Checks[0].Reason))}
-	case unstruck(run):
+	case faultUntriggered(run):
 		c.Omitted = []string{fmt.Sprintf("the saved plan %s: its fault is no longer triggered, so it can be deleted", path)}
 	}
 	c.Run = new(judge.Conclude(reports.Run{Scenario: c.Scenario, Lock: c.Lock, World: c.World, Seed: c.Seed}))

@@ -37,8 +37,8 @@ func lateRelease(base *scenarios.Scenario, lock impl.Spec, h *history.History, p
 	if lock.Quorum || lock.Kind != impl.KindMutex || last.cmd == "" || !reusesToken(h, last.client) {
 		return nil
 	}
-	b := struck(last, slowRequest, cluster.DelayRequest, delay)
-	b.whom = " (into its sender's next hold)"
+	b := strikeAt(last, slowRequest, cluster.DelayRequest, delay)
+	b.detail = " (into its sender's next hold)"
 	p := stage(base, b)
 	w := &p.scenario.Workload
 	p.scenario.Clients, p.scenario.Length = 2, nemesis.TTLs(2.4)

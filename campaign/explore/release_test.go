@@ -12,7 +12,7 @@ func TestLateReleaseIsPlannedForAReusedToken(t *testing.T) {
 	for lock, reuses := range map[string]bool{"basic": true, "reference": false} {
 		planned := false
 		f := explored(t, Exploration{Lock: lock, keep: func(p plan) bool {
-			late := strings.Contains(p.words(), "next hold")
+			late := strings.Contains(p.describe(), "next hold")
 			planned = planned || late
 			return late
 		}})

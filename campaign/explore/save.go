@@ -31,7 +31,9 @@ func save(e Exploration, groups []Group) error {
 }
 
 // exploreDir returns the directory for the plans of a lock.
-func exploreDir(e Exploration) string { return filepath.Join(e.Out, "explore", infile.Called(e.Lock)) }
+func exploreDir(e Exploration) string {
+	return filepath.Join(e.Out, "explore", infile.BaseName(e.Lock))
+}
 
 // removePlans removes the plans of an earlier exploration, which could be mistaken for new ones.
 // A user's copy of a plan stays: its file is not named after its scenario.
@@ -54,7 +56,7 @@ func removePlans(dir string) error {
 
 // save writes the group's shortest plan and fills in how to repeat it.
 func (g *Group) save(dir string, number int, e Exploration) error {
-	name := fmt.Sprintf("%02d-%s", number, nameOf(g.Kind+" "+g.Cause))
+	name := fmt.Sprintf("%02d-%s", number, slugOf(g.Kind+" "+g.Cause))
 	s := *g.best.scenario
 	s.Name = name
 	text, err := scenarios.Encode(&s)

@@ -31,7 +31,7 @@ type searcher struct {
 	sorter   *sorter
 	stalls   stallCounter
 	// benign lists the suspicions of the calm base run that proved harmless; see [demonstrate.Habits].
-	tried string
+	benign string
 	// spent is the cost of all runs so far.
 	spent int
 	// probed is the lock with the abilities that the calm base run showed, and twoNames is true
@@ -59,18 +59,18 @@ func (x *searcher) expired(ctx context.Context) bool {
 // fault is a finding of its own.
 func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 	var all []plan
-	var baseResults []reading
+	var baseResults []assessment
 	defer func() {
 		for _, got := range baseResults {
-			x.sorter.habit(got)
+			x.sorter.recordUsual(got)
 		}
 	}()
-	for _, m := range moods {
-		if lock, _ := x.lock(); !m.apt(x.TTL) || m == brisk && (lock.MinHold > briskTTL || lock.FixedTTL > 0) || x.Runs > 0 && x.findings.Plans >= x.Runs {
+	for _, m := range runVariants {
+		if lock, _ := x.lock(); !m.applies(x.TTL) || m == shortLease && (lock.MinHold > shortLeaseTTL || lock.FixedTTL > 0) || x.Runs > 0 && x.findings.Plans >= x.Runs {
 			continue
 		}
 		base := x.baseRun(m)
-		p := with(base, fault{kind: "nothing broken"})
+		p := newPlan(base, fault{kind: "nothing broken"})
 		p.ttl = m.ttl(x.TTL)
 		p.scenario.Nemesis, p.scenario.About = nil, base.About
 		x.plan(1)
@@ -93,12 +93,12 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			x.findings.unrunnable = true
 			return nil, nil
 		}
-		baseResults = append(baseResults, x.sorter.read(p, run))
+		baseResults = append(baseResults, x.sorter.assess(p, run))
 		if h == nil {
 			continue // the run crashed, which take has recorded
 		}
 		if m == calm {
-			x.tried = demonstrate.Habits(run, h)
+			x.benign = demonstrate.Habits(run, h)
 			x.findings.untraced = untracedKey(h)
 		}
 		if unknown := h.Header.Unsimulated; len(unknown) > 0 { // all other runs would need them too
@@ -137,7 +137,7 @@ func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h
 	if err != nil {
 		return nil, err
 	}
-	all := slices.Concat(fallbacks, staged(base, h, points), uses(base, lock), releasesBeside(base, lock, h, points),
+	all := slices.Concat(fallbacks, staged(base, h, points), usagePlans(base, lock), overlappingReleases(base, lock, h, points),
 		lateRelease(base, lock, h, points), takeoverPlans, incidents(base, lock, h, points))
 	if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
 		all = append(all, failovers(base, points, t, x.TTL)...)
@@ -165,7 +165,7 @@ func (e Exploration) job(p plan) (store.Job, error) {
 // fastJob returns the job of a plan in the form that a worker reads fastest.
 func (x *searcher) fastJob(p plan) (j store.Job, err error) {
 	j = x.jobWithoutScenario(p)
-	j.Habits = x.tried
+	j.Habits = x.benign
 	j.Plan, err = planjson.Encode(p.scenario)
 	return j, err
 }
@@ -251,10 +251,10 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 	f := x.findings
 	f.Played++
 	x.spent += r.Cost
-	if unstruck(r) {
+	if faultUntriggered(r) {
 		f.Unstruck++
 	}
-	got := x.sorter.read(p, r)
+	got := x.sorter.assess(p, r)
 	switch {
 	case got.refused:
 		f.Refused++
@@ -262,7 +262,7 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 		// The two faults are incompatible, such as two simultaneous restarts of one node.
 		f.Unstruck++
 	case got.failure != "":
-		f.Failures = append(f.Failures, p.words()+": "+got.failure)
+		f.Failures = append(f.Failures, p.describe()+": "+got.failure)
 	}
 	if _, unjudged := judge.NotJudged(r); unjudged && got.failure == "" && !got.refused {
 		if p.drawn { // it tests beyond what a suite promises, so it does not make the result unknown

@@ -92,7 +92,7 @@ func simpler(p plan) (out []plan) {
 	}
 	if p.drawn { // the faults of other plans are their cause, which baselines refer to
 		for i := range p.faults {
-			q := with(p.scenario, slices.Delete(slices.Clone(p.faults), i, i+1)...)
+			q := newPlan(p.scenario, slices.Delete(slices.Clone(p.faults), i, i+1)...)
 			q.drawn = true
 			q.describeDrawn()
 			out = append(out, q)
@@ -120,7 +120,7 @@ func (s shrinker) shorten() {
 	tryLength := func(ttls float64) bool {
 		return s.try(s.group.best.changed(func(sc *scenarios.Scenario) {
 			length := math.Ceil(ttls*100) / 100
-			if sc.Final.Wait.TTLs > impatience { // that bound is meant to follow the fault directly
+			if sc.Final.Wait.TTLs > quickRecovery { // that bound is meant to follow the fault directly
 				sc.Final.Wait.TTLs = waitUntilSameTime(sc, length)
 			}
 			sc.Length = nemesis.TTLs(length)
@@ -151,13 +151,13 @@ func (s shrinker) try(p plan) bool {
 	}
 	g.Shrunk.Runs++
 	res, err := s.run(s.ctx, p, j, false)
-	if err != nil || interrupted(res.Run) || unstruck(res.Run) && !unstruck(g.run) {
+	if err != nil || interrupted(res.Run) || faultUntriggered(res.Run) && !faultUntriggered(g.run) {
 		return false
 	}
 	if before, after := sizeOf(g.best, g.run), sizeOf(p, res.Run); after.Faults == before.Faults && after.Clients == before.Clients && after.Rounds > before.Rounds {
 		return false
 	}
-	got, shown := s.sorter.read(p, res.Run), judge.Causes(res.Run)
+	got, shown := s.sorter.assess(p, res.Run), judge.Causes(res.Run)
 	i := slices.IndexFunc(got.found, func(v violation) bool { return v.check == g.Check && v.kind == g.Kind && v.severity == g.Severity })
 	if i < 0 || got.failure != "" || got.excused || slices.ContainsFunc(s.defects, func(key string) bool {
 		return !slices.ContainsFunc(shown, func(c reports.Cause) bool { return defectKey(c) == key })
@@ -165,7 +165,7 @@ func (s shrinker) try(p plan) bool {
 		return false
 	}
 	g.best, g.run = p, res.Run
-	g.Faults, g.Plan, g.Summary, g.Stack = len(p.faults), p.words(), got.found[i].found.Summary, got.found[i].stack
+	g.Faults, g.Plan, g.Summary, g.Stack = len(p.faults), p.describe(), got.found[i].found.Summary, got.found[i].stack
 	return true
 }
 
@@ -183,6 +183,6 @@ func validate(s *scenarios.Scenario) error {
 }
 
 // faultUntriggered reports whether a fault of the run was never triggered.
-func unstruck(r reports.Run) bool {
+func faultUntriggered(r reports.Run) bool {
 	return slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Figures[checker.FigureUnstruck] > 0 })
 }

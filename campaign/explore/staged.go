@@ -22,7 +22,7 @@ const (
 )
 
 // toleratedDelays are reply delays, in TTLs, that most locks wait out but that exceed their drift allowance.
-var heeded = []float64{0.08, 0.15}
+var toleratedDelays = []float64{0.08, 0.15}
 
 // staged returns plans for known bugs that the other plans miss, because they need a fault that
 // the lock does not notice, or precisely timed work.
@@ -41,7 +41,7 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 		out = append(out, slowAnswers(base, h, points)...)
 	}
 	if h.Header.Nodes == 1 && (h.Header.Has(impl.AbilityRenews) || h.Header.Has(impl.AbilityLost)) {
-		out = append(out, renewalRefused(base), renewalInVain(base))
+		out = append(out, renewalRefused(base), renewalAfterLoss(base))
 	}
 	if h.Header.Nodes == 1 && h.Header.Has(impl.AbilityRenews) {
 		out = append(out, halfwayRenewalRefused(base))
@@ -50,7 +50,7 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 		out = append(out, renewalAfterAnother(base, h.Header.Nodes))
 	}
 	if asked := firstAcquire(h, points, cluster.ClientName(1)); h.Header.Nodes > 1 && len(asked) > 0 {
-		out = append(out, votesUnheard(base, asked))
+		out = append(out, slowVotes(base, asked))
 	}
 	return out
 }
@@ -58,12 +58,12 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 // slowVotes delays the first reply of every node beyond a quorum lock's per-node timeout, but not
 // beyond its caller's. A lock that gives up must release the votes that it never heard about,
 // since together they block everyone.
-func votesUnheard(base *scenarios.Scenario, asked []point) plan {
-	b := struck(asked[0], "slow replies of all nodes", cluster.DelayReply, 0.2)
+func slowVotes(base *scenarios.Scenario, asked []point) plan {
+	b := strikeAt(asked[0], "slow replies of all nodes", cluster.DelayReply, 0.2)
 	nodes := []string{asked[0].node}
 	for _, at := range asked {
 		if !slices.Contains(nodes, at.node) {
-			nodes, b.also = append(nodes, at.node), append(b.also, struck(at, "", cluster.DelayReply, b.size).step)
+			nodes, b.also = append(nodes, at.node), append(b.also, strikeAt(at, "", cluster.DelayReply, b.size).step)
 		}
 	}
 	p := stage(base, b)
@@ -80,8 +80,8 @@ func slowAnswers(base *scenarios.Scenario, h *history.History, points []point) (
 		moments = append(moments, points[i])
 	}
 	for _, at := range moments {
-		for _, by := range heeded {
-			out = append(out, stage(base, struck(at, slowReply, cluster.DelayReply, by)))
+		for _, by := range toleratedDelays {
+			out = append(out, stage(base, strikeAt(at, slowReply, cluster.DelayReply, by)))
 		}
 	}
 	return out
@@ -108,7 +108,7 @@ func halfwayRenewalRefused(base *scenarios.Scenario) plan {
 }
 
 // renewalAfterLoss deletes the key before that renewal, whose failure must reach the holder.
-func renewalInVain(base *scenarios.Scenario) plan {
+func renewalAfterLoss(base *scenarios.Scenario) plan {
 	node := cluster.NodeName(1)
 	return inLongWork(base, fault{kind: deletedKeys, loses: true, at: point{node: node, at: math.MaxInt}, // sorts last among the plans for its cause
 		step: nemesis.Step{Fault: nemesis.Flush{Node: []string{node}}}})
@@ -121,7 +121,7 @@ func renewalInVain(base *scenarios.Scenario) plan {
 //	0.1    c2 takes the lock, releases it, and stays away
 //	0.33   c1 renews: the only right answer is no
 func renewalAfterAnother(base *scenarios.Scenario, nodes int) plan {
-	p := inLongWork(base, fault{kind: deletedKeys, whom: " (before another's whole hold)", loses: true,
+	p := inLongWork(base, fault{kind: deletedKeys, detail: " (before another's whole hold)", loses: true,
 		at: point{node: cluster.NodeName(1), at: math.MaxInt}, step: nemesis.Step{Fault: nemesis.Flush{Node: others("", nodes)}}})
 	s := p.scenario
 	s.Nemesis[0].When.After, s.Clients = nemesis.TTLs(0.02), 2
@@ -155,7 +155,7 @@ func firstAcquire(h *history.History, points []point, client string) (out []poin
 //	0.01   c2 draws 2, takes the lock, and releases it
 //	0.03   c1 takes it, with the older fence
 func overtaken(base *scenarios.Scenario, at point) plan {
-	p := stage(base, struck(at, slowRequest, cluster.DelayRequest, gap))
+	p := stage(base, strikeAt(at, slowRequest, cluster.DelayRequest, gap))
 	p.scenario.Workload.Stagger, p.scenario.Workload.Hold = nemesis.TTLs(gap/3), nemesis.TTLs(gap/3)
 	return p
 }
@@ -166,13 +166,13 @@ func overtaken(base *scenarios.Scenario, at point) plan {
 //	0.11   c1 releases the lock, notifies its subscribers, and stays away
 //	0.13   c2 subscribes, and must check the lock again
 func releasedMeanwhile(base *scenarios.Scenario, at point, ttl time.Duration) plan {
-	p := stage(base, fault{kind: releaseUnheard, whom: " (paused)", at: at, size: gap,
+	p := stage(base, fault{kind: releaseUnheard, detail: " (paused)", at: at, size: gap,
 		step: nemesis.Step{When: at.when, Fault: nemesis.Pause{Client: at.client}, For: nemesis.TTLs(gap)}})
 	p.scenario.Workload.Hold = nemesis.TTLs(inTTLs(at.t, ttl, gap/3))
 	p.scenario.Workload.Think = p.scenario.Workload.AcquireTimeout
 	p.scenario.Clients = 2 // a third would take the lock, and wake the waiter again
 	p.endAfter(p.faults[0], ttl)
-	p.scenario.Final.Wait = nemesis.TTLs(impatience)
+	p.scenario.Final.Wait = nemesis.TTLs(quickRecovery)
 	return p
 }
 
@@ -182,7 +182,7 @@ func inTTLs(t int64, ttl time.Duration, later float64) float64 {
 }
 
 func stage(base *scenarios.Scenario, b fault) plan {
-	p := with(base, b)
+	p := newPlan(base, b)
 	p.staged = true
 	return p
 }

@@ -69,7 +69,7 @@ func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds [
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Played <= len(moods) || f.Unstruck > 0 || len(f.Failures) > 0 {
+	if f.Played <= len(runVariants) || f.Unstruck > 0 || len(f.Failures) > 0 {
 		t.Errorf("%s: %d runs, %d not struck: %v", lock, f.Played, f.Unstruck, f.Failures)
 	}
 	for _, x := range f.New() {
@@ -120,7 +120,7 @@ func (l unfenced) Acquire(ctx context.Context) (impl.Lease, error) {
 
 // TestARenewalOfAnothersKeyIsTheCause of a loss that its holder does not hear of.
 func TestARenewalOfAnothersKeyIsTheCause(t *testing.T) {
-	inVain := func(p plan) bool { return p.staged && p.faults[0].kind == deletedKeys && p.faults[0].whom == "" }
+	inVain := func(p plan) bool { return p.staged && p.faults[0].kind == deletedKeys && p.faults[0].detail == "" }
 	lock := impl.Spec{Name: "bare", Abilities: []string{impl.AbilityLost, impl.AbilityRenews}, New: func(env impl.Env) (impl.Lock, error) {
 		l, err := mistaken.New(env, mistaken.Mistakes{ExtendByBarePExpire: true})
 		return noticeOnly{unfenced{l}}, err

@@ -42,7 +42,7 @@ func (x *searcher) takeovers(ctx context.Context, calm *scenarios.Scenario) ([]p
 	}
 	var out []plan
 	for _, at := range points[1:] {
-		b := struck(at, slowRequest, cluster.DelayRequest, slows[1])
+		b := strikeAt(at, slowRequest, cluster.DelayRequest, slowDurations[1])
 		b.kind, b.also = p.cause()+" and "+slowRequest, []nemesis.Step{firstHolderDies}
 		out = append(out, stage(&base, b))
 	}

@@ -59,10 +59,10 @@ func ReadApplication(path string) (*Application, error) {
 		a.Command = []string{"sh", "-c", a.Command[0]}
 	}
 	if strings.Contains(a.Server, "/") { // a bare name is looked up in the search path
-		a.Server = beside(path, a.Server)
+		a.Server = relativeTo(path, a.Server)
 	}
 	if doc.Baseline != "" {
-		a.Baseline = beside(path, doc.Baseline)
+		a.Baseline = relativeTo(path, doc.Baseline)
 	}
 	return a, nil
 }

@@ -91,10 +91,10 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 		s.Name = strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
 	}
 	if doc.Baseline != "" {
-		s.Baseline = beside(path, doc.Baseline)
+		s.Baseline = relativeTo(path, doc.Baseline)
 	}
 	for _, it := range doc.Runs {
-		names, _ := locks.namedBeside(path, it.Locks)
+		names, _ := locks.resolveIn(path, it.Locks)
 		e := Entry{
 			Locks: names, Topology: it.Topology, Seed: uint64(it.Seed), Seeds: it.Seeds, //nolint:gosec // checked to be positive
 			TTL: time.Duration(it.TTL),
@@ -112,7 +112,7 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 
 // check validates the document and applies its defaults to the entries.
 func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
-	numbers(p, "", doc.Seed, doc.Seeds, doc.TTL)
+	checkNumbers(p, "", doc.Seed, doc.Seeds, doc.TTL)
 	if p.Has("/baseline") && doc.Baseline == "" {
 		p.Fail("/baseline", "expected the path of a file")
 	}
@@ -132,16 +132,16 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 		if !p.Has(at + "/ttl") {
 			it.TTL = doc.TTL
 		}
-		numbers(p, at, it.Seed, it.Seeds, it.TTL)
+		checkNumbers(p, at, it.Seed, it.Seeds, it.TTL)
 		for j, word := range it.Locks {
-			if _, wrong := locks.namedBeside(path, []string{word}); infile.IsYAML(wrong) {
-				p.Fail(listed(p, at+"/locks", j), "%s is not a valid lock file: run holdfast check-adapter to see why", wrong)
+			if _, wrong := locks.resolveIn(path, []string{word}); infile.IsYAML(wrong) {
+				p.Fail(itemPath(p, at+"/locks", j), "%s is not a valid lock file: run holdfast check-adapter to see why", wrong)
 			} else if wrong != "" {
-				p.Word(listed(p, at+"/locks", j), word, locks.Words())
+				p.Word(itemPath(p, at+"/locks", j), word, locks.Words())
 			}
 		}
 		for j, name := range it.Scenarios {
-			checkScenario(p, listed(p, at+"/scenarios", j), path, name)
+			checkScenario(p, itemPath(p, at+"/scenarios", j), path, name)
 		}
 		for _, list := range []struct {
 			key string
@@ -155,7 +155,7 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 }
 
 // itemPath returns the document path of a list item, or of the scalar that stands for a list of one.
-func listed(p *scenarios.Places, list string, i int) string {
+func itemPath(p *scenarios.Places, list string, i int) string {
 	if at := fmt.Sprintf("%s/%d", list, i); p.Has(at) {
 		return at
 	}
@@ -163,7 +163,7 @@ func listed(p *scenarios.Places, list string, i int) string {
 }
 
 // checkNumbers validates the fields that the document and its entries have in common.
-func numbers(p *scenarios.Places, at string, seed, seeds int, ttl duration) {
+func checkNumbers(p *scenarios.Places, at string, seed, seeds int, ttl duration) {
 	if p.Has(at+"/seed") && seed < 0 {
 		p.Fail(at+"/seed", "a seed is a whole number from 0 up")
 	}
@@ -180,7 +180,7 @@ func checkScenario(p *scenarios.Places, at, path, name string) {
 		p.Word(at, name, scenarios.Names())
 		return
 	}
-	if _, err := scenarios.ReadFile(beside(path, name)); err != nil {
+	if _, err := scenarios.ReadFile(relativeTo(path, name)); err != nil {
 		p.Fail(at, "%v", err)
 	}
 }
@@ -188,14 +188,14 @@ func checkScenario(p *scenarios.Places, at, path, name string) {
 // scenarioPath returns a built-in name unchanged, and resolves a path relative to the suite file.
 func scenarioPath(path, name string) string {
 	if runs.IsPath(name) {
-		return beside(path, name)
+		return relativeTo(path, name)
 	}
 	return name
 }
 
 // relativeTo resolves name relative to the directory of the file path. The result always has a
 // separator, which distinguishes a path from a built-in name.
-func beside(path, name string) string {
+func relativeTo(path, name string) string {
 	if filepath.IsAbs(name) {
 		return name
 	}

@@ -45,7 +45,7 @@ type Gate struct {
 }
 
 // timelineWidth keeps a timeline within the width of a CI log and summary.
-const pictureWidth = 100
+const timelineWidth = 100
 
 // Plan returns the shard's jobs and the identity of their suite.
 func (g Gate) Plan() ([]Job, reports.GateSuite, error) {
@@ -115,7 +115,7 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 	out.Settle()
 	for i := range out.Cases {
 		if c := &out.Cases[i]; c.Status == reports.CaseFailed {
-			c.Picture = picture(*c.Run)
+			c.Picture = timelineOf(*c.Run)
 		}
 	}
 	return out
@@ -176,7 +176,7 @@ func (g Gate) whyNotRun(ctx context.Context) string {
 
 func caseOf(j Job) reports.Case {
 	c := reports.Case{
-		Index: j.Index, Scenario: j.Name, Lock: infile.Called(j.Lock), World: j.World, Topology: j.Topology, Seed: j.Seed,
+		Index: j.Index, Scenario: j.Name, Lock: infile.BaseName(j.Lock), World: j.World, Topology: j.Topology, Seed: j.Seed,
 		TTLNanos: int64(j.TTL), Repeat: runs.Repeat(j.Job),
 	}
 	if runs.IsPath(j.Scenario) {
@@ -186,7 +186,7 @@ func caseOf(j Job) reports.Case {
 }
 
 // timelineOf draws the timeline of a run. It returns nil if the history is not stored.
-func picture(r reports.Run) []string {
+func timelineOf(r reports.Run) []string {
 	if r.History == "" {
 		return nil
 	}
@@ -194,5 +194,5 @@ func picture(r reports.Run) []string {
 	if err != nil {
 		return nil
 	}
-	return reports.Diagram(h, r.Checks, pictureWidth, false)
+	return reports.Diagram(h, r.Checks, timelineWidth, false)
 }

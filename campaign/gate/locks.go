@@ -42,12 +42,12 @@ func (l Locks) Words() []string {
 
 // Named resolves lock and group names to distinct lock names. It returns as wrong the first word
 // that is neither a lock nor a non-empty group.
-func (l Locks) Named(words []string) (names []string, wrong string) { return l.namedBeside("", words) }
+func (l Locks) Named(words []string) (names []string, wrong string) { return l.resolveIn("", words) }
 
 // resolveIn is like Named for words from a file, to which their paths are relative.
-func (l Locks) namedBeside(file string, words []string) (names []string, wrong string) {
+func (l Locks) resolveIn(file string, words []string) (names []string, wrong string) {
 	for _, word := range words {
-		for _, name := range l.meant(file, word) {
+		for _, name := range l.expand(file, word) {
 			if !l.has(name) {
 				return nil, name
 			}
@@ -61,13 +61,13 @@ func (l Locks) namedBeside(file string, words []string) (names []string, wrong s
 
 // expand returns the locks that a word selects. A lock in another language is a file, whose
 // extension may be omitted. A directory selects all lock files in it.
-func (l Locks) meant(file, word string) []string {
+func (l Locks) expand(file, word string) []string {
 	if at := slices.IndexFunc(l.Groups, func(g Group) bool { return g.Word == word && len(g.Locks) > 0 }); at >= 0 {
 		return l.Groups[at].Locks
 	}
 	path := word
 	if file != "" {
-		path = beside(file, word)
+		path = relativeTo(file, word)
 	}
 	path = filepath.Clean(path)
 	switch {
@@ -97,7 +97,7 @@ func (l Locks) meant(file, word string) []string {
 func Distinct(locks []string) error {
 	called := map[string]string{}
 	for _, lock := range locks {
-		name := infile.Called(lock)
+		name := infile.BaseName(lock)
 		if other, taken := called[name]; taken && filepath.Clean(other) != filepath.Clean(lock) {
 			return fmt.Errorf("%s and %s have the same name: give one of the files another", other, lock)
 		}

@@ -49,7 +49,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 		lock.Name, lock.New = h.Header.Lock, nil // nothing can be run again
 	}
 	if stored != nil && stored.HistorySHA256 == h.SHA256() {
-		k.Settle = recalled(*stored).settle
+		k.Settle = storedVerdict(*stored).settle
 		return k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
 	}
 	if h.Header.Void != "" {
@@ -88,9 +88,9 @@ type recordedWorld struct {
 func (w recordedWorld) Name() cluster.World { return w.name }
 
 // storedVerdict stands in for the confirmation runs that led to it.
-type recalled reports.Run
+type storedVerdict reports.Run
 
-func (r recalled) settle(_ context.Context, _ Kit, s *scenarios.Scenario, lock impl.Spec, _ store.Job, run reports.Run, h *history.History) reports.Run {
+func (r storedVerdict) settle(_ context.Context, _ Kit, s *scenarios.Scenario, lock impl.Spec, _ store.Job, run reports.Run, h *history.History) reports.Run {
 	skipped := slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Name == judge.WorldCheck })
 	if judge.HasOtherExpiry(run) && !skipped { // a confirmation run showed that the lease ends before the key
 		run.Checks = judge.CheckByLease(h, verdict.SetupOf(s, lock))

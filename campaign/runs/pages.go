@@ -33,7 +33,7 @@ func (p Pages) Want(r reports.Run) bool {
 }
 
 // saveReport writes the HTML report of a stored run if it is wanted, and records its path in the run.
-func (k Keep) page(dir string, r reports.Run, h *history.History) reports.Run {
+func (k Keep) saveReport(dir string, r reports.Run, h *history.History) reports.Run {
 	if !k.Pages.Want(r) {
 		return r
 	}

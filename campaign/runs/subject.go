@@ -63,7 +63,7 @@ func abridged(run reports.Run) reports.Run {
 // Crashed describes and stores a run that its worker could not.
 func (l lockSubject) Crashed(r engine.Request, err error) reports.Run {
 	j := r.Job
-	run := unplayed(j)
+	run := initialRun(j)
 	s, noScenario := l.kit.ScenarioOf(j)
 	lock, noLock := l.kit.Lock(j.Lock)
 	if noScenario == nil && noLock == nil {

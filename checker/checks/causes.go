@@ -10,54 +10,54 @@ import (
 // that is one bug, reported once. A kind whose causal role differs from the rest of its check
 // has its own entry.
 var (
-	inOrder = []string{
-		Assumptions, Conduct, Independence, Ownership, TTL, Validity, Renewal, stillRuns, neverAsked, Answers, Continuity, LossNotice, Lease,
+	causalOrder = []string{
+		Assumptions, Conduct, Independence, Ownership, TTL, Validity, Renewal, leakedRenewer, phantomGrant, Answers, Continuity, LossNotice, Lease,
 		Exclusion, Fencing, Updates, Linearizability, Orphans, Liveness, Deadline, Order, Load, "leaks", Coverage,
 	}
-	harm  = []string{Exclusion, Fencing, Updates, Linearizability}
-	leads = map[string][]string{
-		Conduct:      inOrder[2:],
-		Independence: inOrder[3:],
-		Ownership:    append([]string{Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
-		TTL:          append([]string{Ownership, Validity, Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
-		Validity:     harm,
-		Renewal:      append([]string{Continuity, LossNotice, Lease}, harm...),
-		Answers:      append([]string{Continuity, Orphans, Liveness}, harm...),
-		Continuity:   append([]string{Lease}, harm...),
-		LossNotice:   harm,
-		Lease:        append([]string{LossNotice}, harm...),
-		Exclusion:    {Fencing, Updates, Linearizability},
-		Fencing:      {Updates, Linearizability},
-		Updates:      {Linearizability},
-		Orphans:      {Liveness},
-		neverAsked:   append([]string{Answers, Continuity, LossNotice, Orphans, Liveness}, harm...),
-		stillRuns:    {Answers, LossNotice, Orphans, Liveness},
+	harm         = []string{Exclusion, Fencing, Updates, Linearizability}
+	consequences = map[string][]string{
+		Conduct:       causalOrder[2:],
+		Independence:  causalOrder[3:],
+		Ownership:     append([]string{Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
+		TTL:           append([]string{Ownership, Validity, Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
+		Validity:      harm,
+		Renewal:       append([]string{Continuity, LossNotice, Lease}, harm...),
+		Answers:       append([]string{Continuity, Orphans, Liveness}, harm...),
+		Continuity:    append([]string{Lease}, harm...),
+		LossNotice:    harm,
+		Lease:         append([]string{LossNotice}, harm...),
+		Exclusion:     {Fencing, Updates, Linearizability},
+		Fencing:       {Updates, Linearizability},
+		Updates:       {Linearizability},
+		Orphans:       {Liveness},
+		phantomGrant:  append([]string{Answers, Continuity, LossNotice, Orphans, Liveness}, harm...),
+		leakedRenewer: {Answers, LossNotice, Orphans, Liveness},
 	}
 )
 
 // leakedRenewer is a renewer that was never stopped: it keeps the keys of ended leases alive.
-const stillRuns = Load + ": after-release"
+const leakedRenewer = Load + ": after-release"
 
 // phantomGrant is a grant that the servers did not make. It explains the wrong answers that follow.
-const neverAsked = Lease + ": never-there"
+const phantomGrant = Lease + ": never-there"
 
 // CausesFirst compares two violations, each named "check: kind", so that causes sort before
 // their effects.
 func CausesFirst(a, b string) int {
-	return slices.Index(inOrder, placeOf(a)) - slices.Index(inOrder, placeOf(b))
+	return slices.Index(causalOrder, causalKey(a)) - slices.Index(causalOrder, causalKey(b))
 }
 
 // LeadsTo reports whether violation a may be the cause of violation b.
 func LeadsTo(a, b string) bool {
-	if b == neverAsked { // same causes as any other violation of its check
+	if b == phantomGrant { // same causes as any other violation of its check
 		b = Lease
 	}
-	return slices.Contains(leads[placeOf(a)], placeOf(b))
+	return slices.Contains(consequences[causalKey(a)], causalKey(b))
 }
 
 // causalKey returns a violation's entry in causalOrder: its full name if listed, or else its check.
-func placeOf(name string) string {
-	if slices.Contains(inOrder, name) {
+func causalKey(name string) string {
+	if slices.Contains(causalOrder, name) {
 		return name
 	}
 	check, _, _ := strings.Cut(name, ": ")

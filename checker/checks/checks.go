@@ -55,13 +55,13 @@ var suspicions = map[string][]string{
 
 // blockingKinds are the suspicions that predict a free lock that nobody can acquire. All others
 // predict a second holder.
-var blocks = []string{"no-ttl", "too-long", "left-for-ever", "kept-alive", "orphan", "no-ttl-key", "no-but-kept", "no-but-quorum", "yes-but-kept"}
+var blockingKinds = []string{"no-ttl", "too-long", "left-for-ever", "kept-alive", "orphan", "no-ttl-key", "no-but-kept", "no-but-quorum", "yes-but-kept"}
 
 // Predicts reports whether a suspicion of the given kind predicts a violation of the check seen,
 // which a replay showed. If not, the replay found a different bug. Extending another client's
 // lease can both block the lock and admit a second holder.
 func Predicts(kind, seen string) bool {
-	return kind == "foreign-extend" || slices.Contains(blocks, kind) == (seen == Liveness)
+	return kind == "foreign-extend" || slices.Contains(blockingKinds, kind) == (seen == Liveness)
 }
 
 // Suspicion reports whether a violation is inferred from server state rather than observed by

@@ -27,7 +27,7 @@ func (g *gatherer) alias(a *Acquisition, trace []int) (alias, key string) {
 	claims := map[string]int{} // strength of the claim to each node's last token
 	for _, i := range trace {
 		s := f.History.Events[i].Server
-		if !f.IsOf(s.Key, a.Lock) || f.Keys.remarks[s.Key] || a.Mode == history.Reading && s.Value != "" {
+		if !f.IsOf(s.Key, a.Lock) || f.Keys.auxiliary[s.Key] || a.Mode == history.Reading && s.Value != "" {
 			continue
 		}
 		owner := s.Owner
@@ -71,8 +71,8 @@ func (g *gatherer) alias(a *Acquisition, trace []int) (alias, key string) {
 //	15   thread 1 waits too; thread 0's next SET runs, token c1#2, and it hears "yes"
 func (g *gatherer) supersedes(a *Acquisition, token, old string) bool {
 	events, ttl := g.facts.History.Events, int64(g.facts.History.Header.TTL)
-	written := events[g.born[token]].T
-	return a.Done-written <= ttl/1000 && written-events[g.born[old]].T > ttl/2
+	written := events[g.firstSeen[token]].T
+	return a.Done-written <= ttl/1000 && written-events[g.firstSeen[old]].T > ttl/2
 }
 
 // grantedFirst reports whether a grant is that of the older of two tokens whose replies were both
@@ -83,7 +83,7 @@ func (g *gatherer) supersedes(a *Acquisition, token, old string) bool {
 //	0.0023  thread 1's SET runs, token c1#2
 //	0.0024  thread 0 hears "yes"
 func (g *gatherer) grantedFirst(a *Acquisition, old, token string) bool {
-	h, from, to := g.facts.History, g.born[old], g.born[token]
+	h, from, to := g.facts.History, g.firstSeen[old], g.firstSeen[token]
 	first, second := h.Events[from].Server, h.Events[to].Server
 	if from >= to || first == nil || a.Done-h.Events[from].T > int64(h.Header.TTL)/1000 {
 		return false
@@ -104,7 +104,7 @@ func (g *gatherer) claim(a *Acquisition, token string) int {
 	if g.claimed[token] {
 		return 0
 	}
-	born := g.born[token]
+	born := g.firstSeen[token]
 	if born < a.InvokeIndex {
 		return 1
 	}

@@ -2,7 +2,7 @@ package facts
 
 // beliefMark is an event that changes a holder's belief: it reports a new validity end, or
 // ends the belief permanently.
-type mark struct {
+type beliefMark struct {
 	t     int64
 	index int
 	until *int64
@@ -20,13 +20,13 @@ type mark struct {
 //	at 20: check says until 28      believes [0, 18) and [20, 28)
 //
 // If a lock reports no validity, the belief never expires.
-func (a *Acquisition) believe(end int64) {
-	b := believer{a: a, until: Never}
+func (a *Acquisition) computeBelief(end int64) {
+	b := beliefTracker{a: a, until: Never}
 	for _, m := range a.marks {
 		if m.index < a.DoneIndex {
 			continue
 		}
-		if b.pass(m); b.over {
+		if b.apply(m); b.over {
 			return
 		}
 	}
@@ -34,7 +34,7 @@ func (a *Acquisition) believe(end int64) {
 	b.close(end, EndHistory, -1)
 }
 
-type believer struct {
+type beliefTracker struct {
 	a     *Acquisition
 	begun bool
 	open  bool
@@ -44,7 +44,7 @@ type believer struct {
 }
 
 // apply processes the next mark; the first is the grant.
-func (b *believer) pass(m mark) {
+func (b *beliefTracker) apply(m beliefMark) {
 	if !b.begun {
 		b.begun, b.open, b.from = true, true, m.t
 		b.a.BeliefEnd, b.a.BeliefWhy = m.t, EndUntil
@@ -65,7 +65,7 @@ func (b *believer) pass(m mark) {
 }
 
 // reopen resumes the belief at t, continuing the previous interval if that ended exactly at t.
-func (b *believer) reopen(t int64) {
+func (b *beliefTracker) reopen(t int64) {
 	b.open, b.from = true, t
 	if n := len(b.a.Belief); n > 0 && b.a.Belief[n-1].To == t {
 		b.from = b.a.Belief[n-1].From
@@ -74,13 +74,13 @@ func (b *believer) reopen(t int64) {
 }
 
 // elapse ends the belief if its reported validity has passed by t.
-func (b *believer) elapse(t int64) {
+func (b *beliefTracker) elapse(t int64) {
 	if b.open && b.until <= t {
 		b.close(b.until, EndUntil, -1)
 	}
 }
 
-func (b *believer) close(t int64, why string, index int) {
+func (b *beliefTracker) close(t int64, why string, index int) {
 	if !b.open {
 		return
 	}

@@ -82,16 +82,16 @@ func ClientOf(e *history.Event) string {
 }
 
 // maxNamedFaults is the maximum number of faults that a summary names.
-const mostFaults = 3
+const maxNamedFaults = 3
 
 func InWords(faults []*Fault) string {
 	var words []string
 	for i, x := range faults {
-		if i == mostFaults {
+		if i == maxNamedFaults {
 			words = append(words, fmt.Sprintf("and %d more", len(faults)-i))
 			break
 		}
-		words = append(words, x.words)
+		words = append(words, x.description)
 	}
 	return strings.Join(words, "; ")
 }

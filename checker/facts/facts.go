@@ -139,7 +139,7 @@ type Acquisition struct {
 	// loss notice or a refused extend.
 	Gone int64
 
-	marks   []mark
+	marks   []beliefMark
 	Extends []Extension
 	// Hands are the intervals of the holder's explicit extend calls, whatever their outcome.
 	// A call without an answer never ends, since its request may still be in flight.
@@ -185,13 +185,13 @@ func After(t int64, d time.Duration) int64 {
 const Farthest = int64(history.Longest)
 
 // clampTime limits t to [-Farthest, Farthest].
-func within(t int64) int64 { return min(max(t, -Farthest), Farthest) }
+func clampTime(t int64) int64 { return min(max(t, -Farthest), Farthest) }
 
 // UntilAt returns the validity end reported by the event at index.
-func (f *Facts) UntilAt(index int) int64 { return within(*f.History.Events[index].Op.Until) }
+func (f *Facts) UntilAt(index int) int64 { return clampTime(*f.History.Events[index].Op.Until) }
 
 // DeadlineAt returns the deadline of the call invoked at index.
-func (f *Facts) DeadlineAt(index int) int64 { return within(*f.History.Events[index].Op.Deadline) }
+func (f *Facts) DeadlineAt(index int) int64 { return clampTime(*f.History.Events[index].Op.Deadline) }
 
 // Holds returns the successful acquisitions in invoke order.
 func (f *Facts) Holds() []*Acquisition {

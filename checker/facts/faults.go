@@ -25,11 +25,11 @@ type Fault struct {
 	// history.
 	Stop int64
 	// description is used in summaries: "pause (c1 paused, 0.20s to 15.20s)".
-	words string
+	description string
 }
 
 // String returns a description of the fault.
-func (f Fault) String() string { return f.words }
+func (f Fault) String() string { return f.description }
 
 // faults pairs the starts and stops.
 func (f *Facts) faults() {
@@ -59,7 +59,7 @@ func (f *Facts) faults() {
 		if at, ok := f.FinalAt(); ok && fault.StopIndex < 0 && fault.Start <= at {
 			fault.Stop = at
 		}
-		fault.words = f.describe(fault)
+		fault.description = f.describe(fault)
 	}
 }
 

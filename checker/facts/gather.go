@@ -10,24 +10,24 @@ import (
 // Gather reads the history once and derives everything that checks share. It
 // takes malformed histories too, without promising anything about the result.
 func Gather(h *history.History) *Facts {
-	h = alike(h)
+	h = normalizeVotes(h)
 	f := &Facts{History: h, ByAcq: map[int]*Acquisition{}, Final: -1}
 	if n := len(h.Events); n > 0 {
 		f.End = h.Events[n-1].T
 	}
 	g := &gatherer{
-		facts:   f,
-		pending: map[int]int{},
-		clients: map[string][]*Acquisition{},
-		trace:   map[string][]int{},
-		locks:   map[string]bool{},
-		owners:  map[Place]string{},
-		joined:  map[int][]string{},
-		asked:   map[OfClient][]*Acquisition{},
-		born:    map[string]int{},
-		claimed: map[string]bool{},
-		pledged: map[string][]Interval{},
-		tokens:  map[OfClient][]*Acquisition{},
+		facts:      f,
+		pending:    map[int]int{},
+		clients:    map[string][]*Acquisition{},
+		trace:      map[string][]int{},
+		locks:      map[string]bool{},
+		owners:     map[Place]string{},
+		joined:     map[int][]string{},
+		asked:      map[OfClient][]*Acquisition{},
+		firstSeen:  map[string]int{},
+		claimed:    map[string]bool{},
+		guaranteed: map[string][]Interval{},
+		tokens:     map[OfClient][]*Acquisition{},
 	}
 	for i := range h.Events {
 		g.event(i, &h.Events[i])
@@ -47,17 +47,17 @@ func Gather(h *history.History) *Facts {
 	if f.misleadingOwners() {
 		return Gather(withoutOwners(h))
 	}
-	f.findRemarks()
+	f.findAuxiliaryKeys()
 	grants := f.Grants()
 	for _, lock := range f.Locks {
 		for _, a := range grants[lock] {
-			a.believe(f.End)
+			a.computeBelief(f.End)
 			g.lease(a)
 		}
 	}
-	f.homes()
-	f.findStaying()
-	f.carry()
+	f.findHomeKeys()
+	f.findPersistentKey()
+	f.findLapses()
 	return f
 }
 
@@ -77,13 +77,13 @@ type gatherer struct {
 	joined map[int][]string
 	// asked lists each client's acquires in invoke order. firstSeen maps a token to the
 	// event at which it first appeared.
-	asked map[OfClient][]*Acquisition
-	born  map[string]int
+	asked     map[OfClient][]*Acquisition
+	firstSeen map[string]int
 	// claimed holds the tokens of the grants processed so far.
 	claimed map[string]bool
 	// guaranteed holds each mutex's guaranteed leases up to the last grant processed,
 	// disjoint and sorted.
-	pledged map[string][]Interval
+	guaranteed map[string][]Interval
 	// tokens are the holds of a client that have a token and may not be over yet.
 	tokens map[OfClient][]*Acquisition
 }
@@ -116,8 +116,8 @@ func (g *gatherer) event(i int, e *history.Event) {
 // join records which tokens an event added to a key with several owners.
 func (g *gatherer) join(i int, s *history.Server) {
 	p := Place{s.Node, s.Key}
-	if _, seen := g.born[s.Owner]; !seen {
-		g.born[s.Owner] = i
+	if _, seen := g.firstSeen[s.Owner]; !seen {
+		g.firstSeen[s.Owner] = i
 	}
 	if strings.Contains(s.Owner, ",") {
 		for _, token := range strings.Split(s.Owner, ",") {
@@ -141,14 +141,14 @@ func (g *gatherer) op(i int, t int64, op *history.Op) {
 		died := t - g.timeToKill(i)
 		for _, a := range g.clients[op.Client] {
 			a.CrashIndex = i
-			a.marks = append(a.marks, mark{t: max(a.LastAct, a.Done, died), index: i, end: EndCrash})
+			a.marks = append(a.marks, beliefMark{t: max(a.LastAct, a.Done, died), index: i, end: EndCrash})
 		}
 		delete(g.clients, op.Client)
 	case op.F == history.Acquire:
 		g.acquire(i, t, op)
 	default:
 		if a := g.facts.ByAcq[op.Acq]; a != nil {
-			g.under(a, i, t, op)
+			g.heldOp(a, i, t, op)
 		}
 	}
 	switch op.Type {
@@ -184,7 +184,7 @@ func (g *gatherer) acquire(i int, t int64, op *history.Op) {
 	if op.Type == history.OK {
 		a.Fence = op.Fence
 		a.LastAct = t
-		a.marks = append(a.marks, mark{t: t, index: i, until: op.Until})
+		a.marks = append(a.marks, beliefMark{t: t, index: i, until: op.Until})
 		if op.Until != nil {
 			a.Told = append(a.Told, i)
 		}
@@ -192,7 +192,7 @@ func (g *gatherer) acquire(i int, t int64, op *history.Op) {
 }
 
 // heldOp records an op other than the acquire that belongs to an acquisition.
-func (g *gatherer) under(a *Acquisition, i int, t int64, op *history.Op) {
+func (g *gatherer) heldOp(a *Acquisition, i int, t int64, op *history.Op) {
 	if op.Type != history.Info && op.F != history.Lost && a.ReleaseIndex < 0 {
 		a.LastAct = t
 	}
@@ -200,19 +200,19 @@ func (g *gatherer) under(a *Acquisition, i int, t int64, op *history.Op) {
 		a.Worked = t
 	}
 	if op.Until != nil {
-		a.marks = append(a.marks, mark{t: t, index: i, until: op.Until})
+		a.marks = append(a.marks, beliefMark{t: t, index: i, until: op.Until})
 		a.Told = append(a.Told, i)
 	}
-	a.look(i, t, op)
+	a.noteLossCheck(i, t, op)
 	switch op.F {
 	case history.Release:
 		a.release(i, t, op)
 	case history.Lost:
 		a.Gone = min(a.Gone, t)
-		a.marks = append(a.marks, mark{t: t, index: i, end: EndLost})
+		a.marks = append(a.marks, beliefMark{t: t, index: i, end: EndLost})
 	case history.Abandon:
 		a.AbandonIndex = i
-		a.marks = append(a.marks, mark{t: t, index: i, end: EndAbandon})
+		a.marks = append(a.marks, beliefMark{t: t, index: i, end: EndAbandon})
 	case history.Extend:
 		in, ok := g.pending[op.Process]
 		if op.Type == history.Invoke {
@@ -238,7 +238,7 @@ func (g *gatherer) under(a *Acquisition, i int, t int64, op *history.Op) {
 
 // noteLossCheck records whether an op shows that the holder knew of a loss. A holder checks its
 // lease after its work and again before it writes.
-func (a *Acquisition) look(i int, t int64, op *history.Op) {
+func (a *Acquisition) noteLossCheck(i int, t int64, op *history.Op) {
 	switch {
 	case a.Noticed >= 0:
 	case op.F == history.Lost || op.F == history.Abandon:
@@ -257,7 +257,7 @@ func (a *Acquisition) release(i int, t int64, op *history.Op) {
 	if op.Type == history.Invoke {
 		if a.ReleaseIndex < 0 {
 			a.ReleaseIndex, a.ReleaseInvoked, a.ReleaseOutcome = i, t, history.Info
-			a.marks = append(a.marks, mark{t: t, index: i, end: EndRelease})
+			a.marks = append(a.marks, beliefMark{t: t, index: i, end: EndRelease})
 		}
 		return
 	}

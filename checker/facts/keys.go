@@ -66,8 +66,8 @@ type Keys struct {
 	homes map[string]bool
 	// auxiliary marks keys that name clients but exclude nobody; see [Facts.findAuxiliaryKeys].
 	// Stays is a key that persists while the lock is free; see [Facts.findPersistentKey].
-	remarks map[string]bool
-	Stays   string
+	auxiliary map[string]bool
+	Stays     string
 	// opaque lists, by client, the events that left a key that may be a lock but has no
 	// owner: a list, a set, or a counter that expires or is deleted.
 	opaque map[string][]int
@@ -82,7 +82,7 @@ type Keys struct {
 // Judged reports whether the owner of a place is the holder of the lock. It is not if grants
 // store their tokens elsewhere, or if the key is auxiliary or has several owners.
 func (k *Keys) Judged(p Place) bool {
-	return !k.several[p] && !k.remarks[p.Key] && k.Home(p.Key)
+	return !k.several[p] && !k.auxiliary[p.Key] && k.Home(p.Key)
 }
 
 // Home reports whether grants store their tokens in key. It is true if no such key is known.
@@ -94,7 +94,7 @@ var pseudo = []string{history.Expired, history.Lostkeys, history.Promoted, histo
 // expiryNoise returns the value of [Keys.Noise]. Each reading is rounded to a millisecond. On a
 // real server, the process that derives the node's clock may be descheduled between reading two
 // clocks. No lock moves an expiry by less than a tenth of its TTL.
-func (f *Facts) noise() int64 {
+func (f *Facts) expiryNoise() int64 {
 	if f.Slack() == 0 {
 		return 2
 	}
@@ -104,8 +104,8 @@ func (f *Facts) noise() int64 {
 // trackKeys reads the server trace: once to learn what each place is, and once
 // to follow it.
 func (f *Facts) trackKeys() *Keys {
-	k := &Keys{Noise: f.noise(), ByPlace: map[Place][]*Touch{}, ByClient: map[string][]*Touch{}, several: map[Place]bool{}, homes: map[string]bool{}, opaque: map[string][]int{}}
-	spots, byPlace := f.spots()
+	k := &Keys{Noise: f.expiryNoise(), ByPlace: map[Place][]*Touch{}, ByClient: map[string][]*Touch{}, several: map[Place]bool{}, homes: map[string]bool{}, opaque: map[string][]int{}}
+	spots, byPlace := f.placeInfos()
 	k.Touches = make([]Touch, 0, len(spots)) // must not be reallocated: pointers into it are kept
 	for i := range f.History.Events {
 		e := &f.History.Events[i]
@@ -129,7 +129,7 @@ func (f *Facts) trackKeys() *Keys {
 }
 
 // placeInfo summarizes a place over the whole trace.
-type spot struct {
+type placeInfo struct {
 	owned, counted bool // it had an owner, or a numeric value, at some time
 	// ends is true if the key had an expiry or a client deleted it. A fencing counter
 	// persists; a counter that ends may be a lock.
@@ -140,8 +140,8 @@ type spot struct {
 
 // placeInfos returns the summary of each server event's place, in event order, and the same
 // summaries by place.
-func (f *Facts) spots() (each []*spot, byPlace map[Place]*spot) {
-	each, byPlace = make([]*spot, 0, len(f.History.Events)), map[Place]*spot{}
+func (f *Facts) placeInfos() (each []*placeInfo, byPlace map[Place]*placeInfo) {
+	each, byPlace = make([]*placeInfo, 0, len(f.History.Events)), map[Place]*placeInfo{}
 	for i := range f.History.Events {
 		s := f.History.Events[i].Server
 		if s == nil {
@@ -150,7 +150,7 @@ func (f *Facts) spots() (each []*spot, byPlace map[Place]*spot) {
 		p := Place{s.Node, s.Key}
 		at := byPlace[p]
 		if at == nil {
-			at = &spot{}
+			at = &placeInfo{}
 			byPlace[p] = at
 		}
 		at.owned = at.owned || s.Owner != ""
@@ -184,7 +184,7 @@ func (f *Facts) Nameless() bool {
 		!slices.ContainsFunc(holds, func(a *Acquisition) bool { return a.Alias != "" || !f.Keys.Cryptic(a) })
 }
 
-func (k *Keys) add(f *Facts, on *spot, i int, t int64, s *history.Server) {
+func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 	if s.PTTL == -2 && s.Owner != "" { // an expiry event that names the last owner
 		gone := *s
 		gone.Owner = ""

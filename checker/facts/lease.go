@@ -31,7 +31,7 @@ const stampLag = time.Millisecond
 
 // requestableTTL truncates a TTL to whole milliseconds, which is what a lock can request from a
 // server. A TTL of 1.5 ms guarantees 1 ms.
-func askedOf(ttl time.Duration) time.Duration {
+func requestableTTL(ttl time.Duration) time.Duration {
 	if ttl < time.Millisecond {
 		return ttl
 	}
@@ -56,11 +56,11 @@ type Extension struct {
 //	12.1 c1 hears of it
 func (g *gatherer) lease(a *Acquisition) {
 	f := g.facts
-	l := &leaser{
+	l := &leaseTracker{
 		a: a, facts: f, ttl: f.History.Header.TTL, quorum: f.Quorum(),
 		nodes: map[string]int64{}, from: a.Done,
 	}
-	l.length = askedOf(l.ttl) - time.Duration(float64(l.ttl)*f.History.Header.Drift)
+	l.length = requestableTTL(l.ttl) - time.Duration(float64(l.ttl)*f.History.Header.Drift)
 	if f.Slack() > 0 {
 		l.lag = stampLag
 	}
@@ -79,13 +79,13 @@ func (g *gatherer) lease(a *Acquisition) {
 	g.inherit(a)
 	g.claimed[a.Alias] = true
 	if a.Alias == "" {
-		a.LeaseStart = g.vacancy(a, l.length)
+		a.LeaseStart = g.earliestGrant(a, l.length)
 		l.end = After(a.LeaseStart, l.length)
 	}
 	for _, i := range trace[lo:granted] {
 		l.command(i, &f.History.Events[i])
 	}
-	if at, ok := l.sealed(); ok {
+	if at, ok := l.quorumStart(); ok {
 		a.LeaseStart = max(a.LeaseStart, at)
 	}
 	a.Renewals = nil // commands before the grant are not renewals
@@ -107,12 +107,12 @@ func (g *gatherer) lease(a *Acquisition) {
 	}
 	l.endAtExpiry()
 	l.close()
-	g.pledge(a)
+	g.recordGuarantee(a)
 }
 
 // endAtExpiry ends the lease when a real server expired its key, if that was within the tolerance
 // of its end. A busy server can stamp a command several milliseconds after it read its clock.
-func (l *leaser) endAtExpiry() {
+func (l *leaseTracker) endAtExpiry() {
 	f := l.facts
 	if f.Slack() == 0 || len(l.nodes) != 1 {
 		return
@@ -138,7 +138,7 @@ func (f *Facts) Quorum() int {
 }
 
 // leaseTracker computes one acquisition's guaranteed lease from its renewals and extends.
-type leaser struct {
+type leaseTracker struct {
 	a           *Acquisition
 	facts       *Facts
 	key         string // stores the token; commands on other keys renew nothing
@@ -159,7 +159,7 @@ var Reading = []string{"GET", "HGET", "HGETALL", "HEXISTS", "EXISTS", "PTTL", "T
 // command processes a command of the holder's client. It is a renewal if the key then has the
 // acquisition's token and gained more than a twentieth of the TTL. The margin keeps a slow
 // clock on the node from looking like a renewal.
-func (l *leaser) command(i int, e *history.Event) {
+func (l *leaseTracker) command(i int, e *history.Event) {
 	s := e.Server
 	if l.a.Alias == "" || l.facts.token(s.Owner) != l.a.Alias || s.Key != l.key || IsError(s.Reply) || slices.Contains(Reading, s.Cmd) {
 		return
@@ -179,12 +179,14 @@ func (l *leaser) command(i int, e *history.Event) {
 	}
 	l.nodes[s.Node] = set
 	l.a.Renewals = append(l.a.Renewals, i)
-	if at, ok := l.sealed(); ok {
+	if at, ok := l.quorumStart(); ok {
 		l.end = max(l.end, After(at, max(0, l.length-l.lag)))
 	}
 }
 
-func (l *leaser) touch(index int) *Touch { return &l.facts.Keys.Touches[l.facts.Keys.First(index)] }
+func (l *leaseTracker) touch(index int) *Touch {
+	return &l.facts.Keys.Touches[l.facts.Keys.First(index)]
+}
 
 // executed returns when a node ran a command. A busy machine can stamp the trace of a real
 // server late, and the node's own clock then shows that the lease began earlier:
@@ -213,7 +215,7 @@ const RoundGap = 10
 //	0.000 to 0.004  c1 gets the votes of n1 to n5
 //	3               n3 loses its data: four nodes carry the token
 //	10.001          n2's key ends: two are left, before 0.002 + TTL, and rightly
-func (l *leaser) sealed() (int64, bool) {
+func (l *leaseTracker) quorumStart() (int64, bool) {
 	if len(l.nodes) < l.quorum {
 		return 0, false
 	}
@@ -231,7 +233,7 @@ func (l *leaser) sealed() (int64, bool) {
 
 // extend processes a confirmed extend. One that was invoked after the lease had ended starts a
 // new lease: another client may have legitimately held the lock in between.
-func (l *leaser) extend(x Extension) {
+func (l *leaseTracker) extend(x Extension) {
 	if l.a.ReleaseIndex >= 0 && x.Index > l.a.ReleaseIndex {
 		return
 	}
@@ -245,7 +247,7 @@ func (l *leaser) extend(x Extension) {
 }
 
 // close records the lease up to its end or to the release.
-func (l *leaser) close() {
+func (l *leaseTracker) close() {
 	a, end := l.a, l.end
 	if !l.broken {
 		a.LeaseEnd = l.end

@@ -6,7 +6,7 @@ import (
 
 // Together reports whether two acquisitions of one lock may be held at the same time: two
 // readers, or two holds of one thread on a re-entrant lock. A semaphore's limit cannot be
-// checked on pairs; see permits.go in package checker.
+// checked on pairs; see client_permits.go in package checker.
 //
 // Only the thread may re-enter, not the client. A shared lock object that admits two of the
 // client's threads loses updates:

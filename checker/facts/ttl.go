@@ -25,7 +25,7 @@ func (f *Facts) Waited(s *Touch, a *Acquisition) bool {
 	}
 	return f.Struck(made, s.T, func(x *Fault) bool {
 		// A request is delivered as soon as a halting fault ends.
-		gone := slices.Contains(standstill, x.Fault) && After(x.Ends(), f.History.Header.TTL/TTLTolerance) < s.T
+		gone := slices.Contains(haltingFaults, x.Fault) && After(x.Ends(), f.History.Header.TTL/TTLTolerance) < s.T
 		return !gone && (x.Hits(s.Client, s.Node) || x.DelaysRequest(s.Client, s.Node))
 	})
 }

@@ -16,7 +16,7 @@ import (
 //
 // This applies only if no key, or no token, ever appears on two nodes. Any other history is
 // returned unchanged.
-func alike(h *history.History) *history.History {
+func normalizeVotes(h *history.History) *history.History {
 	if (&Facts{History: h}).Quorum() < 2 {
 		return h
 	}

@@ -95,7 +95,7 @@ func (e edn) dispatch(depth int) (value, error) {
 
 // items reads up to a closing bracket.
 func (e edn) items(depth int, k kind, closing byte) (value, error) {
-	v := value{kind: k, items: e.room(depth)}
+	v := value{kind: k, items: e.itemBuffer(depth)}
 	opened := e.line
 	var seen keys
 	for {
@@ -118,7 +118,7 @@ func (e edn) items(depth int, k kind, closing byte) (value, error) {
 		}
 		v.items = append(v.items, item)
 		// get looks up an entry's keys by name, so :time and "time" are the same key.
-		if k == dict && len(v.items)%2 == 1 && seen.again(v.items, depth == entryDepth) {
+		if k == dict && len(v.items)%2 == 1 && seen.isDuplicate(v.items, depth == entryDepth) {
 			return v, e.errorf("the key %s appears twice in the map that begins in line %d", item, opened)
 		}
 		e.keep(depth, v.items)
@@ -225,7 +225,7 @@ func (e edn) bare() (value, error) {
 	case string(t) == "nil":
 		return value{}, nil
 	case string(t) == "true", string(t) == "false":
-		return value{kind: truth, n: map[bool]int64{true: 1}[t[0] == 't']}, nil
+		return value{kind: booleanKind, n: map[bool]int64{true: 1}[t[0] == 't']}, nil
 	case isNumber(t):
 		return numeric(t, e.source), nil
 	}
@@ -243,7 +243,7 @@ func isNumber(t []byte) bool {
 func numeric(t []byte, s *source) value {
 	digits := bytes.TrimSuffix(t, []byte("N"))
 	if n, err := strconv.ParseInt(string(digits), 10, 64); err == nil {
-		return value{kind: whole, n: n}
+		return value{kind: integerKind, n: n}
 	}
 	return value{kind: number, text: s.word(t)}
 }

@@ -44,7 +44,7 @@ type window struct {
 
 // addEntry records a nemesis entry. With nemesis/f-map, :f is a list whose leading items identify
 // the system that the action applies to.
-func (n *nemesis) acts(f, on value, at int64) {
+func (n *nemesis) addEntry(f, on value, at int64) {
 	action, of := f.String(), ""
 	if name, ok := f.named(); ok {
 		action = name

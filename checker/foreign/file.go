@@ -14,10 +14,10 @@ import (
 )
 
 // maxInputSize is the maximum size of a history in bytes: about a hundred million entries.
-const mostText = 16 << 30
+const maxInputSize = 16 << 30
 
 // legacyExt is the extension of test.fressian, Jepsen's format before test.jepsen.
-const older = ".fressian"
+const legacyExt = ".fressian"
 
 // DetectFile guesses a file's format from its first bytes and its name. It returns "" if the file
 // is unreadable or in none of this package's formats.
@@ -27,11 +27,11 @@ func DetectFile(path string) Format {
 		return ""
 	}
 	defer f.Close()
-	if _, ok := isStored(f); ok || filepath.Ext(path) == older {
+	if _, ok := isStored(f); ok || filepath.Ext(path) == legacyExt {
 		return Jepsen
 	}
 	head := make([]byte, sniffSize)
-	n, err := io.ReadFull(infile.Text(f, mostText), head)
+	n, err := io.ReadFull(infile.Text(f, maxInputSize), head)
 	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 		return ""
 	}
@@ -58,11 +58,11 @@ func ReadFile(path string, format Format) (*History, string, error) {
 		return nil, "", fmt.Errorf("open the history: %w", err)
 	}
 	defer f.Close()
-	if err := infile.Fits(f, mostText); err != nil {
+	if err := infile.Fits(f, maxInputSize); err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}
-	if filepath.Ext(path) == older {
-		return nil, "", fmt.Errorf("%s: this is the binary format of an older Jepsen version; %s", path, export)
+	if filepath.Ext(path) == legacyExt {
+		return nil, "", fmt.Errorf("%s: this is the binary format of an older Jepsen version; %s", path, exportAdvice)
 	}
 	sum := sha256.New()
 	var from io.Reader = io.TeeReader(f, sum)

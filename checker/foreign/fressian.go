@@ -53,11 +53,11 @@ const (
 // others gives, by code, the number of fields of the types that are not interpreted.
 var others = [256]int{0xc3: 1, 0xc4: 1, 0xc5: 1, 0xc6: 1, codeBigDecimal: 2, 0xc8: 1}
 
-var errCut = errors.New("a value is cut off")
+var errTruncatedValue = errors.New("a value is cut off")
 
 func (f *fressian) take(n int) ([]byte, error) {
 	if n < 0 || n > len(f.rest) {
-		return nil, errCut
+		return nil, errTruncatedValue
 	}
 	b := f.rest[:n]
 	f.rest = f.rest[n:]
@@ -88,9 +88,9 @@ func (f *fressian) coded(c byte, depth int) (value, error) {
 	switch {
 	case c < knownFrom || c == 0xff || c == codeInt:
 		n, err := f.number(c)
-		return value{kind: whole, n: n}, err
+		return value{kind: integerKind, n: n}, err
 	case c < knownTo:
-		return f.again(int64(c - knownFrom))
+		return f.cached(int64(c - knownFrom))
 	case c < tagTo:
 		return f.tagged(int64(c-tagFrom), depth)
 	case c < arrayTo:
@@ -117,7 +117,7 @@ func (f *fressian) named(c byte, depth int) (value, error) {
 	case codeNil:
 		return value{}, nil
 	case codeTrue, codeFalse:
-		return value{kind: truth, n: map[byte]int64{codeTrue: 1}[c]}, nil
+		return value{kind: booleanKind, n: map[byte]int64{codeTrue: 1}[c]}, nil
 	case codeFloat, codeDouble, codeZero, codeOne:
 		return f.float(c)
 	case codeMap, codeSet:
@@ -160,7 +160,7 @@ func (f *fressian) named(c byte, depth int) (value, error) {
 	}
 	switch c {
 	case codeKnown:
-		return f.again(int64(n))
+		return f.cached(int64(n))
 	case codeTag:
 		return f.tagged(int64(n), depth)
 	case codeBytesPart, codeBytes:
@@ -205,13 +205,13 @@ func (f *fressian) count() (int, error) {
 	switch {
 	case err != nil:
 		return 0, err
-	case v.kind != whole || v.n < 0 || v.n > int64(len(f.rest)):
-		return 0, errCut
+	case v.kind != integerKind || v.n < 0 || v.n > int64(len(f.rest)):
+		return 0, errTruncatedValue
 	}
 	return int(v.n), nil
 }
 
-func (f *fressian) again(n int64) (value, error) {
+func (f *fressian) cached(n int64) (value, error) {
 	if n >= int64(len(f.known)) {
 		return value{}, fmt.Errorf("value %d is referenced before it is defined", n)
 	}
@@ -239,7 +239,7 @@ func (f *fressian) float(c byte) (value, error) {
 
 func (f *fressian) list(n, depth int) (value, error) {
 	if n > len(f.rest) {
-		return value{}, errCut
+		return value{}, errTruncatedValue
 	}
 	v := value{kind: list, items: make([]value, 0, min(n, 1<<10))}
 	for range n {
@@ -318,7 +318,7 @@ func (f *fressian) word(c byte, depth int) (value, error) {
 	if v.items[0].kind == text {
 		name = v.items[0].text + "/" + name
 	}
-	return value{kind: map[byte]kind{codeKeyword: keyword, codeSymbol: symbol}[c], text: f.same(name)}, nil
+	return value{kind: map[byte]kind{codeKeyword: keyword, codeSymbol: symbol}[c], text: f.intern(name)}, nil
 }
 
 // parts reads chunked data: n bytes and, if more is set, the chunks that follow.
@@ -336,7 +336,7 @@ func (f *fressian) parts(n int, more bool, from, to, part, last byte) ([]byte, e
 			more = c == part
 			n, err = f.count()
 		default:
-			err = errCut
+			err = errTruncatedValue
 		}
 		var next []byte
 		if err == nil {
@@ -358,13 +358,13 @@ func (f *fressian) text(n int, more bool) (value, error) {
 		return value{}, err
 	}
 	if !utf8.Valid(b) {
-		b = halves(b)
+		b = decodeSurrogates(b)
 	}
-	return value{kind: text, text: f.same(string(b))}, nil
+	return value{kind: text, text: f.intern(string(b))}, nil
 }
 
 // intern deduplicates short strings.
-func (f *fressian) same(s string) string {
+func (f *fressian) intern(s string) string {
 	if w, ok := f.words[s]; ok {
 		return w
 	}
@@ -379,7 +379,7 @@ func (f *fressian) same(s string) string {
 
 // decodeSurrogates converts Java's modified UTF-8, which encodes each UTF-16 surrogate as three
 // bytes, to UTF-8.
-func halves(b []byte) []byte {
+func decodeSurrogates(b []byte) []byte {
 	var units []uint16
 	for i := 0; i < len(b); {
 		if b[i]&0xf0 == 0xe0 && i+2 < len(b) {

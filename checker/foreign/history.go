@@ -81,7 +81,7 @@ var (
 func (s sort) acquires() bool { return s == acquire || s == readAcquire }
 
 // validWords lists the operation names for an error message.
-func known() string {
+func validWords() string {
 	return strings.Join(spellings, ", ")
 }
 
@@ -115,7 +115,7 @@ type History struct {
 	Processes int
 	End       int64
 	// firstUnnamedLine is the line of the first acquire without a lock name, if others have one.
-	nowhere int
+	firstUnnamedLine int
 	// reads is the line of the first call that only a reader/writer lock has.
 	reads int
 }
@@ -123,7 +123,7 @@ type History struct {
 // Read reads a history in the given format. The input may have been re-encoded by an editor or
 // compressed with gzip; see package infile. Jepsen's binary format requires r to be an [io.ReaderAt].
 func Read(r io.Reader, format Format) (*History, error) {
-	in := bufio.NewReaderSize(infile.Text(r, mostText), sniffSize)
+	in := bufio.NewReaderSize(infile.Text(r, maxInputSize), sniffSize)
 	s := newSource(in)
 	b := &builder{h: &History{Format: format}, names: []string{""}, lockOf: map[string]int32{"": 0}}
 	var err error
@@ -196,7 +196,7 @@ func (b *builder) finish() error {
 	if !slices.IsSortedFunc(b.calls, byCall) {
 		slices.SortStableFunc(b.calls, byCall)
 	}
-	if err := b.nameless(); err != nil {
+	if err := b.checkLockNames(); err != nil {
 		return err
 	}
 	locks := b.locks()
@@ -216,7 +216,7 @@ func (b *builder) finish() error {
 		p.last = i
 		at := -1
 		if !c.sort.acquires() {
-			at = c.among(p.stack)
+			at = c.releaseTarget(p.stack)
 		}
 		if at >= 0 {
 			c.lock = p.stack[at].lock
@@ -237,7 +237,7 @@ func (b *builder) finish() error {
 
 // checkLockNames rejects a history in which some granted acquires name a lock and others do not.
 // A missing name or a misspelled nil would put two conflicting holders on different locks.
-func (b *builder) nameless() error {
+func (b *builder) checkLockNames() error {
 	var named, bare *Call
 	nowhere := int32(0)
 	for i := range b.calls {
@@ -254,7 +254,7 @@ func (b *builder) nameless() error {
 		}
 	}
 	if named != nil {
-		b.h.nowhere = int(nowhere)
+		b.h.firstUnnamedLine = int(nowhere)
 	}
 	if named == nil || bare == nil {
 		return nil
@@ -294,7 +294,7 @@ type process struct {
 }
 
 // releaseTarget returns the index in stack of the acquisition that a release applies to, or -1.
-func (c *Call) among(stack []held) int {
+func (c *Call) releaseTarget(stack []held) int {
 	again := -1
 	for i := len(stack) - 1; i >= 0; i-- {
 		h := &stack[i]
@@ -359,13 +359,13 @@ func (h *History) Leased(lease int64) {
 				ends[op.LeaseEnd] = true
 			}
 		}
-		l.offZero(ends)
+		l.avoidZeroLeaseEnd(ends)
 	}
 }
 
 // avoidZeroLeaseEnd shifts all times of a lock by the smallest offset with which no lease ends at
 // 0, which means "never" to package sweep. Only the order of the times matters.
-func (l *Lock) offZero(ends map[int64]bool) {
+func (l *Lock) avoidZeroLeaseEnd(ends map[int64]bool) {
 	by := int64(0)
 	for ends[-by] {
 		by++

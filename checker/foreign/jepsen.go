@@ -40,9 +40,9 @@ func (j *jepsen) read() error {
 			return nil
 		case closing != 0 && b == closing:
 			j.skip()
-			return j.nothing()
+			return j.expectEOF()
 		}
-		line, err := j.begins()
+		line, err := j.entryLine()
 		if err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func (j *jepsen) read() error {
 			return err
 		}
 		if b, _ := j.peek(); v.kind != dict && b == '\t' {
-			return j.errorAt(line, "this is a history.txt, which has no times; %s", export)
+			return j.errorAt(line, "this is a history.txt, which has no times; %s", exportAdvice)
 		}
 		if v.kind != dict {
 			return j.errorAt(line, "a history entry must be a map, not %s", v)
@@ -64,7 +64,7 @@ func (j *jepsen) read() error {
 }
 
 // expectEOF returns an error unless only white space remains.
-func (j *jepsen) nothing() error {
+func (j *jepsen) expectEOF() error {
 	if err := j.space(0); err != nil {
 		return err
 	}
@@ -86,20 +86,20 @@ func (j *jepsen) entry(v value, line int) error {
 		}
 		*want.to = got
 	}
-	if at.kind != whole || at.n > maxTime || at.n < -maxTime {
+	if at.kind != integerKind || at.n > maxTime || at.n < -maxTime {
 		return j.errorAt(line, ":time must be an integer in nanoseconds, not %s", at)
 	}
 	value, _ := v.get("value")
 	j.h.End = max(j.h.End, at.n)
 	if who, named := process.named(); named && who == "nemesis" {
-		j.nemesis.acts(f, value, at.n)
+		j.nemesis.addEntry(f, value, at.n)
 		return nil
 	}
 	name, ok := f.named()
 	if !ok {
 		return j.errorAt(line, ":f must be a keyword such as :acquire, not %s", f)
 	}
-	if process.kind != whole {
+	if process.kind != integerKind {
 		return j.errorAt(line, ":process must be an integer or :nemesis, not %s", process)
 	}
 	word, ok := kind.named()
@@ -108,7 +108,7 @@ func (j *jepsen) entry(v value, line int) error {
 	}
 	sort, ok := words[name]
 	if !ok {
-		return j.errorAt(line, "unknown :f :%s; valid values: %s", name, known())
+		return j.errorAt(line, "unknown :f :%s; valid values: %s", name, validWords())
 	}
 	who := process.n
 	if word == "invoke" {
@@ -124,7 +124,7 @@ func (j *jepsen) invoke(who int64, c Call, v value) error {
 	if before, ok := j.pending[who]; ok {
 		return j.errorAt(int(c.Line), "process %d calls again, although its call in line %d has no completion", who, j.calls[before].Line)
 	}
-	if err := j.told(&c, v, int(c.Line)); err != nil {
+	if err := j.readValue(&c, v, int(c.Line)); err != nil {
 		return err
 	}
 	c.fence = 0
@@ -160,31 +160,31 @@ func (j *jepsen) complete(who int64, word, name string, at int64, line int, v va
 	switch {
 	case outcome != sweep.OK:
 		return nil
-	case v.kind == truth && v.n == 0:
+	case v.kind == booleanKind && v.n == 0:
 		return j.errorAt(line, "process %d completes :%s as :ok with the :value false: that is ambiguous; record a refusal as :fail", who, name)
 	}
-	return j.told(c, v, line)
+	return j.readValue(c, v, line)
 }
 
 // readValue reads a :value: nil, a fence, a lock name, a map with :lock and :fence, or a pair of a
 // lock and a value, as in jepsen.independent tests.
-func (j *jepsen) told(c *Call, v value, line int) error {
+func (j *jepsen) readValue(c *Call, v value, line int) error {
 	switch v.kind {
-	case none, truth:
+	case none, booleanKind:
 		return nil
-	case whole:
+	case integerKind:
 		return j.fenced(c, v, line)
 	case text, keyword, symbol:
 		return j.onLock(c, v, line)
 	case dict:
-		return j.facts(c, v, line)
+		return j.readValueMap(c, v, line)
 	case list:
 		if len(v.items) == 2 && v.items[1].kind != list {
 			if err := j.onLock(c, v.items[0], line); err != nil {
 				return err
 			}
 			if v.items[1].kind == none || v.items[1].kind == dict {
-				return j.told(c, v.items[1], line)
+				return j.readValue(c, v.items[1], line)
 			}
 			return j.fenced(c, v.items[1], line)
 		}
@@ -194,7 +194,7 @@ func (j *jepsen) told(c *Call, v value, line int) error {
 
 // readValueMap reads a :value that is a map. Unknown keys are rejected, since one may be a misspelled
 // :fence. The keys :client and :uid, which appear in Hazelcast's lock histories, are ignored.
-func (j *jepsen) facts(c *Call, v value, line int) error {
+func (j *jepsen) readValueMap(c *Call, v value, line int) error {
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(v.items); i += 2 {
 		key, fact := v.items[i], "fence"
@@ -224,7 +224,7 @@ func (j *jepsen) facts(c *Call, v value, line int) error {
 }
 
 func (j *jepsen) fenced(c *Call, v value, line int) error {
-	if v.kind != whole || v.n < 0 {
+	if v.kind != integerKind || v.n < 0 {
 		return j.errorAt(line, "a fence must be a non-negative integer, not %s", v)
 	}
 	c.gotFence(v.n)
@@ -233,7 +233,7 @@ func (j *jepsen) fenced(c *Call, v value, line int) error {
 
 func (j *jepsen) onLock(c *Call, v value, line int) error {
 	name, ok := v.named()
-	if v.kind == whole {
+	if v.kind == integerKind {
 		name, ok = v.String(), true
 	}
 	switch {

@@ -67,7 +67,7 @@ func (j jsonText) each(visit func(v value, line int) error) error {
 			}
 			j.space()
 		}
-		line, err := j.begins()
+		line, err := j.entryLine()
 		if err != nil {
 			return err
 		}
@@ -103,7 +103,7 @@ func (j jsonText) value(depth int) (value, error) {
 }
 
 func (j jsonText) items(depth int, k kind, closing byte) (value, error) {
-	v := value{kind: k, items: j.room(depth)}
+	v := value{kind: k, items: j.itemBuffer(depth)}
 	opened := j.line
 	var seen keys
 	j.skip()
@@ -123,7 +123,7 @@ func (j jsonText) items(depth int, k kind, closing byte) (value, error) {
 				return v, err
 			}
 			v.items = append(v.items, key)
-			if seen.again(v.items, false) {
+			if seen.isDuplicate(v.items, false) {
 				return v, j.errorf("the key %s appears twice in the object that begins in line %d", key, opened)
 			}
 		}
@@ -216,12 +216,12 @@ func (j jsonText) bare() (value, error) {
 	case t == "null":
 		return value{}, nil
 	case t == "true", t == "false":
-		return value{kind: truth, n: map[bool]int64{true: 1}[t == "true"]}, nil
+		return value{kind: booleanKind, n: map[bool]int64{true: 1}[t == "true"]}, nil
 	case !json.Valid(j.token):
 		return value{}, j.errorf("%.20q is not a valid value", t)
 	default:
 		if n, err := strconv.ParseInt(t, 10, 64); err == nil {
-			return value{kind: whole, n: n}, nil
+			return value{kind: integerKind, n: n}, nil
 		}
 		return value{kind: number, text: t}, nil
 	}

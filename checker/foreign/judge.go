@@ -22,9 +22,9 @@ type Contradiction struct {
 // Judge returns a contradiction for each lock that is not linearizable, and the reason for
 // each lock that could not be checked.
 func (h *History) Judge(rules sweep.Rules) (found []Contradiction, undecided []string) {
-	if rules.StrictBusy && h.nowhere > 0 {
+	if rules.StrictBusy && h.firstUnnamedLine > 0 {
 		rules.StrictBusy = false // the unnamed acquire may belong to any lock
-		undecided = append(undecided, fmt.Sprintf("the acquire of line %d names no lock although others do, so refusals cannot be checked", h.nowhere))
+		undecided = append(undecided, fmt.Sprintf("the acquire of line %d names no lock although others do, so refusals cannot be checked", h.firstUnnamedLine))
 	}
 	for _, l := range h.Locks {
 		if len(l.Strays) > 0 && !rules.LenientRelease {

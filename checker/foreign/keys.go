@@ -19,7 +19,7 @@ const few = 16
 // isDuplicate reports whether the last of a map's items, a key, occurred before. Lists and maps
 // are not compared, since they are never looked up. With byName, a keyword, a symbol and a string
 // with the same text are equal.
-func (k *keys) again(items []value, byName bool) bool {
+func (k *keys) isDuplicate(items []value, byName bool) bool {
 	last := len(items) - 1
 	key := items[last].scalar(byName)
 	if key.kind == list || key.kind == dict {

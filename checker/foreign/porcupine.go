@@ -27,7 +27,7 @@ func (p *porcupine) read() error {
 }
 
 // checkKeys rejects unknown keys, since a misspelled one would be silently ignored.
-func (p *porcupine) only(v value, what string, line int, keys ...string) error {
+func (p *porcupine) checkKeys(v value, what string, line int, keys ...string) error {
 	if v.kind != dict {
 		return p.errorAt(line, "%s must be an object, not %s", what, v)
 	}
@@ -40,12 +40,12 @@ func (p *porcupine) only(v value, what string, line int, keys ...string) error {
 }
 
 func (p *porcupine) operation(v value, line int) error {
-	if err := p.only(v, "an operation", line, "ClientId", "Input", "Output", "Call", "Return", "Metadata"); err != nil {
+	if err := p.checkKeys(v, "an operation", line, "ClientId", "Input", "Output", "Call", "Return", "Metadata"); err != nil {
 		return err
 	}
 	c := Call{Line: int32(line), Done: int32(line), Entry: int32(p.entries), DoneEntry: int32(p.entries)}
 	client, _ := v.get("ClientId")
-	if client.kind != whole {
+	if client.kind != integerKind {
 		return p.errorAt(line, "ClientId must be an integer, not %s", client)
 	}
 	c.Process = client.n
@@ -70,7 +70,7 @@ func (p *porcupine) operation(v value, line int) error {
 		value
 		to *int64
 	}{{"Call", call, &c.Call}, {"Return", ret, &c.ret}} {
-		if t.kind != whole || t.n > maxTime || t.n < -maxTime {
+		if t.kind != integerKind || t.n > maxTime || t.n < -maxTime {
 			return p.errorAt(line, "%s must be an integer, not %s", t.name, t.value)
 		}
 		*t.to = t.n
@@ -84,13 +84,13 @@ func (p *porcupine) operation(v value, line int) error {
 }
 
 func (p *porcupine) input(c *Call, in value, line int) error {
-	if err := p.only(in, "the Input of a lock", line, "op", "lock"); err != nil {
+	if err := p.checkKeys(in, "the Input of a lock", line, "op", "lock"); err != nil {
 		return err
 	}
 	op, _ := in.get("op")
 	sort, ok := words[op.text]
 	if op.kind != text || !ok {
-		return p.errorAt(line, "unknown op %s; valid values: %s", op, known())
+		return p.errorAt(line, "unknown op %s; valid values: %s", op, validWords())
 	}
 	c.word, c.sort = wordOf[op.text], sort
 	if sort == readAcquire && p.h.reads == 0 {
@@ -109,11 +109,11 @@ func (p *porcupine) output(c *Call, out value, line int) error {
 		c.outcome, c.Done = sweep.Unknown, 0
 		return nil
 	}
-	if err := p.only(out, "the Output of a lock", line, "ok", "fence"); err != nil {
+	if err := p.checkKeys(out, "the Output of a lock", line, "ok", "fence"); err != nil {
 		return err
 	}
 	ok, _ := out.get("ok")
-	if ok.kind != truth {
+	if ok.kind != booleanKind {
 		return p.errorAt(line, "ok must be true or false, not %s; use an Output of null if there was no response", ok)
 	}
 	if ok.n == 0 {
@@ -124,7 +124,7 @@ func (p *porcupine) output(c *Call, out value, line int) error {
 	switch {
 	case !has || fence.kind == none:
 		return nil
-	case fence.kind != whole || fence.n < 0:
+	case fence.kind != integerKind || fence.n < 0:
 		return p.errorAt(line, "a fence must be a non-negative integer, not %s", fence)
 	}
 	c.gotFence(fence.n)

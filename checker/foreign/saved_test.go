@@ -26,7 +26,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for way, b := range saved.Ways(c.text) {
+		for way, b := range saved.Variants(c.text) {
 			if got, err := Read(bytes.NewReader(b), c.format); err != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%s as %s: %v", c.format, way, err)
 			}
@@ -46,10 +46,10 @@ func TestFiles(t *testing.T) {
 		says   string
 	}{
 		"history.edn":    {[]byte(text), Jepsen, ""},
-		"history.edn.gz": {saved.Packed([]byte(text)), Jepsen, ""},
+		"history.edn.gz": {saved.Gzip([]byte(text)), Jepsen, ""},
 		"empty.edn":      {nil, Jepsen, "line 1: the file contains no lock operations"},
 		"test.jepsen":    {binary, Jepsen, ""},
-		"packed.jepsen":  {saved.Packed(binary), "", "use gunzip"},
+		"packed.jepsen":  {saved.Gzip(binary), "", "use gunzip"},
 		"test.fressian":  {[]byte("\xc0\xe4\x00\x00"), Jepsen, "the binary format of an older Jepsen version; check the history.edn"},
 		"ops.json":       {[]byte(operation(0, "acquire", "null", 1, 2)), Porcupine, ""},
 		"own.jsonl":      {[]byte(`{"schema":"holdfast/history/v1"}`), "", "line 1: "},

@@ -41,7 +41,7 @@ const (
 )
 
 // entryLine returns the current line, for an entry that begins here.
-func (s *source) begins() (int, error) {
+func (s *source) entryLine() (int, error) {
 	if s.line > maxLine {
 		return 0, s.errorf("a history has at most %d lines", maxLine)
 	}
@@ -115,7 +115,7 @@ func (s *source) skip() {
 
 // itemBuffer returns the reusable buffer for the items of an entry, or nil at other depths. keep
 // stores it for the next entry.
-func (s *source) room(depth int) []value {
+func (s *source) itemBuffer(depth int) []value {
 	if depth == entryDepth {
 		return s.entry[:0]
 	}
@@ -157,8 +157,8 @@ type kind uint8
 
 const (
 	none kind = iota // nil, null
-	truth
-	whole // fits in an int64
+	booleanKind
+	integerKind // fits in an int64
 	number
 	text
 	keyword
@@ -195,9 +195,9 @@ func (v value) String() string {
 		return fmt.Sprintf(":%.40s", v.text)
 	case symbol, number, other:
 		return fmt.Sprintf("%.40s", v.text)
-	case whole:
+	case integerKind:
 		return fmt.Sprint(v.n)
-	case truth:
+	case booleanKind:
 		return fmt.Sprint(v.n == 1)
 	}
 	return v.kind.String()

@@ -135,10 +135,10 @@ func (j *judge) surelyHeld(b busy, i int, differs []int32) bool {
 // An acquire that can serve this gap can serve every later one too, since gaps, their first returns
 // and their ends are all in order. So it does not matter which one is chosen.
 func (j *judge) gaps() *finding {
-	arrange(j.open, func(a, b busy) bool { return a.ret < b.ret })
+	sortNearlySorted(j.open, func(a, b busy) bool { return a.ret < b.ret })
 	byCall := j.optional
 	twoWays := len(j.ways) > 0
-	arrange(byCall, func(a, b int32) bool { return j.holds[a].called < j.holds[b].called })
+	sortNearlySorted(byCall, func(a, b int32) bool { return j.holds[a].called < j.holds[b].called })
 	called, free, place := 0, waiting{}, 0
 	used := 0
 	for at := 0; at < len(j.open); {

@@ -45,7 +45,7 @@ func (j *judge) exclusion() *finding {
 		return found
 	}
 	for _, at := range j.brief {
-		if h := &j.holds[at]; (j.timely() || j.fence(h) == 0) && j.room(h.free, h.class) > h.granted {
+		if h := &j.holds[at]; (j.fencesFollowTime() || j.fence(h) == 0) && j.nextFreeInstant(h.free, h.class) > h.granted {
 			return j.noRoom(h)
 		}
 	}
@@ -56,11 +56,11 @@ func (j *judge) exclusion() *finding {
 // only if a later step needs them.
 func (j *judge) overlap() *finding {
 	if j.unsorted {
-		arrange(j.solids, func(a, b core) bool { return a.from < b.from })
+		sortNearlySorted(j.solids, func(a, b core) bool { return a.from < b.from })
 	}
 	wanted := j.rules.StrictBusy || len(j.brief) > 0
 	if j.rules.Model == Semaphore {
-		return j.permitted(wanted)
+		return j.sweepPermits(wanted)
 	}
 	longest := core{from: -Infinity, to: -Infinity} // of the holds in the current block
 	nested := false
@@ -80,7 +80,7 @@ func (j *judge) overlap() *finding {
 	switch {
 	case !wanted:
 	case nested:
-		j.unite()
+		j.mergeCores()
 	default: // each is a block of its own
 		j.solids = slices.Clip(j.solids) // so that an append copies and leaves the blocks intact
 		j.blocks = j.solids
@@ -89,7 +89,7 @@ func (j *judge) overlap() *finding {
 }
 
 // mergeCores merges overlapping cores into blocks. Only cores of one class may overlap.
-func (j *judge) unite() {
+func (j *judge) mergeCores() {
 	j.blocks = make([]block, 0, len(j.solids))
 	for _, c := range j.solids {
 		if n := len(j.blocks); n == 0 || j.blocks[n-1].to <= c.from {
@@ -107,12 +107,12 @@ func (j *judge) unite() {
 //	B      [4 5]....[8 9]         holds at 5
 //
 // Its blocks have no class: they exclude everybody.
-func (j *judge) permitted(wanted bool) *finding {
+func (j *judge) sweepPermits(wanted bool) *finding {
 	ends := make([]int64, len(j.solids))
 	for i := range j.solids {
 		ends[i] = j.solids[i].to
 	}
-	arrange(ends, func(a, b int64) bool { return a < b })
+	sortNearlySorted(ends, func(a, b int64) bool { return a < b })
 	full := j.permits()
 	if wanted {
 		j.blocks = make([]block, 0, len(j.solids)/full+1)
@@ -130,7 +130,7 @@ func (j *judge) permitted(wanted bool) *finding {
 			leave()
 		}
 		if active == full {
-			return j.crowd(&j.holds[c.hold])
+			return j.tooManyHolders(&j.holds[c.hold])
 		}
 		active++
 		if active == full {
@@ -145,7 +145,7 @@ func (j *judge) permitted(wanted bool) *finding {
 
 // nextFreeInstant returns the first instant at or after t at which a hold of the class fits. The
 // end of a block always qualifies.
-func (j *judge) room(t int64, class int32) int64 {
+func (j *judge) nextFreeInstant(t int64, class int32) int64 {
 	i := seek(len(j.blocks), j.near, func(i int) bool { return j.blocks[i].to > t })
 	j.near = i
 	if i < len(j.blocks) && j.blocks[i].from < t && j.blocks[i].class != class {
@@ -161,14 +161,14 @@ func (j *judge) room(t int64, class int32) int64 {
 //	outer [1        10]  fence 5     granted by 6, since the inner one came later
 //	inner    [2   6]     fence 6
 func (j *judge) fences() ([]ticket, *finding) {
-	if j.timely() {
+	if j.fencesFollowTime() {
 		return j.tied, nil
 	}
 	chain := j.tickets()
 	if !j.mixed {
 		return chain, nil // each was called by its own grant, so by all later ones
 	}
-	arrange(chain, func(a, b ticket) bool {
+	sortNearlySorted(chain, func(a, b ticket) bool {
 		return a.fence < b.fence || a.fence == b.fence && a.granted < b.granted
 	})
 	// by is the hold that sets the deadline for those with lower fences.
@@ -218,7 +218,7 @@ type ticket struct {
 // the previous one, j.last. If both always increase, the fences add nothing to the times and need
 // no sorting. The grant deadline of an answered acquire is its return, since none of its releases
 // was called earlier.
-func (j *judge) disorder(op *Op) {
+func (j *judge) noteFenceDisorder(op *Op) {
 	t := ticket{fence: op.Fence, called: op.Call, granted: op.Return, hold: int32(len(j.holds))}
 	switch {
 	case j.last.fence == 0: // there is none before
@@ -245,7 +245,7 @@ func (j *judge) disorder(op *Op) {
 //	A    [4 5]........[11 12]  fence 1      B has room at 3, but A came first,
 //	B [1          10]          fence 2      and leaves none until B has returned
 //	     lease ends at 3
-func (j *judge) timely() bool { return !j.mixed && !j.loose }
+func (j *judge) fencesFollowTime() bool { return !j.mixed && !j.loose }
 
 // tickets lists the holds with fences in history order.
 func (j *judge) tickets() []ticket {
@@ -277,7 +277,7 @@ func (j *judge) repeated(group []ticket) *finding {
 	}
 	one, two := &j.holds[group[0].hold], &j.holds[group[1].hold]
 	if j.rules.Model == Fenced {
-		return j.twice(one, two)
+		return j.duplicateFence(one, two)
 	}
 	if j.repeats == nil {
 		j.repeats = map[uint64]bool{}
@@ -287,7 +287,7 @@ func (j *judge) repeated(group []ticket) *finding {
 	for _, g := range group[1:] {
 		h := &j.holds[g.hold]
 		if h.class != one.class {
-			return j.twice(one, h)
+			return j.duplicateFence(one, h)
 		}
 		// Each must be granted while an earlier one certainly holds; otherwise the
 		// surrounding calls decide, in the search. If it was granted at the very end of
@@ -339,7 +339,7 @@ func (j *judge) placeFenced(chain []ticket) *finding {
 		if h.class != class {
 			at = max(at, reach)
 		}
-		at = j.room(at, h.class)
+		at = j.nextFreeInstant(at, h.class)
 		if at > h.granted {
 			return j.noPlace(h, chain[run:i])
 		}

@@ -134,7 +134,7 @@ func (j *judge) ending(h *hold) []int32 {
 }
 
 // tooManyHolders describes a grant while all permits of a semaphore were taken.
-func (j *judge) crowd(h *hold) *finding {
+func (j *judge) tooManyHolders(h *hold) *finding {
 	f := &finding{ops: j.proof(h)}
 	var names []string
 	for _, s := range j.solids {
@@ -227,7 +227,7 @@ func (j *judge) backwards(lower, higher *hold) *finding {
 			j.id(lower.acquire), j.fence(lower), lower.called, j.id(higher.acquire), j.ops[higher.acquire].Return, j.fence(higher))}
 }
 
-func (j *judge) twice(one, two *hold) *finding {
+func (j *judge) duplicateFence(one, two *hold) *finding {
 	return &finding{ops: append(j.proof(one), j.proof(two)...),
 		text: fmt.Sprintf("acquires %d and %d both got fence %d", j.id(one.acquire), j.id(two.acquire), j.fence(one))}
 }
@@ -297,7 +297,7 @@ func (j *judge) stuck(f *frontier, e event) *finding {
 	}
 	from := f.now
 	for i, b := range j.open {
-		if b.call <= f.now && (j.again || slices.Contains(f.waiting, int32(i))) {
+		if b.call <= f.now && (j.subproblem || slices.Contains(f.waiting, int32(i))) {
 			found.ops = append(found.ops, b.op)
 			from = min(from, b.call)
 		}
@@ -313,7 +313,7 @@ func (j *judge) stuck(f *frontier, e event) *finding {
 
 // minimizeRefusals checks again a history on which the search got stuck at now, with only the
 // refusals needed for the contradiction. It considers the last few, and only in small histories.
-func (j *judge) explained(now int64) (Report, bool) {
+func (j *judge) minimizeRefusals(now int64) (Report, bool) {
 	const most, quick = 16, 20_000
 	var kept []busy
 	for _, b := range j.open {
@@ -323,22 +323,22 @@ func (j *judge) explained(now int64) (Report, bool) {
 	}
 	slices.SortFunc(kept, func(a, b busy) int { return cmp.Compare(b.ret, a.ret) })
 	kept = kept[:min(most, len(kept))]
-	if j.again || len(j.ops) > quick || j.with(kept).Verdict != Illegal {
+	if j.subproblem || len(j.ops) > quick || j.checkWithRefusals(kept).Verdict != Illegal {
 		return Report{}, false
 	}
 	for i := 0; i < len(kept); {
 		less := slices.Delete(slices.Clone(kept), i, i+1)
-		if j.with(less).Verdict == Illegal {
+		if j.checkWithRefusals(less).Verdict == Illegal {
 			kept = less
 			continue
 		}
 		i++
 	}
-	return j.with(kept), true
+	return j.checkWithRefusals(kept), true
 }
 
 // checkWithRefusals checks the history with only the given refused acquires.
-func (j *judge) with(refusals []busy) Report {
+func (j *judge) checkWithRefusals(refusals []busy) Report {
 	without := map[int]bool{}
 	for _, b := range j.busy {
 		without[j.ops[b.op].Hold] = true
@@ -349,5 +349,5 @@ func (j *judge) with(refusals []busy) Report {
 	part := slices.DeleteFunc(slices.Clone(j.ops), func(o Op) bool { return without[o.Hold] })
 	rules := j.rules
 	rules.Budget = 400_000
-	return (&judge{rules: rules, ops: part, again: true}).check()
+	return (&judge{rules: rules, ops: part, subproblem: true}).check()
 }

@@ -65,10 +65,10 @@ type candidate struct {
 func (c *candidate) solid() bool { return c.free > c.granted }
 
 // exclusiveClass is the class of every member of a pool of mutex holds or writers.
-const lone = -2
+const exclusiveClass = -2
 
 // excludes reports whether holds of two classes exclude each other.
-func excludes(a, b int32) bool { return a != b || a == lone }
+func excludes(a, b int32) bool { return a != b || a == exclusiveClass }
 
 // The kinds of event, in the order in which simultaneous ones are processed. Calls come first,
 // since a call and a return at one instant are concurrent. A hold must be granted before it ends,
@@ -141,7 +141,7 @@ func (j *judge) search() Report {
 		r.Verdict, r.Reason = Undecided, "there are too many ways to explain the refusals by acquires without an answer, or by holds that may have ended before their callers heard of them"
 	case found != nil:
 		r.Verdict, r.Ops, r.Text = Illegal, j.ids(found.ops), found.text
-		if less, ok := j.explained(f.now); ok {
+		if less, ok := j.minimizeRefusals(f.now); ok {
 			r.Ops, r.Text = less.Ops, less.Text
 		}
 	}
@@ -186,10 +186,10 @@ func (f *frontier) pool(numbers map[int32]int32, h *hold) int32 {
 	class := h.class
 	switch f.j.rules.Model {
 	case Mutex, Fenced:
-		class = lone
+		class = exclusiveClass
 	case ReadWrite:
 		if class != readers {
-			class = lone
+			class = exclusiveClass
 		}
 	}
 	p, ok := numbers[class]

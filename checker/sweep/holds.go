@@ -103,7 +103,7 @@ func (j *judge) read() string {
 		index.set(op.Hold, int32(len(j.holds))+1)
 		if fenced && op.Outcome == OK && op.Fence != 0 {
 			if op.Fence <= j.last.fence || op.Return <= j.last.granted {
-				j.disorder(op)
+				j.noteFenceDisorder(op)
 			}
 			j.last.fence, j.last.called, j.last.granted, j.last.hold = op.Fence, op.Call, op.Return, int32(len(j.holds))
 		}
@@ -119,7 +119,7 @@ func (j *judge) read() string {
 			return reason
 		}
 	}
-	j.memory.solids = room(j.memory.solids, len(j.holds))
+	j.memory.solids = emptyWithCap(j.memory.solids, len(j.holds))
 	j.solids = j.memory.solids
 	for i := range j.holds {
 		// Most holds are solid and answered, and need no further work.

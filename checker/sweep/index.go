@@ -36,7 +36,7 @@ func newIndex(ops []Op, table []int32) index {
 	span := near[len(near)-1] - near[0]
 	margin := span/16 + 4*stride + 64
 	x.first = near[0] - margin
-	x.table = room(table, span+2*margin)[:span+2*margin]
+	x.table = emptyWithCap(table, span+2*margin)[:span+2*margin]
 	clear(x.table)
 	return x
 }

@@ -16,15 +16,15 @@ var memories = sync.Pool{New: func() any { return &memory{} }}
 // borrow takes buffers from the pool and returns an empty index for the acquisitions.
 func (j *judge) borrow() index {
 	j.memory = memories.Get().(*memory)
-	holds, refusals := shares(j.ops)
-	j.holds, j.busy = room(j.memory.holds, holds), room(j.memory.busy, refusals)
+	holds, refusals := estimateCounts(j.ops)
+	j.holds, j.busy = emptyWithCap(j.memory.holds, holds), emptyWithCap(j.memory.busy, refusals)
 	x := newIndex(j.ops, j.memory.table)
 	j.memory.table = x.table
 	return x
 }
 
 // returnMemory returns the buffers to the pool. The judge must not be used afterwards.
-func (j *judge) giveBack() {
+func (j *judge) returnMemory() {
 	if j.memory == nil {
 		return
 	}
@@ -34,7 +34,7 @@ func (j *judge) giveBack() {
 }
 
 // emptyWithCap returns an empty slice with a capacity of at least n, reusing list if possible.
-func room[T any](list []T, n int) []T {
+func emptyWithCap[T any](list []T, n int) []T {
 	if cap(list) >= n {
 		return list[:0]
 	}
@@ -43,7 +43,7 @@ func room[T any](list []T, n int) []T {
 
 // estimateCounts estimates, with a margin, how many acquires may have taken effect and how many
 // were refused.
-func shares(ops []Op) (holds, refusals int) {
+func estimateCounts(ops []Op) (holds, refusals int) {
 	stride := max(1, len(ops)/sampled)
 	for i := 0; i < len(ops); i += stride {
 		switch {

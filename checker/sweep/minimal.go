@@ -31,10 +31,10 @@ func Minimal(rules Rules, ops []Op, report Report) ([]int, bool) {
 	// Prefer a contradiction without refusals, which is easier to understand.
 	plain := rules
 	plain.StrictBusy = false
-	c := newCutter(plain, ops)
+	c := newMinimizer(plain, ops)
 	c.start(report.Ops)
 	if rules.StrictBusy && !c.illegal() {
-		c = newCutter(rules, ops)
+		c = newMinimizer(rules, ops)
 		c.start(report.Ops)
 	}
 	if !c.illegal() {
@@ -68,16 +68,16 @@ type acquisition struct {
 	lost bool
 }
 
-type cutter struct {
+type minimizer struct {
 	rules Rules
 	ops   []Op
 	acqs  []acquisition
 	of    index
 }
 
-func newCutter(rules Rules, ops []Op) *cutter {
+func newMinimizer(rules Rules, ops []Op) *minimizer {
 	rules.Budget = cutBudget
-	c := &cutter{rules: rules, ops: ops, of: newIndex(ops, nil)}
+	c := &minimizer{rules: rules, ops: ops, of: newIndex(ops, nil)}
 	for i := range ops {
 		if op := &ops[i]; op.acquires() {
 			c.of.set(op.Hold, int32(len(c.acqs)))
@@ -101,10 +101,10 @@ func newCutter(rules Rules, ops []Op) *cutter {
 }
 
 // refusal reports whether an acquisition is a refused acquire.
-func (c *cutter) refusal(a *acquisition) bool { return c.ops[a.acquire].Outcome == Busy }
+func (c *minimizer) refusal(a *acquisition) bool { return c.ops[a.acquire].Outcome == Busy }
 
 // start keeps the calls that a report names, and the holds that may explain its refusals.
-func (c *cutter) start(ids []int) {
+func (c *minimizer) start(ids []int) {
 	named := map[int]bool{}
 	for _, id := range ids {
 		named[id] = true
@@ -128,7 +128,7 @@ func (c *cutter) start(ids []int) {
 }
 
 // blocks reports whether an acquisition may have caused a refusal.
-func (c *cutter) blocks(a, refused *acquisition) bool {
+func (c *minimizer) blocks(a, refused *acquisition) bool {
 	x, y := &c.ops[a.acquire], &c.ops[refused.acquire]
 	if a.called > y.Return || a.gone < y.Call || x.Outcome == Busy {
 		return false
@@ -143,7 +143,7 @@ func (c *cutter) blocks(a, refused *acquisition) bool {
 }
 
 // part returns the history of the kept calls.
-func (c *cutter) part() []Op {
+func (c *minimizer) part() []Op {
 	var part []Op
 	for i := range c.acqs {
 		a := &c.acqs[i]
@@ -167,12 +167,12 @@ func (c *cutter) part() []Op {
 	return part
 }
 
-func (c *cutter) illegal() bool {
-	return (&judge{rules: c.rules, ops: c.part(), again: true}).check().Verdict == Illegal
+func (c *minimizer) illegal() bool {
+	return (&judge{rules: c.rules, ops: c.part(), subproblem: true}).check().Verdict == Illegal
 }
 
 // cutAcquires removes acquisitions in chunks of halving size, until no single one can be removed.
-func (c *cutter) cutAcquires() {
+func (c *minimizer) cutAcquires() {
 	var kept []*acquisition
 	for i := range c.acqs {
 		if a := &c.acqs[i]; a.kept && !a.lost {
@@ -208,7 +208,7 @@ func rank(b bool) int {
 
 // without removes the removable acquisitions among some if the rest is still illegal, and reports
 // whether it did.
-func (c *cutter) without(some []*acquisition) bool {
+func (c *minimizer) without(some []*acquisition) bool {
 	var out []*acquisition
 	for _, a := range some {
 		if c.refusal(a) || !c.needed(a) {
@@ -226,7 +226,7 @@ func (c *cutter) without(some []*acquisition) bool {
 }
 
 // needed reports whether an acquisition must be kept because it may explain a kept refusal.
-func (c *cutter) needed(a *acquisition) bool {
+func (c *minimizer) needed(a *acquisition) bool {
 	if !c.rules.StrictBusy {
 		return false
 	}
@@ -238,7 +238,7 @@ func (c *cutter) needed(a *acquisition) bool {
 	return false
 }
 
-func (c *cutter) cutReleases() {
+func (c *minimizer) cutReleases() {
 	for i := range c.acqs {
 		a := &c.acqs[i]
 		for _, r := range a.releases {
@@ -254,7 +254,7 @@ func (c *cutter) cutReleases() {
 }
 
 // listed returns the IDs of the kept calls.
-func (c *cutter) listed() []int {
+func (c *minimizer) listed() []int {
 	var out []int32
 	for i := range c.acqs {
 		a := &c.acqs[i]

@@ -102,7 +102,7 @@ func forgotten(rules Rules, ops []Op, listed []int) []Op {
 // mayExplain says that a call belongs to an acquisition that overlaps a listed
 // refusal of somebody whom it excludes.
 func mayExplain(rules Rules, ops []Op, ids []int, of Op) bool {
-	c := newCutter(rules, ops)
+	c := newMinimizer(rules, ops)
 	a := &c.acqs[c.of.get(of.Hold)]
 	for i := range c.acqs {
 		r := &c.acqs[i]

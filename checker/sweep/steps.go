@@ -27,7 +27,7 @@ func (f *frontier) helps(s *state, class int32) bool {
 
 // demand replaces the current states with all their successors that satisfy the event.
 func (f *frontier) demand(e event) error {
-	if len(f.ways) == 1 && f.obvious(e) {
+	if len(f.ways) == 1 && f.fastPath(e) {
 		return nil
 	}
 	var out collection
@@ -104,7 +104,7 @@ func (f *frontier) copy(s *state) *state {
 }
 
 // fastPath handles the usual case of one state and one possible step, and reports whether it did.
-func (f *frontier) obvious(e event) bool {
+func (f *frontier) fastPath(e event) bool {
 	s := f.ways[0]
 	if f.met(s, e) {
 		return true
@@ -207,7 +207,7 @@ func (f *frontier) choices(s *state, e event) []int32 {
 		switch {
 		case e.kind == frees && !(semaphore && helps) && !nest:
 		case (cand.optional || cand.solid()) && !helps && !nest:
-		case cand.solid() && !semaphore && f.shut(cand):
+		case cand.solid() && !semaphore && f.blockedByEarlierCore(cand):
 		case semaphore && cand.solid() && !cand.optional && !f.j.holds[cand.hold].forked:
 			if first < 0 || cand.granted < f.cands[first].granted {
 				first = c
@@ -248,7 +248,7 @@ func (f *frontier) nest(s *state, e event, class int32) bool {
 //	no      [4 5]                 refused by B, gone by 6, although A is to hold
 //	A            [6 7]..[8 9]     before B's caller hears of it
 //	B [1               12]        lease ends at 5
-func (f *frontier) shut(c *candidate) bool {
+func (f *frontier) blockedByEarlierCore(c *candidate) bool {
 	for i := f.next; i < len(f.j.solids); i++ {
 		h := &f.j.solids[i]
 		if h.hold == c.hold {

@@ -146,7 +146,7 @@ func Check(rules Rules, ops []Op) Report {
 }
 
 func (j *judge) check() Report {
-	defer j.giveBack()
+	defer j.returnMemory()
 	return j.decide()
 }
 
@@ -214,7 +214,7 @@ type judge struct {
 	whole  bool
 	memory *memory
 	// subproblem is set when part of a history is checked to explain the whole.
-	again bool
+	subproblem bool
 	// contested is set if the rules leave a choice.
 	contested bool
 	// open are the refused acquires that no core explains.

@@ -22,7 +22,7 @@ type Shown struct {
 
 // viewerTimeout bounds porcupine's search for the longest linearizable prefix. After a timeout
 // the viewer may show only the calls.
-const viewerPatience = 2 * time.Second
+const viewerTimeout = 2 * time.Second
 
 // View writes an HTML page of porcupine's viewer with the calls, how far they can
 // be explained, and annotations. It is for few calls: porcupine searches, and
@@ -61,7 +61,7 @@ func View(w io.Writer, rules Rules, calls []Shown, notes []porcupine.Annotation)
 	}
 	model.DescribeOperation = func(input, _ any) string { return input.(refInput).label }
 	model.DescribeState = func(state any) string { return describe(state, ops, shown) }
-	_, info := porcupine.CheckOperationsVerbose(model, history, viewerPatience)
+	_, info := porcupine.CheckOperationsVerbose(model, history, viewerTimeout)
 	for i := range notes {
 		notes[i].End = min(notes[i].End, end+1)
 	}

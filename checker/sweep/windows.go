@@ -51,7 +51,7 @@ func (f *frontier) windows() []window {
 		return all
 	}
 	known := f.known()
-	arrange(j.open, func(a, b busy) bool { return a.call < b.call })
+	sortNearlySorted(j.open, func(a, b busy) bool { return a.call < b.call })
 	var out []window
 	for _, b := range j.open {
 		w := window{from: -Infinity, to: Infinity, limit: Infinity}
@@ -128,7 +128,7 @@ func (f *frontier) limits(windows []window) {
 			order = append(order, int32(i))
 		}
 	}
-	arrange(order, func(a, b int32) bool { return j.holds[a].granted < j.holds[b].granted })
+	sortNearlySorted(order, func(a, b int32) bool { return j.holds[a].granted < j.holds[b].granted })
 	fence := uint64(0)
 	for i := range windows {
 		w := &windows[i]

@@ -53,11 +53,11 @@ func ready(ctx context.Context, c part.Choice, jobs []store.Job, notices io.Writ
 	var err error
 	switch {
 	case c.Address != "":
-		return existing(ctx, c, notices)
+		return checkExisting(ctx, c, notices)
 	case c.On == string(cluster.Process):
 		err = installed(c.Stores)
 	case c.On == string(cluster.Container):
-		err = contained(ctx, c.Image, jobs, notices)
+		err = prepareContainers(ctx, c.Image, jobs, notices)
 	}
 	if err != nil {
 		return fmt.Errorf("--on %s: %w", c.On, err)
@@ -83,7 +83,7 @@ func installed(stores []string) error {
 }
 
 // prepareContainers chooses the image for the jobs and removes the containers of killed runs.
-func contained(ctx context.Context, wanted string, jobs []store.Job, to io.Writer) error {
+func prepareContainers(ctx context.Context, wanted string, jobs []store.Job, to io.Writer) error {
 	image, err := container.Choose(ctx, wanted, func(what string) { fmt.Fprintln(to, "holdfast: "+what) })
 	if err != nil {
 		return err
@@ -105,12 +105,12 @@ const existingWarning = `holdfast: locks will be acquired on %s.
 `
 
 // checkExisting checks that existing servers are reachable and writable.
-func existing(ctx context.Context, c part.Choice, notices io.Writer) error {
+func checkExisting(ctx context.Context, c part.Choice, notices io.Writer) error {
 	servers, err := process.ParseServers(c.Address)
 	if err != nil {
 		return err // unlikely: the caller has validated the address
 	}
-	unfit := func(err error) error { return unfit(c.On, secret.Error(err, servers[0].Password)) }
+	unfit := func(err error) error { return explainUnusable(c.On, secret.Error(err, servers[0].Password)) }
 	if err := process.CheckServers(ctx, servers); err != nil {
 		return unfit(err)
 	}
@@ -120,7 +120,7 @@ func existing(ctx context.Context, c part.Choice, notices io.Writer) error {
 }
 
 // explainUnusable adds the flag and a remedy to an error about existing servers.
-func unfit(on string, err error) error {
+func explainUnusable(on string, err error) error {
 	if err == nil {
 		return nil
 	}

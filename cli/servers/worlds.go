@@ -13,13 +13,13 @@ import (
 )
 
 func worlds(ctx context.Context) []part.World {
-	real := part.World{Name: string(cluster.Process), Available: true, Topologies: process.Topologies(), Abilities: onServers(process.Topologies())}
+	real := part.World{Name: string(cluster.Process), Available: true, Topologies: process.Topologies(), Abilities: realAbilities(process.Topologies())}
 	if err := process.Available(); err != nil {
 		real.Available, real.Reason = false, err.Error()
 	}
 	containers := part.World{
 		Name: string(cluster.Container), Available: true, Topologies: harness.ContainerTopologies(),
-		Abilities: onServers(harness.ContainerTopologies()),
+		Abilities: realAbilities(harness.ContainerTopologies()),
 	}
 	if err := container.Available(ctx, ""); err != nil {
 		containers.Available, containers.Reason = false, reports.FirstLine(err.Error())
@@ -28,7 +28,7 @@ func worlds(ctx context.Context) []part.World {
 }
 
 // realAbilities returns the abilities that real servers have in any of the topologies.
-func onServers(topologies []cluster.Topology) []cluster.Ability {
+func realAbilities(topologies []cluster.Topology) []cluster.Ability {
 	all := process.Abilities(cluster.Replicated) // this topology has the most
 	for _, t := range topologies {
 		for _, a := range process.Abilities(t) {

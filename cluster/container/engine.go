@@ -28,7 +28,7 @@ type engine struct {
 }
 
 // silenceLogger runs once, because the logger is process-wide and several runs connect concurrently.
-var silence = sync.OnceFunc(func() { tclog.SetDefault(tclog.NewNoopLogger()) })
+var silenceLogger = sync.OnceFunc(func() { tclog.SetDefault(tclog.NewNoopLogger()) })
 
 // connect finds the engine as testcontainers does: DOCKER_HOST, the current
 // context of the docker command, or the usual sockets.
@@ -43,7 +43,7 @@ func connect(ctx context.Context) (*engine, error) {
 			return nil, fmt.Errorf("find a Docker engine: %w", err)
 		}
 	}
-	silence()
+	silenceLogger()
 
 	ctx, cancel := context.WithTimeout(ctx, bound)
 	defer cancel()

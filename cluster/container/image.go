@@ -151,7 +151,7 @@ func inspect(ctx context.Context, api *engine, ref string) (Image, error) {
 			}
 		}
 	}
-	if err := found.look(ctx, api, dirs); err != nil {
+	if err := found.findFiles(ctx, api, dirs); err != nil {
 		return Image{}, fmt.Errorf("inspect image %s: %w", ref, err)
 	}
 	inspected.Store(is.ID, found)
@@ -162,7 +162,7 @@ func inspect(ctx context.Context, api *engine, ref string) (Image, error) {
 var servers = []string{"redis-server", "valkey-server"}
 
 // findFiles locates the server and libfaketime in the image, using a container that is never started.
-func (i *Image) look(ctx context.Context, api *engine, dirs []string) (err error) {
+func (i *Image) findFiles(ctx context.Context, api *engine, dirs []string) (err error) {
 	making, cancel := context.WithTimeout(context.WithoutCancel(ctx), bound) // see Place.start
 	defer cancel()
 	made, err := api.ContainerCreate(making, client.ContainerCreateOptions{
@@ -182,14 +182,14 @@ func (i *Image) look(ctx context.Context, api *engine, dirs []string) (err error
 			programs = append(programs, path.Join(dir, name))
 		}
 	}
-	if i.Server, err = first(ctx, api, made.ID, programs); err != nil {
+	if i.Server, err = firstExisting(ctx, api, made.ID, programs); err != nil {
 		return err
 	}
 	if i.Server == "" {
 		return fmt.Errorf("there is no redis-server and no valkey-server in %s", strings.Join(dirs, ", "))
 	}
-	faketime, err1 := first(ctx, api, made.ID, faketimes)
-	libc, err2 := first(ctx, api, made.ID, libcs)
+	faketime, err1 := firstExisting(ctx, api, made.ID, faketimes)
+	libc, err2 := firstExisting(ctx, api, made.ID, libcs)
 	if faketime != "" && libc != "" {
 		i.Preload = faketime + ":" + libc
 	}
@@ -209,7 +209,7 @@ var libcs = []string{
 }
 
 // firstExisting returns the first of files that exists in a container, or "".
-func first(ctx context.Context, api *engine, id string, files []string) (string, error) {
+func firstExisting(ctx context.Context, api *engine, id string, files []string) (string, error) {
 	for _, file := range files {
 		_, err := api.ContainerStatPath(ctx, id, client.ContainerStatPathOptions{Path: file})
 		switch {

@@ -89,7 +89,7 @@ func (p *Place) start(ctx context.Context, prog process.Program) (*Server, error
 	if err := s.follow(ctx); err != nil {
 		return nil, errors.Join(err, s.remove())
 	}
-	if err := p.adopt(s); err != nil {
+	if err := p.register(s); err != nil {
 		return nil, errors.Join(err, s.remove(), s.close())
 	}
 	if err := c.Start(ctx); err != nil {
@@ -114,7 +114,7 @@ func (s *Server) create(ctx context.Context, prog process.Program, addr netip.Ad
 }
 
 // register makes the place the owner of a server.
-func (p *Place) adopt(s *Server) error {
+func (p *Place) register(s *Server) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {

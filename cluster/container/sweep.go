@@ -24,22 +24,22 @@ const (
 )
 
 // processIdentity identifies a process even after its PID is reused.
-type maker struct {
+type processIdentity struct {
 	pid   int
 	birth string
 	where string
 }
 
 // self returns the identity of this process.
-func self() maker {
+func self() processIdentity {
 	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // an empty ID is safe: it matches no real one
 	ns, _ := os.Readlink("/proc/self/ns/pid")
-	return maker{pid: os.Getpid(), birth: birthOf(os.Getpid()), where: strings.TrimSpace(string(boot)) + " " + ns}
+	return processIdentity{pid: os.Getpid(), birth: startTimeOf(os.Getpid()), where: strings.TrimSpace(string(boot)) + " " + ns}
 }
 
 // startTimeOf returns a process's start time, or "" if it does not exist or is a zombie. A zombie can
 // remain forever if PID 1 is not a real init.
-func birthOf(pid int) string {
+func startTimeOf(pid int) string {
 	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 	if err != nil {
 		return ""
@@ -53,7 +53,7 @@ func birthOf(pid int) string {
 	return fields[19]
 }
 
-func labelsOf(p maker) map[string]string {
+func labelsOf(p processIdentity) map[string]string {
 	return map[string]string{
 		labelRun: strconv.Itoa(p.pid) + "-" + p.birth, labelPid: strconv.Itoa(p.pid),
 		labelBirth: p.birth, labelWhere: p.where,
@@ -62,12 +62,12 @@ func labelsOf(p maker) map[string]string {
 
 // orphaned reports whether the process that created an object is certainly gone. That cannot be
 // determined for objects from another boot or PID namespace.
-func orphaned(labels map[string]string, here maker) bool {
+func orphaned(labels map[string]string, here processIdentity) bool {
 	pid, err := strconv.Atoi(labels[labelPid])
 	if err != nil || labels[labelWhere] != here.where {
 		return false
 	}
-	return birthOf(pid) != labels[labelBirth]
+	return startTimeOf(pid) != labels[labelBirth]
 }
 
 // Thing is a container or a network that a run has created.
@@ -132,7 +132,7 @@ func Sweep(ctx context.Context) ([]Thing, error) {
 	return removed, errors.Join(err, api.Close())
 }
 
-func sweep(ctx context.Context, api *engine, here maker) ([]Thing, error) {
+func sweep(ctx context.Context, api *engine, here processIdentity) ([]Thing, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*bound)
 	defer cancel()
 	all, err := things(ctx, api)

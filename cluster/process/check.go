@@ -39,7 +39,7 @@ func unfit(try, format string, args ...any) error {
 func CheckServers(ctx context.Context, servers []Existing) error {
 	seen := map[string]string{} // address by run id
 	for _, s := range servers {
-		c := s.own()
+		c := s.directClient()
 		err := check(ctx, c, s, seen)
 		if err := errors.Join(err, c.Close()); err != nil {
 			return err
@@ -111,7 +111,7 @@ func (s Existing) unreachable(err error) error {
 // [Unfit].
 func TryWriting(ctx context.Context, servers []Existing, mark string) error {
 	for _, s := range servers {
-		c := s.own()
+		c := s.directClient()
 		err := tryWriting(ctx, c, s.Addr, mark+"check")
 		if err := errors.Join(err, c.Close()); err != nil {
 			return err

@@ -16,7 +16,7 @@ type networked interface {
 	Connect(ctx context.Context) error
 }
 
-var errOff = errors.New("the node is off the network")
+var errDisconnected = errors.New("the node is off the network")
 
 // Disconnect takes a node off the network. It detaches the server if the place supports that, and
 // otherwise drops all traffic on the node's links.
@@ -25,8 +25,8 @@ func (w *World) Disconnect(ctx context.Context, name string) error {
 		if n.server == nil {
 			return errDown
 		}
-		if n.off {
-			return errOff
+		if n.disconnected {
+			return errDisconnected
 		}
 		if s, ok := n.server.(networked); ok {
 			if err := s.Disconnect(ctx); err != nil {
@@ -35,7 +35,7 @@ func (w *World) Disconnect(ctx context.Context, name string) error {
 		} else {
 			w.switchLinks(name, 1)
 		}
-		n.off = true
+		n.disconnected = true
 		return nil
 	})
 }
@@ -43,7 +43,7 @@ func (w *World) Disconnect(ctx context.Context, name string) error {
 // Reconnect undoes Disconnect, even if the node was restarted in between.
 func (w *World) Reconnect(ctx context.Context, name string) error {
 	return w.onNode(ctx, "reconnect", name, func(n *node) error {
-		if !n.off {
+		if !n.disconnected {
 			return nil
 		}
 		if s, ok := n.server.(networked); ok {
@@ -53,7 +53,7 @@ func (w *World) Reconnect(ctx context.Context, name string) error {
 		} else {
 			w.switchLinks(name, -1)
 		}
-		n.off = false
+		n.disconnected = false
 		return nil
 	})
 }
@@ -73,14 +73,14 @@ func (w *World) switchLinks(name string, by int) {
 // network until it is ready, since readiness could not be probed otherwise. The caller holds n.mu.
 func (n *node) disconnectAgain(ctx context.Context) error {
 	s, ok := n.server.(networked)
-	if !n.off || !ok {
+	if !n.disconnected || !ok {
 		return nil
 	}
 	return s.Disconnect(ctx)
 }
 
 // isUnreachable reports whether even direct connections cannot reach the node. The caller holds n.mu.
-func (n *node) outOfReach() bool {
+func (n *node) isUnreachable() bool {
 	_, ok := n.server.(networked)
-	return n.off && ok
+	return n.disconnected && ok
 }

@@ -15,7 +15,7 @@ func TestDisconnect(t *testing.T) {
 	ctx := t.Context()
 	first, second, other := dial(t, w, "c1", "n1"), dial(t, w, "c2", "n1"), dial(t, w, "c1", "n2")
 	must(t, w.Disconnect(ctx, "n1"))
-	if err := w.Disconnect(ctx, "n1"); !errors.Is(err, errOff) {
+	if err := w.Disconnect(ctx, "n1"); !errors.Is(err, errDisconnected) {
 		t.Errorf("disconnected twice: %v", err)
 	}
 	if err := first.Set(ctx, "lost", "v", 0).Err(); !timedOut(err) {

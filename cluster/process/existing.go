@@ -32,7 +32,7 @@ type Existing struct {
 }
 
 // queryPattern matches a list of hosts followed by a query string, which may contain an @.
-var asks = regexp.MustCompile(`^[^:@/?]+(:\d+)?(,[^:@/?]+(:\d+)?)*(/\d*)?\?`)
+var queryPattern = regexp.MustCompile(`^[^:@/?]+(:\d+)?(,[^:@/?]+(:\d+)?)*(/\d*)?\?`)
 
 // hostName matches a valid host. Nothing else is looked up.
 var hostName = regexp.MustCompile(`^[\pL\pN._:%-]+$`)
@@ -49,7 +49,7 @@ func ParseServers(address string) ([]Existing, error) {
 		return nil, errors.New("use redis:// only once, followed by comma-separated addresses: redis://host:port,host:port")
 	}
 	at := strings.LastIndexByte(rest, '@')
-	if strings.ContainsRune(rest[at+1:], '?') || asks.MatchString(rest) {
+	if strings.ContainsRune(rest[at+1:], '?') || queryPattern.MatchString(rest) {
 		return nil, errors.New("the address cannot have a query string: use redis://user:password@host:port/0, and encode a ? in a password as %3F")
 	}
 	if at >= 0 {
@@ -103,7 +103,7 @@ func (e Existing) Options(addr string) *redis.Options {
 }
 
 // directClient returns a client that bypasses the proxies.
-func (e Existing) own() *redis.Client {
+func (e Existing) directClient() *redis.Client {
 	o := e.Options(e.Addr)
 	o.PoolSize, o.MaxRetries, o.DialerRetries, o.DisableIdentity, o.ContextTimeoutEnabled = 2, -1, 1, true, true
 	o.DialTimeout, o.ReadTimeout, o.WriteTimeout = 2*time.Second, 5*time.Second, 2*time.Second
@@ -127,7 +127,7 @@ func (existingServer) program(_ context.Context, n *node) (Program, error) {
 func (existingServer) probe(n *node) error {
 	ctx, cancel := context.WithTimeout(n.w.ctx, probeLimit)
 	defer cancel()
-	c := n.w.cfg.Existing[slices.Index(n.w.nodeNames, n.name)].own()
+	c := n.w.cfg.Existing[slices.Index(n.w.nodeNames, n.name)].directClient()
 	err := c.Ping(ctx).Err()
 	if answered(err) {
 		err = nil
@@ -161,7 +161,7 @@ func (w *World) removeKeys(ctx context.Context) error {
 	}
 	var errs []error
 	for _, s := range w.cfg.Existing {
-		c := s.own()
+		c := s.directClient()
 		errs = append(errs, removeMarked(ctx, c, w.cfg.KeyMark), c.Close())
 	}
 	return errors.Join(errs...)

@@ -49,10 +49,10 @@ func (e *external) Start(_ context.Context, p Program) (Server, error) {
 	if !known {
 		return nil, fmt.Errorf("start %s: no such server is running", p.Server)
 	}
-	s := &foreignServer{at: at, client: at.own(), done: make(chan struct{})}
+	s := &foreignServer{at: at, client: at.directClient(), done: make(chan struct{})}
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
-	s.wg.Go(func() { s.look(ctx) })
+	s.wg.Go(func() { s.monitor(ctx) })
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.watched = append(e.watched, s)
@@ -86,26 +86,26 @@ type foreignServer struct {
 
 const (
 	// healthCheckEvery is the interval between health checks.
-	lookEvery = 200 * time.Millisecond
+	healthCheckEvery = 200 * time.Millisecond
 	// healthCheckRetry is the interval after a failed check, so that a server's death is detected soon
 	// after the connection ends.
-	lookAgain = 20 * time.Millisecond
+	healthCheckRetry = 20 * time.Millisecond
 	// healthCheckTimeout bounds one check.
-	lookLimit = time.Second
+	healthCheckTimeout = time.Second
 	// maxSilence is how long a server may fail to answer, over several checks. A busy machine delays a
 	// reply by tenths of a second, so a shorter bound would fail good runs.
-	silence = 2 * time.Second
+	maxSilence = 2 * time.Second
 )
 
 // monitor polls the server until it is gone or ctx is done.
-func (s *foreignServer) look(ctx context.Context) {
+func (s *foreignServer) monitor(ctx context.Context) {
 	var since time.Time // start of the first unanswered check
 	id := ""
 	for pause := time.Duration(0); wait.For(ctx, pause) == nil; {
 		if since.IsZero() {
 			since = time.Now()
 		}
-		now, err := s.ask(ctx)
+		now, err := s.runID(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return
@@ -116,20 +116,20 @@ func (s *foreignServer) look(ctx context.Context) {
 			if now != "" {
 				id = now
 			}
-			since, pause = time.Time{}, lookEvery
+			since, pause = time.Time{}, healthCheckEvery
 			continue
-		case errors.Is(err, syscall.ECONNREFUSED) || time.Since(since) >= silence:
+		case errors.Is(err, syscall.ECONNREFUSED) || time.Since(since) >= maxSilence:
 			s.gone(fmt.Sprintf("the server at %s stopped answering", s.at.Addr), err)
 			return
 		}
-		pause = lookAgain
+		pause = healthCheckRetry
 	}
 }
 
 // runID returns the server's run_id, which changes when it restarts. A server that refuses INFO counts
 // as alive, with an empty ID.
-func (s *foreignServer) ask(ctx context.Context) (id string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+func (s *foreignServer) runID(ctx context.Context) (id string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, healthCheckTimeout)
 	defer cancel()
 	info, err := s.client.Info(ctx, "server").Result()
 	if answered(err) {

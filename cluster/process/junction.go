@@ -43,13 +43,13 @@ func (w *World) buildJunctions() error {
 		return nil
 	}
 	for _, name := range w.servers() {
-		for i, port := range w.nodes[name].runs.ports() {
+		for i, port := range w.nodes[name].serverKind.ports() {
 			j := &junction{w: w, endpoint: name, naming: map[string]*relay.Relay{}}
 			if i > 0 {
 				j.endpoint = endpointOf(name, port)
 			}
 			var err error
-			if j.Relay, err = proxies.StartRelay("junction of "+j.endpoint, w.place.Gateway(), w.lost, j.lead); err != nil {
+			if j.Relay, err = proxies.StartRelay("junction of "+j.endpoint, w.place.Gateway(), w.lost, j.route); err != nil {
 				return err
 			}
 			w.junctions[j.endpoint] = j
@@ -60,7 +60,7 @@ func (w *World) buildJunctions() error {
 
 // route returns the address of the proxy for a connection's caller. That proxy refuses connections while
 // its link is cut with resets.
-func (j *junction) lead(c net.Conn) (addr string, hello []byte, err error) {
+func (j *junction) route(c net.Conn) (addr string, hello []byte, err error) {
 	caller := ""
 	if j.isElection() {
 		if hello, caller, err = j.electionHello(c); err != nil {
@@ -131,7 +131,7 @@ func (w *World) clientPids() map[string]int {
 func (w *World) announced(server string, i int) (host, port string, err error) {
 	endpoint := server
 	if i > 0 {
-		endpoint = endpointOf(server, w.nodes[server].runs.ports()[i])
+		endpoint = endpointOf(server, w.nodes[server].serverKind.ports()[i])
 	}
 	j := w.junctions[endpoint]
 	if j == nil {

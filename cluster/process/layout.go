@@ -20,7 +20,7 @@ type layout struct {
 	// elects is set if the nodes elect a new primary on their own.
 	elects bool
 	// needsData is set if a server cannot restart without its data.
-	keeps bool
+	needsData bool
 	// boot starts all servers; nil starts them all at once.
 	boot func(ctx context.Context, w *World) error
 	// dialed are the endpoints that a client's lock dials; nil means the nodes.
@@ -53,11 +53,11 @@ func layoutOf(t cluster.Topology) (layout, bool) {
 			dialed: []string{cluster.Primary}, boot: bootSentinel,
 		}, true
 	case cluster.Etcd:
-		return layout{node: etcdServer(), meshed: true, keeps: true}, true
+		return layout{node: etcdServer(), meshed: true, needsData: true}, true
 	case cluster.ZooKeeper:
-		return layout{node: zookeeperServer(), meshed: true, keeps: true}, true
+		return layout{node: zookeeperServer(), meshed: true, needsData: true}, true
 	case cluster.Postgres:
-		return layout{node: postgresServer(), keeps: true}, true
+		return layout{node: postgresServer(), needsData: true}, true
 	}
 	return layout{}, false
 }

@@ -21,7 +21,7 @@ func (w *World) pairs() []pair {
 	var all []pair
 	for _, client := range w.clientNames {
 		for _, name := range w.servers() {
-			all = append(all, pair{dialer: client, endpoint: name, target: name, port: w.nodes[name].runs.ports()[0]})
+			all = append(all, pair{dialer: client, endpoint: name, target: name, port: w.nodes[name].serverKind.ports()[0]})
 		}
 		if w.cfg.Topology == cluster.Replicated {
 			all = append(all, pair{dialer: client, endpoint: cluster.Primary, target: w.primary, port: redisPort})
@@ -38,7 +38,7 @@ func (w *World) pairs() []pair {
 			if from == to {
 				continue
 			}
-			for i, port := range w.nodes[to].runs.ports() {
+			for i, port := range w.nodes[to].serverKind.ports() {
 				endpoint := to
 				if i > 0 {
 					endpoint = endpointOf(to, port)
@@ -56,7 +56,7 @@ func endpointOf(server, port string) string { return server + ":" + port }
 // buildLinks creates the state of every link before it starts the proxies, whose connections read the
 // map of links. The nodes need not be running yet.
 func (w *World) buildLinks() error {
-	if err := w.buildDoors(); err != nil {
+	if err := w.buildPortRelays(); err != nil {
 		return err
 	}
 	w.dirs = make(map[cluster.Link]*proxies.Direction)
@@ -78,7 +78,7 @@ func (w *World) buildLinks() error {
 		}
 		upstream := ""
 		if n := w.nodes[p.target]; n != nil {
-			upstream = w.way(n, p.port)
+			upstream = w.upstreamAddr(n, p.port)
 		} else {
 			upstream = w.resource[p.dialer].addr()
 		}

@@ -20,46 +20,46 @@ import (
 type Lost = cluster.Lost
 
 // serverRun is one run of a server, from start to exit.
-type life struct {
+type serverRun struct {
 	server Server
 
-	mu     sync.Mutex
-	wanted bool // the server is being killed on purpose
+	mu           sync.Mutex
+	exitExpected bool // the server is being killed on purpose
 }
 
 // expectEnd must be called before the server is killed. If it has already exited, the exit still counts
 // as unexpected.
-func (l *life) expectEnd() {
+func (l *serverRun) expectEnd() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.wanted = !over(l.server)
+	l.exitExpected = !hasExited(l.server)
 }
 
 // exitedUnexpectedly reports whether the server has exited without being killed on purpose.
-func (l *life) diedAlone() bool {
+func (l *serverRun) exitedUnexpectedly() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return over(l.server) && !l.wanted
+	return hasExited(l.server) && !l.exitExpected
 }
 
 // watch starts a goroutine that reports an unexpected exit of the node's server. The goroutine ends with
 // the server or the world. The caller holds n.mu.
 func (n *node) watch() {
-	l := &life{server: n.server}
-	n.life = l
+	l := &serverRun{server: n.server}
+	n.currentRun = l
 	n.w.wg.Go(func() {
 		select {
 		case <-l.server.Done():
 		case <-n.w.ctx.Done(): // both may be true by now
 		}
-		if l.diedAlone() {
-			n.w.lost(n.obituary(l.server))
+		if l.exitedUnexpectedly() {
+			n.w.lost(n.exitError(l.server))
 		}
 	})
 }
 
 // exitError describes a server's unexpected exit, with its last output.
-func (n *node) obituary(s Server) *cluster.Lost {
+func (n *node) exitError(s Server) *cluster.Lost {
 	err := s.Err()
 	var lost *cluster.Lost
 	if errors.As(err, &lost) {
@@ -88,14 +88,14 @@ func (w *World) Attest(ctx context.Context) error {
 		n := w.nodes[name]
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if n.server == nil || n.stalled || n.outOfReach() {
+		if n.server == nil || n.stalled || n.isUnreachable() {
 			return nil
 		}
 		bounded, cancel := context.WithTimeout(ctx, waitBound)
 		defer cancel()
 		for {
-			err := n.runs.probe(n)
-			if err == nil || over(n.server) {
+			err := n.serverKind.probe(n)
+			if err == nil || hasExited(n.server) {
 				return nil
 			}
 			if wait.For(bounded, 20*time.Millisecond) == nil {
@@ -111,13 +111,13 @@ func (w *World) Attest(ctx context.Context) error {
 
 // acceptErrorMessage is what toxiproxy logs when a proxy stops accepting connections. It reports this in
 // no other way; see server in its proxy.go.
-const deafProxy = "Error while accepting client"
+const acceptErrorMessage = "Error while accepting client"
 
 // toxiproxyLogger returns a logger that reports such a proxy as lost and discards all output.
-func (w *World) deafness() zerolog.Logger {
+func (w *World) toxiproxyLogger() zerolog.Logger {
 	return zerolog.New(io.Discard).Level(zerolog.WarnLevel).Hook(zerolog.HookFunc(
 		func(_ *zerolog.Event, _ zerolog.Level, message string) {
-			if message == deafProxy {
+			if message == acceptErrorMessage {
 				w.lost(&cluster.Lost{What: "a proxy between a client and a server stopped accepting connections"})
 			}
 		}))

@@ -136,10 +136,10 @@ func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 // TestAFaultMeetsAServerThatDied: that it is killed again excuses nothing.
 func TestAFaultMeetsAServerThatDied(t *testing.T) {
 	s := &foreignServer{done: make(chan struct{})}
-	l := &life{server: s}
+	l := &serverRun{server: s}
 	s.gone("it died", nil)
 	l.expectEnd()
-	if !l.diedAlone() {
+	if !l.exitedUnexpectedly() {
 		t.Error("a death was excused by what came after it")
 	}
 }
@@ -271,7 +271,7 @@ func TestAnExistingServerThatDies(t *testing.T) {
 	begin := time.Now()
 	must(t, cmd.Process.Kill())
 	l.await(t, "the server at "+addr+" stopped answering", "refused")
-	needs.Within(t, "noticing the loss", time.Since(begin), silence)
+	needs.Within(t, "noticing the loss", time.Since(begin), maxSilence)
 	w.cfg.KeyMark = "" // nobody is there to remove keys from
 }
 
@@ -283,7 +283,7 @@ func TestAnExistingServerThatHangs(t *testing.T) {
 	stop(syscall.SIGSTOP)
 	time.Sleep(1300 * time.Millisecond) // more than one question goes unanswered for
 	stop(syscall.SIGCONT)
-	time.Sleep(silence)
+	time.Sleep(maxSilence)
 	if all := l.all(); len(all) > 0 {
 		t.Errorf("of a short silence is told: %q", all)
 	}
@@ -308,7 +308,7 @@ func TestAnExistingServerThatIsReplaced(t *testing.T) {
 	start(t, cluster.Single, 1, 1, func(c *Config) {
 		c.OnLost, c.Existing, c.KeyMark = l.add, []Existing{{Addr: r.Addr()}}, "holdfast:test:"
 	})
-	time.Sleep(2 * lookEvery) // it has been asked
+	time.Sleep(2 * healthCheckEvery) // it has been asked
 	leads.Store(&second)
 	must(t, old.Process.Kill())
 	l.await(t, "the server at "+r.Addr()+" was replaced or restarted")

@@ -10,10 +10,10 @@ import (
 // ExceedMemory implements [cluster.MemoryLimiter].
 func (w *World) ExceedMemory(ctx context.Context, name, policy string) (evicted bool, err error) {
 	err = w.onNode(ctx, "exceed the memory limit of", name, func(n *node) (err error) {
-		if n.direct == nil || !n.runs.can(cluster.CanExceedMemory) {
+		if n.direct == nil || !n.serverKind.can(cluster.CanExceedMemory) {
 			return cluster.ErrUnsupported
 		}
-		if n.server != nil && !n.stalled && !n.outOfReach() {
+		if n.server != nil && !n.stalled && !n.isUnreachable() {
 			evicted, err = redisadmin.ExceedMemory(ctx, n.direct, policy)
 		}
 		return err

@@ -47,38 +47,38 @@ type software interface {
 
 // node is one server.
 type node struct {
-	w     *World
-	name  string
-	runs  software
-	addr  string            // of the port that clients dial
-	addrs map[string]string // of every port, by its name
-	dir   string
-	home  string // a directory outside the world's that contains dir; empty for none
-	clock *clock
+	w          *World
+	name       string
+	serverKind software
+	addr       string            // of the port that clients dial
+	addrs      map[string]string // of every port, by its name
+	dir        string
+	home       string // a directory outside the world's that contains dir; empty for none
+	clock      *clock
 
 	// Of a Redis node only.
 	direct *redis.Client // bypasses the proxies
 	// fixedPeriods is set for a sentinel whose ping period could not be shortened.
-	patient bool
-	own     sync.Map // local addresses (string) of direct's connections
+	fixedPeriods bool
+	own          sync.Map // local addresses (string) of direct's connections
 
 	serving atomic.Pointer[Server] // nil until it answers, and while killed
 
-	mu      sync.Mutex // serializes the operations on this node
-	server  Server     // nil while killed
-	life    *life      // of server
-	stalled bool
-	off     bool // from the network
-	closed  bool // the world is closing: nothing may be started
+	mu           sync.Mutex // serializes the operations on this node
+	server       Server     // nil while killed
+	currentRun   *serverRun // of server
+	stalled      bool
+	disconnected bool // from the network
+	closed       bool // the world is closing: nothing may be started
 }
 
 // newNode creates a node whose first port is port.
 func newNode(w *World, name string, k software, port int) (*node, error) {
-	n := &node{w: w, name: name, runs: k, addrs: make(map[string]string), dir: filepath.Join(w.cfg.Dir, name)}
+	n := &node{w: w, name: name, serverKind: k, addrs: make(map[string]string), dir: filepath.Join(w.cfg.Dir, name)}
 	for i, p := range k.ports() {
-		apart := i * portsApart
+		apart := i * portSpacing
 		if p == busPort {
-			apart = busApart
+			apart = busPortOffset
 		}
 		n.addrs[p] = net.JoinHostPort(w.place.Host(name), strconv.Itoa(port+apart))
 	}
@@ -114,11 +114,11 @@ func (n *node) start(ctx context.Context) error {
 	if err := n.clock.beforeStart(time.Now()); err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
-	p, err := n.runs.program(ctx, n)
+	p, err := n.serverKind.program(ctx, n)
 	if err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
-	if n.runs.can(cluster.CanJumpClock) {
+	if n.serverKind.can(cluster.CanJumpClock) {
 		p.Env = append(p.Env, n.clock.env(n.w.place.Preload())...)
 	}
 	if n.server, err = n.w.place.Start(ctx, p); err != nil {
@@ -130,7 +130,7 @@ func (n *node) start(ctx context.Context) error {
 		return err
 	}
 	n.serving.Store(new(n.server))
-	if err := n.runs.started(ctx, n); err != nil {
+	if err := n.serverKind.started(ctx, n); err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
 	return n.disconnectAgain(ctx)
@@ -140,11 +140,11 @@ func (n *node) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startBound)
 	defer cancel()
 	for {
-		err := n.runs.probe(n)
+		err := n.serverKind.probe(n)
 		if err == nil {
 			return nil
 		}
-		if over(n.server) {
+		if hasExited(n.server) {
 			return fmt.Errorf("node %s exited during startup (%w): %s", n.name, n.server.Err(), n.logTail())
 		}
 		if ctxErr := wait.For(ctx, 2*time.Millisecond); ctxErr != nil {
@@ -171,7 +171,7 @@ func (n *node) kill(ctx context.Context) error {
 		return nil
 	}
 	n.serving.Store(nil)
-	n.life.expectEnd()
+	n.currentRun.expectEnd()
 	if err := n.server.End(ctx); err != nil {
 		return err
 	}
@@ -213,7 +213,7 @@ func (w *World) onNode(ctx context.Context, what, name string, f func(n *node) e
 var errDown = errors.New("the node is not running")
 
 // up reports whether the server is running and not stalled. The caller holds n.mu.
-func (n *node) up() bool { return n.server != nil && !n.stalled && !over(n.server) }
+func (n *node) up() bool { return n.server != nil && !n.stalled && !hasExited(n.server) }
 
 // answering returns [node.up] once any operation in progress on the node has finished.
 func (w *World) answering(name string) bool {
@@ -249,7 +249,7 @@ func (w *World) Kill(ctx context.Context, name string) error {
 // restarted. In a replicated cluster, a node other than the primary comes back as a replica. Restart
 // does not wait until it is in sync, since a cut may prevent that.
 func (w *World) Restart(ctx context.Context, name string, data cluster.Data) error {
-	if data != cluster.Keep && (data != cluster.Lose || w.layout.keeps) {
+	if data != cluster.Keep && (data != cluster.Lose || w.layout.needsData) {
 		return fmt.Errorf("restart node %s with data %q: %w", name, data, cluster.ErrUnsupported)
 	}
 	return w.onNode(ctx, "restart", name, func(n *node) error {
@@ -272,7 +272,7 @@ func (w *World) Restart(ctx context.Context, name string, data cluster.Data) err
 // loseData deletes the node's files, except those that its software keeps.
 func (n *node) loseData() error {
 	var kept []string
-	if k, ok := n.runs.(interface{ keeps() []string }); ok {
+	if k, ok := n.serverKind.(interface{ keeps() []string }); ok {
 		kept = k.keeps()
 	}
 	files, err := os.ReadDir(n.dir)
@@ -322,7 +322,7 @@ func (w *World) Flush(ctx context.Context, name string, scriptsOnly bool) error 
 		if n.direct == nil {
 			return cluster.ErrUnsupported
 		}
-		if n.server == nil || n.stalled || n.outOfReach() {
+		if n.server == nil || n.stalled || n.isUnreachable() {
 			return errDown
 		}
 		if scriptsOnly {

@@ -70,7 +70,7 @@ type Server interface {
 }
 
 // hasExited reports whether a server has exited.
-func over(s Server) bool {
+func hasExited(s Server) bool {
 	select {
 	case <-s.Done():
 		return true

@@ -18,7 +18,7 @@ import (
 // A sentinel closes the connections of a node that it reconfigures, including the trace's, so the trace
 // usually sees the new role when it reconnects a few milliseconds later. No client knows the new primary
 // by then: the sentinels announce it once the node has confirmed its role, up to a second later.
-func (tr *tracer) turn(role string, shown time.Time) {
+func (tr *tracer) setRole(role string, shown time.Time) {
 	was := tr.role
 	tr.role = role
 	switch {
@@ -32,7 +32,7 @@ func (tr *tracer) turn(role string, shown time.Time) {
 }
 
 // handleReplicaOf updates the node's role if c is a REPLICAOF.
-func (tr *tracer) takeTurn(c keyspace.Command) {
+func (tr *tracer) handleReplicaOf(c keyspace.Command) {
 	const args = 3
 	if (c.Name != "REPLICAOF" && c.Name != "SLAVEOF") || len(c.Args) != args || !tr.trace.w.layout.elects {
 		return
@@ -41,7 +41,7 @@ func (tr *tracer) takeTurn(c keyspace.Command) {
 	if strings.EqualFold(c.Args[1], "NO") && strings.EqualFold(c.Args[2], "ONE") {
 		role = redisadmin.Master
 	}
-	tr.turn(role, c.Shown)
+	tr.setRole(role, c.Shown)
 }
 
 // askRole queries the node's role in topologies with elections, and returns "" in others.

@@ -95,7 +95,7 @@ func (redisServer) probe(n *node) error { return n.ping() }
 // started calibrates the clock. If clients may already be running, that is deferred until the rate has
 // to change; see [clock.calibrate].
 func (redisServer) started(ctx context.Context, n *node) error {
-	if n.w.place.Preload() == "" || n.w.booted.Load() && n.clock.runsRight() {
+	if n.w.place.Preload() == "" || n.w.booted.Load() && n.clock.hasNormalRate() {
 		return nil
 	}
 	return n.clock.calibrate(ctx, n.direct)
@@ -106,12 +106,12 @@ func (redisServer) can(cluster.Ability) bool { return true }
 // startupDialTimeout bounds a dial to a server that is starting. A server with its own address does not
 // refuse connections before it is up, so a dial that began slightly too early would wait for a TCP
 // retransmission.
-const knock = 100 * time.Millisecond
+const startupDialTimeout = 100 * time.Millisecond
 
 // ping sends a PING over a raw connection. A pool caches dial failures for a while, and would notice the
 // server late.
 func (n *node) ping() error {
-	c, err := net.DialTimeout("tcp", n.addr, knock)
+	c, err := net.DialTimeout("tcp", n.addr, startupDialTimeout)
 	if err != nil {
 		return err
 	}

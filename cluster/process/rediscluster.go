@@ -22,7 +22,7 @@ var _ software = clusterServer{}
 const (
 	busPort = "bus"
 	// busPortOffset is the distance between the two ports. It is configurable only from Redis 7.
-	busApart = 10000
+	busPortOffset = 10000
 )
 
 func (clusterServer) ports() []string { return []string{redisPort, busPort} }

@@ -106,7 +106,7 @@ func (w *World) Promote(ctx context.Context, name string) error {
 	}
 	var old string
 	err := w.onNode(ctx, "promote", name, func(n *node) error {
-		if n.server == nil || n.stalled || n.outOfReach() {
+		if n.server == nil || n.stalled || n.isUnreachable() {
 			return errDown
 		}
 		if err := n.direct.ReplicaOf(ctx, "NO", "ONE").Err(); err != nil {
@@ -119,7 +119,7 @@ func (w *World) Promote(ctx context.Context, name string) error {
 		var errs []error
 		for _, client := range w.clientNames {
 			p := w.proxies[cluster.Link{From: client, To: cluster.Primary}]
-			errs = append(errs, p.Retarget(name, w.way(n, redisPort), !w.isReset(client, name)))
+			errs = append(errs, p.Retarget(name, w.upstreamAddr(n, redisPort), !w.isReset(client, name)))
 		}
 		return errors.Join(errs...)
 	})
@@ -139,7 +139,7 @@ func (w *World) Promote(ctx context.Context, name string) error {
 // restarts, and one that is stalled or unreachable stays with the old one.
 func (w *World) follow(ctx context.Context, name string) error {
 	return w.onNode(ctx, "turn to the new primary", name, func(n *node) error {
-		if n.server == nil || n.stalled || n.outOfReach() {
+		if n.server == nil || n.stalled || n.isUnreachable() {
 			return nil
 		}
 		host, port, err := net.SplitHostPort(w.masterOf(name))

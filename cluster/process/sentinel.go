@@ -31,8 +31,8 @@ const bootDownAfter = startBound
 // slowRecoveryBound is for sentinels with fixed periods, which poll its role every ten seconds and
 // demote it after two reports at least eight seconds apart.
 const (
-	settled        = 20 * time.Second
-	patientSettled = 50 * time.Second
+	recoveryBound     = 20 * time.Second
+	slowRecoveryBound = 50 * time.Second
 )
 
 // watchedServer is a Redis node monitored by sentinels. It stores its primary in its configuration file,
@@ -159,7 +159,7 @@ func (sentinelServer) started(ctx context.Context, n *node) error {
 		return err
 	}
 	n.w.cfg.Log.Debug("the sentinel did not apply the configured periods", "node", n.name, "err", err)
-	n.patient = true
+	n.fixedPeriods = true
 	return nil
 }
 
@@ -171,7 +171,7 @@ func (w *World) arm(ctx context.Context) error {
 	w.wg.Go(w.watchSentinels)
 	return each(w.witnessNames, func(name string) error {
 		n := w.nodes[name]
-		after := redisadmin.DownAfter(slices.Index(w.witnessNames, name), n.patient)
+		after := redisadmin.DownAfter(slices.Index(w.witnessNames, name), n.fixedPeriods)
 		err := n.direct.Do(ctx, "SENTINEL", "SET", MasterName, "down-after-milliseconds", after.Milliseconds()).Err()
 		if err != nil {
 			return fmt.Errorf("sentinel %s: %w", name, err)
@@ -205,10 +205,10 @@ func (w *World) AwaitWhole(ctx context.Context) error {
 	if !w.layout.elects {
 		return nil
 	}
-	bound, tilt := settled, time.Duration(0)
+	bound, tilt := recoveryBound, time.Duration(0)
 	for _, name := range w.witnessNames {
-		if w.nodes[name].patient {
-			bound = patientSettled
+		if w.nodes[name].fixedPeriods {
+			bound = slowRecoveryBound
 		}
 		if w.inTilt(ctx, name) {
 			tilt = redisadmin.TiltPeriod // it reconfigures no node in TILT mode

@@ -15,7 +15,7 @@ import (
 func (tr *tracer) connected(ctx context.Context) error {
 	first := tr.connections == 0
 	found := make(keyspace.Space)
-	names, err := tr.whoIsThere(ctx)
+	names, err := tr.connectionNames(ctx)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func (tr *tracer) connected(ctx context.Context) error {
 	now := tr.node.clock.shows()
 	tr.names = names
 	tr.stream.Reset(found, now, mark)
-	tr.turn(role, now)
+	tr.setRole(role, now)
 	tr.connections++
 	return nil
 }
@@ -57,7 +57,7 @@ func (tr *tracer) snapshot(ctx context.Context) (keyspace.Space, error) {
 
 // connectionNames returns the client names, by address, of connections that were opened before the trace
 // connected, as happens after a restart.
-func (tr *tracer) whoIsThere(ctx context.Context) (map[string]string, error) {
+func (tr *tracer) connectionNames(ctx context.Context) (map[string]string, error) {
 	list, err := tr.node.direct.ClientList(ctx).Result()
 	if err != nil {
 		return nil, err

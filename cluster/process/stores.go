@@ -28,9 +28,9 @@ type storeServer struct {
 	// describe returns the command that starts a node's server.
 	describe func(n *node) (programs.Command, error)
 	// standalone is set if its readiness does not depend on peers.
-	alone bool
+	standalone bool
 	// usesFaketime is set if libfaketime can move its clock.
-	jumps bool
+	usesFaketime bool
 	// forks is set if its processes leave its process group.
 	forks bool
 	// user is the user to run it as if this process is root.
@@ -123,7 +123,7 @@ func (s storeServer) probe(n *node) error {
 		var d net.Dialer
 		return d.DialContext(ctx, "tcp", n.addr)
 	}
-	if s.alone || !n.w.booted.Load() {
+	if s.standalone || !n.w.booted.Load() {
 		return cmd.Ready(ctx, dial)
 	}
 	c, err := dial(ctx)
@@ -141,7 +141,7 @@ func (s storeServer) can(a cluster.Ability) bool {
 	case cluster.CanRestartKept:
 		return true
 	case cluster.CanJumpClock:
-		return s.jumps
+		return s.usesFaketime
 	}
 	return false
 }
@@ -193,7 +193,7 @@ func zookeeperServer() storeServer {
 
 // postgresServer is a PostgreSQL server. Its wall clock is controlled by libfaketime.
 func postgresServer() storeServer {
-	return storeServer{alone: true, jumps: true, forks: true, user: programs.PostgresUser, describe: func(n *node) (programs.Command, error) {
+	return storeServer{standalone: true, usesFaketime: true, forks: true, user: programs.PostgresUser, describe: func(n *node) (programs.Command, error) {
 		return programs.Postgres{Dir: n.dir, Listen: n.addr}.Command()
 	}}
 }

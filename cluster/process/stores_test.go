@@ -32,7 +32,7 @@ func startStore(t *testing.T, topology cluster.Topology, nodes int) *World {
 // ready asks a node through a client's own proxy.
 func ready(w *World, client, name string, limit time.Duration) error {
 	n := w.nodes[name]
-	cmd, err := n.runs.(storeServer).describe(n)
+	cmd, err := n.serverKind.(storeServer).describe(n)
 	if err != nil {
 		return err
 	}

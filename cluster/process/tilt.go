@@ -14,12 +14,12 @@ const tiltEvery = 250 * time.Millisecond
 
 // missedFailover records a failover that was due but that the sentinels skipped because they were in
 // TILT mode.
-type unattended struct {
+type missedFailover struct {
 	mu  sync.Mutex
 	why string
 }
 
-func (u *unattended) set(why string) {
+func (u *missedFailover) set(why string) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.why = why

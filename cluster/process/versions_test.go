@@ -51,7 +51,7 @@ func TestVersions(t *testing.T) {
 			must(t, w.Kill(t.Context(), "n1"))
 			within(t, 10*time.Second, "a promotion", func() bool { return len(p.all()) == 1 })
 			must(t, w.Restart(t.Context(), "n1", cluster.Keep))
-			if !w.nodes["s1"].patient { // those take up to a minute
+			if !w.nodes["s1"].fixedPeriods { // those take up to a minute
 				must(t, w.AwaitWhole(t.Context()))
 			}
 		})

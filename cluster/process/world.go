@@ -44,15 +44,15 @@ type World struct {
 	proxies map[cluster.Link]*proxies.Proxy // by dialer and the endpoint it dials
 	primary string
 
-	junctions map[string]*junction      // by endpoint
-	doors     map[string]*proxies.Relay // by server and port
+	junctions  map[string]*junction      // by endpoint
+	portRelays map[string]*proxies.Relay // by server and port
 
 	clientMu sync.Mutex
 	clients  map[string]*children.Child
 	closing  bool
 
 	trace  *trace // nil without OnServer
-	tilted unattended
+	tilted missedFailover
 
 	booted atomic.Bool // all servers have served once
 
@@ -80,9 +80,9 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 		cfg: cfg, place: cfg.Place, spawn: children.NewSpawner(),
 		nodes: make(map[string]*node), resource: make(map[string]*resourceServer),
 		proxies: make(map[cluster.Link]*proxies.Proxy), clients: make(map[string]*children.Child),
-		junctions: make(map[string]*junction), doors: make(map[string]*proxies.Relay), primary: cluster.NodeName(1),
+		junctions: make(map[string]*junction), portRelays: make(map[string]*proxies.Relay), primary: cluster.NodeName(1),
 	}
-	w.toxi = proxies.NewToxiServer(w.deafness())
+	w.toxi = proxies.NewToxiServer(w.toxiproxyLogger())
 	w.layout, _ = cfg.layout() // check has found it
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	if err := w.start(ctx); err != nil {
@@ -230,7 +230,7 @@ const (
 	nodePort  = 17701 // of n1, and so on
 
 	// portSpacing is the distance between the ports of one node.
-	portsApart = 100
+	portSpacing = 100
 )
 
 var hostsTried atomic.Uint32
@@ -400,7 +400,7 @@ func (w *World) close() error {
 	for _, p := range w.proxies {
 		errs = append(errs, p.Close())
 	}
-	for _, d := range w.doors {
+	for _, d := range w.portRelays {
 		errs = append(errs, d.Close())
 	}
 	for _, r := range w.resource {

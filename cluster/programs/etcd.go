@@ -101,7 +101,7 @@ func milliseconds(d, otherwise time.Duration) string {
 
 // etcdReady queries /health, which succeeds once the member knows a leader and a quorum read works.
 func etcdReady(ctx context.Context, dial Dial) error {
-	return talk(ctx, dial, func(conn net.Conn) error {
+	return withConn(ctx, dial, func(conn net.Conn) error {
 		if _, err := io.WriteString(conn, "GET /health HTTP/1.1\r\nHost: etcd\r\nConnection: close\r\n\r\n"); err != nil {
 			return err
 		}

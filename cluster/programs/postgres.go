@@ -108,7 +108,7 @@ func (p Postgres) Data() string { return filepath.Join(p.Dir, "data") }
 // "Message Flow" and "Message Formats" of PostgreSQL's documentation; 196608 is version 3.0 of the
 // protocol.
 func postgresReady(ctx context.Context, dial Dial) error {
-	return talk(ctx, dial, func(conn net.Conn) error {
+	return withConn(ctx, dial, func(conn net.Conn) error {
 		words := "user\x00" + PostgresUser + "\x00database\x00postgres\x00\x00"
 		hello := binary.BigEndian.AppendUint32(nil, uint32(8+len(words)))
 		hello = binary.BigEndian.AppendUint32(hello, 196608)

@@ -64,7 +64,7 @@ type Member struct {
 }
 
 // withConn opens a connection, calls f and closes it. The context's deadline bounds f's reads and writes.
-func talk(ctx context.Context, dial Dial, f func(net.Conn) error) error {
+func withConn(ctx context.Context, dial Dial, f func(net.Conn) error) error {
 	conn, err := dial(ctx)
 	if err != nil {
 		return err

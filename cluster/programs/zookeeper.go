@@ -125,7 +125,7 @@ func (z ZooKeeper) config() (string, error) {
 
 // zookeeperReady sends srvr, whose reply includes a mode only while the server is serving.
 func zookeeperReady(ctx context.Context, dial Dial) error {
-	return talk(ctx, dial, func(conn net.Conn) error {
+	return withConn(ctx, dial, func(conn net.Conn) error {
 		if _, err := io.WriteString(conn, "srvr"); err != nil {
 			return err
 		}

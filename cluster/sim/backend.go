@@ -98,7 +98,7 @@ func (p *Peer) receive(chunk string, by []uintptr) {
 			r.Name = upper(args[0])
 		}
 		if !p.released {
-			r.Strike = p.struck(r.Name)
+			r.Strike = p.strikeFor(r.Name)
 		}
 		p.released = false
 		switch {
@@ -135,7 +135,7 @@ func (p *Peer) ended() bool {
 }
 
 // strikeFor returns the strike that hits a request. The commands of a transaction count at its EXEC.
-func (p *Peer) struck(name string) (strike *cluster.Strike) {
+func (p *Peer) strikeFor(name string) (strike *cluster.Strike) {
 	names := append(p.queued, name)
 	switch {
 	case name == "MULTI":
@@ -148,7 +148,7 @@ func (p *Peer) struck(name string) (strike *cluster.Strike) {
 		return nil
 	}
 	for _, name := range names {
-		if s := p.conn.w.struck(p.Client(), p.conn.up.id.To, name); strike == nil {
+		if s := p.conn.w.strikeFor(p.Client(), p.conn.up.id.To, name); strike == nil {
 			strike = s
 		}
 	}
@@ -186,5 +186,5 @@ func (w *World) Dial(ctx context.Context, client, server string) (net.Conn, erro
 func Refuses(reply, name string, args []string) bool {
 	c, _ := find(name, args)
 	script := strings.HasPrefix(name, "EVAL") || strings.HasPrefix(name, "FCALL")
-	return moods[moodOf(reply)].refuses(order{name: name, own: c.flags, some: c.flags, every: c.flags, keyed: len(c.keys(name, args)) > 0, script: script})
+	return errorStates[errorStateOf(reply)].refuses(requestTraits{name: name, own: c.flags, some: c.flags, every: c.flags, keyed: len(c.keys(name, args)) > 0, script: script})
 }

@@ -18,24 +18,24 @@ import (
 //
 // Waiters are served in order of arrival.
 type waiter struct {
-	s     *nodeSession
-	name  string
-	args  []string
-	keys  []string
-	until int64           // deadline on the node's wall clock in ms; 0 for none
-	blow  *cluster.Strike // hit the request, and is yet to be applied to the reply
+	s             *nodeSession
+	name          string
+	args          []string
+	keys          []string
+	until         int64           // deadline on the node's wall clock in ms; 0 for none
+	pendingStrike *cluster.Strike // hit the request, and is yet to be applied to the reply
 	// For WAIT: the number of replicas that must acknowledge change.
 	replicas int
 	change   int64
 }
 
 // blockingKeyTypes maps each blocking command to the type of key that it pops from.
-var blocks = map[string]string{
+var blockingKeyTypes = map[string]string{
 	"BLPOP": "list", "BRPOP": "list", "BLMOVE": "list", "BRPOPLPUSH": "list", "BZPOPMIN": "zset", "BZPOPMAX": "zset",
 }
 
 // blockingPop replies at once if it can, and otherwise blocks. Inside a transaction it never blocks.
-func (n *node) blockingPop(peer *asker, args []string, _ bool) {
+func (n *node) blockingPop(peer *replyWriter, args []string, _ bool) {
 	name := strings.ToUpper(args[0])
 	keys := args[1 : len(args)-1]
 	if name == "BLMOVE" || name == "BRPOPLPUSH" {
@@ -53,7 +53,7 @@ func (n *node) blockingPop(peer *asker, args []string, _ bool) {
 	for _, key := range keys {
 		switch kind := n.db.Type(key); kind {
 		case "":
-		case blocks[name]:
+		case blockingKeyTypes[name]:
 			n.pop(peer, name, args, key)
 			return
 		default:
@@ -96,7 +96,7 @@ func (n *node) timeout(s string, unit time.Duration) (until int64, problem strin
 }
 
 // pop removes an element from a non-empty key.
-func (n *node) pop(peer *asker, name string, args []string, key string) {
+func (n *node) pop(peer *replyWriter, name string, args []string, key string) {
 	plain := name[1:] // LPOP for BLPOP
 	switch name {
 	case "BLMOVE", "BRPOPLPUSH":
@@ -104,11 +104,11 @@ func (n *node) pop(peer *asker, name string, args []string, key string) {
 			fail(peer, errWrongType)
 			return
 		}
-		n.passOn(peer, plain, append([]string{plain}, args[1:len(args)-1]...), args[1:3])
+		n.delegate(peer, plain, append([]string{plain}, args[1:len(args)-1]...), args[1:3])
 		return
 	case "BZPOPMIN", "BZPOPMAX":
 		member, score := n.extreme(key, name == "BZPOPMAX")
-		n.passOn(n.nobody, plain, []string{plain, key}, []string{key})
+		n.delegate(n.discardWriter, plain, []string{plain, key}, []string{key})
 		peer.WriteLen(3)
 		peer.WriteBulk(key)
 		peer.WriteBulk(member)
@@ -120,7 +120,7 @@ func (n *node) pop(peer *asker, name string, args []string, key string) {
 	if name == "BRPOP" {
 		value = list[len(list)-1]
 	}
-	n.passOn(n.nobody, plain, []string{plain, key}, []string{key})
+	n.delegate(n.discardWriter, plain, []string{plain, key}, []string{key})
 	peer.WriteLen(2)
 	peer.WriteBulk(key)
 	peer.WriteBulk(value)
@@ -143,7 +143,7 @@ func (n *node) extreme(key string, last bool) (member string, score float64) {
 func (n *node) hold(w *waiter) {
 	n.waiting = append(n.waiting, w)
 	w.s.waits, w.s.blocked = w, true
-	w.s.kept.Store(true)
+	w.s.hasState.Store(true)
 }
 
 // wake serves the waiters on keys that the last request filled. Serving them may fill more keys.
@@ -153,31 +153,31 @@ func (n *node) wake() {
 		n.ready = n.ready[1:]
 		for _, w := range slices.Clone(n.waiting) {
 			n.use(id.db)
-			if w.s.db == id.db && slices.Contains(w.keys, id.name) && n.db.Type(id.name) == blocks[w.name] {
-				n.answer(w, func(peer *asker) { n.pop(peer, w.name, w.args, id.name) })
+			if w.s.db == id.db && slices.Contains(w.keys, id.name) && n.db.Type(id.name) == blockingKeyTypes[w.name] {
+				n.answer(w, func(peer *replyWriter) { n.pop(peer, w.name, w.args, id.name) })
 			}
 		}
 	}
 }
 
 // answer ends a wait with a reply.
-func (n *node) answer(w *waiter, write func(peer *asker)) {
+func (n *node) answer(w *waiter, write func(peer *replyWriter)) {
 	s := w.s
 	n.use(s.db)
 	n.called = n.ids(n.called[:0], keysOf(w.name, w.args))
 	write(s.peer)
 	s.peer.Flush()
-	p := parcel{to: s, b: slices.Clone(s.out.Bytes()), goOn: len(s.in) > 0}
+	p := outputChunk{to: s, b: slices.Clone(s.out.Bytes()), resumeInput: len(s.in) > 0}
 	s.out.Reset()
 	n.traceCalled(s, w.name, p.b)
 	n.release(s)
-	if w.blow != nil {
-		switch w.blow.Deed {
+	if w.pendingStrike != nil {
+		switch w.pendingStrike.Deed {
 		case cluster.LoseReply:
-			p.b, p.end, p.goOn = nil, true, false
-			s.over()
+			p.b, p.end, p.resumeInput = nil, true, false
+			s.cleanUp()
 		case cluster.DelayReply:
-			p.late = w.blow.By
+			p.late = w.pendingStrike.By
 		}
 	}
 	n.post(p)
@@ -194,7 +194,7 @@ func (n *node) release(s *nodeSession) {
 
 // timeOutWaiters answers the waiters whose deadline is strictly before ms on the node's wall clock, so
 // clock jumps affect them.
-func (n *node) giveUp(ms int64) {
+func (n *node) timeOutWaiters(ms int64) {
 	var late []*waiter
 	for _, w := range n.waiting {
 		if w.until != 0 && w.until < ms {
@@ -203,6 +203,6 @@ func (n *node) giveUp(ms int64) {
 	}
 	slices.SortStableFunc(late, func(a, b *waiter) int { return int(a.until - b.until) })
 	for _, w := range late {
-		n.answer(w, w.nothing)
+		n.answer(w, w.writeFinalReply)
 	}
 }

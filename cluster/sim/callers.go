@@ -15,7 +15,7 @@ import (
 // The stack travels with the bytes to the node, and with the command into the trace.
 
 // maxCallers is the number of frames recorded for a Write. A client library takes about 15 of them.
-const deepest = 64
+const maxCallers = 64
 
 // callers returns the program counters of a Write's callers, innermost first, or nil if they are not
 // being recorded.
@@ -23,7 +23,7 @@ func (c *conn) callers() []uintptr {
 	if c.w.cfg.OnCallers == nil || c.sess.resource != nil {
 		return nil
 	}
-	var all [deepest]uintptr
+	var all [maxCallers]uintptr
 	calls := slices.Clone(all[:runtime.Callers(3, all[:])])
 	if c.w.cfg.OnWrite != nil {
 		c.w.cfg.OnWrite(c.up.id.From, calls)
@@ -35,11 +35,11 @@ func (c *conn) callers() []uintptr {
 // many requests in one Write, and a long request spans many Writes.
 type senders struct {
 	received int
-	writes   []written // those whose bytes have not all been consumed
+	writes   []writeRecord // those whose bytes have not all been consumed
 }
 
 // writeRecord describes a Write: the stream offset at which it ends, and its callers.
-type written struct {
+type writeRecord struct {
 	end int
 	by  []uintptr
 }
@@ -47,7 +47,7 @@ type written struct {
 func (s *senders) add(size int, by []uintptr) {
 	if by != nil {
 		s.received += size
-		s.writes = append(s.writes, written{s.received, by})
+		s.writes = append(s.writes, writeRecord{s.received, by})
 	}
 }
 

@@ -12,14 +12,14 @@ import (
 
 // hasListeners reports whether anything observes changes. For most locks nothing does, and the work in
 // this file is skipped.
-func (n *node) heard() bool {
+func (n *node) hasListeners() bool {
 	return len(n.trackers) > 0 || len(n.waiting) > 0 || n.notices != "" && len(n.subscriptions) > 0 ||
 		slices.ContainsFunc(n.databases, func(db *database) bool { return len(db.watchers) > 0 })
 }
 
 // changed reports a change to key under Redis's name for the event.
 func (n *node) changed(key, event string) {
-	if !n.heard() {
+	if !n.hasListeners() {
 		return
 	}
 	n.touch(key)
@@ -50,24 +50,24 @@ func (n *node) aliveOr(event, key string) string {
 }
 
 // alwaysModifies are the commands that count as a change even if they leave the key as it was.
-var stirring = map[string]bool{
+var alwaysModifies = map[string]bool{
 	"HSET": true, "HMSET": true, "HINCRBYFLOAT": true, "INCRBYFLOAT": true, "APPEND": true, "SETBIT": true, "LSET": true, "LTRIM": true,
 	"LMOVE": true, "RPOPLPUSH": true,
 }
 
 // dispatch runs a command in miniredis and reports the changes that it made.
-func (n *node) dispatch(peer *asker, name string, args, keys []string) {
-	if n.setRight(peer, name, args) {
+func (n *node) dispatch(peer *replyWriter, name string, args, keys []string) {
+	if n.overrideMiniredis(peer, name, args) {
 		return
 	}
-	run := n.ask
+	run := n.runMiniredis
 	if peer.Resp3 && (name == "SPOP" && len(args) == 3 || name == "LMPOP") {
 		run = n.inResp3
 	}
 	if name[0] == 'Z' {
-		run = func(peer *asker, args []string) { n.zset(peer, name, args) }
+		run = func(peer *replyWriter, args []string) { n.zset(peer, name, args) }
 	}
-	if !n.heard() || shapes[name].flags&write == 0 {
+	if !n.hasListeners() || commandSpecs[name].flags&write == 0 {
 		run(peer, args)
 		return
 	}
@@ -91,14 +91,14 @@ func (n *node) dispatch(peer *asker, name string, args, keys []string) {
 		} else if slices.Index(keys, key) < i {
 			continue // it was named twice
 		}
-		n.compare(name, args, keys[i], i, before[i])
+		n.notifyIfChanged(name, args, keys[i], i, before[i])
 	}
 }
 
 // notifyIfChanged reports what a command did to its i-th key.
-func (n *node) compare(name string, args []string, key string, i int, was keyState) {
+func (n *node) notifyIfChanged(name string, args []string, key string, i int, was keyState) {
 	is := n.stateOf(key)
-	if !stirring[name] && reflect.DeepEqual(was, is) || was.kind == "" && is.kind == "" {
+	if !alwaysModifies[name] && reflect.DeepEqual(was, is) || was.kind == "" && is.kind == "" {
 		return
 	}
 	n.changed(key, eventOf(name, args, i))

@@ -14,7 +14,7 @@ var clientTypes = []string{"normal", "pubsub", "master", "replica", "slave"}
 func (n *node) connections() []*nodeSession {
 	// The end of a connection is sent to the node only if the node keeps something for it.
 	n.connected = slices.DeleteFunc(n.connected, func(s *nodeSession) bool {
-		return s != n.session && !s.kept.Load() && s.closed != nil && s.closed()
+		return s != n.session && !s.hasState.Load() && s.closed != nil && s.closed()
 	})
 	return slices.Clone(n.connected)
 }
@@ -27,7 +27,7 @@ func (n *node) clientType(s *nodeSession) string {
 }
 
 // clientList is CLIENT LIST. It has the fields that describe a connection, not its buffers.
-func (n *node) clientList(peer *asker, args []string) {
+func (n *node) clientList(peer *replyWriter, args []string) {
 	wanted := ""
 	switch {
 	case len(args) == 2:
@@ -60,7 +60,7 @@ func (n *node) clientList(peer *asker, args []string) {
 }
 
 // clientKill is CLIENT KILL with the filters ID and TYPE. It skips the caller, as Redis does by default.
-func (n *node) clientKill(peer *asker, args []string) {
+func (n *node) clientKill(peer *replyWriter, args []string) {
 	victims := slices.DeleteFunc(n.connections(), func(s *nodeSession) bool { return s == n.session })
 	for filter := range slices.Chunk(args[2:], 2) {
 		word := strings.ToUpper(filter[0])
@@ -83,8 +83,8 @@ func (n *node) clientKill(peer *asker, args []string) {
 		}
 	}
 	for _, s := range victims {
-		s.over()
-		n.post(parcel{to: s, end: true})
+		s.cleanUp()
+		n.post(outputChunk{to: s, end: true})
 	}
 	peer.WriteInt(len(victims))
 }

@@ -15,7 +15,7 @@ import (
 
 // combination is a parsed request for a set operation.
 type combination struct {
-	deed       string // UNION, INTER or DIFF
+	operation  string // UNION, INTER or DIFF
 	into       string // destination key; empty if the result is returned
 	ofSets     bool
 	cardinal   bool // only the cardinality is returned
@@ -27,7 +27,7 @@ type combination struct {
 }
 
 // combine implements ZUNION, ZINTERSTORE, SDIFF and related commands.
-func (n *node) combine(peer *asker, args []string) {
+func (n *node) combine(peer *replyWriter, args []string) {
 	name := strings.ToUpper(args[0])
 	c := combination{ofSets: name[0] == 'S', aggregate: "SUM"}
 	rest := args[1:]
@@ -35,7 +35,7 @@ func (n *node) combine(peer *asker, args []string) {
 	if stored {
 		c.into, rest = rest[0], rest[1:]
 	}
-	c.deed, c.cardinal = strings.CutSuffix(op, "CARD")
+	c.operation, c.cardinal = strings.CutSuffix(op, "CARD")
 	problem := ""
 	if c.ofSets {
 		c.keys = rest
@@ -78,7 +78,7 @@ func (n *node) parseCombination(c *combination, name string, args []string) (pro
 			return errWrongType
 		}
 	}
-	weighs := c.deed != "DIFF" && !c.cardinal
+	weighs := c.operation != "DIFF" && !c.cardinal
 	for len(args) > 0 {
 		word := strings.ToUpper(args[0])
 		switch {
@@ -134,7 +134,7 @@ func (c *combination) of(sources []map[string]float64) map[string]float64 {
 		out[m] = weigh(0, score)
 	}
 	for i, source := range sources[1:] {
-		if c.deed == "INTER" {
+		if c.operation == "INTER" {
 			for m := range out {
 				if _, both := source[m]; !both {
 					delete(out, m)
@@ -145,9 +145,9 @@ func (c *combination) of(sources []map[string]float64) map[string]float64 {
 			old, known := out[m]
 			score = weigh(i+1, score)
 			switch {
-			case c.deed == "DIFF":
+			case c.operation == "DIFF":
 				delete(out, m)
-			case !known && c.deed == "INTER":
+			case !known && c.operation == "INTER":
 			case !known:
 				out[m] = score
 			case c.aggregate == "SUM":
@@ -170,7 +170,7 @@ func orZero(v float64) float64 {
 	return v
 }
 
-func (n *node) answerCombination(peer *asker, event string, c *combination, result map[string]float64) {
+func (n *node) answerCombination(peer *replyWriter, event string, c *combination, result map[string]float64) {
 	members := slices.SortedFunc(maps.Keys(result), func(a, b string) int { return cmp.Or(cmp.Compare(result[a], result[b]), strings.Compare(a, b)) })
 	switch {
 	case c.cardinal && c.limit > 0:
@@ -219,7 +219,7 @@ func (n *node) storeCombination(event string, c *combination, members []string, 
 }
 
 // writeDouble writes a number as Redis 7.0 does, with seventeen digits.
-func writeDouble(peer *asker, v float64) {
+func writeDouble(peer *replyWriter, v float64) {
 	text := redislua.FormatG(v, 17)
 	if peer.Resp3 {
 		peer.WriteRaw("," + text + "\r\n")

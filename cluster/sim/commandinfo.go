@@ -69,11 +69,11 @@ func inResp2(s string) (value, rest string) {
 }
 
 // describeCommands implements COMMAND.
-func (n *node) tables(peer *asker, args []string, _ bool) {
+func (n *node) describeCommands(peer *replyWriter, args []string, _ bool) {
 	all, wanted := commandInfos(), []string(nil)
 	switch {
 	case len(args) == 2 && strings.EqualFold(args[1], "COUNT"):
-		peer.WriteInt(len(shapes))
+		peer.WriteInt(len(commandSpecs))
 		return
 	case len(args) > 1 && !strings.EqualFold(args[1], "INFO"):
 		n.unsimulated(peer, "COMMAND "+strings.ToUpper(args[1]))

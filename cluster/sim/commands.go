@@ -6,10 +6,10 @@ import (
 )
 
 // dataHandler answers a command on keys.
-type dataHandler func(n *node, peer *asker, args []string)
+type dataHandler func(n *node, peer *replyWriter, args []string)
 
 // ownDataHandler returns the handler of a key command that the node implements itself, or nil.
-func ownData(name string) dataHandler {
+func ownDataHandler(name string) dataHandler {
 	switch name {
 	case "FLUSHALL", "FLUSHDB":
 		return (*node).flush
@@ -36,12 +36,12 @@ func ownData(name string) dataHandler {
 }
 
 // handler answers one command. nested is true if a script calls it.
-type handler func(n *node, peer *asker, args []string, nested bool)
+type handler func(n *node, peer *replyWriter, args []string, nested bool)
 
 // ownHandler returns the handler of any other command that the node implements itself, or nil. These
 // include scripts, because their Lua states are pooled; the handshake, because it identifies the server;
 // and TIME, because the node has its own clock.
-func own(name string) handler {
+func ownHandler(name string) handler {
 	switch name {
 	case "EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO":
 		return (*node).eval
@@ -60,7 +60,7 @@ func own(name string) handler {
 	case "ROLE":
 		return (*node).role
 	case "COMMAND":
-		return (*node).tables
+		return (*node).describeCommands
 	case "DEBUG", "MODULE":
 		return (*node).forbidden
 	case "ACL":
@@ -100,7 +100,7 @@ func own(name string) handler {
 }
 
 // numKeysIndex returns the position of a command's numkeys argument, or 0 if it has none.
-func counted(name string) int {
+func numKeysIndex(name string) int {
 	switch name {
 	case "ZUNION", "ZINTER", "ZDIFF", "ZINTERCARD", "SINTERCARD", "LMPOP", "ZMPOP":
 		return 1
@@ -117,7 +117,7 @@ func keysOf(name string, args []string) []string {
 }
 
 // keys is [keysOf] for a command with this spec.
-func (c shape) keys(name string, args []string) []string {
+func (c commandSpec) keys(name string, args []string) []string {
 	if strings.HasPrefix(name, "EVAL") {
 		keys, _, problem := scriptArgs(args)
 		if problem != "" {
@@ -125,7 +125,7 @@ func (c shape) keys(name string, args []string) []string {
 		}
 		return keys
 	}
-	if at := counted(name); at > 0 && len(args) > at {
+	if at := numKeysIndex(name); at > 0 && len(args) > at {
 		keys := args[1:at:at]
 		if n, ok := positive(args[at]); ok && n < int64(len(args)-at) {
 			keys = append(keys, args[at+1:at+1+int(n)]...)
@@ -169,7 +169,7 @@ func scriptArgs(args []string) (keys, argv []string, problem string) {
 	return args[3 : 3+n], args[3+n:], ""
 }
 
-func (n *node) eval(peer *asker, args []string, _ bool) {
+func (n *node) eval(peer *replyWriter, args []string, _ bool) {
 	command := upper(args[0])
 	bySha, readOnly := strings.HasPrefix(command, "EVALSHA"), strings.HasSuffix(command, "_RO")
 	if bySha && len(args[1]) != 40 {
@@ -190,7 +190,7 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 	case readOnly && s.flags.has(declared) && !s.flags.has(noWrites):
 		fail(peer, "ERR Can not execute a script with write flag using *_ro command.")
 		return
-	case n.mood() == stuck && !s.flags.has(declared): // a script runs on stale data only if its flags allow it
+	case n.currentErrorState() == masterDownState && !s.flags.has(declared): // a script runs on stale data only if its flags allow it
 		fail(peer, n.errReply)
 		return
 	}
@@ -198,7 +198,7 @@ func (n *node) eval(peer *asker, args []string, _ bool) {
 		n.scripts[s.sha] = s
 	}
 	n.wrote, n.allowOOM = false, s.flags.has(allowOOM)
-	n.fallsBack(s.source, keys, argv)
+	n.detectFallback(s.source, keys, argv)
 	n.runScript(peer, s, keys, argv, readOnly)
 	n.use(n.session.db) // undo any SELECT by the script
 }
@@ -223,7 +223,7 @@ func (n *node) scriptOf(word string, bySha bool) (s *script, problem string) {
 
 const errNoScript = "NOSCRIPT No matching script. Please use EVAL."
 
-func (n *node) script(peer *asker, args []string, _ bool) {
+func (n *node) script(peer *replyWriter, args []string, _ bool) {
 	switch sub := strings.ToUpper(args[1]); {
 	case sub == "DEBUG" || sub == "HELP":
 		n.unsimulated(peer, "SCRIPT "+sub)
@@ -251,18 +251,18 @@ func (n *node) script(peer *asker, args []string, _ bool) {
 	}
 }
 
-func (n *node) time(peer *asker, _ []string, _ bool) {
+func (n *node) time(peer *replyWriter, _ []string, _ bool) {
 	now := n.wall()
 	peer.WriteLen(2)
 	peer.WriteBulk(strconv.FormatInt(now.Unix(), 10))
 	peer.WriteBulk(strconv.Itoa(now.Nanosecond() / 1000))
 }
 
-func (n *node) ping(peer *asker, args []string, _ bool) {
+func (n *node) ping(peer *replyWriter, args []string, _ bool) {
 	switch {
 	case len(args) > 2:
 		fail(peer, wrongArity(args[0]))
-	case n.session != nil && n.listens(n.session):
+	case n.session != nil && n.inSubscribedMode(n.session):
 		peer.WriteLen(2)
 		peer.WriteBulk("pong")
 		peer.WriteBulk(strings.Join(args[1:], ""))

@@ -2,7 +2,7 @@ package sim
 
 // commandSpecs are the commands of Redis 7.0.15, as COMMAND reports them; a test compares them with a
 // real server's. A command listed here that neither miniredis nor the node implements is not simulated.
-var shapes = map[string]shape{
+var commandSpecs = map[string]commandSpec{
 	"ACL":                  {-2, 0, 0, 0, container},
 	"APPEND":               {3, 1, 1, 1, write | denyoom},
 	"ASKING":               {1, 0, 0, 0, 0},

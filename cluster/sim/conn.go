@@ -31,13 +31,13 @@ type conn struct {
 	outbox           []*queued // what the client did during a pause, in order
 	sent             [2]string // the latest requests
 	cutsUp, cutsDown int       // the links' cut counts when it was opened
-	holed            bool      // bytes were lost; only a reset can follow
+	lostBytes        bool      // bytes were lost; only a reset can follow
 	// reading: a Read is in progress. duplex: a Write has overlapped with a Read.
 	reading, duplex atomic.Bool
 	dead            bool // the server's end is gone
 	finished        bool // the node has closed its end and reads no more
 	ending          bool // a reset is on its way to the client
-	coming          []arrival
+	inFlight        []arrival
 	buf             []byte
 	err             error // returned once buf is drained
 	closed          bool
@@ -136,8 +136,8 @@ func (c *conn) writeLocked(b []byte, by []uintptr) error {
 		return c.fail("write", net.ErrClosed)
 	case c.err != nil:
 		return c.fail("write", c.err)
-	case c.up.cut != "" || c.holed:
-		c.holed = true
+	case c.up.cut != "" || c.lostBytes:
+		c.lostBytes = true
 		return nil
 	}
 	at := c.up.arrival(time.Now(), c.rng, c.lastUp)
@@ -165,7 +165,7 @@ func (c *conn) arriveUp(at int64, chunk string, by []uintptr) {
 	c.up.arrived(at)
 	lost := c.up.cut != "" || c.up.cuts != c.cutsUp || c.dead || w.closed
 	if lost {
-		c.holed = true
+		c.lostBytes = true
 	}
 	w.mu.Unlock()
 	if lost {
@@ -189,13 +189,13 @@ func (c *conn) arriveUp(at int64, chunk string, by []uintptr) {
 func (n *node) isStalled() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.stalled || n.behind
+	return n.stalled || n.catchingUp
 }
 
 // arrive runs f now, or when the stall is over.
 func (n *node) arrive(f func()) {
 	n.mu.Lock()
-	if (n.stalled || n.behind) && !n.down.Load() {
+	if (n.stalled || n.catchingUp) && !n.down.Load() {
 		n.backlog = append(n.backlog, f)
 		n.mu.Unlock()
 		return
@@ -217,12 +217,12 @@ func (c *conn) serve(chunk string, by ...uintptr) {
 		return
 	}
 	f := c.sess.redis.feed(chunk, by...)
-	n.queue(parcel{to: c.sess.redis, b: f.reply, end: f.end, late: f.late})
-	n.queue(f.mail...)
+	n.queue(outputChunk{to: c.sess.redis, b: f.reply, end: f.end, late: f.late})
+	n.queue(f.otherOutput...)
 	c.w.emit(f.trace)
 	n.drain()
-	if f.again > 0 {
-		c.resume(f.again)
+	if f.retryAfter > 0 {
+		c.resume(f.retryAfter)
 	}
 	c.closedMeanwhile()
 }
@@ -242,13 +242,13 @@ func (c *conn) reply(b []byte, end bool, late time.Duration) {
 	if over {
 		return
 	}
-	if c.down.cut != "" || c.holed {
-		c.holed = true
+	if c.down.cut != "" || c.lostBytes {
+		c.lostBytes = true
 		return
 	}
 	at := c.down.arrival(time.Now().Add(late), c.rng, c.lastDown)
 	c.lastDown = at
-	c.coming = append(c.coming, arrival{at, b, end})
+	c.inFlight = append(c.inFlight, arrival{at, b, end})
 	c.notify()
 }
 
@@ -305,7 +305,7 @@ func (w *World) resetLocked(c *conn) {
 	c.dead = true
 	w.hangUp(c)
 	if c.down.cut == cluster.Drop {
-		c.holed = true // healing the link resets it
+		c.lostBytes = true // healing the link resets it
 		return
 	}
 	c.ending = true

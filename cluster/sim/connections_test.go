@@ -44,7 +44,7 @@ func (p *pair) gather(protocol string) *crowd {
 			p.t.Fatal(err)
 		}
 		s, out := p.node.newSession("c1"), &bytes.Buffer{}
-		s.send = func(x parcel) { out.Write(x.b) }
+		s.send = func(x outputChunk) { out.Write(x.b) }
 		c.real, c.sim, c.heard = append(c.real, conn.(*net.TCPConn)), append(c.sim, s), append(c.heard, out)
 	}
 	for i := range members {
@@ -85,7 +85,7 @@ func (c *crowd) do(on int, args ...string) string {
 	}
 	f := c.sim[on].feed(string(request))
 	c.heard[on].Write(f.reply)
-	c.node.deliver(nil, f.mail)
+	c.node.deliver(nil, f.otherOutput)
 	c.settle()
 	return c.differ(fmt.Sprintf("%d: %.80q", on, args), func(s string) string {
 		replies, pushes := sift(s)

@@ -63,17 +63,17 @@ func (n *node) each(f func()) {
 }
 
 // runMiniredis runs a command in miniredis, in the selected database.
-func (n *node) ask(peer *asker, args []string) {
+func (n *node) runMiniredis(peer *replyWriter, args []string) {
 	if n.db.context == nil && n.db.number != 0 {
-		n.commands().Dispatch(n.nobody.Peer, []string{"SELECT", fmt.Sprint(n.db.number)})
-		n.db.context, n.nobody.Ctx = n.nobody.Ctx, nil
+		n.commands().Dispatch(n.discardWriter.Peer, []string{"SELECT", fmt.Sprint(n.db.number)})
+		n.db.context, n.discardWriter.Ctx = n.discardWriter.Ctx, nil
 	}
 	peer.Ctx = n.db.context
 	n.commands().Dispatch(peer.Peer, args)
 }
 
 // selectDB implements SELECT. In a script, the selection ends with the script.
-func (n *node) selectDB(peer *asker, args []string, nested bool) {
+func (n *node) selectDB(peer *replyWriter, args []string, nested bool) {
 	number, problem := databaseOf(args[1])
 	if problem != "" {
 		fail(peer, problem)
@@ -100,7 +100,7 @@ func databaseOf(s string) (number int, problem string) {
 }
 
 // flush implements FLUSHALL and FLUSHDB.
-func (n *node) flush(peer *asker, args []string) {
+func (n *node) flush(peer *replyWriter, args []string) {
 	if len(args) > 2 || len(args) == 2 && !strings.EqualFold(args[1], "SYNC") && !strings.EqualFold(args[1], "ASYNC") {
 		fail(peer, errSyntax)
 		return
@@ -131,7 +131,7 @@ func (n *node) drop(key string) {
 }
 
 // move implements MOVE, which moves a key to another database unless it already exists there.
-func (n *node) move(peer *asker, args []string) {
+func (n *node) move(peer *replyWriter, args []string) {
 	to, problem := databaseOf(args[2])
 	if problem == "" && to == n.db.number {
 		problem = "ERR source and destination objects are the same"
@@ -170,7 +170,7 @@ func (n *node) putIn(number int, key string, s keyState, event string) {
 }
 
 // copyKey implements COPY.
-func (n *node) copyKey(peer *asker, args []string) {
+func (n *node) copyKey(peer *replyWriter, args []string) {
 	to, replace, problem := n.db.number, false, ""
 	for i := 3; i < len(args) && problem == ""; i++ {
 		switch word := strings.ToUpper(args[i]); {
@@ -198,7 +198,7 @@ func (n *node) copyKey(peer *asker, args []string) {
 }
 
 // rename implements RENAME and RENAMENX.
-func (n *node) rename(peer *asker, args []string) {
+func (n *node) rename(peer *replyWriter, args []string) {
 	from, to, unless := args[1], args[2], strings.EqualFold(args[0], "RENAMENX")
 	switch {
 	case !n.db.Exists(from):

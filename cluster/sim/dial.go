@@ -24,7 +24,7 @@ func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, 
 	case <-d.timer.C:
 		c = w.endDial(d)
 	case <-ctx.Done():
-		w.giveUp(cl, target) // first, so that the other dials of this instant can still trade with it
+		w.staggerFailure(cl, target) // first, so that the other dials of this instant can still trade with it
 		w.endDial(d).shut(net.ErrClosed)
 		return nil, fail(ctx.Err())
 	}
@@ -44,7 +44,7 @@ const lastSYN = 64 * time.Second
 // handshake retransmits the SYN while it or its answer is lost.
 func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn, time.Duration, error) {
 	w.mu.Lock()
-	cl.asked[target]++
+	cl.dialAttempts[target]++
 	w.mu.Unlock()
 	c, trip, err := w.open(cl, target)
 	if c != nil || err != nil {
@@ -54,14 +54,14 @@ func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn
 		select {
 		case <-ctx.Done():
 			err = ctx.Err()
-		case <-time.After(silence + w.moment(cl, target)): // never at the instant of a deadline or a heal
+		case <-time.After(silence + w.staggerDelay(cl, target)): // never at the instant of a deadline or a heal
 			if err = syscall.ETIMEDOUT; silence < lastSYN {
 				c, trip, err = w.open(cl, target)
 			}
 		}
 	}
 	if err != nil {
-		w.giveUp(cl, target)
+		w.staggerFailure(cl, target)
 	}
 	return c, trip, err
 }
@@ -70,12 +70,12 @@ func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn
 // [failureStagger]. A dial also calls it before it reports a timeout: go-redis dials on one goroutine
 // and waits for the dial on another, and a lock may give both the same timeout. If both ended at the
 // same instant, they would race for which error the caller sees.
-func (w *World) giveUp(cl *client, target string) {
-	time.Sleep(w.moment(cl, target))
+func (w *World) staggerFailure(cl *client, target string) {
+	time.Sleep(w.staggerDelay(cl, target))
 	cl.gate.pass()
 }
 
-func (w *World) moment(cl *client, target string) time.Duration {
+func (w *World) staggerDelay(cl *client, target string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if target == cluster.Primary && w.primary != nil {

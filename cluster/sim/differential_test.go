@@ -278,8 +278,8 @@ func TestNoLockSendsWhatIsRefused(t *testing.T) {
 		played[strings.ToUpper(c.name)] = true
 	}
 	var refused []string
-	for name := range shapes {
-		if name == "EXEC" || w.nodes[0].lacks(name) == "" { // EXEC is no command like the others
+	for name := range commandSpecs {
+		if name == "EXEC" || w.nodes[0].unsimulatedError(name) == "" { // EXEC is no command like the others
 			continue
 		}
 		refused = append(refused, name)
@@ -288,5 +288,5 @@ func TestNoLockSendsWhatIsRefused(t *testing.T) {
 		}
 	}
 	slices.Sort(refused)
-	t.Logf("%d of %d commands are refused by name: %s", len(refused), len(shapes), strings.Join(refused, " "))
+	t.Logf("%d of %d commands are refused by name: %s", len(refused), len(commandSpecs), strings.Join(refused, " "))
 }

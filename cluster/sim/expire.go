@@ -39,7 +39,7 @@ func (n *node) expireBy(key string, deadline int64) {
 	n.db.deadlines[key] = deadline
 }
 
-func (n *node) expireIn(peer *asker, args []string) {
+func (n *node) expireIn(peer *replyWriter, args []string) {
 	name := strings.ToUpper(args[0])
 	nx, xx, gt, lt, problem := expireOptions(args[3:])
 	if problem != "" {
@@ -106,7 +106,7 @@ func expireOptions(words []string) (nx, xx, gt, lt bool, problem string) {
 }
 
 // ttl implements TTL, PTTL, EXPIRETIME and PEXPIRETIME.
-func (n *node) ttl(peer *asker, args []string) {
+func (n *node) ttl(peer *replyWriter, args []string) {
 	name := strings.ToUpper(args[0])
 	at, set := n.db.deadlines[args[1]]
 	switch {
@@ -126,7 +126,7 @@ func (n *node) ttl(peer *asker, args []string) {
 	peer.WriteInt(int(at))
 }
 
-func (n *node) persist(peer *asker, args []string) {
+func (n *node) persist(peer *replyWriter, args []string) {
 	_, set := n.db.deadlines[args[1]]
 	if !set {
 		peer.WriteInt(0)

@@ -15,7 +15,7 @@ type gate struct {
 
 // resumeStagger is the interval at which a client's goroutines resume after a pause. If they resumed
 // together they would race for shared state, and one seed could give two histories.
-const apart = time.Microsecond
+const resumeStagger = time.Microsecond
 
 // pass returns at once while the gate is open, and otherwise when it opens.
 func (g *gate) pass() {
@@ -68,6 +68,6 @@ func (g *gate) open() {
 			f()
 			continue
 		}
-		time.AfterFunc(time.Duration(i)*apart, f)
+		time.AfterFunc(time.Duration(i)*resumeStagger, f)
 	}
 }

@@ -10,7 +10,7 @@ import (
 const errWrongPass = "WRONGPASS invalid username-password pair or user is disabled."
 
 // hello implements HELLO, with which clients choose a protocol.
-func (n *node) hello(peer *asker, args []string, _ bool) {
+func (n *node) hello(peer *replyWriter, args []string, _ bool) {
 	version := int64(0)
 	if len(args) > 1 {
 		var ok bool
@@ -49,7 +49,7 @@ func (n *node) hello(peer *asker, args []string, _ bool) {
 }
 
 // introduce writes the reply to HELLO.
-func (n *node) introduce(peer *asker) {
+func (n *node) introduce(peer *replyWriter) {
 	role, proto := "master", 2
 	if n.replica {
 		role = "replica"
@@ -74,7 +74,7 @@ func (n *node) introduce(peer *asker) {
 const redisVersion = "7.0.15"
 
 // setName sets a connection's name, or returns an error message if the name is invalid.
-func setName(peer *asker, name string) (problem string) {
+func setName(peer *replyWriter, name string) (problem string) {
 	if strings.ContainsFunc(name, func(r rune) bool { return r < '!' || r > '~' }) {
 		return "ERR Client names cannot contain spaces, newlines or special characters."
 	}
@@ -82,7 +82,7 @@ func setName(peer *asker, name string) (problem string) {
 	return ""
 }
 
-func (n *node) auth(peer *asker, args []string, _ bool) {
+func (n *node) auth(peer *replyWriter, args []string, _ bool) {
 	switch {
 	case len(args) > 3:
 		fail(peer, errSyntax)
@@ -96,7 +96,7 @@ func (n *node) auth(peer *asker, args []string, _ bool) {
 }
 
 // reset implements RESET, which restores a connection's initial state.
-func (n *node) reset(peer *asker, _ []string, _ bool) {
+func (n *node) reset(peer *replyWriter, _ []string, _ bool) {
 	s := n.session
 	n.untrack(s)
 	s.endTransaction()
@@ -106,7 +106,7 @@ func (n *node) reset(peer *asker, _ []string, _ bool) {
 }
 
 // client implements CLIENT. SETINFO, NO-TOUCH and MAINT_NOTIFICATIONS are newer than Redis 7.0.
-func (n *node) client(peer *asker, args []string, _ bool) {
+func (n *node) client(peer *replyWriter, args []string, _ bool) {
 	problem := ""
 	switch sub := strings.ToUpper(args[1]); sub {
 	case "ID":
@@ -146,7 +146,7 @@ func (n *node) client(peer *asker, args []string, _ bool) {
 }
 
 // unblock implements CLIENT UNBLOCK.
-func (n *node) unblock(peer *asker, args []string) {
+func (n *node) unblock(peer *replyWriter, args []string) {
 	withError := len(args) == 4 && strings.EqualFold(args[3], "ERROR")
 	id, ok := integer(args[2])
 	switch {
@@ -164,11 +164,11 @@ func (n *node) unblock(peer *asker, args []string) {
 	}
 	called, w := n.called, n.waiting[i]
 	n.called = nil
-	n.answer(w, func(peer *asker) {
+	n.answer(w, func(peer *replyWriter) {
 		if withError {
 			fail(peer, "UNBLOCKED client unblocked via CLIENT UNBLOCK")
 		} else {
-			w.nothing(peer)
+			w.writeFinalReply(peer)
 		}
 	})
 	n.called = called

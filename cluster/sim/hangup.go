@@ -17,7 +17,7 @@ import (
 
 // hangUp sends the node a FIN. The caller must hold the world's lock.
 func (w *World) hangUp(c *conn) {
-	if kept := c.sess.peer != nil || c.sess.redis != nil && c.sess.redis.kept.Load(); !kept || slices.Contains(w.halfOpen, c) {
+	if kept := c.sess.peer != nil || c.sess.redis != nil && c.sess.redis.hasState.Load(); !kept || slices.Contains(w.halfOpen, c) {
 		return
 	}
 	if c.up.cut == cluster.Drop {
@@ -66,7 +66,7 @@ func (c *conn) shared() bool {
 // closedMeanwhile resends the FIN if a request created state on the node after the client had closed the
 // connection.
 func (c *conn) closedMeanwhile() {
-	if !c.sess.redis.kept.Load() {
+	if !c.sess.redis.hasState.Load() {
 		return
 	}
 	c.w.mu.Lock()

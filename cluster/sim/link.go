@@ -24,13 +24,13 @@ const slots = 1000
 // links their last digits differ, and on one link busy excludes the instants already taken. This makes
 // the order of events independent of the Go scheduler.
 type link struct {
-	id    cluster.Link
-	slot  int64
-	cut   cluster.CutMode // effective mode, set by updateCut; empty if not cut
-	asked cluster.CutMode // set by Cut
-	off   int             // number of ends that are disconnected
-	delay time.Duration
-	busy  []int64 // arrival instants of the deliveries in flight
+	id               cluster.Link
+	slot             int64
+	cut              cluster.CutMode // effective mode, set by updateCut; empty if not cut
+	requestedCut     cluster.CutMode // set by Cut
+	disconnectedEnds int             // number of ends that are disconnected
+	delay            time.Duration
+	busy             []int64 // arrival instants of the deliveries in flight
 	// cuts counts how often the link was cut, so that a connection can detect that it may have lost data.
 	cuts int
 	// dialing has the dials that began at the instant dialedAt; see [World.startDial].
@@ -39,9 +39,9 @@ type link struct {
 }
 
 // updateCut computes the effective cut mode: the requested one, or Drop if an end is disconnected.
-func (l *link) settle() {
-	l.cut = l.asked
-	if l.cut == "" && l.off > 0 {
+func (l *link) updateCut() {
+	l.cut = l.requestedCut
+	if l.cut == "" && l.disconnectedEnds > 0 {
 		l.cut = cluster.Drop
 	}
 }

@@ -31,25 +31,25 @@ type script struct {
 }
 
 // luaMachine is a prepared Lua state.
-type machine struct {
+type luaMachine struct {
 	L         *lua.LState
 	lib       *redislua.Library
 	functions map[*script]*lua.LFunction
 	onError   *lua.LFunction
 	// State of the running script.
-	node     *node
-	peer     *asker // gets the replies to its commands
-	buf      *bytes.Buffer
-	args     [8]string // of the command that it calls
-	readOnly bool
-	silent   bool // its writes do not reach the replicas
+	node         *node
+	peer         *replyWriter // gets the replies to its commands
+	buf          *bytes.Buffer
+	args         [8]string // of the command that it calls
+	readOnly     bool
+	unreplicated bool // its writes do not reach the replicas
 }
 
-func newMachine() *machine {
-	m := &machine{
+func newLuaMachine() *luaMachine {
+	m := &luaMachine{
 		L: lua.NewState(redislua.Options), functions: map[*script]*lua.LFunction{}, buf: &bytes.Buffer{},
 	}
-	m.peer = newAsker(m.buf)
+	m.peer = newReplyWriter(m.buf)
 	L := m.L
 	for _, lib := range []struct {
 		name string
@@ -63,16 +63,16 @@ func newMachine() *machine {
 		L.Call(1, 0)
 	}
 	m.openRedis()
-	m.onError = L.NewFunction(whereItFailed)
+	m.onError = L.NewFunction(addErrorLocation)
 	m.lib = redislua.Open(L, m)
 	return m
 }
 
 // Memory implements [redislua.Server].
-func (m *machine) Memory() *redislua.Memory { return m.node.lua }
+func (m *luaMachine) Memory() *redislua.Memory { return m.node.lua }
 
 // Cannot implements [redislua.Server].
-func (m *machine) Cannot(what string) string { return m.node.world.cannot(what) }
+func (m *luaMachine) Cannot(what string) string { return m.node.world.recordUnsimulated(what) }
 
 func sha(script string) string {
 	sum := sha1.Sum([]byte(script))
@@ -98,13 +98,13 @@ func compile(source string) (*script, error) {
 }
 
 // runScript executes a compiled script on a node and writes its reply.
-func (n *node) runScript(peer *asker, s *script, keys, argv []string, readOnly bool) {
-	m, ok := luaStates.Get().(*machine)
+func (n *node) runScript(peer *replyWriter, s *script, keys, argv []string, readOnly bool) {
+	m, ok := luaStates.Get().(*luaMachine)
 	if !ok {
-		m = newMachine()
+		m = newLuaMachine()
 	}
 	defer luaStates.Put(m)
-	m.node, m.readOnly, m.silent, m.peer.Resp3 = n, readOnly || s.flags.has(noWrites), false, false
+	m.node, m.readOnly, m.unreplicated, m.peer.Resp3 = n, readOnly || s.flags.has(noWrites), false, false
 	f, ok := m.functions[s]
 	if !ok {
 		f = m.lib.Function(s.code)
@@ -120,7 +120,7 @@ func (n *node) runScript(peer *asker, s *script, keys, argv []string, readOnly b
 	} else {
 		v := m.L.Get(-1)
 		m.L.SetTop(0)
-		w := luaWriter{asker: peer, lib: m.lib, booleans: m.peer.Resp3}
+		w := luaWriter{replyWriter: peer, lib: m.lib, booleans: m.peer.Resp3}
 		w.value(v, 0)
 	}
 	m.lib.Rest()
@@ -132,7 +132,7 @@ func (n *node) forgetScripts() {
 	n.lua.Forget()
 }
 
-func (m *machine) list(values []string) *lua.LTable {
+func (m *luaMachine) list(values []string) *lua.LTable {
 	t := m.L.CreateTable(len(values), 0)
 	for i, v := range values {
 		t.RawSetInt(i+1, lua.LString(v))
@@ -142,7 +142,7 @@ func (m *machine) list(values []string) *lua.LTable {
 
 // addErrorLocation is the error handler of scripts. It converts the error to a table with the source and
 // line. If a Redis function failed, that is the line that called it.
-func whereItFailed(L *lua.LState) int {
+func addErrorLocation(L *lua.LState) int {
 	t, ok := L.Get(1).(*lua.LTable)
 	if !ok {
 		text, ok := redislua.Text(L.Get(1))

@@ -10,7 +10,7 @@ import (
 )
 
 // openRedis creates the redis table, through which a script calls its server.
-func (m *machine) openRedis() {
+func (m *luaMachine) openRedis() {
 	redis := m.L.RegisterModule("redis", map[string]lua.LGFunction{
 		"call":          func(L *lua.LState) int { return m.call(L, true) },
 		"pcall":         func(L *lua.LState) int { return m.call(L, false) },
@@ -20,7 +20,7 @@ func (m *machine) openRedis() {
 		"log":           log,
 		"setresp":       m.setResp,
 		"set_repl":      m.setReplication,
-		"acl_check_cmd": m.mayRun,
+		"acl_check_cmd": m.aclCheckCmd,
 		"breakpoint":    func(L *lua.LState) int { L.Push(lua.LFalse); return 1 }, // there is no debugger
 		"debug":         func(*lua.LState) int { return 0 },
 		"replicate_commands": func(L *lua.LState) int {
@@ -44,7 +44,7 @@ const (
 )
 
 // call implements redis.call, which raises errors, and redis.pcall, which returns them.
-func (m *machine) call(L *lua.LState, raise bool) int {
+func (m *luaMachine) call(L *lua.LState, raise bool) int {
 	args := m.args[:0]
 	for i := 1; i <= L.GetTop(); i++ {
 		switch a := L.Get(i).(type) {
@@ -63,7 +63,7 @@ func (m *machine) call(L *lua.LState, raise bool) int {
 	written := len(m.node.written)
 	m.node.command(m.peer, slices.Clip(args), m.readOnly)
 	m.peer.Flush()
-	if m.silent {
+	if m.unreplicated {
 		m.node.written = m.node.written[:written]
 	}
 	r := replyReader{L: L, rest: m.buf.Bytes()}
@@ -142,7 +142,7 @@ func log(L *lua.LState) int {
 }
 
 // setResp chooses the protocol of the replies that the script gets.
-func (m *machine) setResp(L *lua.LState) int {
+func (m *luaMachine) setResp(L *lua.LState) int {
 	if L.GetTop() != 1 {
 		return refuse(L, "redis.setresp() requires one argument.")
 	}
@@ -154,7 +154,7 @@ func (m *machine) setResp(L *lua.LState) int {
 	return 0
 }
 
-func (m *machine) setReplication(L *lua.LState) int {
+func (m *luaMachine) setReplication(L *lua.LState) int {
 	if L.GetTop() != 1 {
 		return refuse(L, "redis.set_repl() requires two arguments.")
 	}
@@ -162,18 +162,18 @@ func (m *machine) setReplication(L *lua.LState) int {
 	if int(to)&^(replAOF|replReplica) != 0 {
 		return refuse(L, "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.")
 	}
-	m.silent = int(to)&replReplica == 0
+	m.unreplicated = int(to)&replReplica == 0
 	return 0
 }
 
 // aclCheckCmd implements redis.acl_check_cmd. The only user may run every command.
-func (m *machine) mayRun(L *lua.LState) int {
+func (m *luaMachine) aclCheckCmd(L *lua.LState) int {
 	name, ok := redislua.Text(L.Get(1))
 	if L.GetTop() == 0 {
 		return refuse(L, "Please specify at least one argument for this redis lib call")
 	}
-	if _, known := shapes[strings.ToUpper(name)]; !ok || !known {
-		if newer[strings.ToUpper(name)] {
+	if _, known := commandSpecs[strings.ToUpper(name)]; !ok || !known {
+		if newerCommands[strings.ToUpper(name)] {
 			m.Cannot(strings.ToUpper(name))
 		}
 		return refuse(L, "Invalid command passed to redis.acl_check_cmd()")

@@ -104,7 +104,7 @@ func (r *replyReader) field(name string, v lua.LValue) *lua.LTable {
 
 // luaWriter turns what a script returns into a reply.
 type luaWriter struct {
-	*asker
+	*replyWriter
 	lib      *redislua.Library
 	booleans bool // the script has chosen RESP3, which has them
 }
@@ -114,7 +114,7 @@ const maxDepth = 7994
 
 func (w *luaWriter) value(v lua.LValue, depth int) {
 	if depth > maxDepth {
-		fail(w.asker, "ERR reached lua stack limit")
+		fail(w.replyWriter, "ERR reached lua stack limit")
 		return
 	}
 	switch t := v.(type) {
@@ -158,22 +158,22 @@ func (w *luaWriter) array(t *lua.LTable, depth int) {
 // checks the fields in the same order as Redis.
 func (w *luaWriter) special(t *lua.LTable, depth int) bool {
 	if s, ok := t.RawGetString("err").(lua.LString); ok {
-		fail(w.asker, cString(string(s)))
+		fail(w.replyWriter, cString(string(s)))
 		return true
 	}
 	if s, ok := t.RawGetString("ok").(lua.LString); ok {
-		w.WriteRaw("+" + oneError(cString(string(s))) + "\r\n")
+		w.WriteRaw("+" + singleLine(cString(string(s))) + "\r\n")
 		return true
 	}
 	if f, ok := t.RawGetString("double").(lua.LNumber); ok {
-		writeDouble(w.asker, float64(f))
+		writeDouble(w.replyWriter, float64(f))
 		return true
 	}
 	if s, ok := t.RawGetString("big_number").(lua.LString); ok {
 		if w.Resp3 {
-			w.WriteRaw("(" + oneError(string(s)) + "\r\n")
+			w.WriteRaw("(" + singleLine(string(s)) + "\r\n")
 		} else {
-			w.WriteBulk(oneError(string(s)))
+			w.WriteBulk(singleLine(string(s)))
 		}
 		return true
 	}

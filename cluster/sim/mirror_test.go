@@ -121,11 +121,11 @@ func (m *mirror) tell(far net.Conn) {
 }
 
 // hear keeps what the node says unasked, or later.
-func (m *mirror) hear(p parcel) {
+func (m *mirror) hear(p outputChunk) {
 	m.mu.Lock()
 	m.sim.Write(p.b)
 	m.mu.Unlock()
-	if p.goOn {
+	if p.resumeInput {
 		m.feed("")
 	}
 }
@@ -135,7 +135,7 @@ func (m *mirror) feed(b string) {
 	m.mu.Lock()
 	m.sim.Write(f.reply)
 	m.mu.Unlock()
-	m.sess.node.deliver(nil, f.mail)
+	m.sess.node.deliver(nil, f.otherOutput)
 }
 
 // Write sends a request to both, and waits until the server has said as much as the

@@ -7,16 +7,16 @@ import (
 )
 
 // channelKind is one of Redis's three kinds of Pub/Sub channels.
-type medium byte
+type channelKind byte
 
 const (
-	channels medium = iota // SUBSCRIBE
-	patterns               // PSUBSCRIBE
-	shards                 // SSUBSCRIBE
+	channels channelKind = iota // SUBSCRIBE
+	patterns                    // PSUBSCRIBE
+	shards                      // SSUBSCRIBE
 )
 
 // channelKindOf derives the kind from a command's name.
-func mediumOf(name string) medium {
+func channelKindOf(name string) channelKind {
 	switch {
 	case strings.HasPrefix(name, "P") && name != "PUBLISH":
 		return patterns
@@ -29,13 +29,13 @@ func mediumOf(name string) medium {
 // subscription is a connection's subscription to a channel or pattern. A node keeps subscriptions in
 // order of creation, and delivers messages in that order.
 type subscription struct {
-	by   medium
+	by   channelKind
 	name string
 	s    *nodeSession
 }
 
 // subscriptionsOf returns the names of a session's subscriptions of the given kinds.
-func (n *node) subscriptionsOf(s *nodeSession, by ...medium) (names []string) {
+func (n *node) subscriptionsOf(s *nodeSession, by ...channelKind) (names []string) {
 	for _, sub := range n.subscriptions {
 		if sub.s == s && slices.Contains(by, sub.by) {
 			names = append(names, sub.name)
@@ -46,21 +46,21 @@ func (n *node) subscriptionsOf(s *nodeSession, by ...medium) (names []string) {
 
 // inSubscribedMode reports whether a connection is restricted to Pub/Sub commands. That applies to
 // subscribers in RESP2, where a message cannot be distinguished from a reply.
-func (n *node) listens(s *nodeSession) bool {
+func (n *node) inSubscribedMode(s *nodeSession) bool {
 	return !s.peer.Resp3 && len(n.subscriptions) > 0 && len(n.subscriptionsOf(s, channels, patterns, shards)) > 0
 }
 
 // subscribedModeCommands are the commands allowed in subscribed mode.
-var whileListening = map[string]bool{
+var subscribedModeCommands = map[string]bool{
 	"SUBSCRIBE": true, "PSUBSCRIBE": true, "SSUBSCRIBE": true, "UNSUBSCRIBE": true, "PUNSUBSCRIBE": true, "SUNSUBSCRIBE": true,
 	"PING": true, "QUIT": true, "RESET": true,
 }
 
-const errListens = "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+const errSubscribedMode = "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
 
-func (n *node) subscribe(peer *asker, args []string, _ bool) {
+func (n *node) subscribe(peer *replyWriter, args []string, _ bool) {
 	name, s := strings.ToUpper(args[0]), n.session
-	by := mediumOf(name)
+	by := channelKindOf(name)
 	if by == shards && s.executing {
 		fail(peer, "ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client")
 		return
@@ -68,7 +68,7 @@ func (n *node) subscribe(peer *asker, args []string, _ bool) {
 	for _, channel := range args[1:] {
 		if !slices.Contains(n.subscriptions, subscription{by, channel, s}) {
 			n.subscriptions = append(n.subscriptions, subscription{by, channel, s})
-			s.kept.Store(true)
+			s.hasState.Store(true)
 			s.listened.Store(true)
 			n.world.subscribed.Store(true)
 		}
@@ -76,9 +76,9 @@ func (n *node) subscribe(peer *asker, args []string, _ bool) {
 	}
 }
 
-func (n *node) unsubscribe(peer *asker, args []string, _ bool) {
+func (n *node) unsubscribe(peer *replyWriter, args []string, _ bool) {
 	name, s := strings.ToUpper(args[0]), n.session
-	by, leave := mediumOf(name), args[1:]
+	by, leave := channelKindOf(name), args[1:]
 	if len(leave) == 0 {
 		leave = n.subscriptionsOf(s, by)
 	}
@@ -92,9 +92,9 @@ func (n *node) unsubscribe(peer *asker, args []string, _ bool) {
 }
 
 // confirm writes the reply for one channel of a SUBSCRIBE or UNSUBSCRIBE, with the subscription count.
-func (n *node) confirm(peer *asker, name string, channel *string) {
+func (n *node) confirm(peer *replyWriter, name string, channel *string) {
 	count := len(n.subscriptionsOf(n.session, channels, patterns))
-	if mediumOf(name) == shards {
+	if channelKindOf(name) == shards {
 		count = len(n.subscriptionsOf(n.session, shards))
 	}
 	writePushLen(peer, 3)
@@ -107,7 +107,7 @@ func (n *node) confirm(peer *asker, name string, channel *string) {
 	peer.WriteInt(count)
 }
 
-func writePushLen(peer *asker, n int) {
+func writePushLen(peer *replyWriter, n int) {
 	if peer.Resp3 {
 		peer.WritePushLen(n)
 		return
@@ -115,12 +115,12 @@ func writePushLen(peer *asker, n int) {
 	peer.WriteLen(n)
 }
 
-func (n *node) publishCommand(peer *asker, args []string, _ bool) {
-	peer.WriteInt(n.publish(mediumOf(strings.ToUpper(args[0])), args[1], args[2]))
+func (n *node) publishCommand(peer *replyWriter, args []string, _ bool) {
+	peer.WriteInt(n.publish(channelKindOf(strings.ToUpper(args[0])), args[1], args[2]))
 }
 
 // publish sends a message to all subscribers and returns their number.
-func (n *node) publish(by medium, channel, message string) (receivers int) {
+func (n *node) publish(by channelKind, channel, message string) (receivers int) {
 	for _, sub := range n.subscriptions {
 		if sub.by == by && sub.name == channel {
 			word := "message"
@@ -155,13 +155,13 @@ func (n *node) push(to *nodeSession, words ...string) {
 
 func (n *node) pushRaw(to *nodeSession, b []byte) {
 	if to == n.session {
-		n.aside.Write(b)
+		n.deferredPushes.Write(b)
 		return
 	}
-	n.post(parcel{to: to, b: b})
+	n.post(outputChunk{to: to, b: b})
 }
 
-func (n *node) pubsub(peer *asker, args []string, _ bool) {
+func (n *node) pubsub(peer *replyWriter, args []string, _ bool) {
 	sub, by := strings.ToUpper(args[1]), channels
 	if strings.HasPrefix(sub, "SHARD") {
 		by, sub = shards, strings.TrimPrefix(sub, "SHARD")

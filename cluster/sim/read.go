@@ -21,15 +21,15 @@ type arrival struct {
 // catchUp processes the replies that have arrived by now. It must be called before the connection's
 // state is inspected and before its link changes.
 func (c *conn) catchUp() {
-	if len(c.coming) == 0 {
+	if len(c.inFlight) == 0 {
 		return
 	}
 	now, n := time.Now().UnixNano(), 0
-	for n < len(c.coming) && c.coming[n].at <= now {
-		c.arriveDown(c.coming[n])
+	for n < len(c.inFlight) && c.inFlight[n].at <= now {
+		c.arriveDown(c.inFlight[n])
 		n++
 	}
-	c.coming = slices.Delete(c.coming, 0, n)
+	c.inFlight = slices.Delete(c.inFlight, 0, n)
 }
 
 func (c *conn) arriveDown(a arrival) {
@@ -38,7 +38,7 @@ func (c *conn) arriveDown(a arrival) {
 	case c.closed || c.err != nil:
 		return
 	case c.down.cut != "" || c.down.cuts != c.cutsDown:
-		c.holed = true
+		c.lostBytes = true
 		return
 	}
 	if len(c.buf) == 0 {
@@ -126,8 +126,8 @@ func (c *conn) wait() time.Duration {
 		return 0
 	}
 	next := int64(forever)
-	if len(c.coming) > 0 {
-		next = c.coming[0].at
+	if len(c.inFlight) > 0 {
+		next = c.inFlight[0].at
 	}
 	if !c.deadline.IsZero() {
 		// Time out a nanosecond late, after any context with the same deadline. go-redis gives a

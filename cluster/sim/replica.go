@@ -192,7 +192,7 @@ type stream struct {
 	last int64
 	// needsResync: data was lost, so nothing more is sent until a full resynchronization after the link
 	// has healed.
-	torn bool
+	needsResync bool
 }
 
 // replicate sends the states of keys to every replica, with the link's latency and the configured lag.
@@ -215,11 +215,11 @@ func (w *World) send(from, to *node, apply func()) {
 	defer w.mu.Unlock()
 	id := cluster.Link{From: from.name, To: to.name}
 	l, st := w.links[id], w.streams[id]
-	if st.torn || w.primary != from {
+	if st.needsResync || w.primary != from {
 		return
 	}
 	if l.cut != "" {
-		st.torn = true
+		st.needsResync = true
 		return
 	}
 	at := l.arrival(time.Now().Add(w.cfg.ReplicationLag), st.rng, st.last)
@@ -230,7 +230,7 @@ func (w *World) send(from, to *node, apply func()) {
 		l.arrived(at)
 		lost := l.cut != "" || l.cuts != cuts || w.primary != from
 		if lost {
-			st.torn = true
+			st.needsResync = true
 		}
 		w.mu.Unlock()
 		if lost {
@@ -256,7 +256,7 @@ func (w *World) resync(from, to *node) {
 	}
 	all, change := from.snapshot(), from.change
 	w.mu.Lock()
-	w.streams[cluster.Link{From: from.name, To: to.name}].torn = false
+	w.streams[cluster.Link{From: from.name, To: to.name}].needsResync = false
 	w.mu.Unlock()
 	w.send(from, to, func() {
 		to.restore(all)
@@ -291,7 +291,7 @@ func (w *World) Promote(_ context.Context, name string) error {
 		n.replica, n.change, n.acks = false, n.applied, map[string]int64{}
 	}
 	n.arm()
-	trace := n.everyLocked(history.Promoted)
+	trace := n.describeAllLocked(history.Promoted)
 	n.mu.Unlock()
 
 	w.mu.Lock()

@@ -60,12 +60,12 @@ func parseScan(cursor string, words []string, ofKeys bool) (o scanOptions, probl
 }
 
 // keys implements KEYS.
-func (n *node) keys(peer *asker, args []string) {
+func (n *node) keys(peer *replyWriter, args []string) {
 	writeList(peer, slices.DeleteFunc(n.db.Keys(), func(key string) bool { return !matches(args[1], key) }))
 }
 
 // scanKeys implements SCAN.
-func (n *node) scanKeys(peer *asker, args []string) {
+func (n *node) scanKeys(peer *replyWriter, args []string) {
 	o, problem := parseScan(args[1], args[2:], true)
 	if problem != "" {
 		fail(peer, problem)
@@ -90,7 +90,7 @@ const (
 )
 
 // scanMembers implements HSCAN, SSCAN and ZSCAN.
-func (n *node) scanMembers(peer *asker, args []string) {
+func (n *node) scanMembers(peer *replyWriter, args []string) {
 	if _, problem := parseScan(args[2], nil, false); problem != "" {
 		fail(peer, problem)
 		return
@@ -157,7 +157,7 @@ func (o scanOptions) page(all []entry, whole bool) (next uint64, found []entry) 
 	return next, found
 }
 
-func writeScan(peer *asker, next uint64, found []entry, values bool) {
+func writeScan(peer *replyWriter, next uint64, found []entry, values bool) {
 	peer.WriteLen(2)
 	peer.WriteBulk(strconv.FormatUint(next, 10))
 	size := len(found)

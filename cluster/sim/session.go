@@ -18,7 +18,7 @@ type nodeSession struct {
 	db     int // the selected database
 	in     string
 	out    bytes.Buffer
-	peer   *asker
+	peer   *replyWriter
 	tx     transaction
 	// args holds the arguments of the current request, until the next is parsed.
 	args [8]string
@@ -35,7 +35,7 @@ type nodeSession struct {
 	// waits is the request that the node has yet to answer.
 	waits *waiter
 	// send sends output to the client.
-	send func(parcel)
+	send func(outputChunk)
 	// closed reports whether the connection is closed. It is nil for a session without one.
 	closed func() bool
 	// firstSeen and lastSeen are the times of its first and latest request, on the node's clock.
@@ -45,14 +45,14 @@ type nodeSession struct {
 	blocked, delayed bool
 	// hasState is set if the node keeps state for the session between requests, and so must be notified
 	// when the connection ends.
-	kept atomic.Bool
+	hasState atomic.Bool
 	// listened is set once the session has subscribed or enabled tracking.
 	listened atomic.Bool
 }
 
 func (n *node) newSession(client string) *nodeSession {
 	s := &nodeSession{node: n, client: client}
-	s.peer = newAsker(&s.out)
+	s.peer = newReplyWriter(&s.out)
 	return s
 }
 
@@ -71,17 +71,17 @@ func (s *slab[T]) copyOf(from []T) []T {
 }
 
 // feedResult is the outcome of processing a chunk of input.
-type fed struct {
-	reply []byte
-	end   bool          // the connection must end
-	trace []event       // events for the server trace
-	late  time.Duration // delay of the replies
-	again time.Duration // delay after which the current request may be executed
-	mail  []parcel      // output for other connections
+type feedResult struct {
+	reply       []byte
+	end         bool          // the connection must end
+	trace       []event       // events for the server trace
+	late        time.Duration // delay of the replies
+	retryAfter  time.Duration // delay after which the current request may be executed
+	otherOutput []outputChunk // output for other connections
 }
 
 // feed appends a chunk to the input and executes the complete requests. by is the chunk's call stack.
-func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
+func (s *nodeSession) feed(chunk string, by ...uintptr) (f feedResult) {
 	n := s.node
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -103,26 +103,26 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f fed) {
 			continue
 		}
 		s.by = s.senders.of(len(rest))
-		if s.one(args, &f) {
+		if s.executeOne(args, &f) {
 			s.in = rest
 		}
 	}
 	if f.end {
-		s.over()
+		s.cleanUp()
 	}
 	f.reply = n.replies.copyOf(s.out.Bytes())
 	s.out.Reset()
-	f.mail = n.collect()
+	f.otherOutput = n.collect()
 	return f
 }
 
 // executeOne executes a request, unless a strike drops or delays it. It reports whether the request was
 // consumed.
-func (s *nodeSession) one(args []string, f *fed) (done bool) {
+func (s *nodeSession) executeOne(args []string, f *feedResult) (done bool) {
 	name := upper(args[0])
 	var strike *cluster.Strike
 	if !s.delayed {
-		strike = s.struck(name)
+		strike = s.strikeFor(name)
 	}
 	s.delayed = false
 	if strike != nil {
@@ -132,7 +132,7 @@ func (s *nodeSession) one(args []string, f *fed) (done bool) {
 			return true
 		case cluster.DelayRequest:
 			s.blocked, s.delayed = true, true // it is not struck twice
-			f.again = strike.By
+			f.retryAfter = strike.By
 			return false
 		}
 	}
@@ -144,7 +144,7 @@ func (s *nodeSession) one(args []string, f *fed) (done bool) {
 	}
 	f.end = s.peer.Closed()
 	if s.waits != nil {
-		s.waits.blow = strike // there is no reply yet
+		s.waits.pendingStrike = strike // there is no reply yet
 		return true
 	}
 	if strike != nil && strike.Deed == cluster.LoseReply {
@@ -159,17 +159,17 @@ func (s *nodeSession) one(args []string, f *fed) (done bool) {
 
 // strikeFor returns the strike that hits a request, or nil. Commands queued in a transaction are counted
 // when EXEC runs them, and a strike on one of them hits the whole transaction.
-func (s *nodeSession) struck(name string) *cluster.Strike {
+func (s *nodeSession) strikeFor(name string) *cluster.Strike {
 	w, tx := s.node.world, &s.tx
-	if !tx.open || atOnce[name] && name != "EXEC" {
-		return w.struck(s.client, s.node.name, name)
+	if !tx.open || neverQueued[name] && name != "EXEC" {
+		return w.strikeFor(s.client, s.node.name, name)
 	}
 	if name != "EXEC" {
 		return nil
 	}
 	var hit *cluster.Strike
 	for _, args := range append(tx.runs(), []string{name}) {
-		if b := w.struck(s.client, s.node.name, strings.ToUpper(args[0])); hit == nil {
+		if b := w.strikeFor(s.client, s.node.name, strings.ToUpper(args[0])); hit == nil {
 			hit = b
 		}
 	}
@@ -177,7 +177,7 @@ func (s *nodeSession) struck(name string) *cluster.Strike {
 }
 
 // cleanUp drops the node's state for a session whose connection has ended.
-func (s *nodeSession) over() {
+func (s *nodeSession) cleanUp() {
 	n := s.node
 	s.in = ""
 	s.endTransaction()
@@ -185,7 +185,7 @@ func (s *nodeSession) over() {
 	n.connected = slices.DeleteFunc(n.connected, func(x *nodeSession) bool { return x == s })
 	n.release(s)
 	n.untrack(s)
-	s.kept.Store(false)
+	s.hasState.Store(false)
 }
 
 // forgetClients drops all connection state, as a crash does.
@@ -193,7 +193,7 @@ func (n *node) forgetClients() {
 	n.each(func() { clear(n.db.watchers) })
 	clear(n.readers)
 	n.trackers, n.connected = nil, nil
-	n.subscriptions, n.waiting, n.ready, n.parcels = nil, nil, nil, nil
+	n.subscriptions, n.waiting, n.ready, n.pendingOutput = nil, nil, nil, nil
 	n.notices = ""
 }
 
@@ -201,5 +201,5 @@ func (n *node) forgetClients() {
 func (s *nodeSession) hangUp() {
 	s.node.mu.Lock()
 	defer s.node.mu.Unlock()
-	s.over()
+	s.cleanUp()
 }

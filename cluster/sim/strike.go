@@ -35,7 +35,7 @@ func (w *World) Strike(_ context.Context, b cluster.Strike) error {
 	}
 	b.Nth = max(b.Nth, 1)
 	b.Command = strings.ToUpper(b.Command)
-	w.blows = append(w.blows, &b)
+	w.strikes = append(w.strikes, &b)
 	return nil
 }
 
@@ -44,7 +44,7 @@ func (w *World) Pending() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var out []string
-	for _, b := range w.blows {
+	for _, b := range w.strikes {
 		command := b.Command
 		if command == "" {
 			command = "command"
@@ -56,20 +56,20 @@ func (w *World) Pending() []string {
 
 // strikeFor counts a command and returns the strike that hits it, or nil. The handshake of a connection
 // is not sent by the lock, and is not counted.
-func (w *World) struck(client, node, command string) *cluster.Strike {
+func (w *World) strikeFor(client, node, command string) *cluster.Strike {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if command == "HELLO" || command == "CLIENT" {
 		return nil
 	}
 	var hit *cluster.Strike
-	for _, b := range slices.Clone(w.blows) {
+	for _, b := range slices.Clone(w.strikes) {
 		if b.Client != client || b.Node != node || b.Command != "" && b.Command != command {
 			continue
 		}
 		b.Nth--
 		if b.Nth == 0 {
-			w.blows = slices.DeleteFunc(w.blows, func(x *cluster.Strike) bool { return x == b })
+			w.strikes = slices.DeleteFunc(w.strikes, func(x *cluster.Strike) bool { return x == b })
 			if hit == nil { // only the first strike on a command applies
 				hit = b
 			}

@@ -17,7 +17,7 @@ const (
 )
 
 // fail writes an error reply. It bypasses miniredis's method, which replaces invalid UTF-8.
-func fail(peer *asker, msg string) { peer.WriteRaw("-" + oneError(msg) + "\r\n") }
+func fail(peer *replyWriter, msg string) { peer.WriteRaw("-" + singleLine(msg) + "\r\n") }
 
 // integer reads a number as Redis does: no plus, no spaces, no leading zeros.
 func integer(s string) (int64, bool) {
@@ -129,7 +129,7 @@ func (n *node) remove(key string) {
 }
 
 // load gets a string. If the key has another type, it writes an error reply and ok is false.
-func (n *node) load(peer *asker, key string) (value string, found, ok bool) {
+func (n *node) load(peer *replyWriter, key string) (value string, found, ok bool) {
 	switch n.db.Type(key) {
 	case "":
 		return "", false, true
@@ -141,7 +141,7 @@ func (n *node) load(peer *asker, key string) (value string, found, ok bool) {
 	return "", false, false
 }
 
-func writeValue(peer *asker, value string, found bool) {
+func writeValue(peer *replyWriter, value string, found bool) {
 	if !found {
 		peer.WriteNull()
 		return
@@ -149,20 +149,20 @@ func writeValue(peer *asker, value string, found bool) {
 	peer.WriteBulk(value)
 }
 
-func writeList(peer *asker, values []string) {
+func writeList(peer *replyWriter, values []string) {
 	peer.WriteLen(len(values))
 	for _, v := range values {
 		peer.WriteBulk(v)
 	}
 }
 
-func (n *node) get(peer *asker, args []string) {
+func (n *node) get(peer *replyWriter, args []string) {
 	if value, found, ok := n.load(peer, args[1]); ok {
 		writeValue(peer, value, found)
 	}
 }
 
-func (n *node) exists(peer *asker, args []string) {
+func (n *node) exists(peer *replyWriter, args []string) {
 	there := 0
 	for _, key := range args[1:] { // one that is named twice counts twice
 		if n.db.Exists(key) {
@@ -172,7 +172,7 @@ func (n *node) exists(peer *asker, args []string) {
 	peer.WriteInt(there)
 }
 
-func (n *node) del(peer *asker, args []string) {
+func (n *node) del(peer *replyWriter, args []string) {
 	gone := 0
 	for _, key := range args[1:] {
 		if n.db.Exists(key) {
@@ -184,11 +184,11 @@ func (n *node) del(peer *asker, args []string) {
 	peer.WriteInt(gone)
 }
 
-func (n *node) set(peer *asker, args []string) {
+func (n *node) set(peer *replyWriter, args []string) {
 	key, value := args[1], args[2]
 	o, ok := parseSetOptions(args[3:], false)
 	if !ok {
-		if what, later := fromLater("SET", args); later && !n.probed(what, args) {
+		if what, later := needsNewerServer("SET", args); later && !n.probed(what, args) {
 			n.unsimulated(peer, what)
 			return
 		}
@@ -228,7 +228,7 @@ func (n *node) set(peer *asker, args []string) {
 	}
 }
 
-func (n *node) setEx(peer *asker, args []string) {
+func (n *node) setEx(peer *replyWriter, args []string) {
 	unit := "EX"
 	if strings.EqualFold(args[0], "PSETEX") {
 		unit = "PX"
@@ -243,7 +243,7 @@ func (n *node) setEx(peer *asker, args []string) {
 	peer.WriteOK()
 }
 
-func (n *node) getEx(peer *asker, args []string) {
+func (n *node) getEx(peer *replyWriter, args []string) {
 	o, ok := parseSetOptions(args[2:], true)
 	if !ok {
 		fail(peer, errSyntax)
@@ -269,7 +269,7 @@ func (n *node) getEx(peer *asker, args []string) {
 	writeValue(peer, value, found)
 }
 
-func (n *node) getSet(peer *asker, args []string) {
+func (n *node) getSet(peer *replyWriter, args []string) {
 	old, found, ok := n.load(peer, args[1])
 	if !ok {
 		return
@@ -279,7 +279,7 @@ func (n *node) getSet(peer *asker, args []string) {
 	writeValue(peer, old, found)
 }
 
-func (n *node) getDel(peer *asker, args []string) {
+func (n *node) getDel(peer *replyWriter, args []string) {
 	value, found, ok := n.load(peer, args[1])
 	if !ok {
 		return
@@ -291,7 +291,7 @@ func (n *node) getDel(peer *asker, args []string) {
 	writeValue(peer, value, found)
 }
 
-func (n *node) mSet(peer *asker, args []string) {
+func (n *node) mSet(peer *replyWriter, args []string) {
 	unless := strings.EqualFold(args[0], "MSETNX")
 	if len(args)%2 == 0 {
 		fail(peer, wrongArity(args[0]))
@@ -314,7 +314,7 @@ func (n *node) mSet(peer *asker, args []string) {
 	peer.WriteOK()
 }
 
-func (n *node) incr(peer *asker, args []string) {
+func (n *node) incr(peer *replyWriter, args []string) {
 	by := int64(1)
 	if len(args) == 3 {
 		var ok bool
@@ -352,7 +352,7 @@ func (n *node) incr(peer *asker, args []string) {
 	peer.WriteInt(int(sum))
 }
 
-func (n *node) hIncrBy(peer *asker, args []string) {
+func (n *node) hIncrBy(peer *replyWriter, args []string) {
 	key, field := args[1], args[2]
 	by, ok := integer(args[3])
 	if !ok {

@@ -1,7 +1,7 @@
 package sim
 
 // subcommands are the subcommands of the container commands.
-var subcommands = map[string]shape{
+var subcommands = map[string]commandSpec{
 	"ACL|CAT":                       {-2, 0, 0, 0, noscript | loading | stale},
 	"ACL|DELUSER":                   {-3, 0, 0, 0, noscript | loading | stale},
 	"ACL|DRYRUN":                    {-4, 0, 0, 0, noscript | loading | stale},

@@ -66,7 +66,7 @@ func (w *World) ownersIn(hash map[string]string) (tokens []string, count string)
 
 // trackCounters records which keys are counters. A number that was incremented is a counter; one that
 // was set is a token that looks like a number.
-func (n *node) counts(name string, args, keys []string) {
+func (n *node) trackCounters(name string, args, keys []string) {
 	n.world.mu.Lock()
 	defer n.world.mu.Unlock()
 	n.world.hashes.Observe(name, args)
@@ -99,14 +99,14 @@ func (w *World) isCounted(key keyID) bool {
 }
 
 // maxUntraced bounds the list of keys that the trace omits.
-const mostOthers = 10
+const maxUntraced = 10
 
 // untraced records a key that a client used and that the trace omits.
 func (w *World) untraced(client, key string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if client != "" && len(w.others) < mostOthers && !slices.Contains(w.others, key) {
-		w.others = append(w.others, key)
+	if client != "" && len(w.untracedKeys) < maxUntraced && !slices.Contains(w.untracedKeys, key) {
+		w.untracedKeys = append(w.untracedKeys, key)
 	}
 }
 
@@ -115,7 +115,7 @@ func (w *World) untraced(client, key string) {
 func (w *World) Untraced() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Clone(w.others)
+	return slices.Clone(w.untracedKeys)
 }
 
 // Subscribed reports whether a client has subscribed to a channel.
@@ -178,7 +178,7 @@ func (w *World) emit(events []event) {
 func (w *World) Leftovers() []history.Server {
 	var out []history.Server
 	for _, n := range w.nodes {
-		for _, ev := range n.every(history.Left) {
+		for _, ev := range n.describeAll(history.Left) {
 			out = append(out, ev.Server)
 		}
 	}
@@ -186,16 +186,16 @@ func (w *World) Leftovers() []history.Server {
 }
 
 // describeAll returns an event with the pseudo command cmd for each traced key of the node.
-func (n *node) every(cmd string) []event {
+func (n *node) describeAll(cmd string) []event {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.down.Load() {
 		return nil
 	}
-	return n.everyLocked(cmd)
+	return n.describeAllLocked(cmd)
 }
 
-func (n *node) everyLocked(cmd string) []event {
+func (n *node) describeAllLocked(cmd string) []event {
 	var out []event
 	n.each(func() {
 		for _, k := range n.db.Keys() { // sorted

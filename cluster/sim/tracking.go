@@ -29,7 +29,7 @@ func (t *tracking) remembers() bool {
 // that the script declared.
 func (n *node) remember(name string, keys []string, nested bool) {
 	s := n.session
-	if s == nil || !s.tracking.remembers() || shapes[name].flags&reads == 0 {
+	if s == nil || !s.tracking.remembers() || commandSpecs[name].flags&reads == 0 {
 		return
 	}
 	if nested {
@@ -40,7 +40,7 @@ func (n *node) remember(name string, keys []string, nested bool) {
 			n.readers[key] = append(n.readers[key], s)
 		}
 	}
-	s.kept.Store(true)
+	s.hasState.Store(true)
 }
 
 // invalidate notifies the readers of a key that it has changed.
@@ -84,7 +84,7 @@ func (n *node) untrack(s *nodeSession) {
 }
 
 // track implements CLIENT TRACKING, without BCAST and REDIRECT.
-func (n *node) track(peer *asker, args []string) {
+func (n *node) track(peer *replyWriter, args []string) {
 	s := n.session
 	want := tracking{on: strings.EqualFold(args[2], "ON")}
 	for _, option := range args[3:] {
@@ -120,14 +120,14 @@ func (n *node) track(peer *asker, args []string) {
 		}
 		want.caching = s.tracking.caching // a CLIENT CACHING before this still counts
 		s.tracking = want
-		s.kept.Store(true)
+		s.hasState.Store(true)
 		s.listened.Store(true)
 	}
 	peer.WriteOK()
 }
 
 // trackingInfo implements CLIENT TRACKINGINFO.
-func (n *node) trackingInfo(peer *asker) {
+func (n *node) trackingInfo(peer *replyWriter) {
 	t := n.session.tracking
 	flags, redirect := []string{"off"}, -1
 	if t.on {
@@ -155,7 +155,7 @@ func (n *node) trackingInfo(peer *asker) {
 }
 
 // cache implements CLIENT CACHING.
-func (n *node) cache(peer *asker, args []string) {
+func (n *node) cache(peer *replyWriter, args []string) {
 	t := &n.session.tracking
 	word := strings.ToUpper(args[2])
 	mode := map[string]string{"YES": "OPTIN", "NO": "OPTOUT"}[word]

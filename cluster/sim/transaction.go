@@ -24,7 +24,7 @@ type transaction struct {
 }
 
 // neverQueued are the commands that run immediately even in a transaction.
-var atOnce = map[string]bool{"EXEC": true, "DISCARD": true, "MULTI": true, "WATCH": true, "QUIT": true, "RESET": true}
+var neverQueued = map[string]bool{"EXEC": true, "DISCARD": true, "MULTI": true, "WATCH": true, "QUIT": true, "RESET": true}
 
 // runs returns the commands that an EXEC would run now.
 func (tx *transaction) runs() [][]string {
@@ -36,8 +36,8 @@ func (tx *transaction) runs() [][]string {
 
 // enqueue keeps a command for EXEC.
 func (n *node) enqueue(s *nodeSession, name string, args []string) {
-	if why := n.lacks(name); why != "" {
-		n.spoil(s, name, why)
+	if why := n.unsimulatedError(name); why != "" {
+		n.rejectInTransaction(s, name, why)
 		return
 	}
 	s.tx.queue, s.tx.by = append(s.tx.queue, slices.Clone(args)), append(s.tx.by, s.by)
@@ -46,11 +46,11 @@ func (n *node) enqueue(s *nodeSession, name string, args []string) {
 }
 
 // rejectInTransaction rejects a command of a transaction, which aborts the whole transaction.
-func (n *node) spoil(s *nodeSession, name, problem string) {
+func (n *node) rejectInTransaction(s *nodeSession, name, problem string) {
 	switch {
 	case name != "EXEC":
 		s.tx.broken = s.tx.open
-	case moods[moodOf(problem)].word == "CLUSTERDOWN":
+	case errorStates[errorStateOf(problem)].word == "CLUSTERDOWN":
 		s.endTransaction()
 	default:
 		problem = "EXECABORT Transaction discarded because of: " + strings.TrimPrefix(problem, "ERR ")
@@ -92,7 +92,7 @@ func (n *node) exec(s *nodeSession) {
 }
 
 // writeNullArray writes a null array, which in RESP2 differs from a null string.
-func writeNullArray(peer *asker) {
+func writeNullArray(peer *replyWriter) {
 	if peer.Resp3 {
 		peer.WriteNull()
 		return
@@ -106,7 +106,7 @@ func (s *nodeSession) endTransaction() {
 	s.tx = transaction{}
 }
 
-func (n *node) multi(peer *asker, _ []string, _ bool) {
+func (n *node) multi(peer *replyWriter, _ []string, _ bool) {
 	if n.session.tx.open {
 		fail(peer, "ERR MULTI calls can not be nested")
 		return
@@ -115,7 +115,7 @@ func (n *node) multi(peer *asker, _ []string, _ bool) {
 	peer.WriteOK()
 }
 
-func (n *node) discard(peer *asker, _ []string, _ bool) {
+func (n *node) discard(peer *replyWriter, _ []string, _ bool) {
 	if !n.session.tx.open {
 		fail(peer, "ERR DISCARD without MULTI")
 		return
@@ -124,7 +124,7 @@ func (n *node) discard(peer *asker, _ []string, _ bool) {
 	peer.WriteOK()
 }
 
-func (n *node) watch(peer *asker, args []string, _ bool) {
+func (n *node) watch(peer *replyWriter, args []string, _ bool) {
 	s := n.session
 	if s.tx.open {
 		fail(peer, "ERR WATCH inside MULTI is not allowed")
@@ -134,13 +134,13 @@ func (n *node) watch(peer *asker, args []string, _ bool) {
 		if id := n.id(key); !s.tx.dirty && !slices.Contains(s.tx.watched, id) {
 			s.tx.watched = append(s.tx.watched, id)
 			n.db.watchers[key] = append(n.db.watchers[key], s)
-			s.kept.Store(true)
+			s.hasState.Store(true)
 		}
 	}
 	peer.WriteOK()
 }
 
-func (n *node) unwatchAll(peer *asker, _ []string, _ bool) {
+func (n *node) unwatchAll(peer *replyWriter, _ []string, _ bool) {
 	n.session.unwatch()
 	n.session.tx.dirty = false
 	peer.WriteOK()

@@ -11,16 +11,18 @@ import (
 // consequences.
 
 // maxUnsimulated bounds the list of unsimulated features that a run records.
-const mostUnsimulated = 10
+const maxUnsimulated = 10
 
 // unsimulated rejects a feature that a client or a script requested, such as "XREAD BLOCK".
-func (n *node) unsimulated(peer *asker, what string) { fail(peer, n.world.cannot(what)) }
+func (n *node) unsimulated(peer *replyWriter, what string) {
+	fail(peer, n.world.recordUnsimulated(what))
+}
 
 // recordUnsimulated records the use of an unsimulated feature and returns its error message.
-func (w *World) cannot(what string) string {
+func (w *World) recordUnsimulated(what string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.unknown) < mostUnsimulated && !slices.Contains(w.unknown, what) {
+	if len(w.unknown) < maxUnsimulated && !slices.Contains(w.unknown, what) {
 		w.unknown = append(w.unknown, what)
 	}
 	return "ERR the simulator does not know " + what
@@ -29,7 +31,7 @@ func (w *World) cannot(what string) string {
 // newerCommands are commands of newer Redis and Valkey servers on which a lock may be built. Redis 7.0
 // rejects them as unknown, but users of such a lock run a newer server, so they count as not simulated.
 // Commands that clients use for feature detection are not listed.
-var newer = map[string]bool{
+var newerCommands = map[string]bool{
 	"DELEX": true, "DELIFEQ": true, "DIGEST": true, "MSETEX": true, "WAITAOF": true,
 	"HEXPIRE": true, "HPEXPIRE": true, "HEXPIREAT": true, "HPEXPIREAT": true, "HTTL": true, "HPTTL": true, "HEXPIRETIME": true, "HPEXPIRETIME": true,
 	"HPERSIST": true, "HSETEX": true, "HGETEX": true, "HGETDEL": true,
@@ -63,14 +65,14 @@ func newerOption(name string, args []string) string {
 }
 
 // needsNewerServer reports whether a request needs a newer server or a module, and names the feature.
-func fromLater(name string, args []string) (what string, yes bool) {
+func needsNewerServer(name string, args []string) (what string, yes bool) {
 	if option := newerOption(name, args); option != "" {
 		return name + " " + option, true
 	}
 	if name == "SCRIPT" && len(args) > 1 && strings.EqualFold(args[1], "SHOW") {
 		return "SCRIPT SHOW", true
 	}
-	return name, newer[name] || strings.Contains(name, ".") && shapes[name].arity == 0
+	return name, newerCommands[name] || strings.Contains(name, ".") && commandSpecs[name].arity == 0
 }
 
 // probe is a compare-and-delete or compare-and-set of a newer server. Some locks, such as Spring
@@ -81,10 +83,10 @@ type probe struct {
 }
 
 // maxScriptsBetween is how many scripts of other threads may run between a probe and its fallback.
-const mostPassed = 1
+const maxScriptsBetween = 1
 
 // fallbackPatterns match the source of a script that is the fallback for a probe.
-var standIns = map[string]*regexp.Regexp{
+var fallbackPatterns = map[string]*regexp.Regexp{
 	"DELEX":    regexp.MustCompile(`(?i)['"](del|unlink)['"]`),
 	"SET IFEQ": regexp.MustCompile(`(?i)['"](set|p?expire)['"]`),
 }
@@ -94,35 +96,35 @@ var standIns = map[string]*regexp.Regexp{
 // is only feature detection.
 func (n *node) probed(what string, args []string) bool {
 	at := slices.IndexFunc(args, func(arg string) bool { return strings.EqualFold(arg, "IFEQ") })
-	if standIns[what] == nil || n.session == nil || at < 2 || at == len(args)-1 {
+	if fallbackPatterns[what] == nil || n.session == nil || at < 2 || at == len(args)-1 {
 		return false
 	}
 	if !n.world.traced(args[1]) && !n.db.Exists(args[1]) {
 		return true
 	}
-	n.world.cannot(what)
+	n.world.recordUnsimulated(what)
 	others := slices.DeleteFunc(n.session.probes, func(p *probe) bool { return p.what == what })
 	n.session.probes = append(others, &probe{what: what, key: args[1], token: args[at+1]})
 	return true
 }
 
 // detectFallback records whether a script is the fallback for a recent probe on its connection.
-func (n *node) fallsBack(source string, keys, argv []string) {
+func (n *node) detectFallback(source string, keys, argv []string) {
 	n.session.probes = slices.DeleteFunc(n.session.probes, func(p *probe) bool {
-		if slices.Contains(keys, p.key) && slices.Contains(argv, p.token) && standIns[p.what].MatchString(source) {
-			n.world.spare(p.what)
+		if slices.Contains(keys, p.key) && slices.Contains(argv, p.token) && fallbackPatterns[p.what].MatchString(source) {
+			n.world.recordFallback(p.what)
 			return true
 		}
 		p.passed++
-		return p.passed > mostPassed
+		return p.passed > maxScriptsBetween
 	})
 }
 
-func (w *World) spare(what string) {
+func (w *World) recordFallback(what string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !slices.Contains(w.spared, what) {
-		w.spared = append(w.spared, what)
+	if !slices.Contains(w.withFallback, what) {
+		w.withFallback = append(w.withFallback, what)
 	}
 }
 
@@ -131,5 +133,5 @@ func (w *World) spare(what string) {
 func (w *World) Unsimulated() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(w.unknown), func(what string) bool { return slices.Contains(w.spared, what) })
+	return slices.DeleteFunc(slices.Clone(w.unknown), func(what string) bool { return slices.Contains(w.withFallback, what) })
 }

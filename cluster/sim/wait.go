@@ -18,7 +18,7 @@ import (
 
 // waitForReplicas implements WAIT. It replies when enough replicas have the connection's writes, or when
 // the timeout expires.
-func (n *node) waitForReplicas(peer *asker, args []string, _ bool) {
+func (n *node) waitForReplicas(peer *replyWriter, args []string, _ bool) {
 	replicas, ok := integer(args[1])
 	until, problem := n.timeout(args[2], time.Millisecond)
 	switch {
@@ -33,8 +33,8 @@ func (n *node) waitForReplicas(peer *asker, args []string, _ bool) {
 		return
 	}
 	w := &waiter{s: n.session, name: "WAIT", args: args, until: until, replicas: int(replicas), change: n.session.change}
-	if n.session.executing || n.have(w.change) >= w.replicas {
-		peer.WriteInt(n.have(w.change))
+	if n.session.executing || n.replicasWith(w.change) >= w.replicas {
+		peer.WriteInt(n.replicasWith(w.change))
 		return
 	}
 	n.hold(w)
@@ -46,7 +46,7 @@ func (n *node) waitForReplicas(peer *asker, args []string, _ bool) {
 }
 
 // replicasWith returns the number of running replicas that have acknowledged a change.
-func (n *node) have(change int64) int {
+func (n *node) replicasWith(change int64) int {
 	count := 0
 	for _, other := range n.world.nodes {
 		if at, known := n.acks[other.name]; known && at >= change && !other.down.Load() {
@@ -86,8 +86,8 @@ func (n *node) acknowledged(replica string, change int64) {
 	n.trace = n.trace[:0]
 	n.acks[replica] = max(n.acks[replica], change)
 	for _, w := range slices.Clone(n.waiting) {
-		if w.name == "WAIT" && n.have(w.change) >= w.replicas {
-			n.answer(w, w.nothing)
+		if w.name == "WAIT" && n.replicasWith(w.change) >= w.replicas {
+			n.answer(w, w.writeFinalReply)
 		}
 	}
 	output := n.collect()
@@ -97,10 +97,10 @@ func (n *node) acknowledged(replica string, change int64) {
 
 // writeFinalReply writes the reply to a request that stops waiting without an element: the number of
 // replicas for WAIT, and null for a blocking pop.
-func (w *waiter) nothing(peer *asker) {
+func (w *waiter) writeFinalReply(peer *replyWriter) {
 	if strings.HasPrefix(w.name, "B") {
 		writeNullArray(peer)
 		return
 	}
-	peer.WriteInt(w.s.node.have(w.change))
+	peer.WriteInt(w.s.node.replicasWith(w.change))
 }

@@ -79,27 +79,27 @@ type World struct {
 	streams map[cluster.Link]*stream
 	conns   []*conn // in the order in which they were opened
 	// halfOpen are connections that have ended without their node knowing.
-	halfOpen   []*conn
-	primary    *node
-	blows      []*cluster.Strike
-	aliases    map[string]string
-	tokens     map[string]int
-	counted    map[keyID]bool // keys whose number was incremented, not set
-	keyNames   cluster.KeyNames
-	hashes     cluster.Hashes
-	subscribed atomic.Bool // a client has subscribed to a channel
-	others     []string    // keys used by clients that the trace omits
-	unknown    []string    // unsimulated features that clients requested
-	spared     []string    // those for which the lock has a fallback
-	closed     bool
+	halfOpen     []*conn
+	primary      *node
+	strikes      []*cluster.Strike
+	aliases      map[string]string
+	tokens       map[string]int
+	counted      map[keyID]bool // keys whose number was incremented, not set
+	keyNames     cluster.KeyNames
+	hashes       cluster.Hashes
+	subscribed   atomic.Bool // a client has subscribed to a channel
+	untracedKeys []string    // keys used by clients that the trace omits
+	unknown      []string    // unsimulated features that clients requested
+	withFallback []string    // those for which the lock has a fallback
+	closed       bool
 }
 
 // client is the network state of one client.
 type client struct {
-	name  string
-	gate  gate
-	dials map[string]int
-	asked map[string]int // per target, including failed ones
+	name         string
+	gate         gate
+	dials        map[string]int
+	dialAttempts map[string]int // per target, including failed ones
 	// pools are the go-redis options handed to the lock for each target, including any changes that the
 	// lock made to them.
 	pools map[string][]*redis.Options
@@ -134,7 +134,7 @@ func New(cfg Config) (*World, error) {
 	for i := range cfg.Clients {
 		name := cluster.ClientName(i + 1)
 		w.names = append(w.names, name)
-		w.clients[name] = &client{name: name, dials: map[string]int{}, asked: map[string]int{}, pools: map[string][]*redis.Options{}}
+		w.clients[name] = &client{name: name, dials: map[string]int{}, dialAttempts: map[string]int{}, pools: map[string][]*redis.Options{}}
 		for _, server := range servers {
 			w.addLinks(name, server)
 		}
@@ -264,7 +264,7 @@ func (w *World) Dials(clients ...string) (total int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, name := range clients {
-		for target, n := range w.clients[name].asked {
+		for target, n := range w.clients[name].dialAttempts {
 			if target != cluster.Resource {
 				total += n
 			}
@@ -280,7 +280,7 @@ const poolSize = 10
 const bufferSize = 4 << 10
 
 // minPoolSize returns the size of the client's smallest connection pool for a target.
-func (cl *client) room(target string) int {
+func (cl *client) minPoolSize(target string) int {
 	least := poolSize
 	for _, o := range cl.pools[target] {
 		for _, size := range []int{o.PoolSize, redisclient.PipelinePoolSize(o)} {
@@ -298,8 +298,8 @@ func (w *World) Crowded() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, cl := range w.clients {
-		for target, n := range cl.asked {
-			if target != cluster.Resource && n >= cl.room(target) {
+		for target, n := range cl.dialAttempts {
+			if target != cluster.Resource && n >= cl.minPoolSize(target) {
 				return true
 			}
 		}
@@ -329,7 +329,7 @@ func (w *World) Endpoint(client, target, addr string, dial func(context.Context)
 				// for maintenance notifications, which no Redis 7 has. A second
 				// connection that waits for that mutex stops virtual time.
 				MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
-				Limiter:                  failures{w, cl, target},
+				Limiter:                  failureStagger{w, cl, target},
 			})
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -343,19 +343,19 @@ func (w *World) Endpoint(client, target, addr string, dial func(context.Context)
 // client and node. A lock may call its nodes concurrently, and calls that start together time out
 // together. Their retry backoffs come from a shared random source, so the scheduler would otherwise
 // decide which draws first.
-type failures struct {
+type failureStagger struct {
 	w      *World
 	client *client
 	target string
 }
 
 // Allow implements [redis.Limiter].
-func (f failures) Allow() error { return nil }
+func (f failureStagger) Allow() error { return nil }
 
 // ReportResult implements [redis.Limiter]. An error reply from the server does not count as a failure.
-func (f failures) ReportResult(err error) {
+func (f failureStagger) ReportResult(err error) {
 	if _, answer := err.(redis.Error); err != nil && !answer { //nolint:errorlint // as it comes
-		f.w.giveUp(f.client, f.target)
+		f.w.staggerFailure(f.client, f.target)
 	}
 }
 

@@ -124,17 +124,17 @@ func strictScore(s string) string {
 }
 
 // zset runs a command on a sorted set.
-func (n *node) zset(peer *asker, name string, args []string) {
+func (n *node) zset(peer *replyWriter, name string, args []string) {
 	strict, problem := strictZ(name, args)
 	if problem != "" {
 		fail(peer, problem)
 		return
 	}
-	if n.endless(name, strict) {
+	if n.incrYieldsNaN(name, strict) {
 		fail(peer, "ERR resulting score is not a number (NaN)")
 		return
 	}
-	if n.unmet(name, strict) {
+	if n.failsGTOrLT(name, strict) {
 		peer.WriteNull()
 		return
 	}
@@ -143,12 +143,12 @@ func (n *node) zset(peer *asker, name string, args []string) {
 		return
 	}
 	if !answersScores(name, args) {
-		n.ask(peer, strict)
+		n.runMiniredis(peer, strict)
 		return
 	}
 	n.scratch.Reset()
 	n.scratchPeer.Resp3 = peer.Resp3
-	n.ask(n.scratchPeer, strict)
+	n.runMiniredis(n.scratchPeer, strict)
 	n.scratchPeer.Flush()
 	every := 1
 	if name != "ZMSCORE" && name != "ZSCORE" && name != "ZINCRBY" && name != "ZADD" {
@@ -165,7 +165,7 @@ func (n *node) zset(peer *asker, name string, args []string) {
 }
 
 // failsGTOrLT reports whether a ZADD INCR is rejected by its GT or LT option.
-func (n *node) unmet(name string, args []string) bool {
+func (n *node) failsGTOrLT(name string, args []string) bool {
 	at := len(args) - 2
 	if name != "ZADD" || !anyIs(args[:at], "INCR") {
 		return false
@@ -177,7 +177,7 @@ func (n *node) unmet(name string, args []string) bool {
 }
 
 // incrYieldsNaN reports whether an increment would add infinity to its opposite.
-func (n *node) endless(name string, args []string) bool {
+func (n *node) incrYieldsNaN(name string, args []string) bool {
 	at := len(args) - 2
 	if name == "ZINCRBY" {
 		at = 2

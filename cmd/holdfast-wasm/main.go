@@ -42,7 +42,7 @@ type Answer struct {
 
 // answer executes a JSON-encoded Request and returns the JSON-encoded Answer.
 func answer(ctx context.Context, request []byte) []byte {
-	a, err := playOne(ctx, request)
+	a, err := runOne(ctx, request)
 	if err != nil {
 		a = Answer{Error: err.Error()}
 	}
@@ -53,7 +53,7 @@ func answer(ctx context.Context, request []byte) []byte {
 	return out
 }
 
-func playOne(ctx context.Context, request []byte) (Answer, error) {
+func runOne(ctx context.Context, request []byte) (Answer, error) {
 	var r Request
 	if err := infile.JSON(request, &r, true); err != nil {
 		return Answer{}, fmt.Errorf("read the request: %w", err)

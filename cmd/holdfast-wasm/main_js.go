@@ -12,8 +12,8 @@ import (
 // Each takes a JSON string and returns a promise of one. Runs execute sequentially.
 func main() {
 	debug.SetGCPercent(400) // little outlives a run, and the collector shares the only thread
-	offer("holdfastPlay", answer)
-	offer("holdfastAnswer", playground.Play)
+	exportAsync("holdfastPlay", answer)
+	exportAsync("holdfastAnswer", playground.Play)
 	js.Global().Set("holdfastRisk", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		go risk(args[0].String(), args[1], args[2])
 		return nil
@@ -39,7 +39,7 @@ func risk(request string, onEstimate, between js.Value) {
 	})
 }
 
-func offer(name string, answer func(context.Context, []byte) []byte) {
+func exportAsync(name string, answer func(context.Context, []byte) []byte) {
 	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
 		request := []byte(args[0].String())
 		var start js.Func

@@ -80,13 +80,13 @@ func Process(state *os.ProcessState, stderr string) error {
 		return UsedOutside(stderr)
 	case Lock(stderr):
 		return fmt.Errorf("%w\n%s", ErrLockPanics, stderr)
-	case firstGoroutine(stderr) != "" || ownWord(stderr):
+	case firstGoroutine(stderr) != "" || hasOwnError(stderr):
 		return nil
 	}
 	return fmt.Errorf("%w with exit status %d\n%s", ErrLockExits, state.ExitCode(), stderr)
 }
 
-func ownWord(stderr string) bool {
+func hasOwnError(stderr string) bool {
 	for line := range strings.Lines(stderr) {
 		if strings.HasPrefix(line, OwnWord) {
 			return true

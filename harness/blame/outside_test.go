@@ -104,7 +104,7 @@ func TestLastWords(t *testing.T) {
 	for range 5000 {
 		_, _ = w.Write([]byte("somebody else\n"))
 	}
-	if got := w.String(); !strings.HasPrefix(got, "panic: oh no\n\ngoroutine 7") || len(got) > mostWords {
+	if got := w.String(); !strings.HasPrefix(got, "panic: oh no\n\ngoroutine 7") || len(got) > maxStderrBytes {
 		t.Errorf("%d bytes: %.100s", len(got), got)
 	}
 }

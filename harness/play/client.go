@@ -96,7 +96,7 @@ func (c *Client) span(s interface {
 
 // deadlineAfter returns now plus timeout, in nanoseconds of the run. The call starts slightly later,
 // or much later if the client is paused first, and checks must allow for both.
-func (c *Client) in(timeout time.Duration) *int64 {
+func (c *Client) deadlineAfter(timeout time.Duration) *int64 {
 	at := c.Clock() + timeout.Nanoseconds()
 	return &at
 }

@@ -65,7 +65,7 @@ func (l *liveness) failsFast() bool {
 }
 
 // allGranted reports whether every surviving client has been granted the lock in the final phase.
-func (l *liveness) shown() bool {
+func (l *liveness) allGranted() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.final && len(l.waiting) == 0

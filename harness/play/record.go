@@ -76,14 +76,14 @@ func deadlineOf(ctx context.Context, start time.Time) *int64 {
 
 // hold is a recorded acquisition.
 type hold struct {
-	lease  impl.Lease
-	lock   *recorded
-	thread *thread
-	start  time.Time
-	acq    int
-	mode   string
-	fence  *uint64
-	told   time.Time // the end of validity that the lease last reported
+	lease      impl.Lease
+	lock       *recorded
+	thread     *thread
+	start      time.Time
+	acq        int
+	mode       string
+	fence      *uint64
+	validUntil time.Time // the end of validity that the lease last reported
 	// renewal is set once a failed renewal has been recorded.
 	renewal bool
 }
@@ -91,7 +91,7 @@ type hold struct {
 // acquire makes one attempt with acquisition number acq. The mode is empty unless the workload has readers.
 func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, error) {
 	r.thread.note(history.Op{F: history.Acquire, Type: history.Invoke, Lock: r.name, Acq: acq, Mode: mode, Deadline: deadlineOf(ctx, r.start)})
-	lease, err := r.ask(ctx, mode)
+	lease, err := r.callAcquire(ctx, mode)
 	if lease == nil && err == nil {
 		panic(impl.ErrNoLease) // as its caller would
 	}
@@ -106,13 +106,13 @@ func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, er
 		h.fence = &fence
 	}
 	op.Fence = h.fence
-	op.Until = h.ask()
+	op.Until = h.refreshValidity()
 	r.thread.done(op)
 	return h, nil
 }
 
 // callAcquire calls the lock's acquire method for the mode.
-func (r *recorded) ask(ctx context.Context, mode string) (impl.Lease, error) {
+func (r *recorded) callAcquire(ctx context.Context, mode string) (impl.Lease, error) {
 	both, _ := r.lock.(impl.RWLock) // a run with readers has such a lock
 	switch mode {
 	case history.Reading:
@@ -132,13 +132,13 @@ func (h *hold) op(f string, t history.Type) history.Op {
 func (h *hold) note(f string) { h.thread.note(h.op(f, history.Note)) }
 
 // refreshValidity returns the lease's end of validity in nanoseconds of the run, or nil if it has none.
-func (h *hold) ask() *int64 {
+func (h *hold) refreshValidity() *int64 {
 	v, ok := h.lease.(impl.Validity)
 	if !ok {
 		return nil
 	}
-	h.told = v.Until()
-	until := h.told.Sub(h.start).Nanoseconds()
+	h.validUntil = v.Until()
+	until := h.validUntil.Sub(h.start).Nanoseconds()
 	return &until
 }
 
@@ -150,17 +150,17 @@ func (h *hold) valid() bool {
 		h.note(history.Lost)
 		return false
 	}
-	before := h.told
-	until := h.ask()
+	before := h.validUntil
+	until := h.refreshValidity()
 	if until == nil {
 		return true
 	}
-	if !h.told.Equal(before) {
+	if !h.validUntil.Equal(before) {
 		op := h.op(history.Check, history.Note)
 		op.Until = until
 		h.thread.note(op)
 	}
-	if !time.Now().Before(h.told) {
+	if !time.Now().Before(h.validUntil) {
 		h.note(history.Abandon)
 		return false
 	}
@@ -211,7 +211,7 @@ func (h *hold) extend(ctx context.Context, by scenarios.LockTTL) bool {
 	}
 	op = outcome(h.op(history.Extend, ""), err)
 	if err == nil {
-		op.Until = h.ask()
+		op.Until = h.refreshValidity()
 	}
 	h.thread.done(op)
 	return err == nil
@@ -239,7 +239,7 @@ func (h *hold) isLost() bool {
 }
 
 // checkLateLoss records a loss notification that arrives after a clean release, where none is allowed.
-func (h *hold) lookBack() {
+func (h *hold) checkLateLoss() {
 	if h.isLost() {
 		h.note(history.Lost)
 	}

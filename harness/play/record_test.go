@@ -163,11 +163,11 @@ func TestLiveness(t *testing.T) {
 	l.observe(history.Event{Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.Fail}})
 	granted("c2")
 	l.observe(history.Event{Op: &history.Op{Client: "c3", F: history.Crash, Type: history.Note}})
-	if l.shown() {
+	if l.allGranted() {
 		t.Error("c1 has not been granted the lock since the phase began")
 	}
 	granted("c1")
-	if !l.shown() {
+	if !l.allGranted() {
 		t.Error("all that live have been granted the lock")
 	}
 }

@@ -100,7 +100,7 @@ func (r *Resource) serve(client string, req request) (_ answer, ok bool) {
 	}
 	got, err := r.store.Do(context.Background(), value.Call{Write: req.F == history.Write, Fence: req.Fence, Seen: req.Seen})
 	if err == nil {
-		err = r.follows(got)
+		err = r.checkContinuity(got)
 	}
 	if err != nil {
 		r.err = err
@@ -126,7 +126,7 @@ func (r *Resource) serve(client string, req request) (_ answer, ok bool) {
 //	c1  writes version 4 over version 3, acknowledged
 //	c2  reads version 3                    <- the store lost the write
 //	c2  reads version 10                   <- or something else wrote
-func (r *Resource) follows(got value.Outcome) error {
+func (r *Resource) checkContinuity(got value.Outcome) error {
 	was := r.version
 	r.version = got.Version
 	if got.Before == was {

@@ -45,19 +45,19 @@ func (a *actor) next() int {
 // round acquires the locks and, on success, executes one critical section.
 func (a *actor) round(ctx context.Context) {
 	w := a.Workload
-	held := a.take(ctx, a.mode())
+	held := a.acquireAll(ctx, a.mode())
 	if held == nil {
 		a.rest(ctx, w.Retry)
 		return
 	}
 	a.section(ctx, held)
-	clean := a.giveBack(ctx, held)
+	clean := a.releaseAll(ctx, held)
 	if a.Draining() {
 		return
 	}
 	a.rest(ctx, w.Think)
 	for _, h := range clean {
-		h.lookBack()
+		h.checkLateLoss()
 	}
 }
 
@@ -76,7 +76,7 @@ func (a *actor) mode() string {
 // acquireTimeout returns how long the client waits for a lock. A timeout that is expected to fire is
 // offset by half a microsecond. Simulated replies arrive on whole microseconds, and a tie would be
 // decided by the scheduler.
-func (a *actor) patience() time.Duration {
+func (a *actor) acquireTimeout() time.Duration {
 	const between = time.Microsecond / 2
 	switch {
 	case slices.Contains(a.Workload.Impatient, a.Name):
@@ -99,15 +99,15 @@ func (a *actor) order() []*recorded {
 // acquireAll acquires the locks of a round, nested, or returns nil. It tries the first lock once. Before
 // each further lock it works for a while, and then retries until the timeout while holding the
 // earlier ones. That is the pattern that causes deadlocks.
-func (a *actor) take(ctx context.Context, mode string) []*hold {
+func (a *actor) acquireAll(ctx context.Context, mode string) []*hold {
 	var held []*hold
 	for i, lock := range a.order() {
 		if i > 0 && !a.work(ctx, held) {
-			a.giveBack(ctx, held)
+			a.releaseAll(ctx, held)
 			return nil
 		}
-		deadline := time.Now().Add(a.patience())
-		h, err := a.acquire(ctx, lock, mode, a.patience())
+		deadline := time.Now().Add(a.acquireTimeout())
+		h, err := a.acquire(ctx, lock, mode, a.acquireTimeout())
 		for i > 0 && err != nil && impl.Classify(err).Definite {
 			a.rest(ctx, a.Workload.Retry)
 			left := time.Until(deadline)
@@ -117,7 +117,7 @@ func (a *actor) take(ctx context.Context, mode string) []*hold {
 			h, err = a.acquire(ctx, lock, mode, left)
 		}
 		if err != nil {
-			a.giveBack(ctx, held)
+			a.releaseAll(ctx, held)
 			return nil
 		}
 		held = append(held, h)
@@ -132,7 +132,7 @@ func (a *actor) acquire(ctx context.Context, lock *recorded, mode string, timeou
 }
 
 // releaseAll releases the locks, innermost first, and returns the holds that ended cleanly.
-func (a *actor) giveBack(ctx context.Context, held []*hold) (clean []*hold) {
+func (a *actor) releaseAll(ctx context.Context, held []*hold) (clean []*hold) {
 	for _, h := range slices.Backward(held) {
 		rctx, done := a.call(context.WithoutCancel(ctx), history.Release, a.span(a.Workload.CallTimeout))
 		if a.releaseCanceled.Swap(false) {

@@ -136,7 +136,7 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 	if r.Scenario.Final.Heal {
 		// The last call of HealAll below reports any error.
 		if healed := r.driver.HealAll(); healed == nil && !ended {
-			ended, res.Err = r.settle(ctx)
+			ended, res.Err = r.runFinalPhase(ctx)
 		}
 	}
 	res.Leaks = s.Finish(ended || res.Err != nil)
@@ -157,7 +157,7 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 func (r *Run) record(ev history.Event) { r.Recorder.Record(ev) }
 
 // runFinalPhase waits for the nodes to recover from the healed faults, then runs the liveness phase.
-func (r *Run) settle(ctx context.Context) (ended bool, err error) {
+func (r *Run) runFinalPhase(ctx context.Context) (ended bool, err error) {
 	if err := r.stage.Whole(ctx); err != nil {
 		return false, err
 	}
@@ -176,7 +176,7 @@ func (r *Run) settle(ctx context.Context) (ended bool, err error) {
 // awaitGrants waits until every client has been granted the lock, for at most limit.
 func (r *Run) awaitGrants(limit time.Duration) (ended bool) {
 	step := r.Look()
-	for left := limit; left > 0 && !r.live.shown(); left -= step {
+	for left := limit; left > 0 && !r.live.allGranted(); left -= step {
 		if r.stage.Sleep(step) {
 			return true
 		}

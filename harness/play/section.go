@@ -18,11 +18,11 @@ func (a *actor) section(ctx context.Context, held []*hold) {
 	main := held[slices.IndexFunc(held, func(h *hold) bool { return h.lock == a.locks[0] })]
 	switch {
 	case a.Workload.Kind == scenarios.Permits:
-		if a.deeper(ctx, held, main, a.Workload.Deep()) {
+		if a.workNested(ctx, held, main, a.Workload.Deep()) {
 			main.note(history.Worked)
 		}
 	case main.mode == history.Reading:
-		if _, ok := a.read(ctx, main); ok && a.deeper(ctx, held, main, a.Workload.Deep()) {
+		if _, ok := a.read(ctx, main); ok && a.workNested(ctx, held, main, a.Workload.Deep()) {
 			main.note(history.Worked)
 			if valid(held) {
 				a.read(ctx, main)
@@ -36,7 +36,7 @@ func (a *actor) section(ctx context.Context, held []*hold) {
 // update reads, works and writes.
 func (a *actor) update(ctx context.Context, held []*hold, main *hold) {
 	version, ok := a.read(ctx, main)
-	if !ok || !a.deeper(ctx, held, main, a.Workload.Deep()) {
+	if !ok || !a.workNested(ctx, held, main, a.Workload.Deep()) {
 		return
 	}
 	main.note(history.Worked)
@@ -54,17 +54,17 @@ func (a *actor) update(ctx context.Context, held []*hold, main *hold) {
 //	work, release
 //
 // It reports whether all leases still held at the end. A failed inner acquire skips the inner section.
-func (a *actor) deeper(ctx context.Context, held []*hold, main *hold, levels int) bool {
+func (a *actor) workNested(ctx context.Context, held []*hold, main *hold, levels int) bool {
 	if !a.work(ctx, held) {
 		return false
 	}
 	if levels == 1 {
 		return true
 	}
-	inner, err := a.acquire(ctx, main.lock, main.mode, a.patience())
+	inner, err := a.acquire(ctx, main.lock, main.mode, a.acquireTimeout())
 	if err == nil {
-		good := a.deeper(ctx, append(slices.Clone(held), inner), inner, levels-1)
-		a.giveBack(ctx, []*hold{inner})
+		good := a.workNested(ctx, append(slices.Clone(held), inner), inner, levels-1)
+		a.releaseAll(ctx, []*hold{inner})
 		if !good {
 			return false
 		}
@@ -80,7 +80,7 @@ func valid(held []*hold) bool {
 func (a *actor) read(ctx context.Context, h *hold) (version int64, ok bool) {
 	op := h.op(history.Read, history.Invoke)
 	timeout := a.span(a.Workload.CallTimeout)
-	op.Fence, op.Deadline = h.fence, a.in(timeout)
+	op.Fence, op.Deadline = h.fence, a.deadlineAfter(timeout)
 	h.thread.note(op)
 	op.Deadline = nil
 	got, err := a.store.call(ctx, timeout, request{
@@ -96,7 +96,7 @@ func (a *actor) read(ctx context.Context, h *hold) (version int64, ok bool) {
 func (a *actor) write(ctx context.Context, h *hold, seen int64) {
 	timeout := a.span(a.Workload.WriteTimeout)
 	op := h.op(history.Write, history.Invoke)
-	op.Fence, op.Version, op.Deadline = h.fence, &seen, a.in(timeout)
+	op.Fence, op.Version, op.Deadline = h.fence, &seen, a.deadlineAfter(timeout)
 	h.thread.note(op)
 	op.Deadline = nil
 	got, err := a.store.call(ctx, timeout, request{

@@ -69,16 +69,16 @@ func (s *stage) Begin(strike func()) error {
 // awaitBuild waits for a client's constructor. Once a fault has struck it waits only briefly,
 // because that fault may last until the run heals it.
 func (s *stage) awaitBuild(m *member) {
-	limit := time.NewTimer(farewell)
+	limit := time.NewTimer(hangTimeout)
 	defer limit.Stop()
 	for faulted := s.faulted; ; {
 		select {
 		case <-faulted:
 			faulted = nil
-			limit.Reset(s.run.TTL/10 + offBeat)
+			limit.Reset(s.run.TTL/10 + tieBreak)
 		case <-limit.C:
 			if faulted != nil {
-				s.fail(m, s.notBuilt(m, fmt.Errorf("its constructor had not returned after %v", farewell)))
+				s.fail(m, s.notBuilt(m, fmt.Errorf("its constructor had not returned after %v", hangTimeout)))
 			}
 			return
 		case <-m.ready:
@@ -89,7 +89,7 @@ func (s *stage) awaitBuild(m *member) {
 
 // tieBreak keeps a wait from ending at the same instant as a timeout of the lock, which would
 // leave their order to the scheduler.
-const offBeat = 750 * time.Nanosecond
+const tieBreak = 750 * time.Nanosecond
 
 // build constructs the client's locks and reports whether it has them.
 func (s *stage) build(ctx context.Context, m *member) bool {

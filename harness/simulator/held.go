@@ -143,7 +143,7 @@ func (s stall) diagnose(a activity) (unknown string, hang error) {
 		return cannotContinue + blame.Line(s.outside[0]) + " waits for something outside the simulation, such as a real socket, " +
 			"which stops virtual time. " + dialAdvice, nil
 	case len(s.busy) > 0 && s.spins(a):
-		return "", fmt.Errorf("%w: its code ran for %v without blocking\n%s", blame.ErrLockHangs, standstill*beat, strings.Join(s.busy, "\n\n"))
+		return "", fmt.Errorf("%w: its code ran for %v without blocking\n%s", blame.ErrLockHangs, stallPolls*pollInterval, strings.Join(s.busy, "\n\n"))
 	case len(s.busy) > 0:
 		return cannotContinue + blame.Line(s.busy[0]) + " runs without blocking, which stops virtual time. " +
 			"It may be polling for another goroutine, so whether the lock hangs is unknown. Wait on a channel or a timer" + orRealServers, nil

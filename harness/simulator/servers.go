@@ -102,8 +102,8 @@ func (s *stage) addNodes(cfg sim.Config) (play.Stage, error) {
 
 // serversBusy notifies the watchdog that servers are computing, so the run is not stalled.
 func (s *stage) serversBusy() error {
-	s.vitals.beats.Add(1)
-	s.vitals.computes.Store(true)
+	s.monitor.progress.Add(1)
+	s.monitor.computes.Store(true)
 	return nil
 }
 

@@ -58,23 +58,23 @@ func encode(h *history.History, facts *checker.Facts, checks []checker.Result, v
 	e.list("waits", func(sep func()) { e.waits(facts, sep) })
 	e.list("both", func(sep func()) { e.both(facts, checks, sep) })
 	rest := struct {
-		Strings    []string    `json:"strings"`
-		Seats      []seat      `json:"seats"`
-		Places     [][2]string `json:"places"`
-		Faults     []fault     `json:"faults"`
-		Violations []link      `json:"violations"`
-		Focus      []int64     `json:"focus,omitempty"`
-		TTL        int64       `json:"ttl"`
-		End        int64       `json:"end"`
+		Strings    []string     `json:"strings"`
+		Seats      []clientLane `json:"seats"`
+		Places     [][2]string  `json:"places"`
+		Faults     []fault      `json:"faults"`
+		Violations []link       `json:"violations"`
+		Focus      []int64      `json:"focus,omitempty"`
+		TTL        int64        `json:"ttl"`
+		End        int64        `json:"end"`
 	}{
 		Strings: e.strings, Seats: e.shownSeats(), Places: e.places, Faults: faultsOf(facts), Violations: links(violations),
 		TTL: max(int64(h.Header.TTL), 0), End: max(facts.End, 1),
 	}
 	for i := range rest.Strings {
-		rest.Strings[i] = shown(rest.Strings[i])
+		rest.Strings[i] = displayText(rest.Strings[i])
 	}
 	for i, p := range rest.Places {
-		rest.Places[i] = [2]string{shown(p[0]), shown(p[1])}
+		rest.Places[i] = [2]string{displayText(p[0]), displayText(p[1])}
 	}
 	if from, to, some := reports.Focus(facts, checks); some {
 		rest.Focus = []int64{from, to}
@@ -133,12 +133,12 @@ func (e *encoder) event(ev *history.Event, dt int64) {
 
 func (e *encoder) op(o *history.Op, t, dt int64) {
 	e.fenced(10, o.Fence, dt, opEvent, int64(o.Process), e.str(o.Client), e.str(o.F), e.str(string(o.Type)), e.str(o.Lock), int64(o.Acq),
-		optional(o.Version, 0), moment(o.Deadline, t), 0, moment(o.Until, t), e.str(o.Code), e.str(o.Error), int64(o.Thread), e.str(o.Mode))
+		optional(o.Version, 0), optionalTime(o.Deadline, t), 0, optionalTime(o.Until, t), e.str(o.Code), e.str(o.Error), int64(o.Thread), e.str(o.Mode))
 }
 
 // optionalTime is like optional for an untrusted time, which it clamps. The zero time, for example,
 // is so far from the run that the difference would overflow.
-func moment(v *int64, t int64) int64 {
+func optionalTime(v *int64, t int64) int64 {
 	if v == nil {
 		return 0
 	}
@@ -160,14 +160,14 @@ func optional(v *int64, less int64) int64 {
 }
 
 // maxSafeInteger bounds the integers that JavaScript represents exactly.
-const exact = 1 << 53
+const maxSafeInteger = 1 << 53
 
 // fenced writes a row with a fence at index at. A fence that JavaScript would round is written as
 // a string.
 func (e *encoder) fenced(at int, fence *uint64, row ...int64) {
 	switch {
 	case fence == nil:
-	case *fence < exact:
+	case *fence < maxSafeInteger:
 		row[at] = int64(*fence) + 1
 	default:
 		e.b = append(e.b, '[')
@@ -275,17 +275,17 @@ func (e *encoder) both(f *checker.Facts, checks []checker.Result, sep func()) {
 }
 
 // clientLane is one lane of a client.
-type seat struct {
+type clientLane struct {
 	Client string `json:"client"`
 	Thread int    `json:"thread"`
 	Lock   string `json:"lock"`
 	Label  string `json:"label"`
 }
 
-func (e *encoder) shownSeats() []seat {
-	out := make([]seat, 0, len(e.seats))
+func (e *encoder) shownSeats() []clientLane {
+	out := make([]clientLane, 0, len(e.seats))
 	for _, at := range e.seats {
-		out = append(out, seat{Client: shown(at.Client), Thread: at.Thread, Lock: shown(at.Lock), Label: shown(at.Label)})
+		out = append(out, clientLane{Client: displayText(at.Client), Thread: at.Thread, Lock: displayText(at.Lock), Label: displayText(at.Label)})
 	}
 	return out
 }
@@ -307,16 +307,16 @@ func faultsOf(f *checker.Facts) []fault {
 		on := []string{}
 		for _, name := range x.On {
 			for _, end := range strings.Split(name, "->") {
-				if end = shown(end); !slices.Contains(on, end) {
+				if end = displayText(end); !slices.Contains(on, end) {
 					on = append(on, end)
 				}
 			}
 		}
-		out = append(out, fault{Fault: shown(x.Fault), What: shown(cmp.Or(x.What, strings.Join(x.On, ", "))), Why: shown(x.Why),
+		out = append(out, fault{Fault: displayText(x.Fault), What: displayText(cmp.Or(x.What, strings.Join(x.On, ", "))), Why: displayText(x.Why),
 			On: on, From: x.Start, To: x.Stop, Stopped: x.StopIndex >= 0})
 	}
 	for _, b := range reports.BusyTimes(f.History) {
-		out = append(out, fault{Fault: "machine", What: shown(b.What), On: b.On, From: b.From, To: b.To, Stopped: true})
+		out = append(out, fault{Fault: "machine", What: displayText(b.What), On: b.On, From: b.From, To: b.To, Stopped: true})
 	}
 	return out
 }

@@ -25,7 +25,7 @@ var (
 )
 
 // noScriptPolicy is the Content Security Policy of a page without a script.
-const stillPolicy = "default-src 'none'; base-uri 'none'; form-action 'none'; style-src 'unsafe-inline'"
+const noScriptPolicy = "default-src 'none'; base-uri 'none'; form-action 'none'; style-src 'unsafe-inline'"
 
 // table is the data of the matrix template. Unlike in the text form, scenarios are rows and locks are
 // columns, because scenario names are longer.
@@ -56,15 +56,15 @@ type seen struct{ Scenario, ID string }
 // by paths relative to dir, so the page and the reports can be moved together.
 func WriteMatrix(w io.Writer, m reports.Matrix, dir string) error {
 	t := table{
-		Policy: stillPolicy, CSS: template.CSS(styleCSS + matrixCSS), Title: "Lock and scenario matrix",
-		Key: "The cells show " + shown(m.Key()), Tally: shown(m.Tally),
+		Policy: noScriptPolicy, CSS: template.CSS(styleCSS + matrixCSS), Title: "Lock and scenario matrix",
+		Key: "The cells show " + displayText(m.Key()), Tally: displayText(m.Tally),
 	}
 	for _, r := range m.Rows {
-		t.Locks = append(t.Locks, shown(r.Lock))
+		t.Locks = append(t.Locks, displayText(r.Lock))
 	}
 	at := map[[2]string]string{} // lock and scenario to the id of the cell
 	for i, scenario := range m.Scenarios {
-		row := tableRow{Scenario: shown(scenario)}
+		row := tableRow{Scenario: displayText(scenario)}
 		for k, r := range m.Rows {
 			c, err := tableCellOf(r.Cells[i], dir)
 			if err != nil {
@@ -79,11 +79,11 @@ func WriteMatrix(w io.Writer, m reports.Matrix, dir string) error {
 		t.Rows = append(t.Rows, row)
 	}
 	for _, c := range m.Claims {
-		claim := tableClaim{Lock: shown(c.Lock), Claim: shown(c.Claim.Claim), Promise: shown(c.Promise), Truth: shown(c.Truth),
-			Class: truthClass(c.Truth), Finding: shown(c.Finding)}
+		claim := tableClaim{Lock: displayText(c.Lock), Claim: displayText(c.Claim.Claim), Promise: displayText(c.Promise), Truth: displayText(c.Truth),
+			Class: truthClass(c.Truth), Finding: displayText(c.Finding)}
 		for _, scenario := range c.Scenarios {
 			if id := at[[2]string{c.Lock, scenario}]; id != "" {
-				claim.Seen = append(claim.Seen, seen{Scenario: shown(scenario), ID: id})
+				claim.Seen = append(claim.Seen, seen{Scenario: displayText(scenario), ID: id})
 			}
 		}
 		t.Claims = append(t.Claims, claim)
@@ -95,7 +95,7 @@ func WriteMatrix(w io.Writer, m reports.Matrix, dir string) error {
 }
 
 func tableCellOf(c reports.Cell, dir string) (tableCell, error) {
-	out := tableCell{Word: shown(c.Outcome), Repeat: shown(c.Repeat), Marks: c.Marks(), Class: "none"}
+	out := tableCell{Word: displayText(c.Outcome), Repeat: displayText(c.Repeat), Marks: c.Marks(), Class: "none"}
 	switch {
 	case c.Outcome == "":
 		return out, nil

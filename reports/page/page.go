@@ -63,13 +63,13 @@ func contentPolicy(script string) string {
 }
 
 // maxListedViolations is how many violations of one check the page lists.
-const mostTold = 10
+const maxListedViolations = 10
 
 // textWidth is the width of the diagram in text.
 const textWidth = 110
 
 // maxTextBytes limits each text from a history.
-const longest = 2000
+const maxTextBytes = 2000
 
 // content is what the template shows.
 type content struct {
@@ -114,7 +114,7 @@ type check struct{ Name, Answer, Class, Expected, Reason string }
 // Write writes the HTML report of a run. If h is nil, as after a run that failed at startup, the
 // diagrams are omitted.
 func Write(w io.Writer, r reports.Run, h *history.History) error {
-	c := tell(r)
+	c := newContent(r)
 	switch {
 	case h == nil:
 		c.Nothing = "the run has no history."
@@ -137,7 +137,7 @@ func Write(w io.Writer, r reports.Run, h *history.History) error {
 func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			c.Data, c.Nothing = "", shown(fmt.Sprintf("drawing the history failed: %v", p))
+			c.Data, c.Nothing = "", displayText(fmt.Sprintf("drawing the history failed: %v", p))
 		}
 	}()
 	c.Config = append(c.Config, headerLines(h)...)
@@ -145,11 +145,11 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	facts := checker.Gather(tamed)
 	c.Text = clip(strings.Join(reports.DiagramOf(facts, r.Checks, textWidth, false), "\n"), 100_000)
 	if l, ok := ladder.Of(facts, r.Checks); ok {
-		c.Ladder, c.Slim, c.LadderCaption = template.HTML(l.SVG()), template.HTML(l.Slim().SVG()), shown(l.Caption())
+		c.Ladder, c.Slim, c.LadderCaption = template.HTML(l.SVG()), template.HTML(l.Slim().SVG()), displayText(l.Caption())
 	}
 	for _, p := range plots.Of(facts, r.Checks) {
 		if p.Name != plots.Story {
-			c.Plots = append(c.Plots, figure{SVG: template.HTML(p.Inline()), Caption: shown(p.Caption)})
+			c.Plots = append(c.Plots, figure{SVG: template.HTML(p.Inline()), Caption: displayText(p.Caption)})
 		}
 	}
 	var data []byte
@@ -164,14 +164,14 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 }
 
 // newContent fills in the parts that come from the verdict.
-func tell(r reports.Run) content {
-	s := reports.Tell(r, mostTold)
+func newContent(r reports.Run) content {
+	s := reports.Tell(r, maxListedViolations)
 	c := content{
 		Policy: policy, CSS: template.CSS(styleCSS), JS: template.JS(script),
-		Word: shown(s.Word), Detail: shown(s.Detail), Class: classOf(r.Verdict), Plainly: reports.Plainly(r),
+		Word: displayText(s.Word), Detail: displayText(s.Detail), Class: classOf(r.Verdict), Plainly: reports.Plainly(r),
 		Standing: s.Standing.String(), StandingClass: "violation",
-		Scenario: shown(r.Scenario), Lock: shown(r.Lock), Seed: r.Seed, About: shown(r.About),
-		Blame: shown(s.Blame), Damage: shown(s.Damage), Repeat: shown(s.Repeat),
+		Scenario: displayText(r.Scenario), Lock: displayText(r.Lock), Seed: r.Seed, About: displayText(r.About),
+		Blame: displayText(s.Blame), Damage: displayText(s.Damage), Repeat: displayText(s.Repeat),
 	}
 	if s.Standing == reports.AsExpected {
 		c.StandingClass = "pass"
@@ -181,30 +181,30 @@ func tell(r reports.Run) content {
 	}
 	for _, x := range s.Causes {
 		for _, text := range []*string{&x.Name, &x.Title, &x.Sentence, &x.Shown, &x.Again, &x.Then, &x.Harm, &x.Do} {
-			*text = shown(*text)
+			*text = displayText(*text)
 		}
-		x.Calls, x.Stack = allShown(x.Calls), allShown(x.Stack)
+		x.Calls, x.Stack = displayTexts(x.Calls), displayTexts(x.Stack)
 		c.Causes = append(c.Causes, x)
 	}
-	c.Grounds, c.Leaks, c.Remarks = allShown(s.Grounds), allShown(r.Leaks), allShown(reports.Remarks(r))
+	c.Grounds, c.Leaks, c.Remarks = displayTexts(s.Grounds), displayTexts(r.Leaks), displayTexts(reports.Remarks(r))
 	for i, v := range s.Violations {
-		c.Violations = append(c.Violations, violation{Number: i + 1, Index: i, Check: shown(v.Check), Kind: shown(v.Kind),
-			Severity: shown(string(v.Severity)), Sentence: shown(v.Sentence), Ops: v.Ops, More: v.More})
+		c.Violations = append(c.Violations, violation{Number: i + 1, Index: i, Check: displayText(v.Check), Kind: displayText(v.Kind),
+			Severity: displayText(string(v.Severity)), Sentence: displayText(v.Sentence), Ops: v.Ops, More: v.More})
 	}
 	for _, a := range s.Checks {
-		k := check{Name: shown(a.Name), Answer: shown(a.Answer), Class: classOf(a.Verdict), Expected: shown(a.Expected), Reason: shown(a.Reason)}
+		k := check{Name: displayText(a.Name), Answer: displayText(a.Answer), Class: classOf(a.Verdict), Expected: displayText(a.Expected), Reason: displayText(a.Reason)}
 		if !a.Applies {
 			k.Class = "none"
 		}
 		c.Checks = append(c.Checks, k)
 	}
 	r.WallSeconds = 0 // keep the page deterministic
-	c.Config = [][2]string{{"run", shown(reports.RunLine(r))}}
+	c.Config = [][2]string{{"run", displayText(reports.RunLine(r))}}
 	if s.Errors != "" {
-		c.Config = append(c.Config, [2]string{"errors", shown(s.Errors)})
+		c.Config = append(c.Config, [2]string{"errors", displayText(s.Errors)})
 	}
 	if r.HistorySHA256 != "" {
-		c.Config = append(c.Config, [2]string{"history", "history.jsonl, sha256 " + shown(r.HistorySHA256)})
+		c.Config = append(c.Config, [2]string{"history", "history.jsonl, sha256 " + displayText(r.HistorySHA256)})
 	}
 	return c
 }
@@ -213,7 +213,7 @@ func tell(r reports.Run) content {
 func headerLines(h *history.History) [][2]string {
 	hd := h.Header
 	out := [][2]string{
-		{"resource", shown(hd.Resource)}, {"nodes", fmt.Sprint(hd.Nodes)}, {"clients", fmt.Sprint(hd.Clients)},
+		{"resource", displayText(hd.Resource)}, {"nodes", fmt.Sprint(hd.Nodes)}, {"clients", fmt.Sprint(hd.Clients)},
 		{"events", fmt.Sprint(len(h.Events))}, {"liveness bound", hd.LivenessBound.String()},
 	}
 	if hd.Quorum > 0 {
@@ -223,7 +223,7 @@ func headerLines(h *history.History) [][2]string {
 		out = append(out, [2]string{"clock drift allowance", fmt.Sprintf("%g of the TTL", hd.Drift)})
 	}
 	if len(hd.Abilities) > 0 {
-		out = append(out, [2]string{"lock abilities", shown(strings.Join(hd.Abilities, ", "))})
+		out = append(out, [2]string{"lock abilities", displayText(strings.Join(hd.Abilities, ", "))})
 	}
 	var names []string
 	for name := range hd.Versions {
@@ -231,7 +231,7 @@ func headerLines(h *history.History) [][2]string {
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		out = append(out, [2]string{shown(name), shown(hd.Versions[name])})
+		out = append(out, [2]string{displayText(name), displayText(hd.Versions[name])})
 	}
 	return out
 }
@@ -245,11 +245,11 @@ func classOf(v checker.Verdict) string {
 }
 
 // displayText returns text from a run as one truncated line without control characters.
-func shown(s string) string { return clip(reports.Printable(s), longest) }
+func displayText(s string) string { return clip(reports.Printable(s), maxTextBytes) }
 
-func allShown(texts []string) (out []string) {
+func displayTexts(texts []string) (out []string) {
 	for _, s := range texts {
-		out = append(out, shown(s))
+		out = append(out, displayText(s))
 	}
 	return out
 }

@@ -66,7 +66,7 @@ func style(p *plot.Plot) {
 
 // legendSlack widens a legend beyond its width in the PNG's fonts, because a browser may use wider
 // ones. Labels are to the right of their line samples, so they never cover them.
-const room = 1.15
+const legendSlack = 1.15
 
 // done sets the axis ranges and returns the plot. The y range is low to high if low < high.
 func (c *chart) done(low, high float64) (Plot, bool) {
@@ -79,7 +79,7 @@ func (c *chart) done(low, high float64) (Plot, bool) {
 	}
 	inset := func(dc draw.Canvas) {
 		dc = draw.Crop(dc, 4, -8, 3, -4)
-		c.Legend.XOffs = c.DataCanvas(dc).Size().X - room*c.Legend.Rectangle(dc).Size().X
+		c.Legend.XOffs = c.DataCanvas(dc).Size().X - legendSlack*c.Legend.Rectangle(dc).Size().X
 		c.Draw(dc)
 	}
 	return Plot{Name: c.name, Title: c.Title.Text, Caption: c.caption, width: width, height: height, draw: inset}, true
@@ -213,7 +213,7 @@ type shade struct{ facts *checker.Facts }
 
 // Plot implements [plot.Plotter].
 func (s shade) Plot(c draw.Canvas, p *plot.Plot) {
-	for _, i := range broken(s.facts) {
+	for _, i := range faultIntervals(s.facts) {
 		a := c.X(math.Max(0, p.X.Norm(seconds(i.From))))
 		b := max(c.X(math.Min(1, p.X.Norm(seconds(i.To)))), a+1)
 		c.FillPolygon(band, []vg.Point{{X: a, Y: c.Min.Y}, {X: b, Y: c.Min.Y}, {X: b, Y: c.Max.Y}, {X: a, Y: c.Max.Y}})
@@ -221,7 +221,7 @@ func (s shade) Plot(c draw.Canvas, p *plot.Plot) {
 }
 
 // faultIntervals returns the merged intervals in which any fault was active, in ascending order.
-func broken(f *checker.Facts) []checker.Interval {
+func faultIntervals(f *checker.Facts) []checker.Interval {
 	var all []checker.Interval
 	for _, x := range f.Faults {
 		all = append(all, checker.Interval{From: x.Start, To: x.Stop})

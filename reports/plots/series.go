@@ -15,13 +15,13 @@ import (
 )
 
 // minLatency is the shortest latency that a logarithmic axis shows, in seconds.
-const least = 1e-6
+const minLatency = 1e-6
 
 // answered calls f for each acquire that returned.
 func answered(facts *checker.Facts, f func(a *checker.Acquisition, latency float64)) {
 	for _, a := range facts.Acquisitions {
 		if !a.Pending() {
-			f(a, math.Max(seconds(a.Done-a.Invoked), least))
+			f(a, math.Max(seconds(a.Done-a.Invoked), minLatency))
 		}
 	}
 }

@@ -180,7 +180,7 @@ func sweepPlot(s reports.Sweep, name, what, caption string, of func(reports.Swee
 	const gap = 14                                    // keeps the outer error bars from being clipped
 	p.X.Padding, p.Y.Padding = 3, gap
 	return Plot{Name: name, Title: title, Caption: caption, width: 540, height: 250, draw: func(dc draw.Canvas) {
-		wide := room * legend.Rectangle(dc).Size().X
+		wide := legendSlack * legend.Rectangle(dc).Size().X
 		p.Draw(draw.Crop(dc, 4, -wide-gap, 3, -4))
 		legend.Draw(draw.Crop(dc, dc.Max.X-dc.Min.X-wide, -4, 3, -24))
 	}}

@@ -24,14 +24,14 @@ func OverTTL(c Curve) Plot {
 	two := curve{name: "two holders at once", colour: bad, shape: triangle, aside: -2}
 	lost := curve{name: "lost write", colour: purple, dashes: dashes[1], shape: cross, aside: 2}
 	wait := curve{name: "wait after a crash", colour: blue, shape: diamond}
-	highest := 10 * seldom
+	highest := 10 * minYearlyRate
 	for _, p := range c.Points {
 		xs, waits = append(xs, p.TTL), append(waits, p.TTL)
 		for _, l := range []struct {
 			to *curve
 			is [3]float64
 		}{{&two, p.TwoHolders}, {&lost, p.LostWrite}} {
-			l.to.at = append(l.to.at, bar{x: p.TTL, y: max(l.is[0], seldom), low: max(l.is[1], seldom), high: max(l.is[2], seldom)})
+			l.to.at = append(l.to.at, bar{x: p.TTL, y: max(l.is[0], minYearlyRate), low: max(l.is[1], minYearlyRate), high: max(l.is[2], minYearlyRate)})
 			highest = max(highest, l.is[2])
 		}
 		wait.at = append(wait.at, bar{x: p.TTL, y: p.TTL, low: p.TTL, high: p.TTL})
@@ -39,7 +39,7 @@ func OverTTL(c Curve) Plot {
 	title := reports.Printable(c.Lock) + ": failure rate and recovery time by TTL"
 	harm := overTTL(xs, "", "failures per year", highest, two, lost)
 	harm.Title.Text = title
-	harm.Y.Min, harm.Y.Max, harm.Y.Scale, harm.Y.Tick.Marker = seldom, 2*highest, plot.LogScale{}, plot.TickerFunc(powers)
+	harm.Y.Min, harm.Y.Max, harm.Y.Scale, harm.Y.Tick.Marker = minYearlyRate, 2*highest, plot.LogScale{}, plot.TickerFunc(powers)
 	cost := overTTL(xs, "TTL (s)", "seconds", slices.Max(waits), wait)
 	cost.Legend.Left, cost.Legend.XOffs = true, 4
 	caption := "Top: failures per year with 95 % confidence intervals; rates below one in a thousand years are drawn on the axis. Bottom: the longest wait after a holder crashes."
@@ -60,7 +60,7 @@ func OverTTL(c Curve) Plot {
 }
 
 // minYearlyRate is the bottom of the axis. Lower rates are drawn there.
-const seldom = 1e-3
+const minYearlyRate = 1e-3
 
 // powers returns ticks at powers of ten, at most seven of them labeled.
 func powers(low, high float64) []plot.Tick {

@@ -37,14 +37,14 @@ type Row struct {
 }
 
 // computeRows computes the rows and totals. It reports whether every cause has a result.
-func (a *Answer) conclude(seed uint64) bool {
-	var sums [harms]chance
+func (a *Answer) computeRows(seed uint64) bool {
+	var sums [harms]sampledRate
 	a.Causes, a.Runs, a.Failed = nil, 0, 0
 	for _, p := range a.parts {
 		for _, t := range p.trials {
 			a.Runs += t.runs
 			if t.failed() {
-				a.Failed, a.Failure = a.Failed+1, t.broken
+				a.Failed, a.Failure = a.Failed+1, t.failure
 			}
 		}
 		row := Row{Cause: p.cause.name, Strikes: p.exposure(), Known: p.known()}
@@ -52,7 +52,7 @@ func (a *Answer) conclude(seed uint64) bool {
 			row.Strikes *= float64(len(p.log().Lengths))
 		}
 		for h, e := range []*Estimate{&row.TwoHolders, &row.LostWrite} {
-			c, some := p.chance(Harm(h), rand.New(rand.NewPCG(seed, uint64(h)))) //nolint:gosec // 0 or 1
+			c, some := p.estimateHarm(Harm(h), rand.New(rand.NewPCG(seed, uint64(h)))) //nolint:gosec // 0 or 1
 			if !some {
 				return false
 			}

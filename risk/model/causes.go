@@ -63,7 +63,7 @@ var causes = []*cause{
 }
 
 // appliesTo reports whether the question includes the cause and it can affect the lock.
-func (c *cause) strikes(q Question, lock impl.Spec) bool {
+func (c *cause) appliesTo(q Question, lock impl.Spec) bool {
 	if c == working {
 		return q.varied() || q.long(q.Use.Hold)
 	}

@@ -21,12 +21,12 @@ const resamples = 2000
 // In each sample, an outcome seen k times has the weight of a sum of k exponential variates (a
 // Bayesian bootstrap). One unseen observation is added: the worst possible for the upper bound, and
 // the best for the lower. For plain counts this gives the exact Garwood and Clopper-Pearson intervals.
-type chance struct {
+type sampledRate struct {
 	point     float64
 	low, high []float64
 }
 
-func (c *chance) add(d chance) {
+func (c *sampledRate) add(d sampledRate) {
 	if c.low == nil {
 		c.low, c.high = make([]float64, resamples), make([]float64, resamples)
 	}
@@ -38,7 +38,7 @@ func (c *chance) add(d chance) {
 }
 
 // estimate returns the 95 % interval, capped at one failure per grant.
-func (c chance) estimate(u Use) Estimate {
+func (c sampledRate) estimate(u Use) Estimate {
 	if c.low == nil {
 		return Estimate{}
 	}
@@ -82,21 +82,21 @@ func (p *part) done() bool {
 // A run may fail precisely because the fault did harm, so a failed trial counts as
 // harmful in the upper bound and as harmless in the lower bound. The point estimate uses
 // the other trials.
-func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
+func (p *part) estimateHarm(h Harm, rng *rand.Rand) (sampledRate, bool) {
 	var finished []*trial
 	judged := 0
 	for _, t := range p.trials {
-		if t.tells || t.failed() {
+		if t.informative || t.failed() {
 			finished = append(finished, t)
 		}
-		if t.tells && !t.failed() {
+		if t.informative && !t.failed() {
 			judged++
 		}
 	}
 	if judged == 0 {
-		return chance{}, false
+		return sampledRate{}, false
 	}
-	c := chance{low: make([]float64, resamples), high: make([]float64, resamples)}
+	c := sampledRate{low: make([]float64, resamples), high: make([]float64, resamples)}
 	if p.cause == working && p.done() && !slices.ContainsFunc(finished, func(t *trial) bool { return t.hi[h] != never || t.failed() }) {
 		return c, true // without a fault, holds differ only in when another client asks
 	}
@@ -113,8 +113,8 @@ func (p *part) chance(h Harm, rng *rand.Rand) (chance, bool) {
 	exposure := p.exposure()
 	c.point *= exposure / float64(seen)
 	for b := range resamples {
-		c.low[b] = exposure * world(finished, nil, count(rng, false), true, rng)
-		c.high[b] = exposure * world(finished, worst, count(rng, true), false, rng)
+		c.low[b] = exposure * resampleTrials(finished, nil, count(rng, false), true, rng)
+		c.high[b] = exposure * resampleTrials(finished, worst, count(rng, true), false, rng)
 	}
 	return c, true
 }
@@ -145,7 +145,7 @@ func (p *part) worst(h Harm) *trial {
 
 // resampleTrials returns one bootstrap sample of the mean harm. It adds one unseen trial, which is
 // worst, or harmless if worst is nil.
-func world(finished []*trial, worst *trial, harmful func(i int, surely bool) float64, surely bool, rng *rand.Rand) float64 {
+func resampleTrials(finished []*trial, worst *trial, harmful func(i int, surely bool) float64, surely bool, rng *rand.Rand) float64 {
 	sum, all := 0.0, 0.0
 	for i, t := range finished {
 		x := rng.ExpFloat64()

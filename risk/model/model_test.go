@@ -18,14 +18,14 @@ func TestIntervalsOfPlainCounts(t *testing.T) {
 	of := func(c *cause, q Question, harmful, n int) Estimate {
 		p := &part{cause: c, question: q}
 		for i := range n {
-			x := &trial{part: p, weight: 1, tells: true, hi: [harms]time.Duration{never, never}}
+			x := &trial{part: p, weight: 1, informative: true, hi: [harms]time.Duration{never, never}}
 			if i < harmful {
 				x.hi[TwoHolders] = 5 * time.Second
 				x.lo[TwoHolders] = 5*time.Second - 1
 			}
 			p.trials = append(p.trials, x)
 		}
-		got, _ := p.chance(TwoHolders, rand.New(rand.NewPCG(1, 1)))
+		got, _ := p.estimateHarm(TwoHolders, rand.New(rand.NewPCG(1, 1)))
 		return got.estimate(Use{Every: time.Second})
 	}
 	restarts := causes[slices.IndexFunc(causes, func(c *cause) bool { return c.name == "restarts" })]
@@ -74,7 +74,7 @@ func TestFromWhichTTLOnMoreBringsNothing(t *testing.T) {
 
 func TestNumbersForPeople(t *testing.T) {
 	for x, want := range map[float64]string{0: "0", 0.0004: "<0.001", 0.0123: "0.012", 0.1: "0.1", 0.999: "1", 1.26: "1.3", 9.96: "10", 14.4: "14", 999.7: "1,000", 14091: "14,091", 1890488: "1,890,488"} {
-		if got := often(x); got != want {
+		if got := formatRate(x); got != want {
 			t.Errorf("%g is written %s, want %s", x, got, want)
 		}
 	}
@@ -113,14 +113,14 @@ func TestFailedRunsRaiseTheUpperBound(t *testing.T) {
 		}
 		p := &part{cause: c, question: q}
 		for i := range 40 {
-			x := &trial{part: p, weight: 1, tells: i%2 == 0, hi: [harms]time.Duration{never, never}}
-			if !x.tells {
-				x.broken = "the adapter exited"
+			x := &trial{part: p, weight: 1, informative: i%2 == 0, hi: [harms]time.Duration{never, never}}
+			if !x.informative {
+				x.failure = "the adapter exited"
 			}
 			p.trials = append(p.trials, x)
 		}
 		a := &Answer{Lock: "x", question: q, parts: []*part{p}}
-		if !a.conclude(1) || a.TwoHolders.Low != 0 || a.TwoHolders.High < 50 || a.LostWrite.High < 50 {
+		if !a.computeRows(1) || a.TwoHolders.Low != 0 || a.TwoHolders.High < 50 || a.LostWrite.High < 50 {
 			t.Errorf("%s: half of 100 faults a year have an unknown outcome, but the estimate is %v", c.name, a.TwoHolders)
 		}
 		if got := strings.Join(a.Headline(), "\n"); !strings.Contains(got, "20 runs failed") || !strings.Contains(got, "the adapter exited") || strings.Contains(got, "no run showed it") {

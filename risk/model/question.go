@@ -62,11 +62,11 @@ type Question struct {
 
 // Limits on the input. A run must fit into a day, and other values beyond them suggest a wrong unit.
 const (
-	LeastTTL, MostTTL     = 100 * time.Millisecond, time.Hour
-	leastEvery, mostEvery = time.Millisecond, Year
-	mostHold              = 2 * time.Hour
-	mostClients           = 1_000_000
-	mostYearly            = 1e6
+	LeastTTL, MostTTL  = 100 * time.Millisecond, time.Hour
+	minEvery, maxEvery = time.Millisecond, Year
+	maxHold            = 2 * time.Hour
+	maxClients         = 1_000_000
+	maxYearly          = 1e6
 )
 
 // Check returns an error if a value is out of range.
@@ -75,23 +75,23 @@ func (q Question) Check() error {
 	switch {
 	case q.TTL < LeastTTL || q.TTL > MostTTL:
 		return fmt.Errorf("a TTL of %v is out of range (%v to %v)", q.TTL, LeastTTL, MostTTL)
-	case u.Every < leastEvery || u.Every > mostEvery:
-		return fmt.Errorf("the lock is taken every %v, which is out of range (%v to %v)", u.Every, leastEvery, mostEvery)
-	case u.Hold <= 0 || u.Hold > mostHold:
-		return fmt.Errorf("the lock is held for %v, which is out of range (above 0, at most %v)", u.Hold, mostHold)
-	case q.work.Longest() > mostHold:
-		return fmt.Errorf("the longest hold takes %v; the limit is %v", q.work.Longest(), mostHold)
+	case u.Every < minEvery || u.Every > maxEvery:
+		return fmt.Errorf("the lock is taken every %v, which is out of range (%v to %v)", u.Every, minEvery, maxEvery)
+	case u.Hold <= 0 || u.Hold > maxHold:
+		return fmt.Errorf("the lock is held for %v, which is out of range (above 0, at most %v)", u.Hold, maxHold)
+	case q.work.Longest() > maxHold:
+		return fmt.Errorf("the longest hold takes %v; the limit is %v", q.work.Longest(), maxHold)
 	case u.Hold > u.Every:
 		return fmt.Errorf("the lock is taken every %v and held for %v, but a hold cannot outlast the average time between grants; check --every and --hold", u.Every, u.Hold)
-	case u.Clients < 2 || u.Clients > mostClients:
-		return fmt.Errorf("%d clients: 2 to %d are supported; a single client needs no lock", u.Clients, mostClients)
+	case u.Clients < 2 || u.Clients > maxClients:
+		return fmt.Errorf("%d clients: 2 to %d are supported; a single client needs no lock", u.Clients, maxClients)
 	}
 	for _, c := range causes {
 		if c.rate == nil {
 			continue
 		}
-		if r := c.rate(&q.Causes); !(r.Yearly >= 0 && r.Yearly <= mostYearly) || r.Size < 0 || r.Size > pauses.Longest {
-			return fmt.Errorf("%s: %g a year with a size of %v is out of range (0 to %.0f a year, 0 to %v)", c.name, r.Yearly, r.Size, mostYearly, pauses.Longest)
+		if r := c.rate(&q.Causes); !(r.Yearly >= 0 && r.Yearly <= maxYearly) || r.Size < 0 || r.Size > pauses.Longest {
+			return fmt.Errorf("%s: %g a year with a size of %v is out of range (0 to %.0f a year, 0 to %v)", c.name, r.Yearly, r.Size, maxYearly, pauses.Longest)
 		}
 	}
 	return nil

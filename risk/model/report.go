@@ -41,7 +41,7 @@ type Change struct {
 
 // referenceLock is the lock to compare with. It renews its lease, notifies its holder of a loss, and
 // issues fencing tokens.
-const careful = "reference"
+const referenceLock = "reference"
 
 // Report answers a question, and then, with fewer holds, its variants with fencing, other locks and
 // other TTLs.
@@ -59,7 +59,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 		}
 	}
 	alone := func() *Report {
-		if now := *a; now.conclude(s.Seed) {
+		if now := *a; now.computeRows(s.Seed) {
 			return s.report(&now, nil, nil)
 		}
 		return nil
@@ -67,7 +67,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	if err := s.narrow(ctx, asked, notify(true, alone)); err != nil {
 		return nil, err
 	}
-	if !a.conclude(s.Seed) {
+	if !a.computeRows(s.Seed) {
 		if a.Failure != "" {
 			return nil, fmt.Errorf("cannot estimate the risk of %s, because all runs of one cause failed: %s", q.Lock, reports.InLine(a.Failure))
 		}
@@ -114,7 +114,7 @@ func (s *Study) report(asked *Answer, changes []change, others []*Answer) *Repor
 	r := &Report{Schema: Schema, Seed: s.Seed, Answer: asked, Inputs: slices.Concat(asked.question.Pauses.Inputs, asked.question.work.Inputs)}
 	for i, other := range others {
 		switch a := new(*other); {
-		case !a.conclude(s.Seed):
+		case !a.computeRows(s.Seed):
 		case i < len(changes):
 			r.Changes = append(r.Changes, Change{What: changes[i].what, Answer: a})
 		default:
@@ -152,7 +152,7 @@ func (s *Study) changes(q Question) []change {
 	if lock.Quorum {
 		other = "basic"
 	}
-	for _, name := range []string{other, careful} {
+	for _, name := range []string{other, referenceLock} {
 		if base, _, _ := strings.Cut(q.Lock, "+"); base != name {
 			add(fmt.Sprintf("the lock %s", name), name, q.Resource)
 		}

@@ -48,7 +48,7 @@ func (s *Study) Ask(ctx context.Context, questions ...Question) ([]*Answer, erro
 		return nil, err
 	}
 	for i, a := range answers {
-		if !a.conclude(s.Seed) {
+		if !a.computeRows(s.Seed) {
 			answers[i] = nil
 		}
 	}
@@ -66,13 +66,13 @@ func (s *Study) plan(questions []Question) ([]*Answer, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := playable(lock); err != nil {
+		if err := checkSupported(lock); err != nil {
 			return nil, err
 		}
 		q.Resource, q.holds = cmp.Or(q.Resource, scenarios.Plain), cmp.Or(q.holds, s.holds())
 		a := &Answer{Lock: lock.Name, TTL: q.TTL, Resource: q.Resource, question: q}
 		for _, c := range causes {
-			if !c.strikes(q, lock) {
+			if !c.appliesTo(q, lock) {
 				continue
 			}
 			p := &part{cause: c, question: q, lock: lock}
@@ -85,7 +85,7 @@ func (s *Study) plan(questions []Question) ([]*Answer, error) {
 }
 
 // maxInitialFailures is the number of trials after which a study stops if all have failed.
-const hopeless = 8
+const maxInitialFailures = 8
 
 // narrow runs the trials in rounds that double the number done for each cause. A slow lock thus gets
 // a first answer early, and an interruption leaves all causes equally sampled.
@@ -94,7 +94,7 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 	most, failed := 0, 0
 	for _, a := range answers {
 		parts, most = append(parts, a.parts...), max(most, a.question.holds)
-		s.more(len(a.parts) * a.question.holds)
+		s.addPlanned(len(a.parts) * a.question.holds)
 	}
 	for from, to := 0, 1; from < most; from, to = to, 2*to {
 		var trials []*trial
@@ -105,7 +105,7 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 				}
 			}
 		}
-		if err := s.play(ctx, trials); err != nil || ctx.Err() != nil {
+		if err := s.runTrials(ctx, trials); err != nil || ctx.Err() != nil {
 			return err
 		}
 		for _, t := range trials {
@@ -113,7 +113,7 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 				failed++
 			}
 		}
-		if failed == to*len(parts) && failed >= hopeless {
+		if failed == to*len(parts) && failed >= maxInitialFailures {
 			return nil
 		}
 		narrowed()
@@ -122,7 +122,7 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 }
 
 // addPlanned adds to the number of planned runs.
-func (s *Study) more(runs int) {
+func (s *Study) addPlanned(runs int) {
 	if s.planned += runs; s.Planned != nil {
 		s.Planned(s.planned)
 	}
@@ -136,7 +136,7 @@ func (s *Study) holds() int {
 }
 
 // checkSupported rejects semaphores, and locks whose store the simulator lacks.
-func playable(lock impl.Spec) error {
+func checkSupported(lock impl.Spec) error {
 	switch {
 	case lock.Kind == impl.KindSemaphore:
 		return fmt.Errorf("%s allows several holders at once; risk needs a mutex", lock.Name)

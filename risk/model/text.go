@@ -20,14 +20,14 @@ func (p *part) known() string {
 	switch {
 	case p.cause == working && p.question.varied():
 		work := p.log()
-		return fmt.Sprintf("%s of %s holds outlast the TTL, the longest %s", often(float64(work.AtLeast(p.question.TTL))), often(float64(len(work.Lengths))), length(work.Longest()))
+		return fmt.Sprintf("%s of %s holds outlast the TTL, the longest %s", formatRate(float64(work.AtLeast(p.question.TTL))), formatRate(float64(len(work.Lengths))), length(work.Longest()))
 	case p.cause == working:
 		return "the hold time"
 	case p.cause == pausing:
 		return fmt.Sprintf("%d in %s of logs, the longest %s", len(log.Lengths), length(log.Observed), length(log.Longest()))
 	}
 	r := p.cause.rate(&p.question.Causes)
-	text := fmt.Sprintf("%s a year for each %s", often(r.Yearly), p.cause.of)
+	text := fmt.Sprintf("%s a year for each %s", formatRate(r.Yearly), p.cause.of)
 	if r.Source != "" {
 		text += ", ASSUMED"
 	}
@@ -35,15 +35,15 @@ func (p *part) known() string {
 }
 
 // minPrintedRate is the smallest yearly rate that is printed as a number.
-const least = 0.001
+const minPrintedRate = 0.001
 
 // formatRate formats x with at least two significant digits.
-func often(x float64) string {
+func formatRate(x float64) string {
 	switch {
 	case x == 0:
 		return "0"
-	case x < least:
-		return "<" + strconv.FormatFloat(least, 'f', -1, 64)
+	case x < minPrintedRate:
+		return "<" + strconv.FormatFloat(minPrintedRate, 'f', -1, 64)
 	case x >= 10:
 		text := strconv.FormatFloat(math.Round(x), 'f', -1, 64)
 		for i := len(text) - 3; i > 0; i -= 3 {
@@ -82,10 +82,10 @@ func length(d time.Duration) string {
 
 // String returns, for example, "4.1 (1.9 to 8.2)".
 func (e Estimate) String() string {
-	if e.High < least {
-		return often(e.High)
+	if e.High < minPrintedRate {
+		return formatRate(e.High)
 	}
-	return fmt.Sprintf("%s (%s to %s)", often(e.Yearly), often(e.Low), often(e.High))
+	return fmt.Sprintf("%s (%s to %s)", formatRate(e.Yearly), formatRate(e.Low), formatRate(e.High))
 }
 
 // vague reports whether the interval is too wide for the point estimate to be useful.
@@ -99,15 +99,15 @@ func (e Estimate) vague() bool {
 func (e Estimate) sentence(what string) string {
 	switch {
 	case e.vague():
-		return fmt.Sprintf("%s: these logs are too short to tell. %s to %s times a year are possible.", what, often(e.Low), often(e.High))
+		return fmt.Sprintf("%s: these logs are too short to tell. %s to %s times a year are possible.", what, formatRate(e.Low), formatRate(e.High))
 	case e.Yearly == 0:
-		return fmt.Sprintf("%s: no run showed it; more than %s times a year can be ruled out.", what, often(e.High))
+		return fmt.Sprintf("%s: no run showed it; more than %s times a year can be ruled out.", what, formatRate(e.High))
 	case e.Yearly < littleYearly:
-		return fmt.Sprintf("%s less than once in 100 years, but up to %s times a year cannot be ruled out.", what, often(e.High))
+		return fmt.Sprintf("%s less than once in 100 years, but up to %s times a year cannot be ruled out.", what, formatRate(e.High))
 	case e.Yearly < 0.5:
-		return fmt.Sprintf("%s about every %.0f years (%s to %s times a year).", what, 1/e.Yearly, often(e.Low), often(e.High))
+		return fmt.Sprintf("%s about every %.0f years (%s to %s times a year).", what, 1/e.Yearly, formatRate(e.Low), formatRate(e.High))
 	}
-	return fmt.Sprintf("%s %s times a year (%s to %s).", what, often(e.Yearly), often(e.Low), often(e.High))
+	return fmt.Sprintf("%s %s times a year (%s to %s).", what, formatRate(e.Yearly), formatRate(e.Low), formatRate(e.High))
 }
 
 // Headline returns the answer in two lines, and a third if runs failed.
@@ -140,7 +140,7 @@ func (r Report) Headline() []string {
 
 // upperBound describes one harm when failed runs make the point estimate unreliable.
 func (e Estimate) upperBound(what string) string {
-	return fmt.Sprintf("%s up to %s times a year (at least %s); some runs failed, so the rate is unknown.", what, often(e.High), often(e.Low))
+	return fmt.Sprintf("%s up to %s times a year (at least %s); some runs failed, so the rate is unknown.", what, formatRate(e.High), formatRate(e.Low))
 }
 
 // SoFar returns an intermediate answer in one line. Unlike [Answer.Headline], it does not
@@ -161,7 +161,7 @@ func (a *Answer) failures() string {
 func (r *Report) Tables() (causes, changes [][]string) {
 	causes = [][]string{{"cause", "during a hold", "two holders", "lost writes", "based on"}}
 	for _, c := range r.Causes {
-		causes = append(causes, []string{c.Cause, often(c.Strikes), c.TwoHolders.String(), c.LostWrite.String(), c.Known})
+		causes = append(causes, []string{c.Cause, formatRate(c.Strikes), c.TwoHolders.String(), c.LostWrite.String(), c.Known})
 	}
 	changes = [][]string{{"alternative", "two holders", "lost writes", "wait after a crash"}}
 	row := func(what string, a *Answer) {
@@ -195,11 +195,11 @@ func (r *Report) Remarks() []string {
 		out = append(out, fmt.Sprintf("The logs cover only %s of process time, too little to show a weekly pause. Use logs of several days or many processes.", length(q.Pauses.Observed)))
 	case unlogged > 1:
 		out = append(out, fmt.Sprintf("The logs cover %s of process time. A pause longer than any in them could still hit each client up to %s times a year; the intervals allow for that. More logs narrow them.",
-			length(q.Pauses.Observed), often(unlogged)))
+			length(q.Pauses.Observed), formatRate(unlogged)))
 	}
 	if n := len(q.work.Lengths); n > 0 {
 		out = append(out, fmt.Sprintf("The table has %s. A hold longer than any of them could still occur up to %s times a year; the intervals allow for that.",
-			count(n, "hold"), often(min(unseen/float64(n), 1)*float64(Year)/float64(q.Use.Every))))
+			count(n, "hold"), formatRate(min(unseen/float64(n), 1)*float64(Year)/float64(q.Use.Every))))
 	}
 	switch {
 	case r.Interrupted:
@@ -250,7 +250,7 @@ func count(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
 	}
-	return often(float64(n)) + " " + noun
+	return formatRate(float64(n)) + " " + noun
 }
 
 func (r *Report) title() string {

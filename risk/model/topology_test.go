@@ -32,9 +32,9 @@ func TestAFailoverIsAnElection(t *testing.T) {
 					x = p.trials[0]
 				}
 			}
-			x.at, x.asks, x.calm = c.at, 500*time.Millisecond, false
-			if err := s.play(t.Context(), []*trial{x}); err != nil || x.failed() || (x.hi[TwoHolders] == 0) != c.harm {
-				t.Errorf("%s, %+v: two holders is %v; %v %s", topology, c, x.hi[TwoHolders] == 0, err, x.broken)
+			x.at, x.asks, x.needsControlRun = c.at, 500*time.Millisecond, false
+			if err := s.runTrials(t.Context(), []*trial{x}); err != nil || x.failed() || (x.hi[TwoHolders] == 0) != c.harm {
+				t.Errorf("%s, %+v: two holders is %v; %v %s", topology, c, x.hi[TwoHolders] == 0, err, x.failure)
 			}
 		}
 	}

@@ -55,15 +55,15 @@ type trial struct {
 
 	// needsControlRun is set if the hold is long enough to do harm by itself, and so must first be run
 	// without the fault.
-	calm bool
-	lo   [harms]time.Duration
-	hi   [harms]time.Duration // never if no simulated length has done harm
-	runs int
+	needsControlRun bool
+	lo              [harms]time.Duration
+	hi              [harms]time.Duration // never if no simulated length has done harm
+	runs            int
 	// informative is set once a run has shown the fault's effect.
-	tells bool
-	next  time.Duration
+	informative bool
+	next        time.Duration
 	// failure is why a run ended without a verdict, which ends the trial.
-	broken string
+	failure string
 }
 
 const never = time.Duration(math.MaxInt64)
@@ -92,20 +92,20 @@ func (u Use) askedBy(t time.Duration) float64 {
 }
 
 // maxPause is the longest simulated pause, so that a run fits into a day.
-const mostPause = 6 * time.Hour
+const maxPause = 6 * time.Hour
 
 // draw samples n trials, stratified over the moment in the hold and the time of the other client's
 // acquire. It omits cases in which no other client asks early enough for harm.
 func (p *part) draw(seed uint64, n int) {
 	q := p.question
 	rng := rand.New(rand.NewPCG(seed, 0x7269736b)) // common random numbers, so that answers are comparable
-	p.cap = min(max(3*q.TTL, 2*q.Pauses.Longest()), mostPause)
+	p.cap = min(max(3*q.TTL, 2*q.Pauses.Longest()), maxPause)
 	p.least = q.TTL / 50
 	if p.cause == working {
 		p.cap, p.least = max(3*q.TTL, 2*q.work.Longest()), q.TTL/2
 	}
 	order := rng.Perm(n) // decorrelates the two strata
-	for i, hold := range p.struck(seed, n) {
+	for i, hold := range p.sampleHolds(seed, n) {
 		busy := p.busy(hold)
 		a, b, late := p.askers(hold)
 		t := &trial{part: p, seed: seed*1_000_003 + uint64(i), node: i % nodesOf(p.lock), weight: a, hold: hold}
@@ -129,7 +129,7 @@ func (p *part) draw(seed uint64, n int) {
 			}
 		}
 		t.at, t.asks = max(t.at, time.Microsecond).Truncate(time.Microsecond), max(t.asks, time.Microsecond).Truncate(time.Microsecond)
-		t.calm = q.long(hold) && p.cause != working
+		t.needsControlRun = q.long(hold) && p.cause != working
 		t.hi = [harms]time.Duration{never, never}
 		if p.cause == working {
 			t.at = 0
@@ -176,24 +176,24 @@ func (p *part) early() time.Duration {
 func (t *trial) done() bool { return t.next < 0 }
 
 // failed reports whether a run of the trial ended without a verdict.
-func (t *trial) failed() bool { return t.broken != "" }
+func (t *trial) failed() bool { return t.failure != "" }
 
 // recordRun updates the trial with the result of a run.
-func (t *trial) take(r reports.Run) {
+func (t *trial) recordRun(r reports.Run) {
 	if r.Failure == verdict.FailureInterrupted {
 		return
 	}
 	harm, wrong := harmIn(r)
 	if wrong != "" {
-		t.broken, t.next = wrong, -1
+		t.failure, t.next = wrong, -1
 		return
 	}
 	t.runs++
-	t.tells = !t.calm || harm[TwoHolders] || harm[LostWrite]
+	t.informative = !t.needsControlRun || harm[TwoHolders] || harm[LostWrite]
 	switch {
-	case t.calm:
+	case t.needsControlRun:
 		// Harm in the control run is not caused by the fault.
-		t.calm = false
+		t.needsControlRun = false
 		if harm[TwoHolders] || harm[LostWrite] {
 			t.next = -1
 		}
@@ -218,14 +218,14 @@ func (t *trial) take(r reports.Run) {
 }
 
 // searchTolerance is the ratio below which two lengths count as equal.
-const alike = 1.03
+const searchTolerance = 1.03
 
 // search returns the next length to simulate, or -1. It bisects only ranges that contain a log entry.
 func (t *trial) search() time.Duration {
 	log := t.part.log()
 	for h := range harms {
 		lo, hi := max(t.lo[h], t.part.least), t.hi[h]
-		if hi == never || hi <= lo || float64(hi) < alike*float64(lo) {
+		if hi == never || hi <= lo || float64(hi) < searchTolerance*float64(lo) {
 			continue
 		}
 		between := log.AtLeast(lo+1) - log.AtLeast(hi)

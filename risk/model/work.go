@@ -55,7 +55,7 @@ func (p *part) log() *pauses.Log {
 
 // sampleHolds returns the lengths of n holds in which a fault occurs, in random order. The sample is
 // weighted by length, because a hold that is twice as long is hit twice as often.
-func (p *part) struck(seed uint64, n int) []time.Duration {
+func (p *part) sampleHolds(seed uint64, n int) []time.Duration {
 	q, out := p.question, make([]time.Duration, n)
 	if !q.varied() || p.cause == working {
 		for i := range out {

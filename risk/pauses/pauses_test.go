@@ -63,7 +63,7 @@ func checkRead(t *testing.T, cases []readCase) {
 	t.Helper()
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			for way, text := range saved.Ways(c.text) {
+			for way, text := range saved.Variants(c.text) {
 				got := brief(Read(strings.NewReader(string(text)), 0))
 				if part, refusal := strings.CutPrefix(c.want, "error: "); got != c.want && !(refusal && strings.HasPrefix(got, "error: ") && strings.Contains(got, part)) {
 					t.Fatalf("%s: got %s, want %s", way, got, c.want)

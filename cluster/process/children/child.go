@@ -69,7 +69,7 @@ func (s *Spawner) Start(name string, cmd *exec.Cmd, track func(func())) (*Child,
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
-	apart(cmd.SysProcAttr)
+	setProcessGroup(cmd.SysProcAttr)
 	if cmd.WaitDelay == 0 {
 		// A grandchild that holds the output open must not hold up Wait.
 		cmd.WaitDelay = 2 * time.Second
@@ -120,18 +120,18 @@ func (c *Child) Stop(ctx context.Context) error {
 	if err := c.signal(sigStop); err != nil {
 		return err
 	}
-	if err := await(ctx, c, c.Pid, "stop", standsStill); err != nil || !c.Forks {
+	if err := await(ctx, c, c.Pid, "stop", isStopped); err != nil || !c.Forks {
 		return err
 	}
 	// A stopped process cannot fork more children.
-	return c.eachDescendant(ctx, sigStop, "stop", standsStill)
+	return c.eachDescendant(ctx, sigStop, "stop", isStopped)
 }
 
-func standsStill(state string) bool { return state == "T" || state == "t" }
+func isStopped(state string) bool { return state == "T" || state == "t" }
 
 // Resume sends SIGCONT and waits until no thread is stopped any more.
 func (c *Child) Resume(ctx context.Context) error {
-	moves := func(state string) bool { return !standsStill(state) }
+	moves := func(state string) bool { return !isStopped(state) }
 	if c.Forks {
 		if err := c.eachDescendant(ctx, sigCont, "go on", moves); err != nil {
 			return err
@@ -147,7 +147,7 @@ func (c *Child) Resume(ctx context.Context) error {
 // process that has ended already is fine.
 func (c *Child) End(ctx context.Context) error {
 	if c.Forks && !c.Gone() {
-		return c.endFamily(ctx)
+		return c.endTree(ctx)
 	}
 	return c.endGroup(ctx)
 }

@@ -12,6 +12,6 @@ const (
 	sigCont syscall.Signal = 18
 )
 
-func apart(*syscall.SysProcAttr) {}
+func setProcessGroup(*syscall.SysProcAttr) {}
 
 func kill(int, syscall.Signal) error { return errors.ErrUnsupported }

@@ -21,7 +21,7 @@ import (
 type Process struct {
 	Pid, parent int
 	state       string
-	begun       string // distinguishes it from a later process with the same PID
+	startTime   string // distinguishes it from a later process with the same PID
 }
 
 // Processes reads the process table.
@@ -54,7 +54,7 @@ func readProcess(file string) (Process, bool) {
 	}
 	pid, errPid := strconv.Atoi(filepath.Base(filepath.Dir(file)))
 	parent, errParent := strconv.Atoi(fields[parentAt])
-	return Process{Pid: pid, parent: parent, state: fields[stateAt], begun: fields[begunAt]}, errPid == nil && errParent == nil
+	return Process{Pid: pid, parent: parent, state: fields[stateAt], startTime: fields[begunAt]}, errPid == nil && errParent == nil
 }
 
 // Descendants returns a process's children, their children, and so on.
@@ -102,7 +102,7 @@ func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what str
 // Over reports whether the process has exited, reaped or not.
 func (p Process) Over() bool {
 	now, ok := readProcess(fmt.Sprintf("/proc/%d/stat", p.Pid))
-	return !ok || now.begun != p.begun || now.state == "Z" || now.state == "X"
+	return !ok || now.startTime != p.startTime || now.state == "Z" || now.state == "X"
 }
 
 // Kill ends the process as SIGKILL does.
@@ -111,9 +111,9 @@ func (p Process) Kill() error { return kill(p.Pid, syscall.SIGKILL) }
 // endTree kills the child and all its descendants, and waits until none is left, because a survivor
 // would prevent a restart of the server. It stops the child first, so that it cannot fork in the
 // meantime.
-func (c *Child) endFamily(ctx context.Context) error {
+func (c *Child) endTree(ctx context.Context) error {
 	if err := c.signal(sigStop); err == nil {
-		_ = await(ctx, c, c.Pid, "stop", standsStill) // it may have ended by itself
+		_ = await(ctx, c, c.Pid, "stop", isStopped) // it may have ended by itself
 	}
 	below, err := Descendants(c.Pid)
 	if err != nil {

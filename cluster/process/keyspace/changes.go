@@ -14,7 +14,7 @@ type Notice struct {
 }
 
 // removalEvents are the events after which a key no longer exists. After any other, it exists.
-var ends = []string{"del", "expired", "evicted", "rename_from", "move_from"}
+var removalEvents = []string{"del", "expired", "evicted", "rename_from", "move_from"}
 
 // ByItself reports whether the key was removed without a command, by expiry or eviction.
 func (n Notice) ByItself() bool { return n.Event == "expired" || n.Event == "evicted" }
@@ -36,12 +36,12 @@ func (ks Space) Apply(c Command, events []Notice) (reply string) {
 	case act != nil && len(c.Args) > 1:
 		act(ch)
 	case slices.Contains(overwriting, c.Name):
-		ch.unname(false)
+		ch.markOther(false)
 	default:
-		ch.unname(true)
+		ch.markOther(true)
 	}
 	for _, n := range events {
-		if slices.Contains(ends, n.Event) {
+		if slices.Contains(removalEvents, n.Event) {
 			if ch.last(n.ID) == n.Event {
 				delete(ks, n.ID)
 			}
@@ -266,7 +266,7 @@ func restore(c *change) {
 }
 
 // markOther applies any other command. Lists, sets, streams and bitmaps have no owner.
-func (c *change) unname(keepsTTL bool) {
+func (c *change) markOther(keepsTTL bool) {
 	for _, n := range c.events {
 		k := &Key{Kind: Other}
 		if was := c.ks[n.ID]; was != nil && keepsTTL {

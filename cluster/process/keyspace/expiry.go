@@ -7,7 +7,7 @@ import (
 )
 
 // expiryUnits maps a command to the option of SET that has the same time format.
-var untils = map[string]string{
+var expiryUnits = map[string]string{
 	"EXPIRE": "EX", "PEXPIRE": "PX", "EXPIREAT": "EXAT", "PEXPIREAT": "PXAT", "SETEX": "EX", "PSETEX": "PX",
 	"HEXPIRE": "EX", "HPEXPIRE": "PX", "HEXPIREAT": "EXAT", "HPEXPIREAT": "PXAT",
 }
@@ -15,7 +15,7 @@ var untils = map[string]string{
 // until returns the expiry time that the command gives its key or fields, or 0 for none. keeps reports
 // whether it has the KEEPTTL option.
 func (c *change) until() (at int64, keeps bool) {
-	if option, known := untils[c.Name]; known && len(c.Args) > 2 {
+	if option, known := expiryUnits[c.Name]; known && len(c.Args) > 2 {
 		return expiry(option, c.Args[2], c.Shown), false
 	}
 	first := 3 // after the value

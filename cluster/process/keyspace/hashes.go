@@ -44,7 +44,7 @@ func setFieldsUntil(k *Key, c *change) {
 	for i, name := range names {
 		k.Fields[name] = c.Args[len(c.Args)-2*(len(names)-i)+1]
 		if !keeps {
-			k.end(name, until)
+			k.setFieldExpiry(name, until)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func expireFields(k *Key, c *change) {
 		if !there || is("NX") && has || is("XX") && !has || is("GT") && (!has || until <= had) || is("LT") && has && until >= had {
 			continue
 		}
-		k.end(name, until)
+		k.setFieldExpiry(name, until)
 		if until != 0 && until <= c.Shown.UnixMilli() {
 			delete(k.Fields, name) // at once
 		}
@@ -67,7 +67,7 @@ func expireFields(k *Key, c *change) {
 }
 
 // setFieldExpiry sets a field's expiry time; 0 means none.
-func (k *Key) end(field string, at int64) {
+func (k *Key) setFieldExpiry(field string, at int64) {
 	if at == 0 {
 		delete(k.due, field)
 		return

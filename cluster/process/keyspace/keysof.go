@@ -36,7 +36,7 @@ func ParsePositions(reply []any) map[string]Positions {
 }
 
 // numKeysIndex maps commands that take a numkeys argument to its position.
-var counted = map[string]int{
+var numKeysIndex = map[string]int{
 	"EVAL": 2, "EVALSHA": 2, "EVAL_RO": 2, "EVALSHA_RO": 2, "FCALL": 2, "FCALL_RO": 2,
 	"ZUNION": 1, "ZINTER": 1, "ZDIFF": 1, "ZINTERCARD": 1, "SINTERCARD": 1, "LMPOP": 1, "ZMPOP": 1, "MSETEX": 1,
 	"BLMPOP": 2, "BZMPOP": 2, "ZUNIONSTORE": 2, "ZINTERSTORE": 2, "ZDIFFSTORE": 2,
@@ -45,7 +45,7 @@ var counted = map[string]int{
 // KeysOf returns the keys among a command's arguments. For scripts these are the declared ones. The
 // STORE destination of SORT and GEORADIUS is not included; the events name it.
 func KeysOf(c Command, table map[string]Positions) []string {
-	if at, ok := counted[c.Name]; ok {
+	if at, ok := numKeysIndex[c.Name]; ok {
 		return countedKeys(c, at)
 	}
 	switch c.Name {

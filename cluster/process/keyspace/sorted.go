@@ -178,7 +178,7 @@ func combine(c *change) {
 		return
 	}
 	result := &Key{Kind: Sorted, Fields: make(map[string]string)}
-	names := countedKeys(c.Command, counted[c.Name])[1:]
+	names := countedKeys(c.Command, numKeysIndex[c.Name])[1:]
 	weights, aggregate := combining(c.Args[min(3+len(names), len(c.Args)):], len(names))
 	var sets []*Key
 	for _, name := range names {

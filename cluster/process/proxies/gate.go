@@ -140,7 +140,7 @@ type side struct {
 }
 
 // queuedChunk is a chunk in flight.
-type waiting struct {
+type queuedChunk struct {
 	chunk *stream.StreamChunk
 	due   time.Time
 }
@@ -150,7 +150,7 @@ type waiting struct {
 // cut has been made gets through.
 func (s *side) run(stub *toxics.ToxicStub) {
 	defer s.conn.die()
-	var queue []waiting
+	var queue []queuedChunk
 	input, ended := stub.Input, false
 	for {
 		cut, _, changed := s.dir.State()
@@ -181,7 +181,7 @@ func (s *side) run(stub *toxics.ToxicStub) {
 			} else {
 				// Data sent during a delay arrives late even if the link heals first, like a packet in flight.
 				_, delay, _ := s.dir.State()
-				queue = append(queue, waiting{chunk: chunk, due: chunk.Timestamp.Add(delay)})
+				queue = append(queue, queuedChunk{chunk: chunk, due: chunk.Timestamp.Add(delay)})
 			}
 		case <-due:
 		case <-changed:

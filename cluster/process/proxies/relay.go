@@ -21,8 +21,8 @@ type Relay struct {
 	ln   net.Listener
 	// route returns a connection's destination, and bytes to send there first. An error refuses the
 	// connection.
-	lead func(c net.Conn) (addr string, ahead []byte, err error)
-	lost func(lost *cluster.Lost) // called if accepting fails
+	route func(c net.Conn) (addr string, ahead []byte, err error)
+	lost  func(lost *cluster.Lost) // called if accepting fails
 
 	ctx    context.Context // bounds the dials
 	cancel context.CancelFunc
@@ -39,7 +39,7 @@ func StartRelay(what, host string, lost func(*cluster.Lost), lead func(c net.Con
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
 	}
-	r := &Relay{what: what, ln: ln, lead: lead, lost: lost, conns: make(map[net.Conn]struct{})}
+	r := &Relay{what: what, ln: ln, route: lead, lost: lost, conns: make(map[net.Conn]struct{})}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.wg.Go(r.accept)
 	return r, nil
@@ -59,7 +59,7 @@ func (r *Relay) accept() {
 			}
 			return
 		}
-		if r.keep(c) {
+		if r.track(c) {
 			r.wg.Go(func() { r.serve(c) })
 		}
 	}
@@ -67,7 +67,7 @@ func (r *Relay) accept() {
 
 // track registers a connection so that Close can close it. If the relay is already closed, it closes the
 // connection and returns false.
-func (r *Relay) keep(c net.Conn) bool {
+func (r *Relay) track(c net.Conn) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.closed {
@@ -88,7 +88,7 @@ func (r *Relay) drop(c net.Conn) {
 // serve forwards one connection. If the destination refuses it, the caller's connection is reset.
 func (r *Relay) serve(c net.Conn) {
 	defer r.drop(c)
-	addr, ahead, err := r.lead(c)
+	addr, ahead, err := r.route(c)
 	if err != nil {
 		reset(c)
 		return
@@ -99,7 +99,7 @@ func (r *Relay) serve(c net.Conn) {
 		reset(c)
 		return
 	}
-	if !r.keep(out) {
+	if !r.track(out) {
 		return
 	}
 	defer r.drop(out)
@@ -108,14 +108,14 @@ func (r *Relay) serve(c net.Conn) {
 		return
 	}
 	var both sync.WaitGroup
-	both.Go(func() { pour(out, c) })
-	both.Go(func() { pour(c, out) })
+	both.Go(func() { copyStream(out, c) })
+	both.Go(func() { copyStream(c, out) })
 	both.Wait()
 }
 
 // copyStream copies one direction until it ends. A clean EOF is passed on as a half-close; any error
 // resets both connections.
-func pour(to, from net.Conn) {
+func copyStream(to, from net.Conn) {
 	_, err := io.Copy(to, from)
 	half, ok := to.(*net.TCPConn)
 	if err == nil && ok && half.CloseWrite() == nil {

@@ -28,7 +28,7 @@ var baseLibrary = map[string]function{
 		return c.pushAll(c.Get(1))
 	},
 	madeName: func(c call) int {
-		c.lib.made[c.table(1)] = int(c.integer(2))
+		c.lib.tableSizes[c.table(1)] = int(c.integer(2))
 		c.SetTop(1)
 		return 1
 	},
@@ -45,7 +45,7 @@ var baseLibrary = map[string]function{
 	"setmetatable":   setMetatable,
 	"getmetatable":   getMetatable,
 	"rawset":         rawSet,
-	"rawget":         func(c call) int { return c.pushAll(c.lib.inside(c.table(1)).RawGet(c.Get(2))) },
+	"rawget":         func(c call) int { return c.pushAll(c.lib.unwrap(c.table(1)).RawGet(c.Get(2))) },
 	"unpack":         unpack,
 	"load":           load,
 	"loadstring":     func(c call) int { return c.load(c.text(1), c.Get(2)) },
@@ -74,7 +74,7 @@ func raiseValue(c call) int {
 
 func assert(c call) int {
 	if c.GetTop() == 0 {
-		return c.wrong(1, "value expected")
+		return c.argError(1, "value expected")
 	}
 	if lua.LVAsBool(c.Get(1)) {
 		return c.GetTop()
@@ -89,7 +89,7 @@ func assert(c call) int {
 // toString implements tostring. Tables and functions get a sequence number in place of their address.
 func toString(c call) int {
 	if c.GetTop() == 0 {
-		return c.wrong(1, "value expected")
+		return c.argError(1, "value expected")
 	}
 	v := c.Get(1)
 	if f := c.GetMetaField(v, "__tostring"); f != lua.LNil {
@@ -117,10 +117,10 @@ func toString(c call) int {
 }
 
 func toNumber(c call) int {
-	base := c.small(2, 10)
+	base := c.optionalInt32(2, 10)
 	if base == 10 {
 		if c.GetTop() == 0 {
-			return c.wrong(1, "value expected")
+			return c.argError(1, "value expected")
 		}
 		if v, ok := Number(c.Get(1)); ok {
 			return c.pushNumber(v)
@@ -129,7 +129,7 @@ func toNumber(c call) int {
 	}
 	s := strings.Trim(cString(c.text(1)), space)
 	if base < 2 || base > 36 {
-		return c.wrong(2, "base out of range")
+		return c.argError(2, "base out of range")
 	}
 	digits := strings.TrimLeft(s, "+-")
 	if len(s)-len(digits) > 1 {
@@ -157,7 +157,7 @@ type walk struct {
 
 // next implements next. The walk caches the keys, so that their order is not recomputed for each call.
 func (c call) next(w *walk) int {
-	t, after := c.lib.inside(c.table(1)), c.Get(2)
+	t, after := c.lib.unwrap(c.table(1)), c.Get(2)
 	if after == lua.LNil || w.table != t || w.at >= len(w.keys) || w.keys[w.at] != after {
 		*w = walk{table: t, at: -1, keys: w.keys[:0]}
 		for k := range c.lib.Pairs(t) {
@@ -181,13 +181,13 @@ func (c call) next(w *walk) int {
 // protected implements pcall. For an error reply it returns the message instead of the table.
 func protected(c call) int {
 	if c.GetTop() == 0 {
-		return c.wrong(1, "value expected")
+		return c.argError(1, "value expected")
 	}
 	if f := c.Get(1); f.Type() != lua.LTFunction && c.GetMetaField(f, "__call") == lua.LNil {
 		return c.pushAll(lua.LFalse, lua.LString("attempt to call a "+f.Type().String()+" value"))
 	}
 	// With an error handler, the VM preserves the variables of the functions that the error does not unwind.
-	if err := c.PCall(c.GetTop()-1, lua.MultRet, c.lib.same); err != nil {
+	if err := c.PCall(c.GetTop()-1, lua.MultRet, c.lib.identity); err != nil {
 		return c.pushAll(lua.LFalse, errorText(err))
 	}
 	c.Insert(lua.LTrue, 1)
@@ -212,8 +212,8 @@ func errorText(err error) lua.LValue {
 
 func unpack(c call) int {
 	t := c.table(1)
-	from := int64(c.small(2, 1))
-	to := int64(c.small(3, c.lib.inside(t).Len()))
+	from := int64(c.optionalInt32(2, 1))
+	to := int64(c.optionalInt32(3, c.lib.unwrap(t).Len()))
 	if from > to {
 		return 0
 	}

@@ -26,8 +26,8 @@ func Compile(script, name string) (*Script, error) {
 	}
 	t := translator{}
 	t.block(chunk)
-	if t.goes > 0 {
-		return nil, fmt.Errorf("%s:%d: '=' expected near a label", name, t.goes)
+	if t.gotoLine > 0 {
+		return nil, fmt.Errorf("%s:%d: '=' expected near a label", name, t.gotoLine)
 	}
 	p, err := lua.Compile(chunk, name)
 	if err != nil {
@@ -52,9 +52,9 @@ func shortcut(name string) string { return mark + "redis." + name }
 
 // translator rewrites a script's syntax tree, tracking which names are local.
 type translator struct {
-	locals []string
-	long   bool // see [Script]
-	goes   int  // line of a goto or a label, which Lua 5.1 lacks
+	locals   []string
+	long     bool // see [Script]
+	gotoLine int  // line of a goto or a label, which Lua 5.1 lacks
 }
 
 func (t *translator) global(e ast.Expr) (name string, ok bool) {
@@ -66,7 +66,7 @@ func (t *translator) global(e ast.Expr) (name string, ok bool) {
 }
 
 // scopedBlock translates a block in a new scope that declares names.
-func (t *translator) in(stmts []ast.Stmt, names ...string) {
+func (t *translator) scopedBlock(stmts []ast.Stmt, names ...string) {
 	outside := len(t.locals)
 	t.locals = append(t.locals, names...)
 	t.block(stmts)
@@ -77,7 +77,7 @@ func (t *translator) in(stmts []ast.Stmt, names ...string) {
 func (t *translator) bound(at *ast.Expr) {
 	t.expression(at)
 	if *at != nil && !isNumber(*at) {
-		*at = callOurs(boundName, *at, *at)
+		*at = callHelper(boundName, *at, *at)
 	}
 }
 
@@ -100,11 +100,11 @@ func (t *translator) block(stmts []ast.Stmt) {
 		case *ast.FuncCallStmt:
 			t.expression(&s.Expr)
 		case *ast.DoBlockStmt:
-			t.in(s.Stmts)
+			t.scopedBlock(s.Stmts)
 		case *ast.WhileStmt:
 			t.long = true
 			t.expression(&s.Condition)
-			t.in(s.Stmts)
+			t.scopedBlock(s.Stmts)
 		case *ast.RepeatStmt: // the condition is in the scope of the block
 			t.long = true
 			outside := len(t.locals)
@@ -113,18 +113,18 @@ func (t *translator) block(stmts []ast.Stmt) {
 			t.locals = t.locals[:outside]
 		case *ast.IfStmt:
 			t.expression(&s.Condition)
-			t.in(s.Then)
-			t.in(s.Else)
+			t.scopedBlock(s.Then)
+			t.scopedBlock(s.Else)
 		case *ast.NumberForStmt:
 			t.long = true
 			t.bound(&s.Init)
 			t.bound(&s.Limit)
 			t.bound(&s.Step)
-			t.in(s.Stmts, s.Name)
+			t.scopedBlock(s.Stmts, s.Name)
 		case *ast.GenericForStmt:
 			t.long = true
 			t.all(s.Exprs)
-			t.in(s.Stmts, s.Names...)
+			t.scopedBlock(s.Stmts, s.Names...)
 		case *ast.FuncDefStmt:
 			if s.Name.Func != nil {
 				t.target(s.Name.Func)
@@ -134,7 +134,7 @@ func (t *translator) block(stmts []ast.Stmt) {
 				t.function(s.Func, "self")
 			}
 		case *ast.GotoStmt, *ast.LabelStmt:
-			t.goes = s.Line()
+			t.gotoLine = s.Line()
 		case *ast.ReturnStmt:
 			t.all(s.Exprs)
 		}
@@ -147,7 +147,7 @@ func isFunction(e ast.Expr) bool { _, ok := e.(*ast.FunctionExpr); return ok }
 
 func (t *translator) function(f *ast.FunctionExpr, names ...string) {
 	t.long = true
-	t.in(f.Stmts, append(names, f.ParList.Names...)...)
+	t.scopedBlock(f.Stmts, append(names, f.ParList.Names...)...)
 }
 
 // target translates the target of an assignment.
@@ -174,12 +174,12 @@ func (t *translator) expression(at *ast.Expr) {
 	case *ast.AttrGetExpr:
 		of, _ := t.global(e.Object)
 		if key, ok := e.Key.(*ast.StringExpr); ok && of == "redis" && slices.Contains(shortcuts, key.Value) {
-			*at = placed(&ast.IdentExpr{Value: shortcut(key.Value)}, e)
+			*at = withPosition(&ast.IdentExpr{Value: shortcut(key.Value)}, e)
 			return
 		}
 		if _, later := laterGlobals[of]; later {
 			if key, ok := e.Key.(*ast.StringExpr); ok {
-				*at = placed(&ast.IdentExpr{Value: laterMember(of, key.Value)}, e)
+				*at = withPosition(&ast.IdentExpr{Value: laterMember(of, key.Value)}, e)
 				return
 			}
 		}
@@ -209,7 +209,7 @@ func (t *translator) expression(at *ast.Expr) {
 		t.joined(&e.Rhs)
 	case *ast.UnaryMinusOpExpr:
 		if t.expression(&e.Expr); !isNumber(e.Expr) { // so that an error can name the operand's type
-			*at = placed(&ast.ArithmeticOpExpr{Operator: "*", Lhs: e.Expr, Rhs: placed(&ast.NumberExpr{Value: "-1"}, e)}, e)
+			*at = withPosition(&ast.ArithmeticOpExpr{Operator: "*", Lhs: e.Expr, Rhs: withPosition(&ast.NumberExpr{Value: "-1"}, e)}, e)
 		}
 	case *ast.UnaryNotOpExpr:
 		t.expression(&e.Expr)
@@ -234,7 +234,7 @@ func (t *translator) table(at *ast.Expr, e *ast.TableExpr) {
 		}
 	}
 	if keyed > 2 {
-		*at = callOurs(madeName, e, e, &ast.NumberExpr{Value: strconv.Itoa(keyed)})
+		*at = callHelper(madeName, e, e, &ast.NumberExpr{Value: strconv.Itoa(keyed)})
 	}
 }
 
@@ -249,16 +249,16 @@ func (t *translator) joined(at *ast.Expr) {
 			return // strings, unless a script has put something else there
 		}
 	}
-	*at = callOurs(textName, *at, *at)
+	*at = callHelper(textName, *at, *at)
 }
 
 // withPosition gives e the source lines of at.
-func placed(e, at ast.Expr) ast.Expr {
+func withPosition(e, at ast.Expr) ast.Expr {
 	e.SetLine(at.Line())
 	e.SetLastLine(at.LastLine())
 	return e
 }
 
-func callOurs(name string, at ast.Expr, args ...ast.Expr) ast.Expr {
-	return placed(&ast.FuncCallExpr{Func: placed(&ast.IdentExpr{Value: name}, at), Args: args}, at)
+func callHelper(name string, at ast.Expr, args ...ast.Expr) ast.Expr {
+	return withPosition(&ast.FuncCallExpr{Func: withPosition(&ast.IdentExpr{Value: name}, at), Args: args}, at)
 }

@@ -31,7 +31,7 @@ func jsonLibrary(of func(*Library) *jsonSettings) map[string]function {
 	return map[string]function{
 		"encode": func(c call) int {
 			if c.GetTop() != 1 {
-				return c.wrong(1, "expected 1 argument")
+				return c.argError(1, "expected 1 argument")
 			}
 			w := jsonWriter{call: c, jsonSettings: of(c.lib)}
 			w.value(c.Get(1), 0)
@@ -39,7 +39,7 @@ func jsonLibrary(of func(*Library) *jsonSettings) map[string]function {
 		},
 		"decode": func(c call) int {
 			if c.GetTop() != 1 {
-				return c.wrong(1, "expected 1 argument")
+				return c.argError(1, "expected 1 argument")
 			}
 			return c.pushAll(readJSON(c, of(c.lib), c.text(1)))
 		},
@@ -68,7 +68,7 @@ func jsonLibrary(of func(*Library) *jsonSettings) map[string]function {
 
 func (c call) atMost(arguments int) {
 	if c.GetTop() > arguments {
-		c.wrong(arguments+1, "found too many arguments")
+		c.argError(arguments+1, "found too many arguments")
 	}
 }
 
@@ -83,7 +83,7 @@ func (c call) size(n int, setting *int, least, most int) lua.LValue {
 	if c.Get(n) != lua.LNil {
 		v := int(int32(c.integer(n)))
 		if v < least || v > most {
-			c.wrong(1, "expected integer between %d and %d", least, most)
+			c.argError(1, "expected integer between %d and %d", least, most)
 		}
 		*setting = v
 	}
@@ -114,7 +114,7 @@ func (c call) choice(n int, setting *int, words []string) lua.LValue {
 		*setting = slices.Index(words, word)
 		if *setting < 0 {
 			*setting = 0
-			c.wrong(n, "invalid option '%s'", word)
+			c.argError(n, "invalid option '%s'", word)
 		}
 	}
 	if *setting < 2 {

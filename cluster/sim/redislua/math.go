@@ -75,13 +75,13 @@ func randomNumber(c call) int {
 	case 1:
 		to := int32(c.integer(1))
 		if to < 1 {
-			return c.wrong(1, "interval is empty")
+			return c.argError(1, "interval is empty")
 		}
 		return c.pushNumber(math.Floor(v*float64(to)) + 1)
 	case 2:
 		from, to := int32(c.integer(1)), int32(c.integer(2))
 		if from > to {
-			return c.wrong(2, "interval is empty")
+			return c.argError(2, "interval is empty")
 		}
 		return c.pushNumber(math.Floor(v*float64(to-from+1)) + float64(from))
 	}

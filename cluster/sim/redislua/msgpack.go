@@ -11,7 +11,7 @@ import (
 var packLibrary = map[string]function{
 	"pack": func(c call) int {
 		if c.GetTop() == 0 {
-			return c.wrong(0, "MessagePack pack needs input.")
+			return c.argError(0, "MessagePack pack needs input.")
 		}
 		w := packWriter{lib: c.lib}
 		for i := 1; i <= c.GetTop(); i++ {

@@ -13,7 +13,7 @@ import (
 // Clients can observe the order in the output of cjson and in RESP3 maps.
 func (lib *Library) Pairs(t *lua.LTable) iter.Seq2[lua.LValue, lua.LValue] {
 	return func(yield func(k, v lua.LValue) bool) {
-		t = lib.inside(t)
+		t = lib.unwrap(t)
 		var hashed []lua.LValue
 		for k, v := t.Next(lua.LNil); k != lua.LNil; k, v = t.Next(k) {
 			if n, ok := k.(lua.LNumber); ok && len(hashed) == 0 && t.RawGetInt(int(n)) != lua.LNil {
@@ -26,7 +26,7 @@ func (lib *Library) Pairs(t *lua.LTable) iter.Seq2[lua.LValue, lua.LValue] {
 				hashed = append(hashed, k)
 			}
 		}
-		for _, k := range lib.places(t, hashed) {
+		for _, k := range lib.hashOrder(t, hashed) {
 			if v := t.RawGetH(k); v != lua.LNil && !yield(k, v) { // the key may have been deleted since
 				return
 			}
@@ -34,12 +34,12 @@ func (lib *Library) Pairs(t *lua.LTable) iter.Seq2[lua.LValue, lua.LValue] {
 	}
 }
 
-func (lib *Library) places(t *lua.LTable, keys []lua.LValue) []lua.LValue {
+func (lib *Library) hashOrder(t *lua.LTable, keys []lua.LValue) []lua.LValue {
 	if len(keys) < 2 {
 		return keys
 	}
 	var h hash
-	if size := lib.made[t]; size > 0 {
+	if size := lib.tableSizes[t]; size > 0 {
 		h.resize(size)
 	}
 	for _, k := range keys {
@@ -80,7 +80,7 @@ func (h *hash) insert(k lua.LValue) {
 	if len(h.nodes) == 0 {
 		h.resize(1)
 	}
-	place := h.home(k)
+	place := h.mainPosition(k)
 	there := h.nodes[place]
 	if there == nil {
 		h.nodes[place] = k
@@ -98,7 +98,7 @@ func (h *hash) insert(k lua.LValue) {
 		}
 		h.resize(used)
 		h.insert(k)
-	case h.home(there) != place:
+	case h.mainPosition(there) != place:
 		h.nodes[h.free], h.nodes[place] = there, k
 	default:
 		h.nodes[h.free] = k
@@ -107,7 +107,7 @@ func (h *hash) insert(k lua.LValue) {
 
 // mainPosition returns the slot that a key hashes to. For a table or function, that depends on its
 // address in a real server and cannot be reproduced.
-func (h *hash) home(k lua.LValue) int {
+func (h *hash) mainPosition(k lua.LValue) int {
 	size := uint32(len(h.nodes))
 	switch k := k.(type) {
 	case lua.LString:

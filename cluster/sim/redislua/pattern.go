@@ -30,9 +30,9 @@ func (m *matcher) match(s, p int) int {
 	for p < len(m.p) {
 		switch {
 		case m.p[p] == '(' && strings.HasPrefix(m.p[p+1:], ")"):
-			return m.keep(capture{s, position}, s, p+2)
+			return m.startCapture(capture{s, position}, s, p+2)
 		case m.p[p] == '(':
-			return m.keep(capture{s, unclosed}, s, p+1)
+			return m.startCapture(capture{s, unclosed}, s, p+1)
 		case m.p[p] == ')':
 			return m.close(s, p+1)
 		case m.p[p] == '$' && p+1 == len(m.p):
@@ -75,9 +75,9 @@ func (m *matcher) match(s, p int) int {
 			}
 			p = end + 1
 		case '*', '+':
-			return m.most(s, p, end, repeat == '+')
+			return m.maxExpand(s, p, end, repeat == '+')
 		case '-':
-			return m.least(s, p, end)
+			return m.minExpand(s, p, end)
 		default:
 			if !m.single(s, p, end) {
 				return -1
@@ -89,7 +89,7 @@ func (m *matcher) match(s, p int) int {
 }
 
 // startCapture opens a capture, and removes it again if the rest does not match.
-func (m *matcher) keep(c capture, s, p int) int {
+func (m *matcher) startCapture(c capture, s, p int) int {
 	if len(m.captures) >= maxCaptures {
 		m.raise("too many captures")
 	}
@@ -167,7 +167,7 @@ func (m *matcher) frontier(s, p int) (end int) {
 	return end
 }
 
-func (m *matcher) most(s, p, end int, atLeastOne bool) int {
+func (m *matcher) maxExpand(s, p, end int, atLeastOne bool) int {
 	n := 0
 	for m.single(s+n, p, end) {
 		n++
@@ -184,7 +184,7 @@ func (m *matcher) most(s, p, end int, atLeastOne bool) int {
 	return -1
 }
 
-func (m *matcher) least(s, p, end int) int {
+func (m *matcher) minExpand(s, p, end int) int {
 	for {
 		if r := m.match(s, end+1); r >= 0 {
 			return r

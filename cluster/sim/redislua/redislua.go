@@ -39,27 +39,27 @@ type Library struct {
 	L      *lua.LState
 	server Server
 	// globals is the real table of globals. visibleGlobals is what scripts see as _G.
-	globals, seen *lua.LTable
+	globals, visibleGlobals *lua.LTable
 	// sealed maps each read-only proxy to the real table.
 	sealed map[*lua.LTable]*lua.LTable
 	// Metatables as scripts see them.
 	ofGlobals, ofStrings *lua.LTable
 	// tableSizes has the number of keys with which the script constructed each table.
-	made map[*lua.LTable]int
+	tableSizes map[*lua.LTable]int
 	// names has the numbers that tostring has assigned to tables and functions.
-	names map[lua.LValue]int
-	walk  walk
-	steps int            // step budget of a script
-	same  *lua.LFunction // returns its argument
+	names    map[lua.LValue]int
+	walk     walk
+	steps    int            // step budget of a script
+	identity *lua.LFunction // returns its argument
 }
 
 // Open installs the environment in L. The redis table must already exist, because Open makes it read-only.
 func Open(L *lua.LState, server Server) *Library {
 	lib := &Library{
 		L: L, server: server, steps: maxSteps,
-		sealed: map[*lua.LTable]*lua.LTable{}, made: map[*lua.LTable]int{}, names: map[lua.LValue]int{},
+		sealed: map[*lua.LTable]*lua.LTable{}, tableSizes: map[*lua.LTable]int{}, names: map[lua.LValue]int{},
 	}
-	lib.same = L.NewFunction(func(*lua.LState) int { return 1 })
+	lib.identity = L.NewFunction(func(*lua.LState) int { return 1 })
 	lib.add("cjson", jsonLibrary(func(lib *Library) *jsonSettings { return &lib.server.Memory().json }), map[string]lua.LValue{
 		"null": Null, "_NAME": lua.LString("cjson"), "_VERSION": lua.LString("2.1.0"),
 	})
@@ -84,8 +84,8 @@ func Open(L *lua.LState, server Server) *Library {
 // Rest clears the state of the script that has just run.
 func (lib *Library) Rest() {
 	lib.L.RemoveContext()
-	if len(lib.made) > 0 {
-		clear(lib.made)
+	if len(lib.tableSizes) > 0 {
+		clear(lib.tableSizes)
 	}
 	if len(lib.names) > 0 {
 		clear(lib.names)
@@ -158,7 +158,7 @@ func place(L *lua.LState, level int) string {
 func (c call) raise(format string, args ...any) int { return Raise(c.LState, format, args...) }
 
 // argError raises an error about argument n.
-func (c call) wrong(n int, format string, args ...any) int {
+func (c call) argError(n int, format string, args ...any) int {
 	return c.raise("bad argument #%d to '%s' (%s)", n, c.name, fmt.Sprintf(format, args...))
 }
 
@@ -167,7 +167,7 @@ func (c call) wrongType(n int, want string) int {
 	if n <= c.GetTop() {
 		got = c.Get(n).Type().String()
 	}
-	return c.wrong(n, "%s expected, got %s", want, got)
+	return c.argError(n, "%s expected, got %s", want, got)
 }
 
 // number returns argument n, which must be a number or a numeric string.
@@ -183,7 +183,9 @@ func (c call) number(n int) float64 {
 func (c call) integer(n int) int64 { return Integer(c.number(n)) }
 
 // optionalInt32 returns argument n, or otherwise if it is nil, truncated to 32 bits.
-func (c call) small(n int, otherwise int) int { return int(int32(c.optional(n, int64(otherwise)))) }
+func (c call) optionalInt32(n int, otherwise int) int {
+	return int(int32(c.optional(n, int64(otherwise))))
+}
 
 func (c call) optional(n int, otherwise int64) int64 {
 	if c.Get(n) == lua.LNil {

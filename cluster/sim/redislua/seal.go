@@ -30,21 +30,21 @@ func (lib *Library) seal() {
 	slices.Sort(names)
 	for _, name := range names {
 		lib.watchLaterFields(name, inner.RawGetString(name).(*lua.LTable))
-		inner.RawSetString(name, lib.behind(inner.RawGetString(name).(*lua.LTable)))
+		inner.RawSetString(name, lib.readOnlyProxy(inner.RawGetString(name).(*lua.LTable)))
 	}
 	for _, name := range shortcuts {
-		inner.RawSetString(shortcut(name), lib.inside(inner.RawGetString("redis").(*lua.LTable)).RawGetString(name))
+		inner.RawSetString(shortcut(name), lib.unwrap(inner.RawGetString("redis").(*lua.LTable)).RawGetString(name))
 	}
-	lib.globals, lib.seen = inner, lib.behind(inner)
-	inner.RawSetString("_G", lib.seen)
+	lib.globals, lib.visibleGlobals = inner, lib.readOnlyProxy(inner)
+	inner.RawSetString("_G", lib.visibleGlobals)
 	meta := lib.L.NewTable()
 	meta.RawSetString("__index", lib.L.NewFunction(lib.unknownGlobal))
 	meta.RawSetString("__newindex", lib.L.NewFunction(readOnly))
 	inner.Metatable = meta
-	lib.ofGlobals = lib.behind(meta)
+	lib.ofGlobals = lib.readOnlyProxy(meta)
 	strings := lib.L.NewTable()
 	strings.RawSetString("__index", inner.RawGetString("string"))
-	lib.ofStrings = lib.behind(strings)
+	lib.ofStrings = lib.readOnlyProxy(strings)
 }
 
 func readOnly(L *lua.LState) int { return Raise(L, errReadOnly) }
@@ -58,7 +58,7 @@ func (lib *Library) unknownGlobal(L *lua.LState) int {
 }
 
 // readOnlyProxy returns the proxy through which scripts see t.
-func (lib *Library) behind(t *lua.LTable) *lua.LTable {
+func (lib *Library) readOnlyProxy(t *lua.LTable) *lua.LTable {
 	outer, meta := lib.L.NewTable(), lib.L.NewTable()
 	meta.RawSetString("__index", t)
 	meta.RawSetString("__newindex", lib.L.NewFunction(readOnly))
@@ -68,7 +68,7 @@ func (lib *Library) behind(t *lua.LTable) *lua.LTable {
 }
 
 // unwrap returns the real table behind a proxy, or t if it is not a proxy.
-func (lib *Library) inside(t *lua.LTable) *lua.LTable {
+func (lib *Library) unwrap(t *lua.LTable) *lua.LTable {
 	if inner, ok := lib.sealed[t]; ok {
 		return inner
 	}
@@ -81,7 +81,7 @@ func (lib *Library) SetGlobal(name string, v lua.LValue) {
 }
 
 // writableTable returns argument n, which must be a table that the script may change.
-func (c call) open(n int) *lua.LTable {
+func (c call) writableTable(n int) *lua.LTable {
 	t := c.table(n)
 	if _, ok := c.lib.sealed[t]; ok {
 		c.fail(errReadOnly)
@@ -90,7 +90,7 @@ func (c call) open(n int) *lua.LTable {
 }
 
 func rawSet(c call) int {
-	c.open(1).RawSet(c.Get(2), c.Get(3))
+	c.writableTable(1).RawSet(c.Get(2), c.Get(3))
 	c.SetTop(1)
 	return 1
 }
@@ -99,7 +99,7 @@ func setMetatable(c call) int {
 	t := c.table(1)
 	meta, ok := c.Get(2).(*lua.LTable)
 	if c.GetTop() < 2 || !ok && c.Get(2) != lua.LNil {
-		return c.wrong(2, "nil or table expected")
+		return c.argError(2, "nil or table expected")
 	}
 	if old, ok := t.Metatable.(*lua.LTable); ok && old.RawGetString("__metatable") != lua.LNil {
 		return c.raise("cannot change a protected metatable")
@@ -107,7 +107,7 @@ func setMetatable(c call) int {
 	if ok && meta.RawGetString("__len") != lua.LNil { // Redis's Lua ignores it, but gopher-lua would not
 		return c.refuse("__len in a metatable")
 	}
-	t = c.open(1)
+	t = c.writableTable(1)
 	t.Metatable = lua.LNil
 	if ok {
 		t.Metatable = meta
@@ -119,7 +119,7 @@ func setMetatable(c call) int {
 func getMetatable(c call) int {
 	v := c.Get(1)
 	if c.GetTop() == 0 {
-		return c.wrong(1, "value expected")
+		return c.argError(1, "value expected")
 	}
 	if own := c.GetMetaField(v, "__metatable"); own != lua.LNil {
 		return c.pushAll(own)
@@ -130,9 +130,9 @@ func getMetatable(c call) int {
 		return c.pushAll(c.lib.ofStrings)
 	case !isTable:
 		return c.pushAll(c.GetMetatable(v))
-	case t == c.lib.seen:
+	case t == c.lib.visibleGlobals:
 		return c.pushAll(c.lib.ofGlobals)
-	case c.lib.inside(t) != t:
+	case c.lib.unwrap(t) != t:
 		return c.pushAll(lua.LNil)
 	}
 	return c.pushAll(t.Metatable)

@@ -87,9 +87,9 @@ func replace(c call) int {
 	switch with.Type() {
 	case lua.LTString, lua.LTNumber, lua.LTTable, lua.LTFunction:
 	default:
-		return c.wrong(3, "string/function/table expected")
+		return c.argError(3, "string/function/table expected")
 	}
-	most := int64(c.small(4, len(m.s)+1))
+	most := int64(c.optionalInt32(4, len(m.s)+1))
 	anchored := strings.HasPrefix(m.p, "^")
 	p := 0
 	if anchored {

@@ -82,7 +82,7 @@ func (l *layout) control(option byte) {
 			l.raise("alignment %d is not a power of 2", l.align)
 		}
 	default:
-		l.wrong(1, "invalid format option '%c'", rune(option))
+		l.argError(1, "invalid format option '%c'", rune(option))
 	}
 }
 
@@ -118,7 +118,7 @@ func structPack(c call) int {
 				size = len(s)
 			}
 			if len(s) < size {
-				c.wrong(arg+1, "string too short")
+				c.argError(arg+1, "string too short")
 			}
 			out = append(out, s[:size]...)
 			if option == 's' {
@@ -136,13 +136,13 @@ func structPack(c call) int {
 func structUnpack(c call) int {
 	l, data, start := newLayout(c), c.text(2), c.optional(3, 1)
 	if start == 0 {
-		c.wrong(3, "offset must be 1 or greater")
+		c.argError(3, "offset must be 1 or greater")
 	}
 	at, found := start-1, 0
 	push := func(v lua.LValue) { c.Push(v); found++ }
 	need := func(size int) {
 		if at < 0 || at+int64(size) > int64(len(data)) {
-			c.wrong(2, "data string too short")
+			c.argError(2, "data string too short")
 		}
 	}
 	for l.format != "" {
@@ -205,9 +205,9 @@ func structSize(c call) int {
 		option, size, padding := l.next(at)
 		switch {
 		case option == 's':
-			c.wrong(1, "option 's' has no fixed size")
+			c.argError(1, "option 's' has no fixed size")
 		case option == 'c' && size == 0:
-			c.wrong(1, "option 'c0' has no fixed size")
+			c.argError(1, "option 'c0' has no fixed size")
 		case !strings.ContainsRune(letters, rune(option)):
 			l.control(option)
 		}

@@ -14,8 +14,8 @@ var tableLibrary = map[string]function{
 			sep = c.text(2)
 		}
 		t := c.table(1)
-		from := c.small(3, 1)
-		to := c.small(4, t.Len())
+		from := c.optionalInt32(3, 1)
+		to := c.optionalInt32(4, t.Len())
 		var out []byte
 		for i := from; i <= to; i++ {
 			v := t.RawGet(lua.LNumber(i))
@@ -31,7 +31,7 @@ var tableLibrary = map[string]function{
 		return c.pushBytes(out)
 	},
 	"insert": func(c call) int {
-		t := c.open(1)
+		t := c.writableTable(1)
 		at := int64(t.Len()) + 1
 		switch c.GetTop() {
 		case 2:
@@ -48,9 +48,9 @@ var tableLibrary = map[string]function{
 		return 0
 	},
 	"remove": func(c call) int {
-		t := c.open(1)
+		t := c.writableTable(1)
 		size := int64(t.Len())
-		at := int64(c.small(2, int(size)))
+		at := int64(c.optionalInt32(2, int(size)))
 		if at < 1 || at > size {
 			return 0
 		}
@@ -62,7 +62,7 @@ var tableLibrary = map[string]function{
 		return c.pushAll(v)
 	},
 	"sort": func(c call) int {
-		t := c.open(1)
+		t := c.writableTable(1)
 		if c.Get(2) != lua.LNil && c.Get(2).Type() != lua.LTFunction {
 			return c.wrongType(2, "function")
 		}

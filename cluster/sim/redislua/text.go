@@ -35,7 +35,7 @@ var textLibrary = map[string]function{
 		for i := range out {
 			code := c.integer(i + 1)
 			if code < 0 || code > 255 {
-				return c.wrong(i+1, "invalid value")
+				return c.argError(i+1, "invalid value")
 			}
 			out[i] = byte(code)
 		}
@@ -139,10 +139,10 @@ func format(c call) int {
 		}
 		spec := c.directive(f)
 		if arg > c.GetTop() {
-			return c.wrong(arg, "no value")
+			return c.argError(arg, "no value")
 		}
 		f = f[min(len(spec), len(f)):]
-		out = append(out, c.directed(spec, arg)...)
+		out = append(out, c.formatDirective(spec, arg)...)
 		arg++
 	}
 	return c.pushBytes(out)
@@ -176,7 +176,7 @@ func digits(s string) int {
 	return n
 }
 
-func (c call) directed(spec string, arg int) string {
+func (c call) formatDirective(spec string, arg int) string {
 	letter := spec[len(spec)-1]
 	how := "%" + spec[:len(spec)-1]
 	switch letter {

@@ -85,7 +85,7 @@ func (l *Row) Acquire(ctx context.Context) (impl.Lease, error) {
 // statements that are under way when a deadline passes have one soon, and without
 // it nobody knows who has the lock.
 func (l *Row) take(ctx context.Context, token string) (fence uint64, err error) {
-	ctx, cancel := wait.Beyond(ctx, min(l.ttl/4, time.Second))
+	ctx, cancel := wait.WithGrace(ctx, min(l.ttl/4, time.Second))
 	defer cancel()
 	err = l.pool.QueryRow(ctx, takeStatement, l.name, token, l.ttl.Microseconds()).Scan(&fence)
 	return fence, err

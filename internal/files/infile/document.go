@@ -96,7 +96,7 @@ func inJSON(text []byte, err error) *Problem {
 	case errors.As(err, &syntax):
 		at = int(syntax.Offset) - 1
 	case errors.As(err, &kind):
-		at, message = int(kind.Offset)-1, mistaken(kind)
+		at, message = int(kind.Offset)-1, describeTypeError(kind)
 	default:
 		return &Problem{Says: message} // an unknown field, which has no position
 	}
@@ -119,18 +119,18 @@ func InLine(line []byte, err error) error {
 }
 
 // jsonTypeNames maps encoding/json's names of JSON types to descriptions for users.
-var words = map[string]string{
+var jsonTypeNames = map[string]string{
 	"object": "an object ({...})", "array": "a list ([...])", "string": "a string", "number": "a number", "bool": "true or false",
 }
 
 // describeTypeError describes a type mismatch in JSON terms, since Go types mean nothing to the
 // file's author.
-func mistaken(e *json.UnmarshalTypeError) string {
+func describeTypeError(e *json.UnmarshalTypeError) string {
 	where, is := "here", e.Value // includes the digits of a number
 	if e.Field != "" {
 		where = fmt.Sprintf("in %q", e.Field)
 	}
-	if word, ok := words[is]; ok {
+	if word, ok := jsonTypeNames[is]; ok {
 		is = word
 	}
 	return fmt.Sprintf("expected %s %s, got %s", wanted(e.Type), where, is)
@@ -138,21 +138,21 @@ func mistaken(e *json.UnmarshalTypeError) string {
 
 func wanted(t reflect.Type) string {
 	if reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
-		return words["string"]
+		return jsonTypeNames["string"]
 	}
 	switch t.Kind() {
 	case reflect.Slice, reflect.Array:
-		return words["array"]
+		return jsonTypeNames["array"]
 	case reflect.String:
-		return words["string"]
+		return jsonTypeNames["string"]
 	case reflect.Bool:
-		return words["bool"]
+		return jsonTypeNames["bool"]
 	case reflect.Float32, reflect.Float64:
-		return words["number"]
+		return jsonTypeNames["number"]
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		return "a whole number"
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 		return "a non-negative whole number"
 	}
-	return words["object"]
+	return jsonTypeNames["object"]
 }

@@ -23,7 +23,7 @@ const plain = "a: \"\u00e9\u4e2d\U0001f512\"\nb: 2\n"
 // TestSavedByOtherPrograms: whatever they put around a text, it is read as the text,
 // in pieces of any size.
 func TestSavedByOtherPrograms(t *testing.T) {
-	for way, b := range saved.Ways(plain) {
+	for way, b := range saved.Variants(plain) {
 		for name, r := range map[string]io.Reader{
 			"at once": strings.NewReader(string(b)), "byte by byte": iotest.OneByteReader(strings.NewReader(string(b))),
 			"in halves": iotest.HalfReader(strings.NewReader(string(b))), "with its end": iotest.DataErrReader(strings.NewReader(string(b))),
@@ -38,7 +38,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 
 // TestCalledByItsName: what is no text is named, with what to do.
 func TestCalledByItsName(t *testing.T) {
-	packed := saved.Packed([]byte(strings.Repeat(plain, 100)))
+	packed := saved.Gzip([]byte(strings.Repeat(plain, 100)))
 	for name, c := range map[string]struct{ file, says string }{
 		"binary":            {"\x01\x02\x00\x03 and so on", "this is binary data, not text"},
 		"xlsx":              {"PK\x03\x04\x14\x00\x06\x00", "this is a ZIP archive, such as a .zip, .xlsx"},
@@ -47,14 +47,14 @@ func TestCalledByItsName(t *testing.T) {
 		"pointer":           {"version https://git-lfs.github.com/spec/v1\noid sha256:1\n", "run git lfs pull"},
 		"copied":            {"```yaml\nname: x\n```\n", "delete the first and the last line"},
 		"UTF-32":            {"\xff\xfe\x00\x00a\x00\x00\x00", "this is text in UTF-32: save it as UTF-8"},
-		"UTF-16, unmarked":  {string(saved.Wide(plain, binary.LittleEndian)), "UTF-16 without a byte-order mark"},
-		"the other one":     {string(saved.Wide(plain, binary.BigEndian)), "UTF-16 without a byte-order mark"},
+		"UTF-16, unmarked":  {string(saved.UTF16(plain, binary.LittleEndian)), "UTF-16 without a byte-order mark"},
+		"the other one":     {string(saved.UTF16(plain, binary.BigEndian)), "UTF-16 without a byte-order mark"},
 		"cut gzip":          {string(packed[:len(packed)/2]), "the gzip file is corrupt or truncated"},
-		"packed twice":      {string(saved.Packed(packed)), "this is compressed twice with gzip: decompress it once"},
-		"a picture, packed": {string(saved.Packed([]byte("GIF89a"))), "this is an image"},
+		"packed twice":      {string(saved.Gzip(packed)), "this is compressed twice with gzip: decompress it once"},
+		"a picture, packed": {string(saved.Gzip([]byte("GIF89a"))), "this is an image"},
 		"too large":         {strings.Repeat("x", 5000), "the file is larger than the limit of 4 KiB"},
-		"a bomb":            {string(saved.Packed(make([]byte, 1<<20))), "binary data"},
-		"a bomb of text":    {string(saved.Packed([]byte(strings.Repeat(" ", 1<<20)))), "the file is larger than the limit of 4 KiB"},
+		"a bomb":            {string(saved.Gzip(make([]byte, 1<<20))), "binary data"},
+		"a bomb of text":    {string(saved.Gzip([]byte(strings.Repeat(" ", 1<<20)))), "the file is larger than the limit of 4 KiB"},
 		"two versions":      {"a: 1\n<<<<<<< HEAD\nb: 2\n=======\n", "line 2: unresolved merge conflict"},
 	} {
 		_, err := Document(strings.NewReader(c.file), 4<<10)
@@ -134,8 +134,8 @@ func TestAnyPieces(t *testing.T) {
 
 func FuzzText(f *testing.F) {
 	var texts []string
-	for _, way := range slices.Sorted(maps.Keys(saved.Ways(plain))) {
-		texts = append(texts, string(saved.Ways(plain)[way]))
+	for _, way := range slices.Sorted(maps.Keys(saved.Variants(plain))) {
+		texts = append(texts, string(saved.Variants(plain)[way]))
 	}
 	damaged.Seeds(f, 2000, texts...)
 	f.Fuzz(func(t *testing.T, b []byte) {

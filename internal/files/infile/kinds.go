@@ -30,7 +30,7 @@ var kinds = []struct{ begins, is, do string }{
 }
 
 // rejectNonText returns an error that names the file's type if head is not the start of plain text.
-func foreign(head []byte) error {
+func rejectNonText(head []byte) error {
 	text := strings.ToLower(string(bytes.TrimLeft(head, " \t\r\n")))
 	for _, k := range kinds {
 		if strings.HasPrefix(text, strings.ToLower(k.begins)) {

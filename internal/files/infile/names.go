@@ -13,7 +13,7 @@ func IsYAML(name string) bool {
 
 // BaseName returns a YAML file's name without its directory and extension. It returns any other name
 // unchanged.
-func Called(name string) string {
+func BaseName(name string) string {
 	if !IsYAML(name) {
 		return name
 	}

@@ -54,7 +54,7 @@ func (t *Reader) Read(p []byte) (int, error) {
 	}
 	for t.err == nil && len(p) > 0 {
 		n, err := t.src.Read(p)
-		t.err = cut(err)
+		t.err = gzipError(err)
 		n = t.lines(p[:n])
 		if t.read += int64(n); t.read > t.most {
 			t.err = TooLarge(t.most)
@@ -108,7 +108,7 @@ func (t *Reader) lines(p []byte) int {
 }
 
 // gzipError converts the error of a corrupt or truncated gzip file to a Problem.
-func cut(err error) error {
+func gzipError(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, gzip.ErrChecksum) || errors.Is(err, gzip.ErrHeader) {
 		return &Problem{Says: fmt.Sprintf("the gzip file is corrupt or truncated (%v): copy it again", err)}
 	}
@@ -137,10 +137,10 @@ func open(src io.Reader) (io.Reader, error) {
 	if bytes.HasPrefix(head, []byte(gzipMark)) {
 		z, err := gzip.NewReader(src)
 		if err != nil {
-			return nil, cut(err)
+			return nil, gzipError(err)
 		}
 		if head, src, err = begin(z); err != nil {
-			return nil, cut(err)
+			return nil, gzipError(err)
 		}
 	}
 	for _, m := range marks {
@@ -157,7 +157,7 @@ func open(src io.Reader) (io.Reader, error) {
 		}
 		return nil, &Problem{Says: "this is text in " + m.name + ": save it as UTF-8"}
 	}
-	if p := foreign(head); p != nil {
+	if p := rejectNonText(head); p != nil {
 		return nil, p
 	}
 	return src, nil

@@ -95,12 +95,12 @@ type target struct {
 }
 
 // maxSymlinks is the kernel's limit on the links in one path.
-const mostLinks = 40
+const maxSymlinks = 40
 
 // find resolves the symbolic links in path.
 func find(path string) (target, error) {
 	t := target{path: path, descriptor: -1}
-	for range mostLinks {
+	for range maxSymlinks {
 		// Resolve the directory first, because ".." after a link cannot be removed lexically.
 		dir, name := filepath.Split(t.path)
 		if name == "" || name == "." || name == ".." {
@@ -170,7 +170,7 @@ func (t target) write(b []byte) error {
 		}
 		return put(f, b)
 	}
-	f, err := t.beside()
+	f, err := t.createTemp()
 	if err != nil {
 		return err
 	}
@@ -194,14 +194,14 @@ func put(f *os.File, b []byte) error {
 
 // maxTempAttempts bounds the search for an unused name. With 64 random bits, the first one almost
 // always is.
-const tries = 100
+const maxTempAttempts = 100
 
 // createTemp creates the temporary file in the target's directory, so that the rename stays on one
 // file system. It avoids [os.CreateTemp], which uses mode 0600 instead of applying the umask.
-func (t target) beside() (*os.File, error) {
+func (t target) createTemp() (*os.File, error) {
 	var err error
-	for range tries {
-		name := fmt.Sprintf(".%s.%016x%s", short(filepath.Base(t.path)), rand.Uint64(), ending)
+	for range maxTempAttempts {
+		name := fmt.Sprintf(".%s.%016x%s", short(filepath.Base(t.path)), rand.Uint64(), tempSuffix)
 		var f *os.File
 		f, err = os.OpenFile(filepath.Join(filepath.Dir(t.path), name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, Mode)
 		if !errors.Is(err, fs.ErrExist) {
@@ -212,7 +212,7 @@ func (t target) beside() (*os.File, error) {
 }
 
 // tempSuffix ends the name of an incomplete file.
-const ending = ".tmp"
+const tempSuffix = ".tmp"
 
 // short truncates a name so that its temporary form fits the limit of 255 bytes.
 func short(name string) string { return name[:min(len(name), 200)] }
@@ -227,7 +227,7 @@ func Unfinished(dir, name string) ([]string, error) {
 	var out []string
 	for _, e := range entries {
 		rest, ours := strings.CutPrefix(e.Name(), "."+short(name)+".")
-		random, ends := strings.CutSuffix(rest, ending)
+		random, ends := strings.CutSuffix(rest, tempSuffix)
 		if _, err := strconv.ParseUint(random, 16, 64); ours && ends && err == nil && len(random) == 16 && e.Type().IsRegular() {
 			out = append(out, filepath.Join(dir, e.Name()))
 		}
@@ -246,7 +246,7 @@ func (t target) check() error {
 	case t.direct: // opening a FIFO would block until it has a reader
 		return mayWrite(t.path)
 	}
-	f, err := t.beside()
+	f, err := t.createTemp()
 	if err != nil {
 		return err
 	}

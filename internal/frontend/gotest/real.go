@@ -78,7 +78,7 @@ func (s *session) runOnServers() {
 // Those of a probing run save what they observe in the directory observations.
 func runnerOnServers(lock impl.Spec, world realservers.World, observations string, client func() *exec.Cmd) runs.Runner {
 	kit := runs.Of(lock)
-	kit.RemoveRemains, kit.Settle = world.RemoveRemains, settleWithoutSimulator
+	kit.RemoveRemains, kit.Settle = world.RemoveRemains, confirmOnServers
 	kit.Config = func(sc *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
 		return world.Config(sc, lock, j, dir, func() *exec.Cmd {
 			cmd := client()
@@ -134,7 +134,7 @@ func ServeClient(ctx context.Context, work realservers.Work, find func(string) (
 
 // confirmOnServers confirms suspicions only by what the run itself shows, and does not
 // blame the lock for a client that exits late.
-func settleWithoutSimulator(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
+func confirmOnServers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
 	late := run.Leaks // clients that have not exited, which may be due to the rest of the test binary
 	run.Leaks = nil
 	if run = demonstrate.Settle(ctx, kit, s, lock, j, run, h); len(late) > 0 && run.Severity != checks.Bug {

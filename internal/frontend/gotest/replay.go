@@ -18,7 +18,7 @@ import (
 const maxReplayTime = time.Second
 
 // timelineWidth is the width of a timeline in a job summary.
-const pictureWidth = 120
+const timelineWidth = 120
 
 const notDeterministic = "This run is not reproducible: the same seed gave a different history. " +
 	"The lock depends on something that cannot be seeded: math/rand/v2 (math/rand is seeded), " +
@@ -48,7 +48,7 @@ func (s *session) replayDefects() []string {
 			res.Recorded = nil // it would not match the verdict
 		}
 		if res.Recorded != nil {
-			c.Picture = reports.Diagram(res.Recorded, c.Run.Checks, pictureWidth, false)
+			c.Picture = reports.Diagram(res.Recorded, c.Run.Checks, timelineWidth, false)
 		}
 		if keep {
 			res.Run = *c.Run

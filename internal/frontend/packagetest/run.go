@@ -104,7 +104,7 @@ func (t *test) makeDirectory() error {
 	case t.App != nil:
 		t.name = t.App.Name
 	case t.Lock.File != "":
-		t.name = infile.Called(t.Lock.File)
+		t.name = infile.BaseName(t.Lock.File)
 	default:
 		t.name = t.Lock.Name
 	}

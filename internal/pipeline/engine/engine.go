@@ -83,7 +83,7 @@ type Workers struct {
 }
 
 // needsFreshProcess reports whether a run may have been idle only because its process was reused.
-func (w *Workers) doubts(res Result, reused bool) bool {
+func (w *Workers) needsFreshProcess(res Result, reused bool) bool {
 	return reused && res.Idle && w.cleared.Load() < maxCleared
 }
 
@@ -139,7 +139,7 @@ func (e Engine) Run(ctx context.Context, r Request) (Result, error) {
 			return res, err
 		case err != nil:
 			res.Run = e.Subject.Crashed(r, err)
-		case e.Workers.doubts(res, reused):
+		case e.Workers.needsFreshProcess(res, reused):
 			// A library that prepares the server once per process, such as by loading its scripts
 			// in a sync.Once, has not prepared the servers of this run.
 			repeated = true
@@ -168,7 +168,7 @@ func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, e
 	if res = reply.Result; err == nil && len(reply.HistoryFile) > 0 {
 		res.Recorded, err = history.ReadAll(bytes.NewReader(reply.HistoryFile))
 	}
-	if err == nil && e.Subject.Reusable(r.Job, res.Run) && !e.Workers.doubts(res, reused) && e.Workers.tainted.Load() < maxTainted {
+	if err == nil && e.Subject.Reusable(r.Job, res.Run) && !e.Workers.needsFreshProcess(res, reused) && e.Workers.tainted.Load() < maxTainted {
 		e.Workers.Put(w)
 		return res, reused, nil
 	}

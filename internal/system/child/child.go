@@ -16,13 +16,13 @@ func Start(cmd *exec.Cmd, deathSignal syscall.Signal) (done <-chan struct{}, err
 	}
 	dieWithParent(cmd.SysProcAttr, deathSignal)
 	started, ended := make(chan error, 1), make(chan struct{})
-	go keep(cmd, started, ended) // ends with the process
+	go startAndReap(cmd, started, ended) // ends with the process
 	return ended, <-started
 }
 
 // startAndReap starts and reaps a process on one OS thread, because the parent-death signal is sent
 // when the starting thread exits.
-func keep(cmd *exec.Cmd, started chan<- error, ended chan<- struct{}) {
+func startAndReap(cmd *exec.Cmd, started chan<- error, ended chan<- struct{}) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread() // or the thread would exit, killing children that it started earlier
 	defer close(ended)

@@ -23,7 +23,7 @@ func For(ctx context.Context, d time.Duration) error {
 
 // WithGrace returns a context that is canceled d after ctx is done, for a request whose reply is worth
 // a short wait. The caller must call cancel.
-func Beyond(ctx context.Context, d time.Duration) (longer context.Context, cancel context.CancelFunc) {
+func WithGrace(ctx context.Context, d time.Duration) (longer context.Context, cancel context.CancelFunc) {
 	longer, end := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		timer := time.NewTimer(d)

@@ -11,7 +11,7 @@ import (
 )
 
 // Variants returns the encodings of text, keyed by description.
-func Ways(text string) map[string][]byte {
+func Variants(text string) map[string][]byte {
 	const mark = "\ufeff"
 	bare := strings.TrimRight(text, "\n")
 	windows := strings.ReplaceAll(text, "\n", "\r\n")
@@ -23,16 +23,16 @@ func Ways(text string) map[string][]byte {
 		"CRLF, no last line end":    []byte(strings.ReplaceAll(bare, "\n", "\r\n")),
 		"an empty last line":        []byte(bare + "\n\n"),
 		"spaces in an empty line":   []byte(bare + "\n  \n"),
-		"UTF-16, little end first":  Wide(mark+windows, binary.LittleEndian),
-		"UTF-16, big end first":     Wide(mark+text, binary.BigEndian),
-		"gzip":                      Packed([]byte(text)),
-		"gzip of a byte-order mark": Packed([]byte(mark + windows)),
+		"UTF-16, little end first":  UTF16(mark+windows, binary.LittleEndian),
+		"UTF-16, big end first":     UTF16(mark+text, binary.BigEndian),
+		"gzip":                      Gzip([]byte(text)),
+		"gzip of a byte-order mark": Gzip([]byte(mark + windows)),
 		"the line ends of old Macs": []byte(strings.ReplaceAll(text, "\n", "\r")),
 	}
 }
 
 // UTF16 encodes text as UTF-16.
-func Wide(text string, order binary.AppendByteOrder) []byte {
+func UTF16(text string, order binary.AppendByteOrder) []byte {
 	var b []byte
 	for _, u := range utf16.Encode([]rune(text)) {
 		b = order.AppendUint16(b, u)
@@ -41,7 +41,7 @@ func Wide(text string, order binary.AppendByteOrder) []byte {
 }
 
 // Gzip compresses b.
-func Packed(b []byte) []byte {
+func Gzip(b []byte) []byte {
 	var out bytes.Buffer
 	z := gzip.NewWriter(&out)
 	_, _ = z.Write(b) // writing to a buffer cannot fail

@@ -1,0 +1,98 @@
+package demonstrate
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/campaign/verdict"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// Stored tests the suspicions of a stored history that has no verdict. If its lock and scenario are
+// available, it does the same as [Settle].
+//
+// Deprecated: Use [runs.Kit.Check], which also checks the history.
+func Stored(ctx context.Context, kit runs.Kit, j store.Job, run reports.Run, h *history.History) reports.Run {
+	s, noScenario := kit.ScenarioOf(j)
+	lock, noLock := kit.Lock(j.Lock)
+	if noScenario != nil || noLock != nil {
+		return confirmWithoutReplay(ctx, kit, &scenarios.Scenario{}, impl.Spec{Name: j.Lock}, j, run, h)
+	}
+	return Settle(ctx, kit, s, lock, j, run, h)
+}
+
+// confirmWithoutReplay tests the suspicions of a run that cannot be replayed. Harm in the run itself
+// confirms a suspicion. So does a confirmed violation of the same kind when the lock runs the same
+// scenario in the simulator. A check that has only unconfirmed suspicions becomes unknown.
+func confirmWithoutReplay(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
+	var b *confirmer
+	var simulated reports.Run
+	why := "and the run cannot be replayed because its lock or scenario is not available"
+	run.Checks = slices.Clone(run.Checks)
+	for i, r := range run.Checks {
+		if !judge.NeedsConfirmation(r, run.Expected) {
+			continue
+		}
+		if b == nil {
+			b = newConfirmer(ctx, kit, s, lock, j, h)
+			if lock.New != nil && !lock.Simulated() {
+				why = "and confirming it needs the simulator"
+			} else if lock.New != nil {
+				why = "and running the same scenario in the simulator shows no harm either"
+				simulated, _ = kit.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
+			}
+		}
+		var kept, left []checker.Found
+		for _, v := range r.Violations {
+			if checks.Suspicion(r.Name, v.Kind) {
+				if v.Shown = b.confirmedInRun(r.Name, v); v.Shown == nil {
+					v.Shown = shownIn(simulated, r.Name, v.Kind, s)
+				}
+				if v.Shown == nil {
+					left = append(left, v)
+					continue
+				}
+			}
+			kept = append(kept, v)
+		}
+		r.Remarks = append(r.Remarks, left...)
+		run.Checks[i] = judge.Narrow(r, kept)
+		if len(kept) == 0 {
+			run.Checks[i].Verdict = checker.Unknown
+			run.Checks[i].Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, %s.", left[0].Summary, why)
+		}
+	}
+	explain(run, h, b, nil)
+	return verdict.Conclude(run)
+}
+
+// shownIn returns the evidence that a simulated run has for a kind of violation, or nil.
+func shownIn(simulated reports.Run, check, kind string, s *scenarios.Scenario) *checker.Shown {
+	for _, r := range simulated.Checks {
+		for _, v := range r.Violations {
+			if r.Name != check || v.Kind != kind || v.Shown == nil {
+				continue
+			}
+			shown := *v.Shown
+			if shown.Scenario == "" {
+				text, err := scenarios.Encode(s)
+				if err != nil {
+					return nil // the result could not be reproduced
+				}
+				shown.Tried, shown.Scenario = "the same violation occurs", string(text)
+			}
+			shown.Tried = "in the simulator " + shown.Tried
+			return &shown
+		}
+	}
+	return nil
+}

@@ -1,0 +1,216 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// Kinds of a fencing violation.
+const (
+	FenceNotMonotonic = "fence-not-monotonic"
+	FenceRepeated     = "fence-repeated"
+	StaleWrite        = "stale-write"
+	NewestRefused     = "newest-refused"
+	// UnfencedWrite: a guard applied a write that carried no token at all.
+	UnfencedWrite = "unfenced-write"
+	// FenceMissing: the lock declares tokens and did not give one.
+	FenceMissing = "fence-missing"
+	// FenceUndeclared: the lock gave a token that it does not declare.
+	FenceUndeclared = "fence-undeclared"
+)
+
+// fenceGravity orders the kinds: actual damage first, then tokens that failed to increase.
+var fenceGravity = []string{StaleWrite, UnfencedWrite, FenceNotMonotonic, FenceRepeated, FenceMissing, NewestRefused, FenceUndeclared}
+
+// fencing checks the fencing tokens that a lock issues and the resource that should enforce them.
+func fencing(f evidence) Result {
+	h := &f.History.Header
+	if !h.Has("fence") {
+		return f.unfenced()
+	}
+	r := Result{Verdict: Pass, Applies: true}
+	fenced := map[string][]*Acquisition{}
+	n := 0
+	var found []Found
+	for _, a := range f.Holds() {
+		if a.Fence != nil {
+			fenced[a.Lock] = append(fenced[a.Lock], a)
+			n++
+		} else {
+			found = append(found, Found{Kind: FenceMissing, Ops: []int{a.DoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex},
+				suspects: f.Active(a.Invoked, a.Done),
+				Summary:  fmt.Sprintf("%s declares fencing tokens, but the grant to %s at %s came with none.", h.Lock, a.Client, f.At(a.Done))})
+		}
+	}
+	if n == 0 && len(found) == 0 {
+		r.Verdict, r.Reason = Unknown, "no acquire handed out a fencing token"
+		return r
+	}
+	for _, lock := range f.Locks {
+		found = append(found, f.repeated(fenced[lock])...)
+		found = append(found, f.backwards(fenced[lock])...)
+	}
+	if h.Resource == "guarded" {
+		found = append(found, f.guard()...)
+	}
+	r.Figures = map[string]float64{"tokens": float64(n), "violations": float64(len(found))}
+	if r = r.withViolations(found, fenceGravity); h.Resource != "guarded" {
+		// Other resources ignore tokens, so an accepted stale write is not a fencing
+		// failure. The updates check reports the damage.
+		r.Reason = fmt.Sprintf("only the tokens were checked: the resource is %s and does not validate them", cmp.Or(h.Resource, "plain"))
+	}
+	return r
+}
+
+// unfenced checks a lock that declares no fencing tokens. The check does not apply, even with a
+// guarded resource, unless the lock issues tokens anyway: then its declaration is wrong.
+func (f evidence) unfenced() Result {
+	h := &f.History.Header
+	for _, a := range f.Holds() {
+		if a.Fence != nil {
+			found := Found{Kind: FenceUndeclared, Ops: []int{a.DoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex},
+				suspects: f.Active(a.Invoked, a.Done),
+				Summary:  fmt.Sprintf("%s was given fencing token %d at %s, but %s declares none.", a.Client, *a.Fence, f.At(a.Done), h.Lock)}
+			return Result{Verdict: Violation, Applies: true, Kind: FenceUndeclared, Violations: []Found{found}}
+		}
+	}
+	r := Result{Verdict: Unknown, Reason: fmt.Sprintf("%s hands out no fencing tokens: it cannot be fenced", h.Lock)}
+	let := 0
+	for _, w := range f.Resource {
+		if w.F == history.Write && w.Applied {
+			let++
+		}
+	}
+	if h.Resource == "guarded" && let > 0 {
+		r.Reason += fmt.Sprintf(", and the guard let %s without a token through", count(let, "write"))
+	}
+	return r
+}
+
+// count formats n with a noun, pluralized if needed.
+func count(n int, thing string) string {
+	if n == 1 {
+		return "1 " + thing
+	}
+	return fmt.Sprintf("%d %ss", n, thing)
+}
+
+// repeated finds fencing tokens that two acquisitions share. Holds that may overlap can share a
+// token: re-entries of one thread, or concurrent readers; see [Facts.Together]. They need not
+// all overlap the first, as long as the chain has no gap:
+//
+//	0    c1 reads with token 7        until 5
+//	3    c2 reads with token 7        until 9
+//	7    c3 reads with token 7        c2 was still there
+func (f evidence) repeated(acqs []*Acquisition) []Found {
+	type row struct {
+		first *Acquisition
+		to    int64 // the last moment at which it may be held
+	}
+	var found []Found
+	rows := map[uint64]*row{}
+	for _, a := range acqs { // in the order of their calls
+		r := rows[*a.Fence]
+		if r == nil {
+			rows[*a.Fence] = &row{first: a, to: a.OverBy()}
+			continue
+		}
+		if f.Together(r.first, a) && a.Invoked < r.to {
+			r.to = max(r.to, a.OverBy())
+			continue
+		}
+		b := r.first
+		if a.DoneIndex < b.DoneIndex {
+			a, b = b, a
+		}
+		one, two := facts.Names(b, a)
+		found = append(found, Found{Kind: FenceRepeated, Ops: []int{b.DoneIndex, a.DoneIndex}, Roles: Roles{RoleHolder: b.DoneIndex, RoleRival: a.DoneIndex},
+			suspects: f.BlameSince(a.Done, b),
+			Summary: fmt.Sprintf("%s was given fencing token %d at %s and %s the same one at %s: the resource cannot tell them apart.",
+				one, *b.Fence, f.At(b.Done), two, f.At(a.Done))})
+	}
+	return found
+}
+
+// backwards finds fencing tokens that are smaller than an earlier one. Earlier means that one
+// acquire completed before the other was invoked. The order of the replies proves nothing:
+//
+//	0  A invokes; its script runs and draws token 1; the reply is slow
+//	1  B invokes (A's lease has ended), draws token 2
+//	2  B's ok, token 2
+//	3  A's ok, token 1        <- later, smaller, and lawful
+//
+// Acquires are visited in invoke order and their predecessors in completion order, so one
+// running maximum is enough.
+func (f evidence) backwards(acqs []*Acquisition) []Found {
+	byInvoke, byDone := slices.Clone(acqs), slices.Clone(acqs)
+	slices.SortStableFunc(byInvoke, func(a, b *Acquisition) int { return cmp.Compare(a.Invoked, b.Invoked) })
+	slices.SortStableFunc(byDone, func(a, b *Acquisition) int { return cmp.Compare(a.Done, b.Done) })
+	var found []Found
+	var newest *Acquisition
+	for _, a := range byInvoke {
+		for len(byDone) > 0 && byDone[0].Done < a.Invoked {
+			if newest == nil || *byDone[0].Fence > *newest.Fence {
+				newest = byDone[0]
+			}
+			byDone = byDone[1:]
+		}
+		// Equal tokens are reported as repeated.
+		if newest == nil || *newest.Fence <= *a.Fence {
+			continue
+		}
+		one, two := facts.Names(newest, a)
+		found = append(found, Found{Kind: FenceNotMonotonic, Ops: []int{newest.DoneIndex, a.DoneIndex}, Roles: Roles{RoleHolder: newest.DoneIndex, RoleRival: a.DoneIndex},
+			suspects: f.BlameSince(a.Done, newest),
+			Summary: fmt.Sprintf("%s was given fencing token %d at %s, after %s had been given %d at %s: tokens went backwards.",
+				two, *a.Fence, f.At(a.Done), one, *newest.Fence, f.At(newest.Done))})
+	}
+	return found
+}
+
+// guard checks that the resource rejects stale fencing tokens, and only those.
+func (f evidence) guard() []Found {
+	var found []Found
+	var seen, applied *Arrival // the arrival with the newest token, and the last applied write
+	for k := range f.Resource {
+		w := &f.Resource[k]
+		if w.Fence == nil {
+			if w.F == history.Write && w.Applied {
+				found = append(found, Found{Kind: UnfencedWrite, Ops: []int{w.Index}, Roles: Roles{RoleWrite: w.Index},
+					suspects: f.Active(w.T, w.T),
+					Summary:  fmt.Sprintf("the write of %s at %s carried no fencing token and was applied: the guard lets anybody through.", w.Client, f.At(w.T))})
+			}
+			continue
+		}
+		newest := seen == nil || *w.Fence >= *seen.Fence
+		if newest {
+			seen = w
+		}
+		if w.F != history.Write {
+			continue
+		}
+		switch {
+		case !w.Applied && newest:
+			found = append(found, Found{Kind: NewestRefused, Ops: []int{w.Index}, Roles: Roles{RoleWrite: w.Index},
+				suspects: f.Active(w.T, w.T),
+				Summary: fmt.Sprintf("the resource refused the write of %s at %s although its fencing token %d is the newest it has seen.",
+					w.Client, f.At(w.T), *w.Fence)})
+		case w.Applied && !newest:
+			newer := seen
+			if applied != nil && *w.Fence < *applied.Fence {
+				newer = applied // the damage shows there
+			}
+			found = append(found, Found{Kind: StaleWrite, Ops: []int{newer.Index, w.Index}, Roles: Roles{RoleVictim: newer.Index, RoleWrite: w.Index},
+				suspects: f.Active(newer.T, w.T),
+				Summary: fmt.Sprintf("the write of %s with fencing token %d was applied at %s, after the %s of %s with token %d at %s: the guard let a stale write through.",
+					w.Client, *w.Fence, f.At(w.T), newer.F, newer.Client, *newer.Fence, f.At(newer.T))})
+		case w.Applied:
+			applied = w
+		}
+	}
+	return found
+}

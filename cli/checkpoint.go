@@ -1,0 +1,202 @@
+package cli
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// unfinishedDir is the directory, next to the runs, with the checkpoints of interrupted commands.
+// It exists only while there are any.
+const unfinishedDir = "unfinished"
+
+// doneFile has one line of JSON per completed run.
+const doneFile = "done.jsonl"
+
+// checkpoint records the runs of a long command as they complete. After Ctrl-C or a kill, the
+// same command resumes from it:
+//
+//	runs/unfinished/5f0c.../done.jsonl   calm / basic / 1, calm / basic / 2, ...
+//
+// The directory is named by a hash of the jobs and the executable, so a changed scenario file or
+// lock starts over. A nil checkpoint records nothing.
+type checkpoint struct {
+	dir     string
+	file    *os.File
+	done    map[string]reports.Run // keyed by repeat command
+	failed  error
+	release func()
+}
+
+// resume opens the checkpoint for the jobs. It returns nil if runs are not stored, or if there
+// are so few that running them is faster than looking them up.
+func resume(keep runs.Keep, jobs []store.Job) (*checkpoint, error) {
+	foreign := func(j store.Job) bool { return adapter.IsFile(j.Lock) } // the adapter may have changed
+	if keep.Root == "" || len(jobs) <= maxOverview || slices.ContainsFunc(jobs, foreign) {
+		return nil, nil //nolint:nilnil // a nil checkpoint is valid
+	}
+	name, err := checkpointName(jobs)
+	if err != nil {
+		return nil, err
+	}
+	u := &checkpoint{dir: filepath.Join(keep.Root, unfinishedDir, name), done: map[string]reports.Run{}}
+	if err := os.MkdirAll(u.dir, 0o755); err != nil {
+		return nil, err
+	}
+	u.release, err = store.Claim(u.dir)
+	if errors.Is(err, store.ErrClaimed) { // the same command is still running
+		return nil, nil //nolint:nilnil // as above
+	}
+	if err == nil {
+		err = u.read(keep.Pages)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("record the completed runs: %w", err)
+	}
+	return u, nil
+}
+
+// checkpointName returns a hash of the jobs, their scenario files and this executable.
+func checkpointName(jobs []store.Job) (string, error) {
+	sum, read := sha256.New(), map[string]bool{}
+	for _, j := range jobs {
+		text, err := json.Marshal(j)
+		if err != nil {
+			return "", err
+		}
+		sum.Write(append(text, '\n'))
+		if j.Inline == "" && runs.IsPath(j.Scenario) && !read[j.Scenario] {
+			read[j.Scenario] = true
+			text, err := os.ReadFile(j.Scenario)
+			if err != nil {
+				return "", err
+			}
+			sum.Write(text)
+		}
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	f, err := os.Open(self)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	program := crc32.New(crc32.MakeTable(crc32.Castagnoli)) // fast enough for an executable of 100 MB
+	if _, err := io.Copy(program, f); err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%x", sum.Sum(program.Sum(nil)))[:24], nil
+}
+
+// read loads the completed runs whose history is unchanged and whose HTML report, if wanted,
+// exists. It truncates a partial last line, which a kill leaves behind.
+func (u *checkpoint) read(pages runs.Pages) error {
+	path := filepath.Join(u.dir, doneFile)
+	text, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	whole := text[:bytes.LastIndexByte(text, '\n')+1]
+	for lines := bufio.NewReader(bytes.NewReader(whole)); ; {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			break
+		}
+		var r reports.Run
+		if err := json.Unmarshal(line, &r); err != nil {
+			return fmt.Errorf("%s: %w\nTry: delete it to start over", path, err)
+		}
+		if unchanged(r) && (!pages.Want(r) || isFile(r.Report)) {
+			u.done[r.Repeat] = r
+		}
+	}
+	if u.file, err = os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644); err != nil {
+		return err
+	}
+	return u.file.Truncate(int64(len(whole)))
+}
+
+// unchanged reports whether a run's stored history is still the one that was checked. Another
+// command may have overwritten it, or a kill may have truncated it.
+func unchanged(r reports.Run) bool {
+	f, err := os.Open(r.History)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	sum := sha256.New()
+	_, err = io.Copy(sum, f)
+	return err == nil && fmt.Sprintf("%x", sum.Sum(nil)) == r.HistorySHA256
+}
+
+// remaining returns the jobs that have not completed.
+func (u *checkpoint) remaining(jobs []store.Job) []store.Job {
+	if u == nil {
+		return jobs
+	}
+	return slices.DeleteFunc(slices.Clone(jobs), func(j store.Job) bool {
+		_, done := u.done[runs.Repeat(j)]
+		return done
+	})
+}
+
+// add records a completed run. Failed and interrupted runs are omitted, so they are run again.
+func (u *checkpoint) add(r reports.Run) {
+	if u == nil || r.Error != "" || u.failed != nil {
+		return
+	}
+	line, err := json.Marshal(r)
+	if err == nil {
+		_, err = u.file.Write(append(line, '\n'))
+	}
+	u.failed = err
+}
+
+// all merges the earlier runs with the new ones, in the order of the jobs.
+func (u *checkpoint) all(jobs []store.Job, results []reports.Run) []reports.Run {
+	if u == nil || len(u.done) == 0 {
+		return results
+	}
+	for _, r := range results {
+		u.done[r.Repeat] = r
+	}
+	var out []reports.Run
+	for _, j := range jobs {
+		if r, ok := u.done[runs.Repeat(j)]; ok {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// end closes the checkpoint, and deletes it if all jobs completed.
+func (u *checkpoint) end(whole bool) error {
+	if u == nil {
+		return nil
+	}
+	defer u.release()
+	err := errors.Join(u.failed, u.file.Close())
+	if whole {
+		err = errors.Join(err, os.RemoveAll(u.dir))
+		_ = os.Remove(filepath.Dir(u.dir)) // fails if other checkpoints remain
+	}
+	if err != nil {
+		return fmt.Errorf("record the completed runs: %w", err)
+	}
+	return nil
+}

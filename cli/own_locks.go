@@ -1,0 +1,229 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/campaign/gate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/cli/part"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/frontend/gotest"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// Group names for --lock in a program that has its own locks.
+const (
+	allLocks = "all"
+	ownLocks = "own" // used alongside the built-in locks, where "all" selects those
+)
+
+// ownExample is the example in the help of a program that has its own locks.
+const ownExample = `  holdfast gate --suite auto      test your locks and fail on bugs
+  holdfast run slow-work          run one scenario and show its timeline
+  holdfast explore LOCK           search for failures by injecting faults systematically
+  holdfast matrix                 run your locks against all scenarios
+  holdfast list                   list scenarios, locks, faults, checks and worlds`
+
+// ownSet is the set of locks that the program's author configured.
+type ownSet struct {
+	names   []string
+	configs []holdfast.Config
+	// probeResults returns the probe result of each lock. The probes run on first use.
+	probeResults func() map[string]probeResult
+	// isClient is set in a client process of a run on real servers, which must not start servers itself.
+	isClient bool
+}
+
+// probeResult is what a few short runs reveal about a lock. The checks depend on it.
+type probeResult struct {
+	// Lock is the lock's specification, without its constructor.
+	Lock impl.Spec `json:"lock"`
+	// Plays names the scenarios that go test runs against the lock.
+	Plays []string `json:"plays"`
+	// Wrong is the error if probing failed.
+	Wrong string `json:"wrong,omitempty"`
+}
+
+// probeResultsEnv is the environment variable that passes the probe results to workers.
+const probeResultsEnv = "HOLDFAST_SEEN"
+
+func newOwnSet(configs []holdfast.Config, errs io.Writer) (*ownSet, error) {
+	o := &ownSet{configs: configs, probeResults: sync.OnceValue(func() map[string]probeResult { return nil })}
+	for _, c := range configs {
+		name := c.Spec().Name
+		switch {
+		case c.New == nil:
+			return nil, fmt.Errorf("the lock %q has no constructor: set holdfast.Config.New", name)
+		case c.FailOn != "" && !slices.Contains(severityNames(), string(c.FailOn)):
+			return nil, fmt.Errorf("the lock %q has Config.FailOn %q: use one of %q", name, c.FailOn, severityNames())
+		case slices.Contains(o.names, name):
+			return nil, fmt.Errorf("two locks are named %q: give each holdfast.Config a unique Name", name)
+		case name != strings.Trim(name, "-") || strings.ContainsAny(name, " ,/\\") || name == allLocks || name == ownLocks:
+			return nil, fmt.Errorf("%q is not a valid lock name: use a single word such as orders", name)
+		}
+		o.names = append(o.names, name)
+	}
+	o.probeResults = sync.OnceValue(func() map[string]probeResult { return o.probeAll(errs) })
+	return o, nil
+}
+
+// probeAll probes each lock in a worker process, so that one that panics cannot end the program.
+// A worker gets the results from its parent.
+func (o *ownSet) probeAll(errs io.Writer) map[string]probeResult {
+	all := map[string]probeResult{}
+	if text := os.Getenv(probeResultsEnv); text != "" && json.Unmarshal([]byte(text), &all) == nil {
+		return all
+	}
+	runner := runs.Runner{Crew: &runs.Crew{}, Child: func() *exec.Cmd { return workerCommand(childVerb, "{}") }}
+	defer runner.Crew.End()
+	for i, c := range o.configs {
+		var s probeResult
+		var err error
+		runner.Kit = runs.Of(c.Spec())
+		switch servers, real := c.Servers.(*part.Servers); {
+		case !real:
+			s.Lock, s.Plays, err = gotest.Describe(c.Spec(), c.Suite, c.Scenarios, c.TTL, runner)
+		case o.isClient:
+			continue
+		default:
+			client := func() *exec.Cmd { return workerCommand(servers.WorkerVerb, "{}") }
+			s.Lock, s.Plays, err = gotest.DescribeOnServers(c.Spec(), c.Suite, c.Scenarios, c.TTL, servers.GoTest, client)
+		}
+		if err != nil {
+			s.Wrong = err.Error()
+			fmt.Fprintf(errs, "holdfast: the lock %s: %s\n", o.names[i], s.Wrong)
+		}
+		all[o.names[i]] = s
+	}
+	return all
+}
+
+// probedJSON returns the probe results as JSON, for a worker.
+func (o *ownSet) probedJSON() string {
+	text, err := json.Marshal(o.probeResults())
+	if err != nil {
+		panic(err) // the results are always encodable
+	}
+	return string(text)
+}
+
+// find returns the named lock, including what probing detected.
+func (o *ownSet) find(name string) (impl.Spec, bool) {
+	at := slices.Index(o.names, name)
+	if at < 0 {
+		return impl.Spec{}, false
+	}
+	lock := o.configs[at].Spec()
+	if s, probed := o.probeResults()[name]; probed && s.Wrong == "" {
+		s.Lock.New = lock.New
+		return s.Lock, true
+	}
+	return lock, true
+}
+
+// withCatalogue returns the program's own locks followed by those of c, which may be nil. A
+// scenario runs by default against the own locks that it names, or all of them if it names none.
+func (o *ownSet) withCatalogue(c *part.Catalogue) gate.Locks {
+	all := gate.Locks{
+		Names: o.names, Find: o.find, Groups: []gate.Group{{Word: allLocks, Locks: o.names}},
+		Known: func(s *scenarios.Scenario) []string {
+			if named := slices.DeleteFunc(slices.Clone(o.names), func(name string) bool { return !s.Names(name) }); len(named) > 0 {
+				return named
+			}
+			return o.names
+		},
+	}
+	if c != nil {
+		all.Names = slices.Concat(o.names, c.Locks.Names)
+		all.Groups = append([]gate.Group{{Word: ownLocks, Locks: o.names}}, c.Locks.Groups...)
+		all.Find = func(name string) (impl.Spec, bool) {
+			if lock, ok := o.find(name); ok {
+				return lock, true
+			}
+			return c.Locks.Find(name)
+		}
+	}
+	return all
+}
+
+// servers returns the real servers that any of the locks asks for, or nil.
+func (o *ownSet) servers() *part.Servers {
+	for _, c := range o.configs {
+		if servers, ok := c.Servers.(*part.Servers); ok {
+			return servers
+		}
+	}
+	return nil
+}
+
+// selectedBy reports whether a --lock value selects any of these locks.
+func (o *ownSet) selectedBy(word string) bool {
+	return slices.Contains(o.names, word) || word == ownLocks || word == allLocks
+}
+
+// entries returns the entries of a built-in suite, based on like: each lock with the scenarios
+// that a correct lock of its kind passes.
+func (o *ownSet) entries(like gate.Entry) []gate.Entry {
+	var all []gate.Entry
+	for _, name := range o.names {
+		e := like
+		e.Locks, e.Scenarios = []string{name}, o.probeResults()[name].Plays
+		if len(e.Scenarios) == 0 { // probing failed, and a run will report why
+			e.Scenarios = []string{"calm"}
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+// errKnown means that a scenario's expectations for a built-in lock would apply to a user's lock.
+var errKnown = errors.New("a built-in lock has the same name, and the scenario's expectations are for that lock: give yours a different Name")
+
+// configure wraps kit.Configure for these locks. It adapts the workload of a built-in scenario to
+// the kind of lock, and applies Config.TTL in the world that the lock is configured for.
+func (o *ownSet) configure(kit runs.Kit) func(*scenarios.Scenario, impl.Spec, store.Job, string) (play.Config, error) {
+	return func(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
+		at := slices.Index(o.names, lock.Name)
+		if at < 0 {
+			return kit.Configure(s, lock, j, dir)
+		}
+		if j.Inline == "" && j.Plan == "" && !runs.IsPath(j.Scenario) {
+			if s.Knows(lock.Name) {
+				return play.Config{}, fmt.Errorf("%s: %w", lock.Name, errKnown)
+			}
+			fit := *s
+			fit.Suit(lock)
+			s = &fit
+		}
+		if j.TTL == 0 && (lock.NeedsServers || !cluster.World(j.World).Real()) {
+			j.TTL = o.configs[at].TTL
+		}
+		return kit.Configure(s, lock, j, dir)
+	}
+}
+
+// applyProgramName rewrites the help of all commands to use the name by which the program was invoked.
+func applyProgramName(cmd *cobra.Command) {
+	cmd.Short, cmd.Long, cmd.Example = reports.AsCalled(cmd.Short), reports.AsCalled(cmd.Long), reports.AsCalled(cmd.Example)
+	if name := reports.Program(); !cmd.HasParent() && name != cmd.Name() {
+		cmd.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: name}
+	}
+	for _, sub := range cmd.Commands() {
+		applyProgramName(sub)
+	}
+}

@@ -1,0 +1,162 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/cli/servers"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/impl/basic"
+	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// ownVariable makes this test program one that somebody has written for locks of his own.
+const ownVariable = "HOLDFAST_TEST_OWN"
+
+// baselineVariable is the Config.Baseline of such a program.
+const baselineVariable = "HOLDFAST_TEST_BASELINE"
+
+// theirs are those programs.
+func theirs(kind string) Program {
+	if build, ok := unusualLocks[kind]; ok {
+		return Program{Locks: []holdfast.Config{{Name: kind, New: build}}}
+	}
+	p := Program{Locks: []holdfast.Config{{Name: "ours", New: basic.New}, {Name: "careful", New: reference.New}}}
+	switch kind {
+	case "servers":
+		p.Servers = servers.Real()
+	case "by-address":
+		p.Locks = []holdfast.Config{{Name: "by-address", Servers: servers.Real(), New: func(env holdfast.Env) (holdfast.Lock, error) {
+			addr := env.Nodes[0].Addr
+			env.Nodes[0].Options = func() *redis.Options { return &redis.Options{Addr: addr} }
+			return reference.New(env)
+		}}}
+	case "lenient":
+		p.Locks[0].FailOn = holdfast.SeverityBug
+	case "baseline":
+		p.Locks[0].Baseline = os.Getenv(baselineVariable)
+	case "dated":
+		p.Locks = []holdfast.Config{{Name: "dated", New: func(env holdfast.Env) (holdfast.Lock, error) {
+			env.WallClock()
+			return reference.New(env)
+		}}}
+	}
+	return p
+}
+
+// asOwn runs a command line of such a program.
+func asOwn(t *testing.T, kind string, args ...string) result {
+	t.Helper()
+	race.Never(t, "the program is a process of its own")
+	cmd := exec.Command(os.Args[0], args...)
+	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), ownVariable+"="+kind)
+	var out, errs bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &errs
+	_ = cmd.Run() // its exit code says more
+	return result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
+}
+
+// TestGateOfOnesOwn: a lock that breaks fails its gate, with the command to repeat it by the
+// name that the program has. One that is written with care passes.
+func TestGateOfOnesOwn(t *testing.T) {
+	t.Parallel()
+	asOwn(t, "simulator", "gate", "--suite", "quick", "--lock", "ours").
+		want(t, reports.ExitViolation, "LIMIT  ours: no renewal", "VIOLATION exclusion: overrun", "Replay: "+os.Args[0]+" run slow-work --lock ours --seed 1").
+		lacks(t, "holdfast run")
+	asOwn(t, "simulator", "gate", "--suite", "quick", "--lock", "careful").want(t, reports.ExitExpected, "PASSED")
+}
+
+// TestConfigWithServers: a lock that only real servers can run is probed and run there, and the
+// simulator does not judge it.
+func TestConfigWithServers(t *testing.T) {
+	needs.LongOnly(t, "runs a suite in real time")
+	needs.Met(t, process.Available())
+	asOwn(t, "by-address", "run", "calm", "--on", "sim").want(t, reports.ExitUnknown, "asks for real servers: use --on process")
+	asOwn(t, "by-address", "gate", "--suite", "auto").want(t, reports.ExitExpected, "the fault search: it needs the simulator")
+}
+
+func TestGateFollowsTheConfig(t *testing.T) {
+	t.Setenv(baselineVariable, filepath.Join(t.TempDir(), "baseline.json"))
+	gate := func(kind string, flags ...string) result {
+		return asOwn(t, kind, append([]string{"gate", "--suite", "quick", "--seeds", "1", "--lock", "ours"}, flags...)...)
+	}
+	gate("lenient").want(t, reports.ExitExpected, "LIMIT")
+	gate("lenient", "--fail-on", "limit").want(t, reports.ExitViolation)
+	gate("lenient", "--lock", "careful").want(t, reports.ExitViolation)
+	gate("baseline").want(t, reports.ExitViolation, "ignoring Config.Baseline")
+	gate("baseline", "--update-baseline")
+	gate("baseline").want(t, reports.ExitExpected).lacks(t, "ignoring")
+}
+
+// TestOwnCommandLine: the help and the hints are about the program at hand.
+func TestOwnCommandLine(t *testing.T) {
+	t.Parallel()
+	asOwn(t, "simulator", "--help").want(t, reports.ExitExpected, os.Args[0]+" gate").lacks(t, "inspect")
+	asOwn(t, "simulator", "run").want(t, exitUsage, "Try: "+os.Args[0]+" list scenarios")
+	asOwn(t, "simulator", "list", "locks").want(t, reports.ExitExpected, "ours", "careful").lacks(t, "redlock")
+	asOwn(t, "simulator", "run", "calm", "--lock", "redlock").want(t, exitUsage, `there is no lock "redlock"`)
+	asOwn(t, "simulator", "run", "calm", "--on", "process").want(t, exitUsage, `import "github.com/holdfast-io/holdfast/cli/servers"`)
+}
+
+func TestAClockJumpsForALockOfOnesOwn(t *testing.T) {
+	t.Parallel()
+	asOwn(t, "dated", "run", "client-clock-ahead").want(t, reports.ExitExpected, "PASS")
+}
+
+func TestRiskIsOfTheOnlyLock(t *testing.T) {
+	t.Parallel()
+	asOwn(t, "dated", "risk").want(t, exitUsage, "--ttl is missing", os.Args[0]+" risk --lock dated")
+}
+
+// TestOwnLockOnServers: the clients of real servers find it too.
+func TestOwnLockOnServers(t *testing.T) {
+	t.Parallel()
+	needServers(t)
+	asOwn(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "--on process")
+	asOwn(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
+		want(t, reports.ExitUnknown, "16 runs", "skipping out-of-memory, which only the simulator can run")
+}
+
+// TestProgramsThatCannotBe say what is wrong with their main.
+func TestProgramsThatCannotBe(t *testing.T) {
+	for want, p := range map[string]Program{
+		"has no locks":             {},
+		"has no constructor":       {Locks: []holdfast.Config{{Name: "a"}}},
+		`two locks are named "`:    {Locks: []holdfast.Config{{New: basic.New}, {New: basic.New}}},
+		"is not a valid lock name": {Locks: []holdfast.Config{{Name: "a b", New: basic.New}}},
+	} {
+		var errs bytes.Buffer
+		if code := p.execute(context.Background(), []string{"list"}, strings.NewReader(""), &errs, &errs); code != reports.ExitError || !strings.Contains(errs.String(), want) {
+			t.Errorf("exit code %d, and not %q but %s", code, want, errs.String())
+		}
+	}
+}
+
+// TestSource: what go run is given is what people type.
+func TestSource(t *testing.T) {
+	root := t.TempDir()
+	put(t, root+"/go.mod", "module example.com/orders\n")
+	if err := os.MkdirAll(root+"/cmd/locks", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range [][3]string{
+		{root, "example.com/orders/cmd/locks", "./cmd/locks"}, {root + "/cmd", "example.com/orders/cmd/locks", "./locks"},
+		{root + "/cmd/locks", "example.com/orders/cmd/locks", "."}, {root + "/cmd/locks", "example.com/orders", "../.."},
+		{root, "example.com/other/locks", "example.com/other/locks"},
+	} {
+		if got := goRunTarget(c[0], "example.com/orders", c[1]); got != c[2] {
+			t.Errorf("%s seen from %s: %s, want %s", c[1], c[0], got, c[2])
+		}
+	}
+}

@@ -1,0 +1,126 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
+	"github.com/holdfast-io/holdfast/campaign/gate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/cli/part"
+	"github.com/holdfast-io/holdfast/cluster"
+)
+
+// Program configures a command line: its locks and the worlds that they can run in.
+type Program struct {
+	// Locks are your own locks. Each needs a unique Name.
+	Locks []holdfast.Config
+	// Servers adds real servers; set it to servers.Real() from package cli/servers. If neither
+	// it nor a lock's Servers is set, only the simulator is available and their code is not linked.
+	Servers *part.Servers
+	// Catalogue adds holdfast's built-in locks for comparison with your own; set it to
+	// builtin.Locks() from package cli/builtin.
+	Catalogue *part.Catalogue
+
+	_ struct{} // named fields only
+}
+
+// dependencies is what the commands work with: the locks, and the optional parts of the program.
+type dependencies struct {
+	gate.Locks
+	kit       runs.Kit
+	own       *ownSet // nil where the program has no locks of its own
+	servers   *part.Servers
+	catalogue *part.Catalogue
+}
+
+// assemble builds the program's dependencies.
+func (p Program) assemble(errs io.Writer) (*dependencies, error) {
+	d := &dependencies{servers: p.Servers, catalogue: p.Catalogue}
+	switch {
+	case len(p.Locks) > 0:
+		var err error
+		if d.own, err = newOwnSet(p.Locks, errs); err != nil {
+			return nil, err
+		}
+		d.Locks, d.servers = d.own.withCatalogue(p.Catalogue), cmp.Or(p.Servers, d.own.servers())
+	case p.Catalogue != nil:
+		d.Locks = p.Catalogue.Locks
+	default:
+		return nil, errors.New("this program has no locks: pass at least one holdfast.Config to cli.Main")
+	}
+	d.kit = runs.Kit{Find: d.Find, Settle: demonstrate.Settle}
+	if d.catalogue != nil {
+		d.kit.Names = func() []string { return d.Names }
+	}
+	if d.servers != nil {
+		d.kit.Config, d.kit.RemoveRemains = d.servers.Config, d.servers.RemoveRemains
+	}
+	if d.own != nil {
+		d.kit.Config = d.own.configure(d.kit)
+	}
+	return d, nil
+}
+
+// defaultWorld returns the simulator, unless all of the program's own locks ask for real servers.
+func (d *dependencies) defaultWorld() cluster.World {
+	if d.own != nil && !slices.ContainsFunc(d.own.configs, func(c holdfast.Config) bool { return c.Servers == nil }) {
+		return cluster.Process
+	}
+	return cluster.Sim
+}
+
+// needsServers returns a usage error if the program has no real servers. what names the feature
+// that needs them.
+func (d *dependencies) needsServers(what string) error {
+	if d.servers != nil {
+		return nil
+	}
+	return usage("", "%s: this program includes only the simulator; for real servers, import \"github.com/holdfast-io/holdfast/cli/servers\" "+
+		"and call cli.Program{Locks: ..., Servers: servers.Real()}.Main()", what)
+}
+
+// suite returns a built-in suite. If the program has its own locks and no others are selected,
+// the suite has the scenarios that go test runs.
+func (d *dependencies) suite(name string, locks []string) (*gate.Suite, error) {
+	s, err := gate.Named(name)
+	if err == nil {
+		s.World = string(d.defaultWorld())
+	}
+	if err != nil || name == gate.Auto || d.own == nil || slices.ContainsFunc(locks, func(word string) bool { return !d.own.selectedBy(word) }) {
+		return s, err
+	}
+	s.Entries = d.own.entries(s.Entries[0])
+	return s, nil
+}
+
+// child returns the command that starts this program as a worker.
+func (d *dependencies) child() *exec.Cmd {
+	if d.own == nil {
+		return selfCommand(childVerb)
+	}
+	return workerCommand(childVerb, d.own.probedJSON())
+}
+
+// workerCommand returns the command for a worker that is given the probe results as JSON.
+func workerCommand(verb, probed string) *exec.Cmd {
+	cmd := selfCommand(verb)
+	cmd.Env = append(os.Environ(), probeResultsEnv+"="+probed)
+	return cmd
+}
+
+// selfCommand returns a command that runs this program, under the same name, with other arguments.
+func selfCommand(args ...string) *exec.Cmd {
+	self, err := os.Executable()
+	if err != nil {
+		self = os.Args[0]
+	}
+	cmd := exec.Command(self, args...)
+	cmd.Args[0] = os.Args[0]
+	return cmd
+}

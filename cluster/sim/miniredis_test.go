@@ -1,0 +1,127 @@
+package sim
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// syntax says how commands on keys are asked for. K is a key, S a text, I a whole
+// number, F one with a fraction, P a pattern, L an end of a range of texts; ? may be
+// missing, * comes up to three times, and a word stands for itself.
+var syntax = []string{
+	"APPEND K S", "COPY K K ?DB,I ?REPLACE", "DBSIZE", "DECR K", "DECRBY K I", "DEL K*", "ECHO S", "EXISTS K*", "EXPIRE K I ?NX|XX|GT|LT", "EXPIREAT K I ?NX|XX|GT|LT",
+	"EXPIRETIME K", "FLUSHALL ?ASYNC|SYNC|x", "FLUSHDB ?ASYNC|SYNC|x", "GET K", "GETBIT K I", "GETDEL K", "GETEX K ?EX,I|PX,I|PERSIST", "GETRANGE K I I", "GETSET K S",
+	"HDEL K S*", "HEXISTS K S", "HGET K S", "HGETALL K", "HINCRBY K S I", "HINCRBYFLOAT K S F", "HKEYS K", "HLEN K", "HMGET K S*", "HMSET K S,S*", "HRANDFIELD K ?I ?WITHVALUES",
+	"HSCAN K I ?MATCH,P ?COUNT,I", "HSET K S,S*", "HSETNX K S S", "HSTRLEN K S", "HVALS K", "INCR K", "INCRBY K I", "INCRBYFLOAT K F", "KEYS P",
+	"LINDEX K I", "LINSERT K BEFORE|AFTER|x S S", "LLEN K", "LMOVE K K LEFT|RIGHT LEFT|RIGHT|x", "LMPOP I K* LEFT|RIGHT ?COUNT,I", "LPOP K ?I", "LPOS K S ?RANK,I ?COUNT,I ?MAXLEN,I",
+	"LPUSH K S*", "LPUSHX K S*", "LRANGE K I I", "LREM K I S", "LSET K I S", "LTRIM K I I", "MGET K*", "MOVE K I", "MSET K,S*", "MSETNX K,S*", "PERSIST K", "PEXPIRE K I ?NX|XX|GT|LT ?GT",
+	"PEXPIREAT K I", "PEXPIRETIME K", "PSETEX K I S", "PTTL K", "RENAME K K", "RENAMENX K K", "RPOP K ?I", "RPOPLPUSH K K", "RPUSH K S*", "RPUSHX K S*",
+	"SADD K S*", "SCARD K", "SDIFF K*", "SDIFFSTORE K K*", "SET K S ?NX|XX ?GET ?EX,I|PX,I|KEEPTTL", "SETBIT K I I", "SETEX K I S", "SETNX K S", "SETRANGE K I S", "SINTER K*",
+	"SINTERCARD I K* ?LIMIT,I", "SINTERSTORE K K*", "SISMEMBER K S", "SMEMBERS K", "SMISMEMBER K S*", "SMOVE K K S", "SPOP K ?I", "SRANDMEMBER K ?I", "SREM K S*", "SSCAN K 0 ?MATCH,P",
+	"STRLEN K", "SUNION K*", "SUNIONSTORE K K*", "TOUCH K*", "TTL K", "TYPE K", "UNLINK K*",
+	"ZADD K ?NX|XX ?GT|LT ?CH ?INCR F,S*", "ZCARD K", "ZCOUNT K F F", "ZDIFF I K* ?WITHSCORES", "ZDIFFSTORE K I K*", "ZINCRBY K F S", "ZINTER I K* ?WEIGHTS,F ?AGGREGATE,MIN|AGGREGATE,MAX ?WITHSCORES",
+	"ZINTERCARD I K* ?LIMIT,I", "ZINTERSTORE K I K* ?WEIGHTS,F,F ?AGGREGATE,SUM|AGGREGATE,x", "ZLEXCOUNT K L L", "ZMPOP I K* MIN|MAX ?COUNT,I", "ZMSCORE K S*", "ZPOPMAX K ?I", "ZPOPMIN K ?I",
+	"ZRANGE K I I ?BYSCORE ?REV ?LIMIT,I,I ?WITHSCORES", "ZRANGE K L L BYLEX ?REV ?LIMIT,I,I ?WITHSCORES", "ZRANGEBYLEX K L L ?LIMIT,I,I", "ZRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I",
+	"ZRANK K S", "ZREM K S*", "ZREMRANGEBYLEX K L L", "ZREMRANGEBYRANK K I I", "ZREMRANGEBYSCORE K F F", "ZREVRANGE K I I ?WITHSCORES", "ZREVRANGEBYLEX K L L ?LIMIT,I,I",
+	"ZREVRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I", "ZREVRANK K S", "ZSCAN K I ?MATCH,P ?COUNT,I", "ZSCORE K S", "ZUNION I K* ?WEIGHTS,F,F ?WITHSCORES", "ZUNIONSTORE K I K* ?AGGREGATE,MAX",
+}
+
+// drawn are commands whose answer is left to chance, and when they are asked more
+// than once to the order of a hash table.
+var drawn = []string{"RANDOMKEY", "SCAN", "QUIT", "ZRANDMEMBER"}
+
+var samples = map[string][]string{
+	"S": {"a", "b", "1", "x", "2.5", "", "a b", "f", "m"}, "P": {"*", "a*", "?", "[a-f]", "x", "[f-a]", "a[", "[^a]", "\\", "*\\m"}, "L": {"-", "+", "[a", "(b", "[m", "x"},
+	"I": {"0", "1", "2", "-1", "3", "10", "x", "100", "-2", "1"}, "F": {"0", "1", "2.5", "-1.5", "1e3", "inf", "x", "(1", "-inf"},
+}
+
+var store = [][]string{
+	{"FLUSHALL"}, {"SET", "str", "hello"}, {"SET", "num", "10"}, {"RPUSH", "list", "a", "b", "c", "a"}, {"SADD", "set", "a"}, {"SADD", "set2", "b"}, {"HSET", "hash", "f", "1"}, {"HSET", "hash2", "m", "x"},
+	{"ZADD", "zset", "1", "a", "2", "b", "3", "m"}, {"ZADD", "zset2", "1", "a", "5", "x"}, {"SET", "ttl", "v", "PX", "100000"},
+}
+
+// ask draws a request of a syntax, most of it about one key.
+func ask(r *rand.Rand, form, key string) (args []string) {
+	keys := []string{"str", "num", "list", "set", "set2", "hash", "hash2", "zset", "zset2", "ttl", "none"}
+	part := func(s string) {
+		for word := range strings.SplitSeq(s, ",") {
+			switch all := samples[word]; {
+			case all != nil:
+				args = append(args, all[r.IntN(len(all))])
+			case word == "K" && r.IntN(3) == 0:
+				args = append(args, keys[r.IntN(len(keys))])
+			case word == "K":
+				args = append(args, key)
+			default:
+				args = append(args, word)
+			}
+		}
+	}
+	for i, s := range strings.Fields(form) {
+		optional, repeated := strings.HasPrefix(s, "?"), strings.HasSuffix(s, "*")
+		if optional && r.IntN(3) > 0 {
+			continue
+		}
+		choices := strings.Split(strings.Trim(s, "?*"), "|")
+		times := 1
+		if repeated {
+			times += r.IntN(3)
+		}
+		before := len(args)
+		for range times {
+			part(choices[r.IntN(len(choices))])
+		}
+		if repeated && i > 1 && r.IntN(2) == 0 && strings.Fields(form)[i-1] == "I" {
+			args[before-1] = fmt.Sprint(times) // the number of keys is right
+		}
+	}
+	return args
+}
+
+// TestEveryCommandOnKeys holds each command that the node runs against a real server,
+// with all its options, with mistakes, and on keys of every type.
+func TestEveryCommandOnKeys(t *testing.T) {
+	for name := range commandSpecs {
+		simulated := miniredisCommands[name] || ownDataHandler(name) != nil
+		tried := slices.ContainsFunc(syntax, func(s string) bool { return strings.HasPrefix(s+" ", name+" ") })
+		if simulated && !tried && !slices.Contains(drawn, name) {
+			t.Errorf("%s is not tried", name)
+		}
+	}
+	for _, protocol := range []string{"2", "3"} {
+		t.Run("RESP"+protocol, func(t *testing.T) {
+			p, r := newPair(t), rand.New(rand.NewPCG(1, 2))
+			if d := p.do("HELLO", protocol); d != "" {
+				t.Fatal(d)
+			}
+			for _, form := range syntax {
+				wrong := 0
+				for i := range 40 {
+					if i%8 == 0 {
+						for _, args := range store {
+							if d := p.do(args...); d != "" {
+								t.Fatal(d)
+							}
+						}
+					}
+					key := []string{"str", "num", "list", "set", "hash", "zset", "zset2", "ttl", "none"}[r.IntN(9)]
+					args := ask(r, form, key)
+					d := p.do(args...)
+					if d == "" {
+						d = p.do("TYPE", key)
+					}
+					if d == "" {
+						d = p.do("PTTL", key)
+					}
+					if d != "" && wrong < 3 {
+						t.Errorf("%s\nafter %q", d, args)
+						wrong++
+					}
+				}
+			}
+		})
+	}
+}
