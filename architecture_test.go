@@ -151,7 +151,9 @@ var layers = map[string][]string{
 	// What every world and whoever starts runs need to make them repeat.
 	"internal/system/globalrand": {},
 	// Texts that were damaged, for the tests of what reads them.
-	"internal/testkit/damaged": {},
+	"internal/testkit/damaged":  {},
+	"internal/testkit/saved":    {},
+	"internal/testkit/yamltest": {},
 	// The one place that reads files, whoever saved them.
 	"internal/files/infile": {},
 	// The one YAML parser, with its limits.
