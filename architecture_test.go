@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"os"
 	"path"
@@ -346,6 +347,35 @@ func TestFunctionsAndFilesAreShort(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestIfHeadersHideNoStatement(t *testing.T) {
+	for _, s := range sources(t) {
+		for n := range ast.Preorder(s.file) {
+			if stmt, ok := n.(*ast.IfStmt); ok && hidesStatement(stmt) {
+				t.Errorf("%v: the condition does not test the statement before it: give that its own line", s.fset.Position(n.Pos()))
+			}
+		}
+	}
+}
+
+// hidesStatement reports whether the header of stmt has a statement that neither declares
+// a variable nor assigns what the condition reads.
+func hidesStatement(stmt *ast.IfStmt) bool {
+	assign, ok := stmt.Init.(*ast.AssignStmt)
+	if !ok {
+		return stmt.Init != nil
+	}
+	if assign.Tok == token.DEFINE {
+		return false
+	}
+	for n := range ast.Preorder(stmt.Cond) {
+		read, ok := n.(ast.Expr)
+		if ok && slices.ContainsFunc(assign.Lhs, func(e ast.Expr) bool { return types.ExprString(e) == types.ExprString(read) }) {
+			return false
+		}
+	}
+	return true
 }
 
 func TestEveryPackageSaysWhatItIs(t *testing.T) {

@@ -53,10 +53,12 @@ func renewing(l extendingLease) Lease {
 		for pause := l.env.TTL / 3; wait.For(ctx, pause) == nil; {
 			attempt, cancel := context.WithTimeout(ctx, l.env.TTL/10)
 			err := l.Extend(attempt)
-			if cancel(); err == ErrNotHeld {
+			cancel()
+			if err == ErrNotHeld {
 				return
 			}
-			if pause = l.env.TTL / 3; err != nil {
+			pause = l.env.TTL / 3
+			if err != nil {
 				pause = l.env.TTL / 20
 			}
 		}

@@ -74,7 +74,8 @@ func TestSeedsRepeat(t *testing.T) {
 			}
 			sums = append(sums, r.HistorySHA256)
 		}
-		if slices.Sort(sums); sums[0] != sums[len(sums)-1] {
+		slices.Sort(sums)
+		if sums[0] != sums[len(sums)-1] {
 			t.Errorf("%v: one seed gave %v", c, slices.Compact(sums))
 		}
 	}

@@ -134,7 +134,8 @@ func TestKilledChildIsReplaced(t *testing.T) {
 	jobs := manyJobs(12)
 	done := 0
 	runs := Runner{Child: f.child, Done: func(reports.Run) {
-		if done++; done == len(jobs)-1 {
+		done++
+		if done == len(jobs)-1 {
 			f.kill() // only the one that hangs is at work
 		}
 	}}.Play(t.Context(), jobs)
@@ -164,7 +165,8 @@ func TestCancelEndsChildren(t *testing.T) {
 	done := 0
 	var cancelled time.Time
 	runs := Runner{Child: f.child, Done: func(reports.Run) {
-		if done++; done == 4 {
+		done++
+		if done == 4 {
 			cancelled = time.Now()
 			cancel()
 		}

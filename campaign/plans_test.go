@@ -198,7 +198,8 @@ func TestReferenceBreaksOnlyByItsFaults(t *testing.T) {
 			continue
 		}
 		t.Errorf("%s  %s\n%s", planOf(s), strings.Join(bad, "\n  "), sentences(run))
-		if failures++; failures == 20 {
+		failures++
+		if failures == 20 {
 			t.Fatal("twenty are enough")
 		}
 	}

@@ -117,7 +117,8 @@ func TestReferenceRaisesNoFalseAlarm(t *testing.T) {
 			continue
 		}
 		t.Errorf("%s%s", planOf(s), sentences(run))
-		if failures++; failures == 10 {
+		failures++
+		if failures == 10 {
 			t.Fatal("ten are enough")
 		}
 	}
@@ -181,7 +182,8 @@ func TestRandomPlansBreakNoPromiseOfOneNode(t *testing.T) {
 			continue
 		}
 		t.Errorf("%s%s", planOf(s), sentences(run))
-		if failures++; failures == 10 {
+		failures++
+		if failures == 10 {
 			t.Fatal("ten are enough")
 		}
 	}

@@ -58,7 +58,8 @@ func fencing(f evidence) Result {
 		found = append(found, f.guard()...)
 	}
 	r.Figures = map[string]float64{"tokens": float64(n), "violations": float64(len(found))}
-	if r = r.withViolations(found, fenceGravity); h.Resource != "guarded" {
+	r = r.withViolations(found, fenceGravity)
+	if h.Resource != "guarded" {
 		// Other resources ignore tokens, so an accepted stale write is not a fencing
 		// failure. The updates check reports the damage.
 		r.Reason = fmt.Sprintf("only the tokens were checked: the resource is %s and does not validate them", cmp.Or(h.Resource, "plain"))

@@ -199,7 +199,8 @@ func operations(holds []hold, threads owners) []sweep.Op {
 		// An acquire that waited may return after a lease counted from its invoke has
 		// ended, so it may already have been freed.
 		if h.freedBy == facts.Never || h.free < h.granted {
-			if acquire.LeaseEnd = h.free; h.free == 0 { // 0 would mean no lease end
+			acquire.LeaseEnd = h.free
+			if h.free == 0 { // 0 would mean no lease end
 				acquire.LeaseEnd = -1
 			}
 			ops = append(ops, acquire)

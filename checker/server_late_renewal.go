@@ -39,7 +39,8 @@ func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 		if s.Key != a.Key || s.Before != "" || !s.Sure || !renews || f.calling(a.Client, s.T) || f.delayed(a.Client, s.Node, from, s.T) {
 			continue
 		}
-		if late[s.Node] = true; len(late) < f.Quorum() {
+		late[s.Node] = true
+		if len(late) < f.Quorum() {
 			continue
 		}
 		what := "found none"

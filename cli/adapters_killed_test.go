@@ -27,7 +27,8 @@ func TestAdaptersEndWithHoldfast(t *testing.T) {
 				v.await("the adapter's child", func() bool { return len(v.running("sleep\x00987")) > 0 })
 				pids := v.pids()
 				v.signal(sig)
-				if v.exit(); sig == syscall.SIGINT && !strings.Contains(v.said("stderr"), "interrupted") {
+				v.exit()
+				if sig == syscall.SIGINT && !strings.Contains(v.said("stderr"), "interrupted") {
 					t.Errorf("it says %q", v.said("stderr"))
 				}
 				v.leftNothing(pids, false)

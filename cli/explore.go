@@ -99,7 +99,8 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	if err := checkDeployment(cmd, x.topology, &x.Server, ""); err != nil {
 		return err
 	}
-	if x.Topology = cluster.Topology(x.topology); x.topology != "" && e.Quorum {
+	x.Topology = cluster.Topology(x.topology)
+	if x.topology != "" && e.Quorum {
 		return usage("holdfast explore "+x.Lock, "--topology does not apply to %s, which needs independent nodes", x.Lock)
 	}
 	if err := notZero(cmd, "ttl", "clients"); err != nil {
@@ -138,7 +139,8 @@ func exploreLock(ctx context.Context, io streams, x exploration) error {
 	})()
 	bar := newExploreProgress(io.err, x.Lock, x.quiet)
 	x.Kit, x.Params, x.Child = io.deps.kit, x.params, io.deps.child
-	if x.Shrink = checks.Limit; !x.exhaustive {
+	x.Shrink = checks.Limit
+	if !x.exhaustive {
 		x.PerClass = explore.DefaultPerClass
 	}
 	x.Planned, x.Done, x.Lasts = bar.planned, bar.step, bar.setBudget

@@ -259,7 +259,8 @@ func (p *progress) setBudget(budget time.Duration) {
 func (p *progress) step() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.done++; p.total > 0 { // the size of a gate's searches is an estimate
+	p.done++
+	if p.total > 0 { // the size of a gate's searches is an estimate
 		p.total = max(p.total, p.done)
 	}
 }

@@ -125,7 +125,8 @@ func (f *riskFlags) question(cmd *cobra.Command, d *dependencies, args []string)
 	}
 	s, example := &f.setting, "redlock"
 	if d.own != nil {
-		if example = d.own.names[0]; len(d.own.names) == 1 && s.Lock == "" {
+		example = d.own.names[0]
+		if len(d.own.names) == 1 && s.Lock == "" {
 			s.Lock = example
 		}
 	}

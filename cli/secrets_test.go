@@ -73,7 +73,8 @@ func TestNoVerbTellsAPassword(t *testing.T) {
 			{"gate", "--on", wrong}, {"run", "calm", "--lock", "basic", "--resource", wrong}, {"inspect", "orders", "--redis", wrong},
 		} {
 			r := program(t, nil, line...)
-			if secretive(t, dir, r); r.code == fine || r.code == broken {
+			secretive(t, dir, r)
+			if r.code == fine || r.code == broken {
 				t.Errorf("%q: exit code %d\n%s%s", line, r.code, r.out, r.errs)
 			}
 		}

@@ -236,7 +236,8 @@ func TestApplicationInterrupted(t *testing.T) {
 		pids := v.pids()
 		v.signal(signal)
 		code := v.exit().ExitCode()
-		if v.leftNothing(pids, true); signal == syscall.SIGINT {
+		v.leftNothing(pids, true)
+		if signal == syscall.SIGINT {
 			result{code: code, out: v.said("stdout")}.want(t, reports.ExitViolation, "BUG", "receives SIGTERM")
 		}
 	}

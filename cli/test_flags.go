@@ -147,7 +147,8 @@ func (f *testFlags) search() (app.Search, error) {
 	if err != nil {
 		return s, usage(tryTest, "--shard %v", err)
 	}
-	if s.Shard, s.Shards = shard.I, shard.Of; f.plan != "" {
+	s.Shard, s.Shards = shard.I, shard.Of
+	if f.plan != "" {
 		plan, err := app.ParsePlan(f.plan)
 		if err != nil {
 			return s, usage(tryTest, "--plan %v", err)

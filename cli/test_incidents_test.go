@@ -56,7 +56,8 @@ func TestIncidents(t *testing.T) {
 					needs.NotApplicable(t, "a known miss: "+c.Missed)
 				}
 				r := programIn(t, dir, env, slices.Concat(args, []string{"--first", "--"}, c.Broken)...).want(t, reports.ExitViolation)
-				if t.Log(r.out); !slices.ContainsFunc(c.Lines, func(line string) bool { return strings.Contains(r.out, line+"\n") }) {
+				t.Log(r.out)
+				if !slices.ContainsFunc(c.Lines, func(line string) bool { return strings.Contains(r.out, line+"\n") }) {
 					t.Errorf("none of %v is in the schedule", c.Lines)
 				}
 			})

@@ -28,8 +28,10 @@ func measureDelays(ctx context.Context, l *stallTracker, locks ...impl.Lock) {
 	var naps, computing int // computing counts consecutive CPU checks
 	for from := process.Monotonic(); wait.For(ctx, probeInterval) == nil; {
 		to := process.Monotonic()
-		if naps++; naps%probesPerCPUCheck == 0 {
-			if computing++; !slices.ContainsFunc(locks, computes) {
+		naps++
+		if naps%probesPerCPUCheck == 0 {
+			computing++
+			if !slices.ContainsFunc(locks, computes) {
 				computing = 0
 			}
 		}

@@ -289,7 +289,8 @@ func (f Finding) Sentence(token func(string) string) string {
 	if f.Elsewhere() {
 		return "its slot is on " + f.Nodes[0].MovedTo + ": add that node to --redis"
 	}
-	if f.Nodes = f.voters(); !f.There() {
+	f.Nodes = f.voters()
+	if !f.There() {
 		return "free"
 	}
 	if len(f.Nodes) > 1 && f.Role == Lock {

@@ -97,13 +97,15 @@ func study(ctx context.Context, request []byte, send func(estimate), between fun
 	}
 	q, runs := c.modelQuestion(), 0
 	s := model.Study{Lock: ownLock, Seed: 1, Holds: int(c.Numbers["holds"]), Done: func() {
-		if runs++; between != nil {
+		runs++
+		if between != nil {
 			between()
 		}
 	}}
 	shown := func(r *model.Report, settled bool) estimate {
 		e := estimate{Headline: []string{"So far, " + r.SoFar() + "."}, Curve: new(r.Curve()), Command: command(q, s.Holds), Runs: runs, Settled: settled}
-		if e.Causes, e.Changes = r.Tables(); settled {
+		e.Causes, e.Changes = r.Tables()
+		if settled {
 			e.Headline = r.Headline()
 		}
 		return e

@@ -178,7 +178,8 @@ func Remarks(r Run) []string {
 		}
 		count, first, kinds := map[string]int{}, map[string]string{}, []string(nil)
 		for _, v := range c.Remarks {
-			if count[v.Kind]++; count[v.Kind] == 1 {
+			count[v.Kind]++
+			if count[v.Kind] == 1 {
 				kinds, first[v.Kind] = append(kinds, v.Kind), v.Summary
 			}
 		}

@@ -98,7 +98,8 @@ func (g *Gate) defectCounts() string {
 		n, known := 0, 0
 		for _, d := range g.Defects {
 			if d.Severity == s {
-				if n++; d.State == judge.Known {
+				n++
+				if d.State == judge.Known {
 					known++
 				}
 			}

@@ -103,7 +103,8 @@ func (g *Gate) JSON(w io.Writer) error {
 			return err
 		}
 		text := before + indent + strings.ReplaceAll(strings.TrimSpace(b.String()), "\n", indent)
-		if before = ","; i == len(g.Cases)-1 {
+		before = ","
+		if i == len(g.Cases)-1 {
 			text += "\n  ]\n}\n"
 		}
 		if _, err := io.WriteString(w, text); err != nil {

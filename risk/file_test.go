@@ -73,7 +73,8 @@ func TestQuestionsThatCannotBeMeant(t *testing.T) {
 		"the lock is taken every 0s": func(q *Question) { q.Use.Every = 0 },
 	} {
 		q := good
-		if change(&q); q.Check() == nil || !strings.Contains(q.Check().Error(), says) {
+		change(&q)
+		if q.Check() == nil || !strings.Contains(q.Check().Error(), says) {
 			t.Errorf("got %v, want %q", q.Check(), says)
 		}
 	}

@@ -89,7 +89,8 @@ func TestAnInterruptedStudy(t *testing.T) {
 	}
 	runs := 0
 	s = Study{Kit: kit(), Seed: 1, Holds: 20, Done: func() {
-		if runs++; runs == 40 {
+		runs++
+		if runs == 40 {
 			stop()
 		}
 	}}
@@ -114,7 +115,8 @@ func TestAReportNarrows(t *testing.T) {
 		Causes: Causes{Pauses: logOf(30*24*time.Hour, time.Second, 60)}}
 	var told []*Report
 	s := model.Study{Lock: kit().Lock, Seed: 1, Holds: 16, Narrowed: func(asked bool, now func() *Report) {
-		if told = append(told, now()); !asked {
+		told = append(told, now())
+		if !asked {
 			stop()
 		}
 	}}

@@ -83,7 +83,8 @@ func Of(file *adapter.File) (steps []Step, err error) {
 	file.Said = func(client, line string) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		if t.lineCount++; t.lineCount <= maxStepLines {
+		t.lineCount++
+		if t.lineCount <= maxStepLines {
 			t.lines = append(t.lines, client+" "+shorten(line))
 		}
 	}

@@ -86,7 +86,8 @@ func (p *Process) supervise() error {
 			if err != nil || p.kept || p.ctx.Err() != nil {
 				return err
 			}
-			if idle++; ran {
+			idle++
+			if ran {
 				idle = 0
 			}
 			if ran && m.waiting && len(m.signals) == 0 {
@@ -337,7 +338,8 @@ func (p *Process) signalMembers(sender *member, to int, s syscall.Signal) (n int
 		if group, _ := syscall.Getpgid(m.pid); m.pid != to && group != -to {
 			continue
 		}
-		if n++; s == syscall.SIGKILL || m.channel < 0 && m.until == never {
+		n++
+		if s == syscall.SIGKILL || m.channel < 0 && m.until == never {
 			_ = syscall.Kill(m.pid, s) // it may have exited
 		} else {
 			m.signals = append(m.signals, s)
@@ -389,7 +391,8 @@ const maxUncontrolledTurns = 500
 
 func (p *Process) uncontrolled(m *member, w *watch) error {
 	m.until = never
-	if w.idleUncontrolled++; w.idleUncontrolled <= maxUncontrolledTurns {
+	w.idleUncontrolled++
+	if w.idleUncontrolled <= maxUncontrolledTurns {
 		_, err := p.take()
 		return err
 	}

@@ -76,7 +76,8 @@ func (l *listener) acceptAll(wanted int) {
 			_ = unix.Close(fd)
 			continue
 		}
-		if l.accepted[int(peer.Pid)] = fd; int(peer.Pid) == wanted {
+		l.accepted[int(peer.Pid)] = fd
+		if int(peer.Pid) == wanted {
 			return
 		}
 	}

@@ -46,7 +46,8 @@ const (
 // bounded by the processor's time, and not by the wall clock.
 func (w *watch) begin() error {
 	w.idle, w.start = 0, -1
-	if w.questions++; w.questions%questionsALook != 0 {
+	w.questions++
+	if w.questions%questionsALook != 0 {
 		return nil
 	}
 	if err := w.look(); err != nil || w.spent <= mostInAll {

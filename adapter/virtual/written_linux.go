@@ -85,7 +85,8 @@ func (p *Process) take() (more bool, err error) {
 			p.hangUp(c)
 		}
 	}
-	if p.reportFiles(); !printed {
+	p.reportFiles()
+	if !printed {
 		return more, err
 	}
 	return p.takeOutput()

@@ -23,7 +23,8 @@ type afterFirst struct {
 }
 
 func (w afterFirst) Play(ctx context.Context, c play.Config) *play.Result {
-	if *w.runs++; *w.runs > 1 {
+	*w.runs++
+	if *w.runs > 1 {
 		return &play.Result{Err: w.fail()}
 	}
 	return w.World.Play(ctx, c)

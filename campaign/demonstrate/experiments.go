@@ -347,7 +347,8 @@ func (x *suspicion) startLate() []experiment {
 				case e.Op != nil:
 					asked[e.Op.Client] = true
 				case e.Server != nil && e.Server.Client != "" && !asked[e.Server.Client]:
-					if sent[e.Server.Client]++; sent[e.Server.Client] > 1 { // the first may come from building the lock
+					sent[e.Server.Client]++
+					if sent[e.Server.Client] > 1 { // the first may come from building the lock
 						return nil
 					}
 				}

@@ -30,7 +30,8 @@ func (s *schedule) describe(g *group) checker.Step {
 		count := map[string]int{}
 		for _, i := range g.events {
 			node := s.History.Events[i].Server.Node
-			if count[node]++; count[node] == 1 {
+			count[node]++
+			if count[node] == 1 {
 				nodes = append(nodes, node)
 			}
 		}

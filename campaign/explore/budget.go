@@ -35,7 +35,8 @@ func (x *searcher) runPlanned(ctx context.Context, all []plan) []plan {
 	sure := len(plans)
 	if x.Runs > 0 {
 		plans = plans[:min(len(plans), max(0, x.Runs-x.findings.Plans))]
-		if sure = len(plans); x.Cost > 0 {
+		sure = len(plans)
+		if x.Cost > 0 {
 			sure = min(sure, max(0, sureRuns-x.findings.Plans))
 		}
 	}

@@ -17,7 +17,8 @@ func classify(plans []plan) int {
 	classes := map[string]bool{}
 	for i := range plans {
 		p, b := &plans[i], plans[i].faults[0]
-		if p.class = strconv.Itoa(i); !p.staged && !p.odd {
+		p.class = strconv.Itoa(i)
+		if !p.staged && !p.odd {
 			p.class = fmt.Sprintln(p.family(), p.cause(), b.size, b.at.site, b.at.reply)
 			if f, ok := b.step.Fault.(nemesis.ErrorReply); ok { // each error refuses other commands
 				p.class += f.Reply
@@ -33,7 +34,8 @@ func firstOfEachClass(plans []plan, n int) []plan {
 	var kept []plan
 	seen := map[string]int{}
 	for _, p := range plans {
-		if seen[p.class]++; seen[p.class] <= n {
+		seen[p.class]++
+		if seen[p.class] <= n {
 			kept = append(kept, p)
 		}
 	}

@@ -47,7 +47,8 @@ func (x *searcher) runDrawn(ctx context.Context, budget int) error {
 				return err
 			}
 			x.report(base, res.Run)
-			if budget--; !x.take(base, res.Run) || res.Recorded == nil {
+			budget--
+			if !x.take(base, res.Run) || res.Recorded == nil {
 				continue
 			}
 			points := pointsOf(res.Recorded)

@@ -67,7 +67,8 @@ func TestADrawnWorkloadFindsABug(t *testing.T) {
 func TestDrawnPlansAccuseNoCorrectLock(t *testing.T) {
 	sweeping(t)
 	k, plans := kit, 64
-	if k.Settle = demonstrate.Settle; needs.Long() {
+	k.Settle = demonstrate.Settle
+	if needs.Long() {
 		plans = 20_000
 	}
 	for _, lock := range []string{"reference", "pubsub", "signal", "transaction", "semaphore"} {
@@ -95,7 +96,8 @@ func TestShrinking(t *testing.T) {
 		fault{kind: "client crash", step: nemesis.Step{When: nemesis.Trigger{At: nemesis.TTLs(3)}, Fault: nemesis.Crash{Client: "c4"}}})
 	p.drawn = true
 	res, err := x.runBase(t.Context(), p, false)
-	if x.take(p, res.Run); err != nil || len(x.sorter.groups) != 1 {
+	x.take(p, res.Run)
+	if err != nil || len(x.sorter.groups) != 1 {
 		t.Fatalf("%v, %d groups", err, len(x.sorter.groups))
 	}
 	g := x.sorter.sorted()[0]

@@ -43,7 +43,8 @@ func (x *searcher) fallbacks(ctx context.Context, calm *scenarios.Scenario, poin
 		if err != nil {
 			return nil, err
 		}
-		if x.take(p, res.Run); res.Recorded == nil {
+		x.take(p, res.Run)
+		if res.Recorded == nil {
 			continue
 		}
 		sent := slices.DeleteFunc(firstCall(pointsOf(res.Recorded), call), func(at point) bool {

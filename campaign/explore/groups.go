@@ -114,7 +114,8 @@ func (s *sorter) assess(p plan, r reports.Run) assessment {
 	out := assessment{run: r}
 	for _, c := range judge.Parts(r.Checks) {
 		v := violation{check: c.Name, kind: judge.KindOf(c), found: judge.Representative(c)}
-		if v.severity = judge.SeverityOf(c.Name, v.found); c.Name == verdict.Conduct {
+		v.severity = judge.SeverityOf(c.Name, v.found)
+		if c.Name == verdict.Conduct {
 			v.stack = c.Reason
 		}
 		if !judge.Waived(v.found, judge.Omitted) {

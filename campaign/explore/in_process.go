@@ -78,13 +78,15 @@ var heapGrowth struct {
 func growSharedHeap() (release func()) {
 	heapGrowth.Lock()
 	defer heapGrowth.Unlock()
-	if heapGrowth.users++; heapGrowth.users == 1 {
+	heapGrowth.users++
+	if heapGrowth.users == 1 {
 		heapGrowth.back = runs.GrowHeap()
 	}
 	return func() {
 		heapGrowth.Lock()
 		defer heapGrowth.Unlock()
-		if heapGrowth.users--; heapGrowth.users == 0 {
+		heapGrowth.users--
+		if heapGrowth.users == 0 {
 			heapGrowth.back()
 		}
 	}

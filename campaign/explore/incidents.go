@@ -43,7 +43,8 @@ func incidents(base *scenarios.Scenario, lock impl.Spec, h *history.History, poi
 	}}))
 	if canHoldTwo(lock, h) {
 		out = append(out, usagePlan(base, "two locks held at once", func(w *scenarios.Workload) {
-			if w.Locks, w.Hold = twoNamesOn(base), nemesis.TTLs(0.2); renews {
+			w.Locks, w.Hold = twoNamesOn(base), nemesis.TTLs(0.2)
+			if renews {
 				w.Hold = nemesis.TTLs(1.2) // the second lock may take over the renewer of the first
 			}
 		}))

@@ -43,7 +43,8 @@ func newFlawed(bug string) impl.Spec {
 	last := &sync.Map{}
 	return impl.Spec{Name: "flawed", Abilities: []string{impl.AbilityUntil, impl.AbilityExtendFor}, New: func(env impl.Env) (impl.Lock, error) {
 		l := &flawed{bug: bug, c: redis.NewClient(env.Nodes[0].Options()), keys: []string{"lock:" + env.Name, "since:" + env.Name}, ttl: env.TTL, last: last}
-		if l.slot = l; bug == oneToken {
+		l.slot = l
+		if bug == oneToken {
 			l.slot = env.Client
 		}
 		return l, nil

@@ -79,7 +79,8 @@ func (e Exploration) choices() []plan {
 				s.Name += "-retries-" + slugOf(what)
 				s.Workload.LockRetries = scenarios.LockRetries{Given: true, N: n}
 				p := newPlan(s, fault{kind: fmt.Sprintf("retries set to %d, %s", n, what)})
-				if p.scenario.Nemesis = nil; what != "nothing broken" {
+				p.scenario.Nemesis = nil
+				if what != "nothing broken" {
 					p.scenario.Workload.Stagger = nemesis.Span{}
 				}
 				p.mayNotGrant = n < 1

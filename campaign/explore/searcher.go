@@ -268,8 +268,11 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 		if p.drawn { // it tests beyond what a suite promises, so it does not make the result unknown
 			f.DrawnUnknown++
 			f.drawnReason = cmp.Or(f.drawnReason, r.Checks[0].Reason)
-		} else if f.Inconclusive++; f.unknown == nil {
-			f.unknown = &Group{Check: r.Checks[0].Name, Kind: string(checker.Unknown), Cause: p.cause(), best: p, run: r}
+		} else {
+			f.Inconclusive++
+			if f.unknown == nil {
+				f.unknown = &Group{Check: r.Checks[0].Name, Kind: string(checker.Unknown), Cause: p.cause(), best: p, run: r}
+			}
 		}
 		return false
 	}

@@ -33,7 +33,8 @@ func (x *searcher) takeovers(ctx context.Context, calm *scenarios.Scenario) ([]p
 	x.plan(1)
 	res, err := x.runBase(ctx, p, false)
 	h := res.Recorded
-	if x.take(p, res.Run); err != nil || h == nil {
+	x.take(p, res.Run)
+	if err != nil || h == nil {
 		return nil, err
 	}
 	points := firstAcquire(h, pointsOf(h), cluster.ClientName(2))

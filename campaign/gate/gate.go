@@ -129,7 +129,8 @@ func (g Gate) runScenarios(ctx context.Context, jobs []Job) []reports.Case {
 	var cases []reports.Case
 	for i, run := range g.Runner.RunAll(ctx, batch) {
 		c := caseOf(jobs[i])
-		if c.Run = run; run != nil {
+		c.Run = run
+		if run != nil {
 			run.Scenario = c.Scenario // a run that failed early knows only its path
 		} else {
 			c.Reason = g.whyNotRun(ctx)

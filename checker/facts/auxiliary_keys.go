@@ -188,7 +188,8 @@ func (k *Keys) permanentKeys() map[string]bool {
 	for i := 0; i < len(k.Touches) && len(keys) > 0; i++ {
 		s := &k.Touches[i]
 		deleted := s.Client != "" && s.Before != "" && s.Owner == ""
-		if released = released || deleted; deleted || s.PTTL >= 0 {
+		released = released || deleted
+		if deleted || s.PTTL >= 0 {
 			delete(keys, s.Key)
 		}
 	}

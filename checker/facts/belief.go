@@ -26,7 +26,8 @@ func (a *Acquisition) computeBelief(end int64) {
 		if m.index < a.DoneIndex {
 			continue
 		}
-		if b.apply(m); b.over {
+		b.apply(m)
+		if b.over {
 			return
 		}
 	}

@@ -55,7 +55,8 @@ func (n *nemesis) addEntry(f, on value, at int64) {
 		action = strings.TrimPrefix(f.items[last].String(), ":")
 	}
 	again := n.doing == of+action
-	if n.doing = of + action; again {
+	n.doing = of + action
+	if again {
 		n.doing = ""
 	}
 	if harmless[action] {

@@ -157,7 +157,8 @@ func (p *Peer) strikeFor(name string) (strike *cluster.Strike) {
 
 // receiveFIN notifies the handler of the end, which does not overtake a delayed request.
 func (p *Peer) receiveFIN() {
-	if p.closing = true; !p.delayed || p.ended() {
+	p.closing = true
+	if !p.delayed || p.ended() {
 		p.handler.Closed()
 	}
 }

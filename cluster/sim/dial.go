@@ -55,7 +55,8 @@ func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn
 		case <-ctx.Done():
 			err = ctx.Err()
 		case <-time.After(silence + w.staggerDelay(cl, target)): // never at the instant of a deadline or a heal
-			if err = syscall.ETIMEDOUT; silence < lastSYN {
+			err = syscall.ETIMEDOUT
+			if silence < lastSYN {
 				c, trip, err = w.open(cl, target)
 			}
 		}

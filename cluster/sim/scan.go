@@ -33,7 +33,8 @@ func parseScan(cursor string, words []string, ofKeys bool) (o scanOptions, probl
 	if err != nil && cursor != "" {
 		return o, "ERR invalid cursor"
 	}
-	if o.cursor = place; negative { // in C it wraps around to a very large number
+	o.cursor = place
+	if negative { // in C it wraps around to a very large number
 		o.cursor = -place
 	}
 	for i := 0; i < len(words); i += 2 {

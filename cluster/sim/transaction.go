@@ -152,7 +152,8 @@ func (s *nodeSession) unwatch() {
 	for _, id := range s.tx.watched {
 		n.use(id.db)
 		others := slices.DeleteFunc(n.db.watchers[id.name], func(x *nodeSession) bool { return x == s })
-		if n.db.watchers[id.name] = others; len(others) == 0 {
+		n.db.watchers[id.name] = others
+		if len(others) == 0 {
 			delete(n.db.watchers, id.name)
 		}
 	}

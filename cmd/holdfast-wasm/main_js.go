@@ -33,7 +33,8 @@ func risk(request string, onEstimate, between js.Value) {
 	})
 	defer goOn.Release()
 	playground.Risk(ctx, []byte(request), func(e []byte) { onEstimate.Invoke(string(e)) }, func() {
-		if between.Invoke(goOn); !<-wanted {
+		between.Invoke(goOn)
+		if !<-wanted {
 			stop()
 		}
 	})

@@ -17,7 +17,8 @@ type frail struct {
 }
 
 func (f *frail) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
-	if f.calls++; f.calls == 2 {
+	f.calls++
+	if f.calls == 2 {
 		return value.Outcome{}, errors.New("the disk is full")
 	}
 	return f.Builtin.Do(ctx, c)
@@ -54,7 +55,8 @@ type moody struct {
 
 func (m *moody) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	out, err := m.Builtin.Do(ctx, c)
-	if m.calls++; m.calls > 2 {
+	m.calls++
+	if m.calls > 2 {
 		out.Before, out.Version = out.Before+m.by, out.Version+m.by
 	}
 	return out, err

@@ -47,12 +47,14 @@ func (s *stage) Shutdown(_ context.Context, client string, cancelContext bool) e
 
 // exit ends a client that has drained: it closes its locks, and its connections end.
 func (s *stage) exit(m *member) {
-	if s.Step(m.Name); s.stopping.Load() {
+	s.Step(m.Name)
+	if s.stopping.Load() {
 		return // the end of the run closes it
 	}
 	m.cancelLocks()
 	protect(m.closeLocks, s.abort)
-	if s.Step(m.Name); s.stopping.Load() {
+	s.Step(m.Name)
+	if s.stopping.Load() {
 		return
 	}
 	s.run.Recorder.Record(history.Event{Op: &history.Op{Process: -1, Client: m.Name, F: history.Crash, Type: history.Note, Error: history.Exited}})

@@ -43,7 +43,8 @@ func TestRunsShareNoTimers(t *testing.T) {
 		t.Fatal(err)
 	}
 	basic, _ := catalogue.Find("basic")
-	if play.Play(t.Context(), play.Config{Scenario: calm, Lock: basic, World: World{}, Seed: 1}); pools.used {
+	play.Play(t.Context(), play.Config{Scenario: calm, Lock: basic, World: World{}, Seed: 1})
+	if pools.used {
 		t.Error("a calm run dials as often as a pool has connections")
 	}
 }

@@ -163,7 +163,8 @@ func (c *Client) Step() {
 	if p := r.Plan; p.Fault == PauseBefore && p.Request == 0 && p.Worker == c.Worker && r.now() >= p.At && r.strike(-1) {
 		c.pause()
 	}
-	if c.sleep(c.pausedFor()); c.Context.Err() != nil {
+	c.sleep(c.pausedFor())
+	if c.Context.Err() != nil {
 		c.end(Exit{Killed: true})
 	}
 	if c.stopping.Load() && r.isQuiet(c.Worker) {
@@ -316,7 +317,8 @@ func (c *Client) inject(server string) {
 		r.fault(c.Worker, "receives SIGTERM")
 		c.running().Terminate()
 		go func() { // ends with the worker
-			if c.sleep(time.Until(c.instant(terminationGrace))); !c.Ended() {
+			c.sleep(time.Until(c.instant(terminationGrace)))
+			if !c.Ended() {
 				r.fault(c.Worker, "is killed, %s after SIGTERM", seconds(terminationGrace))
 				c.end(Exit{Killed: true})
 			}

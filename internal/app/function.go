@@ -119,7 +119,8 @@ type goroutineConn struct{ *tap }
 
 func (c *goroutineConn) waitIfPaused() (alive bool) {
 	began := time.Now()
-	if c.client.Step(); c.client.Ended() {
+	c.client.Step()
+	if c.client.Ended() {
 		<-c.client.run.over
 		return false
 	}

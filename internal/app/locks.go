@@ -57,7 +57,8 @@ func lockKeys(t *Trace, known map[string]Lock) map[string]bool {
 	keys, exists, creator := map[string]bool{}, map[string]bool{}, map[string]int{}
 	for _, a := range t.Accesses {
 		created, removed := !exists[a.Key] && a.PTTL != -2, exists[a.Key] && a.PTTL == -2
-		if exists[a.Key] = a.PTTL != -2; a.Event < 0 || infrastructure.MatchString(a.Key) {
+		exists[a.Key] = a.PTTL != -2
+		if a.Event < 0 || infrastructure.MatchString(a.Key) {
 			continue
 		}
 		_, isKnown := known[pattern(a.Key)]
@@ -157,7 +158,8 @@ func (h *hold) extend(a Access) {
 	if n := len(h.leases); ttl <= 0 || n > 0 && a.At+ttl < h.leases[n-1].to+2*time.Millisecond {
 		return
 	}
-	if h.leases = append(h.leases, lease{a.At, a.At + ttl}); h.ttl == 0 {
+	h.leases = append(h.leases, lease{a.At, a.At + ttl})
+	if h.ttl == 0 {
 		h.ttl = ttl
 	}
 }

@@ -94,7 +94,8 @@ func ParsePlan(text string) (p Plan, err error) {
 	if p.Stop, p.Fault = duration(m[2]), Fault(m[4]); p.Fault != NoFault {
 		p.Worker, _ = strconv.Atoi(m[3])  // it matched digits
 		p.Request, _ = strconv.Atoi(m[5]) // or it is a time
-		if p.For = duration(m[6]); p.Fault == PauseBefore && p.Request == 0 {
+		p.For = duration(m[6])
+		if p.Fault == PauseBefore && p.Request == 0 {
 			p.At = duration(m[5])
 		} else if p.Request < 1 {
 			err = invalid

@@ -182,7 +182,8 @@ func (n planner) plansAt(fault Fault, long bool, p point) (plans []Plan) {
 		plan.Request, plan.At = 0, e.At.Truncate(time.Microsecond)
 	}
 	if fault.delays() {
-		if plan.For = short; long {
+		plan.For = short
+		if long {
 			plan.For = longer
 		}
 	}

@@ -88,7 +88,8 @@ const defaultTTL = 10 * time.Second
 func (p *Profile) ttl() time.Duration {
 	var released, longest time.Duration
 	for _, l := range p.Locks {
-		if longest = max(longest, l.TTL); l.Released {
+		longest = max(longest, l.TTL)
+		if l.Released {
 			released = max(released, l.TTL)
 		}
 	}

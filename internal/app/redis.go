@@ -103,8 +103,11 @@ func (r *run) addAccess(s *history.Server) {
 	a := Access{At: r.now(), Event: -1, Cmd: s.Cmd, Key: s.Key, PTTL: s.PTTL}
 	if s.Cmd == history.Expired { // Redis notices it at the next request
 		a.At, a.PTTL = min(a.At, cmp.Or(r.deadlines[s.Key], a.At)), -2
-	} else if r.deadlines[s.Key] = a.At + time.Duration(max(s.PTTL, 0))*time.Millisecond; s.Owner != "" {
-		a.Tokens = strings.Split(s.Owner, ",")
+	} else {
+		r.deadlines[s.Key] = a.At + time.Duration(max(s.PTTL, 0))*time.Millisecond
+		if s.Owner != "" {
+			a.Tokens = strings.Split(s.Owner, ",")
+		}
 	}
 	if worker, _ := strconv.Atoi(strings.TrimPrefix(s.Client, "c")); worker >= 1 && worker <= len(r.clients) {
 		var command []string

@@ -164,7 +164,8 @@ func (v evidence) schedule(culprit int) []checker.Step {
 	all := slices.DeleteFunc(v.steps(culprit, false), func(s step) bool { return s.weight == incidental })
 	var anchors, order []int
 	for i, s := range all {
-		if order = append(order, i); s.weight == essential {
+		order = append(order, i)
+		if s.weight == essential {
 			anchors = append(anchors, i)
 		}
 	}

@@ -141,7 +141,8 @@ func (s *realRedis) crashPrimary(server string) {
 		r.loseKeys(func(key string) bool { return s.home[key] == primary && !s.replicated[key] })
 		r.mu.Unlock()
 	}
-	if s.fail(s.Kill(ctx, primary)); !r.setting.elects() {
+	s.fail(s.Kill(ctx, primary))
+	if !r.setting.elects() {
 		s.fail(s.Promote(ctx, s.shard(primary)[1]))
 		return
 	}

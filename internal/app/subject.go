@@ -66,7 +66,8 @@ func (s Subject) Execute(ctx context.Context, r engine.Request) engine.Result {
 	t.Setting.Context = ctx
 	trace := s.run(a, t)
 	result := engine.Result{Run: verdict(r.Job, trace, &t.Setting.Profile)}
-	if result.WallSeconds = time.Since(began).Seconds(); t.Trace {
+	result.WallSeconds = time.Since(began).Seconds()
+	if t.Trace {
 		result.Observed, _ = json.Marshal(trace) // it has only plain fields
 	}
 	return result
@@ -95,7 +96,8 @@ func (Subject) Crashed(r engine.Request, err error) judge.Run {
 // Needs implements [engine.Subject].
 func (Subject) Needs(j store.Job) engine.Needs {
 	var t struct{ Exclusive bool }
-	if _ = json.Unmarshal([]byte(j.Inline), &t); t.Exclusive { // Execute reports a malformed job
+	_ = json.Unmarshal([]byte(j.Inline), &t)
+	if t.Exclusive { // Execute reports a malformed job
 		return engine.Needs{Program: j.Lock, Parallel: 1}
 	}
 	return engine.Needs{Program: j.Lock}
@@ -140,7 +142,8 @@ func (v evidence) found(c *cause) checker.Found {
 	d := descriptions[c.kind]
 	f := checker.Found{Kind: c.kind, Ops: []int{}, Summary: c.facts, Severity: d.severity, Title: d.title, Fix: d.fix, Schedule: v.schedule(c.culprit)}
 	if c.culprit >= 0 {
-		if f.Ops = []int{c.culprit}; v.Events[c.culprit].Line != "" {
+		f.Ops = []int{c.culprit}
+		if v.Events[c.culprit].Line != "" {
 			f.Calls = []string{v.Events[c.culprit].Line}
 		}
 	}

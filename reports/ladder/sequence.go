@@ -343,7 +343,8 @@ func (s *sequence) faults() {
 			s.steps = append(s.steps, step{t: x.Start, from: x.On[0], words: "paused"}, step{t: x.Stop, from: x.On[0], words: "resumes"})
 			continue
 		}
-		if notes++; notes <= 4 {
+		notes++
+		if notes <= 4 {
 			s.steps = append(s.steps, step{t: max(x.Start, from), from: serviceLane, words: x.Fault + ": " + x.What, alarm: true})
 		}
 	}

@@ -95,7 +95,8 @@ func standsAlone(t *testing.T, text string, scripts int) {
 		case "link", "img", "iframe", "object", "embed", "base", "form", "image", "use", "foreignobject", "video", "audio":
 			t.Errorf("the page has an element %s", e.Data)
 		case "script":
-			if n++; attr(e, "src") != "" {
+			n++
+			if attr(e, "src") != "" {
 				t.Errorf("a script comes from %s", attr(e, "src"))
 			}
 		}

@@ -123,7 +123,8 @@ func (s *Study) narrow(ctx context.Context, answers []*Answer, narrowed func()) 
 
 // addPlanned adds to the number of planned runs.
 func (s *Study) addPlanned(runs int) {
-	if s.planned += runs; s.Planned != nil {
+	s.planned += runs
+	if s.Planned != nil {
 		s.Planned(s.planned)
 	}
 }

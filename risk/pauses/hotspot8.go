@@ -99,7 +99,8 @@ func (h *hotspotParser) scan(j *jvm, text string) error {
 		case '[':
 			j.depth++
 		case ']':
-			if j.depth--; j.depth > 0 {
+			j.depth--
+			if j.depth > 0 {
 				continue
 			}
 			m := legacyDuration.FindStringSubmatch(text[max(0, i-longestDuration):i])

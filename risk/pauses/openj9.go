@@ -70,7 +70,8 @@ func (o *openJ9Parser) element(l line, state *openJ9State, name, attributes stri
 		if state.response >= slowResponse {
 			seconds += state.response
 		}
-		if state.response = 0; !known(seconds) {
+		state.response = 0
+		if !known(seconds) {
 			o.skip(l.number)
 			return nil
 		}

@@ -324,7 +324,8 @@ func delimiterOf(text string) string {
 }
 
 func splitRow(text, delimiter string) (fields []string, err error) {
-	if fields = strings.Split(text, delimiter); strings.Contains(text, `"`) {
+	fields = strings.Split(text, delimiter)
+	if strings.Contains(text, `"`) {
 		r := csv.NewReader(strings.NewReader(strings.TrimRight(text, " ")))
 		r.Comma, r.TrimLeadingSpace = rune(delimiter[0]), delimiter != "\t"
 		if fields, err = r.Read(); err != nil {

@@ -33,7 +33,8 @@ func (t *tally) add(seconds float64) error {
 
 // skip records a damaged line.
 func (t *tally) skip(line int) {
-	if t.skipped++; t.firstSkipped == 0 || line < t.firstSkipped {
+	t.skipped++
+	if t.firstSkipped == 0 || line < t.firstSkipped {
 		t.firstSkipped = line
 	}
 }

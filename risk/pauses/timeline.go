@@ -184,7 +184,8 @@ func groupByCycle(points []point) [][]point {
 	for _, p := range points {
 		i := len(runs)
 		if w := waiting[p.cycle]; len(w) > 0 {
-			if i, waiting[p.cycle] = w[0], w[1:]; len(w) == 1 {
+			i, waiting[p.cycle] = w[0], w[1:]
+			if len(w) == 1 {
 				delete(waiting, p.cycle)
 			}
 		} else {

@@ -171,7 +171,8 @@ func (c *timeColumn) add(text string, line int, process int32, marks *decimalMar
 	}
 	c.cells, c.dates = append(c.cells, cell), isDate
 	if isDate {
-		if c.order.observe(cell.readings); cell.ambiguous() {
+		c.order.observe(cell.readings)
+		if cell.ambiguous() {
 			c.swappable.set(line, text)
 		}
 		return

@@ -19,7 +19,8 @@ func TestNoThreadEndsWithAChild(t *testing.T) {
 		"Spawner": func() { NewSpawner().Close() },
 		"Start": func() {
 			done, err := child.Start(exec.Command("true"), syscall.SIGKILL)
-			if <-done; err != nil {
+			<-done
+			if err != nil {
 				t.Error(err)
 			}
 		},

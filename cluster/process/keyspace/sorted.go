@@ -197,7 +197,8 @@ func combine(c *change) {
 			score, there := 0.0, 0
 			for j, other := range sets {
 				if s, has := other.score(member); has {
-					if s *= weights[j]; there == 0 {
+					s *= weights[j]
+					if there == 0 {
 						score = s
 					} else {
 						score = aggregate(score, s)

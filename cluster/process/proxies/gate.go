@@ -230,7 +230,8 @@ func (s *side) filter(data []byte) (pass []byte, goOn bool) {
 	s.conn.mu.Lock()
 	lose, refusal := s.conn.lose, s.conn.refusal
 	s.conn.mu.Unlock()
-	if pass, goOn = s.replies.feed(data, lose); refusal != nil {
+	pass, goOn = s.replies.feed(data, lose)
+	if refusal != nil {
 		pass = refusal.reword(pass)
 	}
 	return pass, goOn

@@ -36,7 +36,8 @@ var done = func() chan struct{} { c := make(chan struct{}); close(c); return c }
 
 // Done implements [context.Context].
 func (b *budget) Done() <-chan struct{} {
-	if b.steps--; b.steps > 0 {
+	b.steps--
+	if b.steps > 0 {
 		return nil
 	}
 	return done

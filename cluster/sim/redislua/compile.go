@@ -208,7 +208,8 @@ func (t *translator) expression(at *ast.Expr) {
 		t.joined(&e.Lhs)
 		t.joined(&e.Rhs)
 	case *ast.UnaryMinusOpExpr:
-		if t.expression(&e.Expr); !isNumber(e.Expr) { // so that an error can name the operand's type
+		t.expression(&e.Expr)
+		if !isNumber(e.Expr) { // so that an error can name the operand's type
 			*at = withPosition(&ast.ArithmeticOpExpr{Operator: "*", Lhs: e.Expr, Rhs: withPosition(&ast.NumberExpr{Value: "-1"}, e)}, e)
 		}
 	case *ast.UnaryNotOpExpr:

@@ -70,7 +70,8 @@ func (r *jsonReader) value(t token) lua.LValue {
 }
 
 func (r *jsonReader) descend() {
-	if r.depth++; r.depth > r.decodeDepth {
+	r.depth++
+	if r.depth > r.decodeDepth {
 		r.raise("Found too many nested data structures (%d) at character %d", r.depth, r.at)
 	}
 }

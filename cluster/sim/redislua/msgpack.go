@@ -166,7 +166,8 @@ type packReader struct {
 
 // push occupies a stack slot until pop is called.
 func (r *packReader) push(why string) (pop func()) {
-	if r.stack++; r.stack > maxStack {
+	r.stack++
+	if r.stack > maxStack {
 		r.raise("stack overflow (%s)", why)
 	}
 	return func() { r.stack-- }

@@ -138,7 +138,8 @@ func (m *matcher) balanced(s, p int) int {
 	for open, i := 1, s+1; i < len(m.s); i++ {
 		switch m.s[i] {
 		case m.p[p+1]:
-			if open--; open == 0 {
+			open--
+			if open == 0 {
 				return i + 1
 			}
 		case m.p[p]:
@@ -213,7 +214,8 @@ func (m *matcher) item(p int) (end int) {
 			if end < len(m.p) && m.p[end] == '%' {
 				end++ // skip the escaped character
 			}
-			if end++; end >= len(m.p) {
+			end++
+			if end >= len(m.p) {
 				m.raise("malformed pattern (missing ']')")
 			}
 		}

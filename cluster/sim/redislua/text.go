@@ -130,7 +130,8 @@ func format(c call) int {
 	for arg := 2; f != ""; {
 		plain, rest, found := strings.Cut(f, "%")
 		out = append(out, plain...)
-		if f = rest; !found {
+		f = rest
+		if !found {
 			break
 		}
 		if strings.HasPrefix(f, "%") {

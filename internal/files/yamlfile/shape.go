@@ -21,7 +21,8 @@ func checkTokens(all token.Tokens, opts Options) *Error {
 				return errorAt(t, "anchors, aliases and tags are not supported in this file: write out the value")
 			}
 		case token.DocumentHeaderType, token.DocumentEndType:
-			if markers++; markers > maxMarkers {
+			markers++
+			if markers > maxMarkers {
 				return errorAt(t, "more than %d document markers; a file may contain only one document", maxMarkers)
 			}
 		case token.MappingValueType: // a chain of these takes quadratic time to reject

@@ -188,7 +188,8 @@ func checkLines(text string) *Error {
 	n, blank, afterBlockScalar := 0, 0, false
 	for line := range strings.Lines(text) {
 		n++
-		if blank++; strings.Trim(line, " \t\n") != "" {
+		blank++
+		if strings.Trim(line, " \t\n") != "" {
 			blank = 0
 		}
 		afterBlockScalar = afterBlockScalar || strings.ContainsAny(line, "|>")

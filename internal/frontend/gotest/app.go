@@ -40,7 +40,8 @@ const stallLimit = 30 * time.Second
 // so that the functions can share variables with the test.
 func Check(t *testing.T, a App) {
 	t.Helper()
-	if a.Workers = cmp.Or(a.Workers, app.DefaultWorkers); a.Worker == nil || a.Invariant == nil {
+	a.Workers = cmp.Or(a.Workers, app.DefaultWorkers)
+	if a.Worker == nil || a.Invariant == nil {
 		must(t, errors.New("App.Worker and App.Invariant must be set"))
 	} else if a.Workers < 1 || a.Workers > app.MaxWorkers || a.For < 0 {
 		must(t, fmt.Errorf("App.Workers must be from 1 to %d, and App.For must not be negative", app.MaxWorkers))

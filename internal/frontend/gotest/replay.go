@@ -44,7 +44,8 @@ func (s *session) replayDefects() []string {
 		replayed[d.Index] = true
 		res, err := s.runner.Run(s.t.Context(), from.job, true)
 		same := err == nil && res.HistorySHA256 == c.Run.HistorySHA256
-		if differs = differs || !same && c.Run.HistorySHA256 != ""; !same {
+		differs = differs || !same && c.Run.HistorySHA256 != ""
+		if !same {
 			res.Recorded = nil // it would not match the verdict
 		}
 		if res.Recorded != nil {

@@ -30,7 +30,8 @@ func (s *session) startReport(mode judge.Mode) error {
 	}
 	s.report = judge.Report{Suite: judge.Suite{Name: name}, Shards: judge.Shards{Of: 1, Have: []int{1}}, Mode: mode, FailOn: s.FailOn}
 	if s.Suite == auto.Name {
-		if s.report.FailOn = cmp.Or(s.FailOn, checks.Bug); mode == judge.ModeTest {
+		s.report.FailOn = cmp.Or(s.FailOn, checks.Bug)
+		if mode == judge.ModeTest {
 			s.report.Mode = judge.ModeAuto
 		}
 	}

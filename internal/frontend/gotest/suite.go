@@ -100,7 +100,8 @@ func Describe(lock impl.Spec, suite string, names []string, ttl time.Duration, r
 
 func describe(lock impl.Spec, suite string, names []string, probeFor func(suite string) (probe.Result, error)) (impl.Spec, []string, error) {
 	if suite == "" && len(names) == 0 {
-		if suite = suiteLease; lock.Quorum {
+		suite = suiteLease
+		if lock.Quorum {
 			suite = suiteQuorum
 		}
 	}

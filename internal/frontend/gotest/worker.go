@@ -87,7 +87,8 @@ func newRunner(this call, kit runs.Kit) (r runs.Runner, stop func() error, err e
 	}
 	r.Child = func() *exec.Cmd { return workerCommand(this, dir) }
 	return r, func() error {
-		if r.Crew.End(); dir == "" {
+		r.Crew.End()
+		if dir == "" {
 			return nil
 		}
 		return errors.Join(replayTestLogs(dir), os.RemoveAll(dir))

@@ -42,7 +42,8 @@ func (e Engine) RunAll(ctx context.Context, b Batch) []*judge.Run {
 				}
 				if run := e.runInBatch(ctx, b, b.Jobs[order[n]]); run != nil {
 					mu.Lock()
-					if results[order[n]] = run; b.Done != nil {
+					results[order[n]] = run
+					if b.Done != nil {
 						b.Done(*run)
 					}
 					mu.Unlock()
@@ -76,10 +77,12 @@ func (e Engine) schedule(b Batch) (order []int, parallel int) {
 	programs := make([]string, len(b.Jobs))
 	for i, j := range b.Jobs {
 		needs := e.Subject.Needs(j)
-		if order = append(order, i); b.Deadline.IsZero() {
+		order = append(order, i)
+		if b.Deadline.IsZero() {
 			programs[i] = needs.Program
 		}
-		if parallel = min(parallel, cmp.Or(needs.Parallel, runtime.GOMAXPROCS(0))); !isReal(j) && e.Command == nil {
+		parallel = min(parallel, cmp.Or(needs.Parallel, runtime.GOMAXPROCS(0)))
+		if !isReal(j) && e.Command == nil {
 			parallel = 1
 		}
 	}

@@ -165,7 +165,8 @@ func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, e
 	}
 	reused = w.Calls > 0
 	reply, err := send(ctx, w, r)
-	if res = reply.Result; err == nil && len(reply.HistoryFile) > 0 {
+	res = reply.Result
+	if err == nil && len(reply.HistoryFile) > 0 {
 		res.Recorded, err = history.ReadAll(bytes.NewReader(reply.HistoryFile))
 	}
 	if err == nil && e.Subject.Reusable(r.Job, res.Run) && !e.Workers.needsFreshProcess(res, reused) && e.Workers.tainted.Load() < maxTainted {

@@ -54,7 +54,8 @@ func split(results []checker.Result) []part {
 				parts[start+i].Violations, parts[start+i].Kind = nil, v.Kind
 			}
 			p := &parts[start+i]
-			if p.Violations = append(p.Violations, v); v.Kind == r.Kind {
+			p.Violations = append(p.Violations, v)
+			if v.Kind == r.Kind {
 				p.Kind = r.Kind
 			}
 		}

@@ -77,7 +77,8 @@ func (s *server) command(args ...any) (any, error) {
 
 // abandon closes a control connection on which a late reply would answer the wrong command.
 func (s *server) abandon(c *control) error {
-	if s.control = nil; s.process != nil {
+	s.control = nil
+	if s.process != nil {
 		s.post(record{kind: recordEnd, id: c.socket.id})
 	}
 	return errUnresponsive

@@ -36,7 +36,8 @@ func (e errorReply) filter(x *execution) []byte {
 	if e.reply == "" || cluster.RaisedInScripts(e.reply) || x.Name == "" || !sim.Refuses(e.reply, x.Name, x.Args) {
 		return []byte(x.Raw)
 	}
-	if x.refusal = e.reply; x.Name == "EXEC" {
+	x.refusal = e.reply
+	if x.Name == "EXEC" {
 		return resp.Command("DISCARD")
 	}
 	return resp.Command("REFUSED") // an unknown command, which also aborts a transaction

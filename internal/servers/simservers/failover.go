@@ -26,7 +26,8 @@ func (w *World) Promote(ctx context.Context, name string) error {
 			return err
 		}
 		old := w.primary
-		if w.primary = n; old == n {
+		w.primary = n
+		if old == n {
 			return nil
 		}
 		w.effects = append([]func(){func() { w.ResetServer(old.name) }}, w.effects...)

@@ -114,7 +114,8 @@ func (n *node) writable(f func() error) error {
 	if err == nil {
 		err = errors.Join(f(), n.configure("replica-read-only", "yes"))
 	}
-	if n.monitor = monitor; monitor != nil {
+	n.monitor = monitor
+	if monitor != nil {
 		monitor.received = nil
 	}
 	n.stale = true
@@ -198,7 +199,8 @@ func (w *World) onLink(l cluster.Link, f func(from, to *server, state *link)) bo
 // Cut implements [cluster.Linker].
 func (w *World) Cut(ctx context.Context, l cluster.Link, mode cluster.CutMode) error {
 	if w.onLink(l, func(from, to *server, state *link) {
-		if state.cut = mode; mode == cluster.Reset {
+		state.cut = mode
+		if mode == cluster.Reset {
 			w.net.reset(func(end *socket) bool {
 				return end.server == from && end.peer.server == to || end.server == to && end.peer.server == from
 			})

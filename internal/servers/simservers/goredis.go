@@ -93,7 +93,8 @@ func (t *sentinelTurn) take(ctx context.Context, addr string, c net.Conn) (net.C
 func (t *sentinelTurn) release() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.open--; t.open == 0 {
+	t.open--
+	if t.open == 0 {
 		close(t.changed)
 		t.changed = make(chan struct{})
 	}

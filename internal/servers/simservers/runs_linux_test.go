@@ -182,7 +182,8 @@ func TestSeedsElectDifferentReplicas(t *testing.T) {
 			}
 		}
 	}
-	if slices.Sort(elected); !slices.Equal(elected, []string{"n2", "n3"}) {
+	slices.Sort(elected)
+	if !slices.Equal(elected, []string{"n2", "n3"}) {
 		t.Errorf("two seeds elected %v, want n2 and n3", elected)
 	}
 }

@@ -76,7 +76,8 @@ func (s *server) start(args []string, seed int64) error {
 		return fmt.Errorf("start %s as %s: %w", args[0], s.name, err)
 	}
 	s.adopt(process, seed)
-	if s.run(); s.net.err != nil {
+	s.run()
+	if s.net.err != nil {
 		return fmt.Errorf("start %s: %w", args[0], s.net.err)
 	}
 	return nil
@@ -90,7 +91,8 @@ func (s *server) adopt(process *virtual.Server, seed int64) {
 func (s *server) kill() {
 	s.process.Close()
 	for _, end := range s.openSockets() {
-		if end.closed = true; end.peer != nil && end.resend == 0 {
+		end.closed = true
+		if end.peer != nil && end.resend == 0 {
 			s.net.send(end, recordEnd, nil)
 		}
 	}

@@ -103,7 +103,8 @@ func (n *node) Emit(ev history.Server, _ time.Time, traced bool) {
 	ev.Node, ev.Clock = n.name, n.wall().Sub(w.start).Nanoseconds()
 	var callers []uintptr
 	if x := n.current; x != nil && ev.Client == x.session.peer.Client() {
-		if callers = x.Callers; ev.Cmd == x.Name && x.summary != "" {
+		callers = x.Callers
+		if ev.Cmd == x.Name && x.summary != "" {
 			ev.Reply = x.summary
 		}
 	}
@@ -165,7 +166,8 @@ func (w *World) observe() {
 		if !n.logged {
 			continue
 		}
-		if n.logged = false; n.stream == nil {
+		n.logged = false
+		if n.stream == nil {
 			w.observeSentinel(n)
 		} else {
 			n.observeRole()
@@ -211,7 +213,8 @@ func (n *node) observeRole() {
 }
 
 func (w *World) reportPromotion(n *node) {
-	if n.deposing = false; w.cfg.Topology != cluster.RedisCluster {
+	n.deposing = false
+	if w.cfg.Topology != cluster.RedisCluster {
 		w.promoted, w.promotedAt = n, time.Now()
 		n.stream.ReportAll(history.Promoted, n.wall())
 		return
@@ -236,10 +239,12 @@ func (w *World) observeSentinel(s *node) {
 		return
 	}
 	old, at := w.primary, w.promotedAt
-	if w.primary, w.promoted = n, nil; old == n {
+	w.primary, w.promoted = n, nil
+	if old == n {
 		return
 	}
-	if w.missed = ""; w.cfg.OnPromoted != nil {
+	w.missed = ""
+	if w.cfg.OnPromoted != nil {
 		w.effects = append(w.effects, func() { w.cfg.OnPromoted(old.name, n.name, at) })
 	}
 }
