@@ -11,25 +11,37 @@ export GOFLAGS ?= -trimpath
 # As in a release. No C compiler is needed, and all targets share one build.
 export CGO_ENABLED ?= 0
 
-# The packages of test and integration, and the file that carries results from one to the other.
+# The packages to test.
 PACKAGES ?= ./...
-TESTRUN = $(GO) run ./internal/cmd/testrun $(if $(RECORD),-record $(RECORD))
+# The packages with concurrent code of their own. Others show the race detector nothing new.
+RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./harness/simulator ./cluster/sim \
+	./cluster/process/proxies ./internal/servers/relay ./internal/app/backend ./internal/app/monitor ./serve
+ALL_TAGS = integration,realtime,long
 
-.PHONY: test integration compile check vet lint api unit quick bench mutants long screenshots site
+ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
+WITH_DOCKER = ./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@"' sh
+endif
+
+.PHONY: test integration race realtime long compile check vet lint api bench mutants screenshots site
 .PHONY: docs install-test-tools image build packages release clean help
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
 
-test: ## the quick tests that need only Go; names what it leaves out
-	@$(TESTRUN) test $(PACKAGES)
+test: ## the quick tests, which need only Go
+	$(GO) test -vet=off $(PACKAGES)
 
-integration: install-test-tools ## install servers and other languages, then run the rest and the race detector
-ifeq ($(HOLDFAST_WITHOUT_DOCKER),1)
-	@$(TESTRUN) integration $(PACKAGES)
-else
-	@./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@"' sh $(TESTRUN) integration $(PACKAGES)
-endif
+integration: install-test-tools ## searches, and tests with servers and other languages in virtual time
+	@GO=$(GO) ./scripts/test-tier.sh integration '$(PACKAGES)'
+
+race: ## the race detector, on the packages with concurrent code
+	CGO_ENABLED=1 $(GO) test -race -vet=off $(RACED)
+
+realtime: install-test-tools ## tests on real servers in real time, one package at a time
+	@GO=$(GO) $(WITH_DOCKER) ./scripts/test-tier.sh realtime '$(PACKAGES)' -p=1 -parallel=4
+
+long: install-test-tools ## every test, with every sweep in full; takes hours, on an idle machine
+	$(WITH_DOCKER) $(GO) test -tags $(ALL_TAGS) -vet=off -count=1 -p=1 -timeout=4h $(PACKAGES)
 
 compile: ## fill the build cache with the packages and their tests
 	@$(GO) list -export -test -deps $(PACKAGES) >/dev/null
@@ -37,10 +49,10 @@ compile: ## fill the build cache with the packages and their tests
 check: vet lint api ## all static checks
 
 vet: ## go vet and staticcheck
-	$(GO) vet ./...
+	$(GO) vet -tags $(ALL_TAGS) ./...
 	$(GO) vet -C examples/orders ./...
 	$(GO) build -tags small -o /dev/null ./cmd/holdfast
-	$(GO) tool staticcheck ./...
+	$(GO) tool staticcheck -tags $(ALL_TAGS) ./...
 
 lint: ## gofmt, and the linters and type checkers of the other languages
 	@./scripts/lint.sh
@@ -48,23 +60,14 @@ lint: ## gofmt, and the linters and type checkers of the other languages
 api: ## fail if the public API is incompatible with the last release
 	@$(GO) run ./internal/cmd/apicheck
 
-unit: ## plain go test -short; uses servers where they are installed
-	$(GO) test -short ./...
-
-quick: ## vet and test what differs from main; fails if that takes over two minutes
-	@GO=$(GO) ./scripts/quick.sh
-
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused
 	@t=$$(mktemp) && HOLDFAST_MUTANTS=$$t $(GO) test -count 1 -run 'Mutant' ./campaign; s=$$?; cat $$t; rm -f $$t; exit $$s
 
-long: install-test-tools ## every sweep in full, with limits on time; for an idle machine, outside CI
-	HOLDFAST_LONG=1 $(GO) test -timeout 60m ./...
-
 screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
-	$(GO) test -count 1 -v -run 'Browser|Pictures|Playground' -artifacts ./reports/page
+	$(GO) test -tags integration -count 1 -v -run 'Browser|Pictures|Playground' -artifacts ./reports/page
 
 docs: ## regenerate the command reference, the lists of scenarios and severities, and the README's image
 	$(GO) test -count 1 ./cli -run TestGeneratedDocs -update-docs

@@ -129,15 +129,15 @@ var layers = map[string][]string{
 	"cmd":         {"cli", "playground", "history", "impl", "scenarios", "harness", "reports", "campaign"},
 	// Descriptions of servers: what to start knows no world that starts it.
 	"cluster/programs":             {},
-	"cluster/programs/programtest": {"cluster/programs", "internal/system/child", "internal/testkit/needs"},
+	"cluster/programs/programtest": {"cluster/programs", "internal/system/child"},
 	// What several packages' tests start on this machine.
 	"internal/system/child":    {},
 	"internal/testkit/race":    {},
 	"internal/testkit/cputime": {},
 	"internal/testkit/needs":   {},
 	"internal/system/small":    {},
-	// The programs behind make test, make integration and make api.
-	"internal/cmd": {"internal/testkit/needs"},
+	// The program behind make api.
+	"internal/cmd": {},
 	// Runs the tests of the Python, npm and Maven packages.
 	"internal/frontend/packagetest": {"internal/system/child", "internal/pipeline/judge", "campaign/runs", "reports"},
 	// Paths for CI services.

@@ -1,107 +1,13 @@
 package adapter_test
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/holdfast-io/holdfast/adapter"
-	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/store"
 )
-
-// file writes a lock's file whose command is a script for sh.
-func file(t *testing.T, script string) string {
-	t.Helper()
-	dir := t.TempDir()
-	for name, text := range map[string]string{"adapter.sh": script, "mine.yaml": "command: sh adapter.sh\n"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return filepath.Join(dir, "mine.yaml")
-}
-
-// play plays a calm run.
-func play(t *testing.T, path string) reports.Run {
-	t.Helper()
-	needs.Programs(t, "cc")
-	f, err := adapter.Load(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	began := time.Now()
-	r, _ := runs.Of(f.Spec()).Play(t.Context(), store.Job{Scenario: "calm", Lock: path, World: "sim", Seed: 1}, runs.Keep{})
-	t.Logf("%v: %s", time.Since(began), r.Error)
-	return r
-}
-
-// server answers each call by a case of its verb.
-func server(cases string) string {
-	return "while read n verb rest; do case $verb in\n" + cases + "\nhello) echo $n ok protocol=1;;\n*) echo $n ok;;\nesac; done\n"
-}
-
-// TestAnAdapterIsNoLock: what an adapter does wrong is an error of the run that says what it
-// was, and no check accuses the lock of it.
-func TestAnAdapterIsNoLock(t *testing.T) {
-	for name, c := range map[string]struct{ script, word string }{
-		"it ends":              {"echo oh dear >&2; exit 3", "(exit status 3); its standard error:\noh dear"},
-		"it is killed":         {"kill -9 $$", "signal killed"},
-		"it says nothing":      {"while read x; do :; done", "has not answered hello"},
-		"it hangs":             {"mkfifo pipe; read x <pipe", "virtual time does not see"},
-		"another program":      {"cat; true", "with exec in a script"},
-		"it is stopped":        {"kill -STOP $$", "a signal or"},
-		"a buried answer":      {server("acquire) echo working...$n ok lease=1;;"), "an answer must start its line"},
-		"it closes its output": {server("acquire) exec >&-;;"), "closed its standard output"},
-		"it floods":            {"exec yes " + strings.Repeat("y", 300), "too much output"},
-		"another version":      {"read x; echo 1 ok protocol=9; read x", "it uses protocol 9"},
-		"nonsense":             {server("open) echo $n yes;;"), `an answer is ok, no, unknown or unsupported, not "yes"`},
-		"another call":         {server("acquire) echo 77 ok;;"), "it answered call 77"},
-		"no name of a lease":   {server("acquire) echo $n ok;;"), "must name the lease"},
-		"it ends in between":   {server("release) exit 4;;\nacquire) echo $n ok lease=1;;"), "exit status 4"},
-		"it cannot open":       {server("open) echo $n unknown no such library;;"), "failed to open the lock: unknown no such library"},
-		"no program":           {"exec ./missing", "not found"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := play(t, file(t, c.script))
-			if !strings.Contains(r.Error, c.word) {
-				t.Errorf("the error is %q, want in it %q", r.Error, c.word)
-			}
-			for _, check := range r.Checks {
-				if len(check.Violations) > 0 {
-					t.Errorf("the lock is accused: %+v", check)
-				}
-			}
-		})
-	}
-}
-
-// TestProgramsPastVirtualTime: a program that never loads the library is noticed, and what to
-// do is said.
-func TestProgramsPastVirtualTime(t *testing.T) {
-	needs.Programs(t, "cc")
-	dir := t.TempDir()
-	source := "#include <stdio.h>\nint main(void) { char line[99]; while (fgets(line, sizeof line, stdin)) puts(\"1 ok protocol=1\"); }\n"
-	cc := exec.Command("cc", "-static", "-x", "c", "-o", filepath.Join(dir, "static"), "-")
-	cc.Stdin = strings.NewReader(source)
-	if out, err := cc.CombinedOutput(); err != nil {
-		needs.Met(t, fmt.Errorf("link statically: %w\n%s", err, out))
-	}
-	path := filepath.Join(dir, "mine.yaml")
-	if err := os.WriteFile(path, []byte("command: ./static\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if r := play(t, path); !strings.Contains(r.Error, "linked statically") || !strings.Contains(r.Error, "--on process") {
-		t.Errorf("the error is %q", r.Error)
-	}
-}
 
 func TestFiles(t *testing.T) {
 	for text, word := range map[string]string{
@@ -139,39 +45,5 @@ func TestFiles(t *testing.T) {
 	}
 	if _, err := adapter.Load("missing.yaml"); err == nil {
 		t.Error("a file that is not there was read")
-	}
-}
-
-// TestEachClientStartsOnce for all runs, with randomness of its own.
-func TestEachClientStartsOnce(t *testing.T) {
-	path := file(t, `read -r drawn </dev/urandom; printf '%s\n' "$drawn" >>starts`+"\n"+server("acquire) echo $n no;;"))
-	if first, second := play(t, path), play(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {
-		t.Errorf("%s and %s: %s", first.HistorySHA256, second.HistorySHA256, first.Error)
-	}
-	text, err := os.ReadFile(filepath.Join(filepath.Dir(path), "starts"))
-	starts := slices.Sorted(strings.Lines(string(text)))
-	if all, different := len(starts), len(slices.Compact(starts)); err != nil || all != 5 || different != 5 {
-		t.Errorf("five clients started %d times, and drew %d different lines: %v", all, different, err)
-	}
-}
-
-func TestAWarmUpNeedsClose(t *testing.T) {
-	path := file(t, server("acquire) echo $n no;;\nclose) echo $n unsupported;;"))
-	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if r := play(t, path); !strings.Contains(r.Error, "during warm-up: it failed to close the lock") {
-		t.Errorf("the error is %q", r.Error)
-	}
-}
-
-// A lock that hangs is judged by runs, which a failed warm-up would prevent.
-func TestALockThatHangsIsNotWarmedUp(t *testing.T) {
-	path := file(t, server("acquire) ;;"))
-	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if r := play(t, path); r.Error != "" {
-		t.Errorf("the error is %q", r.Error)
 	}
 }

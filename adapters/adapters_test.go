@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package adapters_test plays the adapters that are kept here, each with the library that it
 // is for.
 package adapters_test
@@ -13,46 +15,10 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
-	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/store"
-)
-
-// libraries wants what scripts/install-adapters.sh installs.
-func libraries(t *testing.T) {
-	t.Helper()
-	needs.Integration(t)
-	race.Never(t, "most of it happens in other processes")
-	for _, installed := range []string{"python/lib", "node/node_modules", "java/target/classes", "rust/target"} {
-		if _, err := os.Stat(installed); err != nil {
-			needs.Met(t, fmt.Errorf("scripts/install-adapters.sh has not made it: %w", err))
-		}
-	}
-}
-
-// run plays a scenario against the lock of a file.
-func run(t *testing.T, file, scenario string, seed uint64) reports.Run {
-	t.Helper()
-	f, err := adapter.Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, _ := runs.Of(f.Spec()).Play(t.Context(), store.Job{Scenario: scenario, Lock: file, World: "sim", Seed: seed}, runs.Keep{})
-	if r.Error != "" {
-		t.Fatalf("%s, %s, seed %d: %s", file, scenario, seed, r.Error)
-	}
-	return r
-}
-
-const (
-	redisPy  = "python/redis-py.yaml"
-	redlock  = "node/node-redlock.yaml"
-	redisson = "java/redisson.yaml"
-	watchdog = "java/redisson-watchdog.yaml"
 )
 
 // TestSeedsRepeat: whatever the machine does beside it, a seed gives one history, also with

@@ -1,3 +1,5 @@
+//go:build long
+
 package adapters_test
 
 import (
@@ -10,7 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/store"
 )
 
@@ -25,7 +26,6 @@ var failoverResults = map[string]string{
 // TestFailoverPageHolds runs the command of every row of docs/findings/failover.md.
 func TestFailoverPageHolds(t *testing.T) {
 	virtualServers(t)
-	needs.LongOnly(t, "dozens of runs on real servers, many with JVMs")
 	page, err := os.ReadFile("../docs/findings/failover.md")
 	if err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build long
+
 package adapters_test
 
 import (
@@ -7,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -33,7 +34,6 @@ func suiteResult(r reports.Run) string {
 // TestSuiteTablesHold runs every cell of the tables under "Results of the suites".
 func TestSuiteTablesHold(t *testing.T) {
 	libraries(t)
-	needs.LongOnly(t, "about seventy runs, most of them in a JVM")
 	page, err := os.ReadFile("../docs/findings/redis-libraries.md")
 	if err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build integration
+
 package adapters_test
 
 import (
@@ -8,12 +10,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/history"
-)
-
-const (
-	sharedRedisPy   = "python/redis-py-shared.yaml"
-	redissonThreads = "java/redisson-threads.yaml"
-	nodeTasks       = "testdata/tasks.yaml"
 )
 
 // redeclared returns a lock file that starts the adapter of another, with other declarations.

@@ -5,19 +5,13 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/campaign"
-	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/stalled"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -37,14 +31,6 @@ func TestMain(m *testing.M) {
 
 // ttl is the same in both worlds, since libraries have time-outs of their own.
 const ttl = 10 * time.Second
-
-// realServers is what a test begins with that plays on them, for minutes.
-func realServers(t *testing.T) {
-	t.Helper()
-	libraries(t)
-	needs.LongOnly(t, "minutes on real servers")
-	needs.Met(t, process.Available())
-}
 
 func load(t *testing.T, file string) *adapter.File {
 	t.Helper()
@@ -82,62 +68,4 @@ func violations(r reports.Run) (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
-}
-
-// told is what both worlds must agree on: the verdict, and whether two held the lock at once. Which
-// further overlaps follow from the first can hang on milliseconds.
-func told(r reports.Run) string {
-	overlap := slices.ContainsFunc(violations(r), func(v string) bool { return strings.HasPrefix(v, checks.Exclusion) })
-	return fmt.Sprintf("%s (two holders: %t)", r.Verdict, overlap)
-}
-
-// agree also where all that real servers leave open is a suspicion, which cannot be tried there,
-// and the simulator has raised the same and found it harmless.
-func agree(simulated, served reports.Run) bool {
-	if simulated.Verdict != checker.Pass || served.Verdict != checker.Unknown {
-		return told(simulated) == told(served)
-	}
-	return slices.EqualFunc(simulated.Checks, served.Checks, func(there, here checker.Result) bool {
-		return !here.Applies || here.Verdict == checker.Pass ||
-			len(here.Remarks) > 0 && len(there.Remarks) > 0 && here.Remarks[0].Kind == there.Remarks[0].Kind
-	})
-}
-
-// TestParity: each library has the same verdict in the simulator and on real servers, in eleven
-// scenarios. The runs mostly wait: two idle cores can take -parallel 5.
-func TestParity(t *testing.T) {
-	realServers(t)
-	for _, file := range []string{
-		redisPy, redlock, watchdog, "python/python-redis-lock.yaml", "python/redlock-py.yaml", "node/redis-semaphore-mutex.yaml",
-		"ruby/ruby-redis.yaml", "rust/rslock.yaml", "java/shedlock.yaml", "java/spring-integration.yaml",
-	} {
-		t.Run(load(t, file).Spec().Name, func(t *testing.T) {
-			for _, name := range []string{
-				"calm", "kleppmann-gc-pause", "pause-at-work", "partition-holder", "holder-dies",
-				"node-stall", "script-flush", "crash-restart-keep", "delayed-write", "check-and-set-pause", "check-and-set-late-write",
-			} {
-				t.Run(name, func(t *testing.T) {
-					s := scenario(t, name)
-					s.Clients = 2 // each is a process to start
-					simulated, _ := playIn(t, "sim", s, load(t, file))
-					t.Parallel()
-					served, h := playIn(t, "process", s, load(t, file))
-					accused := slices.ContainsFunc(violations(served), func(v string) bool { return !slices.Contains(violations(simulated), v) })
-					if stall, ok := stalled.Explains(h, accused); ok && !agree(simulated, served) {
-						t.Logf("%s, after %s: repeating the run", told(served), stall)
-						served, _ = playIn(t, "process", s, load(t, file))
-					}
-					if !agree(simulated, served) {
-						t.Errorf("the simulator says %s, real servers say %s", told(simulated), told(served))
-						for _, c := range slices.Concat(simulated.Checks, served.Checks) {
-							if c.Applies && (c.Reason != "" || len(c.Violations) > 0) {
-								t.Logf("%s: %s %.400s", c.Name, c.Reason, fmt.Sprint(c.Violations))
-							}
-						}
-					}
-					t.Log(told(served))
-				})
-			}
-		})
-	}
 }

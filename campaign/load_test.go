@@ -62,24 +62,6 @@ func TestEmbeddedLocksAreKnown(t *testing.T) {
 	}
 }
 
-// TestTheLargestWorldRuns: what the loader takes, the simulator can play.
-func TestTheLargestWorldRuns(t *testing.T) {
-	sweeping(t)
-	s, err := scenarios.Load("calm")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.Clients, s.Nodes = scenarios.MaxClients, map[cluster.Topology]int{cluster.Independent: scenarios.MaxNodes}
-	lock, err := FindLock("redlock")
-	if err != nil {
-		t.Fatal(err)
-	}
-	run, _ := untried().PlayScenario(t.Context(), s, lock, store.Job{World: string(cluster.Sim), Topology: string(cluster.Independent), Seed: 1})
-	if run.Error != "" {
-		t.Error(run.Error)
-	}
-}
-
 // TestAPlanForAnotherTopologyProvesNothing: it is no failure of the harness
 // either.
 func TestAPlanForAnotherTopologyProvesNothing(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package campaign
 
 import (
@@ -15,31 +17,11 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// everyCell is a job for each scenario and each of its locks.
-func everyCell(seed uint64) []store.Job {
-	var jobs []store.Job
-	cells(func(scenario, lock string, want cell) {
-		jobs = append(jobs, store.Job{Scenario: scenario, Lock: lock, World: string(cluster.Sim), Seed: seed})
-	})
-	return jobs
-}
-
 // onOneCore are the runs of [everyCell] with seed 1, by a process that has one core.
 // Several tests look at them.
 var onOneCore = sync.OnceValue(func() []reports.Run {
 	return Runner{Child: childOf(childServes, "GOMAXPROCS=1")}.Play(context.Background(), everyCell(1))
 })
-
-// someCells are enough of [everyCell] for a test that looks at how runs are
-// played, not at what comes out.
-func someCells(seed uint64) []store.Job {
-	all := everyCell(seed)
-	var some []store.Job
-	for i := 0; i < len(all); i += 8 {
-		some = append(some, all[i])
-	}
-	return some
-}
 
 // onCores runs f with a number of cores for the scheduler.
 func onCores(n int, f func()) {

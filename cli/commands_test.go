@@ -261,23 +261,6 @@ func TestListIsComplete(t *testing.T) {
 	invoke(t, "list", "locks").want(t, reports.ExitExpected, "redlock", "mutant of")
 }
 
-// TestNoEscapesInPipes: what is read by programs has no colours and no
-// progress, with and without NO_COLOR.
-func TestNoEscapesInPipes(t *testing.T) {
-	for _, env := range [][]string{{"NO_COLOR=1"}, {"TERM=xterm-256color"}} {
-		for _, args := range [][]string{
-			{"run", "kleppmann-gc-pause", "--lock", "basic"}, {"run", "calm", "--lock", "basic", "--seeds", "3"},
-			{"matrix", "--scenario", "slow-work", "--lock", "basic,watchdog"}, {"list"}, {"run", "--help"}, {"run", "calm", "--quiet", "--lock", "basic"},
-		} {
-			r := program(t, env, args...)
-			r.want(t, reports.ExitExpected)
-			if strings.ContainsAny(r.out+r.errs, "\x1b\r") || r.errs != "" {
-				t.Errorf("%v: escape codes or a noisy stderr: %q", args, r.errs)
-			}
-		}
-	}
-}
-
 func TestSeedsPrintASummary(t *testing.T) {
 	race.Never(t, "dozens of runs")
 	invoke(t, "run", "slow-work", "--lock", "basic,reference", "--seeds", "20", "--out", t.TempDir()).

@@ -273,7 +273,7 @@ func TestCommandsAreUnderstood(t *testing.T) {
 	if len(seen) < 120 {
 		t.Errorf("found only %d commands", len(seen))
 	}
-	if needs.Short(t) {
+	if !needs.Long() {
 		return
 	}
 	t.Chdir(t.TempDir())

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cli
 
 import (
@@ -9,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
@@ -20,7 +21,6 @@ var goFileName = regexp.MustCompile("`(\\w+\\.go)`")
 // page shows, runs its commands in order, and compares their output.
 func TestTutorial(t *testing.T) {
 	race.Never(t, "it runs go test")
-	needs.Slow(t, "it builds and tests a module")
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +61,6 @@ func TestTutorial(t *testing.T) {
 // TestExampleOutputIsAsShown runs the commands of docs/how-to/go-test.md in examples/orders.
 func TestExampleOutputIsAsShown(t *testing.T) {
 	race.Never(t, "it runs go test")
-	needs.Slow(t, "it builds and tests a module")
 	commands := 0
 	for _, f := range fences(strings.Split(read(t, "../docs/how-to/go-test.md"), "\n")) {
 		if f.language == "console" {

@@ -1,56 +1,18 @@
+//go:build realtime
+
 package cli
 
 import (
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/redis/go-redis/v9"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
-
-const sesame = "open-sesame"
-
-// somebodys starts a redis-server that is not the world's, with a password.
-func somebodys(t *testing.T, more ...string) (addr string, client *redis.Client) {
-	t.Helper()
-	needs.Programs(t, "redis-server")
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr = ln.Addr().String()
-	_, port, _ := net.SplitHostPort(addr)
-	if err := ln.Close(); err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command("redis-server", append([]string{
-		"--port", port, "--bind", "127.0.0.1", "--save", "", "--requirepass", sesame, "--dir", t.TempDir(),
-	}, more...)...)
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	client = redis.NewClient(&redis.Options{Addr: addr, Password: sesame, MaxRetries: -1})
-	t.Cleanup(func() {
-		_ = client.Close()
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // killed: its state says nothing
-	})
-	for end := time.Now().Add(10 * time.Second); client.Ping(t.Context()).Err() != nil; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("redis-server does not answer")
-		}
-	}
-	return addr, client
-}
 
 // TestExistingServers plays on a server that is not ours: the verdict is the
 // same as anywhere, what was there stays, what was made goes, and no password

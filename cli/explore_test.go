@@ -2,47 +2,14 @@ package cli
 
 import (
 	"bytes"
-	"context"
-	"encoding/json"
-	"os"
-	"os/exec"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
-	"github.com/holdfast-io/holdfast/campaign/explore"
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
-
-// TestExploreRepeats explores a lock, and types the commands that it prints.
-func TestExploreRepeats(t *testing.T) {
-	if testing.Short() {
-		t.Skip("hundreds of runs")
-	}
-	t.Chdir(t.TempDir())
-	r := invoke(t, "explore", "basic", "--format", "json", "--params=false", "--ttl", "4s", "--seed", "3")
-	r.want(t, reports.ExitViolation, "found  ")
-	var f campaign.Findings
-	if err := json.Unmarshal([]byte(r.out), &f); err != nil {
-		t.Fatal(err)
-	}
-	if f.Schema != campaign.ExploreSchema || f.Played != f.Plans || len(f.Groups) < 5 {
-		t.Errorf("schema %q, %d of %d played, %d groups", f.Schema, f.Played, f.Plans, len(f.Groups))
-	}
-	for _, g := range f.Groups {
-		words := strings.Fields(g.Repeat)
-		if words[0] != "holdfast" || !strings.Contains(g.Repeat, "--seed 3 --ttl 4s") {
-			t.Errorf("repeat: %s", g.Repeat)
-		}
-		again := invoke(t, append(words[1:], "--format", "json")...)
-		again.want(t, reports.ExitViolation, `"kind": "`+g.Kind+`"`)
-	}
-}
 
 func TestExploreUsage(t *testing.T) {
 	for _, c := range []struct {
@@ -80,22 +47,6 @@ func someFindings() *campaign.Findings {
 	}
 }
 
-// searchText returns the text report of a short search. The report is made from the runs
-// behind the groups, which only a real search has.
-func searchText(t *testing.T, lock string, runs int) result {
-	t.Helper()
-	has := stocked(t)
-	f, err := explore.Exploration{Kit: has.kit, Child: has.child, Lock: lock, Seed: 1, Runs: runs, Out: "runs"}.Run(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var b bytes.Buffer
-	if err := exploreText(&b, f, reports.TextOptions{Width: 200}); err != nil {
-		t.Fatal(err)
-	}
-	return result{code: f.ExitCode(), out: b.String()}
-}
-
 func TestExploreTextHasFiguresAndFailures(t *testing.T) {
 	var b bytes.Buffer
 	if err := exploreText(&b, someFindings(), reports.TextOptions{Width: 100}); err != nil {
@@ -113,28 +64,6 @@ Runs that failed for reasons unrelated to the lock: 1
 	if !strings.HasPrefix(b.String(), head) || !strings.HasSuffix(b.String(), tail) {
 		t.Errorf("got\n%s\nwant\n%s...%s", b.String(), head, tail)
 	}
-}
-
-func TestExploreText(t *testing.T) {
-	needs.Slow(t, "two fault searches")
-	t.Chdir(t.TempDir())
-	searchText(t, "basic", 60).want(t, reports.ExitViolation, "\nFAILED  basic: ",
-		"\nLIMIT  no renewal: ", "VIOLATION exclusion: overrun, updates: lost-update in explore: client pause at ",
-		"outlived its lease", "\n  Fix: ", "\n  Replay: holdfast run runs/explore/basic/", unavoidable)
-	searchText(t, "unruly-panics", 10).want(t, reports.ExitViolation, "\nBUG  ", "assignment to entry in nil map", "unruly.panics")
-}
-
-// unavoidable is the short entry for a failure that no lock on one node can avoid.
-const unavoidable = "\nLIMIT         a server that loses its data"
-
-// TestExploreTextOfASoundLock checks that what no lock survives is shown, and is no finding.
-func TestExploreTextOfASoundLock(t *testing.T) {
-	needs.Slow(t, "a fault search")
-	t.Chdir(t.TempDir())
-	r := searchText(t, "reference", 60)
-	r.want(t, reports.ExitExpected, "\nPASSED  reference: no bugs found", unavoidable)
-	r.lacks(t, "Replay")
-	r.lacks(t, "VIOLATION")
 }
 
 func TestExploreMarkdown(t *testing.T) {
@@ -175,55 +104,5 @@ func TestExploreBar(t *testing.T) {
 	b.end()
 	if out.String() != "found  something\n" {
 		t.Errorf("in a pipe: %q", out.String())
-	}
-}
-
-// TestExploreInterrupted is Ctrl-C at the terminal: what was found is printed.
-func TestExploreInterrupted(t *testing.T) {
-	cmd := exec.CommandContext(context.Background(), binary(t), "explore", "basic", "--depth", "2", "--out", "")
-	cmd.Dir = t.TempDir()
-	var out, errs bytes.Buffer
-	news := &firstLine{w: &errs, seen: make(chan struct{})}
-	cmd.Stdout, cmd.Stderr = &out, news
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	select {
-	case <-news.seen:
-	case <-time.After(time.Minute):
-		t.Error("nothing was found in a minute")
-	}
-	if err := cmd.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	asked := time.Now()
-	_ = cmd.Wait() // its exit code is looked at
-	needs.Within(t, "ending", time.Since(asked), 10*time.Second)
-	status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus)
-	result{code: status.ExitStatus(), out: out.String(), errs: errs.String()}.want(t, reports.ExitError,
-		"ERROR  basic: ", "VIOLATION ", "the search was interrupted", "interrupted: saving the findings so far", "more planned but not executed")
-}
-
-// firstLine signals the first availability issue. Limits, which may be found earlier, are not violations.
-type firstLine struct {
-	mu   sync.Mutex
-	w    *bytes.Buffer
-	seen chan struct{}
-	once sync.Once
-}
-
-func (f *firstLine) Write(b []byte) (int, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if bytes.Contains(b, []byte("found  availability")) {
-		f.once.Do(func() { close(f.seen) })
-	}
-	return f.w.Write(b)
-}
-
-func TestExploreStopsIfTheLockCannotRun(t *testing.T) {
-	r := programIn(t, t.TempDir(), nil, "explore", "etcd").want(t, reports.ExitUnknown, "has no etcd")
-	for _, claim := range []string{"correctly rejected", "hangs", "classes"} {
-		r.lacks(t, claim)
 	}
 }

@@ -1,24 +1,16 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
-	"slices"
-	"strconv"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/store"
 )
 
 // failing is a suite with new findings: no built-in scenario is about the lock.
@@ -59,7 +51,7 @@ func TestGateExitCodesAreTheSameInEveryFormat(t *testing.T) {
 	for _, c := range gateCases {
 		inFolder(t, c.suite)
 		for i, format := range gateFormats() {
-			if i > 0 && needs.Short(t) {
+			if i > 0 && !needs.Long() {
 				break
 			}
 			r := invoke(t, append([]string{"gate", "--format", format, "-o", "gate.json"}, c.args...)...)
@@ -126,48 +118,6 @@ func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
 	invoke(t, "merge", "shard-1.json", "other.json").want(t, exitUsage, "another suite")
 }
 
-func TestBaseline(t *testing.T) {
-	needs.Slow(t, "hundreds of runs")
-	inFolder(t, "baseline: known.json\n"+failing)
-	invoke(t, "gate").want(t, exitUsage, "known.json", "--update-baseline")
-	invoke(t, "gate", "--update-baseline").want(t, reports.ExitExpected, "findings added, 0 removed", "PASSED", "KNOWN ")
-	first := read(t, "known.json")
-	invoke(t, "gate").want(t, reports.ExitExpected, "PASSED", "KNOWN         "+foreignDelete)
-	invoke(t, "gate", "--seeds", "3").want(t, reports.ExitExpected, "12 runs: 9 as expected, 3 with known findings only")
-	invoke(t, "gate", "--update-baseline").want(t, reports.ExitExpected, "0 findings added, 0 removed")
-	if read(t, "known.json") != first {
-		t.Error("nothing changed, and the file did")
-	}
-
-	// What is narrowed away is not vanished, and stays.
-	invoke(t, "gate", "--lock", "basic", "--update-baseline").want(t, reports.ExitExpected, "0 removed", "NOT TESTED", "findings of the baseline").lacks(t, "VANISHED")
-	if read(t, "known.json") != first {
-		t.Error("findings that were not tested are gone")
-	}
-
-	// One that is gone is reported, and then taken out; one that is new fails.
-	var doc struct {
-		Schema   string            `json:"schema"`
-		Findings []reports.Finding `json:"findings"`
-	}
-	if err := json.Unmarshal([]byte(first), &doc); err != nil || len(doc.Findings) < 2 {
-		t.Fatalf("%v\n%s", err, first)
-	}
-	doc.Findings[0].Lock, doc.Findings[0].Scenario = "basic", "calm"
-	b, err := json.Marshal(doc)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile("known.json", b, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	invoke(t, "gate").want(t, reports.ExitViolation, "VANISHED      basic in calm", "BUG  "+foreignDelete)
-	invoke(t, "gate", "--update-baseline").want(t, reports.ExitExpected, "1 finding added, 1 removed")
-	if read(t, "known.json") != first {
-		t.Error("the update does not lead back to the first baseline")
-	}
-}
-
 // TestBudgetIsNoPass: what was not played is unknown, and what was played
 // first are the first seeds of all.
 func TestBudgetIsNoPass(t *testing.T) {
@@ -226,21 +176,6 @@ func TestGateOnGitHub(t *testing.T) {
 	}
 }
 
-// TestTheStandardSuitePasses: a gate that nobody has configured is green, so
-// that what it fails on is news. Every day a sixth of it is played here: its runs are
-// those of campaign's table of promises.
-func TestTheStandardSuitePasses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("some hundred runs")
-	}
-	t.Chdir(t.TempDir())
-	args := []string{"gate"}
-	if !needs.Long() {
-		args = append(args, "--seeds", "1", "--shard", "1/6")
-	}
-	invoke(t, args...).want(t, reports.ExitExpected, "PASSED  suite standard")
-}
-
 func TestGateUsage(t *testing.T) {
 	race.Never(t, "runs that follow one another")
 	inFolder(t, failing)
@@ -284,91 +219,6 @@ func TestGateUsage(t *testing.T) {
 	invoke(t, "merge", document, "--junit", "/proc/nowhere/x.xml").want(t, reports.ExitViolation, "FAILED", "/proc/nowhere")
 	invoke(t, "gate", "--lock", "basic", "-o", document).want(t, 0, "PASSED")
 	invoke(t, "merge", document, "--junit", "/proc/nowhere/x.xml").want(t, reports.ExitError, "ERROR", "/proc/nowhere")
-}
-
-// TestGateInterrupted is Ctrl-C: what was played is told, the rest is unknown,
-// and it is no success.
-func TestGateInterrupted(t *testing.T) {
-	dir := t.TempDir()
-	cmd := exec.Command(binary(t), "gate", "--suite", "thorough", "--lock", "reference", "--seeds", "500", "-o", "gate.json")
-	cmd.Dir = dir
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	// A run has been reported once its worker has stored a second one.
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		if stored, _ := filepath.Glob(filepath.Join(dir, "runs/*/*/*", store.VerdictFile)); len(stored) > runtime.GOMAXPROCS(0) {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Error("no runs were stored in two minutes")
-			break
-		}
-	}
-	if err := cmd.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	_ = cmd.Wait() // its exit code is looked at
-	r := result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
-	r.want(t, reports.ExitError, "ERROR", "not run: the gate was interrupted", "holdfast: interrupted")
-	var g reports.Gate
-	if err := json.Unmarshal([]byte(read(t, filepath.Join(dir, "gate.json"))), &g); err != nil {
-		t.Fatal(err)
-	}
-	if !g.Interrupted || g.Counts[reports.CasePassed] == 0 || g.Counts[reports.CaseSkipped] == 0 {
-		t.Errorf("interrupted: %v, %v", g.Interrupted, g.Counts)
-	}
-}
-
-// TestTwoGatesKeepTheFindingsOfBoth: they may write one baseline at once.
-func TestTwoGatesKeepTheFindingsOfBoth(t *testing.T) {
-	program, file := binary(t), filepath.Join(t.TempDir(), "baseline.json")
-	locks := []string{"no-ttl", "setnx-then-pexpire"}
-	var gates sync.WaitGroup
-	for _, lock := range locks {
-		gates.Go(func() {
-			cmd := exec.Command(program, "gate", "--suite", "quick", "--lock", lock, "--baseline", file, "--update-baseline", "--out", t.TempDir())
-			out, _ := cmd.CombinedOutput() // 11 where some of the runs prove nothing
-			if code := cmd.ProcessState.ExitCode(); code != reports.ExitExpected && code != reports.ExitUnknown {
-				t.Errorf("%s: exit code %d\n%s", lock, code, out)
-			}
-		})
-	}
-	gates.Wait()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, lock := range locks {
-		if !strings.Contains(string(text), strconv.Quote(lock)) {
-			t.Errorf("the findings of %s are lost\n%s", lock, text)
-		}
-	}
-}
-
-// TestGateTellsACauseOnce checks that a cause is one entry, which counts the scenarios that
-// show it. The JSON document names them all.
-func TestGateTellsACauseOnce(t *testing.T) {
-	dir := t.TempDir()
-	put(t, filepath.Join(dir, "holdfast.yaml"), "runs: [{locks: redislock, scenarios: [slow-work, pause-at-work], seeds: 1}]\n")
-	r := programIn(t, dir, nil, "gate", "-o", "gate.json")
-	for _, once := range []string{"exclusion: overrun", "in slow-work and 1 more", "Fix: ", "renew the lease", "Replay: "} {
-		if n := strings.Count(r.out, once); n != 1 {
-			t.Errorf("%q occurs %d times in\n%s%s", once, n, r.out, r.errs)
-		}
-	}
-	var g reports.Gate
-	if err := json.Unmarshal([]byte(read(t, filepath.Join(dir, "gate.json"))), &g); err != nil {
-		t.Fatal(err)
-	}
-	if len(g.Defects) != 1 || !slices.Equal(g.Defects[0].Scenarios, []string{"slow-work", "pause-at-work"}) {
-		t.Errorf("defects %+v, want one in both scenarios", g.Defects)
-	}
-	if len(g.Cases) != 2 || g.Cases[0].Repeat == g.Cases[1].Repeat {
-		t.Errorf("%d cases, want two with a replay command each", len(g.Cases))
-	}
 }
 
 // TestPathsForCIStartAtTheRoot runs a gate in a subdirectory of the checkout.

@@ -150,7 +150,6 @@ func (r result) lacks(t *testing.T, word string) {
 func needServers(t *testing.T) {
 	t.Helper()
 	needs.Met(t, process.Available())
-	needs.Slow(t, "runs in real time")
 }
 
 // needContainers is needServers for containers: an engine and our image.

@@ -13,10 +13,8 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/cli/servers"
-	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -77,15 +75,6 @@ func TestGateOfOnesOwn(t *testing.T) {
 	asOwn(t, "simulator", "gate", "--suite", "quick", "--lock", "careful").want(t, reports.ExitExpected, "PASSED")
 }
 
-// TestConfigWithServers: a lock that only real servers can run is probed and run there, and the
-// simulator does not judge it.
-func TestConfigWithServers(t *testing.T) {
-	needs.LongOnly(t, "runs a suite in real time")
-	needs.Met(t, process.Available())
-	asOwn(t, "by-address", "run", "calm", "--on", "sim").want(t, reports.ExitUnknown, "asks for real servers: use --on process")
-	asOwn(t, "by-address", "gate", "--suite", "auto").want(t, reports.ExitExpected, "the fault search: it needs the simulator")
-}
-
 func TestGateFollowsTheConfig(t *testing.T) {
 	t.Setenv(baselineVariable, filepath.Join(t.TempDir(), "baseline.json"))
 	gate := func(kind string, flags ...string) result {
@@ -117,15 +106,6 @@ func TestAClockJumpsForALockOfOnesOwn(t *testing.T) {
 func TestRiskIsOfTheOnlyLock(t *testing.T) {
 	t.Parallel()
 	asOwn(t, "dated", "risk").want(t, exitUsage, "--ttl is missing", os.Args[0]+" risk --lock dated")
-}
-
-// TestOwnLockOnServers: the clients of real servers find it too.
-func TestOwnLockOnServers(t *testing.T) {
-	t.Parallel()
-	needServers(t)
-	asOwn(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "--on process")
-	asOwn(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
-		want(t, reports.ExitUnknown, "16 runs", "skipping out-of-memory, which only the simulator can run")
 }
 
 // TestProgramsThatCannotBe say what is wrong with their main.

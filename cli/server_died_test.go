@@ -1,4 +1,4 @@
-//go:build linux
+//go:build long && linux
 
 package cli
 
@@ -10,14 +10,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/store"
 )
 
 // long has clients at work and nothing broken until long after the test.
@@ -29,43 +25,8 @@ length: 300ttl
 workload: {hold: 0.1ttl}
 `
 
-// void wants a run without a verdict: exit code 12 with the reason, a history
-// that is kept, and no word against the lock, now or when it is judged again.
-func (v *victim) void(lock string, words ...string) {
-	v.t.Helper()
-	began := time.Now()
-	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
-	v.t.Logf("it ended after %v", time.Since(began).Round(time.Millisecond))
-	r.want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
-	if strings.Contains(r.out, "VIOLATION") {
-		v.t.Errorf("the lock is blamed:\n%s", r.out)
-	}
-	if strings.Contains(r.out, "client c") {
-		v.t.Errorf("what was ended with the world is told as a failure:\n%s", r.out)
-	}
-	found, err := filepath.Glob(filepath.Join(v.dir, "runs", "long", lock, "*", store.VerdictFile))
-	if err != nil || len(found) != 1 {
-		v.t.Fatalf("stored: %v, %v", found, err)
-	}
-	folder := filepath.Dir(found[0])
-	verdict, err := store.ReadVerdict(folder)
-	if err != nil || verdict.Verdict != "error" || len(verdict.Checks) != 0 || verdict.Ops == 0 {
-		v.t.Errorf("verdict %s of %d ops, checks %v, %v", verdict.Verdict, verdict.Ops, verdict.Checks, err)
-	}
-	invoke(v.t, "check", folder).want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
-}
-
-// working waits until clients and servers have been at work for a while.
-func (v *victim) working() {
-	v.t.Helper()
-	v.patience = time.Minute // an ensemble of servers takes its time to start
-	v.await("three clients", func() bool { return len(v.running("worker")) == 3 })
-	time.Sleep(2500 * time.Millisecond) // on a busy machine they take over a second to begin
-}
-
 // TestServerKilledFromOutside is never the lock's deed, and never unseen.
 func TestServerKilledFromOutside(t *testing.T) {
-	needs.Alone(t)
 	t.Parallel()
 	for _, tt := range []struct {
 		name, lock, topology string

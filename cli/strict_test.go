@@ -1,16 +1,12 @@
 package cli
 
 import (
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
-	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -78,64 +74,4 @@ func TestARunWithoutAHistory(t *testing.T) {
 	invoke(t, "replay", dir).want(t, reports.ExitError, next)
 	put(t, filepath.Join(dir, store.RunFile), "{")
 	invoke(t, "check", dir).want(t, reports.ExitError, "has no history", "run.json: line 1: the file ends in the middle")
-}
-
-// TestErrorsSayWhatToDo of what is wrong with this machine or its servers.
-func TestErrorsSayWhatToDo(t *testing.T) {
-	invoke(t, "inspect", "orders", "--redis", nobody(t)).want(t, reports.ExitError, "Try: start the server, or correct the address")
-	invoke(t, "serve", t.TempDir(), "--listen", "bogus").want(t, reports.ExitError, "--listen bogus: ", "Try: --listen 127.0.0.1:7780")
-	needServers(t)
-	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "none"))
-	r := invoke(t, "run", "calm", "--lock", "basic", "--on", "process", "--out=", "--quiet")
-	r.want(t, reports.ExitError, "Try: set TMPDIR to a writable directory")
-	if r.out != "" {
-		t.Errorf("something was played: %s", r.out)
-	}
-}
-
-// TestResourceErrorsSayWhatToDo: the server is there, and to start it helps nobody.
-func TestResourceErrorsSayWhatToDo(t *testing.T) {
-	race.Never(t, "runs that follow one another")
-	own := storetest.Postgres(t)
-	db, err := pgx.Connect(t.Context(), own)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close(t.Context())
-	must := func(statement string) {
-		t.Helper()
-		if _, err := db.Exec(t.Context(), statement); err != nil {
-			t.Fatal(err)
-		}
-	}
-	must("CREATE SCHEMA taken CREATE TABLE holdfast_resource (mine int)")
-	must("CREATE ROLE guest LOGIN PASSWORD 'guest'")
-	must("CREATE SCHEMA closed")
-	must("GRANT USAGE ON SCHEMA closed TO guest")
-	defer must("DROP SCHEMA taken CASCADE")
-	defer must("DROP ROLE guest")
-	defer must("DROP SCHEMA closed CASCADE")
-	as := func(user *url.Userinfo, schema string) string {
-		u, err := url.Parse(own)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if user != nil {
-			u.User = user
-		}
-		q := u.Query()
-		q.Set("search_path", schema)
-		u.RawQuery = q.Encode()
-		return u.String()
-	}
-	for place, say := range map[string]string{
-		as(nil, "taken"): "Try: use another database, or another schema",
-		as(url.UserPassword("guest", "guest"), "closed"): "Try: allow the user to create tables",
-	} {
-		r := invoke(t, "run", "calm", "--lock", "basic", "--out=", "--quiet", "--resource", place)
-		r.want(t, reports.ExitError, say)
-		if strings.Contains(r.errs, "start the server") {
-			t.Errorf("advice for another mistake: %s", r.errs)
-		}
-	}
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cli
 
 import (
@@ -86,7 +88,6 @@ func templates(t *testing.T, dir, actionArgs string) map[string]template {
 // example: with a bug, without it, and as a workflow that gives the Action no arguments.
 func TestTemplates(t *testing.T) {
 	race.Never(t, "it builds programs")
-	needs.Slow(t, "builds three programs and runs seven gates")
 	documented := regexp.MustCompile(`(?m)^ +args: (.*)$`).FindStringSubmatch(read(t, "../docs/how-to/ci.md"))
 	if documented == nil {
 		t.Fatal("docs/how-to/ci.md gives the Action no arguments")
@@ -158,7 +159,6 @@ func TestTemplates(t *testing.T) {
 func TestActionWithoutGo(t *testing.T) {
 	race.Never(t, "it builds programs")
 	needs.Programs(t, "cc", "bash")
-	needs.Slow(t, "builds holdfast")
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package cli
 
@@ -16,27 +16,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 )
-
-const applications = "../internal/app/testdata/programs"
-
-// needApplications returns the environment in which the programs find their libraries.
-func needApplications(t *testing.T) []string {
-	t.Helper()
-	needs.Programs(t, "cc", "python3")
-	needs.Slow(t, "it searches with real programs")
-	lib, _ := filepath.Abs(applications + "/lib")
-	_, err := os.Stat(lib)
-	needs.Met(t, err)
-	// The interpreter itself, because a version manager's wrapper takes longer than a search.
-	python, err := exec.Command("python3", "-c", "import sys; print(sys.executable, end='')").Output()
-	needs.Met(t, err)
-	return []string{"PYTHONPATH=" + lib, "PATH=" + filepath.Dir(string(python)) + ":" + os.Getenv("PATH"), "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY="}
-}
-
-func testIn(t *testing.T, dir string, env []string, args ...string) result {
-	t.Helper()
-	return programIn(t, dir, env, append([]string{"test", "--out", ""}, args...)...)
-}
 
 // exampleCommand returns the command that examples/README.md gives for an example.
 func exampleCommand(t *testing.T, name string) string {

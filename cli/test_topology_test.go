@@ -1,22 +1,15 @@
-//go:build linux
+//go:build integration && linux
 
 package cli
 
 import (
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
-
-func drawTickets(t *testing.T, env []string, args ...string) result {
-	t.Helper()
-	needs.Programs(t, "redis-server")
-	return testIn(t, applications, env, slices.Concat([]string{"--workers", "2", "--setup", `echo 0 > "$HOLDFAST_DIR/counter"`, "--once", `drew \d+`}, args)...)
-}
 
 func TestApplicationInAnElection(t *testing.T) {
 	t.Parallel()
@@ -25,16 +18,6 @@ func TestApplicationInAnElection(t *testing.T) {
 	drawTickets(t, env, append(args, "broken")...).
 		want(t, reports.ExitViolation, "a worker writes although it did not get the lock", "has been elected", "--topology sentinel").lacks(t, "SENTINEL")
 	drawTickets(t, env, args...).want(t, reports.ExitExpected)
-}
-
-func TestSearchOfAnApplicationWithElections(t *testing.T) {
-	env := needApplications(t)
-	needs.LongOnly(t, "it makes four searches on real servers")
-	for _, topology := range []string{"sentinel", "cluster"} {
-		args := []string{"--topology", topology, "--", "python3", "tickets.py"}
-		drawTickets(t, env, append(args, "broken")...).want(t, reports.ExitViolation, "write-without-lock in explore: election")
-		drawTickets(t, env, args...).want(t, reports.ExitExpected)
-	}
 }
 
 // Each setup fails unless it finds the servers, and the program then takes no lock.

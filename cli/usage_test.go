@@ -188,10 +188,3 @@ func TestCompletion(t *testing.T) {
 	invoke(t, "__complete", "run", "calm", "--on", "").want(t, reports.ExitExpected, "process")
 	invoke(t, "__complete", "matrix", "--scenario", "").want(t, reports.ExitExpected, "calm")
 }
-
-func TestWithoutServers(t *testing.T) {
-	r := program(t, []string{"PATH=/nonexistent"}, "run", "calm", "--lock", "basic", "--on", "process")
-	r.want(t, reports.ExitError, "redis-server", "apt-get install")
-	r = program(t, []string{"PATH=/nonexistent"}, "list", "worlds")
-	r.want(t, reports.ExitExpected, "unavailable", "apt-get install")
-}

@@ -9,12 +9,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -70,13 +67,6 @@ func TestHistoriesAreBounded(t *testing.T) {
 	if a, b := r.History.SHA256(), again.History.SHA256(); a != b {
 		t.Errorf("the same seed was stopped elsewhere: %s, %s", a, b)
 	}
-}
-
-func TestHistoriesAreBoundedOnRealServers(t *testing.T) {
-	needs.Met(t, process.AvailableFor(cluster.Single))
-	const most = 1000
-	r := Run(t.Context(), Config{Scenario: parsed(t, restless), Lock: entry(t, "basic"), Seed: 1, World: cluster.Process, MostEvents: most, Dir: t.TempDir()})
-	kept(t, r, ErrTooMany, 30*time.Second)
 }
 
 // endless is a lock whose acquire never comes back, and keeps its server busy,

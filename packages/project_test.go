@@ -65,7 +65,6 @@ type project struct {
 func newProject(t *testing.T, page string) *project {
 	t.Helper()
 	needs.Programs(t, "cc", "python3", "npm", "mvn")
-	needs.Slow(t, "builds and installs packages")
 	race.Never(t, "it happens in other processes")
 	if err := build(); err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build integration
+
 package risk
 
 import (
@@ -93,7 +95,6 @@ func plainly(t *testing.T, q Question, cause string, seed uint64, faults int) (b
 // TestAgainstBruteForce raises the rates so far that harm is frequent, and lets a plain long
 // simulation count it.
 func TestAgainstBruteForce(t *testing.T) {
-	needs.Slow(t, "a thousand runs")
 	race.Never(t, "a thousand runs")
 	locks, played, faults, holds := []string{"basic"}, 4, 25, 40
 	if needs.Long() {

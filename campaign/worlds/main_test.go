@@ -27,7 +27,5 @@ func TestMain(m *testing.M) {
 func needServers(t *testing.T) {
 	t.Helper()
 	needs.Met(t, process.Available())
-	needs.Slow(t, "runs in real time")
-	needs.Alone(t)
 	t.Parallel()
 }

@@ -1,3 +1,5 @@
+//go:build long
+
 package worlds
 
 import (
@@ -124,7 +126,7 @@ type tale struct {
 
 // inContainers gives what containers are to repeat: of the scenarios with the same kinds
 // of fault the first, with its first lock, since it is the faults that containers inject
-// in their own way. HOLDFAST_LONG=1 keeps all scenarios, and the one that is told alone: a
+// in their own way. the tag long keeps all scenarios, and the one that is told alone: a
 // container takes a second to come back, and several beside seven others.
 func inContainers(t *testing.T, all []tale) (many, alone []tale) {
 	t.Helper()
@@ -170,7 +172,7 @@ func faultsOf(t *testing.T, scenario string) string {
 
 // toCompare plays the scenarios in the simulator and gives what real servers are to
 // repeat. Of the locks of a scenario that come out alike it keeps the first: real time
-// is dear, and the same story again tells little. HOLDFAST_LONG=1 keeps them all.
+// is dear, and the same story again tells little. the tag long keeps them all.
 func toCompare(t *testing.T, root string) []tale {
 	t.Helper()
 	var simulated []store.Job
@@ -229,14 +231,7 @@ func publish(t *testing.T, rows []string) {
 	if err := w.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	tell(t, "\n"+table.String())
-}
-
-// tell prints text in "make integration", also when the test passes.
-func tell(t *testing.T, text string) {
-	for line := range strings.SplitSeq(text, "\n") {
-		t.Attr(needs.AttrReport, line)
-	}
+	t.Log("\n" + table.String())
 }
 
 // agree says whether real servers told what the simulator did, and nothing that

@@ -1,3 +1,5 @@
+//go:build long
+
 package worlds
 
 import (
@@ -50,7 +52,7 @@ func play(t *testing.T, root string, jobs []store.Job, width int, right func(i i
 	for k, i := range places {
 		runs[i] = second[k]
 	}
-	tell(t, fmt.Sprintf("%d runs took %v%s", len(jobs), time.Since(began).Round(time.Second), &twice))
+	t.Log(fmt.Sprintf("%d runs took %v%s", len(jobs), time.Since(began).Round(time.Second), &twice))
 	return runs
 }
 

@@ -106,10 +106,8 @@ func rounds(t *testing.T) int {
 		return 1_000_000
 	case needs.Long():
 		return 200_000
-	case needs.Short(t):
-		return 300
 	}
-	return 2000
+	return 300
 }
 
 // tally counts what became of the histories, over all workers.

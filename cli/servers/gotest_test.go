@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -20,10 +18,6 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/cli/servers"
-	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 type (
@@ -129,40 +123,5 @@ func TestSubject(t *testing.T) {
 	if c, ok := subjects[os.Getenv(subjectVariable)]; ok {
 		c.Servers, c.FailOn = servers.Real(), holdfast.SeverityBug
 		holdfast.TestWith(t, c)
-	}
-}
-
-func TestLocksOnRealServers(t *testing.T) {
-	needs.Alone(t)
-	needs.Slow(t, "runs in real time")
-	race.Never(t, "it happens in other processes")
-	for _, tt := range []struct {
-		subject  string
-		topology cluster.Topology
-		fails    bool
-		want     string
-	}{
-		{"correct", cluster.Single, false, "no renewal"},
-		{"deletes", cluster.Single, true, "release deletes another client's lock"},
-		{"unconnected", cluster.Single, true, "connect to env.Nodes[i].Addr"},
-		{"etcd", cluster.Etcd, false, "--- PASS: TestSubject/calm"},
-		{"zookeeper", cluster.ZooKeeper, false, "--- PASS: TestSubject/calm"},
-		{"zookeeper-ignores", cluster.ZooKeeper, true, "exclusion: broken"},
-	} {
-		t.Run(tt.subject, func(t *testing.T) {
-			t.Parallel()
-			needs.Met(t, process.AvailableFor(tt.topology))
-			for attempt := 1; ; attempt++ {
-				cmd := exec.Command(os.Args[0], "-test.run=^TestSubject$", "-test.v")
-				cmd.Env = append(os.Environ(), subjectVariable+"="+tt.subject, "GITHUB_ACTIONS=")
-				out, err := cmd.CombinedOutput()
-				if (err != nil) == tt.fails && strings.Contains(string(out), tt.want) {
-					return
-				}
-				if attempt == 3 || !strings.Contains(string(out), "NOT TESTED") || !strings.Contains(string(out), "stall") {
-					t.Fatalf("%v, want %q in\n%s", err, tt.want, out)
-				}
-			}
-		})
 	}
 }

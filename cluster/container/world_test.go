@@ -1,4 +1,4 @@
-//go:build !small
+//go:build realtime && !small
 
 package container
 

@@ -1,3 +1,5 @@
+//go:build long
+
 package process
 
 import (
@@ -9,8 +11,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
@@ -47,21 +47,6 @@ func startSentinel(t *testing.T, adapt ...func(*Config)) (*World, *promotions) {
 		c.Witnesses, c.OnPromoted = 3, p.add
 	}}, adapt...)...)
 	return w, p
-}
-
-// patience is how long a client of these tests waits for an answer: long enough for
-// a busy machine.
-const patience = 3 * time.Second
-
-// as is a client of a node through a client's own proxy.
-func as(t *testing.T, w *World, client, node string) *redis.Client {
-	t.Helper()
-	c := redis.NewClient(&redis.Options{
-		Addr: w.Endpoints(client)[node], ClientName: client, MaxRetries: -1,
-		DialTimeout: patience, ReadTimeout: patience, DialerRetries: 1,
-	})
-	t.Cleanup(func() { _ = c.Close() })
-	return c
 }
 
 // within waits until something holds.

@@ -1,21 +1,14 @@
+//go:build long
+
 package process
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
-
-// onEveryVersion runs a test with each supported server.
-func onEveryVersion(t *testing.T, test func(t *testing.T, on func(*Config))) {
-	t.Helper()
-	needs.EachRedis(t, func(t *testing.T, server string) { test(t, func(cfg *Config) { cfg.RedisServer = server }) })
-}
 
 // TestVersions starts every topology of Redis servers with every version, breaks it, and
 // looks at what the trace says.
@@ -68,18 +61,4 @@ func TestVersions(t *testing.T) {
 			}
 		})
 	})
-}
-
-// TestTheFirstServerInThePath is taken, whatever its name.
-func TestTheFirstServerInThePath(t *testing.T) {
-	needs.Met(t, Available())
-	dir := t.TempDir()
-	valkey := filepath.Join(dir, "valkey-server")
-	must(t, os.WriteFile(valkey, []byte("#!/bin/sh\n"), 0o755))
-	for path, want := range map[string]bool{dir + ":" + os.Getenv("PATH"): true, os.Getenv("PATH") + ":" + dir: false} {
-		t.Setenv("PATH", path)
-		if found, err := findTools(""); err != nil || (found.server == valkey) != want {
-			t.Errorf("PATH %s: %s (%v)", path, found.server, err)
-		}
-	}
 }

@@ -1,3 +1,5 @@
+//go:build realtime
+
 package sim_test
 
 import (
@@ -20,11 +22,7 @@ import (
 // TestAdaptersHearTheSame is TestLibrariesHearTheSame for the libraries in other languages.
 // JVMs are dear: every day one lock is heard of each of their two Redis clients.
 func TestAdaptersHearTheSame(t *testing.T) {
-	needs.Integration(t)
 	race.Never(t, "most of it happens in other processes")
-	if testing.Short() {
-		t.Skip("renewals are awaited in real time")
-	}
 	daily := []string{"redisson-read-write.yaml", "spring-integration.yaml"}
 	for language, installed := range map[string]string{"python": "lib", "node": "node_modules", "java": "target/classes", "ruby": "../python/lib", "rust": "target"} {
 		dir := filepath.Join("../../adapters", language)

@@ -1,3 +1,5 @@
+//go:build integration
+
 package sim
 
 import (
@@ -8,8 +10,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/holdfast-io/holdfast/cluster"
 )
 
 // trouble brings a real server into a state in which it refuses commands.
@@ -145,19 +145,6 @@ func TestEveryCommandInEveryTrouble(t *testing.T) {
 			}
 		})
 	}
-}
-
-// nodeIn is a node that answers with an error.
-func nodeIn(t *testing.T, reply string) *node {
-	w, err := New(Config{Topology: cluster.Single, Nodes: 1, Clients: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = w.Close() })
-	if err := w.ErrorReply(t.Context(), "n1", reply); err != nil {
-		t.Fatal(err)
-	}
-	return w.nodes[0]
 }
 
 // everyCommand has a request for each, of the right length.

@@ -1,10 +1,6 @@
 package sim
 
 import (
-	"cmp"
-	"fmt"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,106 +8,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 )
-
-// small are requests that are no work on keys. The answers of a plain server that has
-// just begun are the same byte for byte, but for the numbers of connections.
-var small = [][]string{
-	{"CLUSTER", "SLOTS"}, {"CLUSTER", "SHARDS"}, {"CLUSTER", "INFO"}, {"CLUSTER", "NODES"}, {"CLUSTER", "MYID"}, {"CLUSTER", "KEYSLOT", "a"}, {"CLUSTER", "NOSUCH"}, {"CLUSTER"},
-	{"CLUSTER", "HELP"}, {"READONLY"}, {"READWRITE"}, {"ASKING"}, {"ROLE"}, {"SELECT", "15"}, {"SELECT", "16"}, {"SELECT", "-1"}, {"SELECT", "x"}, {"SELECT", "99999999999"},
-	{"WAIT", "0", "0"}, {"WAIT", "x", "0"}, {"WAIT", "0", "-1"}, {"ECHO", "a"}, {"PING"}, {"PING", "a"}, {"PING", "a", "b"},
-	{"CLIENT", "ID"}, {"CLIENT", "GETNAME"}, {"CLIENT", "SETNAME", "a b"}, {"CLIENT", "SETNAME", "é"}, {"CLIENT", "SETNAME", "me"}, {"CLIENT", "GETNAME"}, {"CLIENT", "SETNAME", ""},
-	{"CLIENT", "GETNAME"}, {"CLIENT", "SETINFO", "LIB-NAME", "x"}, {"CLIENT", "NO-TOUCH", "ON"}, {"CLIENT", "NO-EVICT", "on"}, {"CLIENT", "NO-EVICT", "x"}, {"CLIENT", "NO-EVICT"},
-	{"CLIENT", "GETREDIR"}, {"CLIENT", "TRACKINGINFO"}, {"CLIENT", "TRACKING", "ON", "OPTIN", "NOLOOP"}, {"CLIENT", "CACHING", "YES"}, {"CLIENT", "TRACKINGINFO"}, {"CLIENT", "GETREDIR"},
-	{"CLIENT", "TRACKING", "OFF"}, {"CLIENT", "UNBLOCK", "999"}, {"CLIENT", "UNBLOCK", "x"}, {"CLIENT", "UNBLOCK", "1", "NOW"}, {"CLIENT", "MAINT_NOTIFICATIONS", "ON"}, {"CLIENT"},
-	{"AUTH", "x"}, {"AUTH", "default", "x"}, {"AUTH", "nobody", "x"}, {"AUTH", "a", "b", "c"},
-	{"CONFIG", "GET", "databases"}, {"CONFIG", "GET", "maxmemory-policy"}, {"CONFIG", "GET", "notify-*"}, {"CONFIG", "GET", "nosuch"}, {"CONFIG", "GET"}, {"CONFIG", "SET", "x"},
-	{"CONFIG", "RESETSTAT"}, {"CONFIG", "REWRITE"}, {"CONFIG", "NOSUCH", "x"}, {"COMMAND", "COUNT"}, {"COMMAND", "NOSUCH"}, {"SCRIPT", "KILL"}, {"SCRIPT", "LOAD", ""}, {"EVALSHA", sha(""), "0"}, {"SCRIPT", "NOSUCH"}, {"PUBSUB", "NOSUCH"},
-	{"DEBUG", "SLEEP", "0"}, {"MODULE", "LOAD", "x"}, {"ACL", "WHOAMI"}, {"INFO", "nosuch"},
-	{"HELLO"}, {"HELLO", "x"}, {"HELLO", "4"}, {"HELLO", "3", "AUTH", "default", "x", "SETNAME", "me"}, {"HELLO", "3", "AUTH", "nobody", "x"}, {"HELLO", "2", "SETNAME"}, {"HELLO", "2", "SETNAME", "a b"},
-	{"MULTI"}, {"RESET"}, {"CLIENT", "GETNAME"}, {"EXEC"}, {"PING"},
-}
-
-var connectionNumber = regexp.MustCompile(`(id\r\n|^):\d+`)
-
-func TestAnswersAboutTheServer(t *testing.T) {
-	for _, protocol := range []string{"2", "3"} {
-		p := newPair(t)
-		if d := p.do("HELLO", protocol); d != "" {
-			t.Fatal(d)
-		}
-		for _, args := range small {
-			request := encode(args)
-			want, err := p.conn.ask(request)
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := string(p.sess.feed(string(request)).reply)
-			if args[len(args)-1] == "ID" || args[0] == "HELLO" {
-				got, want = connectionNumber.ReplaceAllString(got, "$1:n"), connectionNumber.ReplaceAll(want, []byte("$1:n"))
-			}
-			if got != string(want) {
-				t.Errorf("%q with RESP%s:\n  Redis %q\n  sim   %q", args, protocol, want, got)
-			}
-		}
-		if unknown := p.node.world.Unsimulated(); len(unknown) > 0 {
-			t.Errorf("not simulated: %q", unknown)
-		}
-	}
-}
-
-// A node has the fields that Redis has, in the same order. What it computes has the same value,
-// unless that is a figure of the moment.
-func TestInfoIsAsInRedis(t *testing.T) {
-	p := newPair(t)
-	for _, args := range [][]string{{"SET", "a", "v", "PX", "1000"}, {"SET", "b", "v"}, {"EVAL", "return 1", "0"}} {
-		if d := p.do(args...); d != "" {
-			t.Fatal(d)
-		}
-	}
-	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|db0:keys=2,expires=1,avg_ttl)[:=]`)
-	for _, args := range [][]string{{"INFO"}, {"INFO", "replication"}, {"INFO", "SERVER", "keyspace"}, {"INFO", "default"}} {
-		real := strings.Split(p.conn.tell(t, args...).(string), "\r\n")
-		told, _ := decode(p.sess.feed(string(encode(args))).reply)
-		lines := strings.Split(told.(string), "\r\n")
-		if len(lines) != len(real) {
-			t.Fatalf("%q has %d lines, in Redis %d:\n%q\n%q", args, len(lines), len(real), lines, real)
-		}
-		for i, line := range lines {
-			want := cmp.Or(moment.FindString(line), line+"\n")
-			if name, _, _ := strings.Cut(line, ":"); strings.Contains(idleInfo, "\n"+name+":") {
-				want = name + ":"
-			}
-			if !strings.HasPrefix(real[i]+"\n", want) {
-				t.Errorf("%q has %q where Redis has %q", args, line, real[i])
-			}
-		}
-	}
-}
-
-func TestSettingsAreRedis(t *testing.T) {
-	p := newPair(t)
-	pairs := func(all any) map[string]string {
-		out, list := map[string]string{}, all.([]any)
-		for i := 0; i < len(list); i += 2 {
-			out[fmt.Sprint(list[i])] = fmt.Sprint(list[i+1])
-		}
-		return out
-	}
-	told, _ := decode(p.sess.feed(string(encode([]string{"CONFIG", "GET", "*"}))).reply)
-	got, want := pairs(told), pairs(p.conn.tell(t, "CONFIG", "GET", "*"))
-	for _, own := range []string{"bind", "dir", "port", "protected-mode", "save"} { // the test sets them
-		delete(got, own)
-		delete(want, own)
-	}
-	for name, value := range want {
-		if got[name] != value {
-			t.Errorf("%s is %q, in Redis %q", name, got[name], value)
-		}
-	}
-	if len(got) != len(want) || len(want) < 150 {
-		t.Errorf("%d settings, in Redis %d", len(got), len(want))
-	}
-}
 
 // TestConnectionsHaveNumbers of their own.
 func TestConnectionsHaveNumbers(t *testing.T) {
@@ -124,31 +20,6 @@ func TestConnectionsHaveNumbers(t *testing.T) {
 			t.Errorf("two connections have the numbers %d and %d", one, other)
 		}
 	})
-}
-
-// TestCommandIsAsInRedis: the same is told of each command, in an order that is nobody's
-// promise.
-func TestCommandIsAsInRedis(t *testing.T) {
-	for _, protocol := range []string{"2", "3"} {
-		p := newPair(t)
-		if d := p.do("HELLO", protocol); d != "" {
-			t.Fatal(d)
-		}
-		for _, args := range [][]string{{"COMMAND", "INFO", "get", "SET", "nosuch", "eval", "client"}, {"COMMAND", "INFO"}, {"COMMAND"}} {
-			want, err := p.conn.ask(encode(args))
-			if err != nil {
-				t.Fatal(err)
-			}
-			parts := func(reply []byte) []string {
-				words := strings.Split(string(reply), "\r\n")
-				slices.Sort(words)
-				return words
-			}
-			if got := p.sess.feed(string(encode(args))).reply; len(got) < 100 || !slices.Equal(parts(got), parts(want)) {
-				t.Errorf("%q with RESP%s: %d bytes, in Redis %d", args, protocol, len(got), len(want))
-			}
-		}
-	}
 }
 
 // TestNodesKnowTheirReplicas: clients ask for them to know what to wait for.

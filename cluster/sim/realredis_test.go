@@ -35,7 +35,6 @@ const howToInstall = "apt-get install redis-server libfaketime"
 // startRedis starts a server on a loopback address and ends it with the test.
 func startRedis(t *testing.T, wall time.Time, options ...string) *realRedis {
 	t.Helper()
-	needs.Integration(t)
 	server, err := exec.LookPath("redis-server")
 	preload := fakeTimeLibraries()
 	if err != nil || preload == "" {

@@ -1,3 +1,5 @@
+//go:build long
+
 // Package baselines_test holds the baselines to what their package comments say,
 // on real servers that the tests start.
 package baselines_test

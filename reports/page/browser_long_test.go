@@ -1,3 +1,5 @@
+//go:build integration
+
 package page_test
 
 import (
@@ -12,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// What a person wants of a page of 100,000 ops. It is held with HOLDFAST_LONG=1,
+// What a person wants of a page of 100,000 ops. It is held with the tag long,
 // on a machine that does nothing else; otherwise a fifth of them has to do, the
 // figures are only told, and the patience of the test is the limit.
 const (
@@ -60,21 +62,4 @@ func TestLongRunInABrowser(t *testing.T) {
 	}
 	b.look("light", 1280, 2200)
 	b.picture("many")
-}
-
-// pan turns the wheel sideways before each of 60 frames, and gives how many
-// frames were drawn in a second.
-func (b *tab) pan() float64 {
-	b.t.Helper()
-	return ask[float64](b, `new Promise((done) => {
-	  const lanes = document.getElementById("lanes"), frames = 60;
-	  let n = 0, began = 0;
-	  const frame = (now) => {
-	    if (n === 0) began = now;
-	    if (n++ === frames) return done((1000 * frames) / (now - began));
-	    lanes.dispatchEvent(new WheelEvent("wheel", { deltaX: n %% 20 < 10 ? 9 : -6, cancelable: true }));
-	    requestAnimationFrame(frame);
-	  };
-	  requestAnimationFrame(frame);
-	})`)
 }

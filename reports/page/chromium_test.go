@@ -31,10 +31,6 @@ const patience = 90 * time.Second
 // where everything must be tested.
 func chromium(t testing.TB) string {
 	t.Helper()
-	needs.Integration(t)
-	if testing.Short() {
-		t.Skip("starts a browser")
-	}
 	names := []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "headless-shell"}
 	for _, name := range names {
 		if path, err := exec.LookPath(name); err == nil {

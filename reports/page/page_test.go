@@ -19,7 +19,6 @@ import (
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
 	"github.com/holdfast-io/holdfast/store"
@@ -357,32 +356,6 @@ func many(ops int) *history.History {
 		}
 	}
 	return h
-}
-
-// opsOfALongRun is how many ops the tests of long runs have: a fifth of what is
-// promised, or with HOLDFAST_LONG=1 all of it.
-func opsOfALongRun() int {
-	if needs.Long() {
-		return 100_000
-	}
-	return 20_000
-}
-
-// TestSizeOfALongRun holds the size of a long run's page: under 145 bytes an op
-// beside what every page has, which is less than 15 MB for 100,000. The time is measured by BenchmarkWrite.
-func TestSizeOfALongRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a second or two")
-	}
-	h := many(opsOfALongRun())
-	r := campaign.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})
-	began := time.Now()
-	text := write(t, r, h)
-	t.Logf("%d events, %d bytes, %v", len(h.Events), len(text), time.Since(began))
-	const everyPage = 400_000
-	if len(text) > everyPage+145*opsOfALongRun() {
-		t.Errorf("the page has %d bytes for %d ops", len(text), opsOfALongRun())
-	}
 }
 
 func BenchmarkWrite(b *testing.B) {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package virtual_test
 
 import (

@@ -23,7 +23,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster/programs"
 	"github.com/holdfast-io/holdfast/internal/system/child"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // startLimit is how long a server may take to be ready: some 100 times what it
@@ -45,10 +44,12 @@ func Host() string {
 // that a test cannot go unrun in CI unnoticed.
 func Or(t testing.TB, cmd programs.Command, err error) programs.Command {
 	t.Helper()
-	if err != nil && !errors.Is(err, programs.ErrMissing) {
+	if errors.Is(err, programs.ErrMissing) && os.Getenv("CI") != "true" {
+		t.Skip(err)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
-	needs.Met(t, err)
 	return cmd
 }
 

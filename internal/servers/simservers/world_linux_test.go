@@ -1,3 +1,5 @@
+//go:build integration
+
 package simservers_test
 
 import (
@@ -20,36 +22,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/internal/servers/simservers"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
-
-// inWorld calls f in a bubble, with a client, and returns the failure of a server, if any.
-func inWorld(t *testing.T, topology cluster.Topology, nodes int, f func(*simservers.World, redis.UniversalClient)) (lost error) {
-	t.Helper()
-	path := server(t)
-	err := sim.Bubble(func() {
-		w, err := simservers.New(simbackend.Config{
-			Config: sim.Config{Topology: topology, Nodes: nodes, Clients: 1, Seed: 1}, Program: path, OnLost: func(err error) { lost = err },
-		})
-		if err != nil {
-			t.Error(err)
-			return
-		}
-		node := w.Endpoints("c1")[0]
-		options := node.Options()
-		options.MaxRetries = -1
-		client := node.Client(options)
-		f(w, client)
-		if err := errors.Join(client.Close(), w.Close()); err != nil {
-			t.Error(err)
-		}
-		time.Sleep(time.Minute) // for go-redis's background dials
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return lost
-}
 
 func TestServerThatDies(t *testing.T) {
 	lost := inWorld(t, cluster.Single, 1, func(w *simservers.World, c redis.UniversalClient) {
@@ -60,16 +33,6 @@ func TestServerThatDies(t *testing.T) {
 		c.Do(ctx, "SHUTDOWN", "NOSAVE")
 	})
 	if !errors.Is(lost, cluster.ErrLost) || !strings.Contains(lost.Error(), "server n1 failed by itself: it exited") {
-		t.Errorf("got %v", lost)
-	}
-}
-
-func TestServerThatHangs(t *testing.T) {
-	needs.LongOnly(t, "waits for 20 seconds")
-	lost := inWorld(t, cluster.Single, 1, func(_ *simservers.World, c redis.UniversalClient) {
-		c.Eval(context.Background(), "while true do end", nil)
-	})
-	if !errors.Is(lost, cluster.ErrLost) || !strings.Contains(lost.Error(), "did not respond") {
 		t.Errorf("got %v", lost)
 	}
 }

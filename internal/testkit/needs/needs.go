@@ -1,6 +1,5 @@
-// Package needs lets a test declare what it needs besides Go: programs, servers, Docker
-// or time. The test runner, internal/cmd/testrun, selects tests by these declarations
-// and names those that it left out.
+// Package needs lets a test declare what it needs besides Go: programs, servers or Docker.
+// Such a test is in a file with the build tag of its tier: integration, realtime or long.
 package needs
 
 import (
@@ -8,64 +7,23 @@ import (
 	"flag"
 	"os"
 	"os/exec"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 )
 
-// Environment variables that select tests.
-const (
-	// GoOnlyEnv set to 1 skips the tests that need more than Go, even where it is installed.
-	GoOnlyEnv = "HOLDFAST_GO_ONLY"
-	// WithoutDockerEnv set to 1 deselects the tests that need a Docker engine.
-	WithoutDockerEnv = "HOLDFAST_WITHOUT_DOCKER"
-	// BusyEnv set to 1 skips the tests that call [Alone]. The runner sets it while it runs
-	// several packages at a time.
-	BusyEnv = "HOLDFAST_BUSY"
-)
+// withoutDockerEnv set to 1 skips the tests that need a Docker engine.
+const withoutDockerEnv = "HOLDFAST_WITHOUT_DOCKER"
 
-// IdleMachine is the value of [AttrDeferred] for a test that [Alone] skipped.
-const IdleMachine = "needs an idle machine"
-
-// Keys of the test attributes ([testing.T.Attr]) that the runner reads. The value is the reason.
-const (
-	// AttrDeferred marks a test that is skipped now and belongs to "make integration".
-	AttrDeferred = "deferred"
-	// AttrShortened marks a test that did only part of its work.
-	AttrShortened = "shortened"
-	// AttrDeselected marks a test that CI leaves out on purpose.
-	AttrDeselected = "deselected"
-	// AttrSkipsAllowed marks a test whose subtests may be skipped.
-	AttrSkipsAllowed = "skips-allowed"
-	// AttrReport is a line that the runner prints even if the test passes.
-	AttrReport = "report"
-)
-
-func skip(t testing.TB, key, reason string) {
-	t.Helper()
-	t.Attr(key, strings.Join(strings.Fields(reason), " ")) // an attribute is a single line
-	t.Skip(reason)
-}
-
-// Integration skips the test in "make test", which uses nothing but Go.
-func Integration(t testing.TB) {
-	t.Helper()
-	if os.Getenv(GoOnlyEnv) == "1" {
-		skip(t, AttrDeferred, "needs more than Go")
-	}
-}
-
-// Met declares an [Integration] test; err is the result of looking for what it needs, and
-// may be nil. An error skips the test, or fails it if CI=true.
+// Met declares that a test needs more than Go; err is the result of looking for it. What is
+// missing fails the test, since a skipped test would look like a pass.
 func Met(t testing.TB, err error) {
 	t.Helper()
-	Integration(t)
-	switch {
-	case err != nil && os.Getenv("CI") == "true":
-		t.Fatal(err)
-	case err != nil:
-		t.Skip(err)
+	if !tagged {
+		t.Fatal(`this test needs more than Go: move it to a file with "//go:build integration"`)
+	}
+	if err != nil {
+		t.Fatalf("%v (make install-test-tools installs what the tests need)", err)
 	}
 }
 
@@ -79,64 +37,40 @@ func Programs(t testing.TB, names ...string) {
 }
 
 // Docker is [Met] for a Docker engine with the default image. Pass container.Available;
-// it is not called if the test is deselected.
+// it is not called if the test is skipped.
 func Docker(t testing.TB, available func(ctx context.Context, image string) error) {
 	t.Helper()
-	Integration(t)
-	if os.Getenv(WithoutDockerEnv) == "1" {
-		skip(t, AttrDeselected, "needs Docker, and "+WithoutDockerEnv+"=1")
+	if os.Getenv(withoutDockerEnv) == "1" {
+		t.Skip("needs Docker, and " + withoutDockerEnv + "=1")
 	}
 	Met(t, available(t.Context(), ""))
 }
 
-// Slow skips the test with -short, and so in "make test".
-func Slow(t testing.TB, why string) {
-	t.Helper()
-	if testing.Short() {
-		t.Log(why)
-		skip(t, AttrDeferred, "slow")
-	}
-}
+// MayUseDocker reports whether tests of this tier may call a Docker engine.
+func MayUseDocker() bool { return tagged && os.Getenv(withoutDockerEnv) != "1" }
 
-// Alone declares a test whose result depends on real time. "make integration" runs it
-// after the tests of all other packages have ended.
-func Alone(t testing.TB) {
-	t.Helper()
-	if os.Getenv(BusyEnv) == "1" {
-		skip(t, AttrDeferred, IdleMachine)
-	}
-}
+// Long reports whether sweeps are to run in full, as with the build tag long.
+func Long() bool { return long }
 
-// Short is [testing.Short] for a test that does less work instead of skipping.
-// "make integration" runs such a test again in full.
-func Short(t testing.TB) bool {
-	if testing.Short() {
-		t.Attr(AttrShortened, "shortened")
-	}
-	return testing.Short()
-}
-
-// Long reports whether sweeps are to run in full, as in "make long".
-func Long() bool { return os.Getenv("HOLDFAST_LONG") == "1" }
-
-// LongOnly deselects the test everywhere but in "make long".
+// LongOnly skips a costly row of a table unless the build tag long is set.
 func LongOnly(t testing.TB, why string) {
 	t.Helper()
-	if !Long() {
-		t.Log(why)
-		skip(t, AttrDeselected, `only in "make long"`)
+	if !long {
+		t.Skip(`only in "make long": ` + why)
 	}
 }
 
-// NotApplicable deselects a test that cannot apply here, whatever is installed.
+// NotApplicable skips a test that cannot apply here, whatever is installed.
 func NotApplicable(t testing.TB, why string) {
 	t.Helper()
-	skip(t, AttrDeselected, why)
+	t.Skip(why)
 }
 
-// AllowSkips declares that skipped subtests of t are an expected result, such as a
-// scenario that holdfast.Test cannot judge.
-func AllowSkips(t testing.TB, why string) { t.Attr(AttrSkipsAllowed, why) }
+// AllowSkips is about to go.
+func AllowSkips(t testing.TB, why string) {}
+
+// Slow is about to go.
+func Slow(t testing.TB, why string) { LongOnly(t, why) }
 
 // Within holds an operation in real time to a limit, but only in "make long", which is for
 // an idle machine. Elsewhere it is a watchdog that allows half a minute more.

@@ -3,7 +3,6 @@ package race
 import "testing"
 
 // Never skips a test under the race detector, which makes it too slow or cannot check it.
-// "make test" or the last pass of "make integration" runs it without the detector.
 func Never(t testing.TB, why string) {
 	t.Helper()
 	if Enabled {

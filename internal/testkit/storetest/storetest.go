@@ -77,11 +77,7 @@ func Redis(t testing.TB) string {
 
 func need(t testing.TB, start func() server) string {
 	t.Helper()
-	needs.Integration(t)
 	s := start()
-	if s.err != nil && !errors.Is(s.err, programs.ErrMissing) && !errors.Is(s.err, exec.ErrNotFound) {
-		t.Fatal(s.err)
-	}
 	needs.Met(t, s.err)
 	return s.url
 }

@@ -1,0 +1,37 @@
+//go:build long
+
+package adapters_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// simOnly have a fault that real servers cannot be told to have.
+var simOnly = []string{"findings/release-refused.yaml", "permits-client-clock", "client-clock-back"}
+
+// TestFindingsInFreshProcesses: no finding comes of copying a process.
+func TestFindingsInFreshProcesses(t *testing.T) {
+	libraries(t)
+	t.Setenv(adapter.CopiesVariable, "off")
+	for _, f := range findings {
+		t.Run(f.name(), func(t *testing.T) { f.shownIn(t, "sim") })
+	}
+}
+
+// TestFindingsOnRealServers: no finding comes of the simulator.
+func TestFindingsOnRealServers(t *testing.T) {
+	realServers(t)
+	for _, f := range findings {
+		t.Run(f.name(), func(t *testing.T) {
+			if slices.Contains(simOnly, f.scenario) {
+				needs.NotApplicable(t, "only the simulator has this fault")
+			}
+			t.Parallel()
+			f.shownIn(t, "process")
+		})
+	}
+}

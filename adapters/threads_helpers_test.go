@@ -1,0 +1,7 @@
+package adapters_test
+
+const (
+	sharedRedisPy   = "python/redis-py-shared.yaml"
+	redissonThreads = "java/redisson-threads.yaml"
+	nodeTasks       = "testdata/tasks.yaml"
+)

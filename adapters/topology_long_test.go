@@ -1,0 +1,61 @@
+//go:build long
+
+package adapters_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// TestSeedsRepeatThroughAFailover for each library in both modes. A lock file's topology replaces
+// that of the scenario.
+func TestSeedsRepeatThroughAFailover(t *testing.T) {
+	virtualServers(t)
+	const runs = 20
+	for _, library := range []string{"redis-py", "ioredis", "redisson", "lettuce"} {
+		for _, mode := range []string{"sentinel", "cluster"} {
+			t.Run(library+"-"+mode, func(t *testing.T) {
+				spec, s := load(t, failoverFile(library+"-"+mode)).Spec(), scenario(t, "sentinel-failover-renewal")
+				var first string
+				for i := range runs {
+					r, h := campaign.PlayScenario(t.Context(), s, spec, store.Job{World: "sim", Seed: 7, TTL: 4 * time.Second})
+					if r.Error != "" || !slices.ContainsFunc(h.Events, isFailover) {
+						t.Fatalf("run %d had no failover: %s", i+1, r.Error)
+					}
+					if i == 0 {
+						first = r.HistorySHA256
+					}
+					if r.HistorySHA256 != first {
+						t.Fatalf("run %d gave the history %s, the first %s", i+1, r.HistorySHA256, first)
+					}
+					t.Logf("run %d: %s after %d calls", i+1, r.Verdict, r.Ops)
+				}
+			})
+		}
+	}
+}
+
+func isFailover(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fault == "failover" }
+
+// TestAdapterReachesAnnouncedAddressesInRealTime, and the trace knows whose commands it sends.
+func TestAdapterReachesAnnouncedAddressesInRealTime(t *testing.T) {
+	libraries(t)
+	needs.Met(t, process.Available())
+	f, s := load(t, failoverFile("redis-py-sentinel")), scenario(t, "testdata/alone.yaml")
+	s.Suit(f.Spec())
+	s.Clients = 1
+	r, h := campaign.PlayScenario(t.Context(), s, f.Spec(), store.Job{World: "process", Seed: 1, TTL: 2 * time.Second})
+	if r.Error != "" {
+		t.Fatal(r.Error)
+	}
+	if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil && e.Server.Cmd == "SET" && e.Server.Client == "c1" }) {
+		t.Error("the trace has no SET of c1")
+	}
+}

@@ -1,0 +1,25 @@
+//go:build integration
+
+package explore
+
+import (
+	"testing"
+)
+
+// TestABoundedSearchFindsTheMistake: 300 runs find what the whole search finds in
+// thousands.
+func TestABoundedSearchFindsTheMistake(t *testing.T) {
+	sweeping(t)
+	for _, c := range []struct{ lock, check, kind, cause string }{
+		{"release-without-owner-check", "exclusion", "broken", "client pause at worked"},
+		{"cleanup-on-cancelled-context", "liveness", "no-grant", "slow reply at EVAL in acquire"},
+		{"setnx-then-pexpire", "liveness", "no-ttl-key", "client crash at SET in acquire"},
+		{"redlock-quorum-of-reachable", "exclusion", "broken", "cancelled context at SET in acquire"},
+		{"redislock", "orphans", "orphan", "slow reply at EVAL in acquire"},
+	} {
+		f := explored(t, Exploration{Lock: c.lock, Runs: 300})
+		if _, ok := f.has(c.check, c.kind, c.cause); !ok {
+			t.Errorf("%s: not found: %s after %s in\n%s", c.lock, c.kind, c.cause, titles(f))
+		}
+	}
+}

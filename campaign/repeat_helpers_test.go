@@ -1,0 +1,26 @@
+package campaign
+
+import (
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// everyCell is a job for each scenario and each of its locks.
+func everyCell(seed uint64) []store.Job {
+	var jobs []store.Job
+	cells(func(scenario, lock string, want cell) {
+		jobs = append(jobs, store.Job{Scenario: scenario, Lock: lock, World: string(cluster.Sim), Seed: seed})
+	})
+	return jobs
+}
+
+// someCells are enough of [everyCell] for a test that looks at how runs are
+// played, not at what comes out.
+func someCells(seed uint64) []store.Job {
+	all := everyCell(seed)
+	var some []store.Job
+	for i := 0; i < len(all); i += 8 {
+		some = append(some, all[i])
+	}
+	return some
+}

@@ -1,0 +1,66 @@
+//go:build integration
+
+package campaign
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+func TestTableOfPromises(t *testing.T) {
+	sweeping(t)
+	first := map[string]reports.Run{}
+	for _, run := range onOneCore() {
+		first[run.Scenario+"/"+run.Lock] = run
+	}
+	cells(func(scenario, lock string, want cell) {
+		t.Run(scenario+"/"+lock, func(t *testing.T) {
+			seen := map[string]bool{}
+			for seed := uint64(1); seed <= seeds(); seed++ {
+				run := first[scenario+"/"+lock]
+				if seed > 1 {
+					run, _ = mustPlay(t, store.Job{Scenario: scenario, Lock: lock, Seed: seed})
+				}
+				if run.Error != "" {
+					t.Errorf("%s: %s", run.Repeat, run.Error)
+				}
+				if seen[run.HistorySHA256] {
+					t.Errorf("%s: the seed changes nothing", run.Repeat)
+				}
+				seen[run.HistorySHA256] = true
+				if reports.Stand(run) != reports.AsExpected {
+					t.Errorf("%s: %v: %v", run.Repeat, reports.Stand(run), run.Mismatches)
+				}
+				if len(run.Leaks) > 0 {
+					t.Errorf("%s: left behind: %v", run.Repeat, run.Leaks)
+				}
+				if got := (cell{exclusion: said(run, "exclusion"), updates: said(run, "updates")}); got != want {
+					t.Errorf("%s: got %+v, want %+v", run.Repeat, got, want)
+				}
+			}
+		})
+	})
+}
+
+// TestCalmOnEveryTopology: without faults every lock holds wherever it runs.
+func TestCalmOnEveryTopology(t *testing.T) {
+	sweeping(t)
+	for _, e := range catalogue.All() {
+		for _, topology := range []cluster.Topology{cluster.Single, cluster.Replicated, cluster.Independent} {
+			t.Run(fmt.Sprintf("%s/%s", e.Name, topology), func(t *testing.T) {
+				for seed := uint64(1); seed <= min(seeds(), 10); seed++ {
+					run, _ := mustPlay(t, store.Job{Scenario: "calm", Lock: e.Name, Topology: string(topology), Seed: seed})
+					if run.Verdict != checker.Pass || reports.Stand(run) != reports.AsExpected || len(run.Leaks) > 0 {
+						t.Errorf("%s: %s %v %v %s", run.Repeat, run.Verdict, run.Mismatches, run.Leaks, sentences(run))
+					}
+				}
+			})
+		}
+	}
+}

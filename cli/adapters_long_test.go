@@ -1,0 +1,48 @@
+//go:build long
+
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// TestAdapterOnAnotherStore: it is never given a Redis, and its bytes reach the store unchanged.
+func TestAdapterOnAnotherStore(t *testing.T) {
+	needs.Programs(t, "python3")
+	needStore(t, cluster.Etcd)
+	dir := t.TempDir()
+	const health = `open) python3 -c 'import http.client, sys
+for address in sys.argv[3:6]:
+    c = http.client.HTTPConnection(address)
+    c.request("GET", "/version")
+    assert b"etcdserver" in c.getresponse().read()
+assert len(sys.argv) == 6' $rest && echo "$n ok";;
+acquire) `
+	put(t, filepath.Join(dir, "etcd.sh"), strings.Replace(fake, "acquire) ", health, 1))
+	put(t, filepath.Join(dir, "mine.yaml"), "command: sh etcd.sh\nstore: etcd\n")
+	put(t, filepath.Join(dir, "two.yaml"), "name: two\nabout: Nothing is broken.\ntopology: single\nclients: 2\nlocks: [basic]\nlength: 1ttl\n")
+	programIn(t, dir, nil, "check-adapter", "mine.yaml").want(t, reports.ExitUnknown, "--on process")
+	programIn(t, dir, nil, "run", "calm", "--lock", "mine.yaml").want(t, reports.ExitUnknown, "has no etcd")
+	r := programIn(t, dir, nil, "run", "two.yaml", "--lock", "mine.yaml", "--on", "process", "-v")
+	if !strings.Contains(r.out, "topology etcd") || !strings.Contains(r.out, "exclusion        pass") {
+		t.Errorf("exit %d\n%s%s", r.code, r.out, r.errs)
+	}
+}
+
+// TestAnAdapterThatComputes on real servers, as a JVM does at first, is no lock that grants nothing.
+func TestAnAdapterThatComputes(t *testing.T) {
+	race.Never(t, "it happens in other processes")
+	needServers(t)
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "slow.sh"), strings.Replace(fake, "acquire) ", "acquire) while :; do :; done; ", 1))
+	put(t, filepath.Join(dir, "slow.yaml"), "command: nice -n 19 sh slow.sh\n")
+	put(t, filepath.Join(dir, "two.yaml"), "name: two\nabout: Nothing is broken.\ntopology: single\nclients: 2\nlocks: [basic]\nlength: 1ttl\n")
+	programIn(t, dir, nil, "run", "two.yaml", "--lock", "slow", "--on", "process", "--ttl", "500ms").want(t, reports.ExitUnknown).lacks(t, "VIOLATION")
+}

@@ -1,0 +1,22 @@
+//go:build realtime
+
+package cli
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// TestAdaptersOnRealServers: an adapter is a client's process like any other there, and one
+// that ends is no lock that does.
+func TestAdaptersOnRealServers(t *testing.T) {
+	needServers(t)
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "fake.sh"), fake)
+	put(t, filepath.Join(dir, "fake.yaml"), "command: sh fake.sh\n")
+	put(t, filepath.Join(dir, "ends.yaml"), "command: [sh, -c, 'read x; echo 1 ok protocol=1; read x; echo 2 ok; read x; echo oh dear >&2; exit 3']\n")
+	programIn(t, dir, nil, "run", "calm", "--lock", "fake.yaml", "--on", "process", "-v").want(t, reports.ExitExpected, "exclusion        pass")
+	programIn(t, dir, nil, "run", "calm", "--lock", "ends.yaml", "--on", "process").want(t, reports.ExitError, "exit status 3", "oh dear").lacks(t, "VIOLATION")
+}

@@ -1,0 +1,53 @@
+//go:build linux && !small
+
+package cli
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster/container"
+)
+
+// launchInContainer starts the scenario breaking with its server in a container,
+// and returns when a worker is stopped and the server frozen.
+func launchInContainer(t *testing.T) *victim {
+	t.Helper()
+	needContainers(t)
+	v := start(t, t.TempDir(), "run", write(t, "breaking.yaml", breaking), "--on", "container", "--lock", "basic", "--ttl", leases.String())
+	v.world, v.patience = "container", time.Minute // the engine has others to serve
+	// Should the test end before its command has tidied up. Others may sweep too,
+	// and only what belongs to the dead is swept.
+	t.Cleanup(func() {
+		if _, err := container.Sweep(context.Background()); err != nil {
+			t.Error(err)
+		}
+	})
+	v.await("a stopped worker and a frozen server", func() bool {
+		return len(v.stopped("worker")) == 1 && slices.ContainsFunc(v.things(), func(c container.Thing) bool { return c.State == "paused" })
+	})
+	return v
+}
+
+// things are the containers and networks of the command's processes.
+func (v *victim) things() []container.Thing {
+	v.t.Helper()
+	all, err := container.Things(v.t.Context())
+	if err != nil {
+		v.t.Fatal(err)
+	}
+	v.pids() // looks for new ones
+	return slices.DeleteFunc(all, func(c container.Thing) bool { return v.known[c.Maker] == "" })
+}
+
+// leftNoThings looks for what the engine could still have of the command, and
+// then for the rest.
+func (v *victim) leftNoThings(pids []int) {
+	v.t.Helper()
+	if left := v.things(); len(left) != 0 {
+		v.t.Errorf("left: %v", left)
+	}
+	v.leftNothing(pids, true)
+}

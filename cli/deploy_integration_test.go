@@ -1,0 +1,67 @@
+//go:build integration
+
+package cli
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// TestThePodsScripts runs what the containers run, with a smaller suite, and then
+// once more with a mistake in it: the volume still has the results of before.
+func TestThePodsScripts(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "holdfast.yaml"), []byte("runs:\n  - {locks: [basic, redlock], scenarios: [calm, slow-work]}\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	folders := regexp.MustCompile(`/(suite|results|tmp/runs)`)
+	run := "uid-1"
+	pod := func(m manifest, env ...string) (int, string) {
+		t.Helper()
+		c := m.Spec.Template.Spec.Containers[0]
+		args := slices.Concat(c.Command[1:], []string{folders.ReplaceAllString(c.Args[0], dir)})
+		cmd := exec.Command(c.Command[0], args...)
+		cmd.Env = append(os.Environ(), append(env, "GATE_RUN="+run, "PATH="+filepath.Dir(binary(t))+":"+os.Getenv("PATH"))...)
+		cmd.Dir = t.TempDir()
+		out, _ := cmd.CombinedOutput() // the exit code says it
+		return cmd.ProcessState.ExitCode(), string(out)
+	}
+	gate, merge := manifests(t, "gate.yaml")["Job"], manifests(t, "merge.yaml")["Job"]
+	for i := range gate.Spec.Completions {
+		if i == gate.Spec.Completions-1 {
+			if code, out := pod(merge); code != reports.ExitUnknown || !strings.Contains(out, "shard 4 of 4 missing") {
+				t.Errorf("with a shard missing, the join exits with %d\n%s", code, out)
+			}
+		}
+		if code, out := pod(gate, fmt.Sprintf("JOB_COMPLETION_INDEX=%d", i)); code != reports.ExitExpected {
+			t.Fatalf("index %d: exit code %d\n%s", i, code, out)
+		}
+	}
+	if code, out := pod(merge); code != reports.ExitExpected || !strings.Contains(out, "4 runs: 4 as expected") {
+		t.Errorf("the join exits with %d\n%s", code, out)
+	}
+
+	run = "uid-2"
+	refused := func(why string) {
+		t.Helper()
+		if code, out := pod(merge); code != exitUsage || !strings.Contains(out, why) || isFile(filepath.Join(dir, "gate.json")) {
+			t.Errorf("the join of old results exits with %d, want %q, and no old result\n%s", code, why, out)
+		}
+	}
+	refused("shard-1.json: a result of another gate run: it is from the run uid-1, not from the run uid-2") // no pod has started
+	put(t, filepath.Join(dir, "holdfast.yaml"), "runs:\n  - {locks: [basik]}\n")
+	if code, out := pod(gate, "JOB_COMPLETION_INDEX=0"); code != exitUsage || isFile(filepath.Join(dir, "shard-1.json")) {
+		t.Errorf("a gate that cannot start exits with %d, and must leave no result\n%s", code, out)
+	}
+	refused("shard-2.json: a result of another gate run")
+	run = merge.Spec.Template.Spec.Containers[0].Env[0].Value // nobody has filled it in
+	refused("--run-id is empty")
+}

@@ -1,0 +1,151 @@
+//go:build linux
+
+package cli
+
+import (
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+	"github.com/holdfast-io/holdfast/suite"
+)
+
+// gateFiles are the outputs of the gates here.
+func gateFiles() []string {
+	return []string{"-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md"}
+}
+
+// gateFolder has a suite, and a baseline without findings.
+func gateFolder(t *testing.T, text string) string {
+	t.Helper()
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, suite.FileName), text)
+	put(t, filepath.Join(dir, "breaking.yaml"), breaking)
+	if err := (&suite.Baseline{}).Write(filepath.Join(dir, "known.json")); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// wholeOrAbsent reads every file that a gate writes, as its readers do.
+func wholeOrAbsent(t *testing.T, dir string) {
+	t.Helper()
+	readers := map[string]func(path string) error{
+		"known.json": func(path string) error { _, err := suite.ReadBaseline(path); return err },
+		"gate.json": func(path string) error {
+			f, err := os.Open(path)
+			if err != nil {
+				return err
+			}
+			_, err = reports.ReadGate(f)
+			return errors.Join(err, f.Close())
+		},
+		"gate.xml":        wellFormed,
+		"gate.md":         endsWith("\n"),
+		store.RunFile:     func(path string) error { _, err := store.ReadJob(path); return err },
+		store.HistoryFile: func(path string) error { _, _, err := store.ReadHistory(path); return err },
+		store.VerdictFile: func(path string) error { _, err := store.ReadVerdict(filepath.Dir(path)); return err },
+		store.ReportFile:  endsWith("</html>\n"),
+	}
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if check := readers[filepath.Base(path)]; err == nil && check != nil {
+			if err := check(path); err != nil {
+				t.Errorf("half a file: %v", err)
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func wellFormed(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	for d := xml.NewDecoder(f); ; {
+		if _, err := d.Token(); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+func endsWith(end string) func(string) error {
+	return func(path string) error {
+		b, err := os.ReadFile(path)
+		if err == nil && !strings.HasSuffix(string(b), end) {
+			err = errors.New(path + " breaks off")
+		}
+		return err
+	}
+}
+
+// begun waits until the run that spins is at work and everything else is done. It returns the
+// worker that spins: the others stay in the pool, idle.
+func (v *victim) begun() (worker int) {
+	v.t.Helper()
+	j := store.Job{Scenario: "node-refuses", Lock: "unruly-spins", World: "sim", Seed: 1}
+	var before []int
+	v.await("the run that spins, alone", func() bool {
+		_, err := os.Stat(filepath.Join(j.Dir(filepath.Join(v.dir, "runs")), store.RunFile))
+		verdicts, _ := filepath.Glob(filepath.Join(v.dir, "runs/*/*/*", store.VerdictFile)) // the pattern is fine
+		if err != nil || len(verdicts) != 12 {
+			return false
+		}
+		busy := slices.DeleteFunc(v.running(childVerb), idle)
+		alone := len(busy) == 1 && slices.Equal(busy, before) // an idle worker wakes now and then
+		before = busy
+		return alone
+	})
+	return before[0]
+}
+
+// idle reports whether no thread of a process is running or waiting for a CPU.
+func idle(pid int) bool {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid)) // the pattern is fine
+	return !slices.ContainsFunc(threads, func(path string) bool {
+		stat, err := os.ReadFile(path)
+		return err == nil && strings.Contains(string(stat), ") R ")
+	})
+}
+
+// again plays the gate in the victim's folder and wants its outputs.
+func (v *victim) again(code int, args ...string) {
+	v.t.Helper()
+	next := exec.Command(binary(v.t), append(append([]string{"gate"}, gateFiles()...), args...)...)
+	next.Dir, next.Env = v.dir, v.cmd.Env
+	out, _ := next.CombinedOutput() // its exit code says more
+	if got := next.ProcessState.ExitCode(); got != code {
+		v.t.Errorf("the next gate exits with %d, want %d\n%s", got, code, out)
+	}
+	for _, name := range []string{"gate.json", "gate.xml", "gate.md"} {
+		if _, err := os.Stat(filepath.Join(v.dir, name)); err != nil {
+			v.t.Error(err)
+		}
+	}
+	wholeOrAbsent(v.t, v.dir)
+	err := filepath.WalkDir(v.dir, func(path string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(path, ".tmp") {
+			v.t.Errorf("left: %s", path)
+		}
+		return err
+	})
+	if err != nil {
+		v.t.Error(err)
+	}
+}

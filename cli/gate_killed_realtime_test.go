@@ -1,0 +1,30 @@
+//go:build realtime && linux
+
+package cli
+
+import (
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/suite"
+)
+
+// TestGateOnServersKilled: as for one run, and the next gate takes away what is
+// left in scratch folders and shared memory.
+func TestGateOnServersKilled(t *testing.T) {
+	t.Parallel()
+	needServers(t)
+	dir := gateFolder(t, "on: process\nbaseline: known.json\nruns:\n  - {locks: basic, scenarios: ./breaking.yaml, ttl: "+leases.String()+"}\n")
+	v := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
+	v.awaitBreakage()
+	pids := v.pids()
+	v.signal(syscall.SIGKILL)
+	v.exit()
+	v.leftNothing(nil, false)
+	wholeOrAbsent(t, dir)
+	put(t, filepath.Join(dir, suite.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
+	v.again(reports.ExitExpected)
+	v.leftNothing(pids, true)
+}

@@ -1,0 +1,48 @@
+//go:build integration
+
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestProgressOnATerminal: every command that plays many runs draws the bar, and
+// takes it away when it is interrupted.
+func TestProgressOnATerminal(t *testing.T) {
+	for name, args := range map[string]string{
+		"run":     "run slow-work --lock release-without-owner-check --seeds 1500",
+		"matrix":  "matrix --scenario slow-work --lock release-without-owner-check --seeds 1500",
+		"gate":    "gate --suite quick --lock release-without-owner-check --seeds 400",
+		"explore": "explore basic --depth 2 --budget 1m",
+	} {
+		const columns = 100
+		file, written, said := terminal(t, columns)
+		cmd := exec.Command(binary(t), append(strings.Fields(args), "--out=")...)
+		cmd.Dir, cmd.Env, cmd.Stderr = t.TempDir(), append(os.Environ(), "TERM=xterm-256color", "NO_COLOR="), file
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		_ = file.Close() // the program has its own
+		for limit := time.Now().Add(20 * time.Second); time.Now().Before(limit); time.Sleep(20 * time.Millisecond) {
+			if out := written.String(); strings.Contains(out, "\r[#") && strings.Contains(out, "\x1b[31m") {
+				break
+			}
+		}
+		_ = cmd.Process.Signal(os.Interrupt) // if it has ended, the bar shows below
+		_ = cmd.Wait()                       // its exit code is not the question
+		out := said()
+		for _, want := range []string{"\r[#", " runs, ", " a second", " left", "\x1b[31m"} {
+			if !strings.Contains(out, want) {
+				t.Errorf("%s: %q is missing in %.600q", name, want, out)
+			}
+		}
+		if last := out[max(0, strings.LastIndex(out, "\r[")):]; !strings.Contains(last, "\r\x1b[K") {
+			t.Errorf("%s: the bar is left behind: %q", name, last)
+		}
+		fits(t, name, out, columns)
+	}
+}

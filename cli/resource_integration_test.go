@@ -1,0 +1,51 @@
+//go:build integration
+
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// TestResourceOfRunMatrixAndGate plays on a real Redis, and again what was
+// stored: with the password from the environment, and without it.
+func TestResourceOfRunMatrixAndGate(t *testing.T) {
+	race.Never(t, "runs that follow one another")
+	place, dir := storetest.Redis(t), t.TempDir()
+	for _, args := range [][]string{
+		{"run", "kleppmann-fencing", "--lock", "basic+fence", "--seed", "4", "--out", dir},
+		{"matrix", "--scenario", "kleppmann-fencing", "--lock", "reference", "--out", dir},
+		{"matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--sweep", "pause=0..2ttl", "--steps", "2", "--out", dir},
+		{"gate", "--suite", "quick", "--lock", "reference", "--out", dir},
+	} {
+		r := program(t, nil, append(args, "--resource", place)...)
+		if r.code != 0 {
+			t.Errorf("%v: exit code %d\n%s%s", args, r.code, r.out, r.errs)
+		}
+		secretive(t, dir, r)
+	}
+	folder := filepath.Join(dir, "kleppmann-fencing", "basic+fence", "sim-redis-4")
+	h, _, err := store.ReadHistory(folder)
+	if err != nil || h.Header.ResourceStore != shown(t, place) {
+		t.Fatalf("the header says %q, %v", h.Header.ResourceStore, err)
+	}
+	r := program(t, []string{passwordVariable + "=" + storetest.Secret}, "replay", folder)
+	if r.code != 0 || !strings.Contains(r.out, "the same history, byte by byte") || !strings.Contains(r.out, " --resource "+shown(t, place)) {
+		t.Errorf("replay: exit code %d\n%s%s", r.code, r.out, r.errs)
+	}
+	secretive(t, dir, r)
+	if r = program(t, nil, "replay", folder); r.code != reports.ExitError || !strings.Contains(r.errs, "NOAUTH") || !strings.Contains(r.errs, "set "+passwordVariable) {
+		t.Errorf("replay without the password: exit code %d\n%s%s", r.code, r.out, r.errs)
+	}
+	for _, verb := range []string{"check", "report"} {
+		if r = program(t, nil, verb, folder); r.code != 0 {
+			t.Errorf("%s: exit code %d\n%s%s", verb, r.code, r.out, r.errs)
+		}
+	}
+}

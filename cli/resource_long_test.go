@@ -1,0 +1,64 @@
+//go:build long
+
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// TestResourceOnRealServers: a story in the process world, with its value in
+// PostgreSQL. The late write is refused by the database.
+func TestResourceOnRealServers(t *testing.T) {
+	needServers(t)
+	place, dir := storetest.Postgres(t), t.TempDir()
+	for scenario, lock := range map[string]string{"kleppmann-fencing": "basic+fence", "kleppmann-gc-pause": "basic"} {
+		r := invoke(t, "run", scenario, "--lock", lock, "--on", "process", "--out", dir, "--resource", place)
+		if r.code != 0 {
+			t.Errorf("%s: exit code %d\n%s%s", scenario, r.code, r.out, r.errs)
+		}
+		secretive(t, dir, r)
+		folder := filepath.Join(dir, scenario, lock, "process-postgres-1")
+		h, _, err := store.ReadHistory(folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		refused := 0
+		for _, ev := range h.Events {
+			if ev.Resource != nil && !ev.Resource.Applied {
+				refused++
+			}
+		}
+		verdict, err := store.ReadVerdict(folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lost := strings.Contains(r.out, "updates: lost-update")
+		if guarded := h.Header.Resource == "guarded"; guarded != (refused > 0) || guarded == lost || verdict.Outcome != "overrun" {
+			t.Errorf("%s on a %s resource: %s, %d refused, updates lost: %v", scenario, h.Header.Resource, verdict.Outcome, refused, lost)
+		}
+	}
+}
+
+// TestResourceThatDiesOnRealServers ends the run early, as an error and without
+// a verdict.
+func TestResourceThatDiesOnRealServers(t *testing.T) {
+	needServers(t)
+	s, dir := storetest.FailingRedis(t, 6), t.TempDir()
+	r := invoke(t, "run", "calm", "--lock", "basic", "--on", "process", "--out", dir, "--resource", "redis://"+s.Addr())
+	if r.code != reports.ExitError || !strings.Contains(r.out, s.Addr()) {
+		t.Errorf("exit code %d\n%s%s", r.code, r.out, r.errs)
+	}
+	verdict, err := store.ReadVerdict(filepath.Join(dir, "calm", "basic", "process-redis-1"))
+	if err != nil || verdict.Verdict != "error" || len(verdict.Checks) != 0 {
+		t.Errorf("%s, %v, %v", verdict.Verdict, verdict.Checks, err)
+	}
+	if keys := s.Keys(); len(keys) != 0 {
+		t.Errorf("left behind: %v", keys)
+	}
+}

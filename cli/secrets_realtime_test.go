@@ -1,0 +1,103 @@
+//go:build realtime
+
+package cli
+
+import (
+	"net/http/httptest"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/serve"
+)
+
+// told drives a command line in a folder, and fails where the servers' password
+// is printed or in any file.
+func told(t *testing.T, dir string, code int, env []string, args ...string) result {
+	t.Helper()
+	r := programIn(t, dir, append(env, "TMPDIR="+dir), args...)
+	if r.code != code {
+		t.Errorf("%q: exit code %d, want %d\n%.3000s%.3000s", args, r.code, code, r.out, r.errs)
+	}
+	secretive(t, dir, r)
+	return r
+}
+
+// TestNoVerbTellsAPassword plays on servers with a password, in every way there
+// is, and then reads all that was written and printed.
+func TestNoVerbTellsAPassword(t *testing.T) {
+	needServers(t)
+	race.Never(t, "runs on real servers")
+	at, postgres, dir := storetest.Redis(t), storetest.Postgres(t), t.TempDir()
+	const fine, broken = reports.ExitExpected, reports.ExitViolation
+	told(t, dir, fine, nil, "run", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--resource", postgres)
+	told(t, dir, fine, nil, "matrix", "--scenario", "calm", "--lock", "basic", "--on", at, "--html", "matrix.html")
+	r := told(t, dir, fine, nil, "matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--sweep", "pause=0..2ttl", "--steps", "2", "--png", "plots")
+	if !strings.Contains(r.out, "2ttl") || !strings.Contains(r.out, "1/1 (") {
+		t.Errorf("the sweep shows no pause that broke the lock:\n%s%s", r.out, r.errs)
+	}
+	told(t, dir, fine, nil, "gate", "--suite", "quick", "--lock", "reference", "--resource", at, "-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md")
+	told(t, dir, fine, nil, "merge", "gate.json")
+
+	folder := filepath.Join("runs", "kleppmann-gc-pause", "basic", "external-postgres-1")
+	password := []string{serversVariable + "=" + storetest.Secret, passwordVariable + "=" + storetest.Secret}
+	told(t, dir, fine, password, "replay", folder, "--out", "again")
+	told(t, dir, reports.ExitError, nil, "replay", folder)
+	told(t, dir, fine, nil, "check", folder)
+	told(t, dir, fine, nil, "report", folder)
+	told(t, dir, fine, nil, "report", folder, "--png", "pictures")
+	told(t, dir, fine, nil, "inspect", "orders", "--redis", at)
+	told(t, dir, fine, password, "run", "calm", "--lock", "basic", "--on", shown(t, at))
+
+	// Addresses that are refused, or lead to nobody.
+	_, place, _ := strings.Cut(at, "@") // always this machine's own: whatever is read as a host would be looked up
+	host, _, _ := strings.Cut(place, "/")
+	for _, wrong := range []string{
+		"redis://s3cr3t@" + host, "redis://:s3cr3t%zz@" + host, "redis://" + host + "?password=s3cr3t", "redis://" + host + "/0?password=s3c@r3t&x=s3cr3t",
+		"redis://:s3cr3t@" + host + ",:s3cr3t@" + host, "redis://" + host + ",redis://:s3cr3t@" + host, "redis:/:s3cr3t@" + host, "u:s3cr3t@" + host,
+		`redis://:s3c"s3cr3t@` + host, "redis://:x,s3cr3t@" + host, "redis://:s3cr3t@" + host, "Redis://u:s3cr3t@" + host,
+	} {
+		for _, line := range [][]string{
+			{"run", "calm", "--lock", "basic", "--on", wrong}, {"matrix", "--on=" + wrong}, {"matrix", "--scenario", "calm", "--sweep", "hold=0..1ttl", "--on", wrong},
+			{"gate", "--on", wrong}, {"run", "calm", "--lock", "basic", "--resource", wrong}, {"inspect", "orders", "--redis", wrong},
+		} {
+			r := program(t, nil, line...)
+			secretive(t, dir, r)
+			if r.code == fine || r.code == broken {
+				t.Errorf("%q: exit code %d\n%s%s", line, r.code, r.out, r.errs)
+			}
+		}
+	}
+	suite := write(t, "suite.yaml", "on: "+at+"\nruns: [{locks: basic}]\n")
+	secretive(t, dir, invoke(t, "gate", "--config", suite).want(t, exitUsage, "suite.yaml:1"))
+	browse(t, dir)
+}
+
+// browse reads every page that holdfast serve shows of the runs in a folder.
+func browse(t *testing.T, dir string) {
+	t.Helper()
+	handler, closeRoot, err := serve.New(filepath.Join(dir, "runs"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer closeRoot()
+	pages := []string{"/"}
+	for i := 0; i < len(pages); i++ {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("GET", pages[i], nil))
+		secretive(t, dir, result{out: w.Body.String()})
+		for _, link := range regexp.MustCompile(`href="(/[^"#]*)"`).FindAllStringSubmatch(w.Body.String(), -1) {
+			if !slices.Contains(pages, link[1]) {
+				pages = append(pages, link[1])
+			}
+		}
+	}
+	if len(pages) < 5 {
+		t.Errorf("only %q are served", pages)
+	}
+}

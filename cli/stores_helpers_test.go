@@ -1,0 +1,15 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// needStore is needServers for those of another store.
+func needStore(t *testing.T, topology cluster.Topology) {
+	t.Helper()
+	needs.Met(t, process.AvailableFor(topology))
+}

@@ -1,0 +1,30 @@
+//go:build long
+
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// TestTheCommittedPageIsThatOfTheRuns plays the study on Redlock again: the page in
+// docs/ must come out byte for byte.
+func TestTheCommittedPageIsThatOfTheRuns(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "pages", "redlock.md") // in a folder that is made
+	r := program(t, nil, "study", "redlock", "--out", file).want(t, reports.ExitExpected, "wrote the study to "+file)
+	if r.out != "" {
+		t.Errorf("on stdout %.200q", r.out)
+	}
+	want, got := strings.Split(read(t, "../docs/findings/redlock.md"), "\n"), strings.Split(read(t, file), "\n")
+	for i, line := range got {
+		if i >= len(want) || line != want[i] {
+			t.Fatalf("docs/findings/redlock.md is not what holdfast study redlock writes; line %d is\n%s\nand the runs give\n%s", i+1, want[min(i, len(want)-1)], line)
+		}
+	}
+	if len(got) != len(want) {
+		t.Error("docs/findings/redlock.md is longer than what the runs give")
+	}
+}

@@ -1,0 +1,32 @@
+//go:build linux
+
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+const applications = "../internal/app/testdata/programs"
+
+// needApplications returns the environment in which the programs find their libraries.
+func needApplications(t *testing.T) []string {
+	t.Helper()
+	needs.Programs(t, "cc", "python3")
+	lib, _ := filepath.Abs(applications + "/lib")
+	_, err := os.Stat(lib)
+	needs.Met(t, err)
+	// The interpreter itself, because a version manager's wrapper takes longer than a search.
+	python, err := exec.Command("python3", "-c", "import sys; print(sys.executable, end='')").Output()
+	needs.Met(t, err)
+	return []string{"PYTHONPATH=" + lib, "PATH=" + filepath.Dir(string(python)) + ":" + os.Getenv("PATH"), "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY="}
+}
+
+func testIn(t *testing.T, dir string, env []string, args ...string) result {
+	t.Helper()
+	return programIn(t, dir, env, append([]string{"test", "--out", ""}, args...)...)
+}

@@ -1,0 +1,16 @@
+//go:build integration
+
+package cli
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+func TestWithoutServers(t *testing.T) {
+	r := program(t, []string{"PATH=/nonexistent"}, "run", "calm", "--lock", "basic", "--on", "process")
+	r.want(t, reports.ExitError, "redis-server", "apt-get install")
+	r = program(t, []string{"PATH=/nonexistent"}, "list", "worlds")
+	r.want(t, reports.ExitExpected, "unavailable", "apt-get install")
+}

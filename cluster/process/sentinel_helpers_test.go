@@ -1,0 +1,23 @@
+package process
+
+import (
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// patience is how long a client of these tests waits for an answer: long enough for
+// a busy machine.
+const patience = 3 * time.Second
+
+// as is a client of a node through a client's own proxy.
+func as(t *testing.T, w *World, client, node string) *redis.Client {
+	t.Helper()
+	c := redis.NewClient(&redis.Options{
+		Addr: w.Endpoints(client)[node], ClientName: client, MaxRetries: -1,
+		DialTimeout: patience, ReadTimeout: patience, DialerRetries: 1,
+	})
+	t.Cleanup(func() { _ = c.Close() })
+	return c
+}

@@ -1,0 +1,19 @@
+//go:build realtime
+
+package harness
+
+import (
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+func TestHistoriesAreBoundedOnRealServers(t *testing.T) {
+	needs.Met(t, process.AvailableFor(cluster.Single))
+	const most = 1000
+	r := Run(t.Context(), Config{Scenario: parsed(t, restless), Lock: entry(t, "basic"), Seed: 1, World: cluster.Process, MostEvents: most, Dir: t.TempDir()})
+	kept(t, r, ErrTooMany, 30*time.Second)
+}

@@ -1,0 +1,79 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+)
+
+var namedLine = regexp.MustCompile(`(certain|ambiguous):(\S+:\d+)`)
+
+// wantTrueLines runs a program whose requests name their own lines. Unless located is set, any may lack its line.
+func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) {
+	t.Helper()
+	result, trace := judgePlan(t, a, plan, true)
+	named := 0
+	for _, e := range trace.Events {
+		m := namedLine.FindStringSubmatch(e.Text)
+		if m == nil || e.Request == 0 {
+			continue
+		}
+		named++
+		if filepath.Base(e.Line) != m[2] && (e.Line != "" || located && m[1] == "certain") {
+			t.Errorf("%s has the line %q", e.Text, e.Line)
+		}
+	}
+	if named < 3 || trace.Exits[0].Status != 0 {
+		t.Errorf("%d requests name a line: %+v\n%s", named, result, events(trace))
+	}
+}
+
+func TestPythonLinesAreRightOrAbsent(t *testing.T) {
+	wantTrueLines(t, build(t, Options{Command: []string{"python3", "lines.py"}}), "0s/1m", true)
+}
+
+func TestJavaLinesAreRightOrAbsent(t *testing.T) {
+	wantTrueLines(t, buildWithLibraries(t, "oldest", Options{Command: []string{"java", "Lines"}}), "0s/1m/w1/pause-before/1500ms/20s", true)
+}
+
+func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
+	const plan, source = "0s/1m", "newest/lines.ts"
+	t.Run("tsx", func(t *testing.T) {
+		command := []string{"node", "newest/node_modules/.bin/tsx", source}
+		a := buildWithLibraries(t, "newest", Options{Command: command})
+		// Its compiler is a Go program, so a run that connects to nothing fills its cache, whose entries have a date.
+		t.Setenv("TMPDIR", t.TempDir())
+		warm := exec.Command(command[0], command[1:]...)
+		warm.Env = append(os.Environ(), "REDIS_URL=", fmt.Sprintf("NODE_OPTIONS=--import=data:text/javascript,Date.now=()=>%d", app.Epoch.UnixMilli()))
+		if out, err := warm.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		wantTrueLines(t, a, plan, true)
+	})
+	compile := func(t *testing.T, flags ...string) {
+		t.Helper()
+		if out, err := exec.Command("newest/node_modules/.bin/esbuild", append(flags, source, "--format=cjs", "--platform=node")...).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+	}
+	t.Run("a bundle with a source map", func(t *testing.T) {
+		bundle := filepath.Join(t.TempDir(), "bundle.js")
+		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", bundle}})
+		compile(t, "--bundle", "--minify", "--sourcemap", "--outfile="+bundle)
+		wantTrueLines(t, a, plan, true)
+	})
+	t.Run("compiled in memory without a source map", func(t *testing.T) {
+		compiled := filepath.Join(t.TempDir(), "compiled.js")
+		const load = `require.extensions[".ts"] = (m, name) => m._compile(fs.readFileSync(process.argv[1], "utf8"), name); require("./` + source + `")`
+		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", "-e", load, compiled}})
+		compile(t, "--outfile="+compiled)
+		wantTrueLines(t, a, plan, false)
+	})
+}

@@ -1,0 +1,5 @@
+//go:build (integration || realtime) && !long
+
+package needs
+
+const tagged, long = true, false

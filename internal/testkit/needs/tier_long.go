@@ -1,0 +1,5 @@
+//go:build long
+
+package needs
+
+const tagged, long = true, true

@@ -1,0 +1,57 @@
+package packages_test
+
+import (
+	"os"
+	"regexp"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// ecosystem is a page of the documentation, with its two examples.
+type ecosystem struct {
+	name, page        string
+	lockFile, appFile string
+	// narrow is an edit that limits the lock's test to one scenario.
+	narrow [2]string
+}
+
+var ecosystems = []ecosystem{
+	{"python", "pytest.md", "test_lock.py", "test_stock.py", [2]string{"(Orders)", `(Orders, scenarios=["slow-work"])`}},
+	{"node", "node.md", "lock.test.js", "stock.test.js", [2]string{"\n})\n", "\n}, { scenarios: ['slow-work'] })\n"}},
+	{"java", "junit.md", "src/test/java/LockTest.java", "src/test/java/StockTest.java", [2]string{"(Orders.class)", `(Orders.class, new LockOptions().scenarios("slow-work"))`}},
+}
+
+// command returns the nth command of which the page says that it fails.
+func (p *project) command(n int) string {
+	return regexp.MustCompile("`([^`]+)` fails").FindAllStringSubmatch(p.page, -1)[n][1]
+}
+
+// checkLockExample sees the page's lock fail with the lines that the page shows, and then pass.
+func checkLockExample(p *project, e ecosystem, narrow bool) {
+	p.copyExample(e.lockFile)
+	if narrow {
+		p.replace(e.lockFile, e.narrow[0], e.narrow[1])
+	}
+	want := []string{"holdfast: testing", "release deletes another client's lock"}
+	for _, m := range regexp.MustCompile(`(?m)(at \S+:\d+ \S+|(?:SET|DEL) .*:\d+)$`).FindAllString(p.blocks("text")[0], -1) {
+		want = append(want, regexp.QuoteMeta(m))
+	}
+	if len(want) < 5 {
+		p.Fatalf("the page shows too few source lines: %q", want)
+	}
+	out := p.fails(p.command(0), append(want, `\[\[ATTACHMENT\|`)...)
+	if _, err := os.Stat(regexp.MustCompile(`ATTACHMENT\|(.*)\]\]`).FindStringSubmatch(out)[1]); err != nil {
+		p.Error(err)
+	}
+	if e.name == "python" || needs.Long() {
+		p.fails(regexp.MustCompile(`Replay: (.*)`).FindStringSubmatch(out)[1], "foreign-delete")
+	}
+	p.fix(e.lockFile, 0)
+	p.passes(p.command(0), "holdfast: testing")
+}
+
+func readTestdata(p *project, name string) string {
+	text, err := os.ReadFile("testdata/" + name)
+	p.must(err)
+	return string(text)
+}

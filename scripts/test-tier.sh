@@ -1,0 +1,30 @@
+#!/bin/sh
+# Runs the tests in files with one build tag. "go test -tags" alone would run the untagged tests again.
+# Usage: test-tier.sh TAG PACKAGES [GO TEST FLAG...]
+set -eu
+tag=$1
+patterns=$2
+shift 2
+go=${GO:-go}
+
+# shellcheck disable=SC2016,SC2086 # a Go template, and a list of packages
+files=$("$go" list -tags "$tag" -f '{{range .TestGoFiles}}{{$.Dir}}/{{.}}
+{{end}}{{range .XTestGoFiles}}{{$.Dir}}/{{.}}
+{{end}}' $patterns)
+tagged=$(printf '%s\n' "$files" | while IFS= read -r file; do
+	if [ -n "$file" ] && grep -q "^//go:build.* $tag\b" "$file"; then
+		printf '%s\n' ".${file#"$PWD"}"
+	fi
+done)
+if [ -z "$tagged" ]; then
+	echo "no test in $patterns has the tag $tag"
+	exit 0
+fi
+
+# shellcheck disable=SC2086 # the names of Go files have no spaces
+tests=$(sed -En 's/^func ((Test|Fuzz|Example)[[:alnum:]_]*)\(.*/\1/p' $tagged | sort -u | paste -sd '|' -)
+packages=$(printf '%s\n' "$tagged" | sed 's|/[^/]*$||' | sort -u)
+
+# The test cache does not know of the programs and servers that these tests start.
+# shellcheck disable=SC2086 # a list of packages
+exec "$go" test -tags "$tag" -vet=off -count=1 -timeout=60m -run "^($tests)\$" "$@" $packages
