@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -78,6 +79,42 @@ func ExampleTestWith() {
 			FailOn:   holdfast.SeverityAvailability,
 			Baseline: "testdata/accepted.json",
 		})
+	}
+}
+
+func ExampleExplore() {
+	// func TestOrderLockInDepth(t *testing.T)
+	_ = func(t *testing.T) {
+		holdfast.Explore(t, newOrderLock)
+	}
+}
+
+func ExampleExploreWith() {
+	// func TestOrderLockInDepth(t *testing.T)
+	_ = func(t *testing.T) {
+		holdfast.ExploreWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: newOrderLock, Exhaustive: true})
+	}
+}
+
+// Three workers try to send one invoice. It must not be sent twice, whichever request fails.
+func ExampleCheck() {
+	sendOnce := func(ctx context.Context, env holdfast.AppEnv) error {
+		ok, err := env.Redis.SetNX(ctx, "lock:invoice", rand.Text(), time.Hour).Result()
+		if err != nil || !ok {
+			return err
+		}
+		return env.Redis.SAdd(ctx, "senders", env.Worker).Err()
+	}
+	sentOnce := func(ctx context.Context, env holdfast.AppEnv) error {
+		n, err := env.Redis.SCard(ctx, "senders").Result()
+		if err == nil && n > 1 {
+			err = fmt.Errorf("%d workers sent the invoice", n)
+		}
+		return err
+	}
+	// func TestInvoice(t *testing.T)
+	_ = func(t *testing.T) {
+		holdfast.Check(t, holdfast.App{Worker: sendOnce, Invariant: sentOnce})
 	}
 }
 

@@ -1,4 +1,6 @@
-package holdfast_test
+//go:build integration
+
+package repo
 
 import (
 	"bufio"
@@ -6,39 +8,15 @@ import (
 	"encoding/json"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
-
-// inExample runs go test in the example module, as its owner would.
-func inExample(t *testing.T, args ...string) (out string, ok bool) {
-	t.Helper()
-	return goTest(t, "examples/orders", args...)
-}
-
-// goTest runs go test in a folder. To vet it is left to "make vet".
-func goTest(t *testing.T, dir string, args ...string) (out string, ok bool) {
-	t.Helper()
-	cmd := exec.Command("go", append([]string{"test", "-vet=off"}, args...)...)
-	cmd.Dir = dir
-	text, err := cmd.CombinedOutput()
-	if strings.Contains(string(text), "go mod tidy") {
-		t.Fatalf("examples/orders/go.mod is behind the module's: run go mod tidy in examples/orders\n%s", text)
-	}
-	return string(text), err == nil
-}
 
 // TestExamplePasses runs the locks of the example that have no bugs. A passing test still
 // prints its less severe findings and what it did not test.
 func TestExamplePasses(t *testing.T) {
-	race.Never(t, "the example is tested by a go test of its own")
 	out, ok := inExample(t, "-run", "^(TestLocker|TestReference)$", "-short") // no package, so that go test shows the output
 	if !ok {
 		t.Error("the locks do not pass")
@@ -47,19 +25,10 @@ func TestExamplePasses(t *testing.T) {
 		"\nAVAILABILITY  a failed ", "\nLIMIT         no renewal: ", "\nNOT TESTED    failover")
 }
 
-func wantAll(t *testing.T, text string, wanted ...string) {
-	t.Helper()
-	missing := slices.DeleteFunc(wanted, func(want string) bool { return strings.Contains(text, want) })
-	if len(missing) > 0 {
-		t.Errorf("%q missing in\n%.8000s", missing, text)
-	}
-}
-
 // TestExampleFails runs the buggy lock of the example. It must fail with the defect, its source
 // line, a schedule, a fix, a replay command and a report. The run must be reproducible although
 // the module does nothing to seed its randomness.
 func TestExampleFails(t *testing.T) {
-	race.Never(t, "the example is tested by a go test of its own")
 	dir := t.TempDir()
 	out, ok := inExample(t, "-run", "^TestBuggyLocker$/^(slow-work|partition-holder|calm)$", "-count=2", "-json", "-artifacts", "-outputdir", dir, ".")
 	if ok {
@@ -107,13 +76,7 @@ func TestExampleFails(t *testing.T) {
 // TestExampleExplores verifies that the search finds the key that a lost reply leaves behind,
 // that each cause is a subtest, and that GitHub gets a summary and an annotation.
 func TestExampleExplores(t *testing.T) {
-	race.Never(t, "the example is tested by a go test of its own")
-	needs.Slow(t, "a thousand runs")
 	summary := filepath.Join(t.TempDir(), "summary.md")
-	root, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
 	t.Setenv("GITHUB_ACTIONS", "true")
 	t.Setenv("GITHUB_STEP_SUMMARY", summary)
 	t.Setenv("GITHUB_WORKSPACE", root)

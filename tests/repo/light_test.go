@@ -1,4 +1,4 @@
-package holdfast_test
+package repo
 
 import (
 	"os/exec"
@@ -13,6 +13,7 @@ import (
 // program with its command line. Real servers, containers, databases and other people's
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestWhatPeopleImportIsLight(t *testing.T) {
+	enterRoot(t)
 	light(t, ".", 165, 20)
 	light(t, "./cli", 190, 23)
 }

@@ -1,4 +1,6 @@
-package holdfast_test
+//go:build integration
+
+package repo
 
 import (
 	"go/ast"
@@ -10,16 +12,12 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestOtherSystems checks the types of what people install and import, for systems on
 // which no test runs. To compile all of it would take minutes for each.
 func TestOtherSystems(t *testing.T) {
-	needs.Slow(t, "type-checks the module twice")
-	race.Never(t, "it reads every file")
+	enterRoot(t)
 	for _, system := range []string{"windows/amd64", "darwin/arm64"} {
 		t.Run(system, func(t *testing.T) {
 			for _, e := range typeErrors(t, system, "./cmd/holdfast", ".") {

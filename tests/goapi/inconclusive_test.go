@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
@@ -15,7 +16,7 @@ import (
 func TestHeadlineClaimsOnlyWhatRan(t *testing.T) {
 	const variable, partial = "HOLDFAST_HEADLINE_SCENARIOS", "left out by -run or -skip"
 	if list := os.Getenv(variable); list != "" {
-		TestWith(t, Config{Scenarios: filepath.SplitList(list), Seeds: 1, New: reference.New})
+		holdfast.TestWith(t, holdfast.Config{Scenarios: filepath.SplitList(list), Seeds: 1, New: reference.New})
 		return
 	}
 	race.Never(t, "it starts worker processes")

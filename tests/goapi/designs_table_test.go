@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 // design is the scripts of a lock. An empty one is that of the usual lock with SET NX PX. An empty
 // line separates scripts that are sent one after the other, for as long as they succeed.

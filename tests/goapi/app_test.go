@@ -1,4 +1,4 @@
-package holdfast_test
+package goapi
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -56,5 +57,9 @@ func TestCheckFailsWithTheSchedule(t *testing.T) {
 	if _, failed := errors.AsType[*exec.ExitError](err); !failed {
 		t.Errorf("the test does not fail: %v", err)
 	}
-	wantAll(t, string(out), "FAILED  TestCheck: 1 bug", "(acquires)", "app_test.go:25", "Invariant: 2 numbers were drawn, and the next is 1", "Replay: HOLDFAST_SEED=1 go test")
+	for _, want := range []string{"FAILED  TestCheck: 1 bug", "(acquires)", "app_test.go:26", "Invariant: 2 numbers were drawn, and the next is 1", "Replay: HOLDFAST_SEED=1 go test"} {
+		if !strings.Contains(string(out), want) {
+			t.Errorf("%q is missing in\n%s", want, out)
+		}
+	}
 }

@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
@@ -14,25 +15,26 @@ import (
 // polling asks every 10 ms until it is granted the lock.
 type polling struct{ *meddler }
 
-func (p polling) Acquire(ctx context.Context) (Lease, error) {
+func (p polling) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	for {
-		if lease, err := p.Lock.Acquire(ctx); !errors.Is(err, ErrNotObtained) || ctx.Err() != nil {
+		if lease, err := p.Lock.Acquire(ctx); !errors.Is(err, holdfast.ErrNotObtained) || ctx.Err() != nil {
 			return lease, err
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 }
 
-// TestLongRunsGetFewerSeeds, unless the configuration says how many.
+// TestLongRunsGetFewerSeeds verifies the default, and that Config.Seeds overrides it.
 func TestLongRunsGetFewerSeeds(t *testing.T) {
 	race.Never(t, "long runs")
+	all := int32(3)
 	if testing.Short() {
-		t.Skip("there is one seed")
+		all = 1
 	}
 	t.Setenv("HOLDFAST_IN_PROCESS", "1")
-	played := func(polls bool, seeds int) int32 {
+	countRuns := func(polls bool, seeds int) int32 {
 		var runs atomic.Int32
-		TestWith(t, Config{Scenarios: []string{"calm"}, Seeds: seeds, Renews: true, New: func(env Env) (Lock, error) {
+		holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"calm"}, Seeds: seeds, Renews: true, New: func(env holdfast.Env) (holdfast.Lock, error) {
 			if env.Client == "c1" {
 				runs.Add(1)
 			}
@@ -44,7 +46,7 @@ func TestLongRunsGetFewerSeeds(t *testing.T) {
 		}})
 		return runs.Load() - 1 // the probe
 	}
-	if short, long, asked := played(false, 0), played(true, 0), played(true, 3); short != 3 || long != 1 || asked != 3 {
+	if short, long, asked := countRuns(false, 0), countRuns(true, 0), countRuns(true, 3); short != all || long != 1 || asked != all {
 		t.Errorf("%d short runs, %d long ones, and %d where three were asked for", short, long, asked)
 	}
 }

@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/campaign/explore"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
@@ -24,8 +25,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-func withScripts(take, give string) func(Env) (Lock, error) {
-	return func(env Env) (Lock, error) {
+func withScripts(take, give string) func(holdfast.Env) (holdfast.Lock, error) {
+	return func(env holdfast.Env) (holdfast.Lock, error) {
 		options := env.Nodes[0].Options()
 		options.MaxRetries = -1
 		return &scripted{client: redis.NewClient(options), env: env, take: []string{take}, give: []string{give}}, nil
@@ -52,18 +53,18 @@ func TestDeclarations(t *testing.T) {
 redis.call("SET", "seen:" .. KEYS[1] .. ARGV[1], ARGV[1], "PX", ARGV[2] * 3) return 1`
 	for _, tt := range []struct {
 		name, scenario string
-		config         Config
+		config         holdfast.Config
 		has, hasNot    string
 	}{
-		{"release that does nothing", "calm", Config{New: withScripts(setNX, "return 1")}, "linearizability: refused-free", ""},
-		{"minimum hold", "calm", Config{New: withScripts(setNX, keepMine), MinHold: half}, "", ":"},
-		{"longer than declared", "calm", Config{New: withScripts(setNX, keepMine), MinHold: half / 2}, "linearizability: refused-free", ""},
-		{"shorter than declared", "calm", Config{New: withScripts(setNX, delMine), MinHold: half}, "linearizability: held-too-short", ""},
-		{"undeclared silent release", "slow-work", Config{New: withScripts(setNX, silent)}, "answers:", ""},
-		{"silent release", "slow-work", Config{New: withScripts(setNX, silent), SilentRelease: true}, "exclusion: overrun", "answers:"},
-		{"undeclared key without the name", "slow-work", Config{New: withScripts(fixed(setNX), fixed(del))}, "", "ownership:"},
-		{"key without the name", "slow-work", Config{New: withScripts(fixed(setNX), fixed(del)), Keys: []string{"cron"}}, "ownership: foreign-delete", ""},
-		{"key beside others", "calm", Config{New: withScripts(noted, delMine), Keys: []string{"lock:$NAME"}}, "", ":"},
+		{"release that does nothing", "calm", holdfast.Config{New: withScripts(setNX, "return 1")}, "linearizability: refused-free", ""},
+		{"minimum hold", "calm", holdfast.Config{New: withScripts(setNX, keepMine), MinHold: half}, "", ":"},
+		{"longer than declared", "calm", holdfast.Config{New: withScripts(setNX, keepMine), MinHold: half / 2}, "linearizability: refused-free", ""},
+		{"shorter than declared", "calm", holdfast.Config{New: withScripts(setNX, delMine), MinHold: half}, "linearizability: held-too-short", ""},
+		{"undeclared silent release", "slow-work", holdfast.Config{New: withScripts(setNX, silent)}, "answers:", ""},
+		{"silent release", "slow-work", holdfast.Config{New: withScripts(setNX, silent), SilentRelease: true}, "exclusion: overrun", "answers:"},
+		{"undeclared key without the name", "slow-work", holdfast.Config{New: withScripts(fixed(setNX), fixed(del))}, "", "ownership:"},
+		{"key without the name", "slow-work", holdfast.Config{New: withScripts(fixed(setNX), fixed(del)), Keys: []string{"cron"}}, "ownership: foreign-delete", ""},
+		{"key beside others", "calm", holdfast.Config{New: withScripts(noted, delMine), Keys: []string{"lock:$NAME"}}, "", ":"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			run, _ := runOnce(t, tt.config, tt.scenario)
@@ -85,7 +86,7 @@ redis.call("SET", "seen:" .. KEYS[1] .. ARGV[1], ARGV[1], "PX", ARGV[2] * 3) ret
 
 func TestWrongDeclarationsAreUnknown(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	for want, c := range map[string]Config{
+	for want, c := range map[string]holdfast.Config{
 		`was granted with ["lock:orders"]`: {Keys: []string{"locks:$NAME"}},
 		"use a longer TTL":                 {MinHold: time.Minute},
 		"Config.MinHold, or min_hold: 5s":  {New: withScripts(setNX, keepMine)},
@@ -106,13 +107,13 @@ func TestDeclaredLockPassesTheSuite(t *testing.T) {
 	needs.Slow(t, "a whole suite with its search")
 	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
 	race.Never(t, "many simulated runs")
-	TestWith(t, Config{Suite: SuiteAuto, New: withScripts(fixed(setNX), fixed(keepMine)), MinHold: 5 * time.Second, Keys: []string{"cron"}, Seeds: 1})
+	holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: withScripts(fixed(setNX), fixed(keepMine)), MinHold: 5 * time.Second, Keys: []string{"cron"}, Seeds: 1})
 }
 
 // The fault search also uses shorter TTLs than the scenarios.
 func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
 	race.Never(t, "many simulated runs")
-	lock, _, err := Config{New: withScripts(expiringAfter("10000"), delMine)}.Look()
+	lock, _, err := holdfast.Config{New: withScripts(expiringAfter("10000"), delMine)}.Look()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +122,7 @@ func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	for _, g := range found.Groups {
-		if g.Severity == SeverityBug {
+		if g.Severity == holdfast.SeverityBug {
 			t.Errorf("accused of %s: %s", g.Check, g.Kind)
 		}
 	}
@@ -131,22 +132,22 @@ func TestLockWithAFixedTTLPassesTheSuite(t *testing.T) {
 	needs.Slow(t, "a whole suite with its search")
 	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
 	race.Never(t, "many simulated runs")
-	TestWith(t, Config{Suite: SuiteAuto, New: withScripts(expiringAfter("30000"), delMine), FixedTTL: 30 * time.Second, Seeds: 1, Exhaustive: true})
+	holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: withScripts(expiringAfter("30000"), delMine), FixedTTL: 30 * time.Second, Seeds: 1, Exhaustive: true})
 }
 
 // withoutUntil hides the end of a lock's leases.
 type withoutUntil struct {
-	Lock
+	holdfast.Lock
 	io.Closer
 }
 
-func (l withoutUntil) Acquire(ctx context.Context) (Lease, error) {
+func (l withoutUntil) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	lease, err := l.Lock.Acquire(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return struct {
-		Lease
+		holdfast.Lease
 		impl.Fencer
 		impl.LossNotifier
 	}{lease, lease.(impl.Fencer), lease.(impl.LossNotifier)}, nil
@@ -154,7 +155,7 @@ func (l withoutUntil) Acquire(ctx context.Context) (Lease, error) {
 
 func TestRefusedLateWritePasses(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	TestWith(t, Config{Scenarios: []string{"kleppmann-fencing"}, Seeds: 1, New: func(env Env) (Lock, error) {
+	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"kleppmann-fencing"}, Seeds: 1, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		lock, err := reference.New(env)
 		if err != nil {
 			return nil, err
@@ -165,7 +166,7 @@ func TestRefusedLateWritePasses(t *testing.T) {
 
 func TestLockThatNeverReachesAKeyIsUnknown(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	lock := Config{New: meddling(reference.New, func(ctx context.Context, env Env) error {
+	lock := holdfast.Config{New: meddling(reference.New, func(ctx context.Context, env holdfast.Env) error {
 		client := redis.NewClient(env.Nodes[0].Options())
 		defer client.Close()
 		return client.Do(ctx, "SENTINEL", "masters").Err()
@@ -188,7 +189,7 @@ type unsubscribe struct{ *redis.PubSub }
 
 func (u unsubscribe) Release(context.Context) error { return u.Close() }
 
-func (l subscription) Acquire(ctx context.Context) (Lease, error) {
+func (l subscription) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	sub := l.Subscribe(ctx, l.name)
 	_, err := sub.Receive(ctx)
 	if err == nil {
@@ -197,15 +198,15 @@ func (l subscription) Acquire(ctx context.Context) (Lease, error) {
 			return unsubscribe{sub}, nil
 		}
 	}
-	return nil, errors.Join(cmp.Or(err, ErrNotObtained), sub.Close())
+	return nil, errors.Join(cmp.Or(err, holdfast.ErrNotObtained), sub.Close())
 }
 
 func TestLockThatIsASubscription(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	c := Config{SilentRelease: true, New: func(env Env) (Lock, error) {
+	c := holdfast.Config{SilentRelease: true, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return subscription{redis.NewClient(env.Nodes[0].Options()), env.Name}, nil
 	}}
-	for scenario, want := range map[string]Severity{"calm": "", "holder-dies": "", "renewal-blip": SeverityLimit} {
+	for scenario, want := range map[string]holdfast.Severity{"calm": "", "holder-dies": "", "renewal-blip": holdfast.SeverityLimit} {
 		if run, _ := runOnce(t, c, scenario); run.Severity != want || run.Error != "" {
 			t.Errorf("%s: got %q %s, want %q: %q", scenario, run.Severity, run.Error, want, run.Mismatches)
 		}
@@ -223,7 +224,7 @@ func TestSentClockIsRecognized(t *testing.T) {
 		"server's time": {func(ctx context.Context, r *redis.Client) any { return r.Time(ctx).Val().UnixMilli() }, ""},
 		"other number":  {func(context.Context, *redis.Client) any { return 123456789012 }, ""},
 	} {
-		lock, _, err := Config{New: meddling(reference.New, func(ctx context.Context, env Env) error {
+		lock, _, err := holdfast.Config{New: meddling(reference.New, func(ctx context.Context, env holdfast.Env) error {
 			client := redis.NewClient(env.Nodes[0].Options())
 			defer client.Close()
 			return client.Do(ctx, "ZADD", "waiters", c.value(ctx, client), env.Client).Err()
@@ -238,7 +239,7 @@ func TestSentClockIsRecognized(t *testing.T) {
 func TestSearchReportsThatItSawNoKey(t *testing.T) {
 	race.Never(t, "many simulated runs")
 	for want, keys := range map[bool][]string{true: nil, false: {"cron"}} {
-		lock, _, err := Config{New: withScripts(fixed(setNX), fixed(delMine)), Keys: keys}.Look()
+		lock, _, err := holdfast.Config{New: withScripts(fixed(setNX), fixed(delMine)), Keys: keys}.Look()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/pubsub"
@@ -62,11 +63,11 @@ func askScript(script string, declare bool) func(context.Context, *odd, string) 
 	}
 }
 
-func (l *odd) Acquire(ctx context.Context) (Lease, error) {
+func (l *odd) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	token := l.token()
 	got, err := l.ask(ctx, l, token)
 	if err == nil && !got {
-		err = ErrNotObtained
+		err = holdfast.ErrNotObtained
 	}
 	return oddLease{l, token}, err
 }
@@ -81,7 +82,7 @@ type oddLease struct {
 func (l oddLease) Release(ctx context.Context) error {
 	n, err := l.client.Eval(ctx, give, []string{l.key}, l.token).Int()
 	if err == nil && n == 0 {
-		err = ErrNotHeld
+		err = holdfast.ErrNotHeld
 	}
 	return err
 }
@@ -90,7 +91,7 @@ func (l oddLease) Release(ctx context.Context) error {
 // taken as one by their majority.
 type five []*odd
 
-func (all five) Acquire(ctx context.Context) (Lease, error) {
+func (all five) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	began := time.Now()
 	var votes oddLeases
 	for _, l := range all {
@@ -101,7 +102,7 @@ func (all five) Acquire(ctx context.Context) (Lease, error) {
 	if len(votes) > len(all)/2 && time.Since(began) < all[0].ttl/2 {
 		return votes, nil
 	}
-	return nil, errors.Join(ErrNotObtained, votes.Release(context.WithoutCancel(ctx)))
+	return nil, errors.Join(holdfast.ErrNotObtained, votes.Release(context.WithoutCancel(ctx)))
 }
 
 func (all five) Close() error {
@@ -112,7 +113,7 @@ func (all five) Close() error {
 	return errors.Join(errs...)
 }
 
-type oddLeases []Lease
+type oddLeases []holdfast.Lease
 
 func (all oddLeases) Release(ctx context.Context) error {
 	for _, l := range all {
@@ -127,9 +128,9 @@ func word() string   { return fmt.Sprintf("token-%x", rand.Int64()) }
 // local is no Redis lock at all.
 type local struct{ held *sync.Mutex }
 
-func (l local) Acquire(context.Context) (Lease, error) {
+func (l local) Acquire(context.Context) (holdfast.Lease, error) {
 	if !l.held.TryLock() {
-		return nil, ErrNotObtained
+		return nil, holdfast.ErrNotObtained
 	}
 	return l, nil
 }
@@ -140,17 +141,17 @@ func (l local) Release(context.Context) error { l.held.Unlock(); return nil }
 // that never asks a server is.
 func TestOddLocks(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	plain := func(env Env) string { return "odd:" + env.Name }
-	hashed := func(env Env) string { return fmt.Sprintf("odd:%x", sha1.Sum([]byte(env.Name))) }
-	build := func(key func(Env) string, token func() string, ask func(context.Context, *odd, string) (bool, error)) func(Env) (Lock, error) {
-		return func(env Env) (Lock, error) {
+	plain := func(env holdfast.Env) string { return "odd:" + env.Name }
+	hashed := func(env holdfast.Env) string { return fmt.Sprintf("odd:%x", sha1.Sum([]byte(env.Name))) }
+	build := func(key func(holdfast.Env) string, token func() string, ask func(context.Context, *odd, string) (bool, error)) func(holdfast.Env) (holdfast.Lock, error) {
+		return func(env holdfast.Env) (holdfast.Lock, error) {
 			return &odd{client: redis.NewClient(env.Nodes[0].Options()), key: key(env), ttl: env.TTL, token: token, ask: ask}, nil
 		}
 	}
 	var mu sync.Mutex
 	for _, tt := range []struct {
 		name string
-		new  func(Env) (Lock, error)
+		new  func(holdfast.Env) (holdfast.Lock, error)
 		want map[string]string // by scenario: each violation as check and kind
 	}{
 		{"tokens that are words", build(plain, word, askSet), nil},
@@ -161,7 +162,7 @@ func TestOddLocks(t *testing.T) {
 		{"a key without the lock's name", build(hashed, word, askSet), nil},
 		{"a note beside its key", build(plain, word, askScript(askNoted, true)), nil},
 		{"a key that stays", build(plain, word, askScript(askKept, true)), nil},
-		{"no Redis", func(Env) (Lock, error) { return local{&mu}, nil }, map[string]string{"calm": "[lease: never-there]"}},
+		{"no Redis", func(holdfast.Env) (holdfast.Lock, error) { return local{&mu}, nil }, map[string]string{"calm": "[lease: never-there]"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			for scenario, usual := range map[string]string{"calm": "[]", "slow-work": "[exclusion: overrun updates: lost-update]"} {
@@ -172,7 +173,7 @@ func TestOddLocks(t *testing.T) {
 				if !ok {
 					want = usual
 				}
-				if got := fmt.Sprint(violations(t, Config{Scenarios: []string{scenario}, New: tt.new})); got != want {
+				if got := fmt.Sprint(violations(t, holdfast.Config{Scenarios: []string{scenario}, New: tt.new})); got != want {
 					t.Errorf("%s: %s, want %s", scenario, got, want)
 				}
 			}
@@ -183,7 +184,7 @@ func TestOddLocks(t *testing.T) {
 // TestFiveLocksAsOne: a quorum need not have one key or one token.
 func TestFiveLocksAsOne(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	onEach := func(env Env) (Lock, error) {
+	onEach := func(env holdfast.Env) (holdfast.Lock, error) {
 		var all five
 		for _, n := range env.Nodes {
 			o := n.Options()
@@ -193,13 +194,13 @@ func TestFiveLocksAsOne(t *testing.T) {
 		return all, nil
 	}
 	for scenario, want := range map[string]string{"calm": "[]", "partition-minority": "[]", "slow-work": "[exclusion: overrun updates: lost-update]"} {
-		if got := fmt.Sprint(violations(t, Config{Scenarios: []string{scenario}, New: onEach, Quorum: true})); got != want {
+		if got := fmt.Sprint(violations(t, holdfast.Config{Scenarios: []string{scenario}, New: onEach, Quorum: true})); got != want {
 			t.Errorf("%s: %s, want %s", scenario, got, want)
 		}
 	}
 }
 
-func violations(t *testing.T, config Config) []string {
+func violations(t *testing.T, config holdfast.Config) []string {
 	t.Helper()
 	run, _ := runOnce(t, config, config.Scenarios[0])
 	var out []string
@@ -220,7 +221,7 @@ func TestLocksThatTellEachOther(t *testing.T) {
 	for name, build := range map[string]impl.New{"transaction": transaction.New, "signal": signal.New, "pubsub": pubsub.New} {
 		for _, scenario := range scenarios.LeaseSuite() {
 			t.Run(name+"/"+scenario, func(t *testing.T) {
-				if got := violations(t, Config{Scenarios: []string{scenario}, New: build}); len(got) != 0 {
+				if got := violations(t, holdfast.Config{Scenarios: []string{scenario}, New: build}); len(got) != 0 {
 					t.Errorf("accused of %v", got)
 				}
 			})

@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"context"
@@ -17,6 +17,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
@@ -40,20 +41,20 @@ type usual struct {
 }
 
 // meddling is a lock with something done before each acquire.
-func meddling(build impl.New, before func(context.Context, Env) error) func(Env) (Lock, error) {
-	return func(env Env) (Lock, error) {
+func meddling(build impl.New, before func(context.Context, holdfast.Env) error) func(holdfast.Env) (holdfast.Lock, error) {
+	return func(env holdfast.Env) (holdfast.Lock, error) {
 		lock, err := build(env)
 		return &meddler{Lock: lock, env: env, before: before}, err
 	}
 }
 
 type meddler struct {
-	Lock
-	env    Env
-	before func(context.Context, Env) error
+	holdfast.Lock
+	env    holdfast.Env
+	before func(context.Context, holdfast.Env) error
 }
 
-func (m *meddler) Acquire(ctx context.Context) (Lease, error) {
+func (m *meddler) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	if err := m.before(ctx, m.env); err != nil {
 		return nil, err
 	}
@@ -62,11 +63,13 @@ func (m *meddler) Acquire(ctx context.Context) (Lease, error) {
 
 func (m *meddler) Close() error { return m.Lock.(io.Closer).Close() }
 
-func untidy(env Env) (Lock, error) { return mistaken.New(env, mistaken.Mistakes{NoCleanUp: true}) }
+func untidy(env holdfast.Env) (holdfast.Lock, error) {
+	return mistaken.New(env, mistaken.Mistakes{NoCleanUp: true})
+}
 
 type mute struct{}
 
-func (mute) Acquire(context.Context) (Lease, error) { return nil, nil }
+func (mute) Acquire(context.Context) (holdfast.Lease, error) { return nil, nil }
 
 // What a package has for all its locks.
 var (
@@ -92,9 +95,9 @@ func waitOn(c <-chan struct{}) error {
 var gentle = []string{"calm", "slow-links"}
 
 // runsScript runs a script by its hash before each acquire, and loads it when once does.
-func runsScript(once func(load func())) func(Env) (Lock, error) {
+func runsScript(once func(load func())) func(holdfast.Env) (holdfast.Lock, error) {
 	script := redis.NewScript("return 1")
-	return meddling(basic.New, func(ctx context.Context, env Env) error {
+	return meddling(basic.New, func(ctx context.Context, env holdfast.Env) error {
 		c := redis.NewClient(env.Nodes[0].Options())
 		defer c.Close()
 		once(func() { script.Load(ctx, c) })
@@ -104,24 +107,30 @@ func runsScript(once func(load func())) func(Env) (Lock, error) {
 
 var usuals = []usual{
 	{
-		name:   "a script that is loaded once per process",
-		test:   func(t *testing.T) { TestWith(t, Config{Scenarios: gentle, New: runsScript(loaded.Do)}) },
+		name: "a script that is loaded once per process",
+		test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: runsScript(loaded.Do)})
+		},
 		passes: true,
 	},
 	{
 		name: "a script that is never loaded",
-		test: func(t *testing.T) { TestWith(t, Config{Scenarios: gentle, New: runsScript(func(func()) {})}) },
+		test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: runsScript(func(func()) {})})
+		},
 		says: []string{"UNKNOWN", "NOSCRIPT"},
 	},
 	{
 		name: "another store without real servers",
-		test: func(t *testing.T) { TestWith(t, Config{Suite: SuiteAuto, New: basic.New, Store: "etcd"}) },
+		test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: basic.New, Store: "etcd"})
+		},
 		says: []string{"set Config.Servers to servers.Real()"}, never: []string{"VIOLATION"},
 	},
 	{
 		name: "an end that moves on without a renewal",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: []string{"pause-at-work"}, New: func(env Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"pause-at-work"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
 				return mistaken.New(env, mistaken.Mistakes{FlagOnly: true})
 			}})
 		},
@@ -129,13 +138,13 @@ var usuals = []usual{
 	},
 	{
 		name: "nothing is cleaned up",
-		test: func(t *testing.T) { Test(t, SuiteLease, untidy) },
+		test: func(t *testing.T) { holdfast.Test(t, holdfast.SuiteLease, untidy) },
 		says: []string{"orphans: orphan"},
 	},
 	{
 		name: "and cannot be by an owner that is a connection",
 		test: func(t *testing.T) {
-			Test(t, SuiteLease, func(env Env) (Lock, error) {
+			holdfast.Test(t, holdfast.SuiteLease, func(env holdfast.Env) (holdfast.Lock, error) {
 				c := env.Nodes[0].Client(env.Nodes[0].Options())
 				defer c.Close()
 				c.ClientID(env.Context)
@@ -147,14 +156,16 @@ var usuals = []usual{
 	{
 		name: "a lost key is told at the end of the lease",
 		test: func(t *testing.T) {
-			Test(t, SuiteLease, func(env Env) (Lock, error) { return mistaken.New(env, mistaken.Mistakes{RefusalIsAnError: true}) })
+			holdfast.Test(t, holdfast.SuiteLease, func(env holdfast.Env) (holdfast.Lock, error) {
+				return mistaken.New(env, mistaken.Mistakes{RefusalIsAnError: true})
+			})
 		},
 		passes: true,
 	},
 	{
 		name: "a loss notice, and no renewal",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: []string{"slow-work"}, New: func(env Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
 				lock, err := basic.New(env)
 				return neverTelling{lock}, err
 			}})
@@ -165,14 +176,14 @@ var usuals = []usual{
 		name: "a baseline in a folder that is not there",
 		test: func(t *testing.T) {
 			t.Setenv("HOLDFAST_ACCEPT", "1")
-			TestWith(t, Config{Scenarios: []string{"slow-work"}, New: basic.New, Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json")})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New, Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json")})
 		},
 		passes: true,
 		says:   []string{"accepted.json: findings accepted: 1, new: 1"},
 	},
 	{
 		name:   "a sound lease passes auto, and its limits are printed",
-		test:   func(t *testing.T) { Test(t, SuiteAuto, redislock.New) },
+		test:   func(t *testing.T) { holdfast.Test(t, holdfast.SuiteAuto, redislock.New) },
 		passes: true,
 		says:   []string{"PASSED  no bugs found", "AVAILABILITY  a failed acquire leaves the lock taken", "LIMIT         no renewal", "NOT TESTED    failover", "--- PASS: TestUsual/slow-work"},
 		never:  []string{"VIOLATION", "SKIP"},
@@ -180,7 +191,7 @@ var usuals = []usual{
 	{
 		name: "FailOn raises the threshold",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: []string{"slow-work"}, FailOn: SeverityAvailability, New: basic.New})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, FailOn: holdfast.SeverityAvailability, New: basic.New})
 		},
 		passes: true,
 		says:   []string{"LIMIT         no renewal"},
@@ -188,38 +199,44 @@ var usuals = []usual{
 	{
 		name: "FailOn lowers the threshold",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Suite: SuiteAuto, Seeds: 1, FailOn: SeverityAvailability, New: redislock.New})
+			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, Seeds: 1, FailOn: holdfast.SeverityAvailability, New: redislock.New})
 		},
 		says: []string{"AVAILABILITY  a failed acquire leaves the lock taken", "VIOLATION orphans: orphan", "--- PASS: TestUsual/slow-work"},
 	},
 	{
 		name: "an unknown severity",
-		test: func(t *testing.T) { TestWith(t, Config{Suite: SuiteAuto, FailOn: "bugs", New: basic.New}) },
+		test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, FailOn: "bugs", New: basic.New})
+		},
 		says: []string{`Config.FailOn is "bugs": use one of ["bug" "availability" "limit"]`},
 	},
 	{
 		name: "a hundred permits",
 		test: func(t *testing.T) {
-			Test(t, SuiteLease, func(env Env) (Lock, error) { return semaphore.NewWithSettings(env, semaphore.Settings{Permits: 100}) })
+			holdfast.Test(t, holdfast.SuiteLease, func(env holdfast.Env) (holdfast.Lock, error) {
+				return semaphore.NewWithSettings(env, semaphore.Settings{Permits: 100})
+			})
 		},
 		says: []string{"100 permits", "at most 29"}, never: []string{"RUN FAILED"},
 	},
 	{
 		name: "nil for no",
-		test: func(t *testing.T) { Test(t, SuiteLease, func(Env) (Lock, error) { return mute{}, nil }) },
+		test: func(t *testing.T) {
+			holdfast.Test(t, holdfast.SuiteLease, func(holdfast.Env) (holdfast.Lock, error) { return mute{}, nil })
+		},
 		says: []string{"neither a lease nor an error"}, never: []string{"goroutine"},
 	},
 	{
 		name: "an object as the owner",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: []string{"shared-lock-object"}, Reentrant: true, New: reentrant.New})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"shared-lock-object"}, Reentrant: true, New: reentrant.New})
 		},
 		says: []string{"two threads that share a lock object"},
 	},
 	{
 		name: "a lease by the time of day",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: []string{"client-clock-back"}, New: func(env Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"client-clock-back"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
 				return mistaken.New(env, mistaken.Mistakes{TimeOfDay: true})
 			}})
 		},
@@ -228,7 +245,7 @@ var usuals = []usual{
 	{
 		name: "a channel of the package",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, Env) error { return waitOn(closing) })})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, holdfast.Env) error { return waitOn(closing) })})
 		},
 		says:  []string{"usual_test.go:", "waits on a channel that was created outside the run: create it in New, or derive it from env.Context"},
 		never: []string{"hang", "panic"},
@@ -236,7 +253,7 @@ var usuals = []usual{
 	{
 		name: "a channel that the first run makes",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, Env) error {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, holdfast.Env) error {
 				lazily.Do(func() { lazy = make(chan struct{}) })
 				return waitOn(lazy)
 			})})
@@ -247,14 +264,14 @@ var usuals = []usual{
 		name: "the test's context",
 		test: func(t *testing.T) {
 			ctx := t.Context()
-			TestWith(t, Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, Env) error { return waitOn(ctx.Done()) })})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, holdfast.Env) error { return waitOn(ctx.Done()) })})
 		},
 		passes: true,
 	},
 	{
 		name: "the client's context",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: meddling(reference.New, func(_ context.Context, env Env) error { return waitOn(env.Context.Done()) })})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(reference.New, func(_ context.Context, env holdfast.Env) error { return waitOn(env.Context.Done()) })})
 		},
 		passes: true,
 	},
@@ -268,7 +285,7 @@ var usuals = []usual{
 					}
 				}()
 			})
-			TestWith(t, Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, Env) error {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, holdfast.Env) error {
 				answer := make(chan struct{})
 				asked <- answer
 				<-answer
@@ -281,7 +298,7 @@ var usuals = []usual{
 	{
 		name: "t.Fatal in New",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: func(Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(holdfast.Env) (holdfast.Lock, error) {
 				t.Fatal("no config file")
 				return nil, nil
 			}})
@@ -294,7 +311,7 @@ var usuals = []usual{
 		test: func(t *testing.T) {
 			for _, u := range unruly.All() {
 				if u.Name == "panics-in-background" {
-					TestWith(t, Config{Scenarios: []string{"calm", "node-refuses", "slow-links"}, New: u.New})
+					holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"calm", "node-refuses", "slow-links"}, New: u.New})
 				}
 			}
 		},
@@ -307,16 +324,16 @@ var usuals = []usual{
 		name: "an exit",
 		test: func(t *testing.T) {
 			t.Run("exits", func(t *testing.T) {
-				TestWith(t, Config{Scenarios: gentle, New: meddling(basic.New, func(context.Context, Env) error { os.Exit(3); return nil })})
+				holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(basic.New, func(context.Context, holdfast.Env) error { os.Exit(3); return nil })})
 			})
-			TestWith(t, Config{Scenarios: gentle, New: basic.New})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: basic.New})
 		},
 		says: []string{"--- FAIL: TestUsual/exits", "The lock ended the process with exit status 3", "--- PASS: TestUsual/calm"},
 	},
 	{
 		name: "a lease that ends with its context",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: func(env Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(env holdfast.Env) (holdfast.Lock, error) {
 				lock, err := basic.New(env)
 				return bound{lock}, err
 			}})
@@ -326,7 +343,7 @@ var usuals = []usual{
 	{
 		name: "a lease that says that it ends with its context",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: func(env Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(env holdfast.Env) (holdfast.Lock, error) {
 				lock, err := basic.New(env)
 				return telling{lock}, err
 			}})
@@ -337,7 +354,7 @@ var usuals = []usual{
 		name: "printing",
 		test: func(t *testing.T) {
 			fmt.Println("before")
-			TestWith(t, Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, Env) error { fmt.Println("I am asked"); return nil })})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: meddling(reference.New, func(context.Context, holdfast.Env) error { fmt.Println("I am asked"); return nil })})
 		},
 		passes: true,
 		says:   []string{"I am asked"},
@@ -346,7 +363,7 @@ var usuals = []usual{
 	{
 		name: "a variable of the environment",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: gentle, New: func(env Env) (Lock, error) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(env holdfast.Env) (holdfast.Lock, error) {
 				_ = os.Getenv("HOLDFAST_OF_THE_LOCK")
 				return reference.New(env)
 			}})
@@ -359,20 +376,20 @@ var usuals = []usual{
 		test: func(t *testing.T) {
 			for _, name := range []string{"one", "two (2)", "two (2)"} {
 				t.Run(name, func(t *testing.T) {
-					TestWith(t, Config{Scenarios: gentle, New: reference.New})
-					TestWith(t, Config{Scenarios: []string{"slow-work"}, New: basic.New})
+					holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: reference.New})
+					holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New})
 				})
 			}
 		},
 		says: []string{
 			"--- PASS: TestUsual/one/calm", "--- FAIL: TestUsual/one/slow-work", "--- FAIL: TestUsual/two_(2)#01/slow-work",
-			`HOLDFAST_SEED=1 go test -run '^TestUsual$/^two_\(2\)#01$/^slow-work$' -v -artifacts github.com/holdfast-io/holdfast`,
+			`HOLDFAST_SEED=1 go test -run '^TestUsual$/^two_\(2\)#01$/^slow-work$' -v -artifacts github.com/holdfast-io/holdfast/tests/goapi`,
 		},
 	},
 	{
 		name: "math/rand/v2",
 		test: func(t *testing.T) {
-			TestWith(t, Config{Scenarios: []string{"slow-work"}, New: meddling(basic.New, func(context.Context, Env) error {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: meddling(basic.New, func(context.Context, holdfast.Env) error {
 				time.Sleep(rand.N(100 * time.Millisecond))
 				return nil
 			})})
@@ -382,9 +399,9 @@ var usuals = []usual{
 }
 
 // bound is a lock whose leases go when the context of Acquire does, and tell nobody.
-type bound struct{ Lock }
+type bound struct{ holdfast.Lock }
 
-func (b bound) Acquire(ctx context.Context) (Lease, error) {
+func (b bound) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	lease, err := b.Lock.Acquire(ctx)
 	if err == nil {
 		context.AfterFunc(ctx, func() { _ = lease.Release(context.WithoutCancel(ctx)) })
@@ -393,23 +410,23 @@ func (b bound) Acquire(ctx context.Context) (Lease, error) {
 }
 
 // telling is the same, and its leases tell.
-type telling struct{ Lock }
+type telling struct{ holdfast.Lock }
 
-func (b telling) Acquire(ctx context.Context) (Lease, error) {
+func (b telling) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	lease, err := b.Lock.Acquire(ctx)
 	return tellingLease{lease, ctx}, err
 }
 
 // neverTelling has leases whose notice never comes.
-type neverTelling struct{ Lock }
+type neverTelling struct{ holdfast.Lock }
 
-func (b neverTelling) Acquire(ctx context.Context) (Lease, error) {
+func (b neverTelling) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	lease, err := b.Lock.Acquire(ctx)
 	return tellingLease{lease, context.Background()}, err
 }
 
 type tellingLease struct {
-	Lease
+	holdfast.Lease
 	ctx context.Context
 }
 

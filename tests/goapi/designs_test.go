@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
@@ -17,10 +18,10 @@ import (
 type designLock struct {
 	*scripted
 	extend []string
-	wrap   func(extendingLease) Lease
+	wrap   func(extendingLease) holdfast.Lease
 }
 
-func (l designLock) Acquire(ctx context.Context) (Lease, error) {
+func (l designLock) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	lease, err := l.scripted.Acquire(ctx)
 	if err != nil {
 		return nil, err
@@ -36,7 +37,7 @@ type extendingLease struct {
 func (l extendingLease) Extend(ctx context.Context) error {
 	held, err := l.run(ctx, l.token, l.extend)
 	if err == nil && !held {
-		return ErrNotHeld
+		return holdfast.ErrNotHeld
 	}
 	return err
 }
@@ -47,14 +48,14 @@ type renewingLease struct {
 	stop func()
 }
 
-func renewing(l extendingLease) Lease {
+func renewing(l extendingLease) holdfast.Lease {
 	ctx, stop := context.WithCancel(l.env.Context)
 	go func() {
 		for pause := l.env.TTL / 3; wait.For(ctx, pause) == nil; {
 			attempt, cancel := context.WithTimeout(ctx, l.env.TTL/10)
 			err := l.Extend(attempt)
 			cancel()
-			if err == ErrNotHeld {
+			if err == holdfast.ErrNotHeld {
 				return
 			}
 			pause = l.env.TTL / 3
@@ -75,23 +76,23 @@ func (l renewingLease) Release(ctx context.Context) error {
 type usage struct {
 	name           string
 	waits, resends bool
-	wrap           func(extendingLease) Lease
+	wrap           func(extendingLease) holdfast.Lease
 }
 
 var usages = []usage{
-	{name: "tries once", wrap: func(l extendingLease) Lease { return l.scriptedLease }},
-	{name: "waits and extends", waits: true, resends: true, wrap: func(l extendingLease) Lease { return l }},
+	{name: "tries once", wrap: func(l extendingLease) holdfast.Lease { return l.scriptedLease }},
+	{name: "waits and extends", waits: true, resends: true, wrap: func(l extendingLease) holdfast.Lease { return l }},
 	{name: "renews", resends: true, wrap: renewing},
 }
 
-func (d design) build(u usage) func(Env) (Lock, error) {
+func (d design) build(u usage) func(holdfast.Env) (holdfast.Lock, error) {
 	script := func(own, usual string) (all []string) {
 		for part := range strings.SplitSeq(cmp.Or(own, usual), "\n\n") {
 			all = append(all, prelude+part)
 		}
 		return all
 	}
-	return func(env Env) (Lock, error) {
+	return func(env holdfast.Env) (holdfast.Lock, error) {
 		options := env.Nodes[0].Options()
 		if !u.resends {
 			options.MaxRetries = -1
@@ -111,7 +112,9 @@ func TestSoundDesignsAreNotAccused(t *testing.T) {
 	for i, d := range soundDesigns {
 		for n, u := range usages {
 			if needs.Long() || i%2 == 0 && n == i%len(usages) {
-				t.Run(d.name+", "+u.name, func(t *testing.T) { TestWith(t, Config{Suite: SuiteAuto, New: d.build(u), Seeds: 1}) })
+				t.Run(d.name+", "+u.name, func(t *testing.T) {
+					holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: d.build(u), Seeds: 1})
+				})
 			}
 		}
 	}

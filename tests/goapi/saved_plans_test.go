@@ -1,4 +1,6 @@
-package holdfast
+//go:build integration
+
+package goapi
 
 import (
 	"os"
@@ -8,26 +10,23 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // savingVariable makes TestFailingPlansAreSaved test a lock, which is "buggy" or "fixed".
 const savingVariable = "HOLDFAST_SAVING"
 
-var replayPattern = regexp.MustCompile(`Replay: HOLDFAST_SEED=1 go test -run '(.*/\^saved-(orphan-a-canceled-context-before-release)\$)'`)
+var replayPattern = regexp.MustCompile(`Replay: HOLDFAST_SEED=1 go test -tags \S+ -run '(.*/\^saved-(orphan-a-canceled-context-before-release)\$)'`)
 
 // TestFailingPlansAreSaved follows a user who finds a defect, replays it and fixes it.
 func TestFailingPlansAreSaved(t *testing.T) {
 	if lock := os.Getenv(savingVariable); lock != "" {
 		t.Setenv("HOLDFAST_TESTDATA", "")
-		Test(t, SuiteLease, map[string]func(Env) (Lock, error){"buggy": basic.New, "fixed": reference.New}[lock])
+		holdfast.Test(t, holdfast.SuiteLease, map[string]func(holdfast.Env) (holdfast.Lock, error){"buggy": basic.New, "fixed": reference.New}[lock])
 		return
 	}
-	race.Never(t, "runs that follow one another")
-	needs.Slow(t, "a hundred runs")
 	dir := t.TempDir()
 	self, err := os.Executable()
 	if err != nil {

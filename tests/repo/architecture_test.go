@@ -1,6 +1,6 @@
-// Package holdfast_test holds the shape of the code: which folder may import
-// which, and the rules of style that can be counted.
-package holdfast_test
+// Package repo tests the repository: which directory may import which, the style rules that can
+// be counted, the dependency budget and the example module.
+package repo
 
 import (
 	"go/ast"
@@ -189,6 +189,7 @@ func notOurs(dir string) bool {
 func sources(t *testing.T) []source {
 	t.Helper()
 	race.Never(t, "it reads every file")
+	t.Chdir(root)
 	var out []source
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
 		switch {
@@ -425,6 +426,7 @@ func TestOnlyMainExits(t *testing.T) {
 // TestTextsAreInPlainPunctuation keeps em dashes out of everything we write.
 func TestTextsAreInPlainPunctuation(t *testing.T) {
 	const emDash = "\u2014"
+	t.Chdir(root)
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err

@@ -1,4 +1,6 @@
-package holdfast_test
+//go:build long
+
+package repo
 
 import (
 	"encoding/json"
@@ -10,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // mistake is a small change to an example lock, and the cause that go test must report first.
@@ -60,8 +61,7 @@ var (
 // TestUsualMistakes verifies that go test reports the cause of a common bug first, with its
 // source line, and that each bug fits on a screen.
 func TestUsualMistakes(t *testing.T) {
-	race.Never(t, "the example is tested by a go test of its own")
-	needs.Slow(t, "thousands of runs, and a build for each bug")
+	enterRoot(t)
 	for _, m := range mistakes {
 		t.Run(m.name, func(t *testing.T) {
 			overlay, source := m.made(t)

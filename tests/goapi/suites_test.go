@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
@@ -26,7 +27,7 @@ import (
 // where others come in.
 type scripted struct {
 	client     *redis.Client
-	env        Env
+	env        holdfast.Env
 	take, give []string
 	waits      bool // asks again and again
 	deaf       bool // to the end of its context
@@ -42,7 +43,7 @@ func (l *scripted) run(ctx context.Context, token string, all []string) (bool, e
 	return true, nil
 }
 
-func (l *scripted) Acquire(ctx context.Context) (Lease, error) {
+func (l *scripted) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	token := word()
 	if l.deaf {
 		ctx = context.WithoutCancel(ctx)
@@ -53,7 +54,7 @@ func (l *scripted) Acquire(ctx context.Context) (Lease, error) {
 			return &scriptedLease{l, token}, err
 		}
 		if !l.waits || wait.For(ctx, l.env.TTL/50) != nil {
-			return nil, ErrNotObtained
+			return nil, holdfast.ErrNotObtained
 		}
 	}
 }
@@ -68,7 +69,7 @@ type scriptedLease struct {
 func (l *scriptedLease) Release(ctx context.Context) error {
 	got, err := l.run(ctx, l.token, l.give)
 	if err == nil && !got {
-		err = ErrNotHeld
+		err = holdfast.ErrNotHeld
 	}
 	return err
 }
@@ -125,7 +126,7 @@ func TestSuitesCatchWhatPeopleWrite(t *testing.T) {
 			if tt.give == nil {
 				tt.give = []string{delMine}
 			}
-			got := inSuite(t, tt.scenario, func(env Env) (Lock, error) {
+			got := inSuite(t, tt.scenario, func(env holdfast.Env) (holdfast.Lock, error) {
 				l := &scripted{client: redis.NewClient(env.Nodes[0].Options()), env: env, take: tt.take, give: tt.give, waits: tt.waits, deaf: tt.deaf}
 				if tt.permits {
 					return two{l}, nil
@@ -140,9 +141,9 @@ func TestSuitesCatchWhatPeopleWrite(t *testing.T) {
 }
 
 // inSuite plays a scenario of the lease suite as [Test] does.
-func inSuite(t *testing.T, name string, build func(Env) (Lock, error)) []string {
+func inSuite(t *testing.T, name string, build func(holdfast.Env) (holdfast.Lock, error)) []string {
 	t.Helper()
-	run, plays := runOnce(t, Config{Suite: SuiteLease, New: build}, name)
+	run, plays := runOnce(t, holdfast.Config{Suite: holdfast.SuiteLease, New: build}, name)
 	if !slices.Contains(plays, name) || run.Error != "" || run.Verdict == checker.Unknown {
 		t.Fatalf("%s is not in the suite, or proves nothing: %s%q", name, run.Error, run.Mismatches)
 	}
@@ -156,7 +157,7 @@ func inSuite(t *testing.T, name string, build func(Env) (Lock, error)) []string 
 }
 
 // runOnce runs one scenario, fitted to the lock, and also returns the configuration's scenarios.
-func runOnce(t *testing.T, c Config, scenario string) (reports.Run, []string) {
+func runOnce(t *testing.T, c holdfast.Config, scenario string) (reports.Run, []string) {
 	t.Helper()
 	lock, plays, err := c.Look()
 	s, missing := scenarios.Load(scenario)

@@ -1,4 +1,4 @@
-package holdfast
+package goapi
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
@@ -34,21 +35,21 @@ func TestCarefulLocksPass(t *testing.T) {
 	}
 	t.Run("reference", func(t *testing.T) {
 		t.Parallel()
-		TestWith(t, Config{Suite: SuiteFenced, New: reference.New, Seeds: seeds})
+		holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteFenced, New: reference.New, Seeds: seeds})
 	})
 	t.Run("redsync", func(t *testing.T) {
 		t.Parallel()
 		// Its clean-up leaves votes behind where the other nodes stand still.
-		TestWith(t, Config{Suite: SuiteQuorum, New: redsync.New, Seeds: seeds, Baseline: "testdata/redsync.baseline.json"})
+		holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteQuorum, New: redsync.New, Seeds: seeds, Baseline: "testdata/redsync.baseline.json"})
 	})
 }
 
 // TestSuitesAreWhole: every scenario of a suite exists, and has a workload for a mutex.
 func TestSuitesAreWhole(t *testing.T) {
 	race.Never(t, "TestAbilitiesAreFound probes locks under it")
-	for _, suite := range Suites() {
-		c := Config{Suite: suite, New: basic.New}
-		if suite == SuiteQuorum {
+	for _, suite := range holdfast.Suites() {
+		c := holdfast.Config{Suite: suite, New: basic.New}
+		if suite == holdfast.SuiteQuorum {
 			c.New = redsync.New
 		}
 		_, names, err := c.Look()
@@ -66,17 +67,17 @@ func TestSuitesAreWhole(t *testing.T) {
 func TestAutoFitsTheLock(t *testing.T) {
 	race.Never(t, "TestAbilitiesAreFound probes locks under it")
 	for name, c := range map[string]struct {
-		config      Config
+		config      holdfast.Config
 		has, hasNot string
 	}{
-		"one node": {Config{New: basic.New}, "kleppmann-gc-pause", "partition-minority"},
-		"quorum":   {Config{New: redsync.New}, "partition-minority", "renewal-blip"},
-		"fences":   {Config{New: reference.New}, "kleppmann-fencing", "kleppmann-gc-pause"},
-		"readers":  {Config{New: rwlock.New}, "reader-outlives-lease", "permits"},
-		"permits":  {Config{New: semaphore.New}, "permits", "readers-and-writers"},
-		"declared": {Config{New: rwlock.New, Reentrant: true}, "reentry", "fair-queue-impatient"},
+		"one node": {holdfast.Config{New: basic.New}, "kleppmann-gc-pause", "partition-minority"},
+		"quorum":   {holdfast.Config{New: redsync.New}, "partition-minority", "renewal-blip"},
+		"fences":   {holdfast.Config{New: reference.New}, "kleppmann-fencing", "kleppmann-gc-pause"},
+		"readers":  {holdfast.Config{New: rwlock.New}, "reader-outlives-lease", "permits"},
+		"permits":  {holdfast.Config{New: semaphore.New}, "permits", "readers-and-writers"},
+		"declared": {holdfast.Config{New: rwlock.New, Reentrant: true}, "reentry", "fair-queue-impatient"},
 	} {
-		c.config.Suite = SuiteAuto
+		c.config.Suite = holdfast.SuiteAuto
 		if _, names, err := c.config.Look(); err != nil || !slices.Contains(names, c.has) || slices.Contains(names, c.hasNot) {
 			t.Errorf("%s: %q, want %s and not %s (%v)", name, names, c.has, c.hasNot, err)
 		}
@@ -87,17 +88,17 @@ func TestAutoFitsTheLock(t *testing.T) {
 func TestAbilitiesAreFound(t *testing.T) {
 	for _, c := range []struct {
 		name      string
-		config    Config
+		config    holdfast.Config
 		abilities []string
 		kind      catalogue.Kind
 		permits   int
 	}{
-		{name: "basic", config: Config{New: basic.New}},
-		{name: "reference", config: Config{New: reference.New}, abilities: []string{catalogue.AbilityFence, catalogue.AbilityExtend, catalogue.AbilityUntil, catalogue.AbilityLost, impl.AbilityRenews}},
-		{name: "redsync", config: Config{New: redsync.New, Quorum: true}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityUntil}},
-		{name: "redislock", config: Config{New: redislock.New}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityExtendFor}},
-		{name: "rwlock", config: Config{New: rwlock.New}, kind: catalogue.RW},
-		{name: "semaphore", config: Config{New: semaphore.New}, kind: catalogue.Semaphore, permits: semaphore.DefaultPermits},
+		{name: "basic", config: holdfast.Config{New: basic.New}},
+		{name: "reference", config: holdfast.Config{New: reference.New}, abilities: []string{catalogue.AbilityFence, catalogue.AbilityExtend, catalogue.AbilityUntil, catalogue.AbilityLost, impl.AbilityRenews}},
+		{name: "redsync", config: holdfast.Config{New: redsync.New, Quorum: true}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityUntil}},
+		{name: "redislock", config: holdfast.Config{New: redislock.New}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityExtendFor}},
+		{name: "rwlock", config: holdfast.Config{New: rwlock.New}, kind: catalogue.RW},
+		{name: "semaphore", config: holdfast.Config{New: semaphore.New}, kind: catalogue.Semaphore, permits: semaphore.DefaultPermits},
 	} {
 		e, _, err := c.config.Look()
 		if err != nil || !slices.Equal(e.Abilities, c.abilities) || e.Kind != c.kind || e.Permits != c.permits {
@@ -109,7 +110,7 @@ func TestAbilitiesAreFound(t *testing.T) {
 // never is a lock that refuses everybody.
 type never struct{}
 
-func (never) Acquire(context.Context) (Lease, error) { return nil, errors.New("I never do") }
+func (never) Acquire(context.Context) (holdfast.Lease, error) { return nil, errors.New("I never do") }
 
 // TestScenariosOfOnesOwn are read from files, without their expectations.
 func TestScenariosOfOnesOwn(t *testing.T) {
@@ -119,19 +120,19 @@ func TestScenariosOfOnesOwn(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	TestWith(t, Config{Scenarios: []string{path}, Seeds: 1, New: basic.New})
+	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{path}, Seeds: 1, New: basic.New})
 }
 
 func TestConfigurationErrors(t *testing.T) {
-	for want, c := range map[string]Config{
+	for want, c := range map[string]holdfast.Config{
 		`there is no suite "leese": use one of ["auto" "fenced" "lease" "quorum"]`: {Suite: "leese", New: basic.New},
 		"slow-work":        {Scenarios: []string{"slow-wrok"}, New: basic.New},
 		"no such file":     {Scenarios: []string{"./nowhere.yaml"}, New: basic.New},
-		"keep one of them": {Suite: SuiteLease, Scenarios: []string{"calm"}, New: basic.New},
-		"the lock could not be built: no config file":                 {New: func(Env) (Lock, error) { return nil, errors.New("no config file") }},
-		"neither a lock nor an error":                                 {New: func(Env) (Lock, error) { return nil, nil }},
-		"every acquire failed: I never do":                            {New: func(Env) (Lock, error) { return never{}, nil }},
-		"this lock uses one node, n1, but is tested as a quorum lock": {Suite: SuiteQuorum, New: basic.New},
+		"keep one of them": {Suite: holdfast.SuiteLease, Scenarios: []string{"calm"}, New: basic.New},
+		"the lock could not be built: no config file":                 {New: func(holdfast.Env) (holdfast.Lock, error) { return nil, errors.New("no config file") }},
+		"neither a lock nor an error":                                 {New: func(holdfast.Env) (holdfast.Lock, error) { return nil, nil }},
+		"every acquire failed: I never do":                            {New: func(holdfast.Env) (holdfast.Lock, error) { return never{}, nil }},
+		"this lock uses one node, n1, but is tested as a quorum lock": {Suite: holdfast.SuiteQuorum, New: basic.New},
 	} {
 		if _, _, err := c.Look(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

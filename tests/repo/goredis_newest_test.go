@@ -1,27 +1,18 @@
-package holdfast_test
+//go:build long
+
+package repo
 
 import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
-)
-
-const (
-	goRedis       = "github.com/redis/go-redis/v9"
-	newestGoRedis = "v9.24.1"
 )
 
 // TestNewestGoRedis tests the example's locks as a user with the newest supported go-redis would.
 // Every other test uses the oldest, which go.mod requires.
 func TestNewestGoRedis(t *testing.T) {
-	race.Never(t, "the example is tested by a go test of its own")
-	needs.Slow(t, "it compiles holdfast with another go-redis")
+	enterRoot(t)
 	dir := t.TempDir()
 	for _, name := range []string{"go.mod", "go.sum"} {
 		text, err := os.ReadFile(filepath.Join("examples/orders", name))
@@ -44,20 +35,4 @@ func TestNewestGoRedis(t *testing.T) {
 		"-short", "-run", "^(TestLocker|TestReference|TestBuggyLocker)$")
 	wantAll(t, out, "holdfast: TestLocker: PASSED  no bugs found", "holdfast: TestReference: PASSED  no bugs found",
 		"FAILED  1 bug", "BUG  release deletes another client's lock", "at buggy.go:10 BuggyLocker.Unlock")
-}
-
-// TestDocumentedGoRedisVersions keeps a routine upgrade from raising the version that users need.
-func TestDocumentedGoRedisVersions(t *testing.T) {
-	mod, err := os.ReadFile("go.mod")
-	if err != nil {
-		t.Fatal(err)
-	}
-	page, err := os.ReadFile("docs/how-to/go-test.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	oldest := regexp.MustCompile(goRedis + ` (\S+)`).FindSubmatch(mod)[1]
-	if want := "go-redis " + string(oldest) + " to " + newestGoRedis; !strings.Contains(string(page), want) {
-		t.Errorf("docs/how-to/go-test.md does not say that holdfast supports %s", want)
-	}
 }
