@@ -58,7 +58,7 @@ bench: ## the figures of docs/explanation/speed.md, on one core (the program set
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused
-	@t=$$(mktemp) && HOLDFAST_MUTANTS=$$t $(GO) test -count 1 -run 'Mutant' ./campaign; s=$$?; cat $$t; rm -f $$t; exit $$s
+	@$(GO) test -C tests/verdicts -tags long -run 'MutantsWithAllSeeds|EveryMutant' -print-mutants
 
 long: install-test-tools ## every sweep in full, with limits on time; for an idle machine, outside CI
 	HOLDFAST_LONG=1 $(GO) test -timeout 60m ./...

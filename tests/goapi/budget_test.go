@@ -3,17 +3,20 @@ package goapi
 import (
 	"context"
 	"errors"
+	"io"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
-// polling asks every 10 ms until it is granted the lock.
-type polling struct{ *meddler }
+// polling retries every 10 ms until it is granted the lock.
+type polling struct {
+	holdfast.Lock
+	io.Closer
+}
 
 func (p polling) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	for {
@@ -26,7 +29,6 @@ func (p polling) Acquire(ctx context.Context) (holdfast.Lease, error) {
 
 // TestLongRunsGetFewerSeeds verifies the default, and that Config.Seeds overrides it.
 func TestLongRunsGetFewerSeeds(t *testing.T) {
-	race.Never(t, "long runs")
 	all := int32(3)
 	if testing.Short() {
 		all = 1
@@ -40,7 +42,7 @@ func TestLongRunsGetFewerSeeds(t *testing.T) {
 			}
 			lock, err := reference.New(env)
 			if polls {
-				lock = polling{&meddler{Lock: lock}}
+				lock = polling{lock, lock.(io.Closer)}
 			}
 			return lock, err
 		}})

@@ -20,32 +20,12 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/store"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/idioms"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
 )
 
-func withScripts(take, give string) func(holdfast.Env) (holdfast.Lock, error) {
-	return func(env holdfast.Env) (holdfast.Lock, error) {
-		options := env.Nodes[0].Options()
-		options.MaxRetries = -1
-		return &scripted{client: redis.NewClient(options), env: env, take: []string{take}, give: []string{give}}, nil
-	}
-}
-
-// fixed makes a script use a key that does not contain the lock's name.
-func fixed(script string) string { return strings.ReplaceAll(script, "KEYS[1]", `"cron"`) }
-
-// expiringAfter acquires a lock for a number of milliseconds, whatever its TTL is.
-func expiringAfter(ms string) string { return strings.ReplaceAll(setNX, "ARGV[2]", ms) }
-
-// keepMine releases a lock so that it stays taken for half of its TTL.
-const keepMine = `if redis.call("GET", KEYS[1]) ~= ARGV[1] then return 0 end
-local rest = redis.call("PTTL", KEYS[1]) - ARGV[2] / 2
-if rest > 0 then return redis.call("PEXPIRE", KEYS[1], rest) end return redis.call("DEL", KEYS[1])`
-
 func TestDeclarations(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	const half = 5 * time.Second
 	silent := `if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("DEL", KEYS[1]) end return 1`
 	// The second key has the same token and is left to expire.
@@ -56,15 +36,15 @@ redis.call("SET", "seen:" .. KEYS[1] .. ARGV[1], ARGV[1], "PX", ARGV[2] * 3) ret
 		config         holdfast.Config
 		has, hasNot    string
 	}{
-		{"release that does nothing", "calm", holdfast.Config{New: withScripts(setNX, "return 1")}, "linearizability: refused-free", ""},
-		{"minimum hold", "calm", holdfast.Config{New: withScripts(setNX, keepMine), MinHold: half}, "", ":"},
-		{"longer than declared", "calm", holdfast.Config{New: withScripts(setNX, keepMine), MinHold: half / 2}, "linearizability: refused-free", ""},
-		{"shorter than declared", "calm", holdfast.Config{New: withScripts(setNX, delMine), MinHold: half}, "linearizability: held-too-short", ""},
-		{"undeclared silent release", "slow-work", holdfast.Config{New: withScripts(setNX, silent)}, "answers:", ""},
-		{"silent release", "slow-work", holdfast.Config{New: withScripts(setNX, silent), SilentRelease: true}, "exclusion: overrun", "answers:"},
-		{"undeclared key without the name", "slow-work", holdfast.Config{New: withScripts(fixed(setNX), fixed(del))}, "", "ownership:"},
-		{"key without the name", "slow-work", holdfast.Config{New: withScripts(fixed(setNX), fixed(del)), Keys: []string{"cron"}}, "ownership: foreign-delete", ""},
-		{"key beside others", "calm", holdfast.Config{New: withScripts(noted, delMine), Keys: []string{"lock:$NAME"}}, "", ":"},
+		{"release that does nothing", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, "return 1")}, "linearizability: refused-free", ""},
+		{"minimum hold", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, scripted.KeepOwn), MinHold: half}, "", ":"},
+		{"longer than declared", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, scripted.KeepOwn), MinHold: half / 2}, "linearizability: refused-free", ""},
+		{"shorter than declared", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, scripted.DeleteOwn), MinHold: half}, "linearizability: held-too-short", ""},
+		{"undeclared silent release", "slow-work", holdfast.Config{New: scripted.New(scripted.SetNX, silent)}, "answers:", ""},
+		{"silent release", "slow-work", holdfast.Config{New: scripted.New(scripted.SetNX, silent), SilentRelease: true}, "exclusion: overrun", "answers:"},
+		{"undeclared key without the name", "slow-work", holdfast.Config{New: scripted.New(scripted.FixedKey(scripted.SetNX), scripted.FixedKey(del))}, "", "ownership:"},
+		{"key without the name", "slow-work", holdfast.Config{New: scripted.New(scripted.FixedKey(scripted.SetNX), scripted.FixedKey(del)), Keys: []string{"cron"}}, "ownership: foreign-delete", ""},
+		{"key beside others", "calm", holdfast.Config{New: scripted.New(noted, scripted.DeleteOwn), Keys: []string{"lock:$NAME"}}, "", ":"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			run, _ := runOnce(t, tt.config, tt.scenario)
@@ -85,17 +65,16 @@ redis.call("SET", "seen:" .. KEYS[1] .. ARGV[1], ARGV[1], "PX", ARGV[2] * 3) ret
 }
 
 func TestWrongDeclarationsAreUnknown(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	for want, c := range map[string]holdfast.Config{
 		`was granted with ["lock:orders"]`: {Keys: []string{"locks:$NAME"}},
 		"use a longer TTL":                 {MinHold: time.Minute},
-		"Config.MinHold, or min_hold: 5s":  {New: withScripts(setNX, keepMine)},
-		"or fixed_ttl: 30s":                {New: withScripts(expiringAfter("30000"), delMine)},
-		"or fixed_ttl: 2s":                 {New: withScripts(expiringAfter("2000"), delMine)},
-		"or fixed_ttl: 3s":                 {New: withScripts(expiringAfter("3000"), delMine), FixedTTL: time.Minute},
+		"Config.MinHold, or min_hold: 5s":  {New: scripted.New(scripted.SetNX, scripted.KeepOwn)},
+		"or fixed_ttl: 30s":                {New: scripted.New(scripted.ExpiringAfter("30000"), scripted.DeleteOwn)},
+		"or fixed_ttl: 2s":                 {New: scripted.New(scripted.ExpiringAfter("2000"), scripted.DeleteOwn)},
+		"or fixed_ttl: 3s":                 {New: scripted.New(scripted.ExpiringAfter("3000"), scripted.DeleteOwn), FixedTTL: time.Minute},
 	} {
 		if c.New == nil {
-			c.New = withScripts(setNX, delMine)
+			c.New = scripted.New(scripted.SetNX, scripted.DeleteOwn)
 		}
 		if _, _, err := c.Look(); err == nil || !strings.Contains(err.Error(), "UNKNOWN") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want UNKNOWN and %q", err, want)
@@ -103,17 +82,9 @@ func TestWrongDeclarationsAreUnknown(t *testing.T) {
 	}
 }
 
-func TestDeclaredLockPassesTheSuite(t *testing.T) {
-	needs.Slow(t, "a whole suite with its search")
-	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
-	race.Never(t, "many simulated runs")
-	holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: withScripts(fixed(setNX), fixed(keepMine)), MinHold: 5 * time.Second, Keys: []string{"cron"}, Seeds: 1})
-}
-
 // The fault search also uses shorter TTLs than the scenarios.
 func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
-	race.Never(t, "many simulated runs")
-	lock, _, err := holdfast.Config{New: withScripts(expiringAfter("10000"), delMine)}.Look()
+	lock, _, err := holdfast.Config{New: scripted.New(scripted.ExpiringAfter("10000"), scripted.DeleteOwn)}.Look()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,13 +97,6 @@ func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
 			t.Errorf("accused of %s: %s", g.Check, g.Kind)
 		}
 	}
-}
-
-func TestLockWithAFixedTTLPassesTheSuite(t *testing.T) {
-	needs.Slow(t, "a whole suite with its search")
-	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing")
-	race.Never(t, "many simulated runs")
-	holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: withScripts(expiringAfter("30000"), delMine), FixedTTL: 30 * time.Second, Seeds: 1, Exhaustive: true})
 }
 
 // withoutUntil hides the end of a lock's leases.
@@ -154,7 +118,6 @@ func (l withoutUntil) Acquire(ctx context.Context) (holdfast.Lease, error) {
 }
 
 func TestRefusedLateWritePasses(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"kleppmann-fencing"}, Seeds: 1, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		lock, err := reference.New(env)
 		if err != nil {
@@ -165,8 +128,7 @@ func TestRefusedLateWritePasses(t *testing.T) {
 }
 
 func TestLockThatNeverReachesAKeyIsUnknown(t *testing.T) {
-	race.Never(t, "runs that follow one another")
-	lock := holdfast.Config{New: meddling(reference.New, func(ctx context.Context, env holdfast.Env) error {
+	lock := holdfast.Config{New: idioms.BeforeAcquire(reference.New, func(ctx context.Context, env holdfast.Env) error {
 		client := redis.NewClient(env.Nodes[0].Options())
 		defer client.Close()
 		return client.Do(ctx, "SENTINEL", "masters").Err()
@@ -202,7 +164,6 @@ func (l subscription) Acquire(ctx context.Context) (holdfast.Lease, error) {
 }
 
 func TestLockThatIsASubscription(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	c := holdfast.Config{SilentRelease: true, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return subscription{redis.NewClient(env.Nodes[0].Options()), env.Name}, nil
 	}}
@@ -214,7 +175,6 @@ func TestLockThatIsASubscription(t *testing.T) {
 }
 
 func TestSentClockIsRecognized(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	for name, c := range map[string]struct {
 		value func(context.Context, *redis.Client) any
 		want  string
@@ -224,7 +184,7 @@ func TestSentClockIsRecognized(t *testing.T) {
 		"server's time": {func(ctx context.Context, r *redis.Client) any { return r.Time(ctx).Val().UnixMilli() }, ""},
 		"other number":  {func(context.Context, *redis.Client) any { return 123456789012 }, ""},
 	} {
-		lock, _, err := holdfast.Config{New: meddling(reference.New, func(ctx context.Context, env holdfast.Env) error {
+		lock, _, err := holdfast.Config{New: idioms.BeforeAcquire(reference.New, func(ctx context.Context, env holdfast.Env) error {
 			client := redis.NewClient(env.Nodes[0].Options())
 			defer client.Close()
 			return client.Do(ctx, "ZADD", "waiters", c.value(ctx, client), env.Client).Err()
@@ -237,9 +197,8 @@ func TestSentClockIsRecognized(t *testing.T) {
 }
 
 func TestSearchReportsThatItSawNoKey(t *testing.T) {
-	race.Never(t, "many simulated runs")
 	for want, keys := range map[bool][]string{true: nil, false: {"cron"}} {
-		lock, _, err := holdfast.Config{New: withScripts(fixed(setNX), fixed(delMine)), Keys: keys}.Look()
+		lock, _, err := holdfast.Config{New: scripted.New(scripted.FixedKey(scripted.SetNX), scripted.FixedKey(scripted.DeleteOwn)), Keys: keys}.Look()
 		if err != nil {
 			t.Fatal(err)
 		}

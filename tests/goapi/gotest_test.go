@@ -18,35 +18,11 @@ import (
 	"github.com/holdfast-io/holdfast/impl/semaphore"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redislock"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// TestCarefulLocksPass also holds that tests may run at the same time, although
-// their runs take turns.
-func TestCarefulLocksPass(t *testing.T) {
-	needs.Slow(t, "two whole suites with their searches")
-	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing or whose findings are known")
-	race.Never(t, "two minutes of simulated runs")
-	seeds := 1
-	if needs.Long() {
-		seeds = 3
-	}
-	t.Run("reference", func(t *testing.T) {
-		t.Parallel()
-		holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteFenced, New: reference.New, Seeds: seeds})
-	})
-	t.Run("redsync", func(t *testing.T) {
-		t.Parallel()
-		// Its clean-up leaves votes behind where the other nodes stand still.
-		holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteQuorum, New: redsync.New, Seeds: seeds, Baseline: "testdata/redsync.baseline.json"})
-	})
-}
-
-// TestSuitesAreWhole: every scenario of a suite exists, and has a workload for a mutex.
-func TestSuitesAreWhole(t *testing.T) {
-	race.Never(t, "TestAbilitiesAreFound probes locks under it")
+// TestSuiteScenariosExist verifies that every scenario of a suite exists, and has a workload for a mutex.
+func TestSuiteScenariosExist(t *testing.T) {
 	for _, suite := range holdfast.Suites() {
 		c := holdfast.Config{Suite: suite, New: basic.New}
 		if suite == holdfast.SuiteQuorum {
@@ -65,7 +41,6 @@ func TestSuitesAreWhole(t *testing.T) {
 }
 
 func TestAutoFitsTheLock(t *testing.T) {
-	race.Never(t, "TestAbilitiesAreFound probes locks under it")
 	for name, c := range map[string]struct {
 		config      holdfast.Config
 		has, hasNot string
@@ -84,7 +59,7 @@ func TestAutoFitsTheLock(t *testing.T) {
 	}
 }
 
-// TestAbilitiesAreFound: what a lock can do is seen, not declared.
+// TestAbilitiesAreFound verifies that abilities are detected without being declared.
 func TestAbilitiesAreFound(t *testing.T) {
 	for _, c := range []struct {
 		name      string
@@ -112,9 +87,9 @@ type never struct{}
 
 func (never) Acquire(context.Context) (holdfast.Lease, error) { return nil, errors.New("I never do") }
 
-// TestScenariosOfOnesOwn are read from files, without their expectations.
-func TestScenariosOfOnesOwn(t *testing.T) {
-	race.Never(t, "it starts worker processes")
+// TestScenariosFromFiles verifies that scenarios are read from files, and that their expectations are
+// ignored.
+func TestScenariosFromFiles(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "ours.yaml")
 	text := "name: ours\nabout: Two clients.\nclients: 2\nlocks: [basic]\nexpect: {exclusion: overrun}\n"
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestHeadlineClaimsOnlyWhatRan reads the report of a child process.
@@ -19,7 +18,6 @@ func TestHeadlineClaimsOnlyWhatRan(t *testing.T) {
 		holdfast.TestWith(t, holdfast.Config{Scenarios: filepath.SplitList(list), Seeds: 1, New: reference.New})
 		return
 	}
-	race.Never(t, "it starts worker processes")
 	unmet := filepath.Join(t.TempDir(), "unmet.yaml")
 	if err := os.WriteFile(unmet, []byte("name: unmet\nabout: Needs too many grants.\nclients: 2\ncoverage: {acquires-before: 1000}\n"), 0o600); err != nil {
 		t.Fatal(err)

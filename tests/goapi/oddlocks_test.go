@@ -19,12 +19,10 @@ import (
 	"github.com/holdfast-io/holdfast/impl/pubsub"
 	"github.com/holdfast-io/holdfast/impl/signal"
 	"github.com/holdfast-io/holdfast/impl/transaction"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// odd is a lock as people write them: the ways to ask for it and to give it back
-// are what differs.
+// odd is a lock whose key, token and acquire request can vary.
 type odd struct {
 	client *redis.Client
 	key    string
@@ -37,8 +35,8 @@ const (
 	askList  = `if redis.call("EXISTS", KEYS[1]) == 0 then redis.call("RPUSH", KEYS[1], ARGV[1]); redis.call("PEXPIRE", KEYS[1], ARGV[2]); return 1 end return 0`
 	askBare  = `if redis.call("SET", ARGV[3], ARGV[1], "NX", "PX", ARGV[2]) then return 1 end return 0`
 	askField = `if redis.call("EXISTS", KEYS[1]) == 0 then redis.call("HSET", KEYS[1], "owner", ARGV[1]); redis.call("PEXPIRE", KEYS[1], ARGV[2]); return 1 end return 0`
-	// askNoted also writes down who it was, in a key that nobody deletes, and askKept
-	// keeps a fence in the lock's own key, so that the lease's end is a field.
+	// askNoted also records its owner in a key that is never deleted. askKept keeps a fencing
+	// token in the lock's own key, so the end of the lease is a field.
 	askNoted = `if redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then redis.call("SET", "last:" .. KEYS[1], "by " .. ARGV[1]); return 1 end return 0`
 	askKept  = `local t = redis.call("TIME"); local now = t[1] * 1000 + math.floor(t[2] / 1000)
 if redis.call("HEXISTS", KEYS[1], "owner") == 1 and tonumber(redis.call("HGET", KEYS[1], "end")) >= now then return 0 end
@@ -87,8 +85,8 @@ func (l oddLease) Release(ctx context.Context) error {
 	return err
 }
 
-// five are a lock on each node, every one with a token and a key of its own, that are
-// taken as one by their majority.
+// five has one lock on each node, each with its own token and key, and is held with a majority of
+// them.
 type five []*odd
 
 func (all five) Acquire(ctx context.Context) (holdfast.Lease, error) {
@@ -117,7 +115,7 @@ type oddLeases []holdfast.Lease
 
 func (all oddLeases) Release(ctx context.Context) error {
 	for _, l := range all {
-		_ = l.Release(ctx) // what is not deleted ends by itself
+		_ = l.Release(ctx) // a key that is not deleted expires
 	}
 	return nil
 }
@@ -125,7 +123,7 @@ func (all oddLeases) Release(ctx context.Context) error {
 func number() string { return fmt.Sprint(10_000_000_000 + rand.Int64N(1_000_000_000)) }
 func word() string   { return fmt.Sprintf("token-%x", rand.Int64()) }
 
-// local is no Redis lock at all.
+// local does not use Redis at all.
 type local struct{ held *sync.Mutex }
 
 func (l local) Acquire(context.Context) (holdfast.Lease, error) {
@@ -137,10 +135,9 @@ func (l local) Acquire(context.Context) (holdfast.Lease, error) {
 
 func (l local) Release(context.Context) error { l.held.Unlock(); return nil }
 
-// TestOddLocks: an unusual lock that keeps its promise is not accused, and one
-// that never asks a server is.
+// TestOddLocks verifies that an unusual but sound lock is not accused, and that one which never asks a
+// server is.
 func TestOddLocks(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	plain := func(env holdfast.Env) string { return "odd:" + env.Name }
 	hashed := func(env holdfast.Env) string { return fmt.Sprintf("odd:%x", sha1.Sum([]byte(env.Name))) }
 	build := func(key func(holdfast.Env) string, token func() string, ask func(context.Context, *odd, string) (bool, error)) func(holdfast.Env) (holdfast.Lock, error) {
@@ -181,9 +178,8 @@ func TestOddLocks(t *testing.T) {
 	}
 }
 
-// TestFiveLocksAsOne: a quorum need not have one key or one token.
+// TestFiveLocksAsOne verifies that a quorum need not have one key or one token.
 func TestFiveLocksAsOne(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	onEach := func(env holdfast.Env) (holdfast.Lock, error) {
 		var all five
 		for _, n := range env.Nodes {
@@ -213,11 +209,9 @@ func violations(t *testing.T, config holdfast.Config) []string {
 	return out
 }
 
-// TestLocksThatTellEachOther: transactions, blocking pops and messages run as their
-// authors wrote them, and a lock that tells its holder when to stop is accused of
-// nothing.
-func TestLocksThatTellEachOther(t *testing.T) {
-	race.Never(t, "sixty simulated runs")
+// TestNotifyingLocksAreNotAccused verifies that locks with transactions, blocking pops and messages run
+// unmodified, and are not accused.
+func TestNotifyingLocksAreNotAccused(t *testing.T) {
 	for name, build := range map[string]impl.New{"transaction": transaction.New, "signal": signal.New, "pubsub": pubsub.New} {
 		for _, scenario := range scenarios.LeaseSuite() {
 			t.Run(name+"/"+scenario, func(t *testing.T) {

@@ -1,7 +1,6 @@
 package goapi
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,77 +13,21 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/system/wait"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
 )
 
-// scripted is a lock as people write it, of scripts that get its key, a token,
-// the TTL in milliseconds and the lock's name, and answer 1 for a yes. Each
-// script of a list is a command of its own: what lies between two of them is
-// where others come in.
-type scripted struct {
-	client     *redis.Client
-	env        holdfast.Env
-	take, give []string
-	waits      bool // asks again and again
-	deaf       bool // to the end of its context
-}
+type twoPermits struct{ *scripted.Lock }
 
-func (l *scripted) run(ctx context.Context, token string, all []string) (bool, error) {
-	for _, script := range all {
-		n, err := l.client.Eval(ctx, script, []string{"lock:" + l.env.Name}, token, l.env.TTL.Milliseconds(), l.env.Name).Int()
-		if err != nil || n == 0 {
-			return false, err
-		}
-	}
-	return true, nil
-}
-
-func (l *scripted) Acquire(ctx context.Context) (holdfast.Lease, error) {
-	token := word()
-	if l.deaf {
-		ctx = context.WithoutCancel(ctx)
-	}
-	for {
-		got, err := l.run(ctx, token, l.take)
-		if got || err != nil {
-			return &scriptedLease{l, token}, err
-		}
-		if !l.waits || wait.For(ctx, l.env.TTL/50) != nil {
-			return nil, holdfast.ErrNotObtained
-		}
-	}
-}
-
-func (l *scripted) Close() error { return l.client.Close() }
-
-type scriptedLease struct {
-	*scripted
-	token string
-}
-
-func (l *scriptedLease) Release(ctx context.Context) error {
-	got, err := l.run(ctx, l.token, l.give)
-	if err == nil && !got {
-		err = holdfast.ErrNotHeld
-	}
-	return err
-}
-
-type two struct{ *scripted }
-
-func (two) Permits() int { return 2 }
+func (twoPermits) Permits() int { return 2 }
 
 const (
 	isFree  = `return 1 - redis.call("EXISTS", KEYS[1])`
 	isMine  = `return redis.call("GET", KEYS[1]) == ARGV[1] and 1 or 0`
 	set     = `redis.call("SET", KEYS[1], ARGV[1], "PX", ARGV[2]) return 1`
-	setNX   = `return redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) and 1 or 0`
 	del     = `return redis.call("DEL", KEYS[1])`
-	delMine = `return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("DEL", KEYS[1]) or 0`
 	prolong = `redis.call("PEXPIRE", KEYS[1], ARGV[2]) return 1`
 	permit  = `local t = redis.call("TIME") local now = t[1] * 1000 + math.floor(t[2] / 1000)
 redis.call("ZREMRANGEBYSCORE", KEYS[1], "-inf", now)
@@ -94,42 +37,41 @@ redis.call("ZADD", KEYS[1], now + ARGV[2], ARGV[1]) return redis.call("PEXPIRE",
 	anothersToo = `return #redis.call("ZPOPMIN", KEYS[1])`
 )
 
-// TestSuitesCatchWhatPeopleWrite plays single scenarios of the suites against
-// locks with one mistake and their twins without it, which are accused of nothing.
-func TestSuitesCatchWhatPeopleWrite(t *testing.T) {
-	race.Never(t, "runs that follow one another")
+// TestSuitesCatchCommonBugs runs single scenarios against locks with one bug, and
+// against their sound twins.
+func TestSuitesCatchCommonBugs(t *testing.T) {
 	for _, tt := range []struct {
-		name, scenario string
-		take, give     []string
-		permits        bool
-		waits, deaf    bool
-		want           string
+		name, scenario        string
+		take, give            []string
+		permits               bool
+		waits, ignoresContext bool
+		want                  string
 	}{
 		{name: "right", scenario: "slow-links"},
 		{name: "looks, then takes", scenario: "slow-links", take: []string{isFree, set}, want: "ownership: foreign-overwrite"},
 		{name: "looks, then deletes", scenario: "pause-at-work", give: []string{isMine, del}, want: "exclusion: overrun"},
 		{name: "deletes whoever has it", scenario: "pause-at-work", give: []string{del}, want: "ownership: foreign-delete"},
-		{name: "one key for all names", scenario: "short-patience", take: []string{strings.ReplaceAll(setNX, "KEYS[1]", `"lock:orders"`)},
-			give: []string{strings.ReplaceAll(delMine, "KEYS[1]", `"lock:orders"`)}, want: "linearizability: refused-free"},
+		{name: "one key for all names", scenario: "short-patience", take: []string{strings.ReplaceAll(scripted.SetNX, "KEYS[1]", `"lock:orders"`)},
+			give: []string{strings.ReplaceAll(scripted.DeleteOwn, "KEYS[1]", `"lock:orders"`)}, want: "linearizability: refused-free"},
 		{name: "right, and its holder dies", scenario: "holder-dies"},
-		{name: "waiters lengthen what they wait for", scenario: "holder-dies", take: []string{prolong, setNX}, want: "liveness: no-grant"},
+		{name: "waiters lengthen what they wait for", scenario: "holder-dies", take: []string{prolong, scripted.SetNX}, want: "liveness: no-grant"},
 		{name: "right, and waits", scenario: "short-patience", waits: true},
-		{name: "heeds no deadline", scenario: "short-patience", waits: true, deaf: true, want: "deadline: late-return"},
+		{name: "heeds no deadline", scenario: "short-patience", waits: true, ignoresContext: true, want: "deadline: late-return"},
 		{name: "right, two permits", scenario: "calm", permits: true, take: []string{permit}, give: []string{permitBack}},
 		{name: "three for two", scenario: "calm", permits: true, take: []string{strings.Replace(permit, ">=", ">", 1)}, give: []string{permitBack}, want: "exclusion: broken"},
 		{name: "gives back another's permit", scenario: "slow-work", permits: true, take: []string{permit}, give: []string{anothersToo}, want: "exclusion: broken"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if tt.take == nil {
-				tt.take = []string{setNX}
+				tt.take = []string{scripted.SetNX}
 			}
 			if tt.give == nil {
-				tt.give = []string{delMine}
+				tt.give = []string{scripted.DeleteOwn}
 			}
 			got := inSuite(t, tt.scenario, func(env holdfast.Env) (holdfast.Lock, error) {
-				l := &scripted{client: redis.NewClient(env.Nodes[0].Options()), env: env, take: tt.take, give: tt.give, waits: tt.waits, deaf: tt.deaf}
+				l := &scripted.Lock{Client: redis.NewClient(env.Nodes[0].Options()), Env: env, Take: tt.take, Give: tt.give, Waits: tt.waits, IgnoresContext: tt.ignoresContext}
 				if tt.permits {
-					return two{l}, nil
+					return twoPermits{l}, nil
 				}
 				return l, nil
 			})
@@ -140,11 +82,11 @@ func TestSuitesCatchWhatPeopleWrite(t *testing.T) {
 	}
 }
 
-// inSuite plays a scenario of the lease suite as [Test] does.
+// inSuite runs a scenario of the lease suite as [holdfast.Test] does, and returns its violations.
 func inSuite(t *testing.T, name string, build func(holdfast.Env) (holdfast.Lock, error)) []string {
 	t.Helper()
-	run, plays := runOnce(t, holdfast.Config{Suite: holdfast.SuiteLease, New: build}, name)
-	if !slices.Contains(plays, name) || run.Error != "" || run.Verdict == checker.Unknown {
+	run, names := runOnce(t, holdfast.Config{Suite: holdfast.SuiteLease, New: build}, name)
+	if !slices.Contains(names, name) || run.Error != "" || run.Verdict == checker.Unknown {
 		t.Fatalf("%s is not in the suite, or proves nothing: %s%q", name, run.Error, run.Mismatches)
 	}
 	var out []string
@@ -159,7 +101,7 @@ func inSuite(t *testing.T, name string, build func(holdfast.Env) (holdfast.Lock,
 // runOnce runs one scenario, fitted to the lock, and also returns the configuration's scenarios.
 func runOnce(t *testing.T, c holdfast.Config, scenario string) (reports.Run, []string) {
 	t.Helper()
-	lock, plays, err := c.Look()
+	lock, names, err := c.Look()
 	s, missing := scenarios.Load(scenario)
 	if err = errors.Join(err, missing); err != nil {
 		t.Fatal(err)
@@ -167,5 +109,5 @@ func runOnce(t *testing.T, c holdfast.Config, scenario string) (reports.Run, []s
 	s.Suit(lock)
 	s.Expect = nil
 	run, _ := runs.Kit{}.PlayScenario(t.Context(), s, lock, store.Job{World: string(cluster.Sim), Seed: 1})
-	return run, plays
+	return run, names
 }

@@ -15,8 +15,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 const module = "github.com/holdfast-io/holdfast"
@@ -144,10 +142,8 @@ var layers = map[string][]string{
 	"internal/files/workspace": {},
 	// When a test on real servers may be repeated.
 	"internal/testkit/stalled": {"history"},
-	// Locks for a measurement of the judge, which plays them as users do.
-	"internal/reported": {"impl", "."},
-	// A careful lock, for tests that put a mistake into it.
-	"internal/renewed":     {},
+	// The corpus of known answers uses holdfast as its users do.
+	"tests/internal":       {"impl", ".", "internal/testkit/needs"},
 	"internal/system/wait": {},
 	// What every world and whoever starts runs need to make them repeat.
 	"internal/system/globalrand": {},
@@ -188,7 +184,6 @@ func notOurs(dir string) bool {
 
 func sources(t *testing.T) []source {
 	t.Helper()
-	race.Never(t, "it reads every file")
 	t.Chdir(root)
 	var out []source
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
@@ -412,7 +407,7 @@ func TestOnlyMainExits(t *testing.T) {
 	const exits = "impl/unruly/unruly.go" // a lock whose misbehaviour is just that
 	banned := []string{"os.Exit", "log.Fatal", "log.Fatalf", "log.Fatalln"}
 	for _, s := range sources(t) {
-		if strings.HasPrefix(s.path, "cli/") || strings.Contains("/"+s.path, "/cmd/") || strings.HasSuffix(s.path, "_test.go") || s.path == exits {
+		if strings.HasPrefix(s.path, "cli/") || strings.HasPrefix(s.path, "tests/") || strings.Contains("/"+s.path, "/cmd/") || strings.HasSuffix(s.path, "_test.go") || s.path == exits {
 			continue
 		}
 		s.selected(func(at token.Position, of, name string) {

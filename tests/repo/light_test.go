@@ -5,14 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
-// TestWhatPeopleImportIsLight counts what a test of one's own lock has to compile, and a
-// program with its command line. Real servers, containers, databases and other people's
+// TestDependencyBudget counts what a user's test has to compile, and a user's program with
+// the command line. Real servers, containers, databases and third-party
 // locks are several times that. The standard library is left out: it changes with the toolchain.
-func TestWhatPeopleImportIsLight(t *testing.T) {
+func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
 	light(t, ".", 165, 20)
 	light(t, "./cli", 190, 23)
@@ -20,7 +18,6 @@ func TestWhatPeopleImportIsLight(t *testing.T) {
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int) {
 	t.Helper()
-	race.Never(t, "it asks the go command")
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}} {{.Module.Path}}{{end}}", pkg).Output()
 	if err != nil {
 		t.Fatal(err)

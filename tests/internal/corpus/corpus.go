@@ -1,0 +1,40 @@
+// Package corpus is the table of locks and programs whose verdicts are known. Each entry has its
+// expected finding or none, and for a bug its witness: the single run that shows it.
+// tests/verdicts runs the table.
+//
+// To add a bug, add it and its twin to one of the lists below, and record its witness:
+//
+//	go test -tags long ./tests/verdicts -run 'TestSearch/lock/NAME' -update
+package corpus
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/idioms"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/reported"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/typical"
+)
+
+// GoEntries returns the entries that go test runs, without their witnesses. It reads no file.
+func GoEntries() []known.Entry {
+	return slices.Concat(typical.Entries(), reported.Entries(), scripted.Entries(), idioms.Entries(), libraries())
+}
+
+// Load returns all entries with their witnesses. root is the module's directory.
+func Load(root string) ([]known.Entry, error) {
+	apps, err := applications(root)
+	if err != nil {
+		return nil, err
+	}
+	witnesses, err := readWitnesses(root)
+	if err != nil {
+		return nil, err
+	}
+	all := slices.Concat(GoEntries(), builtIns(), adapters(), apps)
+	for i := range all {
+		all[i].Witness = witnesses[all[i].ID()]
+	}
+	return append(all, mutants(root)...), nil
+}

@@ -1,0 +1,363 @@
+// Package idioms has locks and tests that do what Go code commonly does: package-level channels,
+// contexts, panics, printing. Each either works under holdfast, or its author is told what to change.
+package idioms
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/basic"
+	mutant "github.com/holdfast-io/holdfast/impl/mutants/reference"
+	"github.com/holdfast-io/holdfast/impl/reentrant"
+	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/impl/semaphore"
+	"github.com/holdfast-io/holdfast/impl/unruly"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+)
+
+// Entries returns the short tests, and the locks that need a whole suite.
+func Entries() []known.Entry {
+	return slices.Concat(known.OfKind(known.GoTest, tests), known.OfKind(known.GoLock, locks))
+}
+
+func leaseSuite(build impl.New) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteLease, New: build}
+}
+
+var locks = []known.Entry{
+	{Name: "no clean-up", Config: leaseSuite(withoutCleanUp), Want: known.Want{Finding: "orphans: orphan"}, Twin: "reference"},
+	{
+		// An owner that is a connection cannot clean up after losing it.
+		Name: "no clean-up by a connection",
+		Config: leaseSuite(func(env holdfast.Env) (holdfast.Lock, error) {
+			c := env.Nodes[0].Client(env.Nodes[0].Options())
+			defer c.Close()
+			c.ClientID(env.Context)
+			return withoutCleanUp(env)
+		}),
+	},
+	{
+		Name: "loss reported at the end of the lease",
+		Config: leaseSuite(func(env holdfast.Env) (holdfast.Lock, error) {
+			return mutant.New(env, mutant.Mistakes{RefusalIsAnError: true})
+		}),
+	},
+}
+
+var tests = []known.Entry{
+	{
+		Name: "a script that is loaded once per process",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: runsScript(loaded.Do)})
+		},
+	},
+	{
+		Name: "a script that is never loaded",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: runsScript(func(func()) {})})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"UNKNOWN", "NOSCRIPT"},
+		},
+	},
+	{
+		Name: "another store without real servers",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: basic.New, Store: "etcd"})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"set Config.Servers to servers.Real()"},
+			Omits:  []string{"VIOLATION"},
+		},
+	},
+	{
+		Name: "a lease end that advances without a renewal",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"pause-at-work"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
+				return mutant.New(env, mutant.Mistakes{FlagOnly: true})
+			}})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"validity: too-late, exclusion: overrun"},
+		},
+	},
+	{
+		Name: "a loss notice, and no renewal",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
+				lock, err := basic.New(env)
+				return neverNotifying{lock}, err
+			}})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"exclusion: overrun", "the holder is never notified that it lost the lock"},
+		},
+	},
+	{
+		Name: "a baseline in a missing directory",
+		Test: func(t *testing.T) {
+			t.Setenv("HOLDFAST_ACCEPT", "1")
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New, Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json")})
+		},
+		Want: known.Want{
+			Prints: []string{"accepted.json: findings accepted: 1, new: 1"},
+		},
+	},
+	{
+		Name: "FailOn raises the threshold",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, FailOn: holdfast.SeverityAvailability, New: basic.New})
+		},
+		Want: known.Want{
+			Prints: []string{"LIMIT         no renewal"},
+		},
+	},
+	{
+		Name: "an unknown severity",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, FailOn: "bugs", New: basic.New})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{`Config.FailOn is "bugs": use one of ["bug" "availability" "limit"]`},
+		},
+	},
+	{
+		Name: "a hundred permits",
+		Test: func(t *testing.T) {
+			holdfast.Test(t, holdfast.SuiteLease, func(env holdfast.Env) (holdfast.Lock, error) {
+				return semaphore.NewWithSettings(env, semaphore.Settings{Permits: 100})
+			})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"100 permits", "at most 29"},
+			Omits:  []string{"RUN FAILED"},
+		},
+	},
+	{
+		Name: "nil for a refusal",
+		Test: func(t *testing.T) {
+			holdfast.Test(t, holdfast.SuiteLease, func(holdfast.Env) (holdfast.Lock, error) { return nilLease{}, nil })
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"neither a lease nor an error"},
+			Omits:  []string{"goroutine"},
+		},
+	},
+	{
+		Name: "an object as the owner",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"shared-lock-object"}, Reentrant: true, New: reentrant.New})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"two threads that share a lock object"},
+		},
+	},
+	{
+		Name: "a lease by the time of day",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"client-clock-back"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
+				return mutant.New(env, mutant.Mistakes{TimeOfDay: true})
+			}})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"overrun", "monotonic"},
+		},
+	},
+	{
+		Name: "a channel at package level",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(context.Context, holdfast.Env) error { return waitOn(closing) })})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"locks.go:", "waits on a channel that was created outside the run: create it in New, or derive it from env.Context"},
+			Omits:  []string{"hang", "panic"},
+		},
+	},
+	{
+		Name: "a channel that the first run makes",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(context.Context, holdfast.Env) error {
+				lazily.Do(func() { lazy = make(chan struct{}) })
+				return waitOn(lazy)
+			})})
+		},
+	},
+	{
+		Name: "the test's context",
+		Test: func(t *testing.T) {
+			ctx := t.Context()
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(context.Context, holdfast.Env) error { return waitOn(ctx.Done()) })})
+		},
+	},
+	{
+		Name: "the client's context",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(_ context.Context, env holdfast.Env) error { return waitOn(env.Context.Done()) })})
+		},
+	},
+	{
+		Name: "a goroutine at package level",
+		Test: func(t *testing.T) {
+			started.Do(func() {
+				go func() {
+					for answer := range requests {
+						answer <- struct{}{}
+					}
+				}()
+			})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(context.Context, holdfast.Env) error {
+				answer := make(chan struct{})
+				requests <- answer
+				<-answer
+				return nil
+			})})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"table.go:", "uses a channel or a timer of the run in a goroutine that was started outside it: start the goroutine in New"},
+			Omits:  []string{"lock panicked"},
+		},
+	},
+	{
+		Name: "t.Fatal in New",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(holdfast.Env) (holdfast.Lock, error) {
+				t.Fatal("no config file")
+				return nil, nil
+			}})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"the lock could not be built: it called t.Fatal", "no config file"},
+			Omits:  []string{"nil pointer", "=== RUN   TestCorpus\n=== RUN"},
+		},
+	},
+	{
+		Name: "a panic in a goroutine",
+		Test: func(t *testing.T) {
+			for _, u := range unruly.All() {
+				if u.Name == "panics-in-background" {
+					holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"calm", "node-refuses", "slow-links"}, New: u.New})
+				}
+			}
+		},
+		Want: known.Want{
+			Fails: true,
+			Prints: []string{
+				"--- PASS: TestCorpus/calm", "--- FAIL: TestCorpus/node-refuses", "--- PASS: TestCorpus/slow-links",
+				"The lock panicked", "assignment to entry in nil map", "unruly.go:",
+			},
+		},
+	},
+	{
+		Name: "an exit",
+		Test: func(t *testing.T) {
+			t.Run("exits", func(t *testing.T) {
+				holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(basic.New, func(context.Context, holdfast.Env) error { os.Exit(3); return nil })})
+			})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: basic.New})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"--- FAIL: TestCorpus/exits", "The lock ended the process with exit status 3", "--- PASS: TestCorpus/calm"},
+		},
+	},
+	{
+		Name: "a lease that ends with its context",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(env holdfast.Env) (holdfast.Lock, error) {
+				lock, err := basic.New(env)
+				return contextBound{lock}, err
+			}})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"the lease ended when Acquire returned, because the context passed to Acquire is canceled then", "env.Context"},
+		},
+	},
+	{
+		Name: "a lease that reports that it ends with its context",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(env holdfast.Env) (holdfast.Lock, error) {
+				lock, err := basic.New(env)
+				return notifying{lock}, err
+			}})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"the lease ended when Acquire returned, because the context passed to Acquire is canceled then"},
+		},
+	},
+	{
+		Name: "printing",
+		Test: func(t *testing.T) {
+			fmt.Println("before")
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(context.Context, holdfast.Env) error { fmt.Println("acquiring"); return nil })})
+		},
+		Want: known.Want{
+			Prints: []string{"acquiring"},
+			Omits:  []string{"PASS\nPASS"}, // of a child
+		},
+	},
+	{
+		Name: "an environment variable",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: func(env holdfast.Env) (holdfast.Lock, error) {
+				_ = os.Getenv("LOCK_SETTING")
+				return reference.New(env)
+			}})
+		},
+		Want: known.Want{
+			Logs: "getenv LOCK_SETTING",
+		},
+	},
+	{
+		Name: "several calls",
+		Test: func(t *testing.T) {
+			for _, name := range []string{"one", "two (2)", "two (2)"} {
+				t.Run(name, func(t *testing.T) {
+					holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: reference.New})
+					holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New})
+				})
+			}
+		},
+		Want: known.Want{
+			Fails: true,
+			Prints: []string{
+				"--- PASS: TestCorpus/one/calm", "--- FAIL: TestCorpus/one/slow-work", "--- FAIL: TestCorpus/two_(2)#01/slow-work",
+				"HOLDFAST_SEED=1 go test ", `-run '^TestCorpus$/^two_\(2\)#01$/^slow-work$' -v -artifacts github.com/holdfast-io/holdfast/tests/verdicts`,
+			},
+		},
+	},
+	{
+		Name: "unseeded randomness",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: BeforeAcquire(basic.New, func(context.Context, holdfast.Env) error {
+				time.Sleep(rand.N(100 * time.Millisecond))
+				return nil
+			})})
+		},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"This run is not reproducible", "math/rand/v2"},
+		},
+	},
+}

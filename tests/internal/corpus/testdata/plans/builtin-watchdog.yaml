@@ -1,0 +1,36 @@
+name: 01-broken-slow-request-at-eval-in-release
+about: "A short run with one fault: slow request of 1.2 TTL at EVAL 2 from c1 to n1."
+topology:
+  default: single
+nodes:
+  independent: 1
+  replicated: 2
+  single: 1
+clients: 2
+workload:
+  kind: update
+  read-share: 0.0
+  patience: 0s
+  hold: 0.45ttl
+  extend: 0.15ttl
+  think: 0.1ttl
+  retry: 0.1ttl
+  stagger: 0.1ttl
+  acquire-timeout: 0.1ttl
+  call-timeout: 0.1ttl
+  write-timeout: 4ttl
+  resource: guarded
+length: 0.05ttl
+nemesis:
+  - when:
+      at: 0s
+    strike:
+      client: c1
+      node: n1
+      command: EVAL
+      nth: 2
+      deed: delay-request
+      by: 1.2ttl
+final:
+  heal: true
+  wait: 4.15ttl

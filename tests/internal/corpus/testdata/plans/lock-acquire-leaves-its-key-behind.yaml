@@ -1,0 +1,38 @@
+# holdfast {"seed":1,"ttl":"10s","scenario":"explore: connection cut after SET in acquire","check":"orphans","kind":"orphan","severity":"availability"}
+name: orphan-connection-cut-after-set-in-acquire
+about: "A short run with one fault: connection cut after SET 1 from c1 to n1."
+topology:
+  default: single
+nodes:
+  independent: 1
+  replicated: 2
+  single: 1
+clients: 2
+locks:
+  - lock-under-test
+workload:
+  kind: update
+  read-share: 0.0
+  patience: 0s
+  hold: 0.45ttl
+  extend: 0.15ttl
+  think: 0.1ttl
+  retry: 0.1ttl
+  stagger: 0.1ttl
+  acquire-timeout: 4ttl
+  call-timeout: 1ttl
+  write-timeout: 4ttl
+  resource: guarded
+length: 0.06ttl
+nemesis:
+  - when:
+      at: 0s
+    strike:
+      client: c1
+      node: n1
+      command: SET
+      nth: 1
+      deed: lose-reply
+final:
+  heal: true
+  wait: 4.14ttl

@@ -1,0 +1,73 @@
+// Package typical has the two locks that people write most often, one with a fixed lease and one
+// that renews it, each with the most common bugs. The report must name the cause first, with
+// its source line.
+package typical
+
+import (
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+)
+
+// bug selects the one bug of a lock.
+type bug int
+
+const (
+	none bug = iota
+	releaseWithoutOwnerCheck
+	secondsForMilliseconds
+	millisecondsForSeconds
+	separateExpire
+	tokenForAll
+	tokenPerClient
+	renewerOutlivesRelease
+	renewerNeverStarts
+	renewerTooLate
+)
+
+// The names of the sound locks.
+const (
+	fixedTwin   = "fixed lease"
+	renewedTwin = "renewed lease"
+)
+
+func fixedConfig(b bug) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) { return newFixedLock(env, b), nil }}
+}
+
+// renewedConfig declares Renews, or a lock that lets its leases end and reports that would pass too.
+func renewedConfig(b bug) holdfast.Config {
+	return holdfast.Config{
+		Suite: holdfast.SuiteAuto, FailOn: holdfast.SeverityAvailability, Renews: true,
+		New: func(env holdfast.Env) (holdfast.Lock, error) { return newRenewedLock(env, b), nil },
+	}
+}
+
+func causedBy(finding, code string) known.Want {
+	return known.Want{Finding: "^" + finding + "($|[, ])", First: true, Code: code}
+}
+
+func fixed(name string, b bug, want known.Want) known.Entry {
+	return known.Entry{Name: name, Config: fixedConfig(b), Short: true, Want: want, Twin: fixedTwin}
+}
+
+func renewed(name string, b bug, want known.Want) known.Entry {
+	return known.Entry{Name: name, Config: renewedConfig(b), Want: want, Twin: renewedTwin}
+}
+
+// Entries returns both locks and their bugs.
+func Entries() []known.Entry {
+	return known.OfKind(known.GoLock, []known.Entry{
+		{Name: fixedTwin, Config: fixedConfig(none), Want: known.Want{Conclusive: true}},
+		fixed("release without an owner check", releaseWithoutOwnerCheck, causedBy("ownership: foreign-delete", "l.client.Del")),
+		fixed("seconds for milliseconds", secondsForMilliseconds, causedBy("ttl: too-short", "l.client.Do(ctx, set...)")),
+		fixed("milliseconds for seconds", millisecondsForSeconds, causedBy("ttl: too-long", "l.client.Do(ctx, set...)")),
+		fixed("SET and then PEXPIRE", separateExpire, causedBy("ttl: no-ttl", "l.client.Do(ctx, set...)")),
+		fixed("one token for all", tokenForAll, causedBy("ownership: shared-token", "l.client.Do(ctx, set...)")),
+
+		{Name: renewedTwin, Config: renewedConfig(none), Want: known.Want{Conclusive: true}},
+		renewed("one token for each client", tokenPerClient, causedBy("ownership: stale-release", "deleteIfMine.Run")),
+		renewed("renewer outlives the release", renewerOutlivesRelease, causedBy("load: after-release", "renewIfMine.Run")),
+		renewed("renewer is never started", renewerNeverStarts, causedBy("renewal: stopped", `"SET"`)),
+		renewed("renewer comes too late", renewerTooLate, causedBy("renewal: stopped", `"SET"`)),
+	})
+}

@@ -1,0 +1,69 @@
+//go:build linux && integration
+
+package verdicts
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
+)
+
+// TestGoIdioms runs the short Go tests with one seed.
+func TestGoIdioms(t *testing.T) {
+	load(t).of(known.GoTest).each(t, func(t *testing.T, e known.Entry) { testGoEntry(t, e, true) })
+}
+
+// TestApplicationWitnesses replays a sample. Each replay first calibrates with fresh processes, which
+// takes about 10 CPU seconds or more, so the others are in the long tier.
+func TestApplicationWitnesses(t *testing.T) {
+	load(t).pick(t, "application/",
+		"gift_card", "nightly_backup", "page_fetch", "parcel_label", "payout_batch", "rates_cache",
+	).each(t, testApplicationWitness)
+}
+
+func TestAdapterWitnesses(t *testing.T) {
+	all := load(t)
+	all.of(known.Adapter).withWitness().each(t, func(t *testing.T, e known.Entry) {
+		needAdapters(t)
+		testLockWitness(t, e, all.twin(t, e))
+	})
+}
+
+// TestSoundDesigns searches each design with one of its usages, in rotation.
+func TestSoundDesigns(t *testing.T) {
+	var sample table
+	for i, usages := range scripted.Designs() {
+		sample = append(sample, usages[i%len(usages)])
+	}
+	sample.each(t, sample.search)
+}
+
+// pick returns the entries whose IDs are a prefix and one of the names.
+func (all table) pick(t *testing.T, prefix string, names ...string) table {
+	var sample table
+	for _, name := range names {
+		sample = append(sample, all.find(t, prefix+name))
+	}
+	return sample
+}
+
+// searchSample searches the entries with these IDs.
+func searchSample(t *testing.T, ids ...string) {
+	all := load(t)
+	all.pick(t, "", ids...).each(t, all.search)
+}
+
+func TestSoundSample(t *testing.T) {
+	searchSample(t,
+		"lock/fixed lease", "lock/renewed lease", "lock/reference", "lock/redislock", "lock/declared key and minimum hold",
+		"lock/declared fixed TTL", "lock/re-entrant", "lock/woken by a message", "lock/permits that are swept", "lock/a session", "builtin/redislock")
+}
+
+// TestBugsFromScratch verifies that the search still reaches bugs of different kinds.
+func TestBugsFromScratch(t *testing.T) {
+	searchSample(t,
+		"lock/release without an owner check", "lock/SET and then PEXPIRE", "lock/one token for each client",
+		"lock/acquire leaves its key behind", "lock/taken over by a DEL", "lock/a renewer that is thought to be there",
+		"lock/a quorum sets what is missing", "lock/redislock with a lower threshold", "builtin/redsync-single", "application/raffle_draw")
+}

@@ -1,0 +1,22 @@
+//go:build linux && long
+
+package verdicts
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+)
+
+// TestSearch runs the whole search for every entry.
+func TestSearch(t *testing.T) {
+	all := load(t)
+	all.of(known.GoTest, known.GoLock, known.BuiltIn, known.Adapter, known.Application).each(t, all.search)
+}
+
+func TestAllApplicationWitnesses(t *testing.T) {
+	load(t).of(known.Application).withWitness().each(t, testApplicationWitness)
+}
+
+// TestMutantsWithAllSeeds runs the sound locks with more seeds than it takes to catch the mutants.
+func TestMutantsWithAllSeeds(t *testing.T) { testMutants(t, mutantSeeds) }

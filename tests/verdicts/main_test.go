@@ -1,0 +1,148 @@
+// Package verdicts runs the corpus of known answers in three tiers:
+//
+//	no tag       the witness of each lock in Go, and the same run of its twin
+//	integration  the short Go tests; for a sample, the witnesses of programs and the whole search
+//	long         the witness of every application, and the whole search for every entry
+//
+// With -update, a search records the witness of each bug that it finds.
+package verdicts
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/cli"
+	"github.com/holdfast-io/holdfast/cli/builtin"
+	"github.com/holdfast-io/holdfast/cli/servers"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+)
+
+// Environment variables that select the role of a child process.
+const (
+	entryVariable   = "CORPUS_ENTRY"   // the ID of the entry that TestCorpus tests
+	commandVariable = "CORPUS_COMMAND" // be the command holdfast
+)
+
+// root is the module's directory.
+var root, _ = filepath.Abs("../..")
+
+func TestMain(m *testing.M) {
+	if os.Getenv(commandVariable) != "" {
+		cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main()
+	}
+	code := m.Run()
+	if err := storetest.Stop(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+// table is the corpus.
+type table []known.Entry
+
+func load(t *testing.T) table {
+	t.Helper()
+	all, err := corpus.Load(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+// of returns the entries of some kinds.
+func (all table) of(kinds ...known.Kind) table {
+	return slices.DeleteFunc(slices.Clone(all), func(e known.Entry) bool { return !slices.Contains(kinds, e.Kind) })
+}
+
+// withWitness returns the entries whose bug holdfast finds.
+func (all table) withWitness() table {
+	return slices.DeleteFunc(slices.Clone(all), func(e known.Entry) bool { return e.Sound() || e.Missed != "" })
+}
+
+func (all table) find(t *testing.T, id string) known.Entry {
+	t.Helper()
+	i := slices.IndexFunc(all, func(e known.Entry) bool { return e.ID() == id })
+	if i < 0 {
+		t.Fatalf("the corpus has no entry %q", id)
+	}
+	return all[i]
+}
+
+// twin returns the sound twin of an entry, or nil if it has none.
+func (all table) twin(t *testing.T, e known.Entry) *known.Entry {
+	t.Helper()
+	if e.Twin == "" {
+		return nil
+	}
+	return new(all.find(t, known.Entry{Kind: e.Kind, Name: e.Twin}.ID()))
+}
+
+// each runs a subtest for each entry. Those that share no server run in parallel.
+func (all table) each(t *testing.T, test func(*testing.T, known.Entry)) {
+	for _, e := range all {
+		t.Run(e.ID(), func(t *testing.T) {
+			if e.App.Server == "" {
+				t.Parallel()
+			}
+			test(t, e)
+		})
+	}
+}
+
+// TestCorpus runs the witness of each lock in Go. In a child process it is the test of one entry,
+// as that entry's author would write it.
+func TestCorpus(t *testing.T) {
+	if id := os.Getenv(entryVariable); id != "" {
+		e := table(corpus.GoEntries()).find(t, id)
+		if e.Test != nil {
+			e.Test(t)
+		} else {
+			holdfast.TestWith(t, e.Config)
+		}
+		return
+	}
+	all := load(t)
+	all.of(known.GoLock, known.BuiltIn).withWitness().each(t, func(t *testing.T, e known.Entry) { testLockWitness(t, e, all.twin(t, e)) })
+}
+
+func TestTableIsConsistent(t *testing.T) {
+	all, seen, files := load(t), map[string]bool{}, map[string]bool{}
+	for _, e := range all {
+		if seen[e.ID()] {
+			t.Errorf("%s is listed twice", e.ID())
+		}
+		seen[e.ID()], files[e.Witness.File] = true, true
+		if _, err := regexp.Compile(e.Want.Finding); err != nil {
+			t.Errorf("%s: %v", e.ID(), err)
+		}
+		if want := !e.Sound() && e.Missed == "" && e.Kind != known.GoTest; e.Witness.Exists() != want {
+			t.Errorf("%s has a witness: %v, want %v; package corpus describes how to record one", e.ID(), !want, want)
+		}
+		switch twin := all.twin(t, e); {
+		case twin != nil && !twin.Sound():
+			t.Errorf("the twin of %s is not sound", e.ID())
+		case twin == nil && e.Kind == known.GoLock && !e.Sound():
+			t.Errorf("%s has no twin", e.ID())
+		}
+	}
+	if n := len(all.of(known.Application)); n < 180 {
+		t.Errorf("only %d applications were found", n)
+	}
+	plans, err := os.ReadDir(filepath.Join(root, corpus.PlanDir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, plan := range plans {
+		if !files[plan.Name()] {
+			t.Errorf("no witness uses the plan %s", plan.Name())
+		}
+	}
+}

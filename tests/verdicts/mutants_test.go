@@ -1,0 +1,179 @@
+package verdicts
+
+import (
+	"flag"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+)
+
+var printMutants = flag.Bool("print-mutants", false, "print the table of "+mutantsPage)
+
+const (
+	mutantsPage = "docs/explanation/mutants.md"
+	// mutantSeeds is the number of seeds within which a mutant must be caught.
+	mutantSeeds = 3
+)
+
+func TestMutantWitnesses(t *testing.T) { testMutants(t, 1) }
+
+// testMutants verifies that each mutant's witness shows its bug, and that the documentation lists it.
+// Its original and the reference lock must be clear with the witness's seed and those up to seeds.
+func testMutants(t *testing.T, seeds uint64) {
+	all, cache := load(t).of(known.Mutant), runCache{}
+	rows, group := []string{"| Mutant | Original | Bug (reported in) | Detected by | Severity |", "|---|---|---|---|---|"}, ""
+	for _, e := range all {
+		if e.Group != group {
+			group, rows = e.Group, append(rows, fmt.Sprintf("| **%s** | | | | |", e.Group))
+		}
+		t.Run(e.Name, func(t *testing.T) { rows = append(rows, cache.testMutant(t, e, seeds)) })
+	}
+	rows = append(rows, "", fmt.Sprintf("%d of %d are caught.", len(all), len(catalogue.Mutants())))
+	page := string(readFile(t, root, mutantsPage))
+	for _, row := range rows {
+		if !strings.Contains(page, row) {
+			t.Errorf("%s lacks %s", mutantsPage, row)
+		}
+	}
+	if *printMutants {
+		fmt.Println(strings.Join(rows, "\n"))
+	}
+}
+
+// runCache has the runs so far, because many mutants share an original and a scenario.
+type runCache map[string]reports.Run
+
+// mutantJob returns the job of a witness's scenario with any lock and seed.
+func mutantJob(w known.Witness, lock string, seed uint64) store.Job {
+	j := store.Job{Scenario: w.Scenario, Lock: lock, World: string(cluster.Sim), Seed: seed, TTL: w.TTL}
+	if runs.IsPath(j.Scenario) {
+		j.Scenario = filepath.Join(root, j.Scenario)
+	}
+	return j
+}
+
+// run runs a job without confirmation, so that it tests the checks alone.
+func (c runCache) run(t *testing.T, j store.Job) reports.Run {
+	t.Helper()
+	key := runs.Repeat(j)
+	run, ok := c[key]
+	if !ok {
+		kit := campaign.Kit()
+		kit.Settle = nil
+		run, _ = kit.Play(t.Context(), j, runs.Keep{})
+		c[key] = run
+	}
+	if run.Error != "" {
+		t.Fatalf("%s: %s", run.Repeat, run.Error)
+	}
+	return run
+}
+
+// testMutant tests one mutant, and returns its row of the documentation.
+func (c runCache) testMutant(t *testing.T, e known.Entry, seeds uint64) string {
+	mutant, ok := catalogue.Find(e.Lock)
+	if !ok {
+		t.Fatal("there is no such mutant")
+	}
+	w := e.Witness
+	caught := c.run(t, mutantJob(w, e.Lock, w.Seed))
+	if got := answers(caught); !slices.Contains(got, e.Want.Finding) {
+		t.Errorf("%s: %q, want %q", caught.Repeat, got, e.Want.Finding)
+	}
+	for seed := range max(seeds, w.Seed) {
+		twin := c.run(t, mutantJob(w, mutant.TwinOf, seed+1))
+		if got := answers(twin); twin.HistorySHA256 == "" || slices.Contains(got, e.Want.Finding) {
+			t.Errorf("the original was not run, or has the finding too: %s: %q", twin.Repeat, got)
+		}
+		checkExpected(t, twin)
+		checkExpected(t, c.run(t, mutantJob(w, "reference", seed+1))) // not run if the scenario needs another kind of lock
+	}
+	bug := mutant.About
+	if e.Source != "" {
+		bug += " (" + e.Source + ")"
+	}
+	finding := strings.Replace(e.Want.Finding, ":", "", 1)
+	return fmt.Sprintf("| %s | %s | %s | %s: %s | %s |", e.Name, mutant.TwinOf, bug, describeWitness(w), finding, worstSeverity(caught))
+}
+
+func describeWitness(w known.Witness) string {
+	text := w.Scenario
+	if runs.IsPath(text) {
+		text = fmt.Sprintf("[%s](../../%s)", strings.TrimSuffix(path.Base(text), ".yaml"), text)
+	}
+	if w.TTL > 0 {
+		text += fmt.Sprintf(" `--ttl %dms`", w.TTL.Milliseconds())
+	}
+	if w.Seed != 1 {
+		text += fmt.Sprintf(" `--seed %d`", w.Seed)
+	}
+	return text
+}
+
+// answers returns every violation of a run as "check: kind", and every other result that is not a
+// pass as "check: verdict".
+func answers(run reports.Run) []string {
+	var all []string
+	for _, c := range run.Checks {
+		switch {
+		case !c.Applies, c.Verdict == checker.Pass:
+		case c.Verdict == checker.Violation:
+			all = append(all, c.Name+": "+c.Kind)
+			for _, v := range c.Violations {
+				all = append(all, c.Name+": "+v.Kind)
+			}
+		default:
+			all = append(all, c.Name+": "+string(c.Verdict))
+		}
+	}
+	return all
+}
+
+// checkExpected reports the violations that a run's scenario does not expect. An inconclusive check
+// is none: a scenario for one lock need not prove anything about another.
+func checkExpected(t *testing.T, run reports.Run) {
+	t.Helper()
+	for _, c := range run.Checks {
+		allowed := slices.Contains([]string{string(checker.Violation), "any", c.Kind}, run.Expected[c.Name])
+		if c.Applies && c.Verdict == checker.Violation && !allowed {
+			t.Errorf("%s: unexpected %s: %s: %s", run.Repeat, c.Name, c.Kind, c.Violations[0].Summary)
+		}
+	}
+}
+
+// worstSeverity returns the severity of a run's gravest violation.
+func worstSeverity(run reports.Run) (worst checks.Severity) {
+	for _, c := range run.Checks {
+		for _, v := range c.Violations {
+			if v.Severity.AtLeast(worst) {
+				worst = v.Severity
+			}
+		}
+	}
+	return worst
+}
+
+func TestEveryMutantIsAccountedFor(t *testing.T) {
+	all := load(t).of(known.Mutant)
+	for _, m := range catalogue.Mutants() {
+		if !slices.ContainsFunc(all, func(e known.Entry) bool { return e.Lock == m.Name }) {
+			t.Errorf("%s is missing in tests/internal/corpus/mutants.go", m.Name)
+		}
+	}
+	if len(all) != len(catalogue.Mutants()) {
+		t.Errorf("the corpus has %d mutants, and the catalogue %d", len(all), len(catalogue.Mutants()))
+	}
+}

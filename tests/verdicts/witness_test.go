@@ -1,0 +1,114 @@
+package verdicts
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/selfexec"
+)
+
+// testLockWitness verifies that a lock's witness shows its bug, and none in its twin.
+func testLockWitness(t *testing.T, e known.Entry, twin *known.Entry) {
+	t.Helper()
+	if !e.Witness.Exists() {
+		t.Fatal("no witness is recorded")
+	}
+	var plan []byte
+	if e.Witness.File != "" {
+		plan = readFile(t, root, corpus.PlanDir, e.Witness.File)
+	}
+	inconclusive, err := tryWitness(t, e, twin, e.Witness, plan)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if inconclusive != e.Witness.TwinInconclusive {
+		t.Errorf("the run of the twin is inconclusive: %v, want %v", inconclusive, e.Witness.TwinInconclusive)
+	}
+}
+
+// tryWitness returns an error unless a run shows the bug of e, and none in twin, which may be nil.
+// It reports whether the run proves nothing about the twin.
+func tryWitness(t *testing.T, e known.Entry, twin *known.Entry, w known.Witness, plan []byte) (twinInconclusive bool, err error) {
+	t.Helper()
+	o, failure := outcome{}, reports.ExitViolation
+	if e.Kind == known.GoLock {
+		o, failure = replayInGoTest(t, e, w, plan), 1
+	} else {
+		o, _ = replayWithRun(t, e, w, plan)
+	}
+	if err := errors.Join(o.checkCode(failure), o.checkFinding(e.Want)); err != nil {
+		return false, fmt.Errorf("%w\n%s", err, o.Output())
+	}
+	if twin == nil {
+		return false, nil
+	}
+	accused := false
+	if e.Kind == known.GoLock {
+		o = replayInGoTest(t, *twin, w, plan)
+		twinInconclusive = len(o.subtests("SKIP")) > 0
+		accused = o.Code != 0 || !twinInconclusive && len(o.subtests("PASS")) == 0
+	} else {
+		var run reports.Run
+		o, run = replayWithRun(t, *twin, w, plan)
+		twinInconclusive = run.Verdict == checker.Unknown
+		accused = run.Severity == holdfast.SeverityBug || run.Error != ""
+	}
+	if accused {
+		return false, fmt.Errorf("the twin %q does not pass:\n%s", twin.Name, o.Output())
+	}
+	return twinInconclusive, nil
+}
+
+// command runs holdfast in dir.
+func command(t *testing.T, dir string, env []string, args ...string) outcome {
+	t.Helper()
+	return outcome{Result: selfexec.Run(t, dir, append(env, commandVariable+"=1"), args...)}
+}
+
+// lockArgument returns the value of --lock for an entry.
+func lockArgument(t *testing.T, e known.Entry) string {
+	t.Helper()
+	if e.Kind != known.Adapter {
+		return e.Lock
+	}
+	path := filepath.Join(root, e.Lock)
+	dependOn(t, filepath.Dir(path), filepath.Join(root, "packages/python/src/holdfast"))
+	return path
+}
+
+// dependOn lists directories whose files a child process reads. go test does not see that, but it
+// discards a cached result when a file in a listed directory changes.
+func dependOn(t *testing.T, dirs ...string) {
+	t.Helper()
+	for _, dir := range dirs {
+		if _, err := os.ReadDir(dir); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// replayWithRun runs a witness with holdfast run. plan is the text of its file, if it has one.
+func replayWithRun(t *testing.T, e known.Entry, w known.Witness, plan []byte) (outcome, reports.Run) {
+	t.Helper()
+	dir, scenario := t.TempDir(), w.Scenario
+	if plan != nil {
+		scenario = "./witness.yaml"
+		if err := os.WriteFile(filepath.Join(dir, scenario), plan, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o := command(t, dir, nil, append([]string{"run", scenario, "--lock", lockArgument(t, e), "--quiet", "--report", "never"}, w.Flags...)...)
+	stored := storedRuns(t, dir)
+	if len(stored) != 1 {
+		t.Fatalf("%d runs are stored, want one:\n%s", len(stored), o.Output())
+	}
+	return o, stored[0]
+}
