@@ -1,0 +1,54 @@
+package frontends
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/tests/internal/selfexec"
+)
+
+const foreignDelete = "BUG release deletes another client's lock"
+
+// TestSearchAnswersAgree runs the searches on one CPU. In a child process it is the user's test.
+func TestSearchAnswersAgree(t *testing.T) {
+	if os.Getenv(lockVariable) != "" {
+		holdfast.Test(t, holdfast.SuiteAuto, constructor())
+		return
+	}
+	t.Run("bug", func(t *testing.T) {
+		verifySearches(t, "release-without-owner-check", answer{failed, []string{foreignDelete}}, "GOMAXPROCS=1", ownProgram)
+	})
+	t.Run("unknown", func(t *testing.T) {
+		verifySearches(t, undeclaredTTL, answer{result: unknown}, "GOMAXPROCS=1", ownProgram)
+	})
+}
+
+// bugs leaves out the less severe findings.
+func (a answer) bugs() answer {
+	a.findings = slices.DeleteFunc(slices.Clone(a.findings), func(f string) bool { return !strings.HasPrefix(f, "BUG ") })
+	return a
+}
+
+// verifySearches verifies that go test gives the wanted result and bugs, that the gate agrees with
+// it in all findings, and that explore, which runs other plans, finds the same bugs.
+func verifySearches(t *testing.T, lock string, want answer, cpus string, programs ...string) {
+	t.Parallel()
+	env := []string{cpus, lockVariable + "=" + lock}
+	test := selfexec.Run(t, t.TempDir(), append(env, "HOLDFAST_SEED=1"), "-test.run=^TestSearchAnswersAgree$")
+	goTestAnswer(test).bugs().verify(t, "go test", want, test)
+	for _, program := range programs {
+		env := append(env, programVariable+"="+program)
+		gate := selfexec.Run(t, t.TempDir(), env, "gate", "--suite", "auto", "--lock", lock, "--seeds", "1", "--quiet", "--out", "")
+		commandAnswer(gate).verify(t, program+" gate", goTestAnswer(test), gate)
+
+		explore := selfexec.Run(t, t.TempDir(), env, "explore", lock, "--drawn", "0", "--params=false", "--quiet", "--out", "")
+		got := commandAnswer(explore).bugs()
+		if got.result == failed && len(got.findings) == 0 { // its threshold is the least severity, not bug
+			got.result = passed
+		}
+		got.verify(t, program+" explore", want, explore)
+	}
+}
