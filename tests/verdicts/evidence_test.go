@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
 
@@ -35,7 +36,7 @@ func TestMutantsAreConfirmed(t *testing.T) {
 			s.Expect, s.Locks = nil, nil
 			lock, _ := kit.Lock(e.Lock)
 			var remarks []string
-			for seed := uint64(1); seed <= mutantSeeds; seed++ {
+			for seed := uint64(1); seed <= corpus.MutantSeeds; seed++ {
 				run, _ := kit.PlayScenario(t.Context(), s, lock, store.Job{World: string(cluster.Sim), Seed: seed, TTL: e.Witness.TTL})
 				if slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Applies && r.Verdict == checker.Violation }) {
 					if why := unconfirmed[e.Name]; why != "" {

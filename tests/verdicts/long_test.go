@@ -5,6 +5,7 @@ package verdicts
 import (
 	"testing"
 
+	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
 
@@ -19,4 +20,4 @@ func TestAllApplicationWitnesses(t *testing.T) {
 }
 
 // TestMutantsWithAllSeeds runs the sound locks with more seeds than it takes to catch the mutants.
-func TestMutantsWithAllSeeds(t *testing.T) { testMutants(t, mutantSeeds) }
+func TestMutantsWithAllSeeds(t *testing.T) { testMutants(t, corpus.MutantSeeds) }

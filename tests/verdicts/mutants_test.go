@@ -22,11 +22,7 @@ import (
 
 var printMutants = flag.Bool("print-mutants", false, "print the table of "+mutantsPage)
 
-const (
-	mutantsPage = "docs/explanation/mutants.md"
-	// mutantSeeds is the number of seeds within which a mutant must be caught.
-	mutantSeeds = 3
-)
+const mutantsPage = "docs/explanation/mutants.md"
 
 func TestMutantWitnesses(t *testing.T) { testMutants(t, 1) }
 

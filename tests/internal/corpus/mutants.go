@@ -157,6 +157,9 @@ type mutant struct {
 	source string
 }
 
+// MutantSeeds is the number of seeds within which a mutant must be caught.
+const MutantSeeds = 3
+
 // storyDir has the scenarios that are too specific to be built in.
 const storyDir = "campaign/testdata/stories/"
 
