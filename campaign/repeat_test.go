@@ -124,7 +124,7 @@ func TestSameSeedSameBytes(t *testing.T) {
 // both went on in the same instant.
 func TestACancelledCallRepeats(t *testing.T) {
 	sweeping(t)
-	job := store.Job{Scenario: storyPath("cancelled-waiter"), Lock: "watchdog", Seed: 1}
+	job := store.Job{Scenario: "testdata/stories/cancelled-waiter.yaml", Lock: "watchdog", Seed: 1}
 	first, _ := mustPlay(t, job)
 	onCores(2, func() {
 		underLoad(func() {

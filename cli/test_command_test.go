@@ -59,7 +59,7 @@ func inShell(t *testing.T, dir string, env []string, command string) result {
 func TestExampleApplications(t *testing.T) {
 	env := needApplications(t)
 	needs.Programs(t, "curl")
-	env = append(env, "DATABASE_URL="+storetest.Postgres(t), "BANK_URL="+pythonService(t, "../examples/payment", "bank.py"))
+	env = append(env, "DATABASE_URL="+storetest.Postgres(t), "BANK_URL="+storetest.PythonService(t, "../examples/payment", "bank.py"))
 	for name, want := range map[string][]string{
 		"daily-report": {`"sent the report of 2026-01-01" was printed twice`, "broken.py:13"},
 		"stock":        {"a write is completed after the lock was released", "at broken.py:15", "2 of 2 items were sold"},

@@ -47,7 +47,7 @@ func TestLock(t *testing.T) {
 		"lock of a user":                {stack(std, user, door, client), true},
 		"module that begins with go.":   {stack(std, "go.example.com/orders.(*Locker).Lock", door, client), true},
 		"behind a wrapper of ours":      {stack(user, Module+"internal/frontend/gotest.(*probed).Acquire", door, client), true},
-		"a lock that our tests run":     {stack(std, goredis, Module+"internal/reported.(*lock).Acquire", door, client), true},
+		"a lock that our tests run":     {stack(std, goredis, Module+"tests/internal/corpus/reported.(*lock).Acquire", door, client), true},
 		"recovered in a constructor":    {stack(Module+"harness/simulator.protect.func1", "panic", user, Module+"harness/play.BuildLocks"), true},
 		"a store's driver":              {stack("github.com/jackc/pgx/v5.(*Conn).Exec", Module+"resource.(*postgres).Do", client), false},
 		"a library of the command line": {stack("github.com/spf13/cobra.(*Command).Execute", Module+"cli.Main"), false},

@@ -31,7 +31,7 @@ const (
 
 // lockCode is where this module has locks: the built-in ones, and those that its tests run as
 // a user would.
-var lockCode = []string{LockDir, Module + "internal/reported", Module + "internal/renewed"}
+var lockCode = []string{LockDir, Module + "tests"}
 
 // worldCode is what the worlds are built from. It runs below a lock's calls and on goroutines
 // of its own, and is never the lock.
