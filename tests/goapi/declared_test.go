@@ -1,0 +1,211 @@
+package goapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/campaign/explore"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/store"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/idioms"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
+)
+
+func TestDeclarations(t *testing.T) {
+	const half = 5 * time.Second
+	silent := `if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("DEL", KEYS[1]) end return 1`
+	// The second key has the same token and is left to expire.
+	noted := `if not redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then return 0 end
+redis.call("SET", "seen:" .. KEYS[1] .. ARGV[1], ARGV[1], "PX", ARGV[2] * 3) return 1`
+	for _, tt := range []struct {
+		name, scenario string
+		config         holdfast.Config
+		has, hasNot    string
+	}{
+		{"release that does nothing", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, "return 1")}, "linearizability: refused-free", ""},
+		{"minimum hold", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, scripted.KeepOwn), MinHold: half}, "", ":"},
+		{"longer than declared", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, scripted.KeepOwn), MinHold: half / 2}, "linearizability: refused-free", ""},
+		{"shorter than declared", "calm", holdfast.Config{New: scripted.New(scripted.SetNX, scripted.DeleteOwn), MinHold: half}, "linearizability: held-too-short", ""},
+		{"undeclared silent release", "slow-work", holdfast.Config{New: scripted.New(scripted.SetNX, silent)}, "answers:", ""},
+		{"silent release", "slow-work", holdfast.Config{New: scripted.New(scripted.SetNX, silent), SilentRelease: true}, "exclusion: overrun", "answers:"},
+		{"undeclared key without the name", "slow-work", holdfast.Config{New: scripted.New(scripted.FixedKey(scripted.SetNX), scripted.FixedKey(del))}, "", "ownership:"},
+		{"key without the name", "slow-work", holdfast.Config{New: scripted.New(scripted.FixedKey(scripted.SetNX), scripted.FixedKey(del)), Keys: []string{"cron"}}, "ownership: foreign-delete", ""},
+		{"key beside others", "calm", holdfast.Config{New: scripted.New(noted, scripted.DeleteOwn), Keys: []string{"lock:$NAME"}}, "", ":"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			run, _ := runOnce(t, tt.config, tt.scenario)
+			var got []string
+			for _, check := range run.Checks {
+				if check.Verdict == checker.Violation {
+					got = append(got, check.Name+": "+check.Kind)
+				}
+			}
+			found := func(s string) bool {
+				return slices.ContainsFunc(got, func(v string) bool { return strings.Contains(v, s) })
+			}
+			if run.Error != "" || run.Verdict == checker.Unknown || tt.has != "" && !found(tt.has) || tt.hasNot != "" && found(tt.hasNot) {
+				t.Errorf("%s %s%q %q, want %q and not %q", run.Verdict, run.Error, got, run.Mismatches, tt.has, tt.hasNot)
+			}
+		})
+	}
+}
+
+func TestWrongDeclarationsAreUnknown(t *testing.T) {
+	for want, c := range map[string]holdfast.Config{
+		`was granted with ["lock:orders"]`: {Keys: []string{"locks:$NAME"}},
+		"use a longer TTL":                 {MinHold: time.Minute},
+		"Config.MinHold, or min_hold: 5s":  {New: scripted.New(scripted.SetNX, scripted.KeepOwn)},
+		"or fixed_ttl: 30s":                {New: scripted.New(scripted.ExpiringAfter("30000"), scripted.DeleteOwn)},
+		"or fixed_ttl: 2s":                 {New: scripted.New(scripted.ExpiringAfter("2000"), scripted.DeleteOwn)},
+		"or fixed_ttl: 3s":                 {New: scripted.New(scripted.ExpiringAfter("3000"), scripted.DeleteOwn), FixedTTL: time.Minute},
+	} {
+		if c.New == nil {
+			c.New = scripted.New(scripted.SetNX, scripted.DeleteOwn)
+		}
+		if _, _, err := c.Look(); err == nil || !strings.Contains(err.Error(), "UNKNOWN") || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want UNKNOWN and %q", err, want)
+		}
+	}
+}
+
+// The fault search also uses shorter TTLs than the scenarios.
+func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
+	lock, _, err := holdfast.Config{New: scripted.New(scripted.ExpiringAfter("10000"), scripted.DeleteOwn)}.Look()
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := explore.Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, PerClass: 1, Auto: true}.Run(t.Context())
+	if err != nil || found.Inconclusive == 0 {
+		t.Fatalf("%+v, %v", found, err)
+	}
+	for _, g := range found.Groups {
+		if g.Severity == holdfast.SeverityBug {
+			t.Errorf("accused of %s: %s", g.Check, g.Kind)
+		}
+	}
+}
+
+// withoutUntil hides the end of a lock's leases.
+type withoutUntil struct {
+	holdfast.Lock
+	io.Closer
+}
+
+func (l withoutUntil) Acquire(ctx context.Context) (holdfast.Lease, error) {
+	lease, err := l.Lock.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		holdfast.Lease
+		impl.Fencer
+		impl.LossNotifier
+	}{lease, lease.(impl.Fencer), lease.(impl.LossNotifier)}, nil
+}
+
+func TestRefusedLateWritePasses(t *testing.T) {
+	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"kleppmann-fencing"}, Seeds: 1, New: func(env holdfast.Env) (holdfast.Lock, error) {
+		lock, err := reference.New(env)
+		if err != nil {
+			return nil, err
+		}
+		return withoutUntil{lock, lock.(io.Closer)}, nil
+	}})
+}
+
+func TestLockThatNeverReachesAKeyIsUnknown(t *testing.T) {
+	lock := holdfast.Config{New: idioms.BeforeAcquire(reference.New, func(ctx context.Context, env holdfast.Env) error {
+		client := redis.NewClient(env.Nodes[0].Options())
+		defer client.Close()
+		return client.Do(ctx, "SENTINEL", "masters").Err()
+	})}.Spec()
+	for _, scenario := range []string{"calm", "slow-links"} { // the second begins with a fault
+		run, _ := runs.Of(lock).Play(t.Context(), store.Job{Scenario: scenario, Lock: lock.Name, World: "sim", Seed: 1}, runs.Keep{})
+		if why := run.Checks[0].Reason; run.Verdict != checker.Unknown || !regexp.MustCompile(`before it used a key.*Config.Topology.*Config.Store`).MatchString(why) {
+			t.Errorf("%s: %s %q %q", scenario, run.Verdict, why, run.Mismatches)
+		}
+	}
+}
+
+// subscription is a lock that belongs to the only subscriber of a channel.
+type subscription struct {
+	*redis.Client
+	name string
+}
+
+type unsubscribe struct{ *redis.PubSub }
+
+func (u unsubscribe) Release(context.Context) error { return u.Close() }
+
+func (l subscription) Acquire(ctx context.Context) (holdfast.Lease, error) {
+	sub := l.Subscribe(ctx, l.name)
+	_, err := sub.Receive(ctx)
+	if err == nil {
+		var counts map[string]int64
+		if counts, err = l.PubSubNumSub(ctx, l.name).Result(); err == nil && counts[l.name] == 1 {
+			return unsubscribe{sub}, nil
+		}
+	}
+	return nil, errors.Join(cmp.Or(err, holdfast.ErrNotObtained), sub.Close())
+}
+
+func TestLockThatIsASubscription(t *testing.T) {
+	c := holdfast.Config{SilentRelease: true, New: func(env holdfast.Env) (holdfast.Lock, error) {
+		return subscription{redis.NewClient(env.Nodes[0].Options()), env.Name}, nil
+	}}
+	for scenario, want := range map[string]holdfast.Severity{"calm": "", "holder-dies": "", "renewal-blip": holdfast.SeverityLimit} {
+		if run, _ := runOnce(t, c, scenario); run.Severity != want || run.Error != "" {
+			t.Errorf("%s: got %q %s, want %q: %q", scenario, run.Severity, run.Error, want, run.Mismatches)
+		}
+	}
+}
+
+func TestSentClockIsRecognized(t *testing.T) {
+	for name, c := range map[string]struct {
+		value func(context.Context, *redis.Client) any
+		want  string
+	}{
+		"deadline":      {func(context.Context, *redis.Client) any { return time.Now().Add(time.Minute).UnixMilli() }, "ZADD at declared_test.go:"},
+		"seconds":       {func(context.Context, *redis.Client) any { return float64(time.Now().UnixMicro()) / 1e6 }, "ZADD at declared_test.go:"},
+		"server's time": {func(ctx context.Context, r *redis.Client) any { return r.Time(ctx).Val().UnixMilli() }, ""},
+		"other number":  {func(context.Context, *redis.Client) any { return 123456789012 }, ""},
+	} {
+		lock, _, err := holdfast.Config{New: idioms.BeforeAcquire(reference.New, func(ctx context.Context, env holdfast.Env) error {
+			client := redis.NewClient(env.Nodes[0].Options())
+			defer client.Close()
+			return client.Do(ctx, "ZADD", "waiters", c.value(ctx, client), env.Client).Err()
+		})}.Look()
+		omitted := strings.Join(auto.Omitted(lock), "\n")
+		if err != nil || !strings.Contains(omitted, c.want) || strings.Contains(omitted, "clock skew") != (c.want != "") {
+			t.Errorf("%s: want %q in %q (%v)", name, c.want, omitted, err)
+		}
+	}
+}
+
+func TestSearchReportsThatItSawNoKey(t *testing.T) {
+	for want, keys := range map[bool][]string{true: nil, false: {"cron"}} {
+		lock, _, err := holdfast.Config{New: scripted.New(scripted.FixedKey(scripted.SetNX), scripted.FixedKey(scripted.DeleteOwn)), Keys: keys}.Look()
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := explore.Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, Runs: 5}
+		found, err := e.Run(t.Context())
+		if omitted := strings.Join(e.Cases(found, err)[0].Omitted, "\n"); strings.Contains(omitted, "Config.Keys") != want {
+			t.Errorf("with the keys %q it omits:\n%s", keys, omitted)
+		}
+	}
+}

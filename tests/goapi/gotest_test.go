@@ -1,0 +1,116 @@
+package goapi
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/basic"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/impl/rwlock"
+	"github.com/holdfast-io/holdfast/impl/semaphore"
+	"github.com/holdfast-io/holdfast/impl/thirdparty/redislock"
+	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+// TestSuiteScenariosExist verifies that every scenario of a suite exists, and has a workload for a mutex.
+func TestSuiteScenariosExist(t *testing.T) {
+	for _, suite := range holdfast.Suites() {
+		c := holdfast.Config{Suite: suite, New: basic.New}
+		if suite == holdfast.SuiteQuorum {
+			c.New = redsync.New
+		}
+		_, names, err := c.Look()
+		if err != nil || len(names) == 0 {
+			t.Errorf("%s has %d scenarios: %v", suite, len(names), err)
+		}
+		for _, name := range names {
+			if s, err := scenarios.Load(name); err != nil || s.Workload.Kind != scenarios.Update {
+				t.Errorf("%s has %s, which is not for a mutex (%v)", suite, name, err)
+			}
+		}
+	}
+}
+
+func TestAutoFitsTheLock(t *testing.T) {
+	for name, c := range map[string]struct {
+		config      holdfast.Config
+		has, hasNot string
+	}{
+		"one node": {holdfast.Config{New: basic.New}, "kleppmann-gc-pause", "partition-minority"},
+		"quorum":   {holdfast.Config{New: redsync.New}, "partition-minority", "renewal-blip"},
+		"fences":   {holdfast.Config{New: reference.New}, "kleppmann-fencing", "kleppmann-gc-pause"},
+		"readers":  {holdfast.Config{New: rwlock.New}, "reader-outlives-lease", "permits"},
+		"permits":  {holdfast.Config{New: semaphore.New}, "permits", "readers-and-writers"},
+		"declared": {holdfast.Config{New: rwlock.New, Reentrant: true}, "reentry", "fair-queue-impatient"},
+	} {
+		c.config.Suite = holdfast.SuiteAuto
+		if _, names, err := c.config.Look(); err != nil || !slices.Contains(names, c.has) || slices.Contains(names, c.hasNot) {
+			t.Errorf("%s: %q, want %s and not %s (%v)", name, names, c.has, c.hasNot, err)
+		}
+	}
+}
+
+// TestAbilitiesAreFound verifies that abilities are detected without being declared.
+func TestAbilitiesAreFound(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		config    holdfast.Config
+		abilities []string
+		kind      catalogue.Kind
+		permits   int
+	}{
+		{name: "basic", config: holdfast.Config{New: basic.New}},
+		{name: "reference", config: holdfast.Config{New: reference.New}, abilities: []string{catalogue.AbilityFence, catalogue.AbilityExtend, catalogue.AbilityUntil, catalogue.AbilityLost, impl.AbilityRenews}},
+		{name: "redsync", config: holdfast.Config{New: redsync.New, Quorum: true}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityUntil}},
+		{name: "redislock", config: holdfast.Config{New: redislock.New}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityExtendFor}},
+		{name: "rwlock", config: holdfast.Config{New: rwlock.New}, kind: catalogue.RW},
+		{name: "semaphore", config: holdfast.Config{New: semaphore.New}, kind: catalogue.Semaphore, permits: semaphore.DefaultPermits},
+	} {
+		e, _, err := c.config.Look()
+		if err != nil || !slices.Equal(e.Abilities, c.abilities) || e.Kind != c.kind || e.Permits != c.permits {
+			t.Errorf("%s: %v %q %d, want %v %q %d (%v)", c.name, e.Abilities, e.Kind, e.Permits, c.abilities, c.kind, c.permits, err)
+		}
+	}
+}
+
+// never is a lock that refuses everybody.
+type never struct{}
+
+func (never) Acquire(context.Context) (holdfast.Lease, error) { return nil, errors.New("I never do") }
+
+// TestScenariosFromFiles verifies that scenarios are read from files, and that their expectations are
+// ignored.
+func TestScenariosFromFiles(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "ours.yaml")
+	text := "name: ours\nabout: Two clients.\nclients: 2\nlocks: [basic]\nexpect: {exclusion: overrun}\n"
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{path}, Seeds: 1, New: basic.New})
+}
+
+func TestConfigurationErrors(t *testing.T) {
+	for want, c := range map[string]holdfast.Config{
+		`there is no suite "leese": use one of ["auto" "fenced" "lease" "quorum"]`: {Suite: "leese", New: basic.New},
+		"slow-work":        {Scenarios: []string{"slow-wrok"}, New: basic.New},
+		"no such file":     {Scenarios: []string{"./nowhere.yaml"}, New: basic.New},
+		"keep one of them": {Suite: holdfast.SuiteLease, Scenarios: []string{"calm"}, New: basic.New},
+		"the lock could not be built: no config file":                 {New: func(holdfast.Env) (holdfast.Lock, error) { return nil, errors.New("no config file") }},
+		"neither a lock nor an error":                                 {New: func(holdfast.Env) (holdfast.Lock, error) { return nil, nil }},
+		"every acquire failed: I never do":                            {New: func(holdfast.Env) (holdfast.Lock, error) { return never{}, nil }},
+		"this lock uses one node, n1, but is tested as a quorum lock": {Suite: holdfast.SuiteQuorum, New: basic.New},
+	} {
+		if _, _, err := c.Look(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
