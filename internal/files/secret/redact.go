@@ -35,6 +35,20 @@ var patterns = []*regexp.Regexp{
 	regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
 }
 
+// issuedToken matches the credentials that show their issuer, wherever they stand. Each has one of tokenHints.
+var issuedToken = regexp.MustCompile(`(?:^|[^A-Za-z0-9]|\\[nrt]|%[0-9A-Fa-f]{2})(` + strings.Join([]string{
+	`(?:[sr]k_(?:live|test)|whsec)_[A-Za-z0-9]{10,}`, // Stripe
+	`gh[pousr]_[A-Za-z0-9]{20,}|github_pat_\w{20,}`,  // GitHub
+	`glpat-[\w-]{20,}`,              // GitLab
+	`xox[abeprs]-[A-Za-z0-9-]{10,}`, // Slack
+	`(?:AKIA|ASIA)[A-Z0-9]{16,}`,    // AWS
+	`AIza[\w-]{35,}`,                // Google
+	`sk-(?:(?:proj|svcacct|ant)-[\w-]{20,}|[A-Za-z0-9]{32,})`, // OpenAI, Anthropic
+	`eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*(?:\.[\w-]+\.[\w-]+)?`,    // JWT
+}, "|") + `)`)
+
+var tokenHints = []string{"k_live_", "k_test_", "whsec_", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "AKIA", "ASIA", "AIza", "sk-", "eyJ"}
+
 // authCommand matches the arguments of AUTH, alone or within HELLO.
 var authCommand = regexp.MustCompile(`(?i)(?:^|\\n|[^\w./-])auth2?` + separator + argument + `(?:` + separator + argument + `)?`)
 
@@ -53,11 +67,19 @@ type Span struct{ Start, End int }
 // For redis-cli it is a password.
 var databaseScheme = regexp.MustCompile(`\b(?:postgres|mysql|mariadb)[\w+]*://$`)
 
-// find returns where text has secrets, judging by their surroundings.
+func containsAny(text string, parts []string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+}
+
+// find returns where text has secrets, judging by their form and their surroundings.
 func find(text string) (found []Span) {
-	lower := strings.ToLower(text)
-	if !slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(lower, hint) }) {
-		return nil
+	if containsAny(text, tokenHints) {
+		for _, match := range issuedToken.FindAllStringSubmatchIndex(text, -1) {
+			found = append(found, Span{match[2], match[3]})
+		}
+	}
+	if !containsAny(strings.ToLower(text), hints) {
+		return found
 	}
 	for _, pattern := range append(patterns[:len(patterns):len(patterns)], authCommand) {
 		for _, match := range pattern.FindAllStringSubmatchIndex(text, -1) {
@@ -78,8 +100,9 @@ func find(text string) (found []Span) {
 }
 
 // Redact replaces everything in text that looks like a secret with [Word]: credentials in
-// URLs, values of settings and flags such as password, and the arguments of AUTH. It is for
-// text from code under test, and errs on the side of hiding too much.
+// URLs, values of settings and flags such as password, the arguments of AUTH, and tokens in
+// well-known formats. It is for text from code under test, and errs on the side of hiding
+// too much.
 func Redact(text string) string { return Redactor{}.Redact(text) }
 
 // Redactor also hides secrets that are known by value, wherever they appear. The exceptions are
