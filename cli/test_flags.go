@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -123,7 +124,11 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return err
 	}
 	if _, err := exec.LookPath(f.Command[0]); err != nil {
-		return usage(tryTest, "cannot run the program: %v. Give the command and its arguments as separate words", err)
+		advice := ""
+		if strings.Contains(f.Command[0], " ") && !isFile(f.Command[0]) {
+			advice = ". Give the command and its arguments as separate words"
+		}
+		return usage(tryTest, "cannot run the program: %v%s", err, advice)
 	}
 	if _, err := regexp.Compile(f.Once); err != nil {
 		return usage(tryTest, "--once: %v", err)

@@ -38,7 +38,7 @@ func ReadBaseline(path string) (*Baseline, error) {
 	var b Baseline
 	switch err := infile.JSON(text, &b, true); {
 	case errors.Is(err, infile.ErrEmpty):
-		return nil, fmt.Errorf("read the baseline: %s: %w: delete it and recreate it with holdfast gate --update-baseline", path, err)
+		return nil, fmt.Errorf("read the baseline: %s: %w: delete it and recreate it with --update-baseline", path, err)
 	case err != nil:
 		return nil, fmt.Errorf("read the baseline: %s: %w", path, err)
 	}
