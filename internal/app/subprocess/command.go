@@ -17,6 +17,10 @@ type Command struct {
 	mode  mode
 	// connected is true once it has made a request in virtual time. Only then is it worth a copy.
 	connected bool
+	// tried is true once a success has been followed by a trial. One shows what the command wants.
+	tried bool
+	// succeeded is true if the present trial follows a success.
+	succeeded bool
 }
 
 // mode is how a command runs next.
@@ -24,10 +28,10 @@ type mode int
 
 const (
 	virtualTime mode = iota
-	// realTimeTrial follows a failure in which a statically linked program took part. It shows
-	// whether that program wanted the network, which it lacks in virtual time.
+	// realTimeTrial follows an attempt in which a program without the preload library took part.
+	// It shows whether that program wanted the network, which it lacks in virtual time.
 	realTimeTrial
-	// afterTrial follows if it did not. The failure is then the command's own.
+	// afterTrial follows if it did not. The exit status is then the command's own.
 	afterTrial
 	realTime
 )
@@ -50,13 +54,13 @@ func (m *Command) Start(c *app.Client) app.Instance {
 	if m.mode == virtualTime || m.mode == afterTrial {
 		return m.start(c, func(err error) { m.ended(c, err) })
 	}
-	status, static, err := m.runInRealTime(c)
+	status, bypassed, err := m.runInRealTime(c)
 	switch {
-	case err != nil:
-		c.Unable("the setup or the check needs real time, and could not run there: " + err.Error())
-	case m.mode == realTimeTrial && !static:
+	case m.mode == realTimeTrial && !bypassed && (err == nil || m.succeeded):
 		m.mode = afterTrial
 		c.Restart()
+	case err != nil:
+		c.Unable("the setup or the check needs real time, and could not run there: " + err.Error())
 	default:
 		m.mode = realTime
 		c.Examined(true)
@@ -74,8 +78,9 @@ func (m *Command) ended(c *app.Client, err error) {
 	case mayRepeat && errors.Is(err, virtual.ErrUnable):
 		m.mode = realTime
 		c.Restart()
-	case mayRepeat && exited && exit.Status != 0 && exit.Bypassed:
-		m.mode = realTimeTrial
+	case mayRepeat && exited && exit.Bypassed && (exit.Status != 0 || !m.tried): // a script may ignore a failure
+		m.mode, m.succeeded = realTimeTrial, exit.Status == 0
+		m.tried = m.tried || m.succeeded
 		c.Restart()
 	case exited:
 		if exit.Bypassed {

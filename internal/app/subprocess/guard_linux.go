@@ -44,14 +44,17 @@ func newGuard(servers []backend.Server) *guard {
 const dnsPort = 53
 
 // answer allows or refuses the connection that a process waits for. redis is the address of the
-// simulated Redis. static is true if the process is statically linked.
-func (g *guard) answer(c *app.Client, redis netip.AddrPort) (static bool, err error) {
+// simulated Redis. bypassed is true if the process would lack the preload library in virtual time:
+// it is statically linked, or its environment was cleared.
+func (g *guard) answer(c *app.Client, redis netip.AddrPort) (bypassed bool, err error) {
 	call, ok := g.thread.receive()
 	if !ok {
 		return false, nil
 	}
 	process := fmt.Sprint("/proc/", call.pid)
 	maps, _ := os.ReadFile(process + "/maps")
+	environment, _ := os.ReadFile(process + "/environ")
+	cleared := !bytes.Contains(environment, []byte("HOLDFAST_WORKER="))
 	ip, path, err := readAddress(process, call.args[1], call.args[2])
 	allowed := false
 	switch {
@@ -71,7 +74,7 @@ func (g *guard) answer(c *app.Client, redis netip.AddrPort) (static bool, err er
 	if !g.thread.respond(call, allowed) { // the process has ended, or will ask again
 		return false, nil
 	}
-	return !bytes.Contains(maps, []byte("/libc")), err
+	return cleared || !bytes.Contains(maps, []byte("/libc")), err
 }
 
 func refuse(c *app.Client, address string) {

@@ -28,9 +28,9 @@ const (
 )
 
 // runInRealTime runs the command as an ordinary process, whose REDIS_URL is a port that leads
-// to the simulated Redis. Virtual time advances only while Redis answers. static is true if a
-// statically linked program has tried to connect to anything.
-func (m *Command) runInRealTime(c *app.Client) (status int, static bool, err error) {
+// to the simulated Redis. Virtual time advances only while Redis answers. bypassed is true if a
+// program that would lack the preload library has tried to connect to anything.
+func (m *Command) runInRealTime(c *app.Client) (status int, bypassed bool, err error) {
 	listener, address, err := listenOnLoopback()
 	if err != nil {
 		return 0, false, err
@@ -55,15 +55,15 @@ func (m *Command) runInRealTime(c *app.Client) (status int, static bool, err err
 	}
 	defer child.Tie(pid)()
 	status, err = forward(c, pid, listener, thread.listener, func() error {
-		isStatic, err := m.guard.answer(c, address)
-		static = static || isStatic
+		bypasses, err := m.guard.answer(c, address)
+		bypassed = bypassed || bypasses
 		return err
 	})
 	text, failed := os.ReadFile(output.Name())
 	for line := range strings.Lines(string(text)) {
 		c.Print(strings.TrimSuffix(line, "\n"))
 	}
-	return status, static, errors.Join(err, failed)
+	return status, bypassed, errors.Join(err, failed)
 }
 
 func realTimeEnvironment(c *app.Client, redis netip.AddrPort) []string {
@@ -109,7 +109,7 @@ func forward(c *app.Client, pid, listener, notifications int, answer func() erro
 		var state unix.WaitStatus
 		if ready, _ := unix.Poll(fds, pollMillis); ready <= 0 { // if interrupted, try again
 			if done, _ := unix.Wait4(pid, &state, unix.WNOHANG, nil); done == pid {
-				return max(state.ExitStatus(), -state.ExitStatus()), nil
+				return shellStatus(state), nil
 			}
 			if err := c.Context.Err(); err != nil {
 				return 0, err
@@ -146,6 +146,14 @@ func forward(c *app.Client, pid, listener, notifications int, answer func() erro
 		time.Sleep(exchange)
 	}
 	return 0, errors.New("it has not ended after 2 minutes")
+}
+
+// shellStatus returns the exit status as a shell reports it.
+func shellStatus(state unix.WaitStatus) int {
+	if state.Signaled() {
+		return 128 + int(state.Signal())
+	}
+	return state.ExitStatus()
 }
 
 // copyReplies writes what Redis sends to a descriptor, which it closes at the end.
