@@ -46,7 +46,7 @@ It needs Linux. See docs/how-to/applications.md.
 
 Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 		Example: `  holdfast test --setup 'python3 seed.py' --check 'python3 check.py' -- python3 worker.py
-  holdfast test --once 'sent report .*' --for 2m -- node scheduler.js
+  holdfast test --once 'sent report \d+' --for 2m -- node scheduler.js
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
   holdfast test --topology sentinel --check 'python3 check.py' -- python3 worker.py
   holdfast test --config holdfast.yaml --junit holdfast.xml`,

@@ -43,9 +43,12 @@ func (s *search) calibrate() ([]evidence, error) {
 		if len(t.Plan.Starts) < s.profile.Needed || s.Only != nil && s.unproven == "" || len(s.findings) > 0 {
 			continue
 		}
-		if err := s.consider(verdict(s.task(t.Plan).job(s.Name), t, &s.profile), t.Plan); err != nil {
+		if err := s.considerCalm(t); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.weighMatches(all); err != nil {
+		return nil, err
 	}
 	s.planner.sigterm = slices.ContainsFunc(all, func(t *Trace) bool { return t.HandlesSIGTERM })
 	all = all[:2]
@@ -57,6 +60,11 @@ func (s *search) calibrate() ([]evidence, error) {
 		sources = append(sources, examine(t, &s.profile))
 	}
 	return sources, s.tryExtension()
+}
+
+// considerCalm judges a run without faults by the complete profile.
+func (s *search) considerCalm(t *Trace) error {
+	return s.consider(verdict(s.task(t.Plan).job(s.Name), t, &s.profile), t.Plan)
 }
 
 // learn runs a plan without faults and adds to the profile.
@@ -145,7 +153,7 @@ func (s *search) measureDemands(alone *Trace, calm []*Trace) error {
 	}
 	none, err := s.learn(s.task(Plan{}))
 	if err == nil && none.Broken != "" {
-		s.profile.Needed, s.profile.Undone = 1, none.Broken
+		s.profile.Needed, s.profile.Undone = 1, none.Verbatim
 	}
 	return err
 }
@@ -156,8 +164,9 @@ func (s *search) checkWorkers(calm []*Trace) error {
 	fails := !slices.ContainsFunc(calm, func(t *Trace) bool {
 		return slices.ContainsFunc(t.Exits, func(e Exit) bool { return e.Status == 0 })
 	})
-	damaged := slices.ContainsFunc(calm, func(t *Trace) bool { return t.Broken != "" && t.Broken != s.profile.Undone })
-	damaged = damaged && slices.ContainsFunc(alone.Events, func(e Event) bool { return e.Request > 0 })
+	damaged := slices.ContainsFunc(calm, func(t *Trace) bool { return t.Broken != "" && t.Verbatim != s.profile.Undone })
+	neverPasses := s.checkNeverPasses(calm)
+	damaged = damaged && !neverPasses && slices.ContainsFunc(alone.Events, func(e Event) bool { return e.Request > 0 })
 	failure := s.withDirections(failureOf(alone, 1))
 	switch {
 	case fails && !damaged && (len(s.profile.Locks) == 0 || alone.Broken != ""):
@@ -167,30 +176,33 @@ func (s *search) checkWorkers(calm []*Trace) error {
 		return errStop
 	case fails:
 		s.unproven = failure // unless these runs show a bug
-	case s.checkNeverPasses(calm):
-		s.unproven = "the check fails in the same way with no workers, with one, and with each in turn, so the lock is not the cause: " + s.withDirections(oneLine(alone.Broken))
+	case neverPasses:
+		s.unproven = "the check never passes: it fails with no workers, with one, and with several, so it shows nothing about the lock. " +
+			"With one worker: " + s.withDirections(oneLine(alone.Broken))
+		if i := slices.IndexFunc(calm, func(t *Trace) bool { return t.Repeated >= 0 }); i >= 0 { // --once needs no check
+			return cmp.Or(s.considerCalm(calm[i]), errStop)
+		}
 		return errStop
 	}
 	return nil
 }
 
-// checkNeverPasses reports whether the check fails whatever the workers do, even where nothing
-// runs concurrently.
+// checkNeverPasses reports whether the check fails whatever the workers do, and the run of one
+// worker shows no reason for that. A check with a typo behaves in the same way.
 func (s *search) checkNeverPasses(calm []*Trace) bool {
-	if s.profile.Undone == "" || slices.ContainsFunc(calm, func(t *Trace) bool { return t.Broken != s.profile.Undone }) {
+	if s.profile.Undone == "" || calm[0].Repeated >= 0 || slices.ContainsFunc(calm, func(t *Trace) bool { return t.Broken == "" }) {
 		return false
 	}
-	sites := map[string]bool{}
-	for _, e := range calm[0].Events { // a request that is repeated may be that of another thread or promise
-		if e.Request > 0 && !isNoScript(&e) {
-			if sites[e.site()] {
-				return false
-			}
-			sites[e.site()] = true
-		}
-	}
-	const inTurn = 2 // of calmPlans, after the run alone
-	return len(calm) <= inTurn || len(findLocks(calm[inTurn], s.profile.Locks).refused) == 0
+	alone := examine(calm[0], &s.profile)
+	return alone.explain().kind == "race" && !alone.takesLockForData()
+}
+
+// takesLockForData reports whether a holder asks whether its own lock's key exists, which is no
+// test of ownership, and then does no work.
+func (v evidence) takesLockForData() bool {
+	return !v.Worked && slices.ContainsFunc(v.Accesses, func(a Access) bool {
+		return a.Cmd == "EXISTS" && a.Event >= 0 && slices.ContainsFunc(v.heldAt(v.Trace, a.Event), func(h *hold) bool { return h.key == a.Key })
+	})
 }
 
 // tryExtension finds out whether a program that never ends may run longer, to recover from a

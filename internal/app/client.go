@@ -55,8 +55,9 @@ type Client struct {
 	resume    atomic.Int64
 	stopping  atomic.Bool
 	requests  atomic.Int64
-	output    []string // of the setup or the check
-	processes int      // how many of its process IDs have a name
+	processes int // how many of its process IDs have a name
+	// output is that of the setup or the check, and verbatim the same with its secrets.
+	output, verbatim []string
 	// quoting is true while the standard error quotes the source, and sourceFollows if its next
 	// line does so whatever its indentation.
 	quoting, sourceFollows       bool

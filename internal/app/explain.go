@@ -110,7 +110,7 @@ func (v evidence) onlyUndone() bool {
 	if v.profile.Needed > 1 {
 		return done < v.profile.Needed || slices.ContainsFunc(v.Exits, func(e Exit) bool { return e.Status != 0 })
 	}
-	return done == 0 && !late && pattern(v.Broken) == pattern(v.profile.Undone)
+	return done == 0 && !late && pattern(v.Verbatim) == pattern(v.profile.Undone)
 }
 
 func (v evidence) neverExpires() *cause {
@@ -271,14 +271,30 @@ func (v evidence) writeWithoutLock() *cause {
 		if !e.Write || !v.profile.Guarded[e.site()] || slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < i }) {
 			continue
 		}
-		if k := slices.IndexFunc(v.refused, func(r int) bool { return r < i && v.Events[r].Worker == e.Worker }); k >= 0 {
-			return &cause{"write-without-lock", i, fmt.Sprintf("w%d found %s taken, never acquired it, and made a write that it otherwise makes under the lock.", e.Worker, v.shown(v.requests[v.refused[k]]))}
+		if refusal := v.refusalBefore(i); refusal != "" {
+			return &cause{"write-without-lock", i, fmt.Sprintf("w%d %s, never acquired it, and made a write that it otherwise makes under the lock.", e.Worker, refusal)}
 		}
 		if v.Plan.Fault == Election && v.Struck >= 0 && i > v.Struck {
 			return &cause{"write-without-lock", i, fmt.Sprintf("w%d acquired no lock after the primary had crashed, and made a write that it otherwise makes under the lock.", e.Worker)}
 		}
 	}
 	return nil
+}
+
+// refusalBefore describes how a worker had failed to get a lock before one of its events, or returns "".
+func (v evidence) refusalBefore(event int) (text string) {
+	e := &v.Events[event]
+	for _, i := range v.refused {
+		request := &v.Events[i]
+		if i >= event || request.Worker != e.Worker {
+			continue
+		}
+		if request.Answered > 0 && request.Answered <= e.At {
+			return "found " + v.shown(v.requests[i]) + " taken"
+		}
+		text = "had no reply to its request for " + v.shown(v.requests[i])
+	}
+	return text
 }
 
 // unexplained names no cause, and states what is known about the locks.

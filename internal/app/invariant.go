@@ -33,17 +33,32 @@ func (r *run) checkInvariant() error {
 	r.Blind = !inProcess && c.Requests() == 0 && !c.examined
 	r.readOutput, r.checkedWork = c.readOutput, c.readOutput || c.usedRedis && r.concernsWork(before)
 	const notExecutable, notFound = 126, 127
-	switch message := excerpt(c.output); {
+	message, verbatim := excerpt(c.output), excerpt(c.verbatim)
+	switch {
 	case r.Unknown != "" || status == 0:
-	case status == notExecutable || status == notFound || brokenCheck.MatchString(message):
+	case status == notExecutable || status == notFound || brokenCheck.MatchString(verbatim):
 		return fmt.Errorf("the check could not run (exit status %d): %s", status, oneLine(message))
+	case wasKilled(status, verbatim):
+		reason := fmt.Sprintf("the check was killed by signal %d (exit status %d), so it judged nothing", status-signalStatus, status)
+		r.Unknown = strings.TrimSuffix(reason+": "+oneLine(message), ": ")
 	case message == "":
 		r.Broken = fmt.Sprintf("the check exits with status %d", status)
 	default:
-		r.Broken = message
+		r.Broken, r.Verbatim = message, verbatim
 	}
 	c.mark(strings.Join(c.output, "\n"))
 	return nil
+}
+
+// signalStatus is what a shell adds to the number of the signal that has ended a command.
+const signalStatus = 128
+
+// wasKilled reports whether a signal has ended a check before its verdict. An assertion in C
+// gives its verdict with SIGABRT.
+func wasKilled(status int, output string) bool {
+	const sigabrt, lastSignal = 6, 31
+	signal := status - signalStatus
+	return signal >= 1 && signal <= lastSignal && (signal != sigabrt || !strings.Contains(output, "Assertion"))
 }
 
 func (r *run) writeOutput() error {

@@ -13,16 +13,30 @@ type printed struct {
 	client *Client
 	at     time.Duration
 	text   string
+	// isError is true for a line of the standard error.
+	isError bool
 	// event is its index in the trace, or -1.
 	event int
+}
+
+// escape matches the codes that color text or move the cursor of a terminal.
+var escape = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\(B)`)
+
+// plain returns text as a terminal shows it.
+func plain(text string) string {
+	if !strings.Contains(text, "\x1b") {
+		return text
+	}
+	return escape.ReplaceAllString(text, "")
 }
 
 // Print records a line of output.
 func (c *Client) Print(line string) {
 	if c.Worker == 0 {
-		c.output = append(c.output, c.run.app.redact(c.normalize(strings.TrimRight(line, "\r"))))
+		line = c.normalize(plain(strings.TrimRight(line, "\r")))
+		c.output, c.verbatim = append(c.output, c.run.app.redact(line)), append(c.verbatim, line)
 	} else if !c.Ended() {
-		c.print(line, true)
+		c.print(printed{text: line}, true)
 	}
 }
 
@@ -40,23 +54,24 @@ func (c *Client) PrintError(line string) {
 // beforeSource matches the lines after which Python and node quote the source.
 var beforeSource = regexp.MustCompile(`^[\s|>]*File ".*", line \d+|^\S+\.py:\d+: \w*Warning: |^(/|file:|node:|\[eval\])\S*:\d+$`)
 
-func (c *Client) printError(line string) {
+func (c *Client) printError(text string) {
+	line := plain(text)
 	indented := strings.HasPrefix(line, "  ")
 	isSource := c.quoting && (indented || c.sourceFollows)
 	begins := beforeSource.MatchString(line)
 	c.quoting = begins || isSource
 	c.sourceFollows = begins && !strings.Contains(line, " ") // node does not indent it
 	if !isSource {
-		c.print(line, !indented)
+		c.print(printed{text: text, isError: true}, !indented)
 	}
 }
 
 // print records a worker's line. The trace gets it if it is to be shown, or matches --once.
-func (c *Client) print(line string, show bool) {
+func (c *Client) print(l printed, show bool) {
 	r := c.run
-	l := printed{client: c, at: r.now(), text: strings.TrimRight(line, "\r"), event: -1}
+	l.client, l.at, l.text, l.event = c, r.now(), strings.TrimRight(l.text, "\r"), -1
 	if show || len(r.matches(l)) > 0 {
-		l.event = r.record(Event{Worker: c.Worker, Kind: Output, Text: c.normalize(l.text)})
+		l.event = r.record(Event{Worker: c.Worker, Kind: Output, Text: c.normalize(plain(l.text))})
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -75,60 +90,86 @@ func (c *Client) SetUnfinished(out, errs []byte) {
 
 func (c *Client) printUnfinished() {
 	if len(c.unfinishedOut) > 0 {
-		c.print(string(c.unfinishedOut), true)
+		c.print(printed{text: string(c.unfinishedOut)}, true)
 	}
 	if len(c.unfinishedErr) > 0 {
 		c.printError(string(c.unfinishedErr))
 	}
 }
 
-// matches returns all matches of --once in a line.
+// matches returns all matches of --once in a line. Its color codes count only if nothing matches
+// without them: their digits would otherwise pass for a part of the text.
 func (r *run) matches(l printed) []string {
 	if r.app.Once == nil {
 		return nil
 	}
-	return slices.DeleteFunc(r.app.Once.FindAllString(l.text, -1), func(match string) bool { return match == "" })
+	find := func(text string) []string {
+		return slices.DeleteFunc(r.app.Once.FindAllString(text, -1), func(match string) bool { return match == "" })
+	}
+	text := plain(l.text)
+	found := find(text)
+	if len(found) == 0 && text != l.text {
+		return find(l.text)
+	}
+	return found
 }
 
 // isJudged reports whether the invariant sees a line.
 func (r *run) isJudged(l printed) bool { return r.readOutput || len(r.matches(l)) > 0 }
 
+// mirrors reports whether two lines may be one record of a logger that writes to both streams.
+func (l printed) mirrors(o printed) bool {
+	return l.client == o.client && l.at == o.at && l.isError != o.isError
+}
+
 // checkOnce sets Broken if a match of --once was printed twice.
 func (r *run) checkOnce() {
-	seen := map[string]bool{}
+	seen := map[string][]printed{}
 	for _, l := range r.printed {
 		for _, match := range r.matches(l) {
-			if seen[match] {
-				r.Repeated, r.Match = l.event, l.client.normalize(match)
+			before := seen[match]
+			seen[match] = append(before, l)
+			switch {
+			case len(before) == 0:
+				r.noteMatch(l.client, match)
+			case len(before) > 1 || !l.mirrors(before[0]):
+				r.Repeated, r.Match = l.event, l.client.normalize(plain(match))
 				r.Broken = fmt.Sprintf("%q was printed twice", r.hideDir(match))
 				return
 			}
-			seen[match] = true
 		}
 	}
 	r.Unmatched = r.app.Once != nil && len(seen) == 0
 }
 
+// exitTime is longer than a runtime takes to exit once it has flushed its output.
+const exitTime = 500 * time.Millisecond
+
 // mayBeBuffered reports whether all that the invariant saw of the output was printed after its
 // worker's last request, although the worker made writes at which it could crash.
 func (r *run) mayBeBuffered() bool {
-	writes, last := map[int]int{}, map[int]time.Duration{}
-	for _, e := range r.Events {
+	writes, last := map[int]int{}, map[int]int{}
+	for i, e := range r.Events {
 		if e.Request > 0 {
-			last[e.Worker] = e.At
+			last[e.Worker] = i
 		}
 		if e.Write {
 			writes[e.Worker]++
 		}
 	}
-	late := false
+	late, held := false, findLocks(&r.Trace, r.setting.Locks)
 	for _, l := range r.printed {
-		if w := l.client.Worker; r.isJudged(l) {
-			if l.at <= last[w] {
-				return false
-			}
-			late = late || writes[w] > 1 // one takes the lock
+		w := l.client.Worker
+		i, ok := last[w]
+		if !ok || !r.isJudged(l) {
+			continue
 		}
+		// A line that follows a write at once, long before the exit, has waited in no buffer.
+		prompt := held.isWork(&r.Trace, i) && l.at == r.Events[i].Answered && r.Exits[w-1].At > l.at+exitTime
+		if l.at <= r.Events[i].At || prompt {
+			return false
+		}
+		late = late || writes[w] > 1 // one takes the lock
 	}
 	return late
 }

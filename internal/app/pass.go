@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -33,9 +34,11 @@ func (s *search) missingEvidence() string {
 	case s.doubt != "":
 		return s.doubt
 	case s.figures[figureMatched] == 0:
-		return "no worker ever printed text that matches --once. Check the regular expression"
+		return "no worker ever printed text that matches --once. Check the regular expression; " + s.sample
 	case s.figures[figureContended] == 0:
 		return "no worker ever found a lock taken. Make the workers compete for the same item, and use at least two"
+	case s.Only == nil && s.coverage.Struck()+s.coverage.Missed == 0 && (s.Shards <= 1 || s.coverage.Requests == 0):
+		return "no fault was injected, because the first workers made no request before they ended. If --for is set, make it longer"
 	case s.coverage.Missed > s.coverage.Struck():
 		return fmt.Sprintf("%d of %d faults never struck, because the workers did not make the requests that they had made before. Check that the setup resets all data",
 			s.coverage.Missed, s.coverage.Missed+s.coverage.Struck())
@@ -53,17 +56,36 @@ func (s *search) weighEvidence(calm []*Trace) {
 	case failure != "": // faults may still damage what it does
 		s.doubt = failure
 	case !slices.ContainsFunc(calm, func(t *Trace) bool { return !t.Blind }):
-		s.doubt = "the check made no request and read no data file, so it cannot tell right from wrong. Let it read the data that the lock protects"
+		s.doubt = "the check made no request and read neither a file in $HOLDFAST_DIR nor one that a worker wrote, " +
+			"so it cannot tell right from wrong. Let it read the data that the lock protects"
 	case !worked && !calm[0].Unmatched:
 		s.doubt = "no worker changed any data, so the check had nothing to judge. Give the program work to do in the setup"
 		if output := calm[0].lastLines(1); output != "" {
 			s.doubt += "; it printed: " + oneLine(output)
 		}
 	}
+	s.sample = sampleOutput(calm)
 	if calm[0].Buffered {
 		s.omit("a crash after an effect and before its line of output: the program prints only after its last request. " +
-			"Print right after the effect, and flush the line")
+			"If the line stands for an earlier effect, print and flush it right after that effect")
 	}
+}
+
+// sampleOutput describes what the workers print, by the last lines of the first run that has any.
+func sampleOutput(calm []*Trace) string {
+	const maxLines, maxLength = 3, 120
+	for _, t := range calm {
+		var lines []string
+		for _, e := range t.Events {
+			if e.Kind == Output && strings.TrimSpace(e.Text) != "" {
+				lines = append(lines, shorten(e.Text, maxLength))
+			}
+		}
+		if len(lines) > 0 {
+			return "they printed: " + strings.Join(lines[max(0, len(lines)-maxLines):], " | ")
+		}
+	}
+	return "they printed nothing"
 }
 
 // holdersFail returns the program's error if one worker alone fails, or if no holder of a lock

@@ -22,7 +22,7 @@ type Profile struct {
 	// Work is the number of writes and lines of one worker alone.
 	Work int
 	// Needed is the number of workers that must do their work for the invariant to hold, and
-	// Undone its message if none does.
+	// Undone its [Trace.Verbatim] if none does.
 	Needed int
 	Undone string
 }

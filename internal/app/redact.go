@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/files/secret"
@@ -36,6 +37,10 @@ func (a *App) redactTrace(t *Trace) {
 	for i, remark := range t.Remarks {
 		t.Remarks[i] = a.redact(remark)
 	}
+	for i, m := range t.Matches {
+		t.Matches[i].Shown = a.redact(m.Text)
+	}
+	t.Verbatim = cmp.Or(t.Verbatim, t.Broken)
 	t.Broken, t.Match = a.redact(t.Broken), a.redact(t.Match)
 }
 

@@ -235,7 +235,7 @@ func TestWhatProvesNothingIsNoPass(t *testing.T) {
 		{shop{guarded: true, noLock: true}.app(), app.Search{}, judge.ExitUnknown, "no worker took a lock"},
 		{shop{guarded: true, ownKey: true}.app(), app.Search{}, judge.ExitUnknown, "no worker ever found a lock taken"},
 		{shop{}.app(), app.Search{Deadline: time.Now()}, judge.ExitUnknown, "the budget was spent"},
-		{never, app.Search{}, judge.ExitUnknown, "the check fails in the same way"},
+		{never, app.Search{}, judge.ExitUnknown, "the check never passes"},
 		{typo, app.Search{}, judge.ExitUnknown, "matches --once"},
 		{failing, app.Search{}, judge.ExitError, "no such table"},
 		{panics, app.Search{}, judge.ExitError, "a typo"},

@@ -32,8 +32,12 @@ type Trace struct {
 	// that was printed a second time, or -1.
 	Broken   string
 	Repeated int
+	// Verbatim is Broken with its secrets, so that redaction cannot change a verdict. It must not be reported.
+	Verbatim string `json:",omitempty"`
 	// Match is the text that those lines share.
 	Match string
+	// Matches are the first matches of --once, in runs without a fault.
+	Matches []Match `json:",omitempty"`
 	// Unmatched is true if the workers printed nothing that they must print only once.
 	Unmatched bool
 	// Blind is true if the check made no request and looked at no data file.

@@ -111,10 +111,14 @@ func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 		redisVariable + "=redis://" + app.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
 		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1", originalVariable + "=0",
 	}
+	seed := int64(s.Seed%(1<<32))<<8 + int64(worker) + 1
+	if s.Reseeded && worker > 0 {
+		seed += app.MaxWorkers
+	}
 	return virtual.Program{
 		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
 		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, s.Locate && worker > 0)),
-		Seed: int64(s.Seed%(1<<32))<<8 + int64(worker) + 1, Slot: app.Slot(worker), Stopped: s.Context.Err,
+		Seed: seed, Slot: app.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}
 }

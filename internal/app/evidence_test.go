@@ -1,0 +1,131 @@
+package app_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+func only(t *testing.T, text string) app.Search {
+	t.Helper()
+	plan, err := app.ParsePlan(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return app.Search{Workers: 2, Only: &plan}
+}
+
+func TestACheckThatNeverPassesAccusesNobody(t *testing.T) {
+	marker := app.Func(func(ctx context.Context, e app.Env) error {
+		if e.Redis.SetNX(ctx, "job", e.Worker, time.Hour).Val() {
+			return e.Redis.Decr(ctx, "stock").Err()
+		}
+		return nil
+	})
+	for name, worker := range map[string]app.Actor{
+		"its message varies":        app.Func(shop{}.worker),
+		"the worker repeats a call": app.Func(shop{asks: true}.worker),
+		"the lock is not released":  marker,
+	} {
+		a := shop{}.app()
+		a.Worker = worker
+		a.Check = app.Func(func(ctx context.Context, e app.Env) error { return errors.New(e.Redis.Get(ctx, "stock").Val()) })
+		_, r := search(t, a, app.Search{})
+		if text := withBaseline(t, r); r.ExitCode != judge.ExitUnknown || !strings.Contains(text, "the check never passes") {
+			t.Errorf("%s:\n%s", name, text)
+		}
+	}
+}
+
+func TestACheckThatPassesOnlyForOneWorkerShowsABug(t *testing.T) {
+	a := shop{}.app()
+	a.Check = app.Func(func(ctx context.Context, e app.Env) error {
+		if n := e.Redis.SCard(ctx, "orders").Val(); n != 1 {
+			return fmt.Errorf("%d orders", n)
+		}
+		return nil
+	})
+	if _, r := search(t, a, app.Search{}); r.ExitCode != judge.ExitViolation {
+		t.Error(withBaseline(t, r))
+	}
+}
+
+func TestAHolderThatTakesItsLockForTheDataIsABug(t *testing.T) {
+	a := &app.App{
+		Worker: app.Func(func(ctx context.Context, e app.Env) error {
+			e.Redis.SetNX(ctx, "rates", e.Worker, ttl)
+			if e.Redis.Exists(ctx, "rates").Val() == 0 {
+				e.Redis.Set(ctx, "loaded", 1, 0)
+			}
+			return e.Redis.Del(ctx, "rates").Err()
+		}),
+		Check: app.Func(func(ctx context.Context, e app.Env) error { return e.Redis.Get(ctx, "loaded").Err() }),
+	}
+	a.Worker = opaque{a.Worker}
+	if _, r := search(t, a, app.Search{}); r.ExitCode != judge.ExitViolation {
+		t.Error(withBaseline(t, r))
+	}
+}
+
+// opaque hides that an actor is a function, which may do its work in variables.
+type opaque struct{ app.Actor }
+
+func TestASearchWithoutAFaultIsNoPass(t *testing.T) {
+	a := shop{guarded: true}.app()
+	a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+		time.Sleep(time.Millisecond)
+		return shop{guarded: true}.worker(ctx, e)
+	})
+	for _, shards := range []int{1, 2} {
+		_, r := search(t, a, app.Search{For: time.Nanosecond, Shard: 1, Shards: shards})
+		text := withBaseline(t, r, entry("crash", "never-expires"))
+		if r.ExitCode != judge.ExitUnknown || len(r.Vanished) > 0 {
+			t.Errorf("%d shards:\n%s", shards, text)
+		}
+	}
+}
+
+func TestAWorkerWithoutAReplyHasNotFoundTheLockTaken(t *testing.T) {
+	a := shop{}.app()
+	a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+		options := e.Options()
+		options.MaxRetries = -1
+		r := redis.NewClient(options)
+		defer r.Close()
+		if got, err := r.SetNX(ctx, "lock", e.Worker, ttl).Result(); !got && err == nil {
+			return nil
+		}
+		return shop{}.sell(ctx, r, fmt.Sprint(e.Worker), nil, nil)
+	})
+	findings, _ := search(t, a, only(t, "0s,20ms/1m/w2/lose-reply/1/0s"))
+	if len(findings) != 1 || !strings.Contains(findings[0].Violation().Summary, "w2 had no reply to its request for lock") {
+		t.Errorf("%+v", findings[0].Violation())
+	}
+}
+
+// The messages for work that is not done and for damaged data differ only in what is redacted.
+func TestRedactionDoesNotHideDamage(t *testing.T) {
+	a := shop{twoWrites: true}.app()
+	a.Check = app.Func(func(ctx context.Context, e app.Env) error {
+		left, _ := e.Redis.Get(ctx, "stock").Int64()
+		switch sold := e.Redis.SCard(ctx, "orders").Val(); {
+		case left+sold != 3:
+			return errors.New("credentials: damaged")
+		case sold == 0:
+			return errors.New("credentials: missing")
+		}
+		return nil
+	})
+	_, r := search(t, a, only(t, "0s/1m/w1/crash/3/0s"))
+	if text := withBaseline(t, r); r.ExitCode != judge.ExitViolation || strings.Contains(text, "damaged") {
+		t.Error(text)
+	}
+}

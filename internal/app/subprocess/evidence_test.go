@@ -1,0 +1,102 @@
+//go:build linux && integration
+
+package subprocess
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// oneAfterTheOther is a plan in which both workers get the lock.
+const oneAfterTheOther = "0s,1s/1m"
+
+// printing returns a program with another statement in place of its print.
+func printing(program, statement string) string {
+	return "import sys\n" + strings.Replace(program, "print('sent')", statement, 1)
+}
+
+func TestAKilledCheckAccusesNobody(t *testing.T) {
+	const afterTwo = `test "$(redis-cli -u $REDIS_URL get n)" != 2 || `
+	killed := func(check, signal string) searchCase {
+		return searchCase{worker: sendsOnce, check: check, plan: oneAfterTheOther, code: judge.ExitUnknown, has: []string{"killed by signal " + signal}}
+	}
+	runCases(t, map[string]searchCase{
+		"the shell":    killed(afterTwo+"kill -9 $$", "9"),
+		"its child":    killed(afterTwo+"sh -c 'kill -TERM $$'", "15"),
+		"an assertion": {worker: sendsOnce, check: afterTwo + "{ echo Assertion failed; exit 134; }", plan: oneAfterTheOther, code: judge.ExitViolation},
+	})
+}
+
+func TestOnceCountsARecordOnBothStreamsOnce(t *testing.T) {
+	const out, err = "print('sent'); ", "print('INFO sent', file=sys.stderr); "
+	prints := func(statements string, code int) searchCase {
+		return searchCase{worker: printing(sendsOnce, statements), once: "sent", plan: oneAfterTheOther, code: code}
+	}
+	runCases(t, map[string]searchCase{
+		"one record":     prints(out+err, judge.ExitExpected),
+		"one stream":     prints(out+out, judge.ExitViolation),
+		"twice on one":   prints(out+err+err, judge.ExitViolation),
+		"a moment later": prints(out+"time.sleep(0.001); "+err, judge.ExitViolation),
+	})
+}
+
+func TestOnceIgnoresColors(t *testing.T) {
+	colored := printing(sendsAgain, `print('\033[1msent\033[0m \033[33m42\033[0m')`)
+	runCases(t, map[string]searchCase{
+		"the text":  {worker: colored, once: `sent \d+`, plan: oneAfterTheOther, code: judge.ExitViolation, has: []string{"prints sent 42"}},
+		"the codes": {worker: colored, once: `33m\d+`, plan: oneAfterTheOther, code: judge.ExitViolation},
+		"no match":  {worker: colored, once: "mailed", plan: oneAfterTheOther, code: judge.ExitUnknown, has: []string{"they printed: sent 42"}},
+		"the digits of a code": {
+			worker: printing(sendsAgain, `print('sent \033[33m' + call('GET', 'n'))`), once: `sent\D+\d+`, plan: oneAfterTheOther,
+		},
+	})
+}
+
+func TestOnceMustBeAbleToSeeADuplicate(t *testing.T) {
+	const blind, remark = "--once cannot see a duplicate", "NOT TESTED duplicates that are printed differently"
+	prints := func(program, statement string, code int, has ...string) searchCase {
+		c := searchCase{worker: printing(program, statement), once: "sent.*", plan: oneAfterTheOther, code: code, has: has}
+		if has == nil {
+			c.lacks = []string{remark}
+		}
+		return c
+	}
+	slow := "time.sleep(1.5); "
+	runCases(t, map[string]searchCase{
+		"a random ID":       prints(sendsAgain, "print('sent', os.urandom(8).hex())", judge.ExitUnknown, blind),
+		"a precise time":    prints(sendsOnce, "print('sent', time.time())", judge.ExitUnknown, blind),
+		"a time of day":     prints(sendsAgain, slow+"print('sent', time.strftime('%T'))", judge.ExitExpected, remark),
+		"the worker's name": prints(sendsAgain, "print('sent by worker', WORKER)", judge.ExitExpected, remark),
+		"a stored ID":       prints(sendsOnce, "i = os.urandom(8).hex(); call('SETNX', 'id', i); print('sent', i)", judge.ExitExpected, remark),
+		"job numbers":       prints(sendsAgain, "print('sent', 1000 + int(call('GET', 'n')))", judge.ExitExpected),
+	})
+	ids := prints(sendsAgain, "print('sent', call('LPOP', 'jobs'))", judge.ExitExpected)
+	ids.setup = shellScript("call('RPUSH', 'jobs', os.urandom(8).hex(), os.urandom(8).hex())")
+	t.Run("random IDs of the setup", ids.run)
+}
+
+func TestALineRightAfterItsWriteGetsNoAdvice(t *testing.T) {
+	searchCase{
+		worker: "if acquire():\n call('INCR', 'n')\n print('sent')\n time.sleep(1)", once: "sent", plan: oneAfterTheOther, lacks: []string{"a crash after an effect"},
+	}.run(t)
+}
+
+func TestARefusalIsReportedAlthoughTheSetupSucceeds(t *testing.T) {
+	address, reached := listen(t, "tcp", "127.0.0.1:0")
+	_, port, _ := strings.Cut(address, ":")
+	for name, setup := range map[string]string{
+		"Go":                goProgram(t, address) + " || true",
+		"without variables": `env -i "$(command -v redis-cli)" -p ` + port + " ping; true",
+	} {
+		t.Run(name, func(t *testing.T) {
+			needs.Programs(t, "redis-cli")
+			trace := runOnce(build(t, Options{Command: []string{"true"}, Setup: setup}))
+			if reached() || !strings.Contains(trace.Unknown, address+", which was refused") {
+				t.Errorf("%+v", trace)
+			}
+		})
+	}
+}
