@@ -22,7 +22,7 @@ const (
 	maxMatches = 200
 	// nudge changes a precise timestamp, but hardly the second or the slot of a schedule.
 	nudge       = 3 * time.Millisecond
-	matchAdvice = "Let --once match only the words that name the work, without a time, a random ID or the worker's name"
+	matchAdvice = "let --once match only the words that name the work, without a time, a random ID or the worker's name"
 )
 
 func (r *run) noteMatch(c *Client, text string) {
@@ -44,8 +44,8 @@ func (s *search) weighMatches(calm []*Trace) error {
 	}
 	if again != nil && !shareAMatch(alone, again) {
 		pair := quotePair(alone.Matches[0], again.Matches[0])
-		if slices.Equal(s.exchanges(alone), s.exchanges(again)) && !slices.ContainsFunc(alone.Events, hidesData) {
-			s.doubt = cmp.Or(s.doubt, "--once cannot see a duplicate, because the same work is printed differently each time: "+pair+". "+matchAdvice)
+		if s.exchangeTheSame(alone, again) {
+			s.doubt = cmp.Or(s.doubt, "--once cannot see a duplicate, because the same work is printed differently each time: "+pair+". To fix that, "+matchAdvice)
 		} else {
 			s.omitLookalikes(pair)
 		}
@@ -61,7 +61,7 @@ func (s *search) weighMatches(calm []*Trace) error {
 }
 
 func (s *search) omitLookalikes(pair string) {
-	s.omit("duplicates that are printed differently: --once takes " + pair + " for different work. If they are the same: " + matchAdvice)
+	s.omit("duplicates that are printed differently: --once takes " + pair + " for different work. If it is the same, " + matchAdvice)
 }
 
 func quotePair(a, b Match) string {
@@ -109,16 +109,25 @@ func shareAMatch(a, b *Trace) bool {
 	})
 }
 
-// exchanges returns the requests and replies of a run, without the tokens of the locks that it
-// releases. What differs between two runs with equal exchanges has stayed in the worker, so no
-// other can print it.
-func (s *search) exchanges(t *Trace) (all []string) {
+// exchangeTheSame reports whether two runs are known to have the same requests and replies. What
+// differs between them has then stayed in the worker, so no other can print it.
+func (s *search) exchangeTheSame(a, b *Trace) bool {
+	return slices.EqualFunc(s.exchanges(a), s.exchanges(b), func(x, y Event) bool {
+		return x.Text == y.Text && x.Reply == y.Reply && !hidesData(x)
+	})
+}
+
+// exchanges returns the requests of a run, without the loading of scripts, and with only the key
+// of a lock that is released: its token is random, and no data.
+func (s *search) exchanges(t *Trace) (all []Event) {
 	l := findLocks(t, s.profile.Locks)
 	for i, e := range t.Events {
-		if key := l.requests[i]; key != "" && s.profile.Locks[pattern(key)].Released && onlyLocks(t, l, i) {
-			all = append(all, key)
-		} else if e.Request > 0 {
-			all = append(all, e.Text, e.Reply)
+		switch key := l.requests[i]; {
+		case e.Request == 0, isNoScript(&e), e.site() == "SCRIPT LOAD":
+		case key != "" && s.profile.Locks[pattern(key)].Released && onlyLocks(t, l, i):
+			all = append(all, Event{Kind: e.Kind, Text: key})
+		default:
+			all = append(all, e)
 		}
 	}
 	return all
@@ -132,7 +141,7 @@ func onlyLocks(t *Trace, l *locks, event int) bool {
 // hidesData reports whether a request may carry data that the trace lacks.
 func hidesData(e Event) bool {
 	const nearlyCut = 380 // package wire cuts texts at 400 bytes
-	return e.Request > 0 && (e.Kind != wire.Redis || len(e.Text) > nearlyCut || len(e.Reply) > nearlyCut)
+	return e.Kind != wire.Redis || len(e.Text) > nearlyCut || len(e.Reply) > nearlyCut
 }
 
 // accidental matches what seldom names work: a time of day with seconds, a Unix time, a random ID,

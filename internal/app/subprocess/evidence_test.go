@@ -64,9 +64,10 @@ func TestOnceMustBeAbleToSeeADuplicate(t *testing.T) {
 		}
 		return c
 	}
+	const withLibrary = "import redis\nwith redis.Redis().lock('lock', timeout=5):\n print('sent')"
 	slow := "time.sleep(1.5); "
 	runCases(t, map[string]searchCase{
-		"a random ID":       prints(sendsAgain, "print('sent', os.urandom(8).hex())", judge.ExitUnknown, blind),
+		"a random ID":       prints(withLibrary, "print('sent', os.urandom(8).hex())", judge.ExitUnknown, blind),
 		"a precise time":    prints(sendsOnce, "print('sent', time.time())", judge.ExitUnknown, blind),
 		"a time of day":     prints(sendsAgain, slow+"print('sent', time.strftime('%T'))", judge.ExitExpected, remark),
 		"the worker's name": prints(sendsAgain, "print('sent by worker', WORKER)", judge.ExitExpected, remark),
