@@ -118,21 +118,35 @@ func (o *gateOutputs) writable() error {
 // that fails does not stop the others.
 func (o *gateOutputs) publish(io streams, g *reports.Gate) error {
 	var errs []error
-	add := func(err error) { errs = append(errs, err) }
-	if o.document != "" {
-		add(intoFile("--output", o.document, g.JSON))
+	var written []func() error
+	add := func(err error) {
+		errs = append(errs, err)
+		if err == nil || g.ExitCode == reports.ExitViolation || g.ExitCode == reports.ExitError {
+			return
+		}
+		g.ExitCode = reports.ExitError // every output agrees with the exit code
+		for _, again := range written {
+			errs = append(errs, again())
+		}
 	}
-	if o.junit != "" {
-		add(intoFile("--junit", o.junit, g.JUnit))
-	}
-	if o.quality != "" {
-		add(intoFile("--code-quality", o.quality, inCheckout(g, "go.mod").CodeQuality))
-	}
-	if o.summary != "" {
-		add(writeSummary(o.summary, g))
-	}
-	if errors.Join(errs...) != nil && g.ExitCode != reports.ExitViolation {
-		g.ExitCode = reports.ExitError // the headline agrees with the exit code
+	for _, f := range []struct {
+		path  string
+		write func() error
+	}{
+		{o.document, func() error { return intoFile("--output", o.document, g.JSON) }},
+		{o.junit, func() error { return intoFile("--junit", o.junit, g.JUnit) }},
+		{o.quality, func() error { return intoFile("--code-quality", o.quality, inCheckout(g, "go.mod").CodeQuality) }},
+		{o.summary, func() error { return writeSummary(o.summary, g) }},
+	} {
+		if f.path == "" {
+			continue
+		}
+		err := f.write()
+		add(err)
+		// A pipe and GitHub's summary would get the result twice.
+		if info, _ := os.Lstat(f.path); err == nil && info != nil && info.Mode().IsRegular() && f.path != os.Getenv(githubSummary) {
+			written = append(written, f.write)
+		}
 	}
 	switch o.format {
 	case "json":

@@ -82,7 +82,7 @@ func (w *watch) look() error {
 	w.spent = used
 	switch {
 	case w.application && w.idle >= stillness:
-		return unableApplication("it is blocked on something that virtual time does not see, such as a terminal, popen, sigwait or a raw system call, as in a Go program")
+		return unableApplication("it is blocked on something that virtual time does not see, such as a terminal, a full pipe that it writes with C's stdio, popen, sigwait or a raw system call, as in a Go program")
 	case !w.application && !w.heard && w.idle >= 2 && !w.loaded():
 		return unable("it did not load the preload library, probably because it is linked statically or against a different C library%s", w.stderr())
 	case w.idle >= stillness && others:
