@@ -1,3 +1,5 @@
+//go:build integration
+
 package cli
 
 import (
@@ -6,12 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 func TestAutoThresholdBaselineAndShards(t *testing.T) {
-	needs.Slow(t, "five fault searches")
 	dir := t.TempDir()
 	gate := func(want int, args ...string) string {
 		t.Helper()

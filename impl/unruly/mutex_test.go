@@ -70,7 +70,6 @@ var ofThePackage sync.Mutex
 
 // TestWhatStoodStillKeepsNoLaterRunWaiting: its goroutines have the mutex for ever.
 func TestWhatStoodStillKeepsNoLaterRunWaiting(t *testing.T) {
-	needs.AllowSkips(t, "holdfast.Test skips scenarios that prove nothing or whose findings are known")
 	if testing.CoverMode() != "" {
 		needs.NotApplicable(t, "with -cover the runs share one process")
 	}

@@ -66,12 +66,6 @@ func NotApplicable(t testing.TB, why string) {
 	t.Skip(why)
 }
 
-// AllowSkips is about to go.
-func AllowSkips(t testing.TB, why string) {}
-
-// Slow is about to go.
-func Slow(t testing.TB, why string) { LongOnly(t, why) }
-
 // Within holds an operation in real time to a limit, but only in "make long", which is for
 // an idle machine. Elsewhere it is a watchdog that allows half a minute more.
 func Within(t testing.TB, what string, took, limit time.Duration) {
