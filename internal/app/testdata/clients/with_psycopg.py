@@ -1,8 +1,11 @@
+import logging
 import os
 
 import psycopg
 from report import COLUMNS, LARGE, show
 
+# psycopg logs a warning if the error in a pipeline arrives before the pipeline ends, which depends on speed.
+logging.getLogger("psycopg").setLevel(logging.ERROR)
 db = psycopg.connect(os.environ["POSTGRES"], autocommit=True)
 db.execute("CREATE TEMPORARY TABLE t (n int PRIMARY KEY, s text)")
 show("rows", db.execute("SELECT n, md5(n::text) FROM generate_series(1, 20000) n").fetchall())
