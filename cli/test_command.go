@@ -32,8 +32,9 @@ one request: a pause, a lost request or reply, a slow call, a crash, SIGTERM or 
 
 Your invariant judges each run: the exit code of --check, or text matching --once that is
 printed twice. A broken invariant is a bug, unless no lock could have prevented it. That is
-a design limit, and fails the test only with --fenced. A search in which no lock was taken
-or contended is unknown, never a pass.
+a design limit, and fails the test only with --fenced. A pass needs evidence: a holder
+finished its work, the lock was contended, the invariant looked at something, and the faults
+struck. Otherwise the result is unknown.
 
 With --topology sentinel or cluster, real servers run in virtual time and elect a new
 primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER,
