@@ -30,7 +30,7 @@ func captures(pattern, text string) []string {
 func productCode(t *testing.T) string {
 	var code strings.Builder
 	for name, text := range sources(t, ".go", ".c") {
-		if !strings.HasSuffix(name, "_test.go") {
+		if !strings.HasSuffix(name, "_test.go") && !strings.HasPrefix(name, "tests/") {
 			code.WriteString(text)
 		}
 	}

@@ -13,8 +13,7 @@ import (
 )
 
 // ValidateJUnit asks xmllint whether a document follows our schema of JUnit's
-// XML. Without xmllint the test skips on a laptop, and fails where everything
-// must be tested. It is exported for the tests outside of this package.
+// XML. It is exported for the tests outside of this package.
 func ValidateJUnit(t testing.TB, text string) error {
 	t.Helper()
 	const tool = "xmllint"
