@@ -52,7 +52,7 @@ func play(t *testing.T, root string, jobs []store.Job, width int, right func(i i
 	for k, i := range places {
 		runs[i] = second[k]
 	}
-	t.Log(fmt.Sprintf("%d runs took %v%s", len(jobs), time.Since(began).Round(time.Second), &twice))
+	t.Logf("%d runs took %v%s", len(jobs), time.Since(began).Round(time.Second), &twice)
 	return runs
 }
 
