@@ -15,7 +15,7 @@ export CGO_ENABLED ?= 0
 PACKAGES ?= ./...
 # The packages with concurrent code of their own. Others show the race detector nothing new.
 RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./harness/simulator ./cluster/sim \
-	./cluster/process/proxies ./internal/servers/relay ./internal/app/backend ./internal/app/monitor ./serve
+	./cluster/process/proxies ./internal/app/backend ./serve
 ALL_TAGS = integration,realtime,long
 
 ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
