@@ -55,7 +55,7 @@ func (f fence) typed() (command string, printed []string) {
 // another program, a lock or a fault that the reader has written, or a clock.
 var elsewhere = []string{"--on", "postgres:", "sqlite:", "serve", "inspect", "study", "timed", "upgrade.yaml", "--shard", "merge", "--budget", "redis-py"}
 
-// many are words of commands that play hundreds of runs: only the tag long plays them.
+// many are words of commands that make hundreds of runs: they run only with the tag long.
 var many = []string{"explore", "--sweep", "--seeds", "risk"}
 
 func playable(command string) (args []string, ok bool) {

@@ -126,7 +126,7 @@ type tale struct {
 
 // inContainers gives what containers are to repeat: of the scenarios with the same kinds
 // of fault the first, with its first lock, since it is the faults that containers inject
-// in their own way. the tag long keeps all scenarios, and the one that is told alone: a
+// in their own way. The tag long keeps all scenarios, and the one that runs alone: a
 // container takes a second to come back, and several beside seven others.
 func inContainers(t *testing.T, all []tale) (many, alone []tale) {
 	t.Helper()
@@ -172,7 +172,7 @@ func faultsOf(t *testing.T, scenario string) string {
 
 // toCompare plays the scenarios in the simulator and gives what real servers are to
 // repeat. Of the locks of a scenario that come out alike it keeps the first: real time
-// is dear, and the same story again tells little. the tag long keeps them all.
+// is costly, and repeating a scenario shows little. The tag long keeps them all.
 func toCompare(t *testing.T, root string) []tale {
 	t.Helper()
 	var simulated []store.Job

@@ -1,5 +1,5 @@
 // Package idioms has locks and tests that do what Go code commonly does: package-level channels,
-// contexts, panics, printing. Each either works under holdfast, or its author is told what to change.
+// contexts, panics, printing. Each either works under holdfast, or the report says what to change.
 package idioms
 
 import (
