@@ -14,20 +14,22 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/assess"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// judge checks, classifies and confirms the result of a job. Live and stored runs both get
-// their verdict here.
-func (k Kit) judge(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
-	run := verdict.Of(cfg.WithDefaults(), res, Repeat(j))
-	if k.Settle == nil || res.History == nil || res.Err != nil {
-		return run
+// assess returns the confirmed verdict of a job's result. Live and stored runs both get it here.
+func (k Kit) assess(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
+	confirm := assess.Unconfirmed
+	if k.Settle != nil {
+		confirm = func(run reports.Run, h *history.History) reports.Run {
+			return k.Settle(ctx, k, cfg.Scenario, lock, j, run, h)
+		}
 	}
-	return k.Settle(ctx, k, cfg.Scenario, lock, j, run, res.History)
+	return assess.Run(cfg.WithDefaults(), res, Repeat(j), confirm)
 }
 
 // Check judges the stored history of a job as [Kit.Play] judged it.
@@ -50,7 +52,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	}
 	if stored != nil && stored.HistorySHA256 == h.SHA256() {
 		k.Settle = storedVerdict(*stored).settle
-		return k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+		return k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
 	}
 	if h.Header.Void != "" {
 		res.Err = errors.New(h.Header.Void)
@@ -58,7 +60,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	if lock.New != nil {
 		lock = k.complete(ctx, lock, j)
 	}
-	run := k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+	run := k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
 	if noScenario != nil && !j.Auto {
 		run.Checks = append(run.Checks, checker.Result{Name: "expectation", Verdict: checker.Unknown, Applies: true,
 			Reason: fmt.Sprintf("the scenario %s is not available, so the expected results are unknown", j.Scenario)})

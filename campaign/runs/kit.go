@@ -31,7 +31,7 @@ type Kit struct {
 	RemoveRemains func(dir string) error
 
 	// Settle confirms or dismisses the violations that the checks of a run only suspect; see
-	// package demonstrate. If it is nil, suspicions are not tested.
+	// package demonstrate. If it is nil, they are not tested and stay violations.
 	Settle func(context.Context, Kit, *scenarios.Scenario, impl.Spec, store.Job, reports.Run, *history.History) reports.Run
 
 	// cost accumulates the cost of all runs for the current verdict. It is nil outside of a job.

@@ -117,7 +117,7 @@ func (k Kit) runJob(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 		saved = err == nil
 		res.Err = errors.Join(res.Err, err)
 	}
-	run = k.judge(ctx, cfg, lock, j, res)
+	run = k.assess(ctx, cfg, lock, j, res)
 	run.Cost = *k.cost
 	if dir != "" {
 		var unsaved error

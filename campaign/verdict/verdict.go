@@ -38,6 +38,7 @@ func failureOf(err error) string {
 }
 
 // Of checks an executed run and returns its result. repeat is the command that runs it again.
+// Suspicions are not confirmed; Kit.Play and Kit.Check of package runs do that too.
 func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 	run := reports.Run{
 		Scenario: c.Scenario.Name, About: c.Scenario.About, Lock: c.Lock.Name,

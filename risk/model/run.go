@@ -6,11 +6,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
+	"github.com/holdfast-io/holdfast/internal/pipeline/assess"
 	_ "github.com/holdfast-io/holdfast/internal/servers/simservers" // for Sentinel and Redis Cluster
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
@@ -48,7 +48,7 @@ func (s *Study) runInProcess(ctx context.Context, j Job) (reports.Run, error) {
 		return reports.Run{}, err
 	}
 	c := play.Config{Scenario: scenario, Lock: lock, World: simulator.World{}, Seed: j.Seed, TTL: j.TTL, Server: j.Server, WallLimit: WallLimit}.WithDefaults()
-	return verdict.Of(c, play.Play(ctx, c), ""), nil
+	return assess.Run(c, play.Play(ctx, c), "", assess.Unconfirmed), nil
 }
 
 // runTrials runs trials to completion. They are independent, so the result does not depend on which

@@ -85,6 +85,13 @@ func must(t *testing.T, err error) {
 	}
 }
 
+// kitOf returns the kit that runs a lock in the simulator and confirms its suspicions.
+func kitOf(lock impl.Spec) runs.Kit {
+	kit := runs.Of(lock)
+	kit.Settle = demonstrate.Settle
+	return kit
+}
+
 // run probes the lock, calls body to add cases, and reports them.
 func run(t *testing.T, c Config, mode judge.Mode, body func(*session)) {
 	t.Helper()
@@ -95,8 +102,7 @@ func run(t *testing.T, c Config, mode judge.Mode, body func(*session)) {
 		s.runOnServers()
 		return
 	}
-	kit := runs.Of(s.lock)
-	kit.Settle = demonstrate.Settle
+	kit := kitOf(s.lock)
 	if serveIfWorker(t, s.call, kit) {
 		return
 	}

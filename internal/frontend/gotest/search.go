@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/campaign/explore"
-	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
 )
@@ -44,12 +43,10 @@ func (s *session) runFullSearch() {
 
 // exploration returns what all explorations of the probed lock have in common.
 func (s *session) exploration() explore.Exploration {
-	e := explore.Exploration{
-		Kit: s.runner.Kit, Child: s.runner.Child, Workers: s.runner.Crew, Shrink: cmp.Or(s.report.FailOn, checks.Limit),
+	return explore.Exploration{
+		Kit: kitOf(s.lock), Child: s.runner.Child, Workers: s.runner.Crew, Shrink: cmp.Or(s.report.FailOn, checks.Limit),
 		Lock: s.lock.Name, Seed: s.seeds[0], TTL: s.TTL, Traits: s.job.Traits, Server: s.ServerPath,
 	}
-	e.Kit.Find = runs.Of(s.lock).Find
-	return e
 }
 
 // search runs an exploration, and adds a subtest of parent for each group that it finds.
