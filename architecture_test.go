@@ -78,7 +78,7 @@ var layers = map[string][]string{
 	// The pipeline and its worker processes know no lock.
 	"internal/pipeline/engine": {"internal/pipeline/judge", "internal/pipeline/pool", "cluster", "history", "harness/blame", "store"},
 	"internal/pipeline/pool":   {"harness/blame"},
-	"internal/pipeline/probe":  {"harness/blame", "internal/pipeline/engine", "internal/pipeline/judge", "impl", "history", "scenarios", "checker", "store", "campaign/verdict"},
+	"internal/pipeline/probe":  {"cluster", "harness/blame", "internal/pipeline/engine", "internal/pipeline/judge", "impl", "history", "scenarios", "checker", "store", "campaign/verdict"},
 	// Applications: the search, what it reads of protocols, and the programs and servers that it drives.
 	"internal/app":            {"impl", "internal/servers/simbackend", "internal/pipeline/engine", "internal/pipeline/judge", "cluster", "history", "checker", "harness/blame", "store"},
 	"internal/app/wire":       {},
@@ -94,7 +94,7 @@ var layers = map[string][]string{
 	"internal/servers/redistrace":  {"cluster", "history", "internal/servers/redisadmin"},
 	"internal/servers/resp":        {},
 	"internal/pipeline/planjson":   {"nemesis", "scenarios"},
-	"internal/pipeline/auto":       {"cluster", "impl", "scenarios"},
+	"internal/pipeline/auto":       {"campaign/explore", "checker/checks", "internal/pipeline/judge", "internal/pipeline/probe", "cluster", "impl", "scenarios"},
 	"internal/servers/relay":       {},
 	"internal/servers/realservers": {"harness/play", "impl", "scenarios", "store"},
 	"internal/frontend/gotest":     {"history", "internal/servers/realservers", "internal/files/outfile", "internal/files/workspace", "internal/app", "internal/pipeline/engine", "harness/play", "internal/pipeline/judge", "internal/pipeline/probe", "internal/pipeline/auto", "impl", "cluster", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict", "campaign/demonstrate", "campaign/explore"},
@@ -109,7 +109,7 @@ var layers = map[string][]string{
 	"campaign/verdict":             {"internal/pipeline/pool", "impl", "scenarios", "internal/pipeline/judge", "history", "nemesis", "harness/play", "harness/blame", "harness/simulator", "checker", "reports"},
 	"campaign/runs":                {"internal/pipeline/assess", "internal/pipeline/planjson", "internal/pipeline/engine", "internal/pipeline/pool", "internal/pipeline/probe", "internal/pipeline/judge", "impl", "history", "cluster", "scenarios", "resource/value", "harness/play", "harness/blame", "harness/simulator", "checker", "reports", "store", "campaign/verdict"},
 	"campaign/demonstrate":         {"internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
-	"campaign/explore":             {"internal/pipeline/auto", "internal/pipeline/planjson", "internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/files/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
+	"campaign/explore":             {"internal/pipeline/probe", "internal/pipeline/planjson", "internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/files/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
 	"campaign/gate":                {"internal/pipeline/auto", "checker/checks", "campaign/explore", "internal/pipeline/judge", "impl", "cluster", "scenarios", "resource/value", "reports", "store", "campaign/runs"},
 	"campaign/vary":                {"history", "nemesis", "scenarios", "reports", "store"},
 	"study":                        {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},

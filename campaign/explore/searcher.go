@@ -16,9 +16,9 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/planjson"
+	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -115,9 +115,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			all = append(all, special...)
 		}
 	}
-	if x.probed.Store != "" {
-		all = slices.DeleteFunc(all, func(p plan) bool { return auto.NeedsRedis(p.scenario) })
-	}
+	all = slices.DeleteFunc(all, func(p plan) bool { return !probe.HasFaults(x.probed, p.scenario) })
 	if x.keep != nil {
 		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })
 	}

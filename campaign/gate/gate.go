@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -97,7 +96,7 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 		Suite: id, Shards: reports.GateShards{Of: max(g.Shard.Of, 1), Have: []int{max(g.Shard.I, 1)}}, RunID: g.RunID, FailOn: g.FailOn,
 	}
 	if g.Suite.automatic() {
-		out.Mode, out.FailOn = judge.ModeAuto, cmp.Or(g.FailOn, checks.Bug)
+		out.Mode, out.FailOn = judge.ModeAuto, auto.FailOn(g.FailOn)
 	}
 	if g.Baseline != nil {
 		out.Baseline = &reports.GateBaseline{File: g.BaselineFile, Findings: append([]reports.Finding{}, g.Baseline.Findings...)}
@@ -146,22 +145,18 @@ func (g Gate) runScenarios(ctx context.Context, jobs []Job) []reports.Case {
 // search runs the fault search of one lock.
 func (g Gate) search(ctx context.Context, j Job) []reports.Case {
 	r := g.Runner
-	lock, _ := r.Kit.Lock(j.Lock) // the search reports a missing lock
-	e := explore.Exploration{
+	search := auto.Search{Exploration: explore.Exploration{
 		Kit: r.Kit, Child: r.Child, Workers: r.Crew, Until: r.Until, Out: r.Root, Done: g.Searched,
-		Lock: j.Lock, Seed: j.Seed, Auto: true, PerClass: 1, Drawn: auto.DrawnRuns, Cost: auto.SearchCost(lock),
-		Shrink: cmp.Or(g.FailOn, checks.Bug), Topology: cluster.Topology(j.Topology), Server: j.Server,
-	}
-	lock.Topology = cmp.Or(j.Topology, lock.Topology)
+		Lock: j.Lock, Seed: j.Seed, Auto: true, Shrink: auto.FailOn(g.FailOn), Topology: cluster.Topology(j.Topology), Server: j.Server,
+	}}
 	expired := func() bool { return ctx.Err() != nil || !r.Until.IsZero() && !time.Now().Before(r.Until) }
-	cases := []reports.Case{e.Case()}
+	cases := []reports.Case{search.Case()}
 	if !expired() {
-		cases = e.Cases(e.Run(ctx))
+		_, cases = search.Run(ctx)
 	}
 	if expired() { // its findings count, but an incomplete search is not a pass
 		cases[0].Run, cases[0].Reason = nil, g.whyNotRun(ctx)
 	}
-	cases[0].Omitted = append(auto.Omitted(lock), cases[0].Omitted...)
 	for i := range cases {
 		cases[i].Index = j.Index
 	}

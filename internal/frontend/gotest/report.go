@@ -30,7 +30,7 @@ func (s *session) startReport(mode judge.Mode) error {
 	}
 	s.report = judge.Report{Suite: judge.Suite{Name: name}, Shards: judge.Shards{Of: 1, Have: []int{1}}, Mode: mode, FailOn: s.FailOn}
 	if s.Suite == auto.Name {
-		s.report.FailOn = cmp.Or(s.FailOn, checks.Bug)
+		s.report.FailOn = auto.FailOn(s.FailOn)
 		if mode == judge.ModeTest {
 			s.report.Mode = judge.ModeAuto
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/explore"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // runSuiteSearch runs the bounded fault search of a suite as the subtest "search".
@@ -18,17 +19,9 @@ func (s *session) runSuiteSearch() {
 	if sub == nil {
 		return
 	}
-	e := s.exploration()
-	e.Cost = auto.SearchCost(s.lock)
-	if s.Suite == auto.Name {
-		e.PerClass, e.Drawn = 1, auto.DrawnRuns
-	} else { // a fixed suite keeps its plans, because baselines name them
-		e.Runs = auto.SearchRuns
-	}
-	if testing.Short() {
-		e.Runs = auto.ShortSearchRuns
-	}
-	s.search(e, sub, auto.Omitted(s.lock))
+	search := auto.Search{Exploration: s.exploration(), Fixed: s.Suite != auto.Name, Short: testing.Short()}
+	found, cases := search.Run(s.t.Context())
+	s.addSearch(sub, found, cases)
 }
 
 func (s *session) runFullSearch() {
@@ -38,7 +31,8 @@ func (s *session) runFullSearch() {
 	if s.Exhaustive {
 		e.PerClass = 0
 	}
-	s.search(e, nil, nil)
+	found, err := e.Run(s.t.Context())
+	s.addSearch(nil, found, e.Cases(found, err))
 }
 
 // exploration returns what all explorations of the probed lock have in common.
@@ -49,12 +43,9 @@ func (s *session) exploration() explore.Exploration {
 	}
 }
 
-// search runs an exploration, and adds a subtest of parent for each group that it finds.
-func (s *session) search(e explore.Exploration, parent *subtest, omitted []string) {
+// addSearch adds the cases of a fault search, with a subtest of parent for each of its findings.
+func (s *session) addSearch(parent *subtest, found *explore.Findings, cases []judge.Case) {
 	s.t.Helper()
-	found, err := e.Run(s.t.Context())
-	cases := e.Cases(found, err)
-	cases[0].Omitted = append(omitted, cases[0].Omitted...)
 	s.add(origin{subtest: parent}, cases[0])
 	t := s.t
 	if parent != nil {

@@ -1,13 +1,17 @@
-// Package auto defines the automatic suite: which scenarios fit a lock, how much of the fault
-// search it gets, and what that leaves untested. go test and the gate both use it.
+// Package auto defines the automatic suite: which scenarios fit a lock, its fault search, what
+// fails it, and what it leaves untested. go test and the gate both use it, and differ only in how
+// they schedule the scenarios: as subtests, or as shards.
 package auto
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -22,21 +26,19 @@ const (
 	// SearchRuns limits the fault search of a fixed suite. For this suite it is an estimate,
 	// because one plan of every class is run, however many there are.
 	SearchRuns = 300
-	// ShortSearchRuns limits the search of go test -short.
-	ShortSearchRuns = 100
-	// DrawnRuns is the number of drawn plans that follow.
-	DrawnRuns = 24
+	// shortSearchRuns limits the search of go test -short.
+	shortSearchRuns = 100
+	// drawnRuns is the number of drawn plans that follow.
+	drawnRuns = 24
 
 	extraSeedsCost = 6_000
-	searchCost     = 400_000
+	// After searchCost the fault search runs no further drawn plans, and a search with a limit on
+	// its runs no further plans at all.
+	searchCost = 400_000
 )
 
 // ExtraSeedsCost returns how much the runs of a scenario after its first may cost in go test.
 func ExtraSeedsCost(lock impl.Spec) int { return scale(lock, extraSeedsCost) }
-
-// SearchCost returns the cost after which the fault search runs no further drawn plans, and
-// a search with a limit on its runs no further plans at all.
-func SearchCost(lock impl.Spec) int { return scale(lock, searchCost) }
 
 // scale allows for a quorum lock sending each request to several nodes.
 func scale(lock impl.Spec, cost int) int {
@@ -45,6 +47,9 @@ func scale(lock impl.Spec, cost int) int {
 	}
 	return cost
 }
+
+// FailOn returns the least severity that fails the suite, given the one that the user chose, if any.
+func FailOn(chosen checks.Severity) checks.Severity { return cmp.Or(chosen, checks.Bug) }
 
 // Check returns an error if no suite can test the lock.
 func Check(lock impl.Spec) error {
@@ -82,17 +87,10 @@ func Scenarios(lock impl.Spec) []string {
 	if lock.Store != "" {
 		names = slices.DeleteFunc(names, func(name string) bool {
 			s, err := scenarios.Load(name)
-			return err == nil && NeedsRedis(s) // its run reports an error
+			return err == nil && !probe.HasFaults(lock, s) // its run reports an error
 		})
 	}
 	return names
-}
-
-// NeedsRedis reports whether a scenario has a fault that no other store has.
-func NeedsRedis(s *scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Nemesis.Missing(nil), func(a cluster.Ability) bool {
-		return a == cluster.CanFlush || a == cluster.CanErrorReply || a == cluster.CanRefuseRequests
-	})
 }
 
 func reentrant(lock impl.Spec) bool { return lock.Promises.Reentrant == "yes" }
