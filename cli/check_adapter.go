@@ -149,11 +149,8 @@ func printNextCommand(io streams, job store.Job, steps []trial.Step) error {
 }
 
 func exitOf(steps []trial.Step) int {
-	switch {
-	case slices.ContainsFunc(steps, func(s trial.Step) bool { return s.Failed() && !s.Unknown }):
-		return reports.ExitViolation
-	case slices.ContainsFunc(steps, trial.Step.Failed):
-		return reports.ExitUnknown
-	}
-	return reports.ExitExpected
+	return judge.Tally{
+		Violation: slices.ContainsFunc(steps, func(s trial.Step) bool { return s.Failed() && !s.Unknown }),
+		Unknown:   slices.ContainsFunc(steps, trial.Step.Failed),
+	}.ExitCode()
 }

@@ -131,8 +131,8 @@ func (o *gateOutputs) publish(io streams, g *reports.Gate) error {
 	if o.summary != "" {
 		add(writeSummary(o.summary, g))
 	}
-	if errors.Join(errs...) != nil && g.ExitCode != reports.ExitViolation {
-		g.ExitCode = reports.ExitError // the headline agrees with the exit code
+	if errors.Join(errs...) != nil {
+		(*judge.Report)(g).AddFailure() // the headline agrees with the exit code
 	}
 	switch o.format {
 	case "json":

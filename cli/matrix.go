@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -129,7 +130,7 @@ func matrix(ctx context.Context, io streams, sel selection, names []string, page
 		}
 		err = errors.Join(err, failed)
 	}
-	return conclude(ctx, io, sel, len(results), len(jobs), reports.ExitCode(results), err)
+	return conclude(ctx, io, sel, len(results), len(jobs), judge.TallyOf(results), err)
 }
 
 // saveLinkedReports writes the missing HTML reports of the stored runs that the matrix page

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/cli/part"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -76,7 +77,7 @@ func run(ctx context.Context, io streams, sel selection, names []string) error {
 	if err == nil && ctx.Err() == nil {
 		err = printHints(io.out, sel, names, runs)
 	}
-	return conclude(ctx, io, sel, len(runs), len(jobs), reports.ExitCode(runs), err)
+	return conclude(ctx, io, sel, len(runs), len(jobs), judge.TallyOf(runs), err)
 }
 
 // printFailures prints the first harness error, for commands whose result only counts failed runs.
@@ -90,10 +91,15 @@ func printFailures(io streams, results []reports.Run) {
 
 // conclude returns the exit code of a batch of runs as an error. An interrupted batch never
 // succeeds, since it proves nothing about the runs that it skipped.
-func conclude(ctx context.Context, io streams, sel selection, executed, planned, code int, written error) error {
-	if ctx.Err() == nil {
-		return finalError(io, written, code)
+func conclude(ctx context.Context, io streams, sel selection, executed, planned int, tally judge.Tally, written error) error {
+	tally.Void = ctx.Err() != nil
+	if tally.Void {
+		printInterrupted(io, sel, executed, planned)
 	}
+	return finalError(io, written, tally.ExitCode())
+}
+
+func printInterrupted(io streams, sel selection, executed, planned int) {
 	kept := ""
 	if executed > 0 && sel.out != "" {
 		kept = "; partial results are stored under " + sel.out
@@ -102,7 +108,6 @@ func conclude(ctx context.Context, io streams, sel selection, executed, planned,
 		}
 	}
 	fmt.Fprintf(io.err, "holdfast: interrupted: %d of %d runs were executed, and the last ones are incomplete%s\n", executed, planned, kept)
-	return finalError(io, written, reports.ExitError)
 }
 
 // plan validates the flags and returns the jobs for the named scenarios. help is the command

@@ -9,6 +9,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/campaign/vary"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
 	"github.com/holdfast-io/holdfast/store"
@@ -122,25 +124,16 @@ func runSweep(ctx context.Context, io streams, sel selection, f sweepFlags, name
 	if f.plotDir != "" { // even if writing to stdout failed
 		err = errors.Join(err, drawAll(io.err, plots.OfSweep(result), f.plotDir))
 	}
-	return conclude(ctx, io, sel, len(runs), len(jobs), sweepCode(runs), err)
+	return conclude(ctx, io, sel, len(runs), len(jobs), sweepTally(runs), err)
 }
 
-// sweepCode returns the exit code of a sweep. A sweep only measures, so violations do not fail
-// it. It fails if any run had an error or all runs were inconclusive.
-func sweepCode(runs []reports.Run) int {
-	unproven := 0
-	for _, r := range runs {
-		switch {
-		case r.Error != "":
-			return reports.ExitError
-		case r.Verdict == "unknown":
-			unproven++
-		}
+// sweepTally ignores violations, since a sweep only measures. It fails if any run had an error or
+// all runs were inconclusive.
+func sweepTally(runs []reports.Run) judge.Tally {
+	return judge.Tally{
+		Failure: slices.ContainsFunc(runs, func(r reports.Run) bool { return r.Error != "" }),
+		Unknown: !slices.ContainsFunc(runs, func(r reports.Run) bool { return r.Verdict != checker.Unknown }),
 	}
-	if unproven == len(runs) {
-		return reports.ExitUnknown
-	}
-	return reports.ExitExpected
 }
 
 // sweepHelp is the part of the matrix's help on sweeps.

@@ -104,7 +104,6 @@ func (f *Findings) Report() *reports.Gate {
 		Suite: reports.GateSuite{Name: judge.SearchName, Runs: 1}, Shards: reports.GateShards{Of: 1, Have: []int{1}},
 		Mode: judge.ModeExplore, Interrupted: f.Interrupted, Cases: f.search.Cases(f, nil),
 	}
-	g.Settle()
-	g.ExitCode = f.ExitCode()
+	(*judge.Report)(g).EvaluateSearch(f.tally())
 	return g
 }

@@ -12,14 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
 
-// The exit codes, the same for every output format.
-const (
-	ExitExpected  = 0
-	ExitViolation = 10
-	ExitUnknown   = 11
-	ExitError     = 12
-)
-
 // Violated returns the results that have a violation, gravest check first.
 func Violated(results []checker.Result) []checker.Result {
 	var bad []checker.Result
@@ -187,19 +179,6 @@ func Stand(r Run) Standing {
 		return Undecided
 	}
 	return Surprise
-}
-
-// ExitCode returns 10 if any run is a surprise, else 12 if any failed, else 11 if any is
-// undecided, else 0. Without runs it returns 11, so that an empty selection does not pass.
-func ExitCode(runs []Run) int {
-	if len(runs) == 0 {
-		return ExitUnknown
-	}
-	worst := AsExpected
-	for _, r := range runs {
-		worst = max(worst, Stand(r))
-	}
-	return [...]int{AsExpected: ExitExpected, Undecided: ExitUnknown, Failed: ExitError, Surprise: ExitViolation}[worst]
 }
 
 // FirstLine returns s up to its first newline.

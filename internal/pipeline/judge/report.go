@@ -118,7 +118,7 @@ func (r *Report) Evaluate() {
 	r.collectFindings(rated)
 	r.collectGaps()
 	r.compareBaseline()
-	r.ExitCode = r.exitCode()
+	r.ExitCode = r.tally().ExitCode()
 }
 
 // CompareCases orders cases as the suite does.
@@ -248,16 +248,4 @@ func (r *Report) conclusive(f Finding) bool {
 		}
 	}
 	return ran && len(r.Shards.Missing()) == 0
-}
-
-func (r *Report) exitCode() int {
-	switch {
-	case r.Counts[CaseFailed] > 0:
-		return ExitViolation
-	case r.Counts[CaseError] > 0 || r.Interrupted:
-		return ExitError
-	case len(r.Cases) == 0 || len(r.NotTested) > 0 && r.NotTested[0].State == New:
-		return ExitUnknown
-	}
-	return ExitExpected
 }
