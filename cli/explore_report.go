@@ -9,26 +9,12 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// titleOf returns a short title for a group of failures.
-func titleOf(g explore.Group) string {
-	what := g.Check
-	if g.Kind != g.Check {
-		what += ": " + g.Kind
-	}
-	// A cause without an injection point describes how the lock was used, not a fault.
-	word := " after "
-	if g.Faults < 2 && !strings.Contains(g.Cause, " at ") && !strings.HasPrefix(g.Cause, "connection cut") && !g.Excused {
-		word = " with "
-	}
-	return reports.Printable(what + word + g.Cause)
-}
-
 func findingLine(g explore.Group) string {
 	excused := ""
 	if g.Excused {
 		excused = " (no lock on this topology can avoid this)"
 	}
-	return "found  " + string(g.Severity) + "  " + titleOf(g) + excused
+	return "found  " + string(g.Severity) + "  " + reports.Printable(g.Title()) + excused
 }
 
 // searchStats returns the counts of a fault search as one sentence.

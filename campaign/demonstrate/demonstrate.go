@@ -46,8 +46,11 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 	if cluster.World(run.World).Real() || lock.New == nil {
 		return confirmWithoutReplay(ctx, kit, s, lock, j, run, h)
 	}
-	if judge.HasOtherExpiry(run) {
-		run = newConfirmer(ctx, kit, s, lock, j, h).judgeByLease(run)
+	run, byLease := judge.ConfirmLease(run, h, verdict.SetupOf(s, lock), func() bool {
+		return newConfirmer(ctx, kit, s, lock, j, h).leaseEndsInTime()
+	})
+	if byLease {
+		run.Errors = reports.Errors(h, run.Checks)
 	}
 	var b *confirmer
 	run.Checks = slices.Clone(run.Checks)

@@ -4,31 +4,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/nemesis"
-	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
-
-// judgeByLease judges a run whose key outlasts the TTL, if the lease does not. A lock may keep
-// the lease's end in a score or a field, and give the key an expiry only to clean up.
-func (b *confirmer) judgeByLease(run reports.Run) reports.Run {
-	results := judge.CheckByLease(b.h, verdict.SetupOf(b.s, b.lock))
-	tooShort := slices.ContainsFunc(results, func(r checker.Result) bool { return r.Name == checks.TTL && r.Kinds[checker.TooShort] > 0 })
-	known := slices.ContainsFunc(b.benign, func(h string) bool { return strings.HasPrefix(h, checks.TTL+" "+checker.TooLong) })
-	if !tooShort && (known || b.leaseEndsInTime()) {
-		run.Checks, run.Errors = results, reports.Errors(b.h, results)
-	}
-	return run
-}
 
 // leaseEndsInTime reports whether a holder that crashes at once is succeeded soon after its TTL.
 func (b *confirmer) leaseEndsInTime() bool {
 	const soon = 1.25
+	if slices.ContainsFunc(b.benign, func(h string) bool { return strings.HasPrefix(h, checks.TTL+" "+checker.TooLong) }) {
+		return true // another run has shown it
+	}
 	calm, err := scenarios.Load("calm")
 	if err != nil {
 		return false

@@ -56,6 +56,18 @@ type Group struct {
 // Scenario returns the group's shortest plan and its TTL, which is zero for the search's own.
 func (g Group) Scenario() (*scenarios.Scenario, time.Duration) { return g.best.scenario, g.best.ttl }
 
+// Title returns the violation and its cause in a few words: "exclusion: overrun after client pause at worked".
+func (g Group) Title() string {
+	what := g.Check
+	if g.Kind != g.Check {
+		what += ": " + g.Kind
+	}
+	if g.Faults > 1 || g.Excused || !g.best.drawn && slices.ContainsFunc(g.best.faults, fault.namesMoment) {
+		return what + " after " + g.Cause
+	}
+	return what + " with " + g.Cause // the cause describes how the lock was used
+}
+
 // Unheard reports whether the fault kept a client from learning the result of a request that was
 // executed: the connection was cut, or the reply was late.
 func (g Group) Unheard() bool {

@@ -42,12 +42,14 @@ func incidents(base *scenarios.Scenario, lock impl.Spec, h *history.History, poi
 		When: grantOf(1), Fault: nemesis.CancelRelease{Client: cluster.ClientName(1)},
 	}}))
 	if canHoldTwo(lock, h) {
-		out = append(out, usagePlan(base, "two locks held at once", func(w *scenarios.Workload) {
+		p := usagePlan(base, "two locks held at once", func(w *scenarios.Workload) {
 			w.Locks, w.Hold = twoNamesOn(base), nemesis.TTLs(0.2)
 			if renews {
 				w.Hold = nemesis.TTLs(1.2) // the second lock may take over the renewer of the first
 			}
-		}))
+		})
+		p.faults[0].timed = true
+		out = append(out, p)
 	}
 	return out
 }

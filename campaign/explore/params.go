@@ -81,7 +81,7 @@ func (e Exploration) choices() []plan {
 				p := newPlan(s, fault{kind: fmt.Sprintf("retries set to %d, %s", n, what)})
 				p.scenario.Nemesis = nil
 				if what != "nothing broken" {
-					p.scenario.Workload.Stagger = nemesis.Span{}
+					p.scenario.Workload.Stagger, p.faults[0].timed = nemesis.Span{}, true
 				}
 				p.mayNotGrant = n < 1
 				p.scenario.About = fmt.Sprintf("The locks are built with %s.", p.describe())
@@ -164,7 +164,7 @@ func (e Exploration) nodeCounts(n int) []plan {
 	start := nemesis.Trigger{}
 	calm := build("nothing broken")
 	rush := build("all clients at once")
-	rush.scenario.Workload.Stagger = nemesis.Span{}
+	rush.scenario.Workload.Stagger, rush.faults[0].timed = nemesis.Span{}, true
 	out := []plan{calm, rush}
 	if n > 2 {
 		var down []string

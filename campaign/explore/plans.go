@@ -36,7 +36,12 @@ type fault struct {
 	brief bool
 	// alone is set if the final phase follows directly, at its usual length.
 	alone bool
+	// timed is set if the kind itself names a moment, as an injection point otherwise does.
+	timed bool
 }
+
+// namesMoment reports whether the fault's cause includes when it occurs.
+func (b fault) namesMoment() bool { return b.timed || b.at.struck != "" }
 
 func (b fault) cause() string {
 	return b.describeAt(b.at.struck)

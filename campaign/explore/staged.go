@@ -103,6 +103,7 @@ func refusal(kind string) fault {
 // halfwayRenewalRefused is [renewalRefused] for a lock that first renews after half its TTL.
 func halfwayRenewalRefused(base *scenarios.Scenario) plan {
 	p := inLongWork(base, refusal("a refused renewal at half the TTL"))
+	p.faults[0].timed = true
 	p.scenario.Nemesis[0].When.After = nemesis.TTLs(0.44)
 	return p
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
@@ -93,9 +92,8 @@ func (w recordedWorld) Name() cluster.World { return w.name }
 type storedVerdict reports.Run
 
 func (r storedVerdict) settle(_ context.Context, _ Kit, s *scenarios.Scenario, lock impl.Spec, _ store.Job, run reports.Run, h *history.History) reports.Run {
-	skipped := slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Name == judge.WorldCheck })
-	if judge.HasOtherExpiry(run) && !skipped { // a confirmation run showed that the lease ends before the key
-		run.Checks = judge.CheckByLease(h, verdict.SetupOf(s, lock))
+	run, byLease := judge.RecallLease(run, reports.Run(r), h, verdict.SetupOf(s, lock))
+	if byLease {
 		run.Errors = reports.Errors(h, run.Checks)
 	}
 	return judge.Recall(run, reports.Run(r))

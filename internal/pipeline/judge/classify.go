@@ -36,13 +36,6 @@ func Check(h *history.History, setup Setup) []checker.Result {
 	return results
 }
 
-// CheckByLease is [Check] for a lock that is known to be free after its TTL, although its key lasts longer.
-func CheckByLease(h *history.History, setup Setup) []checker.Result {
-	results := checker.Judge(h)
-	Classify(h, results, setup)
-	return results
-}
-
 // WorldCheck names the only result of a run that its world could not run properly.
 const WorldCheck = "world"
 

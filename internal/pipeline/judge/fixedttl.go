@@ -3,7 +3,6 @@ package judge
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -12,12 +11,42 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-const otherExpiry = "the lock's key expires after"
+// ConfirmLease judges a run whose key outlasts the TTL, if the lease does not. A lock may keep the
+// lease's end in a score or a field, and give the key an expiry only to clean up. endsInTime tests
+// that, and is called only if it matters. ok reports whether the run has new results.
+func ConfirmLease(run Run, h *history.History, setup Setup, endsInTime func() bool) (_ Run, ok bool) {
+	results := withheldResults(run, h, setup)
+	tooShort := slices.ContainsFunc(results, func(r checker.Result) bool { return r.Name == checks.TTL && r.Kinds[checker.TooShort] > 0 })
+	if results == nil || tooShort || !endsInTime() {
+		return run, false
+	}
+	run.Checks = results
+	return run, true
+}
 
-// HasOtherExpiry reports whether a run was not judged because its key's expiry is not its TTL.
-func HasOtherExpiry(r Run) bool {
-	reason, _ := NotJudged(r)
-	return strings.HasPrefix(reason, otherExpiry)
+// RecallLease is [ConfirmLease] with the stored verdict of the same history in place of the test.
+func RecallLease(run, stored Run, h *history.History, setup Setup) (_ Run, ok bool) {
+	_, skipped := resultOf(stored, WorldCheck)
+	results := withheldResults(run, h, setup)
+	if results == nil || skipped {
+		return run, false
+	}
+	run.Checks = results
+	return run, true
+}
+
+// withheldResults returns the results that [Check] has withheld from a run because its key's expiry
+// is not its TTL, or nil. It asks the history, so it does not depend on how a reason was worded.
+func withheldResults(run Run, h *history.History, setup Setup) []checker.Result {
+	if _, skipped := resultOf(run, WorldCheck); !skipped || run.HistorySHA256 == "" { // without a hash, the world has skipped it
+		return nil
+	}
+	results := checker.Judge(h)
+	if undeclaredFixedTTL(h, results) == "" {
+		return nil
+	}
+	Classify(h, results, setup)
+	return results
 }
 
 // undeclaredFixedTTL returns why a run cannot be judged if the lock has a TTL of its own, or "".
@@ -38,7 +67,7 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 		if own <= 0 || own > impl.MostTTL || (got-own).Abs() > own/100 || rounded || wrongUnit {
 			continue
 		}
-		return fmt.Sprintf(otherExpiry+" %v, although its TTL is %v. Pass the TTL on to the lock. If it has none to set, or "+
+		return fmt.Sprintf("the lock's key expires after %v, although its TTL is %v. Pass the TTL on to the lock. If it has none to set, or "+
 			"derives its expiry from the TTL, build it with a constant and declare the expiry: set Config.FixedTTL, or fixed_ttl: %v in a lock file", own, asked, own)
 	}
 	return ""
