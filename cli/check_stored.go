@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/store"
@@ -35,8 +35,7 @@ func (d *dependencies) checkStored(ctx context.Context, name string) (reports.Ru
 	}
 	r := d.recheck(ctx, h, path)
 	if cut {
-		r.Error = err.Error() + "; only the events before this point were checked, which proves nothing about the rest"
-		r = verdict.Conclude(r)
+		r = judge.Truncate(r, err)
 	}
 	return r, h, nil
 }

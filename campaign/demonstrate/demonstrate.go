@@ -78,17 +78,11 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 
 // failUnconfirmed fails a run whose suspicions could not be tested, since they may be bugs.
 func failUnconfirmed(run reports.Run, why error) reports.Run {
-	var err error
-	for i, r := range run.Checks {
-		if len(r.Remarks) == 0 {
-			continue
-		}
-		err = fmt.Errorf("confirm a suspicion: %w", why)
-		if r.Verdict == checker.Pass {
-			run.Checks[i].Verdict, run.Checks[i].Reason = checker.Unknown, "suspected: "+r.Remarks[0].Summary
-		}
+	run, suspected := judge.Reopen(run)
+	if !suspected {
+		return judge.Conclude(run)
 	}
-	return verdict.Failed(run, err)
+	return verdict.Failed(run, fmt.Errorf("confirm a suspicion: %w", why))
 }
 
 // confirmCheck tests the suspicions of one check. Those of the same kind from the same command
@@ -109,19 +103,7 @@ func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 			shown[key] = b.confirmedInRun(r.Name, v)
 		}
 	}
-	var kept []checker.Found
-	for _, v := range r.Violations {
-		switch {
-		case !checks.Suspicion(r.Name, v.Kind):
-			kept = append(kept, v)
-		case shown[cause(v)] == nil:
-			r.Remarks = append(r.Remarks, v)
-		default:
-			v.Shown = shown[cause(v)]
-			kept = append(kept, v)
-		}
-	}
-	return judge.Narrow(r, kept)
+	return judge.Confirm(r, func(v checker.Found) *checker.Shown { return shown[cause(v)] })
 }
 
 // Habits returns the suspicions of a run that proved harmless, one per line, for [store.Job.Habits].

@@ -2,13 +2,11 @@ package demonstrate
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -51,25 +49,12 @@ func confirmWithoutReplay(ctx context.Context, kit runs.Kit, s *scenarios.Scenar
 				simulated, _ = kit.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
 			}
 		}
-		var kept, left []checker.Found
-		for _, v := range r.Violations {
-			if checks.Suspicion(r.Name, v.Kind) {
-				if v.Shown = b.confirmedInRun(r.Name, v); v.Shown == nil {
-					v.Shown = shownIn(simulated, r.Name, v.Kind, s)
-				}
-				if v.Shown == nil {
-					left = append(left, v)
-					continue
-				}
+		run.Checks[i] = judge.ConfirmWithoutReplay(r, func(v checker.Found) *checker.Shown {
+			if shown := b.confirmedInRun(r.Name, v); shown != nil {
+				return shown
 			}
-			kept = append(kept, v)
-		}
-		r.Remarks = append(r.Remarks, left...)
-		run.Checks[i] = judge.Narrow(r, kept)
-		if len(kept) == 0 {
-			run.Checks[i].Verdict = checker.Unknown
-			run.Checks[i].Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, %s.", left[0].Summary, why)
-		}
+			return shownIn(simulated, r.Name, v.Kind, s)
+		}, why)
 	}
 	explain(run, h, b, nil)
 	return verdict.Conclude(run)

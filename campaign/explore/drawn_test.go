@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/planjson"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -109,8 +110,8 @@ func TestShrinking(t *testing.T) {
 		t.Fatal(err)
 	}
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: g.File, Lock: e.Lock, World: string(cluster.Sim), Seed: 1}, runs.Keep{})
-	if !slices.ContainsFunc(reports.Violated(run.Checks), func(r checker.Result) bool { return r.Name == g.Check }) || int(grants(run)) != g.Shrunk.To.Rounds {
-		t.Errorf("%s gives %s in %v rounds, want %s in %d", g.File, run.Outcome, grants(run), g.Kind, g.Shrunk.To.Rounds)
+	if !slices.ContainsFunc(reports.Violated(run.Checks), func(r checker.Result) bool { return r.Name == g.Check }) || int(judge.Grants(run)) != g.Shrunk.To.Rounds {
+		t.Errorf("%s gives %s in %v rounds, want %s in %d", g.File, run.Outcome, judge.Grants(run), g.Kind, g.Shrunk.To.Rounds)
 	}
 }
 

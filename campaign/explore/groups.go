@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
@@ -16,7 +15,7 @@ import (
 )
 
 // checkLeak is the pseudo-check for what a lock leaves running, which a history does not record.
-const checkLeak = "leak"
+const checkLeak = judge.LeakKind
 
 // Group is the runs that have the same violation and the same cause.
 type Group struct {
@@ -74,27 +73,11 @@ func (g Group) Unheard() bool {
 	return len(g.best.faults) == 1 && slices.Contains([]string{cutAfter, slowReply}, g.best.faults[0].kind)
 }
 
-// violation is one thing that went wrong in a run.
-type violation struct {
-	check, kind, stack string
-	severity           checks.Severity
-	found              checker.Found
-}
-
-// name identifies the violation over all runs.
-func (v violation) name() string { return checks.Name(v.check, v.kind) + " " + string(v.severity) }
-
-// assessment is the search's evaluation of one run.
+// assessment is a run with what it counts for.
 type assessment struct {
-	run     reports.Run
-	found   []violation // most severe first
-	excused bool
-	refused bool
-	failure string
+	judge.Assessment
+	run reports.Run
 }
-
-// assumptions names the check that must be conclusive for the others to mean anything.
-const assumptions = "assumptions"
 
 // sorter puts runs into groups.
 type sorter struct {
@@ -115,66 +98,19 @@ func newSorter() *sorter {
 
 // recordUsual records the violations of a run without faults.
 func (s *sorter) recordUsual(got assessment) {
-	for _, v := range got.found {
-		s.usual[v.name()] = true
+	for _, v := range got.Symptoms {
+		s.usual[v.Name()] = true
 	}
 }
 
-// assess finds the violations of a run. Violations that no lock can avoid count only if the
-// run has no others, and then the run is excused.
 func (s *sorter) assess(p plan, r reports.Run) assessment {
-	out := assessment{run: r}
-	for _, c := range judge.Parts(r.Checks) {
-		v := violation{check: c.Name, kind: judge.KindOf(c), found: judge.Representative(c)}
-		v.severity = judge.SeverityOf(c.Name, v.found)
-		if c.Name == verdict.Conduct {
-			v.stack = c.Reason
-		}
-		if !judge.Waived(v.found, judge.Omitted) {
-			out.found = append(out.found, v)
-		}
-	}
-	for _, leak := range r.Leaks {
-		out.found = append(out.found, violation{check: checkLeak, kind: checkLeak, stack: leak, severity: checks.Bug, found: checker.Found{Summary: judge.FirstLine(leak)}})
-	}
-	if p.refusable || p.mayNotGrant {
-		out.refused = r.Failure == verdict.FailureNotBuilt || r.Error == "" && grants(r) == 0 && len(out.found) == 0
-	}
-	if !out.refused {
-		out.failure = r.Error
-	}
-	for _, c := range r.Checks {
-		proves := c.Verdict != checker.Error && (c.Name != assumptions || c.Verdict != checker.Unknown)
-		if c.Applies && !proves && out.failure == "" {
-			out.failure = c.Name + ": " + c.Reason
-		}
-	}
-	out.found = slices.DeleteFunc(out.found, func(v violation) bool { return s.usual[v.name()] })
-	if p.drawn { // several faults at once may cost any lock its availability
-		out.found = slices.DeleteFunc(out.found, func(v violation) bool { return v.severity != checks.Bug })
-	}
-	if own := slices.DeleteFunc(slices.Clone(out.found), func(v violation) bool { return judge.Waived(v.found, judge.InSearch) }); len(own) > 0 {
-		out.found = own
-	} else {
-		out.excused = len(out.found) > 0
-	}
-	return out
-}
-
-// grants returns the number of successful acquires in a run.
-func grants(r reports.Run) float64 {
-	for _, c := range r.Checks {
-		if c.Name == checks.Coverage {
-			return c.Figures["acquires_before"] + c.Figures["acquires_during"] + c.Figures["acquires_after"]
-		}
-	}
-	return 0
+	return assessment{judge.SearchPlan{MayRefuse: p.refusable || p.mayNotGrant, Drawn: p.drawn, Usual: s.usual}.Assess(r), r}
 }
 
 // causeOf returns the faults and their injection points. It omits the points for an excused run,
 // since they do not matter to data loss, and for pairs, which would give many duplicate groups.
 func causeOf(p plan, got assessment) string {
-	if p.drawn || !got.excused && !p.paired() {
+	if p.drawn || !got.Excused && !p.paired() {
 		return p.cause()
 	}
 	var kinds []string
@@ -188,10 +124,10 @@ func causeOf(p plan, got assessment) string {
 // groupKey identifies a group: the same violation with the same cause or, for a panic or hang, at
 // the same location in the code.
 func groupKey(p plan, got assessment) string {
-	v := got.found[0]
-	key := v.name() + "\x00"
-	if v.check == verdict.Conduct {
-		return key + crashSite(v.stack)
+	v := got.Symptoms[0]
+	key := v.Name() + "\x00"
+	if v.Check == verdict.Conduct {
+		return key + crashSite(v.Stack)
 	}
 	return key + causeOf(p, got)
 }
@@ -199,7 +135,7 @@ func groupKey(p plan, got assessment) string {
 // stream calls notify with a run's group the first time that the group is seen.
 func (s *sorter) stream(p plan, r reports.Run, notify func(Group)) {
 	got := s.assess(p, r)
-	if len(got.found) == 0 || s.repeats(p, got) {
+	if len(got.Symptoms) == 0 || s.repeats(p, got) {
 		return
 	}
 	key := groupKey(p, got)
@@ -210,12 +146,12 @@ func (s *sorter) stream(p plan, r reports.Run, notify func(Group)) {
 }
 
 func (s *sorter) group(p plan, got assessment) Group {
-	v := got.found[0]
+	v := got.Symptoms[0]
 	g := Group{
-		Check: v.check, Kind: v.kind, Cause: causeOf(p, got), Faults: len(p.faults), Plan: p.describe(),
-		Severity: v.severity, Summary: v.found.Summary, Stack: v.stack, Plans: 1, Excused: got.excused, best: p, run: got.run,
+		Check: v.Check, Kind: v.Kind, Cause: causeOf(p, got), Faults: len(p.faults), Plan: p.describe(),
+		Severity: v.Severity, Summary: v.Violation.Summary, Stack: v.Stack, Plans: 1, Excused: got.Excused, best: p, run: got.run,
 	}
-	if e := judge.ExemptionOf(v.found); e != nil {
+	if e := judge.ExemptionOf(v.Violation); e != nil {
 		g.Remark = e.Reason
 	}
 	return g
@@ -231,12 +167,12 @@ func (s *sorter) repeats(p plan, got assessment) bool {
 
 // add puts a run into its group.
 func (s *sorter) add(p plan, got assessment) {
-	if len(got.found) == 0 || s.repeats(p, got) {
+	if len(got.Symptoms) == 0 || s.repeats(p, got) {
 		return
 	}
-	for _, v := range got.found {
-		if v.severity == checks.Bug {
-			s.bugs[checks.Name(v.check, v.kind)] = true
+	for _, v := range got.Symptoms {
+		if v.Severity == checks.Bug {
+			s.bugs[checks.Name(v.Check, v.Kind)] = true
 		}
 	}
 	key := groupKey(p, got)
@@ -254,10 +190,10 @@ func (s *sorter) add(p plan, got assessment) {
 		g.Plans++
 	}
 	s.remember(p, got)
-	for _, v := range got.found[1:] {
-		word := v.check
-		if v.kind != v.check {
-			word += " " + v.kind
+	for _, v := range got.Symptoms[1:] {
+		word := v.Check
+		if v.Kind != v.Check {
+			word += " " + v.Kind
 		}
 		if g.Also == nil {
 			g.Also = map[string]int{}
@@ -272,10 +208,10 @@ func defectKey(c reports.Cause) string { return string(c.Severity()) + " " + c.T
 // remember keeps the shortest run of each defect that is not a design limit.
 func (s *sorter) remember(p plan, got assessment) {
 	for _, c := range judge.Causes(got.run) {
-		i := slices.IndexFunc(got.found, func(v violation) bool { return v.check == c.Check && v.kind == c.Kind })
+		i := slices.IndexFunc(got.Symptoms, func(v judge.Symptom) bool { return v.Check == c.Check && v.Kind == c.Kind })
 		if old, ok := s.causes[defectKey(c)]; i >= 0 && c.Severity() != checks.Limit && (!ok || shorter(p, old.best)) {
 			only := got
-			only.found = got.found[i:]
+			only.Symptoms = got.Symptoms[i:]
 			s.causes[defectKey(c)] = s.group(p, only)
 		}
 	}

@@ -76,10 +76,10 @@ func TestReadings(t *testing.T) {
 		s := newSorter()
 		got := s.assess(c.plan, c.run)
 		var b strings.Builder
-		for _, v := range got.found {
-			fmt.Fprintf(&b, "%s/%s ", v.check, v.kind)
+		for _, v := range got.Symptoms {
+			fmt.Fprintf(&b, "%s/%s ", v.Check, v.Kind)
 		}
-		fmt.Fprintf(&b, "excused %v refused %v failure %s", got.excused, got.refused, got.failure)
+		fmt.Fprintf(&b, "excused %v refused %v failure %s", got.Excused, got.Refused, got.Failure)
 		if b.String() != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, b.String(), c.want)
 		}

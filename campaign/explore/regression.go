@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
@@ -67,11 +66,9 @@ func (e Exploration) RunRegression(ctx context.Context, path string, text []byte
 	}
 	c, run, got := e.Case(), res.Run, newSorter().assess(p, res.Run)
 	c.Part, c.Scenario, run.Scenario = 1, h.Scenario, h.Scenario
-	failing := !got.excused && slices.ContainsFunc(got.found, func(v violation) bool {
-		return v.severity == checks.Bug || v.check == h.Check && v.kind == h.Kind && v.severity == h.Severity
-	})
+	failing := got.Regresses(judge.Symptom{Check: h.Check, Kind: h.Kind, Severity: h.Severity})
 	switch refused := run.Failure == verdict.FailureNotBuilt; { // as it should, for an invalid parameter
-	case failing, got.failure != "" && !refused:
+	case failing, got.Failure != "" && !refused:
 		c.Run = &run
 		return c, j, nil
 	case !refused && len(run.Checks) == 1:

@@ -254,15 +254,15 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 	}
 	got := x.sorter.assess(p, r)
 	switch {
-	case got.refused:
+	case got.Refused:
 		f.Refused++
-	case got.failure != "" && len(p.faults) > 1 && !p.drawn && r.Failure == verdict.FailureNotInjected:
+	case got.Failure != "" && len(p.faults) > 1 && !p.drawn && r.Failure == verdict.FailureNotInjected:
 		// The two faults are incompatible, such as two simultaneous restarts of one node.
 		f.Unstruck++
-	case got.failure != "":
-		f.Failures = append(f.Failures, p.describe()+": "+got.failure)
+	case got.Failure != "":
+		f.Failures = append(f.Failures, p.describe()+": "+got.Failure)
 	}
-	if _, unjudged := judge.NotJudged(r); unjudged && got.failure == "" && !got.refused {
+	if _, unjudged := judge.NotJudged(r); unjudged && got.Failure == "" && !got.Refused {
 		if p.drawn { // it tests beyond what a suite promises, so it does not make the result unknown
 			f.DrawnUnknown++
 			f.drawnReason = cmp.Or(f.drawnReason, r.Checks[0].Reason)
@@ -275,5 +275,5 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 		return false
 	}
 	x.sorter.add(p, got)
-	return len(got.found) == 0 && got.failure == ""
+	return len(got.Symptoms) == 0 && got.Failure == ""
 }

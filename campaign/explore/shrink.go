@@ -80,7 +80,7 @@ func (x *searcher) shrink(ctx context.Context, g *Group) {
 }
 
 func sizeOf(p plan, r reports.Run) Size {
-	return Size{Faults: len(p.scenario.Nemesis), Clients: p.scenario.Clients * p.scenario.Workload.Wide(), Rounds: int(grants(r))}
+	return Size{Faults: len(p.scenario.Nemesis), Clients: p.scenario.Clients * p.scenario.Workload.Wide(), Rounds: int(judge.Grants(r))}
 }
 
 // simpler returns the plans that have one fault, client, thread or feature less than p.
@@ -158,14 +158,14 @@ func (s shrinker) try(p plan) bool {
 		return false
 	}
 	got, shown := s.sorter.assess(p, res.Run), judge.Causes(res.Run)
-	i := slices.IndexFunc(got.found, func(v violation) bool { return v.check == g.Check && v.kind == g.Kind && v.severity == g.Severity })
-	if i < 0 || got.failure != "" || got.excused || slices.ContainsFunc(s.defects, func(key string) bool {
+	i := slices.IndexFunc(got.Symptoms, func(v judge.Symptom) bool { return v.Check == g.Check && v.Kind == g.Kind && v.Severity == g.Severity })
+	if i < 0 || got.Failure != "" || got.Excused || slices.ContainsFunc(s.defects, func(key string) bool {
 		return !slices.ContainsFunc(shown, func(c reports.Cause) bool { return defectKey(c) == key })
 	}) {
 		return false
 	}
 	g.best, g.run = p, res.Run
-	g.Faults, g.Plan, g.Summary, g.Stack = len(p.faults), p.describe(), got.found[i].found.Summary, got.found[i].stack
+	g.Faults, g.Plan, g.Summary, g.Stack = len(p.faults), p.describe(), got.Symptoms[i].Violation.Summary, got.Symptoms[i].Stack
 	return true
 }
 

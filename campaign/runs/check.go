@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
@@ -61,8 +59,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	}
 	run := k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
 	if noScenario != nil && !j.Auto {
-		run.Checks = append(run.Checks, checker.Result{Name: "expectation", Verdict: checker.Unknown, Applies: true,
-			Reason: fmt.Sprintf("the scenario %s is not available, so the expected results are unknown", j.Scenario)})
+		return judge.WithoutExpectations(run, j.Scenario)
 	}
 	return verdict.Conclude(run)
 }

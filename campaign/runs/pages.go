@@ -1,10 +1,8 @@
 package runs
 
 import (
-	"strings"
-
-	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -39,8 +37,7 @@ func (k Keep) saveReport(dir string, r reports.Run, h *history.History) reports.
 	}
 	path, err := store.SaveReport(dir, r, h)
 	if err != nil { // a requested report that is missing, as on a full disk, is an error
-		r.Error = strings.TrimSpace(r.Error + "\n" + err.Error())
-		return verdict.Conclude(r)
+		return judge.AddError(r, err)
 	}
 	r.Report = path
 	return r

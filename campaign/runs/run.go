@@ -8,13 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -122,15 +122,13 @@ func (k Kit) runJob(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 	if dir != "" {
 		var unsaved error
 		if run, unsaved = saveEvidence(dir, j, run); unsaved != nil {
-			run.Error = strings.TrimSpace(run.Error + "\n" + unsaved.Error())
-			run = verdict.Conclude(run)
+			run = judge.AddError(run, unsaved)
 		}
 		if saved { // a verdict must not refer to a missing file
 			run.History = filepath.Join(dir, store.HistoryFile)
 		}
 		if err := store.SaveVerdict(dir, run); err != nil {
-			run.Error = strings.TrimSpace(run.Error + "\n" + err.Error())
-			run = verdict.Conclude(run)
+			run = judge.AddError(run, err)
 		}
 		run = keep.saveReport(dir, run, res.History)
 	}

@@ -32,9 +32,6 @@ var ErrProcessDied = pool.ErrDied
 // conduct converts a run's error to a violation if the lock caused it: the lock hung, or it panicked
 // or exited and so ended the run's or a client's process. A panic in the harness stays an error.
 func conduct(err error) (checker.Result, bool) {
-	if err == nil {
-		return checker.Result{}, false
-	}
 	kind, summary, text := "", "", secret.Redact(err.Error())
 	switch {
 	case errors.Is(err, blame.ErrLockHangs):

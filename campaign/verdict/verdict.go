@@ -6,11 +6,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
@@ -19,9 +17,9 @@ import (
 
 // The kinds of failure that [reports.Run.Failure] names.
 const (
-	FailureInterrupted = "interrupted"
-	FailureNotBuilt    = "lock-not-built"
-	FailureNotInjected = "fault-not-injected"
+	FailureInterrupted = judge.FailureInterrupted
+	FailureNotBuilt    = judge.FailureNotBuilt
+	FailureNotInjected = judge.FailureNotInjected
 )
 
 // failureOf returns the kind of failure for an error, or "".
@@ -66,13 +64,13 @@ func StoodStill(run reports.Run) bool { return run.StoodStill }
 // Failed concludes a run that ended with err, which may be nil. An error that the lock caused
 // becomes a [Conduct] violation.
 func Failed(run reports.Run, err error) reports.Run {
-	if bad, ok := conduct(err); ok {
-		run.Checks = append([]checker.Result{bad}, run.Checks...)
-		run.Leaks = nil // an aborted run had no chance to clean up
-	} else if err != nil {
-		run.Error, run.Failure = secret.Redact(err.Error()), failureOf(err)
+	if err == nil {
+		return judge.Conclude(run)
 	}
-	return Conclude(run)
+	if bad, ok := conduct(err); ok {
+		return judge.Abort(run, bad)
+	}
+	return judge.Fail(run, err, failureOf(err))
 }
 
 // Conclude fills in what follows from the checks, the error and the expectation.

@@ -14,7 +14,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/demonstrate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
@@ -22,6 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
 	"github.com/holdfast-io/holdfast/internal/servers/realservers"
 	"github.com/holdfast-io/holdfast/reports"
@@ -135,12 +135,7 @@ func ServeClient(ctx context.Context, work realservers.Work, find func(string) (
 // confirmOnServers confirms suspicions only by what the run itself shows, and does not
 // blame the lock for a client that exits late.
 func confirmOnServers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) reports.Run {
-	late := run.Leaks // clients that have not exited, which may be due to the rest of the test binary
-	run.Leaks = nil
-	if run = demonstrate.Settle(ctx, kit, s, lock, j, run, h); len(late) > 0 && run.Severity != checks.Bug {
-		return verdict.Failed(run, fmt.Errorf("%s: it may be in a call of the lock, in its Close, or in TestMain", late[0]))
-	}
-	return run
+	return judge.InTestBinary(run, func(run judge.Run) judge.Run { return demonstrate.Settle(ctx, kit, s, lock, j, run, h) })
 }
 
 // clientCommand returns the command of one client. The shell only rearranges its files.

@@ -209,11 +209,11 @@ func (t *test) respond(code int, stdout, stderr string) (Response, error) {
 			r.ExitCode = reports.ExitError
 		}
 		r.Text = cmp.Or(r.Text, fmt.Sprintf("holdfast exited with %d and no message", code))
-	case code == reports.ExitExpected && !conclusive(result):
-		r.ExitCode = reports.ExitUnknown
+	case result.TestExitCode(code) != code:
+		r.ExitCode = result.TestExitCode(code)
 		_, details, _ := strings.Cut(r.Text, "\n")
 		r.Text = fmt.Sprintf("UNKNOWN  %s: no run reached a verdict, which a baseline cannot accept\n%s", t.name, details)
-	case len(result.Acceptable()) == 0, !conclusive(result):
+	case len(result.Acceptable()) == 0, !result.Conclusive():
 	case code != reports.ExitExpected && t.Baseline == "":
 		r.Text += "\n\nTo accept these findings, give the test a baseline file and run it once with " + acceptVariable + "=1."
 	case code != reports.ExitExpected:

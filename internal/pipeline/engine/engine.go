@@ -1,10 +1,7 @@
-// Package engine is the pipeline behind every command that runs something:
+// Package engine schedules jobs over one pool of worker processes, and collects their results.
 //
-//	jobs -> run -> check -> classify -> confirm -> judge.Report -> reports
-//
-// It schedules jobs over one pool of worker processes. What a job runs is up to a [Subject];
-// package runs implements the one for locks. Package judge compares the runs with a threshold
-// and a baseline.
+// It judges nothing. A [Subject] executes each job and returns its verdict: package runs
+// implements the one for locks, and package app the one for applications.
 package engine
 
 import (

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -18,8 +19,56 @@ func NeedsConfirmation(r checker.Result, expected map[string]string) bool {
 		slices.ContainsFunc(r.Violations, func(v checker.Found) bool { return checks.Suspicion(r.Name, v.Kind) })
 }
 
-// Narrow returns a result with only the violations in kept. The others are in its remarks.
-func Narrow(r checker.Result, kept []checker.Found) checker.Result {
+// Evidence returns what shows that a suspected violation does harm, or nil.
+type Evidence func(checker.Found) *checker.Shown
+
+// Confirm decides the suspicions of a result that were tested by replay. One with evidence stays
+// a violation, and any other becomes a remark. A result without further violations passes.
+func Confirm(r checker.Result, evidence Evidence) checker.Result {
+	var kept []checker.Found
+	for _, v := range r.Violations {
+		if checks.Suspicion(r.Name, v.Kind) {
+			v.Shown = evidence(v)
+			if v.Shown == nil {
+				r.Remarks = append(r.Remarks, v)
+				continue
+			}
+		}
+		kept = append(kept, v)
+	}
+	return narrow(r, kept)
+}
+
+// ConfirmWithoutReplay is [Confirm] for a run that cannot be replayed, in which a lack of evidence
+// dismisses nothing: a result with only unconfirmed suspicions is unknown. why ends its reason.
+func ConfirmWithoutReplay(r checker.Result, evidence Evidence, why string) checker.Result {
+	first := len(r.Remarks)
+	r = Confirm(r, evidence)
+	if len(r.Violations) == 0 {
+		r.Verdict = checker.Unknown
+		r.Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, %s.", r.Remarks[first].Summary, why)
+	}
+	return r
+}
+
+// Reopen withdraws the passes that [Confirm] gave a run whose experiments failed, since its remarks
+// may be bugs. It reports whether there are any.
+func Reopen(run Run) (_ Run, suspected bool) {
+	run.Checks = slices.Clone(run.Checks)
+	for i, r := range run.Checks {
+		if len(r.Remarks) == 0 {
+			continue
+		}
+		suspected = true
+		if r.Verdict == checker.Pass {
+			run.Checks[i].Verdict, run.Checks[i].Reason = checker.Unknown, "suspected: "+r.Remarks[0].Summary
+		}
+	}
+	return run, suspected
+}
+
+// narrow returns a result with only the violations in kept. The others are in its remarks.
+func narrow(r checker.Result, kept []checker.Found) checker.Result {
 	r.Violations = kept
 	if len(kept) == 0 {
 		r.Verdict, r.Kind, r.Kinds, r.Reason = checker.Pass, "", nil, ""
@@ -87,7 +136,7 @@ func recallResult(r, old checker.Result, needsConfirmation bool) checker.Result 
 		}
 		kept = append(kept, v)
 	}
-	r = Narrow(r, kept)
+	r = narrow(r, kept)
 	if len(kept) == 0 { // the stored verdict is unknown if the suspicions could not be tested
 		r.Verdict, r.Reason = old.Verdict, old.Reason
 	}

@@ -75,3 +75,12 @@ func (r *Report) EvaluateSearch(all Tally) {
 func (r *Report) AddFailure() {
 	r.ExitCode = Tally{Violation: r.ExitCode == ExitViolation, Failure: true}.ExitCode()
 }
+
+// TestExitCode returns the exit code for a test of the Python, npm or Maven package, given that of
+// the command that wrote the report. Such a test passes only if a run reached a verdict.
+func (r *Report) TestExitCode(command int) int {
+	if command != ExitExpected {
+		return command
+	}
+	return Tally{Unknown: !r.Conclusive()}.ExitCode()
+}

@@ -123,3 +123,11 @@ func (r *Report) collectGaps() {
 	}
 	slices.SortStableFunc(r.NotTested, func(a, b Gap) int { return a.State.compare(b.State) })
 }
+
+// Conclusive reports whether any run reached a verdict. The exit code does not show that, since a
+// baseline can accept unknown results.
+func (r *Report) Conclusive() bool {
+	return slices.ContainsFunc(r.Cases, func(c Case) bool {
+		return len(c.Findings) > 0 || !slices.ContainsFunc(r.Gaps(&c), func(g Gap) bool { return g.State != Tolerated && g.Check != "" })
+	})
+}
