@@ -93,8 +93,8 @@ func kitWith(given *catalogue.Entry) runs.Kit {
 
 // Keep is [runs.Keep].
 type Keep struct {
-	Root  string `json:"root,omitempty"`
-	Pages Pages  `json:"pages,omitempty"`
+	Root  string     `json:"root,omitempty"`
+	Pages runs.Pages `json:"pages,omitempty"`
 }
 
 // Play runs and checks one job, and stores it as k specifies.
@@ -103,9 +103,13 @@ func (k Keep) Play(ctx context.Context, j store.Job) (reports.Run, *history.Hist
 }
 
 // Pages is [runs.Pages].
+//
+// Deprecated: Use [runs.Pages].
 type Pages = runs.Pages
 
 // The choices of [Pages].
+//
+// Deprecated: Use the same names in package runs.
 const (
 	PagesAlways = runs.PagesAlways
 	PagesFailed = runs.PagesFailed
@@ -113,6 +117,8 @@ const (
 )
 
 // The check for a lock that panics, hangs or exits; see package verdict.
+//
+// Deprecated: Use the same names in package verdict.
 const (
 	Conduct      = verdict.Conduct
 	ConductAbout = verdict.ConductAbout
@@ -141,13 +147,21 @@ func PlayScenario(ctx context.Context, s *scenarios.Scenario, lock catalogue.Ent
 func Serve(ctx context.Context, in io.Reader, out io.Writer) error { return Kit().Serve(ctx, in, out) }
 
 // Failed is [runs.Failed].
+//
+// Deprecated: Use [runs.Failed].
 func Failed(j store.Job, err error) reports.Run { return runs.Failed(j, err) }
 
 // Repeat is [runs.Repeat].
+//
+// Deprecated: Use [runs.Repeat].
 func Repeat(j store.Job) string { return runs.Repeat(j) }
 
 // Conclude is [verdict.Conclude].
+//
+// Deprecated: Use [verdict.Conclude].
 func Conclude(run reports.Run) reports.Run { return verdict.Conclude(run) }
 
 // CountOps is [verdict.CountOps].
+//
+// Deprecated: Use [verdict.CountOps].
 func CountOps(h *history.History) int { return verdict.CountOps(h) }

@@ -31,13 +31,13 @@ type Exploration struct {
 	Planned   func(total int)
 	Lasts     func(budget time.Duration)
 	Done      func()
-	Found     func(Group)
+	Found     func(explore.Group)
 
 	_ struct{} // named fields only
 }
 
 // Run runs the fault search.
-func (e Exploration) Run(ctx context.Context) (*Findings, error) {
+func (e Exploration) Run(ctx context.Context) (*explore.Findings, error) {
 	return explore.Exploration{
 		Kit: kitWith(e.Given), Lock: e.Lock, Seed: e.Seed, TTL: e.TTL, Nodes: e.Nodes, Clients: e.Clients,
 		Depth: e.Depth, Budget: e.Budget, MostPairs: e.MostPairs, Params: e.Params, Runs: e.Runs, Accepted: e.Accepted, Child: e.Child, Out: e.Out,
@@ -46,10 +46,16 @@ func (e Exploration) Run(ctx context.Context) (*Findings, error) {
 }
 
 // Findings is [explore.Findings].
+//
+// Deprecated: Use [explore.Findings].
 type Findings = explore.Findings
 
 // Group is [explore.Group].
+//
+// Deprecated: Use [explore.Group].
 type Group = explore.Group
 
 // ExploreSchema is [explore.Schema].
+//
+// Deprecated: Use [explore.Schema].
 const ExploreSchema = explore.Schema

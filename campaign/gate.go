@@ -6,14 +6,15 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
 	"github.com/holdfast-io/holdfast/suite"
 )
 
 // Gate is [gate.Gate] for the locks of the catalogue; its fields are described there.
 type Gate struct {
 	Suite        *suite.Suite
-	Shard        suite.Shard
-	Baseline     *suite.Baseline
+	Shard        gate.Shard
+	Baseline     *store.Baseline
 	BaselineFile string
 	RunID        string
 	Budget       time.Duration
@@ -30,9 +31,9 @@ func (g Gate) gate() gate.Gate {
 }
 
 // Plan is [gate.Gate.Plan].
-func (g Gate) Plan() ([]suite.Job, reports.GateSuite, error) { return g.gate().Plan() }
+func (g Gate) Plan() ([]gate.Job, reports.GateSuite, error) { return g.gate().Plan() }
 
 // Play is [gate.Gate.Play].
-func (g Gate) Play(ctx context.Context, jobs []suite.Job, id reports.GateSuite) *reports.Gate {
+func (g Gate) Play(ctx context.Context, jobs []gate.Job, id reports.GateSuite) *reports.Gate {
 	return g.gate().Play(ctx, jobs, id)
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
@@ -34,7 +35,7 @@ const (
 
 // brings says what a fault that has begun can cause. The words are those of
 // the history, which is all that a reader of a report has.
-func brings(f checker.Fault) (cause, bool) {
+func brings(f facts.Fault) (cause, bool) {
 	switch f.Fault {
 	case "clock":
 		return causeClock, true
@@ -113,13 +114,13 @@ func (f finding) class() string {
 // before, or came after, explains nothing.
 func findings(run reports.Run, h *history.History) []finding {
 	var out []finding
-	facts := checker.Gather(h)
+	gathered := facts.Gather(h)
 	for _, c := range run.Checks {
 		for _, v := range c.Violations {
 			f := finding{check: c.Name, Found: v}
 			may := excuses(c.Name, v.Kind, h.Header.Resource == scenarios.Guarded)
-			from, to := stretch(facts, v.Ops)
-			for _, x := range facts.Faults {
+			from, to := stretch(gathered, v.Ops)
+			for _, x := range gathered.Faults {
 				why, ok := brings(x)
 				if ok && slices.Contains(may, why) && !slices.Contains(f.causes, why) &&
 					x.Start <= to && x.Stop >= from && strings.Contains(v.Fault, x.String()) {
@@ -135,16 +136,16 @@ func findings(run reports.Run, h *history.History) []finding {
 
 // stretch is the time from the first invoke of the acquisitions that a finding
 // names to its last event.
-func stretch(facts *checker.Facts, ops []int) (from, to int64) {
-	events := facts.History.Events
+func stretch(gathered *facts.Facts, ops []int) (from, to int64) {
+	events := gathered.History.Events
 	from = events[slices.Min(ops)].T
 	for _, i := range ops {
 		to = max(to, events[i].T)
-		if op := events[i].Op; op != nil && facts.ByAcq[op.Acq] != nil {
-			from = min(from, facts.ByAcq[op.Acq].Invoked)
+		if op := events[i].Op; op != nil && gathered.ByAcq[op.Acq] != nil {
+			from = min(from, gathered.ByAcq[op.Acq].Invoked)
 		}
-		if r := events[i].Resource; r != nil && facts.ByAcq[r.Acq] != nil {
-			from = min(from, facts.ByAcq[r.Acq].Invoked)
+		if r := events[i].Resource; r != nil && gathered.ByAcq[r.Acq] != nil {
+			from = min(from, gathered.ByAcq[r.Acq].Invoked)
 		}
 	}
 	return from, to

@@ -12,7 +12,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -145,7 +144,7 @@ func ownLateRelease(h *history.History, first, second int) bool {
 	client := h.Events[first].Op.Client
 	return slices.ContainsFunc(h.Events[first:second], func(ev history.Event) bool {
 		s := ev.Server
-		return s != nil && s.Client == client && s.Key == "lock:"+harness.LockName && s.PTTL == -2 && s.Reply == "1"
+		return s != nil && s.Client == client && s.Key == "lock:"+scenarios.LockName && s.PTTL == -2 && s.Reply == "1"
 	})
 }
 

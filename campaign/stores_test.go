@@ -15,14 +15,14 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/resource"
+	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
 
-func placeOf(t *testing.T, text string) resource.Place {
+func placeOf(t *testing.T, text string) value.Place {
 	t.Helper()
-	p, err := resource.ParsePlace(text)
+	p, err := value.ParsePlace(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func TestAStoreThatIsNotThereIsAnError(t *testing.T) {
 // stored, printed or said has it.
 func TestPasswordsStayInMemory(t *testing.T) {
 	race.Never(t, "runs that follow one another")
-	for name, place := range map[string]resource.Place{"postgres": placeOf(t, storetest.Postgres(t)), "redis": placeOf(t, storetest.Redis(t))} {
+	for name, place := range map[string]value.Place{"postgres": placeOf(t, storetest.Postgres(t)), "redis": placeOf(t, storetest.Redis(t))} {
 		root := t.TempDir()
 		var jobs []store.Job
 		for seed := range uint64(3) {

@@ -26,7 +26,7 @@ const (
 )
 
 // Gather reads a history once, see [facts.Gather].
-func Gather(h *history.History) *Facts { return facts.Gather(h) }
+func Gather(h *history.History) *facts.Facts { return facts.Gather(h) }
 
 // evidence wraps Facts so that the checks can add methods.
-type evidence struct{ *Facts }
+type evidence struct{ *facts.Facts }

@@ -22,7 +22,7 @@ var losses = []string{"clock", "kill", "flush", "evict", "failover"}
 //	      no request that the partition may have held up has to do with it
 func (f evidence) attribute(v *Found) {
 	first := f.beginning(v)
-	var active, earlier []*Fault
+	var active, earlier []*facts.Fault
 	for _, x := range v.suspects {
 		switch {
 		case x.Ends() >= first:
@@ -32,8 +32,8 @@ func (f evidence) attribute(v *Found) {
 		}
 	}
 	v.Fault = facts.InWords(active)
-	v.ClientClock = slices.ContainsFunc(active, func(x *Fault) bool { return x.Fault == "client-clock" }) &&
-		!slices.ContainsFunc(f.Faults, func(x Fault) bool { return slices.Contains(losses, x.Fault) })
+	v.ClientClock = slices.ContainsFunc(active, func(x *facts.Fault) bool { return x.Fault == "client-clock" }) &&
+		!slices.ContainsFunc(f.Faults, func(x facts.Fault) bool { return slices.Contains(losses, x.Fault) })
 	if len(active) == 0 {
 		v.Earlier = facts.InWords(earlier)
 	}
@@ -65,7 +65,7 @@ func (f evidence) beginning(v *Found) int64 {
 }
 
 // heldUpFor reports whether a fault may have delayed a request of a client involved in a violation.
-func (f evidence) heldUpFor(x *Fault, v *Found) bool {
+func (f evidence) heldUpFor(x *facts.Fault, v *Found) bool {
 	nodes := []string{"resource"}
 	for _, p := range f.Keys.Places {
 		nodes = append(nodes, p.Node)

@@ -29,22 +29,22 @@ func (f evidence) availability(figures map[string]float64) {
 	if len(f.Locks) != 1 {
 		return
 	}
-	broken := Interval{From: facts.Never}
+	broken := facts.Interval{From: facts.Never}
 	for _, x := range f.Faults {
 		broken.From, broken.To = min(broken.From, x.Start), max(broken.To, x.Stop)
 	}
-	var taken []Interval
+	var taken []facts.Interval
 	for _, a := range f.Acquisitions {
 		taken = append(taken, a.Belief...)
 	}
-	slices.SortFunc(taken, func(x, y Interval) int { return cmp.Compare(x.From, y.From) })
+	slices.SortFunc(taken, func(x, y facts.Interval) int { return cmp.Compare(x.From, y.From) })
 	if len(f.Faults) == 0 || broken.To <= broken.From {
 		return
 	}
 	held, free := facts.Covered(taken, broken)
 	figures[HeldDuring] = 100 * float64(held) / float64(broken.To-broken.From)
 	figures[LongestFree] = float64(free) / 1e9
-	if before := (Interval{To: broken.From}); before.To > int64(f.History.Header.TTL)/10 {
+	if before := (facts.Interval{To: broken.From}); before.To > int64(f.History.Header.TTL)/10 {
 		held, _ := facts.Covered(taken, before)
 		figures[HeldBefore] = 100 * float64(held) / float64(before.To)
 	}

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -92,7 +93,7 @@ type Found struct {
 	Schedule []Step `json:"schedule,omitempty"`
 
 	// suspects are the faults from which [evidence.attribute] derives Fault and Earlier.
-	suspects []*Fault
+	suspects []*facts.Fault
 	// late lists the missed time limits. A machine stall that explains any one excuses the violation.
 	late []overdue
 }
@@ -136,7 +137,7 @@ type Result struct {
 type Check struct {
 	Name  string
 	About string // one line for holdfast list
-	Run   func(*Facts) Result
+	Run   func(*facts.Facts) Result
 }
 
 // rules maps each check's name to its implementation.
@@ -167,7 +168,7 @@ var rules = map[string]func(evidence) Result{
 func All() []Check {
 	all := make([]Check, 0, len(rules))
 	for _, c := range checks.All() {
-		all = append(all, Check{Name: c.Name, About: c.About, Run: func(f *Facts) Result {
+		all = append(all, Check{Name: c.Name, About: c.About, Run: func(f *facts.Facts) Result {
 			if why := (evidence{f}).unreadable(c.Name); why != "" {
 				return Result{Verdict: Unknown, Reason: why}
 			}
@@ -199,19 +200,19 @@ func judge(h *history.History, all []Check) []Result {
 	return results
 }
 
-// gather is like [Gather] but returns a panic as a reason. The history may be malformed in a
+// gather is like [facts.Gather] but returns a panic as a reason. The history may be malformed in a
 // way that only the assumptions check can describe.
-func gather(h *history.History) (f *Facts, failed string) {
+func gather(h *history.History) (f *facts.Facts, failed string) {
 	defer func() {
 		if p := recover(); p != nil {
-			f, failed = &Facts{History: h}, fmt.Sprintf("reading the history panicked: %v\n%s", p, debug.Stack())
+			f, failed = &facts.Facts{History: h}, fmt.Sprintf("reading the history panicked: %v\n%s", p, debug.Stack())
 		}
 	}()
-	return Gather(h), ""
+	return facts.Gather(h), ""
 }
 
 // run runs a check. A panic becomes an error verdict with its stack, so that it never passes.
-func run(c Check, f *Facts) (r Result) {
+func run(c Check, f *facts.Facts) (r Result) {
 	defer func() {
 		if p := recover(); p != nil {
 			r = Result{Name: c.Name, Verdict: Error, Applies: true,

@@ -62,7 +62,7 @@ func (f evidence) refutedAnswers() Result {
 		return r
 	}
 	quiet := func(from, to int64) bool {
-		return !slices.ContainsFunc(f.Faults, func(x Fault) bool { return x.Start <= to && (x.StopIndex < 0 || x.Stop >= from) })
+		return !slices.ContainsFunc(f.Faults, func(x facts.Fault) bool { return x.Start <= to && (x.StopIndex < 0 || x.Stop >= from) })
 	}
 	var found []Found
 	for _, a := range f.Acquisitions {
@@ -97,7 +97,7 @@ func (f evidence) refutedAnswers() Result {
 // It is 0 if the lock was not free or was granted immediately. If a holder at from releases
 // within half a TTL, the time counts from that release.
 func Blocked(h *history.History, from int64) time.Duration {
-	f := Gather(Untraced(h))
+	f := facts.Gather(Untraced(h))
 	half := int64(h.Header.TTL) / 2
 	for _, a := range f.Acquisitions {
 		if !a.Held() || a.Done > from || a.ReleaseDoneIndex >= 0 && a.ReleaseDone <= from || max(a.LeaseEnd, a.BeliefEnd) <= from {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -116,7 +117,7 @@ func (c *deadlineChecker) judge(kind string, in, out int, t int64) {
 		ops, roles[RoleAnswer], what = []int{in, out}, out, "returned"
 	}
 	c.found = append(c.found, Found{Kind: kind, Ops: ops, Roles: roles, suspects: f.Active(e.T, t),
-		late: []overdue{{client: e.Op.Client, Interval: Interval{From: e.T, To: t}, by: late - f.deadlineGrace()}},
+		late: []overdue{{client: e.Op.Client, Interval: facts.Interval{From: e.T, To: t}, by: late - f.deadlineGrace()}},
 		Summary: fmt.Sprintf("the %s that %s called at %s with a deadline at %s %s at %s: %s late.",
 			e.Op.F, e.Op.Client, f.At(e.T), f.At(deadline), what, f.At(t), f.Long(t-deadline))})
 }

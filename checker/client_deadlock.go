@@ -41,7 +41,7 @@ func (f evidence) deadlocks() []Found {
 	}
 	w := &waitsFor{facts: f, waits: waits, held: f.Grants(), over: map[string][]int64{}, byThread: map[facts.Thread][]*blocked{}, reported: map[string]bool{}}
 	for lock, held := range w.held {
-		w.over[lock] = facts.Latest(held, func(h *Acquisition) int64 { return h.BeliefEnd })
+		w.over[lock] = facts.Latest(held, func(h *facts.Acquisition) int64 { return h.BeliefEnd })
 	}
 	for i := range waits {
 		t := waits[i].first.ThreadOf()
@@ -56,8 +56,8 @@ func (f evidence) deadlocks() []Found {
 
 // blocked is an interval in which a thread waits while holding a lock.
 type blocked struct {
-	Interval
-	first, last *Acquisition // the first and last attempts
+	facts.Interval
+	first, last *facts.Acquisition // the first and last attempts
 }
 
 // grantedDuring reports whether the wait ended in a grant while hold h was valid, so that h did
@@ -68,36 +68,36 @@ type blocked struct {
 //	3    c1 is granted it, inside its first hold: it never was stuck
 //
 // A hold whose lease had ended by then did block the wait until it ended.
-func (b *blocked) grantedDuring(h *Acquisition, belief Interval) bool {
+func (b *blocked) grantedDuring(h *facts.Acquisition, belief facts.Interval) bool {
 	return b.last.Held() && belief.From <= b.To && b.To <= min(belief.To, h.LeaseEnd)
 }
 
 // edge is a wait and the hold that blocks it.
 type edge struct {
 	wait   *blocked
-	holder *Acquisition
+	holder *facts.Acquisition
 }
 
 // nested finds the acquires made inside a hold of the same thread, and merges consecutive
 // attempts on the same lock.
 func (f evidence) nested() []blocked {
-	holds := map[facts.Thread][]*Acquisition{}
+	holds := map[facts.Thread][]*facts.Acquisition{}
 	row := map[facts.Thread]int{} // 1-based index of each thread's latest wait
 	var waits []blocked
 	for _, a := range f.Acquisitions {
 		t := a.ThreadOf()
 		inside := func(from, to int64) bool {
-			return slices.ContainsFunc(holds[t], func(h *Acquisition) bool {
-				return slices.ContainsFunc(h.Belief, func(b Interval) bool { return b.From <= from && to <= b.To })
+			return slices.ContainsFunc(holds[t], func(h *facts.Acquisition) bool {
+				return slices.ContainsFunc(h.Belief, func(b facts.Interval) bool { return b.From <= from && to <= b.To })
 			})
 		}
-		holds[t] = slices.DeleteFunc(holds[t], func(h *Acquisition) bool { return h.BeliefEnd <= a.Invoked })
+		holds[t] = slices.DeleteFunc(holds[t], func(h *facts.Acquisition) bool { return h.BeliefEnd <= a.Invoked })
 		if inside(a.Invoked, a.Invoked) {
 			n := row[t] - 1
 			if n >= 0 && waits[n].last.Lock == a.Lock && !waits[n].last.Held() && inside(waits[n].To, a.Invoked) {
 				waits[n].last, waits[n].To = a, a.Done
 			} else {
-				waits = append(waits, blocked{Interval: Interval{From: a.Invoked, To: a.Done}, first: a, last: a})
+				waits = append(waits, blocked{Interval: facts.Interval{From: a.Invoked, To: a.Done}, first: a, last: a})
 				row[t] = len(waits)
 			}
 		}
@@ -112,15 +112,15 @@ func (f evidence) nested() []blocked {
 type waitsFor struct {
 	facts    evidence
 	waits    []blocked
-	held     map[string][]*Acquisition // in the order of their grants
-	over     map[string][]int64        // running maximum of BeliefEnd over held
+	held     map[string][]*facts.Acquisition // in the order of their grants
+	over     map[string][]int64              // running maximum of BeliefEnd over held
 	byThread map[facts.Thread][]*blocked
 	reported map[string]bool
 	found    []Found
 }
 
 // at returns the holds of a lock whose belief may overlap an interval.
-func (w *waitsFor) at(lock string, in Interval) []*Acquisition {
+func (w *waitsFor) at(lock string, in facts.Interval) []*facts.Acquisition {
 	held, over := w.held[lock], w.over[lock]
 	from := sort.Search(len(held), func(i int) bool { return over[i] > in.From })
 	to := sort.Search(len(held), func(i int) bool { return held[i].Done >= in.To })
@@ -132,7 +132,7 @@ const maxCycleLength = 8
 
 // follow searches depth first for a cycle: from a wait to the holds that block it, and from
 // their threads to the waits that they have at the same time.
-func (w *waitsFor) follow(path []edge, b *blocked, both Interval) {
+func (w *waitsFor) follow(path []edge, b *blocked, both facts.Interval) {
 	if len(path) == maxCycleLength || len(w.found) >= maxListed {
 		return
 	}
@@ -144,7 +144,7 @@ func (w *waitsFor) follow(path []edge, b *blocked, both Interval) {
 			if b.grantedDuring(h, belief) {
 				continue
 			}
-			now := Interval{From: max(both.From, belief.From), To: min(both.To, belief.To)}
+			now := facts.Interval{From: max(both.From, belief.From), To: min(both.To, belief.To)}
 			now.To = w.supersededAt(h, now.To)
 			if now.To-now.From < w.minDuration() {
 				continue
@@ -160,7 +160,7 @@ func (w *waitsFor) follow(path []edge, b *blocked, both Interval) {
 				continue // a smaller cycle, found from its own waits
 			}
 			for _, x := range w.byThread[h.ThreadOf()] {
-				if then := (Interval{From: max(now.From, x.From), To: min(now.To, x.To)}); then.From < then.To {
+				if then := (facts.Interval{From: max(now.From, x.From), To: min(now.To, x.To)}); then.From < then.To {
 					w.follow(next, x, then)
 				}
 			}
@@ -178,11 +178,11 @@ func (w *waitsFor) minDuration() int64 { return int64(w.facts.History.Header.TTL
 //	15   it goes on, and is let in; its first lease was over at 10
 //
 // A slow link is not excluded: two threads that wait for each other over one are still stuck.
-func (w *waitsFor) lasts(cycle []edge, when Interval) bool {
-	var stopped []Interval
+func (w *waitsFor) lasts(cycle []edge, when facts.Interval) bool {
+	var stopped []facts.Interval
 	for i := range w.facts.Faults {
 		x := &w.facts.Faults[i]
-		in := Interval{From: max(x.Start, when.From), To: min(x.Stop, when.To)}
+		in := facts.Interval{From: max(x.Start, when.From), To: min(x.Stop, when.To)}
 		if in.From < in.To && slices.ContainsFunc(cycle, func(e edge) bool { return w.facts.Disables(x, e.wait.first.Client) }) {
 			stopped = append(stopped, in)
 		}
@@ -198,7 +198,7 @@ func (w *waitsFor) lasts(cycle []edge, when Interval) bool {
 //	1    c1 stops waiting for the reply, and its acquire fails
 func (w *waitsFor) waitsForServer(b *blocked) bool {
 	client := b.first.Client
-	return !b.last.Held() && w.facts.keptAway(client, b.From, b.To) || w.facts.Struck(b.From, b.To, func(x *Fault) bool {
+	return !b.last.Held() && w.facts.keptAway(client, b.From, b.To) || w.facts.Struck(b.From, b.To, func(x *facts.Fault) bool {
 		return (x.Fault == "strike" || x.Fault == "lose-reply") && slices.ContainsFunc(x.On, func(on string) bool {
 			return slices.Contains(strings.Split(on, "->"), client)
 		})
@@ -212,7 +212,7 @@ func (w *waitsFor) waitsForServer(b *blocked) bool {
 //	0    c1 acquires a re-entrant lock, and works for longer than its TTL
 //	10   c2 acquires it
 //	11   c1 takes it again, inside its first hold, and waits for c2
-func (w *waitsFor) supersededAt(h *Acquisition, until int64) int64 {
+func (w *waitsFor) supersededAt(h *facts.Acquisition, until int64) int64 {
 	held := w.held[h.Lock]
 	n := sort.Search(len(held), func(i int) bool { return held[i].DoneIndex > h.DoneIndex })
 	for _, o := range held[n:] {
@@ -227,7 +227,7 @@ func (w *waitsFor) supersededAt(h *Acquisition, until int64) int64 {
 }
 
 // reportCycle records a cycle once, however often it is found.
-func (w *waitsFor) reportCycle(cycle []edge, when Interval) {
+func (w *waitsFor) reportCycle(cycle []edge, when facts.Interval) {
 	// Rotate the cycle to a canonical start.
 	f := w.facts
 	first := slices.MinFunc(cycle, func(x, y edge) int { return cmp.Compare(x.wait.first.InvokeIndex, y.wait.first.InvokeIndex) })
@@ -258,7 +258,7 @@ func (w *waitsFor) reportCycle(cycle []edge, when Interval) {
 }
 
 // nameOf names the thread of an acquisition, where its client has several.
-func (f evidence) nameOf(a *Acquisition) string {
+func (f evidence) nameOf(a *facts.Acquisition) string {
 	if a.Thread == 0 {
 		return a.Client
 	}

@@ -15,7 +15,7 @@ import (
 const maxPairs = 20_000_000
 
 // exclusion finds holders whose beliefs overlap, and classifies each overlap. Two readers may
-// overlap, and so may two holds of one thread on a re-entrant lock; see [Facts.Together].
+// overlap, and so may two holds of one thread on a re-entrant lock; see [facts.Facts.Together].
 //
 // The lock is broken, by its own code or by a server, if the two guaranteed leases intersect.
 // Otherwise a holder outlived its lease (overrun). Testing instead whether the later grant fell
@@ -79,12 +79,12 @@ type overlaps struct {
 
 // span is one interval of belief.
 type span struct {
-	a *Acquisition
-	Interval
+	a *facts.Acquisition
+	facts.Interval
 }
 
 // beliefs returns the intervals of belief, sorted by start.
-func (f evidence) beliefs(held []*Acquisition) []span {
+func (f evidence) beliefs(held []*facts.Acquisition) []span {
 	var spans []span
 	for _, a := range held {
 		for _, i := range f.effectiveBelief(a) {
@@ -99,7 +99,7 @@ func (f evidence) beliefs(held []*Acquisition) []span {
 
 // sweep scans the intervals in order and pairs each with those still active. A correct mutex
 // has at most one active interval.
-func (o *overlaps) sweep(held []*Acquisition) {
+func (o *overlaps) sweep(held []*facts.Acquisition) {
 	var active []span
 	spans := o.facts.beliefs(held)
 	for n, s := range spans {
@@ -140,7 +140,7 @@ func (o *overlaps) add(x, y span) {
 		kind = Broken
 	}
 	o.note(kind, func() Found {
-		return o.facts.overlap(kind, x.a, y.a, Interval{From: max(x.From, y.From), To: min(x.To, y.To)})
+		return o.facts.overlap(kind, x.a, y.a, facts.Interval{From: max(x.From, y.From), To: min(x.To, y.To)})
 	})
 }
 
@@ -157,13 +157,13 @@ func (o *overlaps) note(kind string, describe func() Found) {
 }
 
 // guaranteesOverlap reports whether the guaranteed leases of two acquisitions intersect.
-func guaranteesOverlap(a, b *Acquisition) bool {
+func guaranteesOverlap(a, b *facts.Acquisition) bool {
 	_, _, twice := overlappingGuarantees(a, b)
 	return twice
 }
 
 // overlappingGuarantees returns the first guaranteed leases of a and b that intersect.
-func overlappingGuarantees(a, b *Acquisition) (x, y Interval, ok bool) {
+func overlappingGuarantees(a, b *facts.Acquisition) (x, y facts.Interval, ok bool) {
 	for _, x := range a.Guaranteed {
 		for _, y := range b.Guaranteed {
 			if x.Overlaps(y) {
@@ -184,9 +184,9 @@ func (o *overlaps) shown() []Found {
 }
 
 // overlap describes one violation; first was granted before second.
-func (f evidence) overlap(kind string, first, second *Acquisition, both Interval) Found {
+func (f evidence) overlap(kind string, first, second *facts.Acquisition, both facts.Interval) Found {
 	ops := []int{first.DoneIndex, second.DoneIndex}
-	for _, a := range []*Acquisition{first, second} {
+	for _, a := range []*facts.Acquisition{first, second} {
 		if a.BeliefEndIndex >= 0 {
 			ops = append(ops, a.BeliefEndIndex)
 		}
@@ -203,7 +203,7 @@ func (f evidence) overlap(kind string, first, second *Acquisition, both Interval
 }
 
 // describeOverlap returns the summary of an overlap that started at began.
-func (f evidence) describeOverlap(kind string, first, second *Acquisition, began int64) string {
+func (f evidence) describeOverlap(kind string, first, second *facts.Acquisition, began int64) string {
 	one, two := facts.Names(first, second)
 	lock := f.TheLock(first.Lock)
 	ended, over := first.Outstayed(began)
@@ -247,7 +247,7 @@ func (f evidence) describeOverlap(kind string, first, second *Acquisition, began
 const largeDrift = 0.1
 
 // lastGuarantee returns the end of the last guaranteed lease.
-func lastGuarantee(a *Acquisition) int64 {
+func lastGuarantee(a *facts.Acquisition) int64 {
 	if n := len(a.Guaranteed); n > 0 {
 		return a.Guaranteed[n-1].To
 	}

@@ -33,7 +33,7 @@ func fencing(f evidence) Result {
 		return f.unfenced()
 	}
 	r := Result{Verdict: Pass, Applies: true}
-	fenced := map[string][]*Acquisition{}
+	fenced := map[string][]*facts.Acquisition{}
 	n := 0
 	var found []Found
 	for _, a := range f.Holds() {
@@ -101,15 +101,15 @@ func count(n int, thing string) string {
 }
 
 // repeated finds fencing tokens that two acquisitions share. Holds that may overlap can share a
-// token: re-entries of one thread, or concurrent readers; see [Facts.Together]. They need not
+// token: re-entries of one thread, or concurrent readers; see [facts.Facts.Together]. They need not
 // all overlap the first, as long as the chain has no gap:
 //
 //	0    c1 reads with token 7        until 5
 //	3    c2 reads with token 7        until 9
 //	7    c3 reads with token 7        c2 was still there
-func (f evidence) repeated(acqs []*Acquisition) []Found {
+func (f evidence) repeated(acqs []*facts.Acquisition) []Found {
 	type row struct {
-		first *Acquisition
+		first *facts.Acquisition
 		to    int64 // the last moment at which it may be held
 	}
 	var found []Found
@@ -147,12 +147,12 @@ func (f evidence) repeated(acqs []*Acquisition) []Found {
 //
 // Acquires are visited in invoke order and their predecessors in completion order, so one
 // running maximum is enough.
-func (f evidence) backwards(acqs []*Acquisition) []Found {
+func (f evidence) backwards(acqs []*facts.Acquisition) []Found {
 	byInvoke, byDone := slices.Clone(acqs), slices.Clone(acqs)
-	slices.SortStableFunc(byInvoke, func(a, b *Acquisition) int { return cmp.Compare(a.Invoked, b.Invoked) })
-	slices.SortStableFunc(byDone, func(a, b *Acquisition) int { return cmp.Compare(a.Done, b.Done) })
+	slices.SortStableFunc(byInvoke, func(a, b *facts.Acquisition) int { return cmp.Compare(a.Invoked, b.Invoked) })
+	slices.SortStableFunc(byDone, func(a, b *facts.Acquisition) int { return cmp.Compare(a.Done, b.Done) })
 	var found []Found
-	var newest *Acquisition
+	var newest *facts.Acquisition
 	for _, a := range byInvoke {
 		for len(byDone) > 0 && byDone[0].Done < a.Invoked {
 			if newest == nil || *byDone[0].Fence > *newest.Fence {
@@ -176,7 +176,7 @@ func (f evidence) backwards(acqs []*Acquisition) []Found {
 // guard checks that the resource rejects stale fencing tokens, and only those.
 func (f evidence) guard() []Found {
 	var found []Found
-	var seen, applied *Arrival // the arrival with the newest token, and the last applied write
+	var seen, applied *facts.Arrival // the arrival with the newest token, and the last applied write
 	for k := range f.Resource {
 		w := &f.Resource[k]
 		if w.Fence == nil {

@@ -73,11 +73,11 @@ func linearizability(f evidence) Result {
 // hold is one granted acquisition as the model sees it: granted at some moment
 // of [invoked, granted], freed at some moment of [free, freed].
 type hold struct {
-	a                               *Acquisition
+	a                               *facts.Acquisition
 	invoked, granted, free, freedBy int64
 }
 
-func (f evidence) newHold(a *Acquisition) hold {
+func (f evidence) newHold(a *facts.Acquisition) hold {
 	h := hold{a: a, invoked: a.Invoked, granted: a.Done, free: min(a.LeaseEnd, a.Gone, f.reportedEnd(a)), freedBy: facts.Never}
 	if a.CrashIndex >= 0 && len(f.Keys.Touches) == 0 { // without a key, the lock may be tied to a connection
 		h.free = min(h.free, a.BeliefEnd)
@@ -96,7 +96,7 @@ func (f evidence) newHold(a *Acquisition) hold {
 
 // reportedEnd returns the latest validity end reported to a holder. A lock may promise less than
 // its TTL, and grant the lock to others from then on.
-func (f evidence) reportedEnd(a *Acquisition) int64 {
+func (f evidence) reportedEnd(a *facts.Acquisition) int64 {
 	if len(a.Told) == 0 {
 		return facts.Never
 	}
@@ -170,7 +170,7 @@ func collide(holds []hold) (one, two hold, found bool) {
 // owners numbers the threads for the model.
 type owners map[facts.Thread]int
 
-func (o owners) of(a *Acquisition) int {
+func (o owners) of(a *facts.Acquisition) int {
 	if _, known := o[a.ThreadOf()]; !known {
 		o[a.ThreadOf()] = len(o)
 	}
@@ -211,7 +211,7 @@ func operations(holds []hold, threads owners) []sweep.Op {
 	return ops
 }
 
-func (f evidence) collision(one, two *Acquisition) Found {
+func (f evidence) collision(one, two *facts.Acquisition) Found {
 	a, b := facts.Names(one, two)
 	return Found{Kind: NotLinearizable, Ops: []int{one.DoneIndex, two.DoneIndex}, Roles: Roles{RoleHolder: one.DoneIndex, RoleRival: two.DoneIndex},
 		suspects: f.BlameSince(two.Done, one), late: f.earlyExpiry(one, one.LeaseEnd-two.Done),
@@ -222,13 +222,13 @@ func (f evidence) collision(one, two *Acquisition) Found {
 // contradiction describes a violation other than two overlapping holds of a mutex: no order
 // admits the last of the conflicting grants.
 func (f evidence) contradiction(holds []hold, report sweep.Report) Found {
-	var involved []*Acquisition
+	var involved []*facts.Acquisition
 	for _, id := range report.Ops {
 		if a := holds[id].a; !slices.Contains(involved, a) {
 			involved = append(involved, a)
 		}
 	}
-	slices.SortFunc(involved, func(a, b *Acquisition) int { return cmp.Compare(a.Done, b.Done) })
+	slices.SortFunc(involved, func(a, b *facts.Acquisition) int { return cmp.Compare(a.Done, b.Done) })
 	last := involved[len(involved)-1]
 	found := Found{Kind: NotLinearizable, suspects: f.BlameSince(last.Done, involved[0]), Summary: f.describeContradiction(involved, last)}
 	found.Roles.set(RoleHolder, involved[0].DoneIndex)
@@ -244,7 +244,7 @@ func (f evidence) contradiction(holds []hold, report sweep.Report) Found {
 }
 
 // describeContradiction returns the summary of why no order admits the last conflicting grant.
-func (f evidence) describeContradiction(involved []*Acquisition, last *Acquisition) string {
+func (f evidence) describeContradiction(involved []*facts.Acquisition, last *facts.Acquisition) string {
 	first := involved[0]
 	var fences []string
 	for _, a := range involved {
@@ -266,7 +266,7 @@ func (f evidence) describeContradiction(involved []*Acquisition, last *Acquisiti
 }
 
 // onlyFences reports whether conflicting grants would be linearizable without their fencing tokens.
-func (f evidence) onlyFences(involved []*Acquisition) bool {
+func (f evidence) onlyFences(involved []*facts.Acquisition) bool {
 	h := &f.History.Header
 	return h.Has("fence") && h.Kind == "" &&
 		sweep.Check(sweep.Rules{Model: withoutFences(f.rules().Model)}, operations(f.newHolds(involved), owners{})).Verdict == sweep.Linearizable
@@ -279,7 +279,7 @@ func withoutFences(m sweep.Model) sweep.Model {
 	return sweep.Mutex
 }
 
-func (f evidence) newHolds(acquisitions []*Acquisition) []hold {
+func (f evidence) newHolds(acquisitions []*facts.Acquisition) []hold {
 	var holds []hold
 	for _, a := range acquisitions {
 		holds = append(holds, f.newHold(a))

@@ -61,7 +61,7 @@ func (f evidence) finalPhase(r *Result) (Verdict, string) {
 		l := f.demandFor(lock, start)
 		asked += len(l.asks)
 		granted += l.granted
-		for _, gap := range facts.Outside(l.taken, Interval{From: start, To: f.End}) {
+		for _, gap := range facts.Outside(l.taken, facts.Interval{From: start, To: f.End}) {
 			r.Violations = append(r.Violations, l.starved(gap, bound)...)
 		}
 		r.Violations = append(r.Violations, l.shutOut(bound)...)
@@ -84,7 +84,7 @@ type lockDemand struct {
 	// asks are the acquires in invoke order, clipped to the start time.
 	asks []span
 	// taken is when somebody believed in the lock, grants included.
-	taken   []Interval
+	taken   []facts.Interval
 	granted int
 	// leased is when the last earlier lease of a dead or silent client ends. Nobody can be
 	// granted the lock until then.
@@ -98,7 +98,7 @@ func (f evidence) demandFor(lock string, start int64) *lockDemand {
 			continue
 		}
 		if a.Done >= start {
-			w.asks = append(w.asks, span{a: a, Interval: Interval{From: max(a.Invoked, start), To: a.Done}})
+			w.asks = append(w.asks, span{a: a, Interval: facts.Interval{From: max(a.Invoked, start), To: a.Done}})
 		}
 		switch {
 		case a.Invoked >= start:
@@ -112,11 +112,11 @@ func (f evidence) demandFor(lock string, start int64) *lockDemand {
 		}
 		if a.Done >= start {
 			w.granted++
-			w.taken = append(w.taken, Interval{From: a.Done, To: a.Done})
+			w.taken = append(w.taken, facts.Interval{From: a.Done, To: a.Done})
 		}
 		w.taken = append(w.taken, a.Belief...)
 		if end := f.keptUntil(a); end > 0 {
-			w.taken = append(w.taken, Interval{From: a.Done, To: end})
+			w.taken = append(w.taken, facts.Interval{From: a.Done, To: end})
 		}
 	}
 	slices.SortStableFunc(w.asks, func(x, y span) int { return cmp.Compare(x.From, y.From) })
@@ -129,7 +129,7 @@ const promptGrantDivisor = 4
 
 // starved finds runs of attempts in a gap that last longer than the bound. Attempts form a run if
 // they are at most the bound apart: a client that asks once and returns much later has not waited.
-func (w *lockDemand) starved(gap Interval, bound int64) []Found {
+func (w *lockDemand) starved(gap facts.Interval, bound int64) []Found {
 	if gap.To-gap.From <= bound {
 		return nil
 	}
@@ -147,7 +147,7 @@ func (w *lockDemand) starved(gap Interval, bound int64) []Found {
 
 // attemptRuns returns the first and last attempt of each run of attempts that are at most pause
 // apart. An empty client means all clients.
-func (w *lockDemand) attemptRuns(client string, in Interval, pause int64) [][2]span {
+func (w *lockDemand) attemptRuns(client string, in facts.Interval, pause int64) [][2]span {
 	var rows [][2]span
 	for _, ask := range w.asks {
 		if client != "" && ask.a.Client != client || ask.To <= in.From || ask.From >= in.To {

@@ -24,7 +24,7 @@ func (f evidence) lostPermits() []Found {
 	for _, lock := range f.Locks {
 		w := f.demandFor(lock, settled)
 		w.taken, w.asks = f.allTaken(lock), w.keptWaiting()
-		for _, gap := range facts.Outside(w.taken, Interval{From: settled, To: f.End}) {
+		for _, gap := range facts.Outside(w.taken, facts.Interval{From: settled, To: f.End}) {
 			for _, v := range w.starved(gap, bound) {
 				v.Summary = fmt.Sprintf("from %s to %s fewer than %d held a permit of %s, and others were kept waiting, although every fault and every old lease was over (bound %s): a permit is lost.",
 					f.At(gap.From), f.At(gap.To), f.Permits(), f.TheLock(lock), f.At(bound))
@@ -53,17 +53,17 @@ func (f evidence) faultsSettledAt() (at int64) {
 }
 
 // allTaken returns the intervals in which all permits of a lock were, or may have been, held.
-func (f evidence) allTaken(lock string) []Interval {
-	var had []Interval
+func (f evidence) allTaken(lock string) []facts.Interval {
+	var had []facts.Interval
 	for _, a := range f.Acquisitions {
 		switch {
 		case a.Lock != lock:
 		case a.Held() && a.ReleaseOutcome == history.OK:
-			had = append(had, Interval{From: a.Done, To: a.ReleaseDone})
+			had = append(had, facts.Interval{From: a.Done, To: a.ReleaseDone})
 		case a.Held():
-			had = append(had, Interval{From: a.Done, To: max(a.LeaseEnd, a.BeliefEnd)})
+			had = append(had, facts.Interval{From: a.Done, To: max(a.LeaseEnd, a.BeliefEnd)})
 		case a.Outcome == history.Info:
-			had = append(had, Interval{From: a.Done, To: facts.After(a.Done, f.History.Header.TTL)})
+			had = append(had, facts.Interval{From: a.Done, To: facts.After(a.Done, f.History.Header.TTL)})
 		}
 	}
 	return facts.Deep(had, f.Permits())

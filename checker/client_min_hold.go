@@ -17,7 +17,7 @@ const HeldTooShort = "held-too-short"
 //	0    c1 acquires a lock with a minimum hold time of 5
 //	1    c1 releases it, and sends "expire in 4"
 //	2    the request arrives: the key lasts until 6
-func (f evidence) keptUntil(a *Acquisition) int64 {
+func (f evidence) keptUntil(a *facts.Acquisition) int64 {
 	minHold := f.History.Header.MinHold
 	end := facts.After(a.Done, minHold)
 	if minHold == 0 || !a.Held() || a.ReleaseDoneIndex < 0 || a.ReleaseInvoked >= end {
@@ -54,6 +54,6 @@ func (f evidence) heldTooShort(lock string) []Found {
 }
 
 // jumpsClockOf matches a jump of a client's clock, by which a lock may measure its hold.
-func jumpsClockOf(client string) func(Fault) bool {
-	return func(x Fault) bool { return x.Fault == "client-clock" && slices.Contains(x.On, client) }
+func jumpsClockOf(client string) func(facts.Fault) bool {
+	return func(x facts.Fault) bool { return x.Fault == "client-clock" && slices.Contains(x.On, client) }
 }

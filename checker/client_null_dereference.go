@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -17,7 +18,7 @@ var nullDereference = regexp.MustCompile(`unknown ((?:Attribute|Type)Error: 'Non
 
 // dereferencesNull judges the exceptions of an acquire and its release. It ignores those after a
 // fault that may have broken a connection or canceled a call, because the client library may be the cause.
-func (f evidence) dereferencesNull(a *Acquisition) (Found, bool) {
+func (f evidence) dereferencesNull(a *facts.Acquisition) (Found, bool) {
 	for _, call := range [][2]int{{a.InvokeIndex, a.DoneIndex}, {a.ReleaseIndex, a.ReleaseDoneIndex}} {
 		if call[1] < 0 {
 			continue
@@ -27,7 +28,7 @@ func (f evidence) dereferencesNull(a *Acquisition) (Found, bool) {
 			continue
 		}
 		match := nullDereference.FindStringSubmatch(e.Op.Error)
-		if match == nil || f.Struck(0, e.T, func(x *Fault) bool { return !slices.Contains([]string{"flush", "evict"}, x.Fault) }) {
+		if match == nil || f.Struck(0, e.T, func(x *facts.Fault) bool { return !slices.Contains([]string{"flush", "evict"}, x.Fault) }) {
 			continue
 		}
 		return Found{Kind: NullDereference, Ops: call[:], Roles: Roles{RoleCall: call[0], RoleAnswer: call[1]},

@@ -51,7 +51,7 @@ func order(f evidence) Result {
 
 // queued is an acquire and the time by which it was certainly queued.
 type queued struct {
-	a  *Acquisition
+	a  *facts.Acquisition
 	at int64
 	// seen is true if the server trace shows the command that queued it.
 	seen bool
@@ -60,7 +60,7 @@ type queued struct {
 // waitQueue holds the waits and grants of one lock.
 type waitQueue struct {
 	waits  []queued
-	grants []*Acquisition // in grant order, without re-entries
+	grants []*facts.Acquisition // in grant order, without re-entries
 }
 
 func (f evidence) queueFor(lock string) *waitQueue {
@@ -91,22 +91,22 @@ func (f evidence) queueFor(lock string) *waitQueue {
 			l.waits = append(l.waits, queued{a: a, at: at, seen: seen})
 		}
 	}
-	slices.SortStableFunc(l.grants, func(x, y *Acquisition) int { return cmp.Compare(x.Done, y.Done) })
+	slices.SortStableFunc(l.grants, func(x, y *facts.Acquisition) int { return cmp.Compare(x.Done, y.Done) })
 	return l
 }
 
 // failedAfterStrike reports whether an acquire ended in an error while a single command of its
 // client was lost or delayed. It may have left the queue long before it returned, to clean up.
-func (f evidence) failedAfterStrike(a *Acquisition) bool {
-	return a.Outcome == history.Info && f.Struck(a.Invoked, a.Done, func(x *Fault) bool {
+func (f evidence) failedAfterStrike(a *facts.Acquisition) bool {
+	return a.Outcome == history.Info && f.Struck(a.Invoked, a.Done, func(x *facts.Fault) bool {
 		return slices.ContainsFunc(x.On, func(link string) bool { return strings.HasPrefix(link, a.Client+"->") })
 	})
 }
 
 // overtakers returns the acquires invoked after x was queued and granted before x returned.
-func (l *waitQueue) overtakers(x queued) []*Acquisition {
-	n, _ := slices.BinarySearchFunc(l.grants, x.at, func(a *Acquisition, t int64) int { return cmp.Compare(a.Done, t) })
-	var out []*Acquisition
+func (l *waitQueue) overtakers(x queued) []*facts.Acquisition {
+	n, _ := slices.BinarySearchFunc(l.grants, x.at, func(a *facts.Acquisition, t int64) int { return cmp.Compare(a.Done, t) })
+	var out []*facts.Acquisition
 	for _, b := range l.grants[n:] {
 		if b.Done >= x.a.Done {
 			break
@@ -118,14 +118,14 @@ func (l *waitQueue) overtakers(x queued) []*Acquisition {
 	return out
 }
 
-func (f evidence) overtaken(x queued, passed []*Acquisition) Found {
+func (f evidence) overtaken(x queued, passed []*facts.Acquisition) Found {
 	ops := []int{x.a.InvokeIndex}
 	for _, b := range passed[:min(len(passed), 4)] {
 		ops = append(ops, b.DoneIndex)
 	}
 	b := passed[0]
 	one, two := facts.Names(x.a, b)
-	late := []overdue{{client: x.a.Client, Interval: Interval{From: x.a.Invoked, To: b.Done}, by: f.minNodeTimeout()}}
+	late := []overdue{{client: x.a.Client, Interval: facts.Interval{From: x.a.Invoked, To: b.Done}, by: f.minNodeTimeout()}}
 	if !x.seen {
 		late = append(late, f.askedLater(x.a, passed))
 	}

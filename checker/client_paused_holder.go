@@ -1,6 +1,10 @@
 package checker
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+)
 
 // A resumed holder that is notified of its loss within TTL/promptNoticeDivisor cannot have acted
 // yet. That is the round trip of one refused renewal.
@@ -16,10 +20,10 @@ const promptNoticeDivisor = 100
 // The same applies to a holder that had finished its work and only releases. A holder has outlived
 // its lease if it works or writes after resuming, if its write arrives after the lease, or if it
 // gets no notice and the history does not show its work.
-func (f evidence) effectiveBelief(a *Acquisition) []Interval {
+func (f evidence) effectiveBelief(a *facts.Acquisition) []facts.Interval {
 	n := len(a.Belief)
-	told := slices.Contains([]string{EndLost, EndAbandon, EndCrash, EndHistory}, a.BeliefWhy)
-	if done := a.BeliefWhy == EndRelease && a.Worked > 0; n == 0 || !told && !done {
+	told := slices.Contains([]string{facts.EndLost, facts.EndAbandon, facts.EndCrash, facts.EndHistory}, a.BeliefWhy)
+	if done := a.BeliefWhy == facts.EndRelease && a.Worked > 0; n == 0 || !told && !done {
 		return a.Belief
 	}
 	last := a.Belief[n-1]
@@ -32,7 +36,7 @@ func (f evidence) effectiveBelief(a *Acquisition) []Interval {
 			if still <= last.From {
 				return a.Belief[:n-1]
 			}
-			return append(slices.Clone(a.Belief[:n-1]), Interval{From: last.From, To: still})
+			return append(slices.Clone(a.Belief[:n-1]), facts.Interval{From: last.From, To: still})
 		}
 	}
 	return a.Belief

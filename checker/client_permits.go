@@ -18,7 +18,7 @@ import (
 //	3.1  c3 is granted one: broken, since three are guaranteed at 3.1
 //	10   or else: c1 is paused, and its permit is swept, rightly
 //	10.1 c3 is granted one while c1 believes: overrun, by c1
-func (o *overlaps) sweepPermits(held []*Acquisition, permits int) {
+func (o *overlaps) sweepPermits(held []*facts.Acquisition, permits int) {
 	var active []span
 	for _, s := range o.facts.beliefs(held) {
 		active = slices.DeleteFunc(active, func(earlier span) bool { return earlier.To <= s.From })
@@ -38,13 +38,13 @@ func (o *overlaps) addExcess(active []span, last span, permits int) {
 	if o.pairs[key] {
 		return
 	}
-	all := make([]*Acquisition, 0, len(active))
-	both := Interval{From: last.From, To: facts.Never}
+	all := make([]*facts.Acquisition, 0, len(active))
+	both := facts.Interval{From: last.From, To: facts.Never}
 	for _, s := range active {
 		all = append(all, s.a)
 		both.To = min(both.To, s.To)
 	}
-	slices.SortStableFunc(all, func(a, b *Acquisition) int { return cmp.Compare(a.DoneIndex, b.DoneIndex) })
+	slices.SortStableFunc(all, func(a, b *facts.Acquisition) int { return cmp.Compare(a.DoneIndex, b.DoneIndex) })
 	o.pairs[key] = true
 	kind := Overrun
 	if permitsOvercommitted(all, permits) {
@@ -54,16 +54,16 @@ func (o *overlaps) addExcess(active []span, last span, permits int) {
 }
 
 // permitsOvercommitted reports whether more guaranteed leases overlap than there are permits.
-func permitsOvercommitted(all []*Acquisition, permits int) bool {
-	var leases []Interval
+func permitsOvercommitted(all []*facts.Acquisition, permits int) bool {
+	var leases []facts.Interval
 	for _, a := range all {
 		leases = append(leases, a.Guaranteed...)
 	}
-	return slices.ContainsFunc(facts.Deep(leases, permits+1), func(in Interval) bool { return in.From < in.To })
+	return slices.ContainsFunc(facts.Deep(leases, permits+1), func(in facts.Interval) bool { return in.From < in.To })
 }
 
 // permitViolation describes too many holders, which must be in grant order.
-func (f evidence) permitViolation(kind string, all []*Acquisition, permits int, both Interval) Found {
+func (f evidence) permitViolation(kind string, all []*facts.Acquisition, permits int, both facts.Interval) Found {
 	found := Found{Kind: kind, Roles: Roles{RoleHolder: all[0].DoneIndex, RoleRival: all[len(all)-1].DoneIndex}}
 	var ends []int
 	var words []string

@@ -28,7 +28,7 @@ const releaseDelay = int64(5 * time.Millisecond)
 //   - A fair lock refuses a client that is behind a waiter, who may then give up too.
 //   - A release may take effect just after it returns: it does not wait for the
 //     reply, or lets the key expire in a millisecond.
-func (f evidence) definiteRefusals(lock string) []*Acquisition {
+func (f evidence) definiteRefusals(lock string) []*facts.Acquisition {
 	h := &f.History.Header
 	if h.Kind == history.KindRW || h.Topology == "independent" || f.Quorum() > 1 {
 		return nil
@@ -37,14 +37,14 @@ func (f evidence) definiteRefusals(lock string) []*Acquisition {
 	for _, x := range f.Faults {
 		whole = min(whole, x.Start)
 	}
-	var releases []Interval
+	var releases []facts.Interval
 	for _, a := range f.Acquisitions {
 		if a.Lock == lock && a.ReleaseDoneIndex >= 0 {
-			releases = append(releases, Interval{From: a.ReleaseDone, To: a.ReleaseDone + releaseDelay})
+			releases = append(releases, facts.Interval{From: a.ReleaseDone, To: a.ReleaseDone + releaseDelay})
 		}
 	}
 	releases = facts.Joined(releases)
-	var out []*Acquisition
+	var out []*facts.Acquisition
 	asked := int64(-1) // latest completion among the acquires so far
 	for i, a := range f.Acquisitions {
 		if a.Lock != lock {
@@ -53,11 +53,11 @@ func (f evidence) definiteRefusals(lock string) []*Acquisition {
 		behind := a.Invoked <= asked
 		asked = max(asked, a.Done)
 		if !behind && h.Has("fair") {
-			next := slices.IndexFunc(f.Acquisitions[i+1:], func(b *Acquisition) bool { return b.Lock == lock })
+			next := slices.IndexFunc(f.Acquisitions[i+1:], func(b *facts.Acquisition) bool { return b.Lock == lock })
 			behind = next >= 0 && f.Acquisitions[i+1+next].Invoked <= a.Done
 		}
 		if a.Outcome == history.Fail && a.Code == notObtained && a.Done < whole && !(behind && h.Has("fair")) &&
-			!meets(releases, Interval{From: a.Done, To: a.Done}) {
+			!meets(releases, facts.Interval{From: a.Done, To: a.Done}) {
 			out = append(out, a)
 		}
 	}
@@ -75,9 +75,9 @@ func (f evidence) refused(r *Result, lock string, holds []hold) {
 	if len(refusals) == 0 {
 		return
 	}
-	threads, calls := owners{}, map[int]*Acquisition{}
+	threads, calls := owners{}, map[int]*facts.Acquisition{}
 	ops := operations(holds, threads)
-	add := func(a *Acquisition, outcome sweep.Outcome) {
+	add := func(a *facts.Acquisition, outcome sweep.Outcome) {
 		id := len(holds) + len(calls)
 		calls[id] = a
 		op := sweep.Op{ID: id, Owner: threads.of(a), Hold: id, Kind: sweep.Acquire, Outcome: outcome, Call: a.Invoked, Return: a.Done, LeaseEnd: a.Invoked + 1}
@@ -109,7 +109,7 @@ func (f evidence) refused(r *Result, lock string, holds []hold) {
 }
 
 // freeAt describes a refusal without a holder.
-func (f evidence) freeAt(a *Acquisition) Found {
+func (f evidence) freeAt(a *facts.Acquisition) Found {
 	found := Found{Kind: RefusedFree, Ops: []int{a.InvokeIndex, a.DoneIndex}, Roles: Roles{RoleVictim: a.InvokeIndex, RoleAnswer: a.DoneIndex},
 		suspects: f.Active(a.Invoked, a.Done), late: f.leftKeys(a)}
 	for _, b := range f.Acquisitions {

@@ -85,7 +85,7 @@ func (r *refusalRun) exceeds(bound int64) bool {
 
 // busy returns the sorted, disjoint intervals in which somebody believed in the lock or a node had
 // its key.
-func (w *lockDemand) busy() []Interval {
+func (w *lockDemand) busy() []facts.Interval {
 	f := w.facts
 	all := slices.Clone(w.taken)
 	for _, p := range f.Keys.Places {
@@ -95,25 +95,25 @@ func (w *lockDemand) busy() []Interval {
 		from, there := int64(0), false
 		for _, s := range f.Keys.ByPlace[p] {
 			if there && s.Owner == "" {
-				all = append(all, Interval{From: from, To: s.T})
+				all = append(all, facts.Interval{From: from, To: s.T})
 			} else if !there && s.Owner != "" {
 				from = s.T
 			}
 			there = s.Owner != ""
 		}
 		if there {
-			all = append(all, Interval{From: from, To: f.End + 1})
+			all = append(all, facts.Interval{From: from, To: f.End + 1})
 		}
 	}
 	room := f.Slack() + int64(time.Millisecond)
 	for i, in := range all {
-		all[i] = Interval{From: in.From - room, To: in.To + room}
+		all[i] = facts.Interval{From: in.From - room, To: in.To + room}
 	}
 	return facts.Joined(all)
 }
 
 // meets reports whether i touches any of the sorted, disjoint intervals.
-func meets(all []Interval, i Interval) bool {
-	n, _ := slices.BinarySearchFunc(all, i.From, func(x Interval, t int64) int { return cmp.Compare(x.To, t) })
+func meets(all []facts.Interval, i facts.Interval) bool {
+	n, _ := slices.BinarySearchFunc(all, i.From, func(x facts.Interval, t int64) int { return cmp.Compare(x.To, t) })
 	return n < len(all) && all[n].From <= i.To
 }

@@ -39,8 +39,8 @@ func (w *lockDemand) stuckIntervals(bound int64) []Found {
 	f := w.facts
 	bound = max(bound, f.deadlineGrace()) // one call may hang for as long on a silent node
 	var found []Found
-	var left []Interval
-	for _, gap := range facts.Outside(w.taken, Interval{To: f.End}) {
+	var left []facts.Interval
+	for _, gap := range facts.Outside(w.taken, facts.Interval{To: f.End}) {
 		if gap.To-gap.From <= bound {
 			continue
 		}
@@ -55,12 +55,12 @@ func (w *lockDemand) stuckIntervals(bound int64) []Found {
 }
 
 // starvedClient finds the first client that was starved in a gap.
-func (w *lockDemand) starvedClient(gap Interval, left []Interval, bound int64) (Found, bool) {
+func (w *lockDemand) starvedClient(gap facts.Interval, left []facts.Interval, bound int64) (Found, bool) {
 	f := w.facts
 	for _, client := range f.Clients() {
 		for _, able := range facts.Outside(f.outages(client), gap) {
 			for _, row := range w.attemptRuns(client, able, bound/promptGrantDivisor) {
-				asked := Interval{From: row[0].From, To: row[1].To}
+				asked := facts.Interval{From: row[0].From, To: row[1].To}
 				kept, _ := facts.Covered(left, asked)
 				answering := f.answering(client, asked)
 				if asked.To-asked.From-kept > bound && answering >= f.Quorum() {
@@ -77,7 +77,7 @@ func (w *lockDemand) starvedClient(gap Interval, left []Interval, bound int64) (
 }
 
 // answering returns the number of nodes that no fault kept from a client during an interval.
-func (f evidence) answering(client string, in Interval) int {
+func (f evidence) answering(client string, in facts.Interval) int {
 	away := map[string]bool{}
 	for _, x := range f.Faults {
 		if x.Start >= in.To || x.Felt(f.History.Header.TTL) <= in.From {
@@ -96,7 +96,7 @@ func (f evidence) answering(client string, in Interval) int {
 
 // affectedNodes returns the nodes whose communication with a client a fault impairs, however
 // slightly. That is all of them if the fault is on the client or the topology has a primary.
-func (f evidence) affectedNodes(x *Fault, client string) (nodes []string, all bool) {
+func (f evidence) affectedNodes(x *facts.Fault, client string) (nodes []string, all bool) {
 	clients := f.Clients()
 	for _, on := range x.On {
 		from, to, link := strings.Cut(on, "->")
@@ -117,16 +117,16 @@ func (f evidence) affectedNodes(x *Fault, client string) (nodes []string, all bo
 }
 
 // outages returns the intervals in which fewer than a quorum of nodes answered a client.
-func (f evidence) outages(client string) []Interval {
+func (f evidence) outages(client string) []facts.Interval {
 	var edges []int64
 	for _, x := range f.Faults {
 		edges = append(edges, x.Start, min(x.Felt(f.History.Header.TTL), f.End))
 	}
 	slices.Sort(edges)
 	edges = slices.Compact(edges)
-	var out []Interval
+	var out []facts.Interval
 	for i := 1; i < len(edges); i++ {
-		if in := (Interval{From: edges[i-1], To: edges[i]}); f.answering(client, in) < f.Quorum() {
+		if in := (facts.Interval{From: edges[i-1], To: edges[i]}); f.answering(client, in) < f.Quorum() {
 			out = append(out, in)
 		}
 	}
@@ -135,20 +135,20 @@ func (f evidence) outages(client string) []Interval {
 
 // leftKeys returns the sorted, disjoint intervals in which leftover keys were on enough nodes to
 // prevent a quorum. A key is a leftover while none of its client's calls is responsible for it.
-func (w *lockDemand) leftKeys() []Interval {
+func (w *lockDemand) leftKeys() []facts.Interval {
 	f := w.facts
-	var left []Interval
+	var left []facts.Interval
 	for _, p := range f.Keys.Places {
 		if !f.Keys.Judged(p) || !f.IsOf(p.Key, w.lock) {
 			continue
 		}
-		calls := map[string][]Interval{}
+		calls := map[string][]facts.Interval{}
 		steps := f.Keys.ByPlace[p]
 		for n, s := range steps {
 			if s.Owner == "" {
 				continue
 			}
-			there := Interval{From: s.T, To: f.End}
+			there := facts.Interval{From: s.T, To: f.End}
 			if s.PTTL >= 0 {
 				there.To = min(there.To, facts.After(s.T, facts.Millis(s.PTTL)))
 			}
@@ -170,11 +170,11 @@ func (w *lockDemand) leftKeys() []Interval {
 
 // callsAt returns the intervals of a client's calls on the lock that no fault kept from a node.
 // During them the client is responsible for its key there.
-func (w *lockDemand) callsAt(client, node string) []Interval {
-	var calls []Interval
+func (w *lockDemand) callsAt(client, node string) []facts.Interval {
+	var calls []facts.Interval
 	add := func(from, to int64) {
 		if !w.facts.disturbed(client, node, from, to) {
-			calls = append(calls, Interval{From: from, To: to})
+			calls = append(calls, facts.Interval{From: from, To: to})
 		}
 	}
 	for _, a := range w.facts.Acquisitions {

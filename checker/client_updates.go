@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -137,9 +138,9 @@ func (f evidence) changedReads() []Found {
 
 // lostUpdate describes a write over another. Its ops are the write that was
 // lost, where the history has it, and the one that replaced it.
-func (f evidence) lostUpdate(w Arrival, writer map[int64]int) Found {
+func (f evidence) lostUpdate(w facts.Arrival, writer map[int64]int) Found {
 	found := Found{Kind: LostUpdate, Code: ConcurrentModification, Ops: []int{w.Index}, Roles: Roles{RoleWrite: w.Index}}
-	victim, lost := "", (*Acquisition)(nil)
+	victim, lost := "", (*facts.Acquisition)(nil)
 	found.late = f.arrivedLate(f.ByAcq[w.Acq], w.T)
 	if k, ok := writer[w.Before]; ok {
 		v := f.Resource[k]

@@ -130,7 +130,7 @@ func (f evidence) contended() bool {
 
 // faultHit reports whether a fault was active during a call or a hold.
 func (f evidence) faultHit() bool {
-	return slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool {
+	return slices.ContainsFunc(f.Acquisitions, func(a *facts.Acquisition) bool {
 		end := a.Done
 		if a.Held() {
 			end = max(end, a.LastAct, a.BeliefEnd, a.ReleaseDone)
@@ -156,7 +156,7 @@ func (f evidence) lateFailover() (took int64, late bool) {
 		if fault.Fault != "failover" || done-fault.Start < int64(f.History.Header.TTL)/slowFailover {
 			continue
 		}
-		if slices.ContainsFunc(f.Holds(), func(a *Acquisition) bool {
+		if slices.ContainsFunc(f.Holds(), func(a *facts.Acquisition) bool {
 			return a.Done <= fault.Start && fault.Start < a.BeliefEnd && a.BeliefEnd < done
 		}) {
 			return done - fault.Start, true
@@ -170,7 +170,7 @@ func (f evidence) lateFailover() (took int64, late bool) {
 //
 //	0    c1 draws a number from a counter; c1 is paused before it hears
 //	15   c1 goes on, and is granted the lock now
-func (f evidence) answeredLate(a *Acquisition) bool {
+func (f evidence) answeredLate(a *facts.Acquisition) bool {
 	return slices.ContainsFunc(f.Keys.During(a), func(s *facts.Touch) bool {
 		return s.Wrote() && a.Done-s.T >= int64(f.History.Header.TTL)
 	})
@@ -178,6 +178,6 @@ func (f evidence) answeredLate(a *Acquisition) bool {
 
 // outlived reports whether a holder stayed in its critical section for more than one TTL after
 // its lease began. Renewals do not matter: the scenario asks for a long critical section.
-func (f evidence) outlived(a *Acquisition) bool {
+func (f evidence) outlived(a *facts.Acquisition) bool {
 	return a.Held() && a.LastAct-a.LeaseStart > int64(f.History.Header.TTL)
 }

@@ -1,6 +1,10 @@
 package checker
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+)
 
 // Role names the part that an event has in a violation.
 type Role string
@@ -70,7 +74,7 @@ type Step struct {
 }
 
 // assignCommonRoles sets the roles that mean the same for every kind of violation.
-func (f evidence) assignCommonRoles(v *Found, faults []*Fault) {
+func (f evidence) assignCommonRoles(v *Found, faults []*facts.Fault) {
 	for _, i := range slices.Sorted(slices.Values(v.Ops)) {
 		if s := f.History.Events[i].Server; s != nil && s.Client != "" {
 			v.Roles.set(RoleCommand, i)

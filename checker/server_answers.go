@@ -63,7 +63,7 @@ var refusalCodes = []string{codeRefused, tooLate, facts.Unreachable}
 // does not check that the lease existed. A failed release is wrong only if it deleted a quorum of
 // keys. See server_quorum_answers.go.
 func answers(f evidence) Result {
-	looks := []func(*Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly, f.dereferencesNull}
+	looks := []func(*facts.Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly, f.dereferencesNull}
 	if f.Quorum() == 1 {
 		looks = append(looks, f.yesButGone, f.noButDeleted)
 	} else {
@@ -98,7 +98,7 @@ func answers(f evidence) Result {
 // ambiguous returns the acquisitions that overlap another of the same client and lock, so that
 // commands cannot be attributed to them. Sorted by start, a span overlaps another if the next
 // starts before it ends, or an earlier one ends after it starts.
-func (f evidence) ambiguous() map[*Acquisition]bool {
+func (f evidence) ambiguous() map[*facts.Acquisition]bool {
 	spans := map[facts.OfClient][]tenure{}
 	for _, a := range f.Acquisitions {
 		if t := f.tenure(a); t.From < t.To { // an empty interval overlaps nothing
@@ -106,7 +106,7 @@ func (f evidence) ambiguous() map[*Acquisition]bool {
 			spans[of] = append(spans[of], t)
 		}
 	}
-	out := map[*Acquisition]bool{}
+	out := map[*facts.Acquisition]bool{}
 	for _, of := range spans {
 		slices.SortStableFunc(of, func(x, y tenure) int { return cmp.Compare(x.From, y.From) })
 		last := of[0].From // the latest end so far
@@ -127,7 +127,7 @@ func (f evidence) ambiguous() map[*Acquisition]bool {
 //	0      c1 has the votes of n4 and n5, and asks all nodes to forget it
 //	0.002  n1, n2 and n3 have answered: c1 is told no
 //	0.003  the request reaches n5
-func (f evidence) noButKept(a *Acquisition) (Found, bool) {
+func (f evidence) noButKept(a *facts.Acquisition) (Found, bool) {
 	if a.Outcome != history.Fail || !slices.Contains(refusalCodes, a.Code) {
 		return Found{}, false
 	}
@@ -151,7 +151,7 @@ func (f evidence) noButKept(a *Acquisition) (Found, bool) {
 
 // stayed returns the command of an acquire that created the lock's key on some node, if the client
 // did not undo it and the key remained up to until.
-func (f evidence) stayed(a *Acquisition, until int64) *facts.Touch {
+func (f evidence) stayed(a *facts.Acquisition, until int64) *facts.Touch {
 	last := map[facts.Place]*facts.Touch{}
 	var order []facts.Place
 	for _, s := range f.Keys.During(a) {
@@ -185,8 +185,8 @@ func (f evidence) stays(s *facts.Touch, until int64) bool {
 
 // fromEarlierAcquire reports whether a command executed during an acquire may be a delayed request
 // of an earlier acquire by the same client.
-func (f evidence) fromEarlierAcquire(a *Acquisition, s *facts.Touch) bool {
-	return f.HeldUp(a.Client, s.Node, s.T) && slices.ContainsFunc(f.Acquisitions, func(b *Acquisition) bool {
+func (f evidence) fromEarlierAcquire(a *facts.Acquisition, s *facts.Touch) bool {
+	return f.HeldUp(a.Client, s.Node, s.T) && slices.ContainsFunc(f.Acquisitions, func(b *facts.Acquisition) bool {
 		return b.Client == a.Client && b.InvokeIndex < a.InvokeIndex
 	})
 }
@@ -197,7 +197,7 @@ func (f evidence) fromEarlierAcquire(a *Acquisition, s *facts.Touch) bool {
 //	0.0   c1 asks, is refused, asks again, ...
 //	9.0   all nodes say yes
 //	9.1   c1 is told that its validity of 10 is used up      <- no-but-valid
-func (f evidence) noButValid(a *Acquisition) (Found, bool) {
+func (f evidence) noButValid(a *facts.Acquisition) (Found, bool) {
 	if a.Outcome != history.Fail || a.Code != tooLate {
 		return Found{}, false
 	}
@@ -222,13 +222,13 @@ func (f evidence) noButValid(a *Acquisition) (Found, bool) {
 		return Found{}, false
 	}
 	return Found{Kind: NoButValid, Ops: []int{a.InvokeIndex, first, a.DoneIndex}, Roles: Roles{RoleCall: a.InvokeIndex, RoleAnswer: a.DoneIndex},
-		late: []overdue{{client: a.Client, Interval: Interval{From: a.Invoked, To: a.Done}, by: int64(f.History.Header.TTL) - (a.Done - t)}},
+		late: []overdue{{client: a.Client, Interval: facts.Interval{From: a.Invoked, To: a.Done}, by: int64(f.History.Header.TTL) - (a.Done - t)}},
 		Summary: fmt.Sprintf("%s was told at %s that its grant of %s was used up, but the first of its votes was cast at %s, %s earlier.",
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.At(t), f.Long(a.Done-t))}, true
 }
 
 // gaveUpEarly finds an early refusal by a lock that promises to wait.
-func (f evidence) gaveUpEarly(a *Acquisition) (Found, bool) {
+func (f evidence) gaveUpEarly(a *facts.Acquisition) (Found, bool) {
 	promised := int64(f.History.Header.Waits)
 	if promised == 0 || a.Outcome != history.Fail || a.Code != codeRefused {
 		return Found{}, false
@@ -246,7 +246,7 @@ func (f evidence) gaveUpEarly(a *Acquisition) (Found, bool) {
 }
 
 // releasing returns a release's commands on its acquisition's key, and whether they are reliable.
-func (f evidence) releasing(a *Acquisition) (own []*facts.Touch, sure bool) {
+func (f evidence) releasing(a *facts.Acquisition) (own []*facts.Touch, sure bool) {
 	if !a.Held() || a.Alias == "" || a.ReleaseIndex < 0 || a.ReleaseDoneIndex < 0 {
 		return nil, false
 	}
@@ -263,7 +263,7 @@ func (f evidence) releasing(a *Acquisition) (own []*facts.Touch, sure bool) {
 }
 
 // yesButGone finds a release that succeeded although its token was gone.
-func (f evidence) yesButGone(a *Acquisition) (Found, bool) {
+func (f evidence) yesButGone(a *facts.Acquisition) (Found, bool) {
 	own, sure := f.releasing(a)
 	if !sure || a.ReleaseOutcome != history.OK || f.History.Header.SilentRelease {
 		return Found{}, false
@@ -283,7 +283,7 @@ func (f evidence) yesButGone(a *Acquisition) (Found, bool) {
 }
 
 // noButDeleted finds a release that reported "not held" although it deleted its key.
-func (f evidence) noButDeleted(a *Acquisition) (Found, bool) {
+func (f evidence) noButDeleted(a *facts.Acquisition) (Found, bool) {
 	own, sure := f.releasing(a)
 	if !sure || a.ReleaseOutcome != history.Fail || a.ReleaseCode != notHeld {
 		return Found{}, false

@@ -31,7 +31,7 @@ const (
 func continuity(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	c := &continuityChecker{facts: f, ambiguous: f.ambiguous()}
-	granted := map[string][]*Acquisition{}
+	granted := map[string][]*facts.Acquisition{}
 	for _, a := range f.Holds() {
 		granted[a.Lock] = append(granted[a.Lock], a)
 	}
@@ -52,7 +52,7 @@ func continuity(f evidence) Result {
 
 type continuityChecker struct {
 	facts     evidence
-	ambiguous map[*Acquisition]bool
+	ambiguous map[*facts.Acquisition]bool
 	judged    int
 	found     []Found
 }
@@ -68,7 +68,7 @@ type confirmed struct {
 }
 
 // byTrace compares an acquisition's confirmations with its lapses, and reports the first false one.
-func (c *continuityChecker) byTrace(a *Acquisition) {
+func (c *continuityChecker) byTrace(a *facts.Acquisition) {
 	confirmations := c.confirmations(a)
 	c.judged += len(confirmations)
 	for _, x := range confirmations {
@@ -88,7 +88,7 @@ func (c *continuityChecker) byTrace(a *Acquisition) {
 // keptWhereAsked reports whether a confirmation came from a node that has had the token without
 // interruption. A primary that has been replaced confirms a lease that the new one lacks, and the
 // lock cannot know that.
-func (f evidence) keptWhereAsked(a *Acquisition, x confirmed) bool {
+func (f evidence) keptWhereAsked(a *facts.Acquisition, x confirmed) bool {
 	return f.Quorum() == 1 && slices.ContainsFunc(f.Keys.Of(a.Client, a.DoneIndex, x.index+1), func(s *facts.Touch) bool {
 		if s.T < x.since || s.Key != a.Key {
 			return false
@@ -101,7 +101,7 @@ func (f evidence) keptWhereAsked(a *Acquisition, x confirmed) bool {
 }
 
 // confirmations returns an acquisition's confirmations in history order.
-func (c *continuityChecker) confirmations(a *Acquisition) []confirmed {
+func (c *continuityChecker) confirmations(a *facts.Acquisition) []confirmed {
 	f := c.facts
 	var out []confirmed
 	for _, x := range a.Extends {
@@ -128,7 +128,7 @@ func (c *continuityChecker) confirmations(a *Acquisition) []confirmed {
 
 // revived returns when an extend created the holder's key anew, or else when it was invoked. A
 // call that was made in time may reach the server after the key has gone.
-func (c *continuityChecker) revived(a *Acquisition, x facts.Extension) int64 {
+func (c *continuityChecker) revived(a *facts.Acquisition, x facts.Extension) int64 {
 	if c.facts.Quorum() == 1 && !c.ambiguous[a] {
 		_, during := facts.SplitAt(c.facts.Keys.Of(a.Client, a.DoneIndex, x.Index), x.Invoked)
 		for _, s := range during {
@@ -141,7 +141,7 @@ func (c *continuityChecker) revived(a *Acquisition, x facts.Extension) int64 {
 }
 
 // falseConfirmation describes a confirmation that spans a lapse.
-func (f evidence) falseConfirmation(a *Acquisition, x confirmed, l facts.Lapse) Found {
+func (f evidence) falseConfirmation(a *facts.Acquisition, x confirmed, l facts.Lapse) Found {
 	ops := []int{a.DoneIndex, l.Index, x.index}
 	kind, between := Gap, "nobody's"
 	if s := f.takeover(a, l.Index, x.index); s != nil {
@@ -162,7 +162,7 @@ func (f evidence) falseConfirmation(a *Acquisition, x confirmed, l facts.Lapse) 
 //	10   its key on n1 expires
 //	11   c2 gets n1, is refused by n2, and deletes its key on n1
 //	12   c1 extends: "yes"
-func (f evidence) takeover(a *Acquisition, from, to int) *facts.Touch {
+func (f evidence) takeover(a *facts.Acquisition, from, to int) *facts.Touch {
 	owners := map[string]string{}
 	for _, p := range f.Keys.Places {
 		if before, _ := facts.Split(f.Keys.ByPlace[p], from); len(before) > 0 && p.Key == a.Key {
@@ -185,7 +185,7 @@ func (f evidence) takeover(a *Acquisition, from, to int) *facts.Touch {
 				votes++
 			}
 		}
-		granted := func(b *Acquisition) bool {
+		granted := func(b *facts.Acquisition) bool {
 			return b.Held() && b.Alias == s.Owner && b.Lock == a.Lock && s.Index < b.DoneIndex && b.DoneIndex < to
 		}
 		if votes >= f.Quorum() || slices.ContainsFunc(f.Acquisitions, granted) {
@@ -198,14 +198,14 @@ func (f evidence) takeover(a *Acquisition, from, to int) *facts.Touch {
 // byOps checks extends without a server trace. Another acquisition held the lock in between if it
 // was invoked after the last success and granted before the extend's invoke, unless both may
 // hold it together.
-func (c *continuityChecker) byOps(a *Acquisition, granted []*Acquisition) {
+func (c *continuityChecker) byOps(a *facts.Acquisition, granted []*facts.Acquisition) {
 	if c.facts.Permits() > 1 {
 		return // another client's permit does not displace this one
 	}
 	last := a.Done
 	for _, x := range a.Extends {
 		c.judged++
-		n, _ := slices.BinarySearchFunc(granted, last, func(b *Acquisition, t int64) int { return cmp.Compare(b.Invoked, t) })
+		n, _ := slices.BinarySearchFunc(granted, last, func(b *facts.Acquisition, t int64) int { return cmp.Compare(b.Invoked, t) })
 		for _, b := range granted[n:] {
 			if b.Invoked >= x.Invoked {
 				break

@@ -24,7 +24,7 @@ var lengthening = []string{"PEXPIRE", "EXPIRE", "PEXPIREAT", "EXPIREAT", "GETEX"
 //
 // It requires that no fault, or request delayed by one, affected the client, the node or their
 // links in the last half of the lease.
-func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
+func (f evidence) renewedLate(a *facts.Acquisition) (Found, bool) {
 	if !a.Held() || a.Alias == "" || len(a.Lapses) == 0 {
 		return Found{}, false
 	}
@@ -49,7 +49,7 @@ func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 		}
 		return Found{Kind: Late, Ops: []int{a.DoneIndex, gap.Index, s.Index}, Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: gap.Index},
 			suspects: f.Active(a.Done, s.T),
-			late:     []overdue{{client: a.Client, Interval: Interval{From: from, To: s.T}, by: half / 3}},
+			late:     []overdue{{client: a.Client, Interval: facts.Interval{From: from, To: s.T}, by: half / 3}},
 			Summary: fmt.Sprintf("%s renewed %s, granted at %s, when its key had expired: the key was gone at %s, and the renewal came at %s and %s. Nothing had kept %s from renewing it since %s.",
 				a.Client, f.TheLock(a.Lock), f.At(a.Done), f.At(gap.From), f.At(s.T), what, a.Client, f.At(from))}, true
 	}
@@ -59,7 +59,7 @@ func (f evidence) renewedLate(a *Acquisition) (Found, bool) {
 // calling reports whether a client had a lock call pending at t.
 func (f evidence) calling(client string, t int64) bool {
 	during := func(from, to int64) bool { return from <= t && t <= facts.After(to, time.Duration(f.Slack())) }
-	return slices.ContainsFunc(f.Acquisitions, func(a *Acquisition) bool {
+	return slices.ContainsFunc(f.Acquisitions, func(a *facts.Acquisition) bool {
 		if a.Client != client {
 			return false
 		}
@@ -73,7 +73,7 @@ func (f evidence) calling(client string, t int64) bool {
 
 // delayed reports whether a fault or its aftermath affected a client and a node in [from, to].
 func (f evidence) delayed(client, node string, from, to int64) bool {
-	return slices.ContainsFunc(f.Faults, func(x Fault) bool {
+	return slices.ContainsFunc(f.Faults, func(x facts.Fault) bool {
 		return x.Start <= to && x.Felt(f.History.Header.TTL) >= from && x.Between(client, node)
 	})
 }

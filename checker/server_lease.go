@@ -63,7 +63,7 @@ func checkLease(f evidence) Result {
 }
 
 // firstLapse returns the first lapse within both a guaranteed lease and a belief.
-func (f evidence) firstLapse(a *Acquisition) (l facts.Lapse, at int64, ok bool) {
+func (f evidence) firstLapse(a *facts.Acquisition) (l facts.Lapse, at int64, ok bool) {
 	slack := f.Slack()
 	for _, l := range a.Lapses {
 		if slack > 0 && l.To-l.From <= slack {
@@ -71,7 +71,7 @@ func (f evidence) firstLapse(a *Acquisition) (l facts.Lapse, at int64, ok bool) 
 		}
 		for _, g := range a.Guaranteed {
 			for _, b := range a.Belief {
-				in := Interval{From: max(g.From, b.From, l.From), To: min(g.To-slack, b.To, l.To)}
+				in := facts.Interval{From: max(g.From, b.From, l.From), To: min(g.To-slack, b.To, l.To)}
 				if in.From < in.To {
 					return l, in.From, true
 				}
@@ -81,7 +81,7 @@ func (f evidence) firstLapse(a *Acquisition) (l facts.Lapse, at int64, ok bool) 
 	return facts.Lapse{}, 0, false
 }
 
-func (f evidence) lapseViolation(a *Acquisition, l facts.Lapse, at int64) Found {
+func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) Found {
 	where := "the node"
 	if f.Quorum() > 1 {
 		where = fmt.Sprintf("a quorum of %d nodes", f.Quorum())

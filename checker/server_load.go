@@ -48,12 +48,12 @@ const (
 func load(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
-	l := &loadChecker{facts: f, shared: f.shared(), byClient: map[string][]*Acquisition{}, answered: map[string][]int64{}}
+	l := &loadChecker{facts: f, shared: f.shared(), byClient: map[string][]*facts.Acquisition{}, answered: map[string][]int64{}}
 	for _, a := range f.Acquisitions {
 		l.byClient[a.Client] = append(l.byClient[a.Client], a)
 	}
 	for client, all := range l.byClient {
-		l.answered[client] = facts.Latest(all, func(a *Acquisition) int64 {
+		l.answered[client] = facts.Latest(all, func(a *facts.Acquisition) int64 {
 			if a.Pending() {
 				return facts.Never
 			}
@@ -91,7 +91,7 @@ func load(f evidence) Result {
 type loadChecker struct {
 	facts                         evidence
 	shared                        bool // cached result of evidence.shared
-	byClient                      map[string][]*Acquisition
+	byClient                      map[string][]*facts.Acquisition
 	answered                      map[string][]int64 // running maximum of DoneIndex over byClient
 	held                          int64
 	idleCommands, holdingCommands int
@@ -110,7 +110,7 @@ func (l *loadChecker) idle(client string) []Found {
 	var last tenure
 	var late overdue
 	lengthened := false
-	running := sync.OnceValue(func() []Interval { return f.leftRunning(client) })
+	running := sync.OnceValue(func() []facts.Interval { return f.leftRunning(client) })
 	to, cleans := int64(-1), int64(-1)
 	for _, s := range f.Keys.ByClient[client] {
 		for len(busy) > 0 && busy[0].From <= s.T {
@@ -123,7 +123,7 @@ func (l *loadChecker) idle(client string) []Found {
 		if to < 0 || s.T <= to+room || last.a.CrashedBy(s.Index) {
 			continue
 		}
-		if slices.ContainsFunc(running(), func(in Interval) bool { return in.From <= s.T && s.T <= in.To }) {
+		if slices.ContainsFunc(running(), func(in facts.Interval) bool { return in.From <= s.T && s.T <= in.To }) {
 			continue
 		}
 		renews := s.Moved > 0 && facts.OwnerOf(s.Owner) == client
@@ -134,7 +134,7 @@ func (l *loadChecker) idle(client string) []Found {
 		}
 		l.idleCommands++
 		if by := s.T - to - room; by > late.by {
-			late = overdue{client: client, Interval: Interval{From: to, To: s.T}, by: by}
+			late = overdue{client: client, Interval: facts.Interval{From: to, To: s.T}, by: by}
 		}
 		lengthened = lengthened || renews
 		ops = append(ops, s.Index)
@@ -159,7 +159,7 @@ func (l *loadChecker) cleansUntil(t tenure) int64 {
 
 // waiterStorm finds a waiter that retries without pausing, which saturates the server and starves
 // other clients.
-func (l *loadChecker) waiterStorm(a *Acquisition) (Found, bool) {
+func (l *loadChecker) waiterStorm(a *facts.Acquisition) (Found, bool) {
 	f := l.facts
 	if a.Pending() {
 		return Found{}, false
@@ -182,7 +182,7 @@ func (l *loadChecker) waiterStorm(a *Acquisition) (Found, bool) {
 
 // waited returns the seconds that all threads of a client spent in acquires during one of them.
 // The trace does not show which thread sent a command.
-func (l *loadChecker) waited(a *Acquisition) float64 {
+func (l *loadChecker) waited(a *facts.Acquisition) float64 {
 	var sum int64
 	for _, b := range l.byClient[a.Client] {
 		if b.Lock == a.Lock {
@@ -208,7 +208,7 @@ func (l *loadChecker) busiest(sent []*facts.Touch) (most []*facts.Touch) {
 // arrive in a burst. Faults of the kinds in but are ignored.
 func (l *loadChecker) sentSince(t int64, arrived []*facts.Touch, but ...string) []*facts.Touch {
 	return slices.DeleteFunc(slices.Clone(arrived), func(s *facts.Touch) bool {
-		return l.facts.Struck(s.T-facts.LongestWay*int64(l.facts.History.Header.TTL), t, func(x *Fault) bool {
+		return l.facts.Struck(s.T-facts.LongestWay*int64(l.facts.History.Header.TTL), t, func(x *facts.Fault) bool {
 			return x.Fault != "error-reply" && x.Fault != "pause" && !slices.Contains(but, x.Fault) && x.Hits(s.Client, s.Node)
 		})
 	})
@@ -216,13 +216,13 @@ func (l *loadChecker) sentSince(t int64, arrived []*facts.Touch, but ...string) 
 
 // forHold returns a client's commands from a grant up to an event, except those of its concurrent
 // acquires of another lock or on another thread.
-func (l *loadChecker) forHold(a *Acquisition, end int) []*facts.Touch {
+func (l *loadChecker) forHold(a *facts.Acquisition, end int) []*facts.Touch {
 	f := l.facts
 	sent := f.Keys.Of(a.Client, a.DoneIndex, end)
 	if len(f.Locks) == 1 && !l.shared {
 		return sent
 	}
-	var asking []*Acquisition
+	var asking []*facts.Acquisition
 	all, answered := l.byClient[a.Client], l.answered[a.Client]
 	first := sort.Search(len(all), func(i int) bool { return answered[i] > int64(a.DoneIndex) })
 	for _, b := range all[first:] {
@@ -234,7 +234,7 @@ func (l *loadChecker) forHold(a *Acquisition, end int) []*facts.Touch {
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(sent), func(s *facts.Touch) bool {
-		return !f.IsOf(s.Key, a.Lock) || slices.ContainsFunc(asking, func(b *Acquisition) bool {
+		return !f.IsOf(s.Key, a.Lock) || slices.ContainsFunc(asking, func(b *facts.Acquisition) bool {
 			return b.InvokeIndex < s.Index && (b.Pending() || s.Index < b.DoneIndex)
 		})
 	})
@@ -256,7 +256,7 @@ func (f evidence) shared() bool {
 }
 
 // holderStorm finds a holder that sends too many commands between the grant and the release.
-func (l *loadChecker) holderStorm(a *Acquisition) (Found, bool) {
+func (l *loadChecker) holderStorm(a *facts.Acquisition) (Found, bool) {
 	f := l.facts
 	end := f.WatchEnd(a)
 	to := f.End

@@ -64,7 +64,7 @@ func lossNotice(f evidence) Result {
 
 // lossOf returns when an acquisition lost the lock: its first lapse or, without a server trace,
 // the next grant.
-func (f evidence) lossOf(a *Acquisition, grants []*Acquisition) (at int64, index int, ok bool) {
+func (f evidence) lossOf(a *facts.Acquisition, grants []*facts.Acquisition) (at int64, index int, ok bool) {
 	if f.Untraced() != "" {
 		return f.takenOver(a, grants)
 	}
@@ -90,11 +90,11 @@ func (f evidence) lossOf(a *Acquisition, grants []*Acquisition) (at int64, index
 //	11    c1 is granted the lock
 //	15    c2 goes on and reads "yes"
 //	18    c1 extends its lease
-func (f evidence) takenOver(a *Acquisition, grants []*Acquisition) (at int64, index int, ok bool) {
+func (f evidence) takenOver(a *facts.Acquisition, grants []*facts.Acquisition) (at int64, index int, ok bool) {
 	if f.Permits() > 0 {
 		return 0, 0, false
 	}
-	n, _ := slices.BinarySearchFunc(grants, a.DoneIndex+1, func(b *Acquisition, at int) int { return cmp.Compare(b.DoneIndex, at) })
+	n, _ := slices.BinarySearchFunc(grants, a.DoneIndex+1, func(b *facts.Acquisition, at int) int { return cmp.Compare(b.DoneIndex, at) })
 	for _, b := range grants[n:] {
 		if b.Done >= a.BeliefEnd {
 			break
@@ -106,7 +106,7 @@ func (f evidence) takenOver(a *Acquisition, grants []*Acquisition) (at int64, in
 	return 0, 0, false
 }
 
-func (f evidence) unnoticed(a *Acquisition, at int64, cause int) (Found, bool) {
+func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, bool) {
 	ttl := int64(f.History.Header.TTL)
 	bound := ttl / 2
 	if f.keptAway(a.Client, a.LeaseStart, at+bound) {
@@ -140,7 +140,7 @@ func (f evidence) unnoticed(a *Acquisition, at int64, cause int) (Found, bool) {
 	}
 	return Found{Kind: kind, Ops: ops, Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: cause, RoleAnswer: seen},
 		suspects: f.Active(a.LeaseStart, t),
-		late:     []overdue{{client: a.Client, Interval: Interval{From: at, To: t}, by: t - f.Paused(a.Client, at, t) - since - bound - f.Slack()}},
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: at, To: t}, by: t - f.Paused(a.Client, at, t) - since - bound - f.Slack()}},
 		Summary: fmt.Sprintf("%s lost %s at %s and %s at %s, %s later (bound %s).",
 			a.Client, f.TheLock(a.Lock), f.At(at), what, f.At(t), f.Long(t-at), f.At(bound))}, true
 }
@@ -152,14 +152,14 @@ func (f evidence) unnoticed(a *Acquisition, at int64, cause int) (Found, bool) {
 //	0    c1 is granted the lock, TTL 10, and is cut off
 //	10   its key expires, and c2 is granted the lock
 //	13   c1 is notified
-func (f evidence) noticeAfterExpiry(a *Acquisition, at int64, loss int, grants []*Acquisition) (Found, bool) {
+func (f evidence) noticeAfterExpiry(a *facts.Acquisition, at int64, loss int, grants []*facts.Acquisition) (Found, bool) {
 	expiry := f.History.Events[loss].Server
-	if a.BeliefWhy != EndLost || a.BeliefEndIndex != a.Noticed || expiry == nil || expiry.Cmd != history.Expired || at < a.LeaseEnd-f.Slack() {
+	if a.BeliefWhy != facts.EndLost || a.BeliefEndIndex != a.Noticed || expiry == nil || expiry.Cmd != history.Expired || at < a.LeaseEnd-f.Slack() {
 		return Found{}, false
 	}
 	told := a.BeliefEnd
 	late := told - max(at, a.Quiet) - f.Slack() // inside a call the holder cannot see the notice
-	impaired := f.Struck(a.LeaseStart, told, func(x *Fault) bool {
+	impaired := f.Struck(a.LeaseStart, told, func(x *facts.Fault) bool {
 		return (x.Fault == "pause" || x.Fault == "client-clock") && slices.Contains(x.On, a.Client)
 	})
 	granted, rival, taken := f.takenOver(a, grants)
@@ -168,13 +168,13 @@ func (f evidence) noticeAfterExpiry(a *Acquisition, at int64, loss int, grants [
 	}
 	return Found{Kind: LateNotice, Ops: []int{a.DoneIndex, loss, rival, a.Noticed},
 		Roles:    Roles{RoleHolder: a.DoneIndex, RoleLoss: loss, RoleRival: rival, RoleAnswer: a.Noticed},
-		suspects: f.Active(a.LeaseStart, told), late: []overdue{{client: a.Client, Interval: Interval{From: a.LeaseStart, To: told}, by: late}},
+		suspects: f.Active(a.LeaseStart, told), late: []overdue{{client: a.Client, Interval: facts.Interval{From: a.LeaseStart, To: told}, by: late}},
 		Summary: fmt.Sprintf("%s's lease on %s expired at %s and %s was granted it at %s, but %s was told only at %s, %s after the expiry, although it was running.",
 			a.Client, f.TheLock(a.Lock), f.At(at), f.History.Events[rival].Op.Client, f.At(granted), a.Client, f.At(told), f.Long(told-at))}, true
 }
 
 // falseNotice finds a first loss notice that came after a successful release.
-func (f evidence) falseNotice(a *Acquisition) (Found, bool) {
+func (f evidence) falseNotice(a *facts.Acquisition) (Found, bool) {
 	if a.Noticed < 0 || a.ReleaseOutcome != "ok" || a.Noticed < a.ReleaseDoneIndex || f.History.Events[a.Noticed].Op.F != "lost" {
 		return Found{}, false
 	}

@@ -9,7 +9,7 @@ import (
 
 // vote is a key that stayed on one node for longer than the grace after a release.
 type vote struct {
-	of *Acquisition
+	of *facts.Acquisition
 	// found is the index of its violation, or -1 if it is excused anyway.
 	found int
 	// releaseLost is true if a fault kept the release from this node.
@@ -17,7 +17,7 @@ type vote struct {
 }
 
 // noteVote records a key of a quorum lock that has outlived its release.
-func (o *orphanChecker) noteVote(p facts.Place, l *keyLifetime, a *Acquisition, found int) {
+func (o *orphanChecker) noteVote(p facts.Place, l *keyLifetime, a *facts.Acquisition, found int) {
 	if o.facts.Quorum() > 1 && a.Held() && a.ReleaseIndex >= 0 {
 		o.votes = append(o.votes, vote{of: a, found: found, releaseLost: o.releaseLost(p, l, a)})
 	}
@@ -26,9 +26,9 @@ func (o *orphanChecker) noteVote(p facts.Place, l *keyLifetime, a *Acquisition, 
 // releaseLost reports whether a fault lost a release on its way to a node. A lost reply does
 // so only if it answers the release, as NOSCRIPT does: a lock that skips a node because it
 // missed the reply to its acquire has not tried.
-func (o *orphanChecker) releaseLost(p facts.Place, l *keyLifetime, a *Acquisition) bool {
+func (o *orphanChecker) releaseLost(p facts.Place, l *keyLifetime, a *facts.Acquisition) bool {
 	arrived := slices.ContainsFunc(l.touches, func(s *facts.Touch) bool { return s.Client == a.Client && s.T >= a.ReleaseInvoked })
-	return o.facts.Struck(a.ReleaseInvoked, a.ReleaseDone, func(x *Fault) bool {
+	return o.facts.Struck(a.ReleaseInvoked, a.ReleaseDone, func(x *facts.Fault) bool {
 		deed := o.facts.History.Events[x.StartIndex].Nemesis.Deed
 		onLink := slices.Contains(x.On, a.Client+"->"+p.Node)
 		return a.ReleaseOutcome != history.OK || onLink && (arrived || deed == "lose-request" || deed == "delay-request")
@@ -38,7 +38,7 @@ func (o *orphanChecker) releaseLost(p facts.Place, l *keyLifetime, a *Acquisitio
 // excuseMinorityVotes drops the violations for votes that a lost release has left on so few
 // nodes that the others still form a quorum. Redlock specifies that they are left to expire.
 func (o *orphanChecker) excuseMinorityVotes() {
-	left := map[*Acquisition]int{}
+	left := map[*facts.Acquisition]int{}
 	for _, v := range o.votes {
 		left[v.of]++
 	}

@@ -35,7 +35,7 @@ const orphanGrace = 4
 //
 // A lost reply is no such excuse: the next request gets through.
 func orphans(f evidence) Result {
-	o := &orphanChecker{facts: f, grace: int64(f.History.Header.TTL) / orphanGrace, spans: map[string][]tenure{}, running: map[string][]Interval{}}
+	o := &orphanChecker{facts: f, grace: int64(f.History.Header.TTL) / orphanGrace, spans: map[string][]tenure{}, running: map[string][]facts.Interval{}}
 	for _, a := range f.Acquisitions {
 		o.spans[a.Client] = append(o.spans[a.Client], f.tenure(a))
 	}
@@ -53,13 +53,13 @@ func orphans(f evidence) Result {
 // tenure is the interval in which an acquisition is responsible for its key. cleanup is the start
 // of its last call, which must remove the key.
 type tenure struct {
-	Interval
-	a       *Acquisition
+	facts.Interval
+	a       *facts.Acquisition
 	cleanup int64
 }
 
-func (f evidence) tenure(a *Acquisition) tenure {
-	t := tenure{a: a, Interval: Interval{From: a.Invoked, To: a.Done}, cleanup: a.Invoked}
+func (f evidence) tenure(a *facts.Acquisition) tenure {
+	t := tenure{a: a, Interval: facts.Interval{From: a.Invoked, To: a.Done}, cleanup: a.Invoked}
 	if !a.Held() {
 		return t
 	}
@@ -78,14 +78,14 @@ func (f evidence) tenure(a *Acquisition) tenure {
 
 // leftRunning returns the intervals in which an adapter may still be executing a call that the
 // history shows as complete. Each lasts until its next answer, since it runs one call at a time.
-func (f evidence) leftRunning(client string) (times []Interval) {
+func (f evidence) leftRunning(client string) (times []facts.Interval) {
 	open := false
 	for _, e := range f.History.Events {
 		switch op := e.Op; {
 		case op == nil || op.Client != client || op.Type == history.Invoke:
 		case op.F != history.Acquire && op.F != history.Extend && op.F != history.Release:
 		case !open && op.Running:
-			times, open = append(times, Interval{From: e.T, To: facts.Never}), true
+			times, open = append(times, facts.Interval{From: e.T, To: facts.Never}), true
 		case open && !op.Running:
 			times[len(times)-1].To, open = e.T, false
 		}
@@ -111,7 +111,7 @@ type orphanChecker struct {
 	facts           evidence
 	grace           int64
 	spans           map[string][]tenure // by client, in the order of invokes
-	running         map[string][]Interval
+	running         map[string][]facts.Interval
 	judged, excused int
 	found           []Found
 	votes           []vote
@@ -121,7 +121,7 @@ type orphanChecker struct {
 type keyLifetime struct {
 	token, client string
 	touches       []*facts.Touch
-	Interval
+	facts.Interval
 	ended bool
 	// inherited: a promoted replica had the key from its primary, or the key
 	// came with its slot.
@@ -154,7 +154,7 @@ func (o *orphanChecker) place(p facts.Place) {
 			unbound = s.Owner
 		case s.Owner == unbound:
 		default:
-			l = &keyLifetime{token: s.Owner, client: s.Client, touches: []*facts.Touch{s}, Interval: Interval{From: s.T}}
+			l = &keyLifetime{token: s.Owner, client: s.Client, touches: []*facts.Touch{s}, Interval: facts.Interval{From: s.T}}
 			if l.client == "" || s.Before == s.Owner || o.handsOver(s) {
 				l.client = facts.OwnerOf(s.Owner)
 			}
@@ -210,7 +210,7 @@ func (o *orphanChecker) checkLifetime(p facts.Place, l *keyLifetime) {
 		if t.To >= last.To {
 			last = t
 		}
-		free := Interval{From: max(last.To, l.From), To: l.To}
+		free := facts.Interval{From: max(last.To, l.From), To: l.To}
 		if i+1 < len(own) {
 			free.To = min(free.To, own[i+1].From)
 		}
@@ -286,7 +286,7 @@ func (o *orphanChecker) late(p facts.Place, l *keyLifetime, t tenure) bool {
 func (o *orphanChecker) cleanupBlocked(p facts.Place, l *keyLifetime, t tenure) bool {
 	f := o.facts
 	soonest := facts.After(l.From, f.History.Header.TTL/facts.TTLTolerance) // the first clean-up
-	return f.Struck(t.cleanup, t.To+o.grace, func(x *Fault) bool {
+	return f.Struck(t.cleanup, t.To+o.grace, func(x *facts.Fault) bool {
 		return x.Hits(l.client, p.Node) &&
 			(x.Fault != "pause" || t.a.Outcome != history.Fail || x.Start > soonest || x.StopIndex < 0 || x.StopIndex > t.a.DoneIndex)
 	})
@@ -294,7 +294,7 @@ func (o *orphanChecker) cleanupBlocked(p facts.Place, l *keyLifetime, t tenure) 
 
 // checkUnowned checks an interval in which a key existed outside any tenure, and reports whether it
 // found a violation.
-func (o *orphanChecker) checkUnowned(p facts.Place, l *keyLifetime, t tenure, free Interval, toTheEnd bool) bool {
+func (o *orphanChecker) checkUnowned(p facts.Place, l *keyLifetime, t tenure, free facts.Interval, toTheEnd bool) bool {
 	f := o.facts
 	final := l.touches[len(l.touches)-1]
 	died := t.a.CrashIndex >= 0 && f.History.Events[t.a.CrashIndex].T <= free.From+o.grace
@@ -326,11 +326,11 @@ func (o *orphanChecker) checkUnowned(p facts.Place, l *keyLifetime, t tenure, fr
 			ops = append(ops, i)
 		}
 	}
-	late := overdue{client: l.client, Interval: Interval{From: t.cleanup, To: free.To}, by: free.To - free.From - o.grace}
+	late := overdue{client: l.client, Interval: facts.Interval{From: t.cleanup, To: free.To}, by: free.To - free.From - o.grace}
 	switch {
 	case renewed != nil:
 		final = renewed
-		late.Interval, late.by = Interval{From: free.From, To: renewed.T}, renewed.T-free.From-f.Slack()
+		late.Interval, late.by = facts.Interval{From: free.From, To: renewed.T}, renewed.T-free.From-f.Slack()
 	case f.Quorum() > 1: // it gave up on the node
 		late.To, late.by = free.From+o.grace, f.minNodeTimeout()
 	}
@@ -349,7 +349,7 @@ func (o *orphanChecker) checkUnowned(p facts.Place, l *keyLifetime, t tenure, fr
 
 // renewed returns a command of the client that lengthened a key that nobody held any longer, and
 // that no fault can have delayed.
-func (o *orphanChecker) renewed(p facts.Place, l *keyLifetime, free Interval) *facts.Touch {
+func (o *orphanChecker) renewed(p facts.Place, l *keyLifetime, free facts.Interval) *facts.Touch {
 	f := o.facts
 	_, later := facts.SplitAt(l.touches, free.From+o.grace)
 	for _, s := range later {

@@ -31,7 +31,7 @@ var ownershipGravity = []string{ForeignDelete, ForeignOverwrite, StaleRelease, F
 //
 // Expiries, data loss and promotions do not count, nor do commands that changed nothing.
 func ownership(f evidence) Result {
-	o := &ownershipChecker{facts: f, byToken: map[string][]*Acquisition{}, shared: map[string]bool{}}
+	o := &ownershipChecker{facts: f, byToken: map[string][]*facts.Acquisition{}, shared: map[string]bool{}}
 	for _, a := range f.Holds() {
 		if a.Alias != "" {
 			o.byToken[a.Alias] = append(o.byToken[a.Alias], a)
@@ -54,7 +54,7 @@ func ownership(f evidence) Result {
 // ownershipChecker holds the state of the ownership check.
 type ownershipChecker struct {
 	facts   evidence
-	byToken map[string][]*Acquisition
+	byToken map[string][]*facts.Acquisition
 	// shared holds the tokens already reported as shared.
 	shared map[string]bool
 	// writers are the clients that created a key with each token, and creators all of them.
@@ -80,7 +80,7 @@ func (o *ownershipChecker) mistookToken(s *facts.Touch) bool {
 	if len(writers) < 2 || o.creators[s.Client] && !slices.Contains(writers, s.Client) {
 		return false
 	}
-	return s.Scripted() || slices.ContainsFunc(o.facts.Acquisitions, func(a *Acquisition) bool {
+	return s.Scripted() || slices.ContainsFunc(o.facts.Acquisitions, func(a *facts.Acquisition) bool {
 		return a.Client == s.Client && a.Held() && a.InvokeIndex < s.Index && s.Index < a.DoneIndex
 	})
 }
@@ -143,7 +143,7 @@ func (o *ownershipChecker) foreign(s *facts.Touch) {
 // takesOver reports whether the script of an acquire replaces a token that nobody has written for a whole TTL,
 // in a key that outlasts its leases.
 func (o *ownershipChecker) takesOver(s *facts.Touch) bool {
-	return s.Scripted() && s.T-s.Written >= int64(o.facts.History.Header.TTL) && slices.ContainsFunc(o.facts.Acquisitions, func(a *Acquisition) bool {
+	return s.Scripted() && s.T-s.Written >= int64(o.facts.History.Header.TTL) && slices.ContainsFunc(o.facts.Acquisitions, func(a *facts.Acquisition) bool {
 		return a.Client == s.Client && a.InvokeIndex < s.Index && (a.Pending() || s.Index < a.DoneIndex)
 	})
 }
@@ -198,7 +198,7 @@ func (o *ownershipChecker) own(s *facts.Touch) {
 }
 
 // whyRemoved returns the clause that explains why a client removed the token of its hold a, or "".
-func (o *ownershipChecker) whyRemoved(a *Acquisition, s *facts.Touch) string {
+func (o *ownershipChecker) whyRemoved(a *facts.Acquisition, s *facts.Touch) string {
 	delayed := o.facts.HeldUp(s.Client, s.Node, a.Done)
 	switch {
 	case !delayed && o.facts.extending(a, s.Index):
@@ -210,7 +210,7 @@ func (o *ownershipChecker) whyRemoved(a *Acquisition, s *facts.Touch) string {
 }
 
 // extending reports whether an extend of a is in progress at an event.
-func (f evidence) extending(a *Acquisition, index int) bool {
+func (f evidence) extending(a *facts.Acquisition, index int) bool {
 	for i := index; i > a.DoneIndex; i-- {
 		if op := f.History.Events[i].Op; op != nil && op.F == history.Extend && f.ByAcq[op.Acq] == a {
 			return op.Type == history.Invoke
@@ -225,7 +225,7 @@ func (f evidence) extending(a *Acquisition, index int) bool {
 //	0    c1's thread 0 acquires, token c1#1
 //	10   the key ends; thread 1 acquires, and the lock object writes c1#1 again
 //	12   thread 0 releases, finds c1#1, and deletes thread 1's hold
-func (f evidence) otherThread(a *Acquisition, s *facts.Touch) *Acquisition {
+func (f evidence) otherThread(a *facts.Acquisition, s *facts.Touch) *facts.Acquisition {
 	if f.HeldUp(s.Client, s.Node, s.T) {
 		return nil
 	}
@@ -247,11 +247,11 @@ func (f evidence) otherThread(a *Acquisition, s *facts.Touch) *Acquisition {
 
 // holder returns the acquisition whose token a command found in the key, if it believed at that
 // time. Acquisitions are in invoke order, so only the last few before the command are searched.
-func (o *ownershipChecker) holder(s *facts.Touch) *Acquisition {
+func (o *ownershipChecker) holder(s *facts.Touch) *facts.Acquisition {
 	all, slack, t := o.byToken[s.Before], o.facts.Slack(), s.T
 	n := sort.Search(len(all), func(i int) bool { return all[i].Invoked > t })
 	for i := n - 1; i >= max(0, n-facts.MostThreads); i-- {
-		if o.facts.IsOf(s.Key, all[i].Lock) && slices.ContainsFunc(all[i].Belief, func(b Interval) bool { return b.From <= t && t < b.To-slack }) {
+		if o.facts.IsOf(s.Key, all[i].Lock) && slices.ContainsFunc(all[i].Belief, func(b facts.Interval) bool { return b.From <= t && t < b.To-slack }) {
 			return all[i]
 		}
 	}

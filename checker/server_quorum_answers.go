@@ -23,7 +23,7 @@ const noQuorum = "QUORUM_NOT_REACHED"
 // be removed, or the call return, within half a TTL. With a short TTL, any fault excuses the call:
 // a lock that waits for each node in turn may use up the TTL before the first vote. The check runs
 // only in the simulator, where all delay comes from faults.
-func (f evidence) noButQuorum(a *Acquisition) (Found, bool) {
+func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
 	ttl := int64(f.History.Header.TTL)
 	if f.Quorum() < 2 || !f.Complete() || a.Outcome != history.Fail || !slices.Contains([]string{noQuorum, codeRefused}, a.Code) {
 		return Found{}, false
@@ -55,7 +55,7 @@ func (f evidence) noButQuorum(a *Acquisition) (Found, bool) {
 	return Found{}, false
 }
 
-func (f evidence) hadQuorum(a *Acquisition, b *ballot) Found {
+func (f evidence) hadQuorum(a *facts.Acquisition, b *ballot) Found {
 	return Found{Kind: NoButQuorum, Ops: []int{a.InvokeIndex, b.whole.Index, a.DoneIndex}, Roles: Roles{RoleCall: a.InvokeIndex, RoleAnswer: a.DoneIndex},
 		suspects: f.Active(a.Invoked, a.Done), late: f.gaveUpOn(a.Client, a.Invoked, a.Done),
 		Summary: fmt.Sprintf("%s was told at %s that it did not get %s (%s), but at %s %d nodes carried its votes, which is a quorum, and nothing had kept their answers from it.",
@@ -85,7 +85,7 @@ func (b *ballot) vote(s *facts.Touch, quorum int) {
 
 // yesButKept finds a successful release after which a quorum of nodes kept the token for a quarter
 // of a TTL, with no fault on the client, those nodes or their links.
-func (f evidence) yesButKept(a *Acquisition) (Found, bool) {
+func (f evidence) yesButKept(a *facts.Acquisition) (Found, bool) {
 	grace := int64(f.History.Header.TTL) / orphanGrace
 	if !a.Held() || a.Alias == "" || a.ReleaseOutcome != history.OK || f.History.Header.SilentRelease || a.ReleaseDone+grace > f.End {
 		return Found{}, false

@@ -60,7 +60,7 @@ func renewal(f evidence) Result {
 
 // Renews reports whether a history shows a self-renewing lock.
 func Renews(h *history.History) bool {
-	f := evidence{Gather(h)}
+	f := evidence{facts.Gather(h)}
 	return f.unreadable(checks.Renewal) == "" && f.renewsItself()
 }
 
@@ -94,20 +94,20 @@ func (f evidence) renewsItself() bool {
 }
 
 // ranOut returns when a lease ended, if its holder had not released it by then.
-func (f evidence) ranOut(a *Acquisition) (end int64, ok bool) {
+func (f evidence) ranOut(a *facts.Acquisition) (end int64, ok bool) {
 	switch a.BeliefWhy {
-	case EndLost, EndUntil, EndAbandon:
+	case facts.EndLost, facts.EndUntil, facts.EndAbandon:
 		return min(a.BeliefEnd, a.LeaseEnd), true
-	case EndRelease:
+	case facts.EndRelease:
 		return a.LeaseEnd, a.ReleaseInvoked > a.LeaseEnd
-	case EndHistory:
+	case facts.EndHistory:
 		return a.LeaseEnd, f.End > a.LeaseEnd
 	}
 	return 0, false
 }
 
 // neglected finds a lease that was not renewed in its second half, although nothing prevented it.
-func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
+func (f evidence) neglected(a *facts.Acquisition, end int64) (Found, bool) {
 	half := int64(f.History.Header.TTL) / 2
 	from := end - half - half/10
 	if from <= a.Done || end < a.LeaseEnd-half/5 {
@@ -143,7 +143,7 @@ func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 	}
 	return Found{Kind: Stopped, Ops: []int{a.DoneIndex, last}, Roles: Roles{RoleHolder: a.DoneIndex},
 		suspects: f.Active(a.Done, end),
-		late:     []overdue{{client: a.Client, Interval: Interval{From: from, To: end}, by: half / 3}}, // from two thirds of a lease to its end
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: from, To: end}, by: half / 3}}, // from two thirds of a lease to its end
 		Summary: fmt.Sprintf("%s's lease on %s, last confirmed at %s, ran out at %s while %s held it: nothing had kept %s from renewing it since %s, and it sent no renewal.",
 			a.Client, f.TheLock(a.Lock), f.At(f.History.Events[last].T), f.At(end), a.Client, a.Client, f.At(from))}, true
 }
@@ -154,7 +154,7 @@ func (f evidence) neglected(a *Acquisition, end int64) (Found, bool) {
 //	 5     its renewal is answered with an error
 //	10     the lease is over
 //	14     c1 still holds, and has sent nothing
-func (f evidence) neverRetried(a *Acquisition, end int64) (Found, bool) {
+func (f evidence) neverRetried(a *facts.Acquisition, end int64) (Found, bool) {
 	ttl := int64(f.History.Header.TTL)
 	var last *facts.Touch
 	for _, s := range f.Keys.Of(a.Client, a.DoneIndex, len(f.History.Events)) {
@@ -175,14 +175,14 @@ func (f evidence) neverRetried(a *Acquisition, end int64) (Found, bool) {
 	}
 	return Found{Kind: Stopped, Ops: []int{a.DoneIndex, last.Index}, Roles: Roles{RoleHolder: a.DoneIndex},
 		suspects: f.Active(a.Done, end),
-		late:     []overdue{{client: a.Client, Interval: Interval{From: from, To: to}, by: ttl / 10}},
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: from, To: to}, by: ttl / 10}},
 		Summary: fmt.Sprintf("%s's renewal of %s at %s was answered with an error, and it never tried again: its lease ran out at %s while it worked.",
 			a.Client, f.TheLock(a.Lock), f.At(last.T), f.At(end))}, true
 }
 
 // neverRenewed describes a lock that promises renewal but sent none. It names the command that
 // took the lease, whose sender should have started the renewer.
-func (f evidence) neverRenewed(a *Acquisition, from, end int64) Found {
+func (f evidence) neverRenewed(a *facts.Acquisition, from, end int64) Found {
 	ops := []int{a.DoneIndex}
 	for _, s := range f.Keys.During(a) {
 		if s.Wrote() && s.Owner == a.Alias {
@@ -191,7 +191,7 @@ func (f evidence) neverRenewed(a *Acquisition, from, end int64) Found {
 	}
 	return Found{Kind: Stopped, Ops: ops, Roles: Roles{RoleHolder: a.DoneIndex},
 		suspects: f.Active(a.Done, end),
-		late:     []overdue{{client: a.Client, Interval: Interval{From: from, To: end}, by: int64(f.History.Header.TTL) / 6}},
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: from, To: end}, by: int64(f.History.Header.TTL) / 6}},
 		Summary: fmt.Sprintf("the lock promises to renew itself, and %s's lease on %s ran out at %s while %s worked: no renewal was sent, and nothing had kept %s from it since %s.",
 			a.Client, f.TheLock(a.Lock), f.At(end), a.Client, a.Client, f.At(from))}
 }
@@ -206,6 +206,6 @@ func (f evidence) neverRenewed(a *Acquisition, from, end int64) Found {
 //
 // A read that failed or found no token may be a rejected attempt. So may a WATCH, since an aborted
 // transaction leaves no trace.
-func onlyReadToken(s *facts.Touch, a *Acquisition) bool {
+func onlyReadToken(s *facts.Touch, a *facts.Acquisition) bool {
 	return slices.Contains(facts.Reading, s.Cmd) && s.Cmd != "WATCH" && s.Owner == a.Alias && !facts.IsError(s.Reply)
 }

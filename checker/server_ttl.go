@@ -31,10 +31,10 @@ var ttlGravity = []string{NoTTL, Gone, TooLong, TooShort, Shrinks}
 //	        ... nobody is ever granted the lock again
 //	never   PEXPIRE
 //
-// A short TTL is excused if a fault delayed the command; see [Facts.Waited].
+// A short TTL is excused if a fault delayed the command; see [facts.Facts.Waited].
 func timeToLive(f evidence) Result {
 	t := &ttlChecker{facts: f, first: map[string]int64{}}
-	granted := map[string]*Acquisition{}
+	granted := map[string]*facts.Acquisition{}
 	for _, a := range f.Holds() {
 		if a.Alias != "" && granted[a.Alias] == nil {
 			granted[a.Alias] = a
@@ -64,7 +64,7 @@ type ttlChecker struct {
 	found []Found
 }
 
-func (t *ttlChecker) judge(s *facts.Touch, granted *Acquisition) {
+func (t *ttlChecker) judge(s *facts.Touch, granted *facts.Acquisition) {
 	f := t.facts
 	asked := f.History.Header.TTL.Milliseconds()
 	off := max(asked/facts.TTLTolerance, f.Keys.Noise)
@@ -75,7 +75,7 @@ func (t *ttlChecker) judge(s *facts.Touch, granted *Acquisition) {
 	switch {
 	case s.PTTL == -1:
 		if bare := t.timeWithoutTTL(s); bare >= instant { // a node may stall inside a transaction
-			t.add(NoTTL, s, "no TTL: if it dies now, nobody can take the lock again", overdue{Interval: Interval{From: s.T, To: facts.After(s.T, time.Duration(bare))}, by: bare - instant, clock: true})
+			t.add(NoTTL, s, "no TTL: if it dies now, nobody can take the lock again", overdue{Interval: facts.Interval{From: s.T, To: facts.After(s.T, time.Duration(bare))}, by: bare - instant, clock: true})
 		}
 	case s.PTTL > longest(asked, first)+f.Keys.Noise:
 		t.add(TooLong, s, fmt.Sprintf("a TTL of %v, although %v was asked for", facts.Millis(s.PTTL), facts.Millis(asked)))
@@ -89,7 +89,7 @@ func (t *ttlChecker) judge(s *facts.Touch, granted *Acquisition) {
 }
 
 // lengthenedBeforeGrant reports whether a later command of the same acquire set a longer expiry.
-func (t *ttlChecker) lengthenedBeforeGrant(s *facts.Touch, granted *Acquisition) bool {
+func (t *ttlChecker) lengthenedBeforeGrant(s *facts.Touch, granted *facts.Acquisition) bool {
 	return slices.ContainsFunc(t.facts.Keys.Of(s.Client, s.Index+1, granted.DoneIndex), func(later *facts.Touch) bool {
 		return later.Place == s.Place && later.Owner == s.Owner && later.Moved > 0
 	})
@@ -110,7 +110,7 @@ func longest(asked, first int64) int64 {
 //
 // If all holders write the same token, the trace names only the first. So no acquisition with this
 // token, or with an unknown one, may still believe.
-func (t *ttlChecker) expiresOnRelease(s *facts.Touch, granted *Acquisition) bool {
+func (t *ttlChecker) expiresOnRelease(s *facts.Touch, granted *facts.Acquisition) bool {
 	gave := false
 	for _, a := range t.facts.Acquisitions {
 		switch {
@@ -144,7 +144,7 @@ func (t *ttlChecker) add(kind string, s *facts.Touch, what string, late ...overd
 }
 
 // absent checks a grant whose writes left the lock's key absent on every node: a TTL of 0 deletes.
-func (t *ttlChecker) absent(a *Acquisition) {
+func (t *ttlChecker) absent(a *facts.Acquisition) {
 	f := t.facts
 	var last *facts.Touch
 	if f.Keys.Cryptic(a) || len(f.History.Header.Untraced) > 0 {

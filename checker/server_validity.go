@@ -74,7 +74,7 @@ func validity(f evidence) Result {
 }
 
 // expiredAtGrant finds a grant whose lease had ended when the acquire returned.
-func (f evidence) expiredAtGrant(a *Acquisition) (Found, bool) {
+func (f evidence) expiredAtGrant(a *facts.Acquisition) (Found, bool) {
 	end, ok := f.serverEnd(a, a.DoneIndex)
 	if !ok {
 		return Found{}, false
@@ -89,7 +89,7 @@ func (f evidence) expiredAtGrant(a *Acquisition) (Found, bool) {
 	}
 	return Found{Kind: OverAtGrant, Ops: []int{a.InvokeIndex, a.DoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleCall: a.InvokeIndex, RoleAnswer: a.DoneIndex},
 		suspects: f.Active(a.Invoked, a.Done),
-		late:     []overdue{{client: a.Client, Interval: Interval{From: a.Invoked, To: a.Done}, by: a.Done - f.Paused(a.Client, a.Invoked, a.Done) - late}},
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: a.Invoked, To: a.Done}, by: a.Done - f.Paused(a.Client, a.Invoked, a.Done) - late}},
 		Summary: fmt.Sprintf("%s was told at %s that it holds %s (asked at %s), when %s at %s, %s earlier: the grant was over before it began.",
 			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.At(a.Invoked), what, f.At(end), f.Long(a.Done-end))}, true
 }
@@ -107,7 +107,7 @@ func (f evidence) renewedToTheSame(s *facts.Touch) bool {
 
 // serverEnd returns the time until which a quorum of nodes keeps an acquisition's token, as set by
 // its client's commands before an event.
-func (f evidence) serverEnd(a *Acquisition, before int) (int64, bool) {
+func (f evidence) serverEnd(a *facts.Acquisition, before int) (int64, bool) {
 	ends := map[string]int64{}
 	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, f.Soon(max(before, a.DoneIndex))) {
 		if s.Key != a.Key || !s.Wrote() && !f.renewedToTheSame(s) || !facts.Carries(s.Owner, a.Alias) {

@@ -36,7 +36,7 @@ const slowDivisor = 4
 // stalls could explain it.
 type overdue struct {
 	client string
-	Interval
+	facts.Interval
 	by int64
 	// mostlyLocal means that the client depended on others only during its calls, so short
 	// waits add up only there.
@@ -56,7 +56,7 @@ func (f evidence) countStalls(r Result) Result {
 		return r
 	}
 	if unproven {
-		if lost := f.lostIn(stalls, overdue{Interval: Interval{To: f.End}}); lost > f.End/busyDivisor {
+		if lost := f.lostIn(stalls, overdue{Interval: facts.Interval{To: f.End}}); lost > f.End/busyDivisor {
 			r.Reason += fmt.Sprintf("; machine load delayed it for %s of its %s", f.At(lost), f.At(f.End))
 		}
 		return r
@@ -94,7 +94,7 @@ func (f evidence) countStalls(r Result) Result {
 // stalled is a stall with its times.
 type stalled struct {
 	*history.Stall
-	Interval
+	facts.Interval
 }
 
 // frozen reports whether the participant did not run at all, as opposed to waiting repeatedly.
@@ -104,7 +104,7 @@ func (f evidence) stalls() []stalled {
 	var out []stalled
 	for i := range f.History.Events {
 		if e := &f.History.Events[i]; e.Stall != nil {
-			out = append(out, stalled{Stall: e.Stall, Interval: Interval{From: e.T, To: facts.After(e.T, e.Stall.For)}})
+			out = append(out, stalled{Stall: e.Stall, Interval: facts.Interval{From: e.T, To: facts.After(e.T, e.Stall.For)}})
 		}
 	}
 	return out
@@ -124,13 +124,13 @@ func (f evidence) stallMatters(on string, l overdue, alone bool) bool {
 // lostIn returns how much time stalls can have cost within l's interval, excluding pauses of its
 // client: a paused client loses nothing.
 func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
-	var pauses []Interval
+	var pauses []facts.Interval
 	for _, x := range f.Faults {
 		if x.Fault == "pause" && slices.Contains(x.On, l.client) {
-			pauses = append(pauses, Interval{From: x.Start, To: x.Stop})
+			pauses = append(pauses, facts.Interval{From: x.Start, To: x.Stop})
 		}
 	}
-	calls := []Interval{l.Interval}
+	calls := []facts.Interval{l.Interval}
 	if l.mostlyLocal {
 		calls = f.callsOf(l.client)
 	}
@@ -140,7 +140,7 @@ func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
 			lost += f.lostWithin(stalls, in, l, true)
 		}
 		for _, call := range calls {
-			lost += f.lostWithin(stalls, Interval{From: max(call.From, awake.From), To: min(call.To, awake.To)}, l, false)
+			lost += f.lostWithin(stalls, facts.Interval{From: max(call.From, awake.From), To: min(call.To, awake.To)}, l, false)
 		}
 	}
 	return lost
@@ -149,12 +149,12 @@ func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
 // lostWithin sums the stalls in an interval. A request passes through the client, the proxies and
 // a node in sequence, and the slowest node counts. Simultaneous freezes count once. If alone is
 // set, the client depends on nobody else and wakes late only once.
-func (f evidence) lostWithin(stalls []stalled, in Interval, l overdue, alone bool) int64 {
-	var still []Interval
+func (f evidence) lostWithin(stalls []stalled, in facts.Interval, l overdue, alone bool) int64 {
+	var still []facts.Interval
 	waits, slowest := int64(0), int64(0)
 	nodes := map[string]int64{}
 	for _, s := range stalls {
-		both := Interval{From: max(s.From, in.From), To: min(s.To, in.To)}
+		both := facts.Interval{From: max(s.From, in.From), To: min(s.To, in.To)}
 		if both.From >= both.To || !f.stallMatters(s.On, l, alone) {
 			continue
 		}
@@ -171,14 +171,14 @@ func (f evidence) lostWithin(stalls []stalled, in Interval, l overdue, alone boo
 			slowest = max(slowest, nodes[s.On])
 		}
 	}
-	slices.SortFunc(still, func(x, y Interval) int { return cmp.Compare(x.From, y.From) })
+	slices.SortFunc(still, func(x, y facts.Interval) int { return cmp.Compare(x.From, y.From) })
 	stood, _ := facts.Covered(still, in)
 	return max(0, min(stood+waits+slowest, in.To-in.From))
 }
 
 // callsOf returns the sorted, disjoint intervals in which a client had a call pending.
-func (f evidence) callsOf(client string) []Interval {
-	var calls []Interval
+func (f evidence) callsOf(client string) []facts.Interval {
+	var calls []facts.Interval
 	open := map[int]int64{}
 	for i := range f.History.Events {
 		e := &f.History.Events[i]
@@ -187,12 +187,12 @@ func (f evidence) callsOf(client string) []Interval {
 		case op.Type == history.Invoke:
 			open[op.Process] = e.T
 		default:
-			calls = append(calls, Interval{From: open[op.Process], To: e.T})
+			calls = append(calls, facts.Interval{From: open[op.Process], To: e.T})
 			delete(open, op.Process)
 		}
 	}
 	for _, from := range open {
-		calls = append(calls, Interval{From: from, To: f.End})
+		calls = append(calls, facts.Interval{From: from, To: f.End})
 	}
 	return facts.Joined(calls)
 }
@@ -225,14 +225,14 @@ func (f evidence) describeStall(stalls []stalled, l overdue) string {
 
 // overstays returns the margins of the holders whose lease had ended by at, and who might have
 // left in time without stalls.
-func (f evidence) overstays(at int64, holders ...*Acquisition) []overdue {
+func (f evidence) overstays(at int64, holders ...*facts.Acquisition) []overdue {
 	var out []overdue
 	for _, a := range holders {
 		if a == nil {
 			continue
 		}
 		if ended, by := a.Outstayed(at); ended <= at {
-			out = append(out, overdue{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: a.BeliefEnd}, by: by, mostlyLocal: true})
+			out = append(out, overdue{client: a.Client, Interval: facts.Interval{From: min(a.LeaseStart, a.Done), To: a.BeliefEnd}, by: by, mostlyLocal: true})
 		}
 	}
 	return out
@@ -244,17 +244,17 @@ func (f evidence) overstays(at int64, holders ...*Acquisition) []overdue {
 //	10.8  c1 looks at its lease, which lasts until 10.9, and writes
 //	11    c2 is granted the lock, and writes
 //	13    c1's write arrives
-func (f evidence) arrivedLate(a *Acquisition, at int64) []overdue {
+func (f evidence) arrivedLate(a *facts.Acquisition, at int64) []overdue {
 	if a == nil {
 		return nil
 	}
 	ended, _ := a.Outstayed(at)
-	return []overdue{{client: a.Client, Interval: Interval{From: min(a.LeaseStart, a.Done), To: at}, by: at - ended, mostlyLocal: true}}
+	return []overdue{{client: a.Client, Interval: facts.Interval{From: min(a.LeaseStart, a.Done), To: at}, by: at - ended, mostlyLocal: true}}
 }
 
 // wroteBetween returns the margins of a write that arrived between two accesses of another holder:
 // either it was late, or the later holder was admitted early.
-func (f evidence) wroteBetween(writer *Acquisition, at int64, other *Acquisition) []overdue {
+func (f evidence) wroteBetween(writer *facts.Acquisition, at int64, other *facts.Acquisition) []overdue {
 	late := f.arrivedLate(writer, at)
 	if writer == nil || other == nil {
 		return late
@@ -268,9 +268,9 @@ func (f evidence) wroteBetween(writer *Acquisition, at int64, other *Acquisition
 // earlyExpiry returns the margins of a lease that a node ended early by the given time. A node that
 // stalls after reading its clock counts the lease from that reading, while the trace has the end of
 // the command. Alternatively, the command had an absolute expiry and was delayed.
-func (f evidence) earlyExpiry(a *Acquisition, by int64) []overdue {
+func (f evidence) earlyExpiry(a *facts.Acquisition, by int64) []overdue {
 	set := a.LeaseEnd - int64(f.History.Header.TTL)
-	out := []overdue{{Interval: Interval{From: set - by - f.Slack(), To: set + by + f.Slack()}, by: by, clock: true}}
+	out := []overdue{{Interval: facts.Interval{From: set - by - f.Slack(), To: set + by + f.Slack()}, by: by, clock: true}}
 	var last *facts.Touch
 	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, f.WatchEnd(a)) {
 		if s.T <= a.LeaseEnd-by && s.Wrote() && a.Alias != "" && facts.Carries(s.Owner, a.Alias) {
@@ -285,7 +285,7 @@ func (f evidence) earlyExpiry(a *Acquisition, by int64) []overdue {
 
 // doubleGrant returns the margins of two overlapping guaranteed leases, the first of which a node
 // may have ended early.
-func (f evidence) doubleGrant(first, second *Acquisition) []overdue {
+func (f evidence) doubleGrant(first, second *facts.Acquisition) []overdue {
 	if _, good, twice := overlappingGuarantees(first, second); twice {
 		return f.earlyExpiry(first, first.LeaseEnd-good.From)
 	}
@@ -301,7 +301,7 @@ func (f evidence) ttlShortfall(s *facts.Touch) int64 {
 // delay in flight.
 func (f evidence) sentLate(s *facts.Touch) overdue {
 	missing := f.ttlShortfall(s)
-	return overdue{client: s.Client, Interval: Interval{From: s.T - missing, To: s.T}, by: missing - int64(f.History.Header.TTL)/facts.TTLTolerance}
+	return overdue{client: s.Client, Interval: facts.Interval{From: s.T - missing, To: s.T}, by: missing - int64(f.History.Header.TTL)/facts.TTLTolerance}
 }
 
 // minNodeTimeout returns the least delay that may make a lock give up on a node. A quorum lock
@@ -317,12 +317,12 @@ func (f evidence) minNodeTimeout() int64 {
 
 // gaveUpOn returns the margin of a call in which a lock may have given up on a slow node.
 func (f evidence) gaveUpOn(client string, from, to int64) []overdue {
-	return []overdue{{client: client, Interval: Interval{From: from, To: to}, by: f.minNodeTimeout()}}
+	return []overdue{{client: client, Interval: facts.Interval{From: from, To: to}, by: f.minNodeTimeout()}}
 }
 
 // leftKeys returns the margins of the failed acquires that may have left the key that caused a
 // refusal. A client that gives up on a slow node and retries meets the key of its first request.
-func (f evidence) leftKeys(refused *Acquisition) []overdue {
+func (f evidence) leftKeys(refused *facts.Acquisition) []overdue {
 	var out []overdue
 	for _, a := range f.Acquisitions {
 		if a.Lock == refused.Lock && a.Outcome == history.Fail && a.Invoked < refused.Done && facts.After(a.Done, f.History.Header.TTL) > refused.Invoked {
@@ -334,16 +334,16 @@ func (f evidence) leftKeys(refused *Acquisition) []overdue {
 
 // askedLater returns the margin of a waiter whose untraced request may have arrived after those of
 // all the acquires that overtook it.
-func (f evidence) askedLater(a *Acquisition, passed []*Acquisition) overdue {
-	last := slices.MaxFunc(passed, func(x, y *Acquisition) int { return cmp.Compare(x.Invoked, y.Invoked) })
-	asked := Interval{From: a.Invoked, To: last.Invoked}
+func (f evidence) askedLater(a *facts.Acquisition, passed []*facts.Acquisition) overdue {
+	last := slices.MaxFunc(passed, func(x, y *facts.Acquisition) int { return cmp.Compare(x.Invoked, y.Invoked) })
+	asked := facts.Interval{From: a.Invoked, To: last.Invoked}
 	return overdue{client: a.Client, Interval: asked, by: asked.To - asked.From - int64(f.History.Header.TTL)/facts.TTLTolerance}
 }
 
 // refusedFor returns the margin of a run of refusals that exceeded a bound. A quorum lock gives up
 // on slow nodes, so it is refused for as long as the machine is busy.
 func (f evidence) refusedFor(first, last span, bound int64) []overdue {
-	row := Interval{From: first.From, To: last.To}
+	row := facts.Interval{From: first.From, To: last.To}
 	by := row.To - row.From - bound
 	if f.Quorum() > 1 {
 		by = min(by, (row.To-row.From)/slowDivisor)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/checker/sweep"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
@@ -18,33 +18,33 @@ const nearby = 4
 // viewStored writes a porcupine visualization of a stored run. It shows the first linearizability
 // violation in context, or the first calls if there is none.
 func viewStored(path string, h *history.History, r reports.Run) error {
-	facts := checker.Gather(h)
+	gathered := facts.Gather(h)
 	var blamed []int
 	for _, c := range r.Checks {
 		if c.Name == "linearizability" && len(c.Violations) > 0 {
 			blamed = c.Violations[0].Ops
 		}
 	}
-	from, to := 0, min(len(facts.Acquisitions), firstShown/2)
+	from, to := 0, min(len(gathered.Acquisitions), firstShown/2)
 	if len(blamed) > 0 {
-		first, last := len(facts.Acquisitions), -1
-		for i, a := range facts.Acquisitions {
+		first, last := len(gathered.Acquisitions), -1
+		for i, a := range gathered.Acquisitions {
 			if slices.Contains(blamed, a.InvokeIndex) || slices.Contains(blamed, a.DoneIndex) {
 				first, last = min(first, i), max(last, i)
 			}
 		}
-		from, to = max(0, first-nearby), min(len(facts.Acquisitions), last+nearby+1)
+		from, to = max(0, first-nearby), min(len(gathered.Acquisitions), last+nearby+1)
 	}
 	var shown []sweep.Shown
 	clients := map[string]int{}
-	for i, a := range facts.Acquisitions[min(from, to):to] {
+	for i, a := range gathered.Acquisitions[min(from, to):to] {
 		if _, ok := clients[a.Client]; !ok {
 			clients[a.Client] = len(clients)
 		}
 		shown = append(shown, callsOf(a, i, clients[a.Client])...)
 	}
 	var notes []porcupine.Annotation
-	for _, f := range facts.Faults {
+	for _, f := range gathered.Faults {
 		notes = append(notes, porcupine.Annotation{Tag: "faults", Description: f.String(), Start: f.Start, End: f.Stop})
 	}
 	// A release may succeed after the lease has expired, without freeing anything.
@@ -52,7 +52,7 @@ func viewStored(path string, h *history.History, r reports.Run) error {
 }
 
 // callsOf converts an acquisition to its acquire call and, if there is one, its release call.
-func callsOf(a *checker.Acquisition, hold, client int) []sweep.Shown {
+func callsOf(a *facts.Acquisition, hold, client int) []sweep.Shown {
 	answer := map[history.Type]sweep.Outcome{history.OK: sweep.OK, history.Fail: sweep.Busy}
 	outcome := func(t history.Type) sweep.Outcome {
 		if o, ok := answer[t]; ok {

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/campaign/explore"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -27,11 +26,11 @@ func TestExploreRepeats(t *testing.T) {
 	t.Chdir(t.TempDir())
 	r := invoke(t, "explore", "basic", "--format", "json", "--params=false", "--ttl", "4s", "--seed", "3")
 	r.want(t, reports.ExitViolation, "found  ")
-	var f campaign.Findings
+	var f explore.Findings
 	if err := json.Unmarshal([]byte(r.out), &f); err != nil {
 		t.Fatal(err)
 	}
-	if f.Schema != campaign.ExploreSchema || f.Played != f.Plans || len(f.Groups) < 5 {
+	if f.Schema != explore.Schema || f.Played != f.Plans || len(f.Groups) < 5 {
 		t.Errorf("schema %q, %d of %d played, %d groups", f.Schema, f.Played, f.Plans, len(f.Groups))
 	}
 	for _, g := range f.Groups {
@@ -65,11 +64,11 @@ func TestExploreUsage(t *testing.T) {
 }
 
 // some findings, for the formats.
-func someFindings() *campaign.Findings {
-	return &campaign.Findings{
+func someFindings() *explore.Findings {
+	return &explore.Findings{
 		Lock: "basic", Topology: "single", Nodes: 1, Clients: 2, Depth: 1, Seed: 1, Points: 132, Plans: 800, Played: 751,
 		Seconds: 2, Unstruck: 3, Refused: 6, Failures: []string{"odd\nthing"},
-		Groups: []campaign.Group{
+		Groups: []explore.Group{
 			{Severity: checks.Limit, Check: "exclusion", Kind: "overrun", Cause: "client pause at worked", Faults: 1, Plans: 3,
 				Plan: "client pause of 1.2 TTL at worked 1 of c1", Summary: "c2 was granted | the lock", Remark: "no lease survives it",
 				Also: map[string]int{"updates lost-update": 2}, Repeat: "holdfast run x.yaml --lock basic --seed 1"},

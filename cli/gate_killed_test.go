@@ -17,10 +17,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
-	"github.com/holdfast-io/holdfast/suite"
 )
 
 // spinning is a suite in which one run never comes to an end: its lock spins in
@@ -42,9 +42,9 @@ func gateFiles() []string {
 func gateFolder(t *testing.T, text string) string {
 	t.Helper()
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, suite.FileName), text)
+	put(t, filepath.Join(dir, gate.FileName), text)
 	put(t, filepath.Join(dir, "breaking.yaml"), breaking)
-	if err := (&suite.Baseline{}).Write(filepath.Join(dir, "known.json")); err != nil {
+	if err := (&store.Baseline{}).Write(filepath.Join(dir, "known.json")); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -54,7 +54,7 @@ func gateFolder(t *testing.T, text string) string {
 func wholeOrAbsent(t *testing.T, dir string) {
 	t.Helper()
 	readers := map[string]func(path string) error{
-		"known.json": func(path string) error { _, err := suite.ReadBaseline(path); return err },
+		"known.json": func(path string) error { _, err := store.ReadBaseline(path); return err },
 		"gate.json": func(path string) error {
 			f, err := os.Open(path)
 			if err != nil {
@@ -171,7 +171,7 @@ func TestGateKilled(t *testing.T) {
 	t.Parallel()
 	dir := gateFolder(t, spinning)
 	known := read(t, filepath.Join(dir, "known.json"))
-	put(t, filepath.Join(dir, suite.FileName), withoutSpin)
+	put(t, filepath.Join(dir, gate.FileName), withoutSpin)
 	before := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
 	if code := before.exit().ExitCode(); code != reports.ExitViolation {
 		t.Fatalf("the gate before exits with %d\n%s%s", code, before.said("stdout"), before.said("stderr"))
@@ -179,7 +179,7 @@ func TestGateKilled(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, "runs")); err != nil {
 		t.Fatal(err)
 	}
-	put(t, filepath.Join(dir, suite.FileName), spinning)
+	put(t, filepath.Join(dir, gate.FileName), spinning)
 	v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
 	v.begun()
 	v.signal(syscall.SIGKILL)
@@ -242,7 +242,7 @@ func TestGateOnServersKilled(t *testing.T) {
 	v.exit()
 	v.leftNothing(nil, false)
 	wholeOrAbsent(t, dir)
-	put(t, filepath.Join(dir, suite.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
+	put(t, filepath.Join(dir, gate.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
 	v.again(reports.ExitExpected)
 	v.leftNothing(pids, true)
 }

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -36,7 +36,7 @@ func TestProgress(t *testing.T) {
 		t.Errorf("before the first: %q, want %q", got, want)
 	}
 	// The second is done first; what is shown is still the one that is not.
-	two.step(reports.Run{Scenario: "calm", Lock: "redlock", Seed: 1, Repeat: campaign.Repeat(jobs[1])})
+	two.step(reports.Run{Scenario: "calm", Lock: "redlock", Seed: 1, Repeat: runs.Repeat(jobs[1])})
 	if got, want := two.line(4*time.Second, barWidth), "[############............] 1 of 2 runs, 1 not as expected, 15.0 a minute, 4s left, calm / basic on process"; got != want {
 		t.Errorf("half way: %q, want %q", got, want)
 	}
@@ -166,7 +166,7 @@ func TestBarOnATerminal(t *testing.T) {
 		file, _, said := terminal(t, c.columns)
 		synctest.Test(t, func(*testing.T) {
 			p := newProgress(file, jobs, c.quiet)
-			p.step(reports.Run{Repeat: campaign.Repeat(jobs[0])})
+			p.step(reports.Run{Repeat: runs.Repeat(jobs[0])})
 			time.Sleep(c.lasts)
 			p.end()
 		})

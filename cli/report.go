@@ -15,7 +15,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/reports"
@@ -65,7 +65,7 @@ func draw(io streams, r reports.Run, h *history.History, dir string) error {
 	if h == nil || len(h.Events) == 0 {
 		return fmt.Errorf("the run recorded no events, so there is nothing to plot")
 	}
-	return drawAll(io.out, plots.Of(checker.Gather(reports.Tame(h)), r.Checks), dir)
+	return drawAll(io.out, plots.Of(facts.Gather(reports.Tame(h)), r.Checks), dir)
 }
 
 // drawAll writes plots to a directory as PNG and SVG, and prints their paths to list.

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
 	"github.com/holdfast-io/holdfast/risk"
+	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
@@ -95,7 +96,7 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 	fl.DurationVar(&f.measure, "measure", 0, "only record this machine's stalls for this long, as CSV on stdout")
 	deploymentFlags(cmd, &f.topology, &f.server)
 	fl.Uint64Var(&f.seed, "seed", 1, "random seed")
-	fl.IntVar(&f.holds, "holds", risk.DefaultHolds, "holds to simulate per cause; more give narrower intervals")
+	fl.IntVar(&f.holds, "holds", model.DefaultHolds, "holds to simulate per cause; more give narrower intervals")
 	fl.StringVar(&f.plotDir, "png", "", "directory for a plot of risk against TTL")
 	fl.StringVar(&f.format, "format", "text", "output format: text, json or markdown")
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
@@ -105,22 +106,22 @@ Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estim
 }
 
 // question builds the input of the estimate from the settings file, the flags and the logs.
-func (f *riskFlags) question(cmd *cobra.Command, d *dependencies, args []string) (risk.Question, error) {
+func (f *riskFlags) question(cmd *cobra.Command, d *dependencies, args []string) (model.Question, error) {
 	if err := notEmpty(cmd, "lock", "pauses", "work", "format", "png"); err != nil {
-		return risk.Question{}, err
+		return model.Question{}, err
 	}
 	if err := notZero(cmd, "ttl", "every", "hold", "observed"); err != nil {
-		return risk.Question{}, err
+		return model.Question{}, err
 	}
 	if !slices.Contains(formatNames(), f.format) {
-		return risk.Question{}, unknownWord("format", f.format, formatNames(), "holdfast risk --help")
+		return model.Question{}, unknownWord("format", f.format, formatNames(), "holdfast risk --help")
 	}
 	if f.holds < leastHolds || f.holds > mostHolds {
-		return risk.Question{}, usage("holdfast risk --help", "--holds %d: must be from %d to %d", f.holds, leastHolds, mostHolds)
+		return model.Question{}, usage("holdfast risk --help", "--holds %d: must be from %d to %d", f.holds, leastHolds, mostHolds)
 	}
 	if len(args) > 0 {
 		if err := f.loadSettings(cmd, args[0]); err != nil {
-			return risk.Question{}, err
+			return model.Question{}, err
 		}
 	}
 	s, example := &f.setting, "redlock"
@@ -133,11 +134,11 @@ func (f *riskFlags) question(cmd *cobra.Command, d *dependencies, args []string)
 	try := "holdfast risk --lock " + example + " --ttl 10s --every 1m --hold 2s --pauses gc.log"
 	if cmd.Flags().Changed("hold") {
 		if cmd.Flags().Changed("work") {
-			return risk.Question{}, usage("holdfast risk --help", "--work provides the hold times; use --hold or --work, not both")
+			return model.Question{}, usage("holdfast risk --help", "--work provides the hold times; use --hold or --work, not both")
 		}
 		s.Work = ""
 	}
-	for flag, rate := range map[string]*risk.Rate{"restarts": &s.Restarts, "failovers": &s.Failovers, "clock-steps": &s.Clocks, "partitions": &s.Partitions} {
+	for flag, rate := range map[string]*model.Rate{"restarts": &s.Restarts, "failovers": &s.Failovers, "clock-steps": &s.Clocks, "partitions": &s.Partitions} {
 		if cmd.Flags().Changed(flag) {
 			rate.Source = ""
 		}
@@ -147,25 +148,25 @@ func (f *riskFlags) question(cmd *cobra.Command, d *dependencies, args []string)
 		flag    string
 	}{{s.Lock == "", "lock"}, {s.TTL == 0, "ttl"}, {s.Use.Every == 0 && s.Work == "", "every"}, {s.Use.Hold == 0 && s.Work == "", "hold"}, {len(s.Logs) == 0, "pauses"}} {
 		if x.missing {
-			return risk.Question{}, usage(try, "--%s is missing: %s", x.flag, cmd.Flags().Lookup(x.flag).Usage)
+			return model.Question{}, usage(try, "--%s is missing: %s", x.flag, cmd.Flags().Lookup(x.flag).Usage)
 		}
 	}
 	s.Lock = d.One(s.Lock)
 	if _, ok := d.Find(s.Lock); !ok {
-		return risk.Question{}, d.unknownLock(s.Lock, d.Names, "holdfast list locks")
+		return model.Question{}, d.unknownLock(s.Lock, d.Names, "holdfast list locks")
 	}
 	q, err := s.Load()
 	if err != nil {
 		return q, err
 	}
 	if err := q.Check(); err != nil {
-		return risk.Question{}, usage("holdfast risk --help", "%v", err)
+		return model.Question{}, usage("holdfast risk --help", "%v", err)
 	}
 	return q, ensureOutputDir("--png", f.plotDir)
 }
 
 // deploy adds --topology and --server to a question.
-func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *risk.Question) error {
+func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *model.Question) error {
 	if err := checkDeployment(cmd, f.topology, &f.server, string(cluster.Sim)); err != nil {
 		return err
 	}
@@ -202,13 +203,13 @@ func (f *riskFlags) loadSettings(cmd *cobra.Command, path string) error {
 	return nil
 }
 
-func estimateRisk(ctx context.Context, io streams, f riskFlags, q risk.Question) error {
+func estimateRisk(ctx context.Context, io streams, f riskFlags, q model.Question) error {
 	defer context.AfterFunc(ctx, func() {
 		fmt.Fprintln(io.err, "\nholdfast: interrupted; printing partial results"+interruptAgainHint)
 	})()
 	bar := newRiskProgress(io.err, q.Lock, f.quiet)
 	s := risk.Study{Kit: io.deps.kit, Child: io.deps.child, Seed: f.seed, Holds: f.holds, Planned: bar.planned, Done: bar.step}
-	r, err := s.Report(ctx, q, func(a *risk.Answer) {
+	r, err := s.Report(ctx, q, func(a *model.Answer) {
 		if !f.quiet {
 			bar.above(fmt.Sprintf("so far, after %d runs: %s", a.Runs, a.SoFar()))
 		}

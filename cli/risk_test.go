@@ -7,7 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/risk"
+	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
@@ -49,11 +49,11 @@ func TestRiskAnswers(t *testing.T) {
 	if one.out != two.out {
 		t.Errorf("the same seed gives\n%s\nand\n%s", one.out, two.out)
 	}
-	var r risk.Report
+	var r model.Report
 	if err := json.Unmarshal([]byte(one.out), &r); err != nil {
 		t.Fatal(err)
 	}
-	if r.Lock != "basic" || r.Schema != risk.Schema || len(r.Answer.Causes) != 2 || r.TwoHolders.Yearly < 5 || r.TwoHolders.High < 2*r.TwoHolders.Yearly || len(r.TTLs) != 7 {
+	if r.Lock != "basic" || r.Schema != model.Schema || len(r.Answer.Causes) != 2 || r.TwoHolders.Yearly < 5 || r.TwoHolders.High < 2*r.TwoHolders.Yearly || len(r.TTLs) != 7 {
 		t.Errorf("got %.2000s", one.out)
 	}
 	if len(r.Inputs) != 1 || r.Inputs[0].File != log || r.Inputs[0].Count != 2 || r.Inputs[0].Covered.Hours() != 24 {

@@ -10,7 +10,9 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Aliases for types that are defined in subpackages.
+// Aliases for the types of package play.
+//
+// Deprecated: Use the same names in package play.
 type (
 	// Result is [play.Result].
 	Result = play.Result
@@ -20,11 +22,16 @@ type (
 	Store = play.Store
 	// Resource is [play.Resource].
 	Resource = play.Resource
-	// LastWords are [blame.LastWords].
-	LastWords = blame.LastWords
 )
 
-// Constants of package play, and of package blame.
+// LastWords are [blame.LastWords].
+//
+// Deprecated: Use [blame.LastWords].
+type LastWords = blame.LastWords
+
+// Constants of package play.
+//
+// Deprecated: Use the same names in package play.
 const (
 	DefaultSimTTL      = play.DefaultSimTTL
 	DefaultProcessTTL  = play.DefaultProcessTTL
@@ -34,31 +41,61 @@ const (
 	BuildLock          = play.BuildLock
 	MostEvents         = play.MostEvents
 	TaggedName         = play.TaggedName
-	LockName           = scenarios.LockName
-	OwnWord            = blame.OwnWord
 )
 
-// Errors of packages play, simulator and blame.
+// LockName is [scenarios.LockName].
+//
+// Deprecated: Use [scenarios.LockName].
+const LockName = scenarios.LockName
+
+// OwnWord is [blame.OwnWord].
+//
+// Deprecated: Use [blame.OwnWord].
+const OwnWord = blame.OwnWord
+
+// Errors of package play.
+//
+// Deprecated: Use the same names in package play.
 var (
 	ErrInterrupted = play.ErrInterrupted
 	ErrTooMany     = play.ErrTooMany
-	ErrHangs       = simulator.ErrHangs
-	ErrEndedEarly  = simulator.ErrEndedEarly
-	ErrLockHangs   = blame.ErrLockHangs
-	ErrLockPanics  = blame.ErrLockPanics
-	ErrLockExits   = blame.ErrLockExits
+)
+
+// Errors of package simulator.
+//
+// Deprecated: Use the same names in package simulator.
+var (
+	ErrHangs      = simulator.ErrHangs
+	ErrEndedEarly = simulator.ErrEndedEarly
+)
+
+// Errors of package blame.
+//
+// Deprecated: Use the same names in package blame.
+var (
+	ErrLockHangs  = blame.ErrLockHangs
+	ErrLockPanics = blame.ErrLockPanics
+	ErrLockExits  = blame.ErrLockExits
 )
 
 // NewResource is [play.NewResource].
-func NewResource(store Store, record func(history.Event), failed func(error)) *Resource {
+//
+// Deprecated: Use [play.NewResource].
+func NewResource(store play.Store, record func(history.Event), failed func(error)) *play.Resource {
 	return play.NewResource(store, record, failed)
 }
 
 // Silence is [play.Silence].
+//
+// Deprecated: Use [play.Silence].
 func Silence() { play.Silence() }
 
 // LockIsToBlame is [blame.Lock].
+//
+// Deprecated: Use [blame.Lock].
 func LockIsToBlame(stack string) bool { return blame.Lock(stack) }
 
 // Blame is [blame.Process].
+//
+// Deprecated: Use [blame.Process].
 func Blame(state *os.ProcessState, words string) error { return blame.Process(state, words) }

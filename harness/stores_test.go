@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/resource"
+	"github.com/holdfast-io/holdfast/resource/value"
 )
 
 // TestCheckStore names the place and the reason.
 func TestCheckStore(t *testing.T) {
 	for _, text := range []string{"", "sqlite"} {
-		p, err := resource.ParsePlace(text)
+		p, err := value.ParsePlace(text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -25,11 +25,11 @@ func TestCheckStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	ln.Close()
-	p, err := resource.ParsePlace("redis://" + ln.Addr().String())
+	p, err := value.ParsePlace("redis://" + ln.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := CheckStore(t.Context(), p); !errors.Is(err, resource.ErrStore) || !strings.Contains(err.Error(), ln.Addr().String()+": connect: ") {
+	if err := CheckStore(t.Context(), p); !errors.Is(err, value.ErrStore) || !strings.Contains(err.Error(), ln.Addr().String()+": connect: ") {
 		t.Errorf("nobody is there: %v", err)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/nemesis"
-	"github.com/holdfast-io/holdfast/resource"
+	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -33,7 +33,7 @@ type conversation struct {
 // converse starts a worker against one node and a resource.
 func converse(t *testing.T, change func(*assignment)) *conversation {
 	t.Helper()
-	door := NewResource(resource.NewBuiltin(resource.Plain), func(history.Event) {}, nil)
+	door := NewResource(value.NewBuiltin(value.Plain), func(history.Event) {}, nil)
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	harness "github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
@@ -80,13 +80,13 @@ func runRequest(ctx context.Context, request []byte) (Answer, error) {
 	a.Verdict, a.SHA256 = string(run.Verdict), run.HistorySHA256
 	a.Command = fmt.Sprintf("holdfast run %s --lock %s --seed %d --ttl %v", File, r.Lock, r.Seed, seconds(r.TTL))
 	a.Headline, a.Details = reports.Plainly(run), details(run)
-	facts := checker.Gather(reports.Tame(h))
-	if l, ok := ladder.Of(facts, run.Checks); ok {
+	gathered := facts.Gather(reports.Tame(h))
+	if l, ok := ladder.Of(gathered, run.Checks); ok {
 		if r.Columns < slimBelow {
 			l = l.Slim()
 		}
 		a.Picture = l.SVG()
 	}
-	a.Lanes = strings.Join(reports.DiagramOf(facts, run.Checks, min(max(r.Columns, 30), 160), false), "\n")
+	a.Lanes = strings.Join(reports.DiagramOf(gathered, run.Checks, min(max(r.Columns, 30), 160), false), "\n")
 	return a, nil
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign"
-	"github.com/holdfast-io/holdfast/harness"
+	"github.com/holdfast-io/holdfast/campaign/gate"
+	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/suite"
 )
@@ -15,12 +16,12 @@ import (
 // TestJUnitOfPlayedGates validates what gates write that were really played,
 // with every outcome that a case can have.
 func TestJUnitOfPlayedGates(t *testing.T) {
-	plan := suite.Suite{Name: "played", World: "sim", Entries: []suite.Entry{
+	plan := suite.Suite{Name: "played", World: "sim", Entries: []gate.Entry{
 		{Locks: []string{"reference", "basic", "release-without-owner-check"}, Scenarios: []string{"calm", "slow-work"}, Seeds: 2},
 	}}
 	// In its own words, or its end would count as the lock's, if it came during a run.
 	dead := func() *exec.Cmd {
-		return exec.Command("sh", "-c", "echo "+harness.OwnWord+" no more >&2; exit 1")
+		return exec.Command("sh", "-c", "echo "+blame.OwnWord+" no more >&2; exit 1")
 	}
 	seen := map[reports.Status]bool{}
 	for name, g := range map[string]campaign.Gate{

@@ -8,6 +8,8 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/holdfast-io/holdfast/resource/value"
 )
 
 // The PostgreSQL statements. The guarded one changes and returns no row if the fence is too old. It
@@ -36,14 +38,14 @@ FROM pg_class WHERE oid = to_regclass('holdfast_resource')`
 
 // Postgres stores the value in a row of a PostgreSQL table.
 type Postgres struct {
-	place Place
+	place value.Place
 	id    string
-	rule  Rule
+	rule  value.Rule
 	conn  *pgx.Conn
 }
 
 // OpenPostgres connects and creates the row of a run.
-func OpenPostgres(ctx context.Context, p Place, rule Rule) (*Postgres, error) {
+func OpenPostgres(ctx context.Context, p value.Place, rule value.Rule) (*Postgres, error) {
 	id, err := newID()
 	if err != nil {
 		return nil, err
@@ -61,7 +63,7 @@ func OpenPostgres(ctx context.Context, p Place, rule Rule) (*Postgres, error) {
 }
 
 // dialPostgres opens a store for an existing row.
-func dialPostgres(ctx context.Context, p Place, rule Rule, id string) (*Postgres, error) {
+func dialPostgres(ctx context.Context, p value.Place, rule value.Rule, id string) (*Postgres, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectLimit)
 	defer cancel()
 	cfg, err := pgx.ParseConfig(p.String())
@@ -99,7 +101,7 @@ func (s *Postgres) add(ctx context.Context, tx pgx.Tx) error {
 }
 
 // Do reads or writes, in one statement.
-func (s *Postgres) Do(ctx context.Context, c Call) (Outcome, error) {
+func (s *Postgres) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
 	step := stepOf(c)
@@ -115,14 +117,14 @@ func (s *Postgres) Do(ctx context.Context, c Call) (Outcome, error) {
 	var version int64
 	switch err := row.Scan(&version); {
 	case err == nil:
-		return Outcome{Applied: true, Before: version - step, Version: version}, nil
+		return value.Outcome{Applied: true, Before: version - step, Version: version}, nil
 	case !errors.Is(err, pgx.ErrNoRows):
-		return Outcome{}, s.place.Failed("update the row", err)
+		return value.Outcome{}, s.place.Failed("update the row", err)
 	}
 	// The call was refused. Fetch the details for the message.
 	var highest string
 	if err := s.conn.QueryRow(ctx, postgresSelect, s.id).Scan(&version, &highest); err != nil {
-		return Outcome{}, s.place.Failed("the row of the run is gone", err)
+		return value.Outcome{}, s.place.Failed("the row of the run is gone", err)
 	}
 	return refusal(s.place, s.rule, c, version, highest)
 }

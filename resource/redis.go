@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast/resource/value"
 )
 
 //go:embed redis.lua
@@ -18,15 +20,15 @@ var redisScript = redis.NewScript(redisSource)
 
 // Redis stores the value in a Redis hash.
 type Redis struct {
-	place   Place
+	place   value.Place
 	id      string
-	rule    Rule
+	rule    value.Rule
 	client  *redis.Client
 	version string
 }
 
 // OpenRedis connects and creates the key of a run.
-func OpenRedis(ctx context.Context, p Place, rule Rule) (*Redis, error) {
+func OpenRedis(ctx context.Context, p value.Place, rule value.Rule) (*Redis, error) {
 	id, err := newID()
 	if err != nil {
 		return nil, err
@@ -44,7 +46,7 @@ func OpenRedis(ctx context.Context, p Place, rule Rule) (*Redis, error) {
 }
 
 // dialRedis opens a store for an existing key.
-func dialRedis(ctx context.Context, p Place, rule Rule, id string) (*Redis, error) {
+func dialRedis(ctx context.Context, p value.Place, rule value.Rule, id string) (*Redis, error) {
 	opts, err := redis.ParseURL(p.URL())
 	if err != nil {
 		return nil, p.Failed("parse the address", err)
@@ -71,7 +73,7 @@ func dialRedis(ctx context.Context, p Place, rule Rule, id string) (*Redis, erro
 }
 
 // Do reads or writes, in one script.
-func (s *Redis) Do(ctx context.Context, c Call) (Outcome, error) {
+func (s *Redis) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
 	step, fence, seen := stepOf(c), "", ""
@@ -83,20 +85,20 @@ func (s *Redis) Do(ctx context.Context, c Call) (Outcome, error) {
 	}
 	reply, err := redisScript.Run(ctx, s.client, []string{s.id}, step, fence, seen).Slice()
 	if err != nil {
-		return Outcome{}, s.place.Failed("run the script", err)
+		return value.Outcome{}, s.place.Failed("run the script", err)
 	}
 	if len(reply) < 2 {
-		return Outcome{}, s.place.Failed("run the script", fmt.Errorf("it returned %v", reply))
+		return value.Outcome{}, s.place.Failed("run the script", fmt.Errorf("it returned %v", reply))
 	}
 	version, err := strconv.ParseInt(fmt.Sprint(reply[1]), 10, 64)
 	if err != nil {
-		return Outcome{}, s.place.Failed("run the script", err)
+		return value.Outcome{}, s.place.Failed("run the script", err)
 	}
 	if reply[0] == int64(1) {
-		return Outcome{Applied: true, Before: version - step, Version: version}, nil
+		return value.Outcome{Applied: true, Before: version - step, Version: version}, nil
 	}
 	if len(reply) < 3 {
-		return Outcome{}, s.place.Failed("run the script", fmt.Errorf("it returned %v", reply))
+		return value.Outcome{}, s.place.Failed("run the script", fmt.Errorf("it returned %v", reply))
 	}
 	return refusal(s.place, s.rule, c, version, fmt.Sprint(reply[2]))
 }

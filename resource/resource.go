@@ -54,10 +54,10 @@ var (
 )
 
 // NewBuiltin is [value.NewBuiltin].
-func NewBuiltin(r Rule) *Builtin { return value.NewBuiltin(r) }
+func NewBuiltin(r value.Rule) *value.Builtin { return value.NewBuiltin(r) }
 
 // ParsePlace is [value.ParsePlace].
-func ParsePlace(text string) (Place, error) { return value.ParsePlace(text) }
+func ParsePlace(text string) (value.Place, error) { return value.ParsePlace(text) }
 
 // Wall-clock timeouts for a call and for connecting. Virtual time does not advance during a call.
 const (
@@ -82,7 +82,7 @@ func newID() (string, error) {
 func digits(fence uint64) string { return fmt.Sprintf("%020d", fence) }
 
 // stepOf returns what a call adds to the version.
-func stepOf(c Call) int64 {
+func stepOf(c value.Call) int64 {
 	if c.Write {
 		return 1
 	}
@@ -90,14 +90,14 @@ func stepOf(c Call) int64 {
 }
 
 // refusal returns the outcome of a call that changed no row.
-func refusal(p Place, r Rule, c Call, version int64, highest string) (Outcome, error) {
+func refusal(p value.Place, r value.Rule, c value.Call, version int64, highest string) (value.Outcome, error) {
 	n, err := strconv.ParseUint(highest, 10, 64)
 	reason := r.Fenced(c) && n > *c.Fence || r.Compared(c) && version != c.Seen
 	if err == nil && !reason {
 		err = errors.New("it rejected a call that it should have accepted")
 	}
 	if err != nil {
-		return Outcome{}, p.Failed("unexpected reply from the store", err)
+		return value.Outcome{}, p.Failed("unexpected reply from the store", err)
 	}
-	return Outcome{Before: version, Version: version, Highest: n, Unread: r.Compared(c)}, nil
+	return value.Outcome{Before: version, Version: version, Highest: n, Unread: r.Compared(c)}, nil
 }

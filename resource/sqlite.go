@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	_ "github.com/ncruces/go-sqlite3/driver" // SQLite as Go code: no C compiler is needed
+
+	"github.com/holdfast-io/holdfast/resource/value"
 )
 
 // The SQLite statements. The guarded one changes and returns no row if the fence is too old. Fences
@@ -32,15 +34,15 @@ WHERE id = ?1 AND version = ?3 RETURNING version`
 
 // SQLite stores the value in a row of an SQLite database, in memory or in a file.
 type SQLite struct {
-	place   Place
+	place   value.Place
 	id      string
-	rule    Rule
+	rule    value.Rule
 	db      *sql.DB
 	version string
 }
 
 // OpenSQLite creates the row of a run. Without a file, the database is in memory until Close.
-func OpenSQLite(ctx context.Context, p Place, rule Rule) (*SQLite, error) {
+func OpenSQLite(ctx context.Context, p value.Place, rule value.Rule) (*SQLite, error) {
 	id, err := newID()
 	if err != nil {
 		return nil, err
@@ -49,7 +51,7 @@ func OpenSQLite(ctx context.Context, p Place, rule Rule) (*SQLite, error) {
 }
 
 // openSQLite opens a store for a row, and creates the row if fresh is set.
-func openSQLite(ctx context.Context, p Place, rule Rule, id string, fresh bool) (*SQLite, error) {
+func openSQLite(ctx context.Context, p value.Place, rule value.Rule, id string, fresh bool) (*SQLite, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectLimit)
 	defer cancel()
 	name := ":memory:"
@@ -88,13 +90,13 @@ func (s *SQLite) prepare(ctx context.Context, fresh bool) error {
 }
 
 // sqliteFile returns the path after "sqlite:", or "".
-func sqliteFile(p Place) string {
+func sqliteFile(p value.Place) string {
 	_, file, _ := strings.Cut(p.String(), ":")
 	return file
 }
 
 // Do reads or writes, in one statement.
-func (s *SQLite) Do(ctx context.Context, c Call) (Outcome, error) {
+func (s *SQLite) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
 	step := stepOf(c)
@@ -110,19 +112,19 @@ func (s *SQLite) Do(ctx context.Context, c Call) (Outcome, error) {
 	var version int64
 	switch err := row.Scan(&version); {
 	case err == nil:
-		return Outcome{Applied: true, Before: version - step, Version: version}, nil
+		return value.Outcome{Applied: true, Before: version - step, Version: version}, nil
 	case !errors.Is(err, sql.ErrNoRows):
-		return Outcome{}, s.place.Failed("update the row", err)
+		return value.Outcome{}, s.place.Failed("update the row", err)
 	}
 	return s.refused(ctx, c)
 }
 
 // refused fetches the details of a refusal.
-func (s *SQLite) refused(ctx context.Context, c Call) (Outcome, error) {
+func (s *SQLite) refused(ctx context.Context, c value.Call) (value.Outcome, error) {
 	var version int64
 	var highest string
 	if err := s.db.QueryRowContext(ctx, sqliteSelect, s.id).Scan(&version, &highest); err != nil {
-		return Outcome{}, s.place.Failed("the row of the run is gone", err)
+		return value.Outcome{}, s.place.Failed("the row of the run is gone", err)
 	}
 	return refusal(s.place, s.rule, c, version, highest)
 }

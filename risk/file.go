@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -21,7 +22,7 @@ var compiled = scenarios.CompiledSchema(schemaURL, schema)
 
 // Setting is a question whose input files have not been read yet.
 type Setting struct {
-	Question
+	model.Question
 	// Logs are the paths of pause logs. Observed is the time covered by each log that does
 	// not show it.
 	Logs     []string
@@ -32,11 +33,11 @@ type Setting struct {
 
 // Unset returns the default setting, with assumed rates.
 func Unset() Setting {
-	return Setting{Question: Question{Use: Use{Clients: 3}, Resource: scenarios.Plain, Causes: Assumed()}}
+	return Setting{Question: model.Question{Use: model.Use{Clients: 3}, Resource: scenarios.Plain, Causes: model.Assumed()}}
 }
 
 // Load reads the input files and returns the complete question.
-func (s Setting) Load() (Question, error) {
+func (s Setting) Load() (model.Question, error) {
 	q := s.Question
 	if s.Work != "" {
 		w, err := pauses.ReadWorkFile(s.Work)
@@ -126,7 +127,7 @@ func Parse(path string, data []byte) (Setting, error) {
 	doc := document{Clients: s.Use.Clients, Resource: s.Resource}
 	rates := []struct {
 		name  string
-		of    *Rate
+		of    *model.Rate
 		given func() lasting
 	}{
 		{"/restarts", &s.Restarts, func() lasting { return doc.Restarts }},
@@ -145,9 +146,9 @@ func Parse(path string, data []byte) (Setting, error) {
 			case !p.Has(r.name + "/yearly"):
 				p.Fail(r.name, "the rate is missing; write {yearly: 2}, or {yearly: 0} if it never happens")
 			case given.Size > 0:
-				*r.of = Rate{Yearly: given.Yearly, Size: time.Duration(given.Size)}
+				*r.of = model.Rate{Yearly: given.Yearly, Size: time.Duration(given.Size)}
 			default:
-				*r.of = Rate{Yearly: given.Yearly, Size: r.of.Size}
+				*r.of = model.Rate{Yearly: given.Yearly, Size: r.of.Size}
 			}
 		}
 	})
@@ -155,7 +156,7 @@ func Parse(path string, data []byte) (Setting, error) {
 		return Setting{}, err
 	}
 	s.Lock, s.TTL, s.Resource, s.Observed = doc.Lock, time.Duration(doc.TTL), doc.Resource, time.Duration(doc.Observed)
-	s.Use = Use{Every: time.Duration(doc.Every), Hold: time.Duration(doc.Hold), Clients: doc.Clients}
+	s.Use = model.Use{Every: time.Duration(doc.Every), Hold: time.Duration(doc.Hold), Clients: doc.Clients}
 	beside := func(name string) string {
 		if name == "" || filepath.IsAbs(name) {
 			return name

@@ -20,6 +20,8 @@ import (
 )
 
 // These types are defined in package model.
+//
+// Deprecated: Use the same names in package model.
 type (
 	Question = model.Question
 	Use      = model.Use
@@ -34,6 +36,8 @@ type (
 )
 
 // These constants are defined in package model.
+//
+// Deprecated: Use the same names in package model.
 const (
 	Year                  = model.Year
 	LeastTTL, MostTTL     = model.LeastTTL, model.MostTTL
@@ -43,10 +47,14 @@ const (
 )
 
 // ErrNothing is returned if a study is canceled before any run has finished.
+//
+// Deprecated: Use [model.ErrNothing].
 var ErrNothing = model.ErrNothing
 
 // Assumed is [model.Assumed].
-func Assumed() Causes { return model.Assumed() }
+//
+// Deprecated: Use [model.Assumed].
+func Assumed() model.Causes { return model.Assumed() }
 
 // Study runs simulations and estimates failure rates.
 type Study struct {
@@ -63,7 +71,7 @@ type Study struct {
 }
 
 // Ask is [model.Study.Ask].
-func (s *Study) Ask(ctx context.Context, questions ...Question) ([]*Answer, error) {
+func (s *Study) Ask(ctx context.Context, questions ...model.Question) ([]*model.Answer, error) {
 	m, end := s.withWorkers()
 	defer end()
 	return m.Ask(ctx, questions...)
@@ -74,11 +82,11 @@ const progressDelay = 3 * time.Second
 
 // Report is [model.Study.Report]. If it takes long and soFar is not nil, it calls soFar each time the
 // answer improves.
-func (s *Study) Report(ctx context.Context, q Question, soFar func(*Answer)) (*Report, error) {
+func (s *Study) Report(ctx context.Context, q model.Question, soFar func(*model.Answer)) (*model.Report, error) {
 	m, end := s.withWorkers()
 	defer end()
 	began := time.Now()
-	m.Narrowed = func(asked bool, now func() *Report) {
+	m.Narrowed = func(asked bool, now func() *model.Report) {
 		if soFar == nil || !asked || time.Since(began) < progressDelay {
 			return
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -350,5 +350,5 @@ func (c *comparison) reproductionSection() {
 	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out docs/findings/comparison.md", c.seeds))
 	key, _ := systems()[1].caseFor(faultCases()[0])
 	c.text("A single run, with its timeline:")
-	c.block("sh", campaign.Repeat(key.Job(1)))
+	c.block("sh", runs.Repeat(key.Job(1)))
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -27,15 +27,15 @@ type Costs struct {
 func CostsOf(h *history.History) Costs {
 	var c Costs
 	var grants []int64
-	facts := checker.Gather(h)
-	from, to := int64(0), facts.End
-	for i, f := range facts.Faults {
+	gathered := facts.Gather(h)
+	from, to := int64(0), gathered.End
+	for i, f := range gathered.Faults {
 		if i == 0 {
 			from, to = f.Start, f.Stop
 		}
 		from, to = min(from, f.Start), max(to, f.Stop)
 	}
-	for _, a := range facts.Acquisitions {
+	for _, a := range gathered.Acquisitions {
 		if !a.Held() {
 			continue
 		}
@@ -53,7 +53,7 @@ func CostsOf(h *history.History) Costs {
 		longest, last = max(longest, at-last), at
 	}
 	if len(grants) == 0 {
-		longest = facts.End
+		longest = gathered.End
 	}
 	ttl := float64(max(int64(h.Header.TTL), 1))
 	c.LongestGap, c.Faulty = float64(longest)/ttl, float64(to-from)/ttl

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -93,7 +93,7 @@ type Picture struct {
 func (p *page) picture(b Book, pic Picture) {
 	e := b[pic.Case]
 	run := e.Runs[0]
-	p.block("console", "$ "+campaign.Repeat(e.Job(run.Seed)))
+	p.block("console", "$ "+runs.Repeat(e.Job(run.Seed)))
 	p.block("text", lanes(reports.Diagram(e.Shown, run.Checks, columns, false), pic.Nodes)...)
 	var sentences []string
 	for _, t := range reports.Tell(run, 1).Violations {

@@ -9,6 +9,8 @@ import (
 )
 
 // Aliases for the types of package gate.
+//
+// Deprecated: Use the same names in package gate.
 type (
 	// Entry is [gate.Entry].
 	Entry = gate.Entry
@@ -16,11 +18,16 @@ type (
 	Job = gate.Job
 	// Shard is [gate.Shard].
 	Shard = gate.Shard
-	// Baseline is [store.Baseline].
-	Baseline = store.Baseline
 )
 
+// Baseline is [store.Baseline].
+//
+// Deprecated: Use [store.Baseline].
+type Baseline = store.Baseline
+
 // Constants of package gate.
+//
+// Deprecated: Use the same names in package gate.
 const (
 	MaxRuns        = gate.MaxRuns
 	MaxShards      = gate.MaxShards
@@ -37,14 +44,18 @@ const (
 type Suite gate.Suite
 
 // Jobs is [gate.Suite.Jobs].
-func (s *Suite) Jobs(load func(string) (*scenarios.Scenario, error)) ([]Job, error) {
+func (s *Suite) Jobs(load func(string) (*scenarios.Scenario, error)) ([]gate.Job, error) {
 	return (*gate.Suite)(s).Jobs(Catalogue(), load)
 }
 
 // Misspelt is [gate.Suite.Misspelt].
-func (s *Suite) Misspelt(b *Baseline) []string { return (*gate.Suite)(s).Misspelt(Catalogue(), b) }
+func (s *Suite) Misspelt(b *store.Baseline) []string {
+	return (*gate.Suite)(s).Misspelt(Catalogue(), b)
+}
 
 // Names is [gate.Names].
+//
+// Deprecated: Use [gate.Names].
 func Names() []string { return gate.Names() }
 
 // Named is [gate.Named].
@@ -66,18 +77,28 @@ func ReadFile(path string) (*Suite, error) {
 }
 
 // Schema is [gate.Schema].
+//
+// Deprecated: Use [gate.Schema].
 func Schema() []byte { return gate.Schema() }
 
 // ParseShard is [gate.ParseShard].
-func ParseShard(s string) (Shard, error) { return gate.ParseShard(s) }
+//
+// Deprecated: Use [gate.ParseShard].
+func ParseShard(s string) (gate.Shard, error) { return gate.ParseShard(s) }
 
 // ByRounds is [gate.ByRounds].
-func ByRounds(jobs []Job) []Job { return gate.ByRounds(jobs) }
+//
+// Deprecated: Use [gate.ByRounds].
+func ByRounds(jobs []gate.Job) []gate.Job { return gate.ByRounds(jobs) }
 
 // Fingerprint is [gate.Fingerprint].
-func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (string, error) {
+//
+// Deprecated: Use [gate.Fingerprint].
+func Fingerprint(jobs []gate.Job, load func(string) (*scenarios.Scenario, error)) (string, error) {
 	return gate.Fingerprint(jobs, load)
 }
 
 // ReadBaseline is [store.ReadBaseline].
-func ReadBaseline(path string) (*Baseline, error) { return store.ReadBaseline(path) }
+//
+// Deprecated: Use [store.ReadBaseline].
+func ReadBaseline(path string) (*store.Baseline, error) { return store.ReadBaseline(path) }

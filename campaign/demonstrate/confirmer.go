@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
@@ -28,7 +29,7 @@ type confirmer struct {
 	lock  impl.Spec
 	job   store.Job
 	h     *history.History
-	facts *checker.Facts
+	facts *facts.Facts
 	ttl   time.Duration
 	// benign lists the suspicions that proved harmless in another run; see [Habits].
 	benign []string
@@ -51,7 +52,7 @@ type confirmer struct {
 
 func newConfirmer(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, h *history.History) *confirmer {
 	b := &confirmer{
-		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: checker.Gather(h), ttl: h.Header.TTL,
+		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: facts.Gather(h), ttl: h.Header.TTL,
 		benign: strings.Split(j.Habits, "\n"), lossy: lossy(h), seen: map[string]bool{}, shownByKey: map[string]*checker.Shown{},
 		outcomes: map[*checker.Shown]checker.Step{},
 	}

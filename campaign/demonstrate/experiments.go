@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
@@ -240,7 +241,7 @@ func (x *suspicion) isolateAfter(reported int) []experiment {
 
 // cutOff partitions a holder at a trigger that fires at the time from. The others retry continuously
 // around the end of the lease that begins at the time lease.
-func (x *suspicion) cutOff(a *checker.Acquisition, when nemesis.Trigger, from, lease int64) []experiment {
+func (x *suspicion) cutOff(a *facts.Acquisition, when nemesis.Trigger, from, lease int64) []experiment {
 	var nodes []string
 	for i := range x.h.Header.Nodes {
 		nodes = append(nodes, cluster.NodeName(i+1))
@@ -299,7 +300,7 @@ func (x *suspicion) lateRelease() []experiment {
 		return nil
 	}
 	client := x.h.Events[x.command].Server.Client
-	i := slices.IndexFunc(x.facts.Acquisitions, func(a *checker.Acquisition) bool {
+	i := slices.IndexFunc(x.facts.Acquisitions, func(a *facts.Acquisition) bool {
 		return a.Held() && a.Client == client && a.ReleaseIndex >= 0 && x.releaseCommand(a) >= 0
 	})
 	if i < 0 {
@@ -359,7 +360,7 @@ func (x *suspicion) startLate() []experiment {
 }
 
 // releaseCommand returns the event index of the first command of a release, or -1.
-func (b *confirmer) releaseCommand(a *checker.Acquisition) int {
+func (b *confirmer) releaseCommand(a *facts.Acquisition) int {
 	for i := a.ReleaseIndex + 1; i < len(b.h.Events); i++ {
 		switch e := b.h.Events[i]; {
 		case e.Server != nil && e.Server.Client == a.Client:

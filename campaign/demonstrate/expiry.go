@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -29,6 +30,6 @@ func (b *confirmer) leaseEndsInTime() bool {
 	if h == nil {
 		return false
 	}
-	holds := checker.Gather(h).Holds()
+	holds := facts.Gather(h).Holds()
 	return len(holds) > 1 && holds[1].Done-holds[0].Done > int64(b.share(0.5)) && holds[1].Done-holds[0].Done < int64(b.share(soon))
 }

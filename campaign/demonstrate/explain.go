@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/reports"
@@ -71,7 +72,7 @@ func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scena
 // explain adds calls to the unexpected violations of a run, and a schedule to the first of
 // each kind and severity. b is nil if no suspicion was tested.
 func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]callStack) {
-	var f *checker.Facts
+	var f *facts.Facts
 	if b != nil {
 		f = b.facts
 	}
@@ -87,7 +88,7 @@ func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]
 			}
 			explained[key] = true
 			if f == nil {
-				f = checker.Gather(h)
+				f = facts.Gather(h)
 			}
 			x := violation{r.Name, *v}
 			harm := harmAfter(&schedule{Facts: f, violation: x}, run)
@@ -147,7 +148,7 @@ func (b *confirmer) withExperiment(steps []checker.Step, shown *checker.Shown) [
 
 // outcomeOf describes the main event of a violation that callers saw in an experiment.
 func outcomeOf(h *history.History, v violation) checker.Step {
-	steps := newSchedule(checker.Gather(checker.Untraced(h)), v, nil).steps(maxSteps, nil)
+	steps := newSchedule(facts.Gather(checker.Untraced(h)), v, nil).steps(maxSteps, nil)
 	step := steps[slices.IndexFunc(steps, func(s checker.Step) bool { return s.Culprit })]
 	step.Culprit = false
 	return step

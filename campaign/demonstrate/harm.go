@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -133,7 +134,7 @@ func (s *suspicion) caused(harm violation) bool {
 // follows reports whether the harm happened to one of the affected holders at or after a
 // time. An overrun, and the damage that it does, is no evidence of a defect in the lock.
 func (s *suspicion) follows(harm violation, from int64) bool {
-	affected := slices.ContainsFunc(s.holders, func(a *checker.Acquisition) bool { return a.DoneIndex == harm.holder() })
+	affected := slices.ContainsFunc(s.holders, func(a *facts.Acquisition) bool { return a.DoneIndex == harm.holder() })
 	switch harm.Kind {
 	case checker.NoGrant: // it is about the end of the run
 		return true
@@ -176,7 +177,7 @@ func (s *suspicion) releasedIntactLease(harm violation) bool {
 func (s *suspicion) holderSawLoss() bool {
 	loss, answer, ok := unnoticedSpan(s.Found)
 	if !ok || s.h.Header.Nodes != 1 || !s.h.Header.Has(impl.AbilityLost) || s.s.Workload.Threads > 1 ||
-		slices.ContainsFunc(s.facts.Faults, func(x checker.Fault) bool { return x.Fault != nemesis.Flush{}.Kind() }) {
+		slices.ContainsFunc(s.facts.Faults, func(x facts.Fault) bool { return x.Fault != nemesis.Flush{}.Kind() }) {
 		return false
 	}
 	holder, before := s.facts.ByAcq[s.h.Events[s.holder()].Op.Acq], s.h.Events[answer].T-int64(s.share(0.25))

@@ -27,16 +27,16 @@ const (
 
 // schedule selects the events that show one violation.
 type schedule struct {
-	*checker.Facts
+	*facts.Facts
 	violation
 	culprit  int
 	end      int // the last event that can be selected
 	selected map[int]priority
-	involved []*checker.Acquisition
+	involved []*facts.Acquisition
 }
 
 // newSchedule selects the events of a violation and of the harm that followed, which may be nil.
-func newSchedule(f *checker.Facts, v violation, harm *checker.Found) *schedule {
+func newSchedule(f *facts.Facts, v violation, harm *checker.Found) *schedule {
 	s := &schedule{Facts: f, violation: v, selected: map[int]priority{}}
 	s.culprit = s.findCulprit()
 	s.anchor(essential, s.culprit)
@@ -110,7 +110,7 @@ func (s *schedule) add(p priority, i int) { s.selected[i] = max(s.selected[i], p
 
 // acquisitionOf returns the acquisition that an event belongs to, or nil. A command belongs
 // to its client's latest acquire.
-func (s *schedule) acquisitionOf(i int) *checker.Acquisition {
+func (s *schedule) acquisitionOf(i int) *facts.Acquisition {
 	switch e := s.History.Events[i]; {
 	case e.Op != nil:
 		return s.ByAcq[e.Op.Acq]
@@ -158,7 +158,7 @@ func (s *schedule) addPreviousOwner(i int) {
 
 // addPreviousHold selects the hold that left the state from which a client granted itself the
 // lock without a command.
-func (s *schedule) addPreviousHold(a *checker.Acquisition) {
+func (s *schedule) addPreviousHold(a *facts.Acquisition) {
 	for _, b := range slices.Backward(s.Acquisitions) {
 		if b.Held() && b.Client == a.Client && b.DoneIndex < a.InvokeIndex {
 			s.anchor(cause, b.DoneIndex)
@@ -168,7 +168,7 @@ func (s *schedule) addPreviousHold(a *checker.Acquisition) {
 }
 
 // addAcquisition selects an acquisition's commands and answers, and what removed its token.
-func (s *schedule) addAcquisition(a *checker.Acquisition) {
+func (s *schedule) addAcquisition(a *facts.Acquisition) {
 	last := s.end
 	switch {
 	case a.ReleaseDoneIndex >= 0:
@@ -232,7 +232,7 @@ func (s *schedule) addFaults() {
 	from := s.History.Events[slices.Min(slices.Collect(maps.Keys(s.selected)))].T
 	clients := s.Clients()
 	bystander := func(name string) bool {
-		return slices.Contains(clients, name) && !slices.ContainsFunc(s.involved, func(a *checker.Acquisition) bool { return a.Client == name })
+		return slices.Contains(clients, name) && !slices.ContainsFunc(s.involved, func(a *facts.Acquisition) bool { return a.Client == name })
 	}
 	for _, x := range s.Faults {
 		named := x.StartIndex == s.Roles.Event(checker.RoleFault)
@@ -253,7 +253,7 @@ type group struct {
 // groupKey is equal for the events of one group.
 type groupKey struct {
 	event       int // of an event that is a group by itself
-	acquisition *checker.Acquisition
+	acquisition *facts.Acquisition
 	clientAction
 	before  string
 	changed bool

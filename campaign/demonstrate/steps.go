@@ -149,7 +149,7 @@ func (s *schedule) otherUser(t *facts.Touch) string {
 }
 
 func (s *schedule) describeFault(i int) (who, what string) {
-	x := s.Faults[slices.IndexFunc(s.Faults, func(x checker.Fault) bool { return x.StartIndex == i })]
+	x := s.Faults[slices.IndexFunc(s.Faults, func(x facts.Fault) bool { return x.StartIndex == i })]
 	who, what = "fault", cmp.Or(x.What, x.Fault+" "+strings.Join(x.On, ", "))
 	if first, rest, _ := strings.Cut(what, " "); len(x.On) == 1 && first == x.On[0] {
 		who, what = first, rest
@@ -236,7 +236,7 @@ func errorDetail(op *history.Op) string {
 }
 
 func (s *schedule) hasThreads(client string) bool {
-	return slices.ContainsFunc(s.involved, func(a *checker.Acquisition) bool { return a.Client == client && a.Thread > 0 })
+	return slices.ContainsFunc(s.involved, func(a *facts.Acquisition) bool { return a.Client == client && a.Thread > 0 })
 }
 
 // outcomeOfCall continues the description of an invocation.
@@ -261,7 +261,7 @@ func (s *schedule) outcomeOfCall(i int) string {
 	return " and does not get the lock for " + duration(until-e.T)
 }
 
-func (s *schedule) describeGrant(a *checker.Acquisition) string {
+func (s *schedule) describeGrant(a *facts.Acquisition) string {
 	text := "acquires " + shorten(s.TheLock(a.Lock), 24)
 	if a.Mode != "" {
 		text += " to " + a.Mode
@@ -274,7 +274,7 @@ func (s *schedule) describeGrant(a *checker.Acquisition) string {
 	}
 	var holders []string
 	for _, b := range s.involved {
-		believes := slices.ContainsFunc(b.Belief, func(in checker.Interval) bool { return in.From <= a.Done && a.Done < in.To })
+		believes := slices.ContainsFunc(b.Belief, func(in facts.Interval) bool { return in.From <= a.Done && a.Done < in.To })
 		switch {
 		case !believes || b.DoneIndex >= a.DoneIndex || b.Lock != a.Lock:
 		case b.Client == a.Client && b.Thread == a.Thread:

@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -19,7 +20,7 @@ type suspicion struct {
 	// should block the other clients.
 	free int64
 	// holders are the acquisitions that may be harmed, the likeliest first.
-	holders []*checker.Acquisition
+	holders []*facts.Acquisition
 	// ignoredLoss is set if the lock saw a loss and did not notify its holder.
 	ignoredLoss bool
 }
@@ -64,10 +65,10 @@ const mostHolders = 3
 
 // holders returns the acquisitions that a violation refers to, those that held the lock at its
 // time, and the next one.
-func (b *confirmer) holders(v checker.Found) []*checker.Acquisition {
+func (b *confirmer) holders(v checker.Found) []*facts.Acquisition {
 	at := b.moment(v)
-	var named, now []*checker.Acquisition
-	var next *checker.Acquisition
+	var named, now []*facts.Acquisition
+	var next *facts.Acquisition
 	for _, a := range b.facts.Acquisitions {
 		switch {
 		case !a.Held():

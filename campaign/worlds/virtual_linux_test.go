@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/harness"
+	core "github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/testkit/cputime"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/stalled"
@@ -34,11 +34,11 @@ func TestParityOfVirtualServers(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := 0; i < len(s.Locks) && (strings.HasPrefix(name, "sentinel-") || strings.HasPrefix(name, "cluster-")); i++ {
-			jobs = append(jobs, store.Job{Scenario: name, Lock: s.Locks[i], World: "process", Seed: 1, TTL: harness.DefaultSimTTL})
+			jobs = append(jobs, store.Job{Scenario: name, Lock: s.Locks[i], World: "process", Seed: 1, TTL: core.DefaultSimTTL})
 		}
 	}
 	for _, name := range []string{"kleppmann-gc-pause", "kleppmann-fencing", "delayed-write", "crash-restart-keep", "node-stall", "majority-down"} {
-		jobs = append(jobs, store.Job{Scenario: name, Lock: "zookeeper", World: "process", Seed: 1, TTL: harness.DefaultSimTTL})
+		jobs = append(jobs, store.Job{Scenario: name, Lock: "zookeeper", World: "process", Seed: 1, TTL: core.DefaultSimTTL})
 	}
 	real, histories := sideBySide(t.TempDir(), jobs, 4)
 	table := []string{"scenario\tlock\tvirtual time\treal time\tstall"}

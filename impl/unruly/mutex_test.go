@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/harness"
+	"github.com/holdfast-io/holdfast/harness/blame"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
@@ -181,7 +182,7 @@ func TestOnlyAPendingCallbackExcusesAMutex(t *testing.T) {
 			lock, err := basic.New(env)
 			return &backsOff{Lock: lock, unlock: c.unlock}, err
 		}}})
-		if errors.Is(r.Err, harness.ErrLockHangs) != c.hangs || strings.Contains(r.Skipped, "AfterFunc") == c.hangs {
+		if errors.Is(r.Err, blame.ErrLockHangs) != c.hangs || strings.Contains(r.Skipped, "AfterFunc") == c.hangs {
 			t.Errorf("%s: it ended with %v, skipped %q", c.name, r.Err, r.Skipped)
 		}
 	}

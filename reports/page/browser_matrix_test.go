@@ -10,6 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
 	"github.com/holdfast-io/holdfast/store"
@@ -33,7 +34,7 @@ func TestMatrixInABrowser(t *testing.T) {
 			}
 		}
 	}
-	runs := campaign.Runner{Keep: campaign.Keep{Root: filepath.Join(root, "runs"), Pages: campaign.PagesAlways}}.Play(t.Context(), jobs)
+	runs := campaign.Runner{Keep: campaign.Keep{Root: filepath.Join(root, "runs"), Pages: runs.PagesAlways}}.Play(t.Context(), jobs)
 	m := reports.MatrixOf(runs, locks, columns, []reports.Claim{
 		{Lock: "basic", Claim: "tolerance of GC pauses", Promise: "high", Scenarios: []string{"kleppmann-gc-pause"}},
 		{Lock: "watchdog", Claim: "renews itself", Promise: "yes", Scenarios: []string{"slow-work"}},

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -375,7 +376,7 @@ func TestSizeOfALongRun(t *testing.T) {
 		t.Skip("takes a second or two")
 	}
 	h := many(opsOfALongRun())
-	r := campaign.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})
+	r := verdict.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})
 	began := time.Now()
 	text := write(t, r, h)
 	t.Logf("%d events, %d bytes, %v", len(h.Events), len(text), time.Since(began))

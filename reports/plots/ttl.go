@@ -13,13 +13,15 @@ import (
 )
 
 // What [OverTTL] draws.
+//
+// Deprecated: Use the same names in package reports.
 type (
 	Curve      = reports.Curve
 	CurvePoint = reports.CurvePoint
 )
 
 // OverTTL plots failure rates by TTL, and below them the cost of a longer TTL: the wait after a crash.
-func OverTTL(c Curve) Plot {
+func OverTTL(c reports.Curve) Plot {
 	var xs, waits []float64
 	two := curve{name: "two holders at once", colour: bad, shape: triangle, aside: -2}
 	lost := curve{name: "lost write", colour: purple, dashes: dashes[1], shape: cross, aside: 2}

@@ -99,7 +99,7 @@ func (v violation) failedAcquireAdvice() string {
 	return checks.Advice(checks.Answers, checker.NoButKept)
 }
 
-func (v violation) describeBroken(holder *checker.Acquisition) (title, fix string) {
+func (v violation) describeBroken(holder *facts.Acquisition) (title, fix string) {
 	switch v.History.Header.Kind {
 	case history.KindSemaphore:
 		title = "more clients hold the semaphore than it has permits"
@@ -119,9 +119,9 @@ func (v violation) describeBroken(holder *checker.Acquisition) (title, fix strin
 
 // afterLateRelease reports whether, between the two grants of an overlap, a third client
 // released a hold whose lease had already ended.
-func (v violation) afterLateRelease(holder *checker.Acquisition) bool {
+func (v violation) afterLateRelease(holder *facts.Acquisition) bool {
 	rival := v.acquisition(checker.RoleRival)
-	return holder != nil && rival != nil && slices.ContainsFunc(v.Acquisitions, func(a *checker.Acquisition) bool {
+	return holder != nil && rival != nil && slices.ContainsFunc(v.Acquisitions, func(a *facts.Acquisition) bool {
 		return a != holder && a.Held() && a.ReleaseIndex >= 0 && a.ReleaseInvoked > a.LeaseEnd &&
 			holder.Done <= a.ReleaseInvoked && a.ReleaseInvoked <= rival.Done
 	})
@@ -151,8 +151,8 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 }
 
 // canceledBefore reports whether a's release was called with a canceled context.
-func (v violation) canceledBefore(a *checker.Acquisition) bool {
-	return slices.ContainsFunc(v.Faults, func(f checker.Fault) bool {
+func (v violation) canceledBefore(a *facts.Acquisition) bool {
+	return slices.ContainsFunc(v.Faults, func(f facts.Fault) bool {
 		return f.Fault == nemesis.CancelRelease{}.Kind() && slices.Contains(f.On, a.Client) && a.Invoked <= f.Start && f.Start <= a.ReleaseInvoked
 	})
 }
@@ -180,10 +180,10 @@ func (v violation) limitAdvice(e *Exemption) string {
 }
 
 func (e *evidence) grantedByReplacedPrimary() bool {
-	return slices.ContainsFunc(e.Acquisitions, func(a *checker.Acquisition) bool {
+	return slices.ContainsFunc(e.Acquisitions, func(a *facts.Acquisition) bool {
 		return len(a.Lapses) > 0 && a.Lapses[0].Cause == facts.LapseDeposed
 	})
 }
 
 // isElection reports whether a fault is a failover in which the servers choose the new primary.
-func isElection(f checker.Fault) bool { return f.Fault == nemesis.Failover{}.Kind() && len(f.On) == 1 }
+func isElection(f facts.Fault) bool { return f.Fault == nemesis.Failover{}.Kind() && len(f.On) == 1 }

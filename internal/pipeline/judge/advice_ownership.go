@@ -38,7 +38,7 @@ func (v violation) describeForeign(d checks.Description) (title, fix string) {
 }
 
 // describeStaleRelease describes a command with which a client removed the token of its own hold.
-func (v violation) describeStaleRelease(d checks.Description, holder *checker.Acquisition) (title, fix string) {
+func (v violation) describeStaleRelease(d checks.Description, holder *facts.Acquisition) (title, fix string) {
 	command := v.command()
 	if holder == nil || command == nil {
 		return titleOwnKey, ""
@@ -69,8 +69,8 @@ func (v violation) describeStaleRelease(d checks.Description, holder *checker.Ac
 }
 
 // reusesToken reports whether another acquisition had the same token as a.
-func (v violation) reusesToken(a *checker.Acquisition) bool {
-	return slices.ContainsFunc(v.Acquisitions, func(b *checker.Acquisition) bool { return b != a && b.Alias == a.Alias })
+func (v violation) reusesToken(a *facts.Acquisition) bool {
+	return slices.ContainsFunc(v.Acquisitions, func(b *facts.Acquisition) bool { return b != a && b.Alias == a.Alias })
 }
 
 // command returns the command in question, or nil.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
@@ -50,7 +51,7 @@ func Classify(h *history.History, results []checker.Result, setup Setup) {
 	if !slices.ContainsFunc(results, func(r checker.Result) bool { return len(r.Violations) > 0 }) {
 		return
 	}
-	run := &evidence{Setup: setup, Facts: checker.Gather(h), results: results}
+	run := &evidence{Setup: setup, Facts: facts.Gather(h), results: results}
 	for _, r := range results {
 		described := map[[3]string]bool{}
 		for i := range r.Violations {
@@ -72,7 +73,7 @@ func Classify(h *history.History, results []checker.Result, setup Setup) {
 // evidence is what is known about one run.
 type evidence struct {
 	Setup
-	*checker.Facts
+	*facts.Facts
 	results []checker.Result
 }
 
@@ -95,7 +96,7 @@ func (e *evidence) renews() bool {
 
 // granted reports whether any acquire succeeded.
 func (e *evidence) granted() bool {
-	return slices.ContainsFunc(e.Acquisitions, (*checker.Acquisition).Held)
+	return slices.ContainsFunc(e.Acquisitions, (*facts.Acquisition).Held)
 }
 
 // any reports whether the run has a violation of a check that satisfies match.
@@ -109,7 +110,7 @@ func (e *evidence) passed(check string) bool {
 }
 
 // acquisition returns the acquisition whose event has a role in the violation, or nil.
-func (v violation) acquisition(role checker.Role) *checker.Acquisition {
+func (v violation) acquisition(role checker.Role) *facts.Acquisition {
 	if i := v.Roles.Event(role); i >= 0 && v.History.Events[i].Op != nil {
 		return v.ByAcq[v.History.Events[i].Op.Acq]
 	}
@@ -126,27 +127,27 @@ func (v violation) admittedByThread() bool {
 }
 
 // faults returns the faults that had begun by the violation's last event.
-func (v violation) faults() []checker.Fault {
+func (v violation) faults() []facts.Fault {
 	if len(v.Ops) == 0 || v.check == checks.Liveness || v.check == checks.Orphans { // these last beyond their events
 		return v.Faults
 	}
 	end := v.History.Events[slices.Max(v.Ops)].T
-	return slices.DeleteFunc(slices.Clone(v.Faults), func(f checker.Fault) bool { return f.Start > end })
+	return slices.DeleteFunc(slices.Clone(v.Faults), func(f facts.Fault) bool { return f.Start > end })
 }
 
 // pause returns a pause of a client while it acquired or held one of the violation's leases.
-func (v violation) pause() (checker.Fault, bool) {
+func (v violation) pause() (facts.Fault, bool) {
 	for _, f := range v.Faults {
-		for _, a := range []*checker.Acquisition{v.acquisition(checker.RoleHolder), v.acquisition(checker.RoleRival)} {
+		for _, a := range []*facts.Acquisition{v.acquisition(checker.RoleHolder), v.acquisition(checker.RoleRival)} {
 			if a != nil && isPause(f) && slices.Contains(f.On, a.Client) && f.Stop >= a.Invoked && f.Start <= a.BeliefEnd {
 				return f, true
 			}
 		}
 	}
-	return checker.Fault{}, false
+	return facts.Fault{}, false
 }
 
-func isPause(f checker.Fault) bool { return f.Fault == nemesis.Pause{}.Kind() }
+func isPause(f facts.Fault) bool { return f.Fault == nemesis.Pause{}.Kind() }
 
 // pausedBeforeWrite reports whether the holder was paused when its work was done, so that no
 // notification could reach it before its write.
@@ -191,7 +192,7 @@ func (v violation) lostNodes() (data, clocks []string) {
 // may evict a subscriber that does not answer, but PostgreSQL waits until the connection is cut.
 func (v violation) lostConnection() bool {
 	h := &v.History.Header
-	return slices.ContainsFunc(v.faults(), func(f checker.Fault) bool {
+	return slices.ContainsFunc(v.faults(), func(f facts.Fault) bool {
 		return h.Subscribed || h.Topology == string(cluster.Postgres) && f.Fault == nemesis.Cut{}.Kind()
 	})
 }

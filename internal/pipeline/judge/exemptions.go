@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 )
@@ -222,7 +223,7 @@ func harmless(v checker.Found) bool {
 func isBug(v checker.Found) bool { return v.Severity == checks.Bug }
 
 // timedOut reports whether a call ended without a definite answer from the server.
-func timedOut(a *checker.Acquisition) bool {
+func timedOut(a *facts.Acquisition) bool {
 	return a.Outcome == history.Info || a.ReleaseOutcome == history.Info
 }
 
@@ -240,7 +241,7 @@ func recoversFromFailingFast(v violation) bool {
 		return false
 	}
 	first, last := v.acquisition(checker.RoleVictim), slices.Max(v.Ops)
-	if first == nil || !slices.ContainsFunc(v.Faults, func(f checker.Fault) bool { return f.Start <= first.Done }) {
+	if first == nil || !slices.ContainsFunc(v.Faults, func(f facts.Fault) bool { return f.Start <= first.Done }) {
 		return false
 	}
 	var failedFast, granted bool
