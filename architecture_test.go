@@ -73,8 +73,6 @@ var layers = map[string][]string{
 	"harness":           {"internal/servers/simbackend", "internal/servers/simservers", "internal/servers/redisclient", "internal/servers/relay", "impl", "history", "cluster", "nemesis", "scenarios", "resource"},
 	"checker/checks":    {}, // a table that all may read
 	"checker":           {"history"},
-	// From an executed run to its confirmed verdict.
-	"internal/pipeline/assess": {"campaign/verdict", "harness/play", "history", "internal/pipeline/judge"},
 	// The pipeline and its worker processes know no lock.
 	"internal/pipeline/engine": {"internal/pipeline/judge", "internal/pipeline/pool", "cluster", "history", "harness/blame", "store"},
 	"internal/pipeline/pool":   {"harness/blame"},
@@ -107,7 +105,7 @@ var layers = map[string][]string{
 	"suite":                        {"impl", "scenarios", "store", "campaign/gate"},
 	"campaign":                     {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "internal/files/outfile"},
 	"campaign/verdict":             {"internal/pipeline/pool", "impl", "scenarios", "internal/pipeline/judge", "history", "nemesis", "harness/play", "harness/blame", "harness/simulator", "checker", "reports"},
-	"campaign/runs":                {"internal/pipeline/assess", "internal/pipeline/planjson", "internal/pipeline/engine", "internal/pipeline/pool", "internal/pipeline/probe", "internal/pipeline/judge", "impl", "history", "cluster", "scenarios", "resource/value", "harness/play", "harness/blame", "harness/simulator", "checker", "reports", "store", "campaign/verdict"},
+	"campaign/runs":                {"internal/pipeline/planjson", "internal/pipeline/engine", "internal/pipeline/pool", "internal/pipeline/probe", "internal/pipeline/judge", "impl", "history", "cluster", "scenarios", "resource/value", "harness/play", "harness/blame", "harness/simulator", "checker", "reports", "store", "campaign/verdict"},
 	"campaign/demonstrate":         {"internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
 	"campaign/explore":             {"internal/pipeline/probe", "internal/pipeline/planjson", "internal/pipeline/judge", "impl", "history", "cluster", "nemesis", "scenarios", "harness/play", "checker", "reports", "store", "internal/files/outfile", "campaign/demonstrate", "campaign/runs", "campaign/verdict"},
 	"campaign/gate":                {"internal/pipeline/auto", "checker/checks", "campaign/explore", "internal/pipeline/judge", "impl", "cluster", "scenarios", "resource/value", "reports", "store", "campaign/runs"},
@@ -115,11 +113,11 @@ var layers = map[string][]string{
 	"study":                        {"impl", "history", "cluster", "nemesis", "scenarios", "resource", "harness", "checker", "reports", "store", "suite", "campaign"},
 	"risk":                         {"impl", "cluster", "nemesis", "scenarios", "checker", "reports", "store", "campaign/runs", "campaign/verdict"},
 	// It goes into a web page: no processes, no store, no plots with their fonts.
-	"risk/model": {"internal/pipeline/assess", "internal/servers/simservers", "impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
+	"risk/model": {"internal/pipeline/judge", "internal/servers/simservers", "impl", "cluster", "nemesis", "scenarios", "harness/play", "harness/simulator", "checker", "reports", "campaign/verdict", "risk/pauses"},
 	// It reads logs, and knows no lock.
 	"risk/pauses": {},
 	"serve":       {"history", "checker", "reports", "store"},
-	"playground":  {"internal/pipeline/assess", "impl", "cluster", "scenarios", "harness", "checker", "reports", "campaign/verdict", "risk/model", "risk/pauses", "internal/files/infile", "internal/files/outfile"},
+	"playground":  {"internal/pipeline/judge", "impl", "cluster", "scenarios", "harness", "checker", "reports", "campaign/verdict", "risk/model", "risk/pauses", "internal/files/infile", "internal/files/outfile"},
 	"inspect":     {},
 	".":           {"internal/app", "internal/frontend/gotest", "internal/servers/realservers", "impl", "checker/checks", "campaign/runs"},
 	// What a command line needs of real servers, and of holdfast's own locks, is given to it.
@@ -127,7 +125,7 @@ var layers = map[string][]string{
 	"cli/part":    {"internal/servers/realservers", "internal/app/backend", "impl", "cluster", "scenarios", "resource/value", "harness/play", "store", "campaign/gate"},
 	"cli/servers": {"internal/servers/realservers", "impl", "scenarios", "internal/app/monitor", "cli/part", "cluster", "harness", "reports", "store", "campaign"},
 	"cli/builtin": {"cli/part", "impl", "reports", "suite", "study", "playground"},
-	"cmd":         {"internal/pipeline/assess", "cli", "playground", "history", "impl", "scenarios", "harness", "reports", "campaign"},
+	"cmd":         {"internal/pipeline/judge", "cli", "playground", "history", "impl", "scenarios", "harness", "reports", "campaign"},
 	// Descriptions of servers: what to start knows no world that starts it.
 	"cluster/programs":             {},
 	"cluster/programs/programtest": {"cluster/programs", "internal/system/child", "internal/testkit/needs"},

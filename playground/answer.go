@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	harness "github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
-	"github.com/holdfast-io/holdfast/internal/pipeline/assess"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -73,7 +74,7 @@ func runRequest(ctx context.Context, request []byte) (Answer, error) {
 	}
 	c := harness.Config{Scenario: s, Lock: r.lock(), World: simulator.World{}, Seed: r.Seed, TTL: seconds(r.TTL)}.WithDefaults()
 	result := harness.Play(ctx, c)
-	run, h := assess.Run(c, result, "", assess.Unconfirmed), result.History
+	run, h := verdict.Assess(c, result, "", judge.Unconfirmed), result.History
 	if h == nil {
 		return Answer{}, fmt.Errorf("the run ended early: %s", run.Error)
 	}

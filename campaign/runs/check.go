@@ -11,7 +11,6 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/pipeline/assess"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -20,13 +19,13 @@ import (
 
 // assess returns the confirmed verdict of a job's result. Live and stored runs both get it here.
 func (k Kit) assess(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
-	confirm := assess.Unconfirmed
+	confirm := judge.Unconfirmed
 	if k.Settle != nil {
 		confirm = func(run reports.Run, h *history.History) reports.Run {
 			return k.Settle(ctx, k, cfg.Scenario, lock, j, run, h)
 		}
 	}
-	return assess.Run(cfg.WithDefaults(), res, Repeat(j), confirm)
+	return verdict.Assess(cfg.WithDefaults(), res, Repeat(j), confirm)
 }
 
 // Check judges the stored history of a job as [Kit.Play] judged it.

@@ -35,9 +35,15 @@ func failureOf(err error) string {
 	return ""
 }
 
-// Of checks an executed run and returns its result. repeat is the command that runs it again.
-// Suspicions are not confirmed; Kit.Play and Kit.Check of package runs do that too.
+// Of is [Assess] without confirmation: every suspicion stays a violation.
 func Of(c play.Config, res *play.Result, repeat string) reports.Run {
+	return Assess(c, res, repeat, judge.Unconfirmed)
+}
+
+// Assess checks, classifies and confirms an executed run. repeat is the command that runs it again.
+// Live runs, stored runs and the playground all get their verdict here. A run that ended with an
+// error is not confirmed.
+func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confirmation) reports.Run {
 	run := reports.Run{
 		Scenario: c.Scenario.Name, About: c.Scenario.About, Lock: c.Lock.Name,
 		World: string(c.World.Name()), Topology: string(c.Topology), Seed: c.Seed, TTLNanos: int64(c.TTL),
@@ -55,7 +61,11 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 		run.Ops = CountOps(res.History)
 		run.Errors = reports.Errors(res.History, run.Checks)
 	}
-	return Failed(run, res.Err)
+	run = Failed(run, res.Err)
+	if res.History == nil || res.Err != nil {
+		return run
+	}
+	return confirm(run, res.History)
 }
 
 // StoodStill returns run.StoodStill.

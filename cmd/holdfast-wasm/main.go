@@ -11,13 +11,14 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
-	"github.com/holdfast-io/holdfast/internal/pipeline/assess"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -70,7 +71,7 @@ func runOne(ctx context.Context, request []byte) (Answer, error) {
 		Scenario: s, Lock: lock, World: simulator.World{}, Seed: r.Seed, TTL: time.Duration(r.TTLMillis) * time.Millisecond,
 	}.WithDefaults()
 	result := play.Play(ctx, c)
-	run := assess.Run(c, result, "", assess.Unconfirmed)
+	run := verdict.Assess(c, result, "", judge.Unconfirmed)
 	run.WallSeconds = 0 // keeps the answer deterministic
 	a := Answer{Run: &run}
 	if result.History != nil {

@@ -6,11 +6,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
-	"github.com/holdfast-io/holdfast/internal/pipeline/assess"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	_ "github.com/holdfast-io/holdfast/internal/servers/simservers" // for Sentinel and Redis Cluster
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
@@ -48,7 +49,7 @@ func (s *Study) runInProcess(ctx context.Context, j Job) (reports.Run, error) {
 		return reports.Run{}, err
 	}
 	c := play.Config{Scenario: scenario, Lock: lock, World: simulator.World{}, Seed: j.Seed, TTL: j.TTL, Server: j.Server, WallLimit: WallLimit}.WithDefaults()
-	return assess.Run(c, play.Play(ctx, c), "", assess.Unconfirmed), nil
+	return verdict.Assess(c, play.Play(ctx, c), "", judge.Unconfirmed), nil
 }
 
 // runTrials runs trials to completion. They are independent, so the result does not depend on which

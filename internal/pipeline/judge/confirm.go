@@ -9,7 +9,15 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/history"
 )
+
+// Confirmation tests the violations that the checks of a run only suspect.
+type Confirmation func(Run, *history.History) Run
+
+// Unconfirmed is the [Confirmation] that tests nothing, so that every suspicion stays a violation.
+// It is for callers that cannot start further runs, or read only what the clients saw.
+func Unconfirmed(run Run, _ *history.History) Run { return run }
 
 // NeedsConfirmation reports whether a result has suspicions to confirm. A violation that the
 // scenario expects stands without that.
