@@ -6,6 +6,8 @@ import (
 )
 
 // Aliases for types of package facts.
+//
+// Deprecated: Use the same names in package facts.
 type (
 	Facts       = facts.Facts
 	Interval    = facts.Interval
@@ -16,6 +18,8 @@ type (
 )
 
 // Why a belief ended; see package facts.
+//
+// Deprecated: Use the same names in package facts.
 const (
 	EndRelease = facts.EndRelease
 	EndLost    = facts.EndLost
@@ -26,6 +30,8 @@ const (
 )
 
 // Gather reads a history once, see [facts.Gather].
+//
+// Deprecated: Use [facts.Gather].
 func Gather(h *history.History) *facts.Facts { return facts.Gather(h) }
 
 // evidence wraps Facts so that the checks can add methods.

@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -94,9 +95,7 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 	}
 	if err != nil {
 		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
-		if result.ExitCode != reports.ExitViolation {
-			result.ExitCode = reports.ExitError
-		}
+		(*judge.Report)(result).AddFailure()
 	}
 	return f.outputs.publish(io, result)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
-	"github.com/holdfast-io/holdfast/resource"
+	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -33,7 +33,7 @@ type Config struct {
 	// Server is [play.Config.Server].
 	Server string
 	// Resource is where the protected resource is stored. Zero means in this process.
-	Resource resource.Place
+	Resource value.Place
 	// Dir holds the working files of real servers.
 	Dir string
 	// Client returns the command of a client process on real servers, which must call [WorkWith]
@@ -84,10 +84,10 @@ func (c Config) WithDefaults() Config {
 }
 
 // Run executes the run in its world.
-func Run(ctx context.Context, c Config) *Result {
+func Run(ctx context.Context, c Config) *play.Result {
 	run, err := c.Play()
 	if err != nil {
-		return &Result{Err: err}
+		return &play.Result{Err: err}
 	}
 	return play.Play(ctx, run)
 }

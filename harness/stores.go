@@ -7,25 +7,26 @@ import (
 
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/resource"
+	"github.com/holdfast-io/holdfast/resource/value"
 )
 
 // OpenStore creates the protected value of one run at p. The caller must close the store to remove it.
-func OpenStore(ctx context.Context, p resource.Place, rule resource.Rule) (Store, error) {
+func OpenStore(ctx context.Context, p value.Place, rule value.Rule) (play.Store, error) {
 	switch p.Kind() {
-	case resource.KindBuiltin:
-		return resource.NewBuiltin(rule), nil
-	case resource.KindSQLite:
+	case value.KindBuiltin:
+		return value.NewBuiltin(rule), nil
+	case value.KindSQLite:
 		return opened(resource.OpenSQLite(ctx, p, rule))
-	case resource.KindPostgres:
+	case value.KindPostgres:
 		return opened(resource.OpenPostgres(ctx, p, rule))
-	case resource.KindRedis:
+	case value.KindRedis:
 		return opened(resource.OpenRedis(ctx, p, rule))
 	}
-	return nil, fmt.Errorf("%w: unknown kind of store %q", resource.ErrStore, p.Kind())
+	return nil, fmt.Errorf("%w: unknown kind of store %q", value.ErrStore, p.Kind())
 }
 
 // opened converts s to a Store without wrapping a nil pointer in a non-nil interface.
-func opened[S Store](s S, err error) (Store, error) {
+func opened[S play.Store](s S, err error) (play.Store, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -33,12 +34,12 @@ func opened[S Store](s S, err error) (Store, error) {
 }
 
 // CheckStore verifies that p is usable by creating, writing and removing a value there.
-func CheckStore(ctx context.Context, p resource.Place) (err error) {
+func CheckStore(ctx context.Context, p value.Place) (err error) {
 	play.Silence()
-	s, err := OpenStore(ctx, p, resource.Guarded)
+	s, err := OpenStore(ctx, p, value.Guarded)
 	if err != nil {
 		return err
 	}
-	_, err = s.Do(ctx, resource.Call{Write: true, Fence: new(uint64)})
+	_, err = s.Do(ctx, value.Call{Write: true, Fence: new(uint64)})
 	return errors.Join(err, s.Close(context.WithoutCancel(ctx)))
 }

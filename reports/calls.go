@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -220,7 +220,7 @@ func callsOf(h *history.History, events []int) (calls, faults []Call) {
 			to = max(to, c.To)
 		}
 	}
-	for _, f := range checker.Gather(h).Faults {
+	for _, f := range facts.Gather(h).Faults {
 		if f.Start <= to && f.Stop >= from {
 			faults = append(faults, Call{Who: f.Fault, What: f.What, From: f.Start, To: f.Stop})
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -19,7 +19,7 @@ type laneKey struct {
 
 // laneSet holds the lanes of the clients.
 type laneSet struct {
-	facts *checker.Facts
+	facts *facts.Facts
 	lanes map[laneKey]*lane
 	order []laneKey
 }
@@ -34,14 +34,14 @@ type Seat struct {
 
 // Seats returns the lanes of the given clients, one for each thread and lock. Locks are in the order
 // of their first request.
-func Seats(facts *checker.Facts, clients []string) []Seat {
+func Seats(gathered *facts.Facts, clients []string) []Seat {
 	used := map[laneKey]bool{}
 	threads := map[string]int{}
-	for _, a := range facts.Acquisitions {
+	for _, a := range gathered.Acquisitions {
 		used[laneKey{a.Client, a.Thread, a.Lock}] = true
 		threads[a.Client] = max(threads[a.Client], a.Thread)
 	}
-	locks := facts.Locks
+	locks := gathered.Locks
 	if len(locks) == 0 {
 		locks = []string{""} // no lock was requested
 	}
@@ -91,7 +91,7 @@ func (at laneKey) label(threaded, several bool) string {
 }
 
 // of returns the lane of an acquisition, or nil.
-func (s *laneSet) of(a *checker.Acquisition) *lane {
+func (s *laneSet) of(a *facts.Acquisition) *lane {
 	if a == nil {
 		return nil
 	}
@@ -127,7 +127,7 @@ func (s *laneSet) drawn() []*lane {
 }
 
 // overlapOf intersects the beliefs and the guaranteed leases of several holds.
-func overlapOf(holds []*checker.Acquisition) Overlap {
+func overlapOf(holds []*facts.Acquisition) Overlap {
 	o := Overlap{Holds: holds, Times: holds[0].Belief, Promised: holds[0].Guaranteed}
 	for _, a := range holds[1:] {
 		o.Times, o.Promised = intersectIntervals(o.Times, a.Belief), intersectIntervals(o.Promised, a.Guaranteed)

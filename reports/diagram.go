@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -16,10 +17,10 @@ import (
 type timelineDiagram struct {
 	frame
 	h        *history.History
-	facts    *checker.Facts
-	holds    []*checker.Acquisition
+	facts    *facts.Facts
+	holds    []*facts.Acquisition
 	overlaps []Overlap
-	faults   []checker.Fault
+	faults   []facts.Fault
 	badges   map[string]rune
 	// terse omits the length of the run from the header.
 	terse bool
@@ -32,21 +33,21 @@ func Diagram(h *history.History, results []checker.Result, width int, colour boo
 	if h == nil || len(h.Events) == 0 {
 		return nil
 	}
-	return DiagramOf(checker.Gather(clampTimes(h)), results, width, colour)
+	return DiagramOf(facts.Gather(clampTimes(h)), results, width, colour)
 }
 
 // DiagramOf is like [Diagram], but takes the facts of a history that has been passed through [Tame].
-func DiagramOf(facts *checker.Facts, results []checker.Result, width int, colour bool) []string {
-	return drawTimeline(&timelineDiagram{facts: facts}, results, width, colour)
+func DiagramOf(gathered *facts.Facts, results []checker.Result, width int, colour bool) []string {
+	return drawTimeline(&timelineDiagram{facts: gathered}, results, width, colour)
 }
 
 // drawTimeline lays out p and returns its lines.
 func drawTimeline(p *timelineDiagram, results []checker.Result, width int, colour bool) []string {
-	facts := p.facts
-	h := facts.History
+	gathered := p.facts
+	h := gathered.History
 	gutter := gutterOf(h, width)
-	p.h, p.holds, p.faults, p.badges = h, holdsOf(facts), facts.Faults, map[string]rune{}
-	p.frame = newFrame(facts, results, width-gutter-2)
+	p.h, p.holds, p.faults, p.badges = h, holdsOf(gathered), gathered.Faults, map[string]rune{}
+	p.frame = newFrame(gathered, results, width-gutter-2)
 	p.findOverlaps(results)
 	clients, leftClients := p.chooseClients()
 
@@ -146,7 +147,7 @@ func (p *timelineDiagram) header() string {
 // findOverlaps collects the overlaps that are visible in the frame.
 func (p *timelineDiagram) findOverlaps(results []checker.Result) {
 	for _, o := range Overlaps(p.facts, results) {
-		if slices.ContainsFunc(o.Times, func(i checker.Interval) bool { return p.shows(i.From, i.To) }) {
+		if slices.ContainsFunc(o.Times, func(i facts.Interval) bool { return p.shows(i.From, i.To) }) {
 			p.overlaps = append(p.overlaps, o)
 		}
 	}
@@ -236,7 +237,7 @@ func (p *timelineDiagram) overlapLane() []*lane {
 // leaseLane draws the most relevant lease: the one that ends first in the first overlap, or else the
 // first in the frame.
 func (p *timelineDiagram) leaseLane() []*lane {
-	var lease *checker.Acquisition
+	var lease *facts.Acquisition
 	for _, a := range p.holds {
 		if p.shows(a.Done, a.Done) {
 			lease = a
@@ -244,7 +245,7 @@ func (p *timelineDiagram) leaseLane() []*lane {
 		}
 	}
 	if len(p.overlaps) > 0 {
-		lease = slices.MinFunc(p.overlaps[0].Holds, func(a, b *checker.Acquisition) int { return cmp.Compare(a.LeaseEnd, b.LeaseEnd) })
+		lease = slices.MinFunc(p.overlaps[0].Holds, func(a, b *facts.Acquisition) int { return cmp.Compare(a.LeaseEnd, b.LeaseEnd) })
 	}
 	ttl := int64(p.h.Header.TTL)
 	if lease == nil || ttl <= 0 || !p.shows(lease.LeaseStart, lease.LeaseEnd) {

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -35,8 +36,8 @@ func (s span) join(o span) span {
 
 // newFrame chooses what to draw: around the violations, or the first fault, or
 // the start, or all of a short run.
-func newFrame(facts *checker.Facts, results []checker.Result, cols int) frame {
-	h := facts.History
+func newFrame(gathered *facts.Facts, results []checker.Result, cols int) frame {
+	h := gathered.History
 	var end int64
 	for _, e := range h.Events {
 		end = max(end, e.T)
@@ -47,7 +48,7 @@ func newFrame(facts *checker.Facts, results []checker.Result, cols int) frame {
 	}
 	f := frame{end: end, to: end, why: "the whole run"}
 	if end > wholeRun*ttl {
-		s, why := focus(facts, results, ttl, end)
+		s, why := focus(gathered, results, ttl, end)
 		f.from, f.to, f.why = max(0, s.from-ttl/marginPer), min(end, s.to+ttl/marginPer), why
 		if f.from == 0 && f.to == end {
 			f.why = "the whole run"
@@ -58,8 +59,8 @@ func newFrame(facts *checker.Facts, results []checker.Result, cols int) frame {
 }
 
 // focus returns the most relevant interval and a description of it.
-func focus(facts *checker.Facts, results []checker.Result, ttl, end int64) (span, string) {
-	if spans := violationSpans(facts, results, ttl); len(spans) > 0 {
+func focus(gathered *facts.Facts, results []checker.Result, ttl, end int64) (span, string) {
+	if spans := violationSpans(gathered, results, ttl); len(spans) > 0 {
 		s, shown := spans[0], 0
 		for _, o := range spans {
 			if j := s.join(o); j.to-j.from <= widest*ttl {
@@ -72,7 +73,7 @@ func focus(facts *checker.Facts, results []checker.Result, ttl, end int64) (span
 		}
 		return s, "around the violation" + plural(len(spans))
 	}
-	for _, ft := range facts.Faults {
+	for _, ft := range gathered.Faults {
 		return span{from: max(0, ft.Start-ttl), to: min(end, ft.Start+(widest-1)*ttl)}, "around the first fault"
 	}
 	return span{to: min(end, widest*ttl)}, "the start of the run"
@@ -80,11 +81,11 @@ func focus(facts *checker.Facts, results []checker.Result, ttl, end int64) (span
 
 // violationSpans returns a span for each violation, most severe first. A span includes the holds
 // involved, but at most lookBack TTLs of them on either side.
-func violationSpans(facts *checker.Facts, results []checker.Result, ttl int64) []span {
+func violationSpans(gathered *facts.Facts, results []checker.Result, ttl int64) []span {
 	var spans []span
 	for _, r := range bySeverity(results) {
 		for _, v := range r.Violations {
-			events := eventsOf(facts.History, v)
+			events := eventsOf(gathered.History, v)
 			if len(events) == 0 {
 				continue
 			}
@@ -94,7 +95,7 @@ func violationSpans(facts *checker.Facts, results []checker.Result, ttl int64) [
 			}
 			core.from = max(core.from, core.to-widest*ttl)
 			s := core
-			for _, a := range holdsIn(facts, v) {
+			for _, a := range holdsIn(gathered, v) {
 				s.from = max(min(s.from, a.Invoked), core.from-lookBack*ttl)
 				s.to = min(max(s.to, a.BeliefEnd), core.to+lookBack*ttl)
 			}

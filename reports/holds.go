@@ -2,14 +2,15 @@ package reports
 
 import (
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
 // holdsOf returns the granted acquisitions in invocation order. Their beliefs and guaranteed leases
 // come from package checker, so a diagram always agrees with the verdict.
-func holdsOf(facts *checker.Facts) []*checker.Acquisition {
-	var held []*checker.Acquisition
-	for _, a := range facts.Acquisitions {
+func holdsOf(gathered *facts.Facts) []*facts.Acquisition {
+	var held []*facts.Acquisition
+	for _, a := range gathered.Acquisitions {
 		if a.Held() {
 			held = append(held, a)
 		}
@@ -18,12 +19,12 @@ func holdsOf(facts *checker.Facts) []*checker.Acquisition {
 }
 
 // holdsIn returns the distinct granted acquisitions that a violation refers to.
-func holdsIn(facts *checker.Facts, v checker.Found) []*checker.Acquisition {
-	var held []*checker.Acquisition
+func holdsIn(gathered *facts.Facts, v checker.Found) []*facts.Acquisition {
+	var held []*facts.Acquisition
 	seen := map[int]bool{}
-	for _, e := range eventsOf(facts.History, v) {
+	for _, e := range eventsOf(gathered.History, v) {
 		acq := acqOf(e)
-		if a := facts.ByAcq[acq]; a != nil && a.Held() && !seen[acq] {
+		if a := gathered.ByAcq[acq]; a != nil && a.Held() && !seen[acq] {
 			seen[acq] = true
 			held = append(held, a)
 		}
@@ -43,12 +44,12 @@ func acqOf(e history.Event) int {
 }
 
 // intersectIntervals returns the intersection of two lists of intervals.
-func intersectIntervals(as, bs []checker.Interval) []checker.Interval {
-	var out []checker.Interval
+func intersectIntervals(as, bs []facts.Interval) []facts.Interval {
+	var out []facts.Interval
 	for _, a := range as {
 		for _, b := range bs {
 			if a.Overlaps(b) {
-				out = append(out, checker.Interval{From: max(a.From, b.From), To: min(a.To, b.To)})
+				out = append(out, facts.Interval{From: max(a.From, b.From), To: min(a.To, b.To)})
 			}
 		}
 	}
@@ -56,12 +57,12 @@ func intersectIntervals(as, bs []checker.Interval) []checker.Interval {
 }
 
 // subtractIntervals returns as minus bs, which must be sorted and disjoint.
-func subtractIntervals(as, bs []checker.Interval) []checker.Interval {
-	var out []checker.Interval
+func subtractIntervals(as, bs []facts.Interval) []facts.Interval {
+	var out []facts.Interval
 	for _, a := range as {
 		for _, b := range bs {
 			if b.From > a.From && b.From < a.To {
-				out = append(out, checker.Interval{From: a.From, To: b.From})
+				out = append(out, facts.Interval{From: a.From, To: b.From})
 			}
 			if b.To > a.From {
 				a.From = max(a.From, min(b.To, a.To))

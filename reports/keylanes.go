@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -17,7 +17,7 @@ const (
 )
 
 // faultCaption describes a fault, such as "c1 paused, 15s".
-func faultCaption(ft checker.Fault) string {
+func faultCaption(ft facts.Fault) string {
 	words := ft.What
 	if words == "" { // a history from another tool
 		words = strings.Join(ft.On, " ")

@@ -3,7 +3,7 @@ package reports
 import (
 	"slices"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -65,7 +65,7 @@ func (l *lane) paint(f *frame, from, to int64, mark rune) {
 }
 
 // paintIntervals draws half-open intervals.
-func (l *lane) paintIntervals(f *frame, is []checker.Interval, mark rune) {
+func (l *lane) paintIntervals(f *frame, is []facts.Interval, mark rune) {
 	for _, i := range is {
 		l.paint(f, i.From, i.To-1, mark)
 	}
@@ -169,7 +169,7 @@ func (p *timelineDiagram) paintPauses(lanes *laneSet) {
 		if ft.Fault != "pause" {
 			continue
 		}
-		paused := []checker.Interval{{From: ft.Start, To: ft.Stop}}
+		paused := []facts.Interval{{From: ft.Start, To: ft.Stop}}
 		for _, on := range ft.On {
 			for _, l := range lanes.all(on) {
 				l.paintIntervals(&p.frame, paused, 'p')

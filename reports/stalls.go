@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
 // Busy is an interval in which the machine stalled parts of a run.
 type Busy struct {
-	checker.Interval
+	facts.Interval
 	// On lists the stalled clients and nodes, and possibly [history.Harness].
 	On []string
 	// What is a description, such as "the machine stalled, 1.2s".
@@ -37,7 +37,7 @@ func BusyTimes(h *history.History) []Busy {
 		var all []Busy
 		for _, e := range h.Events {
 			if s := e.Stall; s != nil && (s.Lost == s.For && s.For >= h.Header.TTL/worthNaming) == stood && s.Lost >= h.Header.TTL/worthShowing {
-				all = append(all, Busy{Interval: checker.Interval{From: e.T, To: e.T + int64(s.For)}, On: []string{s.On}, continuous: stood})
+				all = append(all, Busy{Interval: facts.Interval{From: e.T, To: e.T + int64(s.For)}, On: []string{s.On}, continuous: stood})
 			}
 		}
 		out = append(out, mergeBusy(all, int64(h.Header.TTL/worthShowing))...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -105,21 +106,21 @@ func (t Told) String() string {
 
 // Overlap is a set of holds whose beliefs overlap: two, or more than a semaphore's permits.
 type Overlap struct {
-	Holds []*checker.Acquisition
+	Holds []*facts.Acquisition
 	// Times is when all beliefs overlap. Promised is when all guaranteed leases do too, which is the
 	// lock service's fault.
-	Times, Promised []checker.Interval
+	Times, Promised []facts.Interval
 }
 
 // Overlaps returns the overlaps that the exclusion check found.
-func Overlaps(facts *checker.Facts, results []checker.Result) []Overlap {
+func Overlaps(gathered *facts.Facts, results []checker.Result) []Overlap {
 	var out []Overlap
 	for _, r := range results {
 		if r.Name != checks.Exclusion || r.Verdict != checker.Violation {
 			continue
 		}
 		for _, v := range r.Violations {
-			holds := holdsIn(facts, v)
+			holds := holdsIn(gathered, v)
 			if len(holds) < 2 {
 				continue
 			}
@@ -131,8 +132,8 @@ func Overlaps(facts *checker.Facts, results []checker.Result) []Overlap {
 
 // Outlived returns the parts of a belief outside its guaranteed lease. It omits parts shorter than
 // TTL/100, which come from rounding to the servers' granularity and would be exaggerated in a diagram.
-func Outlived(h *history.History, a *checker.Acquisition) []checker.Interval {
-	return slices.DeleteFunc(subtractIntervals(a.Belief, a.Guaranteed), func(i checker.Interval) bool {
+func Outlived(h *history.History, a *facts.Acquisition) []facts.Interval {
+	return slices.DeleteFunc(subtractIntervals(a.Belief, a.Guaranteed), func(i facts.Interval) bool {
 		return i.To-i.From < int64(h.Header.TTL)/100
 	})
 }
@@ -149,8 +150,8 @@ func RunLine(r Run) string { return runLine(r) }
 
 // Focus returns the interval of a run that a diagram should show first, with a margin. The result
 // some is false if the run is short enough to show in full.
-func Focus(facts *checker.Facts, results []checker.Result) (from, to int64, some bool) {
-	f := newFrame(facts, results, 100)
+func Focus(gathered *facts.Facts, results []checker.Result) (from, to int64, some bool) {
+	f := newFrame(gathered, results, 100)
 	return f.from, f.to, f.from > 0 || f.to < f.end
 }
 
@@ -164,7 +165,7 @@ type Wait struct {
 
 // Waits returns the intervals of pending acquires, including the gaps between a refusal and the
 // same process's next attempt.
-func Waits(f *checker.Facts) []Wait {
+func Waits(f *facts.Facts) []Wait {
 	var out []Wait
 	open := map[int]int{} // process to its wait in out
 	for _, e := range f.History.Events {

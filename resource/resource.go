@@ -22,6 +22,8 @@ import (
 )
 
 // Aliases for the types of package value.
+//
+// Deprecated: Use the same names in package value.
 type (
 	// Rule is [value.Rule].
 	Rule = value.Rule
@@ -36,6 +38,8 @@ type (
 )
 
 // Rules and kinds of store, from package value.
+//
+// Deprecated: Use the same names in package value.
 const (
 	Plain   = value.Plain
 	Guarded = value.Guarded
@@ -48,15 +52,21 @@ const (
 )
 
 // Errors of stores and of their addresses.
+//
+// Deprecated: Use the same names in package value.
 var (
 	ErrStore = value.ErrStore
 	ErrPlace = value.ErrPlace
 )
 
 // NewBuiltin is [value.NewBuiltin].
+//
+// Deprecated: Use [value.NewBuiltin].
 func NewBuiltin(r value.Rule) *value.Builtin { return value.NewBuiltin(r) }
 
 // ParsePlace is [value.ParsePlace].
+//
+// Deprecated: Use [value.ParsePlace].
 func ParsePlace(text string) (value.Place, error) { return value.ParsePlace(text) }
 
 // Wall-clock timeouts for a call and for connecting. Virtual time does not advance during a call.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -132,7 +132,7 @@ func (d *Ladder) Draw(p Pen) {
 }
 
 // hold draws a client's belief as a bar on its lane, and its guaranteed lease as a line beside it.
-func (d *Ladder) hold(p Pen, a *checker.Acquisition) {
+func (d *Ladder) hold(p Pen, a *facts.Acquisition) {
 	x := d.x(a.Client)
 	for _, i := range a.Belief {
 		box(p, Holds, x-5, d.y(i.From), x+5, d.y(i.To))
@@ -147,7 +147,7 @@ func (d *Ladder) hold(p Pen, a *checker.Acquisition) {
 }
 
 // pause hatches the lane of a paused client.
-func (d *Ladder) pause(p Pen, x checker.Fault) {
+func (d *Ladder) pause(p Pen, x facts.Fault) {
 	at, a, b := d.x(x.On[0]), d.y(x.Start), d.y(x.Stop)
 	box(p, Paused, at-12, a, at-7, b)
 	for y := a; y+5 < b; y += 5 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -38,17 +39,17 @@ type step struct {
 
 // sequence is the content of the diagram: one or two holds and the events that concern them.
 type sequence struct {
-	facts  *checker.Facts
-	holds  []*checker.Acquisition
+	facts  *facts.Facts
+	holds  []*facts.Acquisition
 	lanes  []string
 	steps  []step
-	pauses []checker.Fault
+	pauses []facts.Fault
 }
 
 // Of lays out the diagram of a run. Time runs downward and is not to scale. It returns false if no
 // client held the lock.
-func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
-	s := &sequence{facts: facts, holds: selectHolds(facts, results)}
+func Of(gathered *facts.Facts, results []checker.Result) (*Ladder, bool) {
+	s := &sequence{facts: gathered, holds: selectHolds(gathered, results)}
 	if len(s.holds) == 0 {
 		return nil, false
 	}
@@ -58,7 +59,7 @@ func Of(facts *checker.Facts, results []checker.Result) (*Ladder, bool) {
 			s.lanes = append(s.lanes, a.Client)
 		}
 	}
-	if len(facts.Resource) > 0 {
+	if len(gathered.Resource) > 0 {
 		s.lanes = append(s.lanes, storageLane)
 	}
 	s.faults() // first, so that at equal times the cause is drawn first
@@ -95,18 +96,18 @@ func (d *Ladder) Caption() string {
 
 // selectHolds chooses the holds to draw, in order of preference: overlapping holds with a lost update,
 // any overlapping holds, those of another violation, those around a refused write, or the first two.
-func selectHolds(facts *checker.Facts, results []checker.Result) []*checker.Acquisition {
-	overlaps, bad := reports.Overlaps(facts, results), reports.Violated(results)
+func selectHolds(gathered *facts.Facts, results []checker.Result) []*facts.Acquisition {
+	overlaps, bad := reports.Overlaps(gathered, results), reports.Violated(results)
 	for _, r := range bad {
 		for _, v := range r.Violations {
-			holds := holdsOf(facts, v.Ops)
+			holds := holdsOf(gathered, v.Ops)
 			if r.Name != checks.Updates || len(holds) == 0 {
 				continue
 			}
 			if len(overlaps) == 0 && len(holds) == 2 {
 				return holds
 			}
-			late := holdsOf(facts, []int{v.Roles.Event(checker.RoleWrite)})
+			late := holdsOf(gathered, []int{v.Roles.Event(checker.RoleWrite)})
 			if i := slices.IndexFunc(overlaps, func(o reports.Overlap) bool { return len(late) > 0 && slices.Contains(o.Holds, late[0]) }); i >= 0 {
 				return ordered(overlaps[i].Holds)
 			}
@@ -121,19 +122,19 @@ func selectHolds(facts *checker.Facts, results []checker.Result) []*checker.Acqu
 	}
 	for _, r := range bad {
 		for _, v := range r.Violations {
-			if holds := holdsOf(facts, v.Ops); len(holds) == 2 {
+			if holds := holdsOf(gathered, v.Ops); len(holds) == 2 {
 				return holds
 			}
 		}
 	}
-	for _, w := range facts.Resource {
+	for _, w := range gathered.Resource {
 		if w.F == history.Write && !w.Applied {
-			return ordered(append(held(facts.ByAcq[w.Acq]), before(facts, w)...))
+			return ordered(append(held(gathered.ByAcq[w.Acq]), before(gathered, w)...))
 		}
 	}
-	var first []*checker.Acquisition
-	for _, a := range facts.Acquisitions {
-		if a.Held() && len(first) < 2 && !slices.ContainsFunc(first, func(b *checker.Acquisition) bool { return b.Client == a.Client }) {
+	var first []*facts.Acquisition
+	for _, a := range gathered.Acquisitions {
+		if a.Held() && len(first) < 2 && !slices.ContainsFunc(first, func(b *facts.Acquisition) bool { return b.Client == a.Client }) {
 			first = append(first, a)
 		}
 	}
@@ -141,37 +142,37 @@ func selectHolds(facts *checker.Facts, results []checker.Result) []*checker.Acqu
 }
 
 // before returns the hold of the last write by another acquisition that was applied before w.
-func before(facts *checker.Facts, w checker.Arrival) []*checker.Acquisition {
-	for _, x := range slices.Backward(facts.Resource) {
+func before(gathered *facts.Facts, w facts.Arrival) []*facts.Acquisition {
+	for _, x := range slices.Backward(gathered.Resource) {
 		if x.Index < w.Index && x.F == history.Write && x.Applied && x.Acq != w.Acq {
-			return held(facts.ByAcq[x.Acq])
+			return held(gathered.ByAcq[x.Acq])
 		}
 	}
 	return nil
 }
 
-func held(a *checker.Acquisition) []*checker.Acquisition {
+func held(a *facts.Acquisition) []*facts.Acquisition {
 	if a == nil || !a.Held() {
 		return nil
 	}
-	return []*checker.Acquisition{a}
+	return []*facts.Acquisition{a}
 }
 
 // holdsOf returns the holds that ops belong to, in the order of their grants.
-func holdsOf(facts *checker.Facts, ops []int) []*checker.Acquisition {
-	var out []*checker.Acquisition
+func holdsOf(gathered *facts.Facts, ops []int) []*facts.Acquisition {
+	var out []*facts.Acquisition
 	for _, i := range ops {
-		if i < 0 || i >= len(facts.History.Events) {
+		if i < 0 || i >= len(gathered.History.Events) {
 			continue
 		}
 		acq := 0
-		switch e := facts.History.Events[i]; {
+		switch e := gathered.History.Events[i]; {
 		case e.Op != nil:
 			acq = e.Op.Acq
 		case e.Resource != nil:
 			acq = e.Resource.Acq
 		}
-		for _, a := range held(facts.ByAcq[acq]) {
+		for _, a := range held(gathered.ByAcq[acq]) {
 			if !slices.Contains(out, a) {
 				out = append(out, a)
 			}
@@ -180,9 +181,9 @@ func holdsOf(facts *checker.Facts, ops []int) []*checker.Acquisition {
 	return ordered(out)
 }
 
-func ordered(holds []*checker.Acquisition) []*checker.Acquisition {
+func ordered(holds []*facts.Acquisition) []*facts.Acquisition {
 	holds = slices.Clone(holds)
-	slices.SortStableFunc(holds, func(a, b *checker.Acquisition) int { return cmp.Compare(a.Done, b.Done) })
+	slices.SortStableFunc(holds, func(a, b *facts.Acquisition) int { return cmp.Compare(a.Done, b.Done) })
 	return holds[:min(len(holds), 2)]
 }
 
@@ -195,7 +196,7 @@ func (s *sequence) span() (from, to int64) {
 	return from, to
 }
 
-func (s *sequence) about(acq int) *checker.Acquisition {
+func (s *sequence) about(acq int) *facts.Acquisition {
 	for _, a := range s.holds {
 		if a.Acq == acq {
 			return a
@@ -205,7 +206,7 @@ func (s *sequence) about(acq int) *checker.Acquisition {
 }
 
 // calls adds the acquire, the release, and what the holder noticed.
-func (s *sequence) calls(a *checker.Acquisition) {
+func (s *sequence) calls(a *facts.Acquisition) {
 	wanted, granted := "lease", "ok"
 	for _, other := range s.holds {
 		if other.Lock != a.Lock { // otherwise both would seem to hold the same lock
@@ -227,17 +228,17 @@ func (s *sequence) calls(a *checker.Acquisition) {
 		s.steps = append(s.steps, step{t: a.ReleaseInvoked, from: a.Client, to: serviceLane, words: words})
 	}
 	switch a.BeliefWhy {
-	case checker.EndLost:
+	case facts.EndLost:
 		s.steps = append(s.steps, step{t: a.BeliefEnd, from: a.Client, words: "is notified of lease loss"})
-	case checker.EndAbandon, checker.EndUntil:
+	case facts.EndAbandon, facts.EndUntil:
 		s.steps = append(s.steps, step{t: a.BeliefEnd, from: a.Client, words: "sees that its lease expired"})
-	case checker.EndCrash:
+	case facts.EndCrash:
 		s.steps = append(s.steps, step{t: a.BeliefEnd, from: a.Client, words: "crashes", alarm: true})
 	}
 }
 
 // asksFor adds the moment at which a holder first wanted another lock as well.
-func (s *sequence) asksFor(a *checker.Acquisition, lock string) {
+func (s *sequence) asksFor(a *facts.Acquisition, lock string) {
 	for _, b := range s.facts.Acquisitions {
 		if b.Client == a.Client && b.Lock == lock && b.Invoked >= a.Done && b.Invoked < a.BeliefEnd {
 			s.steps = append(s.steps, step{t: b.Invoked, from: a.Client, words: "requests " + lock})
@@ -247,7 +248,7 @@ func (s *sequence) asksFor(a *checker.Acquisition, lock string) {
 }
 
 // leaseEnds adds the expiry of a lease that its holder did not release in time.
-func (s *sequence) leaseEnds(a *checker.Acquisition) {
+func (s *sequence) leaseEnds(a *facts.Acquisition) {
 	if a.LeaseEnd < a.BeliefEnd {
 		s.steps = append(s.steps, step{t: a.LeaseEnd, from: serviceLane, words: a.Client + "'s lease expires"})
 	}
@@ -287,7 +288,7 @@ func (s *sequence) arrivals() {
 }
 
 // write sets the labels of a write and of the storage's reply.
-func (st *step) write(w checker.Arrival) {
+func (st *step) write(w facts.Arrival) {
 	st.words = "write"
 	if w.Fence != nil {
 		st.words += ", token " + strconv.FormatUint(*w.Fence, 10)

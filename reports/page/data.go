@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -36,9 +37,9 @@ type encoder struct {
 
 // encode returns the run as JSON that is safe inside a script element: "<", "&" and line separators
 // are always escaped.
-func encode(h *history.History, facts *checker.Facts, checks []checker.Result, violations []violation) ([]byte, error) {
+func encode(h *history.History, gathered *facts.Facts, checks []checker.Result, violations []violation) ([]byte, error) {
 	e := &encoder{index: map[string]int{"": 0}, strings: []string{""}, clients: clientsOf(h), places: placesOf(h)}
-	e.seats = reports.Seats(facts, e.clients)
+	e.seats = reports.Seats(gathered, e.clients)
 	e.lanes = make(map[reports.Seat]int64, len(e.seats))
 	for i, at := range e.seats {
 		e.lanes[reports.Seat{Client: at.Client, Thread: at.Thread, Lock: at.Lock}] = int64(i)
@@ -54,9 +55,9 @@ func encode(h *history.History, facts *checker.Facts, checks []checker.Result, v
 		last = h.Events[i].T
 	}
 	e.b = append(e.b, ']')
-	e.list("holds", func(sep func()) { e.holds(facts, sep) })
-	e.list("waits", func(sep func()) { e.waits(facts, sep) })
-	e.list("both", func(sep func()) { e.both(facts, checks, sep) })
+	e.list("holds", func(sep func()) { e.holds(gathered, sep) })
+	e.list("waits", func(sep func()) { e.waits(gathered, sep) })
+	e.list("both", func(sep func()) { e.both(gathered, checks, sep) })
 	rest := struct {
 		Strings    []string     `json:"strings"`
 		Seats      []clientLane `json:"seats"`
@@ -67,8 +68,8 @@ func encode(h *history.History, facts *checker.Facts, checks []checker.Result, v
 		TTL        int64        `json:"ttl"`
 		End        int64        `json:"end"`
 	}{
-		Strings: e.strings, Seats: e.shownSeats(), Places: e.places, Faults: faultsOf(facts), Violations: links(violations),
-		TTL: max(int64(h.Header.TTL), 0), End: max(facts.End, 1),
+		Strings: e.strings, Seats: e.shownSeats(), Places: e.places, Faults: faultsOf(gathered), Violations: links(violations),
+		TTL: max(int64(h.Header.TTL), 0), End: max(gathered.End, 1),
 	}
 	for i := range rest.Strings {
 		rest.Strings[i] = displayText(rest.Strings[i])
@@ -76,7 +77,7 @@ func encode(h *history.History, facts *checker.Facts, checks []checker.Result, v
 	for i, p := range rest.Places {
 		rest.Places[i] = [2]string{displayText(p[0]), displayText(p[1])}
 	}
-	if from, to, some := reports.Focus(facts, checks); some {
+	if from, to, some := reports.Focus(gathered, checks); some {
 		rest.Focus = []int64{from, to}
 	}
 	b, err := json.Marshal(rest) // escapes <, >, & and the line separators
@@ -224,7 +225,7 @@ func (e *encoder) lane(client string, thread int, lock string) (lane int64, know
 
 // holds writes [acquisition, lane, [ops], [belief], [guaranteed], [outlived]].
 // Each interval is two numbers: its offset from the grant, and its length.
-func (e *encoder) holds(f *checker.Facts, sep func()) {
+func (e *encoder) holds(f *facts.Facts, sep func()) {
 	for _, a := range f.Acquisitions {
 		lane, known := e.lane(a.Client, a.Thread, a.Lock)
 		if !a.Held() || !known {
@@ -237,7 +238,7 @@ func (e *encoder) holds(f *checker.Facts, sep func()) {
 		e.b = strconv.AppendInt(e.b, lane, 10)
 		e.b = append(e.b, ',')
 		e.numbers([]int64{int64(a.InvokeIndex), int64(a.DoneIndex), int64(a.BeliefEndIndex)})
-		for _, list := range [][]checker.Interval{a.Belief, a.Guaranteed, reports.Outlived(f.History, a)} {
+		for _, list := range [][]facts.Interval{a.Belief, a.Guaranteed, reports.Outlived(f.History, a)} {
 			var flat [8]int64
 			row := flat[:0]
 			for _, i := range list {
@@ -251,7 +252,7 @@ func (e *encoder) holds(f *checker.Facts, sep func()) {
 }
 
 // waits writes [lane, from, length].
-func (e *encoder) waits(f *checker.Facts, sep func()) {
+func (e *encoder) waits(f *facts.Facts, sep func()) {
 	for _, w := range reports.Waits(f) {
 		if lane, known := e.lane(w.Client, w.Thread, w.Lock); known && w.To > w.From {
 			sep()
@@ -261,7 +262,7 @@ func (e *encoder) waits(f *checker.Facts, sep func()) {
 }
 
 // both writes [lane, from, length] where two leases were guaranteed at once.
-func (e *encoder) both(f *checker.Facts, checks []checker.Result, sep func()) {
+func (e *encoder) both(f *facts.Facts, checks []checker.Result, sep func()) {
 	for _, o := range reports.Overlaps(f, checks) {
 		for _, a := range o.Holds {
 			for _, i := range o.Promised {
@@ -301,7 +302,7 @@ type fault struct {
 	Stopped bool     `json:"stopped"`
 }
 
-func faultsOf(f *checker.Facts) []fault {
+func faultsOf(f *facts.Facts) []fault {
 	out := []fault{}
 	for _, x := range f.Faults {
 		on := []string{}

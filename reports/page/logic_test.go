@@ -10,7 +10,7 @@ import (
 
 	"github.com/dop251/goja"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
@@ -147,7 +147,7 @@ func inSeconds(ns int64) string {
 // TestLanes holds what the lanes of Kleppmann's story show.
 func TestLanes(t *testing.T) {
 	vm, h := load(t, "kleppmann-gc-pause", "basic")
-	lease := checker.Gather(h).Acquisitions[0].Guaranteed[0].To // what it is, package checker says
+	lease := facts.Gather(h).Acquisitions[0].Guaranteed[0].To // what it is, package checker says
 	for code, want := range map[string]string{
 		`m.lanes.map((l) => l.kind + " " + l.name)`:                                                          `["client c1","client c2","node n1","storage storage"]`,
 		`[m.lanes[0].holds[0].ops, m.lanes[0].holds[0].from === m.T[2], m.lanes[0].holds[0].to === m.T[64]]`: `[[0,2,64],true,true]`,
@@ -231,7 +231,7 @@ func TestDataOfAStory(t *testing.T) {
 		{T: 21, Nemesis: &history.Nemesis{ID: 1, Fault: "cut", Phase: history.Start, On: []string{"c<1>->n1"}}},
 	}}
 	got := dataOf(t, write(t, silent(h), h))
-	lease := checker.Gather(h).Acquisitions[0].Guaranteed[0]
+	lease := facts.Gather(h).Acquisitions[0].Guaranteed[0]
 	want := fmt.Sprintf(`{"events":[[10,0,0,1,2,3,0,1],
 [2,2,4,1,5,6,7,8,50,3],
 [2,0,0,1,2,9,0,1,0,0,8,77],

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
@@ -142,24 +143,24 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	}()
 	c.Config = append(c.Config, headerLines(h)...)
 	tamed := reports.Tame(h)
-	facts := checker.Gather(tamed)
-	c.Text = clip(strings.Join(reports.DiagramOf(facts, r.Checks, textWidth, false), "\n"), 100_000)
-	if l, ok := ladder.Of(facts, r.Checks); ok {
+	gathered := facts.Gather(tamed)
+	c.Text = clip(strings.Join(reports.DiagramOf(gathered, r.Checks, textWidth, false), "\n"), 100_000)
+	if l, ok := ladder.Of(gathered, r.Checks); ok {
 		c.Ladder, c.Slim, c.LadderCaption = template.HTML(l.SVG()), template.HTML(l.Slim().SVG()), displayText(l.Caption())
 	}
-	for _, p := range plots.Of(facts, r.Checks) {
+	for _, p := range plots.Of(gathered, r.Checks) {
 		if p.Name != plots.Story {
 			c.Plots = append(c.Plots, figure{SVG: template.HTML(p.Inline()), Caption: displayText(p.Caption)})
 		}
 	}
 	var data []byte
-	data, err = encode(tamed, facts, r.Checks, c.Violations)
+	data, err = encode(tamed, gathered, r.Checks, c.Violations)
 	if err != nil {
 		return err
 	}
 	c.Data = template.JS(data)
 	c.Label = fmt.Sprintf("Timeline of %s with %s: %s, %s, %s over %s.", c.Scenario, c.Lock,
-		count(len(clientsOf(tamed)), "client"), count(len(placesOf(tamed)), "server key"), count(len(facts.Faults), "fault"), seconds(facts.End))
+		count(len(clientsOf(tamed)), "client"), count(len(placesOf(tamed)), "server key"), count(len(gathered.Faults), "fault"), seconds(gathered.End))
 	return nil
 }
 

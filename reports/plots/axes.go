@@ -16,7 +16,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
 var sans = font.Font{Typeface: "Liberation", Variant: "Sans"}
@@ -27,24 +27,24 @@ const boldWeight = xfont.WeightBold
 type chart struct {
 	*plot.Plot
 	name, caption string
-	facts         *checker.Facts
+	facts         *facts.Facts
 	// style counts the lines so far. Each gets its own dash pattern, for color-blind readers.
 	style int
 }
 
-func newChart(facts *checker.Facts, name, title, unit, caption string) *chart {
+func newChart(gathered *facts.Facts, name, title, unit, caption string) *chart {
 	p := plot.New()
 	p.BackgroundColor = nil
 	p.Title.Text, p.X.Label.Text, p.Y.Label.Text = title, "time (s)", unit
 	style(p)
-	p.Add(shade{facts})
+	p.Add(shade{gathered})
 	g := plotter.NewGrid()
 	g.Vertical.Color, g.Horizontal.Color = grid, grid
 	p.Add(g)
-	if words := faultsIn(facts); words != "" {
+	if words := faultsIn(gathered); words != "" {
 		caption += " Shaded: " + words + "."
 	}
-	return &chart{Plot: p, name: name, caption: caption, facts: facts}
+	return &chart{Plot: p, name: name, caption: caption, facts: gathered}
 }
 
 // style gives a figure its fonts and colours.
@@ -209,7 +209,7 @@ func (c *chart) level(y float64, name string, colour color.Color) {
 }
 
 // shade draws the fault intervals as full-height bands.
-type shade struct{ facts *checker.Facts }
+type shade struct{ facts *facts.Facts }
 
 // Plot implements [plot.Plotter].
 func (s shade) Plot(c draw.Canvas, p *plot.Plot) {
@@ -221,13 +221,13 @@ func (s shade) Plot(c draw.Canvas, p *plot.Plot) {
 }
 
 // faultIntervals returns the merged intervals in which any fault was active, in ascending order.
-func faultIntervals(f *checker.Facts) []checker.Interval {
-	var all []checker.Interval
+func faultIntervals(f *facts.Facts) []facts.Interval {
+	var all []facts.Interval
 	for _, x := range f.Faults {
-		all = append(all, checker.Interval{From: x.Start, To: x.Stop})
+		all = append(all, facts.Interval{From: x.Start, To: x.Stop})
 	}
-	slices.SortFunc(all, func(a, b checker.Interval) int { return cmp.Compare(a.From, b.From) })
-	var out []checker.Interval
+	slices.SortFunc(all, func(a, b facts.Interval) int { return cmp.Compare(a.From, b.From) })
+	var out []facts.Interval
 	for _, i := range all {
 		if n := len(out); n > 0 && i.From <= out[n-1].To {
 			out[n-1].To = max(out[n-1].To, i.To)
@@ -239,7 +239,7 @@ func faultIntervals(f *checker.Facts) []checker.Interval {
 }
 
 // faultsIn names the faults for a caption.
-func faultsIn(f *checker.Facts) string {
+func faultsIn(f *facts.Facts) string {
 	var words []string
 	for i, x := range f.Faults {
 		if i == 4 {

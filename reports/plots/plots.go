@@ -18,6 +18,7 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -67,13 +68,13 @@ const (
 const Story = "kleppmann"
 
 // Of returns the non-empty figures of a run, starting with the sequence diagram.
-func Of(facts *checker.Facts, results []checker.Result) []Plot {
+func Of(gathered *facts.Facts, results []checker.Result) []Plot {
 	var out []Plot
-	if p, ok := Sequence(facts, results); ok {
+	if p, ok := Sequence(gathered, results); ok {
 		out = append(out, p)
 	}
-	for _, make := range []func(*checker.Facts) (Plot, bool){latency, quantiles, rates, timeHeld, clocks, waiting} {
-		if p, ok := make(facts); ok {
+	for _, make := range []func(*facts.Facts) (Plot, bool){latency, quantiles, rates, timeHeld, clocks, waiting} {
+		if p, ok := make(gathered); ok {
 			out = append(out, p)
 		}
 	}

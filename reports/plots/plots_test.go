@@ -14,6 +14,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
@@ -30,7 +31,7 @@ func played(t *testing.T, scenario, lock string) map[string]plots.Plot {
 func plotsOf(t *testing.T, r reports.Run, h *history.History) map[string]plots.Plot {
 	t.Helper()
 	out := map[string]plots.Plot{}
-	for _, p := range plots.Of(checker.Gather(h), r.Checks) {
+	for _, p := range plots.Of(facts.Gather(h), r.Checks) {
 		if _, twice := out[p.Name]; twice {
 			t.Errorf("two plots are called %s", p.Name)
 		}
@@ -207,7 +208,7 @@ func TestHostileNames(t *testing.T) {
 }
 
 func TestNothingToDraw(t *testing.T) {
-	if ps := plots.Of(checker.Gather(&history.History{}), nil); len(ps) > 0 {
+	if ps := plots.Of(facts.Gather(&history.History{}), nil); len(ps) > 0 {
 		t.Errorf("an empty history has %d plots, the first is %s", len(ps), ps[0].Name)
 	}
 }

@@ -3,11 +3,11 @@ package plots
 import (
 	"gonum.org/v1/plot/plotter"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// facts is a run of so many seconds.
-func facts(end int64) *checker.Facts { return &checker.Facts{End: end * 1e9} }
+// gathered returns the facts of a run of so many seconds.
+func gathered(end int64) *facts.Facts { return &facts.Facts{End: end * 1e9} }
 
 // points are spread over a run and over heights from 1 to 8.
 func points(n int, end float64) plotter.XYs {

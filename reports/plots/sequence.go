@@ -9,13 +9,14 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 )
 
 // Sequence returns the run's sequence diagram, drawn by package ladder. It returns false if no client
 // held the lock.
-func Sequence(facts *checker.Facts, results []checker.Result) (Plot, bool) {
-	l, ok := ladder.Of(facts, results)
+func Sequence(gathered *facts.Facts, results []checker.Result) (Plot, bool) {
+	l, ok := ladder.Of(gathered, results)
 	if !ok {
 		return Plot{}, false
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/campaign"
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/store"
@@ -26,7 +26,7 @@ func (h heights) Say(t ladder.Text) {
 func ladderOf(t *testing.T, scenario, lock string) (reports.Run, heights) {
 	t.Helper()
 	r, h := campaign.Play(t.Context(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
-	l, ok := ladder.Of(checker.Gather(h), r.Checks)
+	l, ok := ladder.Of(facts.Gather(h), r.Checks)
 	if !ok {
 		t.Fatal("there is no story")
 	}

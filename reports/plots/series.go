@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
 
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -18,8 +18,8 @@ import (
 const minLatency = 1e-6
 
 // answered calls f for each acquire that returned.
-func answered(facts *checker.Facts, f func(a *checker.Acquisition, latency float64)) {
-	for _, a := range facts.Acquisitions {
+func answered(gathered *facts.Facts, f func(a *facts.Acquisition, latency float64)) {
+	for _, a := range gathered.Acquisitions {
 		if !a.Pending() {
 			f(a, math.Max(seconds(a.Done-a.Invoked), minLatency))
 		}
@@ -27,17 +27,17 @@ func answered(facts *checker.Facts, f func(a *checker.Acquisition, latency float
 }
 
 // latency plots the duration of each acquire, by outcome.
-func latency(facts *checker.Facts) (Plot, bool) {
+func latency(gathered *facts.Facts) (Plot, bool) {
 	by := map[history.Type]plotter.XYs{}
 	low, high := math.Inf(1), 0.0
-	answered(facts, func(a *checker.Acquisition, l float64) {
+	answered(gathered, func(a *facts.Acquisition, l float64) {
 		by[a.Outcome] = append(by[a.Outcome], plotter.XY{X: seconds(a.Done), Y: l})
 		low, high = math.Min(low, l), math.Max(high, l)
 	})
 	if len(by) == 0 {
 		return Plot{}, false
 	}
-	c := newChart(facts, "latency", "Acquire latency by outcome", "latency",
+	c := newChart(gathered, "latency", "Acquire latency by outcome", "latency",
 		"Each point is one acquire, drawn when it returned.")
 	c.logarithmic()
 	c.points(by[history.Fail], "refused", muted, cross, true)
@@ -56,8 +56,8 @@ type buckets struct {
 	n   int
 }
 
-func bucketsFor(facts *checker.Facts, things int) buckets {
-	return buckets{end: math.Max(seconds(facts.End), 1e-9), n: min(max(things/10, 12), 60)}
+func bucketsFor(gathered *facts.Facts, things int) buckets {
+	return buckets{end: math.Max(seconds(gathered.End), 1e-9), n: min(max(things/10, 12), 60)}
 }
 
 func (b buckets) of(t float64) int     { return min(max(int(t/b.end*float64(b.n)), 0), b.n-1) }
@@ -66,11 +66,11 @@ func (b buckets) middle(i int) float64 { return (float64(i) + 0.5) * b.end / flo
 func (b buckets) rate(n int) float64   { return float64(n) * float64(b.n) / b.end }
 
 // quantiles plots the latency quantiles of granted acquires over time.
-func quantiles(facts *checker.Facts) (Plot, bool) {
-	b := bucketsFor(facts, len(facts.Acquisitions))
+func quantiles(gathered *facts.Facts) (Plot, bool) {
+	b := bucketsFor(gathered, len(gathered.Acquisitions))
 	all := make([][]float64, b.n)
 	n, low, high := 0, math.Inf(1), 0.0
-	answered(facts, func(a *checker.Acquisition, l float64) {
+	answered(gathered, func(a *facts.Acquisition, l float64) {
 		if a.Held() {
 			i := b.of(seconds(a.Done))
 			all[i] = append(all[i], l)
@@ -80,7 +80,7 @@ func quantiles(facts *checker.Facts) (Plot, bool) {
 	if n < 2 {
 		return Plot{}, false
 	}
-	c := newChart(facts, "quantiles", "Latency of granted acquires", "latency",
+	c := newChart(gathered, "quantiles", "Latency of granted acquires", "latency",
 		fmt.Sprintf("Quantiles of the latency of %d granted acquires, in %d time buckets.", n, b.n))
 	c.logarithmic()
 	for _, q := range []struct {
@@ -103,10 +103,10 @@ func quantiles(facts *checker.Facts) (Plot, bool) {
 }
 
 // rates plots acquires and releases per second.
-func rates(facts *checker.Facts) (Plot, bool) {
-	b := bucketsFor(facts, len(facts.Acquisitions))
+func rates(gathered *facts.Facts) (Plot, bool) {
+	b := bucketsFor(gathered, len(gathered.Acquisitions))
 	granted, refused, released := make([]int, b.n), make([]int, b.n), make([]int, b.n)
-	for _, a := range facts.Acquisitions {
+	for _, a := range gathered.Acquisitions {
 		switch {
 		case a.Held():
 			granted[b.of(seconds(a.Done))]++
@@ -117,10 +117,10 @@ func rates(facts *checker.Facts) (Plot, bool) {
 			released[b.of(seconds(a.ReleaseDone))]++
 		}
 	}
-	if len(facts.Acquisitions) == 0 || facts.End <= 0 {
+	if len(gathered.Acquisitions) == 0 || gathered.End <= 0 {
 		return Plot{}, false
 	}
-	c := newChart(facts, "rates", "Acquires and releases", "calls per second", "Completed calls per second, by outcome.")
+	c := newChart(gathered, "rates", "Acquires and releases", "calls per second", "Completed calls per second, by outcome.")
 	high := 0.0
 	for _, s := range []struct {
 		counts []int
@@ -139,16 +139,16 @@ func rates(facts *checker.Facts) (Plot, bool) {
 }
 
 // timeHeld plots the length of each belief against the TTL.
-func timeHeld(facts *checker.Facts) (Plot, bool) {
+func timeHeld(gathered *facts.Facts) (Plot, bool) {
 	var within, beyond plotter.XYs
-	high, ttl := 0.0, seconds(int64(facts.History.Header.TTL))
-	for _, a := range facts.Acquisitions {
+	high, ttl := 0.0, seconds(int64(gathered.History.Header.TTL))
+	for _, a := range gathered.Acquisitions {
 		if !a.Held() {
 			continue
 		}
 		p := plotter.XY{X: seconds(a.Done), Y: seconds(a.BeliefEnd - a.Done)}
 		high = math.Max(high, p.Y)
-		if len(reports.Outlived(facts.History, a)) > 0 {
+		if len(reports.Outlived(gathered.History, a)) > 0 {
 			beyond = append(beyond, p)
 		} else {
 			within = append(within, p)
@@ -157,7 +157,7 @@ func timeHeld(facts *checker.Facts) (Plot, bool) {
 	if len(within)+len(beyond) == 0 {
 		return Plot{}, false
 	}
-	c := newChart(facts, "held", "Hold time and TTL", "time held (s)",
+	c := newChart(gathered, "held", "Hold time and TTL", "time held (s)",
 		"Each point is one hold, drawn at its grant. Its height is how long the holder believed it held the lock. A renewed hold can exceed one TTL.")
 	c.points(within, "within its lease", good, diamond, false)
 	c.points(beyond, "outlived its lease", bad, triangle, false)
@@ -169,10 +169,10 @@ func timeHeld(facts *checker.Facts) (Plot, bool) {
 }
 
 // clocks plots the offset of each node's wall clock.
-func clocks(facts *checker.Facts) (Plot, bool) {
+func clocks(gathered *facts.Facts) (Plot, bool) {
 	by := map[string]plotter.XYs{}
 	low, high := 0.0, 0.0
-	for _, e := range facts.History.Events {
+	for _, e := range gathered.History.Events {
 		if e.Server == nil {
 			continue
 		}
@@ -192,7 +192,7 @@ func clocks(facts *checker.Facts) (Plot, bool) {
 		nodes = append(nodes, n)
 	}
 	slices.SortFunc(nodes, reports.Natural)
-	c := newChart(facts, "clocks", "Clock offset by node", "offset (s)",
+	c := newChart(gathered, "clocks", "Clock offset by node", "offset (s)",
 		"Each node's wall clock minus the run's time, as seen in its commands.")
 	colours := []color.Color{blue, bad, good, warn, purple, ink}
 	for i, n := range nodes {
@@ -200,7 +200,7 @@ func clocks(facts *checker.Facts) (Plot, bool) {
 			c.caption += fmt.Sprintf(" %d more nodes are not drawn.", len(nodes)-i)
 			break
 		}
-		xys := append(by[n], plotter.XY{X: seconds(facts.End), Y: by[n][len(by[n])-1].Y})
+		xys := append(by[n], plotter.XY{X: seconds(gathered.End), Y: by[n][len(by[n])-1].Y})
 		c.line(xys, short(n), colours[i%len(colours)], true)
 	}
 	room := math.Max((high-low)*0.1, 1e-2)
@@ -208,13 +208,13 @@ func clocks(facts *checker.Facts) (Plot, bool) {
 }
 
 // waiting plots the number of clients waiting for the lock.
-func waiting(facts *checker.Facts) (Plot, bool) {
+func waiting(gathered *facts.Facts) (Plot, bool) {
 	type change struct {
 		t  int64
 		by int
 	}
 	var changes []change
-	for _, w := range reports.Waits(facts) {
+	for _, w := range reports.Waits(gathered) {
 		if w.To > w.From {
 			changes = append(changes, change{w.From, 1}, change{w.To, -1})
 		}
@@ -233,8 +233,8 @@ func waiting(facts *checker.Facts) (Plot, bool) {
 		}
 		xys = append(xys, plotter.XY{X: seconds(ch.t), Y: float64(n)})
 	}
-	xys = append(xys, plotter.XY{X: seconds(facts.End), Y: float64(n)})
-	c := newChart(facts, "waiting", "Waiting clients", "clients",
+	xys = append(xys, plotter.XY{X: seconds(gathered.End), Y: float64(n)})
+	c := newChart(gathered, "waiting", "Waiting clients", "clients",
 		"Number of clients waiting for the lock, including those between two attempts.")
 	if len(xys) > 240 {
 		c.envelope(xys)

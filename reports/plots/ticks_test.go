@@ -39,7 +39,7 @@ func TestTicks(t *testing.T) {
 
 // TestThin holds that points on one spot are drawn once and others stay.
 func TestThin(t *testing.T) {
-	c := &chart{facts: facts(100)}
+	c := &chart{facts: gathered(100)}
 	xys := points(100_000, 100)
 	thin := c.thin(xys, false)
 	if len(thin) < 500 || len(thin) > 240*60+240 {
