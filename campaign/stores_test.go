@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/resource"
+	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/store"
 )
 
-func placeOf(t *testing.T, text string) resource.Place {
+func placeOf(t *testing.T, text string) value.Place {
 	t.Helper()
-	p, err := resource.ParsePlace(text)
+	p, err := value.ParsePlace(text)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,8 @@ import (
 )
 
 // Aliases for types of package facts.
+//
+// Deprecated: Use the same names in package facts.
 type (
 	Facts       = facts.Facts
 	Interval    = facts.Interval
@@ -16,6 +18,8 @@ type (
 )
 
 // Why a belief ended; see package facts.
+//
+// Deprecated: Use the same names in package facts.
 const (
 	EndRelease = facts.EndRelease
 	EndLost    = facts.EndLost
@@ -26,7 +30,9 @@ const (
 )
 
 // Gather reads a history once, see [facts.Gather].
-func Gather(h *history.History) *Facts { return facts.Gather(h) }
+//
+// Deprecated: Use [facts.Gather].
+func Gather(h *history.History) *facts.Facts { return facts.Gather(h) }
 
 // evidence wraps Facts so that the checks can add methods.
-type evidence struct{ *Facts }
+type evidence struct{ *facts.Facts }

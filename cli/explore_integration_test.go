@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/campaign/explore"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
@@ -25,11 +24,11 @@ func TestExploreRepeats(t *testing.T) {
 	t.Chdir(t.TempDir())
 	r := invoke(t, "explore", "basic", "--format", "json", "--params=false", "--ttl", "4s", "--seed", "3")
 	r.want(t, reports.ExitViolation, "found  ")
-	var f campaign.Findings
+	var f explore.Findings
 	if err := json.Unmarshal([]byte(r.out), &f); err != nil {
 		t.Fatal(err)
 	}
-	if f.Schema != campaign.ExploreSchema || f.Played != f.Plans || len(f.Groups) < 5 {
+	if f.Schema != explore.Schema || f.Played != f.Plans || len(f.Groups) < 5 {
 		t.Errorf("schema %q, %d of %d played, %d groups", f.Schema, f.Played, f.Plans, len(f.Groups))
 	}
 	for _, g := range f.Groups {

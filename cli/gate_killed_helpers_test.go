@@ -15,9 +15,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
-	"github.com/holdfast-io/holdfast/suite"
 )
 
 // gateFiles are the outputs of the gates here.
@@ -29,9 +29,9 @@ func gateFiles() []string {
 func gateFolder(t *testing.T, text string) string {
 	t.Helper()
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, suite.FileName), text)
+	put(t, filepath.Join(dir, gate.FileName), text)
 	put(t, filepath.Join(dir, "breaking.yaml"), breaking)
-	if err := (&suite.Baseline{}).Write(filepath.Join(dir, "known.json")); err != nil {
+	if err := (&store.Baseline{}).Write(filepath.Join(dir, "known.json")); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -41,7 +41,7 @@ func gateFolder(t *testing.T, text string) string {
 func wholeOrAbsent(t *testing.T, dir string) {
 	t.Helper()
 	readers := map[string]func(path string) error{
-		"known.json": func(path string) error { _, err := suite.ReadBaseline(path); return err },
+		"known.json": func(path string) error { _, err := store.ReadBaseline(path); return err },
 		"gate.json": func(path string) error {
 			f, err := os.Open(path)
 			if err != nil {

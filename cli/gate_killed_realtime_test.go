@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/suite"
 )
 
 // TestGateOnServersKilled: as for one run, and the next gate takes away what is
@@ -24,7 +24,7 @@ func TestGateOnServersKilled(t *testing.T) {
 	v.exit()
 	v.leftNothing(nil, false)
 	wholeOrAbsent(t, dir)
-	put(t, filepath.Join(dir, suite.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
+	put(t, filepath.Join(dir, gate.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
 	v.again(reports.ExitExpected)
 	v.leftNothing(pids, true)
 }

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/suite"
 )
 
 // spinning is a suite in which one run never comes to an end: its lock spins in
@@ -35,7 +35,7 @@ func TestGateKilled(t *testing.T) {
 	t.Parallel()
 	dir := gateFolder(t, spinning)
 	known := read(t, filepath.Join(dir, "known.json"))
-	put(t, filepath.Join(dir, suite.FileName), withoutSpin)
+	put(t, filepath.Join(dir, gate.FileName), withoutSpin)
 	before := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
 	if code := before.exit().ExitCode(); code != reports.ExitViolation {
 		t.Fatalf("the gate before exits with %d\n%s%s", code, before.said("stdout"), before.said("stderr"))
@@ -43,7 +43,7 @@ func TestGateKilled(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, "runs")); err != nil {
 		t.Fatal(err)
 	}
-	put(t, filepath.Join(dir, suite.FileName), spinning)
+	put(t, filepath.Join(dir, gate.FileName), spinning)
 	v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
 	v.begun()
 	v.signal(syscall.SIGKILL)

@@ -124,7 +124,7 @@ func (o *gateOutputs) publish(io streams, g *reports.Gate) error {
 		if err == nil || g.ExitCode == reports.ExitViolation || g.ExitCode == reports.ExitError {
 			return
 		}
-		g.ExitCode = reports.ExitError // every output agrees with the exit code
+		(*judge.Report)(g).AddFailure() // every output agrees with the exit code
 		for _, again := range written {
 			errs = append(errs, again())
 		}

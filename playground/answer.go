@@ -7,10 +7,11 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
-	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	harness "github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -73,20 +74,20 @@ func runRequest(ctx context.Context, request []byte) (Answer, error) {
 	}
 	c := harness.Config{Scenario: s, Lock: r.lock(), World: simulator.World{}, Seed: r.Seed, TTL: seconds(r.TTL)}.WithDefaults()
 	result := harness.Play(ctx, c)
-	run, h := verdict.Of(c, result, ""), result.History
+	run, h := verdict.Assess(c, result, "", judge.Unconfirmed), result.History
 	if h == nil {
 		return Answer{}, fmt.Errorf("the run ended early: %s", run.Error)
 	}
 	a.Verdict, a.SHA256 = string(run.Verdict), run.HistorySHA256
 	a.Command = fmt.Sprintf("holdfast run %s --lock %s --seed %d --ttl %v", File, r.Lock, r.Seed, seconds(r.TTL))
 	a.Headline, a.Details = reports.Plainly(run), details(run)
-	facts := checker.Gather(reports.Tame(h))
-	if l, ok := ladder.Of(facts, run.Checks); ok {
+	gathered := facts.Gather(reports.Tame(h))
+	if l, ok := ladder.Of(gathered, run.Checks); ok {
 		if r.Columns < slimBelow {
 			l = l.Slim()
 		}
 		a.Picture = l.SVG()
 	}
-	a.Lanes = strings.Join(reports.DiagramOf(facts, run.Checks, min(max(r.Columns, 30), 160), false), "\n")
+	a.Lanes = strings.Join(reports.DiagramOf(gathered, run.Checks, min(max(r.Columns, 30), 160), false), "\n")
 	return a, nil
 }

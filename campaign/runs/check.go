@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
@@ -20,14 +17,15 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// judge checks, classifies and confirms the result of a job. Live and stored runs both get
-// their verdict here.
-func (k Kit) judge(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
-	run := verdict.Of(cfg.WithDefaults(), res, Repeat(j))
-	if k.Settle == nil || res.History == nil || res.Err != nil {
-		return run
+// assess returns the confirmed verdict of a job's result. Live and stored runs both get it here.
+func (k Kit) assess(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
+	confirm := judge.Unconfirmed
+	if k.Settle != nil {
+		confirm = func(run reports.Run, h *history.History) reports.Run {
+			return k.Settle(ctx, k, cfg.Scenario, lock, j, run, h)
+		}
 	}
-	return k.Settle(ctx, k, cfg.Scenario, lock, j, run, res.History)
+	return verdict.Assess(cfg.WithDefaults(), res, Repeat(j), confirm)
 }
 
 // Check judges the stored history of a job as [Kit.Play] judged it.
@@ -50,7 +48,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	}
 	if stored != nil && stored.HistorySHA256 == h.SHA256() {
 		k.Settle = storedVerdict(*stored).settle
-		return k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+		return k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
 	}
 	if h.Header.Void != "" {
 		res.Err = errors.New(h.Header.Void)
@@ -58,10 +56,9 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	if lock.New != nil {
 		lock = k.complete(ctx, lock, j)
 	}
-	run := k.judge(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+	run := k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
 	if noScenario != nil && !j.Auto {
-		run.Checks = append(run.Checks, checker.Result{Name: "expectation", Verdict: checker.Unknown, Applies: true,
-			Reason: fmt.Sprintf("the scenario %s is not available, so the expected results are unknown", j.Scenario)})
+		return judge.WithoutExpectations(run, j.Scenario)
 	}
 	return verdict.Conclude(run)
 }
@@ -91,9 +88,8 @@ func (w recordedWorld) Name() cluster.World { return w.name }
 type storedVerdict reports.Run
 
 func (r storedVerdict) settle(_ context.Context, _ Kit, s *scenarios.Scenario, lock impl.Spec, _ store.Job, run reports.Run, h *history.History) reports.Run {
-	skipped := slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Name == judge.WorldCheck })
-	if judge.HasOtherExpiry(run) && !skipped { // a confirmation run showed that the lease ends before the key
-		run.Checks = judge.CheckByLease(h, verdict.SetupOf(s, lock))
+	run, byLease := judge.RecallLease(run, reports.Run(r), h, verdict.SetupOf(s, lock))
+	if byLease {
 		run.Errors = reports.Errors(h, run.Checks)
 	}
 	return judge.Recall(run, reports.Run(r))

@@ -6,11 +6,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
@@ -19,9 +17,9 @@ import (
 
 // The kinds of failure that [reports.Run.Failure] names.
 const (
-	FailureInterrupted = "interrupted"
-	FailureNotBuilt    = "lock-not-built"
-	FailureNotInjected = "fault-not-injected"
+	FailureInterrupted = judge.FailureInterrupted
+	FailureNotBuilt    = judge.FailureNotBuilt
+	FailureNotInjected = judge.FailureNotInjected
 )
 
 // failureOf returns the kind of failure for an error, or "".
@@ -37,8 +35,15 @@ func failureOf(err error) string {
 	return ""
 }
 
-// Of checks an executed run and returns its result. repeat is the command that runs it again.
+// Of is [Assess] without confirmation: every suspicion stays a violation.
 func Of(c play.Config, res *play.Result, repeat string) reports.Run {
+	return Assess(c, res, repeat, judge.Unconfirmed)
+}
+
+// Assess checks, classifies and confirms an executed run. repeat is the command that runs it again.
+// Live runs, stored runs and the playground all get their verdict here. A run that ended with an
+// error is not confirmed.
+func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confirmation) reports.Run {
 	run := reports.Run{
 		Scenario: c.Scenario.Name, About: c.Scenario.About, Lock: c.Lock.Name,
 		World: string(c.World.Name()), Topology: string(c.Topology), Seed: c.Seed, TTLNanos: int64(c.TTL),
@@ -56,7 +61,11 @@ func Of(c play.Config, res *play.Result, repeat string) reports.Run {
 		run.Ops = CountOps(res.History)
 		run.Errors = reports.Errors(res.History, run.Checks)
 	}
-	return Failed(run, res.Err)
+	run = Failed(run, res.Err)
+	if res.History == nil || res.Err != nil {
+		return run
+	}
+	return confirm(run, res.History)
 }
 
 // StoodStill returns run.StoodStill.
@@ -65,13 +74,13 @@ func StoodStill(run reports.Run) bool { return run.StoodStill }
 // Failed concludes a run that ended with err, which may be nil. An error that the lock caused
 // becomes a [Conduct] violation.
 func Failed(run reports.Run, err error) reports.Run {
-	if bad, ok := conduct(err); ok {
-		run.Checks = append([]checker.Result{bad}, run.Checks...)
-		run.Leaks = nil // an aborted run had no chance to clean up
-	} else if err != nil {
-		run.Error, run.Failure = secret.Redact(err.Error()), failureOf(err)
+	if err == nil {
+		return judge.Conclude(run)
 	}
-	return Conclude(run)
+	if bad, ok := conduct(err); ok {
+		return judge.Abort(run, bad)
+	}
+	return judge.Fail(run, err, failureOf(err))
 }
 
 // Conclude fills in what follows from the checks, the error and the expectation.

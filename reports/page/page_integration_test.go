@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
@@ -25,7 +25,7 @@ func opsOfALongRun() int {
 // beside what every page has, which is less than 15 MB for 100,000. The time is measured by BenchmarkWrite.
 func TestSizeOfALongRun(t *testing.T) {
 	h := many(opsOfALongRun())
-	r := campaign.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})
+	r := verdict.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})
 	began := time.Now()
 	text := write(t, r, h)
 	t.Logf("%d events, %d bytes, %v", len(h.Events), len(text), time.Since(began))
