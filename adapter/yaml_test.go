@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/yamltest"
 )
 
@@ -22,7 +21,6 @@ func TestWordsStayAsTheyWereWritten(t *testing.T) {
 }
 
 func TestPathologicalYAMLIsCheap(t *testing.T) {
-	race.Never(t, "it parses megabytes on one goroutine")
 	for _, key := range []string{"command", "env", "fair"} {
 		yamltest.Refuses(t, key, func(data []byte) error {
 			var f File

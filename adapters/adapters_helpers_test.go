@@ -8,7 +8,6 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -16,7 +15,6 @@ import (
 // libraries wants what scripts/install-adapters.sh installs.
 func libraries(t *testing.T) {
 	t.Helper()
-	race.Never(t, "most of it happens in other processes")
 	for _, installed := range []string{"python/lib", "node/node_modules", "java/target/classes", "rust/target"} {
 		if _, err := os.Stat(installed); err != nil {
 			needs.Met(t, fmt.Errorf("scripts/install-adapters.sh has not made it: %w", err))

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -36,7 +35,6 @@ func toldErrors(t *testing.T) []toldError {
 // TestEveryErrorIsProvoked: each code of the table comes up with every seed, in
 // every format, and the documented line is what seed 1 prints.
 func TestEveryErrorIsProvoked(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	rows := toldErrors(t)
 	want := []string{
 		"CLOCK_DRIFT", "CONCURRENT_MODIFICATION", "DEADLOCK", "LOCK_TIMEOUT", "LUA_SCRIPT", "OOM",

@@ -12,7 +12,7 @@ import (
 
 // TestTheLargestWorldRuns: what the loader takes, the simulator can play.
 func TestTheLargestWorldRuns(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	s, err := scenarios.Load("calm")
 	if err != nil {
 		t.Fatal(err)

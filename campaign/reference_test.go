@@ -104,7 +104,7 @@ func spoke(h *history.History) string {
 // TestReferenceRaisesNoFalseAlarm plays the lock that is meant to be right
 // under random plans that it must survive.
 func TestReferenceRaisesNoFalseAlarm(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	verdicts := map[checker.Verdict]int{}
 	failures, ops, n := 0, 0, plansOr(2000)
 	for seed := range uint64(n) {
@@ -169,7 +169,7 @@ func unexplained(s *scenarios.Scenario, run reports.Run, h *history.History) int
 // clock keeps its promises, so that whatever happens to a lock on it is the
 // holder's doing.
 func TestRandomPlansBreakNoPromiseOfOneNode(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	kinds := map[string]int{}
 	failures := 0
 	for seed := range uint64(plans()) {

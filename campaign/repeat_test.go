@@ -67,7 +67,7 @@ func differ(a, b *history.History) string {
 // on the number of cores, on what else the machine does, or on the runs that
 // the process has played before.
 func TestSameSeedSameBytes(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	jobs := everyCell(1)
 	first := onOneCore()
 	same := func(i int, run reports.Run, how string) {
@@ -105,7 +105,7 @@ func TestSameSeedSameBytes(t *testing.T) {
 // two goroutines. On a busy machine one run in ninety came out otherwise when
 // both went on in the same instant.
 func TestACancelledCallRepeats(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	job := store.Job{Scenario: "testdata/stories/cancelled-waiter.yaml", Lock: "watchdog", Seed: 1}
 	first, _ := mustPlay(t, job)
 	onCores(2, func() {
@@ -122,7 +122,7 @@ func TestACancelledCallRepeats(t *testing.T) {
 // TestRandomPlansRepeat plays random plans twice: their faults meet each other
 // in ways that no scenario has thought of.
 func TestRandomPlansRepeat(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, c := range []struct {
 		lock     string
 		topology cluster.Topology
@@ -150,7 +150,7 @@ func TestRandomPlansRepeat(t *testing.T) {
 // refuse or do not answer, its calls fail at one instant, and what they draw and say
 // then must not depend on the scheduler.
 func TestSideBySideRepeats(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, scenario := range []string{"node-refuses", "redlock-fence"} {
 		job := store.Job{Scenario: scenario, Lock: "redsync", World: string(cluster.Sim), Seed: 1}
 		_, first := mustPlay(t, job)

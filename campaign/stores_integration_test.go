@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/resource/value"
@@ -30,7 +29,6 @@ var told = []string{"kleppmann-gc-pause", "delayed-write", "kleppmann-fencing"}
 // one that the built-in resource leaves, and so are the verdict, the lost
 // updates and all else that follows from them.
 func TestStoresJudgeAlike(t *testing.T) {
-	race.Never(t, "an SQLite that is fifty times slower")
 	for name, text := range map[string]func(*testing.T) string{
 		"sqlite":      func(*testing.T) string { return "sqlite" },
 		"sqlite-file": func(t *testing.T) string { return "sqlite:" + filepath.Join(t.TempDir(), "runs.db") },
@@ -124,7 +122,6 @@ func TestAStoreThatDiesIsAnError(t *testing.T) {
 // TestPasswordsStayInMemory: a child gets the password, and nothing that is
 // stored, printed or said has it.
 func TestPasswordsStayInMemory(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	for name, place := range map[string]value.Place{"postgres": placeOf(t, storetest.Postgres(t)), "redis": placeOf(t, storetest.Redis(t))} {
 		root := t.TempDir()
 		var jobs []store.Job

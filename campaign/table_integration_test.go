@@ -14,7 +14,7 @@ import (
 )
 
 func TestTableOfPromises(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	first := map[string]reports.Run{}
 	for _, run := range onOneCore() {
 		first[run.Scenario+"/"+run.Lock] = run
@@ -50,7 +50,7 @@ func TestTableOfPromises(t *testing.T) {
 
 // TestCalmOnEveryTopology: without faults every lock holds wherever it runs.
 func TestCalmOnEveryTopology(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, e := range catalogue.All() {
 		for _, topology := range []cluster.Topology{cluster.Single, cluster.Replicated, cluster.Independent} {
 			t.Run(fmt.Sprintf("%s/%s", e.Name, topology), func(t *testing.T) {

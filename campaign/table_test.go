@@ -12,7 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -220,7 +219,6 @@ func TestFencingStopsTheLateWrite(t *testing.T) {
 
 // TestRedlockFencesGoBackwards: the largest of a quorum's counters is no fence.
 func TestRedlockFencesGoBackwards(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	for seed := uint64(1); seed <= seeds(); seed++ {
 		run, _ := mustPlay(t, store.Job{Scenario: "redlock-fence", Lock: "redlock+fence", Seed: seed})
 		if got := said(run, "fencing"); got != checker.FenceNotMonotonic {

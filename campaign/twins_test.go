@@ -25,7 +25,7 @@ var onlyByFault = []string{"lease data-lost", "lease expired-early"}
 // every lock is. No history is malformed, no check falls over, nobody speaks who
 // stands still, and no node lets a key go without a fault.
 func TestTwinsUnderRandomPlans(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, lock := range twinsUnderPlans {
 		t.Run(lock, func(t *testing.T) {
 			topology := cluster.Single
@@ -58,7 +58,7 @@ func TestTwinsUnderRandomPlans(t *testing.T) {
 // TestQuorumLocksAnswerTruly: of the locks that ask several nodes none tells these
 // lies, whatever breaks. That is what makes the checks fit to find them.
 func TestQuorumLocksAnswerTruly(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	lies := []string{checker.NoButQuorum, checker.YesButKept, checker.NoButDeleted, checker.Stopped}
 	for _, lock := range []string{"redlock", "redsync", "redsync+failfast"} {
 		t.Run(lock, func(t *testing.T) {

@@ -7,14 +7,12 @@ import (
 
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestLongHistories: the time that the checks take grows with the history, not with
 // its square. With 20,000 rounds that is the difference between a part of a second
 // and half a minute or more.
 func TestLongHistories(t *testing.T) {
-	race.Never(t, "long histories")
 	const rounds, most = 20_000, 10 * time.Second
 	of := func(i int) string { return fmt.Sprint("c", 1+i%5) }
 	for _, tt := range []struct {

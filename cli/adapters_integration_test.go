@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -30,7 +29,6 @@ func TestCheckAdapterThatFloods(t *testing.T) {
 // TestNewRubyAdapter sees the generated test fail with a finding, and pass after the command that
 // it names. The other languages are tested with their packages.
 func TestNewRubyAdapter(t *testing.T) {
-	race.Never(t, "it happens in other processes")
 	needs.Met(t, exec.Command("ruby", "-r", "redis", "-e", "").Run())
 	dir := t.TempDir()
 	// One scenario stands in for "gate --suite auto".
@@ -64,7 +62,6 @@ func TestNewRubyAdapter(t *testing.T) {
 }
 
 func TestNewPHPAdapter(t *testing.T) {
-	race.Never(t, "it happens in other processes")
 	needs.Programs(t, "cc", "php")
 	needs.Met(t, exec.Command("php", "-r", "new Redis();").Run())
 	dir := t.TempDir()
@@ -110,7 +107,6 @@ func TestALockThatNeverOpens(t *testing.T) {
 
 // TestAnAdapterCannotCommandCIServers through its last words, in any command or format.
 func TestAnAdapterCannotCommandCIServers(t *testing.T) {
-	race.Never(t, "it happens in other processes")
 	needs.Programs(t, "cc")
 	dir := t.TempDir()
 	words := `printf '::error::a\n::stop-commands::b\nc ##vso[task.complete]d ##[error]e\n' >&2; exit 3;`

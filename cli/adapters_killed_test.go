@@ -8,13 +8,10 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestAdaptersEndWithHoldfast, and so does what they have started, however it ends.
 func TestAdaptersEndWithHoldfast(t *testing.T) {
-	race.Never(t, "it happens in other processes")
 	needServers(t)
 	for _, line := range []string{"check-adapter busy", "run calm --lock busy", "run calm --lock busy --on process"} {
 		for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {

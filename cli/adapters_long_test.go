@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -38,7 +37,6 @@ acquire) `
 
 // TestAnAdapterThatComputes on real servers, as a JVM does at first, is no lock that grants nothing.
 func TestAnAdapterThatComputes(t *testing.T) {
-	race.Never(t, "it happens in other processes")
 	needServers(t)
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "slow.sh"), strings.Replace(fake, "acquire) ", "acquire) while :; do :; done; ", 1))

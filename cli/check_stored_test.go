@@ -14,7 +14,6 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -92,7 +91,6 @@ func judgement(t *testing.T, r result) string {
 }
 
 func TestCheckAgreesWithRun(t *testing.T) {
-	race.Never(t, "the runs are in other processes")
 	for _, c := range []struct {
 		// args are the scenario, the lock and further flags.
 		args string

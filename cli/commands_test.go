@@ -16,7 +16,6 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -37,7 +36,6 @@ coverage: {fault-overlaps-op: true}
 
 // TestExitCodes provokes each exit code for real, in every format.
 func TestExitCodes(t *testing.T) {
-	race.Never(t, "dozens of commands")
 	unknown := write(t, "never-fires.yaml", neverFires)
 	for _, format := range formatNames() {
 		for _, c := range []struct {
@@ -92,7 +90,6 @@ func validRun(t *testing.T, r result) reports.Run {
 
 // TestJSON holds the JSON of run and check against the published schema.
 func TestJSON(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	root := t.TempDir()
 	valid := func(r result) reports.Run { return validRun(t, r) }
 	valid(invoke(t, "run", "slow-work", "--lock", "release-without-owner-check", "--out", root, "--format", "json"))
@@ -106,7 +103,6 @@ func TestJSON(t *testing.T) {
 
 // TestOrderOfFlags: flags may stand before and behind the arguments.
 func TestOrderOfFlags(t *testing.T) {
-	race.Never(t, "dozens of commands")
 	root := t.TempDir()
 	first := invoke(t, "run", "calm", "--lock", "basic", "--out", root, "--format", "markdown")
 	for _, args := range [][]string{
@@ -126,7 +122,6 @@ func withoutWall(s string) string { return wall.ReplaceAllString(s, "wall") }
 
 // TestRepeat: the command that a report prints plays the same run.
 func TestRepeat(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	root := t.TempDir()
 	for _, args := range [][]string{
 		{"kleppmann-gc-pause", "--lock", "basic", "--seed", "7", "--ttl", "3s"},
@@ -160,7 +155,6 @@ func shellWords(line string) []string {
 }
 
 func TestCheckOfBrokenHistories(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	root := t.TempDir()
 	invoke(t, "run", "calm", "--lock", "basic", "--out", root).want(t, reports.ExitExpected)
 	dir := filepath.Join(root, "calm", "basic", "sim-1")
@@ -262,7 +256,6 @@ func TestListIsComplete(t *testing.T) {
 }
 
 func TestSeedsPrintASummary(t *testing.T) {
-	race.Never(t, "dozens of runs")
 	invoke(t, "run", "slow-work", "--lock", "basic,reference", "--seeds", "20", "--out", t.TempDir()).
 		want(t, reports.ExitExpected, "slow-work / basic: 20 of 20 overrun, all as expected", "40 runs: 40 as expected")
 }

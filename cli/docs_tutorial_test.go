@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // goFileName matches the file name that introduces a block of Go code.
@@ -20,7 +18,6 @@ var goFileName = regexp.MustCompile("`(\\w+\\.go)`")
 // TestTutorial follows docs/tutorial.md in an empty directory: it writes the files that the
 // page shows, runs its commands in order, and compares their output.
 func TestTutorial(t *testing.T) {
-	race.Never(t, "it runs go test")
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +57,6 @@ func TestTutorial(t *testing.T) {
 
 // TestExampleOutputIsAsShown runs the commands of docs/how-to/go-test.md in examples/orders.
 func TestExampleOutputIsAsShown(t *testing.T) {
-	race.Never(t, "it runs go test")
 	commands := 0
 	for _, f := range fences(strings.Split(read(t, "../docs/how-to/go-test.md"), "\n")) {
 		if f.language == "console" {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -55,7 +54,6 @@ func readable(t *testing.T) map[string]struct {
 // TestFilesAsPeopleSaveThem: every command gives the same answer, whatever the program
 // that saved its file has put around the text.
 func TestFilesAsPeopleSaveThem(t *testing.T) {
-	race.Never(t, "dozens of commands")
 	dir := t.TempDir()
 	for name, c := range readable(t) {
 		path := filepath.Join(dir, name)
@@ -81,7 +79,6 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 
 // TestWhatIsNoText: every command calls a wrong file by its name, and says what to do.
 func TestWhatIsNoText(t *testing.T) {
-	race.Never(t, "dozens of commands")
 	dir := t.TempDir()
 	for name, c := range readable(t) {
 		path := filepath.Join(dir, name)
@@ -114,7 +111,6 @@ func TestAHiddenDoubleHold(t *testing.T) {
 
 // TestAMisspeltBaseline: whoever wrote it is told why it excuses nothing.
 func TestAMisspeltBaseline(t *testing.T) {
-	race.Never(t, "a whole gate")
 	path := filepath.Join(t.TempDir(), "b.json")
 	put(t, path, `{"schema": "holdfast/baseline/v1", "findings": [{"lock": "basic", "scenario": "slow-wrok", "check": "exclusion", "kind": "overrun"}]}`)
 	invoke(t, "gate", "--suite", "quick", "--lock", "basic", "--baseline", path, "--quiet", "--out=").

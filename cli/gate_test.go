@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -47,7 +46,6 @@ func inFolder(t *testing.T, suite string) {
 }
 
 func TestGateExitCodesAreTheSameInEveryFormat(t *testing.T) {
-	race.Never(t, "dozens of commands")
 	for _, c := range gateCases {
 		inFolder(t, c.suite)
 		for i, format := range gateFormats() {
@@ -85,7 +83,6 @@ func read(t *testing.T, path string) string {
 // TestTwoShardsJoinedEqualOneRun: byte for byte but for times, in every format
 // and file.
 func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
-	race.Never(t, "dozens of runs")
 	inFolder(t, failing+"  - {locks: [basic, redlock], scenarios: [./never-fires.yaml, partition-minority]}\n")
 	outputs := func(name string) []string {
 		return []string{"-o", name + ".json", "--junit", name + ".xml", "--summary", name + ".md"}
@@ -121,7 +118,6 @@ func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
 // TestBudgetIsNoPass: what was not played is unknown, and what was played
 // first are the first seeds of all.
 func TestBudgetIsNoPass(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	inFolder(t, "seeds: 4000\nruns:\n  - {locks: [basic, watchdog], scenarios: calm}\n")
 	r := invoke(t, "gate", "--budget", "1s", "--out", "", "--format", "json", "--junit", "gate.xml")
 	r.want(t, reports.ExitUnknown)
@@ -153,7 +149,6 @@ func TestBudgetIsNoPass(t *testing.T) {
 // TestGateOnGitHub: annotations on stderr, the summary behind what the step
 // has written before, and stdout left to the result.
 func TestGateOnGitHub(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	inFolder(t, failing)
 	summary := filepath.Join(t.TempDir(), "summary.md")
 	if err := os.WriteFile(summary, []byte("# before\n"), 0o644); err != nil {
@@ -177,7 +172,6 @@ func TestGateOnGitHub(t *testing.T) {
 }
 
 func TestGateUsage(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	inFolder(t, failing)
 	for _, c := range []struct{ args, say string }{
 		{"gate calm", `takes no arguments, got "calm"`},
@@ -223,7 +217,6 @@ func TestGateUsage(t *testing.T) {
 
 // TestPathsForCIStartAtTheRoot runs a gate in a subdirectory of the checkout.
 func TestPathsForCIStartAtTheRoot(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	root := t.TempDir()
 	config := filepath.Join(root, "shop", "holdfast.yaml")
 	put(t, config, failing)

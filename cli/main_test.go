@@ -21,7 +21,6 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
@@ -45,7 +44,6 @@ func stocked(t testing.TB) *dependencies {
 // nothing of it.
 func binary(t testing.TB) string {
 	t.Helper()
-	race.Never(t, "the program is a process of its own")
 	path, err := built()
 	if err != nil {
 		t.Fatal(err)

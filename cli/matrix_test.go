@@ -9,14 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 // TestMatrixAsAPage holds that the page is written beside what is printed, and
 // that every link in it leads to a report, written if it was missing.
 func TestMatrixAsAPage(t *testing.T) {
-	race.Never(t, "it draws for long")
 	dir := t.TempDir()
 	file := filepath.Join(dir, "pages", "matrix.html")
 	r := invoke(t, "matrix", "--scenario", "calm,slow-work", "--lock", "basic,reference", "--seeds", "2", "--report", "failed",
@@ -50,7 +48,6 @@ func TestMatrixAsAPage(t *testing.T) {
 
 // TestSweepPictures holds that a sweep is drawn, each figure in both forms.
 func TestSweepPictures(t *testing.T) {
-	race.Never(t, "it draws for long")
 	dir := filepath.Join(t.TempDir(), "pictures")
 	invoke(t, "matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--seeds", "2", "--steps", "3", "--sweep", "pause=0..2ttl",
 		"--png", dir, "--out", "", "--quiet").want(t, reports.ExitExpected, "two holders at once")

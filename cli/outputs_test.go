@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -33,7 +32,6 @@ func results(t *testing.T) (dir, document, stored string) {
 // TestOutputsLeaveWhatIsBeside: a folder that is called like a temporary file
 // is its owner's, whatever becomes of the result.
 func TestOutputsLeaveWhatIsBeside(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	dir, document, stored := results(t)
 	for name, args := range map[string][]string{
 		"res.json": {"merge", document, "-o"},
@@ -184,7 +182,6 @@ func (full) Write([]byte) (int, error) {
 // TestFullStdout: a finding is graver than a result that cannot be written, and
 // a result that cannot be written is never a success.
 func TestFullStdout(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	_, document, stored := results(t)
 	page := filepath.Join(t.TempDir(), "page.html")
 	for args, want := range map[string]int{

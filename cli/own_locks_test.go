@@ -15,7 +15,6 @@ import (
 	"github.com/holdfast-io/holdfast/cli/servers"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -56,7 +55,6 @@ func theirs(kind string) Program {
 // asOwn runs a command line of such a program.
 func asOwn(t *testing.T, kind string, args ...string) result {
 	t.Helper()
-	race.Never(t, "the program is a process of its own")
 	cmd := exec.Command(os.Args[0], args...)
 	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), ownVariable+"="+kind)
 	var out, errs bytes.Buffer

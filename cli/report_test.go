@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -15,7 +14,6 @@ import (
 // TestReportIsTheRunsOwn holds that a run leaves its page, that the verb writes
 // the same bytes later, and that a run which is not asked to leaves none.
 func TestReportIsTheRunsOwn(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	root := t.TempDir()
 	run := func(more ...string) string {
 		t.Helper()
@@ -65,7 +63,6 @@ func TestReportOfManyRuns(t *testing.T) {
 }
 
 func TestReportPictures(t *testing.T) {
-	race.Never(t, "it draws for long")
 	root := t.TempDir()
 	invoke(t, "run", "kleppmann-fencing", "--lock", "basic+fence", "--out", root)
 	to := filepath.Join(root, "pictures")

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -16,7 +15,6 @@ import (
 // TestResourceOfRunMatrixAndGate plays on a real Redis, and again what was
 // stored: with the password from the environment, and without it.
 func TestResourceOfRunMatrixAndGate(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	place, dir := storetest.Redis(t), t.TempDir()
 	for _, args := range [][]string{
 		{"run", "kleppmann-fencing", "--lock", "basic+fence", "--seed", "4", "--out", dir},

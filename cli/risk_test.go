@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
@@ -40,7 +39,6 @@ func TestRiskIsAskedInFull(t *testing.T) {
 
 // TestRiskAnswers holds that flags win over the file, and that the same seed gives the same.
 func TestRiskAnswers(t *testing.T) {
-	race.Never(t, "hundreds of runs")
 	log := write(t, "stalls.csv", "# observed 24h\n12ms\n15s\n")
 	file := write(t, "risk.yaml", "lock: redlock\nttl: 5s\nevery: 10s\nhold: 1s\nclock-steps: {yearly: 0}\npartitions: {yearly: 0}\nfailovers: {yearly: 0}\n")
 	args := []string{"risk", file, "--lock", "basic", "--pauses", log, "--holds", "10", "--format", "json", "--quiet"}

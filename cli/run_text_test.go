@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -25,7 +24,6 @@ func (r result) times(t *testing.T, text string, want int) result {
 }
 
 func TestFirstCommandFitsTwoScreens(t *testing.T) {
-	race.Never(t, "sequential runs")
 	t.Chdir(t.TempDir())
 	r := invoke(t, "run", "kleppmann-gc-pause").want(t, reports.ExitExpected, exitHint, "holdfast run kleppmann-fencing\n")
 	r.times(t, timelineTitle, 1).times(t, checksHeader, 0)
@@ -40,7 +38,6 @@ func TestFirstCommandFitsTwoScreens(t *testing.T) {
 }
 
 func TestUnexpectedRunsComeFirst(t *testing.T) {
-	race.Never(t, "sequential runs")
 	t.Chdir(t.TempDir())
 	r := invoke(t, "run", "calm", "slow-work", "--lock", "basic,no-ttl").want(t, reports.ExitViolation, "\nscenario ")
 	r.times(t, timelineTitle, 2).lacks(t, exitHint)
@@ -50,7 +47,6 @@ func TestUnexpectedRunsComeFirst(t *testing.T) {
 }
 
 func TestChecksTableNeedsVerbose(t *testing.T) {
-	race.Never(t, "sequential runs")
 	t.Chdir(t.TempDir())
 	const dir = "runs/calm/basic/sim-1"
 	for _, args := range [][]string{{"run", "calm", "--lock", "basic"}, {"check", dir}, {"replay", dir}} {

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/serve"
@@ -32,7 +31,6 @@ func told(t *testing.T, dir string, code int, env []string, args ...string) resu
 // is, and then reads all that was written and printed.
 func TestNoVerbTellsAPassword(t *testing.T) {
 	needServers(t)
-	race.Never(t, "runs on real servers")
 	at, postgres, dir := storetest.Redis(t), storetest.Postgres(t), t.TempDir()
 	const fine, broken = reports.ExitExpected, reports.ExitViolation
 	told(t, dir, fine, nil, "run", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--resource", postgres)

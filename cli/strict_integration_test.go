@@ -9,14 +9,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 // TestResourceErrorsSayWhatToDo: the server is there, and to start it helps nobody.
 func TestResourceErrorsSayWhatToDo(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	own := storetest.Postgres(t)
 	db, err := pgx.Connect(t.Context(), own)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -28,7 +27,6 @@ func replaced(t *testing.T, path, old, text string) {
 
 // TestStoredRunsAreReadStrictly: what nobody understands is not left out.
 func TestStoredRunsAreReadStrictly(t *testing.T) {
-	race.Never(t, "dozens of commands")
 	for _, c := range []struct{ verb, file, old, text, say string }{
 		{"replay", store.RunFile, `"seed": 1`, `"seed": 1, "ttl": "-5s"`, `unknown field "ttl"`},
 		{"replay", store.RunFile, `"seed": 1`, `"seed": 1, "ttl_ns": -5`, "must be positive"},

@@ -18,7 +18,6 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -87,7 +86,6 @@ func templates(t *testing.T, dir, actionArgs string) map[string]template {
 // TestTemplates runs the scripts of the files for CI servers on a fresh copy of the
 // example: with a bug, without it, and as a workflow that gives the Action no arguments.
 func TestTemplates(t *testing.T) {
-	race.Never(t, "it builds programs")
 	documented := regexp.MustCompile(`(?m)^ +args: (.*)$`).FindStringSubmatch(read(t, "../docs/how-to/ci.md"))
 	if documented == nil {
 		t.Fatal("docs/how-to/ci.md gives the Action no arguments")
@@ -157,7 +155,6 @@ func TestTemplates(t *testing.T) {
 
 // TestActionWithoutGo runs the Action's script in a project that is not a Go module.
 func TestActionWithoutGo(t *testing.T) {
-	race.Never(t, "it builds programs")
 	needs.Programs(t, "cc", "bash")
 	root, err := filepath.Abs("..")
 	if err != nil {

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // shared holds what all tests use: the built packages, and a directory for the PATH.
@@ -65,7 +64,6 @@ type project struct {
 func newProject(t *testing.T, page string) *project {
 	t.Helper()
 	needs.Programs(t, "cc", "python3", "npm", "mvn")
-	race.Never(t, "it happens in other processes")
 	if err := build(); err != nil {
 		t.Fatal(err)
 	}

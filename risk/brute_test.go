@@ -13,7 +13,6 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -95,7 +94,6 @@ func plainly(t *testing.T, q Question, cause string, seed uint64, faults int) (b
 // TestAgainstBruteForce raises the rates so far that harm is frequent, and lets a plain long
 // simulation count it.
 func TestAgainstBruteForce(t *testing.T) {
-	race.Never(t, "a thousand runs")
 	locks, played, faults, holds := []string{"basic"}, 4, 25, 40
 	if needs.Long() {
 		locks, played, holds = []string{"basic", "reentrant", "watchdog", "redlock", "reference"}, 12, 60

@@ -12,7 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/own"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
@@ -49,7 +48,6 @@ func askedBy(u Use, t time.Duration) float64 {
 // hold of h, that is the integral over u of the share that has asked by u+L, as far as u+L
 // is beyond the TTL and the wait of whoever asks again.
 func TestAsTheFormulaSays(t *testing.T) {
-	race.Never(t, "hundreds of runs")
 	use := Use{Every: 20 * time.Second, Hold: 3 * time.Second, Clients: 4}
 	const ttl = 10 * time.Second
 	log := logOf(30*24*time.Hour, time.Second/2, 60)
@@ -108,7 +106,6 @@ func TestAnInterruptedStudy(t *testing.T) {
 
 // TestAReportNarrows: the first interval comes after one hold, and allows for the last.
 func TestAReportNarrows(t *testing.T) {
-	race.Never(t, "a hundred runs")
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 3 * time.Second, Clients: 4},
@@ -133,7 +130,6 @@ func TestAReportNarrows(t *testing.T) {
 
 // TestNoTTLBelowTheWorkIsEnough: there holders give up, which harms nobody.
 func TestNoTTLBelowTheWorkIsEnough(t *testing.T) {
-	race.Never(t, "a hundred runs")
 	q := Question{Lock: "reference", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 2 * time.Second, Clients: 2},
 		Causes: Causes{Pauses: logOf(300*24*time.Hour, 300*time.Millisecond, 1)}}
 	r, err := (&model.Study{Lock: kit().Lock, Seed: 1, Holds: 8}).Report(t.Context(), q)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
@@ -14,7 +13,6 @@ import (
 // of a hold that outlives its lease, or in which its node has forgotten it. The average of
 // these holds would show nothing of the first, and a quarter of the second.
 func TestWorkAsTheFormulasSay(t *testing.T) {
-	race.Never(t, "hundreds of runs")
 	w := pauses.Work{Every: 20 * time.Second, Holds: slices.Concat(
 		slices.Repeat([]time.Duration{100 * time.Millisecond}, 8000), slices.Repeat([]time.Duration{4 * time.Second}, 2000),
 		[]time.Duration{9 * time.Second, 12 * time.Second, 15 * time.Second, 25 * time.Second})}

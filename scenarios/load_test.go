@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 	"github.com/holdfast-io/holdfast/internal/testkit/yamltest"
 )
@@ -282,7 +281,6 @@ func TestSavedByOtherPrograms(t *testing.T) {
 
 // Suites and risk files go through the same decoder.
 func TestPathologicalYAMLIsCheap(t *testing.T) {
-	race.Never(t, "it parses megabytes on one goroutine")
 	for _, key := range []string{"expect", "nemesis"} {
 		yamltest.Refuses(t, key, func(data []byte) error {
 			_, err := Parse("f.yaml", append([]byte("name: x\nabout: y\n"), data...))

@@ -10,7 +10,6 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -55,7 +54,6 @@ func known(name string) bool {
 // TestComparisonTellsWhatItSaw: the page's words follow from the runs, and what
 // was not played is said with its reason. The runs are the simulator's.
 func TestComparisonTellsWhatItSaw(t *testing.T) {
-	race.Never(t, "over a hundred runs")
 	inSim := func(ctx context.Context, j store.Job) (reports.Run, *history.History) {
 		if j.Lock != "basic+fence" && j.Lock != "redlock+fence" || j.Topology == string(cluster.Sentinel) || j.Topology == string(cluster.RedisCluster) {
 			return reports.Run{Checks: []checker.Result{{Name: "world", Verdict: checker.Unknown, Reason: "it is not here"}}}, nil

@@ -9,7 +9,7 @@ import (
 // TestABoundedSearchFindsTheMistake: 300 runs find what the whole search finds in
 // thousands.
 func TestABoundedSearchFindsTheMistake(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, c := range []struct{ lock, check, kind, cause string }{
 		{"release-without-owner-check", "exclusion", "broken", "client pause at worked"},
 		{"cleanup-on-cancelled-context", "liveness", "no-grant", "slow reply at EVAL in acquire"},

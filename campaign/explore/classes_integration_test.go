@@ -12,7 +12,7 @@ import (
 
 // TestEveryClassIsRun verifies the counts, and that the report claims all classes only if it is true.
 func TestEveryClassIsRun(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	crashes := func(p plan) bool { return p.faults[0].kind == "client crash" }
 	headline := func(f *Findings) string {
 		var b strings.Builder
@@ -35,7 +35,7 @@ func TestEveryClassIsRun(t *testing.T) {
 
 // TestOnePlanPerClassFindsALateCleanup: redsync uses one token for all attempts of an acquire.
 func TestOnePlanPerClassFindsALateCleanup(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	f := explored(t, Exploration{Lock: "redsync-single", PerClass: 1, keep: causes("slow request at EVAL in acquire")})
 	if _, ok := f.has(checks.Exclusion, "broken", "slow request at EVAL in acquire"); !ok {
 		t.Errorf("not found in %d runs:\n%s", f.Played, titles(f))

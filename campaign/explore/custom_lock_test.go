@@ -11,7 +11,7 @@ import (
 // TestExploreWhatNoTableHas: a lock that is given as a value is played in this
 // process, and is told the same as one that is known by name.
 func TestExploreWhatNoTableHas(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	const cause = "connection cut after SET in acquire"
 	entry, err := kit.Lock("basic")
 	if err != nil {

@@ -26,7 +26,7 @@ func nonePlanned(plan) bool { return false }
 
 // TestDrawnPlansAreValidScenarios verifies that a drawn plan is the same in a file and in a worker.
 func TestDrawnPlansAreValidScenarios(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, name := range []string{"service", "redlock", "semaphore", "rwlock"} {
 		e := Exploration{Kit: kit, Lock: name}.withDefaults()
 		lock, _ := e.lock()
@@ -54,7 +54,7 @@ func TestDrawnPlansAreValidScenarios(t *testing.T) {
 
 // TestADrawnWorkloadFindsABug that no planned run shows: the lock cannot be re-entered as it claims.
 func TestADrawnWorkloadFindsABug(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	e := Exploration{Lock: "service", Auto: true, Drawn: 40, keep: nonePlanned}
 	f := explored(t, e)
 	if _, ok := f.has(checks.Linearizability, "refused-free", drawnCause); !ok || f.Drawn != e.Drawn {
@@ -67,7 +67,7 @@ func TestADrawnWorkloadFindsABug(t *testing.T) {
 
 // TestDrawnPlansAccuseNoCorrectLock runs 100,000 plans in a long run.
 func TestDrawnPlansAccuseNoCorrectLock(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	k, plans := kit, 64
 	k.Settle = demonstrate.Settle
 	if needs.Long() {
@@ -86,7 +86,7 @@ func TestDrawnPlansAccuseNoCorrectLock(t *testing.T) {
 
 // TestShrinking gives a plan two faults, a client and rounds that its finding does not need.
 func TestShrinking(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	e := Exploration{Kit: kit, Lock: "release-without-owner-check", Seed: 1, Clients: 4}.withDefaults()
 	x := &searcher{Exploration: e, sorter: newSorter(), findings: &Findings{}}
 	at := func(client string, fault nemesis.Fault, ttls float64) nemesis.Step {

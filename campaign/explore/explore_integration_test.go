@@ -22,7 +22,7 @@ import (
 // TestExploreFindsTheMistake: a lock and its mistake, told by nothing but its
 // name, and a twin in which the same fault finds nothing, or less.
 func TestExploreFindsTheMistake(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, c := range []struct{ lock, check, kind, cause, plan, without string }{
 		{lock: "basic", check: "liveness", kind: "no-grant", cause: "connection cut after SET in acquire",
 			plan: "connection cut after SET 1 from c1 to n1", without: "reference"},
@@ -79,7 +79,7 @@ func TestExploreFindsTheMistake(t *testing.T) {
 // TestReferenceSurvivesEveryFault: no single fault breaks the lock that is
 // meant to be right, other than the loss of its key.
 func TestReferenceSurvivesEveryFault(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	e := Exploration{Lock: "reference", Params: true}
 	if !needs.Long() {
 		e.keep = every(4)
@@ -121,7 +121,7 @@ func text(t *testing.T, f *Findings) string {
 // TestExplorationsAreRepeatable: the same findings with children and without,
 // pairs included.
 func TestExplorationsAreRepeatable(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	once := func(children bool) string {
 		e := Exploration{Kit: kit, Lock: "watchdog", Seed: 5, Depth: 2, MostPairs: 30, keep: every(12)}
 		if children {
@@ -143,7 +143,7 @@ func TestExplorationsAreRepeatable(t *testing.T) {
 
 // TestPlansReadBackEqual: what is saved is what was played.
 func TestPlansReadBackEqual(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, lock := range []string{"watchdog", "redlock"} {
 		e := Exploration{Kit: kit, Lock: lock, Seed: 1}.withDefaults()
 		base := e.baseRun(hurried)
@@ -187,7 +187,7 @@ func TestPlansReadBackEqual(t *testing.T) {
 // TestMisconductIsAFinding: a lock that panics, spins, deadlocks or never comes
 // back, with the place in its code; and the exploration goes on.
 func TestMisconductIsAFinding(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	for _, c := range []struct{ lock, kind, where, words string }{
 		{"unruly-panics", verdict.KindPanic, "unruly.panics", "assignment to entry in nil map"},
 		{"unruly-panics-in-background", verdict.KindPanic, "unruly.panics", "assignment to entry in nil map"},
@@ -223,7 +223,7 @@ func TestMisconductIsAFinding(t *testing.T) {
 
 // TestOddParameters: which parameters break which lock.
 func TestOddParameters(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	none := func(plan) bool { return false }
 	f := explored(t, Exploration{Lock: "redlock-quorum-half", Params: true, keep: none})
 	for _, cause := range []string{"2 nodes, in two halves", "4 nodes, in two halves", "one node, nothing broken"} {

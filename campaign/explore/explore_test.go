@@ -13,7 +13,6 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -69,7 +68,6 @@ func titles(f *Findings) string {
 
 // TestSavedPlansReproduce plays each saved plan as its command does.
 func TestSavedPlansReproduce(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	out := t.TempDir()
 	stale := filepath.Join(out, "explore", "ttl-in-whole-seconds", "99-stale.yaml")
 	if err := os.MkdirAll(filepath.Dir(stale), 0o755); err != nil {

@@ -5,8 +5,6 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // panicsHere has a test binary explore a lock that takes it along.
@@ -15,7 +13,6 @@ const panicsHere = "HOLDFAST_TEST_PANICS_HERE"
 // TestAPanicNamesItsPlan: without child processes a panic in a goroutine of the lock's
 // own ends the test, and its last words say what was broken.
 func TestAPanicNamesItsPlan(t *testing.T) {
-	race.Never(t, "it plays in a process of its own")
 	const cause = "error replies at SET in acquire"
 	if os.Getenv(panicsHere) != "" {
 		_, err := Exploration{Kit: kit, Lock: "unruly-panics-in-background", Seed: 1, keep: causes(cause)}.Run(t.Context())

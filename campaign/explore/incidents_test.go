@@ -14,7 +14,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // The bugs that a [flawed] lock can have.
@@ -121,7 +120,6 @@ func (l *flawedLease) Release(ctx context.Context) error {
 
 // TestIncidentPlans verifies that each plan finds its bug, and nothing in the lock without it.
 func TestIncidentPlans(t *testing.T) {
-	race.Never(t, "runs that follow one another")
 	for _, c := range []struct{ bug, plan, kind string }{
 		{callersContext, canceledRelease, "orphan"},
 		{closeDeletes, gracefulShutdown, "deleted"},

@@ -56,7 +56,7 @@ var rows = []struct {
 
 // TestExploreFindsWhatUsersReported: each row by its lock's name alone.
 func TestExploreFindsWhatUsersReported(t *testing.T) {
-	sweeping(t)
+	t.Parallel()
 	long := needs.Long()
 	found := map[string]*Findings{} // one exploration serves all rows of a lock
 	for _, row := range rows {

@@ -8,14 +8,12 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestMillionCalls bounds the allocations for the plainest lock and for the most costly one.
 // In "make long" it also bounds the growth of processor time: ten times the calls would take
 // a hundred times as long if the cost were quadratic.
 func TestMillionCalls(t *testing.T) {
-	race.Never(t, "a million calls")
 	const most = 25
 	for _, rules := range []Rules{{StrictBusy: true}, {Model: Semaphore, Permits: 3, StrictBusy: true}} {
 		part, _ := judged(t, rules, 100_000)

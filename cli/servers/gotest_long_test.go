@@ -11,11 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 func TestLocksOnRealServers(t *testing.T) {
-	race.Never(t, "it happens in other processes")
 	for _, tt := range []struct {
 		subject  string
 		topology cluster.Topology

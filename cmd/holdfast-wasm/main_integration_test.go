@@ -12,12 +12,10 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // TestWebAssemblyPlaysTheSameRuns: the same answer, byte for byte, with its history.
 func TestWebAssemblyPlaysTheSameRuns(t *testing.T) {
-	race.Never(t, "it builds a program without it")
 	node, err := exec.LookPath("node")
 	needs.Met(t, err)
 	root, err := exec.Command("go", "env", "GOROOT").Output()

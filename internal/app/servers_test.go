@@ -9,7 +9,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	_ "github.com/holdfast-io/holdfast/internal/servers/simservers"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 var sentinel, sharded = app.Deployment{Topology: cluster.Sentinel}, app.Deployment{Topology: cluster.RedisCluster}
@@ -17,7 +16,6 @@ var sentinel, sharded = app.Deployment{Topology: cluster.Sentinel}, app.Deployme
 func needServers(t *testing.T) {
 	t.Helper()
 	needs.Programs(t, "cc", "redis-server")
-	race.Never(t, "the servers are other processes")
 }
 
 func replay(t *testing.T, a *app.App, d app.Deployment, text string) ([]*app.Finding, *judge.Report) {

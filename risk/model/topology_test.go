@@ -10,13 +10,11 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // A failover does harm only if it loses the lock, and the election ends before the hold does.
 func TestAFailoverIsAnElection(t *testing.T) {
 	needs.Programs(t, "cc", "redis-server")
-	race.Never(t, "the servers are other processes")
 	s := &Study{Lock: func(string) (impl.Spec, error) { return own.Basic(), nil }}
 	for _, topology := range []cluster.Topology{cluster.Sentinel, cluster.RedisCluster} {
 		for _, c := range []struct {

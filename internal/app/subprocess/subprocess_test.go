@@ -16,7 +16,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/monitor"
 	"github.com/holdfast-io/holdfast/internal/testkit/cputime"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
@@ -32,7 +31,6 @@ func TestMain(m *testing.M) {
 // build returns an application that runs in the directory of the test programs.
 func build(t testing.TB, o Options) *app.App {
 	t.Helper()
-	race.Never(t, "the work is in other processes")
 	needs.Programs(t, "cc", o.Command[0])
 	t.Chdir("../testdata/programs")
 	lib, _ := filepath.Abs("lib")

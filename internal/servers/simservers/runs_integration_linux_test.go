@@ -19,7 +19,6 @@ import (
 	"github.com/holdfast-io/holdfast/impl/catalogue"
 	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -39,7 +38,6 @@ func locksOf(t *testing.T, scenario string) []string {
 
 func TestSentinelAndClusterScenarios(t *testing.T) {
 	server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	modeled := scenarios.NamesIn(cluster.Sim)
 	for _, name := range slices.DeleteFunc(scenarios.Names(), func(name string) bool { return slices.Contains(modeled, name) }) {
 		if !strings.HasPrefix(name, "sentinel-") && !strings.HasPrefix(name, "cluster-") {
@@ -56,7 +54,6 @@ func TestSentinelAndClusterScenarios(t *testing.T) {
 // Every fault of the model has a scenario, so this also tests each fault on real servers.
 func TestServersAgreeWithTheModel(t *testing.T) {
 	path := server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	for _, name := range scenarios.NamesIn(cluster.Sim) {
 		if name == "speed" {
 			continue // thousands of commands and no fault
@@ -87,7 +84,6 @@ func busyLoops(t *testing.T) {
 
 func TestOneSeedGivesOneHistory(t *testing.T) {
 	server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	needs.EachRedis(t, func(t *testing.T, path string) {
 		for _, name := range []string{"sentinel-failover", "cluster-failover"} {
 			t.Run(name, func(t *testing.T) { repeat(t, store.Job{Scenario: name, Lock: "watchdog", Seed: 7, Server: path}) })
@@ -123,7 +119,6 @@ func repeat(t *testing.T, j store.Job) {
 func TestZooKeeper(t *testing.T) {
 	needs.Programs(t, "cc")
 	needs.Met(t, process.AvailableFor(cluster.ZooKeeper))
-	race.Never(t, "TestServerThatDies covers the package")
 	repeat(t, store.Job{Scenario: "crash-restart-keep", Lock: "zookeeper", Seed: 7})
 	for scenario, want := range map[string]checker.Verdict{"kleppmann-gc-pause": checker.Violation, "majority-down": checker.Pass} {
 		if r, _ := run(t, store.Job{Scenario: scenario, Lock: "zookeeper", Seed: 1}); r.Verdict != want || reports.Stand(r) != reports.AsExpected {
@@ -138,7 +133,6 @@ func TestZooKeeper(t *testing.T) {
 
 func TestAReplicatedKeySurvivesThePromotion(t *testing.T) {
 	server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	_, h := run(t, store.Job{Scenario: "sentinel-failover-renewal", Lock: "basic", Seed: 1})
 	for _, c := range checker.Judge(h) {
 		if len(c.Violations) > 0 {
@@ -149,7 +143,6 @@ func TestAReplicatedKeySurvivesThePromotion(t *testing.T) {
 
 func TestSeedsElectDifferentReplicas(t *testing.T) {
 	server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	var elected []string
 	for seed := range uint64(2) {
 		_, h := run(t, store.Job{Scenario: "sentinel-failover", Lock: "basic", Seed: seed + 1})
@@ -167,7 +160,6 @@ func TestSeedsElectDifferentReplicas(t *testing.T) {
 
 func TestAPlainClientOnAClusterIsNotAccused(t *testing.T) {
 	server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	lock, _ := catalogue.Find("basic")
 	build := lock.New
 	lock.New = func(env impl.Env) (impl.Lock, error) {
@@ -182,7 +174,6 @@ func TestAPlainClientOnAClusterIsNotAccused(t *testing.T) {
 
 func TestKeysInTwoSlots(t *testing.T) {
 	server(t)
-	race.Never(t, "TestServerThatDies covers the package")
 	r, _ := run(t, store.Job{Scenario: "cluster-untagged-name", Lock: "reference", Seed: 1, Auto: true})
 	i := slices.IndexFunc(r.Checks, func(c checker.Result) bool { return c.Verdict == checker.Violation })
 	if i < 0 || r.Checks[i].Violations[0].Exemption != "hash-tag" {
