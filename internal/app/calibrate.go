@@ -77,6 +77,7 @@ func (s *search) learn(t task) (*Trace, error) {
 		return nil, err
 	}
 	s.profile.learn(trace)
+	s.wroteKeys = s.wroteKeys || slices.ContainsFunc(trace.Events, func(e Event) bool { return e.Kind == "redis" && e.Write })
 	if run.Checks[0].Kind != "" || len(t.Plan.Starts) == 1 && trace.Exits[0].Status != 0 {
 		s.suspicious = true
 	}
@@ -110,6 +111,14 @@ func (s *search) runAlone() (*Trace, error) {
 	}
 	s.planner.stop = plan.Stop
 	if plan.Stop != t.Plan.Stop || len(s.profile.Files) > 0 { // reads of these files are now seen too
+		if t, err = s.learn(s.freshTask(plan)); err != nil {
+			return nil, err
+		}
+	}
+	// Only the first start fills a cache. If reads of it counted as requests, a plan would mean
+	// something else on a new machine.
+	if len(t.Files) < len(s.profile.Files) {
+		s.profile.Files = t.Files
 		if t, err = s.learn(s.freshTask(plan)); err != nil {
 			return nil, err
 		}

@@ -33,7 +33,7 @@ func (s *search) cases() []judge.Case {
 	case s.ctx.Err() != nil:
 		whole.Reason = "it was interrupted"
 	default:
-		whole.Reason = "the budget was spent"
+		whole.Reason = fmt.Sprintf("the budget was spent after %d runs; allow more time, or set no budget", s.runs)
 	}
 	cases := []judge.Case{whole}
 	for i, f := range s.findings {

@@ -29,6 +29,9 @@ func (s *search) missingEvidence() string {
 	switch {
 	case s.unproven != "":
 		return s.unproven
+	case s.figures[figureTaken] == 0 && s.wroteKeys:
+		return "no worker took a lock: the workers wrote to Redis, but used no key as a lock. holdfast recognizes a key that is set with NX, " +
+			"created with a TTL in a script, or set and deleted by one worker. For another kind of lock, see docs/how-to/your-own-lock.md"
 	case s.figures[figureTaken] == 0:
 		return s.withDirections("no worker took a lock. Check that the program uses the Redis in REDIS_URL, and that it has work to do; a scheduler may need a longer --for")
 	case s.doubt != "":

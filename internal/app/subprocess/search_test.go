@@ -213,3 +213,19 @@ func TestACrashLosesNoLineThatARuntimeWouldBuffer(t *testing.T) {
 		})
 	}
 }
+
+// A plan counts requests, so it must mean the same on a machine whose caches are still empty.
+func TestAFileThatOnlyTheFirstStartWritesIsNoData(t *testing.T) {
+	cache := fmt.Sprintf("cache = %q\nif not os.path.exists(cache): open(cache, 'w').close()\nopen(cache).close()\n", filepath.Join(t.TempDir(), "cache"))
+	searchCase{
+		worker: cache + "if acquire():\n if not call('GET', 'done'):\n  print('sent')\n  call('INCR', 'n')\n  call('SET', 'done', 1)\n release()",
+		once:   "sent", plan: "0s,9s/1m/w1/crash/3/0s", code: judge.ExitViolation, has: []string{"was printed twice"}, lacks: []string{"read cache"},
+	}.run(t)
+}
+
+func TestALockThatIsNotRecognizedGetsItsOwnAdvice(t *testing.T) {
+	searchCase{
+		worker: "if call('SADD', 'busy', 'job') == '1': print('sent')",
+		once:   "sent", code: judge.ExitUnknown, has: []string{"used no key as a lock"}, lacks: []string{"REDIS_URL"},
+	}.run(t)
+}
