@@ -7,6 +7,8 @@ const { openSync, readSync } = require('fs')
 // A copy lives for a moment, and would spend a quarter of it compiling: so all is compiled at its
 // first call, which a warm-up makes, and nothing is optimised later.
 require('v8').setFlagsFromString('--no-opt --no-lazy-feedback-allocation --always-sparkplug')
+// Each copy would finish a collection that its original has begun, and so write to the whole heap.
+require('v8').setFlagsFromString('--no-incremental-marking')
 
 const device = openSync('/dev/urandom') // the library answers for it
 const drawn = new Uint32Array(2)
