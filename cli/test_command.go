@@ -41,9 +41,10 @@ With --topology sentinel or cluster, real servers run in virtual time and elect 
 primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER,
 or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
 
-Programs reach only the servers that --real names. These are written to in every run,
-hundreds of times: name test servers only, and reset them in --setup. $HOLDFAST_DIR is a
-directory that is empty at the start of each run, and $HOLDFAST_WORKER counts from 1.
+The workers, the setup and the check reach only the servers that --real names. These are
+written to in every run, hundreds of times: name test servers only, and reset them in
+--setup. $HOLDFAST_DIR is a directory that is empty at the start of each run, and
+$HOLDFAST_WORKER counts from 1.
 It needs Linux. See docs/how-to/applications.md.
 
 Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
