@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // Kinds of a fencing violation.
@@ -87,17 +88,9 @@ func (f evidence) unfenced() Result {
 		}
 	}
 	if h.Resource == "guarded" && let > 0 {
-		r.Reason += fmt.Sprintf(", and the guard let %s without a token through", count(let, "write"))
+		r.Reason += fmt.Sprintf(", and the guard let %s without a token through", text.Count(let, "write"))
 	}
 	return r
-}
-
-// count formats n with a noun, pluralized if needed.
-func count(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
 }
 
 // repeated finds fencing tokens that two acquisitions share. Holds that may overlap can share a

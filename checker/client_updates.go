@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // LostUpdate is a write over a version that its writer had not read.
@@ -56,7 +57,7 @@ func updates(f evidence) Result {
 		r.Verdict, r.Reason = Unknown, "no write was applied, so none could be lost"
 		if n := f.gaveUp(); n > 0 {
 			r.Verdict, r.Figures = Pass, map[string]float64{GaveUp: float64(n)}
-			r.Reason = fmt.Sprintf("nobody wrote: %s, whose lease had ended, gave up before the write", count(n, "holder"))
+			r.Reason = fmt.Sprintf("nobody wrote: %s, whose lease had ended, gave up before the write", text.Count(n, "holder"))
 		}
 		return r
 	}

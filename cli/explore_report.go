@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/explore"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -44,15 +45,7 @@ func searchStats(f *explore.Findings) string {
 // searchSetup returns a short description of a fault search's parameters.
 func searchSetup(f *explore.Findings) string {
 	return fmt.Sprintf("%s on %s, %s, %d clients, depth %d, seed %d", f.Lock, f.Topology,
-		count(f.Nodes, "node"), f.Clients, f.Depth, f.Seed)
-}
-
-// count formats a number with a noun, which is pluralized as needed.
-func count(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
+		text.Count(f.Nodes, "node"), f.Clients, f.Depth, f.Seed)
 }
 
 // splitExcused separates the lock's own failures from those that no lock can avoid.

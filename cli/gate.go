@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -364,7 +365,7 @@ func updateBaseline(io streams, path string, g *reports.Gate) error {
 	if old != nil {
 		fresh -= len(old.Findings)
 	}
-	fmt.Fprintf(io.err, "holdfast: %s: %s added, %d removed, %d in total\n", path, count(fresh, "finding"), len(g.Vanished), len(updated.Findings))
+	fmt.Fprintf(io.err, "holdfast: %s: %s added, %d removed, %d in total\n", path, text.Count(fresh, "finding"), len(g.Vanished), len(updated.Findings))
 	g.Baseline = &reports.GateBaseline{File: path, Findings: append([]reports.Finding{}, updated.Findings...)}
 	g.Settle()
 	return nil

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/internal/files/workspace"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -172,19 +172,19 @@ func inCheckout(g *reports.Gate, fallback string) *reports.Gate {
 		return g
 	}
 	moved := *g
-	moved.Suite.File, _ = workspace.Path(dir, cmp.Or(g.Suite.File, fallback))
+	moved.Suite.File, _ = outfile.WorkspacePath(dir, cmp.Or(g.Suite.File, fallback))
 	if g.Baseline != nil {
 		baseline := *g.Baseline
-		baseline.File, _ = workspace.Path(dir, baseline.File)
+		baseline.File, _ = outfile.WorkspacePath(dir, baseline.File)
 		moved.Baseline = &baseline
 	}
 	moved.Cases = slices.Clone(g.Cases)
 	for i, c := range moved.Cases {
-		moved.Cases[i].File, _ = workspace.Path(dir, c.File)
+		moved.Cases[i].File, _ = outfile.WorkspacePath(dir, c.File)
 	}
 	for _, d := range slices.Backward(g.Defects) { // the most severe defect of a case comes first
 		c := (*judge.Report)(&moved).Case(d)
-		c.File = cmp.Or(workspace.Source(dir, d.Violation.Calls), c.File)
+		c.File = cmp.Or(outfile.WorkspaceSource(dir, d.Violation.Calls), c.File)
 	}
 	return &moved
 }

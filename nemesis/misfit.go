@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // Misfit returns the reason why the plan cannot run on a topology with the given number of
@@ -25,11 +26,11 @@ func (p Plan) Misfit(t cluster.Topology, nodes int) string {
 			case name == wordSentinels && t.Witnesses() == 0, isSentinel(name) && !isSentinelOf(t, name):
 				return fmt.Sprintf("the fault plan targets %s, but the %s topology has no such server", name, t)
 			case isNode && err == nil && number > nodes:
-				return fmt.Sprintf("the fault plan targets %s, but the %s topology has %s in this run", name, t, count(nodes))
+				return fmt.Sprintf("the fault plan targets %s, but the %s topology has %s in this run", name, t, text.Nodes(nodes))
 			case name == wordReplicas && !hasReplicas(t):
 				return fmt.Sprintf("the fault plan targets replicas, but the %s topology has none", t)
 			case name == wordMinority && nodes < 3:
-				return fmt.Sprintf("the fault plan targets a minority of the nodes, but the %s topology has %s in this run", t, count(nodes))
+				return fmt.Sprintf("the fault plan targets a minority of the nodes, but the %s topology has %s in this run", t, text.Nodes(nodes))
 			}
 		}
 	}
@@ -71,13 +72,6 @@ func isSentinel(name string) bool {
 func isSentinelOf(t cluster.Topology, name string) bool {
 	number, err := strconv.Atoi(strings.TrimPrefix(name, "s"))
 	return err == nil && number <= t.Witnesses()
-}
-
-func count(nodes int) string {
-	if nodes == 1 {
-		return "one node"
-	}
-	return fmt.Sprintf("%d nodes", nodes)
 }
 
 // nodesOf returns a fault's targets that may be nodes.

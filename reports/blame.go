@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // blame names who is responsible for a run's causes, in their order.
@@ -71,7 +72,7 @@ func damage(r Run) string {
 	case lost == 0:
 		return "no acknowledged write was lost."
 	case all <= 0:
-		return fmt.Sprintf("%d acknowledged write%s lost.", lost, plural(lost))
+		return text.Count(lost, "acknowledged write") + " lost."
 	default:
 		return fmt.Sprintf("%d of %d acknowledged writes lost, %s %%.", lost, all, trim(100*float64(lost)/float64(all)))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // Call is one call in a diagram of calls that cannot be linearized.
@@ -59,7 +60,7 @@ func Calls(calls []Call, faults []Call, width int, colour bool) []string {
 		out = append(out, Printable(strings.TrimRight(line, " ")))
 	}
 	if left > 0 {
-		out = append(out, fmt.Sprintf("  (%d more call%s not drawn)", left, plural(left)))
+		out = append(out, fmt.Sprintf("  (%s not drawn)", text.Count(left, "more call")))
 	}
 	return out
 }

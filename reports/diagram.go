@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // timelineDiagram is a lane diagram under construction.
@@ -54,7 +55,7 @@ func drawTimeline(p *timelineDiagram, results []checker.Result, width int, colou
 	var notes []string
 	note := func(n int, what string) {
 		if n > 0 {
-			notes = append(notes, fmt.Sprintf("(%d more %s%s not drawn)", n, what, plural(n)))
+			notes = append(notes, fmt.Sprintf("(%s not drawn)", text.Count(n, "more "+what)))
 		}
 	}
 	clientLanes, leftLanes := p.clientLanes(clients)

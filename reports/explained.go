@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // Explained is a [Cause] in words. Text, markdown and HTML all print it.
@@ -81,7 +82,7 @@ func explain(r Run, c Cause, expected bool) Explained {
 	}
 	x.responsible = responsible(r, c, x.Severity)
 	if i := slices.IndexFunc(r.Checks, func(r checker.Result) bool { return r.Name == c.Check }); i >= 0 {
-		x.Name += times(occurrences(r.Checks[i], c))
+		x.Name += text.Times(occurrences(r.Checks[i], c))
 		x.Stack = stackLines(r.Checks[i].Reason)
 	}
 	if x.Severity != checks.Limit {
@@ -130,14 +131,6 @@ func occurrences(r checker.Result, c Cause) int {
 	return n
 }
 
-// times returns " (3 times)", or "" for a single occurrence.
-func times(n int) string {
-	if n < 2 {
-		return ""
-	}
-	return fmt.Sprintf(" (%d times)", n)
-}
-
 // maxStackLines is how many lines of a stack are printed. The JSON has all of them.
 const maxStackLines = 12
 
@@ -184,7 +177,7 @@ func Remarks(r Run) []string {
 			}
 		}
 		for _, kind := range kinds {
-			all = append(all, fmt.Sprintf("%s: %s%s: %s", c.Name, kind, times(count[kind]), first[kind]))
+			all = append(all, fmt.Sprintf("%s: %s%s: %s", c.Name, kind, text.Times(count[kind]), first[kind]))
 		}
 	}
 	return all

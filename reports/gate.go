@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // GateSchema names the JSON format of a [Gate].
@@ -104,11 +105,11 @@ func (g *Gate) defectCounts() string {
 				}
 			}
 		}
-		switch text := fmt.Sprintf("%d %s%s", n, severityNouns[s], plural(n)); {
+		switch phrase := text.Count(n, severityNouns[s]); {
 		case known > 0:
-			parts = append(parts, fmt.Sprintf("%s (%d known)", text, known))
+			parts = append(parts, fmt.Sprintf("%s (%d known)", phrase, known))
 		case n > 0:
-			parts = append(parts, text)
+			parts = append(parts, phrase)
 		case s == checks.Bug && (g.ExitCode == ExitUnknown || g.ExitCode == ExitError):
 			parts = append(parts, "not fully tested")
 		case s == checks.Bug && g.ExitCode != ExitViolation:
@@ -124,20 +125,20 @@ func (g *Gate) coverage() string {
 	if c == nil || g.ExitCode != ExitExpected {
 		return ""
 	}
-	text := fmt.Sprintf("%d worker%s", c.Workers, plural(c.Workers))
+	phrase := text.Count(c.Workers, "worker")
 	struck := c.Struck()
 	if struck == 0 {
-		return text + " without a fault"
+		return phrase + " without a fault"
 	}
 	var faults []string
 	for _, name := range slices.Sorted(maps.Keys(c.Faults)) {
 		faults = append(faults, fmt.Sprintf("%s %d", clip(name), c.Faults[name]))
 	}
-	text += fmt.Sprintf("; %d fault%s at %d request%s, one per run: %s", struck, plural(struck), c.Requests, plural(c.Requests), strings.Join(faults, ", "))
+	phrase += fmt.Sprintf("; %s at %s, one per run: %s", text.Count(struck, "fault"), text.Count(c.Requests, "request"), strings.Join(faults, ", "))
 	if c.Missed > 0 {
-		text += fmt.Sprintf("; %d more did not strike", c.Missed)
+		phrase += fmt.Sprintf("; %d more did not strike", c.Missed)
 	}
-	return text
+	return phrase
 }
 
 // tally returns the number of runs, and for a fixed suite how many have which status.
@@ -151,7 +152,7 @@ func (g *Gate) tally() string {
 			runs++
 		}
 	}
-	total := fmt.Sprintf("%d run%s", runs, plural(runs))
+	total := text.Count(runs, "run")
 	if complete && classes > 0 {
 		total += fmt.Sprintf(", all %d classes of faults", classes)
 	}
@@ -244,31 +245,31 @@ func mergeChecks(gaps []judge.Gap) []judge.Gap {
 		more[i]++
 	}
 	for i, n := range more {
-		all[i].Check += fmt.Sprintf(" and %d more check%s", n, plural(n))
+		all[i].Check += " and " + text.Count(n, "more check")
 	}
 	return all
 }
 
 // describeGap says what was not tested and why.
 func (g *Gate) describeGap(gap judge.Gap) string {
-	text := g.lockPrefix(gap.Lock)
+	phrase := g.lockPrefix(gap.Lock)
 	named := !g.report().OnApplication() // which has only the search
 	if gap.Scenario != "" && named {
-		text += clip(gap.Scenario) + ": "
+		phrase += clip(gap.Scenario) + ": "
 	}
 	if gap.Check != "" && named {
-		text += clip(gap.Check) + ": "
+		phrase += clip(gap.Check) + ": "
 	}
-	text += clip(gap.Reason)
+	phrase += clip(gap.Reason)
 	switch {
 	case gap.State == judge.Known:
-		return text + " (accepted in the baseline)"
+		return phrase + " (accepted in the baseline)"
 	case gap.State == judge.New && gap.Repeat != "":
-		return fmt.Sprintf("%s (%d run%s, the first: %s)", text, gap.Runs, plural(gap.Runs), clip(gap.Repeat))
+		return fmt.Sprintf("%s (%s, the first: %s)", phrase, text.Count(gap.Runs, "run"), clip(gap.Repeat))
 	case gap.State == judge.New && gap.Runs > 0:
-		return fmt.Sprintf("%s (%d run%s)", text, gap.Runs, plural(gap.Runs))
+		return fmt.Sprintf("%s (%s)", phrase, text.Count(gap.Runs, "run"))
 	}
-	return text
+	return phrase
 }
 
 // describeFinding returns, for example, "basic in kleppmann-gc-pause: exclusion, overrun".

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // SummaryLimit is GitHub's size limit for the summary of one step, in bytes.
@@ -83,7 +84,7 @@ func fit(blocks []block, limit int) string {
 	var parts []string
 	for _, what := range order {
 		if what != "" {
-			parts = append(parts, fmt.Sprintf("%d %s%s", left[what], what, plural(left[what])))
+			parts = append(parts, text.Count(left[what], what))
 		}
 	}
 	if len(parts) > 0 {

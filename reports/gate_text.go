@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // Limits of the printed forms. The JSON document is always complete.
@@ -90,7 +91,7 @@ func (p *page) gateFooter(g *Gate) {
 		p.labeled("VANISHED", "", describeFinding(f)+": "+g.whyVanished(f)+"; --update-baseline removes it")
 	}
 	if n := len(g.Untested); n > 0 {
-		p.labeled("NOT TESTED", "", fmt.Sprintf("%d finding%s of the baseline: not every run that could show one reached a verdict", n, plural(n)))
+		p.labeled("NOT TESTED", "", text.Count(n, "finding")+" of the baseline: not every run that could show one reached a verdict")
 	}
 }
 

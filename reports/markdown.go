@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // markdownWidth keeps a diagram within the code block of a job summary.
@@ -120,7 +121,7 @@ func markdownChecks(r Run) []string {
 	lines := append([]string{""}, markdownTable(escaped(checkRows(r)))...)
 	lines = append(lines, "")
 	if remarks := Remarks(r); len(remarks) > 0 {
-		lines = append(lines, fmt.Sprintf("<details><summary>%d remark%s: %s</summary>", len(remarks), plural(len(remarks)), aboutRemarks), "")
+		lines = append(lines, fmt.Sprintf("<details><summary>%s: %s</summary>", text.Count(len(remarks), "remark"), aboutRemarks), "")
 		for _, s := range remarks {
 			lines = append(lines, "- "+md(s))
 		}

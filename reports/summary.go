@@ -6,6 +6,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // group is the runs of one scenario and lock.
@@ -132,6 +134,6 @@ func count(runs []Run) map[Standing]int {
 // tally returns the last line of a report: the number of runs by standing.
 func tally(runs []Run) string {
 	n := count(runs)
-	return fmt.Sprintf("%d run%s: %d as expected, %d not as expected, %d unknown, %d error%s",
-		len(runs), plural(len(runs)), n[AsExpected], n[Surprise], n[Undecided], n[Failed], plural(n[Failed]))
+	return fmt.Sprintf("%s: %d as expected, %d not as expected, %d unknown, %s",
+		text.Count(len(runs), "run"), n[AsExpected], n[Surprise], n[Undecided], text.Count(n[Failed], "error"))
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -109,13 +110,6 @@ func (p *page) introduction(seeds int) {
 // counted returns, for example, "8 of 8 (68-100 %)".
 func counted(r reports.Rate) string { return fmt.Sprintf("%d of %d %s", r.Hits, r.Of, r.Interval()) }
 
-func runCount(n int) string {
-	if n == 1 {
-		return "1 run"
-	}
-	return fmt.Sprintf("%d runs", n)
-}
-
 func link(text, party string) string { return fmt.Sprintf("[%s](%s)", text, sources[party]) }
 
 // summary writes the table of claims and conclusions.
@@ -159,7 +153,7 @@ func (p *page) claim(b Book, c Claim) {
 func (p *page) switches(b Book, seeds int) {
 	p.heading(2, worthTitle)
 	p.text(fmt.Sprintf("The parties differ in their assumptions. Here each assumption is enabled on its own, and then all together, against the "+
-		"same eight faults. Each number is how many of %s ended in harm: two holders at once, or a lost write.", runCount(seeds)))
+		"same eight faults. Each number is how many of %s ended in harm: two holders at once, or a lost write.", text.Count(seeds, "run")))
 	p.switchTable(b)
 	p.text(seldomGranted + " In some or all of the harmless runs, the lock was granted less often than the scenario requires, or never: it was safe but unavailable.")
 	p.text("The elapsed-time check and the per-node timeout are both needed: with only the first, two dead nodes block the lock; " +

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // describe returns the schedule step for a group of events.
@@ -20,7 +21,7 @@ func (s *schedule) describe(g *group) checker.Step {
 	step := checker.Step{T: e.T, Who: facts.ClientOf(&e)}
 	switch {
 	case e.Op != nil:
-		step.What = s.describeOp(g.shown) + times(len(g.events))
+		step.What = s.describeOp(g.shown) + text.Times(len(g.events))
 	case e.Resource != nil:
 		step.What = describeAccess(e.Resource)
 	case e.Nemesis != nil:
@@ -44,16 +45,9 @@ func (s *schedule) describe(g *group) checker.Step {
 			}
 		}
 		step.Who = cmp.Or(step.Who, e.Server.Node)
-		step.What = s.describeServer(g.shown, where) + times(count[e.Server.Node])
+		step.What = s.describeServer(g.shown, where) + text.Times(count[e.Server.Node])
 	}
 	return step
-}
-
-func times(n int) string {
-	if n < 2 {
-		return ""
-	}
-	return fmt.Sprintf(" (%d times)", n)
 }
 
 // duration formats nanoseconds with three significant digits.

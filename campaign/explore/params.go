@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -142,13 +143,6 @@ func (e Exploration) badExtend(ttl time.Duration) plan {
 	return p
 }
 
-func nodesOf(n int) string {
-	if n == 1 {
-		return "one node"
-	}
-	return fmt.Sprintf("%d nodes", n)
-}
-
 // nodeCounts returns the plans for n nodes: without faults, with simultaneous clients, with the
 // largest minority down, and with a partition into halves of which each client reaches one.
 func (e Exploration) nodeCounts(n int) []plan {
@@ -156,7 +150,7 @@ func (e Exploration) nodeCounts(n int) []plan {
 		s := e.baseRun(calm)
 		s.Name = fmt.Sprintf("%s-n%d-%s", s.Name, n, slugOf(what))
 		s.Nodes[cluster.Independent] = n
-		p := newPlan(s, fault{kind: fmt.Sprintf("%s, %s", nodesOf(n), what)})
+		p := newPlan(s, fault{kind: fmt.Sprintf("%s, %s", text.Nodes(n), what)})
 		p.scenario.Nemesis = steps
 		p.scenario.About = fmt.Sprintf("The lock on %s.", p.describe())
 		return p

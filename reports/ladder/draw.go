@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -108,7 +109,7 @@ func arrow(p Pen, ink Ink, dashes []float64, x0, y0, x1, y1 float64) {
 func (d *Ladder) Draw(p Pen) {
 	for _, lane := range d.lanes {
 		x := d.x(lane)
-		p.Say(Text{Words, 10, true, Middle, x, 16, clip(reports.Printable(lane), longestLane)})
+		p.Say(Text{Words, 10, true, Middle, x, 16, text.Clip(reports.Printable(lane), longestLane)})
 		p.Line(Muted, 1, nil, Point{x, header - 4}, Point{x, d.Height - 8})
 	}
 	for _, a := range d.holds {
@@ -204,7 +205,7 @@ func (d *Ladder) step(p Pen, s step, y float64) {
 
 // over draws a label that may be long, and blanks the lanes behind it.
 func (d *Ladder) over(p Pen, c Ink, bold bool, x, y float64, s string) {
-	if w := boldWidth(clip(reports.Printable(s), longestLabel)); d.slim || w > d.gap-16 {
+	if w := boldWidth(text.Clip(reports.Printable(s), longestLabel)); d.slim || w > d.gap-16 {
 		box(p, Paper, x-2, y-6, x+w+4, y+6)
 	}
 	d.label(p, c, bold, Start, x, y, s)
@@ -220,14 +221,7 @@ const (
 )
 
 func (d *Ladder) label(p Pen, c Ink, bold bool, align Align, x, y float64, s string) {
-	p.Say(Text{c, 8, bold, align, x, y, clip(reports.Printable(s), longestLabel)})
-}
-
-func clip(s string, most int) string {
-	if r := []rune(s); len(r) > most {
-		return string(r[:most-1]) + "\u2026"
-	}
-	return s
+	p.Say(Text{c, 8, bold, align, x, y, text.Clip(reports.Printable(s), longestLabel)})
 }
 
 // seconds formats a time with at most the given number of decimals.

@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/reports/plots"
@@ -160,7 +161,7 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	}
 	c.Data = template.JS(data)
 	c.Label = fmt.Sprintf("Timeline of %s with %s: %s, %s, %s over %s.", c.Scenario, c.Lock,
-		count(len(clientsOf(tamed)), "client"), count(len(placesOf(tamed)), "server key"), count(len(gathered.Faults), "fault"), seconds(gathered.End))
+		text.Count(len(clientsOf(tamed)), "client"), text.Count(len(placesOf(tamed)), "server key"), text.Count(len(gathered.Faults), "fault"), seconds(gathered.End))
 	return nil
 }
 
@@ -260,13 +261,6 @@ func clip(s string, most int) string {
 		return s
 	}
 	return strings.ToValidUTF8(s[:most], "") + "..."
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }
 
 func seconds(ns int64) string { return time.Duration(ns).Round(time.Millisecond).String() }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -272,10 +273,4 @@ func (c *chart) envelope(xys plotter.XYs) {
 }
 
 // short truncates a name to fit in a figure.
-func short(s string) string {
-	r := []rune(reports.Printable(s))
-	if len(r) > 18 {
-		return string(r[:17]) + "\u2026"
-	}
-	return string(r)
-}
+func short(s string) string { return text.Clip(reports.Printable(s), 18) }

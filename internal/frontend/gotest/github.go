@@ -3,7 +3,7 @@ package gotest
 import (
 	"os"
 
-	"github.com/holdfast-io/holdfast/internal/files/workspace"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -16,7 +16,7 @@ func (s *session) publish() {
 	g.Suite.Name = s.t.Name()
 	for _, d := range g.Defects {
 		if c := s.report.Case(d); c.File == "" {
-			c.File = workspace.Source(startDir, d.Violation.Calls)
+			c.File = outfile.WorkspaceSource(startDir, d.Violation.Calls)
 		}
 	}
 	var err error

@@ -1,5 +1,4 @@
-// Package workspace names files as CI services want them: relative to the repository's root.
-package workspace
+package outfile
 
 import (
 	"cmp"
@@ -8,8 +7,8 @@ import (
 	"strings"
 )
 
-// root returns the directory of the checkout that contains dir, or "".
-func root(dir string) string {
+// workspaceRoot returns the directory of the checkout that contains dir, or "".
+func workspaceRoot(dir string) string {
 	if named := cmp.Or(os.Getenv("GITHUB_WORKSPACE"), os.Getenv("CI_PROJECT_DIR")); named != "" {
 		return absolute(dir, named)
 	}
@@ -28,22 +27,23 @@ func absolute(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-// Path converts a path that is absolute, or relative to the absolute directory dir. If the file
-// is not in a checkout, it returns the path unchanged and false.
-func Path(dir, path string) (string, bool) {
+// WorkspacePath names a file as CI services want it in a report: relative to the repository's root.
+// path is absolute, or relative to the absolute directory dir. If the file is not in a checkout,
+// it returns the path unchanged and false.
+func WorkspacePath(dir, path string) (string, bool) {
 	if path == "" {
 		return "", false
 	}
-	rel, err := filepath.Rel(root(dir), absolute(dir, path))
+	rel, err := filepath.Rel(workspaceRoot(dir), absolute(dir, path))
 	if err != nil || !filepath.IsLocal(rel) {
 		return path, false
 	}
 	return filepath.ToSlash(rel), true
 }
 
-// Source returns the first file of a stack that is in the checkout, or "". Its frames are like
-// "orders/lock.go:41 Release", relative to dir or to a directory above it.
-func Source(dir string, stack []string) string {
+// WorkspaceSource returns the first file of a stack that is in the checkout, or "". Its frames are
+// like "orders/lock.go:41 Release", relative to dir or to a directory above it.
+func WorkspaceSource(dir string, stack []string) string {
 	for _, frame := range stack {
 		name, _, _ := strings.Cut(frame, ":")
 		for base := dir; base != filepath.Dir(base); base = filepath.Dir(base) {
@@ -51,7 +51,7 @@ func Source(dir string, stack []string) string {
 			if _, err := os.Stat(file); err != nil {
 				continue
 			}
-			if path, ok := Path(dir, file); ok {
+			if path, ok := WorkspacePath(dir, file); ok {
 				return path
 			}
 		}
