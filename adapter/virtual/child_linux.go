@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	parent "github.com/holdfast-io/holdfast/internal/system/child"
+	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // child is a process as the kernel has it. It belongs to no bubble.
@@ -39,7 +39,7 @@ func connected(start func(far [lines]int) (pid int, err error)) (child, error) {
 		closeAll(near[:])
 		return child{}, err
 	}
-	return child{pid: pid, library: near[0], in: near[1], out: near[2], errs: near[3], cut: parent.Tie(pid)}, nil
+	return child{pid: pid, library: near[0], in: near[1], out: near[2], errs: near[3], cut: proc.Tie(pid)}, nil
 }
 
 // answer answers the library. That it has ended is seen by who listens next.

@@ -6,13 +6,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
 
-	parent "github.com/holdfast-io/holdfast/internal/system/child"
+	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // member is one process of an application.
@@ -182,7 +181,7 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		return unableApplication(features[q.a])
 	case spawned:
 		p.mu.Lock()
-		p.members = append(p.members, &member{pid: int(q.a), channel: -1, untie: parent.TieProcess(int(q.a))})
+		p.members = append(p.members, &member{pid: int(q.a), channel: -1, untie: proc.TieProcess(int(q.a))})
 		p.mu.Unlock()
 	case exiting:
 		m.exiting = true
@@ -304,7 +303,7 @@ func (p *Process) Signal(s syscall.Signal) {
 
 // Catches reports whether an application's first process has a handler for a signal.
 func (p *Process) Catches(s syscall.Signal) bool {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid)) // empty if it has exited
+	status, _ := proc.TaskOf(p.pid).Read("status") // empty if it has exited
 	_, rest, _ := strings.Cut(string(status), "SigCgt:")
 	var caught uint64
 	_, _ = fmt.Sscanf(rest, "%x", &caught)
@@ -396,7 +395,7 @@ func (p *Process) uncontrolled(m *member, w *watch) error {
 		_, err := p.take()
 		return err
 	}
-	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", m.pid))
+	name, _ := proc.TaskOf(m.pid).Read("comm")
 	return unableApplication(fmt.Sprintf("%q did not load the preload library, because it is linked statically or was started without LD_PRELOAD", bytes.TrimSpace(name)))
 }
 

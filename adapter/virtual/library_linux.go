@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	parent "github.com/holdfast-io/holdfast/internal/system/child"
+	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 //go:embed library
@@ -78,7 +78,7 @@ func (b build) install(dir string) error {
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
 		return err
 	}
-	work, err := parent.TempDir(filepath.Dir(dir))
+	work, err := proc.TempDir(filepath.Dir(dir))
 	if err != nil {
 		return err
 	}

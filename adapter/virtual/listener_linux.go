@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // listener is where the processes of all applications connect to this one.
@@ -86,32 +86,17 @@ func (l *listener) acceptAll(wanted int) {
 // state returns the state letter of a process, or 0 if there is none. It is Z only when all
 // of its threads have exited, so that its parent can collect it.
 func state(pid int) byte {
-	fields := statFields(pid)
-	const threads = 17
-	switch {
-	case len(fields) <= threads:
-		return 0
-	case fields[0] == "Z" && fields[threads] != "1":
+	stat, _ := proc.TaskOf(pid).Stat()
+	if stat.State == 'Z' && stat.Threads != 1 {
 		return 'R'
 	}
-	return fields[0][0]
-}
-
-// statFields returns the fields of /proc/PID/stat from the state on, or none.
-func statFields(pid int) []string {
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	return strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
+	return stat.State
 }
 
 // exitedNormally reports whether a process that has not been collected yet was ended by no signal.
 func exitedNormally(pid int) bool {
-	const exitCode = 49
-	fields := statFields(pid)
-	if len(fields) <= exitCode {
-		return false
-	}
-	status, err := strconv.Atoi(fields[exitCode])
-	return err == nil && syscall.WaitStatus(status).Exited()
+	stat, err := proc.TaskOf(pid).Stat()
+	return err == nil && stat.WaitStatus >= 0 && syscall.WaitStatus(stat.WaitStatus).Exited()
 }
 
 // reapOrphan collects a killed process, or with a negative ID a group, if this one has inherited it.

@@ -3,11 +3,9 @@ package virtual
 import (
 	"bytes"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
 	"time"
+
+	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // watch looks at a program that says nothing, and tells one that computes from one that
@@ -97,7 +95,7 @@ func (w *watch) look() error {
 
 // loaded says whether the library is in the program's memory.
 func (w *watch) loaded() bool {
-	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", w.pid))
+	maps, err := proc.TaskOf(w.pid).Read("maps")
 	return err != nil || bytes.Contains(maps, []byte(turns))
 }
 
@@ -111,22 +109,15 @@ func Awake(pid int) bool {
 // how much processor time they have used.
 func (w *watch) state() (asleep, others bool, used time.Duration) {
 	asleep = true
-	for family := []string{strconv.Itoa(w.pid)}; len(family) > 0; family = family[1:] {
-		tasks, _ := filepath.Glob("/proc/" + family[0] + "/task/*")
-		for _, task := range tasks {
-			stat, _ := os.ReadFile(task + "/stat")
-			_, rest, _ := strings.Cut(string(stat), ") ")
-			f := strings.Fields(rest)
-			if len(f) < 13 {
-				continue // it has just ended
+	for family := []proc.Task{proc.TaskOf(w.pid)}; len(family) > 0; family = family[1:] {
+		for _, thread := range family[0].Threads() {
+			stat, err := thread.Stat()
+			if err != nil {
+				continue // it has just exited
 			}
-			asleep = asleep && (f[0] == "S" || f[0] == "Z" || f[0] == "T")
-			for _, ticks := range f[11:13] {
-				n, _ := strconv.ParseInt(ticks, 10, 64)
-				used += time.Duration(n) * 10 * time.Millisecond
-			}
-			children, _ := os.ReadFile(task + "/children")
-			family = append(family, strings.Fields(string(children))...)
+			asleep = asleep && (stat.State == 'S' || stat.State == 'Z' || stat.State == 'T')
+			used += stat.CPU
+			family = append(family, thread.Children()...)
 		}
 		others = others || len(family) > 1
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/moby/moby/client"
+
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // The labels of everything that a run creates. A PID alone is not enough: it is reused over time, and
@@ -40,17 +42,11 @@ func self() processIdentity {
 // startTimeOf returns a process's start time, or "" if it does not exist or is a zombie. A zombie can
 // remain forever if PID 1 is not a real init.
 func startTimeOf(pid int) string {
-	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
-	if err != nil {
+	stat, err := child.TaskOf(pid).Stat()
+	if err != nil || stat.Exited() {
 		return ""
 	}
-	// The command name may contain spaces and parentheses, so look for the last closing parenthesis. The
-	// start time is field 22 of proc(5), the 20th after it.
-	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
-	if len(fields) < 20 || fields[0] == "Z" || fields[0] == "X" {
-		return ""
-	}
-	return fields[19]
+	return stat.StartTime
 }
 
 func labelsOf(p processIdentity) map[string]string {

@@ -9,8 +9,9 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"strconv"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // callerAmong returns the name of the process in pids that holds the other end of a local connection, or
@@ -23,12 +24,7 @@ func callerAmong(conn net.Conn, pids map[string]int) string {
 // callerInGroups is [callerAmong] for all members of the process groups that the given processes lead.
 func callerInGroups(conn net.Conn, leaders map[string]int) string {
 	return callerOf(conn, func(yield func(string, int) bool) {
-		entries, _ := os.ReadDir("/proc") // without it, no caller is known
-		for _, e := range entries {
-			pid, err := strconv.Atoi(e.Name())
-			if err != nil {
-				continue
-			}
+		for _, pid := range child.PIDs() {
 			group, err := processGroup(pid)
 			for name, leader := range leaders {
 				if err == nil && group == leader && !yield(name, pid) {
@@ -100,7 +96,7 @@ func hex4in6(a netip.AddrPort) string {
 
 // holds reports whether a process has the named file open.
 func holds(pid int, name string) bool {
-	dir := "/proc/" + strconv.Itoa(pid) + "/fd"
+	dir := string(child.TaskOf(pid)) + "/fd"
 	files, err := os.ReadDir(dir)
 	if err != nil {
 		return false // it has ended

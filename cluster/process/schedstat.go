@@ -3,13 +3,10 @@ package process
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
@@ -78,7 +75,7 @@ type schedStats struct {
 	singleThreaded bool    // one thread runs all commands, as in Redis
 	server         *Server // that pid belongs to
 	pid            int
-	waited         map[string]time.Duration // by thread
+	waited         map[child.Task]time.Duration // by thread
 }
 
 // since returns the longest time that one of the server's threads has waited since the previous call. It
@@ -88,7 +85,7 @@ func (a *schedStats) since(ctx context.Context, server *Server) time.Duration {
 		return 0
 	}
 	if a.server != server {
-		*a = schedStats{singleThreaded: a.singleThreaded, server: server, waited: map[string]time.Duration{}}
+		*a = schedStats{singleThreaded: a.singleThreaded, server: server, waited: map[child.Task]time.Duration{}}
 		if s, ok := (*server).(hasPID); ok {
 			a.pid = s.PID(ctx)
 		}
@@ -97,9 +94,10 @@ func (a *schedStats) since(ctx context.Context, server *Server) time.Duration {
 		return 0
 	}
 	most := time.Duration(0)
-	threads := []string{filepath.Join("/proc", strconv.Itoa(a.pid))}
+	threads := []child.Task{child.TaskOf(a.pid)}
 	if !a.singleThreaded {
-		threads = threadsOf(a.pid)
+		// PostgreSQL serves each connection in a child process.
+		threads = append(child.TaskOf(a.pid).Threads(), child.MainThread(a.pid).Children()...)
 	}
 	for _, thread := range threads {
 		now, ok := waitedFor(thread)
@@ -114,26 +112,10 @@ func (a *schedStats) since(ctx context.Context, server *Server) time.Duration {
 	return most
 }
 
-// threadsOf returns the /proc directories of a process's threads and of its children's main threads.
-// PostgreSQL serves each connection in a child process.
-func threadsOf(pid int) []string {
-	own := filepath.Join("/proc", strconv.Itoa(pid), "task")
-	tasks, _ := os.ReadDir(own) // none where the process has ended
-	var out []string
-	for _, t := range tasks {
-		out = append(out, filepath.Join(own, t.Name()))
-	}
-	children, _ := os.ReadFile(filepath.Join(own, strconv.Itoa(pid), "children")) // not in every kernel
-	for child := range strings.FieldsSeq(string(children)) {
-		out = append(out, filepath.Join("/proc", child))
-	}
-	return out
-}
-
 // waitedFor returns the total time that a thread has waited for a core: the second of the three numbers
 // in schedstat, in nanoseconds.
-func waitedFor(thread string) (time.Duration, bool) {
-	text, err := os.ReadFile(filepath.Join(thread, "schedstat"))
+func waitedFor(thread child.Task) (time.Duration, bool) {
+	text, err := thread.Read("schedstat")
 	if err != nil {
 		return 0, false // the thread has exited, or the kernel has no schedstat
 	}

@@ -8,10 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
-	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -127,11 +124,11 @@ func (c *Child) Stop(ctx context.Context) error {
 	return c.eachDescendant(ctx, sigStop, "stop", isStopped)
 }
 
-func isStopped(state string) bool { return state == "T" || state == "t" }
+func isStopped(state byte) bool { return state == 'T' || state == 't' }
 
 // Resume sends SIGCONT and waits until no thread is stopped any more.
 func (c *Child) Resume(ctx context.Context) error {
-	moves := func(state string) bool { return !isStopped(state) }
+	moves := func(state byte) bool { return !isStopped(state) }
 	if c.Forks {
 		if err := c.eachDescendant(ctx, sigCont, "go on", moves); err != nil {
 			return err
@@ -168,7 +165,7 @@ func (c *Child) endGroup(ctx context.Context) error {
 }
 
 // await waits until ok accepts the state of every thread of pid, which is the child or a descendant.
-func await(ctx context.Context, c *Child, pid int, what string, ok func(state string) bool) error {
+func await(ctx context.Context, c *Child, pid int, what string, ok func(state byte) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, WaitBound)
 	defer cancel()
 	for {
@@ -194,26 +191,17 @@ func await(ctx context.Context, c *Child, pid int, what string, ok func(state st
 
 // threadStates reads the state letters of a process's threads. Threads that
 // end meanwhile are left out.
-func threadStates(pid int) ([]string, error) {
-	files, err := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*/stat")
-	if err != nil {
-		return nil, err
-	}
-	states := make([]string, 0, len(files))
-	for _, file := range files {
-		text, err := os.ReadFile(file)
+func threadStates(pid int) ([]byte, error) {
+	var states []byte
+	for _, thread := range child.TaskOf(pid).Threads() {
+		stat, err := thread.Stat()
 		if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ESRCH) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		// The command name before the state may contain spaces and parentheses, so look for the last
-		// closing parenthesis.
-		_, rest, found := strings.Cut(string(text[strings.LastIndexByte(string(text), ')')+1:]), " ")
-		if found && rest != "" {
-			states = append(states, rest[:1])
-		}
+		states = append(states, stat.State)
 	}
 	return states, nil
 }

@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
@@ -20,41 +17,18 @@ import (
 // Process is an entry in the kernel's process table.
 type Process struct {
 	Pid, parent int
-	state       string
 	startTime   string // distinguishes it from a later process with the same PID
 }
 
 // Processes reads the process table.
 func Processes() ([]Process, error) {
-	files, err := filepath.Glob("/proc/[0-9]*/stat")
-	if err != nil {
-		return nil, err
-	}
 	var out []Process
-	for _, file := range files {
-		if p, ok := readProcess(file); ok {
-			out = append(out, p)
+	for _, pid := range child.PIDs() {
+		if stat, err := child.TaskOf(pid).Stat(); err == nil {
+			out = append(out, Process{Pid: pid, parent: stat.Parent, startTime: stat.StartTime})
 		}
 	}
 	return out, nil
-}
-
-// readProcess reads a stat file, and reports whether the process still exists.
-func readProcess(file string) (Process, bool) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return Process{}, false
-	}
-	// The name, in parentheses, may contain any character.
-	end := strings.LastIndexByte(string(text), ')')
-	fields := strings.Fields(string(text[end+1:]))
-	const stateAt, parentAt, begunAt = 0, 1, 19
-	if end < 0 || len(fields) <= begunAt {
-		return Process{}, false
-	}
-	pid, errPid := strconv.Atoi(filepath.Base(filepath.Dir(file)))
-	parent, errParent := strconv.Atoi(fields[parentAt])
-	return Process{Pid: pid, parent: parent, state: fields[stateAt], startTime: fields[begunAt]}, errPid == nil && errParent == nil
 }
 
 // Descendants returns a process's children, their children, and so on.
@@ -80,7 +54,7 @@ func Descendants(pid int) ([]Process, error) {
 
 // eachDescendant signals all descendants of the child and waits until ok accepts their state.
 // Descendants that exit in the meantime are ignored.
-func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what string, ok func(state string) bool) error {
+func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what string, ok func(state byte) bool) error {
 	below, err := Descendants(c.Pid)
 	if err != nil {
 		return fmt.Errorf("the processes of %s: %w", c.name, err)
@@ -91,7 +65,7 @@ func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what str
 		}
 	}
 	for _, p := range below {
-		err := await(ctx, c, p.Pid, what, func(state string) bool { return ok(state) || state == "Z" })
+		err := await(ctx, c, p.Pid, what, func(state byte) bool { return ok(state) || state == 'Z' })
 		if err != nil && !p.Over() {
 			return err
 		}
@@ -101,8 +75,8 @@ func (c *Child) eachDescendant(ctx context.Context, sig syscall.Signal, what str
 
 // Over reports whether the process has exited, reaped or not.
 func (p Process) Over() bool {
-	now, ok := readProcess(fmt.Sprintf("/proc/%d/stat", p.Pid))
-	return !ok || now.startTime != p.startTime || now.state == "Z" || now.state == "X"
+	now, err := child.TaskOf(p.Pid).Stat()
+	return err != nil || now.StartTime != p.startTime || now.Exited()
 }
 
 // Kill ends the process as SIGKILL does.

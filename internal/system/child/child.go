@@ -1,5 +1,5 @@
 // Package child starts processes that do not outlive this one, even if it exits without cleaning up,
-// as a test does on a timeout.
+// as a test does on a timeout. It also reads the state of processes from /proc.
 package child
 
 import (
