@@ -1,13 +1,13 @@
 package sim
 
 import (
-	"bytes"
 	"strconv"
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/holdfast-io/holdfast/cluster/sim/redislua"
+	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
 // replyReader converts a reply to the value that redis.call returns, following Redis's documented
@@ -17,28 +17,14 @@ type replyReader struct {
 	rest []byte
 }
 
-// line reads a reply's type byte and the rest of its line.
-func (r *replyReader) line() (mark byte, text []byte) {
-	end := bytes.IndexByte(r.rest, '\r')
-	if end < 1 {
-		return 0, nil
-	}
-	mark, text = r.rest[0], r.rest[1:end]
-	r.rest = r.rest[end+2:]
-	return mark, text
-}
-
-// count parses an integer written by the server.
-func count(text []byte) int64 {
-	n, _ := strconv.ParseInt(string(text), 10, 64)
-	return n
-}
-
 func (r *replyReader) value() lua.LValue {
-	mark, text := r.line()
-	switch mark {
-	case 0:
+	token, rest, err := resp.Next(r.rest)
+	r.rest = rest
+	if err != nil || token.Size < 0 {
 		return lua.LFalse
+	}
+	text, n := token.Text, int(token.Size)
+	switch token.Kind {
 	case '+':
 		return oneField(r.L, "ok", string(text))
 	case '-':
@@ -46,7 +32,8 @@ func (r *replyReader) value() lua.LValue {
 		t.RawSetString("ignore_error_stats_update", lua.LTrue)
 		return t
 	case ':':
-		return lua.LNumber(count(text))
+		v, _ := strconv.ParseInt(string(text), 10, 64) // written by the server
+		return lua.LNumber(v)
 	case '_':
 		return lua.LNil
 	case '#':
@@ -56,44 +43,32 @@ func (r *replyReader) value() lua.LValue {
 	case ',':
 		v, _ := redislua.Number(lua.LString(text))
 		return r.field("double", lua.LNumber(v))
-	}
-	n := count(text)
-	if n < 0 {
-		return lua.LFalse
-	}
-	switch mark {
 	case '$':
-		return lua.LString(r.bytes(int(n)))
+		return lua.LString(text)
 	case '=':
-		format, s, _ := strings.Cut(r.bytes(int(n)), ":")
+		format, s, _ := strings.Cut(string(text), ":")
 		t := oneField(r.L, "string", s)
 		t.RawSetString("format", lua.LString(format))
 		return r.field("verbatim_string", t)
 	case '%':
-		t := r.L.CreateTable(0, int(n))
+		t := r.L.CreateTable(0, n)
 		for range n {
 			k := r.value()
 			t.RawSet(k, r.value())
 		}
 		return r.field("map", t)
 	case '~':
-		t := r.L.CreateTable(0, int(n))
+		t := r.L.CreateTable(0, n)
 		for range n {
 			t.RawSet(r.value(), lua.LTrue)
 		}
 		return r.field("set", t)
 	}
-	t := r.L.CreateTable(int(n), 0)
+	t := r.L.CreateTable(n, 0)
 	for i := range n {
-		t.RawSetInt(int(i)+1, r.value())
+		t.RawSetInt(i+1, r.value())
 	}
 	return t
-}
-
-func (r *replyReader) bytes(n int) string {
-	s := string(r.rest[:n])
-	r.rest = r.rest[n+2:]
-	return s
 }
 
 func (r *replyReader) field(name string, v lua.LValue) *lua.LTable {

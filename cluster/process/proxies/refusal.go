@@ -47,7 +47,7 @@ func (r *Refusal) replace(chunk []byte) (out []byte, refused bool) {
 // reword returns whole replies with the errors for replaced requests reworded.
 func (r *Refusal) reword(replies []byte) (out []byte) {
 	for len(replies) > 0 {
-		n := replyLen(replies)
+		n := resp.Len(replies)
 		if n <= 0 {
 			break
 		}

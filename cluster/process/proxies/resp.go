@@ -2,7 +2,8 @@ package proxies
 
 import (
 	"bytes"
-	"strconv"
+
+	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
 // requestScanner finds the command names in a stream of Redis requests: arrays
@@ -16,7 +17,7 @@ func (r *requestScanner) feed(data []byte) []string {
 	r.buf = append(r.buf, data...)
 	var names []string
 	for len(r.buf) > 0 {
-		n := replyLen(r.buf)
+		n := resp.Len(r.buf)
 		if n == 0 {
 			return names
 		}
@@ -59,7 +60,7 @@ func (r *replyScanner) feed(data []byte, lose int) (pass []byte, goOn bool) {
 	r.buf = append(r.buf, data...)
 	done := 0
 	for done < len(r.buf) {
-		n := replyLen(r.buf[done:])
+		n := resp.Len(r.buf[done:])
 		if n == 0 {
 			break
 		}
@@ -79,60 +80,4 @@ func (r *replyScanner) feed(data []byte, lose int) (pass []byte, goOn bool) {
 	pass = r.buf[:done:done]
 	r.buf = r.buf[done:]
 	return pass, true
-}
-
-// replyLen returns the length of the RESP value at the start of b: 0 if it is incomplete, and -1 if b
-// does not start with one.
-func replyLen(b []byte) int {
-	end := bytes.Index(b, []byte("\r\n"))
-	if end < 0 {
-		if len(b) > 0 && !bytes.ContainsRune([]byte("+-:_,#($=!*%~>|"), rune(b[0])) {
-			return -1
-		}
-		return 0
-	}
-	if end == 0 {
-		return -1
-	}
-	at := end + 2
-	switch b[0] {
-	case '+', '-', ':', '_', ',', '#', '(':
-		return at
-	case '$', '=', '!':
-		size, err := strconv.Atoi(string(b[1:end]))
-		switch {
-		case err != nil:
-			return -1
-		case size < 0:
-			return at
-		case len(b) < at+size+2:
-			return 0
-		}
-		return at + size + 2
-	case '*', '%', '~', '>', '|':
-		return aggregateLen(b, end)
-	}
-	return -1
-}
-
-func aggregateLen(b []byte, end int) int {
-	at := end + 2
-	size, err := strconv.Atoi(string(b[1:end]))
-	if err != nil {
-		return -1
-	}
-	if b[0] == '%' || b[0] == '|' {
-		size *= 2
-	}
-	if b[0] == '|' {
-		size++ // attributes precede the value that they belong to
-	}
-	for range size {
-		n := replyLen(b[at:])
-		if n <= 0 {
-			return n
-		}
-		at += n
-	}
-	return at
 }

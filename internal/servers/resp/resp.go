@@ -3,7 +3,6 @@
 package resp
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -39,65 +38,44 @@ func Command(args ...any) []byte {
 func Parse(b []byte) (value any, rest []byte, err error) { return parse(b, 0) }
 
 func parse(b []byte, depth int) (value any, rest []byte, err error) {
-	line, rest, ok := bytes.Cut(b, []byte("\r\n"))
-	if !ok {
-		return nil, b, ErrIncomplete
+	if depth > maxDepth {
+		return nil, b, errMalformed
 	}
-	if len(line) == 0 || depth > maxDepth {
-		return nil, b, errors.New("malformed reply")
+	t, rest, err := Next(b)
+	if err != nil || t.Size < 0 {
+		return nil, rest, err
 	}
-	kind, text := line[0], string(line[1:])
-	switch kind {
-	case '+', '(':
-		return text, rest, nil
-	case '-':
-		return Error(text), rest, nil
+	switch t.Kind {
+	case '+', '(', '$':
+		return string(t.Text), rest, nil
+	case '=':
+		return string(t.Text[min(len("txt:"), len(t.Text)):]), rest, nil
+	case '-', '!':
+		return Error(t.Text), rest, nil
 	case '_':
 		return nil, rest, nil
 	case '#':
-		return text == "t", rest, nil
+		return string(t.Text) == "t", rest, nil
 	case ',':
-		value, err = strconv.ParseFloat(text, 64)
+		value, err = strconv.ParseFloat(string(t.Text), 64)
 		return value, rest, err
+	case ':':
+		if value, err = number(b[:1+len(t.Text)]); err != nil {
+			return nil, b, err
+		}
+		return value, rest, nil
 	}
-	n, err := strconv.ParseInt(text, 10, 64)
-	switch {
-	case err != nil:
-		return nil, b, fmt.Errorf("malformed reply %.40q", line)
-	case kind == ':':
-		return n, rest, nil
-	case n < 0:
-		return nil, rest, nil
-	case n > int64(len(rest)):
-		return nil, b, ErrIncomplete
-	case kind == '$' || kind == '=' || kind == '!':
-		return parseBulk(kind, int(n), rest)
-	}
-	return parseAggregate(kind, int(n), rest, depth)
+	return parseAggregate(t, rest, depth)
 }
 
-func parseBulk(kind byte, size int, b []byte) (value any, rest []byte, err error) {
-	if size+2 > len(b) {
+func parseAggregate(t Token, b []byte, depth int) (value any, rest []byte, err error) {
+	if t.Size > int64(len(b)) {
 		return nil, b, ErrIncomplete
 	}
-	text, rest := string(b[:size]), b[size+2:]
-	switch kind {
-	case '!':
-		return Error(text), rest, nil
-	case '=':
-		text = text[min(len("txt:"), size):]
+	if !isOneOf("*%~>", t.Kind) {
+		return nil, b, fmt.Errorf("unknown reply type %q", t.Kind)
 	}
-	return text, rest, nil
-}
-
-func parseAggregate(kind byte, n int, b []byte, depth int) (value any, rest []byte, err error) {
-	switch kind {
-	case '%':
-		n *= 2
-	case '*', '~', '>':
-	default:
-		return nil, b, fmt.Errorf("unknown reply type %q", kind)
-	}
+	n := int(t.elements())
 	items := make([]any, 0, min(n, 16))
 	for range n {
 		if value, b, err = parse(b, depth+1); err != nil {
@@ -105,7 +83,7 @@ func parseAggregate(kind byte, n int, b []byte, depth int) (value any, rest []by
 		}
 		items = append(items, value)
 	}
-	switch kind {
+	switch t.Kind {
 	case '>':
 		return Push(items), b, nil
 	case '%':
