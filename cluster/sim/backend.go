@@ -45,7 +45,7 @@ type Peer struct {
 	handler Handler
 	addr    string
 
-	in       string
+	in       input
 	senders  senders
 	queued   []string // the commands of an open transaction, from MULTI on
 	delayed  bool     // a strike is delaying the first request of in
@@ -84,16 +84,16 @@ func (p *Peer) receive(chunk string, by []uintptr) {
 		p.handler.Serve(Request{Raw: chunk})
 		return
 	}
-	p.in += chunk
+	p.in.add(chunk)
 	p.senders.add(len(chunk), by)
-	for p.in != "" && !p.delayed && !p.ended() {
-		args, rest, err := parseCommand(p.in, []string{})
+	for p.in.unread != "" && !p.delayed && !p.ended() {
+		args, rest, err := parseCommand(p.in.unread, []string{})
 		if err != nil {
 			rest = "" // the server decides what it means
 		} else if args == nil {
 			break
 		}
-		r := Request{Raw: p.in[:len(p.in)-len(rest)], Args: args, Callers: p.senders.of(len(rest))}
+		r := Request{Raw: p.in.unread[:len(p.in.unread)-len(rest)], Args: args, Callers: p.senders.of(len(rest))}
 		if len(args) > 0 {
 			r.Name = upper(args[0])
 		}
@@ -112,7 +112,7 @@ func (p *Peer) receive(chunk string, by []uintptr) {
 				p.receive("", nil)
 			})
 		default:
-			p.in = rest
+			p.in.unread = rest
 			p.serve(r)
 		}
 	}

@@ -167,7 +167,7 @@ func (n *node) answer(w *waiter, write func(peer *replyWriter)) {
 	n.called = n.ids(n.called[:0], keysOf(w.name, w.args))
 	write(s.peer)
 	s.peer.Flush()
-	p := outputChunk{to: s, b: slices.Clone(s.out.Bytes()), resumeInput: len(s.in) > 0}
+	p := outputChunk{to: s, b: slices.Clone(s.out.Bytes()), resumeInput: s.in.unread != ""}
 	s.out.Reset()
 	n.traceCalled(s, w.name, p.b)
 	n.release(s)

@@ -5,7 +5,7 @@ import "strings"
 // resourceSession is the protected resource's end of a connection: requests
 // and replies are lines.
 type resourceSession struct {
-	in     string
+	in     input
 	handle func(line []byte) []byte
 }
 
@@ -18,16 +18,16 @@ func (w *World) newResourceSession(client string) *resourceSession {
 
 // feed answers the lines that are complete.
 func (s *resourceSession) feed(chunk string) []byte {
-	s.in += chunk
+	s.in.add(chunk)
 	var out []byte
 	for {
-		line, rest, whole := strings.Cut(s.in, "\n")
+		line, rest, whole := strings.Cut(s.in.unread, "\n")
 		if !whole {
 			return out
 		}
 		if reply := s.handle([]byte(line)); reply != nil {
 			out = append(append(out, reply...), '\n')
 		}
-		s.in = rest
+		s.in.unread = rest
 	}
 }

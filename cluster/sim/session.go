@@ -16,7 +16,7 @@ type nodeSession struct {
 	client string
 	id     int // of the connection, from its first request on
 	db     int // the selected database
-	in     string
+	in     input
 	out    bytes.Buffer
 	peer   *replyWriter
 	tx     transaction
@@ -85,10 +85,10 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f feedResult) {
 	n := s.node
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	s.in += chunk
+	s.in.add(chunk)
 	s.senders.add(len(chunk), by)
 	for !f.end && !s.blocked {
-		args, rest, err := parseCommand(s.in, s.args[:])
+		args, rest, err := parseCommand(s.in.unread, s.args[:])
 		if err != nil {
 			fail(s.peer, err.Error())
 			s.peer.Flush()
@@ -99,12 +99,12 @@ func (s *nodeSession) feed(chunk string, by ...uintptr) (f feedResult) {
 			break
 		}
 		if len(args) == 0 {
-			s.in = rest
+			s.in.unread = rest
 			continue
 		}
 		s.by = s.senders.of(len(rest))
 		if s.executeOne(args, &f) {
-			s.in = rest
+			s.in.unread = rest
 		}
 	}
 	if f.end {
@@ -179,7 +179,7 @@ func (s *nodeSession) strikeFor(name string) *cluster.Strike {
 // cleanUp drops the node's state for a session whose connection has ended.
 func (s *nodeSession) cleanUp() {
 	n := s.node
-	s.in = ""
+	s.in = input{}
 	s.endTransaction()
 	n.subscriptions = slices.DeleteFunc(n.subscriptions, func(x subscription) bool { return x.s == s })
 	n.connected = slices.DeleteFunc(n.connected, func(x *nodeSession) bool { return x == s })
