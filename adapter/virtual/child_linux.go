@@ -14,22 +14,21 @@ import (
 	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
-// child is a process as the kernel has it. It belongs to no bubble.
+// child is an operating system process. It belongs to no synctest bubble.
 type child struct {
 	pid int
-	// The near ends of pairs of sockets: the conversation with the library, and the standard
-	// streams.
-	library, in, out, errs int
-	// cut ends what ties its group to this process.
-	cut func()
+	// Our ends of the socket pairs: one to the preload library, and the standard streams.
+	control, in, out, errs int
+	// untie releases the tie that kills its process group when this process exits.
+	untie func()
 }
 
-// lines is how many pairs that are, as in library/turns.h.
-const lines = 4
+// socketCount is the number of socket pairs per child, as in library/turns.h.
+const socketCount = 4
 
-// connected makes a process that is given the far ends.
-func connected(start func(far [lines]int) (pid int, err error)) (child, error) {
-	near, far, err := pairs()
+// startChild creates the socket pairs and calls start with the child's ends.
+func startChild(start func(far [socketCount]int) (pid int, err error)) (child, error) {
+	near, far, err := socketPairs()
 	if err != nil {
 		return child{}, err
 	}
@@ -39,18 +38,18 @@ func connected(start func(far [lines]int) (pid int, err error)) (child, error) {
 		closeAll(near[:])
 		return child{}, err
 	}
-	return child{pid: pid, library: near[0], in: near[1], out: near[2], errs: near[3], cut: proc.Tie(pid)}, nil
+	return child{pid: pid, control: near[0], in: near[1], out: near[2], errs: near[3], untie: proc.Tie(pid)}, nil
 }
 
-// answer answers the library. That it has ended is seen by who listens next.
+// answer sends an answer to the library. If the process has exited, the next read reports it.
 func (c child) answer(a answer) error {
-	if err := syscall.Sendmsg(c.library, a.bytes(), nil, nil, syscall.MSG_NOSIGNAL); err != nil && !errors.Is(err, syscall.EPIPE) {
+	if err := syscall.Sendmsg(c.control, a.bytes(), nil, nil, syscall.MSG_NOSIGNAL); err != nil && !errors.Is(err, syscall.EPIPE) {
 		return fmt.Errorf("answer the program: %w", err)
 	}
 	return nil
 }
 
-// reap ends the process with all that it has started, and waits for that.
+// reap kills the process and its group, waits for it to exit, and closes its sockets.
 func (c child) reap() {
 	_, _ = syscall.Kill(-c.pid, syscall.SIGKILL), syscall.Kill(c.pid, syscall.SIGKILL)
 	for {
@@ -58,27 +57,27 @@ func (c child) reap() {
 			break
 		}
 	}
-	closeAll([]int{c.library, c.in, c.out, c.errs})
-	c.cut()
+	closeAll([]int{c.control, c.in, c.out, c.errs})
+	c.untie()
 }
 
-// pairs makes the pairs of sockets.
-func pairs() (near, far [lines]int, err error) {
+// socketPairs returns our ends and the child's ends of new socket pairs.
+func socketPairs() (near, far [socketCount]int, err error) {
 	for i := range near {
-		two, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+		pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 		if err != nil {
 			closeAll(near[:i])
 			closeAll(far[:i])
 			return near, far, err
 		}
-		near[i], far[i] = two[0], two[1]
+		near[i], far[i] = pair[0], pair[1]
 	}
-	return near, far, setGlance(near[0])
+	return near, far, setReadTimeout(near[0])
 }
 
-// setGlance makes reads from the library time out, so that a silent program is examined.
-func setGlance(fd int) error {
-	wait := syscall.NsecToTimeval(int64(glance))
+// setReadTimeout makes reads from the library time out, so that the watchdog can check a silent program.
+func setReadTimeout(fd int) error {
+	wait := syscall.NsecToTimeval(int64(checkInterval))
 	return syscall.SetsockoptTimeval(fd, syscall.SOL_SOCKET, syscall.SO_RCVTIMEO, &wait)
 }
 
@@ -91,10 +90,10 @@ func closeAll(fds []int) {
 // noRandomAddresses is ADDR_NO_RANDOMIZE of personality(2).
 const noRandomAddresses = 0x0040000
 
-// spawn starts the process: in a group of its own, with memory at the same addresses every
-// time, since programs sort by them, and so that it dies with this one. Both follow the
-// thread that starts it. Threads of the runtime stay.
-func (p *Program) spawn(files preload, far [lines]int) (int, error) {
+// spawn starts the program in its own process group, with a parent-death signal, and without address
+// randomization, since programs sort by address. The last two belong to the starting thread, which
+// the Go runtime keeps alive.
+func (p *Program) spawn(files preload, far [socketCount]int) (int, error) {
 	path := p.Args[0]
 	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
 		path = filepath.Join(p.Dir, path)
@@ -103,7 +102,7 @@ func (p *Program) spawn(files preload, far [lines]int) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	env, inherited := p.environment(files), inheritance(far)
+	env, inherited := p.environment(files), inheritedFiles(far)
 	if p.Application != nil {
 		l, err := listen()
 		if err != nil {
@@ -114,8 +113,8 @@ func (p *Program) spawn(files preload, far [lines]int) (int, error) {
 	return forkExec(path, p.Args, p.Dir, env, inherited)
 }
 
-// inheritance returns the standard streams of a new process, and then its line to the simulator.
-func inheritance(far [lines]int) []uintptr {
+// inheritedFiles returns a new process's standard streams, followed by its socket to the simulator.
+func inheritedFiles(far [socketCount]int) []uintptr {
 	return []uintptr{uintptr(far[1]), uintptr(far[2]), uintptr(far[3]), uintptr(far[0])}
 }
 
@@ -123,7 +122,7 @@ func forkExec(path string, args []string, dir string, env []string, inherited []
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	before, _, errno := syscall.RawSyscall(syscall.SYS_PERSONALITY, 0xffffffff, 0, 0)
-	if errno == 0 { // a container may forbid the change, and most programs repeat without it
+	if errno == 0 { // a container may forbid this, and most programs are deterministic anyway
 		_, _, _ = syscall.RawSyscall(syscall.SYS_PERSONALITY, before|noRandomAddresses, 0, 0)
 		defer func() { _, _, _ = syscall.RawSyscall(syscall.SYS_PERSONALITY, before, 0, 0) }()
 	}
@@ -133,21 +132,22 @@ func forkExec(path string, args []string, dir string, env []string, inherited []
 	})
 }
 
-// environment is that of this process with the program's own, and what leads into virtual time.
+// environment returns this process's environment, plus the program's variables and those that enable
+// virtual time.
 func (p *Program) environment(files preload) []string {
 	env := slices.Concat(os.Environ(), p.Env)
-	add := func(name, words string) {
+	add := func(name, suffix string) {
 		before := ""
 		for _, pair := range env {
 			if value, ok := strings.CutPrefix(pair, name+"="); ok {
 				before = value
 			}
 		}
-		env = append(env, name+"="+strings.TrimSpace(before+" "+words))
+		env = append(env, name+"="+strings.TrimSpace(before+" "+suffix))
 	}
-	add("NODE_OPTIONS", `--require "`+strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(files.script)+`"`) // node knows no other escapes
-	// The counters for jstat are a file in memory, which copies would share.
+	add("NODE_OPTIONS", `--require "`+strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(files.script)+`"`) // node supports no other escapes
+	// The counters for jstat are a memory-mapped file, which copies would share.
 	add("JAVA_TOOL_OPTIONS", "-XX:-UsePerfData")
 	env = append(env, "HOLDFAST_SIMULATOR=3", "LD_PRELOAD="+files.library, "PYTHONHASHSEED=0")
-	return (&exec.Cmd{Env: env}).Environ() // of two with one name the last counts
+	return (&exec.Cmd{Env: env}).Environ() // removes duplicates, keeping the last
 }

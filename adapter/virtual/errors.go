@@ -7,7 +7,7 @@ import (
 )
 
 // ErrUnable is wrapped by errors that mean that a program cannot run in virtual time, on this
-// machine or at all. They say nothing about its lock.
+// machine or at all. They imply nothing about its lock.
 var ErrUnable = errors.New("this program cannot run in virtual time")
 
 func unable(format string, args ...any) error {

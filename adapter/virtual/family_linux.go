@@ -17,7 +17,7 @@ import (
 // member is one process of an application.
 type member struct {
 	pid     int
-	channel int  // leads to its library; -1 until it connects, and again during an exec
+	channel int  // socket to its library; -1 until it connects, and again during an exec
 	waiting bool // it waits for an answer
 	until   int64
 	exiting bool // it has announced its exit
@@ -30,7 +30,7 @@ type member struct {
 // family is the state of an application's processes. One of them runs at a time.
 type family struct {
 	members []*member
-	signals []syscall.Signal // for the first process, under the lock of the Process
+	signals []syscall.Signal // for the first process; guarded by the mutex of the Process
 	// images counts the forks and execs so far; each gets its own seed.
 	images int64
 	// touches counts the points at which a copy could start.
@@ -38,7 +38,7 @@ type family struct {
 	names, sockets []string
 	fileLocation   string
 	files          []func()
-	unreadErrors   []byte
+	partialErr     []byte
 	bypassed       bool
 }
 
@@ -53,7 +53,7 @@ const (
 	hostName
 )
 
-// Those of library/application.h.
+// Further questions, as in library/application.h.
 const (
 	exiting = 64 + iota
 	examined
@@ -64,21 +64,21 @@ const bySharing = 1
 // startFamily prepares the first process. A copy has its connection; a new process makes one.
 func (p *Process) startFamily() {
 	_ = syscall.Shutdown(p.in, syscall.SHUT_WR)
-	first := &member{pid: p.pid, channel: p.library, untie: func() {}}
-	p.members, p.library = []*member{first}, -1
+	first := &member{pid: p.pid, channel: p.control, untie: func() {}}
+	p.members, p.control = []*member{first}, -1
 	if p.From == nil {
 		p.disconnect(first)
 		return
 	}
 	p.images, p.names = p.From.images, slices.Clone(p.From.names)
-	p.unread, p.unreadErrors = slices.Clone(p.From.unread), slices.Clone(p.From.unreadErrors)
+	p.partialOut, p.partialErr = slices.Clone(p.From.partialOut), slices.Clone(p.From.partialErr)
 }
 
 // supervise runs an application until all of its processes have exited, or it is closed or kept.
 func (p *Process) supervise() error {
-	w := watch{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
+	w := watchdog{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
 	for {
-		// What one process does may give work to any other.
+		// One process may unblock any other, so repeat until all are idle.
 		for i, idle := 0, 0; idle < len(p.members); i++ {
 			m := p.members[i%len(p.members)]
 			ran, err := p.turn(m, &w)
@@ -104,14 +104,14 @@ func (p *Process) supervise() error {
 }
 
 func (p *Process) exited() error {
-	if _, err := p.take(); err != nil {
+	if _, err := p.flush(); err != nil {
 		return err
 	}
-	if len(p.unread) > 0 {
-		p.Line(string(p.unread))
+	if len(p.partialOut) > 0 {
+		p.Line(string(p.partialOut))
 	}
-	if len(p.unreadErrors) > 0 {
-		p.Application.ErrorLine(string(p.unreadErrors))
+	if len(p.partialErr) > 0 {
+		p.Application.ErrorLine(string(p.partialErr))
 	}
 	status, signal := exitStatus(p.pid)
 	if signal != 0 {
@@ -121,7 +121,7 @@ func (p *Process) exited() error {
 }
 
 // turn lets a process run until it waits or exits, and reports whether it did anything.
-func (p *Process) turn(m *member, w *watch) (ran bool, err error) {
+func (p *Process) turn(m *member, w *watchdog) (ran bool, err error) {
 	w.pid = m.pid
 	if m.waiting {
 		a := answer{now: p.now(), ahead: p.ahead()}
@@ -134,17 +134,17 @@ func (p *Process) turn(m *member, w *watch) (ran bool, err error) {
 			a.signal, m.signals = int64(m.signals[0]), m.signals[1:]
 		}
 		m.waiting, ran = false, a.signal != 0
-		if err := (child{library: m.channel}).answer(a); err != nil {
+		if err := (child{control: m.channel}).answer(a); err != nil {
 			return false, err
 		}
 	}
 	for !m.waiting && !p.kept && p.ctx.Err() == nil {
 		if m.channel < 0 {
-			if connected, err := p.rejoin(m, w); !connected {
+			if connected, err := p.awaitConnection(m, w); !connected {
 				return true, err
 			}
 		}
-		q, fd, err := hearOn(m.channel, w)
+		q, fd, err := receiveQuestion(m.channel, w)
 		if errors.Is(err, errClosed) {
 			p.disconnect(m)
 			ran = true
@@ -163,7 +163,7 @@ func (p *Process) turn(m *member, w *watch) (ran bool, err error) {
 
 // serve handles one question of a process.
 func (p *Process) serve(m *member, q question, fd int) error {
-	reply := child{library: m.channel}.answer
+	reply := child{control: m.channel}.answer
 	switch q.what {
 	case hello:
 		p.images++
@@ -175,7 +175,7 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.nameConnection(q)
 	case option:
 		p.setOption(q)
-	case full:
+	case bufferFull:
 		return p.makeRoom()
 	case unsupported:
 		return unableApplication(features[q.a])
@@ -197,9 +197,9 @@ func (p *Process) serve(m *member, q question, fd int) error {
 	return nil
 }
 
-// serveText handles the questions that a text follows.
+// serveText handles the questions that are followed by a text.
 func (p *Process) serveText(m *member, q question) error {
-	buffer := make([]byte, min(max(q.b, 0), mostLine))
+	buffer := make([]byte, min(max(q.b, 0), maxLine))
 	for len(buffer) > 0 {
 		if _, _, err := syscall.Recvfrom(m.channel, buffer, syscall.MSG_WAITALL); !errors.Is(err, syscall.EINTR) && !errors.Is(err, syscall.EAGAIN) {
 			break // if the process has ended, the next read shows it
@@ -270,22 +270,22 @@ func (p *Process) touch(m *member, sharing bool) error {
 	switch {
 	case alone && (p.touches == wanted || sharing && wanted == FirstSharing):
 		p.kept = true
-		_, err := p.take()
+		_, err := p.flush()
 		return err
 	case sharing && wanted != 0:
 		return &TooLateError{p.touches}
 	}
-	return child{library: m.channel}.answer(answer{now: p.now(), ahead: p.ahead()})
+	return child{control: m.channel}.answer(answer{now: p.now(), ahead: p.ahead()})
 }
 
 // Original returns a program with [Application.StopAt] as an original, once it has stopped.
 func (p *Process) Original() (*Original, error) {
-	<-p.over
+	<-p.done
 	if !p.kept {
 		return nil, cmp.Or(p.failure, errGone)
 	}
-	o := &Original{child: p.child, images: p.images, names: p.names, unread: p.unread, unreadErrors: p.unreadErrors}
-	o.child.library = p.members[0].channel
+	o := &Original{child: p.child, images: p.images, names: p.names, partialOut: p.partialOut, partialErr: p.partialErr}
+	o.child.control = p.members[0].channel
 	if err := o.freeze(); err != nil {
 		o.Close()
 		return nil, err
@@ -298,7 +298,7 @@ func (p *Process) Signal(s syscall.Signal) {
 	p.mu.Lock()
 	p.signals = append(p.signals, s)
 	p.mu.Unlock()
-	p.rouse()
+	p.notify()
 }
 
 // Catches reports whether an application's first process has a handler for a signal.
@@ -357,9 +357,9 @@ func (p *Process) disconnect(m *member) {
 	m.channel, m.waiting = -1, false
 }
 
-// rejoin waits until a process connects or has exited. If it does neither and sleeps, it has
-// not loaded the library, and may be waiting for another process: then the turn passes on.
-func (p *Process) rejoin(m *member, w *watch) (connected bool, err error) {
+// awaitConnection waits until a process connects or exits. If it sleeps instead, it has not loaded the
+// library and may be waiting for another process, so the next process gets its turn.
+func (p *Process) awaitConnection(m *member, w *watchdog) (connected bool, err error) {
 	for tries := 0; ; tries++ {
 		if m.channel, err = accept(m.pid, 100*time.Microsecond<<min(tries/10, 6)); m.channel >= 0 || err != nil {
 			m.until = 0
@@ -375,24 +375,24 @@ func (p *Process) rejoin(m *member, w *watch) (connected bool, err error) {
 			return false, nil
 		case p.ctx.Err() != nil:
 			return false, nil
-		case s == 'S' && tries > 30 && !(&watch{pid: m.pid}).loaded():
+		case s == 'S' && tries > 30 && !(&watchdog{pid: m.pid}).loaded():
 			return false, p.uncontrolled(m, w)
 		case tries%100 == 99:
-			if err := w.look(); err != nil {
+			if err := w.check(); err != nil {
 				return false, err
 			}
 		}
 	}
 }
 
-// maxUncontrolledTurns is how often a process without the library is found asleep, at 10 ms each.
+// maxUncontrolledTurns is how often a process without the library may be found asleep, at 10 ms each.
 const maxUncontrolledTurns = 500
 
-func (p *Process) uncontrolled(m *member, w *watch) error {
+func (p *Process) uncontrolled(m *member, w *watchdog) error {
 	m.until = never
 	w.idleUncontrolled++
 	if w.idleUncontrolled <= maxUncontrolledTurns {
-		_, err := p.take()
+		_, err := p.flush()
 		return err
 	}
 	name, _ := proc.TaskOf(m.pid).Read("comm")

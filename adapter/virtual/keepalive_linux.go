@@ -25,14 +25,14 @@ const (
 // keepalive implements TCP keepalive and TCP_USER_TIMEOUT for one connection: both end it when
 // the peer's kernel stays silent. Times are nanoseconds of the program's clock.
 type keepalive struct {
-	options [optionCount]int64
-	heard   int64 // when the peer last answered; 0 before the connection is established
-	unacked int64 // when the oldest write that was lost happened, or 0
-	probes  int64 // unanswered since heard
+	options      [optionCount]int64
+	lastReceived int64 // when the peer last answered; 0 before the connection is established
+	unacked      int64 // when the oldest write that was lost happened, or 0
+	probes       int64 // unanswered since lastReceived
 }
 
 // answered records a packet from the peer.
-func (k *keepalive) answered(now int64) { k.heard, k.unacked, k.probes = now, 0, 0 }
+func (k *keepalive) answered(now int64) { k.lastReceived, k.unacked, k.probes = now, 0, 0 }
 
 // lost records a write that the peer cannot acknowledge.
 func (k *keepalive) lost(now int64) { k.unacked = cmp.Or(k.unacked, now) }
@@ -44,11 +44,11 @@ func (k *keepalive) next() int64 {
 	switch {
 	case k.unacked != 0 && k.userTimeout() > 0:
 		return k.unacked + k.userTimeout()
-	case k.unacked != 0 || k.heard == 0 || k.options[soKeepalive] == 0:
+	case k.unacked != 0 || k.lastReceived == 0 || k.options[soKeepalive] == 0:
 		return never
 	}
 	idle, interval := cmp.Or(k.options[tcpKeepIdle], defaultKeepIdle), cmp.Or(k.options[tcpKeepInterval], defaultKeepInterval)
-	return k.heard + (idle+k.probes*interval)*int64(time.Second)
+	return k.lastReceived + (idle+k.probes*interval)*int64(time.Second)
 }
 
 // expired sends the probes that are due, and reports whether the connection has timed out.
@@ -56,7 +56,7 @@ func (k *keepalive) expired(now int64, unreachable func() bool) bool {
 	for due := k.next(); due <= now; due = k.next() {
 		limit := k.probes >= cmp.Or(k.options[tcpKeepCount], defaultKeepCount)
 		if k.userTimeout() > 0 { // it replaces the number of probes
-			limit = k.probes > 0 && due-k.heard >= k.userTimeout()
+			limit = k.probes > 0 && due-k.lastReceived >= k.userTimeout()
 		}
 		switch {
 		case !unreachable():
@@ -83,7 +83,7 @@ func (p *Process) setOption(q question) {
 	defer p.mu.Unlock()
 	for i := len(p.conns) - 1; i >= 0; i-- {
 		if c, option := p.conns[i], q.a&0xff; c.number == q.a>>8 && option < optionCount {
-			c.alive.options[option] = q.b
+			c.keepalive.options[option] = q.b
 			return
 		}
 	}
@@ -98,13 +98,13 @@ func (p *Process) expireConns() int64 {
 		if c.endAt > p.now() {
 			next = min(next, c.endAt)
 		} else if c.endAt != 0 {
-			c.over = true
+			c.eof = true
 		}
-		if c.alive.next() == never || c.over {
+		if c.keepalive.next() == never || c.eof {
 			continue
 		}
-		if c.over = c.alive.expired(p.now(), c.unreachable); !c.over {
-			next = min(next, c.alive.next())
+		if c.eof = c.keepalive.expired(p.now(), c.unreachable); !c.eof {
+			next = min(next, c.keepalive.next())
 		}
 	}
 	return next

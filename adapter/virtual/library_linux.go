@@ -23,8 +23,8 @@ var flags string
 // The files in the library's directory. Node needs a script as well, because it does not get
 // all its randomness from the C library.
 const (
-	turns = "turns.so"
-	node  = "node.js"
+	libraryFile = "turns.so"
+	scriptFile  = "node.js"
 )
 
 //go:embed library/server/sources
@@ -64,7 +64,7 @@ func cacheKey(libc ...string) (string, error) {
 
 // complete reports whether dir has all the files that programs load.
 func complete(dir string) bool {
-	return !slices.ContainsFunc([]string{turns, node}, func(name string) bool {
+	return !slices.ContainsFunc([]string{libraryFile, scriptFile}, func(name string) bool {
 		info, err := os.Stat(filepath.Join(dir, name))
 		return err != nil || info.Size() == 0
 	})
@@ -90,7 +90,7 @@ func (b build) install(dir string) error {
 		return err
 	}
 	// File by file, so that a directory which a cache cleaner has half emptied is repaired.
-	for _, name := range []string{node, turns} {
+	for _, name := range []string{scriptFile, libraryFile} {
 		if complete(dir) { // replacing a library that is in use would gain nothing
 			break
 		}
@@ -111,7 +111,7 @@ func (b build) compile(dir string) error {
 	if err := os.CopyFS(dir, files); err != nil {
 		return err
 	}
-	if err := b.runCompiler(dir, files); err != nil && os.Rename(filepath.Join(dir, b.released), filepath.Join(dir, turns)) != nil {
+	if err := b.runCompiler(dir, files); err != nil && os.Rename(filepath.Join(dir, b.released), filepath.Join(dir, libraryFile)) != nil {
 		return err
 	}
 	return nil
@@ -129,7 +129,7 @@ func (b build) runCompiler(dir string, files fs.FS) error {
 	if b.sources != "" {
 		names = strings.Fields(b.sources)
 	}
-	cmd := exec.Command(cc, slices.Concat([]string{"-o", turns}, names, strings.Fields(flags))...)
+	cmd := exec.Command(cc, slices.Concat([]string{"-o", libraryFile}, names, strings.Fields(flags))...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "TMPDIR="+dir) // its own files are removed with ours
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return unable("%s failed to compile the preload library (%v): %s", cc, err, strings.TrimSpace(string(out)))

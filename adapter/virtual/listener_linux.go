@@ -14,7 +14,7 @@ import (
 	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
 
-// listener is where the processes of all applications connect to this one.
+// listener accepts the connections from the processes of all applications.
 type listener struct {
 	name string
 	fd   int
@@ -33,7 +33,7 @@ var listen = sync.OnceValues(func() (*listener, error) {
 	if l.fd, err = unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0); err != nil {
 		return nil, err
 	}
-	// As a subreaper, this process can collect the children of a program that it has killed.
+	// As a subreaper, this process can reap the children of a program that it has killed.
 	return l, errors.Join(unix.Bind(l.fd, &unix.SockaddrUnix{Name: "@" + l.name}), unix.Listen(l.fd, unix.SOMAXCONN),
 		unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0))
 })
@@ -55,10 +55,10 @@ func accept(pid int, timeout time.Duration) (int, error) {
 		return -1, nil
 	}
 	delete(l.accepted, pid)
-	return fd, setGlance(fd)
+	return fd, setReadTimeout(fd)
 }
 
-// acceptAll accepts connections up to that of one process, whose next may follow after an exec.
+// acceptAll accepts pending connections up to the first from wanted, which connects again after an exec.
 func (l *listener) acceptAll(wanted int) {
 	for pid, fd := range l.accepted { // killed before their first turn
 		if state(pid) == 0 {
@@ -83,8 +83,8 @@ func (l *listener) acceptAll(wanted int) {
 	}
 }
 
-// state returns the state letter of a process, or 0 if there is none. It is Z only when all
-// of its threads have exited, so that its parent can collect it.
+// state returns the state letter of a process, or 0 if it does not exist. It is Z only when all
+// of its threads have exited, so that its parent can reap it.
 func state(pid int) byte {
 	stat, _ := proc.TaskOf(pid).Stat()
 	if stat.State == 'Z' && stat.Threads != 1 {
@@ -93,13 +93,13 @@ func state(pid int) byte {
 	return stat.State
 }
 
-// exitedNormally reports whether a process that has not been collected yet was ended by no signal.
+// exitedNormally reports whether an unreaped process exited rather than being killed by a signal.
 func exitedNormally(pid int) bool {
 	stat, err := proc.TaskOf(pid).Stat()
 	return err == nil && stat.WaitStatus >= 0 && syscall.WaitStatus(stat.WaitStatus).Exited()
 }
 
-// reapOrphan collects a killed process, or with a negative ID a group, if this one has inherited it.
+// reapOrphan reaps a killed process, or a group if pid is negative, if this process has inherited it.
 func reapOrphan(pid int) {
 	for {
 		if _, err := syscall.Wait4(pid, nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {

@@ -30,7 +30,7 @@ var library = sync.OnceValues(findLibrary)
 
 func findLibrary() (preload, error) { return findBuild(programBuild) }
 
-// findBuild keeps a library in the first directory that works.
+// findBuild installs a library in the first usable cache directory, and returns its paths.
 func findBuild(b build) (preload, error) {
 	if loaders[runtime.GOARCH] == nil {
 		return preload{}, errPlatform()
@@ -50,10 +50,10 @@ func findBuild(b build) (preload, error) {
 		}
 		var path string
 		if err == nil {
-			path, err = loadable(filepath.Join(dir, turns))
+			path, err = loadable(filepath.Join(dir, libraryFile))
 		}
 		if err == nil || errors.Is(err, ErrUnable) {
-			return preload{library: path, script: filepath.Join(dir, node)}, err
+			return preload{library: path, script: filepath.Join(dir, scriptFile)}, err
 		}
 		failures = append(failures, err.Error())
 	}
@@ -100,7 +100,7 @@ func loadable(path string) (string, error) {
 	return inMemory, nil
 }
 
-// mapExecutable tries what the dynamic loader will do with a file.
+// mapExecutable checks that a file can be mapped as executable, as the dynamic loader will map it.
 func mapExecutable(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -125,7 +125,7 @@ func copyToMemory(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	fd, err := unix.MemfdCreate(turns, unix.MFD_CLOEXEC)
+	fd, err := unix.MemfdCreate(libraryFile, unix.MFD_CLOEXEC)
 	if err != nil {
 		return "", err
 	}

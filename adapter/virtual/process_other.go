@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Process is a program that runs. None does here.
+// Process is a running program. There is none on this platform.
 type Process struct{}
 
 // Start always fails on this platform.
@@ -21,7 +21,7 @@ func (*Process) Send(string) {}
 // Close does nothing.
 func (*Process) Close() {}
 
-// Keep keeps nothing.
+// Keep always fails on this platform.
 func (*Process) Keep(time.Time, bool) (*Original, error) { return nil, ErrUnable }
 
 // Original always fails on this platform.
@@ -36,10 +36,10 @@ func (*Process) Catches(syscall.Signal) bool { return false }
 // ProcessIDs returns nil.
 func (*Process) ProcessIDs() []int { return nil }
 
-// Original is a program that has started. None does here.
+// Original is a started program that is suspended. There is none on this platform.
 type Original struct{ Obstacle string }
 
-// Spent is always so.
+// Spent reports true.
 func (*Original) Spent() bool { return true }
 
 // Close does nothing.

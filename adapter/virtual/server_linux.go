@@ -31,8 +31,8 @@ func PrepareServers() error {
 	return err
 }
 
-// serverSilence is how long a server may take for one turn.
-const serverSilence = 20 * time.Second
+// serverTimeout is how long a server may take for one turn.
+const serverTimeout = 20 * time.Second
 
 // StartServer starts a server in a directory. It waits for its first turn.
 func StartServer(args []string, dir string) (*Server, error) {
@@ -45,15 +45,15 @@ func StartServer(args []string, dir string) (*Server, error) {
 	if path := os.Getenv("LD_LIBRARY_PATH"); path != "" {
 		env = append(env, "LD_LIBRARY_PATH="+path)
 	}
-	c, err := connected(func(far [lines]int) (int, error) { return forkExec(args[0], args, dir, env, inheritance(far)) })
+	c, err := startChild(func(far [socketCount]int) (int, error) { return forkExec(args[0], args, dir, env, inheritedFiles(far)) })
 	if err != nil {
 		return nil, err
 	}
-	return greet(c)
+	return newServer(c)
 }
 
-// greet waits for the first question of a new process.
-func greet(c child) (*Server, error) {
+// newServer waits for the first question of a new process.
+func newServer(c child) (*Server, error) {
 	s := &Server{child: c, buf: make([]byte, 16<<10)}
 	if _, _, err := s.receive(); err != nil {
 		s.Close()
@@ -86,13 +86,13 @@ func (s *Server) send(a answer, records []byte) error {
 		if len(b) > len(s.buf) {
 			call = syscall.Syscall6
 		}
-		n, _, errno := call(syscall.SYS_SENDTO, uintptr(s.child.library), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), syscall.MSG_NOSIGNAL, 0, 0)
+		n, _, errno := call(syscall.SYS_SENDTO, uintptr(s.child.control), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), syscall.MSG_NOSIGNAL, 0, 0)
 		switch errno {
 		case 0:
 			b = b[n:]
 		case syscall.EINTR:
 		default:
-			return s.death()
+			return s.exitError()
 		}
 	}
 	return nil
@@ -101,14 +101,14 @@ func (s *Server) send(a answer, records []byte) error {
 // receive reads a question and the records that follow it.
 func (s *Server) receive() (a int64, records []byte, err error) {
 	var q question
-	linger(s.child.library)
-	for have, want, waited := 0, size, time.Duration(0); have < want; {
-		n, err := syscall.Read(s.child.library, s.buf[have:])
+	pollBriefly(s.child.control)
+	for have, want, waited := 0, questionSize, time.Duration(0); have < want; {
+		n, err := syscall.Read(s.child.control, s.buf[have:])
 		switch {
 		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
-			if waited += glance; waited >= serverSilence {
-				return 0, nil, fmt.Errorf("it did not respond for %v", serverSilence)
+			if waited += checkInterval; waited >= serverTimeout {
+				return 0, nil, fmt.Errorf("it did not respond for %v", serverTimeout)
 			}
 			if s.Waiting != nil {
 				if err := s.Waiting(); err != nil {
@@ -116,11 +116,11 @@ func (s *Server) receive() (a int64, records []byte, err error) {
 				}
 			}
 		case err != nil || n == 0:
-			return 0, nil, s.death()
+			return 0, nil, s.exitError()
 		default:
-			if have += n; have >= size {
+			if have += n; have >= questionSize {
 				copy(q.bytes(), s.buf)
-				want = size + int(q.b)
+				want = questionSize + int(q.b)
 				s.buf = append(s.buf, make([]byte, max(want-len(s.buf), 0))...)
 			}
 		}
@@ -128,11 +128,11 @@ func (s *Server) receive() (a int64, records []byte, err error) {
 	if q.what == unsupported {
 		return 0, nil, errors.New(features[q.a])
 	}
-	return q.a, s.buf[size : size+int(q.b)], nil
+	return q.a, s.buf[questionSize : questionSize+int(q.b)], nil
 }
 
-// death describes how the server ended, with the end of its output.
-func (s *Server) death() error {
+// exitError describes how the server exited, with the end of its output.
+func (s *Server) exitError() error {
 	_ = syscall.Kill(s.child.pid, syscall.SIGKILL) // it may only have closed its connection
 	how := describeExit(s.child.pid)
 	stdout, _ := drain(s.child.out)
@@ -148,9 +148,9 @@ func (s *Server) Freeze() error {
 	if err := s.send(answer{order: keep}, nil); err != nil {
 		return err
 	}
-	why, _, err := s.receive()
-	if err == nil && why != 0 {
-		err = fmt.Errorf("it cannot be copied: %s", obstacles[why])
+	obstacle, _, err := s.receive()
+	if err == nil && obstacle != 0 {
+		err = fmt.Errorf("it cannot be copied: %s", obstacles[obstacle])
 	}
 	return err
 }
@@ -162,14 +162,14 @@ func (s *Server) Copy(dir string) (*Server, error) {
 		return nil, err
 	}
 	defer syscall.Close(directory)
-	c, err := connected(func(far [lines]int) (int, error) {
+	c, err := startChild(func(far [socketCount]int) (int, error) {
 		far[1] = directory
 		return (&Original{child: s.child}).fork(far)
 	})
 	if err != nil {
 		return nil, err
 	}
-	return greet(c)
+	return newServer(c)
 }
 
 // Kill starts to end the server and its children, without waiting.

@@ -19,8 +19,8 @@ type LastWords struct {
 }
 
 const (
-	// maxWords has room for a Java or Ruby stack trace, which starts with the error.
-	maxWords = 16 << 10
+	// maxTail has room for a Java or Ruby stack trace, which starts with the error.
+	maxTail = 16 << 10
 	// margin is kept in front of that and never shown: a secret that has lost its beginning
 	// cannot be recognized.
 	margin = 4 << 10
@@ -31,7 +31,7 @@ func (w *LastWords) Write(b []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.last = append(w.last, b...)
-	if over := len(w.last) - maxWords - margin; over > 0 {
+	if over := len(w.last) - maxTail - margin; over > 0 {
 		w.last, w.truncated = w.last[over:], true
 	}
 	return len(b), nil

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// question and answer are those of library/turns.h.
+// question is a message from the preload library, and answer the reply; see library/turns.h.
 type question struct{ what, a, b int64 }
 type answer struct{ now, ahead, order, seed, signal int64 }
 
@@ -30,62 +30,63 @@ var features = []string{
 	"SIGALRM is due, and it is delivered only to a main thread that does not block it: handle it there, without sigwait or signalfd",
 }
 
-// Orders that may answer wait.
+// The orders that an answer to wait may carry.
 const (
 	again = iota + 1
 	keep
 )
 
-const size = int(unsafe.Sizeof(question{}))
+const questionSize = int(unsafe.Sizeof(question{}))
 
-func (q *question) bytes() []byte { return unsafe.Slice((*byte)(unsafe.Pointer(q)), size) }
+func (q *question) bytes() []byte { return unsafe.Slice((*byte)(unsafe.Pointer(q)), questionSize) }
 func (a *answer) bytes() []byte   { return unsafe.Slice((*byte)(unsafe.Pointer(a)), unsafe.Sizeof(*a)) }
 
-// hear waits for what the program says next, outside the bubble's time.
-func (p *Process) hear(w *watch) (q question, fd int, err error) {
-	if q, fd, err = hearOn(p.library, w); errors.Is(err, errClosed) {
-		err = p.death()
+// receive waits for the program's next question. Virtual time does not advance meanwhile.
+func (p *Process) receive(w *watchdog) (q question, fd int, err error) {
+	if q, fd, err = receiveQuestion(p.control, w); errors.Is(err, errClosed) {
+		err = p.exitError()
 	}
 	return q, fd, err
 }
 
 var errClosed = errors.New("the program has closed its connection to the simulator")
 
-func hearOn(library int, w *watch) (q question, fd int, err error) {
-	room := make([]byte, syscall.CmsgSpace(4))
+func receiveQuestion(control int, w *watchdog) (q question, fd int, err error) {
+	oob := make([]byte, syscall.CmsgSpace(4))
 	if err := w.begin(); err != nil {
 		return q, -1, err
 	}
-	linger(library)
+	pollBriefly(control)
 	for {
-		n, rights, _, _, err := syscall.Recvmsg(library, q.bytes(), room, syscall.MSG_CMSG_CLOEXEC)
+		n, rights, _, _, err := syscall.Recvmsg(control, q.bytes(), oob, syscall.MSG_CMSG_CLOEXEC)
 		switch {
 		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
-			if err := w.look(); err != nil {
+			if err := w.check(); err != nil {
 				return q, -1, err
 			}
-		case err != nil || n != size:
+		case err != nil || n != questionSize:
 			return q, -1, errClosed
 		case rights == 0:
-			w.heard = true
+			w.contacted = true
 			return q, -1, nil
 		default:
-			fd, err := handed(room[:rights])
+			fd, err := parseDescriptor(oob[:rights])
 			return q, fd, err
 		}
 	}
 }
 
-// linger waits a moment for the next question, unknown to Go's scheduler. That would hand the
-// processor to another thread and back, which takes longer than most programs do to answer.
-func linger(library int) {
-	poll([]unix.PollFd{readable(library)}, 2*time.Millisecond)
+// pollBriefly waits briefly for the next question in a raw system call. In an ordinary one, Go's
+// scheduler would hand the processor to another thread and back, which takes longer than most
+// programs take to respond.
+func pollBriefly(control int) {
+	poll([]unix.PollFd{readable(control)}, 2*time.Millisecond)
 }
 
 func readable(fd int) unix.PollFd { return unix.PollFd{Fd: int32(fd), Events: unix.POLLIN} }
 
-// poll marks the descriptors that are worth a read: all of them where it is interrupted.
+// poll marks the descriptors that are readable, or all of them if it is interrupted.
 func poll(fds []unix.PollFd, wait time.Duration) {
 	t := unix.NsecToTimespec(int64(wait))
 	_, _, errno := syscall.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(&fds[0])), uintptr(len(fds)), uintptr(unsafe.Pointer(&t)), 0, 0, 0)
@@ -94,8 +95,8 @@ func poll(fds []unix.PollFd, wait time.Duration) {
 	}
 }
 
-// handed is the descriptor that came with a question.
-func handed(rights []byte) (int, error) {
+// parseDescriptor returns the file descriptor that was sent with a question.
+func parseDescriptor(rights []byte) (int, error) {
 	all, err := syscall.ParseSocketControlMessage(rights)
 	if err != nil || len(all) == 0 {
 		return -1, fmt.Errorf("receive a connection from the program: %w", err)
@@ -107,10 +108,10 @@ func handed(rights []byte) (int, error) {
 	return fds[0], nil
 }
 
-// death says how the program ended, with its last words. It is reaped later.
-func (p *Process) death() error {
-	_, _ = p.take()
-	return errors.New(describeExit(p.pid) + p.words.String())
+// exitError describes how the program exited, with the end of its standard error. It does not reap it.
+func (p *Process) exitError() error {
+	_, _ = p.flush()
+	return errors.New(describeExit(p.pid) + p.errTail.String())
 }
 
 // describeExit waits for a child to exit, and describes how it did.
