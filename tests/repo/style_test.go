@@ -1,0 +1,198 @@
+package repo
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// source is one Go file of ours.
+type source struct {
+	path string // with slashes, from the module's root
+	file *ast.File
+	fset *token.FileSet
+}
+
+// notOurs reports whether a directory holds test inputs, stored runs or installed
+// libraries. Outputs are matched by their whole path: campaign/runs is source code.
+func notOurs(dir string) bool {
+	dir = filepath.ToSlash(dir)
+	if slices.Contains([]string{".git", "testdata", "node_modules"}, path.Base(dir)) {
+		return true
+	}
+	return slices.ContainsFunc([]string{"runs", "adapters/runs", "adapters/python/lib", "adapters/*/target"}, func(pattern string) bool {
+		ok, _ := path.Match(pattern, dir) // the patterns are well formed
+		return ok
+	})
+}
+
+func sources(t *testing.T) []source {
+	t.Helper()
+	t.Chdir(root)
+	var out []source
+	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && (notOurs(p) || p != "." && strings.HasPrefix(d.Name(), ".")):
+			return fs.SkipDir
+		case d.IsDir() || !strings.HasSuffix(p, ".go"):
+			return nil
+		}
+		fset := token.NewFileSet()
+		f, err := parser.ParseFile(fset, p, nil, parser.ParseComments)
+		if err != nil {
+			return err
+		}
+		out = append(out, source{path: filepath.ToSlash(p), file: f, fset: fset})
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(out) < 50 {
+		t.Fatalf("only %d Go files found: the test looks in the wrong place", len(out))
+	}
+	return out
+}
+
+// The maximum lengths of a function and a file, in lines.
+const (
+	maxFunction = 75
+	maxFile     = 450
+)
+
+func TestFunctionsAndFilesAreShort(t *testing.T) {
+	for _, s := range sources(t) {
+		if strings.HasSuffix(s.path, "_test.go") {
+			continue
+		}
+		if n := s.fset.File(s.file.Pos()).LineCount(); n > maxFile {
+			t.Errorf("%s has %d lines, more than %d", s.path, n, maxFile)
+		}
+		for _, d := range s.file.Decls {
+			f, ok := d.(*ast.FuncDecl)
+			if !ok || f.Body == nil {
+				continue
+			}
+			first, last := s.fset.Position(f.Pos()).Line, s.fset.Position(f.End()).Line
+			if last-first+1 > maxFunction {
+				t.Errorf("%s:%d: %s has %d lines, more than %d", s.path, first, f.Name.Name, last-first+1, maxFunction)
+			}
+		}
+	}
+}
+
+func TestIfHeadersHideNoStatement(t *testing.T) {
+	for _, s := range sources(t) {
+		for n := range ast.Preorder(s.file) {
+			if stmt, ok := n.(*ast.IfStmt); ok && hidesStatement(stmt) {
+				t.Errorf("%v: the condition does not test the statement before it: give that its own line", s.fset.Position(n.Pos()))
+			}
+		}
+	}
+}
+
+// hidesStatement reports whether the header of stmt has a statement that neither declares
+// a variable nor assigns what the condition reads.
+func hidesStatement(stmt *ast.IfStmt) bool {
+	assign, ok := stmt.Init.(*ast.AssignStmt)
+	if !ok {
+		return stmt.Init != nil
+	}
+	if assign.Tok == token.DEFINE {
+		return false
+	}
+	for n := range ast.Preorder(stmt.Cond) {
+		read, ok := n.(ast.Expr)
+		if ok && slices.ContainsFunc(assign.Lhs, func(e ast.Expr) bool { return types.ExprString(e) == types.ExprString(read) }) {
+			return false
+		}
+	}
+	return true
+}
+
+func TestEveryPackageHasAComment(t *testing.T) {
+	documented := map[string]bool{}
+	for _, s := range sources(t) {
+		if strings.HasSuffix(s.path, "_test.go") {
+			continue
+		}
+		dir := path.Dir(s.path)
+		documented[dir] = documented[dir] || s.file.Doc != nil
+	}
+	for dir, ok := range documented {
+		if !ok {
+			t.Errorf("package %s has no package comment", dir)
+		}
+	}
+}
+
+// selected calls f with every name that the file takes from another, as in os.Exit.
+func (s source) selected(f func(at token.Position, of, name string)) {
+	ast.Inspect(s.file, func(n ast.Node) bool {
+		if sel, ok := n.(*ast.SelectorExpr); ok {
+			if x, ok := sel.X.(*ast.Ident); ok {
+				f(s.fset.Position(n.Pos()), x.Name, sel.Sel.Name)
+			}
+		}
+		return true
+	})
+}
+
+// TestOnlyMainExits checks that library code never exits the process.
+func TestOnlyMainExits(t *testing.T) {
+	const exits = "impl/unruly/unruly.go" // a lock whose misbehaviour is just that
+	banned := []string{"os.Exit", "log.Fatal", "log.Fatalf", "log.Fatalln"}
+	for _, s := range sources(t) {
+		if strings.HasPrefix(s.path, "cli/") || strings.HasPrefix(s.path, "tests/") || strings.Contains("/"+s.path, "/cmd/") || strings.HasSuffix(s.path, "_test.go") || s.path == exits {
+			continue
+		}
+		s.selected(func(at token.Position, of, name string) {
+			if slices.Contains(banned, of+"."+name) {
+				t.Errorf("%v: %s.%s belongs into cli/ or cmd/", at, of, name)
+			}
+		})
+	}
+}
+
+// TestTextsAreInPlainPunctuation keeps em dashes out of everything we write.
+func TestTextsAreInPlainPunctuation(t *testing.T) {
+	const emDash = "\u2014"
+	t.Chdir(root)
+	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if d.IsDir() {
+			if notOurs(p) {
+				return fs.SkipDir
+			}
+			return nil
+		}
+		if !slices.Contains([]string{".go", ".md", ".yaml", ".yml", ".lua", ".sh", ".json"}, filepath.Ext(p)) {
+			return nil
+		}
+		b, err := os.ReadFile(p)
+		if err != nil {
+			return err
+		}
+		for i, line := range strings.Split(string(b), "\n") {
+			if strings.Contains(line, emDash) {
+				t.Errorf("%s:%d has an em dash", p, i+1)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
