@@ -154,8 +154,8 @@ func TestKilledChildIsReplaced(t *testing.T) {
 	}
 }
 
-// TestCancelEndsChildren: Ctrl-C is obeyed within a moment, even by a child
-// that hangs, and what has been played is kept.
+// TestCancelEndsChildren checks that cancellation kills a child that would hang for an hour, and
+// that only the finished runs are returned.
 func TestCancelEndsChildren(t *testing.T) {
 	twoChildren(t)
 	f := &family{of: childOf(childHangs)}
@@ -175,6 +175,11 @@ func TestCancelEndsChildren(t *testing.T) {
 	f.gone(t)
 	if len(runs) < 4 || len(runs) > 8 {
 		t.Errorf("%d runs of %d jobs, cancelled after 4", len(runs), len(jobs))
+	}
+	for _, run := range runs {
+		if run.Seed == seedOfDoom {
+			t.Errorf("the job that hangs has a result: %v %s", reports.Stand(run), run.Error)
+		}
 	}
 }
 

@@ -101,8 +101,11 @@ func spoke(h *history.History) string {
 	return ""
 }
 
-// TestReferenceRaisesNoFalseAlarm plays the lock that is meant to be right
-// under random plans that it must survive.
+// conclusivePlans maps n to how many of the first n plans give the reference lock a pass. The others
+// end as unknown, so they say nothing about false alarms. Runs are deterministic: the counts are exact.
+var conclusivePlans = map[int]int{200: 122}
+
+// TestReferenceRaisesNoFalseAlarm runs the correct lock under random plans that it must survive.
 func TestReferenceRaisesNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	verdicts := map[checker.Verdict]int{}
@@ -111,6 +114,9 @@ func TestReferenceRaisesNoFalseAlarm(t *testing.T) {
 		s, run, h := random(t, "reference", cluster.Single, seed)
 		verdicts[run.Verdict]++
 		ops += run.Ops
+		if want, ok := conclusivePlans[int(seed)+1]; ok && verdicts[checker.Pass] != want {
+			t.Errorf("%d of the first %d plans are conclusive, want %d", verdicts[checker.Pass], seed+1, want)
+		}
 		if said := spoke(h); said != "" {
 			t.Errorf("%sa client that stood still spoke %s", planOf(s), said)
 		}

@@ -53,15 +53,18 @@ func TestAmbiguousIsEveryPair(t *testing.T) {
 	}
 }
 
-// TestAmbiguousIsQuick: pair by pair, these would take ten minutes.
+// TestAmbiguousIsQuick finds one overlap among 300,000 acquisitions. Comparing every pair would
+// take ten minutes.
 func TestAmbiguousIsQuick(t *testing.T) {
 	f := evidence{&Facts{}}
 	for i := range int64(300_000) {
 		f.Acquisitions = append(f.Acquisitions, &Acquisition{Client: "c1", Invoked: 2 * i, Done: 2*i + 1, ReleaseIndex: -1, ReleaseDoneIndex: -1, CrashIndex: -1})
 	}
+	first, last := f.Acquisitions[0], f.Acquisitions[len(f.Acquisitions)-1]
+	last.Invoked, last.Done = first.Invoked, first.Done
 	began := time.Now()
-	if got := f.ambiguous(); len(got) != 0 {
-		t.Errorf("%d overlap", len(got))
+	if got := f.ambiguous(); len(got) != 2 || !got[first] || !got[last] {
+		t.Errorf("%d acquisitions overlap, want the first and the last", len(got))
 	}
 	needs.Within(t, "the search for overlaps", time.Since(began), 20*time.Second)
 }

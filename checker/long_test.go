@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -9,9 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestLongHistories: the time that the checks take grows with the history, not with
-// its square. With 20,000 rounds that is the difference between a part of a second
-// and half a minute or more.
+// TestLongHistories checks that a correct history of 20,000 rounds passes, so no check gives up on it.
+// In "make long" it also checks that the time is linear: about a second, not half a minute or more.
 func TestLongHistories(t *testing.T) {
 	const rounds, most = 20_000, 10 * time.Second
 	of := func(i int) string { return fmt.Sprint("c", 1+i%5) }
@@ -36,7 +36,17 @@ func TestLongHistories(t *testing.T) {
 			t.Fatalf("%s: the test's history is malformed: %v", tt.name, p[0])
 		}
 		began := time.Now()
-		Judge(h)
+		results := Judge(h)
 		needs.Within(t, tt.name, time.Since(began), most)
+		for _, r := range results {
+			if r.Verdict == Violation || r.Verdict == Error {
+				t.Errorf("%s: %s is %v: %s", tt.name, r.Name, r.Verdict, r.Reason)
+			}
+		}
+		for _, name := range []string{"exclusion", "linearizability"} {
+			if !slices.ContainsFunc(results, func(r Result) bool { return r.Name == name && r.Verdict == Pass }) {
+				t.Errorf("%s: %s did not pass", tt.name, name)
+			}
+		}
 	}
 }

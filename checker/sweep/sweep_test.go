@@ -1,16 +1,12 @@
 package sweep
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/anishathalye/porcupine"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // Builders make a history readable. A call's ID is its place, from 1.
@@ -248,8 +244,8 @@ func TestOrderOfCallsDoesNotMatter(t *testing.T) {
 	}
 }
 
-// TestManyLostAcquires: with an acquire without an answer for each refusal, and
-// owners to choose from, the search ends in good time, if need be undecided.
+// TestManyLostAcquires bounds the search when every refusal has an unanswered acquire that could
+// explain it. Only the reentrant models with a short lease may exhaust the budget.
 func TestManyLostAcquires(t *testing.T) {
 	for _, m := range models {
 		for _, lease := range []int64{5, 300, 5000} {
@@ -270,11 +266,20 @@ func TestManyLostAcquires(t *testing.T) {
 						Op{ID: n + 3, Hold: n + 2, Owner: owner, Kind: Release, Call: now + 27, Return: now + 29})
 				}
 			}
-			began := cpu()
+			want, maxSteps := Illegal, 100
+			switch {
+			case lease > 5 || m.model == Semaphore:
+			case m.model == Reentrant || m.model == ReentrantFenced:
+				want, maxSteps = Undecided, 4_300_000 // the default budget, and the step that exceeds it
+			case m.model == ReadWrite:
+				want, maxSteps = Linearizable, 500_000
+			default:
+				want = Linearizable
+			}
 			got := Check(Rules{Model: m.model, Permits: 2, StrictBusy: true}, ops)
-			took := cpu() - began
-			t.Logf("%s, lease %d: %v, %d steps, %v %s", m.name, lease, got.Verdict, got.Steps, took, got.Reason)
-			needs.Within(t, fmt.Sprintf("%s, lease %d", m.name, lease), took, 10*time.Second)
+			if got.Verdict != want || got.Steps > maxSteps {
+				t.Errorf("%s, lease %d: %v after %d steps, want %v after at most %d", m.name, lease, got.Verdict, got.Steps, want, maxSteps)
+			}
 		}
 	}
 }

@@ -69,18 +69,38 @@ func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 
 var ofThePackage sync.Mutex
 
-// TestWhatStoodStillKeepsNoLaterRunWaiting: its goroutines have the mutex for ever.
-func TestWhatStoodStillKeepsNoLaterRunWaiting(t *testing.T) {
+// TestStuckRunDoesNotBlockLaterRuns checks that a run whose goroutines keep a global mutex forever
+// is the only one that is skipped.
+func TestStuckRunDoesNotBlockLaterRuns(t *testing.T) {
 	if testing.CoverMode() != "" {
 		needs.NotApplicable(t, "with -cover the runs share one process")
 	}
-	holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"threads-at-once", "calm"}, Seeds: 3, New: func(env impl.Env) (impl.Lock, error) {
-		lock, err := reference.New(env)
-		if env.Client == "c1" {
-			return &inLine{Lock: lock, mu: &ofThePackage}, err
-		}
-		return &inLine{Lock: lock, mu: new(sync.Mutex)}, err
-	}})
+	if os.Getenv(innerEnv) != "" {
+		holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"threads-at-once", "calm"}, Seeds: 3, New: func(env impl.Env) (impl.Lock, error) {
+			lock, err := reference.New(env)
+			if env.Client == "c1" {
+				return &inLine{Lock: lock, mu: &ofThePackage}, err
+			}
+			return &inLine{Lock: lock, mu: new(sync.Mutex)}, err
+		}})
+		return
+	}
+	out, err := runInner(t)
+	skipped, passed := "--- SKIP: "+t.Name()+"/threads-at-once ", "--- PASS: "+t.Name()+"/calm "
+	if err != nil || !strings.Contains(out, skipped) || !strings.Contains(out, passed) || strings.Contains(out, "NOT TESTED    calm") {
+		t.Errorf("it ended with %v, want threads-at-once skipped and calm passed:\n%s", err, out)
+	}
+}
+
+// innerEnv is set in the process that runInner starts.
+const innerEnv = "HOLDFAST_TEST_MUTEX"
+
+// runInner runs the current test in a new process, and returns its verbose output.
+func runInner(t *testing.T) (string, error) {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=5m", "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), innerEnv+"=1")
+	out, err := cmd.CombinedOutput()
+	return string(out), err
 }
 
 // TestAMutexOfThePackageIsNoHang, and a test of which no run goes on does not pass.
@@ -88,18 +108,15 @@ func TestAMutexOfThePackageIsNoHang(t *testing.T) {
 	if testing.CoverMode() != "" {
 		needs.NotApplicable(t, "with -cover the runs share one process")
 	}
-	const inner = "HOLDFAST_TEST_MUTEX"
-	if os.Getenv(inner) != "" {
+	if os.Getenv(innerEnv) != "" {
 		holdfast.Test(t, holdfast.SuiteLease, func(env impl.Env) (impl.Lock, error) {
 			lock, err := reference.New(env)
 			return &inLine{Lock: lock, mu: &ofThePackage}, err
 		})
 		return
 	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), inner+"=1")
-	out, err := cmd.CombinedOutput()
-	if text := string(out); err == nil || !strings.Contains(text, "this lock cannot be tested") || strings.Contains(text, "VIOLATION") {
+	out, err := runInner(t)
+	if err == nil || !strings.Contains(out, "this lock cannot be tested") || strings.Contains(out, "VIOLATION") {
 		t.Errorf("it ended with %v:\n%s", err, out)
 	}
 }
