@@ -120,8 +120,7 @@ type Class struct {
 	Definite bool
 }
 
-// table is the one place that says which errors are definite. Workloads never
-// decide alone.
+// table is the only definition of which errors are definite.
 var table = map[Code]bool{
 	CodeNotObtained:   true,
 	CodeNotHeld:       true,
@@ -144,17 +143,16 @@ func Classify(err error) Class {
 	return Class{Code: CodeUnclassified, Definite: false}
 }
 
-// refusals are the error replies that a server gives before it runs anything, and
-// that no script can bring about after a write: once a script has written, Redis
-// lets it go on whatever the state of the server. Source: processCommand, and
-// scriptVerifyWriteCommandAllow and scriptVerifyOOM of Redis 7.
+// refusals are the error replies that a server sends before it executes anything. A script cannot
+// cause them after a write, because Redis then lets it finish whatever the server's state.
+// Source: processCommand, scriptVerifyWriteCommandAllow and scriptVerifyOOM in Redis 7.
 var refusals = []string{
 	"NOSCRIPT", "BUSY ", "MISCONF", "OOM", "NOAUTH", "EXECABORT", "CROSSSLOT",
 	"NOPERM this user", "NOPERM User", "NOPERM No permissions", "unknown command", "Error compiling",
 }
 
-// mayHaveRun says whether an error is a reply of Redis that proves nothing: a script
-// stops at its first error, and a transaction does not even do that.
+// mayHaveRun reports whether an error reply may follow a partial execution: a script stops at its
+// first error without a rollback, and a transaction continues past it.
 //
 //	redis.call('set', KEYS[1], ARGV[1])     -- this has happened
 //	redis.call('incr', KEYS[1])             -- ERR value is not an integer
@@ -163,7 +161,7 @@ func mayHaveRun(cause error) bool {
 	return errors.As(cause, &reply) && !begins(reply, refusals)
 }
 
-// begins says whether an error reply has one of some beginnings.
+// begins reports whether an error reply starts with one of the prefixes.
 func begins(reply redis.Error, beginnings []string) bool {
 	msg := strings.TrimPrefix(reply.Error(), "ERR ")
 	return slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(msg, b) })

@@ -63,8 +63,8 @@ type Lock struct {
 	replicas int
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check]
+// does.
 func New(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -73,7 +73,7 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// NewFenced is New with a fence per grant, counted up in the granting script.
+// NewFenced is like New, but the acquire script also increments a fencing token.
 // Its leases implement [impl.Fencer].
 func NewFenced(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
@@ -97,8 +97,8 @@ func build(env impl.Env) (*Lock, error) {
 	}, nil
 }
 
-// Acquire asks once and does not wait. Errors: [impl.ErrNotObtained] when the
-// key exists, whoever wrote it; otherwise what [impl.FromRedis] makes of it.
+// Acquire makes one attempt and does not wait. Errors: [impl.ErrNotObtained] when the key
+// exists, whoever wrote it; otherwise as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if l.fence != "" {
 		return l.acquireFenced(ctx)
@@ -109,11 +109,11 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return l.granted(l.set(ctx))
 }
 
-// set writes the key if there is none; redis.Nil says that there is one. It is a
-// raw SET, since SetNX sends EX for whole seconds and the TTL is to go out in
+// set creates the key, or returns redis.Nil if it exists. It sends a raw SET,
+// because SetNX uses EX for whole seconds and the TTL must be sent in
 // milliseconds.
 func (l *Lock) set(ctx context.Context) error {
-	// A refusal is false and no error, so that go-redis does not look whether to try again.
+	// BoolCmd reports a refusal as false, not as an error, so go-redis skips its retry check.
 	set := redis.NewBoolCmd(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds())
 	if err := l.client.Process(ctx, set); err != nil || set.Val() {
 		return err
@@ -143,14 +143,14 @@ func (l *Lock) acquireFenced(ctx context.Context) (impl.Lease, error) {
 	return &fencedLease{lease: lease{lock: l}, fence: fence}, nil
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct{ lock *Lock }
 
 // Release deletes the key if it carries this object's identifier. Errors:
-// [impl.ErrNotHeld] when it does not, otherwise what [impl.FromRedis] makes
-// of it.
+// [impl.ErrNotHeld] when it does not, otherwise as classified by
+// [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	deleted, err := l.delete(ctx)
@@ -172,5 +172,5 @@ type fencedLease struct {
 	fence uint64
 }
 
-// Fence is the number that the granting script counted up for this lease.
+// Fence returns the fencing token that the acquire script issued.
 func (s *fencedLease) Fence() uint64 { return s.fence }

@@ -9,13 +9,11 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// waitShare is the share of the TTL for which a grant waits for its replica:
-// a holder should have most of its lease left when it begins.
+// waitShare limits the wait for a replica to TTL/waitShare, so that most of the lease remains.
 const waitShare = 10
 
-// NewWaiting is New with a WAIT after each grant: it counts only if one replica
-// has acknowledged it, and is taken back otherwise. It needs a primary with
-// replicas: without one nobody ever gets the lock.
+// NewWaiting is like New, but sends WAIT after each grant and releases it unless one replica
+// acknowledges it. Without a replica, the lock is never granted.
 func NewWaiting(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -30,8 +28,7 @@ func NewWaiting(env impl.Env) (impl.Lock, error) {
 // acknowledged in time is deleted again and is [impl.ErrNotObtained].
 func (l *Lock) acquireWaiting(ctx context.Context) (impl.Lease, error) {
 	var set, wait *redis.Cmd
-	// The commands' own errors say more than the pipeline's, which is the first
-	// of them.
+	// The pipeline returns only the first error, so each command's is checked below.
 	_, _ = l.client.Pipelined(ctx, func(p redis.Pipeliner) error {
 		set = p.Do(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds())
 		wait = p.Do(ctx, "WAIT", l.replicas, max(1, (l.ttl/waitShare).Milliseconds()))
@@ -48,8 +45,7 @@ func (l *Lock) acquireWaiting(ctx context.Context) (impl.Lease, error) {
 	if acknowledged >= l.replicas {
 		return lease, nil
 	}
-	// Until it is deleted, or its TTL is over, the key refuses everybody: if
-	// that cannot be done, the caller has to know.
+	// The key blocks all clients until it is deleted or expires, so a failed delete is reported.
 	if _, err := l.delete(ctx); err != nil {
 		return nil, impl.FromRedis("acquire", l.node, l.key, err)
 	}

@@ -9,28 +9,25 @@ import (
 	"github.com/holdfast-io/holdfast/impl/own"
 )
 
-// Baselines returns what people run instead of a lock on Redis: the recipes of
-// other stores, unmodified, on the stores' own clients.
+// Baselines returns the common alternatives to a Redis lock: the standard recipes of other stores,
+// with their own clients.
 func Baselines() []Entry {
 	return []Entry{etcdEntry(), zookeeperEntry(), postgresEntry(), advisoryEntry()}
 }
 
-// A session is renewed in the background, and a lock that is taken within it may
-// find it near its end: of the TTL after an acquire's invoke only the rest is
-// promised. These are the shares that may be gone.
+// A session is renewed in the background, so part of its TTL may have passed when a lock is acquired
+// in it. These are the fractions of the TTL that are not guaranteed.
 const (
-	// etcdKeepAlive: the client renews a lease every third of its TTL, looks
-	// every 500 ms whether it must, and a put renews nothing. That is 0.83 of
-	// the least TTL of a second. Source: lease.go of etcd's client,
-	// nextKeepAlive and retryConnWait.
+	// etcdKeepAlive: the client renews every third of the TTL and checks every 500 ms whether that
+	// is due; a put does not renew. That adds up to 0.83 of the minimum TTL of one second.
+	// Source: nextKeepAlive and retryConnWait in lease.go of etcd's client.
 	etcdKeepAlive = 0.85
 	// zookeeperTouch: the request that takes the lock renews the session, but
 	// the leader hears of it up to half a tick later.
 	zookeeperTouch = 1.0 / 6
 )
 
-// pausedHolder are the weaknesses of every lock whose store takes it away from a
-// silent holder.
+// pausedHolder returns the weaknesses of every lock whose store expires an unresponsive holder.
 func pausedHolder(guard string) []string {
 	return []string{
 		"a holder paused past the TTL keeps working while the next client holds the lock (kleppmann-gc-pause)",

@@ -20,14 +20,14 @@ const (
 	RoleFence   = impl.RoleFence
 )
 
-// base is the lock of which another is a variant: basic for basic+fence.
+// base returns the name of the lock that a variant derives from: basic for basic+fence.
 func base(name string) string {
 	name, _, _ = strings.Cut(name, "+")
 	return name
 }
 
-// KnownKeys lists the keys of every lock that is meant to be one, each once,
-// under the plainest lock that has it.
+// KnownKeys lists the keys of [All], [Advanced] and [ThirdParty]. A shared key is listed once, under
+// the simplest lock that uses it.
 func KnownKeys(name string) []Key {
 	var keys []Key
 	seen := map[string]bool{}

@@ -2,8 +2,8 @@
 
 package catalogue
 
-// ThirdParty returns none: a small program has no libraries of other people.
+// ThirdParty returns nil: the small build omits third-party libraries.
 func ThirdParty() []Entry { return nil }
 
-// Baselines returns none: a small program has no clients of other stores.
+// Baselines returns nil: the small build omits the clients of other stores.
 func Baselines() []Entry { return nil }

@@ -7,11 +7,9 @@ import (
 	"github.com/holdfast-io/holdfast/impl/redlock"
 )
 
-// Variants returns Redlock with some of the safeguards switched on that its
-// description asks for, so that the worth of each can be measured. No scenario
-// is about them, and no group of the command line has them. With the time-out
-// of a node alone it is the mutant redlock-without-elapsed-check, and with
-// that and the look at the elapsed time it is redlock.
+// Variants returns Redlock with subsets of its specified safeguards, so that the effect of each can be
+// measured. No scenario or command-line group includes them. With only the per-node timeout it is
+// the mutant redlock-without-elapsed-check; with the elapsed-time check too, it is redlock.
 func Variants() []Entry {
 	variant := func(name, about string, build impl.New) Entry {
 		return own.Redlock().Variant(name, func(e *Entry) { e.About, e.New = about, build })

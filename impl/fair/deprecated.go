@@ -5,12 +5,12 @@ import (
 	mutants "github.com/holdfast-io/holdfast/impl/mutants/fair"
 )
 
-// Options are the wait limit, and mistakes that a copy of this lock can make.
+// Options are the wait limit, and the bugs of a mutant of this lock.
 //
 // Deprecated: use [NewWaiting], or Options of impl/mutants/fair.
 type Options = mutants.Options
 
-// NewWith is [NewWaiting] for no mistakes, and otherwise the copy that makes them.
+// NewWith is like [NewWaiting], but returns a mutant if any bug is selected.
 //
 // Deprecated: use [NewWaiting], or New of impl/mutants/fair.
 func NewWith(env impl.Env, o Options) (impl.Lock, error) {

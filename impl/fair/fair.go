@@ -31,13 +31,12 @@ import (
 
 const (
 	pollEvery = 50 * time.Millisecond
-	// leaveLimit bounds the farewell of a waiter that gives up. It has nobody
-	// to wait for it any more, so it is short.
+	// leaveLimit is the timeout for leaving the queue. It is short because the caller has given up.
 	leaveLimit = time.Second
 )
 
-// WaitLimit is how long Acquire waits. The queue lives for two of it after the
-// last waiter has joined: a waiter that polls must not lose its place.
+// WaitLimit is how long Acquire waits. The queue expires twice that long after the last waiter
+// joined, so that a polling waiter keeps its place.
 const WaitLimit = 30 * time.Second
 
 //go:embed take_turn.lua
@@ -61,8 +60,7 @@ type Lock struct {
 	waitLimit time.Duration
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) { return NewWaiting(env, WaitLimit) }
 
 // NewWaiting is [New] with another wait limit.
@@ -80,10 +78,9 @@ func NewWaiting(env impl.Env, limit time.Duration) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire queues and polls every 50 ms, until the wait limit passes or ctx
-// ends; then it leaves the queue. Errors: [impl.ErrNotObtained] when the wait
-// limit passes; otherwise what [impl.FromRedis] makes of the first failure, an
-// ended ctx included.
+// Acquire queues and polls every 50 ms, until the wait limit passes or ctx ends; then it
+// leaves the queue. Errors: [impl.ErrNotObtained] when the wait limit passes; otherwise the
+// first failure, including an ended ctx, as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	start := time.Now()
 	id := impl.NewIdentifier()
@@ -110,11 +107,11 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 func (l *Lock) giveUp(ctx context.Context, id string, why error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveLimit)
 	defer cancel()
-	_ = l.client.ZRem(ctx, l.queue, id).Err() // the caller is told why it failed, not how it left
+	_ = l.client.ZRem(ctx, l.queue, id).Err() // the caller needs the original error, not this one
 	return why
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct {
@@ -123,8 +120,7 @@ type lease struct {
 }
 
 // Release deletes the key if it carries this acquisition's identifier. Errors:
-// [impl.ErrNotHeld] when it does not, otherwise what [impl.FromRedis] makes of
-// it.
+// [impl.ErrNotHeld] when it does not, otherwise as classified by [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	deleted, err := deleteIfMine.Run(ctx, l.client, []string{l.key}, s.id).Int64()

@@ -146,7 +146,7 @@ func renewals() []Mutant {
 	}
 }
 
-// moreRenewals are mistakes that need long work, or trouble in the middle of it.
+// moreRenewals returns the bugs that show only during long work, or with a fault in the middle of it.
 func moreRenewals() []Mutant {
 	return []Mutant{
 		{
@@ -172,7 +172,7 @@ func moreRenewals() []Mutant {
 	}
 }
 
-// leases are mistakes about the end of one.
+// leases returns the bugs in determining when a lease ends.
 func leases() []Mutant {
 	return []Mutant{
 		{

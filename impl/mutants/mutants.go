@@ -7,11 +7,11 @@ package mutants
 
 import "github.com/holdfast-io/holdfast/impl"
 
-// Mutant is a lock with one mistake.
+// Mutant is a lock with one bug.
 type Mutant struct {
 	Name   string // as the catalogue knows it
-	TwinOf string // the lock without the mistake
-	About  string // the mistake, and what it leads to
+	TwinOf string // the lock without the bug
+	About  string // the bug and its consequence
 	New    impl.New
 }
 
@@ -26,7 +26,7 @@ func All() []Mutant {
 	return all
 }
 
-// with builds a lock that makes a mistake.
+// with builds a lock with a bug.
 func with[M any](build func(impl.Env, M) (impl.Lock, error), wrong M) impl.New {
 	return func(env impl.Env) (impl.Lock, error) { return build(env, wrong) }
 }

@@ -107,7 +107,7 @@ func identifiers() []Mutant {
 	}
 }
 
-// steps are what belongs into one command and is done in two, or for everybody.
+// steps returns the bugs that split an atomic command in two, or apply it to any client's key.
 func steps() []Mutant {
 	return []Mutant{
 		{
@@ -133,7 +133,7 @@ func steps() []Mutant {
 	}
 }
 
-// answers are mistakes about what happened.
+// answers returns the bugs in interpreting or reporting an outcome.
 func answers() []Mutant {
 	return []Mutant{
 		{

@@ -82,7 +82,7 @@ func quorums() []Mutant {
 	}
 }
 
-// advanced are mistakes of locks that are more than a mutex, or queue for one.
+// advanced returns the bugs of locks that are more than a mutex, or queue for one.
 func advanced() []Mutant {
 	return []Mutant{
 		{

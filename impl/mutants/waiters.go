@@ -6,8 +6,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/mutants/transaction"
 )
 
-// waiters are mistakes with what tells clients about each other: signals, messages
-// and watched keys.
+// waiters returns the bugs in notifications between clients: signals, messages and watched keys.
 func waiters() []Mutant {
 	return []Mutant{
 		{

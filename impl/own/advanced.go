@@ -103,9 +103,8 @@ func waitEntry() impl.Spec {
 	})
 }
 
-// telling is what locks on one node have in common that tell their holder when the
-// lease ends, and do not renew it.
-func telling(e impl.Spec, more ...string) impl.Spec {
+// withValidity fills in what the single-node locks share that report their expiry and do not renew.
+func withValidity(e impl.Spec, more ...string) impl.Spec {
 	e.Abilities = []string{impl.AbilityUntil}
 	e.Unsafe = UnsafeTold
 	e.Promises.Reentrant, e.Promises.RenewsItself, e.Promises.SurvivesNodeLoss = "no", "no", "no"
@@ -121,7 +120,7 @@ func telling(e impl.Spec, more ...string) impl.Spec {
 }
 
 func transactionEntry() impl.Spec {
-	return telling(impl.Spec{
+	return withValidity(impl.Spec{
 		Name:      "transaction",
 		About:     "WATCH, a read of the key, and a MULTI that fails if another client changed it first",
 		New:       transaction.New,
@@ -131,7 +130,7 @@ func transactionEntry() impl.Spec {
 }
 
 func signalEntry() impl.Spec {
-	return telling(impl.Spec{
+	return withValidity(impl.Spec{
 		Name:      "signal",
 		About:     "SET NX PX whose waiters block on a list (BLPOP) until a release pushes a signal",
 		New:       signal.New,
@@ -141,7 +140,7 @@ func signalEntry() impl.Spec {
 }
 
 func pubsubEntry() impl.Spec {
-	return telling(impl.Spec{
+	return withValidity(impl.Spec{
 		Name:      "pubsub",
 		About:     "SET NX PX whose waiters subscribe to a channel on which a release is published",
 		New:       pubsub.New,

@@ -12,14 +12,12 @@ import (
 	"github.com/holdfast-io/holdfast/impl/watchdog"
 )
 
-// All returns the five that the harness was made for, their variants with a fence, and
-// the reference.
+// All returns the locks of [Five], their fenced variants, and the reference lock.
 func All() []impl.Spec {
 	return append(append(Five(), fenced()...), referenceEntry())
 }
 
-// LeaseWeaknesses are those of every lock on one node that tells its holder
-// nothing about the end of the lease.
+// LeaseWeaknesses returns the weaknesses of every single-node lock that reports neither loss nor expiry.
 func LeaseWeaknesses() []string {
 	return []string{
 		"a holder paused past the TTL keeps working while the next client holds the lock (kleppmann-gc-pause)",
@@ -40,19 +38,18 @@ func renewalWeaknesses() []string {
 	}
 }
 
-// Why locks with a TTL are unsafe: of those that tell their holder when the lease ends,
-// and of those that do not.
+// Why a lock with a TTL is unsafe: UnsafeTold if it reports when the lease ends, UnsafeUntold if not.
 const (
 	UnsafeTold   = "no lock with a TTL survives a pause of its holder"
 	UnsafeUntold = UnsafeTold + ", and this one does not tell when the lease ends"
 )
 
-// Five returns the locks that the harness was made for.
+// Five returns the five core locks: basic, reentrant, watchdog, redlock and service.
 func Five() []impl.Spec {
 	return []impl.Spec{Basic(), reentrantEntry(), watchdogEntry(), Redlock(), serviceEntry()}
 }
 
-// Basic is the first of [Five], of which others are variants.
+// Basic returns the spec of the basic lock.
 func Basic() impl.Spec {
 	return impl.Spec{
 		Name:      "basic",
@@ -110,7 +107,7 @@ func watchdogEntry() impl.Spec {
 	}
 }
 
-// Redlock is the one of [Five] that has variants without its time limits.
+// Redlock returns the spec of the Redlock lock.
 func Redlock() impl.Spec {
 	return impl.Spec{
 		Name:      "redlock",

@@ -49,8 +49,7 @@ type Lock struct {
 	ttl     time.Duration
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -61,8 +60,8 @@ func New(env impl.Env) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire waits until it has the lock or ctx ends. Errors: what [impl.FromRedis]
-// makes of the first failure, an ended ctx included.
+// Acquire waits until it has the lock or ctx ends. Errors: the first failure, including an
+// ended ctx, as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if s, _, err := l.try(ctx); s != nil || err != nil {
 		return s, err
@@ -90,8 +89,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	}
 }
 
-// try asks once. It returns no lease and what is left of the holder's if somebody
-// has the lock.
+// try makes one attempt. If the lock is held, it returns no lease and the holder's remaining TTL.
 func (l *Lock) try(ctx context.Context) (impl.Lease, time.Duration, error) {
 	s := &lease{lock: l, id: impl.NewIdentifier(), until: time.Now().Add(l.ttl)}
 	left, err := acquire.Run(ctx, l.client, []string{l.key}, s.id, l.ttl.Milliseconds()).Int64()
@@ -104,7 +102,7 @@ func (l *Lock) try(ctx context.Context) (impl.Lease, time.Duration, error) {
 	return nil, time.Duration(left+1) * time.Millisecond, nil
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct {
@@ -116,9 +114,8 @@ type lease struct {
 // Until is one TTL after the granting script was sent.
 func (s *lease) Until() time.Time { return s.until }
 
-// Release deletes the key if it carries this lease's identifier, and tells those
-// who wait. Errors: [impl.ErrNotHeld] when it does not, otherwise what
-// [impl.FromRedis] makes of it.
+// Release deletes the key if it carries this lease's identifier, and notifies the waiters.
+// Errors: [impl.ErrNotHeld] when it does not, otherwise as classified by [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	deleted, err := release.Run(ctx, l.client, []string{l.key, l.channel}, s.id).Int64()

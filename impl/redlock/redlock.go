@@ -56,15 +56,15 @@ var (
 
 // Lock is one client's lock object.
 type Lock struct {
-	nodes   []node
-	key     string
-	id      string
-	vote    []any // the command that asks a node for its vote
-	ttl     time.Duration
-	tries   int
-	timeout time.Duration // of one call to one node
-	fence   string        // key of the fence counters, empty without fences
-	tells   bool          // its leases tell when they end, less Drift
+	nodes       []node
+	key         string
+	id          string
+	vote        []any // the command that asks a node for its vote
+	ttl         time.Duration
+	tries       int
+	timeout     time.Duration // of one call to one node
+	fence       string        // key of the fence counters, empty without fences
+	hasValidity bool          // leases implement impl.Validity, with an allowance of Drift
 }
 
 type node struct {
@@ -72,8 +72,8 @@ type node struct {
 	client redis.UniversalClient
 }
 
-// New builds the lock on all of the environment's nodes. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on all of the environment's nodes. It fails only if [impl.Env.Check]
+// does.
 func New(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -82,9 +82,9 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// NewFenced is New with a counter on every node, counted up in the script that
-// grants that node's vote. A lease's fence is the largest counter of the nodes
-// that voted yes. Its leases implement [impl.Fencer].
+// NewFenced is New with a counter on every node, incremented in the script that grants that
+// node's vote. A lease's fence is the largest counter of the nodes that voted yes. Its leases
+// implement [impl.Fencer].
 func NewFenced(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -94,21 +94,18 @@ func NewFenced(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// Drift is the share of the TTL that the leases of [NewWithValidity] are shorter on
-// the client's clock than on the nodes'. The articles' example of how far two
-// clocks' rates may differ is ten percent.
+// Drift is the fraction of the TTL that [NewWithValidity] subtracts for clock drift. The articles use
+// ten percent as their example.
 const Drift = 0.1
 
-// NewWithValidity is New with the validity of the algorithm's description: what
-// is left of the TTL when the votes are in, less an allowance for clocks of
-// different rates. A lease tells its holder when it ends, and implements
-// [impl.Validity].
+// NewWithValidity is like New, but its leases implement [impl.Validity] as the algorithm specifies: the
+// TTL that remains when the votes are in, less an allowance for clock drift.
 func NewWithValidity(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
 		return nil, err
 	}
-	l.tells = true
+	l.hasValidity = true
 	return l, nil
 }
 
@@ -130,8 +127,7 @@ func build(env impl.Env) (*Lock, error) {
 	return l, nil
 }
 
-// nodeTimeout is what one node may cost: the algorithm's description asks for
-// 5 to 50 ms with a TTL of 10 s.
+// nodeTimeout returns the timeout for one node. The algorithm specifies 5 to 50 ms for a TTL of 10 s.
 func nodeTimeout(ttl time.Duration) time.Duration {
 	return min(max(ttl/20, 10*time.Millisecond), 50*time.Millisecond)
 }
@@ -139,14 +135,13 @@ func nodeTimeout(ttl time.Duration) time.Duration {
 // dialer makes a client for which a node that cannot be dialled, or does not
 // answer, costs no more than timeout.
 //
-// The context of each call (see [Lock.call]) bounds the wait for a connection
-// and, with ContextTimeoutEnabled, the handshake of a fresh connection (HELLO,
-// CLIENT MAINT_NOTIFICATIONS, CLIENT SETINFO: each has a read time-out of its
-// own, and they add up) and the command. DialTimeout and DialerRetries do not
-// shorten the call, they shorten what goes on after it: go-redis dials in the
-// background, on a context of its own, and 5 tries of 5 s each would still be
-// under way when the next acquire wants a connection. MaxRetries -1 turns off
-// the retries of a command, of which the algorithm knows nothing.
+// The context of each call (see [Lock.call]) bounds the wait for a connection and, with
+// ContextTimeoutEnabled, the handshake of a fresh connection (HELLO, CLIENT
+// MAINT_NOTIFICATIONS, CLIENT SETINFO: each has a read timeout of its own, and they add up)
+// and the command. DialTimeout and DialerRetries do not shorten the call, they shorten what
+// goes on after it: go-redis dials in the background, on a context of its own, and 5 tries of
+// 5 s each would still be under way when the next acquire wants a connection. MaxRetries -1
+// turns off the retries of a command, of which the algorithm knows nothing.
 func dialer(n impl.Node, timeout time.Duration) redis.UniversalClient {
 	options := n.Options()
 	options.DialTimeout = timeout
@@ -158,15 +153,15 @@ func dialer(n impl.Node, timeout time.Duration) redis.UniversalClient {
 	return n.Client(options)
 }
 
-// call gives one call to one node its time-out.
+// call gives one call to one node its timeout.
 func (l *Lock) call(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, l.timeout)
 }
 
-// Acquire makes 3 attempts, unless the environment says otherwise. Errors, from the last one: [impl.ErrQuorum] when
-// nodes failed and too few voted yes, [impl.ErrNotObtained] when all nodes
-// answered but others hold too many votes, [impl.ErrValidityUsedUp] when the
-// votes took longer than the TTL. An ended ctx is an unknown outcome.
+// Acquire makes 3 attempts, unless [impl.Env.Retries] is set, and returns the last one's error:
+// [impl.ErrQuorum] if nodes failed and too few voted yes, [impl.ErrNotObtained] if all replied but
+// others hold too many votes, [impl.ErrValidityUsedUp] if voting took longer than the TTL. An ended
+// ctx is an unknown outcome.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	for attempt := 1; ; attempt++ {
 		lease, refusal := l.attempt(ctx)
@@ -186,8 +181,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	}
 }
 
-// attempt asks every node once, and gives back what it got if that is too little
-// or came too late.
+// attempt asks every node once, and releases the votes if they are too few or too late.
 func (l *Lock) attempt(ctx context.Context) (impl.Lease, error) {
 	start := time.Now()
 	poll := l.poll(ctx)
@@ -195,8 +189,8 @@ func (l *Lock) attempt(ctx context.Context) (impl.Lease, error) {
 	if enough && l.validity(start) > 0 {
 		return l.lease(poll, start), nil
 	}
-	// Also when the caller's ctx has ended, since that is a common reason for the
-	// failure; the per-node time-out bounds it.
+	// Also when the caller's ctx has ended, since that is a common reason for the failure; the
+	// per-node timeout bounds it.
 	l.releaseOn(context.WithoutCancel(ctx), l.nodes)
 	return nil, l.refusal(enough, poll)
 }
@@ -234,8 +228,7 @@ func (l *Lock) ask(ctx context.Context, n node) (uint64, error) {
 	ctx, cancel := l.call(ctx)
 	defer cancel()
 	if l.fence == "" {
-		// A refusal is false and no error, so that go-redis does not look whether
-		// to try again.
+		// BoolCmd reports a refusal as false, not as an error, so go-redis skips its retry check.
 		vote := redis.NewBoolCmd(ctx, l.vote...)
 		if err := n.client.Process(ctx, vote); err != nil || vote.Val() {
 			return 0, err
@@ -249,7 +242,7 @@ func (l *Lock) ask(ctx context.Context, n node) (uint64, error) {
 	return fence, err
 }
 
-// isQuorum says whether more than half of all nodes said yes.
+// isQuorum reports whether more than half of all nodes said yes.
 func (l *Lock) isQuorum(p poll) bool { return len(p.yes) > len(l.nodes)/2 }
 
 // validity is what is left of the TTL, on the monotonic clock.
@@ -257,7 +250,7 @@ func (l *Lock) validity(start time.Time) time.Duration { return l.usable() - tim
 
 // usable is how long a lease may be used, from the start of the attempt.
 func (l *Lock) usable() time.Duration {
-	if l.tells {
+	if l.hasValidity {
 		return l.ttl - time.Duration(float64(l.ttl)*Drift)
 	}
 	return l.ttl
@@ -288,13 +281,13 @@ func (l *Lock) lease(p poll, start time.Time) impl.Lease {
 	switch {
 	case l.fence != "":
 		return &fencedLease{lease: lease{lock: l}, fence: p.fence}
-	case l.tells:
-		return &tellingLease{lease: lease{lock: l}, until: start.Add(l.usable())}
+	case l.hasValidity:
+		return &validityLease{lease: lease{lock: l}, until: start.Add(l.usable())}
 	}
 	return &lease{lock: l}
 }
 
-// Close closes the connections to all nodes. Leases end by their TTL.
+// Close closes the connections to all nodes. Leases expire after their TTL.
 func (l *Lock) Close() error {
 	var errs []error
 	for _, n := range l.nodes {
@@ -305,10 +298,10 @@ func (l *Lock) Close() error {
 
 type lease struct{ lock *Lock }
 
-// Release deletes the key on every node where it carries this object's
-// identifier. It always returns nil, also when no node could be reached or the
-// lease was over: the algorithm does not look. An ended ctx does not stop it;
-// it takes at most one time-out (10 to 50 ms) per node.
+// Release deletes the key on every node where it carries this object's identifier. It always
+// returns nil, also when no node could be reached or the lease was over: the algorithm does
+// not look. An ended ctx does not stop it; it takes at most one timeout (10 to 50 ms) per
+// node.
 func (s *lease) Release(ctx context.Context) error {
 	s.lock.releaseOn(context.WithoutCancel(ctx), s.lock.nodes)
 	return nil
@@ -323,10 +316,10 @@ type fencedLease struct {
 // monotonic; see the package comment.
 func (s *fencedLease) Fence() uint64 { return s.fence }
 
-type tellingLease struct {
+type validityLease struct {
 	lease
 	until time.Time
 }
 
 // Until is the end of the validity on the client's own monotonic clock.
-func (s *tellingLease) Until() time.Time { return s.until }
+func (s *validityLease) Until() time.Time { return s.until }

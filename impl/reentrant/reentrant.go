@@ -1,19 +1,18 @@
-// Package reentrant is the lock whose holder may take it again: a hash of owner
-// to hold count, and a second count in the client that saves the question.
+// Package reentrant implements a lock that its holder may acquire again: a hash from owner to hold
+// count, and a second count in the client that saves a round trip.
 //
-// It is a port of a design that people copy, weaknesses included. It is not a
-// recommendation; impl/reference is what it should have been (it does not
-// re-enter: ownership is per acquisition there).
+// It is a port of a commonly copied design, weaknesses included, and not a recommendation; see
+// impl/reference for a correct lock (which is not reentrant: ownership is per acquisition).
 //
 // In one respect the port is safer than its original, which clears the local count only after
 // Redis has answered the last release. There one failed release makes every later acquire
 // succeed without asking Redis. The port clears the count first. The mutant
 // count-in-client-only behaves like the original, and the scenario release-fails shows both.
 //
-// Weaknesses, and the scenario that shows each:
+// Weaknesses, with the scenarios that demonstrate them:
 //
-//   - While the local count is above zero a re-acquire says yes without asking
-//     Redis, also after the TTL, when another client may hold the lock
+//   - While the local count is above zero, a nested acquire succeeds without contacting
+//     Redis, even after the TTL, when another client may hold the lock
 //     (slow-work, kleppmann-gc-pause).
 //   - Local re-acquires do not raise the count in Redis but their releases
 //     lower it, so it falls below the real one. It does not lead to an early
@@ -27,7 +26,7 @@
 //     the release until its TTL (partition-holder).
 //   - No loss notice, no validity, and acquire does not measure its own
 //     duration (kleppmann-gc-pause, pause-during-acquire, delayed-write).
-//   - One node's memory and clock decide (crash-restart-amnesia,
+//   - Safety depends on one node's memory and clock (crash-restart-amnesia,
 //     failover-before-replication, kleppmann-clock-jump).
 package reentrant
 
@@ -69,8 +68,7 @@ type Lock struct {
 	count int // holds of this object, as the client counts them
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -84,10 +82,8 @@ func New(env impl.Env) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire says yes at once if this object already holds the lock as far as it
-// knows, and otherwise asks once and does not wait. Errors:
-// [impl.ErrNotObtained] when somebody else holds it; otherwise what
-// [impl.FromRedis] makes of it.
+// Acquire succeeds immediately if the local count is positive, and otherwise makes one attempt. It
+// returns [impl.ErrNotObtained] if another client holds the lock; [impl.FromRedis] classifies other errors.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if l.enter() {
 		return &lease{lock: l}, nil
@@ -105,8 +101,8 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return &lease{lock: l}, nil
 }
 
-// enter adds a hold locally if there is one already, and says whether it did.
-// It does not look at the time: the lease may have ended long ago.
+// enter adds a hold locally if there is one already, and reports whether it did. It does not
+// look at the time: the lease may have ended long ago.
 func (l *Lock) enter() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -117,7 +113,7 @@ func (l *Lock) enter() bool {
 	return true
 }
 
-// leave takes a hold off locally and says how many there were before.
+// leave decrements the local count and returns its previous value.
 func (l *Lock) leave() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,15 +122,15 @@ func (l *Lock) leave() int {
 	return before
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct{ lock *Lock }
 
-// Release takes one hold off, in the client and in Redis, and deletes the key
-// with the client's last one. The client counts the hold as gone also when
-// Redis cannot be asked. Errors: [impl.ErrNotHeld] when the key is not this
-// object's, otherwise what [impl.FromRedis] makes of it.
+// Release removes one hold, in the client and in Redis, and deletes the key with the client's
+// last one. The client counts the hold as gone also when Redis cannot be asked. Errors:
+// [impl.ErrNotHeld] when the key is not this object's, otherwise as classified by
+// [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	script, args := release, []any{l.id, l.ttl.Milliseconds()}

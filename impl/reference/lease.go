@@ -9,10 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// lease is one acquisition. Two goroutines belong to it until Release or
-// Close joins them: one renews, the other watches the time. They are two
-// because a renewal may hang in a read, and the notice of loss must not hang
-// with it.
+// lease is one acquisition. It has two goroutines until Release or Close: one renews, and one watches
+// the expiry, so that a renewal blocked in a read cannot delay the loss notification.
 type lease struct {
 	lock  *Lock
 	id    string
@@ -24,14 +22,14 @@ type lease struct {
 
 	mu    sync.Mutex
 	start time.Time // invoke of the last confirmed acquire or extend
-	until time.Time // moves on with each confirmation, and back to the end
+	until time.Time // advanced by each confirmation; set to the current time on loss or release
 	ended bool      // released or lost
 }
 
-// until is the end of a lease that was asked for at start and is granted by now.
+// until returns the expiry of a lease that was requested at start and has now been granted.
 func (l *Lock) until(start time.Time) time.Time { return start.Add(l.usable) }
 
-// hold starts a lease that was granted to a request which left at start.
+// hold starts a lease whose request was sent at start.
 func (l *Lock) hold(id string, fence uint64, start time.Time) (impl.Lease, error) {
 	until := l.until(start)
 	l.mu.Lock()
@@ -61,8 +59,8 @@ func (l *Lock) hold(id string, fence uint64, start time.Time) (impl.Lease, error
 	return s, nil
 }
 
-// Fence is the number that the granting script counted up for this lease. It
-// grows with every grant of this lock.
+// Fence returns the fencing token that the acquire script issued. It grows with every grant of
+// this lock.
 func (s *lease) Fence() uint64 { return s.fence }
 
 // Until is the end of the lease on this client's monotonic clock, as far as it
@@ -77,8 +75,7 @@ func (s *lease) Until() time.Time {
 // server says so, and otherwise no later than Until.
 func (s *lease) Lost() <-chan struct{} { return s.lost }
 
-// notice is how much earlier than Until the loss is told, so that a timer
-// which fires a little late does not tell it after the end.
+// notice returns how long before Until a loss is reported, to allow for a timer that fires late.
 func (l *Lock) notice() time.Duration { return l.ttl / 200 }
 
 // watch closes Lost when the time is up.
@@ -91,20 +88,18 @@ func (s *lease) watch(ctx context.Context) {
 		}
 		if wait.For(ctx, left) != nil {
 			if s.lock.closing.Err() != nil {
-				s.lose() // closed under its holder: nobody renews any more
+				s.lose() // the lock was closed, so renewal has stopped
 			}
 			return
 		}
 	}
 }
 
-// renew asks for more every third of the TTL, and after a failure again after
-// a short pause, as long as the lease runs.
+// renew extends the lease every third of the TTL, and retries after a short pause until it expires.
 func (s *lease) renew(ctx context.Context) {
 	next := s.nextRenewal()
 	for wait.For(ctx, next) == nil && s.active() {
-		// The error is not told: the holder learns from Lost whether a later
-		// try made up for it.
+		// The error is not reported: Lost is closed if no later attempt succeeds in time.
 		if s.lengthen(ctx, "renew") == nil {
 			next = s.nextRenewal()
 		} else {
@@ -125,14 +120,13 @@ func (s *lease) nextRenewal() time.Duration {
 	return time.Until(s.start.Add(s.lock.ttl / 3))
 }
 
-// lengthen sends one request for the whole TTL from now on. It is over when
-// patience is, and no later than the lease: a request that hangs in a cut link
-// must leave time for the next. [impl.ErrNotHeld] says that the lease has
-// ended.
+// lengthen sends one request to reset the TTL. It ends with the request timeout or the lease,
+// whichever is first, so that a request stuck on a cut link leaves time for the next.
+// [impl.ErrNotHeld] means that the lease has ended.
 func (s *lease) lengthen(ctx context.Context, op string) error {
 	l := s.lock
 	invoke := time.Now()
-	deadline := invoke.Add(l.patience)
+	deadline := invoke.Add(l.timeout)
 	if until := s.Until(); until.Before(deadline) {
 		deadline = until
 	}
@@ -141,14 +135,14 @@ func (s *lease) lengthen(ctx context.Context, op string) error {
 
 	extended, err := l.extend(ctx, s.id)
 	if err != nil {
-		return l.typed(op, err)
+		return l.classify(op, err)
 	}
 	if !extended {
 		s.lose()
 		return impl.ErrNotHeld.With(op, l.node, l.key, nil)
 	}
 	if !s.confirm(invoke) {
-		// The server did lengthen something, so "not held" would be too much.
+		// The server did extend a key, so the definite "not held" would be wrong.
 		return impl.ErrUnknownOutcome.With(op, l.node, l.key, nil)
 	}
 	return nil
@@ -163,8 +157,7 @@ func (l *Lock) extend(ctx context.Context, id string) (bool, error) {
 // was applied some time after invoke, so the server keeps the key for longer
 // than is counted here.
 //
-// A confirmation that comes in after the end is not one. The key the server
-// has lengthened then need not be the key of this lease:
+// A confirmation that arrives after the expiry is ignored. The lease may have had a gap:
 //
 //	t=0     the granting request is sent twice, since the first seems lost;
 //	        the second is granted
@@ -204,8 +197,7 @@ func (s *lease) loseLocked() {
 	s.endLocked()
 }
 
-// end ends the lease on this side and joins its goroutines. A renewal that is under
-// way ends within patience.
+// end ends the lease locally and waits for its goroutines, at most for one request timeout.
 func (s *lease) end() {
 	s.mu.Lock()
 	if !s.ended {
@@ -224,9 +216,9 @@ func (s *lease) endLocked() {
 	s.stop()
 }
 
-// Extend lengthens the lease to the TTL from now on. Errors:
-// [impl.ErrNotHeld] when it has ended, otherwise as for Acquire. After an
-// error the lease runs as before, and so does its renewal.
+// Extend extends the lease to the TTL from now on. Errors: [impl.ErrNotHeld] when it has
+// ended, otherwise as for Acquire. After an error the lease runs as before, and so does its
+// renewal.
 func (s *lease) Extend(ctx context.Context) error {
 	l := s.lock
 	if !s.active() || !time.Now().Before(s.Until()) {
@@ -235,10 +227,10 @@ func (s *lease) Extend(ctx context.Context) error {
 	return s.lengthen(ctx, "extend")
 }
 
-// Release ends the lease on this side, joins its renewer, and deletes the key
-// if it is this acquisition's. It does so even if ctx has ended, within the
-// TTL. It may be called again after an error. Errors: [impl.ErrNotHeld] when
-// the lease was over on the server, otherwise as for Acquire.
+// Release ends the lease locally, joins its renewer, and deletes the key if it is this
+// acquisition's. It does so even if ctx has ended, within the TTL. It may be called again
+// after an error. Errors: [impl.ErrNotHeld] when the lease was over on the server, otherwise
+// as for Acquire.
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	s.end()

@@ -45,8 +45,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// Drift is the share of the TTL that a lease is shorter on the client's clock
-// than on the server's.
+// Drift is the fraction of the TTL that the client subtracts to allow for clock drift.
 const Drift = 0.01
 
 // tries is how often acquire and release send a request before they give up.
@@ -74,10 +73,10 @@ type Lock struct {
 	key    string
 	fence  string // key of the fence counter
 
-	ttl      time.Duration // whole milliseconds: what the server keeps
-	usable   time.Duration // the TTL less the drift
-	patience time.Duration // of one request
-	pause    time.Duration // between two tries
+	ttl     time.Duration // whole milliseconds: what the server keeps
+	usable  time.Duration // the TTL less the drift
+	timeout time.Duration // of one request
+	pause   time.Duration // between two tries
 
 	closing context.Context // ends with Close; the parent of every renewer
 	close   context.CancelFunc
@@ -85,8 +84,7 @@ type Lock struct {
 	leases  sync.WaitGroup
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -96,29 +94,28 @@ func New(env impl.Env) (impl.Lock, error) {
 	ttl := env.TTL.Truncate(time.Millisecond)
 	closing, cancel := context.WithCancel(context.Background())
 	l := &Lock{
-		node:     env.Nodes[0].Name,
-		key:      "reference:" + env.Name,
-		fence:    "reference_fence:" + env.Name,
-		ttl:      ttl,
-		usable:   ttl - time.Duration(float64(ttl)*Drift),
-		patience: ttl / 6, // three tries and more fit into what is left after a third
-		pause:    ttl / 20,
-		closing:  closing,
-		close:    cancel,
+		node:    env.Nodes[0].Name,
+		key:     "reference:" + env.Name,
+		fence:   "reference_fence:" + env.Name,
+		ttl:     ttl,
+		usable:  ttl - time.Duration(float64(ttl)*Drift),
+		timeout: ttl / 6, // at least three attempts fit after the first third of the TTL
+		pause:   ttl / 20,
+		closing: closing,
+		close:   cancel,
 	}
 	l.client = env.Nodes[0].Client(l.options(env.Nodes[0]))
 	return l, nil
 }
 
-// options bounds every part of a request by the request's context or by
-// patience, whichever is shorter: a cancelled context does not wake a read,
-// but a read's deadline does.
+// options limits every part of a request by its context or the request timeout, whichever ends first.
+// Canceling a context does not interrupt a read, but a deadline does.
 func (l *Lock) options(node impl.Node) *redis.Options {
 	o := node.Options()
 	o.ContextTimeoutEnabled = true
 	o.MaxRetries = -1
 	o.DialerRetries = 1
-	o.DialTimeout, o.ReadTimeout, o.WriteTimeout = l.patience, l.patience, l.patience
+	o.DialTimeout, o.ReadTimeout, o.WriteTimeout = l.timeout, l.timeout, l.timeout
 	// After as many failed dials as the pool is large, go-redis stops dialling
 	// and probes once a second, which is too seldom for a short lease. The
 	// default also depends on the number of cores.
@@ -126,12 +123,10 @@ func (l *Lock) options(node impl.Node) *redis.Options {
 	return o
 }
 
-// Acquire asks for the lock and does not wait for a holder to leave. It takes
-// less than the TTL, plus the time to clean up. Errors: [impl.ErrNotObtained]
-// when somebody else holds it, [impl.ErrUnreachable] when no connection could
-// be made, [impl.ErrValidityUsedUp] when the grant came too late and was given
-// back, [impl.ErrUnknownOutcome] when a request may have been applied and
-// whether it was cannot be told.
+// Acquire requests the lock and does not wait for a holder. It takes less than the TTL, plus cleanup.
+// It returns [impl.ErrNotObtained] if another client holds the lock, [impl.ErrUnreachable] if it could
+// not connect, [impl.ErrValidityUsedUp] if the grant came too late and was released, and
+// [impl.ErrUnknownOutcome] if a request may have been applied.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	id := impl.NewIdentifier()
 	start := time.Now()
@@ -149,9 +144,8 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return nil, l.undo(ctx, id, err)
 }
 
-// grant asks up to four times, until it knows. A refusal after a try whose
-// fate is unknown proves nothing: that try may still be on its way, and be
-// granted when the present holder has left.
+// grant makes up to four attempts to get a definite result. A refusal after an unknown outcome is not
+// definite: the earlier request may still arrive, and be granted once the holder has released.
 func (l *Lock) grant(ctx context.Context, id string, until time.Time) (uint64, error) {
 	ctx, cancel := context.WithDeadline(ctx, until)
 	defer cancel()
@@ -166,7 +160,7 @@ func (l *Lock) grant(ctx context.Context, id string, until time.Time) (uint64, e
 		case err == nil:
 			return 0, doubt
 		}
-		err = l.typed("acquire", err)
+		err = l.classify("acquire", err)
 		if doubt == nil && !impl.Classify(err).Definite {
 			doubt = err
 		}
@@ -179,9 +173,9 @@ func (l *Lock) grant(ctx context.Context, id string, until time.Time) (uint64, e
 	}
 }
 
-// typed types an error of one request. It knows more than [impl.FromRedis]:
-// without retries inside go-redis, a dial that failed means that nothing left.
-func (l *Lock) typed(op string, err error) error {
+// classify is like [impl.FromRedis], but a failed dial is definite: go-redis does not retry here, so
+// nothing was sent.
+func (l *Lock) classify(op string, err error) error {
 	var dial *net.OpError
 	if errors.As(err, &dial) && dial.Op == "dial" {
 		return impl.ErrUnreachable.With(op, l.node, l.key, err)
@@ -189,9 +183,8 @@ func (l *Lock) typed(op string, err error) error {
 	return impl.FromRedis(op, l.node, l.key, err)
 }
 
-// undo deletes what a failed acquire may have left, and returns the error that
-// the caller is to see. The caller's ctx has often ended by now, so it does
-// not count; patience bounds each of the two tries.
+// undo deletes any key that a failed acquire left, and returns the error for the caller. It ignores the
+// end of ctx, which often caused the failure. Each of its two attempts has the request timeout.
 func (l *Lock) undo(ctx context.Context, id string, why error) error {
 	usedUp := errors.Is(why, impl.ErrValidityUsedUp)
 	if impl.Classify(why).Definite && !usedUp {
@@ -199,8 +192,8 @@ func (l *Lock) undo(ctx context.Context, id string, why error) error {
 	}
 	_, err := l.deleteMine(context.WithoutCancel(ctx), "acquire", request{id: id, tries: 2})
 	if usedUp && err != nil {
-		// The grant is known and its end is not. The key cannot be believed in
-		// by anybody, but "definite" would be too much.
+		// The lock was granted and the key may remain. No client relies on it, but the error is not
+		// definite.
 		return impl.ErrUnknownOutcome.With("acquire", l.node, l.key, errors.Join(why, err))
 	}
 	// A clean-up that failed changes nothing about an unknown outcome, nor
@@ -208,19 +201,19 @@ func (l *Lock) undo(ctx context.Context, id string, why error) error {
 	return why
 }
 
-// request says what to delete and how hard to try.
+// request describes a key to delete, and the number of attempts.
 type request struct {
 	id    string
-	fence uint64 // 0 if a grant is not known of
+	fence uint64 // 0 if no grant is known
 	tries int
 }
 
-// deleteMine deletes the lock if it carries the identifier, and says whether
-// this acquisition held it (see release.lua).
+// deleteMine deletes the lock if it carries the identifier, and reports whether this
+// acquisition held it (see release.lua).
 func (l *Lock) deleteMine(ctx context.Context, op string, r request) (bool, error) {
 	var doubt error
 	for try := 1; ; try++ {
-		bounded, cancel := context.WithTimeout(ctx, l.patience)
+		bounded, cancel := context.WithTimeout(ctx, l.timeout)
 		deleted, err := releaseScript.Run(bounded, l.client, []string{l.key, l.fence}, r.id, r.fence).Int64()
 		cancel()
 		if err == nil && deleted == 0 && doubt != nil {
@@ -230,7 +223,7 @@ func (l *Lock) deleteMine(ctx context.Context, op string, r request) (bool, erro
 		if err == nil {
 			return deleted == 1, nil
 		}
-		err = l.typed(op, err)
+		err = l.classify(op, err)
 		if doubt == nil && !impl.Classify(err).Definite {
 			doubt = err
 		}

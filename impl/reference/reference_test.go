@@ -119,7 +119,7 @@ func TestGrantIsIdempotent(t *testing.T) {
 			if got, _ := n.Get(key); got != s.id {
 				t.Errorf("the key carries %q", got)
 			}
-			if took := time.Since(start); took < lock.patience {
+			if took := time.Since(start); took < lock.timeout {
 				t.Errorf("no reply was lost: it took %v", took)
 			}
 			if want := start.Add(usable); !s.Until().Equal(want) {

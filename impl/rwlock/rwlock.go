@@ -60,8 +60,7 @@ type Lock struct {
 	ttl     time.Duration
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -78,8 +77,8 @@ func New(env impl.Env) (impl.Lock, error) {
 // Acquire is AcquireWrite.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) { return l.AcquireWrite(ctx) }
 
-// AcquireRead asks once. Errors: [impl.ErrNotObtained] when there is a writer,
-// or one that looks for readers; otherwise what [impl.FromRedis] makes of it.
+// AcquireRead makes one attempt. Errors: [impl.ErrNotObtained] when there is a writer, or one
+// that looks for readers; otherwise as classified by [impl.FromRedis].
 func (l *Lock) AcquireRead(ctx context.Context) (impl.Lease, error) {
 	count, err := l.enter(ctx)
 	if err != nil {
@@ -96,9 +95,9 @@ func (l *Lock) enter(ctx context.Context) (int64, error) {
 	return acquireRead.Run(ctx, l.client, []string{l.writer, l.readers}, l.ttl.Milliseconds()).Int64()
 }
 
-// AcquireWrite writes the writer's key, then looks for readers, and takes the
-// key back if there are any. Errors: [impl.ErrNotObtained] when there is a
-// writer or a reader; otherwise what [impl.FromRedis] makes of it.
+// AcquireWrite writes the writer's key, then looks for readers, and takes the key back if
+// there are any. Errors: [impl.ErrNotObtained] when there is a writer or a reader; otherwise
+// as classified by [impl.FromRedis].
 func (l *Lock) AcquireWrite(ctx context.Context) (impl.Lease, error) {
 	id := impl.NewIdentifier()
 	err := l.client.Do(ctx, "SET", l.writer, id, "NX", "PX", l.ttl.Milliseconds()).Err()
@@ -117,13 +116,13 @@ func (l *Lock) AcquireWrite(ctx context.Context) (impl.Lease, error) {
 	case err != nil:
 		return nil, impl.FromRedis("acquire-write", l.node, l.readers, err)
 	case undone != nil:
-		// Nobody writes, but the key is there: "definite" would be too much.
+		// No client is writing, but the key may remain, so the error is not definite.
 		return nil, impl.ErrUnknownOutcome.With("acquire-write", l.node, l.writer, undone)
 	}
 	return nil, impl.ErrNotObtained.With("acquire-write", l.node, l.writer, nil)
 }
 
-// reading says whether there are readers.
+// reading reports whether there are readers.
 func (l *Lock) reading(ctx context.Context) (bool, error) {
 	there, err := l.client.Exists(ctx, l.readers).Result()
 	return there > 0, err
@@ -136,13 +135,13 @@ func (l *Lock) undo(ctx context.Context, id string) error {
 	return deleteIfMine.Run(ctx, l.client, []string{l.writer}, id).Err()
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type reader struct{ lock *Lock }
 
-// Release counts one reader less, whichever it is. Errors: [impl.ErrNotHeld]
-// when there are no readers, otherwise what [impl.FromRedis] makes of it.
+// Release counts one reader less, whichever it is. Errors: [impl.ErrNotHeld] when there are no
+// readers, otherwise as classified by [impl.FromRedis].
 func (s *reader) Release(ctx context.Context) error {
 	l := s.lock
 	done, err := releaseRead.Run(ctx, l.client, []string{l.readers}).Int64()
@@ -160,9 +159,8 @@ type writer struct {
 	id   string
 }
 
-// Release deletes the writer's key if it carries this acquisition's
-// identifier. Errors: [impl.ErrNotHeld] when it does not, otherwise what
-// [impl.FromRedis] makes of it.
+// Release deletes the writer's key if it carries this acquisition's identifier. Errors:
+// [impl.ErrNotHeld] when it does not, otherwise as classified by [impl.FromRedis].
 func (s *writer) Release(ctx context.Context) error {
 	l := s.lock
 	deleted, err := deleteIfMine.Run(ctx, l.client, []string{l.writer}, s.id).Int64()

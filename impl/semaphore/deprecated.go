@@ -5,12 +5,12 @@ import (
 	mutants "github.com/holdfast-io/holdfast/impl/mutants/semaphore"
 )
 
-// Options are settings, and mistakes that a copy of this lock can make.
+// Options are settings, and the bugs of a mutant of this lock.
 //
 // Deprecated: use [Settings], or Options of impl/mutants/semaphore.
 type Options = mutants.Options
 
-// NewWith is [NewWithSettings] for no mistakes, and otherwise the copy that makes them.
+// NewWith is like [NewWithSettings], but returns a mutant if any bug is selected.
 //
 // Deprecated: use [NewWithSettings], or New of impl/mutants/semaphore.
 func NewWith(env impl.Env, o Options) (impl.Lock, error) {

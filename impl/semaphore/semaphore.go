@@ -61,8 +61,8 @@ type Lock struct {
 	wallClock  func() time.Time
 }
 
-// New builds the lock on the environment's first node, with server time. It
-// fails only for an environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node, with server time. It fails only if
+// [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) { return NewWithSettings(env, Settings{}) }
 
 // NewWithClientTime is [New] with the clients' clocks.
@@ -70,7 +70,7 @@ func NewWithClientTime(env impl.Env) (impl.Lock, error) {
 	return NewWithSettings(env, Settings{ClientTime: true})
 }
 
-// NewWithSettings is [New] with settings. It also fails for less than no permits.
+// NewWithSettings is like [New], with settings. It also fails if Permits is negative.
 func NewWithSettings(env impl.Env, s Settings) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -95,8 +95,8 @@ func NewWithSettings(env impl.Env, s Settings) (impl.Lock, error) {
 // Permits is how many holders there may be.
 func (l *Lock) Permits() int { return l.permits }
 
-// Acquire asks once for a permit. Errors: [impl.ErrNotObtained] when all are
-// taken; otherwise what [impl.FromRedis] makes of it.
+// Acquire makes one attempt for a permit. Errors: [impl.ErrNotObtained] when all are taken;
+// otherwise as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	id := impl.NewIdentifier()
 	granted, err := acquire.Run(ctx, l.client, []string{l.key},
@@ -118,7 +118,7 @@ func (l *Lock) now() string {
 	return strconv.FormatInt(l.wallClock().UnixMilli(), 10)
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct {
@@ -126,8 +126,8 @@ type lease struct {
 	id   string
 }
 
-// Release gives the permit back. Errors: [impl.ErrNotHeld] when it has been
-// swept, otherwise what [impl.FromRedis] makes of it.
+// Release returns the permit. Errors: [impl.ErrNotHeld] when it has been swept, otherwise as
+// classified by [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	removed, err := l.remove(ctx, s.id)

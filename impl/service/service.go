@@ -71,8 +71,7 @@ type Lock struct {
 	renewers renewer.Owner
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -81,8 +80,8 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// NewFenced is New with a fence per grant, counted up in the granting script.
-// Its leases implement [impl.Fencer].
+// NewFenced is like New, but the acquire script also increments a fencing token. Its leases
+// implement [impl.Fencer].
 func NewFenced(env impl.Env) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -105,9 +104,9 @@ func build(env impl.Env) (*Lock, error) {
 	}, nil
 }
 
-// Acquire makes 3 attempts, unless the environment says otherwise, 200 ms apart. Errors: [impl.ErrNotObtained] when
-// all are refused; otherwise what [impl.FromRedis] makes of the first failure,
-// an ended ctx included.
+// Acquire makes 3 attempts, unless the environment says otherwise, 200 ms apart. Errors:
+// [impl.ErrNotObtained] when all are refused; otherwise the first failure, including an ended
+// ctx, as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	id := impl.NewIdentifier()
 	for attempt := 1; ; attempt++ {
@@ -170,9 +169,8 @@ type lease struct {
 // RenewalErr is what ended the renewal before the release, if anything did.
 func (s *lease) RenewalErr() error { return s.renewer.Failed() }
 
-// Release stops the renewal and takes this hold off. Errors:
-// [impl.ErrNotHeld] when the lock is not this acquisition's, otherwise what
-// [impl.FromRedis] makes of it.
+// Release stops the renewal and removes this hold. Errors: [impl.ErrNotHeld] when the lock is
+// not this acquisition's, otherwise as classified by [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	// A renewal that hangs longer than the limit can do no harm to the next
@@ -193,5 +191,5 @@ type fencedLease struct {
 	fence uint64
 }
 
-// Fence is the number that the granting script counted up for this lease.
+// Fence returns the fencing token that the acquire script issued.
 func (s *fencedLease) Fence() uint64 { return s.fence }

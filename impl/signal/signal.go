@@ -29,8 +29,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// signalLife is how long a signal waits for a waiter. Who comes later finds the
-// lock free, or a holder who will signal again.
+// signalLife is the TTL of a signal. A later waiter finds the lock free, or a holder that will signal.
 const signalLife = time.Second
 
 //go:embed release.lua
@@ -47,8 +46,7 @@ type Lock struct {
 	ttl    time.Duration
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -61,8 +59,8 @@ func New(env impl.Env) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire waits until it has the lock or ctx ends. Errors: what [impl.FromRedis]
-// makes of the first failure, an ended ctx included.
+// Acquire waits until it has the lock or ctx ends. Errors: the first failure, including an
+// ended ctx, as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	for {
 		s := &lease{lock: l, id: impl.NewIdentifier(), until: time.Now().Add(l.ttl)}
@@ -89,7 +87,7 @@ func (l *Lock) wait(ctx context.Context) error {
 	return err
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct {
@@ -101,9 +99,8 @@ type lease struct {
 // Until is one TTL after the granting SET was sent.
 func (s *lease) Until() time.Time { return s.until }
 
-// Release deletes the key if it carries this lease's identifier, and signals.
-// Errors: [impl.ErrNotHeld] when it does not, otherwise what [impl.FromRedis]
-// makes of it.
+// Release deletes the key if it carries this lease's identifier, and signals. Errors:
+// [impl.ErrNotHeld] when it does not, otherwise as classified by [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	deleted, err := release.Run(ctx, l.client, []string{l.key, l.signal}, s.id, signalLife.Milliseconds()).Int64()

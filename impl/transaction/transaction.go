@@ -32,8 +32,7 @@ type Lock struct {
 	ttl    time.Duration
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -44,8 +43,8 @@ func New(env impl.Env) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire asks once and does not wait. Errors: [impl.ErrNotObtained] when the key
-// exists or somebody was faster; otherwise what [impl.FromRedis] makes of it.
+// Acquire makes one attempt and does not wait. Errors: [impl.ErrNotObtained] when the key
+// exists or somebody was faster; otherwise as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	s := &lease{lock: l, id: impl.NewIdentifier(), until: time.Now().Add(l.ttl)}
 	taken := false
@@ -68,7 +67,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return s, nil
 }
 
-// Close closes the client's connections. Leases end by their TTL.
+// Close closes the client's connections. Leases expire after their TTL.
 func (l *Lock) Close() error { return l.client.Close() }
 
 type lease struct {
@@ -81,8 +80,7 @@ type lease struct {
 func (s *lease) Until() time.Time { return s.until }
 
 // Release deletes the key if it still carries this lease's identifier. Errors:
-// [impl.ErrNotHeld] when it does not, otherwise what [impl.FromRedis] makes of
-// it.
+// [impl.ErrNotHeld] when it does not, otherwise as classified by [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	l, mine := s.lock, false
 	err := l.client.Watch(ctx, func(tx *redis.Tx) error {

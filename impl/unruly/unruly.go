@@ -42,10 +42,10 @@ func All() []Unruly {
 	}
 }
 
-// panics does what a map does that was never made.
+// panics writes to a nil map.
 func panics(l *lock) { l.failures["acquire"]++ }
 
-// exits does what a command-line tool does, and a library must not.
+// exits ends the process, which a library must never do.
 func exits(*lock) { log.Fatal("cannot get the lock") }
 
 func with(misbehave func(*lock)) impl.New {
@@ -61,13 +61,13 @@ func with(misbehave func(*lock)) impl.New {
 type lock struct {
 	impl.Lock
 	misbehave func(*lock)
-	failures  map[string]int // never made
+	failures  map[string]int // always nil
 	never     chan struct{}
 	mu        sync.Mutex
 	spun      int
 }
 
-// Acquire is basic's, and what follows where that fails.
+// Acquire calls the basic lock, and misbehaves on any error other than a refusal.
 func (l *lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	lease, err := l.Lock.Acquire(ctx)
 	if err != nil && !errors.Is(err, impl.ErrNotObtained) {

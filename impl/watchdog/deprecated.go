@@ -5,12 +5,12 @@ import (
 	mutants "github.com/holdfast-io/holdfast/impl/mutants/watchdog"
 )
 
-// Mistakes are mistakes that a copy of this lock can make.
+// Mistakes selects the bugs of a mutant of this lock.
 //
 // Deprecated: use Mistakes of impl/mutants/watchdog.
 type Mistakes = mutants.Mistakes
 
-// NewWith is [New] for no mistakes, and otherwise the copy that makes them.
+// NewWith is like [New], but returns a mutant if any bug is selected.
 //
 // Deprecated: use [New], or New of impl/mutants/watchdog.
 func NewWith(env impl.Env, wrong Mistakes) (impl.Lock, error) {

@@ -67,8 +67,7 @@ type Lock struct {
 	renewers  renewer.Owner
 }
 
-// New builds the lock on the environment's first node. It fails only for an
-// environment that [impl.Env.Check] refuses.
+// New builds the lock on the environment's first node. It fails only if [impl.Env.Check] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.Check(); err != nil {
 		return nil, err
@@ -85,9 +84,9 @@ func New(env impl.Env) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire polls every 100 ms and waits for 30 s at most, or until ctx ends.
-// Errors: [impl.ErrNotObtained] when the wait limit passes; otherwise what
-// [impl.FromRedis] makes of the first failure, an ended ctx included.
+// Acquire polls every 100 ms and waits for 30 s at most, or until ctx ends. Errors:
+// [impl.ErrNotObtained] when the wait limit passes; otherwise the first failure, including an
+// ended ctx, as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	for start := time.Now(); ; {
 		err := l.set(ctx)
@@ -106,7 +105,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	}
 }
 
-// set writes the key if there is none; redis.Nil says that there is one.
+// set writes the key if there is none; redis.Nil means that there is one.
 func (l *Lock) set(ctx context.Context) error {
 	return l.client.Do(ctx, "SET", l.key, l.id, "NX", "PX", l.ttl.Milliseconds()).Err()
 }
@@ -141,9 +140,9 @@ type lease struct {
 // RenewalErr is what ended the renewal before the release, if anything did.
 func (s *lease) RenewalErr() error { return s.renewer.Failed() }
 
-// Release stops the renewal, waits for it (2 s at most) and deletes the key if
-// it carries this object's identifier. Errors: [impl.ErrNotHeld] when it does
-// not, otherwise what [impl.FromRedis] makes of it.
+// Release stops the renewal, waits for it (2 s at most) and deletes the key if it carries this
+// object's identifier. Errors: [impl.ErrNotHeld] when it does not, otherwise as classified by
+// [impl.FromRedis].
 func (s *lease) Release(ctx context.Context) error {
 	// A renewal that hangs longer than the limit can do no harm to the next
 	// holder: its script asks whose key it is.

@@ -48,22 +48,20 @@ import (
 	"github.com/holdfast-io/holdfast/impl/internal/sessions"
 )
 
-// LeastTTL is the shortest lease that etcd has.
+// LeastTTL is the shortest lease that etcd supports.
 const LeastTTL = time.Second
 
-// KeyPrefix comes before the lock's name. What follows it is a slash and the
-// session.
+// KeyPrefix precedes the lock's name, which is followed by a slash and the session ID.
 const KeyPrefix = "holdfast/"
 
-// The time-outs of etcdctl's global flags: dial-timeout, keepalive-time and
-// keepalive-timeout.
+// The timeouts of etcdctl's global flags: dial-timeout, keepalive-time and keepalive-timeout.
 const (
 	dialTimeout      = 2 * time.Second
 	keepAliveTime    = 2 * time.Second
 	keepAliveTimeout = 6 * time.Second
 )
 
-// goneKey is what a mutex calls its key after it has deleted it.
+// goneKey is the key that a mutex reports after it has deleted its own.
 const goneKey = "\x00"
 
 // Lock is one client's lock object.
@@ -79,15 +77,14 @@ type Lock struct {
 	closing chan struct{}
 }
 
-// session is one with the end of its context.
+// session is an etcd session with the function that cancels its context.
 type session struct {
 	*concurrency.Session
 	cancel context.CancelFunc
 }
 
-// New builds the lock on all of the environment's nodes, which are the members
-// of one cluster. It dials in the background, and fails only for an environment
-// that [impl.Env.CheckDial] refuses.
+// New builds the lock on all of the environment's nodes, which are the members of one cluster.
+// It dials in the background, and fails only if [impl.Env.CheckDial] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.CheckDial(LeastTTL); err != nil {
 		return nil, err
@@ -136,7 +133,7 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// Granted asks the servers for a lease, and says for how long they gave it.
+// Granted requests a lease and returns the duration that the servers granted.
 func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {
 	made, err := New(env)
 	if err != nil {
@@ -151,8 +148,8 @@ func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {
 	return time.Duration(lease.TTL) * time.Second, nil
 }
 
-// open makes a session. The context of a session is that of its whole life, so
-// the caller's can only cancel it while it is being made.
+// open creates a session. A session's context lasts for its whole life, so ctx can cancel it only
+// during creation.
 func (l *Lock) open(ctx context.Context) (*session, error) {
 	own, cancel := context.WithCancel(l.client.Ctx())
 	stop := context.AfterFunc(ctx, cancel)
@@ -170,11 +167,10 @@ func (l *Lock) open(ctx context.Context) (*session, error) {
 	return &session{Session: s, cancel: cancel}, nil
 }
 
-// Acquire waits for its turn, in the order of arrival, until ctx ends. Errors:
-// [impl.ErrNotObtained] when it gave up waiting and its key is gone,
-// [impl.ErrUnreachable] when there was no session to ask with,
-// [impl.ErrUnknownOutcome] otherwise; then the session is given up, and a key
-// that it has goes with it, at the latest after the TTL.
+// Acquire waits in arrival order until ctx ends. It returns [impl.ErrNotObtained] if it stopped
+// waiting and its key is deleted, [impl.ErrUnreachable] if no session could be created, and
+// otherwise [impl.ErrUnknownOutcome]. In that case it closes the session, so any key expires
+// within the TTL.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	for {
 		s, used, err := l.sessions.Take(ctx)
@@ -183,20 +179,18 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 		}
 		lease, err := l.lock(ctx, s)
 		if used && errors.Is(err, rpctypes.ErrLeaseNotFound) {
-			// It ended while it was idle, during a pause for example, and
-			// nobody has noticed.
+			// The session expired unnoticed while idle, for example during a pause.
 			continue
 		}
 		return lease, err
 	}
 }
 
-// lock is one try of the mutex.
+// lock makes one attempt to lock the mutex.
 func (l *Lock) lock(ctx context.Context, s *session) (impl.Lease, error) {
 	m := concurrency.NewMutex(s.Session, l.key)
 	var err error
-	// A mutex that gives up deletes its key, and waits for that as long as the
-	// client lives.
+	// A canceled mutex deletes its key, and blocks on that until the client is closed.
 	if !l.sessions.Run(ctx, l.grace, func() { err = m.Lock(ctx) }, func() {}) {
 		l.sessions.Drop(s)
 		return nil, impl.ErrUnknownOutcome.With("acquire", l.nodes, l.key, context.Cause(ctx))
@@ -215,8 +209,8 @@ func (l *Lock) lock(ctx context.Context, s *session) (impl.Lease, error) {
 	return nil, impl.ErrUnknownOutcome.With("acquire", l.nodes, l.key, err)
 }
 
-// Close revokes the sessions that nobody uses and closes the connections.
-// Leases that were not released are lost, and end by their TTL.
+// Close revokes the sessions that nobody uses and closes the connections. Leases that were not
+// released are lost, and expire after their TTL.
 func (l *Lock) Close() error {
 	var err error
 	l.close.Do(func() {

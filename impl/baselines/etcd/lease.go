@@ -32,8 +32,8 @@ func (l *Lock) hold(s *session, m *concurrency.Mutex) *lease {
 	return h
 }
 
-// watch hands the end of the session on. A channel of the lease's own is needed
-// because the session lives on after a release, and ends some day.
+// watch reports the end of the session as a loss. The lease needs its own channel because the
+// session outlives the release.
 func (h *lease) watch() {
 	select {
 	case <-h.session.Done():
@@ -44,15 +44,14 @@ func (h *lease) watch() {
 	close(h.lost)
 }
 
-// Fence is the revision at which this acquisition was seen to have the lock.
+// Fence returns the revision at which this acquisition was observed to hold the lock.
 func (h *lease) Fence() uint64 { return h.fence }
 
 // Lost is closed when the session has ended before the release.
 func (h *lease) Lost() <-chan struct{} { return h.lost }
 
-// Release unlocks. After an error the session is given up, and with it the key.
-// Errors: [impl.ErrNotHeld] when the key was not this acquisition's any more,
-// [impl.ErrUnknownOutcome] otherwise.
+// Release unlocks the mutex. After an error it closes the session, which deletes the key. It returns
+// [impl.ErrNotHeld] if this acquisition no longer owned the key, otherwise [impl.ErrUnknownOutcome].
 func (h *lease) Release(ctx context.Context) error {
 	l := h.lock
 	first := false
@@ -80,9 +79,8 @@ func (h *lease) Release(ctx context.Context) error {
 	return nil
 }
 
-// isOwner asks whether the key is this acquisition's. The read in the
-// transaction is what makes the answer a fresh one: a transaction of a condition
-// alone is answered by a member from what it has, which may not have the key yet.
+// isOwner reports whether this acquisition owns the key. The transaction includes a read to make it
+// linearizable: a member answers a bare condition from its local state, which may lack the key.
 // Source: isTxnSerializable in etcd's server.
 func (h *lease) isOwner(ctx context.Context) (bool, error) {
 	fresh := clientv3.OpGet(h.mutex.Key(), clientv3.WithCountOnly())

@@ -17,9 +17,9 @@ import (
 
 // The key of an advisory lock is a number.
 const (
-	patienceStatement = "SELECT set_config('lock_timeout', $1, false)"
-	lockStatement     = "SELECT pg_advisory_lock(hashtextextended($1, 0))"
-	unlockStatement   = "SELECT pg_advisory_unlock(hashtextextended($1, 0))"
+	timeoutStatement = "SELECT set_config('lock_timeout', $1, false)"
+	lockStatement    = "SELECT pg_advisory_lock(hashtextextended($1, 0))"
+	unlockStatement  = "SELECT pg_advisory_unlock(hashtextextended($1, 0))"
 )
 
 // lockNotAvailable is the server's error code for a lock_timeout.
@@ -30,7 +30,7 @@ type Advisory struct {
 	pool  *pgxpool.Pool
 	node  string
 	name  string
-	every time.Duration // between two questions of a holder
+	every time.Duration // interval of a holder's connection checks
 
 	closing context.Context // ends with Close; the parent of every watch
 	close   context.CancelFunc
@@ -38,9 +38,8 @@ type Advisory struct {
 	held    sync.WaitGroup
 }
 
-// NewAdvisory builds the lock on the environment's first node. The TTL is only
-// the measure of the loss notice. It fails only for an environment that
-// [impl.Env.CheckDial] refuses.
+// NewAdvisory builds the lock on the environment's first node. The TTL only determines how soon a
+// loss is detected. It fails only if [impl.Env.CheckDial] does.
 func NewAdvisory(env impl.Env) (impl.Lock, error) {
 	if err := env.CheckDial(LeastTTL); err != nil {
 		return nil, err
@@ -56,20 +55,19 @@ func NewAdvisory(env impl.Env) (impl.Lock, error) {
 	}, nil
 }
 
-// Acquire waits in the server until ctx ends. The server is told to give up a
-// little before the deadline (lock_timeout), so that it says so itself. The
-// connection is the lease's own until its release. Errors:
-// [impl.ErrNotObtained] when the server gave up, [impl.ErrUnreachable],
-// [impl.ErrScript] for another error of the server, [impl.ErrUnknownOutcome]
-// when ctx ended before there was an answer; then the connection is closed, and
-// a lock that it got goes with it as soon as the server notices.
+// Acquire waits in the server until ctx ends. It sets lock_timeout just before the deadline, so that
+// the server reports the timeout itself. The lease keeps the connection until its release.
+//
+// It returns [impl.ErrNotObtained] on that timeout, [impl.ErrUnreachable], [impl.ErrScript] for other
+// server errors, and [impl.ErrUnknownOutcome] if ctx ended before the reply. In that case it closes
+// the connection, which frees any granted lock once the server notices.
 func (l *Advisory) Acquire(ctx context.Context) (impl.Lease, error) {
 	conn, err := l.pool.Acquire(ctx)
 	if err != nil {
 		return nil, impl.ErrUnreachable.With("acquire", l.node, l.name, err)
 	}
 	both := &pgx.Batch{} // one message, one transaction
-	both.Queue(patienceStatement, patience(ctx))
+	both.Queue(timeoutStatement, lockTimeout(ctx))
 	both.Queue(lockStatement, l.name)
 	err = conn.SendBatch(ctx, both).Close()
 	if err == nil {
@@ -81,13 +79,12 @@ func (l *Advisory) Acquire(ctx context.Context) (impl.Lease, error) {
 		return nil, impl.ErrNotObtained.With("acquire", l.node, l.name, err)
 	}
 	abandon(conn)
-	return nil, typed("acquire", l.node, l.name, err)
+	return nil, classify("acquire", l.node, l.name, err)
 }
 
-// patience is how long the server is to wait, as lock_timeout wants it: until a
-// tenth of the time before the deadline, or at most 100 ms, is left. 0 is for
-// ever.
-func patience(ctx context.Context) string {
+// lockTimeout returns the value for lock_timeout: the time until the deadline, less a tenth or 100 ms,
+// whichever is smaller. "0" means no limit.
+func lockTimeout(ctx context.Context) string {
 	at, ok := ctx.Deadline()
 	if !ok {
 		return "0"
@@ -97,12 +94,11 @@ func patience(ctx context.Context) string {
 	return strconv.FormatInt(max(left.Milliseconds(), 1), 10)
 }
 
-// abandon closes a connection, bounded in time, and gives its place in the pool
-// back.
+// abandon closes a connection, with a timeout, and frees its slot in the pool.
 func abandon(conn *pgxpool.Conn) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_ = conn.Conn().Close(ctx) // whether the goodbye arrives does not matter
+	_ = conn.Conn().Close(ctx) // the server need not receive the termination message
 	conn.Release()
 }
 
@@ -148,10 +144,10 @@ type advisoryLease struct {
 	ended bool // lost or released: the connection is not the lease's any more
 }
 
-// watch asks whether the connection is still there.
+// watch pings the connection periodically.
 func (s *advisoryLease) watch(ctx context.Context) {
 	for wait.For(ctx, s.lock.every) == nil {
-		// Not ctx: a release must find the connection whole.
+		// Not ctx: canceling a ping would break the connection that Release needs.
 		bounded, cancel := context.WithTimeout(context.Background(), s.lock.every)
 		err := s.conn.Ping(bounded)
 		cancel()
@@ -165,7 +161,7 @@ func (s *advisoryLease) watch(ctx context.Context) {
 	}
 }
 
-// lose tells the loss and closes the connection, so that it is one.
+// lose reports the loss, and closes the connection so that the server frees the lock too.
 func (s *advisoryLease) lose() {
 	if s.end() {
 		close(s.lost)
@@ -173,7 +169,7 @@ func (s *advisoryLease) lose() {
 	}
 }
 
-// end says whether the lease had not ended before.
+// end marks the lease as ended, and reports whether it was still active.
 func (s *advisoryLease) end() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,7 +187,7 @@ func (s *advisoryLease) Lost() <-chan struct{} { return s.lost }
 func (s *advisoryLease) Release(ctx context.Context) error {
 	l := s.lock
 	s.stop()
-	<-s.watched // bounded: a question takes a third of the TTL at most
+	<-s.watched // a ping takes at most a third of the TTL
 	if !s.end() {
 		return impl.ErrNotHeld.With("release", l.node, l.name, nil)
 	}

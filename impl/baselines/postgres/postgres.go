@@ -54,18 +54,16 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// User is whom the locks connect as, and Database what they connect to. Every
-// connection is trusted: it is the server of a test.
+// The user and database that the locks connect with. Test servers require no password.
 const (
 	User     = "postgres"
 	Database = "postgres"
 )
 
-// connect makes a pool on the environment's first node, which dials with the
-// first use.
+// connect creates a pool for the environment's first node. It dials on first use.
 func connect(env impl.Env) (*pgxpool.Pool, error) {
 	node := env.Nodes[0]
-	// The name stands for the address: the dialer below finds the way.
+	// The node's name serves as the host: the dialer below resolves it.
 	config, err := pgxpool.ParseConfig(fmt.Sprintf("host=%s port=5432 user=%s dbname=%s sslmode=disable", node.Name, User, Database))
 	if err != nil {
 		return nil, fmt.Errorf("lock %q of client %q: %w", env.Name, env.Client, err)
@@ -81,13 +79,11 @@ func connect(env impl.Env) (*pgxpool.Pool, error) {
 	return pool, nil
 }
 
-// typed types an error of pgx. Where the connection could not be made, or
-// nothing was sent, it is definite; and so is a server's own error, since a
-// statement that failed changes nothing, but for errors that may come after it was
-// committed: one that says so, and the classes that end the session. Everything
-// else is an unknown outcome.
+// classify converts a pgx error to a lock error. It is definite if nothing was sent. A server error
+// is definite too, since a failed statement changes nothing, unless it can follow a commit (see
+// afterCommit). Everything else is an unknown outcome.
 // Source: Appendix A of PostgreSQL's documentation.
-func typed(op, node, key string, err error) error {
+func classify(op, node, key string, err error) error {
 	var connect *pgconn.ConnectError
 	var reply *pgconn.PgError
 	switch {

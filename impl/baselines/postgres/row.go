@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// LeastTTL is what the server's clock can tell apart.
+// LeastTTL is the shortest TTL that the lock accepts.
 const LeastTTL = time.Millisecond
 
 // poll is the pause between two tries of an Acquire that waits.
@@ -40,11 +40,11 @@ type Row struct {
 	ttl  time.Duration
 
 	mu    sync.Mutex
-	table bool // is known to be there
+	table bool // the table is known to exist
 }
 
-// New builds the lock on a row of a table on the environment's first node. It
-// fails only for an environment that [impl.Env.CheckDial] refuses.
+// New builds the lock on a row of a table on the environment's first node. It fails only if
+// [impl.Env.CheckDial] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.CheckDial(LeastTTL); err != nil {
 		return nil, err
@@ -56,12 +56,10 @@ func New(env impl.Env) (impl.Lock, error) {
 	return &Row{pool: pool, node: env.Nodes[0].Name, name: env.Name, ttl: env.TTL}, nil
 }
 
-// Acquire asks every 50 ms until it gets the lock or ctx ends, and waits for the
-// last answer up to a quarter of the TTL longer. Errors:
-// [impl.ErrNotObtained] when ctx ended between two tries, otherwise what became
-// of the last one: [impl.ErrUnreachable], [impl.ErrScript] for an error of the
-// server, [impl.ErrUnknownOutcome] for a try that may have been granted. Such a
-// grant lasts for one TTL.
+// Acquire polls every 50 ms until it gets the lock or ctx ends, and waits up to a quarter of the TTL
+// longer for the last reply. It returns [impl.ErrNotObtained] if ctx ended between attempts, and
+// otherwise the last attempt's error: [impl.ErrUnreachable], [impl.ErrScript] for a server error, or
+// [impl.ErrUnknownOutcome] if it may have been granted. Such a grant lasts for one TTL.
 func (l *Row) Acquire(ctx context.Context) (impl.Lease, error) {
 	if err := l.create(ctx); err != nil {
 		return nil, err
@@ -73,7 +71,7 @@ func (l *Row) Acquire(ctx context.Context) (impl.Lease, error) {
 			return &rowLease{lock: l, token: token, fence: fence}, nil
 		}
 		if !errors.Is(err, pgx.ErrNoRows) {
-			return nil, typed("acquire", l.node, l.name, err)
+			return nil, classify("acquire", l.node, l.name, err)
 		}
 		if err := wait.For(ctx, poll); err != nil {
 			return nil, impl.ErrNotObtained.With("acquire", l.node, l.name, err)
@@ -81,9 +79,8 @@ func (l *Row) Acquire(ctx context.Context) (impl.Lease, error) {
 	}
 }
 
-// take is one try. Its answer is waited for a little longer than ctx: most
-// statements that are under way when a deadline passes have one soon, and without
-// it nobody knows who has the lock.
+// take makes one attempt. It waits a little past the end of ctx: a statement in flight usually
+// completes soon, and without its reply the outcome is unknown.
 func (l *Row) take(ctx context.Context, token string) (fence uint64, err error) {
 	ctx, cancel := wait.WithGrace(ctx, min(l.ttl/4, time.Second))
 	defer cancel()
@@ -91,8 +88,7 @@ func (l *Row) take(ctx context.Context, token string) (fence uint64, err error) 
 	return fence, err
 }
 
-// create makes the table where it is not there. Its failure is definite: no lock
-// was asked for.
+// create creates the table if needed. A failure is definite, because no lock was requested.
 func (l *Row) create(ctx context.Context) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -107,7 +103,7 @@ func (l *Row) create(ctx context.Context) error {
 	return nil
 }
 
-// Close closes the connections. Leases end by their TTL.
+// Close closes the connections. Leases expire after their TTL.
 func (l *Row) Close() error {
 	l.pool.Close()
 	return nil
@@ -120,11 +116,11 @@ type rowLease struct {
 	fence uint64
 }
 
-// Fence is the number that the granting statement drew.
+// Fence returns the sequence value that the granting statement took.
 func (s *rowLease) Fence() uint64 { return s.fence }
 
-// Extend lengthens the lease to the TTL from now on. Errors:
-// [impl.ErrNotHeld] when it has ended, otherwise as for Acquire.
+// Extend extends the lease to the TTL from now on. Errors: [impl.ErrNotHeld] when it has
+// ended, otherwise as for Acquire.
 func (s *rowLease) Extend(ctx context.Context) error {
 	return s.change(ctx, "extend", extendStatement, s.lock.ttl.Microseconds())
 }
@@ -135,13 +131,12 @@ func (s *rowLease) Release(ctx context.Context) error {
 	return s.change(ctx, "release", freeStatement)
 }
 
-// change runs a statement on the row if it is this acquisition's and has time
-// left.
+// change runs a statement on the row if this acquisition owns it and it has not expired.
 func (s *rowLease) change(ctx context.Context, op, statement string, more ...any) error {
 	l := s.lock
 	done, err := l.pool.Exec(ctx, statement, append([]any{l.name, s.token}, more...)...)
 	if err != nil {
-		return typed(op, l.node, l.name, err)
+		return classify(op, l.node, l.name, err)
 	}
 	if done.RowsAffected() == 0 {
 		return impl.ErrNotHeld.With(op, l.node, l.name, nil)

@@ -19,23 +19,21 @@ var (
 	errOwnNodeGone = errors.New("the session ended while it waited for the lock")
 )
 
-// digits is the length of the number that ZooKeeper puts behind the name of a
-// sequential node.
+// digits is the length of the number that ZooKeeper appends to a sequential node's name.
 const digits = 10
 
 // attempt is one try to get the lock.
 type attempt struct {
 	conn *zk.Conn
 	dir  string
-	// gone is the session's end, closing the lock's.
+	// gone is closed when the session ends, closing when the lock is closed.
 	gone, closing <-chan struct{}
 
-	path  string // of the own node
+	path  string // this attempt's node
 	fence uint64
 }
 
-// run makes the node and waits until it is the lowest. A nil error says that it
-// is, and that the fence is known.
+// run creates the node and waits until it is the lowest. On success the fence is set.
 func (a *attempt) run(ctx context.Context) error {
 	if err := a.create(); err != nil {
 		return err
@@ -70,7 +68,7 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 }
 
-// create makes the node, and the ones above it where they are missing.
+// create creates the node and any missing parents.
 func (a *attempt) create() error {
 	acl := zk.WorldACL(zk.PermAll)
 	var err error
@@ -92,7 +90,7 @@ func (a *attempt) create() error {
 	return err
 }
 
-// before names the node that comes right before the own one; empty for none.
+// before returns the node just ahead of this attempt's, or "" if there is none.
 func (a *attempt) before() (string, error) {
 	names, _, err := a.conn.Children(a.dir)
 	if err != nil {
@@ -114,7 +112,7 @@ func (a *attempt) before() (string, error) {
 	return best, nil
 }
 
-// order is the number of a node, as text of one length.
+// order returns a node's sequence number, as a fixed-width string.
 func order(name string) string { return name[max(0, len(name)-digits):] }
 
 // granted reads the fence.
@@ -126,14 +124,14 @@ func (a *attempt) granted(ctx context.Context) error {
 	case !there:
 		return errOwnNodeGone
 	case ctx.Err() != nil:
-		// In time, but nobody may wait for it any more.
+		// The lock was granted, but the caller may have stopped waiting.
 		return a.giveUp()
 	}
 	a.fence = uint64(stat.Czxid)
 	return nil
 }
 
-// giveUp takes the node away.
+// giveUp deletes the node.
 func (a *attempt) giveUp() error {
 	if err := a.conn.Delete(a.path, -1); err != nil && !errors.Is(err, zk.ErrNoNode) {
 		return err
@@ -163,8 +161,8 @@ func (l *Lock) hold(s *session, a *attempt) *lease {
 	return h
 }
 
-// watch hands the end of the session on. A channel of the lease's own is needed
-// because the session lives on after a release, and ends some day.
+// watch reports the end of the session as a loss. The lease needs its own channel because the
+// session outlives the release.
 func (h *lease) watch() {
 	select {
 	case <-h.session.gone:
@@ -179,13 +177,11 @@ func (h *lease) watch() {
 // Fence is the czxid of this acquisition's node.
 func (h *lease) Fence() uint64 { return h.fence }
 
-// Lost is closed when the session has ended, or must be taken for ended, before
-// the release.
+// Lost is closed if the session ends, or must be assumed to have ended, before the release.
 func (h *lease) Lost() <-chan struct{} { return h.lost }
 
-// Release deletes the node. After an error the session is given up, and the
-// node with it. Errors: [impl.ErrNotHeld] when the node was gone,
-// [impl.ErrUnknownOutcome] otherwise.
+// Release deletes the node. After an error it closes the session, which also deletes the node. It
+// returns [impl.ErrNotHeld] if the node was gone, otherwise [impl.ErrUnknownOutcome].
 func (h *lease) Release(ctx context.Context) error {
 	l := h.lock
 	first := false

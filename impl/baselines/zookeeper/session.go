@@ -13,15 +13,15 @@ import (
 // session is one session with the servers, over as many connections as it takes.
 type session struct {
 	conn *zk.Conn
-	// gone is closed when the session has ended, or must be taken for ended.
+	// gone is closed when the session has ended, or must be assumed to have ended.
 	gone chan struct{}
-	// first is closed when there is a session.
+	// first is closed when the session is first established.
 	first chan struct{}
 
 	mu     sync.Mutex
-	given  time.Duration // the timeout that the servers chose, the one asked for until they have
-	left   time.Time     // when the last request that was answered had left
-	timer  *time.Timer   // runs to the end of life
+	given  time.Duration // the timeout that the servers granted; until then, the requested one
+	left   time.Time     // when the last answered request was sent
+	timer  *time.Timer   // fires when the session must be assumed to have expired
 	wire   net.Conn      // the present connection
 	ended  bool
 	begun  bool
@@ -36,7 +36,7 @@ func (l *Lock) open(ctx context.Context) (*session, error) {
 		given: l.env.TTL,
 	}
 	conn, _, err := zk.Connect(l.names, l.env.TTL,
-		zk.WithDialer(l.dial(s)), zk.WithHostProvider(&inTurn{}), zk.WithEventCallback(s.event),
+		zk.WithDialer(l.dial(s)), zk.WithHostProvider(&roundRobin{}), zk.WithEventCallback(s.event),
 		zk.WithLogger(quiet{}), zk.WithLogInfo(false))
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (l *Lock) open(ctx context.Context) (*session, error) {
 	return nil, zk.ErrClosing
 }
 
-// event hears of the session's states. The library calls it and waits.
+// event is the library's synchronous callback for changes of the session's state.
 func (s *session) event(e zk.Event) {
 	switch {
 	case e.Type != zk.EventSession:
@@ -71,17 +71,15 @@ func (s *session) event(e zk.Event) {
 	}
 }
 
-// answered says that a request which left at that moment has been answered, so
-// that a server has seen the session no earlier.
+// answered records the reply to a request sent at left. A server saw the session no earlier.
 func (s *session) answered(left time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.believe(left)
 }
 
-// granted says how long the session lives without a word. A server gives what was
-// asked for within its own bounds: 2 and 20 ticks, unless its configuration has
-// others. 0 stands for a session that has ended.
+// granted records the session timeout. A server clamps the requested one to its bounds, by default
+// 2 to 20 ticks. 0 means that the session has ended.
 func (s *session) granted(timeout time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -91,8 +89,8 @@ func (s *session) granted(timeout time.Duration) {
 	}
 }
 
-// believe makes the session end here before it ends at the servers. The caller
-// holds s.mu.
+// believe sets the timer so that the session ends locally before it expires on the servers. The
+// caller holds s.mu.
 func (s *session) believe(left time.Time) {
 	s.left = left
 	until := time.Until(left.Add(s.given - s.given/6))
@@ -101,14 +99,14 @@ func (s *session) believe(left time.Time) {
 	case s.timer == nil:
 		s.timer = time.AfterFunc(until, s.end)
 	default:
-		// An end that has come already is waiting for the mutex.
+		// If the timer has already fired, its callback is waiting for the mutex.
 		if s.timer.Stop() {
 			s.timer.Reset(until)
 		}
 	}
 }
 
-// end says that the session must not be believed in any more.
+// end marks the session as lost.
 func (s *session) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -127,9 +125,9 @@ func (s *session) isGone() bool {
 	}
 }
 
-// close ends the session at the servers, or gives up after a second or two: then
-// it ends by its timeout. To that end the connection is closed here, since the
-// library goes on to renew a session whose last request had no answer.
+// close ends the session on the servers. If that takes more than a second or two, the session is left
+// to expire. The connection must be closed here for that, because the library keeps renewing a
+// session whose last request had no reply.
 func (s *session) close() {
 	s.end()
 	s.conn.Close()
@@ -144,7 +142,7 @@ func (s *session) close() {
 	}
 }
 
-// connected keeps the present connection, and refuses one after the end.
+// connected records the current connection, or rejects it if the session is closed.
 func (s *session) connected(wire net.Conn) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -156,21 +154,20 @@ func (s *session) connected(wire net.Conn) error {
 	return nil
 }
 
-// watched is a connection that notes when requests left and were answered. Of
-// several requests that are open it counts the oldest: a moment that is too
-// early makes the session end too early here, never too late.
+// watched is a connection that records when requests are sent and answered. If several are pending it
+// uses the oldest, so the session may end too early locally, but never too late.
 type watched struct {
 	net.Conn
 	answered func(left time.Time)
 	granted  func(timeout time.Duration)
 
 	mu   sync.Mutex
-	open time.Time // when the oldest request left that has no answer; zero for none
+	open time.Time // when the oldest unanswered request was sent; zero if there is none
 
 	welcome []byte // what has been read of the first answer after its length
 }
 
-// Write notes the moment before.
+// Write records the time before it sends.
 func (w *watched) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	if w.open.IsZero() {
@@ -180,10 +177,9 @@ func (w *watched) Write(p []byte) (int, error) {
 	return w.Conn.Write(p)
 }
 
-// Read counts an answer where the library begins to read one, with its length.
-// It must not count the rest: a request may have left in between. An event that
-// a server sends by itself would be taken for an answer, but a holder watches
-// nothing.
+// Read counts a reply when the library reads its length prefix. It must not count the body, because
+// another request may have been sent in between. A watch event would be counted as a reply, but a
+// holder has no watches.
 func (w *watched) Read(p []byte) (int, error) {
 	n, err := w.Conn.Read(p)
 	if n > 0 && len(p) == lengthOfLength {
@@ -200,9 +196,9 @@ func (w *watched) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// greet finds the session's timeout in the first answer of a connection: four bytes of
-// version, and four with the timeout in milliseconds. The library uses it and tells
-// nobody. Source: ConnectResponse in zookeeper.jute.
+// greet reads the session timeout from a connection's first reply: four bytes of version, then four
+// with the timeout in milliseconds. The library does not expose it.
+// Source: ConnectResponse in zookeeper.jute.
 func (w *watched) greet(part []byte) {
 	const versionEnd, timeoutEnd = 4, 8
 	if len(w.welcome) >= timeoutEnd {
@@ -213,31 +209,30 @@ func (w *watched) greet(part []byte) {
 	}
 }
 
-// lengthOfLength is that of the number before each packet, in bytes.
+// lengthOfLength is the size in bytes of a packet's length prefix.
 const lengthOfLength = 4
 
-// inTurn gives the library the nodes in the same order and with the same pauses
-// as its own provider, which would look for their names in the DNS.
-// Source: zk.DNSHostProvider.
-type inTurn struct {
+// roundRobin is a host provider with the same order and pauses as zk.DNSHostProvider, but without
+// DNS lookups.
+type roundRobin struct {
 	mu      sync.Mutex
 	servers []string
-	at      int // the last that was given
+	at      int // the server returned last
 	mark    int // where the round began: at the server of the last connection
 }
 
 // Init takes the servers, which the library has shuffled.
-func (h *inTurn) Init(servers []string) error {
+func (h *roundRobin) Init(servers []string) error {
 	h.servers, h.at, h.mark = servers, -1, -1
 	return nil
 }
 
 // Len is the number of servers.
-func (h *inTurn) Len() int { return len(h.servers) }
+func (h *roundRobin) Len() int { return len(h.servers) }
 
-// Next gives the next server, and says whether a round is over without a
-// connection: then the library waits for a second.
-func (h *inTurn) Next() (server string, over bool) {
+// Next returns the next server, and reports whether all have been tried without a connection. The
+// library then waits for a second.
+func (h *roundRobin) Next() (server string, over bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.at = (h.at + 1) % len(h.servers)
@@ -249,13 +244,13 @@ func (h *inTurn) Next() (server string, over bool) {
 }
 
 // Connected begins a new round.
-func (h *inTurn) Connected() {
+func (h *roundRobin) Connected() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.mark = h.at
 }
 
-// quiet drops what the library logs: refused dials are what a test is about.
+// quiet discards the library's log, since tests cause failed dials on purpose.
 type quiet struct{}
 
 // Printf implements zk.Logger.

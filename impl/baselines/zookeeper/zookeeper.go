@@ -54,12 +54,11 @@ import (
 	"github.com/holdfast-io/holdfast/impl/internal/sessions"
 )
 
-// LeastTTL is the shortest session that is asked for. What a server allows is
-// its own affair, two ticks as a rule.
+// LeastTTL is the shortest session timeout that the lock requests. A server's own minimum is usually
+// two ticks.
 const LeastTTL = 100 * time.Millisecond
 
-// KeyPrefix comes before the lock's name. The lock is a node with the waiting
-// ones below it.
+// KeyPrefix precedes the lock's name. The lock is a node whose children are the holder and waiters.
 const KeyPrefix = "/holdfast/"
 
 // Lock is one client's lock object.
@@ -75,9 +74,8 @@ type Lock struct {
 	closing chan struct{}
 }
 
-// New builds the lock on all of the environment's nodes, which are the servers
-// of one ensemble. It dials with the first Acquire, and fails only for an
-// environment that [impl.Env.CheckDial] refuses.
+// New builds the lock on all of the environment's nodes, which are the servers of one
+// ensemble. It dials with the first Acquire, and fails only if [impl.Env.CheckDial] does.
 func New(env impl.Env) (impl.Lock, error) {
 	if err := env.CheckDial(LeastTTL); err != nil {
 		return nil, err
@@ -100,7 +98,7 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// Granted asks the servers for a session, and says what timeout they gave it.
+// Granted opens a session and returns the timeout that the servers granted.
 func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {
 	made, err := New(env)
 	if err != nil {
@@ -118,18 +116,17 @@ func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {
 	return s.given, nil
 }
 
-// Acquire waits for its turn, in the order of arrival, until ctx ends. Errors:
-// [impl.ErrNotObtained] when it gave up waiting and its node is gone, or its
-// session ended while it waited; [impl.ErrUnreachable] when there was no session
-// to ask with; [impl.ErrUnknownOutcome] otherwise, and then the session is given
-// up, and a node that it has goes with it, at the latest after the TTL.
+// Acquire waits in arrival order until ctx ends. It returns [impl.ErrNotObtained] if it stopped
+// waiting and its node is deleted, or if its session ended while it waited; [impl.ErrUnreachable] if
+// no session could be created; and otherwise [impl.ErrUnknownOutcome]. In that case it closes the
+// session, so any node is deleted within the TTL.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	s, _, err := l.sessions.Take(ctx)
 	if err != nil {
 		return nil, impl.ErrUnreachable.With("acquire", l.nodes, l.dir, err)
 	}
 	try := &attempt{conn: s.conn, dir: l.dir, gone: s.gone, closing: l.closing}
-	// No call of the library can be given up, so it has a goroutine.
+	// The library's calls cannot be canceled, so the attempt runs in a goroutine.
 	if !l.sessions.Run(ctx, l.grace, func() { err = try.run(ctx) }, func() {}) {
 		l.sessions.Drop(s)
 		return nil, impl.ErrUnknownOutcome.With("acquire", l.nodes, l.dir, context.Cause(ctx))
@@ -153,15 +150,14 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 func (l *Lock) Close() error {
 	l.close.Do(func() {
 		close(l.closing)
-		// Nothing needs to be hastened: a try ends when its session is closed,
-		// and sessions close by themselves or because their lease has seen
-		// closing.
+		// Nothing needs to be aborted: an attempt ends when its session is closed, and sessions
+		// close by themselves or when their lease sees l.closing.
 		l.sessions.End(l.grace, func() {})
 	})
 	return nil
 }
 
-// dial opens a connection for the library, which counts what passes.
+// dial returns a dialer whose connections report their traffic to the session.
 func (l *Lock) dial(s *session) zk.Dialer {
 	return func(_, address string, timeout time.Duration) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)

@@ -39,12 +39,11 @@ type Node struct {
 
 	refuse      atomic.Bool  // dials and writes fail at once
 	blackHole   atomic.Bool  // nothing passes and nothing fails
-	loseReplies atomic.Int64 // as many reads are swallowed
+	loseReplies atomic.Int64 // number of reads to discard
 	delay       atomic.Int64 // each read returns this much later
 }
 
-// dials is longer than go-redis dials in the background: five times for five
-// seconds.
+// dials exceeds the time that go-redis dials in the background: five attempts of five seconds.
 const dials = time.Minute
 
 // Start starts n nodes, n1 to nN. They end with the test, when the clients'
@@ -72,7 +71,7 @@ func Start(t testing.TB, n int) []*Node {
 	return nodes
 }
 
-// Link is another way to the same server, with faults of its own.
+// Link returns another connection path to the same server, with independent faults.
 func (n *Node) Link() *Node {
 	return &Node{Miniredis: n.Miniredis, name: n.name, addr: n.addr}
 }
@@ -122,11 +121,10 @@ func Env(ttl time.Duration, nodes ...*Node) impl.Env {
 	return env
 }
 
-// Refuse makes every new connection and every open one fail (or not, any
-// more), as when the process has ended.
+// Refuse sets whether all new and open connections fail, as if the server had exited.
 func (n *Node) Refuse(on bool) { n.refuse.Store(on) }
 
-// BlackHole makes everything in either direction vanish (or not, any more).
+// BlackHole sets whether all traffic is dropped, in both directions.
 func (n *Node) BlackHole(on bool) { n.blackHole.Store(on) }
 
 // LoseReplies swallows the next k replies, after the node has applied the
@@ -156,8 +154,7 @@ type conn struct {
 	node *Node
 }
 
-// Write lets a black hole swallow the bytes: like a cut cable, it does not
-// tell.
+// Write silently drops the bytes while the node is a black hole.
 func (c *conn) Write(p []byte) (int, error) {
 	if c.node.blackHole.Load() {
 		return len(p), nil
@@ -168,8 +165,7 @@ func (c *conn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// Read swallows what is to be lost and goes on reading, so that the reader
-// sees its own deadline and nothing else.
+// Read discards lost replies and keeps reading, so the caller sees only its own timeout.
 func (c *conn) Read(p []byte) (int, error) {
 	for {
 		k, err := c.Conn.Read(p)

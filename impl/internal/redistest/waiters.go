@@ -11,12 +11,12 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// What locks have in common whose clients tell each other of a release.
+// Tests shared by the locks that notify waiters of a release.
 
 const ttl = 9 * time.Second // of their leases
 
-// ReleaseWakes holds that a release wakes who waits for a lock at once, and that one
-// whose holder dies wakes when the lease is over.
+// ReleaseWakes checks that a waiter wakes immediately on a release, and when the lease expires if the
+// holder dies.
 func ReleaseWakes(t *testing.T, build impl.New) {
 	for _, c := range []struct {
 		name string
@@ -55,7 +55,7 @@ func ReleaseWakes(t *testing.T, build impl.New) {
 	}
 }
 
-// WaitEnds holds that an acquire that waits ends with its context.
+// WaitEnds checks that a waiting acquire returns when its context ends.
 func WaitEnds(t *testing.T, build impl.New) {
 	synctest.Test(t, func(t *testing.T) {
 		n := Start(t, 1)[0]

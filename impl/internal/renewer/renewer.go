@@ -2,9 +2,8 @@
 // lock share: renew at a fixed interval, and give up for good at the first
 // error or refusal.
 //
-// Giving up is the weakness of both locks, kept on purpose. A lease of 9 s
-// that is renewed every 3 s has time for a second and a third try after a
-// failed one, and nobody tells the holder that there will be none:
+// Giving up is a deliberate weakness of both locks. A 9 s lease renewed every 3 s has time to retry
+// a failed renewal, and the holder is not notified that renewal has stopped:
 //
 //	t=0   A acquires, TTL 9 s
 //	t=3   the renewal meets a cut link and fails; the renewer ends
@@ -24,8 +23,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// Renew asks the server once to lengthen the lease. Any error ends the
-// renewer.
+// Renew asks the server once to extend the lease. Any error ends the renewer.
 type Renew func(ctx context.Context) error
 
 // Owner owns the renewers of one lock object: it can stop those whose leases
@@ -69,8 +67,7 @@ func (o *Owner) Start(interval time.Duration, renew Renew) *Renewer {
 	return r
 }
 
-// run is the whole of the renewal: tick, ask, and end at the first failure,
-// which it returns. Being stopped by Release or Close is none.
+// run renews at every interval and returns the first error, or nil if Release or Close stops it.
 func run(ctx context.Context, interval time.Duration, renew Renew) error {
 	for {
 		if wait.For(ctx, interval) != nil {
@@ -105,9 +102,8 @@ func (o *Owner) forget(r *Renewer) {
 	delete(o.running, r)
 }
 
-// Stop tells the renewer to end and waits for that, but no longer than limit:
-// a renewal that hangs in a cut link must not hang the release. It says
-// whether the renewer has ended.
+// Stop cancels the renewer and reports whether it ended within limit. The limit keeps a renewal that
+// is stuck on a cut link from blocking the release.
 func (r *Renewer) Stop(limit time.Duration) bool {
 	r.cancel()
 	timer := time.NewTimer(limit)
@@ -120,10 +116,8 @@ func (r *Renewer) Stop(limit time.Duration) bool {
 	}
 }
 
-// Cancel tells every renewer to end, also those of leases that nobody
-// released, and lets no new one start. [Owner.Wait] joins them; a lock closes
-// its client between the two, so that a renewal that hangs in a read comes
-// back.
+// Cancel cancels all renewers, including those of unreleased leases, and prevents new ones. A lock
+// closes its client between Cancel and [Owner.Wait], to interrupt a renewal that is blocked in a read.
 func (o *Owner) Cancel() {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -1,11 +1,9 @@
-// Package sessions keeps the sessions of one client of a store whose locks
-// belong to sessions, as etcd's and ZooKeeper's do. An acquisition has a session
-// for itself, since such a store lets everybody in who has the session. One that
-// ended without a doubt goes back and serves the next acquisition; one that did
-// not is closed, and the store takes away what it left.
+// Package sessions manages one client's sessions with a store whose locks belong to sessions, such as
+// etcd and ZooKeeper. Each acquisition has its own session, because such a store admits every caller
+// that shares one. A session in a known state is reused; any other is closed, so that the store
+// deletes what it owned.
 //
-// It is no connection pool: it makes no more sessions than there are
-// acquisitions at a time, and bounds nothing.
+// The number of sessions has no limit, but never exceeds that of concurrent acquisitions.
 package sessions
 
 import (
@@ -15,15 +13,14 @@ import (
 	"time"
 )
 
-// ErrClosed says that the lock was closed.
+// ErrClosed means that the lock was closed.
 var ErrClosed = errors.New("the lock is closed")
 
-// Pool is the sessions of one client. Its functions may be called by several
-// goroutines.
+// Pool holds the sessions of one client. It is safe for concurrent use.
 type Pool[S any] struct {
 	// Open makes a session. It ends when its context does.
 	Open func(context.Context) (S, error)
-	// Alive says whether a session has not been lost as far as is known here.
+	// Alive reports whether a session is not known to be lost.
 	Alive func(S) bool
 	// Close ends a session, bounded in time.
 	Close func(S)
@@ -36,7 +33,7 @@ type Pool[S any] struct {
 	_ struct{} // named fields only
 }
 
-// Take gives a session: one that served before, or a new one.
+// Take returns an idle session, or opens a new one.
 func (p *Pool[S]) Take(ctx context.Context) (s S, used bool, err error) {
 	p.mu.Lock()
 	for len(p.idle) > 0 {
@@ -53,7 +50,7 @@ func (p *Pool[S]) Take(ctx context.Context) (s S, used bool, err error) {
 	return s, false, err
 }
 
-// Back takes a session for the next acquisition. Nothing may be left in it.
+// Back returns a session to the pool. It must own no keys.
 func (p *Pool[S]) Back(s S) {
 	p.mu.Lock()
 	if !p.closed {
@@ -65,7 +62,7 @@ func (p *Pool[S]) Back(s S) {
 	p.Close(s)
 }
 
-// Drop closes a session behind its user's back, who need not wait for that.
+// Drop closes a session in the background.
 func (p *Pool[S]) Drop(s S) { p.Go(func() { p.Close(s) }) }
 
 // Go runs f on a goroutine that End waits for; after End it runs f at once.
@@ -90,9 +87,8 @@ func (p *Pool[S]) goLocked(f func()) bool {
 	return true
 }
 
-// Run runs f and waits for it, but no longer than ctx and then the grace, in
-// which f is to clean up. Done says that f has ended. Otherwise it goes on
-// alone, and then comes after.
+// Run runs f and reports whether it finished before ctx ended plus grace, the time that f has to clean
+// up. If not, f continues in the background, and after is called when it returns.
 func (p *Pool[S]) Run(ctx context.Context, grace time.Duration, f, after func()) (done bool) {
 	ended := make(chan struct{})
 	var mu sync.Mutex
@@ -130,9 +126,9 @@ func (p *Pool[S]) Run(ctx context.Context, grace time.Duration, f, after func())
 	return false
 }
 
-// End closes the sessions that nobody uses and waits for everything that runs.
-// What is not over after the patience is hastened.
-func (p *Pool[S]) End(patience time.Duration, hasten func()) {
+// End closes the idle sessions and waits for all goroutines. It calls abort to end those that are
+// still running after timeout.
+func (p *Pool[S]) End(timeout time.Duration, abort func()) {
 	p.mu.Lock()
 	for _, s := range p.idle {
 		p.goLocked(func() { p.Close(s) })
@@ -145,12 +141,12 @@ func (p *Pool[S]) End(patience time.Duration, hasten func()) {
 		p.running.Wait()
 		close(ended)
 	}()
-	timer := time.NewTimer(patience)
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
 	case <-ended:
 	case <-timer.C:
 	}
-	hasten()
+	abort()
 	<-ended
 }

@@ -15,7 +15,7 @@ var grantForNothingSource string
 
 var grantForNothing = redis.NewScript(grantForNothingSource)
 
-// Acquire is the lock's own, or one with a mistake about what set has answered.
+// Acquire injects the bugs in interpreting the result of set.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	switch {
 	case l.wrong.ReleaseByExpiry:
@@ -30,8 +30,8 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 		if again := l.set(ctx); again != nil && !errors.Is(again, redis.Nil) {
 			return l.granted(again)
 		}
-		// The mistake: the key is there, so the first try must have put it
-		// there. It may as well be another client's.
+		// The bug: the key is there, so the first try must have put it there. It may as well be
+		// another client's.
 		return &lease{lock: l}, nil
 	case l.wrong.FailOpen:
 		if err := l.set(ctx); errors.Is(err, redis.Nil) {
@@ -57,7 +57,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 			return nil, impl.FromRedis("acquire", l.node, l.key, ctx.Err())
 		}
 		got, err := l.granted(l.set(ctx))
-		if err == nil { // the mistake: a refused call takes a slot too
+		if err == nil { // the bug: a refused call keeps its slot
 			<-l.slots
 		}
 		return got, err
@@ -65,7 +65,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return l.twinAcquire(ctx)
 }
 
-// set is the lock's own, or one with a mistake about what it sends.
+// set injects the bugs in the commands that take the lock.
 func (l *Lock) set(ctx context.Context) error {
 	switch {
 	case l.wrong.NoTTL:
@@ -87,12 +87,12 @@ func (l *Lock) set(ctx context.Context) error {
 		if n, err := l.client.Exists(ctx, l.key).Result(); err != nil || n > 0 {
 			return errors.Join(err, redis.Nil)
 		}
-		// The mistake: somebody may have set it by now.
+		// The bug: somebody may have set it by now.
 		return l.client.Set(ctx, l.key, l.id, l.ttl).Err()
 	case l.wrong.WaitersProlong:
 		pipe := l.client.Pipeline()
 		set := pipe.SetNX(ctx, l.key, l.id, 0)
-		pipe.PExpire(ctx, l.key, l.ttl) // the mistake: whoever's key it is
+		pipe.PExpire(ctx, l.key, l.ttl) // the bug: the key may belong to another client
 		if _, err := pipe.Exec(ctx); err != nil {
 			return err
 		}

@@ -1,5 +1,5 @@
-// Package basic is impl/basic with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package basic is impl/basic with selectable bugs. The buggy steps are here; the others are
+// copied from that package into twin_*.go.
 package basic
 
 import (
@@ -11,18 +11,17 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, one at a time, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// ReleaseWithoutOwnerCheck deletes the key whoever wrote it.
 	ReleaseWithoutOwnerCheck bool
 	// ReleaseGetThenDel compares and deletes in two commands; between them the
 	// key may expire and become another's.
 	ReleaseGetThenDel bool
-	// NoTTL sets the key for ever: a holder that dies keeps it.
+	// NoTTL sets the key forever: a holder that dies keeps it.
 	NoTTL bool
-	// ExpireSeparately sets the key and its TTL in two commands; a holder that
-	// dies between them keeps it for ever.
+	// ExpireSeparately sets the key and its TTL in two commands; a holder that dies between them
+	// keeps it forever.
 	ExpireSeparately bool
 	// WholeSecondTTL cuts the TTL to whole seconds, at least one: 1.5 s
 	// becomes 1 s.
@@ -38,8 +37,8 @@ type Mistakes struct {
 	// IdentifierByPrefix compares only the client's part of the value,
 	// and clients share it.
 	IdentifierByPrefix bool
-	// ReleaseByExpiry writes the moment of expiry behind the identifier, and
-	// deletes a key that expires no sooner than its own would have.
+	// ReleaseByExpiry appends the expiry time to the identifier, and deletes any key that expires no
+	// sooner than its own would have.
 	ReleaseByExpiry bool
 	// ReleaseOfAnotherKey deletes a key without the prefix under which the lock
 	// was taken: its own stays.
@@ -47,25 +46,23 @@ type Mistakes struct {
 	// ReleaseJudgedByExistence deletes its key, then asks whether there is one,
 	// and says "not held" if there is: it may be the next holder's.
 	ReleaseJudgedByExistence bool
-	// RefusedReleaseIsYes compares the reply with a 0 of another type and says
-	// yes whatever it is.
+	// RefusedReleaseIsYes compares the reply with a 0 of the wrong type, so it always reports success.
 	RefusedReleaseIsYes bool
 	// WrongUnit sends the TTL's nanoseconds where milliseconds belong.
 	WrongUnit bool
 	// GetSet keeps the moment of expiry in the value and takes over an expired
 	// key with GETSET, which overwrites that of a faster one.
 	GetSet bool
-	// FailOpen takes an error for "nobody holds it" and goes on.
+	// FailOpen treats the error as "nobody holds it" and goes on.
 	FailOpen bool
-	// ErrorIsRefusal takes an error for "somebody holds it".
+	// ErrorIsRefusal treats the error as "somebody holds it".
 	ErrorIsRefusal bool
-	// LocalHoldStays notes its hold in the client too, and takes the note back
-	// only when the server confirms the release.
+	// LocalHoldStays also records its hold in the client, and clears that only if the server confirms
+	// the release.
 	LocalHoldStays bool
 	// DataKey uses the key under which the application keeps its data.
 	DataKey bool
-	// LeaksSlots gives a place of the client's own limit on calls back only
-	// after a grant.
+	// LeaksSlots frees a slot of the client's concurrency limit only after a grant.
 	LeaksSlots bool
 	// LooksFirst asks whether there is a key, and then sets it.
 	LooksFirst bool
@@ -79,7 +76,7 @@ type Mistakes struct {
 	NoEvalFallback bool
 }
 
-// mutant is what the copy of the lock has besides the lock's own fields.
+// mutant holds the fields that the copy adds to the lock.
 type mutant struct {
 	wrong    Mistakes
 	now      func() time.Time // for those that write the time of day
@@ -88,7 +85,7 @@ type mutant struct {
 	slots    chan struct{}    // for Mistakes.LeaksSlots
 }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// delete is the lock's own, or one with a mistake about whose key it deletes, or
-// what it answers.
+// delete injects the bugs in which key a release deletes, and in the result that
+// it reports.
 func (l *Lock) delete(ctx context.Context) (int64, error) {
 	switch {
 	case l.wrong.ReleaseWithoutOwnerCheck:

@@ -13,9 +13,9 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// The mistakes that are whole schemes of their own.
+// The bugs that replace the whole locking scheme.
 
-// stamped is an identifier with a moment of expiry behind it.
+// stamped returns the identifier with an expiry time appended.
 func (l *Lock) stamped(expiry time.Time) string {
 	name, _, _ := strings.Cut(l.id, "@")
 	return fmt.Sprintf("%s@%d", name, expiry.UnixMilli())

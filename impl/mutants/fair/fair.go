@@ -1,5 +1,5 @@
-// Package fair is impl/fair with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package fair is impl/fair with selectable bugs. The buggy steps are here; the others are
+// copied from that package into twin_*.go.
 package fair
 
 import (
@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// Options are the wait limit, and classic mistakes that can be switched on, one at a
-// time, to see that the harness catches them.
+// Options are the wait limit, and classic bugs for the harness to detect.
 type Options struct {
 	// WaitLimit is how long Acquire waits; [WaitLimit] if it is zero.
 	WaitLimit time.Duration
@@ -29,7 +28,7 @@ type Options struct {
 
 type mutant struct{ wrong Options }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, o Options) (impl.Lock, error) {
 	if o.WaitLimit == 0 {
 		o.WaitLimit = WaitLimit
@@ -43,7 +42,7 @@ func New(env impl.Env, o Options) (impl.Lock, error) {
 	return l, nil
 }
 
-// Acquire has the mistakes about a place in the queue that is lost, or taken twice.
+// Acquire injects the bugs in a place in the queue that is lost, or taken twice.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if l.wrong.ForgetsWaiters {
 		return l.acquireForgotten(ctx)
@@ -61,7 +60,7 @@ func (l *Lock) tryAgain(ctx context.Context, err error) bool {
 	return err != nil && !errors.Is(err, impl.ErrNotObtained) && ctx.Err() == nil
 }
 
-// giveUp has the mistakes about a place in the queue that stays.
+// giveUp injects the bugs in a place in the queue that stays.
 func (l *Lock) giveUp(ctx context.Context, id string, why error) error {
 	if l.wrong.StaysQueued || l.wrong.QueuesTwice && l.tryAgain(ctx, why) {
 		return why

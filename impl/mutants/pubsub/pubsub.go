@@ -1,5 +1,5 @@
-// Package pubsub is impl/pubsub with a mistake. The step with the mistake
-// stands here, whole; all others are the lock's own, copied into twin_*.go.
+// Package pubsub is impl/pubsub with a selectable bug. The buggy step is here; the others are
+// copied from that package into twin_*.go.
 package pubsub
 
 import (
@@ -9,21 +9,20 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
-	// SubscribesLate does not ask again after its SUBSCRIBE: it sleeps through a
-	// release that came in between.
+	// SubscribesLate does not retry after its SUBSCRIBE: it sleeps through a release that came in
+	// between.
 	SubscribesLate bool
 }
 
 type mutant struct {
 	wrong Mistakes
 	tries int           // of one acquire
-	left  time.Duration // what the last one was told
+	left  time.Duration // the remaining TTL that the last attempt returned
 }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	lock, err := twinNew(env)
 	if err != nil {
@@ -34,14 +33,13 @@ func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	return l, nil
 }
 
-// Acquire counts its tries in an object of its own.
+// Acquire counts its attempts in a copy of the lock.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	this := *l
 	return this.twinAcquire(ctx)
 }
 
-// try with SubscribesLate answers the second time, after the SUBSCRIBE, what it was
-// told before it.
+// try with SubscribesLate skips the attempt after SUBSCRIBE, and repeats the earlier result.
 func (l *Lock) try(ctx context.Context) (impl.Lease, time.Duration, error) {
 	l.tries++
 	if l.wrong.SubscribesLate && l.tries == 2 {

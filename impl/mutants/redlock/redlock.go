@@ -1,5 +1,5 @@
-// Package redlock is impl/redlock with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package redlock is impl/redlock with selectable bugs. The buggy steps are here; the others
+// are copied from that package into twin_*.go.
 package redlock
 
 import (
@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, one at a time, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// NoElapsedCheck takes the votes however long they took to come in.
 	NoElapsedCheck bool
@@ -28,27 +27,25 @@ type Mistakes struct {
 	QuorumIsAll bool
 	// ErrorIsYes counts a node that failed as a vote.
 	ErrorIsYes bool
-	// ReleaseOnlyYes gives a failed attempt's votes back only where the node
-	// said yes; a node whose reply was lost keeps its key until the TTL.
+	// ReleaseOnlyYes releases a failed attempt's votes only where the node said yes; a node whose
+	// reply was lost keeps its key until the TTL.
 	ReleaseOnlyYes bool
 	// QuorumByClient takes one vote for enough in one client, as a program with
 	// another configuration does.
 	QuorumByClient bool
-	// WaitsAtASplit never comes back from an equal split: too few votes for
-	// it, and too few against.
+	// WaitsAtASplit hangs on a tied vote: too few votes for it, and too few against.
 	WaitsAtASplit bool
 	// OneErrorIsFailure gives up as soon as one node fails.
 	OneErrorIsFailure bool
-	// KeepsLateVotes does not give back votes that came in too late.
+	// KeepsLateVotes does not release votes that came in too late.
 	KeepsLateVotes bool
 	// ElapsedOfAllAttempts measures from the first attempt, so that a good vote
 	// after a long wait is called late.
 	ElapsedOfAllAttempts bool
-	// CleanUpOnCallersContext gives votes back on the caller's context, which
-	// has often ended by then.
+	// CleanUpOnCallersContext releases votes on the caller's context, which has often ended by
+	// then.
 	CleanUpOnCallersContext bool
-	// NoNodeTimeout lets one node cost a whole TTL, about what a client library
-	// waits that nobody has told otherwise.
+	// NoNodeTimeout waits a whole TTL for each node, about the default timeout of a client library.
 	NoNodeTimeout bool
 }
 
@@ -58,7 +55,7 @@ type mutant struct {
 	first time.Time // for Mistakes.ElapsedOfAllAttempts
 }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	l, err := build(env)
 	if err != nil {
@@ -75,12 +72,12 @@ func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	return l, nil
 }
 
-// NewWithValidity is New with leases that tell when they end.
+// NewWithValidity is New with leases that implement [impl.Validity].
 func NewWithValidity(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	l, err := New(env, wrong)
 	if err != nil {
 		return nil, err
 	}
-	l.(*Lock).tells = true
+	l.(*Lock).hasValidity = true
 	return l, nil
 }

@@ -8,23 +8,22 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// forAges, in TTLs, is longer than anybody waits. It is not for ever, so that a
-// run ends.
-const forAges = 100
+// longWait, in TTLs, is longer than any client waits, but finite so that the run ends.
+const longWait = 100
 
-// Acquire notes when it began, in an object of its own.
+// Acquire records its start time in a copy of the lock.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	this := *l
 	this.first = time.Now()
 	return this.twinAcquire(ctx)
 }
 
-// attempt has the mistakes about votes that are too few or too late.
+// attempt injects the bugs in votes that are too few or too late.
 func (l *Lock) attempt(ctx context.Context) (impl.Lease, error) {
 	start := time.Now()
 	poll := l.poll(ctx)
 	if l.wrong.WaitsAtASplit && 2*len(poll.yes) == len(l.nodes) {
-		_ = wait.For(context.Background(), forAges*l.ttl)
+		_ = wait.For(context.Background(), longWait*l.ttl)
 	}
 	enough := l.isQuorum(poll)
 	if enough && l.validity(start) > 0 {
@@ -42,7 +41,7 @@ func (l *Lock) attempt(ctx context.Context) (impl.Lease, error) {
 	return nil, l.refusal(enough, poll)
 }
 
-// isQuorum has the mistakes about how many votes are enough.
+// isQuorum injects the bugs in how many votes are enough.
 func (l *Lock) isQuorum(p poll) bool {
 	n, yes := len(l.nodes), len(p.yes)
 	switch {
@@ -64,7 +63,7 @@ func (l *Lock) isQuorum(p poll) bool {
 	return l.twinIsQuorum(p)
 }
 
-// validity has the mistakes about how long votes count.
+// validity injects the bugs in how long votes count.
 func (l *Lock) validity(start time.Time) time.Duration {
 	switch {
 	case l.wrong.NoElapsedCheck:

@@ -42,15 +42,15 @@ var (
 )
 
 type Lock struct {
-	nodes   []node
-	key     string
-	id      string
-	vote    []any
-	ttl     time.Duration
-	tries   int
-	timeout time.Duration
-	fence   string
-	tells   bool
+	nodes       []node
+	key         string
+	id          string
+	vote        []any
+	ttl         time.Duration
+	tries       int
+	timeout     time.Duration
+	fence       string
+	hasValidity bool
 	mutant
 }
 
@@ -163,7 +163,7 @@ func (l *Lock) twinIsQuorum(p poll) bool { return len(p.yes) > len(l.nodes)/2 }
 func (l *Lock) twinValidity(start time.Time) time.Duration { return l.usable() - time.Since(start) }
 
 func (l *Lock) usable() time.Duration {
-	if l.tells {
+	if l.hasValidity {
 		return l.ttl - time.Duration(float64(l.ttl)*Drift)
 	}
 	return l.ttl
@@ -192,8 +192,8 @@ func (l *Lock) lease(p poll, start time.Time) impl.Lease {
 	switch {
 	case l.fence != "":
 		return &fencedLease{lease: lease{lock: l}, fence: p.fence}
-	case l.tells:
-		return &tellingLease{lease: lease{lock: l}, until: start.Add(l.usable())}
+	case l.hasValidity:
+		return &validityLease{lease: lease{lock: l}, until: start.Add(l.usable())}
 	}
 	return &lease{lock: l}
 }
@@ -220,9 +220,9 @@ type fencedLease struct {
 
 func (s *fencedLease) Fence() uint64 { return s.fence }
 
-type tellingLease struct {
+type validityLease struct {
 	lease
 	until time.Time
 }
 
-func (s *tellingLease) Until() time.Time { return s.until }
+func (s *validityLease) Until() time.Time { return s.until }

@@ -1,5 +1,5 @@
-// Package reentrant is impl/reentrant with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package reentrant is impl/reentrant with selectable bugs. The buggy steps are here; the
+// others are copied from that package into twin_*.go.
 package reentrant
 
 import (
@@ -8,28 +8,25 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, one at a time, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// DoesNotCount forgets how often it was acquired: the first release lets
 	// go of the lock though an outer section still needs it.
 	DoesNotCount bool
-	// CountsInClientOnly keeps the holds in the client, and takes one off only
-	// when Redis confirms it. Inner releases do not ask Redis at all; a last
-	// release that fails leaves a hold behind, and every later acquire says
-	// yes without asking.
+	// CountsInClientOnly counts holds in the client, and removes the last only if Redis confirms it.
+	// Inner releases do not contact Redis. After a failed last release, every later acquire succeeds
+	// without contacting Redis.
 	CountsInClientOnly bool
 	// InnerShortens sets a fifth of the TTL with each inner acquire: the outer
 	// section's lease ends with the inner one's.
 	InnerShortens bool
-	// InnerCountStays does not take inner holds off: the last release is never
-	// the last.
+	// InnerCountStays does not decrement the count for inner holds, so the lock is never freed.
 	InnerCountStays bool
 }
 
 type mutant struct{ wrong Mistakes }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	lock, err := twinNew(env)
 	if err != nil {
@@ -40,7 +37,7 @@ func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	return l, nil
 }
 
-// Acquire with InnerShortens sets a TTL of its own where it need not ask.
+// Acquire with InnerShortens shortens the TTL on a nested acquire.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if l.wrong.InnerShortens && l.enter() {
 		_ = l.client.PExpire(ctx, l.key, l.ttl/5).Err()
@@ -49,7 +46,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return l.twinAcquire(ctx)
 }
 
-// enter with DoesNotCount says yes and notes nothing.
+// enter with DoesNotCount succeeds without counting the hold.
 func (l *Lock) enter() bool {
 	if !l.wrong.DoesNotCount {
 		return l.twinEnter()
@@ -59,7 +56,7 @@ func (l *Lock) enter() bool {
 	return l.count > 0
 }
 
-// leave with InnerCountStays takes only the last hold off.
+// leave with InnerCountStays removes only the last hold.
 func (l *Lock) leave() int {
 	l.mu.Lock()
 	count := l.count
@@ -70,8 +67,8 @@ func (l *Lock) leave() int {
 	return l.twinLeave()
 }
 
-// Release with CountsInClientOnly asks Redis for the last hold only, and takes that
-// off when Redis has confirmed it.
+// Release with CountsInClientOnly asks Redis for the last hold only, and removes it when Redis
+// has confirmed it.
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	if !l.wrong.CountsInClientOnly {

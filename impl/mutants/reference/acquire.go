@@ -16,7 +16,7 @@ func (l *Lock) name(own string) string {
 	return own
 }
 
-// grant with GrantsOnDoubt takes "perhaps" for "yes".
+// grant with GrantsOnDoubt treats an unknown outcome as a grant.
 func (l *Lock) grant(ctx context.Context, id string, until time.Time) (uint64, error) {
 	fence, err := l.twinGrant(ctx, l.name(id), until)
 	if l.wrong.GrantsOnDoubt && errors.Is(err, impl.ErrUnknownOutcome) && time.Now().Before(until) {
@@ -25,7 +25,7 @@ func (l *Lock) grant(ctx context.Context, id string, until time.Time) (uint64, e
 	return fence, err
 }
 
-// undo has the mistakes about what a failed acquire leaves behind.
+// undo injects the bugs in what a failed acquire leaves behind.
 func (l *Lock) undo(ctx context.Context, id string, why error) error {
 	late := errors.Is(why, impl.ErrValidityUsedUp)
 	switch {

@@ -7,8 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// extend has the mistakes about whose key is lengthened, by how much, and what the
-// answer means.
+// extend injects the bugs in whose key is extended, by how much, and what the answer means.
 func (l *Lock) extend(ctx context.Context, id string) (bool, error) {
 	switch {
 	case l.wrong.ExtendBySet:

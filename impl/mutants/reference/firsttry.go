@@ -10,8 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// firstTry is the lock with a wait in front: it asks until it gets the
-// lock, and tells a validity that counts from the first time it asked.
+// firstTry retries until it gets the lock, but reports a validity counted from its first attempt.
 //
 //	t=0    A asks and is refused, and asks again and again
 //	t=15   A is granted the lock for 10 and is told that it ended at 10
@@ -51,7 +50,7 @@ func (l *firstTry) Acquire(ctx context.Context) (impl.Lease, error) {
 // Close closes the lock beneath.
 func (l *firstTry) Close() error { return l.Lock.(io.Closer).Close() }
 
-// earlyLease tells a validity that ends too early.
+// earlyLease reports a validity that ends too early.
 type earlyLease struct {
 	impl.Lease
 	early time.Duration

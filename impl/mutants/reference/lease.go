@@ -8,9 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// forAges, in TTLs, is longer than anybody waits. It is not for ever, so that a
-// run ends.
-const forAges = 100
+// longWait, in TTLs, is longer than any client waits, but finite so that the run ends.
+const longWait = 100
 
 // few is how often a lease is renewed with Mistakes.FewRenewals.
 const few = 4
@@ -20,7 +19,7 @@ func (l *Lock) hold(id string, fence uint64, start time.Time) (impl.Lease, error
 	return l.twinHold(l.name(id), fence, start)
 }
 
-// until has the mistakes about when a lease ends that was asked for at start.
+// until injects the bugs in computing the expiry of a lease that was requested at start.
 func (l *Lock) until(start time.Time) time.Time {
 	now := time.Now()
 	switch {
@@ -33,7 +32,7 @@ func (l *Lock) until(start time.Time) time.Time {
 	case l.wrong.ElapsedInOtherUnit:
 		return now.Add(l.usable - now.Sub(start)/3)
 	case l.wrong.ServersClock:
-		ctx, cancel := context.WithTimeout(context.Background(), l.patience)
+		ctx, cancel := context.WithTimeout(context.Background(), l.timeout)
 		defer cancel()
 		if at, err := l.client.Time(ctx).Result(); err == nil {
 			// Without a monotonic reading it is compared as a time of day.
@@ -55,7 +54,7 @@ func (s *lease) Until() time.Time {
 	return s.twinUntil()
 }
 
-// renew has the mistakes about when to stop.
+// renew injects the bugs in when to stop.
 func (s *lease) renew(ctx context.Context) {
 	switch wrong := s.lock.wrong; {
 	case wrong.FewRenewals:
@@ -87,8 +86,7 @@ func (s *lease) renewFewTimes(ctx context.Context) {
 	}
 }
 
-// renewUntilError says whether an error has ended it, though the lease may have time
-// left for another try.
+// renewUntilError renews until the first error, and reports whether one occurred.
 func (s *lease) renewUntilError(ctx context.Context) bool {
 	for wait.For(ctx, s.nextRenewal()) == nil && s.active() && !s.lock.dead.Load() {
 		if s.lengthen(ctx, "renew") != nil {
@@ -98,7 +96,7 @@ func (s *lease) renewUntilError(ctx context.Context) bool {
 	return false
 }
 
-// renewLost tells the loss, and goes on renewing.
+// renewLost reports the loss, and goes on renewing.
 func (s *lease) renewLost(ctx context.Context) {
 	l := s.lock
 	s.mu.Lock()
@@ -108,7 +106,7 @@ func (s *lease) renewLost(ctx context.Context) {
 	}
 	s.mu.Unlock()
 	for wait.For(ctx, l.ttl/3) == nil {
-		bounded, cancel := context.WithTimeout(ctx, l.patience)
+		bounded, cancel := context.WithTimeout(ctx, l.timeout)
 		_, _ = l.extend(bounded, s.id)
 		cancel()
 	}
@@ -117,7 +115,7 @@ func (s *lease) renewLost(ctx context.Context) {
 // lose with LossWaitsForReader waits for somebody to take the notice.
 func (s *lease) lose() {
 	if s.lock.wrong.LossWaitsForReader && s.active() {
-		_ = wait.For(s.lock.closing, forAges*s.lock.ttl)
+		_ = wait.For(s.lock.closing, longWait*s.lock.ttl)
 	}
 	s.twinLose()
 }
@@ -129,7 +127,7 @@ func (s *lease) end() {
 	}
 }
 
-// Release with RenewsAfterLoss asks nobody once the loss was told.
+// Release with RenewsAfterLoss does not contact the server once the loss was reported.
 func (s *lease) Release(ctx context.Context) error {
 	l := s.lock
 	if l.wrong.RenewsAfterLoss && !s.active() {

@@ -112,7 +112,7 @@ func (s *lease) nextRenewal() time.Duration {
 func (s *lease) lengthen(ctx context.Context, op string) error {
 	l := s.lock
 	invoke := time.Now()
-	deadline := invoke.Add(l.patience)
+	deadline := invoke.Add(l.timeout)
 	if until := s.Until(); until.Before(deadline) {
 		deadline = until
 	}
@@ -121,7 +121,7 @@ func (s *lease) lengthen(ctx context.Context, op string) error {
 
 	extended, err := l.extend(ctx, s.id)
 	if err != nil {
-		return l.typed(op, err)
+		return l.classify(op, err)
 	}
 	if !extended {
 		s.lose()

@@ -86,10 +86,10 @@ type Lock struct {
 	key    string
 	fence  string
 
-	ttl      time.Duration
-	usable   time.Duration
-	patience time.Duration
-	pause    time.Duration
+	ttl     time.Duration
+	usable  time.Duration
+	timeout time.Duration
+	pause   time.Duration
 
 	closing context.Context
 	close   context.CancelFunc
@@ -106,15 +106,15 @@ func twinNew(env impl.Env) (impl.Lock, error) {
 	ttl := env.TTL.Truncate(time.Millisecond)
 	closing, cancel := context.WithCancel(context.Background())
 	l := &Lock{
-		node:     env.Nodes[0].Name,
-		key:      "reference:" + env.Name,
-		fence:    "reference_fence:" + env.Name,
-		ttl:      ttl,
-		usable:   ttl - time.Duration(float64(ttl)*Drift),
-		patience: ttl / 6,
-		pause:    ttl / 20,
-		closing:  closing,
-		close:    cancel,
+		node:    env.Nodes[0].Name,
+		key:     "reference:" + env.Name,
+		fence:   "reference_fence:" + env.Name,
+		ttl:     ttl,
+		usable:  ttl - time.Duration(float64(ttl)*Drift),
+		timeout: ttl / 6,
+		pause:   ttl / 20,
+		closing: closing,
+		close:   cancel,
 	}
 	l.client = env.Nodes[0].Client(l.options(env.Nodes[0]))
 	return l, nil
@@ -125,7 +125,7 @@ func (l *Lock) options(node impl.Node) *redis.Options {
 	o.ContextTimeoutEnabled = true
 	o.MaxRetries = -1
 	o.DialerRetries = 1
-	o.DialTimeout, o.ReadTimeout, o.WriteTimeout = l.patience, l.patience, l.patience
+	o.DialTimeout, o.ReadTimeout, o.WriteTimeout = l.timeout, l.timeout, l.timeout
 
 	o.PoolSize = 256
 	return o
@@ -161,7 +161,7 @@ func (l *Lock) twinGrant(ctx context.Context, id string, until time.Time) (uint6
 		case err == nil:
 			return 0, doubt
 		}
-		err = l.typed("acquire", err)
+		err = l.classify("acquire", err)
 		if doubt == nil && !impl.Classify(err).Definite {
 			doubt = err
 		}
@@ -174,7 +174,7 @@ func (l *Lock) twinGrant(ctx context.Context, id string, until time.Time) (uint6
 	}
 }
 
-func (l *Lock) typed(op string, err error) error {
+func (l *Lock) classify(op string, err error) error {
 	var dial *net.OpError
 	if errors.As(err, &dial) && dial.Op == "dial" {
 		return impl.ErrUnreachable.With(op, l.node, l.key, err)
@@ -205,7 +205,7 @@ type request struct {
 func (l *Lock) twinDeleteMine(ctx context.Context, op string, r request) (bool, error) {
 	var doubt error
 	for try := 1; ; try++ {
-		bounded, cancel := context.WithTimeout(ctx, l.patience)
+		bounded, cancel := context.WithTimeout(ctx, l.timeout)
 		deleted, err := releaseScript.Run(bounded, l.client, []string{l.key, l.fence}, r.id, r.fence).Int64()
 		cancel()
 		if err == nil && deleted == 0 && doubt != nil {
@@ -215,7 +215,7 @@ func (l *Lock) twinDeleteMine(ctx context.Context, op string, r request) (bool, 
 		if err == nil {
 			return deleted == 1, nil
 		}
-		err = l.typed(op, err)
+		err = l.classify(op, err)
 		if doubt == nil && !impl.Classify(err).Definite {
 			doubt = err
 		}

@@ -1,5 +1,5 @@
-// Package rwlock is impl/rwlock with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package rwlock is impl/rwlock with selectable bugs. The buggy steps are here; the others are
+// copied from that package into twin_*.go.
 package rwlock
 
 import (
@@ -17,8 +17,7 @@ var shareFirstTTLSource string
 
 var shareFirstTTL = redis.NewScript(shareFirstTTLSource)
 
-// Mistakes are classic mistakes that can be switched on, one at a time, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// FirstReadersTTL sets the TTL with the first reader only: all readers
 	// share it, and a later one reads on when the count has expired.
@@ -26,7 +25,7 @@ type Mistakes struct {
 	// EntryStays leaves an entry behind when a reader goes, and lets the same
 	// object read again without a look at the writer.
 	EntryStays bool
-	// WriterDoesNotLook takes the writer's key for enough.
+	// WriterDoesNotLook ignores readers once it has set the writer's key.
 	WriterDoesNotLook bool
 }
 
@@ -35,7 +34,7 @@ type mutant struct {
 	entry atomic.Bool // for Mistakes.EntryStays
 }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	lock, err := twinNew(env)
 	if err != nil {
@@ -46,19 +45,19 @@ func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	return l, nil
 }
 
-// enter has the mistakes about a reader's entry.
+// enter injects the bugs in a reader's entry.
 func (l *Lock) enter(ctx context.Context) (int64, error) {
 	switch {
 	case l.wrong.FirstReadersTTL:
 		return shareFirstTTL.Run(ctx, l.client, []string{l.writer, l.readers}, l.ttl.Milliseconds()).Int64()
 	case l.wrong.EntryStays && l.entry.Swap(true):
-		// It looks for a writer where none ever is.
+		// It checks a writer key that never exists.
 		return acquireRead.Run(ctx, l.client, []string{l.writer + ":none", l.readers}, l.ttl.Milliseconds()).Int64()
 	}
 	return l.twinEnter(ctx)
 }
 
-// reading with WriterDoesNotLook asks and does not look at the answer.
+// reading with WriterDoesNotLook ignores the result.
 func (l *Lock) reading(ctx context.Context) (bool, error) {
 	there, err := l.twinReading(ctx)
 	return there && !l.wrong.WriterDoesNotLook, err

@@ -1,5 +1,5 @@
-// Package semaphore is impl/semaphore with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package semaphore is impl/semaphore with selectable bugs. The buggy steps are here; the
+// others are copied from that package into twin_*.go.
 package semaphore
 
 import (
@@ -9,17 +9,16 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Options are the lock's settings, and classic mistakes that can be switched on, one
-// at a time, to see that the harness catches them.
+// Options are the lock's settings, and classic bugs for the harness to detect.
 type Options struct {
 	// Permits is how many holders there may be; [DefaultPermits] if it is zero.
 	Permits int
 	// ClientTime takes the clients' wall clocks for the scores.
 	ClientTime bool
 
-	// NamelessRelease gives back the oldest permit, whoever has it.
+	// NamelessRelease releases the oldest permit, whoever has it.
 	NamelessRelease bool
-	// ResetsAtStart makes all permits anew with a client's first acquire.
+	// ResetsAtStart makes all permits again with a client's first acquire.
 	ResetsAtStart bool
 	// OneTooMany compares the count with the limit in the wrong direction.
 	OneTooMany bool
@@ -30,7 +29,7 @@ type mutant struct {
 	reset sync.Once // for Options.ResetsAtStart
 }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, o Options) (impl.Lock, error) {
 	lock, err := NewWithSettings(env, Settings{Permits: o.Permits, ClientTime: o.ClientTime})
 	if err != nil {
@@ -52,7 +51,7 @@ func (l *Lock) Permits() int {
 	return l.permits
 }
 
-// Acquire with ResetsAtStart begins with the permits of others.
+// Acquire with ResetsAtStart first deletes the permits of other clients.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if l.wrong.ResetsAtStart {
 		l.reset.Do(func() { _ = l.client.Del(ctx, l.key).Err() })

@@ -1,5 +1,5 @@
-// Package signal is impl/signal with a mistake. The step with the mistake
-// stands here, whole; all others are the lock's own, copied into twin_*.go.
+// Package signal is impl/signal with a selectable bug. The buggy step is here; the others are
+// copied from that package into twin_*.go.
 package signal
 
 import (
@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// DeletesSignal clears the list before it waits, to be woken by no old
 	// signal: the one that it needs may be there already.
@@ -19,7 +18,7 @@ type Mistakes struct {
 
 type mutant struct{ wrong Mistakes }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	lock, err := twinNew(env)
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package transaction is impl/transaction with a mistake. The step with the mistake
-// stands here, whole; all others are the lock's own, copied into twin_*.go.
+// Package transaction is impl/transaction with a selectable bug. The buggy step is here; the
+// others are copied from that package into twin_*.go.
 package transaction
 
 import (
@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// WatchesLate looks whose key it is before it watches it: what happens in
 	// between goes unnoticed.
@@ -21,7 +20,7 @@ type Mistakes struct {
 
 type mutant struct{ wrong Mistakes }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	lock, err := twinNew(env)
 	if err != nil {

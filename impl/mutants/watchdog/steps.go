@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// Acquire has the mistakes about what follows the wait, and who ends the renewal.
+// Acquire injects the bugs in handling the end of the wait, and in what stops the renewal.
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	if l.wrong.CancelledWaitIsYes {
 		return l.acquireThroughCancel(ctx)
@@ -26,7 +26,7 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 	return got, err
 }
 
-// acquireThroughCancel takes the end of its wait for the end of the holder's lease.
+// acquireThroughCancel treats a canceled wait as a grant.
 func (l *Lock) acquireThroughCancel(ctx context.Context) (impl.Lease, error) {
 	for start := time.Now(); ; {
 		err := l.set(ctx)
@@ -51,7 +51,7 @@ func (l *Lock) set(ctx context.Context) error {
 	return err
 }
 
-// granted with NotRestartedAfterLoss has a renewal that does not come.
+// granted with NotRestartedAfterLoss starts a renewer that never fires.
 func (l *Lock) granted() *lease {
 	if l.wrong.NotRestartedAfterLoss && l.refused.Load() {
 		return &lease{lock: l, renewer: l.renewers.Start(time.Hour, l.renew)}
@@ -78,7 +78,7 @@ func (l *Lock) renew(ctx context.Context) error {
 	return impl.ErrRenewalFailed.With("renew", l.node, l.key, err)
 }
 
-// Release has the mistakes about when the renewal is stopped.
+// Release injects the bugs in when the renewal is stopped.
 func (s *lease) Release(ctx context.Context) error {
 	switch wrong := s.lock.wrong; {
 	case wrong.NeverStops:

@@ -1,5 +1,5 @@
-// Package watchdog is impl/watchdog with one mistake at a time. The steps with a mistake
-// stand here, whole; all others are the lock's own, copied into twin_*.go.
+// Package watchdog is impl/watchdog with selectable bugs. The buggy steps are here; the others
+// are copied from that package into twin_*.go.
 package watchdog
 
 import (
@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// Mistakes are classic mistakes that can be switched on, one at a time, to see
-// that the harness catches them. The zero value makes none.
+// Mistakes selects classic bugs for the harness to detect. The zero value selects none.
 type Mistakes struct {
 	// IntervalIsTTL renews every TTL instead of every third of it, when the
 	// key has just expired.
@@ -27,26 +26,24 @@ type Mistakes struct {
 	// NotRestartedAfterLoss starts no renewal any more once one was refused: the
 	// entry of the old lease is still there.
 	NotRestartedAfterLoss bool
-	// RenewsWithoutOwner starts the renewal of an acquire that failed: what its
-	// caller does not know of is renewed for ever.
+	// RenewsWithoutOwner starts renewing after a failed acquire, so a key that the caller does not know
+	// about never expires.
 	RenewsWithoutOwner bool
 	// StopsAfterRelease stops the renewal only when the release has worked.
 	StopsAfterRelease bool
 	// GivesUpAtOnce does not wait although it promises to.
 	GivesUpAtOnce bool
-	// SleepsThrough asks again only after a whole TTL, since the wake-up that it
-	// waits for does not come.
+	// SleepsThrough retries only after a whole TTL, since the wake-up that it waits for does not
+	// come.
 	SleepsThrough bool
-	// NeverPauses asks again as soon as it is refused.
+	// NeverPauses retries as soon as it is refused.
 	NeverPauses bool
 	// RenewsOnCallersContext renews on the context of the acquire, which its
 	// caller ends when it has returned.
 	RenewsOnCallersContext bool
-	// EntersAfterTheWait goes on when the wait limit has passed, as if it held
-	// the lock.
+	// EntersAfterTheWait proceeds when the wait limit has passed, as if it held the lock.
 	EntersAfterTheWait bool
-	// CancelledWaitIsYes goes on when its wait was cancelled, as if it held the
-	// lock.
+	// CancelledWaitIsYes proceeds when its wait was cancelled, as if it held the lock.
 	CancelledWaitIsYes bool
 }
 
@@ -55,7 +52,7 @@ type mutant struct {
 	refused atomic.Bool // for Mistakes.NotRestartedAfterLoss
 }
 
-// New builds the lock with its mistakes.
+// New builds the lock with the selected bugs.
 func New(env impl.Env, wrong Mistakes) (impl.Lock, error) {
 	lock, err := twinNew(env)
 	if err != nil {

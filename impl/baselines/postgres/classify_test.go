@@ -16,7 +16,7 @@ func TestErrorsThatProveNothing(t *testing.T) {
 		"40001": true, "55P03": true, "53100": true, "23505": true,
 		"40003": false, "08007": false, "57014": false, "XX000": false,
 	} {
-		err := typed("acquire", "n1", "lock", &pgconn.PgError{Code: code})
+		err := classify("acquire", "n1", "lock", &pgconn.PgError{Code: code})
 		if got := impl.Classify(err).Definite; got != definite {
 			t.Errorf("%s: definite is %v, want %v", code, got, definite)
 		}
