@@ -34,8 +34,8 @@ func BenchmarkRun(b *testing.B) {
 	}
 }
 
-// BenchmarkMemory plays many runs and reports how much the heap has grown
-// between the first hundred and the last.
+// BenchmarkMemory runs many runs and reports how much the heap has grown between the first
+// hundred and the last.
 func BenchmarkMemory(b *testing.B) {
 	heap := func() float64 {
 		runtime.GC()

@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// lateRelease has a release arrive when its client holds the lock anew: with the same
-// token, it deletes the new key.
+// lateRelease has a release arrive when its client holds the lock again: with the same token,
+// it deletes the new key.
 const lateRelease = `
 name: late-release
 about: A release arrives late.
@@ -27,9 +27,9 @@ nemesis:
 final: {heal: true, wait: 2ttl}
 `
 
-// TestCauseStays: where callers saw in the run itself what a suspicion predicts, it needs
-// no other run, and is told as the cause with its line of code.
-func TestCauseStays(t *testing.T) {
+// If the run itself shows the harm that a suspicion predicts, no replay is needed, and the suspicion
+// is reported as the cause, with its source line.
+func TestObservedHarmNeedsNoReplay(t *testing.T) {
 	s, err := scenarios.Parse("late-release", []byte(lateRelease))
 	if err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// manyJobs are enough of them for children.
+// manyJobs returns n jobs that differ only in their seeds.
 func manyJobs(n int) []store.Job {
 	var jobs []store.Job
 	for seed := range uint64(n) {
@@ -26,14 +26,14 @@ func manyJobs(n int) []store.Job {
 	return jobs
 }
 
-// family keeps the commands of all children that a runner started.
-type family struct {
+// childSet records the commands of all children that a runner started.
+type childSet struct {
 	mu  sync.Mutex
 	all []*exec.Cmd
 	of  func() *exec.Cmd
 }
 
-func (f *family) child() *exec.Cmd {
+func (f *childSet) child() *exec.Cmd {
 	cmd := f.of()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -43,7 +43,7 @@ func (f *family) child() *exec.Cmd {
 
 // kill ends every child that has started, as the kernel does when memory is
 // short.
-func (f *family) kill() {
+func (f *childSet) kill() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, cmd := range f.all {
@@ -54,7 +54,7 @@ func (f *family) kill() {
 }
 
 // gone fails the test if a child was not waited for.
-func (f *family) gone(t *testing.T) {
+func (f *childSet) gone(t *testing.T) {
 	t.Helper()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -68,14 +68,14 @@ func (f *family) gone(t *testing.T) {
 	}
 }
 
-func TestChildrenPlayAsThisProcessDoes(t *testing.T) {
+func TestChildrenMatchThisProcess(t *testing.T) {
 	jobs := someCells(7)
-	f := &family{of: childOf(childServes)}
-	var told []reports.Run
-	theirs := Runner{Child: f.child, Done: func(r reports.Run) { told = append(told, r) }}.Play(t.Context(), jobs)
+	f := &childSet{of: childOf(childServes)}
+	var reported []reports.Run
+	theirs := Runner{Child: f.child, Done: func(r reports.Run) { reported = append(reported, r) }}.Play(t.Context(), jobs)
 	f.gone(t)
-	if len(theirs) != len(jobs) || len(told) != len(jobs) {
-		t.Fatalf("%d runs and %d told of %d jobs", len(theirs), len(told), len(jobs))
+	if len(theirs) != len(jobs) || len(reported) != len(jobs) {
+		t.Fatalf("%d runs and %d told of %d jobs", len(theirs), len(reported), len(jobs))
 	}
 	for i, j := range jobs {
 		run := theirs[i]
@@ -85,7 +85,7 @@ func TestChildrenPlayAsThisProcessDoes(t *testing.T) {
 		if i%4 != 0 {
 			continue // the rest is TestSameSeedSameBytes
 		}
-		mine, _ := mustPlay(t, j)
+		mine, _ := mustRun(t, j)
 		mine.WallSeconds, run.WallSeconds = 0, 0
 		if mine.HistorySHA256 != run.HistorySHA256 || mine.Outcome != run.Outcome ||
 			reports.Stand(mine) != reports.Stand(run) || fmt.Sprint(mine.Expected) != fmt.Sprint(run.Expected) {
@@ -94,11 +94,10 @@ func TestChildrenPlayAsThisProcessDoes(t *testing.T) {
 	}
 }
 
-// TestDyingChildCostsOneJob: a panic ends the process that plays the job, and
-// nothing else. It is of this program's own code, so that it says nothing about
-// the lock and the run has failed.
+// A panic ends only the process that runs the job. It is not in the lock's code, so the run counts as
+// failed and not as a violation.
 func TestDyingChildCostsOneJob(t *testing.T) {
-	f := &family{of: childOf(childPanics)}
+	f := &childSet{of: childOf(childPanics)}
 	jobs := manyJobs(12)
 	runs := Runner{Child: f.child}.Play(t.Context(), jobs)
 	f.gone(t)
@@ -106,37 +105,35 @@ func TestDyingChildCostsOneJob(t *testing.T) {
 		t.Fatalf("%d runs of %d jobs", len(runs), len(jobs))
 	}
 	for i, run := range runs {
-		doomed := jobs[i].Seed == seedOfDoom
+		isBad := jobs[i].Seed == badSeed
 		switch {
-		case !doomed && reports.Stand(run) != reports.AsExpected:
+		case !isBad && reports.Stand(run) != reports.AsExpected:
 			t.Errorf("%s: %v %s", run.Repeat, reports.Stand(run), run.Error)
-		case doomed && reports.Stand(run) != reports.Failed:
+		case isBad && reports.Stand(run) != reports.Failed:
 			t.Errorf("%s: %v, want failed", run.Repeat, reports.Stand(run))
-		case doomed && (!strings.Contains(run.Error, "assignment to entry in nil map") ||
+		case isBad && (!strings.Contains(run.Error, "assignment to entry in nil map") ||
 			!strings.Contains(run.Error, "renewerThatPanics")):
 			t.Errorf("the error shows neither the panic nor its place: %s", run.Error)
 		}
 	}
 }
 
-// twoChildren are at work, whatever the machine has, so that one goes on while the other
-// hangs.
+// twoChildren makes the runner use two children on any machine, so one continues while the other hangs.
 func twoChildren(t *testing.T) {
 	before := runtime.GOMAXPROCS(2)
 	t.Cleanup(func() { runtime.GOMAXPROCS(before) })
 }
 
-// TestKilledChildIsReplaced: a child that the kernel ends costs at most the
-// job that it plays.
+// TestKilledChildIsReplaced: a child that the kernel ends costs at most the job that it runs.
 func TestKilledChildIsReplaced(t *testing.T) {
 	twoChildren(t)
-	f := &family{of: childOf(childHangs)}
+	f := &childSet{of: childOf(childHangs)}
 	jobs := manyJobs(12)
 	done := 0
 	runs := Runner{Child: f.child, Done: func(reports.Run) {
 		done++
 		if done == len(jobs)-1 {
-			f.kill() // only the one that hangs is at work
+			f.kill() // only the one that hangs is busy
 		}
 	}}.Play(t.Context(), jobs)
 	f.gone(t)
@@ -145,7 +142,7 @@ func TestKilledChildIsReplaced(t *testing.T) {
 	}
 	for i, run := range runs {
 		want := reports.AsExpected
-		if jobs[i].Seed == seedOfDoom {
+		if jobs[i].Seed == badSeed {
 			want = reports.Failed
 		}
 		if reports.Stand(run) != want {
@@ -158,7 +155,7 @@ func TestKilledChildIsReplaced(t *testing.T) {
 // that only the finished runs are returned.
 func TestCancelEndsChildren(t *testing.T) {
 	twoChildren(t)
-	f := &family{of: childOf(childHangs)}
+	f := &childSet{of: childOf(childHangs)}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	jobs := manyJobs(40)
@@ -177,7 +174,7 @@ func TestCancelEndsChildren(t *testing.T) {
 		t.Errorf("%d runs of %d jobs, cancelled after 4", len(runs), len(jobs))
 	}
 	for _, run := range runs {
-		if run.Seed == seedOfDoom {
+		if run.Seed == badSeed {
 			t.Errorf("the job that hangs has a result: %v %s", reports.Stand(run), run.Error)
 		}
 	}
@@ -196,10 +193,10 @@ func TestNoChildAtAll(t *testing.T) {
 	}
 }
 
-// TestRealServersAreReachedFromAChildApart: it gets the address that no job tells,
-// since that may have a password in it.
-func TestRealServersAreReachedFromAChildApart(t *testing.T) {
-	f := &family{of: childOf(childServes)}
+// A run on real servers uses a separate child. It receives the address, which a job does not serialize
+// because it may contain a password.
+func TestRealServersUseASeparateChild(t *testing.T) {
+	f := &childSet{of: childOf(childServes)}
 	nobody := func() *exec.Cmd {
 		t.Error("a run on real servers began in the child of a simulated one")
 		return exec.Command("false")
@@ -212,10 +209,10 @@ func TestRealServersAreReachedFromAChildApart(t *testing.T) {
 	}
 }
 
-// TestWallLimit gives a run up that takes too long, as one whose lock spins. It
-// goes on behind the test's back, so it gets a process of its own.
+// TestWallLimit abandons a run that takes too long, as if its lock spun. The run cannot be stopped, so
+// it gets its own process.
 func TestWallLimit(t *testing.T) {
-	f := &family{of: childOf(childServes)}
+	f := &childSet{of: childOf(childServes)}
 	job := store.Job{Scenario: "calm", Lock: "basic", World: string(cluster.Sim), Seed: 1, WallLimit: 1}
 	runs := Runner{Child: f.child, Isolate: true}.Play(t.Context(), []store.Job{job, job})
 	f.gone(t)
@@ -231,8 +228,8 @@ func TestWallLimit(t *testing.T) {
 
 // TestIsolatedJobDiesAlone: a single job that panics has a child of its own.
 func TestIsolatedJobDiesAlone(t *testing.T) {
-	f := &family{of: childOf(childPanics)}
-	job := store.Job{Scenario: "calm", Lock: "basic", World: string(cluster.Sim), Seed: seedOfDoom}
+	f := &childSet{of: childOf(childPanics)}
+	job := store.Job{Scenario: "calm", Lock: "basic", World: string(cluster.Sim), Seed: badSeed}
 	runs := Runner{Child: f.child, Isolate: true}.Play(t.Context(), []store.Job{job})
 	f.gone(t)
 	if len(runs) != 1 || !strings.Contains(runs[0].Error, "renewerThatPanics") {

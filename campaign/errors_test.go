@@ -12,22 +12,22 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// toldError is a row of docs/reference/errors.md.
-type toldError struct{ code, scenario, lock, line string }
+// documentedError is a row of docs/reference/errors.md.
+type documentedError struct{ code, scenario, lock, line string }
 
 var errorRow = regexp.MustCompile("(?m)^\\| ([A-Z_]+) \\| [^|]+ \\| `holdfast run ([a-z-]+) --lock ([a-z+-]+)` \\| `(errors [^`]+)` \\|$")
 
-// toldErrors reads the table of docs/reference/errors.md, which says how each error is
+// documentedErrors reads the table of docs/reference/errors.md, which says how each error is
 // provoked.
-func toldErrors(t *testing.T) []toldError {
+func documentedErrors(t *testing.T) []documentedError {
 	t.Helper()
 	b, err := os.ReadFile("../docs/reference/errors.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var rows []toldError
+	var rows []documentedError
 	for _, m := range errorRow.FindAllStringSubmatch(string(b), -1) {
-		rows = append(rows, toldError{code: m[1], scenario: m[2], lock: m[3], line: m[4]})
+		rows = append(rows, documentedError{code: m[1], scenario: m[2], lock: m[3], line: m[4]})
 	}
 	return rows
 }
@@ -35,7 +35,7 @@ func toldErrors(t *testing.T) []toldError {
 // TestEveryErrorIsProvoked: each code of the table comes up with every seed, in
 // every format, and the documented line is what seed 1 prints.
 func TestEveryErrorIsProvoked(t *testing.T) {
-	rows := toldErrors(t)
+	rows := documentedErrors(t)
 	want := []string{
 		"CLOCK_DRIFT", "CONCURRENT_MODIFICATION", "DEADLOCK", "LOCK_TIMEOUT", "LUA_SCRIPT", "OOM",
 		"QUORUM_NOT_REACHED", "REDIS_CONNECTION", "UNLOCK_FAILED", "WATCHDOG_RENEWAL_FAILED",
@@ -50,7 +50,7 @@ func TestEveryErrorIsProvoked(t *testing.T) {
 	}
 	for _, row := range rows {
 		for seed := uint64(1); seed <= 3; seed++ {
-			run, h := mustPlay(t, store.Job{Scenario: row.scenario, Lock: row.lock, Seed: seed})
+			run, h := mustRun(t, store.Job{Scenario: row.scenario, Lock: row.lock, Seed: seed})
 			if reports.Stand(run) != reports.AsExpected {
 				t.Errorf("%s: %v", run.Repeat, run.Mismatches)
 			}
@@ -85,11 +85,10 @@ func TestEveryErrorIsProvoked(t *testing.T) {
 	}
 }
 
-// TestRenewalErrorsAreTold: what ended the renewal reaches the holder that
-// asks, typed and indefinite, and once.
-func TestRenewalErrorsAreTold(t *testing.T) {
+// The error that ended renewal is recorded once, with its code, as indefinite.
+func TestRenewalErrorsAreRecorded(t *testing.T) {
 	for _, lock := range []string{"watchdog", "service"} {
-		run, h := mustPlay(t, store.Job{Scenario: "lock-key-deleted", Lock: lock, Seed: 1})
+		run, h := mustRun(t, store.Job{Scenario: "lock-key-deleted", Lock: lock, Seed: 1})
 		notes := 0
 		for _, e := range h.Events {
 			if e.Op != nil && e.Op.F == "renewal" {

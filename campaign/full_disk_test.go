@@ -14,9 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// alone runs the test that calls it in a process of its own, since what it does
-// to its process would meet other tests and go test itself. It says whether this
-// is that process.
+// alone runs the calling test in its own process, because it changes process-wide limits. It reports
+// whether this is that process.
 func alone(t *testing.T) bool {
 	t.Helper()
 	const mark = "HOLDFAST_TEST_ALONE"
@@ -32,9 +31,9 @@ func alone(t *testing.T) bool {
 	return false
 }
 
-// room lets no file of this process grow beyond so many bytes until the test's
-// end, as a disk that is nearly full: what is written is cut, with an error.
-func room(t *testing.T, bytes int64) {
+// limitFileSize simulates a nearly full disk until the test ends: a write past the limit is truncated
+// and fails.
+func limitFileSize(t *testing.T, bytes int64) {
 	t.Helper()
 	var old syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_FSIZE, &old); err != nil {
@@ -52,8 +51,7 @@ func room(t *testing.T, bytes int64) {
 	})
 }
 
-// TestNoRoomForTheHistory, as on a full disk: the run has failed, and its
-// verdict, for which there was room again, names no history that is not there.
+// If the history cannot be written, the run fails, and its verdict does not refer to the missing file.
 func TestNoRoomForTheHistory(t *testing.T) {
 	if !alone(t) {
 		return
@@ -83,7 +81,7 @@ func TestNoRoomForTheHistory(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			root := t.TempDir()
 			dir := j.Dir(root)
-			room(t, c.most)
+			limitFileSize(t, c.most)
 			run, _ := Play(t.Context(), j, root)
 			if run.Error == "" || run.Verdict != checker.Error || reports.Stand(run) != reports.Failed {
 				t.Errorf("verdict %s, %v, %q", run.Verdict, reports.Stand(run), run.Error)

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestTheLargestWorldRuns: what the loader takes, the simulator can play.
+// TestTheLargestWorldRuns: what the loader takes, the simulator can run.
 func TestTheLargestWorldRuns(t *testing.T) {
 	t.Parallel()
 	s, err := scenarios.Load("calm")
@@ -22,7 +22,7 @@ func TestTheLargestWorldRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, _ := untried().PlayScenario(t.Context(), s, lock, store.Job{World: string(cluster.Sim), Topology: string(cluster.Independent), Seed: 1})
+	run, _ := unconfirmed().PlayScenario(t.Context(), s, lock, store.Job{World: string(cluster.Sim), Topology: string(cluster.Independent), Seed: 1})
 	if run.Error != "" {
 		t.Error(run.Error)
 	}

@@ -12,8 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestLocksOfAFileAreKnown: a misspelt lock is a mistake wherever it stands,
-// with its place and the nearest right word.
+// A misspelled lock is an error anywhere in a file, reported with its position and the closest name.
 func TestLocksOfAFileAreKnown(t *testing.T) {
 	const head = "name: f\nabout: Nothing breaks.\n"
 	for name, c := range map[string]struct{ text, want string }{
@@ -39,7 +38,7 @@ func TestLocksOfAFileAreKnown(t *testing.T) {
 	}
 }
 
-// TestEmbeddedLocksAreKnown holds the built-in scenarios to the same.
+// The built-in scenarios name only known locks.
 func TestEmbeddedLocksAreKnown(t *testing.T) {
 	known := append(lockNames(), scenarios.Default)
 	for _, name := range scenarios.Names() {
@@ -62,8 +61,7 @@ func TestEmbeddedLocksAreKnown(t *testing.T) {
 	}
 }
 
-// TestAPlanForAnotherTopologyProvesNothing: it is no failure of the harness
-// either.
+// A plan that does not fit the topology is inconclusive, and not an error.
 func TestAPlanForAnotherTopologyProvesNothing(t *testing.T) {
 	run, _ := Play(t.Context(), store.Job{Scenario: "partition-minority", Lock: "basic", World: string(cluster.Sim), Topology: string(cluster.Single), Seed: 1}, "")
 	if run.Outcome == "error" || run.Error != "" || !strings.Contains(run.Checks[0].Reason, "the single topology has one node") {

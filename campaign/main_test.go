@@ -19,15 +19,14 @@ import (
 // jobs instead of running tests.
 const childEnv = "HOLDFAST_TEST_CHILD"
 
-// What a child does. The misbehaviours strike when the job with seedOfDoom
-// comes in.
+// The modes of a child. It panics or hangs when it receives the job with badSeed.
 const (
 	childServes = "serve"
 	childPanics = "panic" // on a goroutine of its own, as a lock's renewer might
 	childHangs  = "hang"
 )
 
-const seedOfDoom = 3
+const badSeed = 3
 
 func TestMain(m *testing.M) {
 	if how := os.Getenv(childEnv); how != "" {
@@ -45,7 +44,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// serveBadly passes jobs on to Serve and misbehaves at the job of doom.
+// serveBadly passes jobs on to Serve, and misbehaves at the job with badSeed.
 func serveBadly(how string) error {
 	if how == childServes {
 		return Serve(context.Background(), os.Stdin, os.Stdout)
@@ -55,8 +54,8 @@ func serveBadly(how string) error {
 		lines := bufio.NewScanner(os.Stdin)
 		for lines.Scan() {
 			var o struct{ Job store.Job }
-			if json.Unmarshal(lines.Bytes(), &o) == nil && o.Job.Seed == seedOfDoom {
-				doom(how)
+			if json.Unmarshal(lines.Bytes(), &o) == nil && o.Job.Seed == badSeed {
+				misbehave(how)
 			}
 			fmt.Fprintf(in, "%s\n", lines.Bytes())
 		}
@@ -65,7 +64,7 @@ func serveBadly(how string) error {
 	return Serve(context.Background(), out, os.Stdout)
 }
 
-func doom(how string) {
+func misbehave(how string) {
 	if how == childHangs {
 		time.Sleep(time.Hour) // the parent kills it
 	}
@@ -79,7 +78,7 @@ func renewerThatPanics() {
 
 func leases() map[string]int { return nil }
 
-// child makes the command of a child of this test binary.
+// childOf returns a function that creates the command for a child of this test binary.
 func childOf(how string, more ...string) func() *exec.Cmd {
 	return func() *exec.Cmd {
 		cmd := exec.Command(os.Args[0])

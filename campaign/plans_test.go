@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// A cause is a kind of thing that a plan breaks, as far as a lock can tell.
+// A cause is the effect of a fault, from the lock's point of view.
 type cause string
 
 const (
@@ -35,8 +35,7 @@ const (
 	causeLate cause = "late"
 )
 
-// brings says what a fault that has begun can cause. The words are those of
-// the history, which is all that a reader of a report has.
+// brings returns the cause that a fault produces. It uses only what the history records.
 func brings(f facts.Fault) (cause, bool) {
 	switch f.Fault {
 	case "clock":
@@ -60,10 +59,8 @@ func brings(f facts.Fault) (cause, bool) {
 	return "", false
 }
 
-// excuses says what a lock without a mistake may be found guilty of, and which
-// causes explain it. What is not in the table is never excused. On a guarded
-// resource a late write is no excuse; only a node that has forgotten the fence
-// counter is.
+// excuses returns the causes that can explain a violation by a correct lock. Anything not listed is
+// never excused. On a guarded resource a late write is no excuse, but a lost fence counter is.
 //
 //	amnesia   the node forgets the key: another is let in, the lease is not
 //	          on record. It forgets the counter: fences start again, and the
@@ -110,10 +107,8 @@ func (f finding) class() string {
 	return f.check + " " + f.Kind + ": " + strings.Join(words, "+")
 }
 
-// findings are the violations of a run, each with the causes that excuse it:
-// faults that were active at some moment between the first call of what it
-// names and its last event, and that its sentence names too. What was over
-// before, or came after, explains nothing.
+// findings returns the violations of a run, each with the causes that excuse it: faults that its
+// summary names, and that were active between its first call and its last event.
 func findings(run reports.Run, h *history.History) []finding {
 	var out []finding
 	gathered := facts.Gather(h)
@@ -153,8 +148,8 @@ func stretch(gathered *facts.Facts, ops []int) (from, to int64) {
 	return from, to
 }
 
-// playPlan plays a plan of [RandomPlan] with a lock.
-func playPlan(t *testing.T, lock string, topology cluster.Topology, seed uint64) (*scenarios.Scenario, reports.Run, *history.History) {
+// runPlan runs a plan of [RandomPlan] with a lock.
+func runPlan(t *testing.T, lock string, topology cluster.Topology, seed uint64) (*scenarios.Scenario, reports.Run, *history.History) {
 	t.Helper()
 	entry, err := FindLock(lock)
 	if err != nil {
@@ -167,29 +162,28 @@ func playPlan(t *testing.T, lock string, topology cluster.Topology, seed uint64)
 	case catalogue.RW:
 		s.Workload.ReadShare = 0.5
 	}
-	run, h := untried().PlayScenario(t.Context(), s, entry, store.Job{World: string(cluster.Sim), Topology: string(topology), Seed: seed})
+	run, h := unconfirmed().PlayScenario(t.Context(), s, entry, store.Job{World: string(cluster.Sim), Topology: string(topology), Seed: seed})
 	return s, run, h
 }
 
-// topologies are those that the reference lock runs on.
+// planTopologies are the topologies that the reference lock runs on.
 var planTopologies = []cluster.Topology{cluster.Single, cluster.Replicated}
 
-// TestReferenceBreaksOnlyByItsFaults plays the lock that is meant to be right
-// under plans that break anything. Each violation must be explained by a fault
-// of its plan, and the plans must break all that the rules excuse.
+// TestReferenceBreaksOnlyByItsFaults runs the correct lock under plans with any fault. Each violation
+// must be explained by a fault of its plan, and the plans must produce everything that is excused.
 func TestReferenceBreaksOnlyByItsFaults(t *testing.T) {
 	t.Parallel()
 	tally, faults := map[string]int{}, map[string]int{}
 	failures, ops := 0, 0
 	for seed := range uint64(plans()) {
-		s, run, h := playPlan(t, "reference", planTopologies[seed%4/3], seed)
+		s, run, h := runPlan(t, "reference", planTopologies[seed%4/3], seed)
 		ops += run.Ops
 		for _, step := range s.Nemesis {
 			faults[step.Fault.Kind()]++
 		}
 		var bad []string
-		if said := spoke(h); said != "" {
-			bad = append(bad, "a client that stood still spoke "+said)
+		if op := opWhilePaused(h); op != "" {
+			bad = append(bad, "a paused or crashed client acted "+op)
 		}
 		for _, f := range findings(run, h) {
 			tally[f.class()]++

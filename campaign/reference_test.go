@@ -22,11 +22,10 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// plans is how many random plans a sweep plays.
+// plans is how many random plans a sweep runs.
 func plans() int { return plansOr(150) }
 
-// plansOr is plans for a sweep that plays another number daily. HOLDFAST_PLANS
-// overrules both.
+// plansOr returns the number of plans: HOLDFAST_PLANS if set, 20,000 in "make long", otherwise daily.
 func plansOr(daily int) int {
 	if n, err := strconv.Atoi(os.Getenv("HOLDFAST_PLANS")); err == nil && n > 0 {
 		return n
@@ -37,7 +36,7 @@ func plansOr(daily int) int {
 	return daily
 }
 
-// random plays a random plan; its seed is the run's seed too.
+// random runs a random plan; its seed is the run's seed too.
 func random(t *testing.T, lock string, topology cluster.Topology, seed uint64) (*scenarios.Scenario, reports.Run, *history.History) {
 	t.Helper()
 	entry, err := FindLock(lock)
@@ -45,11 +44,11 @@ func random(t *testing.T, lock string, topology cluster.Topology, seed uint64) (
 		t.Fatal(err)
 	}
 	s := RandomScenario(seed, topology)
-	run, h := untried().PlayScenario(t.Context(), s, entry, store.Job{World: string(cluster.Sim), Topology: string(topology), Seed: seed})
+	run, h := unconfirmed().PlayScenario(t.Context(), s, entry, store.Job{World: string(cluster.Sim), Topology: string(topology), Seed: seed})
 	return s, run, h
 }
 
-// planOf tells a plan so that a failure can be understood from the log alone.
+// planOf formats a plan for a failure message.
 func planOf(s *scenarios.Scenario) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "seed %s, %d clients, %+v\n", strings.TrimPrefix(s.Name, "random-"), s.Clients, s.Workload)
@@ -79,10 +78,9 @@ func sentences(run reports.Run) string {
 	return b.String()
 }
 
-// spoke finds an op of a client that was paused or dead at that time. Timers
-// of the lock's code fire in the simulator all the same, but nobody may hear
-// of what follows.
-func spoke(h *history.History) string {
+// opWhilePaused describes an operation recorded by a paused or crashed client, or returns "". The
+// lock's timers still fire in the simulator, but their effects must not be visible.
+func opWhilePaused(h *history.History) string {
 	silent := map[string]string{}
 	for _, ev := range h.Events {
 		switch {
@@ -117,8 +115,8 @@ func TestReferenceRaisesNoFalseAlarm(t *testing.T) {
 		if want, ok := conclusivePlans[int(seed)+1]; ok && verdicts[checker.Pass] != want {
 			t.Errorf("%d of the first %d plans are conclusive, want %d", verdicts[checker.Pass], seed+1, want)
 		}
-		if said := spoke(h); said != "" {
-			t.Errorf("%sa client that stood still spoke %s", planOf(s), said)
+		if op := opWhilePaused(h); op != "" {
+			t.Errorf("%sa paused or crashed client acted %s", planOf(s), op)
 		}
 		if run.Verdict != checker.Violation && run.Verdict != checker.Error && run.Error == "" && len(run.Leaks) == 0 {
 			continue
@@ -141,8 +139,8 @@ func hasClock(s *scenarios.Scenario) bool {
 	})
 }
 
-// ownLateRelease says whether the first holder of a pair lost its key to a
-// release of its own. The lock's identifier is one for all its acquisitions:
+// ownLateRelease reports whether the first holder of a pair lost its key to a release of its
+// own. The lock's identifier is one for all its acquisitions:
 //
 //	0    c2 sends a release, which is slow; go-redis sends it again and again
 //	1    c2's lease is over; c2 acquires anew, under the same identifier
@@ -156,9 +154,8 @@ func ownLateRelease(h *history.History, first, second int) bool {
 	})
 }
 
-// unexplained are the broken promises of a run that nothing in the plan and
-// none of the lock's known weaknesses explains. A lock without an allowance
-// for drift has no promise of a node whose clock is fast.
+// unexplained counts the broken violations that neither the plan nor a known weakness explains. A fast
+// node clock explains them for a lock without an allowance for drift.
 func unexplained(s *scenarios.Scenario, run reports.Run, h *history.History) int {
 	n := 0
 	for _, c := range run.Checks {
@@ -171,9 +168,8 @@ func unexplained(s *scenarios.Scenario, run reports.Run, h *history.History) int
 	return n
 }
 
-// TestRandomPlansBreakNoPromiseOfOneNode: a node that keeps its data and its
-// clock keeps its promises, so that whatever happens to a lock on it is the
-// holder's doing.
+// A node that keeps its data and its clock never breaks a guaranteed lease, so every overlap is an
+// overrun by the holder.
 func TestRandomPlansBreakNoPromiseOfOneNode(t *testing.T) {
 	t.Parallel()
 	kinds := map[string]int{}

@@ -14,8 +14,7 @@ func everyCell(seed uint64) []store.Job {
 	return jobs
 }
 
-// someCells are enough of [everyCell] for a test that looks at how runs are
-// played, not at what comes out.
+// someCells returns a sample of [everyCell], for tests of how jobs are run.
 func someCells(seed uint64) []store.Job {
 	all := everyCell(seed)
 	var some []store.Job

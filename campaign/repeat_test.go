@@ -29,10 +29,9 @@ func onCores(n int, f func()) {
 	f()
 }
 
-// underLoad runs f beside goroutines that never rest, two a core, so that the
-// scheduler stops the simulation at odd places. They give way now and then: the
-// scheduler lets each run for 10 ms otherwise, and the simulation hands over
-// thousands of times.
+// underLoad runs f beside two busy goroutines per core, so that the scheduler preempts the simulation
+// at unusual points. They yield now and then: otherwise each would run for 10 ms at each of the
+// simulation's thousands of handovers.
 func underLoad(f func()) {
 	var stop atomic.Bool
 	var busy sync.WaitGroup
@@ -50,7 +49,7 @@ func underLoad(f func()) {
 	busy.Wait()
 }
 
-// differ tells where two histories part.
+// differ describes the first difference between two histories.
 func differ(a, b *history.History) string {
 	if a == nil || b == nil {
 		return "one has no history"
@@ -63,9 +62,8 @@ func differ(a, b *history.History) string {
 	return fmt.Sprintf("one has %d events, the other %d", len(a.Events), len(b.Events))
 }
 
-// TestSameSeedSameBytes: a run is a function of its seed. It does not depend
-// on the number of cores, on what else the machine does, or on the runs that
-// the process has played before.
+// TestSameSeedSameBytes: a run is a function of its seed. It does not depend on the number of
+// cores, on what else the machine does, or on the runs that the process has run before.
 func TestSameSeedSameBytes(t *testing.T) {
 	t.Parallel()
 	jobs := everyCell(1)
@@ -74,8 +72,8 @@ func TestSameSeedSameBytes(t *testing.T) {
 		t.Helper()
 		if run.Error != "" || run.HistorySHA256 == "" || run.HistorySHA256 != first[i].HistorySHA256 {
 			var one, two *history.History
-			onCores(1, func() { _, one = mustPlay(t, jobs[i]) })
-			onCores(2, func() { _, two = mustPlay(t, jobs[i]) })
+			onCores(1, func() { _, one = mustRun(t, jobs[i]) })
+			onCores(2, func() { _, two = mustRun(t, jobs[i]) })
 			t.Errorf("%s: other bytes %s: %s; here, on one core and on two: %s", run.Repeat, how, run.Error, differ(one, two))
 		}
 	}
@@ -86,7 +84,7 @@ func TestSameSeedSameBytes(t *testing.T) {
 	}
 	again := func(how string, from, every int) {
 		for i := from; i < len(jobs); i += every {
-			run, _ := mustPlay(t, jobs[i])
+			run, _ := mustRun(t, jobs[i])
 			same(i, run, how)
 		}
 	}
@@ -94,24 +92,23 @@ func TestSameSeedSameBytes(t *testing.T) {
 	for i := 0; i < len(jobs); i += 10 {
 		j := jobs[i]
 		j.Seed++
-		if run, _ := mustPlay(t, j); run.HistorySHA256 == first[i].HistorySHA256 {
+		if run, _ := mustRun(t, j); run.HistorySHA256 == first[i].HistorySHA256 {
 			t.Errorf("%s: the seed changes nothing", first[i].Repeat)
 		}
 	}
 	onCores(2, func() { underLoad(func() { again("under load", 5, 20) }) })
 }
 
-// TestACancelledCallRepeats: who hears of a cancellation and who records it are
-// two goroutines. On a busy machine one run in ninety came out otherwise when
-// both went on in the same instant.
+// One goroutine observes a cancellation and another records it. When both resumed at the same instant,
+// one run in ninety differed on a busy machine.
 func TestACancelledCallRepeats(t *testing.T) {
 	t.Parallel()
 	job := store.Job{Scenario: "testdata/stories/cancelled-waiter.yaml", Lock: "watchdog", Seed: 1}
-	first, _ := mustPlay(t, job)
+	first, _ := mustRun(t, job)
 	onCores(2, func() {
 		underLoad(func() {
 			for range 500 {
-				if run, _ := mustPlay(t, job); run.HistorySHA256 != first.HistorySHA256 {
+				if run, _ := mustRun(t, job); run.HistorySHA256 != first.HistorySHA256 {
 					t.Fatal("other bytes under load")
 				}
 			}
@@ -119,8 +116,8 @@ func TestACancelledCallRepeats(t *testing.T) {
 	})
 }
 
-// TestRandomPlansRepeat plays random plans twice: their faults meet each other
-// in ways that no scenario has thought of.
+// TestRandomPlansRepeat runs random plans twice: their faults meet each other in ways that no
+// scenario has thought of.
 func TestRandomPlansRepeat(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -146,16 +143,15 @@ func TestRandomPlansRepeat(t *testing.T) {
 	}
 }
 
-// TestSideBySideRepeats: redsync asks its nodes side by side. Where several of them
-// refuse or do not answer, its calls fail at one instant, and what they draw and say
-// then must not depend on the scheduler.
-func TestSideBySideRepeats(t *testing.T) {
+// redsync calls its nodes concurrently. If several calls fail at the same instant, their random draws
+// and errors must not depend on the scheduler.
+func TestConcurrentCallsAreDeterministic(t *testing.T) {
 	t.Parallel()
 	for _, scenario := range []string{"node-refuses", "redlock-fence"} {
 		job := store.Job{Scenario: scenario, Lock: "redsync", World: string(cluster.Sim), Seed: 1}
-		_, first := mustPlay(t, job)
+		_, first := mustRun(t, job)
 		for range 4 {
-			if run, again := mustPlay(t, job); run.HistorySHA256 != first.SHA256() {
+			if run, again := mustRun(t, job); run.HistorySHA256 != first.SHA256() {
 				t.Errorf("%s: other bytes the next time: %s", run.Repeat, differ(first, again))
 				break
 			}

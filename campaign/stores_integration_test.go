@@ -21,13 +21,11 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// told are the stories whose verdict hangs on the resource: two on a plain one,
-// with updates that are lost, and one on a guarded one, where none is.
-var told = []string{"kleppmann-gc-pause", "delayed-write", "kleppmann-fencing"}
+// resourceScenarios have verdicts that depend on the resource: two lose updates on a plain one, and
+// one loses none on a guarded one.
+var resourceScenarios = []string{"kleppmann-gc-pause", "delayed-write", "kleppmann-fencing"}
 
-// TestStoresJudgeAlike: with every store each event of a simulated run is the
-// one that the built-in resource leaves, and so are the verdict, the lost
-// updates and all else that follows from them.
+// With every store, a simulated run has the same events and verdict as with the built-in resource.
 func TestStoresJudgeAlike(t *testing.T) {
 	for name, text := range map[string]func(*testing.T) string{
 		"sqlite":      func(*testing.T) string { return "sqlite" },
@@ -38,7 +36,7 @@ func TestStoresJudgeAlike(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			place := placeOf(t, text(t))
 			lost, refused := 0, 0
-			for _, scenario := range told {
+			for _, scenario := range resourceScenarios {
 				s, err := scenarios.Load(scenario)
 				if err != nil {
 					t.Fatal(err)
@@ -92,8 +90,7 @@ func refusals(h *history.History) int {
 	return n
 }
 
-// TestAStoreThatDiesIsAnError and no verdict, although two clients did hold the
-// lock at once in what was recorded before.
+// A store that fails gives an error and no verdict, even if two holders were recorded before.
 func TestAStoreThatDiesIsAnError(t *testing.T) {
 	s := storetest.FailingRedis(t, 9)
 	j := store.Job{Scenario: "kleppmann-gc-pause", Lock: "basic", World: "sim", Seed: 1, Resource: placeOf(t, "redis://"+s.Addr())}
@@ -146,13 +143,13 @@ func TestPasswordsStayInMemory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		silent(t, "the runs", b)
+		wantNoPassword(t, "the runs", b)
 		err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() {
 				return err
 			}
 			b, err := os.ReadFile(path)
-			silent(t, path, b)
+			wantNoPassword(t, path, b)
 			return err
 		})
 		if err != nil {
@@ -161,8 +158,8 @@ func TestPasswordsStayInMemory(t *testing.T) {
 	}
 }
 
-// silent fails where a text has any part of the password.
-func silent(t *testing.T, what string, b []byte) {
+// wantNoPassword fails if the text is empty or contains part of the password.
+func wantNoPassword(t *testing.T, what string, b []byte) {
 	t.Helper()
 	if bytes.Contains(b, []byte("s3cr3t")) || len(b) == 0 {
 		t.Errorf("%s: tells the password, or nothing", what)

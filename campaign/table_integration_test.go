@@ -25,7 +25,7 @@ func TestTableOfPromises(t *testing.T) {
 			for seed := uint64(1); seed <= seeds(); seed++ {
 				run := first[scenario+"/"+lock]
 				if seed > 1 {
-					run, _ = mustPlay(t, store.Job{Scenario: scenario, Lock: lock, Seed: seed})
+					run, _ = mustRun(t, store.Job{Scenario: scenario, Lock: lock, Seed: seed})
 				}
 				if run.Error != "" {
 					t.Errorf("%s: %s", run.Repeat, run.Error)
@@ -40,7 +40,7 @@ func TestTableOfPromises(t *testing.T) {
 				if len(run.Leaks) > 0 {
 					t.Errorf("%s: left behind: %v", run.Repeat, run.Leaks)
 				}
-				if got := (cell{exclusion: said(run, "exclusion"), updates: said(run, "updates")}); got != want {
+				if got := (cell{exclusion: outcomeOf(run, "exclusion"), updates: outcomeOf(run, "updates")}); got != want {
 					t.Errorf("%s: got %+v, want %+v", run.Repeat, got, want)
 				}
 			}
@@ -55,7 +55,7 @@ func TestCalmOnEveryTopology(t *testing.T) {
 		for _, topology := range []cluster.Topology{cluster.Single, cluster.Replicated, cluster.Independent} {
 			t.Run(fmt.Sprintf("%s/%s", e.Name, topology), func(t *testing.T) {
 				for seed := uint64(1); seed <= min(seeds(), 10); seed++ {
-					run, _ := mustPlay(t, store.Job{Scenario: "calm", Lock: e.Name, Topology: string(topology), Seed: seed})
+					run, _ := mustRun(t, store.Job{Scenario: "calm", Lock: e.Name, Topology: string(topology), Seed: seed})
 					if run.Verdict != checker.Pass || reports.Stand(run) != reports.AsExpected || len(run.Leaks) > 0 {
 						t.Errorf("%s: %s %v %v %s", run.Repeat, run.Verdict, run.Mismatches, run.Leaks, sentences(run))
 					}

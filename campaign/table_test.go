@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// seeds is with how many seeds a cell of the table is played.
+// seeds returns the number of seeds for each cell of the table.
 func seeds() uint64 {
 	if needs.Long() {
 		return 40
@@ -25,28 +25,26 @@ func seeds() uint64 {
 	return 1
 }
 
-// untried is the kit whose runs are told as the checks judge them: a false alarm is one,
-// also where the lock would be cleared of it.
-func untried() runs.Kit {
+// unconfirmed returns a kit that skips confirmation, so that it cannot hide a false alarm of a check.
+func unconfirmed() runs.Kit {
 	k := Kit()
 	k.Settle = nil
 	return k
 }
 
-// mustPlay plays a built-in scenario in the simulator.
-func mustPlay(t *testing.T, j store.Job) (reports.Run, *history.History) {
+// mustRun runs a built-in scenario in the simulator.
+func mustRun(t *testing.T, j store.Job) (reports.Run, *history.History) {
 	t.Helper()
 	j.World = string(cluster.Sim)
-	run, h := untried().Play(t.Context(), j, runs.Keep{})
+	run, h := unconfirmed().Play(t.Context(), j, runs.Keep{})
 	if run.Error != "" || h == nil {
 		t.Fatalf("%s: %s", run.Repeat, run.Error)
 	}
 	return run, h
 }
 
-// said is a check's answer in the words of expectations: the kind of a
-// violation of the exclusion, the verdict otherwise.
-func said(run reports.Run, check string) string {
+// outcomeOf returns a check's result as expectations write it: the violation's kind, or the verdict.
+func outcomeOf(run reports.Run, check string) string {
 	for _, c := range run.Checks {
 		if c.Name == check {
 			return cmp.Or(c.Kind, string(c.Verdict))
@@ -96,9 +94,8 @@ func join(ms ...map[string]cell) map[string]cell {
 	return out
 }
 
-// promised is the table of holdfast's promises. It says again what the YAML
-// files expect, on purpose: an expectation that is bent in a file to make a
-// run green is caught here.
+// promised returns the expected outcomes. It repeats the YAML files on purpose, to catch an expectation
+// that was weakened there to make a run pass.
 func promised() map[string]map[string]cell {
 	oneNode := []string{"basic", "reentrant", "watchdog", "service"}
 	five := append(slices.Clone(oneNode), "redlock")
@@ -186,11 +183,10 @@ func cells(f func(scenario, lock string, want cell)) {
 	}
 }
 
-// TestTableCoversEveryScenario holds that a scenario, or a lock of one, cannot
-// be added without its promise.
+// Every scenario, and every lock of one, must have a cell in the table.
 func TestTableCoversEveryScenario(t *testing.T) {
 	table := promised()
-	for _, name := range scenarios.NamesIn(cluster.Sim) { // others are played on real servers
+	for _, name := range scenarios.NamesIn(cluster.Sim) { // others run on real servers
 		s, err := scenarios.Load(name)
 		if err != nil {
 			t.Fatal(err)
@@ -206,13 +202,13 @@ func TestTableCoversEveryScenario(t *testing.T) {
 // TestFencingStopsTheLateWrite: the write arrived, late, and was refused.
 func TestFencingStopsTheLateWrite(t *testing.T) {
 	for _, lock := range []string{"basic+fence", "service+fence", "reference"} {
-		run, h := mustPlay(t, store.Job{Scenario: "kleppmann-fencing", Lock: lock, Seed: 1})
+		run, h := mustRun(t, store.Job{Scenario: "kleppmann-fencing", Lock: lock, Seed: 1})
 		refused := slices.ContainsFunc(h.Events, func(ev history.Event) bool {
 			r := ev.Resource
 			return r != nil && r.F == history.Write && r.Client == "c1" && r.Refused != "" && !r.Applied
 		})
-		if !refused || said(run, "fencing") != pass {
-			t.Errorf("%s: late write refused %v, fencing %s", run.Repeat, refused, said(run, "fencing"))
+		if !refused || outcomeOf(run, "fencing") != pass {
+			t.Errorf("%s: late write refused %v, fencing %s", run.Repeat, refused, outcomeOf(run, "fencing"))
 		}
 	}
 }
@@ -220,17 +216,17 @@ func TestFencingStopsTheLateWrite(t *testing.T) {
 // TestRedlockFencesGoBackwards: the largest of a quorum's counters is no fence.
 func TestRedlockFencesGoBackwards(t *testing.T) {
 	for seed := uint64(1); seed <= seeds(); seed++ {
-		run, _ := mustPlay(t, store.Job{Scenario: "redlock-fence", Lock: "redlock+fence", Seed: seed})
-		if got := said(run, "fencing"); got != checker.FenceNotMonotonic {
+		run, _ := mustRun(t, store.Job{Scenario: "redlock-fence", Lock: "redlock+fence", Seed: seed})
+		if got := outcomeOf(run, "fencing"); got != checker.FenceNotMonotonic {
 			t.Errorf("%s: fencing %s, want %s", run.Repeat, got, checker.FenceNotMonotonic)
 		}
 	}
 }
 
-// TestWaitingForASilentMinorityFails, where a shorter silence proves nothing.
+// A lock that waits for an unresponsive minority violates liveness. A shorter outage would not show it.
 func TestWaitingForASilentMinorityFails(t *testing.T) {
-	run, _ := mustPlay(t, store.Job{Scenario: "silent-minority", Lock: "redlock-without-node-timeout", Seed: 1})
-	if got := said(run, "liveness"); got != checker.NoGrant {
+	run, _ := mustRun(t, store.Job{Scenario: "silent-minority", Lock: "redlock-without-node-timeout", Seed: 1})
+	if got := outcomeOf(run, "liveness"); got != checker.NoGrant {
 		t.Errorf("%s: liveness %s, want %s", run.Repeat, got, checker.NoGrant)
 	}
 }
@@ -245,7 +241,7 @@ func TestAClockThatIsNotReadProvesNothing(t *testing.T) {
 
 // TestMinorityLossStopsNobody: with three of five nodes the lock goes on.
 func TestMinorityLossStopsNobody(t *testing.T) {
-	run, _ := mustPlay(t, store.Job{Scenario: "partition-minority", Lock: "redlock", Seed: 1})
+	run, _ := mustRun(t, store.Job{Scenario: "partition-minority", Lock: "redlock", Seed: 1})
 	for _, c := range run.Checks {
 		if c.Name == "coverage" && c.Figures["acquires_during"] < 3 {
 			t.Errorf("%s: %v acquires while the minority was away", run.Repeat, c.Figures["acquires_during"])

@@ -12,18 +12,16 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// twinsUnderPlans are the locks that are no control: each has weaknesses, and
-// they show.
+// twinsUnderPlans are the locks with known weaknesses.
 var twinsUnderPlans = []string{"basic", "watchdog", "redlock", "service", "reentrant", "fair", "rwlock", "semaphore"}
 
 // onlyByFault are findings that no lock on these lists can bring about by
 // itself: a node has to lose data, or its clock has to move.
 var onlyByFault = []string{"lease data-lost", "lease expired-early"}
 
-// TestTwinsUnderRandomPlans plays the other locks under plans that break
-// anything. What is found is told by class, and is no failure; what holds for
-// every lock is. No history is malformed, no check falls over, nobody speaks who
-// stands still, and no node lets a key go without a fault.
+// TestTwinsUnderRandomPlans runs those locks under plans with any fault. Violations are only logged.
+// It requires well-formed histories, no check errors, no operation by a paused client, and no key
+// lost without a fault.
 func TestTwinsUnderRandomPlans(t *testing.T) {
 	t.Parallel()
 	for _, lock := range twinsUnderPlans {
@@ -34,9 +32,9 @@ func TestTwinsUnderRandomPlans(t *testing.T) {
 			}
 			tally := map[string]int{}
 			for seed := range uint64(max(5, plans()/20)) {
-				s, run, h := playPlan(t, lock, topology, seed)
-				if said := spoke(h); said != "" {
-					t.Errorf("%s  a client that stood still spoke %s", planOf(s), said)
+				s, run, h := runPlan(t, lock, topology, seed)
+				if op := opWhilePaused(h); op != "" {
+					t.Errorf("%s  a paused or crashed client acted %s", planOf(s), op)
 				}
 				if run.Verdict == checker.Error || run.Error != "" || len(run.Leaks) > 0 {
 					t.Errorf("%s%s", planOf(s), sentences(run))
@@ -55,8 +53,8 @@ func TestTwinsUnderRandomPlans(t *testing.T) {
 	}
 }
 
-// TestQuorumLocksAnswerTruly: of the locks that ask several nodes none tells these
-// lies, whatever breaks. That is what makes the checks fit to find them.
+// No quorum lock has these kinds of violation under any fault, so the checks for them raise no false
+// alarms.
 func TestQuorumLocksAnswerTruly(t *testing.T) {
 	t.Parallel()
 	lies := []string{checker.NoButQuorum, checker.YesButKept, checker.NoButDeleted, checker.Stopped}
@@ -64,7 +62,7 @@ func TestQuorumLocksAnswerTruly(t *testing.T) {
 		t.Run(lock, func(t *testing.T) {
 			refused := 0
 			for seed := range uint64(max(5, plans()/40)) {
-				s, run, h := playPlan(t, lock, cluster.Independent, seed)
+				s, run, h := runPlan(t, lock, cluster.Independent, seed)
 				for _, f := range findings(run, h) {
 					if slices.Contains(lies, f.Kind) {
 						t.Errorf("%s  %s %s: %s", planOf(s), f.check, f.Kind, f.Summary)

@@ -28,8 +28,7 @@ func (l asking) Acquire(ctx context.Context) (impl.Lease, error) {
 
 func (l asking) Close() error { return l.client.Close() }
 
-// TestWhatIsNotSimulatedProvesNothing: an answer that no server gave decides
-// nothing, neither for a lock nor against it; a server's own refusal does not matter.
+// An unsimulated command makes a run inconclusive. A command that a real server rejects too does not.
 func TestWhatIsNotSimulatedProvesNothing(t *testing.T) {
 	for _, c := range []struct {
 		name, lock, scenario string

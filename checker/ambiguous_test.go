@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// overlapping is the rule that ambiguous goes by, one pair after the other.
+// overlapping is a naive, pairwise version of ambiguous.
 func (f evidence) overlapping(a *Acquisition) bool {
 	mine := f.tenure(a)
 	for _, b := range f.Acquisitions {
@@ -21,8 +21,7 @@ func (f evidence) overlapping(a *Acquisition) bool {
 	return false
 }
 
-// TestAmbiguousIsEveryPair on random spans, with moments and equal ends among
-// them.
+// TestAmbiguousIsEveryPair compares the two on random spans, including empty ones and equal ends.
 func TestAmbiguousIsEveryPair(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	found, clear := 0, 0

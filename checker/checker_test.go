@@ -86,8 +86,7 @@ func TestAssumptions(t *testing.T) {
 	}
 }
 
-// TestAssumptionsOfTheHeader: with a quorum that no votes, or any, can make, every
-// check after it would judge another lock.
+// An impossible quorum in the header is rejected, because it would mislead every later check.
 func TestAssumptionsOfTheHeader(t *testing.T) {
 	for name, change := range map[string]func(*history.Header){
 		"quorum below 0":        func(h *history.Header) { h.Quorum = -1 },

@@ -15,7 +15,7 @@ func on(lock string, events ...history.Event) []history.Event {
 	return events
 }
 
-// ended closes a story with a final phase in which the lock is granted.
+// ended closes a history with a final phase in which the lock is granted.
 func ended(t float64) []history.Event {
 	return join(final(t), on("orders", invoke(t+0.1, "c9", history.Acquire, 99), ok(t+0.2, "c9", history.Acquire, 99)))
 }

@@ -164,9 +164,8 @@ func anyOverlap(xs, ys []Interval) bool {
 	return false
 }
 
-// TestExclusionCountsAll: so many hold the lock at once that not every pair is
-// looked at. All are counted all the same, and the one broken promise is found
-// though it comes last.
+// With too many overlapping holders to examine each pair, all pairs are still counted, and the one
+// broken pair is found although it comes last.
 func TestExclusionCountsAll(t *testing.T) {
 	for _, holders := range []int{300, 3000} { // 44,850 pairs and 4,498,500
 		f := gathered(story())

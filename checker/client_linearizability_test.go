@@ -81,9 +81,7 @@ func TestLinearizability(t *testing.T) {
 	})
 }
 
-// TestLinearizabilityOfALongHistory: length is no excuse. One grant inside
-// another's lease is found among half a million calls, and nothing where there
-// is nothing.
+// One grant inside another's lease is found among half a million calls, and nothing without it.
 func TestLinearizabilityOfALongHistory(t *testing.T) {
 	holds := make([]hold, 250_000)
 	for i := range holds {

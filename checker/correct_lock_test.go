@@ -12,10 +12,9 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// innocent is a lock service that keeps its word, in a few lines: a lease is granted
-// if it may be held beside those that run, and ends by its release or after its TTL.
-// Its clients are slow, have threads, and stay for too long.
-type innocent struct {
+// correctService is a minimal correct lock service: it grants a lease if it is compatible with the
+// current ones, and ends it on release or after its TTL. Its clients are slow, have threads, and overrun.
+type correctService struct {
 	r      *rand.Rand
 	h      *history.History
 	leases []*granted
@@ -45,21 +44,21 @@ type caller struct {
 	next            func() // what it does at that time, unless it is free to choose
 }
 
-func (s *innocent) ttl() int64 { return int64(s.h.Header.TTL) }
+func (s *correctService) ttl() int64 { return int64(s.h.Header.TTL) }
 
-func (s *innocent) note(t int64, e history.Event) {
+func (s *correctService) note(t int64, e history.Event) {
 	e.T = t
 	s.h.Events = append(s.h.Events, e)
 }
 
-func (s *innocent) op(c *caller, l *granted, f string, typ history.Type) *history.Op {
+func (s *correctService) op(c *caller, l *granted, f string, typ history.Type) *history.Op {
 	op := &history.Op{Client: c.client, Thread: c.thread, Process: c.process, F: f, Type: typ, Acq: l.acq, Lock: l.lock}
 	s.note(c.at, history.Event{Op: op})
 	return op
 }
 
 // send lets time pass until a message arrives. What makes it slow is a fault.
-func (s *innocent) send(c *caller, then func()) {
+func (s *correctService) send(c *caller, then func()) {
 	way := 1 + s.r.Int64N(s.ttl()/100)
 	if s.rough && s.r.IntN(12) == 0 {
 		way = s.r.Int64N(2 * s.ttl())
@@ -69,7 +68,7 @@ func (s *innocent) send(c *caller, then func()) {
 	c.next = then
 }
 
-func (s *innocent) fault(c *caller, kind string, from, to int64) {
+func (s *correctService) fault(c *caller, kind string, from, to int64) {
 	s.faults++
 	on := []string{c.client + "->n1", "n1->" + c.client}
 	s.note(from, history.Event{Nemesis: &history.Nemesis{ID: s.faults, Fault: kind, Phase: history.Start, On: on}})
@@ -77,8 +76,8 @@ func (s *innocent) fault(c *caller, kind string, from, to int64) {
 }
 
 // answer sends a reply, which may get lost.
-func (s *innocent) answer(c *caller, l *granted, f string, typ history.Type, then func(*history.Op)) {
-	if s.rough && f != history.Acquire && s.r.IntN(20) == 0 { // who is not told of a grant has to clean up
+func (s *correctService) answer(c *caller, l *granted, f string, typ history.Type, then func(*history.Op)) {
+	if s.rough && f != history.Acquire && s.r.IntN(20) == 0 { // a client that misses a grant would have to clean up
 		s.fault(c, "lose-reply", c.at, c.at+1)
 		typ = history.Info
 	}
@@ -93,7 +92,7 @@ func (s *innocent) answer(c *caller, l *granted, f string, typ history.Type, the
 }
 
 // serve runs a command on the server, and traces what it leaves of the lock's key.
-func (s *innocent) serve(c *caller, lock string, command func()) {
+func (s *correctService) serve(c *caller, lock string, command func()) {
 	s.leases = slices.DeleteFunc(s.leases, func(l *granted) bool {
 		if l.end <= c.at {
 			s.trace(l.end, "", history.Expired, l.lock)
@@ -104,7 +103,7 @@ func (s *innocent) serve(c *caller, lock string, command func()) {
 	s.trace(c.at, c.client, "EVALSHA", lock)
 }
 
-func (s *innocent) trace(t int64, client, cmd, lock string) {
+func (s *correctService) trace(t int64, client, cmd, lock string) {
 	if !s.traced {
 		return
 	}
@@ -117,8 +116,8 @@ func (s *innocent) trace(t int64, client, cmd, lock string) {
 	s.note(t, history.Event{Server: e})
 }
 
-// free says whether the service may grant a lock.
-func (s *innocent) free(ask *granted) bool {
+// free reports whether the service may grant a lock.
+func (s *correctService) free(ask *granted) bool {
 	h, n := &s.h.Header, 0
 	for _, l := range s.leases {
 		if l.lock != ask.lock {
@@ -133,10 +132,10 @@ func (s *innocent) free(ask *granted) bool {
 	return h.Kind != history.KindSemaphore || n < h.Permits
 }
 
-// acquire asks until its patience is over.
-func (s *innocent) acquire(c *caller, l *granted) {
+// acquire retries until a random deadline.
+func (s *correctService) acquire(c *caller, l *granted) {
 	s.op(c, l, history.Acquire, history.Invoke).Mode = l.mode
-	patience := c.at + s.r.Int64N(3*s.ttl())
+	giveUpAt := c.at + s.r.Int64N(3*s.ttl())
 	var ask func()
 	ask = func() {
 		got := false
@@ -153,13 +152,13 @@ func (s *innocent) acquire(c *caller, l *granted) {
 			s.answer(c, l, history.Acquire, history.OK, func(op *history.Op) {
 				if op.Type == history.OK {
 					c.held = append(c.held, l)
-					s.tell(op, l)
+					s.setUntil(op, l)
 				}
 				if op.Type == history.OK && s.h.Header.Has("fence") {
 					op.Fence = &fence
 				}
 			})
-		case c.at > patience:
+		case c.at > giveUpAt:
 			s.answer(c, l, history.Acquire, history.Fail, func(op *history.Op) {
 				if op.Type == history.Fail {
 					op.Code = notObtained
@@ -172,8 +171,8 @@ func (s *innocent) acquire(c *caller, l *granted) {
 	s.send(c, ask)
 }
 
-// tell says when the lease ends, a little early.
-func (s *innocent) tell(op *history.Op, l *granted) {
+// setUntil reports when the lease ends, a little early.
+func (s *correctService) setUntil(op *history.Op, l *granted) {
 	if s.h.Header.Has("until") {
 		until := l.end - s.ttl()/50
 		op.Until = &until
@@ -181,16 +180,16 @@ func (s *innocent) tell(op *history.Op, l *granted) {
 }
 
 // extend and release the hold that was taken last.
-func (s *innocent) extend(c *caller, l *granted) {
+func (s *correctService) extend(c *caller, l *granted) {
 	s.call(c, l, history.Extend, func(int) { l.end = c.at + s.ttl() })
 }
 
-func (s *innocent) release(c *caller, l *granted) {
+func (s *correctService) release(c *caller, l *granted) {
 	c.held = c.held[:len(c.held)-1]
 	s.call(c, l, history.Release, func(i int) { s.leases = slices.Delete(s.leases, i, i+1) })
 }
 
-func (s *innocent) call(c *caller, l *granted, f string, do func(i int)) {
+func (s *correctService) call(c *caller, l *granted, f string, do func(i int)) {
 	s.op(c, l, f, history.Invoke)
 	s.send(c, func() {
 		typ := history.Fail
@@ -205,14 +204,14 @@ func (s *innocent) call(c *caller, l *granted, f string, do func(i int)) {
 			case op.Type == history.Fail:
 				op.Code = notHeld
 			case op.Type == history.OK && f == history.Extend:
-				s.tell(op, l)
+				s.setUntil(op, l)
 			}
 		})
 	})
 }
 
 // choose is a step of a thread that has no call under way.
-func (s *innocent) choose(c *caller) {
+func (s *correctService) choose(c *caller) {
 	n, h := len(c.held), &s.h.Header
 	switch {
 	case n == 0 || n < 3 && h.Reentrant && s.r.IntN(3) == 0:
@@ -232,9 +231,9 @@ func (s *innocent) choose(c *caller) {
 	}
 }
 
-// playInnocent is a run of such a service.
-func playInnocent(r *rand.Rand) *innocent {
-	s := &innocent{r: r, h: story(), fences: map[string]uint64{}, locks: []string{"orders", "orders-eu"}[:1+r.IntN(2)], rough: r.IntN(2) == 0}
+// runCorrectService is a run of such a service.
+func runCorrectService(r *rand.Rand) *correctService {
+	s := &correctService{r: r, h: story(), fences: map[string]uint64{}, locks: []string{"orders", "orders-eu"}[:1+r.IntN(2)], rough: r.IntN(2) == 0}
 	h := &s.h.Header
 	h.TTL = []time.Duration{10 * time.Millisecond, 15 * time.Millisecond, 1500 * time.Millisecond, 10 * time.Second, 3 * time.Hour}[r.IntN(5)]
 	h.LivenessBound, h.Resource = 2*h.TTL, ""
@@ -273,12 +272,11 @@ func playInnocent(r *rand.Rand) *innocent {
 	return s
 }
 
-// TestNobodyIsAccusedOfAPromiseKept: the judge finds holders that outlive their
-// leases, where nothing tells them, and no mistake of the service.
-func TestNobodyIsAccusedOfAPromiseKept(t *testing.T) {
+// The checks find overruns by holders that are not notified, and never blame the correct service.
+func TestCorrectServiceIsNotBlamed(t *testing.T) {
 	overruns := 0
 	for seed := range uint64(600) {
-		s := playInnocent(rand.New(rand.NewPCG(seed, 7)))
+		s := runCorrectService(rand.New(rand.NewPCG(seed, 7)))
 		if p := history.Validate(s.h); len(p) > 0 {
 			t.Fatalf("seed %d: the test's history is malformed: %v", seed, p)
 		}

@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// TestEveryKindIsCounted: also those of which the list has one example only. What
-// is listed whole counts itself.
+// Kinds are counted even if the list is truncated to one example. A complete list has no counts.
 func TestEveryKindIsCounted(t *testing.T) {
 	var found []Found
 	for kind, n := range map[string]int{Deleted: 150, Overwritten: 2, ExpiredEarly: 1} {

@@ -144,8 +144,7 @@ func TestReadersSeeOneVersion(t *testing.T) {
 	})
 }
 
-// TestTokensByKind: whose token a key carries, where it carries several, or
-// counts, or is shared by the holds of a client.
+// Tokens are attributed correctly if a key has several, is a counter, or is shared by a client's holds.
 func TestTokensByKind(t *testing.T) {
 	const acquire = history.Acquire
 	in := func(t float64, who string, acq int, owners string) []history.Event {

@@ -134,7 +134,7 @@ func keyed(e history.Event, key string) history.Event {
 	return e
 }
 
-// able gives the lock abilities.
+// able sets the lock's abilities.
 func able(h *history.History, abilities ...string) *history.History {
 	h.Header.Abilities = abilities
 	return h
@@ -155,7 +155,7 @@ func token(e history.Event, n uint64) history.Event {
 	return e
 }
 
-// story is a plain single-node history of the lock "basic".
+// story returns a single-node history of the lock "basic" with the given events.
 func story(events ...history.Event) *history.History {
 	return &history.History{
 		Header: history.Header{Schema: history.Schema, Lock: "basic", Resource: "plain", Topology: "single", Nodes: 1, Clients: 1,
@@ -251,7 +251,7 @@ func permits(n int) func(*history.Header) {
 func readersAndWriters(h *history.Header) { h.Kind = history.KindRW }
 func reentrant(h *history.Header)         { h.Reentrant = true }
 
-// three is a story on three nodes of which two are a quorum.
+// three is a history on three nodes of which two are a quorum.
 func three(events ...history.Event) *history.History {
 	return with(story(events...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 3 })
 }

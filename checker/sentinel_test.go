@@ -28,8 +28,7 @@ func TestContinuityUnderSentinels(t *testing.T) {
 	})
 }
 
-// Two nodes take themselves for the primary for a while. What counts is the one
-// that the sentinels made it.
+// Two nodes act as primary for a while. The one that the sentinels promoted counts.
 func TestLeaseUnderSentinels(t *testing.T) {
 	const release = history.Release
 	worked := note(9, "c1", history.Worked, 1)
@@ -63,7 +62,7 @@ func TestLeaseUnderSentinels(t *testing.T) {
 	})
 }
 
-// Nobody can clean up on a node that clients are not led to any more.
+// A key on a node that clients are no longer directed to is not an orphan: they cannot delete it.
 func TestOrphansUnderSentinels(t *testing.T) {
 	const acquire = history.Acquire
 	left := func(node string) []history.Event {

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// endless changes the end that the last event tells.
+// endless changes the end that the last event reports.
 func endless(events []history.Event, end int64) []history.Event {
 	events[len(events)-1].Op.Until = &end
 	return events

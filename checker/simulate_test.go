@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// simulated is a correct lock on one node, with a client for every history
-// event that a real run would have. Times are whole milliseconds.
+// simulated is a correct lock on one node, with a client for every history event that a real
+// run would have. Times are whole milliseconds.
 type simulated struct {
 	r      *rand.Rand
 	events []history.Event

@@ -12,13 +12,13 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// stall is a stretch in which somebody was kept waiting: all the time, or a part of it.
+// stall returns an interval in which a process was delayed, for all or part of the time.
 func stall(t float64, on string, length, lost, longest float64) history.Event {
 	ns := func(s float64) time.Duration { return time.Duration(s * 1e9) }
 	return history.Event{T: ns(t).Nanoseconds(), Stall: &history.Stall{On: on, For: ns(length), Lost: ns(lost), Longest: ns(longest)}}
 }
 
-// stood is a stall in which somebody stood still.
+// stood returns a stall in which a process did not run at all.
 func stood(t float64, on string, length float64) history.Event {
 	return stall(t, on, length, length, length)
 }
@@ -39,9 +39,8 @@ func judged(t *testing.T, check string, h *history.History) Result {
 	return run(All()[slices.IndexFunc(All(), func(c Check) bool { return c.Name == check })], Gather(h))
 }
 
-// TestStalls: what is judged by a time is undecided beside a stall that can explain it,
-// and stays a violation beside one that is too short, at another time, or of somebody
-// who had no part in it.
+// A timing violation becomes unknown if a stall can explain it. It stays a violation if the stall is
+// too short, at another time, or of an uninvolved process.
 func TestStalls(t *testing.T) {
 	const acquire, release = history.Acquire, history.Release
 	set := func(at float64, node, token string) history.Event { return server(at, node, "c1", "SET", token, 10) }
@@ -129,8 +128,7 @@ func TestStalls(t *testing.T) {
 	}
 }
 
-// TestStallsThatExplainNothing: what would have been so on an idle machine stays a
-// violation.
+// A violation that would also have occurred on an idle machine stays one.
 func TestStallsThatExplainNothing(t *testing.T) {
 	const release = history.Release
 	busy := func(length float64) []history.Event { // half of the time, in waits of 20 ms
@@ -167,9 +165,8 @@ func TestStallsThatExplainNothing(t *testing.T) {
 	}
 }
 
-// TestWordsOfStalls: a machine that stood still is called that, and who had to wait
-// again and again is named.
-func TestWordsOfStalls(t *testing.T) {
+// The reason distinguishes a frozen machine from a process that was delayed repeatedly, and names it.
+func TestStallReasons(t *testing.T) {
 	const acquire = history.Acquire
 	late := story(join(due(invoke(1, "c1", acquire, 1), 3), info(14, "c1", acquire, 1))...)
 	refused := three(final(20), invoke(21, "c1", acquire, 1), fail(28, "c1", acquire, 1))
@@ -189,7 +186,7 @@ func TestWordsOfStalls(t *testing.T) {
 	}
 }
 
-// TestOneExplainedOfTwo: what is left stays, with its own kind.
+// If a stall explains one of two violations, the other remains, with its own kind.
 func TestOneExplainedOfTwo(t *testing.T) {
 	const acquire = history.Acquire
 	h := beside(story(join(due(invoke(1, "c1", acquire, 1), 3), info(14, "c1", acquire, 1), due(invoke(20, "c2", acquire, 2), 21), final(50))...), stood(22, "c2", 20))

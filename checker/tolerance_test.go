@@ -8,9 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// TestTolerated holds every check to what looks odd and is right. Each story is
-// followed by the same one with a mistake in it, which some check must find, so
-// that none passes for want of looking.
+// TestTolerated checks that unusual but correct histories pass. Each has a variant with a bug that some
+// check must find, which shows that the pass is not vacuous.
 func TestTolerated(t *testing.T) {
 	const acquire, release = history.Acquire, history.Release
 	five := func(h *history.History) *history.History {
@@ -37,7 +36,7 @@ func TestTolerated(t *testing.T) {
 	for _, tt := range []struct {
 		name       string
 		right, bad *history.History
-		found      string // the check that finds the mistake
+		found      string // the check that finds the bug
 	}{
 		{"the release of an expired lock is refused",
 			story(join(first, expired, invoke(12, "c1", release, 1), server(12.05, "n1", "c1", "EVALSHA", "", -0.002), code(fail(12.1, "c1", release, 1), "UNLOCK_FAILED"))...),

@@ -40,8 +40,8 @@ func fill(v reflect.Value, r *rand.Rand) {
 	}
 }
 
-// TestLinesAreJSON compares what is written by hand with encoding/json, over
-// every field that an event has: one that is added and forgotten there fails it.
+// TestLinesAreJSON compares the hand-written encoder with encoding/json on every field of an event, so
+// it fails if the encoder omits a new field.
 func TestLinesAreJSON(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 20_000 {

@@ -92,8 +92,7 @@ func TestClassify(t *testing.T) {
 		{impl.ErrOOM, impl.CodeOOM, true},
 		{impl.ErrUnknownOutcome, impl.CodeUnknown, false},
 		{&impl.Error{Code: impl.CodeRenewalFailed}, impl.CodeRenewalFailed, false},
-		// The outer one speaks: a quorum that was missed because of a time-out
-		// is a definite no.
+		// The outermost error decides: a quorum missed because of a timeout is a definite failure.
 		{impl.ErrQuorum.With("acquire", "", "k", errors.Join(impl.ErrUnknownOutcome)), impl.CodeQuorum, true},
 	}
 	for _, tt := range tests {

@@ -8,7 +8,7 @@ import (
 // NamePlaceholder stands for the lock's name in [Spec.DeclaredKeys].
 const NamePlaceholder = "$NAME"
 
-// HasFixedKey reports whether a declared key is the same forevery name.
+// HasFixedKey reports whether a declared key is the same for every name.
 func (s Spec) HasFixedKey() bool {
 	return slices.ContainsFunc(s.DeclaredKeys, func(key string) bool { return !strings.Contains(key, NamePlaceholder) })
 }

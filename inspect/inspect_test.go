@@ -27,7 +27,7 @@ func nodes(t *testing.T, up int) ([]Node, []*miniredis.Miniredis) {
 	return list, servers[:up]
 }
 
-// TestSentences holds what is said of each form that a lock's key may have.
+// TestSentences checks the description of each form of a lock's key.
 func TestSentences(t *testing.T) {
 	all, servers := nodes(t, 1)
 	s := servers[0]
@@ -86,7 +86,7 @@ func TestSentences(t *testing.T) {
 	}
 }
 
-// TestVotes holds how the votes of several nodes are counted, with one down.
+// TestVotes checks how the votes of several nodes are counted, with one down.
 func TestVotes(t *testing.T) {
 	all, servers := nodes(t, 4) // five with the one that is down
 	key := []Key{{Name: "k", Role: Lock}}
@@ -140,8 +140,8 @@ func TestNobodyAnswers(t *testing.T) {
 	}
 }
 
-// TestTheReasonIsTold: a server that refuses says why.
-func TestTheReasonIsTold(t *testing.T) {
+// TestRefusalReasonIsReported: a server that refuses says why.
+func TestRefusalReasonIsReported(t *testing.T) {
 	all, servers := nodes(t, 1)
 	servers[0].RequireAuth("secret")
 	if _, err := Look(context.Background(), all[:1], []Key{{Name: "k", Role: Lock}}, time.Second); err == nil || !strings.Contains(err.Error(), "NOAUTH") {

@@ -15,9 +15,9 @@ import (
 
 const ttl = 10 * time.Second
 
-// play runs f in virtual time with a driver over a fake cluster of three
+// withDriver runs f in virtual time with a driver over a fake cluster of three
 // clients.
-func play(t *testing.T, topology cluster.Topology, nodes int, plan Plan, f func(*testing.T, *fake, *Driver)) {
+func withDriver(t *testing.T, topology cluster.Topology, nodes int, plan Plan, f func(*testing.T, *fake, *Driver)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := newFake(topology, nodes, 3)
@@ -37,7 +37,7 @@ func TestTimedStepsStartAndHealOnTime(t *testing.T) {
 		{When: Trigger{At: TTLs(0.5)}, For: TTLs(1), Fault: Stall{Node: []string{"n1"}}},
 		{Fault: Pause{Client: "c1"}, For: TTLs(0.2)}, // at time zero
 	}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		same(t, "before Start returns", c.log(), "0s pause c1")
 		time.Sleep(2 * ttl)
@@ -52,16 +52,15 @@ func TestTimedStepsStartAndHealOnTime(t *testing.T) {
 	})
 }
 
-// TestStepsNeverMeet: what a plan places at one instant comes in the order of its
-// steps, or the same seed would give two histories.
-func TestStepsNeverMeet(t *testing.T) {
+// Steps at the same instant run in plan order. Otherwise one seed could give two histories.
+func TestSimultaneousStepsKeepTheirOrder(t *testing.T) {
 	half := Trigger{At: TTLs(0.5)}
 	plan := Plan{
 		{When: half, For: TTLs(1), Fault: Pause{Client: "c1"}},
 		{When: half, For: TTLs(1), Fault: Stall{Node: []string{"n1"}}},
 		{When: Trigger{At: TTLs(1.5)}, Fault: Pause{Client: "c2"}},
 	}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		time.Sleep(2 * ttl)
 		same(t, "calls", c.log(), "5s pause c1", "5.000000001s stall n1", "15s resume c1", "15.000000002s pause c2", "15.000000004s unstall n1")
@@ -76,7 +75,7 @@ func TestEventsStartStepsBeforeTheClientGoesOn(t *testing.T) {
 		{When: Trigger{Op: "acquire", Type: history.OK, Nth: 2}, Fault: Pause{Client: "caller"}},
 		{When: Trigger{Op: "acquire", Type: history.OK, Nth: 1, After: TTLs(0.3)}, Fault: Stall{}},
 	}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		d.Observe(op("c1", "acquire", history.OK))
 		same(t, "after the first", c.log())
@@ -105,7 +104,7 @@ func TestFaultsThatComeTooLateAreUnfired(t *testing.T) {
 		{When: Trigger{Op: "acquire", Type: history.OK, After: TTLs(10)}, Fault: Pause{Client: "c1"}},
 		{When: Trigger{At: TTLs(0.1)}, Fault: Clock{Jump: TTLs(1)}},
 	}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		d.Observe(op("c1", "acquire", history.OK))
 		time.Sleep(ttl)
@@ -118,7 +117,7 @@ func TestFaultsThatComeTooLateAreUnfired(t *testing.T) {
 
 func TestTheDriverIgnoresItsOwnEvents(t *testing.T) {
 	plan := Plan{{When: Trigger{Command: "any"}, Fault: Stall{}}}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Observe(history.Event{Nemesis: &history.Nemesis{ID: 1}})
 		d.Observe(history.Event{Resource: &history.Resource{Client: "c1"}})
 		same(t, "calls", c.log())
@@ -127,12 +126,12 @@ func TestTheDriverIgnoresItsOwnEvents(t *testing.T) {
 	})
 }
 
-func TestOnlyTheTopologysStepsArePlayed(t *testing.T) {
+func TestOnlyTheTopologysStepsRun(t *testing.T) {
 	plan := Plan{
 		{Fault: Stall{Node: []string{"n1"}}, Topologies: []cluster.Topology{cluster.Single}},
 		{Fault: Stall{Node: []string{"n3"}}, Topologies: []cluster.Topology{cluster.Independent}},
 	}
-	play(t, cluster.Independent, 5, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Independent, 5, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		same(t, "calls", c.log(), "0s stall n3")
 	})
@@ -144,7 +143,7 @@ func TestHealAllLetsNothingStartAnyMore(t *testing.T) {
 		{When: Trigger{Op: "read"}, Fault: Pause{Client: "caller"}},
 		{When: Trigger{Op: "write", After: TTLs(1)}, Fault: Pause{Client: "caller"}},
 	}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		d.Observe(op("c1", "write", history.Invoke))
 		if err := d.HealAll(); err != nil {
@@ -159,7 +158,7 @@ func TestHealAllLetsNothingStartAnyMore(t *testing.T) {
 
 func TestHealAllWaitsForAnInjectionUnderWay(t *testing.T) {
 	plan := Plan{{When: Trigger{At: TTLs(0.1)}, For: TTLs(5), Fault: Stall{}}}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		c.slow(time.Second)
 		d.Start()
 		time.Sleep(1500 * time.Millisecond) // the injection began at 1s and lasts until 2s
@@ -175,7 +174,7 @@ func TestHealAllWaitsForAnInjectionUnderWay(t *testing.T) {
 
 func TestHealAllWaitsForAHealUnderWay(t *testing.T) {
 	plan := Plan{{For: TTLs(0.1), Fault: Stall{}}}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		d.Start()
 		c.slow(time.Second)
 		time.Sleep(1500 * time.Millisecond) // the heal began at 1s and lasts until 2s
@@ -188,7 +187,7 @@ func TestHealAllWaitsForAHealUnderWay(t *testing.T) {
 
 func TestAFailedHealIsReported(t *testing.T) {
 	plan := Plan{{Fault: Stall{}}, {Fault: Pause{Client: "c1"}}}
-	play(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
 		broken := errors.New("no such process")
 		c.fail["resume"] = broken
 		d.Start()
@@ -219,7 +218,7 @@ func TestAFailedInjectionIsReportedAndLeavesNothing(t *testing.T) {
 		"pause": {Pause{Client: "c1"}, "pause", []string{"0s pause c1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			play(t, cluster.Independent, 3, Plan{{Fault: c.fault}}, func(t *testing.T, f *fake, d *Driver) {
+			withDriver(t, cluster.Independent, 3, Plan{{Fault: c.fault}}, func(t *testing.T, f *fake, d *Driver) {
 				f.fail[c.fail] = broken
 				d.Start()
 				same(t, "calls", f.log(), c.want...)
@@ -233,8 +232,8 @@ func TestAFailedInjectionIsReportedAndLeavesNothing(t *testing.T) {
 	}
 }
 
-// TestHolder: the caller where it holds, else the newest holder. Where nobody does the
-// fault never strikes, and the run goes on.
+// The holder is the caller if it holds the lock, else the newest holder. Without one, the fault is not
+// injected and the run continues.
 func TestHolder(t *testing.T) {
 	step := Step{When: Trigger{Op: "read"}, Fault: Pause{}}
 	for _, c := range []struct {
@@ -254,7 +253,7 @@ func TestHolder(t *testing.T) {
 		{"nobody", nil, "c1", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			play(t, cluster.Single, 1, Plan{step}, func(t *testing.T, f *fake, d *Driver) {
+			withDriver(t, cluster.Single, 1, Plan{step}, func(t *testing.T, f *fake, d *Driver) {
 				for _, ev := range c.before {
 					d.Observe(ev)
 				}
@@ -361,8 +360,8 @@ func TestFaultsAndTheirHeals(t *testing.T) {
 	}
 }
 
-// Where the nodes elect another primary by themselves, a failover takes the old
-// one away and gives it back, and is over in the history only then.
+// If the nodes elect a primary themselves, a failover removes the old one and restores it. The history
+// records its end only then.
 func TestElectedFailover(t *testing.T) {
 	for _, c := range []struct {
 		fault        Failover
@@ -416,8 +415,8 @@ func TestSentinelsAreTargets(t *testing.T) {
 	}
 }
 
-// TestAWorldWithoutTheVerbs cannot be broken, and says so.
-func TestAWorldWithoutTheVerbs(t *testing.T) {
+// A world that lacks a fault's methods reports it as unsupported.
+func TestUnsupportedFaults(t *testing.T) {
 	bare := struct{ cluster.Cluster }{newFake(cluster.Single, 1, 1)}
 	unsupported := func(f Fault) {
 		t.Helper()

@@ -12,8 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// fake is a cluster that writes down what is asked of it, with the time, and
-// fails where it is told to.
+// fake is a cluster that records each call with its time, and can be made to fail.
 type fake struct {
 	topology cluster.Topology
 	nodes    []string

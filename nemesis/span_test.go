@@ -7,8 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 )
 
-// FuzzSpan: what is read is written so that it is read as the same, and is a length
-// that can be counted.
+// FuzzSpan checks that a parsed span survives a round trip and has a representable length.
 func FuzzSpan(f *testing.F) {
 	damaged.Seeds(f, 2000, "1.5ttl", "-2ttl", "300ms", "1m30s", "0", "-1.5h", "1e3ttl", "0.25ttl", "12us")
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
-// store is what all of them can do.
+// store is the interface that all stores share.
 type store interface {
 	Do(ctx context.Context, c Call) (Outcome, error)
 	Version() string
@@ -39,9 +39,8 @@ func place(t *testing.T, text string) Place {
 	return p
 }
 
-// doors opens two doors onto one new value of a kind of store: the second is
-// another connection, which knows nothing of what went through the first.
-func doors(t *testing.T, kind string, rule Rule) (first, second store) {
+// connections opens two independent connections to one new value in a store of the given kind.
+func connections(t *testing.T, kind string, rule Rule) (first, second store) {
 	t.Helper()
 	ctx := t.Context()
 	closed := func(s store, err error) store {
@@ -83,7 +82,7 @@ var kinds = []string{"builtin", "sqlite", "sqlite-file", "postgres", "redis"}
 func forEach(t *testing.T, rule Rule, test func(t *testing.T, first, second store)) {
 	for _, kind := range kinds {
 		t.Run(kind, func(t *testing.T) {
-			a, b := doors(t, kind, rule)
+			a, b := connections(t, kind, rule)
 			t.Cleanup(func() {
 				ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 				defer cancel()
@@ -100,7 +99,7 @@ func forEach(t *testing.T, rule Rule, test func(t *testing.T, first, second stor
 	}
 }
 
-// hangUp closes a second door without removing anything.
+// hangUp closes a second connection without removing anything.
 func hangUp(ctx context.Context, s store) {
 	switch s := s.(type) {
 	case *SQLite:
@@ -116,7 +115,7 @@ func token(n uint64) *uint64 { return &n }
 
 // step is one call and what must come of it.
 type step struct {
-	second  bool // through the second door
+	second  bool // through the second connection
 	write   bool
 	fence   *uint64
 	applied bool
@@ -124,7 +123,7 @@ type step struct {
 	highest uint64
 }
 
-func play(t *testing.T, first, second store, steps []step) {
+func runSteps(t *testing.T, first, second store, steps []step) {
 	t.Helper()
 	for i, s := range steps {
 		door := first
@@ -145,10 +144,10 @@ func play(t *testing.T, first, second store, steps []step) {
 	}
 }
 
-// TestPlain takes everything, whatever its fence, through both doors.
+// TestPlain takes everything, whatever its fence, through both connections.
 func TestPlain(t *testing.T) {
 	forEach(t, Plain, func(t *testing.T, a, b store) {
-		play(t, a, b, []step{
+		runSteps(t, a, b, []step{
 			{fence: token(34), applied: true},
 			{write: true, fence: token(34), applied: true, version: 1},
 			{second: true, write: true, fence: token(33), applied: true, version: 2},
@@ -161,12 +160,11 @@ func TestPlain(t *testing.T) {
 	})
 }
 
-// TestGuarded refuses what is older than the highest fence seen, on reads too,
-// and whichever door it was seen through: the second door's stale fence is
-// refused by the store, for nothing in front of it has seen the newer one.
+// TestGuarded checks that a fence below the highest seen is refused, on reads too. The store itself
+// must do that, because the second connection has not seen the newer fence.
 func TestGuarded(t *testing.T) {
 	forEach(t, Guarded, func(t *testing.T, a, b store) {
-		play(t, a, b, []step{
+		runSteps(t, a, b, []step{
 			{fence: token(33), applied: true},
 			{fence: token(34), applied: true}, // a read counts
 			{second: true, write: true, fence: token(33), highest: 34},
@@ -181,8 +179,7 @@ func TestGuarded(t *testing.T) {
 	})
 }
 
-// TestFencesAreWholeNumbersOf64Bits: neighbours beyond what a double or a signed
-// number holds are still two.
+// Adjacent fences stay distinct beyond the range of a float64 or an int64.
 func TestFencesAreWholeNumbersOf64Bits(t *testing.T) {
 	forEach(t, Guarded, func(t *testing.T, a, b store) {
 		var steps []step
@@ -191,12 +188,12 @@ func TestFencesAreWholeNumbersOf64Bits(t *testing.T) {
 				step{write: true, fence: token(n), applied: true, version: int64(i + 1)},
 				step{second: true, write: true, fence: token(n - 1), version: int64(i + 1), highest: n})
 		}
-		play(t, a, b, steps)
+		runSteps(t, a, b, steps)
 	})
 }
 
-// TestManyAtOnce: of writes with rising fences that race through two doors,
-// none is applied after one with a higher fence, and none is lost.
+// TestManyAtOnce: of writes with rising fences that race through two connections, none is
+// applied after one with a higher fence, and none is lost.
 func TestManyAtOnce(t *testing.T) {
 	forEach(t, Guarded, func(t *testing.T, a, b store) {
 		type applied struct {
@@ -342,8 +339,8 @@ func TestAValueThatIsGoneIsAnError(t *testing.T) {
 	}
 }
 
-// TestNobodyThere: the error names the place and the reason, and no password.
-func TestNobodyThere(t *testing.T) {
+// TestUnreachableStore: the error names the place and the reason, and no password.
+func TestUnreachableStore(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -360,7 +357,7 @@ func TestNobodyThere(t *testing.T) {
 			t.Errorf("%v", err)
 			continue
 		}
-		hold(t, err.Error())
+		wantNoSecret(t, err.Error())
 		if !strings.Contains(err.Error(), "refused") && !strings.Contains(err.Error(), "unable to open") {
 			t.Errorf("no reason: %v", err)
 		}
@@ -370,8 +367,8 @@ func TestNobodyThere(t *testing.T) {
 	}
 }
 
-// TestAWrongPasswordIsNotTold, neither the given nor the right one.
-func TestAWrongPasswordIsNotTold(t *testing.T) {
+// The error for a wrong password contains neither it nor the right one.
+func TestAWrongPasswordIsNotPrinted(t *testing.T) {
 	wrong := func(text string) Place {
 		u, err := url.Parse(text)
 		if err != nil {
@@ -384,16 +381,16 @@ func TestAWrongPasswordIsNotTold(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "password authentication failed") {
 		t.Errorf("PostgreSQL: %v", err)
 	}
-	hold(t, fmt.Sprint(err))
+	wantNoSecret(t, fmt.Sprint(err))
 	_, err = OpenRedis(t.Context(), wrong(storetest.Redis(t)), Guarded)
 	if err == nil || !strings.Contains(err.Error(), "WRONGPASS") {
 		t.Errorf("Redis: %v", err)
 	}
-	hold(t, fmt.Sprint(err))
+	wantNoSecret(t, fmt.Sprint(err))
 }
 
-// hold fails when a text holds the secret in any form.
-func hold(t *testing.T, text string) {
+// wantNoSecret fails if the text contains the secret in any encoding.
+func wantNoSecret(t *testing.T, text string) {
 	t.Helper()
 	for _, s := range []string{secret, url.PathEscape(secret), url.QueryEscape(secret), "s3cr3t"} {
 		if strings.Contains(text, s) {
@@ -402,7 +399,7 @@ func hold(t *testing.T, text string) {
 	}
 }
 
-// TestATableOfSomebodyElse serves a role that may make no table, and stays.
+// A role that cannot create tables uses an existing one, and does not drop it.
 func TestATableOfSomebodyElse(t *testing.T) {
 	conn, err := pgx.Connect(t.Context(), storetest.Postgres(t))
 	if err != nil {
@@ -429,7 +426,7 @@ func TestATableOfSomebodyElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	play(t, s, s, []step{{write: true, fence: token(2), applied: true, version: 1}, {write: true, fence: token(1), version: 1, highest: 2}})
+	runSteps(t, s, s, []step{{write: true, fence: token(2), applied: true, version: 1}, {write: true, fence: token(1), version: 1, highest: 2}})
 	if err := s.Close(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -439,8 +436,8 @@ func TestATableOfSomebodyElse(t *testing.T) {
 	}
 }
 
-// TestCheckedDecidesInTheStore: a write over a version that its writer has not
-// read is refused through another door too, whatever its fence.
+// TestCheckedDecidesInTheStore: a write over a version that its writer has not read is refused
+// through another connection too, whatever its fence.
 func TestCheckedDecidesInTheStore(t *testing.T) {
 	forEach(t, Checked, func(t *testing.T, a, b store) {
 		if got, err := a.Do(t.Context(), Call{Write: true, Fence: token(9)}); err != nil || !got.Applied || got.Version != 1 {

@@ -28,10 +28,9 @@ func nodesOf(lock impl.Spec) (cluster.Topology, int) {
 	return cluster.Single, 1
 }
 
-// plainly plays clients that do what they always do, for hours, with a fault every minute
-// at any time, and counts the minutes in which something went wrong. It knows nothing of
-// holds, weights and thresholds.
-func plainly(t *testing.T, q Question, cause string, seed uint64, faults int) (bad [2]int) {
+// bruteForce simulates hours of ordinary use with one fault at a random time in each minute, and counts
+// the minutes with harm. It uses none of the model's holds, weights or thresholds.
+func bruteForce(t *testing.T, q Question, cause string, seed uint64, faults int) (bad [2]int) {
 	t.Helper()
 	lock, err := kit().Lock(q.Lock)
 	if err != nil {
@@ -134,14 +133,14 @@ func TestAgainstBruteForce(t *testing.T) {
 			}
 			var bad [2]int
 			for seed := range played {
-				for h, n := range plainly(t, q, cause, uint64(seed)+1, faults) {
+				for h, n := range bruteForce(t, q, cause, uint64(seed)+1, faults) {
 					bad[h] += n
 				}
 			}
 			n := float64(played * faults)
 			for h, e := range []Estimate{answers[0].TwoHolders, answers[0].LostWrite} {
 				share := float64(bad[h]) / n
-				// Three standard deviations of the count, and of no harm what may be missed.
+				// Three standard deviations of the count, plus a margin for a count of zero.
 				off := 3*math.Sqrt(share*(1-share)/n) + 4/n
 				ok := e.Low/minutes <= share+off && e.High/minutes >= share-off
 				t.Logf("%-10s %-12s %-12s %5.1f %% by brute force, estimated %5.1f (%.1f to %.1f)", name, cause, checkOf[h], 100*share, 100*e.Yearly/minutes, 100*e.Low/minutes, 100*e.High/minutes)

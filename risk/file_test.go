@@ -25,7 +25,7 @@ clock-steps: {yearly: 3, by: 1s}
 partitions: {yearly: 0}
 `
 
-func TestAFileSaysAll(t *testing.T) {
+func TestEveryKeyIsParsed(t *testing.T) {
 	got, err := Parse("here/risk.yaml", []byte(whole))
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestAFileSaysAll(t *testing.T) {
 	}
 }
 
-func TestMistakesInAFile(t *testing.T) {
+func TestErrorsInAFile(t *testing.T) {
 	for text, says := range map[string]string{
 		"tll: 1s\n":               `risk.yaml:1:1: there is no key "tll"; did you mean "ttl"?`,
 		"":                        "write lock, ttl",
@@ -59,7 +59,7 @@ func TestMistakesInAFile(t *testing.T) {
 	}
 }
 
-func TestQuestionsThatCannotBeMeant(t *testing.T) {
+func TestInvalidQuestions(t *testing.T) {
 	good := Question{TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 2 * time.Second, Clients: 5}}
 	if err := good.Check(); err != nil {
 		t.Error(err)

@@ -37,8 +37,8 @@ func logOf(observed, step time.Duration, n int) pauses.Log {
 	return log
 }
 
-// askedBy is the chance that another client has asked by then, if each does at any time of
-// its round.
+// askedBy returns the probability that another client has requested the lock by t, if each does so at a
+// uniformly random time in its period.
 func askedBy(u Use, t time.Duration) float64 {
 	return 1 - math.Pow(1-min(t.Seconds()/u.Every.Seconds()/float64(u.Clients), 1), float64(u.Clients-1))
 }
@@ -75,7 +75,7 @@ func TestAsTheFormulaSays(t *testing.T) {
 	t.Logf("two holders %v, lost writes %v, the formula %.3g", a[0].TwoHolders, a[0].LostWrite, want)
 }
 
-// TestAnInterruptedStudy says less, and nothing wrong: what it has not played is open.
+// An interrupted study is less precise but not wrong: what it has not run stays undecided.
 func TestAnInterruptedStudy(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: 20 * time.Second, Hold: 3 * time.Second, Clients: 4},
@@ -104,7 +104,7 @@ func TestAnInterruptedStudy(t *testing.T) {
 	}
 }
 
-// TestAReportNarrows: the first interval comes after one hold, and allows for the last.
+// The first interval comes after one hold, and is consistent with the last.
 func TestAReportNarrows(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -141,8 +141,8 @@ func TestNoTTLBelowTheWorkIsEnough(t *testing.T) {
 	}
 }
 
-// TestALockThatCannotBePlayed is told at once, and not after hundreds of tries.
-func TestALockThatCannotBePlayed(t *testing.T) {
+// A lock that cannot run is reported immediately, not after hundreds of attempts.
+func TestALockThatCannotRun(t *testing.T) {
 	var tries atomic.Int32
 	fails := func(context.Context, model.Job) (reports.Run, error) {
 		tries.Add(1)

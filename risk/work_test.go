@@ -9,9 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
-// TestWorkAsTheFormulasSay: the simple lock fails where somebody else has asked by the end
-// of a hold that outlives its lease, or in which its node has forgotten it. The average of
-// these holds would show nothing of the first, and a quarter of the second.
+// The basic lock fails if another client asks before the end of a hold that outlives its lease, or
+// whose key the node has lost. The mean hold would show none of the first and a quarter of the second.
 func TestWorkAsTheFormulasSay(t *testing.T) {
 	w := pauses.Work{Every: 20 * time.Second, Holds: slices.Concat(
 		slices.Repeat([]time.Duration{100 * time.Millisecond}, 8000), slices.Repeat([]time.Duration{4 * time.Second}, 2000),

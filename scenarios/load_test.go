@@ -17,8 +17,8 @@ import (
 // begins on line 3.
 func head(rest string) string { return "name: x\nabout: A test.\n" + rest }
 
-// bad are files with mistakes: one message a line. The schema must refuse the
-// same files, except those whose mistake lies between two fields.
+// bad are files with errors: one message a line. The schema must refuse the same files, except
+// those whose error lies between two fields.
 var bad = []struct {
 	name, file, want string
 	schemaTakes      bool
@@ -125,7 +125,7 @@ var bad = []struct {
 			"f.yaml:4:9: -1s is too short: the duration must be greater than 0"},
 }
 
-// badSteps are mistakes in the nemesis list; the item begins on line 4.
+// badSteps are errors in the nemesis list; the item begins on line 4.
 var badSteps = []struct {
 	name, step, want string
 	schemaTakes      bool

@@ -55,8 +55,7 @@ func TestEveryEmbeddedScenario(t *testing.T) {
 	}
 }
 
-// TestTheTable holds the files against the promise: what a cell says of
-// exclusion and updates, where it is not a pass for both.
+// TestTheTable checks the files' expectations for exclusion and updates, where not both are a pass.
 func TestTheTable(t *testing.T) {
 	const overrun, broken, pass, violation = "overrun", "broken", "pass", "violation"
 	type cell struct{ exclusion, updates string }
@@ -476,8 +475,7 @@ func TestReadFile(t *testing.T) {
 	}
 }
 
-// TestLocksWithFiles stand in a scenario by the paths of their files, and are known by what
-// those are called.
+// A scenario lists an adapter by the path of its file, and refers to it by the file's name.
 func TestLocksWithFiles(t *testing.T) {
 	s, err := ParseFor("x.yaml", []byte(`name: x
 about: A test.

@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
 
-// TestSchemaAndLoaderAgree: both take the embedded files, and both refuse the
-// files with mistakes, save those that a schema cannot see.
+// TestSchemaAndLoaderAgree: both take the embedded files, and both refuse the files with errors,
+// save those that a schema cannot see.
 func TestSchemaAndLoaderAgree(t *testing.T) {
 	takes := func(file string) bool {
 		d := &decoder{file: "f.yaml", at: map[string]position{}}

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-func TestRunsHaveFoldersOfTheirOwn(t *testing.T) {
+func TestRunsHaveSeparateDirectories(t *testing.T) {
 	for _, c := range []struct {
 		job  Job
 		want string
@@ -29,8 +29,7 @@ func TestRunsHaveFoldersOfTheirOwn(t *testing.T) {
 	}
 }
 
-// TestARunIsReadBack: what was run, what happened and what it means come back
-// as they were, and a run that begins anew takes the former one away.
+// A run's job, history and verdict read back unchanged, and a new run removes the previous one.
 func TestARunIsReadBack(t *testing.T) {
 	job := Job{Scenario: "mine", Lock: "basic", World: "sim", Seed: 7, Inline: "name: mine\n"}
 	dir := job.Dir(t.TempDir())
@@ -75,7 +74,7 @@ func TestARunIsReadBack(t *testing.T) {
 	}
 }
 
-// within fails a test that waits, as one does that opens a pipe nobody writes to.
+// within fails the test if f blocks, as opening a pipe without a writer does.
 func within(t *testing.T, what string, f func() error) error {
 	t.Helper()
 	done := make(chan error, 1)
@@ -89,8 +88,8 @@ func within(t *testing.T, what string, f func() error) error {
 	}
 }
 
-// TestOnlyFilesAreRead: a pipe or a folder in the place of a file is refused, and
-// nobody waits for it.
+// TestOnlyFilesAreRead: a pipe or a directory in the place of a file is refused, and nobody
+// waits for it.
 func TestOnlyFilesAreRead(t *testing.T) {
 	for kind, put := range map[string]func(path string) error{
 		"pipe":   func(path string) error { return syscall.Mkfifo(path, 0o644) },

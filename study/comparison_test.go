@@ -15,8 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestComparisonCasesExist, so that every line to repeat works, and a fault that
-// is not played has its reason.
+// Every case exists, so its replay command works, and every skipped fault has a reason.
 func TestComparisonCasesExist(t *testing.T) {
 	for _, s := range systems() {
 		for _, x := range append(faultCases(), guarded, apart, speed) {
@@ -51,9 +50,8 @@ func known(name string) bool {
 	return false
 }
 
-// TestComparisonTellsWhatItSaw: the page's words follow from the runs, and what
-// was not played is said with its reason. The runs are the simulator's.
-func TestComparisonTellsWhatItSaw(t *testing.T) {
+// The page's text follows from the runs, here simulated, and gives a reason for each skipped case.
+func TestComparisonFollowsItsRuns(t *testing.T) {
 	inSim := func(ctx context.Context, j store.Job) (reports.Run, *history.History) {
 		if j.Lock != "basic+fence" && j.Lock != "redlock+fence" || j.Topology == string(cluster.Sentinel) || j.Topology == string(cluster.RedisCluster) {
 			return reports.Run{Checks: []checker.Result{{Name: "world", Verdict: checker.Unknown, Reason: "it is not here"}}}, nil

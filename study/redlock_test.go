@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestEveryClaimHasEvidence: a claim is played, or the page says why it is not.
+// TestEveryClaimHasEvidence: a claim is run, or the page says why it is not.
 func TestEveryClaimHasEvidence(t *testing.T) {
 	seen := map[string]bool{}
 	for _, c := range redlockClaims() {
@@ -47,7 +47,7 @@ func TestEveryClaimHasEvidence(t *testing.T) {
 	}
 }
 
-// TestPicturesShowDifferentOutcomes: a second picture of the same teaches nothing.
+// No two timelines on the page show the same outcome.
 func TestPicturesShowDifferentOutcomes(t *testing.T) {
 	shown := map[string]string{}
 	for _, c := range redlockClaims() {
@@ -77,7 +77,7 @@ func TestPicturesShowDifferentOutcomes(t *testing.T) {
 	}
 }
 
-// TestEveryCaseExists, so that every line to repeat works.
+// Every case exists, so its replay command works.
 func TestEveryCaseExists(t *testing.T) {
 	cases := switchCases()
 	for _, c := range redlockClaims() {
@@ -107,9 +107,8 @@ func TestEveryCaseExists(t *testing.T) {
 	}
 }
 
-// TestRunsThatSayOtherwise: a page whose text its runs contradict is not
-// written. Here a quiet run stands for every other one.
-func TestRunsThatSayOtherwise(t *testing.T) {
+// A page is not written if its runs contradict its text. Here one clean run replaces all others.
+func TestContradictedPageIsNotWritten(t *testing.T) {
 	run, h := InProcess(t.Context(), store.Job{Scenario: "delayed-restart", Lock: "redlock", World: "sim", Seed: 1})
 	if run.Error != "" {
 		t.Fatal(run.Error)
@@ -130,7 +129,7 @@ func TestRunsThatSayOtherwise(t *testing.T) {
 	}
 }
 
-// TestLinks: what the page says of itself is there.
+// The page's internal links resolve.
 func TestLinks(t *testing.T) {
 	p := &page{}
 	p.introduction(3)

@@ -13,15 +13,14 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// run is one with the checks that it is given.
+// run returns a run with the given results.
 func run(checks ...checker.Result) reports.Run { return reports.Run{Checks: checks} }
 
 func result(name string, v checker.Verdict) checker.Result {
 	return checker.Result{Name: name, Verdict: v, Applies: true}
 }
 
-// TestAnswers: a violation counts whatever else the run has missed, and its
-// absence counts only where the run has done what it was to do.
+// A violation always counts. Its absence counts only if the run met its coverage.
 func TestAnswers(t *testing.T) {
 	covered, not := result("coverage", checker.Pass), result("coverage", checker.Unknown)
 	held, broken := result("exclusion", checker.Pass), result("exclusion", checker.Violation)
@@ -101,8 +100,7 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// TestGather plays each case once with each seed, in order, and stops at a run
-// that failed.
+// TestGather runs each case once with each seed, in order, and stops at a run that failed.
 func TestGather(t *testing.T) {
 	var played []store.Job
 	failing := false

@@ -81,8 +81,8 @@ func TestAFileBecomesJobs(t *testing.T) {
 	}
 }
 
-// TestMistakesHaveTheirPlace: and the schema refuses what it can see.
-func TestMistakesHaveTheirPlace(t *testing.T) {
+// Errors have positions, and the schema also rejects those that it can detect.
+func TestErrorsHavePositions(t *testing.T) {
 	for _, c := range []struct {
 		file, want  string
 		schemaTakes bool
@@ -126,7 +126,7 @@ func TestMistakesHaveTheirPlace(t *testing.T) {
 	}
 }
 
-// takes says whether the schema accepts a suite.
+// takes reports whether the schema accepts a suite.
 func takes(t *testing.T, file string) bool {
 	t.Helper()
 	schema, err := jsonschema.UnmarshalJSON(bytes.NewReader(Schema()))
@@ -175,8 +175,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	}
 }
 
-// TestMisspeltFindings: a finding of a name that there is not excuses nothing, and
-// whoever wrote it is told.
+// A baseline entry with an unknown name excuses nothing, and is reported.
 func TestMisspeltFindings(t *testing.T) {
 	b := &Baseline{Findings: []reports.Finding{
 		{Lock: "basic", Scenario: "calm", Check: "exclusion", Kind: "overrun"},
@@ -249,8 +248,8 @@ func TestBuiltInSuites(t *testing.T) {
 	}
 }
 
-// TestOnlySomeLocks: a lock that scenarios know plays those; one that none
-// knows plays all; and a file's own choice is narrowed, never widened.
+// A lock that scenarios list runs those, and any other lock runs all. Only narrows a file's own
+// selection, and never widens it.
 func TestOnlySomeLocks(t *testing.T) {
 	quick, err := Named(Quick)
 	if err != nil {
@@ -283,7 +282,7 @@ func TestOnlySomeLocks(t *testing.T) {
 	}
 }
 
-func TestSuitesThatCannotBePlayed(t *testing.T) {
+func TestSuitesThatCannotRun(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "other.yaml")
 	if err := os.WriteFile(path, []byte("name: calm\nabout: Another calm.\n"), 0o644); err != nil {
@@ -438,7 +437,7 @@ func TestGroups(t *testing.T) {
 	}
 }
 
-// FuzzSuite: a file is a suite or a mistake, and a shard is written as it is read.
+// FuzzSuite checks that parsing returns a suite or an error, and that a shard survives a round trip.
 func FuzzSuite(f *testing.F) {
 	damaged.Seeds(f, 1000, "name: orders\nbaseline: b.json\nseeds: 2\nruns:\n  - locks: [redlock, basic]\n    scenarios: calm\n    ttl: 2s\n", "runs: [{seed: 3}]\n", "2/5")
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// BenchmarkRun plays a run of some 3,700 commands without its callers, with them, and to
-// the stacks.
+// BenchmarkRun measures a run of about 3,700 commands: plain, recording callers, and resolving stacks.
 func BenchmarkRun(b *testing.B) {
 	lock := impl.Spec{Name: "redlock", New: redlock.New, Quorum: true}
 	s, err := scenarios.Load("slow-work")

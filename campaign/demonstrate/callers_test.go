@@ -22,7 +22,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// run plays a scenario and gives its history with the callers of its commands.
+// run runs a scenario and gives its history with the callers of its commands.
 func run(t *testing.T, scenario string, build impl.New) (*history.History, map[int]callStack, error) {
 	t.Helper()
 	s, lock, job := load(t, scenario), impl.Spec{Name: "mine", New: build}, store.Job{Seed: 1}
@@ -40,8 +40,7 @@ func load(t *testing.T, scenario string) *scenarios.Scenario {
 	return s
 }
 
-// places gives, for each command that clients sent, the different stacks behind it. Of a
-// frame it has the function and the text of its line.
+// places returns the distinct call stacks of each command. A frame is its function and source text.
 func places(t *testing.T, h *history.History, all map[int]callStack) map[string][]string {
 	t.Helper()
 	found := map[string][]string{}
@@ -114,7 +113,7 @@ func TestCommandsAreNamedAtTheirLines(t *testing.T) {
 	}
 }
 
-// TestARenewalIsNamedInItsGoroutine: nobody who called the lock is above it.
+// A renewal's stack is that of its own goroutine, without the lock's caller.
 func TestARenewalIsNamedInItsGoroutine(t *testing.T) {
 	h, all, err := run(t, "slow-work", watchdog.New)
 	if err != nil {
@@ -127,8 +126,8 @@ func TestARenewalIsNamedInItsGoroutine(t *testing.T) {
 	}
 }
 
-// TestAnotherRunIsSaid, and what is given all the same is right.
-func TestAnotherRunIsSaid(t *testing.T) {
+// A replay that diverges is reported, and the callers that it still returns are correct.
+func TestDivergentReplayIsReported(t *testing.T) {
 	h, all, err := run(t, "slow-work", newDrawing)
 	if !errors.Is(err, errAnotherRun) {
 		t.Fatalf("%v, want %v", err, errAnotherRun)
@@ -147,7 +146,7 @@ func TestAnotherRunIsSaid(t *testing.T) {
 	}
 }
 
-// TestTheHistoryStaysAsItIs: a run has the same bytes whether its callers are noted or not.
+// Recording callers does not change the history.
 func TestTheHistoryStaysAsItIs(t *testing.T) {
 	for _, scenario := range []string{"pause-during-acquire", "partition-holder"} {
 		for name, build := range map[string]impl.New{

@@ -59,17 +59,16 @@ func (s lastingLease) Release(ctx context.Context) error {
 
 const (
 	serverTime = `local t = redis.call("TIME") local now = t[1] * 1000 + math.floor(t[2] / 1000) `
-	// Its key says until when it counts.
+	// The key stores its own expiry time.
 	takeRecord = serverTime + `if tonumber(redis.call("HGET", KEYS[1], "until") or 0) > now then return 0 end
 		redis.call("HSET", KEYS[1], "by", ARGV[1], "until", now + ARGV[2]) return 1`
 	dropRecord = `if redis.call("HGET", KEYS[1], "by") == ARGV[1] then return redis.call("DEL", KEYS[1]) end return 0`
-	// Its key says nothing, and was meant to expire.
+	// The key stores no expiry time, and was meant to have a TTL.
 	takeForEver = `if redis.call("SETNX", KEYS[1], ARGV[1]) == 0 then return 0 end return 1`
 	dropIfMine  = `if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end return 0`
 )
 
-// TestStoredHistory: a suspicion in a history that lies alone is tried where its lock is
-// known, and undecided elsewhere.
+// A suspicion in a stored history is replayed if the lock is known, and is otherwise undecided.
 func TestStoredHistory(t *testing.T) {
 	s, err := scenarios.Load("calm")
 	if err != nil {
@@ -87,8 +86,8 @@ func TestStoredHistory(t *testing.T) {
 	}
 }
 
-// TestSuspectedOnRealServers: nobody can have a run on real servers again, so the same
-// scenario in the simulator decides whether a key without an expiry does harm.
+// A run on real servers cannot be replayed, so the same scenario in the simulator decides whether a
+// key without an expiry does harm.
 func TestSuspectedOnRealServers(t *testing.T) {
 	s, err := scenarios.Load("calm")
 	if err != nil {

@@ -30,8 +30,8 @@ func TestDataLossExplainsHarmToTheNextHolder(t *testing.T) {
 	}
 }
 
-// TestShortWaitDoesNotConfirmAKeyWithoutExpiry: a lock may store the end of its lease in place of
-// a TTL. A lost reply then blocks it for a TTL, as with any lock, and not for ever.
+// TestShortWaitDoesNotConfirmAKeyWithoutExpiry: a lock may store the end of its lease in place
+// of a TTL. A lost reply then blocks it for a TTL, as with any lock, and not forever.
 func TestShortWaitDoesNotConfirmAKeyWithoutExpiry(t *testing.T) {
 	const takeOver = `local t = redis.call("TIME"); local now = t[1] * 1000 + math.floor(t[2] / 1000)
 local held = redis.call("GET", KEYS[1])

@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestAcceptedFindingsDoNotCount: what a search found and a file lists lets the next
-// one pass, and nothing else does.
+// A search passes if, and only if, a baseline lists its findings.
 func TestAcceptedFindingsDoNotCount(t *testing.T) {
 	e := Exploration{Lock: "basic", Runs: 60}
 	f := explored(t, e)
@@ -36,7 +35,7 @@ func TestAcceptedFindingsDoNotCount(t *testing.T) {
 	}
 }
 
-// TestAPanicIsKnownByItsPlace, whatever fault brought it about.
+// A panic is identified by its source location, whichever fault caused it.
 func TestAPanicIsKnownByItsPlace(t *testing.T) {
 	f := &Findings{Lock: "mine"}
 	g := Group{Check: "conduct", Kind: "panic", Cause: "lost reply at SET in acquire", Stack: "goroutine 1 [running]:\nexample.org/mine.(*Lock).renew(0x1)\n"}

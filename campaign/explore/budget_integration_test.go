@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestABoundedSearchFindsTheMistake: 300 runs find what the whole search finds in
+// TestABoundedSearchFindsTheBug: 300 runs find what the whole search finds in
 // thousands.
-func TestABoundedSearchFindsTheMistake(t *testing.T) {
+func TestABoundedSearchFindsTheBug(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lock, check, kind, cause string }{
 		{"release-without-owner-check", "exclusion", "broken", "client pause at worked"},

@@ -74,7 +74,7 @@ func TestWithinTakesEachPlanOnce(t *testing.T) {
 	for _, p := range all {
 		seen[p.scenario.Name+p.describe()] = true
 	}
-	if len(seen) < len(plans)*9/10 { // words do not tell plans apart whose lengths alone differ
+	if len(seen) < len(plans)*9/10 { // plans that differ only in length have the same description
 		t.Errorf("only %d differ", len(seen))
 	}
 	if none, left := prioritize(plans, -1); len(none) != 0 || left != len(plans) {
@@ -96,8 +96,7 @@ func TestRunsBoundTheSearch(t *testing.T) {
 	}
 }
 
-// TestCostBoundsTheSearch: what matters most is played whatever it costs, and more runs as far as
-// the bound allows.
+// The most important plans run whatever they cost, and others as far as the cost limit allows.
 func TestCostBoundsTheSearch(t *testing.T) {
 	for _, c := range []struct{ events, least, most int }{{1, sureRuns, sureRuns}, {70_000, sureRuns + 1, 299}, {1e9, 300, 300}} {
 		f := explored(t, Exploration{Lock: "basic", Runs: 300, Cost: c.events})

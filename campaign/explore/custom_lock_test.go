@@ -8,9 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 )
 
-// TestExploreWhatNoTableHas: a lock that is given as a value is played in this
-// process, and is told the same as one that is known by name.
-func TestExploreWhatNoTableHas(t *testing.T) {
+// A lock given as a value runs in this process, with the same findings as when it is given by name.
+func TestExploreCustomLock(t *testing.T) {
 	t.Parallel()
 	const cause = "connection cut after SET in acquire"
 	entry, err := kit.Lock("basic")

@@ -19,9 +19,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestExploreFindsTheMistake: a lock and its mistake, told by nothing but its
-// name, and a twin in which the same fault finds nothing, or less.
-func TestExploreFindsTheMistake(t *testing.T) {
+// Given only a lock's name, the search finds its bug. In the twin, the same fault finds nothing or less.
+func TestExploreFindsTheBug(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lock, check, kind, cause, plan, without string }{
 		{lock: "basic", check: "liveness", kind: "no-grant", cause: "connection cut after SET in acquire",
@@ -42,8 +41,8 @@ func TestExploreFindsTheMistake(t *testing.T) {
 			plan: "client crash at SET 1 from c1 to n1", without: "basic"},
 		{lock: "redlock-quorum-of-reachable", check: "exclusion", kind: "broken", cause: "cancelled context at SET in acquire",
 			plan: "cancelled context at SET 1 from c1 to n1", without: "redlock"},
-		// One slow reply costs a node's small time-out only; a pause in the
-		// middle of the votes costs the validity.
+		// One slow reply costs a node's small timeout only; a pause in the middle of the votes costs
+		// the validity.
 		{lock: "redlock-without-elapsed-check", check: "exclusion", kind: "overrun", cause: "client pause at SET in acquire",
 			plan: "client pause of 1.2 TTL at SET 1 from c1 to n2"},
 	} {
@@ -76,8 +75,8 @@ func TestExploreFindsTheMistake(t *testing.T) {
 	}
 }
 
-// TestReferenceSurvivesEveryFault: no single fault breaks the lock that is
-// meant to be right, other than the loss of its key.
+// TestReferenceSurvivesEveryFault: no single fault breaks the correct lock, other than the
+// loss of its key.
 func TestReferenceSurvivesEveryFault(t *testing.T) {
 	t.Parallel()
 	e := Exploration{Lock: "reference", Params: true}
@@ -141,7 +140,7 @@ func TestExplorationsAreRepeatable(t *testing.T) {
 	}
 }
 
-// TestPlansReadBackEqual: what is saved is what was played.
+// A saved plan equals the plan that was run.
 func TestPlansReadBackEqual(t *testing.T) {
 	t.Parallel()
 	for _, lock := range []string{"watchdog", "redlock"} {

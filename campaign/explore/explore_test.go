@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// every keeps one plan of n, so that a sweep fits the day.
+// every keeps every nth plan, to shorten a search.
 func every(n int) func(plan) bool {
 	i := 0
 	return func(plan) bool { i++; return i%n == 0 }
@@ -66,7 +66,7 @@ func titles(f *Findings) string {
 	return strings.Join(out, "\n")
 }
 
-// TestSavedPlansReproduce plays each saved plan as its command does.
+// TestSavedPlansReproduce runs each saved plan as its command does.
 func TestSavedPlansReproduce(t *testing.T) {
 	out := t.TempDir()
 	stale := filepath.Join(out, "explore", "ttl-in-whole-seconds", "99-stale.yaml")
@@ -148,8 +148,8 @@ func TestExploreRefusesWhatIsNoLock(t *testing.T) {
 	}
 }
 
-// TestPairs: the seed's stream, each pair once, never two faults at one point
-// or of two base runs.
+// Pairs are determined by the seed and distinct, and never combine faults at one point or from
+// different base runs.
 func TestPairs(t *testing.T) {
 	var clean []plan
 	for i := range 40 {
@@ -183,9 +183,8 @@ func TestPairs(t *testing.T) {
 	}
 }
 
-// TestInterruptedRunsSayNothing: what Ctrl-C cut off is neither survived nor
-// failed.
-func TestInterruptedRunsSayNothing(t *testing.T) {
+// A run that Ctrl-C interrupted counts as neither passed nor failed.
+func TestInterruptedRunsAreNotCounted(t *testing.T) {
 	x := &searcher{findings: &Findings{}, sorter: newSorter()}
 	r := violating("exclusion broken")
 	r.Failure = verdict.FailureInterrupted

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Words of the tables below.
+// Shorthands for the tables below.
 type reportsFound = checker.Found
 
 const time5 = 5 * time.Second
@@ -188,8 +188,7 @@ func TestPoints(t *testing.T) {
 	}
 }
 
-// TestPointsThatAreAlike: of a row of polls, or of refused attempts, the first
-// and the last are worth breaking.
+// Of a series of polls or refused attempts, only the first and the last get faults.
 func TestPointsThatAreAlike(t *testing.T) {
 	polls := []string{"c2 acquire invoke"}
 	for range 9 {
@@ -215,7 +214,7 @@ func TestPointsThatAreAlike(t *testing.T) {
 	}
 }
 
-func TestBlows(t *testing.T) {
+func TestFaultsAtAPoint(t *testing.T) {
 	count := func(p point) map[string]int {
 		out := map[string]int{}
 		for _, b := range faultsAt(p, 0) {
@@ -244,8 +243,8 @@ func TestBlows(t *testing.T) {
 	}
 }
 
-// TestAWriteThatNoLockCanStop: a holder that is stopped between its last look and its
-// write is excused, one that was told no end is not.
+// A holder paused between checking its validity and writing is excused, unless the lock reports no
+// validity.
 func TestAWriteThatNoLockCanStop(t *testing.T) {
 	keep := causes("client pause at write invoke")
 	f := explored(t, Exploration{Lock: "pubsub", keep: keep})

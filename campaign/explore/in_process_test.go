@@ -7,11 +7,10 @@ import (
 	"testing"
 )
 
-// panicsHere has a test binary explore a lock that takes it along.
+// panicsHere makes the test binary explore a lock that crashes it.
 const panicsHere = "HOLDFAST_TEST_PANICS_HERE"
 
-// TestAPanicNamesItsPlan: without child processes a panic in a goroutine of the lock's
-// own ends the test, and its last words say what was broken.
+// Without child processes, a panic in a lock's goroutine ends the test, and the output names the plan.
 func TestAPanicNamesItsPlan(t *testing.T) {
 	const cause = "error replies at SET in acquire"
 	if os.Getenv(panicsHere) != "" {

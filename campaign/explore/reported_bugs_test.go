@@ -19,8 +19,7 @@ var rows = []struct {
 	// faults that the short run tries; for a pair, the kinds of both.
 	faults []string
 	pairs  int
-	// aimed: its pairs are not among the first 4,000 of the lock, and are played by
-	// themselves.
+	// aimed means that the row's pairs are not among the lock's first 4,000, and are run separately.
 	aimed bool
 }{
 	{what: "redsync's SetNX on extend takes the lock anew and says that it was extended", lock: "redsync+setnx-on-extend",

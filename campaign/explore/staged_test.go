@@ -15,22 +15,22 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/impl"
-	mistaken "github.com/holdfast-io/holdfast/impl/mutants/reference"
+	mutants "github.com/holdfast-io/holdfast/impl/mutants/reference"
 	"github.com/holdfast-io/holdfast/impl/reference"
 )
 
 // isStaged leaves out the canceled release, which most of these locks do not survive.
 func isStaged(p plan) bool { return p.staged && p.faults[0].kind != canceledRelease }
 
-// drawsFirst counts its fence before it has the lock.
-type drawsFirst struct{ deaf }
+// drawsFirst increments its fence before it has the lock.
+type drawsFirst struct{ wakeupOnly }
 
 func (l drawsFirst) Acquire(ctx context.Context) (impl.Lease, error) {
 	fence, err := l.c.Incr(ctx, "fences").Uint64()
 	if err != nil {
 		return nil, err
 	}
-	lease := deafLease{l.deaf, rand.Text(), time.Now().Add(l.ttl)}
+	lease := wakeupOnlyLease{l.wakeupOnly, rand.Text(), time.Now().Add(l.ttl)}
 	switch ok, err := l.c.SetNX(ctx, l.key, lease.id, l.ttl).Result(); {
 	case err != nil:
 		return nil, err
@@ -41,7 +41,7 @@ func (l drawsFirst) Acquire(ctx context.Context) (impl.Lease, error) {
 }
 
 type drawnLease struct {
-	deafLease
+	wakeupOnlyLease
 	fence uint64
 }
 
@@ -50,7 +50,7 @@ func (l drawnLease) Fence() uint64 { return l.fence }
 // TestAHoldBetweenTwoCommands is found by a short search.
 func TestAHoldBetweenTwoCommands(t *testing.T) {
 	lock := impl.Spec{Name: "draws-first", Abilities: []string{impl.AbilityUntil, impl.AbilityFence}, New: func(env impl.Env) (impl.Lock, error) {
-		return drawsFirst{deaf{redis.NewClient(env.Nodes[0].Options()), "lock:" + env.Name, env.TTL}}, nil
+		return drawsFirst{wakeupOnly{redis.NewClient(env.Nodes[0].Options()), "lock:" + env.Name, env.TTL}}, nil
 	}}
 	f, err := Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, Runs: 30}.Run(t.Context())
 	if err != nil {
@@ -61,7 +61,7 @@ func TestAHoldBetweenTwoCommands(t *testing.T) {
 	}
 }
 
-// shown are the kinds of what counts against a lock, with suspicions tried as they are for users.
+// shown returns the kinds of the findings against a lock, with suspicions confirmed as for users.
 func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds []string) {
 	t.Helper()
 	k.Settle = demonstrate.Settle
@@ -78,7 +78,7 @@ func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds [
 	return kinds
 }
 
-func TestStagedPlansShowTheirMistakes(t *testing.T) {
+func TestStagedPlansShowTheirBugs(t *testing.T) {
 	for name, kind := range map[string]string{
 		"subscribes-late": "no-grant", "signal-deleted": "no-grant", "until-from-reply": "too-late", "elapsed-in-other-unit": "too-late",
 		"renewal-stops-after-one-error": "stopped", "refusal-is-an-error": "late-notice",
@@ -118,11 +118,11 @@ func (l unfenced) Acquire(ctx context.Context) (impl.Lease, error) {
 	}{lease, lease.(impl.Validity)}, nil
 }
 
-// TestARenewalOfAnothersKeyIsTheCause of a loss that its holder does not hear of.
+// Renewing another client's key is reported as the cause of an unnoticed loss.
 func TestARenewalOfAnothersKeyIsTheCause(t *testing.T) {
 	inVain := func(p plan) bool { return p.staged && p.faults[0].kind == deletedKeys && p.faults[0].detail == "" }
 	lock := impl.Spec{Name: "bare", Abilities: []string{impl.AbilityLost, impl.AbilityRenews}, New: func(env impl.Env) (impl.Lock, error) {
-		l, err := mistaken.New(env, mistaken.Mistakes{ExtendByBarePExpire: true})
+		l, err := mutants.New(env, mutants.Mistakes{ExtendByBarePExpire: true})
 		return noticeOnly{unfenced{l}}, err
 	}}
 	if got := shown(t, runs.Of(lock), lock.Name, inVain); !slices.Equal(got, []string{"foreign-extend"}) {
@@ -130,7 +130,7 @@ func TestARenewalOfAnothersKeyIsTheCause(t *testing.T) {
 	}
 }
 
-// noticeOnly waits for its turn, and its leases tell no end beforehand.
+// noticeOnly waits for the lock. Its leases report a loss, but no validity.
 type noticeOnly struct{ unfenced }
 
 func (l noticeOnly) Acquire(ctx context.Context) (impl.Lease, error) {

@@ -24,8 +24,7 @@ func (l streaming) Acquire(ctx context.Context) (impl.Lease, error) {
 
 func (l streaming) Close() error { return l.client.Close() }
 
-// TestNothingIsExploredWithoutAnswers: a lock that needs what is not simulated has not
-// survived anything.
+// A lock that needs an unsimulated command does not pass the search.
 func TestNothingIsExploredWithoutAnswers(t *testing.T) {
 	lock, err := kit.Lock("reference")
 	if err != nil {

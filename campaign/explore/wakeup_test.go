@@ -14,15 +14,14 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// deaf is a lock whose waiters ask again when they are told to, and never by
-// themselves.
-type deaf struct {
+// wakeupOnly is a lock whose waiters retry only when notified.
+type wakeupOnly struct {
 	c   *redis.Client
 	key string
 	ttl time.Duration
 }
 
-func (l deaf) Acquire(ctx context.Context) (impl.Lease, error) {
+func (l wakeupOnly) Acquire(ctx context.Context) (impl.Lease, error) {
 	messages := l.c.Subscribe(ctx, "free")
 	defer messages.Close()
 	if _, err := messages.Receive(ctx); err != nil {
@@ -35,7 +34,7 @@ func (l deaf) Acquire(ctx context.Context) (impl.Lease, error) {
 		case err != nil:
 			return nil, err
 		case ok:
-			return deafLease{l, id, until}, nil
+			return wakeupOnlyLease{l, id, until}, nil
 		}
 		select {
 		case <-messages.Channel():
@@ -45,27 +44,27 @@ func (l deaf) Acquire(ctx context.Context) (impl.Lease, error) {
 	}
 }
 
-func (l deaf) Close() error { return l.c.Close() }
+func (l wakeupOnly) Close() error { return l.c.Close() }
 
-type deafLease struct {
-	deaf
+type wakeupOnlyLease struct {
+	wakeupOnly
 	id    string
 	until time.Time
 }
 
-func (l deafLease) Until() time.Time { return l.until }
+func (l wakeupOnlyLease) Until() time.Time { return l.until }
 
-func (l deafLease) Release(ctx context.Context) error {
+func (l wakeupOnlyLease) Release(ctx context.Context) error {
 	return l.c.Eval(ctx, `if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("DEL", KEYS[1]) redis.call("PUBLISH", "free", "1") end return 1`,
 		[]string{l.key}, l.id).Err()
 }
 
-// TestAMissedWakeUp: a waiter that never asks by itself waits for ever. One that looks
-// when the lease would have ended does not, and neither does one that polls.
+// After a missed wake-up, a waiter without a timeout waits forever. One that retries when the lease
+// would have expired does not, and neither does one that polls.
 func TestAMissedWakeUp(t *testing.T) {
 	missed := func(p plan) bool { return p.faults[0].kind == wakeupMissed }
 	lock := impl.Spec{Name: "deaf", Abilities: []string{impl.AbilityUntil}, New: func(env impl.Env) (impl.Lock, error) {
-		return deaf{env.Nodes[0].Client(env.Nodes[0].Options()).(*redis.Client), "lock:" + env.Name, env.TTL}, nil
+		return wakeupOnly{env.Nodes[0].Client(env.Nodes[0].Options()).(*redis.Client), "lock:" + env.Name, env.TTL}, nil
 	}}
 	f, err := Exploration{Kit: runs.Of(lock), Lock: "deaf", Seed: 1, keep: missed}.Run(t.Context())
 	if err != nil {

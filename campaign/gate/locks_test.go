@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// inFiles knows the lock basic, and those of some files in the working folder.
+// inFiles knows the lock basic, and those of some files in the working directory.
 func inFiles(t *testing.T) gate.Locks {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -46,7 +46,7 @@ func TestWordsForLocksInFiles(t *testing.T) {
 	}
 }
 
-func TestLocksInFilesPlayWhatFits(t *testing.T) {
+func TestLocksInFilesRunFittingScenarios(t *testing.T) {
 	locks := inFiles(t)
 	s, err := gate.ReadFile(locks, "locks/holdfast.yaml")
 	if err != nil {

@@ -34,14 +34,14 @@ func TestErrorsOnRealServers(t *testing.T) {
 	if len(codes) < 7 {
 		t.Fatalf("docs/reference/errors.md has only %v for real servers", codes)
 	}
-	for i, run := range play(t, t.TempDir(), jobs, 4, func(i int, r reports.Run) bool { return tells(r, codes[i]) }) {
-		if !tells(run, codes[i]) || run.Error != "" {
+	for i, run := range runJobs(t, t.TempDir(), jobs, 4, func(i int, r reports.Run) bool { return hasError(r, codes[i]) }) {
+		if !hasError(run, codes[i]) || run.Error != "" {
 			t.Errorf("%s: %s is not among %+v %s", run.Repeat, codes[i], run.Errors, run.Error)
 		}
 	}
 }
 
-// tells says whether a run counts an error.
-func tells(r reports.Run, code string) bool {
+// reports reports whether a run counts an error.
+func hasError(r reports.Run, code string) bool {
 	return slices.ContainsFunc(r.Errors, func(e reports.ErrorCount) bool { return e.Code == code })
 }

@@ -45,7 +45,7 @@ var ownTTL = map[string]time.Duration{
 // world says so itself.
 var simOnly = []string{"client-clock-ahead", "client-clock-back", "permits-client-clock", "out-of-memory", "pause-during-acquire", "redlock-fsync-everysec"}
 
-// clusters are stories of servers that elect a primary by themselves.
+// clusters are the scenarios whose servers elect a primary themselves.
 var clusters = []string{"sentinel-failover", "cluster-failover"}
 
 // TestParityOfClusters: one verdict on servers here, in containers and in virtual time.
@@ -59,76 +59,75 @@ func TestParityOfClusters(t *testing.T) {
 			jobs = append(jobs, store.Job{Scenario: name, Lock: "basic", World: world, Seed: 1})
 		}
 	}
-	runs := play(t, root, jobs, len(jobs), asExpected)
+	runs := runJobs(t, root, jobs, len(jobs), asExpected)
 	table := []string{"scenario\tlock\tprocess\twall\tcontainer\twall"}
 	for i := 0; i < len(runs); i += 2 {
 		p, c := runs[i], runs[i+1]
-		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%.1fs\t%s\t%.1fs", p.Scenario, p.Lock, told(p), p.WallSeconds, told(c), c.WallSeconds))
+		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%.1fs\t%s\t%.1fs", p.Scenario, p.Lock, outcome(p), p.WallSeconds, outcome(c), c.WallSeconds))
 		if virtual, _ := campaign.Play(t.Context(), store.Job{Scenario: p.Scenario, Lock: p.Lock, World: "sim", Seed: 1}, ""); !agree(virtual, p) {
-			t.Errorf("%s: virtual time gives %s, real time %s", p.Scenario, told(virtual), told(p))
+			t.Errorf("%s: virtual time gives %s, real time %s", p.Scenario, outcome(virtual), outcome(p))
 		}
 		if !agree(p, p) || !agree(p, c) {
 			t.Errorf("%s: process says %s %v %s, container says %s %v %s\n%s\n%s", p.Scenario,
-				told(p), p.Mismatches, p.Error, told(c), c.Mismatches, c.Error, complaints(p), complaints(c))
+				outcome(p), p.Mismatches, p.Error, outcome(c), c.Mismatches, c.Error, complaints(p), complaints(c))
 		}
 	}
 	publish(t, table)
 }
 
-// TestParity: one scenario file, three worlds, one verdict, for every scenario that
-// the worlds share.
+// TestParity: one scenario file, three worlds, one verdict, for every scenario that the worlds
+// share.
 func TestParity(t *testing.T) {
 	needServers(t)
 	root := t.TempDir()
 	all := toCompare(t, root)
 	boxed := map[string]reports.Run{}
-	served := retell(t, root, all, 12)
+	served := rerun(t, root, all, 12)
 	t.Run("containers", func(t *testing.T) {
 		needs.Docker(t, container.Available)
 		many, alone := inContainers(t, all)
-		for _, r := range append(retell(t, root, many, 8), retell(t, root, alone, 1)...) {
+		for _, r := range append(rerun(t, root, many, 8), rerun(t, root, alone, 1)...) {
 			boxed[r.Scenario+" "+r.Lock] = r
 		}
 	})
 	table := []string{"scenario\tlock\tsim\tprocess\twall\tcontainer\twall"}
 	for i, a := range all {
 		s, p := a.sim, served[i]
-		why, lacks := beyond(p)
+		why, lacks := unsupported(p)
 		if lacks != slices.Contains(simOnly, s.Scenario) {
-			t.Errorf("%s / %s on real servers: %s %s", s.Scenario, s.Lock, told(p), why)
+			t.Errorf("%s / %s on real servers: %s %s", s.Scenario, s.Lock, outcome(p), why)
 		}
 		if lacks {
-			table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t\t\t", s.Scenario, s.Lock, told(s), why))
+			table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t\t\t", s.Scenario, s.Lock, outcome(s), why))
 			continue
 		}
 		in, wall := "-", "-"
 		if c, played := boxed[s.Scenario+" "+s.Lock]; played {
-			in, wall = told(c), fmt.Sprintf("%.1fs", c.WallSeconds)
+			in, wall = outcome(c), fmt.Sprintf("%.1fs", c.WallSeconds)
 		}
-		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%.1fs\t%s\t%s", s.Scenario, s.Lock, told(s), told(p), p.WallSeconds, in, wall))
+		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%.1fs\t%s\t%s", s.Scenario, s.Lock, outcome(s), outcome(p), p.WallSeconds, in, wall))
 	}
 	publish(t, table)
 }
 
-// beyond is why a world could not play a run.
-func beyond(r reports.Run) (why string, lacks bool) {
+// unsupported returns the reason why a world could not execute a run.
+func unsupported(r reports.Run) (why string, lacks bool) {
 	if len(r.Checks) == 1 && r.Checks[0].Name == "world" {
 		return r.Checks[0].Reason, true
 	}
 	return "", false
 }
 
-// tale is a run of the simulator, and what is to repeat it.
-type tale struct {
+// parityCase is a simulated run, and the job that repeats it in another world.
+type parityCase struct {
 	sim reports.Run
 	job store.Job
 }
 
-// inContainers gives what containers are to repeat: of the scenarios with the same kinds
-// of fault the first, with its first lock, since it is the faults that containers inject
-// in their own way. The tag long keeps all scenarios, and the one that runs alone: a
-// container takes a second to come back, and several beside seven others.
-func inContainers(t *testing.T, all []tale) (many, alone []tale) {
+// inContainers selects the cases for containers, which differ only in how they inject faults: the first
+// scenario for each set of fault kinds, with its first lock. The tag long keeps all scenarios, and the
+// one that must run alone: a container restarts in a second, but takes several beside seven others.
+func inContainers(t *testing.T, all []parityCase) (many, alone []parityCase) {
 	t.Helper()
 	seen := map[string]bool{}
 	for _, a := range all {
@@ -170,10 +169,9 @@ func faultsOf(t *testing.T, scenario string) string {
 	return strings.Join(slices.Compact(kinds), " ")
 }
 
-// toCompare plays the scenarios in the simulator and gives what real servers are to
-// repeat. Of the locks of a scenario that come out alike it keeps the first: real time
-// is costly, and repeating a scenario shows little. The tag long keeps them all.
-func toCompare(t *testing.T, root string) []tale {
+// toCompare runs the scenarios in the simulator and returns the cases for real servers. To save time it
+// keeps only the first of a scenario's locks with the same outcome. The tag long keeps all.
+func toCompare(t *testing.T, root string) []parityCase {
 	t.Helper()
 	var simulated []store.Job
 	for _, name := range scenarios.NamesIn(cluster.Sim) {
@@ -187,42 +185,41 @@ func toCompare(t *testing.T, root string) []tale {
 	}
 	all := needs.Long()
 	seen := map[string]bool{}
-	var tales []tale
+	var parityCases []parityCase
 	for i, run := range (campaign.Runner{Keep: campaign.Keep{Root: root}}).Play(context.Background(), simulated) {
-		story := run.Scenario + ": " + told(run)
+		story := run.Scenario + ": " + outcome(run)
 		if all || !seen[story] {
 			j := simulated[i]
 			j.World, j.TTL = "process", ownTTL[j.Scenario]
-			tales = append(tales, tale{sim: run, job: j})
+			parityCases = append(parityCases, parityCase{sim: run, job: j})
 		}
 		seen[story] = true
 	}
-	return tales
+	return parityCases
 }
 
-// retell plays the runs of the simulator again in another world, where they have to
-// come out alike.
-func retell(t *testing.T, root string, tales []tale, width int) []reports.Run {
+// rerun repeats simulated runs in another world, and requires the same outcomes.
+func rerun(t *testing.T, root string, parityCases []parityCase, width int) []reports.Run {
 	t.Helper()
 	same := func(i int, r reports.Run) bool {
-		_, lacks := beyond(r)
-		return lacks || agree(tales[i].sim, r)
+		_, lacks := unsupported(r)
+		return lacks || agree(parityCases[i].sim, r)
 	}
 	var jobs []store.Job
-	for _, a := range tales {
+	for _, a := range parityCases {
 		jobs = append(jobs, a.job)
 	}
-	runs := play(t, root, jobs, width, same)
+	runs := runJobs(t, root, jobs, width, same)
 	for i, r := range runs {
 		if !same(i, r) {
 			t.Errorf("%s / %s: sim says %s, %s says %s %v %s\n%s", r.Scenario, r.Lock,
-				told(tales[i].sim), r.World, told(r), r.Mismatches, r.Error, complaints(r))
+				outcome(parityCases[i].sim), r.World, outcome(r), r.Mismatches, r.Error, complaints(r))
 		}
 	}
 	return runs
 }
 
-// publish tells a table, whose rows have tabs between their cells.
+// publish logs a table of tab-separated rows.
 func publish(t *testing.T, rows []string) {
 	t.Helper()
 	var table strings.Builder
@@ -234,15 +231,13 @@ func publish(t *testing.T, rows []string) {
 	t.Log("\n" + table.String())
 }
 
-// agree says whether real servers told what the simulator did, and nothing that
-// the scenario does not expect.
+// agree reports whether the run on real servers has the simulator's outcome, and is as expected.
 func agree(sim, real reports.Run) bool {
-	return told(sim) == told(real) && real.Error == "" && reports.Stand(real) == reports.AsExpected
+	return outcome(sim) == outcome(real) && real.Error == "" && reports.Stand(real) == reports.AsExpected
 }
 
-// told is what both worlds must agree on: the verdict, and what the checks
-// say that are the point of a scenario.
-func told(r reports.Run) string {
+// outcome returns what the worlds must agree on: the verdict and the results of the main checks.
+func outcome(r reports.Run) string {
 	words := []string{string(r.Verdict)}
 	for _, c := range r.Checks {
 		if (c.Name == "exclusion" || c.Name == "updates" || c.Name == "fencing") && c.Verdict != checker.Pass && c.Applies {

@@ -25,8 +25,7 @@ final: {wait: 0.1ttl}
 expect: {exclusion: unknown, updates: unknown, fencing: unknown, linearizability: unknown, liveness: no-grant}
 `
 
-// TestRedisCluster: every story of a Redis Cluster has the end that its scenario
-// tells, on real servers.
+// Every Redis Cluster scenario has its expected outcome on real servers.
 func TestRedisCluster(t *testing.T) {
 	needServers(t)
 	root := t.TempDir()
@@ -48,16 +47,16 @@ func TestRedisCluster(t *testing.T) {
 		jobs[i].World, jobs[i].Seed = "process", 1
 	}
 	right := func(i int, r reports.Run) bool { return jobs[i].Scenario == path || asExpected(i, r) }
-	runs := play(t, root, jobs, 3, right)
+	runs := runJobs(t, root, jobs, 3, right)
 	for i, r := range runs {
 		name := filepath.Base(r.Scenario) + " / " + r.Lock
 		if !right(i, r) {
 			t.Errorf("%s: %v %s\n%s", name, r.Mismatches, r.Error, complaints(r))
 		}
-		t.Logf("%s: %s, %.1fs", name, told(r), r.WallSeconds)
+		t.Logf("%s: %s, %.1fs", name, outcome(r), r.WallSeconds)
 	}
 	for _, r := range runs[migrations : migrations+2] {
-		if h := storyOf(t, r); h.Header.Moved == 0 || h.Header.Asked == 0 {
+		if h := historyOf(t, r); h.Header.Moved == 0 || h.Header.Asked == 0 {
 			t.Errorf("%s: clients were told MOVED %d times and ASK %d times", r.Lock, h.Header.Moved, h.Header.Asked)
 		}
 	}
@@ -65,18 +64,18 @@ func TestRedisCluster(t *testing.T) {
 		t.Errorf("redlock on the nodes of a cluster:\n%s", complaints(runs[given]))
 	}
 	refused := 0
-	for _, e := range storyOf(t, runs[crossing]).Events {
+	for _, e := range historyOf(t, runs[crossing]).Events {
 		if e.Op != nil && strings.Contains(e.Op.Error, "CROSSSLOT") {
 			refused++
 		}
 	}
 	if refused == 0 {
-		t.Errorf("a script with keys in two slots was never refused: %s", told(runs[crossing]))
+		t.Errorf("a script with keys in two slots was never refused: %s", outcome(runs[crossing]))
 	}
 }
 
-// storyOf is the history of a run.
-func storyOf(t *testing.T, r reports.Run) *history.History {
+// historyOf is the history of a run.
+func historyOf(t *testing.T, r reports.Run) *history.History {
 	t.Helper()
 	h, _, err := store.ReadHistory(r.History)
 	if err != nil {

@@ -20,16 +20,16 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// play runs jobs on real servers, several at a time. A run with a wrong result is repeated
+// runJobs runs jobs on real servers, several at a time. A run with a wrong result is repeated
 // once, with a longer TTL, only if a stall in its history explains the result.
-func play(t *testing.T, root string, jobs []store.Job, width int, right func(i int, r reports.Run) bool) []reports.Run {
+func runJobs(t *testing.T, root string, jobs []store.Job, width int, right func(i int, r reports.Run) bool) []reports.Run {
 	t.Helper()
 	if len(jobs) == 0 {
 		return nil
 	}
 	const few = 3
 	began := time.Now()
-	runs, histories := sideBySide(root, jobs, width)
+	runs, histories := runParallel(root, jobs, width)
 	var places []int
 	var again []store.Job
 	var twice strings.Builder
@@ -44,11 +44,11 @@ func play(t *testing.T, root string, jobs []store.Job, width int, right func(i i
 		j := jobs[i]
 		j.TTL = time.Duration(r.TTLNanos) + max(3*time.Second, time.Duration(r.TTLNanos))
 		t.Logf("%s / %s in the world %s said %s %v %s, after %s: again with a TTL of %v\n%s",
-			j.Scenario, j.Lock, j.World, told(r), r.Mismatches, r.Error, stall, j.TTL, complaints(r))
+			j.Scenario, j.Lock, j.World, outcome(r), r.Mismatches, r.Error, stall, j.TTL, complaints(r))
 		places, again = append(places, i), append(again, j)
 		fmt.Fprintf(&twice, "\n  repeated: %s / %s in the %s world, where %s", j.Scenario, j.Lock, j.World, stall)
 	}
-	second, _ := sideBySide(root, again, few)
+	second, _ := runParallel(root, again, few)
 	for k, i := range places {
 		runs[i] = second[k]
 	}
@@ -67,8 +67,8 @@ func accuses(r reports.Run) bool {
 // asExpected is what most runs have to be.
 func asExpected(_ int, r reports.Run) bool { return reports.Stand(r) == reports.AsExpected }
 
-// sideBySide runs width jobs at a time, since they mostly wait.
-func sideBySide(root string, jobs []store.Job, width int) ([]reports.Run, []*history.History) {
+// runParallel runs width jobs at a time, since they mostly wait.
+func runParallel(root string, jobs []store.Job, width int) ([]reports.Run, []*history.History) {
 	runs, histories := make([]reports.Run, len(jobs)), make([]*history.History, len(jobs))
 	longestFirst := make([]int, len(jobs))
 	for i := range jobs {

@@ -13,9 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestSentinel plays on a real set of sentinels: an election that loses a held
-// lock, which is told as such, and servers that refuse rather than lose one. The
-// price of the latter is a figure.
+// TestSentinel uses real sentinels. An election that loses a held lock is reported as such. Servers
+// that refuse writes in order not to lose one have their cost in availability measured.
 func TestSentinel(t *testing.T) {
 	needServers(t)
 	root := t.TempDir()
@@ -23,7 +22,7 @@ func TestSentinel(t *testing.T) {
 		{Scenario: "sentinel-failover", Lock: "basic", World: "process", Seed: 1},
 		{Scenario: "sentinel-min-replicas", Lock: "basic", World: "process", Seed: 1},
 	}
-	runs := play(t, root, jobs, len(jobs), asExpected)
+	runs := runJobs(t, root, jobs, len(jobs), asExpected)
 	for i, r := range runs {
 		if !asExpected(i, r) {
 			t.Errorf("%s: %v\n%s", r.Repeat, r.Mismatches, complaints(r))

@@ -36,7 +36,7 @@ func TestParityOfVirtualServers(t *testing.T) {
 	for _, name := range []string{"kleppmann-gc-pause", "kleppmann-fencing", "delayed-write", "crash-restart-keep", "node-stall", "majority-down"} {
 		jobs = append(jobs, store.Job{Scenario: name, Lock: "zookeeper", World: "process", Seed: 1, TTL: play.DefaultSimTTL})
 	}
-	real, histories := sideBySide(t.TempDir(), jobs, 4)
+	real, histories := runParallel(t.TempDir(), jobs, 4)
 	table := []string{"scenario\tlock\tvirtual time\treal time\tstall"}
 	for i, j := range jobs {
 		j.World = "sim"
@@ -48,9 +48,9 @@ func TestParityOfVirtualServers(t *testing.T) {
 		}
 		if !asExpected(i, virtual) || !same && !explained {
 			t.Errorf("%s / %s: virtual time gives %s %v, real time %s %v %s\n%s", j.Scenario, j.Lock,
-				told(virtual), virtual.Mismatches, told(real[i]), real[i].Mismatches, real[i].Error, complaints(real[i]))
+				outcome(virtual), virtual.Mismatches, outcome(real[i]), real[i].Mismatches, real[i].Error, complaints(real[i]))
 		}
-		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%s", j.Scenario, j.Lock, told(virtual), told(real[i]), stall))
+		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%s", j.Scenario, j.Lock, outcome(virtual), outcome(real[i]), stall))
 	}
 	publish(t, table)
 }

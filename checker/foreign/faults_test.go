@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/sweep"
 )
 
-// TestFaultWindows: when something was broken, by the entries of a nemesis. Each action
-// stands there twice, if nothing else is said, 5 ns apart.
+// TestFaultWindows derives the intervals of faults from nemesis entries. By default each action appears
+// twice, 5 ns apart.
 func TestFaultWindows(t *testing.T) {
 	const never = sweep.Infinity
 	for _, c := range []struct {

@@ -24,7 +24,7 @@ func entry(process any, kind, f, value string, time int64) string {
 
 func edns(entries ...string) string { return "[" + strings.Join(entries, " ") + "]" }
 
-// whole is a legal history with what Jepsen puts into its files besides.
+// wholeHistory is a legal history with the extra syntax that Jepsen's files contain.
 var wholeHistory = `; a history
 [#jepsen.history.Op{:process 0, :type :invoke, :f :acquire, :value nil, :time 10, :index 0}
  {:index 1 :process 0 :type :ok :f :acquire :value 7 :time 20 :error [:a "b\n\"c\"" \newline #{1 2.5 3M 1/2 ##NaN} #inst "2026"]}
@@ -148,8 +148,7 @@ func operation(client int, op, output string, call, ret int) string {
 	return fmt.Sprintf(`{"ClientId":%d,"Input":{"op":%q},"Output":%s,"Call":%d,"Return":%d}`, client, op, output, call, ret)
 }
 
-// TestALeaseThatEndsAtZero is one that ends there, and neither never nor later:
-// times may be below 0, and 0 is no end to package sweep.
+// A lease that ends at time 0 ends there: times may be negative, and package sweep reads 0 as "never".
 func TestALeaseThatEndsAtZero(t *testing.T) {
 	const yes, no = sweep.Linearizable, sweep.Illegal
 	for _, c := range []struct {
@@ -174,7 +173,7 @@ func TestALeaseThatEndsAtZero(t *testing.T) {
 	}
 }
 
-// TestPairing: which acquisition a release gives back.
+// TestPairing: which acquisition a release releases.
 func TestPairing(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -325,8 +324,7 @@ func TestReadsMany(t *testing.T) {
 	}
 }
 
-// TestKeepsLittle: of a call of 140 bytes of text, what a judge needs stays, and
-// names and words once only.
+// The reader keeps only what the check needs of each 140-byte call, and interns strings.
 func TestKeepsLittle(t *testing.T) {
 	const calls = 50_000
 	text := many(calls)
@@ -347,8 +345,7 @@ func TestKeepsLittle(t *testing.T) {
 	runtime.KeepAlive(text)
 }
 
-// BenchmarkRead reads a million calls. It prints processor time, since that on the
-// wall says more about what else the machine does.
+// BenchmarkRead reads a million calls. It reports CPU time, which depends less on other load.
 func BenchmarkRead(b *testing.B) {
 	text := many(1_000_000)
 	least := time.Hour
@@ -382,7 +379,7 @@ func TestDamaged(t *testing.T) {
 	}
 	for range rounds {
 		for format, text := range map[Format]string{Jepsen: wholeHistory, Porcupine: ops} {
-			refused += settles(t, damaged.Text(r, text), format)
+			refused += readAndJudge(t, damaged.Text(r, text), format)
 		}
 	}
 	if refused < rounds/2 {
@@ -390,8 +387,8 @@ func TestDamaged(t *testing.T) {
 	}
 }
 
-// settles reads and judges anything. What is refused is refused with its line.
-func settles(t *testing.T, b []byte, format Format) int {
+// readAndJudge reads and checks any input. An error must name a line.
+func readAndJudge(t *testing.T, b []byte, format Format) int {
 	h, err := Read(strings.NewReader(string(b)), format)
 	if err != nil {
 		if !strings.HasPrefix(err.Error(), "line ") {
@@ -415,16 +412,16 @@ func settles(t *testing.T, b []byte, format Format) int {
 
 func FuzzJepsen(f *testing.F) {
 	f.Add([]byte(wholeHistory))
-	f.Fuzz(func(t *testing.T, b []byte) { settles(t, b, Jepsen) })
+	f.Fuzz(func(t *testing.T, b []byte) { readAndJudge(t, b, Jepsen) })
 }
 
 func FuzzPorcupine(f *testing.F) {
 	f.Add([]byte(`[` + operation(0, "acquire", `{"ok":true,"fence":3}`, 1, 2) + `]`))
-	f.Fuzz(func(t *testing.T, b []byte) { settles(t, b, Porcupine) })
+	f.Fuzz(func(t *testing.T, b []byte) { readAndJudge(t, b, Porcupine) })
 }
 
-// FuzzJSON holds the reader of JSON against that of the library: what one takes, the
-// other takes, within the limits and but for keys that come twice.
+// FuzzJSON checks that the JSON reader accepts the same input as encoding/json, except for its limits
+// and duplicate keys.
 func FuzzJSON(f *testing.F) {
 	damaged.Seeds(f, 3000, `[1, -2.5e3, "a\u00e9\n\"", {"b": null, "c": [true, false]}, {}, []]`, `{"a": {"b": [0, 1E5, -0]}, "": " "}`)
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -151,7 +151,7 @@ func (w *writer) op(v value) {
 
 func newWriter() *writer { return &writer{known: map[string]int{}, tags: map[string]int{}} }
 
-// testFile is a test.jepsen in the making.
+// testFile builds a test.jepsen file.
 type testFile struct {
 	b      []byte
 	blocks []int64
@@ -167,8 +167,8 @@ func (f *testFile) block(kind uint16, data []byte) int32 {
 	return int32(len(f.blocks))
 }
 
-// storedTest is a test.jepsen with these entries, in parts of so many; 0 is all in one,
-// as maps, which is how Jepsen writes a test again.
+// storedTest returns a test.jepsen with the entries in chunks of each. If each is 0 they are one list
+// of maps, as when Jepsen rewrites a test.
 func storedTest(entries []value, each int) []byte {
 	f := &testFile{b: make([]byte, len(magic)+12)}
 	copy(f.b, magic+"\x00\x00\x00\x01")
@@ -295,7 +295,7 @@ func TestStoredTestsAreRefused(t *testing.T) {
 func FuzzStored(f *testing.F) {
 	r := rand.New(rand.NewPCG(1, 2))
 	damaged.Seeds(f, 1000, string(storedTest(nil, 0)), string(storedTest(valuesOf(f, someHistory(r)), 0)), string(storedTest(valuesOf(f, someHistory(r)), 3)))
-	f.Fuzz(func(t *testing.T, b []byte) { settles(t, b, Jepsen) })
+	f.Fuzz(func(t *testing.T, b []byte) { readAndJudge(t, b, Jepsen) })
 }
 
 // FuzzFressian reads values without the checksums that keep changed ones out.

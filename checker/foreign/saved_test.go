@@ -34,8 +34,7 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	}
 }
 
-// TestFiles: what wrote a file is guessed by its beginning or its name, and its hash is
-// that of its bytes, packed or not.
+// A file's format is detected from its content or name. Its hash is of its bytes, compressed or not.
 func TestFiles(t *testing.T) {
 	dir := t.TempDir()
 	text := many(20)

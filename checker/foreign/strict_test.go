@@ -7,16 +7,14 @@ import (
 	"github.com/holdfast-io/holdfast/checker/sweep"
 )
 
-// handed is an acquire that got fence 5, its release, and an acquire that is told
-// something else: its answer is in line 6.
+// handed returns an acquire with fence 5, its release, and an acquire that returns value, on line 6.
 func handed(value string) string {
 	return entry(0, "invoke", "acquire", "nil", 1) + entry(0, "ok", "acquire", "5", 2) +
 		entry(0, "invoke", "release", "nil", 3) + entry(0, "ok", "release", "nil", 4) +
 		entry(1, "invoke", "acquire", "nil", 5) + entry(1, "ok", "acquire", value, 6)
 }
 
-// TestNoFenceIsPassedOver: what a fenced lock answered is judged by its fence, or
-// refused; one that was not read would acquit it.
+// A fence is either checked or rejected. Ignoring an unreadable one would let the lock pass.
 func TestNoFenceIsPassedOver(t *testing.T) {
 	for _, c := range []struct{ name, value, says string }{
 		{"higher", "6", ""},
@@ -85,8 +83,7 @@ func TestStrictWithoutNames(t *testing.T) {
 	}
 }
 
-// TestFenceZeroInJSON is the same of the other format, with a lock that hands
-// fence 0 out first, which is right, and twice, which is not.
+// The same for JSON, with a lock that issues fence 0 first, which is legal, and twice, which is not.
 func TestFenceZeroInJSON(t *testing.T) {
 	zero := `{"ok":true,"fence":0}`
 	first := operation(0, "acquire", zero, 1, 2) + operation(0, "release", `{"ok":true}`, 3, 4)

@@ -69,8 +69,7 @@ func (r Rules) permits() int {
 	return 1
 }
 
-// workloads of the benchmarks. Those called strict hold the lock to every
-// refusal, and have acquires without an answer.
+// workloads of the benchmarks. The strict ones check every refusal, and have unanswered acquires.
 var workloads = []struct {
 	name string
 	workload
@@ -89,8 +88,7 @@ var workloads = []struct {
 	{"semaphore-strict", workload{rules: Rules{Model: Semaphore, Permits: 3, StrictBusy: true}, refusals: true, lost: 100}},
 }
 
-// cpu is the time that this process has had. Unlike the time on the wall, it
-// says little about what else the machine is doing.
+// cpu returns the process's CPU time, which depends less on other load than wall time does.
 func cpu() time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
@@ -102,10 +100,8 @@ func cpu() time.Duration {
 // cold is larger than a processor's caches.
 var cold = make([]byte, 96<<20)
 
-// once judges a history as a program does that has just loaded it: once, with
-// memory that it must ask for and caches that hold other things. A history of
-// 100,000 calls fits the cache of many processors, and judged again and again it
-// is up to twice as fast there, which one of 1,000,000 cannot be.
+// once checks a history as a program does that has just loaded it: with fresh memory and cold caches.
+// Repeated checks of 100,000 calls fit the cache and are up to twice as fast, unlike those of 1,000,000.
 func once(rules Rules, ops []Op) (Report, time.Duration) {
 	runtime.GC() // what the judge before left is kept for one collection
 	debug.FreeOSMemory()
@@ -123,8 +119,7 @@ type figures struct {
 	more float64 // MB beyond the history
 }
 
-// alone judges a history five times, each as if it were the only one. The least
-// of five: the others had more to do with the machine.
+// alone checks a history five times with once, and keeps the fastest, which has the least noise.
 func (w workload) alone(b *testing.B, calls int) figures {
 	w.ops = calls
 	ops := w.history()
@@ -193,9 +188,8 @@ func BenchmarkSweep(b *testing.B) {
 	}
 }
 
-// plain is the cheapest model that porcupine can be given of each lock: who
-// holds it and how often, and the last fence. It knows no leases and no owners
-// of acquisitions, and makes do with less than the sweep decides.
+// plain is the cheapest porcupine model of each lock: the holder, its count and the last fence. It has
+// no leases and no owners, so it decides less than the sweep.
 type plain struct {
 	holder, count int
 	fence         uint64
@@ -230,19 +224,18 @@ func porcupineModel(rules Rules, ops []Op) (porcupine.Model, []porcupine.Operati
 	}, history
 }
 
-// porcupineTakes is the processor time that porcupine needs for an answer, or had
-// when it was stopped. It counts its patience on the wall, and on a busy machine
-// gets little of that: it is asked again with more until it had so much.
+// porcupineTakes returns the CPU time that porcupine used until it answered or was stopped. Its timeout
+// is in wall time, so on a busy machine it is repeated with a longer one until it has had enough.
 func porcupineTakes(model porcupine.Model, history []porcupine.Operation, enough time.Duration) (porcupine.CheckResult, time.Duration) {
 	if needs.Long() {
 		enough = time.Minute
 	}
-	for patience := enough + enough/4; ; patience *= 2 {
+	for timeout := enough + enough/4; ; timeout *= 2 {
 		runtime.GC()
 		before := cpu()
-		answer := porcupine.CheckOperationsTimeout(model, history, patience)
+		answer := porcupine.CheckOperationsTimeout(model, history, timeout)
 		took := cpu() - before
-		if answer != porcupine.Unknown || took >= enough || patience > 8*enough {
+		if answer != porcupine.Unknown || took >= enough || timeout > 8*enough {
 			return answer, took
 		}
 	}

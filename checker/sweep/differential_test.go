@@ -27,18 +27,18 @@ var models = []struct {
 	{"reentrant-fenced", ReentrantFenced}, {"read-write", ReadWrite}, {"semaphore", Semaphore},
 }
 
-// patience with the reference, for one history.
-const patience = time.Second
+// referenceTimeout is the time that the reference checker gets for one history.
+const referenceTimeout = time.Second
 
-// disagree says how the sweep and the reference differ about a history, or "",
-// and whether both had an answer in time.
+// disagree describes how the sweep and the reference differ on a history, or returns "". compared
+// reports whether both answered in time.
 func disagree(rules Rules, ops []Op) (how string, got Report, compared bool) {
 	got = Check(rules, ops)
 	if got.Verdict == Undecided {
 		return "", got, false
 	}
 	model, history := referenceFor(rules, ops)
-	want := porcupine.CheckOperationsTimeout(model, history, patience)
+	want := porcupine.CheckOperationsTimeout(model, history, referenceTimeout)
 	if want != porcupine.Unknown && (want == porcupine.Ok) != (got.Verdict == Linearizable) {
 		return fmt.Sprintf("the reference says %v, the sweep %v (%v: %s)", want, got.Verdict, got.Ops, got.Text), got, true
 	}
@@ -71,7 +71,7 @@ func shrink(rules Rules, ops []Op) []Op {
 	return ops
 }
 
-// draw makes a history, and says whether it is any other than a correct lock's.
+// draw generates a history, and reports whether it may differ from a correct lock's.
 func draw(r *rand.Rand, rules Rules) (ops []Op, changed bool) {
 	switch r.IntN(4) {
 	case 0:
@@ -125,7 +125,7 @@ func (c *tally) add(names ...string) {
 	}
 }
 
-// fail keeps the first complaint, and says whether there is one.
+// fail records the first failure.
 func (c *tally) fail(format string, args ...any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -244,7 +244,7 @@ func TestContradictionsAreMinimal(t *testing.T) {
 				}
 				part := pick(ops, func(o Op) bool { return blamed[o.Hold] })
 				model, history := referenceFor(rules, part)
-				if porcupine.CheckOperationsTimeout(model, history, patience) == porcupine.Ok {
+				if porcupine.CheckOperationsTimeout(model, history, referenceTimeout) == porcupine.Ok {
 					t.Fatalf("seed %d: %v do not contradict each other: %s\n%s", seed, got.Ops, got.Text, timeline(rules, ops))
 				}
 				for _, leave := range part {

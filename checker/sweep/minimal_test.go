@@ -53,7 +53,7 @@ func minimalNot(rules Rules, ops []Op, ids []int) string {
 	}
 	legal := func(listed []int) bool {
 		model, history := referenceFor(rules, forgotten(rules, ops, listed))
-		return porcupine.CheckOperationsTimeout(model, history, patience) == porcupine.Ok
+		return porcupine.CheckOperationsTimeout(model, history, referenceTimeout) == porcupine.Ok
 	}
 	if legal(ids) {
 		return "they do not contradict each other"
@@ -61,7 +61,7 @@ func minimalNot(rules Rules, ops []Op, ids []int) string {
 	if plain := rules; rules.StrictBusy {
 		plain.StrictBusy = false
 		model, history := referenceFor(plain, forgotten(rules, ops, ids))
-		if porcupine.CheckOperationsTimeout(model, history, patience) == porcupine.Illegal {
+		if porcupine.CheckOperationsTimeout(model, history, referenceTimeout) == porcupine.Illegal {
 			rules = plain // it needs no refusals
 		}
 	}

@@ -217,9 +217,8 @@ func TestNoHistory(t *testing.T) {
 	}
 }
 
-// TestGivesUp: the search stays within its budget and says so. Twelve holds
-// that may be over before their callers hear of them fit between refusals in
-// very many orders.
+// The search stays within its budget and reports undecided. Twelve holds that may expire before their
+// replies arrive fit between the refusals in very many orders.
 func TestGivesUp(t *testing.T) {
 	var ops []Op
 	for i := range 12 {

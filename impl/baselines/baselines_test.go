@@ -1,7 +1,7 @@
 //go:build long
 
-// Package baselines_test holds the baselines to what their package comments say,
-// on real servers that the tests start.
+// Package baselines_test checks the claims in the baselines' package comments, on real servers that
+// the tests start.
 package baselines_test
 
 import (
@@ -20,8 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestBaselines holds each baseline to all of this on one set of servers, where every
-// test has a lock of its own.
+// TestBaselines runs all subtests on one set of servers per baseline. Each uses its own lock name.
 func TestBaselines(t *testing.T) {
 	t.Parallel()
 	for _, b := range baselines() {
@@ -95,8 +94,7 @@ func exclusionAndFence(t *testing.T, s *store) {
 	}
 }
 
-// Servers give a lease within their own bounds, and the lock goes by what they gave: a
-// session of less than two ticks lives for two.
+// Servers clamp the lease duration, and the lock uses the granted one: at least two ticks on ZooKeeper.
 func granted(t *testing.T, s *store) {
 	entry, _ := catalogue.Find(s.name)
 	if entry.Granted == nil {
@@ -137,7 +135,7 @@ func granted(t *testing.T, s *store) {
 	t.Error("a session of 400 ms was taken for lost after the 100 ms that were asked for")
 }
 
-// The catalogue is right about what the leases can do.
+// The catalogue lists the abilities that the leases really have.
 func abilities(t *testing.T, s *store) {
 	lock, _ := s.client(t, "c1")
 	lease := acquire(t, lock)
@@ -170,11 +168,11 @@ func abilities(t *testing.T, s *store) {
 	}
 }
 
-// Two threads that share a lock object are two, not one.
+// Two threads that share a lock object exclude each other.
 func sharedObject(t *testing.T, s *store) {
 	lock, _ := s.client(t, "c1")
 	first := acquire(t, lock)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	if _, err := lock.Acquire(ctx); !errors.Is(err, impl.ErrNotObtained) {
 		t.Errorf("second thread: %v, want not obtained", err)
@@ -184,8 +182,7 @@ func sharedObject(t *testing.T, s *store) {
 	}
 }
 
-// A holder whose lock was taken away behind its back does not hold it, and
-// neither does one that has released.
+// Release reports "not held" if the lock was removed externally, or was already released.
 func releaseOfALostLease(t *testing.T, s *store) {
 	lock, _ := s.client(t, "c1")
 	lease := acquire(t, lock)
@@ -209,10 +206,9 @@ func releaseOfALostLease(t *testing.T, s *store) {
 	}
 }
 
-// A lease that ends by itself is not held after the TTL, and the next client
-// gets the lock: the holder is cut off, and nothing it does arrives.
+// A partitioned holder is notified of the loss, and the next client gets the lock if leases expire.
 func lossNotice(t *testing.T, s *store) {
-	holder, way := s.client(t, "c1")
+	holder, network := s.client(t, "c1")
 	other, _ := s.client(t, "c2")
 	lease := acquire(t, holder)
 	time.Sleep(ttl) // renewed, where it is renewed at all
@@ -225,7 +221,7 @@ func lossNotice(t *testing.T, s *store) {
 		default:
 		}
 	}
-	way.set(silent)
+	network.set(silent)
 	cut := time.Now()
 	granted := make(chan time.Time, 1)
 	go func() { // ends with its context; read below
@@ -260,20 +256,19 @@ func lossNotice(t *testing.T, s *store) {
 			t.Errorf("granted %v before the loss was told", lost.Sub(at))
 		}
 	}
-	way.set(open)
-	// ZooKeeper's client says that it has no server before it has tried again.
+	network.set(open)
+	// ZooKeeper's client reports "no server" until it has reconnected.
 	if err := release(t, lease); !errors.Is(err, impl.ErrNotHeld) && !(s.name == "zookeeper" && errors.Is(err, impl.ErrUnknownOutcome)) {
 		t.Errorf("late release: %v, want not held", err)
 	}
 }
 
-// Connections that are closed and may be made again cost no lease, but where the
-// connection is the lease.
+// A lease survives a reconnect, unless it is tied to the connection.
 func reconnect(t *testing.T, s *store) {
-	lock, way := s.client(t, "c1")
+	lock, network := s.client(t, "c1")
 	lease := acquire(t, lock)
-	way.set(refused)
-	way.set(open)
+	network.set(refused)
+	network.set(open)
 	notifier, ok := lease.(impl.LossNotifier)
 	if s.name == "postgres-advisory" {
 		select {
@@ -295,27 +290,25 @@ func reconnect(t *testing.T, s *store) {
 	}
 }
 
-// Whoever gives up waiting comes back in time, knows that it has nothing, and
-// leaves nothing in the queue.
+// A waiter that times out returns promptly with a definite error, and leaves the queue.
 func deadlineLeavesNothing(t *testing.T, s *store) {
 	holder, _ := s.client(t, "c1")
 	waiter, _ := s.client(t, "c2")
 	third, _ := s.client(t, "c3")
 	lease := acquire(t, holder)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	began := time.Now()
 	_, err := waiter.Acquire(ctx)
 	took := time.Since(began)
-	needs.Within(t, "giving up", took, patience+ttl/4+slack)
-	if took < patience/2 {
+	needs.Within(t, "giving up", took, waitTimeout+ttl/4+slack)
+	if took < waitTimeout/2 {
 		t.Errorf("gave up after %v", took)
 	}
 	if !errors.Is(err, impl.ErrNotObtained) {
 		t.Errorf("gave up with %v, want not obtained", err)
 	}
-	// A lease without renewal may be over by now; the third would wait for
-	// nothing then, which is what this is about.
+	// A lease without renewal may have expired by now. Either way the third client must not wait.
 	if err := release(t, lease); err != nil {
 		t.Errorf("release: %v", err)
 	}
@@ -327,12 +320,11 @@ func deadlineLeavesNothing(t *testing.T, s *store) {
 	}
 }
 
-// Without servers an acquire ends with its context and knows that nothing
-// happened.
+// Without servers, an acquire ends with its context and returns a definite error.
 func unreachable(t *testing.T, s *store) {
 	for _, m := range []mode{refused, silent} {
-		lock, way := s.client(t, "c1")
-		way.set(m)
+		lock, network := s.client(t, "c1")
+		network.set(m)
 		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 		began := time.Now()
 		_, err := lock.Acquire(ctx)
@@ -348,9 +340,9 @@ func unreachable(t *testing.T, s *store) {
 // the TTL, and the same client's next grant has a larger fence: on the same
 // session it would have found its old key.
 func releaseWithoutAnAnswer(t *testing.T, s *store) {
-	lock, way := s.client(t, "c1")
+	lock, network := s.client(t, "c1")
 	lease := acquire(t, lock)
-	way.set(silent)
+	network.set(silent)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	if err := lease.Release(ctx); impl.Classify(err).Definite || err == nil {
@@ -360,7 +352,7 @@ func releaseWithoutAnAnswer(t *testing.T, s *store) {
 		return // the server keeps it: this client is cut off for good
 	}
 	time.Sleep(ttl / 4)
-	way.set(open)
+	network.set(open)
 	began := time.Now()
 	next := acquire(t, lock)
 	t.Logf("the next grant %v later", time.Since(began))
@@ -373,8 +365,7 @@ func releaseWithoutAnAnswer(t *testing.T, s *store) {
 	}
 }
 
-// A lock that is closed under its holder tells the holder, and the next client
-// need not wait much longer than a lease.
+// Closing a held lock notifies the holder, and the next client waits little more than a lease.
 func closeUnderAHolder(t *testing.T, s *store) {
 	lock, _ := s.client(t, "c1")
 	lease := acquire(t, lock)
@@ -394,8 +385,7 @@ func closeUnderAHolder(t *testing.T, s *store) {
 	}
 }
 
-// One server of three is killed: a holder keeps its lease, and the next is
-// granted all the same.
+// One server of three is killed: a holder keeps its lease, and the next is granted anyway.
 func TestOneServerLess(t *testing.T) {
 	t.Parallel()
 	for _, b := range baselines() {

@@ -15,12 +15,12 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/programs/programtest"
 )
 
-// link is one client's way to all servers.
+// link is one client's network path to all servers.
 type link struct {
 	mu    sync.Mutex
 	mode  mode
 	conns map[*conn]bool
-	// changed is closed and made anew with every change of the mode.
+	// changed is closed and made again with every change of the mode.
 	changed chan struct{}
 }
 
@@ -63,7 +63,7 @@ func (l *link) now() (mode, <-chan struct{}) {
 	return l.mode, l.changed
 }
 
-// dial gives the dialer to one server.
+// dial returns the dialer to one server.
 func (l *link) dial(s *programtest.Server) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
 		for {
@@ -112,7 +112,7 @@ func (c *conn) SetDeadline(at time.Time) error {
 	return c.Conn.SetDeadline(at)
 }
 
-// SetReadDeadline does too.
+// SetReadDeadline is like SetDeadline.
 func (c *conn) SetReadDeadline(at time.Time) error {
 	c.keep(at)
 	return c.Conn.SetReadDeadline(at)
@@ -154,7 +154,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	}
 }
 
-// Write keeps what leaves while the link is silent.
+// Write buffers data while the link is silent.
 func (c *conn) Write(p []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -25,15 +25,15 @@ import (
 // ttl of all leases here, the least that is comfortable for etcd.
 const ttl = 2 * time.Second
 
-// patience of clients that wait for a lock in vain. PostgreSQL gives up a tenth of it before
-// its end, and its answer has to be back by then.
-const patience = ttl / 2
+// waitTimeout is how long clients wait for a held lock. PostgreSQL gives up a tenth earlier, and its
+// reply must arrive within that tenth.
+const waitTimeout = ttl / 2
 
 // baseline is a lock with what the tests need of it.
 type baseline struct {
 	name  string
 	start func(testing.TB) []*programtest.Server
-	// steal takes the lock away from its holder behind its back.
+	// steal removes the lock on the server, without the holder's knowledge.
 	steal func(t *testing.T, s *store)
 
 	fence, expires bool
@@ -60,7 +60,7 @@ func baselines() []baseline {
 		{name: "postgres", start: one, fence: true, expires: true, steal: stealRow},
 		{
 			name: "postgres-advisory", start: one, steal: stealAdvisory,
-			// A pause and an unanswered question, a third of the TTL each.
+			// The ping interval and the ping's timeout, a third of the TTL each.
 			lostWithin: ttl*2/3 + slack, order: true,
 		},
 	}
@@ -119,7 +119,7 @@ func acquire(t *testing.T, lock impl.Lock) impl.Lease {
 	return lease
 }
 
-// release gives the lock back within five seconds.
+// release releases the lock within five seconds.
 func release(t *testing.T, lease impl.Lease) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)

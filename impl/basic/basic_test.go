@@ -40,7 +40,7 @@ func TestBasic(t *testing.T) {
 		if err := lease.Release(t.Context()); !errors.Is(err, impl.ErrNotHeld) {
 			t.Errorf("second release: %v, want not held", err)
 		}
-		// A lease that ran out says so, and leaves the next holder's key alone.
+		// Releasing an expired lease reports "not held", and leaves the next holder's key alone.
 		late := redistest.Acquire(t, a)
 		time.Sleep(ttl)
 		held := redistest.Acquire(t, b)
@@ -73,9 +73,8 @@ func TestFenced(t *testing.T) {
 	})
 }
 
-// A lost reply makes go-redis send SET NX again, which meets its own key: the
-// lock says "not obtained" and leaves a key that nobody holds. This is a
-// documented weakness; the test holds that it stays one.
+// After a lost reply, go-redis's retry finds its own key: the lock reports "not obtained" and leaves
+// an orphaned key. A documented weakness.
 func TestLostReplyLeavesAnOrphan(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -10,9 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl/internal/redistest"
 )
 
-// Without a replica a grant is taken back, and a lock that somebody holds is
-// refused as such. That a replica's word lets it through is tested on real
-// servers.
+// Without a replica a grant is released, and a held lock is refused as usual. The case with an
+// acknowledging replica is tested on real servers.
 func TestNoReplicaNoGrant(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -37,8 +37,8 @@ func abilities(lease impl.Lease) []string {
 	return found
 }
 
-// held says whether a majority of the nodes has the key. A lock that returns
-// with the quorum does not wait for the others, nor do they get their keys.
+// held reports whether a majority of the nodes has the key. A lock that returns with the
+// quorum does not wait for the others, nor do they get their keys.
 func held(nodes []*redistest.Node, key string) bool {
 	n := 0
 	for _, node := range nodes {
@@ -49,14 +49,13 @@ func held(nodes []*redistest.Node, key string) bool {
 	return n > len(nodes)/2
 }
 
-// The table is right about every lock's abilities and key, every lock can be
-// taken and given back twice, leaves no key without TTL but its fence counter,
-// and no goroutine.
+// Every lock has the listed abilities and key, can be acquired and released twice, and leaves no
+// goroutine and no key without a TTL except its fence counter.
 func TestEntries(t *testing.T) {
 	t.Parallel()
 	for _, e := range catalogue.Everything() {
 		if slices.Contains([]string{"ttl-zero", "key-is-data-key", "release-of-another-key"}, e.Name) {
-			continue // their mistake is that they do not even work alone
+			continue // their bugs show even without contention
 		}
 		if e.Store != "" {
 			continue // on servers of its own: impl/baselines
@@ -210,8 +209,7 @@ func sameAs(e catalogue.Entry) func(catalogue.Entry) bool {
 	}
 }
 
-// The kinds are those that the locks' own methods say, and a lock that is no
-// mutex is not among the mutexes of the scenarios.
+// The listed kinds match the locks' methods, and the scenarios' list of mutexes has no other kind.
 func TestKinds(t *testing.T) {
 	t.Parallel()
 	for _, e := range catalogue.Everything() {
@@ -248,9 +246,8 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// The baselines are mutexes, each on a store that is named, and no other lock is
-// on another store than Redis. What their leases can do is held against the
-// table by impl/baselines, on real servers.
+// The baselines are mutexes on a named store, and all other locks are on Redis. Package impl/baselines
+// checks their abilities on real servers.
 func TestBaselines(t *testing.T) {
 	t.Parallel()
 	var names []string

@@ -95,8 +95,8 @@ func TestExpiry(t *testing.T) {
 	})
 }
 
-// A waiter leaves the queue when the limit passes and when its ctx ends; with
-// the mistake it does not, and those behind it wait for nobody.
+// A waiter leaves the queue at the wait limit and when its ctx ends. The mutant stays, and blocks the
+// waiters behind it.
 func TestGivingUp(t *testing.T) {
 	t.Parallel()
 	const limit = 3 * time.Second

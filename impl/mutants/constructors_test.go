@@ -25,13 +25,12 @@ import (
 	"github.com/holdfast-io/holdfast/impl/watchdog"
 )
 
-// old is a constructor that takes mistakes, as a lock's builder.
+// old adapts a deprecated constructor to impl.New.
 func old[M any](build func(impl.Env, M) (impl.Lock, error), m M) impl.New {
 	return func(env impl.Env) (impl.Lock, error) { return build(env, m) }
 }
 
-// TestOldConstructors: those that take mistakes build the lock itself for none, and
-// one that makes them otherwise.
+// The deprecated constructors build the original lock if no bug is selected, and otherwise a mutant.
 func TestOldConstructors(t *testing.T) {
 	env := impl.Env{Client: "c1", Name: "job", TTL: time.Second, Nodes: []impl.Node{
 		{Name: "n1", Options: func() *redis.Options { return &redis.Options{} }}, // nobody dials it

@@ -19,7 +19,7 @@ const (
 	key = "redlock:job"
 )
 
-// with is the lock with a mistake, to compare.
+// with is the lock with a bug, to compare.
 func with(m mutants.Mistakes) impl.New {
 	return func(env impl.Env) (impl.Lock, error) { return mutants.New(env, m) }
 }
@@ -72,8 +72,8 @@ func TestRedlock(t *testing.T) {
 	})
 }
 
-// A node that is cut, or refuses, costs its time-out and one vote; without a
-// majority the votes are given back.
+// A node that is cut, or refuses, costs its timeout and one vote; without a majority the votes
+// are released.
 func TestNodesFail(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -108,7 +108,7 @@ func TestNodesFail(t *testing.T) {
 			if _, err := lock.Acquire(t.Context()); !errors.Is(err, impl.ErrQuorum) || !impl.Classify(err).Definite {
 				t.Errorf("%s: %v, want no quorum", tt.name, err)
 			}
-			// Three attempts, each asks and gives back.
+			// Three attempts, each asks and releases.
 			if took := time.Since(start); took != 430*time.Millisecond+3*2*3*tt.each {
 				t.Errorf("%s: a majority cost %v", tt.name, took)
 			}
@@ -119,8 +119,8 @@ func TestNodesFail(t *testing.T) {
 	}
 }
 
-// A fresh connection has a handshake of several requests, and a slow node may
-// answer each of them within its time-out. All of it together is bounded too.
+// A fresh connection has a handshake of several requests, and a slow node may answer each of
+// them within its timeout. All of it together is bounded too.
 func TestSlowHandshake(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -173,9 +173,9 @@ func TestValidityUsedUp(t *testing.T) {
 	}
 }
 
-// A telling lease ends a tenth of the TTL before that of the nodes, counted
-// from before the first vote.
-func TestTelling(t *testing.T) {
+// The reported validity ends a tenth of the TTL before the nodes' keys, counted from before the first
+// vote.
+func TestValidity(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		nodes := redistest.Start(t, 5)
@@ -190,7 +190,7 @@ func TestTelling(t *testing.T) {
 	})
 }
 
-// Without a time-out of its own a dead node costs a whole TTL.
+// Without a timeout of its own a dead node costs a whole TTL.
 func TestNoNodeTimeout(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -233,7 +233,7 @@ func TestFenceIsNotMonotonic(t *testing.T) {
 	})
 }
 
-// An acquire whose context ends gives back what it took, without the context.
+// An acquire whose context ends releases what it took, without the context.
 func TestEndedContext(t *testing.T) {
 	t.Parallel()
 	left := func(build impl.New) (sum int) {
@@ -289,8 +289,8 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
-// A vote whose reply was lost stays for the TTL if only the nodes that said
-// yes are asked to give back.
+// A vote whose reply was lost stays for the TTL if only the nodes that said yes are asked to
+// release.
 func TestReleaseOnlyYes(t *testing.T) {
 	t.Parallel()
 	left := func(build impl.New) (sum int) {

@@ -67,8 +67,8 @@ func TestReenters(t *testing.T) {
 	})
 }
 
-// The re-acquire after the TTL says yes although another holds the lock. A
-// documented weakness; the other's key is never touched.
+// The re-acquire after the TTL succeeds although another holds the lock. A documented
+// weakness; the other's key is never touched.
 func TestReacquireAfterTheTTL(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

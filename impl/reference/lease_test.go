@@ -39,9 +39,8 @@ func TestRenewalOutlivesABlip(t *testing.T) {
 	}
 }
 
-// When the node stays away the loss is told in time, and never after the
-// server has let go.
-func TestLossIsToldInTime(t *testing.T) {
+// If the node stays unreachable, the loss is reported before the key expires on the server.
+func TestLossIsReportedInTime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := redistest.Start(t, 1)[0]
@@ -70,7 +69,7 @@ func TestLossIsToldInTime(t *testing.T) {
 	})
 }
 
-// When the server says that the key is another's, the loss is told at once.
+// When the server says that the key is another's, the loss is reported at once.
 func TestRefusedRenewal(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -93,7 +92,7 @@ func TestRefusedRenewal(t *testing.T) {
 	})
 }
 
-// A confirmation that comes in after the end of the lease is none.
+// A confirmation that arrives after the lease has expired is ignored.
 func TestLateConfirmation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -111,7 +110,7 @@ func TestLateConfirmation(t *testing.T) {
 	})
 }
 
-// The same when the renewer is faster than the watch to go on after a pause.
+// The same, if the renewer resumes from the pause before the expiry watcher does.
 func TestLateConfirmationBeforeTheWatch(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

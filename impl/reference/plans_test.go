@@ -16,8 +16,8 @@ import (
 
 var plans = flag.Uint64("plans", 10, "how many random fault plans to run the lock under")
 
-// witness sees every acquisition begin, and knows who else believes then. Two
-// beliefs overlap if and only if one begins during the other.
+// witness checks at each grant whether another client believes that it holds the lock. Two beliefs
+// overlap if and only if one begins during the other.
 type witness struct {
 	t    *testing.T
 	seed uint64
@@ -110,8 +110,8 @@ func disturb(link *redistest.Node, random *rand.Rand, ttl time.Duration, stop <-
 	}
 }
 
-// Under random faults on every link no two holders believe at the same time,
-// fences grow, and what stops the lock is over when the faults are.
+// Under random faults on every link, beliefs never overlap, fences increase, and the lock becomes
+// available again after the faults.
 func TestRandomPlans(t *testing.T) {
 	t.Parallel()
 	const ttl = time.Second

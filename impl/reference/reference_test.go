@@ -23,7 +23,7 @@ func client(t *testing.T, n *redistest.Node) *Lock {
 	return redistest.Client(t)(New(redistest.Env(ttl, n))).(*Lock)
 }
 
-// with is the lock with a mistake, to compare.
+// with is the lock with a bug, to compare.
 func with(m mutants.Mistakes) impl.New {
 	return func(env impl.Env) (impl.Lock, error) { return mutants.New(env, m) }
 }
@@ -100,7 +100,7 @@ func TestHoldsAndRenews(t *testing.T) {
 	})
 }
 
-// A lost reply is asked for again and the same grant is answered.
+// After a lost reply, the retry returns the same grant.
 func TestGrantIsIdempotent(t *testing.T) {
 	t.Parallel()
 	for lost := int64(1); lost <= 3; lost++ {
@@ -132,9 +132,8 @@ func TestGrantIsIdempotent(t *testing.T) {
 	}
 }
 
-// A refusal after a try of unknown fate proves nothing, and what the first try
-// may still do is cleaned up.
-func TestDoubtIsNotDefinite(t *testing.T) {
+// A refusal after an attempt with an unknown outcome is not definite, and the lock cleans up.
+func TestRefusalAfterUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := redistest.Start(t, 1)[0]
@@ -178,15 +177,14 @@ func TestCleansUpWithoutTheContext(t *testing.T) {
 	}
 }
 
-// A grant whose reply comes after the lease is given back.
+// A grant whose reply comes after the lease is released.
 func TestLateGrantIsUndone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := redistest.Start(t, 1)[0]
 		lock := client(t, n)
 		warm(t, lock)
-		// The reader sleeps over its deadline with the reply in hand: that is
-		// what a paused client looks like to the lock.
+		// The reply is read only after the deadline, which is how a pause looks to the lock.
 		n.Delay(ttl)
 		time.AfterFunc(ttl/2, func() { n.Delay(0) })
 		_, err := lock.Acquire(t.Context())
@@ -199,7 +197,7 @@ func TestLateGrantIsUndone(t *testing.T) {
 	})
 }
 
-// The same, and the grant cannot be given back: nothing definite is said.
+// If the late grant cannot be released, the error is not definite.
 func TestLateGrantThatCannotBeUndone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -285,7 +283,7 @@ func TestReleaseOfAStrayGrant(t *testing.T) {
 	})
 }
 
-// Close ends what was not released: the holder is told, nothing runs on.
+// Close reports unreleased leases as lost, and stops their goroutines.
 func TestClose(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -101,7 +101,7 @@ func TestExpiry(t *testing.T) {
 	})
 }
 
-// A permit that nobody has swept is released with a yes. A documented weakness.
+// Releasing an expired permit that has not been removed succeeds. A documented weakness.
 func TestReleaseAfterTheEnd(t *testing.T) {
 	t.Parallel()
 	both(t, func(t *testing.T, s semaphore.Settings) {

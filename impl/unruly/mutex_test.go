@@ -49,7 +49,7 @@ func (t turn) Release(ctx context.Context) error {
 	return t.Lease.Release(ctx)
 }
 
-// TestAMutexOverAHoldIsNoHang: it is the correct twin of "deadlocks".
+// Holding a mutex for the whole lease is not a hang. This is the correct twin of "deadlocks".
 func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 	lock := impl.Spec{Name: "in-line", New: func(env impl.Env) (impl.Lock, error) {
 		lock, err := reference.New(env)
@@ -67,7 +67,7 @@ func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 	}
 }
 
-var ofThePackage sync.Mutex
+var globalMutex sync.Mutex
 
 // TestStuckRunDoesNotBlockLaterRuns checks that a run whose goroutines keep a global mutex forever
 // is the only one that is skipped.
@@ -79,7 +79,7 @@ func TestStuckRunDoesNotBlockLaterRuns(t *testing.T) {
 		holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"threads-at-once", "calm"}, Seeds: 3, New: func(env impl.Env) (impl.Lock, error) {
 			lock, err := reference.New(env)
 			if env.Client == "c1" {
-				return &inLine{Lock: lock, mu: &ofThePackage}, err
+				return &inLine{Lock: lock, mu: &globalMutex}, err
 			}
 			return &inLine{Lock: lock, mu: new(sync.Mutex)}, err
 		}})
@@ -103,7 +103,7 @@ func runInner(t *testing.T) (string, error) {
 	return string(out), err
 }
 
-// TestAMutexOfThePackageIsNoHang, and a test of which no run goes on does not pass.
+// A global mutex is not reported as a hang, but a test in which every run is stuck fails.
 func TestAMutexOfThePackageIsNoHang(t *testing.T) {
 	if testing.CoverMode() != "" {
 		needs.NotApplicable(t, "with -cover the runs share one process")
@@ -111,7 +111,7 @@ func TestAMutexOfThePackageIsNoHang(t *testing.T) {
 	if os.Getenv(innerEnv) != "" {
 		holdfast.Test(t, holdfast.SuiteLease, func(env impl.Env) (impl.Lock, error) {
 			lock, err := reference.New(env)
-			return &inLine{Lock: lock, mu: &ofThePackage}, err
+			return &inLine{Lock: lock, mu: &globalMutex}, err
 		})
 		return
 	}

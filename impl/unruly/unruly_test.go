@@ -10,9 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl/unruly"
 )
 
-// In peace they are locks like any other, and a failed acquire panics where
-// the name says so.
-func TestRulyInPeace(t *testing.T) {
+// Without faults these locks behave normally. The one named "panics" panics on a failed acquire.
+func TestNormalWithoutFaults(t *testing.T) {
 	t.Parallel()
 	for _, u := range unruly.All() {
 		synctest.Test(t, func(t *testing.T) {
@@ -26,7 +25,7 @@ func TestRulyInPeace(t *testing.T) {
 				t.Errorf("%s: %v", u.Name, err)
 			}
 			if u.Name != "panics" {
-				return // the others would take this test with them
+				return // the others would crash or hang this test
 			}
 			n.SetError("OOM command not allowed")
 			defer func() {

@@ -43,8 +43,7 @@ func TestRenews(t *testing.T) {
 	})
 }
 
-// One failed renewal is the end of them, although the second and third would
-// have come in time. A documented weakness.
+// One failed renewal stops all, although there was time for two more. A documented weakness.
 func TestGivesUpAtTheFirstError(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -26,7 +26,7 @@ func TestParsePlace(t *testing.T) {
 	}
 }
 
-// TestAPlaceThatCannotBeReadIsNotRepeated: its password may stand anywhere.
+// An unparsable address is not quoted in the error, because its password could be anywhere.
 func TestAPlaceThatCannotBeReadIsNotRepeated(t *testing.T) {
 	for _, text := range []string{
 		"mysql://u:s3cr3t@h/db", "postgres:u:s3cr3t", "sqlite:", "sqlite3:x", "postgres://u:s3/cr3t@h/db", "postgres://u:12#s3cr3t@h/db",
@@ -67,8 +67,7 @@ func TestAPlaceKeepsItsPasswordToItself(t *testing.T) {
 	}
 }
 
-// TestErrorsOfDriversHoldNoPassword, in any of its spellings, and one line is
-// said once.
+// A driver's error loses the password in any encoding, and its duplicate lines.
 func TestErrorsOfDriversHoldNoPassword(t *testing.T) {
 	p := place(t, "postgres://u:s3cr%2Ft%23@h/db")
 	err := p.Failed("connect", errors.New("bad s3cr/t#\nbad s3cr/t#\n as s3cr%2Ft%23"))

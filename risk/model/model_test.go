@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/risk/pauses"
 )
 
-// TestIntervalsOfPlainCounts: where every hold weighs the same, the interval is that of
-// Clopper and Pearson for what the runs say, and that of Garwood for what the log says.
+// With equal weights, the interval is Clopper-Pearson for the runs and Garwood for the log.
 func TestIntervalsOfPlainCounts(t *testing.T) {
 	q := Question{TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: time.Minute, Clients: 2}, Causes: Causes{Restarts: Rate{Yearly: 1}}}
 	of := func(c *cause, q Question, harmful, n int) Estimate {
@@ -87,7 +86,7 @@ func TestNumbersForPeople(t *testing.T) {
 	}
 }
 
-// TestAShortLogIsNoGoodNews: where the interval is all that is known, no small number leads.
+// If only an interval is known, the sentence does not present a small estimate alone.
 func TestAShortLogIsNoGoodNews(t *testing.T) {
 	for e, want := range map[Estimate]string{
 		{2, 1, 4}:           "x 2 times a year (1 to 4).",

@@ -16,8 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 )
 
-// TestAsAScriptCounts: logs that real programs have written say the same as to a script
-// of a few lines, testdata/sums.sh.
+// Logs of real programs give the same totals as the short script testdata/sums.sh.
 func TestAsAScriptCounts(t *testing.T) {
 	out, err := exec.Command("sh", "testdata/sums.sh").Output()
 	if err != nil {

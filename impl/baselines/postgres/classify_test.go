@@ -8,9 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// TestErrorsThatProveNothing: a statement that failed has changed nothing, unless the
-// server does not know whether it did.
-func TestErrorsThatProveNothing(t *testing.T) {
+// A failed statement is a definite error, unless its code allows that it was committed.
+func TestIndefiniteServerErrors(t *testing.T) {
 	t.Parallel()
 	for code, definite := range map[string]bool{
 		"40001": true, "55P03": true, "53100": true, "23505": true,

@@ -53,9 +53,9 @@ type Mistakes struct {
 	// GetSet keeps the moment of expiry in the value and takes over an expired
 	// key with GETSET, which overwrites that of a faster one.
 	GetSet bool
-	// FailOpen treats the error as "nobody holds it" and goes on.
+	// FailOpen treats an error as "nobody holds it" and goes on.
 	FailOpen bool
-	// ErrorIsRefusal treats the error as "somebody holds it".
+	// ErrorIsRefusal treats an error as "somebody holds it".
 	ErrorIsRefusal bool
 	// LocalHoldStays also records its hold in the client, and clears that only if the server confirms
 	// the release.

@@ -20,7 +20,7 @@ func client(t *testing.T, m basic.Mistakes, n *redistest.Node) impl.Lock {
 	return redistest.Client(t)(basic.New(redistest.Env(ttl, n), m))
 }
 
-// Each mistake shows, and shows only in what it is about.
+// Each bug has its intended effect, and no other.
 func TestMistakes(t *testing.T) {
 	t.Parallel()
 	// late is a late release beside another holder: is the other's key gone?

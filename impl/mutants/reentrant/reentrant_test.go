@@ -46,8 +46,7 @@ func TestDoesNotCount(t *testing.T) {
 	})
 }
 
-// With the mistake a lease that ran out is never forgotten: the client says yes
-// beside every later holder.
+// The mutant never forgets an expired lease, so its acquires succeed while others hold the lock.
 func TestCountsInClientOnly(t *testing.T) {
 	t.Parallel()
 	for _, wrong := range []bool{false, true} {

@@ -36,7 +36,7 @@ type Mistakes struct {
 	UntilFromReply bool
 	// ElapsedInOtherUnit counts only a third of the elapsed time.
 	ElapsedInOtherUnit bool
-	// FlagOnly tells its holder that the lease goes on until a renewal is
+	// FlagOnly reports that the lease is valid until a renewal is
 	// refused.
 	FlagOnly bool
 	// KeepsLateGrant does not undo a grant that came too late to be used.
@@ -61,11 +61,11 @@ type Mistakes struct {
 	FailedExtendDeletes bool
 	// FewRenewals renews a lease four times and then no more.
 	FewRenewals bool
-	// GrantsOnDoubt treats the unknown outcome of acquire as a yes.
+	// GrantsOnDoubt treats an unknown outcome of acquire as a grant.
 	GrantsOnDoubt bool
 	// TimeOfDay measures the lease by the client's wall clock, which can be set.
 	TimeOfDay bool
-	// RefusalIsAnError treats the refused renewal as one that may succeed next time.
+	// RefusalIsAnError treats a refused renewal as one that may succeed next time.
 	RefusalIsAnError bool
 }
 

@@ -24,8 +24,7 @@ func read(t *testing.T, lock impl.Lock) {
 	}
 }
 
-// With the mistake the TTL is the first reader's, and a writer enters beside a
-// later one.
+// With the bug the TTL is the first reader's, and a writer enters beside a later one.
 func TestFirstReadersTTL(t *testing.T) {
 	t.Parallel()
 	for _, wrong := range []bool{false, true} {

@@ -20,8 +20,7 @@ import (
 
 const plain = "a: \"\u00e9\u4e2d\U0001f512\"\nb: 2\n"
 
-// TestSavedByOtherPrograms: whatever they put around a text, it is read as the text,
-// in pieces of any size.
+// Text is read the same in every encoding and packaging, and with reads of any size.
 func TestSavedByOtherPrograms(t *testing.T) {
 	for way, b := range saved.Variants(plain) {
 		for name, r := range map[string]io.Reader{
@@ -36,8 +35,8 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	}
 }
 
-// TestCalledByItsName: what is no text is named, with what to do.
-func TestCalledByItsName(t *testing.T) {
+// For a file that is not text, the error names its type and a remedy.
+func TestNonTextIsIdentified(t *testing.T) {
 	packed := saved.Gzip([]byte(strings.Repeat(plain, 100)))
 	for name, c := range map[string]struct{ file, says string }{
 		"binary":            {"\x01\x02\x00\x03 and so on", "this is binary data, not text"},
@@ -65,7 +64,7 @@ func TestCalledByItsName(t *testing.T) {
 	}
 }
 
-// TestALiveFile: the first line is there before the second one is written.
+// The first line can be read before the second is written.
 func TestALiveFile(t *testing.T) {
 	r, w := io.Pipe()
 	defer w.Close()
@@ -102,7 +101,7 @@ func TestJSONIsOneDocument(t *testing.T) {
 	}
 }
 
-// TestOnlyFiles: what has no end, or none to wait for, is not opened.
+// Anything that could block or never end, such as a pipe, is not opened.
 func TestOnlyFiles(t *testing.T) {
 	dir := t.TempDir()
 	pipe := filepath.Join(dir, "pipe")

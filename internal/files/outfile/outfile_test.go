@@ -23,7 +23,7 @@ func holds(t *testing.T, path, want string) {
 	}
 }
 
-// lists wants nothing else in a folder: no temporary file may stay.
+// lists wants nothing else in a directory: no temporary file may stay.
 func lists(t *testing.T, folder string, want ...string) {
 	t.Helper()
 	entries, err := os.ReadDir(folder)
@@ -71,8 +71,7 @@ func TestWriteReplacesWholeFiles(t *testing.T) {
 	lists(t, dir, "res.json")
 }
 
-// TestNeighboursStay: once a folder that was called like a temporary file went
-// with all that was in it.
+// Regression test: a directory named like a temporary file was deleted with its contents.
 func TestNeighboursStay(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.MkdirAll(filepath.Join(dir, "res.json.tmp", "precious"), 0o755))
@@ -146,8 +145,7 @@ func TestWriteIntoWhatIsNoFile(t *testing.T) {
 	lists(t, dir, "fifo")
 }
 
-// TestWriteToAnOwnDescriptor is -o /dev/stdout > file: what is written goes on
-// where the descriptor stands, and the file stays the one that the shell opened.
+// With -o /dev/stdout > file, output continues at the descriptor's offset and the file is not replaced.
 func TestWriteToAnOwnDescriptor(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "redirected")
 	f, err := os.Create(path)

@@ -89,10 +89,10 @@ func TestAProgramThatIsNoServer(t *testing.T) {
 	})
 }
 
-const victimVariable = "HOLDFAST_TEST_VICTIM"
+const childVariable = "HOLDFAST_TEST_VICTIM"
 
 func TestNothingOutlivesTheProcess(t *testing.T) {
-	if os.Getenv(victimVariable) != "" {
+	if os.Getenv(childVariable) != "" {
 		inWorld(t, cluster.Replicated, 2, func(*simservers.World, redis.UniversalClient) {
 			fmt.Println("running")
 			_, _ = os.Stdin.Read(make([]byte, 1))
@@ -103,7 +103,7 @@ func TestNothingOutlivesTheProcess(t *testing.T) {
 	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGINT} {
 		dir := t.TempDir()
 		cmd := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
-		cmd.Env, cmd.SysProcAttr = append(os.Environ(), victimVariable+"=1", "TMPDIR="+dir), &syscall.SysProcAttr{Setpgid: true}
+		cmd.Env, cmd.SysProcAttr = append(os.Environ(), childVariable+"=1", "TMPDIR="+dir), &syscall.SysProcAttr{Setpgid: true}
 		_, err1 := cmd.StdinPipe()
 		out, err2 := cmd.StdoutPipe()
 		if err := errors.Join(err1, err2, cmd.Start()); err != nil {

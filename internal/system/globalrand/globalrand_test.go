@@ -27,8 +27,7 @@ func TestSeed(t *testing.T) {
 	}
 }
 
-// TestWhereSeedingIsGone: a release without the setting is like one that
-// does not obey it.
+// A Go release without the setting is treated like one that ignores it.
 func TestWhereSeedingIsGone(t *testing.T) {
 	t.Setenv("GODEBUG", "randseednop=1")
 	defer func(was string) { settings = was }(settings)

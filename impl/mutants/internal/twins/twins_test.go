@@ -1,9 +1,8 @@
-// Package twins keeps the copies of the locks from which mutants are made. A mutant is
-// its twin's own source, but for the steps that stand in the mutant's folder.
+// Package twins generates the copies of the locks from which mutants are built. A mutant has its twin's
+// source, except for the functions defined in the mutant's directory.
 //
-// One piece of code for both would need a hook in the lock at each step that a mutant
-// replaces, for the mutants' sake alone, and a third package to hold it: the locks import
-// their mutants for their old names.
+// Sharing the code would need a test-only hook in the lock for each replaced step, and a third package,
+// because the locks import their mutants for deprecated names.
 package twins
 
 import (
@@ -24,31 +23,30 @@ import (
 
 var update = flag.Bool("update", false, "write the copies of the twins anew")
 
-// TestTwins holds the copies against the locks. A lock that has changed is copied
-// again by
+// TestTwins checks that the copies are up to date. To regenerate them, run
 //
 //	go test ./impl/mutants/internal/twins -update
 func TestTwins(t *testing.T) {
 	t.Chdir("../../..")
-	folders, err := filepath.Glob("mutants/*/*.go")
+	mutantDirs, err := filepath.Glob("mutants/*/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range folders {
-		folders[i] = filepath.Dir(folders[i])
+	for i := range mutantDirs {
+		mutantDirs[i] = filepath.Dir(mutantDirs[i])
 	}
-	folders = slices.Compact(folders)
-	if len(folders) < 10 {
-		t.Fatalf("only %v: the test looks in the wrong place", folders)
+	mutantDirs = slices.Compact(mutantDirs)
+	if len(mutantDirs) < 10 {
+		t.Fatalf("only %v: the test looks in the wrong place", mutantDirs)
 	}
-	for _, folder := range folders {
-		lock := filepath.Base(folder)
+	for _, mutantDir := range mutantDirs {
+		lock := filepath.Base(mutantDir)
 		t.Run(lock, func(t *testing.T) {
-			copies, err := graft(lock, folder)
+			copies, err := graft(lock, mutantDir)
 			if err != nil {
 				t.Fatal(err)
 			}
-			there, _ := filepath.Glob(folder + "/twin_*.go")
+			there, _ := filepath.Glob(mutantDir + "/twin_*.go")
 			for _, path := range there {
 				if _, ok := copies[path]; !ok {
 					copies[path] = nil // its original is gone
@@ -78,11 +76,10 @@ func keep(t *testing.T, path string, text []byte) {
 	}
 }
 
-// graft copies the source of a lock into the folder of its mutants. A function that
-// the folder has too is the mutants' own: the copy's gets "twin" before its name, and
-// everything that calls it calls the mutants'. The copy's Lock has one more field,
-// the folder's type mutant. Old names, comments and what nothing uses stay behind.
-func graft(twin, folder string) (map[string][]byte, error) {
+// graft copies a lock's source into the directory of its mutants. If that directory defines a function
+// of the same name, the copy's gets the prefix "twin", so callers reach the mutant's. The copied Lock
+// embeds the type mutant. Deprecated names, comments and unused code are left out.
+func graft(twin, mutantDir string) (map[string][]byte, error) {
 	fset := token.NewFileSet()
 	parse := func(dir string, ours func(name string) bool) (map[string]*ast.File, error) {
 		paths, err := filepath.Glob(dir + "/*.go")
@@ -98,7 +95,7 @@ func graft(twin, folder string) (map[string][]byte, error) {
 		}
 		return files, err
 	}
-	steps, err := parse(folder, func(name string) bool { return !strings.HasPrefix(name, "twin_") })
+	steps, err := parse(mutantDir, func(name string) bool { return !strings.HasPrefix(name, "twin_") })
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +127,7 @@ func graft(twin, folder string) (map[string][]byte, error) {
 		if err := format.Node(&b, fset, f); err != nil {
 			return nil, err
 		}
-		copies[filepath.Join(folder, "twin_"+name)] = b.Bytes()
+		copies[filepath.Join(mutantDir, "twin_"+name)] = b.Bytes()
 	}
 	return copies, nil
 }
@@ -159,8 +156,7 @@ func note(n ast.Node, used map[string]bool) {
 
 var embedded = regexp.MustCompile(`(?m)^//go:embed (\S+)\nvar (\w+) string$`)
 
-// change renames a function that is replaced, gives the Lock its field, and writes
-// an embedded script out.
+// change renames a replaced function, adds the mutant field to Lock, and inlines embedded scripts.
 func change(d ast.Decl, twin string, replaced map[string]bool) error {
 	if f, ok := d.(*ast.FuncDecl); ok {
 		if name := f.Name.Name; replaced[receiver(f)+"."+name] {
@@ -205,7 +201,7 @@ func source(twin, name string) (string, error) {
 	return "", err
 }
 
-// prune leaves out what neither the folder nor the rest of the copy uses.
+// prune leaves out what neither the directory nor the rest of the copy uses.
 func prune(files map[string]*ast.File, used map[string]bool) {
 	kept := map[ast.Node]bool{}
 	for grown := true; grown; {
