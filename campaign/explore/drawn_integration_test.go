@@ -115,3 +115,13 @@ func TestShrinking(t *testing.T) {
 		t.Errorf("%s gives %s in %v rounds, want %s in %d", g.File, run.Outcome, grants(run), g.Kind, g.Shrunk.To.Rounds)
 	}
 }
+
+// grants returns the number of successful acquires in a run.
+func grants(r reports.Run) float64 {
+	for _, c := range r.Checks {
+		if c.Name == checks.Coverage {
+			return c.Figures["acquires_before"] + c.Figures["acquires_during"] + c.Figures["acquires_after"]
+		}
+	}
+	return 0
+}
