@@ -50,30 +50,30 @@ func unlike(shown, printed []string) (missing string, ok bool) {
 }
 
 // A page gives a file after its name, "In `ours.yaml`:", or a scenario with its
-// name inside. A run that a command reads has been played before.
+// name inside. A run that a command reads has been executed before.
 var (
 	inIntro = regexp.MustCompile("`([a-z-]+\\.(?:yaml|edn|jsonl|csv))`")
 	inBlock = regexp.MustCompile(`^name: ([a-z-]+)`)
 	aRun    = regexp.MustCompile(`^runs/([^/]+)/([^/]+)/sim-(\d+)$`)
 )
 
-// TestPagesShowWhatIsPrinted plays the commands of the pages that need nothing
+// TestPagesShowWhatIsPrinted runs the commands of the pages that need nothing
 // but the simulator.
 func TestPagesShowWhatIsPrinted(t *testing.T) {
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	played := 0
+	executed := 0
 	for _, path := range slices.Sorted(maps.Keys(manual(t))) {
 		page, name := filepath.Join(root, path), filepath.Base(path)
 		if name == "redlock.md" {
-			continue // written by the program, and played again by a test of its own
+			continue // written by the program, and verified by a test of its own
 		}
-		t.Run(name, func(t *testing.T) { played += playPage(t, page) })
+		t.Run(name, func(t *testing.T) { executed += runPage(t, page) })
 	}
-	if played < 12 && !t.Failed() {
-		t.Errorf("only %d commands were played: the test looks in the wrong place", played)
+	if executed < 12 && !t.Failed() {
+		t.Errorf("only %d commands were executed: the test looks in the wrong place", executed)
 	}
 }
 
@@ -114,7 +114,7 @@ func asShown(t *testing.T, args []string) result {
 	return r
 }
 
-func playPage(t *testing.T, page string) (played int) {
+func runPage(t *testing.T, page string) (executed int) {
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func playPage(t *testing.T, page string) (played int) {
 		if f.language != "console" || !ok || len(shown) == 0 {
 			continue
 		}
-		played++
+		executed++
 		r := asShown(t, args)
 		printed := strings.Split(strings.TrimRight(r.out+r.errs, "\n"), "\n")
 		other := strings.Split(strings.TrimRight(r.errs+r.out, "\n"), "\n")
@@ -146,7 +146,7 @@ func playPage(t *testing.T, page string) (played int) {
 	if *updateDocs {
 		rewrite(t, page, lines, all, news)
 	}
-	return played
+	return executed
 }
 
 // rewrite puts what was printed in the place of blocks that show all of it.

@@ -210,7 +210,7 @@ var badSteps = []struct {
 
 func stepFile(step string) string { return head("nemesis:\n  - " + step + "\n") }
 
-func TestMistakesAreTold(t *testing.T) {
+func TestErrorsAreReported(t *testing.T) {
 	told := func(t *testing.T, file, want string) {
 		t.Helper()
 		s, err := Parse("f.yaml", []byte(file))

@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/planjson"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -60,8 +61,8 @@ func TestADrawnWorkloadFindsABug(t *testing.T) {
 	if _, ok := f.has(checks.Linearizability, "refused-free", drawnCause); !ok || f.Drawn != e.Drawn {
 		t.Errorf("not found in %d drawn plans:\n%s", f.Drawn, titles(f))
 	}
-	if again := explored(t, e); text(t, again) != text(t, f) {
-		t.Errorf("one seed gives two results:\n%s\n%s", text(t, f), text(t, again))
+	if again := explored(t, e); render(t, again) != render(t, f) {
+		t.Errorf("one seed gives two results:\n%s\n%s", render(t, f), render(t, again))
 	}
 }
 
@@ -111,17 +112,7 @@ func TestShrinking(t *testing.T) {
 		t.Fatal(err)
 	}
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: g.File, Lock: e.Lock, World: string(cluster.Sim), Seed: 1}, runs.Keep{})
-	if !slices.ContainsFunc(reports.Violated(run.Checks), func(r checker.Result) bool { return r.Name == g.Check }) || int(grants(run)) != g.Shrunk.To.Rounds {
+	if !slices.ContainsFunc(reports.Violated(run.Checks), func(r checker.Result) bool { return r.Name == g.Check }) || int(judge.Grants(run)) != g.Shrunk.To.Rounds {
 		t.Errorf("%s gives %s in %v rounds, want %s in %d", g.File, run.Outcome, grants(run), g.Kind, g.Shrunk.To.Rounds)
 	}
-}
-
-// grants returns the number of successful acquires in a run.
-func grants(r reports.Run) float64 {
-	for _, c := range r.Checks {
-		if c.Name == checks.Coverage {
-			return c.Figures["acquires_before"] + c.Figures["acquires_during"] + c.Figures["acquires_after"]
-		}
-	}
-	return 0
 }

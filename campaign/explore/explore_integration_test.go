@@ -106,7 +106,7 @@ func TestReferenceSurvivesEveryFault(t *testing.T) {
 }
 
 // text of findings without what differs between machines.
-func text(t *testing.T, f *Findings) string {
+func render(t *testing.T, f *Findings) string {
 	t.Helper()
 	same := *f
 	same.Seconds = 0
@@ -133,7 +133,7 @@ func TestExplorationsAreRepeatable(t *testing.T) {
 		if f.Played != f.Plans || len(f.Groups) == 0 || f.Plans < 80 {
 			t.Errorf("%d of %d played, %d groups", f.Played, f.Plans, len(f.Groups))
 		}
-		return text(t, f)
+		return render(t, f)
 	}
 	if a, b := once(true), once(false); a != b {
 		t.Errorf("two explorations differ:\n%s\n%s", a, b)

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	phrase "github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -150,7 +150,7 @@ func (e Exploration) nodeCounts(n int) []plan {
 		s := e.baseRun(calm)
 		s.Name = fmt.Sprintf("%s-n%d-%s", s.Name, n, slugOf(what))
 		s.Nodes[cluster.Independent] = n
-		p := newPlan(s, fault{kind: fmt.Sprintf("%s, %s", phrase.Nodes(n), what)})
+		p := newPlan(s, fault{kind: fmt.Sprintf("%s, %s", text.Nodes(n), what)})
 		p.scenario.Nemesis = steps
 		p.scenario.About = fmt.Sprintf("The lock on %s.", p.describe())
 		return p

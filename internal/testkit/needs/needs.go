@@ -66,14 +66,11 @@ func NotApplicable(t testing.TB, why string) {
 	t.Skip(why)
 }
 
-// Within holds an operation in real time to a limit, but only in "make long", which is for
-// an idle machine. Elsewhere it is a watchdog that allows half a minute more.
+// Within limits the real time of an operation in "make long", which is for an idle machine. In the
+// other tiers it does nothing, so the test must also assert something that is true at any speed.
 func Within(t testing.TB, what string, took, limit time.Duration) {
 	t.Helper()
-	if !Long() {
-		limit += 30 * time.Second
-	}
-	if took > limit {
+	if long && took > limit {
 		t.Errorf("%s took %v, want at most %v", what, took, limit)
 	}
 }
