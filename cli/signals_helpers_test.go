@@ -57,10 +57,17 @@ type victim struct {
 // start starts a command line in a folder.
 func start(t *testing.T, dir string, args ...string) *victim {
 	t.Helper()
+	return startWith(t, dir, func(*exec.Cmd) {}, args...)
+}
+
+// startWith is like start, but lets adapt change the command first.
+func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) *victim {
+	t.Helper()
 	v := &victim{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", patience: 10 * time.Second}
 	v.cmd = exec.Command(binary(t), args...)
 	v.cmd.Dir, v.cmd.Stdout, v.cmd.Stderr = v.dir, v.file("stdout"), v.file("stderr")
 	v.cmd.Env = append(os.Environ(), v.mark, "TMPDIR="+v.temp)
+	adapt(v.cmd)
 	if err := v.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,11 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -34,8 +37,9 @@ func TestInterruptInTheSimulator(t *testing.T) {
 				_, err := os.Stat(filepath.Join(folder, store.RunFile))
 				return err == nil && len(v.running(childVerb)) == 1
 			})
-			time.Sleep(500 * time.Millisecond) // something is played
 			children := v.running(childVerb)
+			// The history is written only at the end, so CPU time is the only sign of progress.
+			v.await("the simulation to make progress", func() bool { return cpuTime(t, children[0]) >= 250*time.Millisecond })
 			v.signal(sig)
 			if all {
 				for _, pid := range children {
@@ -51,4 +55,15 @@ func TestInterruptInTheSimulator(t *testing.T) {
 			v.leftNothing(nil, false)
 		})
 	}
+}
+
+// cpuTime returns the time that a process has run in user mode.
+func cpuTime(t *testing.T, pid int) time.Duration {
+	t.Helper()
+	stat := read(t, fmt.Sprintf("/proc/%d/stat", pid))
+	ticks, err := strconv.Atoi(strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])[11]) // utime
+	if err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(ticks) * 10 * time.Millisecond // USER_HZ is 100
 }

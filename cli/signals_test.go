@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -44,6 +46,9 @@ func TestInterrupt(t *testing.T) {
 func TestDoubleTap(t *testing.T) {
 	for _, apart := range []time.Duration{10 * time.Millisecond, signalDebounce / 2} {
 		t.Run(apart.String(), func(t *testing.T) {
+			if apart == signalDebounce/2 {
+				needs.LongOnly(t, "a stall of half a second makes it a second interrupt")
+			}
 			t.Parallel()
 			v := launch(t)
 			pids := v.pids()
@@ -112,55 +117,49 @@ func TestHarnessKilled(t *testing.T) {
 	v.leftNothing(pids, true)
 }
 
-// TestSecondInterrupt ends the program at once, in the middle of what the first
-// one began: here it waits for a server that somebody stops again and again.
-// Now and then the server gets through all the same between two stops, and the
-// first interrupt has done its work before the second one comes: that says
-// nothing, and is tried again.
+// TestSecondInterrupt checks that a later interrupt kills a program whose shutdown hangs. Stdout is a
+// full pipe, so the program blocks when it prints the result and cannot exit by itself.
 func TestSecondInterrupt(t *testing.T) {
 	t.Parallel()
-	for range 5 {
-		if interruptTwice(t) {
-			return
-		}
-	}
-	t.Error("the first interrupt was done five times before the second one came")
-}
-
-// interruptTwice says whether the second interrupt came in time.
-func interruptTwice(t *testing.T) bool {
-	t.Helper()
-	v := launch(t)
-	servers := v.running("redis-server")
-	quit, ended := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(ended)
-		for {
-			select {
-			case <-quit:
-				return
-			case <-time.After(time.Millisecond):
-				_ = syscall.Kill(servers[0], syscall.SIGSTOP) // it may have ended
-			}
-		}
-	}()
-	defer func() { close(quit); <-ended }()
+	needServers(t)
+	v := startWith(t, t.TempDir(), func(cmd *exec.Cmd) { cmd.Stdout = fullPipe(t) },
+		"run", write(t, "breaking.yaml", breaking), "--on", "process", "--lock", "basic", "--ttl", leases.String())
+	v.awaitBreakage()
+	first := time.Now()
 	v.signal(syscall.SIGINT)
 	v.await("the first interrupt's message", func() bool {
 		return strings.Contains(v.said("stderr"), "to exit immediately, wait a second and interrupt again")
 	})
-	time.Sleep(signalDebounce + 100*time.Millisecond) // sooner, it is a part of the first
-	began := time.Now()
-	_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
-	state := v.exit()
-	status, ok := state.Sys().(syscall.WaitStatus)
-	if ok && status.Exited() && status.ExitStatus() == reports.ExitError {
-		return false
+	v.await("an interrupt to end the program", func() bool {
+		_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
+		return !slices.Contains(v.pids(), v.cmd.Process.Pid)
+	})
+	took := time.Since(first)
+	if took < signalDebounce {
+		t.Errorf("the program ended %v after the first interrupt, want at least %v", took, signalDebounce)
 	}
-	needs.Within(t, "ending", time.Since(began), 2*time.Second)
-	if !ok || !status.Signaled() {
-		t.Errorf("it ended with %v", state)
+	needs.Within(t, "ending", took, signalDebounce+2*time.Second)
+	state := v.exit()
+	if status, ok := state.Sys().(syscall.WaitStatus); !ok || status.Signal() != syscall.SIGINT {
+		t.Errorf("the program ended with %v, want it killed by SIGINT", state)
 	}
 	v.leftNothing(nil, false)
-	return true
+}
+
+// fullPipe returns the write end of a pipe that is full and is never read.
+func fullPipe(t *testing.T) *os.File {
+	t.Helper()
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _, _ = r.Close(), w.Close() })
+	size, err := unix.FcntlInt(w.Fd(), unix.F_GETPIPE_SZ, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.Write(make([]byte, size)); err != nil {
+		t.Fatal(err)
+	}
+	return w
 }

@@ -1,0 +1,29 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// TestOrphanedWorkerExits checks that a worker exits when its input ends, even if its job does not.
+func TestOrphanedWorkerExits(t *testing.T) {
+	const variable = "HOLDFAST_TEST_ORPHAN"
+	if os.Getenv(variable) != "" {
+		t.Fatal("the job was not cut short:", serveParent(t.Context(), strings.NewReader(""), io.Discard,
+			func(context.Context, io.Reader, io.Writer) error { time.Sleep(time.Minute); return nil }))
+	}
+	t.Parallel()
+	cmd := exec.Command(os.Args[0], "-test.run=^TestOrphanedWorkerExits$")
+	cmd.Env = append(os.Environ(), variable+"=1", "TMPDIR="+t.TempDir())
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != reports.ExitError {
+		t.Errorf("the worker ended with %v, want exit code %d\n%s", err, reports.ExitError, out)
+	}
+}
