@@ -5,6 +5,7 @@ package process
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"strconv"
@@ -80,16 +81,16 @@ func TestClientsArePausedAndCrashed(t *testing.T) {
 	if err := w.StartClient("c1", exec.Command("true")); err == nil {
 		t.Error("a running client was started again")
 	}
-	eventually(t, "the client ticks", func() bool { return out.count() > 3 })
+	eventually(t, "the client ticks", func() bool { return out.between(0, math.MaxInt64) > 3 })
 	must(t, w.PauseClient(t.Context(), "c1"))
-	time.Sleep(20 * time.Millisecond) // what is in the pipe comes through
-	before := out.count()
-	time.Sleep(100 * time.Millisecond)
-	if now := out.count(); now != before {
-		t.Errorf("a paused client ticked %d times", now-before)
-	}
+	paused := Monotonic()
+	time.Sleep(100 * time.Millisecond) // the length of the pause
+	resumed := Monotonic()
 	must(t, w.ResumeClient(t.Context(), "c1"))
-	eventually(t, "the client ticks again", func() bool { return out.count() > before+3 })
+	eventually(t, "the client ticks again", func() bool { return out.between(resumed, math.MaxInt64) > 3 })
+	if n := out.between(paused, resumed); n > 0 {
+		t.Errorf("a paused client ticked %d times", n)
+	}
 	must(t, w.PauseClient(t.Context(), "c1"))
 	must(t, w.CrashClient(t.Context(), "c1"))
 	if err := <-exits; err == nil || !strings.Contains(err.Error(), "killed") {
@@ -100,23 +101,28 @@ func TestClientsArePausedAndCrashed(t *testing.T) {
 	}
 }
 
-// ticks counts lines.
+// ticks collects the clock readings that a client prints, one per line.
 type ticks struct {
-	mu sync.Mutex
-	n  int
+	mu   sync.Mutex
+	text strings.Builder
 }
 
 func (c *ticks) Write(b []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.n += strings.Count(string(b), "\n")
-	return len(b), nil
+	return c.text.Write(b)
 }
 
-func (c *ticks) count() int {
+// between returns the number of readings after from and before to.
+func (c *ticks) between(from, to int64) (n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.n
+	for line := range strings.FieldsSeq(c.text.String()) {
+		if at, err := strconv.ParseInt(line, 10, 64); err == nil && from < at && at < to {
+			n++
+		}
+	}
+	return n
 }
 
 // TestCloseWhateverIsBroken: nothing that is broken may hold up the end.

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster/programs/programtest"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -45,17 +46,11 @@ func startRedis(t *testing.T, wall time.Time, options ...string) *realRedis {
 	}
 	r := &realRedis{clock: filepath.Join(t.TempDir(), "clock")}
 	r.setClock(t, wall)
-	for attempt := 1; ; attempt++ {
-		r.addr = freeAddress(t)
-		log, ready := r.launch(t, server, preload, options)
-		if ready {
-			return r
-		}
-		// Another process can take the port before the server binds it.
-		if attempt == 3 || !strings.Contains(log, "Address already in use") {
-			t.Fatalf("redis-server did not start:\n%s", log)
-		}
+	r.addr = freeAddress(t)
+	if log, ready := r.launch(t, server, preload, options); !ready {
+		t.Fatalf("redis-server did not start:\n%s", log)
 	}
+	return r
 }
 
 // launch starts the server and reads its log until it is ready or has exited. A successful
@@ -117,9 +112,11 @@ func fakeTimeLibraries() string {
 	return fake + ":" + libc
 }
 
+// freeAddress returns a free port on a loopback address that no other test uses, so that no other test
+// takes the port before the server binds it.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", programtest.Host()+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
