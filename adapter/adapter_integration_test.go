@@ -19,7 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// file writes a lock's file whose command is a script for sh.
+// file writes a lock file whose command runs a shell script, and returns its path.
 func file(t *testing.T, script string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -31,7 +31,7 @@ func file(t *testing.T, script string) string {
 	return filepath.Join(dir, "mine.yaml")
 }
 
-// play plays a calm run.
+// play runs the scenario calm against a lock file.
 func play(t *testing.T, path string) reports.Run {
 	t.Helper()
 	needs.Programs(t, "cc")
@@ -45,13 +45,12 @@ func play(t *testing.T, path string) reports.Run {
 	return r
 }
 
-// server answers each call by a case of its verb.
+// server returns an adapter script that handles the given shell cases and answers ok otherwise.
 func server(cases string) string {
 	return "while read n verb rest; do case $verb in\n" + cases + "\nhello) echo $n ok protocol=1;;\n*) echo $n ok;;\nesac; done\n"
 }
 
-// TestAnAdapterIsNoLock: what an adapter does wrong is an error of the run that says what it
-// was, and no check accuses the lock of it.
+// An adapter's failure is a run error that describes it, and never a violation of the lock.
 func TestAnAdapterIsNoLock(t *testing.T) {
 	for name, c := range map[string]struct{ script, word string }{
 		"it ends":              {"echo oh dear >&2; exit 3", "(exit status 3); its standard error:\noh dear"},
@@ -85,8 +84,7 @@ func TestAnAdapterIsNoLock(t *testing.T) {
 	}
 }
 
-// TestProgramsPastVirtualTime: a program that never loads the library is noticed, and what to
-// do is said.
+// A program that never loads the preload library is detected, and the error suggests a way out.
 func TestProgramsPastVirtualTime(t *testing.T) {
 	needs.Programs(t, "cc")
 	dir := t.TempDir()
@@ -105,7 +103,7 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 	}
 }
 
-// TestEachClientStartsOnce for all runs, with randomness of its own.
+// Each client starts once for all runs, with its own randomness.
 func TestEachClientStartsOnce(t *testing.T) {
 	path := file(t, `read -r drawn </dev/urandom; printf '%s\n' "$drawn" >>starts`+"\n"+server("acquire) echo $n no;;"))
 	if first, second := play(t, path), play(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {

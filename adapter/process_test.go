@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestProcesses: how a program in real time ends is told once, and in words.
+// The end of a process in real time is reported with its reason.
 func TestProcesses(t *testing.T) {
 	for script, word := range map[string]string{
 		"echo 1 ok; echo oh dear >&2; exit 3": "(exit status 3); its standard error:\noh dear",

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// libraries wants what scripts/install-adapters.sh installs.
+// libraries requires what scripts/install-adapters.sh installs.
 func libraries(t *testing.T) {
 	t.Helper()
 	for _, installed := range []string{"python/lib", "node/node_modules", "java/target/classes", "rust/target"} {
@@ -22,7 +22,7 @@ func libraries(t *testing.T) {
 	}
 }
 
-// run plays a scenario against the lock of a file.
+// run runs a scenario against a lock file in the simulator.
 func run(t *testing.T, file, scenario string, seed uint64) reports.Run {
 	t.Helper()
 	f, err := adapter.Load(file)

@@ -1,7 +1,6 @@
 //go:build integration
 
-// Package adapters_test plays the adapters that are kept here, each with the library that it
-// is for.
+// Package adapters_test runs each adapter in this directory with its library.
 package adapters_test
 
 import (
@@ -21,8 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestSeedsRepeat: whatever the machine does beside it, a seed gives one history, also with
-// faults.
+// A seed gives the same history whatever the machine's load, also with faults.
 func TestSeedsRepeat(t *testing.T) {
 	libraries(t)
 	times := 2
@@ -47,7 +45,7 @@ func TestSeedsRepeat(t *testing.T) {
 	}
 }
 
-// files are those of all locks that are kept here.
+// files returns the lock files of all languages.
 func files(t *testing.T) (all []string) {
 	t.Helper()
 	for _, language := range []string{"python", "node", "ruby", "rust", "java"} {
@@ -60,7 +58,7 @@ func files(t *testing.T) (all []string) {
 	return all
 }
 
-// alone plays one client for a moment, and without a warm-up unless that is asked for.
+// alone runs one client briefly. It skips the warm-up unless warm is set.
 func alone(t *testing.T, file string, warm bool) reports.Run {
 	t.Helper()
 	f, s := load(t, file), scenario(t, "testdata/alone.yaml")
@@ -71,7 +69,7 @@ func alone(t *testing.T, file string, warm bool) reports.Run {
 	return r
 }
 
-// TestEveryFilePlays: each takes, extends and releases its lock, and is accused of nothing.
+// Every lock file acquires, extends and releases its lock without a violation.
 func TestEveryFilePlays(t *testing.T) {
 	libraries(t)
 	for _, file := range files(t) {
@@ -81,7 +79,7 @@ func TestEveryFilePlays(t *testing.T) {
 	}
 }
 
-// TestACopyIsAFreshStart, in each language.
+// A copied process gives the same history as a fresh one, in each language.
 func TestACopyIsAFreshStart(t *testing.T) {
 	libraries(t)
 	for _, file := range []string{redisPy, redlock, "ruby/ruby-redis.yaml", "rust/rslock.yaml", watchdog} {
@@ -94,7 +92,7 @@ func TestACopyIsAFreshStart(t *testing.T) {
 	}
 }
 
-// foreignDeletes says whether a run shows that a lock deletes keys of others.
+// foreignDeletes reports whether a run shows that a lock deletes another client's key.
 func foreignDeletes(r reports.Run) bool {
 	for _, c := range r.Checks {
 		if c.Name != checks.Ownership {
@@ -109,8 +107,8 @@ func foreignDeletes(r reports.Run) bool {
 	return false
 }
 
-// TestAMistakeIsFound: a holder sleeps past its lease and then releases. A release that does
-// not look whose key it deletes is found, and the library's own is not accused.
+// A holder sleeps past its lease and then releases. A release without an owner check is reported, and
+// the library's own release is not.
 func TestAMistakeIsFound(t *testing.T) {
 	libraries(t)
 	if r := run(t, redisPy, "kleppmann-gc-pause", 1); foreignDeletes(r) {
@@ -121,7 +119,7 @@ func TestAMistakeIsFound(t *testing.T) {
 	}
 }
 
-// TestTrials: the adapters that are kept here speak for their locks.
+// The adapters in this directory pass the trial of check-adapter.
 func TestTrials(t *testing.T) {
 	libraries(t)
 	tried := []string{redisPy, "python/redis-py-asyncio.yaml", redlock, redisson}
@@ -135,7 +133,7 @@ func TestTrials(t *testing.T) {
 	}
 }
 
-// try holds a trial, and gives what is wrong first.
+// try runs the trial of check-adapter and returns its first complaint, if any.
 func try(t *testing.T, path string) string {
 	t.Helper()
 	f, err := adapter.Load(path)
@@ -154,7 +152,7 @@ func try(t *testing.T, path string) string {
 	return ""
 }
 
-// TestTrialsFindMistakes of adapters, each in the words of what is wanted instead.
+// The trial finds bugs in adapters, and reports the expected behavior.
 func TestTrialsFindMistakes(t *testing.T) {
 	libraries(t)
 	program, err := filepath.Abs("testdata/mistaken.py")
@@ -179,7 +177,7 @@ func TestTrialsFindMistakes(t *testing.T) {
 	}
 }
 
-// TestTheProtocolAccusesNobody of what never reached the library.
+// A call that never reached the library causes no violation.
 func TestTheProtocolAccusesNobody(t *testing.T) {
 	libraries(t)
 	for _, name := range []string{"testdata/busy-at-release.yaml", "testdata/tiny-extend.yaml"} {
@@ -189,7 +187,7 @@ func TestTheProtocolAccusesNobody(t *testing.T) {
 	}
 }
 
-// TestZeroMeansNo to the helpers: it is what a script answers that has changed nothing.
+// The adapter packages treat 0 as "no", since a Lua script returns 0 if it changed nothing.
 func TestZeroMeansNo(t *testing.T) {
 	libraries(t)
 	for dir, args := range map[string][]string{

@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// finding is one of docs/findings/redis-libraries.md. What it shows is a violation, as "check: kind", or
-// words in the error of a call.
+// finding is a row of docs/findings/redis-libraries.md. The field shows is either a violation, as
+// "check: kind", or a substring of a call's error.
 type finding struct{ file, scenario, shows string }
 
 var findings = []finding{
@@ -45,7 +45,7 @@ func (f finding) name() string {
 	return strings.NewReplacer("findings/", "", ".yaml", "", "/", ".").Replace(f.file + "," + f.scenario)
 }
 
-// shownIn plays the finding in a world.
+// shownIn runs the finding's scenario in a world and checks that the finding appears.
 func (f finding) shownIn(t *testing.T, world string) reports.Run {
 	t.Helper()
 	r, h := playIn(t, world, scenario(t, f.scenario), load(t, f.file))

@@ -10,10 +10,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// simOnly have a fault that real servers cannot be told to have.
+// simOnly lists scenarios with a fault that cannot be injected into real servers.
 var simOnly = []string{"findings/release-refused.yaml", "permits-client-clock", "client-clock-back"}
 
-// TestFindingsInFreshProcesses: no finding comes of copying a process.
+// No finding is an artifact of copying a process.
 func TestFindingsInFreshProcesses(t *testing.T) {
 	libraries(t)
 	t.Setenv(adapter.CopiesVariable, "off")
@@ -22,7 +22,7 @@ func TestFindingsInFreshProcesses(t *testing.T) {
 	}
 }
 
-// TestFindingsOnRealServers: no finding comes of the simulator.
+// No finding is an artifact of the simulator.
 func TestFindingsOnRealServers(t *testing.T) {
 	realServers(t)
 	for _, f := range findings {

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestFindingsHold in the simulator, and the page has the command of each.
+// Each finding reproduces in the simulator, and the page has its command.
 func TestFindingsHold(t *testing.T) {
 	libraries(t)
 	page, err := os.ReadFile("../docs/findings/redis-libraries.md")
@@ -60,8 +60,8 @@ func TestRedisPyRetriesOnlyWithItsConstructor(t *testing.T) {
 	}
 }
 
-// TestACallThatGoesOnIsNoLeftover: python-redis-lock still waits when holdfast has given up on its
-// answer. What it sends then is not of an earlier hold.
+// python-redis-lock keeps waiting after holdfast has timed the call out. The commands that it then
+// sends must not be attributed to an earlier hold.
 func TestACallThatGoesOnIsNoLeftover(t *testing.T) {
 	libraries(t)
 	if found := violations(run(t, "python/python-redis-lock.yaml", "slow-work", 1)); len(found) > 0 {

@@ -14,8 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestSeedsRepeatThroughAFailover for each library in both modes. A lock file's topology replaces
-// that of the scenario.
+// A seed gives the same history through a failover, for each library in both modes. A lock file's
+// topology replaces that of the scenario.
 func TestSeedsRepeatThroughAFailover(t *testing.T) {
 	virtualServers(t)
 	const runs = 20
@@ -44,7 +44,7 @@ func TestSeedsRepeatThroughAFailover(t *testing.T) {
 
 func isFailover(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fault == "failover" }
 
-// TestAdapterReachesAnnouncedAddressesInRealTime, and the trace knows whose commands it sends.
+// An adapter reaches announced addresses in real time, and the trace attributes its commands to it.
 func TestAdapterReachesAnnouncedAddressesInRealTime(t *testing.T) {
 	libraries(t)
 	needs.Met(t, process.Available())

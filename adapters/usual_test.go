@@ -49,7 +49,7 @@ func TestTrialAcceptsALibraryThatHidesErrors(t *testing.T) {
 	}
 }
 
-// TestTrialNamesTheMissingDeclaration, and passes once a minimum hold time is declared.
+// The trial names the missing declaration, and passes once a minimum hold time is declared.
 func TestTrialNamesTheMissingDeclaration(t *testing.T) {
 	virtualServers(t)
 	for _, c := range []struct{ lock, declared, want string }{

@@ -16,22 +16,22 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// realServers is what a test begins with that plays on them, for minutes.
+// realServers declares what a test needs to run libraries on real servers, which takes minutes.
 func realServers(t *testing.T) {
 	t.Helper()
 	libraries(t)
 	needs.Met(t, process.Available())
 }
 
-// told is what both worlds must agree on: the verdict, and whether two held the lock at once. Which
-// further overlaps follow from the first can hang on milliseconds.
+// outcome returns what both worlds must agree on: the verdict, and whether there were two holders.
+// Which further overlaps follow from the first can depend on milliseconds.
 func told(r reports.Run) string {
 	overlap := slices.ContainsFunc(violations(r), func(v string) bool { return strings.HasPrefix(v, checks.Exclusion) })
 	return fmt.Sprintf("%s (two holders: %t)", r.Verdict, overlap)
 }
 
-// agree also where all that real servers leave open is a suspicion, which cannot be tried there,
-// and the simulator has raised the same and found it harmless.
+// agree reports whether two runs have the same outcome. It also accepts an unknown on real servers that
+// is due only to a suspicion, which cannot be confirmed there, if the simulator found it harmless.
 func agree(simulated, served reports.Run) bool {
 	if simulated.Verdict != checker.Pass || served.Verdict != checker.Unknown {
 		return told(simulated) == told(served)

@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestMain lets this test program be the workers of its own runs.
+// TestMain lets the test binary act as the worker of its own runs.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == harness.WorkerVerb {
 		if err := harness.Work(context.Background(), os.Stdin, os.Stdout); err != nil {
@@ -59,7 +59,7 @@ func playIn(t *testing.T, world string, s *scenarios.Scenario, f *adapter.File) 
 	return r, h
 }
 
-// violations are those of a run, each once, as "check: kind".
+// violations returns the distinct violations of a run, as "check: kind".
 func violations(r reports.Run) (all []string) {
 	for _, c := range r.Checks {
 		for _, v := range c.Violations {

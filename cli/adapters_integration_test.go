@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestCheckAdapterThatFloods: what the adapter says is shown, in bounds and as text.
+// The output of a flooding adapter is shown truncated and without escape codes.
 func TestCheckAdapterThatFloods(t *testing.T) {
 	needs.Programs(t, "cc")
 	dir := t.TempDir()
@@ -73,7 +73,7 @@ func TestNewPHPAdapter(t *testing.T) {
 	programIn(t, dir, nil, "run", "calm", "--lock", "pay-outs", "--out", "").want(t, reports.ExitExpected, "PASS")
 }
 
-// TestCheckAdapterTriesPromises that are left over from the lock that the adapter began with.
+// check-adapter tests declarations, which may be left over from the starter's lock.
 func TestCheckAdapterTriesPromises(t *testing.T) {
 	needs.Met(t, exec.Command("ruby", "-r", "redis", "-e", "").Run())
 	dir := t.TempDir()
@@ -82,7 +82,7 @@ func TestCheckAdapterTriesPromises(t *testing.T) {
 	programIn(t, dir, nil, "check-adapter", "orders").want(t, reports.ExitViolation, "the file has quorum: true", "the file has reentrant: true")
 }
 
-// TestAnAdapterThatEndsUnprovoked keeps the lines of its last words, and no search goes on with it.
+// The stderr of an adapter that exits keeps its line breaks, and a search with that adapter stops.
 func TestAnAdapterThatEndsUnprovoked(t *testing.T) {
 	needs.Programs(t, "cc")
 	dir := t.TempDir()
@@ -96,7 +96,7 @@ func TestAnAdapterThatEndsUnprovoked(t *testing.T) {
 	programIn(t, dir, nil, "explore", "ends").want(t, reports.ExitError, "its run without faults failed")
 }
 
-// TestALockThatNeverOpens has survived nothing, and is not left out for the case of its letters.
+// A lock that fails to open is not reported as surviving. Its file's extension may be in upper case.
 func TestALockThatNeverOpens(t *testing.T) {
 	needs.Programs(t, "cc")
 	dir := t.TempDir()
@@ -105,7 +105,7 @@ func TestALockThatNeverOpens(t *testing.T) {
 	programIn(t, dir, nil, "explore", "shut.YAML").want(t, reports.ExitError, "cannot be explored", "failed to open").lacks(t, "survives")
 }
 
-// TestAnAdapterCannotCommandCIServers through its last words, in any command or format.
+// An adapter's stderr cannot inject CI workflow commands, in any command or format.
 func TestAnAdapterCannotCommandCIServers(t *testing.T) {
 	needs.Programs(t, "cc")
 	dir := t.TempDir()

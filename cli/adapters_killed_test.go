@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// TestAdaptersEndWithHoldfast, and so does what they have started, however it ends.
+// Adapters and their children exit with holdfast, however it ends.
 func TestAdaptersEndWithHoldfast(t *testing.T) {
 	needServers(t)
 	for _, line := range []string{"check-adapter busy", "run calm --lock busy", "run calm --lock busy --on process"} {

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestAdapterOnAnotherStore: it is never given a Redis, and its bytes reach the store unchanged.
+// An adapter for another store is never given a Redis, and its bytes reach the store unchanged.
 func TestAdapterOnAnotherStore(t *testing.T) {
 	needs.Programs(t, "python3")
 	needStore(t, cluster.Etcd)
@@ -35,7 +35,7 @@ acquire) `
 	}
 }
 
-// TestAnAdapterThatComputes on real servers, as a JVM does at first, is no lock that grants nothing.
+// An adapter that is busy computing, as a JVM is at startup, causes no liveness violation on real servers.
 func TestAnAdapterThatComputes(t *testing.T) {
 	needServers(t)
 	dir := t.TempDir()

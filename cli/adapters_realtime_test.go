@@ -9,8 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestAdaptersOnRealServers: an adapter is a client's process like any other there, and one
-// that ends is no lock that does.
+// On real servers an adapter is an ordinary client process. Its exit is a run error, not a violation.
 func TestAdaptersOnRealServers(t *testing.T) {
 	needServers(t)
 	dir := t.TempDir()

@@ -7,8 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// fake is an adapter whose lock lets one client in after the other by its own file, and never
-// asks a server.
+// fake is an adapter whose lock is a local directory. It never contacts a server.
 const fake = `while read -r n verb rest; do case $verb in
 hello) echo "$n ok protocol=1";;
 acquire) if mkdir held 2>/dev/null; then echo "$n ok lease=1"; else echo "$n no"; fi;;
@@ -17,7 +16,7 @@ release) rmdir held; echo "$n ok";;
 esac; done
 `
 
-// TestNewAdapters are written once, and over nothing.
+// new-adapter writes its files and never overwrites one.
 func TestNewAdapters(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range []struct {

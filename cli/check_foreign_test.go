@@ -66,8 +66,7 @@ func TestCheckForeign(t *testing.T) {
 	}
 }
 
-// TestCheckForeignJSON: the verdict names the entries of the file, and is of the
-// same schema as every other.
+// The verdict refers to the entries of the file, and follows the usual schema.
 func TestCheckForeignJSON(t *testing.T) {
 	r := invoke(t, "check", write(t, "handover.edn", handover), "--format", "json")
 	run := validRun(t, r)
@@ -80,7 +79,7 @@ func TestCheckForeignJSON(t *testing.T) {
 	}
 }
 
-// TestViewer: the page holds the calls of the contradiction and the fault.
+// The viewer page shows the conflicting calls and the fault.
 func TestViewer(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "page.html")
 	holds := func(what ...string) {
@@ -116,7 +115,7 @@ func TestViewer(t *testing.T) {
 	}
 }
 
-// TestForeignFlagsOfOwnHistories: a flag that would do nothing is refused.
+// A flag that would have no effect is rejected.
 func TestForeignFlagsOfOwnHistories(t *testing.T) {
 	dir := t.TempDir()
 	invoke(t, "run", "calm", "--lock", "basic", "--out", dir)

@@ -15,8 +15,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestGoesOn: a sweep that was killed, and one that was interrupted, have their runs, and the
-// same command plays the others. What comes out is what an undisturbed one prints.
+// A sweep that is killed or interrupted keeps its finished runs, and the same command runs the rest.
+// The output equals that of an undisturbed sweep.
 func TestGoesOn(t *testing.T) {
 	t.Parallel()
 	args := strings.Fields("matrix --scenario kleppmann-gc-pause --lock basic,reference --seeds 20 --sweep pause=0..2ttl --quiet --format json")
@@ -33,7 +33,7 @@ func TestGoesOn(t *testing.T) {
 		v.await("more runs", func() bool { return verdicts() > least+20 })
 		v.signal(sig)
 		v.exit()
-		// What was cut off is played again.
+		// A run with a truncated history must be run again.
 		if err := os.Truncate(stored(store.HistoryFile)[0], 5000); err != nil {
 			t.Fatal(err)
 		}
@@ -61,7 +61,7 @@ func TestGoesOn(t *testing.T) {
 	programIn(t, dir, nil, args...).lacks(t, "resuming")
 }
 
-// TestMatrixSaysWhyRunsFailed: a cell has room for a word only.
+// A cell has room for only one word, so the reason for a failure is printed separately.
 func TestMatrixSaysWhyRunsFailed(t *testing.T) {
 	needs.Programs(t, "cc")
 	t.Parallel()

@@ -9,8 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestNoEscapesInPipes: what is read by programs has no colours and no
-// progress, with and without NO_COLOR.
+// Piped output has no colors and no progress, with and without NO_COLOR.
 func TestNoEscapesInPipes(t *testing.T) {
 	for _, env := range [][]string{{"NO_COLOR=1"}, {"TERM=xterm-256color"}} {
 		for _, args := range [][]string{

@@ -63,7 +63,7 @@ func TestExitCodes(t *testing.T) {
 	}
 }
 
-// validRun holds JSON against the published schema and gives its first run.
+// validRun validates JSON output against the published schema and returns its first run.
 func validRun(t *testing.T, r result) reports.Run {
 	t.Helper()
 	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(reports.JSONSchema()))
@@ -88,7 +88,7 @@ func validRun(t *testing.T, r result) reports.Run {
 	return d.Runs[0]
 }
 
-// TestJSON holds the JSON of run and check against the published schema.
+// TestJSON validates the output of run and check against the published schema.
 func TestJSON(t *testing.T) {
 	root := t.TempDir()
 	valid := func(r result) reports.Run { return validRun(t, r) }
@@ -101,7 +101,7 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-// TestOrderOfFlags: flags may stand before and behind the arguments.
+// Flags may come before or after the arguments.
 func TestOrderOfFlags(t *testing.T) {
 	root := t.TempDir()
 	first := invoke(t, "run", "calm", "--lock", "basic", "--out", root, "--format", "markdown")
@@ -120,7 +120,7 @@ var wall = regexp.MustCompile(`[0-9.]+ ?s wall`)
 
 func withoutWall(s string) string { return wall.ReplaceAllString(s, "wall") }
 
-// TestRepeat: the command that a report prints plays the same run.
+// The command that a report prints reproduces the run.
 func TestRepeat(t *testing.T) {
 	root := t.TempDir()
 	for _, args := range [][]string{
@@ -183,7 +183,7 @@ func TestCheckOfBrokenHistories(t *testing.T) {
 	invoke(t, "check", cut, "--format", "json").want(t, reports.ExitError, `"name": "exclusion"`, "line "+strconv.Itoa(len(lines)-1)+": truncated", "only the events before this point were checked")
 	invoke(t, "check", t.TempDir()).want(t, reports.ExitError, "history.jsonl", "no such file")
 	invoke(t, "check", filepath.Join(root, "nothing")).want(t, reports.ExitError, "is neither a run directory nor a history file", "no such file", "Try: holdfast run ")
-	for _, verb := range []string{"check", "replay", "report"} { // a folder of runs is not a run directory
+	for _, verb := range []string{"check", "replay", "report"} { // a directory of runs is not a run directory
 		invoke(t, verb, root).want(t, reports.ExitError, "but runs are stored below it", "Try: holdfast "+verb+" "+runs.Quote(dir))
 	}
 	invoke(t, "serve", filepath.Join(root, "nothing")).want(t, reports.ExitError, "there is no directory", "Try: holdfast run ")

@@ -23,8 +23,7 @@ nemesis:
     for: 1ttl
 `
 
-// TestLockEndsItsProcess: in both worlds a lock that panics or exits is a
-// finding, and no failure of holdfast.
+// In both worlds, a lock that panics or exits is a finding and not an error of holdfast.
 func TestLockEndsItsProcess(t *testing.T) {
 	path := write(t, "node-down.yaml", nodeDown)
 	for _, world := range []string{string(cluster.Sim), string(cluster.Process)} { // clients are processes in all other worlds too

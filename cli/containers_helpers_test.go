@@ -17,9 +17,9 @@ func launchInContainer(t *testing.T) *victim {
 	t.Helper()
 	needContainers(t)
 	v := start(t, t.TempDir(), "run", write(t, "breaking.yaml", breaking), "--on", "container", "--lock", "basic", "--ttl", leases.String())
-	v.world, v.patience = "container", time.Minute // the engine has others to serve
-	// Should the test end before its command has tidied up. Others may sweep too,
-	// and only what belongs to the dead is swept.
+	v.world, v.patience = "container", time.Minute // the engine may be busy
+	// Clean up in case the test ends before the command does. Concurrent sweeps are safe, because a sweep
+	// removes only what belongs to dead processes.
 	t.Cleanup(func() {
 		if _, err := container.Sweep(context.Background()); err != nil {
 			t.Error(err)
@@ -31,19 +31,18 @@ func launchInContainer(t *testing.T) *victim {
 	return v
 }
 
-// things are the containers and networks of the command's processes.
+// things returns the containers and networks that the command's processes created.
 func (v *victim) things() []container.Thing {
 	v.t.Helper()
 	all, err := container.Things(v.t.Context())
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	v.pids() // looks for new ones
+	v.pids() // updates v.known
 	return slices.DeleteFunc(all, func(c container.Thing) bool { return v.known[c.Maker] == "" })
 }
 
-// leftNoThings looks for what the engine could still have of the command, and
-// then for the rest.
+// leftNoThings is like leftNothing, but also checks for containers and networks.
 func (v *victim) leftNoThings(pids []int) {
 	v.t.Helper()
 	if left := v.things(); len(left) != 0 {

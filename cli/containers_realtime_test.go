@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestInterruptInContainers: a frozen server, a stopped client, and nothing is
-// left of either when the command has ended.
+// An interrupt leaves nothing behind, even with a frozen server and a stopped client.
 func TestInterruptInContainers(t *testing.T) {
 	t.Parallel()
 	v := launchInContainer(t)

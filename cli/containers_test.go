@@ -14,8 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestInterruptOfTheStartInContainers comes while six servers are being started,
-// some of which the engine is just making.
+// The interrupt arrives while the engine is still creating some of six servers.
 func TestInterruptOfTheStartInContainers(t *testing.T) {
 	needContainers(t)
 	t.Parallel()
@@ -49,8 +48,7 @@ func TestHarnessKilledInContainers(t *testing.T) {
 	v.leftNoThings(pids)
 }
 
-// TestFailedStartInContainers: there is no such image, and nothing remains of
-// the attempt.
+// A start that fails for a missing image leaves nothing behind.
 func TestFailedStartInContainers(t *testing.T) {
 	needContainers(t)
 	t.Parallel()

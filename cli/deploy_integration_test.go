@@ -15,8 +15,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestThePodsScripts runs what the containers run, with a smaller suite, and then
-// once more with a mistake in it: the volume still has the results of before.
+// TestThePodsScripts runs the containers' scripts with a smaller suite. It then runs them with an
+// invalid suite, while the volume still has the earlier results.
 func TestThePodsScripts(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "holdfast.yaml"), []byte("runs:\n  - {locks: [basic, redlock], scenarios: [calm, slow-work]}\n"), 0o644); err != nil {
@@ -31,7 +31,7 @@ func TestThePodsScripts(t *testing.T) {
 		cmd := exec.Command(c.Command[0], args...)
 		cmd.Env = append(os.Environ(), append(env, "GATE_RUN="+run, "PATH="+filepath.Dir(binary(t))+":"+os.Getenv("PATH"))...)
 		cmd.Dir = t.TempDir()
-		out, _ := cmd.CombinedOutput() // the exit code says it
+		out, _ := cmd.CombinedOutput() // the caller checks the exit code
 		return cmd.ProcessState.ExitCode(), string(out)
 	}
 	gate, merge := manifests(t, "gate.yaml")["Job"], manifests(t, "merge.yaml")["Job"]
@@ -62,6 +62,6 @@ func TestThePodsScripts(t *testing.T) {
 		t.Errorf("a gate that cannot start exits with %d, and must leave no result\n%s", code, out)
 	}
 	refused("shard-2.json: a result of another gate run")
-	run = merge.Spec.Template.Spec.Containers[0].Env[0].Value // nobody has filled it in
+	run = merge.Spec.Template.Spec.Containers[0].Env[0].Value // the unedited default
 	refused("--run-id is empty")
 }

@@ -17,13 +17,12 @@ import (
 
 const deployed = "../deploy"
 
-// expressions of GitHub and of the shell, with a value that each may have.
+// expressions replaces GitHub and shell expressions with possible values.
 var expressions = strings.NewReplacer(
 	"${{ matrix.shard }}", "1", "${{ strategy.job-total }}", "4", "$((JOB_COMPLETION_INDEX + 1))", "1", `"`, "",
 )
 
-// commandLines takes holdfast's own command lines out of scripts and checks
-// them as the examples of the help are.
+// commandLines checks that the holdfast command lines in scripts parse, and returns their number.
 func commandLines(t *testing.T, scripts []string) int {
 	t.Helper()
 	n := 0
@@ -176,8 +175,7 @@ func manifests(t *testing.T, name string) map[string]manifest {
 	}
 }
 
-// checkJob holds what the API server would refuse, and what the exit codes
-// mean.
+// checkJob checks for what the API server would reject, and checks the action for each exit code.
 func checkJob(m manifest, want map[string][]int) error {
 	pod := m.Spec.Template.Spec
 	switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// onlyRun is the one run that a command tells as JSON.
+// onlyRun runs a command with JSON output and returns its single run.
 func onlyRun(t *testing.T, code int, args ...string) reports.Run {
 	t.Helper()
 	r := invoke(t, append(args, "--format", "json")...)
@@ -22,7 +22,7 @@ func onlyRun(t *testing.T, code int, args ...string) reports.Run {
 	return d.Runs[0]
 }
 
-// TestShownAgain: the command that a run names shows what it only let suspect.
+// The command that a confirmed suspicion names reproduces the harm.
 func TestShownAgain(t *testing.T) {
 	out := t.TempDir()
 	for _, c := range onlyRun(t, reports.ExitViolation, "run", "calm", "--lock", "no-ttl", "--out", out).Checks {
@@ -44,8 +44,8 @@ func TestShownAgain(t *testing.T) {
 	t.Error("there is no answer of the check ttl")
 }
 
-// TestCheckRemembersWhatWasTried: what was tried when a run was played counts when its
-// history is judged again. For one that lies alone it is tried anew, if its lock is known.
+// check reuses the confirmations stored with a run. For a bare history it confirms suspicions again,
+// if it knows the lock.
 func TestCheckRemembersWhatWasTried(t *testing.T) {
 	out := t.TempDir()
 	onlyRun(t, reports.ExitExpected, "run", "calm", "--lock", "getset-scheme", "--out", out)

@@ -13,7 +13,7 @@ import (
 
 const sesame = "open-sesame"
 
-// somebodys starts a redis-server that is not the world's, with a password.
+// somebodys starts a password-protected redis-server that holdfast does not manage.
 func somebodys(t *testing.T, more ...string) (addr string, client *redis.Client) {
 	t.Helper()
 	needs.Programs(t, "redis-server")
@@ -36,7 +36,7 @@ func somebodys(t *testing.T, more ...string) (addr string, client *redis.Client)
 	t.Cleanup(func() {
 		_ = client.Close()
 		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // killed: its state says nothing
+		_ = cmd.Wait() // it was killed
 	})
 	for end := time.Now().Add(10 * time.Second); client.Ping(t.Context()).Err() != nil; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {

@@ -14,9 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestExistingServers plays on a server that is not ours: the verdict is the
-// same as anywhere, what was there stays, what was made goes, and no password
-// is shown or kept.
+// On an existing server the verdict is the same as elsewhere, existing keys stay, new keys are removed,
+// and no password is printed or stored.
 func TestExistingServers(t *testing.T) {
 	needServers(t)
 	t.Parallel()
@@ -43,7 +42,7 @@ func TestExistingServers(t *testing.T) {
 	}
 }
 
-// TestExistingServersThatWillNotDo are refused before anything is written.
+// Unsuitable servers are rejected before anything is written.
 func TestExistingServersThatWillNotDo(t *testing.T) {
 	needServers(t)
 	t.Parallel()
@@ -74,8 +73,7 @@ func TestExistingServersThatWillNotDo(t *testing.T) {
 	}
 }
 
-// TestExistingServersCannotDoEverything: what would need control of the servers
-// is unknown, never a pass.
+// A scenario that needs control of the servers is unknown, never a pass.
 func TestExistingServersCannotDoEverything(t *testing.T) {
 	needServers(t)
 	t.Parallel()
@@ -90,7 +88,7 @@ func TestExistingServersCannotDoEverything(t *testing.T) {
 	}
 }
 
-// TestErrorsOfExistingServers say what to do, and nothing of go-redis's own.
+// Errors suggest a fix, and contain none of go-redis's log output.
 func TestErrorsOfExistingServers(t *testing.T) {
 	needServers(t)
 	addr, client := somebodys(t)

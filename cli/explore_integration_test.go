@@ -19,7 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestExploreRepeats explores a lock, and types the commands that it prints.
+// TestExploreRepeats explores a lock, and runs the replay commands that it prints.
 func TestExploreRepeats(t *testing.T) {
 	t.Chdir(t.TempDir())
 	r := invoke(t, "explore", "basic", "--format", "json", "--params=false", "--ttl", "4s", "--seed", "3")
@@ -68,7 +68,7 @@ func TestExploreText(t *testing.T) {
 // unavoidable is the short entry for a failure that no lock on one node can avoid.
 const unavoidable = "\nLIMIT         a server that loses its data"
 
-// TestExploreTextOfASoundLock checks that what no lock survives is shown, and is no finding.
+// A failure that no lock can avoid is shown, but is not a finding.
 func TestExploreTextOfASoundLock(t *testing.T) {
 	t.Chdir(t.TempDir())
 	r := searchText(t, "reference", 60)
@@ -77,7 +77,7 @@ func TestExploreTextOfASoundLock(t *testing.T) {
 	r.lacks(t, "VIOLATION")
 }
 
-// TestExploreInterrupted is Ctrl-C at the terminal: what was found is printed.
+// After Ctrl-C, the findings so far are printed.
 func TestExploreInterrupted(t *testing.T) {
 	cmd := exec.CommandContext(context.Background(), binary(t), "explore", "basic", "--depth", "2", "--out", "")
 	cmd.Dir = t.TempDir()
@@ -96,7 +96,7 @@ func TestExploreInterrupted(t *testing.T) {
 		t.Fatal(err)
 	}
 	asked := time.Now()
-	_ = cmd.Wait() // its exit code is looked at
+	_ = cmd.Wait() // the exit code is checked below
 	needs.Within(t, "ending", time.Since(asked), 10*time.Second)
 	status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus)
 	result{code: status.ExitStatus(), out: out.String(), errs: errs.String()}.want(t, reports.ExitError,

@@ -31,7 +31,7 @@ func TestExploreUsage(t *testing.T) {
 	invoke(t, "explore", "basic", "--out", "/proc/nowhere").want(t, reports.ExitError, "--out /proc/nowhere")
 }
 
-// some findings, for the formats.
+// someFindings returns sample findings for the tests of the output formats.
 func someFindings() *explore.Findings {
 	return &explore.Findings{
 		Lock: "basic", Topology: "single", Nodes: 1, Clients: 2, Depth: 1, Seed: 1, Points: 132, Plans: 800, Played: 751,
@@ -97,7 +97,7 @@ func TestExploreBar(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	b.began = time.Now().Add(-10 * time.Second)
-	b.setBudget(40 * time.Second) // pairs: how many of them there will be says nothing
+	b.setBudget(40 * time.Second) // at depth 2 the budget, not the number of plans, gives the time left
 	if got, want := b.line(22*time.Second, barWidth), "[#######.................] 50 runs, 1 cause found, 2.3 a second, 28s left"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

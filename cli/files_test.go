@@ -13,10 +13,10 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// tookSo is what differs from run to run.
+// wallTimes matches the output that differs from run to run.
 var tookSo = regexp.MustCompile(`("wall_seconds": |, )[0-9.e-]+(s wall)?`)
 
-// readable are the files that a command reads, with texts of each and how it is told to.
+// readable returns, for each kind of input file, a sample and the command line that reads it.
 func readable(t *testing.T) map[string]struct {
 	text string
 	args []string // FILE is the file
@@ -51,8 +51,7 @@ func readable(t *testing.T) map[string]struct {
 	}
 }
 
-// TestFilesAsPeopleSaveThem: every command gives the same answer, whatever the program
-// that saved its file has put around the text.
+// Every command gives the same result, however an editor has encoded its input file.
 func TestFilesAsPeopleSaveThem(t *testing.T) {
 	dir := t.TempDir()
 	for name, c := range readable(t) {
@@ -77,7 +76,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
-// TestWhatIsNoText: every command calls a wrong file by its name, and says what to do.
+// Every command names a file of the wrong type, and suggests a fix.
 func TestWhatIsNoText(t *testing.T) {
 	dir := t.TempDir()
 	for name, c := range readable(t) {
@@ -101,7 +100,7 @@ func TestWhatIsNoText(t *testing.T) {
 	invoke(t, "gate", "--baseline", dir).want(t, exitUsage, "a directory: pass a file in it")
 }
 
-// TestAHiddenDoubleHold: an operation that has lost its Output may be the second holder.
+// An operation without Output is rejected, because it could hide a second holder.
 func TestAHiddenDoubleHold(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "ops.json")
 	put(t, path, `{"ClientId":0,"Input":{"op":"acquire"},"Output":{"ok":true},"Call":1,"Return":2}`+"\n"+
@@ -109,7 +108,7 @@ func TestAHiddenDoubleHold(t *testing.T) {
 	invoke(t, "check", path).want(t, reports.ExitError, "line 2: the operation has no Output; use null if there was no response")
 }
 
-// TestAMisspeltBaseline: whoever wrote it is told why it excuses nothing.
+// A misspelled baseline entry is reported, so that its author knows why it has no effect.
 func TestAMisspeltBaseline(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "b.json")
 	put(t, path, `{"schema": "holdfast/baseline/v1", "findings": [{"lock": "basic", "scenario": "slow-wrok", "check": "exclusion", "kind": "overrun"}]}`)
@@ -117,7 +116,7 @@ func TestAMisspeltBaseline(t *testing.T) {
 		want(t, reports.ExitExpected, `finding 1: there is no scenario "slow-wrok"; did you mean "slow-work"?`)
 }
 
-// TestAListForADocument: what is no document of ours is told in the words of its file.
+// A JSON type error is reported in JSON terms, not Go terms.
 func TestAListForADocument(t *testing.T) {
 	t.Chdir(t.TempDir())
 	put(t, "list.json", "[]")

@@ -33,13 +33,13 @@ func TestBaseline(t *testing.T) {
 		t.Error("nothing changed, and the file did")
 	}
 
-	// What is narrowed away is not vanished, and stays.
+	// A finding of a lock that is not selected has not vanished, and stays in the baseline.
 	invoke(t, "gate", "--lock", "basic", "--update-baseline").want(t, reports.ExitExpected, "0 removed", "NOT TESTED", "findings of the baseline").lacks(t, "VANISHED")
 	if read(t, "known.json") != first {
 		t.Error("findings that were not tested are gone")
 	}
 
-	// One that is gone is reported, and then taken out; one that is new fails.
+	// A vanished finding is reported and then removed. A new one fails the gate.
 	var doc struct {
 		Schema   string            `json:"schema"`
 		Findings []reports.Finding `json:"findings"`
@@ -62,9 +62,8 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
-// TestTheStandardSuitePasses: a gate that nobody has configured is green, so
-// that what it fails on is news. Every day a sixth of it is played here: its runs are
-// those of campaign's table of promises.
+// An unconfigured gate passes, so that any failure is meaningful. Outside "make long" only a sixth of
+// it runs here, since campaign's table of expected verdicts has the same runs.
 func TestTheStandardSuitePasses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	args := []string{"gate"}
@@ -74,8 +73,7 @@ func TestTheStandardSuitePasses(t *testing.T) {
 	invoke(t, args...).want(t, reports.ExitExpected, "PASSED  suite standard")
 }
 
-// TestGateInterrupted is Ctrl-C: what was played is told, the rest is unknown,
-// and it is no success.
+// After Ctrl-C, finished runs are reported, the rest are unknown, and the gate does not pass.
 func TestGateInterrupted(t *testing.T) {
 	dir := t.TempDir()
 	cmd := exec.Command(binary(t), "gate", "--suite", "thorough", "--lock", "reference", "--seeds", "500", "-o", "gate.json")
@@ -98,7 +96,7 @@ func TestGateInterrupted(t *testing.T) {
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	_ = cmd.Wait() // its exit code is looked at
+	_ = cmd.Wait() // the exit code is checked below
 	r := result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
 	r.want(t, reports.ExitError, "ERROR", "not run: the gate was interrupted", "holdfast: interrupted")
 	var g reports.Gate

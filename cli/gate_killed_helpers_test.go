@@ -20,12 +20,12 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// gateFiles are the outputs of the gates here.
+// gateFiles returns the output flags for the gates in these tests.
 func gateFiles() []string {
 	return []string{"-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md"}
 }
 
-// gateFolder has a suite, and a baseline without findings.
+// gateFolder returns a directory with a suite and an empty baseline.
 func gateFolder(t *testing.T, text string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -37,7 +37,7 @@ func gateFolder(t *testing.T, text string) string {
 	return dir
 }
 
-// wholeOrAbsent reads every file that a gate writes, as its readers do.
+// wholeOrAbsent checks that every output file of a gate that exists is complete.
 func wholeOrAbsent(t *testing.T, dir string) {
 	t.Helper()
 	readers := map[string]func(path string) error{
@@ -95,8 +95,8 @@ func endsWith(end string) func(string) error {
 	}
 }
 
-// begun waits until the run that spins is at work and everything else is done. It returns the
-// worker that spins: the others stay in the pool, idle.
+// begun waits until only the spinning run is still going, and returns its worker. The other workers
+// stay idle in the pool.
 func (v *victim) begun() (worker int) {
 	v.t.Helper()
 	j := store.Job{Scenario: "node-refuses", Lock: "unruly-spins", World: "sim", Seed: 1}
@@ -124,12 +124,12 @@ func idle(pid int) bool {
 	})
 }
 
-// again plays the gate in the victim's folder and wants its outputs.
+// again runs the gate again in the same directory, and checks its exit code and outputs.
 func (v *victim) again(code int, args ...string) {
 	v.t.Helper()
 	next := exec.Command(binary(v.t), append(append([]string{"gate"}, gateFiles()...), args...)...)
 	next.Dir, next.Env = v.dir, v.cmd.Env
-	out, _ := next.CombinedOutput() // its exit code says more
+	out, _ := next.CombinedOutput() // the exit code is checked below
 	if got := next.ProcessState.ExitCode(); got != code {
 		v.t.Errorf("the next gate exits with %d, want %d\n%s", got, code, out)
 	}

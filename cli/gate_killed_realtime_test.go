@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestGateOnServersKilled: as for one run, and the next gate takes away what is
-// left in scratch folders and shared memory.
+// A killed gate leaves no process, and the next gate removes its scratch directories and shared memory.
 func TestGateOnServersKilled(t *testing.T) {
 	t.Parallel()
 	needServers(t)

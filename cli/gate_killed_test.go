@@ -17,9 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// spinning is a suite in which one run never comes to an end: its lock spins in
-// the child process, deaf to everything, until the harness gives it up after
-// seconds.
+// spinning is a suite with one run that does not finish: its lock spins in the child process, ignoring
+// cancellation, until the harness gives up after some seconds.
 const spinning = "baseline: known.json\nruns:\n" +
 	"  - {locks: [basic, release-without-owner-check], scenarios: [calm, slow-work], seeds: 3}\n" +
 	"  - {locks: unruly-spins, scenarios: [node-refuses]}\n"
@@ -27,10 +26,8 @@ const spinning = "baseline: known.json\nruns:\n" +
 // withoutSpin is the same suite without that run.
 var withoutSpin = spinning[:strings.Index(spinning, "  - {locks: unruly-spins")]
 
-// TestGateKilled in the midst of a run that would take seconds: its child
-// process ends with it, the results of a gate before it are not there to be
-// taken for its own, the baseline is as it was, and the next gate plays into
-// the same folder.
+// TestGateKilled kills a gate during a long run. Its child exits, no results of an earlier gate remain,
+// the baseline is unchanged, and the next gate can use the same directory.
 func TestGateKilled(t *testing.T) {
 	t.Parallel()
 	dir := gateFolder(t, spinning)
@@ -75,7 +72,7 @@ func TestGateKilledAtAnyMoment(t *testing.T) {
 	}
 	for i := range moments + 1 {
 		v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
-		if i == 0 { // how long it takes when nobody kills it
+		if i == 0 { // measure an undisturbed gate
 			v.exit()
 			took = time.Since(v.began)
 			continue
@@ -93,8 +90,7 @@ func TestGateKilledAtAnyMoment(t *testing.T) {
 	last.again(reports.ExitExpected, "--update-baseline")
 }
 
-// TestGatesChildKilled: the run that it played has failed, which is no pass,
-// and the others are as they were.
+// If a gate's child is killed, its run is an error and the other runs are unaffected.
 func TestGatesChildKilled(t *testing.T) {
 	t.Parallel()
 	dir := gateFolder(t, strings.ReplaceAll(spinning, "basic, release-without-owner-check", "basic, reference"))

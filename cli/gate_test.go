@@ -18,7 +18,7 @@ const failing = "runs:\n  - {locks: [basic, release-without-owner-check], scenar
 // foreignDelete is the title of the defect in that suite.
 const foreignDelete = "release-without-owner-check: release deletes another client's lock"
 
-// gateCases are gates with each exit code, in a folder of its own.
+// gateCases has a gate for each exit code. Each runs in its own directory.
 var gateCases = []struct {
 	name, suite string
 	args        []string
@@ -34,7 +34,7 @@ var gateCases = []struct {
 	{"no such lock", failing, []string{"--lock", "none"}, exitUsage},
 }
 
-// inFolder writes a suite and goes there.
+// inFolder writes a suite to a new directory and changes to it.
 func inFolder(t *testing.T, suite string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -66,7 +66,7 @@ func TestGateExitCodesAreTheSameInEveryFormat(t *testing.T) {
 	}
 }
 
-// Times are all that may differ between two gates of one suite.
+// times matches all that may differ between two gates of one suite.
 var times = regexp.MustCompile(`"wall_seconds": [0-9.e-]+|time="[0-9.]+"|[0-9.]+m?s wall`)
 
 func withoutTimes(s string) string { return times.ReplaceAllString(s, "time") }
@@ -80,8 +80,7 @@ func read(t *testing.T, path string) string {
 	return string(b)
 }
 
-// TestTwoShardsJoinedEqualOneRun: byte for byte but for times, in every format
-// and file.
+// Two merged shards equal one run byte for byte, apart from times, in every format and file.
 func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
 	inFolder(t, failing+"  - {locks: [basic, redlock], scenarios: [./never-fires.yaml, partition-minority]}\n")
 	outputs := func(name string) []string {
@@ -107,7 +106,7 @@ func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
 	if s := read(t, "joined.xml"); !strings.Contains(s, "overlap   ") || !strings.Contains(s, "repeat: holdfast run slow-work") {
 		t.Error("the JUnit file lacks the picture or the command")
 	}
-	// Its own fault, and no command line that differs.
+	// A missing shard, a wrong file and a shard of another suite are reported.
 	invoke(t, "merge", "shard-1.json").want(t, reports.ExitViolation, "shard 2 of 2 missing")
 	invoke(t, "merge", "shard-1.json", "holdfast.yaml").want(t, exitUsage, "holdfast.yaml", "not a gate result")
 	invoke(t, "merge", "nothing.json").want(t, exitUsage, "no such file")
@@ -115,8 +114,7 @@ func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
 	invoke(t, "merge", "shard-1.json", "other.json").want(t, exitUsage, "another suite")
 }
 
-// TestBudgetIsNoPass: what was not played is unknown, and what was played
-// first are the first seeds of all.
+// Runs beyond the budget are unknown. The lowest seeds of all locks run first.
 func TestBudgetIsNoPass(t *testing.T) {
 	inFolder(t, "seeds: 4000\nruns:\n  - {locks: [basic, watchdog], scenarios: calm}\n")
 	r := invoke(t, "gate", "--budget", "1s", "--out", "", "--format", "json", "--junit", "gate.xml")
@@ -146,8 +144,7 @@ func TestBudgetIsNoPass(t *testing.T) {
 	}
 }
 
-// TestGateOnGitHub: annotations on stderr, the summary behind what the step
-// has written before, and stdout left to the result.
+// On GitHub, annotations go to stderr, the summary is appended, and stdout has only the result.
 func TestGateOnGitHub(t *testing.T) {
 	inFolder(t, failing)
 	summary := filepath.Join(t.TempDir(), "summary.md")
@@ -203,8 +200,7 @@ func TestGateUsage(t *testing.T) {
 	}
 	invoke(t, "gate", "--config", write(t, "s.yaml", "runs:\n  - {locks: basic, scenarios: clam}\n")).
 		want(t, exitUsage, `s.yaml:2:31: "clam" is not a valid value; did you mean "calm"?`)
-	// A place that cannot be written is told before anything is played, and one
-	// that could be until the end does not hide what was found.
+	// An unwritable output is reported before any run. One that fails at the end does not hide the findings.
 	if r := invoke(t, "gate", "--junit", "/proc/nowhere/x.xml"); r.code != reports.ExitError || r.out != "" || !strings.Contains(r.errs, "/proc/nowhere") {
 		t.Errorf("exit code %d\n%s%s", r.code, r.out, r.errs)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestInspect holds the exit codes, and that tokens are not shown unasked.
+// TestInspect checks the exit codes, and that full tokens are shown only on request.
 func TestInspect(t *testing.T) {
 	s := miniredis.RunT(t)
 	const token = "3f2a91c05d7e4b6f"
@@ -41,7 +41,7 @@ func TestInspect(t *testing.T) {
 	}
 }
 
-// TestServersThatRefuse: to start one that is there helps nobody.
+// If a server rejects the password, the hint must not be to start the server.
 func TestServersThatRefuse(t *testing.T) {
 	s := miniredis.RunT(t)
 	s.RequireAuth("right")

@@ -24,13 +24,13 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
-// scratch is a folder for all tests.
+// scratch is a directory shared by all tests.
 var scratch string
 
-// whole is the program as users have it: cmd/holdfast.
+// whole is the full program, as in cmd/holdfast.
 var whole = Program{Catalogue: builtin.Locks(), Servers: servers.Real()}
 
-// stocked is what its verbs have to play with.
+// stocked returns the dependencies of whole's commands.
 func stocked(t testing.TB) *dependencies {
 	t.Helper()
 	has, err := whole.assemble(io.Discard)
@@ -40,8 +40,7 @@ func stocked(t testing.TB) *dependencies {
 	return has
 }
 
-// binary is the path of the program as users have it, built once. The race detector sees
-// nothing of it.
+// binary builds cmd/holdfast once, without the race detector, and returns its path.
 func binary(t testing.TB) string {
 	t.Helper()
 	path, err := built()
@@ -60,8 +59,8 @@ var built = sync.OnceValues(func() (string, error) {
 	return path, err
 })
 
-// TestMain lets this test program play its own children: in process, holdfast
-// starts itself again as a worker and as a campaign's child.
+// TestMain lets the test binary act as its own children: a command that runs in this process starts
+// the binary again as a worker.
 func TestMain(m *testing.M) {
 	if kind := os.Getenv(ownVariable); kind != "" {
 		theirs(kind).Main()
@@ -86,7 +85,7 @@ func testMain(m *testing.M) int {
 	return code
 }
 
-// result is what a command line left.
+// result is the exit code and output of a command line.
 type result struct {
 	code      int
 	out, errs string
@@ -100,13 +99,13 @@ func invoke(t *testing.T, args ...string) result {
 	return result{code: code, out: out.String(), errs: errs.String()}
 }
 
-// program runs a command line as a process of its own, in a folder of its own.
+// program runs a command line in a new process and a new directory.
 func program(t *testing.T, env []string, args ...string) result {
 	t.Helper()
 	return programIn(t, t.TempDir(), env, args...)
 }
 
-// programIn is program in a folder that is there.
+// programIn is like program, but runs in dir.
 func programIn(t *testing.T, dir string, env []string, args ...string) result {
 	t.Helper()
 	cmd := exec.Command(binary(t), args...)
@@ -121,8 +120,7 @@ func programIn(t *testing.T, dir string, env []string, args ...string) result {
 	return result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
 }
 
-// want fails the test unless the exit code is right and both streams together
-// hold the words.
+// want checks the exit code, and that stdout or stderr contains each of the words.
 func (r result) want(t *testing.T, code int, words ...string) result {
 	t.Helper()
 	if r.code != code {
@@ -136,7 +134,7 @@ func (r result) want(t *testing.T, code int, words ...string) result {
 	return r
 }
 
-// lacks wants a word to be nowhere in the output.
+// lacks checks that the output does not contain word.
 func (r result) lacks(t *testing.T, word string) {
 	t.Helper()
 	if strings.Contains(r.out+r.errs, word) {
@@ -144,7 +142,7 @@ func (r result) lacks(t *testing.T, word string) {
 	}
 }
 
-// needServers is what a test on real servers begins with.
+// needServers declares that a test needs real servers.
 func needServers(t *testing.T) {
 	t.Helper()
 	needs.Met(t, process.Available())
@@ -167,7 +165,7 @@ func put(t *testing.T, path, text string) {
 	}
 }
 
-// write makes a file in a folder of the test.
+// write writes a file in a temporary directory and returns its path.
 func write(t *testing.T, name, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
@@ -175,7 +173,7 @@ func write(t *testing.T, name, content string) string {
 	return path
 }
 
-// nobody is an address of this test's own at which no server listens.
+// nobody reserves an address at which no server listens.
 func nobody(t *testing.T) string {
 	t.Helper()
 	s, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)

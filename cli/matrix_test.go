@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestMatrixAsAPage holds that the page is written beside what is printed, and
-// that every link in it leads to a report, written if it was missing.
+// The page is written in addition to the normal output. Every link leads to a report, which is written
+// if it was missing.
 func TestMatrixAsAPage(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "pages", "matrix.html")
@@ -46,7 +46,7 @@ func TestMatrixAsAPage(t *testing.T) {
 	}
 }
 
-// TestSweepPictures holds that a sweep is drawn, each figure in both forms.
+// Each figure of a sweep is written as PNG and SVG.
 func TestSweepPictures(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "pictures")
 	invoke(t, "matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--seeds", "2", "--steps", "3", "--sweep", "pause=0..2ttl",
@@ -68,7 +68,7 @@ func TestSweepPictures(t *testing.T) {
 	invoke(t, "matrix", "--sweep", "pause=0..2ttl", "--html", "m.html").want(t, exitUsage, "")
 }
 
-// TestSweepOfAFile takes a scenario as every verb does.
+// A sweep accepts a scenario file, like every other command.
 func TestSweepOfAFile(t *testing.T) {
 	text, err := os.ReadFile("../scenarios/kleppmann-gc-pause.yaml")
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// results are a gate's document and a stored run, to write things of.
+// results creates a gate result and a stored run, as input for other commands.
 func results(t *testing.T) (dir, document, stored string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -29,8 +29,7 @@ func results(t *testing.T) (dir, document, stored string) {
 	return dir, document, filepath.Join(root, "calm", "basic", "sim-1")
 }
 
-// TestOutputsLeaveWhatIsBeside: a folder that is called like a temporary file
-// is its owner's, whatever becomes of the result.
+// A user's directory that is named like a temporary file survives, whether or not the write succeeds.
 func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 	dir, document, stored := results(t)
 	for name, args := range map[string][]string{
@@ -51,7 +50,7 @@ func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 		if info, err := os.Stat(path); err != nil || info.Size() == 0 {
 			t.Errorf("%s: the result: %v", args[0], err)
 		}
-		// And where nothing can be written, nothing goes either.
+		// If the output is a directory, its contents survive too.
 		if err := os.Remove(path); err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +68,7 @@ func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 	}
 }
 
-// TestOutputsIntoFIFOsAndLinks: what is no regular file stays what it is.
+// A FIFO or a symbolic link is written through, not replaced.
 func TestOutputsIntoFIFOsAndLinks(t *testing.T) {
 	dir, document, stored := results(t)
 	for name, args := range map[string][]string{
@@ -83,7 +82,7 @@ func TestOutputsIntoFIFOsAndLinks(t *testing.T) {
 		}
 		got := make(chan int, 1)
 		go func() {
-			b, _ := os.ReadFile(fifo) // what is missing shows below
+			b, _ := os.ReadFile(fifo) // a failure shows as an empty result
 			got <- len(b)
 		}()
 		invoke(t, append(args, fifo)...).want(t, 0)
@@ -112,7 +111,7 @@ func TestOutputsIntoFIFOsAndLinks(t *testing.T) {
 	}
 }
 
-// TestManyMergesIntoOneFile: each writes a file of its own first.
+// Concurrent merges do not collide, because each writes its own temporary file.
 func TestManyMergesIntoOneFile(t *testing.T) {
 	dir, document, _ := results(t)
 	path := filepath.Join(dir, "cc.json")
@@ -132,8 +131,7 @@ func TestManyMergesIntoOneFile(t *testing.T) {
 	}
 }
 
-// TestOutputsAreLookedAtFirst: a target that cannot be written is told before
-// anything is played, with what to do about it.
+// An unwritable output is reported, with a hint, before any run.
 func TestOutputsAreLookedAtFirst(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
@@ -179,8 +177,7 @@ func (full) Write([]byte) (int, error) {
 	return 0, &fs.PathError{Op: "write", Path: "/dev/stdout", Err: syscall.ENOSPC}
 }
 
-// TestFullStdout: a finding is graver than a result that cannot be written, and
-// a result that cannot be written is never a success.
+// A write error is never a success, but a finding takes precedence in the exit code.
 func TestFullStdout(t *testing.T) {
 	_, document, stored := results(t)
 	page := filepath.Join(t.TempDir(), "page.html")

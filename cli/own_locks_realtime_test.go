@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestOwnLockOnServers: the clients of real servers find it too.
+// Client processes on real servers can find a user's lock too.
 func TestOwnLockOnServers(t *testing.T) {
 	t.Parallel()
 	needServers(t)

@@ -18,13 +18,13 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// ownVariable makes this test program one that somebody has written for locks of his own.
+// ownVariable turns the test binary into a user's program with its own locks.
 const ownVariable = "HOLDFAST_TEST_OWN"
 
 // baselineVariable is the Config.Baseline of such a program.
 const baselineVariable = "HOLDFAST_TEST_BASELINE"
 
-// theirs are those programs.
+// theirs returns the user's program of the given kind.
 func theirs(kind string) Program {
 	if build, ok := unusualLocks[kind]; ok {
 		return Program{Locks: []holdfast.Config{{Name: kind, New: build}}}
@@ -59,12 +59,11 @@ func asOwn(t *testing.T, kind string, args ...string) result {
 	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), ownVariable+"="+kind)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
-	_ = cmd.Run() // its exit code says more
+	_ = cmd.Run() // the caller checks the exit code
 	return result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
 }
 
-// TestGateOfOnesOwn: a lock that breaks fails its gate, with the command to repeat it by the
-// name that the program has. One that is written with care passes.
+// A broken lock fails the gate, and the replay command uses the program's name. A sound lock passes.
 func TestGateOfOnesOwn(t *testing.T) {
 	t.Parallel()
 	asOwn(t, "simulator", "gate", "--suite", "quick", "--lock", "ours").
@@ -106,7 +105,7 @@ func TestRiskIsOfTheOnlyLock(t *testing.T) {
 	asOwn(t, "dated", "risk").want(t, exitUsage, "--ttl is missing", os.Args[0]+" risk --lock dated")
 }
 
-// TestProgramsThatCannotBe say what is wrong with their main.
+// A misconfigured program reports what is wrong with its main.
 func TestProgramsThatCannotBe(t *testing.T) {
 	for want, p := range map[string]Program{
 		"has no locks":             {},
@@ -121,7 +120,7 @@ func TestProgramsThatCannotBe(t *testing.T) {
 	}
 }
 
-// TestSource: what go run is given is what people type.
+// The target of go run is the path that a user would type.
 func TestSource(t *testing.T) {
 	root := t.TempDir()
 	put(t, root+"/go.mod", "module example.com/orders\n")

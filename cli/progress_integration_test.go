@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// TestProgressOnATerminal: every command that plays many runs draws the bar, and
-// takes it away when it is interrupted.
+// Every command with many runs draws the bar, and erases it when interrupted.
 func TestProgressOnATerminal(t *testing.T) {
 	for name, args := range map[string]string{
 		"run":     "run slow-work --lock release-without-owner-check --seeds 1500",
@@ -33,7 +32,7 @@ func TestProgressOnATerminal(t *testing.T) {
 			}
 		}
 		_ = cmd.Process.Signal(os.Interrupt) // if it has ended, the bar shows below
-		_ = cmd.Wait()                       // its exit code is not the question
+		_ = cmd.Wait()                       // the exit code does not matter
 		out := said()
 		for _, want := range []string{"\r[#", " runs, ", " a second", " left", "\x1b[31m"} {
 			if !strings.Contains(out, want) {

@@ -18,8 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestProgress: a single run says what is being played and for how long; many
-// say how fast they go, how long the rest takes, and what was found.
+// A single run shows its name and elapsed time. Many runs show the rate, the time left and the findings.
 func TestProgress(t *testing.T) {
 	jobs := []store.Job{
 		{Scenario: "calm", Lock: "basic", World: "process", Seed: 1},
@@ -34,7 +33,7 @@ func TestProgress(t *testing.T) {
 	if got, want := two.line(time.Second, barWidth), "[........................] 0 of 2 runs, 1s, calm / basic on process"; got != want {
 		t.Errorf("before the first: %q, want %q", got, want)
 	}
-	// The second is done first; what is shown is still the one that is not.
+	// The second run finishes first, so the first is still shown.
 	two.step(reports.Run{Scenario: "calm", Lock: "redlock", Seed: 1, Repeat: runs.Repeat(jobs[1])})
 	if got, want := two.line(4*time.Second, barWidth), "[############............] 1 of 2 runs, 1 not as expected, 15.0 a minute, 4s left, calm / basic on process"; got != want {
 		t.Errorf("half way: %q, want %q", got, want)
@@ -57,7 +56,7 @@ func TestProgress(t *testing.T) {
 	}
 }
 
-// buffer may be written and read at once.
+// buffer is a bytes.Buffer that is safe for concurrent use.
 type buffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -103,8 +102,8 @@ func TestProgressInAPipe(t *testing.T) {
 	})
 }
 
-// terminal gives a terminal for writing to, and what was written there. The
-// caller closes its file; said waits until nobody has it open any more.
+// terminal opens a pseudo-terminal and collects what is written to it. The caller closes file; said
+// waits until all writers have closed it, and returns the output.
 func terminal(t *testing.T, columns uint16) (file *os.File, written *buffer, said func() string) {
 	t.Helper()
 	master, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
@@ -186,7 +185,7 @@ func TestBarOnATerminal(t *testing.T) {
 	}
 }
 
-// fits wants each drawing of the bar to leave the last column free.
+// fits checks that each drawing of the bar leaves the last column free.
 func fits(t *testing.T, name, out string, columns int) {
 	t.Helper()
 	plain := strings.NewReplacer("\x1b[K", "", "\x1b[31m", "", "\x1b[0m", "").Replace(out)

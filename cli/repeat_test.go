@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestSameSeedSameBytes: whatever GODEBUG says, and so however the program was
-// built. In these runs go-redis and the locks draw from math/rand.
+// A seed gives the same history whatever GODEBUG is, and so however the program was built. In these
+// runs go-redis and the locks use math/rand.
 func TestSameSeedSameBytes(t *testing.T) {
 	for _, c := range []struct{ scenario, lock string }{
 		{"node-refuses", "basic"}, {"calm", "redsync"}, {"renewal-blip", "service"},

@@ -11,8 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestReportIsTheRunsOwn holds that a run leaves its page, that the verb writes
-// the same bytes later, and that a run which is not asked to leaves none.
+// A run writes its report as --report specifies, and the report command later writes the same bytes.
 func TestReportIsTheRunsOwn(t *testing.T) {
 	root := t.TempDir()
 	run := func(more ...string) string {
@@ -54,7 +53,7 @@ func TestReportIsTheRunsOwn(t *testing.T) {
 	}
 }
 
-// TestReportOfManyRuns holds that a thousand runs do not fill the disk unasked.
+// By default, a thousand runs do not fill the disk with reports.
 func TestReportOfManyRuns(t *testing.T) {
 	s := selection{}
 	if a, b := s.pagesFor(allPages), s.pagesFor(allPages+1); a != "always" || b != "failed" {
@@ -79,7 +78,7 @@ func TestReportPictures(t *testing.T) {
 	}
 }
 
-// TestReportOfARunThatDied takes a run's files away, one after the other.
+// TestReportOfARunThatDied removes a run's files one by one.
 func TestReportOfARunThatDied(t *testing.T) {
 	root := t.TempDir()
 	invoke(t, "run", "kleppmann-gc-pause", "--lock", "basic", "--out", root)

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestResourceOfRunMatrixAndGate plays on a real Redis, and again what was
-// stored: with the password from the environment, and without it.
+// The resource is in a real Redis. A stored run is replayed with the password in the environment, and
+// without it.
 func TestResourceOfRunMatrixAndGate(t *testing.T) {
 	place, dir := storetest.Redis(t), t.TempDir()
 	for _, args := range [][]string{

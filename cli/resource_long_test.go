@@ -12,8 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestResourceOnRealServers: a story in the process world, with its value in
-// PostgreSQL. The late write is refused by the database.
+// Scenarios run in the process world with the resource in PostgreSQL, which rejects a fenced late write.
 func TestResourceOnRealServers(t *testing.T) {
 	needServers(t)
 	place, dir := storetest.Postgres(t), t.TempDir()
@@ -45,8 +44,7 @@ func TestResourceOnRealServers(t *testing.T) {
 	}
 }
 
-// TestResourceThatDiesOnRealServers ends the run early, as an error and without
-// a verdict.
+// If the resource's server dies, the run ends early with an error and no checks.
 func TestResourceThatDiesOnRealServers(t *testing.T) {
 	needServers(t)
 	s, dir := storetest.FailingRedis(t, 6), t.TempDir()

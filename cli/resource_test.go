@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// shown is a URL without its password.
+// shown returns a URL without its password.
 func shown(t *testing.T, text string) string {
 	t.Helper()
 	u, err := url.Parse(text)
@@ -24,7 +24,7 @@ func shown(t *testing.T, text string) string {
 	return u.String()
 }
 
-// secretive fails where a password is told, in an output or in any file.
+// secretive fails the test if the password appears in the output or in any file under dir.
 func secretive(t *testing.T, dir string, r result) {
 	t.Helper()
 	if strings.Contains(r.out+r.errs, "s3cr3t") {
@@ -45,8 +45,7 @@ func secretive(t *testing.T, dir string, r result) {
 	}
 }
 
-// TestResourceThatCannotBeReached is told before the first run, with what to do,
-// and leaves nothing.
+// An unreachable resource is reported with a hint before the first run, and leaves no files.
 func TestResourceThatCannotBeReached(t *testing.T) {
 	addr, dir := nobody(t), filepath.Join(t.TempDir(), "runs")
 	for _, args := range [][]string{{"run", "calm"}, {"matrix"}, {"gate"}, {"matrix", "--scenario", "calm", "--sweep", "hold=0..1ttl"}} {
@@ -65,7 +64,7 @@ func TestResourceThatCannotBeReached(t *testing.T) {
 	}
 }
 
-// TestResourceThatCannotBeRead does not repeat what was written.
+// The error for an invalid address does not repeat the address.
 func TestResourceThatCannotBeRead(t *testing.T) {
 	for _, args := range [][]string{{"run", "calm"}, {"matrix"}, {"gate"}} {
 		for _, place := range []string{"mysql://u:s3cr3t@h/db", "postgres://u:s3/cr3t@h/db", "postgres://u@h/db?password=s3cr3t"} {

@@ -37,7 +37,7 @@ func TestRiskIsAskedInFull(t *testing.T) {
 	invoke(t, "risk", file, "--lock", "semaphore", "--pauses", log, "--quiet").want(t, reports.ExitError, "allows several holders")
 }
 
-// TestRiskAnswers holds that flags win over the file, and that the same seed gives the same.
+// Flags override the file, and the same seed gives the same result.
 func TestRiskAnswers(t *testing.T) {
 	log := write(t, "stalls.csv", "# observed 24h\n12ms\n15s\n")
 	file := write(t, "risk.yaml", "lock: redlock\nttl: 5s\nevery: 10s\nhold: 1s\nclock-steps: {yearly: 0}\npartitions: {yearly: 0}\nfailovers: {yearly: 0}\n")

@@ -15,8 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/serve"
 )
 
-// told drives a command line in a folder, and fails where the servers' password
-// is printed or in any file.
+// runNoLeak runs a command line in dir, and fails the test if the password is printed or in any file.
 func told(t *testing.T, dir string, code int, env []string, args ...string) result {
 	t.Helper()
 	r := programIn(t, dir, append(env, "TMPDIR="+dir), args...)
@@ -27,8 +26,7 @@ func told(t *testing.T, dir string, code int, env []string, args ...string) resu
 	return r
 }
 
-// TestNoVerbTellsAPassword plays on servers with a password, in every way there
-// is, and then reads all that was written and printed.
+// Every command runs against servers with a password, which must appear in no output and no file.
 func TestNoVerbTellsAPassword(t *testing.T) {
 	needServers(t)
 	at, postgres, dir := storetest.Redis(t), storetest.Postgres(t), t.TempDir()
@@ -52,8 +50,8 @@ func TestNoVerbTellsAPassword(t *testing.T) {
 	told(t, dir, fine, nil, "inspect", "orders", "--redis", at)
 	told(t, dir, fine, password, "run", "calm", "--lock", "basic", "--on", shown(t, at))
 
-	// Addresses that are refused, or lead to nobody.
-	_, place, _ := strings.Cut(at, "@") // always this machine's own: whatever is read as a host would be looked up
+	// Addresses that are invalid or unreachable.
+	_, place, _ := strings.Cut(at, "@") // always a local address, since anything parsed as a host is resolved
 	host, _, _ := strings.Cut(place, "/")
 	for _, wrong := range []string{
 		"redis://s3cr3t@" + host, "redis://:s3cr3t%zz@" + host, "redis://" + host + "?password=s3cr3t", "redis://" + host + "/0?password=s3c@r3t&x=s3cr3t",
@@ -76,7 +74,7 @@ func TestNoVerbTellsAPassword(t *testing.T) {
 	browse(t, dir)
 }
 
-// browse reads every page that holdfast serve shows of the runs in a folder.
+// browse checks every page that holdfast serve shows for the runs in dir.
 func browse(t *testing.T, dir string) {
 	t.Helper()
 	handler, closeRoot, err := serve.New(filepath.Join(dir, "runs"))

@@ -15,8 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestServersThatRepeatThePassword: one that does not know AUTH says what it was
-// sent.
+// A server that does not know AUTH echoes the password in its error, which must be redacted.
 func TestServersThatRepeatThePassword(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -40,7 +39,7 @@ func TestServersThatRepeatThePassword(t *testing.T) {
 	}
 }
 
-// parrot answers every command with an error that has all its words.
+// parrot answers every command with an error that repeats its arguments.
 func parrot(c net.Conn) {
 	defer c.Close()
 	for in := bufio.NewReader(c); ; {
@@ -65,9 +64,8 @@ func parrot(c net.Conn) {
 	}
 }
 
-// TestNowhereElse: every verb refuses an address with a password in every place
-// that does not keep it secret, before it does anything. A new verb is among them
-// by itself.
+// Every command rejects an address with a password, before doing anything, in each argument and flag
+// that would not keep it secret. New commands are covered automatically.
 func TestNowhereElse(t *testing.T) {
 	const address = "redis://user:s3cr3t@127.0.0.1:1"
 	dir := t.TempDir()

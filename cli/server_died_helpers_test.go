@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// void wants a run without a verdict: exit code 12 with the reason, a history
-// that is kept, and no word against the lock, now or when it is judged again.
+// void checks for a failed run: exit code 12 with the reason, a stored history, and no violation,
+// either now or in a later check.
 func (v *victim) void(lock string, words ...string) {
 	v.t.Helper()
 	began := time.Now()
@@ -37,7 +37,7 @@ func (v *victim) void(lock string, words ...string) {
 	invoke(v.t, "check", folder).want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
 }
 
-// working waits until clients and servers have been at work for a while.
+// working waits until clients and servers have been running for a while.
 func (v *victim) working() {
 	v.t.Helper()
 	v.patience = time.Minute // an ensemble of servers takes its time to start

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// long has clients at work and nothing broken until long after the test.
+// long is a scenario without faults that outlasts the test.
 const long = `name: long
 about: Three clients work on and on and nothing breaks.
 clients: 3
@@ -25,7 +25,7 @@ length: 300ttl
 workload: {hold: 0.1ttl}
 `
 
-// TestServerKilledFromOutside is never the lock's deed, and never unseen.
+// A server that is killed from outside is always noticed, and never blamed on the lock.
 func TestServerKilledFromOutside(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -33,7 +33,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 		store                cluster.Topology
 		// word is in the command line of the process to kill.
 		word string
-		// below says to kill a child of it instead: a session of PostgreSQL.
+		// below means that a child of it is killed instead: a PostgreSQL session.
 		below bool
 	}{
 		{name: "redis", lock: "basic", word: "redis-server"},
@@ -74,7 +74,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 	}
 }
 
-// childrenOf are the processes that a process has started.
+// childrenOf returns the children of a process.
 func childrenOf(t *testing.T, pid int) []int {
 	t.Helper()
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/children", pid, pid))
@@ -92,7 +92,7 @@ func childrenOf(t *testing.T, pid int) []int {
 	return out
 }
 
-// pidOf asks a server for its process.
+// pidOf returns the process ID of a server.
 func pidOf(t *testing.T, c *redis.Client) int {
 	t.Helper()
 	info, err := c.Info(t.Context(), "server").Result()

@@ -19,8 +19,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// breaking has a client stopped and a node stalled from early on until long
-// after the test: whoever interrupts it, interrupts both.
+// breaking is a scenario that pauses a client and stalls a node from early on until long after the test,
+// so that an interrupt finds both faults active.
 const breaking = `name: breaking
 about: A client is paused and a node stalls until the end.
 clients: 3
@@ -35,26 +35,25 @@ nemesis:
 expect: {exclusion: pass}
 `
 
-// leases are long enough to outlast the test, so that nobody loses one.
+// leases is a TTL that outlasts the test, so that no lease expires.
 const leases = 30 * time.Second
 
-// marker in the environment tells our processes from all others, whoever
-// their parent is by then.
+// marker is an environment variable that identifies the command's processes, even after reparenting.
 const marker = "HOLDFAST_TEST_MARK"
 
-// victim is a running holdfast with everything that belongs to it.
+// victim is a running holdfast command and its descendants.
 type victim struct {
 	t         *testing.T
 	cmd       *exec.Cmd
 	mark      string
 	temp, dir string
 	began     time.Time
-	known     map[int]string // pid to start
+	known     map[int]string // pid to start time
 	world     string
 	patience  time.Duration // of await
 }
 
-// start starts a command line in a folder.
+// start starts a command line in dir.
 func start(t *testing.T, dir string, args ...string) *victim {
 	t.Helper()
 	return startWith(t, dir, func(*exec.Cmd) {}, args...)
@@ -75,8 +74,7 @@ func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) 
 		for _, pid := range v.pids() {
 			_ = syscall.Kill(pid, syscall.SIGKILL) // ours by its mark or its parent
 		}
-		// Who was killed cannot tidy up, and a later process with the same pid
-		// would be blamed for it.
+		// A killed process cannot remove its files, and a later process with its pid would be blamed for them.
 		for pid := range v.known {
 			for _, file := range sharedMemory(pid) {
 				_ = os.Remove(file) // the next start of libfaketime does not mind
@@ -86,7 +84,7 @@ func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) 
 	return v
 }
 
-// awaitBreakage waits until the scenario breaking has struck.
+// awaitBreakage waits until both faults of the scenario breaking are active.
 func (v *victim) awaitBreakage() {
 	v.t.Helper()
 	v.await("a stopped worker and a stopped server", func() bool {
@@ -94,7 +92,7 @@ func (v *victim) awaitBreakage() {
 	})
 }
 
-// file takes one of the program's streams: tests read it while it runs.
+// file creates the file for one of the program's output streams, which tests read while it runs.
 func (v *victim) file(name string) *os.File {
 	v.t.Helper()
 	f, err := os.Create(filepath.Join(v.dir, name))
@@ -123,10 +121,9 @@ func (v *victim) await(what string, ok func() bool) {
 	}
 }
 
-// pids are all processes of ours that run: those with the mark, the children
-// of ours, and those that were found before. A redis-server writes its
-// title over its environment, and who has lost its parent is no child any more,
-// so that neither is enough.
+// pids returns the command's live processes: those with the marker, their children, and those found
+// before. No one rule suffices: redis-server overwrites its environment with its title, and an orphan
+// gets a new parent.
 func (v *victim) pids() []int {
 	out := v.found()
 	for known := -1; known != len(v.known); out = v.found() { // a child may be listed before its parent
@@ -147,8 +144,8 @@ func (v *victim) found() []int {
 		if err != nil {
 			continue
 		}
-		// Behind the name in brackets: the state, the parent, and as the
-		// twentieth the start, which tells a pid from its next owner.
+		// After the name in parentheses come the state and the parent. The 20th field is the start time,
+		// which detects the reuse of a pid.
 		fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
 		if len(fields) < 20 || fields[0] == "Z" {
 			continue
@@ -165,13 +162,13 @@ func (v *victim) found() []int {
 	return out
 }
 
-// sharedMemory are the files that libfaketime makes for a process.
+// sharedMemory returns the files that libfaketime creates for a process.
 func sharedMemory(pid int) []string {
 	found, _ := filepath.Glob(fmt.Sprintf("/dev/shm/*faketime*_%d", pid)) // the pattern is fine
 	return found
 }
 
-// running are the processes of ours whose command line has a word.
+// running returns the command's processes whose command line contains word.
 func (v *victim) running(word string) []int {
 	return slices.DeleteFunc(v.pids(), func(pid int) bool {
 		line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
@@ -179,7 +176,7 @@ func (v *victim) running(word string) []int {
 	})
 }
 
-// stopped are those that stand still under SIGSTOP.
+// stopped is like running, but returns only processes that SIGSTOP has stopped.
 func (v *victim) stopped(word string) []int {
 	return slices.DeleteFunc(v.running(word), func(pid int) bool {
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
@@ -187,7 +184,7 @@ func (v *victim) stopped(word string) []int {
 	})
 }
 
-// signal sends one to the program alone.
+// signal sends sig to the main process only.
 func (v *victim) signal(sig syscall.Signal) {
 	v.t.Helper()
 	if err := v.cmd.Process.Signal(sig); err != nil {
@@ -208,8 +205,8 @@ func (v *victim) exit() *os.ProcessState {
 	return v.cmd.ProcessState
 }
 
-// leftNothing looks for everything that a run could leave behind. Pids are
-// those of the run's processes.
+// leftNothing waits until all processes have exited. With scratchToo, it also checks that no temporary
+// files remain, and no shared memory of the given pids.
 func (v *victim) leftNothing(pids []int, scratchToo bool) {
 	v.t.Helper()
 	v.await("the end of all processes", func() bool { return len(v.pids()) == 0 })
@@ -219,7 +216,7 @@ func (v *victim) leftNothing(pids []int, scratchToo bool) {
 	for _, pid := range pids {
 		for _, file := range sharedMemory(pid) {
 			info, err := os.Stat(file)
-			if err == nil && info.ModTime().After(v.began) { // or it is of an earlier owner of the pid
+			if err == nil && info.ModTime().After(v.began) { // an older file is from an earlier use of the pid
 				v.t.Errorf("left in shared memory: %s", file)
 			}
 		}
@@ -235,14 +232,14 @@ func (v *victim) leftNothing(pids []int, scratchToo bool) {
 	}
 }
 
-// folder is where the run is stored.
+// folder returns the directory in which the run is stored.
 func (v *victim) folder() string {
 	j := store.Job{Scenario: "breaking.yaml", Lock: "basic", World: v.world, Seed: 1, TTL: leases}
 	return j.Dir(filepath.Join(v.dir, "runs"))
 }
 
-// judged wants exit code 12 with words on stderr, the verdict of what was
-// recorded on stdout, every fault healed, and a history that check can read.
+// judged checks the result of an aborted run: exit code 12, the words in the output, every fault healed,
+// and a history that check can read.
 func (v *victim) judged(words ...string) {
 	v.t.Helper()
 	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}

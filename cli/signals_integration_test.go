@@ -25,8 +25,8 @@ length: 1000ttl
 workload: {hold: 0.0001ttl, think: 0.0001ttl, retry: 0.0001ttl}
 `
 
-// TestInterruptInTheSimulator: what a child has recorded is stored and judged, when Ctrl-C
-// is for everybody at the terminal and when somebody ends the program alone.
+// The partial history is stored and judged, whether the signal goes to all processes, as with Ctrl-C,
+// or only to the main one.
 func TestInterruptInTheSimulator(t *testing.T) {
 	for sig, all := range map[syscall.Signal]bool{syscall.SIGINT: true, syscall.SIGTERM: false} {
 		t.Run(sig.String(), func(t *testing.T) {

@@ -42,7 +42,7 @@ func TestInterrupt(t *testing.T) {
 	}
 }
 
-// TestDoubleTap: people press Ctrl-C twice, and the history must not be the price.
+// Pressing Ctrl-C twice in quick succession must not lose the history.
 func TestDoubleTap(t *testing.T) {
 	for _, apart := range []time.Duration{10 * time.Millisecond, signalDebounce / 2} {
 		t.Run(apart.String(), func(t *testing.T) {
@@ -61,7 +61,7 @@ func TestDoubleTap(t *testing.T) {
 	}
 }
 
-// TestWorkerKilledFromOutside, at once and in order: neither is the lock's deed.
+// A worker that is killed or terminated from outside is not blamed on the lock.
 func TestWorkerKilledFromOutside(t *testing.T) {
 	for sig, says := range map[syscall.Signal]string{
 		syscall.SIGKILL: "exited unexpectedly: signal: killed",
@@ -93,9 +93,8 @@ func killWorker(t *testing.T, sig syscall.Signal, says string) {
 	v.leftNothing(pids, true)
 }
 
-// TestHarnessKilled: nobody can tidy up then, but the kernel ends everybody,
-// and the next run removes what is left. Meanwhile nobody else may write to
-// the run's folder.
+// A killed harness cannot clean up, but the kernel kills its children and the next run removes the rest.
+// While it runs, no other process may write to the run's directory.
 func TestHarnessKilled(t *testing.T) {
 	t.Parallel()
 	v := launch(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// unnamed takes the CI's own run out of the environment.
+// unnamed removes the CI run ID from the environment.
 func unnamed(t *testing.T) {
 	t.Helper()
 	for _, name := range slices.Concat(ciRuns, []string{githubEvent}) {
@@ -17,8 +17,7 @@ func unnamed(t *testing.T) {
 	}
 }
 
-// TestAGateThatCannotStart leaves no result of the one before, for whatever reason
-// it cannot, and touches nothing that it reads.
+// A gate that cannot start, for any reason, removes the results of an earlier gate and keeps its inputs.
 func TestAGateThatCannotStart(t *testing.T) {
 	t.Chdir(t.TempDir())
 	results := []string{"gate.json", "gate.xml", "gate.md"}
@@ -81,7 +80,7 @@ func TestAGateThatCannotStart(t *testing.T) {
 	}
 }
 
-// TestOtherResults: the page of a command that fails is not that of one before it.
+// A command that fails does not leave the page of an earlier one.
 func TestOtherResults(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const page = "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<meta http-equiv=\"Content-Security-Policy\" content=\"\">"
@@ -102,7 +101,7 @@ func TestOtherResults(t *testing.T) {
 	}
 }
 
-// TestASlipOfTheFinger costs nobody a file of his own, whatever flag names it.
+// A mistyped command never removes a user's file, whichever flag names it.
 func TestASlipOfTheFinger(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const notes = "my notes\n"
@@ -125,7 +124,7 @@ func TestASlipOfTheFinger(t *testing.T) {
 	}
 }
 
-// TestNothingIsWrittenOverWhatIsRead by any command.
+// No command overwrites one of its inputs.
 func TestNothingIsWrittenOverWhatIsRead(t *testing.T) {
 	t.Chdir(t.TempDir())
 	put(t, "own.yaml", "name: own\nabout: Nothing breaks.\nlocks: [basic]\n")
@@ -159,7 +158,7 @@ func TestNothingIsWrittenOverWhatIsRead(t *testing.T) {
 	invoke(t, "matrix", "--scenario", "calm", "--lock", "basic", "--quiet", "--html", "calm").want(t, reports.ExitExpected)
 }
 
-// TestShardsOfOneRun: a result cannot stand for one of another run.
+// merge rejects shards from different CI runs.
 func TestShardsOfOneRun(t *testing.T) {
 	unnamed(t)
 	t.Chdir(t.TempDir())
@@ -173,7 +172,7 @@ func TestShardsOfOneRun(t *testing.T) {
 	shard("1", "41")
 	shard("2", "41")
 	merge := []string{"merge", "1.json", "2.json", "-o", "gate.json"}
-	invoke(t, merge...).want(t, reports.ExitExpected, "PASSED") // on somebody's own machine
+	invoke(t, merge...).want(t, reports.ExitExpected, "PASSED") // outside CI
 	if text := read(t, "gate.json"); !strings.Contains(text, `"run_id": "41"`) {
 		t.Errorf("the whole does not say of which run it is: %.300s", text)
 	}
@@ -184,13 +183,13 @@ func TestShardsOfOneRun(t *testing.T) {
 	t.Setenv("CI_PIPELINE_ID", "42")
 	invoke(t, merge...).want(t, exitUsage, "from the run 41, not from the run 42")
 	invoke(t, append(merge, "--run-id", "41")...).want(t, reports.ExitExpected, "PASSED")
-	t.Setenv(githubEvent, "workflow_run") // another workflow has played
+	t.Setenv(githubEvent, "workflow_run") // the gates ran in another workflow
 	invoke(t, merge...).want(t, reports.ExitExpected, "PASSED")
 	shard("2", "43")
 	invoke(t, merge...).want(t, exitUsage, "it is from the run 43, the first is from the run 41")
 
-	// Results that name no run, as older releases write them, are joined in a CI too,
-	// unless the run is named or the others have one.
+	// Results without a run ID, which older releases write, are merged in CI too, unless --run-id is
+	// given or the other results have one.
 	unnamed(t)
 	shard("1", "")
 	invoke(t, merge...).want(t, exitUsage, "it is from the run 43, the first is from a run without an ID")

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// needStore is needServers for those of another store.
+// needStore is like needServers, for a store other than Redis.
 func needStore(t *testing.T, topology cluster.Topology) {
 	t.Helper()
 	needs.Met(t, process.AvailableFor(topology))

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// What cannot be played says so, and is no pass.
+// A scenario that cannot run is unknown, with the reason.
 func TestStoresThatCannotPlay(t *testing.T) {
 	for _, tt := range []struct {
 		args []string

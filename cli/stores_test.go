@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// What Redis's locks are told of pauses, crashes and clocks holds for the others,
-// on their own servers and whatever topology the scenario has for Redis's.
+// The scenarios with pauses, crashes and clock faults also apply to non-Redis locks, on their own
+// servers, whatever topology the scenario specifies for Redis.
 func TestStoresOnRealServers(t *testing.T) {
 	t.Parallel()
 	stories := []struct{ scenario, lock, want string }{

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestResourceErrorsSayWhatToDo: the server is there, and to start it helps nobody.
+// The server is reachable, so each hint must address the actual problem.
 func TestResourceErrorsSayWhatToDo(t *testing.T) {
 	own := storetest.Postgres(t)
 	db, err := pgx.Connect(t.Context(), own)

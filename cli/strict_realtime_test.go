@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestErrorsSayWhatToDo of what is wrong with this machine or its servers.
+// Errors about this machine or its servers suggest a fix.
 func TestErrorsSayWhatToDo(t *testing.T) {
 	invoke(t, "inspect", "orders", "--redis", nobody(t)).want(t, reports.ExitError, "Try: start the server, or correct the address")
 	invoke(t, "serve", t.TempDir(), "--listen", "bogus").want(t, reports.ExitError, "--listen bogus: ", "Try: --listen 127.0.0.1:7780")

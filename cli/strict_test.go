@@ -25,7 +25,7 @@ func replaced(t *testing.T, path, old, text string) {
 	}
 }
 
-// TestStoredRunsAreReadStrictly: what nobody understands is not left out.
+// Unknown fields and invalid values in a stored run are errors.
 func TestStoredRunsAreReadStrictly(t *testing.T) {
 	for _, c := range []struct{ verb, file, old, text, say string }{
 		{"replay", store.RunFile, `"seed": 1`, `"seed": 1, "ttl": "-5s"`, `unknown field "ttl"`},
@@ -45,7 +45,7 @@ func TestEmptyCommand(t *testing.T) {
 	invoke(t, "").want(t, exitUsage, "the command is empty\nTry: holdfast --help")
 }
 
-// TestNothingIsEmpty: an empty variable in a script selects nothing else than was meant.
+// An empty argument, as from an unset shell variable, is an error and does not select a default.
 func TestNothingIsEmpty(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, verb := range []string{"inspect", "run", "check", "replay", "report", "explore", "study", "merge", "serve"} {
@@ -56,7 +56,7 @@ func TestNothingIsEmpty(t *testing.T) {
 	}
 }
 
-// TestARunWithoutAHistory can only be played from the beginning.
+// For a run without a history, the hint is to run it again.
 func TestARunWithoutAHistory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	invoke(t, "run", "calm", "--lock", "basic", "--seed", "3", "--ttl", "2s", "--quiet").want(t, reports.ExitExpected)

@@ -10,10 +10,9 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestTheCommittedPageIsThatOfTheRuns plays the study on Redlock again: the page in
-// docs/ must come out byte for byte.
+// Running the Redlock study again must reproduce the page in docs/ byte for byte.
 func TestTheCommittedPageIsThatOfTheRuns(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "pages", "redlock.md") // in a folder that is made
+	file := filepath.Join(t.TempDir(), "pages", "redlock.md") // the directory does not exist yet
 	r := program(t, nil, "study", "redlock", "--out", file).want(t, reports.ExitExpected, "wrote the study to "+file)
 	if r.out != "" {
 		t.Errorf("on stdout %.200q", r.out)

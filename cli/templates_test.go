@@ -41,7 +41,7 @@ type template struct {
 	shell  []string
 	script string
 	env    []string
-	out    string // the folder of the reports
+	out    string // the directory of the reports
 }
 
 // templates reads the scripts out of the files, as the services do.

@@ -101,8 +101,7 @@ func TestScenariosThatWouldOverwriteEachOther(t *testing.T) {
 	invoke(t, "run", "calm", path).want(t, exitUsage, "stored in the same directory")
 }
 
-// TestExamplesParse keeps help texts honest: every command line that they
-// show is understood, down to its flags and words.
+// Every command line in the help texts parses, including its flags and arguments.
 func TestExamplesParse(t *testing.T) {
 	root := newRoot(streams{deps: stocked(t)})
 	t.Chdir(t.TempDir())
@@ -162,13 +161,13 @@ func parses(t *testing.T, line string) {
 	}
 	sel.locks, _ = ran.Flags().GetStringSlice("lock")
 	names := args
-	if slices.Contains([]string{"inspect", "risk"}, ran.Name()) { // whose argument is no scenario
+	if slices.Contains([]string{"inspect", "risk"}, ran.Name()) { // their argument is not a scenario
 		names = nil
 	}
 	if f := ran.Flags().Lookup("scenario"); f != nil {
 		names, _ = ran.Flags().GetStringSlice("scenario")
 	}
-	if slices.Contains(worldNames(), world) { // which need not be here
+	if slices.Contains(worldNames(), world) { // the world may be unavailable here
 		world = string(cluster.Sim)
 	}
 	sel.on = secret.Of(world)

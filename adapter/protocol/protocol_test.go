@@ -30,7 +30,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// TestLogLines: a library may write to standard output what it likes.
+// A library may write its own log lines to standard output.
 func TestLogLines(t *testing.T) {
 	for _, line := range []string{"", "ok", "7", "lost connection", "2026-01-02 ready", "[1] ok", " 1 ok", "-1 ok", "1\tok"} {
 		if _, ours, err := Parse(line); ours || err != nil {
@@ -97,8 +97,8 @@ func TestCall(t *testing.T) {
 	}
 }
 
-// FuzzParse: whatever a program writes is a line of a log, an answer, or an error, and an
-// answer is none of the call before it.
+// FuzzParse checks that every line is a log line, an answer or an error, and that an answer never
+// matches a call with another number.
 func FuzzParse(f *testing.F) {
 	for _, line := range []string{"1 ok protocol=1", "3 ok lease=a fence=1 valid=9", "4 no x", "0 lost a", "2026-01-02 x", "1 \x00", "3 ok ="} {
 		f.Add(line)

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// started is a program that has run until it waits for its input.
+// started runs a program until it waits for input, and keeps it in that state.
 func started(t *testing.T, copies bool, args ...string) Program {
 	t.Helper()
 	needs.Programs(t, "cc", "python3")
@@ -80,8 +80,7 @@ func TestWhatCannotBeCopiedGoesOnItself(t *testing.T) {
 	}
 }
 
-// TestAKilledOriginal is known to be spent, and takes with it what it has started: the output
-// that they share is closed.
+// A killed original is reported as spent. Its children die with it, which closes their shared output.
 func TestAKilledOriginal(t *testing.T) {
 	o := started(t, true, "python3", "-c", "import os, time\nr, w = os.pipe()\nif not os.fork(): os.write(w, b'x'); time.sleep(99)\nos.read(r, 1); input()").From
 	if o.Spent() {

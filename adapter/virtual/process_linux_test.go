@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// heard is what a program said until it ended, or until time was over.
+// heard is a program's output until it exited or timed out.
 type heard struct {
 	lines []string
 	err   error
@@ -84,7 +84,7 @@ except socket.gaierror as e:
 	}
 }
 
-// built is the command of a program in testdata.
+// built compiles a C program in testdata and returns its command line.
 func built(t *testing.T, name string) []string {
 	t.Helper()
 	needs.Programs(t, "cc")
@@ -103,8 +103,8 @@ func jumpsBack() time.Time {
 	return time.Now().Add(-30 * time.Second)
 }
 
-// TestTheTimeOfDayJumps 30 s back, 5 s into a wait of 10 s: one for a time of day takes that much
-// longer, as under the kernel.
+// The wall clock jumps back 30 s, 5 s into a wait of 10 s. A wait on the wall clock takes that much
+// longer, as it does under the kernel.
 func TestTheTimeOfDayJumps(t *testing.T) {
 	program := built(t, "jumps")
 	for _, wait := range []string{"sleep", "condition", "semaphore", "timer", "futex"} {

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestPollingLetsTimeGoOn: an event loop whose next timer is too near to sleep for polls until
-// then. With many threads each poll is dear.
+// An event loop polls if its next timer is too near to sleep for. Polling must advance virtual time
+// quickly, because each poll is expensive with many threads.
 func TestPollingLetsTimeGoOn(t *testing.T) {
 	h := play(t, Program{Args: []string{"python3", "-c", `import select, time
 loop, polls, due = select.epoll(), 0, time.monotonic_ns() + 5000
