@@ -2,7 +2,7 @@ package cluster
 
 import "testing"
 
-// TestKeyNames: two clients in two databases may each come first on another node.
+// With two clients in two databases, either may be the first on a given node.
 func TestKeyNames(t *testing.T) {
 	var names KeyNames
 	for _, asked := range []struct {

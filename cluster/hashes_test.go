@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// TestHashesNameTheirOwners goes through the life of one key at a time: what a
-// hash means may show only by what it held before.
+// Each case follows one key over time, since the meaning of a hash may depend on its earlier contents.
 func TestHashesNameTheirOwners(t *testing.T) {
 	type hash = map[string]string
 	for _, life := range []struct {

@@ -15,7 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// restless has clients that never rest, for so long that nobody would wait.
+// restless is a very long scenario whose clients never sleep.
 const restless = `
 name: restless
 about: Nobody ever rests.
@@ -34,7 +34,7 @@ func parsed(t *testing.T, yaml string) *scenarios.Scenario {
 	return s
 }
 
-// kept wants an end for a reason, soon, and the history until then.
+// kept checks that a run ended early for the given reason and kept its history.
 func kept(t *testing.T, r *Result, why error, soon time.Duration) {
 	t.Helper()
 	if !errors.Is(r.Err, why) {
@@ -54,8 +54,8 @@ func kept(t *testing.T, r *Result, why error, soon time.Duration) {
 	}
 }
 
-// TestHistoriesAreBounded: time goes on although nobody rests, since replies
-// take theirs, but the history would fill the memory first.
+// Virtual time advances although no client sleeps, since replies take time. But the history would fill the
+// memory before the run ends.
 func TestHistoriesAreBounded(t *testing.T) {
 	const most = 3000
 	r := Run(t.Context(), Config{Scenario: parsed(t, restless), Lock: entry(t, "basic"), Seed: 1, MostEvents: most})
@@ -91,8 +91,7 @@ func endlessLock(t *testing.T) catalogue.Entry {
 	}}
 }
 
-// TestClientsThatDoNotStop are given up from outside, before the end of the run
-// has been waited for, in which as much is recorded again.
+// Clients that do not stop are abandoned early. Waiting for the end of the run would record as much again.
 func TestClientsThatDoNotStop(t *testing.T) {
 	r := Run(t.Context(), Config{Scenario: parsed(t, restless), Lock: endlessLock(t), Seed: 1, MostEvents: 3000})
 	if !errors.Is(r.Err, ErrTooMany) || errors.Is(r.Err, ErrLockHangs) || r.History == nil || len(r.History.Events) < 3000 {
@@ -127,8 +126,7 @@ func TestALongTTLIsNoHang(t *testing.T) {
 	}
 }
 
-// TestInterruptedSimulation ends where it stands, in the middle of a lease that
-// takes long to simulate.
+// An interrupt stops the simulation at once, even during a lease that takes long to simulate.
 func TestInterruptedSimulation(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()

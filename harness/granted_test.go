@@ -12,8 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// A run is played and judged with the lease that the servers give, not with the one
-// that was asked for.
+// A run uses and is judged by the TTL that the servers grant, not the requested one.
 func TestTheGrantedTTLCounts(t *testing.T) {
 	t.Parallel()
 	needs.Met(t, process.AvailableFor(cluster.Etcd))

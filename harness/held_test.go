@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// lostTwice takes a subscriber's connection first and its link then: go-redis dials
-// anew under a mutex, for which the lock waits that wants to end its subscription.
+// lostTwice first drops a subscriber's connection and then cuts its link. go-redis redials while holding a
+// mutex, which the lock needs in order to unsubscribe.
 const lostTwice = `
 name: lost-twice
 about: A waiter loses its connection, and then its link.
@@ -25,7 +25,7 @@ nemesis:
 coverage: {acquires-during: 1}
 `
 
-// TestAMutexOverANetworkCall is no hang of the lock.
+// A mutex that is held across a network call is not reported as a hang.
 func TestAMutexOverANetworkCall(t *testing.T) {
 	r := Run(t.Context(), Config{Scenario: parsed(t, lostTwice), Lock: entry(t, "pubsub"), Seed: 1})
 	if !strings.Contains(r.Skipped, "a goroutine waits for a mutex") {

@@ -47,8 +47,7 @@ func exitOn(err error) {
 	os.Exit(0)
 }
 
-// bare plays the rounds of a workload as an application would, for a second,
-// and prints how many there were.
+// bare runs a workload's rounds for a second, as an application would, and prints their number.
 func bare(text string) error {
 	var a assignment
 	if err := json.Unmarshal([]byte(text), &a); err != nil {
@@ -88,7 +87,7 @@ func bare(text string) error {
 	return nil
 }
 
-// bareResource asks the protected resource with nothing around it.
+// bareResource returns a client of the resource without any recording.
 func bareResource(addr string) (func(request string) (version int64, err error), error) {
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -105,10 +104,9 @@ func bareResource(addr string) (func(request string) (version int64, err error),
 	}, nil
 }
 
-// BenchmarkOverhead is what the harness costs a lock in the process world: the
-// rounds of one client in a second, recorded and traced, against the same
-// rounds in a bare loop through the same proxies to the same server. The two
-// take turns in one run, and the ratio is that of the medians.
+// BenchmarkOverhead measures the cost of the harness in the process world. It compares one client's rounds
+// per second, recorded and traced, with a bare loop through the same proxies to the same server. The two
+// alternate, and the ratio is that of the medians.
 func BenchmarkOverhead(b *testing.B) {
 	if err := process.Available(); err != nil {
 		b.Skip(err)
@@ -131,8 +129,7 @@ func BenchmarkOverhead(b *testing.B) {
 	}
 }
 
-// overhead plays one run of a second through the harness, and then a bare
-// loop of a second in its world.
+// overhead runs the harness for a second, and then a bare loop for a second in the same world.
 func overhead(b *testing.B, kind string) (with, without float64) {
 	b.Helper()
 	entry, _ := catalogue.Find("basic")

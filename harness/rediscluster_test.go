@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// TestRetriesThatAreOff: a command whose reply is lost reaches the server once,
-// and as often as the client likes where the lock left that to it.
+// With retries off, a command whose reply is lost reaches the server once. With the default, the client
+// resends it.
 func TestRetriesThatAreOff(t *testing.T) {
 	for _, c := range []struct {
 		retries int
@@ -58,9 +58,9 @@ func deafServer(t *testing.T, sets *atomic.Int32) string {
 	return ln.Addr().String()
 }
 
-// answerDeafly speaks as much of RESP as a client needs to find the node.
+// answerDeafly implements just enough RESP for a client to discover the node.
 func answerDeafly(c net.Conn, port int, sets *atomic.Int32) {
-	defer func() { _ = c.Close() }() // the client is told by that
+	defer func() { _ = c.Close() }() // the client sees the connection end
 	r := bufio.NewReader(c)
 	for {
 		head, err := r.ReadString('\n')

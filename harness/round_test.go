@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// begins gives the first so many events of a client in one line each.
+// begins returns the first n events of a client, one line each.
 func begins(h *history.History, client string, n int) []string {
 	var out []string
 	for _, op := range ops(h, func(op *history.Op) bool {
@@ -85,7 +85,7 @@ func TestThreadsShareAnObject(t *testing.T) {
 	}
 }
 
-// TestImpatientClients give up after their patience, others do not.
+// Impatient clients give up after their timeout, and others do not.
 func TestImpatientClients(t *testing.T) {
 	h := simulate(t, oneRound+"clients: 3\nworkload: {hold: 0.9ttl, impatient: c2, patience: 0.15ttl}\n", entry(t, "watchdog"))
 	for client, want := range map[string]bool{"c2": true, "c3": false} {
@@ -106,7 +106,7 @@ func TestImpatientClients(t *testing.T) {
 	}
 }
 
-// TestWorkloadsThatDoNotFit are told with their reason, and never played.
+// A workload that does not fit the lock is rejected with a reason, and never run.
 func TestWorkloadsThatDoNotFit(t *testing.T) {
 	for _, c := range []struct{ yaml, lock, want string }{
 		{"", "semaphore", "the workload needs a mutex, but the lock admits several holders"},
@@ -129,7 +129,7 @@ func TestWorkloadsThatDoNotFit(t *testing.T) {
 	}
 }
 
-// TestHeaderTellsTheKind of lock, and nothing that older histories lack.
+// The header records the kind of lock, and no field that older histories lack.
 func TestHeaderTellsTheKind(t *testing.T) {
 	for _, c := range []struct {
 		yaml, lock, kind string

@@ -15,7 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// simulate plays a scenario, given as YAML, against a lock.
+// simulate runs a scenario, given as YAML, against a lock.
 func simulate(t *testing.T, yaml string, lock catalogue.Entry) *history.History {
 	t.Helper()
 	s, err := scenarios.Parse("test.yaml", []byte(yaml))

@@ -11,7 +11,7 @@ import (
 
 const ms = int64(time.Millisecond)
 
-// told are stalls in words: who, from when, for how long, how much of it was lost.
+// told formats stalls: the process, the start, the duration and the time lost.
 func told(events []history.Event) []string {
 	var out []string
 	for _, ev := range events {
@@ -21,8 +21,7 @@ func told(events []history.Event) []string {
 	return out
 }
 
-// TestLedger: an idle machine has nothing to tell, a long wait is told with its own
-// time, and many short ones together.
+// An idle machine reports nothing. A long stall is reported on its own, and many short ones together.
 func TestLedger(t *testing.T) {
 	type wait struct {
 		every, lost int64 // milliseconds
@@ -61,8 +60,8 @@ func TestLedger(t *testing.T) {
 	}
 }
 
-// TestDeliberatePausesAreNoStalls: a client that the nemesis has stopped wakes late.
-// What the machine took from it before and after is still told.
+// A client that the nemesis paused wakes late, which is not a stall. Stalls before and after the pause are
+// still reported.
 func TestDeliberatePausesAreNoStalls(t *testing.T) {
 	fault := func(at int64, id int, phase, kind, on string, took int64) history.Event {
 		return history.Event{T: at * ms, Nemesis: &history.Nemesis{ID: id, Fault: kind, Phase: phase, On: []string{on}, Took: took * ms}}

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// TestCheckStore names the place and the reason.
+// The error names the store's address and the reason.
 func TestCheckStore(t *testing.T) {
 	for _, text := range []string{"", "sqlite"} {
 		p, err := value.ParsePlace(text)

@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// A lock on another store runs there, whatever the scenario says of Redis's, and
-// with a TTL that the store can keep.
+// A non-Redis lock runs on its own store, whatever the scenario's topology, with a TTL that the store
+// supports.
 func TestDefaultsOfStores(t *testing.T) {
 	s := &scenarios.Scenario{Topology: map[string]cluster.Topology{scenarios.Default: cluster.Independent}}
 	for _, tt := range []struct {

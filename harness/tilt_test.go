@@ -14,8 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// A failover that no sentinel carried out is one that never struck: the lock has not
-// been tried, and must not pass.
+// If no sentinel carried out the failover, the fault never happened. The lock was not tested and must not
+// pass.
 func TestAFailoverThatNobodyCarriedOut(t *testing.T) {
 	t.Parallel()
 	needs.Met(t, process.Available())

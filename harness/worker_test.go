@@ -79,7 +79,7 @@ func converse(t *testing.T, change func(*assignment)) *conversation {
 	return c
 }
 
-// say sends a word as it is and anything else as JSON.
+// say sends a string as it is and anything else as JSON.
 func (c *conversation) say(v any) {
 	c.t.Helper()
 	line, word := v.(string)
@@ -132,8 +132,8 @@ func (c *conversation) end() error {
 	}
 }
 
-// TestWorkerWaitsForEachAck: no event comes before the one before it was
-// acknowledged, which is what a fault between two steps stands on.
+// A worker sends no event until the previous one is acknowledged. Injecting a fault between two steps
+// depends on that.
 func TestWorkerWaitsForEachAck(t *testing.T) {
 	c := converse(t, nil)
 	c.begin()
@@ -159,8 +159,7 @@ func TestWorkerWaitsForEachAck(t *testing.T) {
 	}
 }
 
-// TestWorkerWaitsOnlyWhereFaultsMayStrike: after any other event it goes on
-// without a word from the harness.
+// After any other event, the worker continues without an acknowledgment.
 func TestWorkerWaitsOnlyWhereFaultsMayStrike(t *testing.T) {
 	s := &scenarios.Scenario{Nemesis: nemesis.Plan{
 		{When: nemesis.Trigger{Op: history.Write, Type: history.Invoke}, Fault: nemesis.Pause{}},
@@ -196,7 +195,7 @@ func TestWorkerWaitsOnlyWhereFaultsMayStrike(t *testing.T) {
 	_ = c.end()
 }
 
-// TestWorkerStartsOnTime: the wait counts from the instant that all share.
+// The start delay counts from the instant that all workers share.
 func TestWorkerStartsOnTime(t *testing.T) {
 	const wait = 150 * time.Millisecond
 	c := converse(t, func(a *assignment) { a.Wait = wait })
@@ -214,7 +213,7 @@ func TestWorkerStartsOnTime(t *testing.T) {
 	}
 }
 
-// TestWorkerEndsWithItsHarness, in the middle of a round and before one.
+// A worker exits with its harness, both during a round and before one.
 func TestWorkerEndsWithItsHarness(t *testing.T) {
 	c := converse(t, func(a *assignment) { a.Workload.Hold = nemesis.TTLs(3600) })
 	c.begin()

@@ -21,7 +21,7 @@ var ecosystems = []ecosystem{
 	{"java", "junit.md", "src/test/java/LockTest.java", "src/test/java/StockTest.java", [2]string{"(Orders.class)", `(Orders.class, new LockOptions().scenarios("slow-work"))`}},
 }
 
-// command returns the nth command of which the page says that it fails.
+// command returns the nth command that the page shows as failing.
 func (p *project) command(n int) string {
 	return regexp.MustCompile("`([^`]+)` fails").FindAllStringSubmatch(p.page, -1)[n][1]
 }

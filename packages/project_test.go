@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// shared holds what all tests use: the built packages, and a directory for the PATH.
+// shared checks what all tests use: the built packages, and a directory for the PATH.
 var shared string
 
 func TestMain(m *testing.M) {

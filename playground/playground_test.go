@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// asked plays choices as the page would ask for them.
+// asked runs choices as the page would request them.
 func asked(t *testing.T, c Choices) Answer {
 	t.Helper()
 	request, err := json.Marshal(Request{Choices: c, Columns: 90})
@@ -24,7 +24,7 @@ func asked(t *testing.T, c Choices) Answer {
 	return a
 }
 
-// TestStories: each side's case comes out as it says.
+// Each preset gives the result that it describes.
 func TestStories(t *testing.T) {
 	want := map[string]string{
 		"Kleppmann: a long pause":               "one kept working after its lease had expired",
@@ -52,7 +52,7 @@ func TestStories(t *testing.T) {
 	}
 }
 
-// TestEveryChoicePlays: what the controls can say together is a run.
+// Every combination of the controls is a valid run.
 func TestEveryChoicePlays(t *testing.T) {
 	for _, lock := range Locks {
 		for _, moment := range []string{BeforeWrite, AtWork, BeforeYes} {

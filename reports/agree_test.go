@@ -6,8 +6,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 )
 
-// The stories carry verdicts written by hand, so that a report can be tested
-// without the checks. They must still be what the checks say.
+// The fixtures have fixed verdicts, so that a report can be tested without the checks. The verdicts must
+// still agree with the checks.
 func TestStoriesAgreeWithTheChecks(t *testing.T) {
 	for _, name := range []string{"kleppmann", "clock-jump", "calm"} {
 		run, h := stories[name]()
@@ -21,7 +21,7 @@ func TestStoriesAgreeWithTheChecks(t *testing.T) {
 				continue
 			}
 			if r.Verdict == checker.Unknown {
-				continue // this story has no writes
+				continue // this fixture has no writes
 			}
 			if r.Verdict != want.Verdict || r.Kind != want.Kind || found(r) != found(want) {
 				t.Errorf("%s: %s is %s %s (%d), the story says %s %s (%d)", name, r.Name,

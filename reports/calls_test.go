@@ -7,8 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// TestCalls: instants keep their order in the picture, an open call is open, and
-// times have the digits that tell them apart.
+// The diagram keeps instants in order, shows an open call as open, and prints enough digits to distinguish
+// times.
 func TestCalls(t *testing.T) {
 	calls := []Call{
 		{Who: "c2", What: "acquire ok", From: 3_000_001_000, To: 5_000_000_000},
@@ -27,7 +27,7 @@ func TestCalls(t *testing.T) {
 		t.Fatalf("%q", got)
 	}
 	for i, line := range got {
-		// The columns are judged by what is above what, not counted.
+		// Only the alignment of the columns is checked, not their positions.
 		if fields := strings.Fields(line); !strings.HasPrefix(want[i], line[:20]) || fields[len(fields)-1] != strings.Fields(want[i])[len(strings.Fields(want[i]))-1] {
 			t.Errorf("got  %q\nwant %q", line, want[i])
 		}
@@ -52,8 +52,8 @@ func TestCalls(t *testing.T) {
 	}
 }
 
-// TestCallsOf: the calls of a violation, with the releases of their acquisitions
-// for orientation and the faults of their time only.
+// The calls of a violation are shown with the releases of their acquisitions, and only with concurrent
+// faults.
 func TestCallsOf(t *testing.T) {
 	op := func(at int64, client string, process int, f string, kind history.Type, acq int) history.Event {
 		return history.Event{T: at, Op: &history.Op{Client: client, Process: process, F: f, Type: kind, Acq: acq}}

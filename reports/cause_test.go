@@ -13,8 +13,7 @@ func bad(check, kind string, more ...checker.Found) checker.Result {
 		Violations: append(more, checker.Found{Kind: kind, Summary: "this is " + kind})}
 }
 
-// TestCauses: what follows from a mistake is told under it, and what the lock leaves
-// running is one where no check has found any.
+// The effects of a bug are reported under it. A leak counts as a cause if no check found another.
 func TestCauses(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -41,7 +40,7 @@ func TestCauses(t *testing.T) {
 	}
 }
 
-// shownBy is a run with a suspicion that something else has shown.
+// shownBy returns a run with a confirmed suspicion.
 func shownBy(s checker.Shown) Run {
 	r := bad(checks.Orphans, "orphan")
 	r.Violations[0].Shown = &s

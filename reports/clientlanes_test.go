@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// seated is a run of two seconds in which every op is one of a client's thread
-// on a lock.
+// seated returns a history of two seconds in which every op has a client, a thread and a lock.
 func seated(change func(*history.Header), events ...history.Event) *history.History {
 	h := &history.History{Header: history.Header{Schema: history.Schema, Lock: "some", World: "sim", TTL: time.Second, Clients: 2}, Events: events}
 	change(&h.Header)

@@ -160,7 +160,7 @@ func TestDiagramOfAHugeHistory(t *testing.T) {
 	}
 }
 
-// Names come from outside: they must neither colour a report nor break its layout.
+// Names are untrusted input: they must neither color a report nor break its layout.
 func TestNamesCannotEscape(t *testing.T) {
 	run, h := kleppmann()
 	run.Lock, run.Scenario = "ba|sic`\x1b[31m", "multi\nline"

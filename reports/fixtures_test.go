@@ -7,8 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// The stories that the tests tell, small enough to check by hand. Times are in
-// seconds, the TTL is 10 s.
+// The fixtures are small enough to check by hand. Times are in seconds, and the TTL is 10 s.
 
 // script builds a history line by line.
 type script struct{ h *history.History }

@@ -47,9 +47,8 @@ func hostileGate() *Gate {
 	return g
 }
 
-// TestHostileTextIsInert in every format: nothing moves a terminal's cursor,
-// nothing turns the text, nothing is a command to GitHub, and a megabyte does
-// not bury the rest.
+// In every format, hostile text cannot move a terminal's cursor, reverse the text direction or issue a
+// GitHub command, and a megabyte of it does not bury the rest.
 func TestHostileTextIsInert(t *testing.T) {
 	for format, text := range forms(t, hostileGate()) {
 		if !utf8.ValidString(text) {
@@ -73,12 +72,12 @@ func TestHostileTextIsInert(t *testing.T) {
 	}
 }
 
-// TestJSONKeepsHostileTextWhole: escapes are no loss.
+// JSON escapes hostile text without losing any of it.
 func TestJSONKeepsHostileTextWhole(t *testing.T) {
 	g := hostileGate()
 	read := again(t, g)
 	for i, c := range g.Cases {
-		// How many marks stand for invalid bytes is the encoder's affair.
+		// The number of replacement characters for invalid bytes is up to the encoder.
 		if utf8.ValidString(c.Lock) && read.Cases[i].Lock != c.Lock {
 			t.Errorf("%.60q came back as %.60q", c.Lock, read.Cases[i].Lock)
 		}

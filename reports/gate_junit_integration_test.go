@@ -44,8 +44,8 @@ func TestJUnitFollowsTheSchema(t *testing.T) {
 	}
 }
 
-// TestTheSchemaRefuses what is broken. Each is one change to a document that
-// the schema takes, or there would be another reason.
+// The schema rejects broken documents. Each case is a single change to a valid one, so that it can fail
+// for no other reason.
 func TestTheSchemaRefuses(t *testing.T) {
 	whole := forms(t, gateOf(mixedKnown, 1, 1, mixed()...))["junit"]
 	if err := ValidateJUnit(t, whole); err != nil {

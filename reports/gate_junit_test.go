@@ -32,8 +32,8 @@ func TestJUnitOfAGate(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
-	// mixed: one as expected, one known, two that fail, one unknown, one that
-	// failed to run, one not played.
+	// mixed has one as expected, one known, two that fail, one unknown, one that failed to run and one
+	// skipped.
 	want := map[string]int{"testsuites": 1, "testsuite": 2, "testcase": 7, "failure": 2, "error": 1, "skipped": 2, "system-out": 4}
 	if fmt.Sprint(counts) != fmt.Sprint(want) {
 		t.Errorf("%v, want %v\n%s", counts, want, text)

@@ -42,5 +42,5 @@ func TestCodeQuality(t *testing.T) {
 	if severities["minor"] != 2 || severities["critical"] != len(known)-2 { // the known finding, and a design limit
 		t.Errorf("severities %v", severities)
 	}
-	issues(gateOf(nil, 1, 1)) // a list without findings is one too
+	issues(gateOf(nil, 1, 1)) // an empty list must be valid too
 }

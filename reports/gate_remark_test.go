@@ -7,8 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 )
 
-// TestFindingThatBecameARemark: a gate whose baseline has a finding that does no harm when
-// it is tried passes as before, and says what has become of the finding.
+// If a finding in the baseline turns out to be harmless on replay, the gate still passes, and reports what
+// became of the finding.
 func TestFindingThatBecameARemark(t *testing.T) {
 	run := judged(Run{Scenario: "calm", Lock: "own", Seed: 1, Expected: map[string]string{}}, checker.Result{
 		Name: "ownership", Verdict: checker.Pass, Applies: true, Remarks: []checker.Found{{Kind: checker.ForeignDelete, Summary: "c1 deleted c2's key"}},

@@ -15,13 +15,12 @@ import (
 	"github.com/holdfast-io/holdfast/suite"
 )
 
-// TestJUnitOfPlayedGates validates what gates write that were really played,
-// with every outcome that a case can have.
+// TestJUnitOfPlayedGates validates the output of real gates, with every possible outcome of a case.
 func TestJUnitOfPlayedGates(t *testing.T) {
 	plan := suite.Suite{Name: "played", World: "sim", Entries: []gate.Entry{
 		{Locks: []string{"reference", "basic", "release-without-owner-check"}, Scenarios: []string{"calm", "slow-work"}, Seeds: 2},
 	}}
-	// In its own words, or its end would count as the lock's, if it came during a run.
+	// It fails with holdfast's own message, or an exit during a run would be blamed on the lock.
 	dead := func() *exec.Cmd {
 		return exec.Command("sh", "-c", "echo "+blame.OwnWord+" no more >&2; exit 1")
 	}

@@ -16,8 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 )
 
-// verdictOf makes a run out of answers; the verdict and the match follow from
-// them as campaign has it.
+// verdictOf builds a run from check results, and derives its verdict and match as package campaign does.
 func verdictOf(scenario, lock string, seed uint64, expected map[string]string, checks ...checker.Result) Run {
 	r := Run{
 		Scenario: scenario, Lock: lock, World: "sim", Topology: "single", Seed: seed, Expected: expected, Checks: checks,
@@ -44,7 +43,7 @@ func violates(name string, kinds ...string) checker.Result {
 	return c
 }
 
-// gateOf makes the gate of a suite of these runs; a nil run was not played.
+// gateOf builds the gate of a suite of these runs. A nil run was skipped.
 func gateOf(known []Finding, shard, of int, runs ...*Run) *Gate {
 	g := &Gate{Suite: GateSuite{Name: "s", Fingerprint: "f", Runs: len(runs)}, Shards: GateShards{Of: of, Have: []int{shard}}}
 	if known != nil {
@@ -102,8 +101,7 @@ func TestAGateWithoutABaselineJudgesAsRunDoes(t *testing.T) {
 			t.Fatalf("exit code %d with %d findings: %+v", g.ExitCode, len(g.Findings), r)
 		}
 		codes[g.ExitCode]++
-		// All findings known: never a violation any more, and never better
-		// than what the run shows beside them.
+		// With all findings known, the result is never a violation, and never better than the rest of the run.
 		var known []Finding
 		for _, f := range g.Findings {
 			known = append(known, f.Finding)
@@ -146,7 +144,7 @@ func TestFindingsAreKnownByKindAndNotBySeed(t *testing.T) {
 			t.Errorf("%s: %s, want %s", c.name, g.Cases[0].Status, c.status)
 		}
 	}
-	// A run that failed has acquitted nobody: what it did not show is no finding.
+	// A failed run proves nothing: an expected violation that it did not show is not a finding.
 	died := verdictOf("calm", "basic", 1, map[string]string{"updates": "violation"}, violates("exclusion", "broken"), passes("updates"))
 	died.Error = "it broke"
 	if got := Findings(died); len(got) != 1 || got[0].Check != "exclusion" {
@@ -307,9 +305,8 @@ func TestShardsThatCannotBeJoined(t *testing.T) {
 	}
 }
 
-// TestAKindThatIsNotListedIsAFinding: a list of violations ends at some length,
-// and a known finding has not vanished, nor is a new one missing, because a graver
-// kind filled it.
+// The list of violations is truncated. If a more severe kind fills it, a known finding must not vanish and
+// a new one must not be missed.
 func TestAKindThatIsNotListedIsAFinding(t *testing.T) {
 	c := violates("exclusion", "broken")
 	c.Kinds = map[string]int{"broken": 414, "overrun": 6}
@@ -326,9 +323,8 @@ func TestAKindThatIsNotListedIsAFinding(t *testing.T) {
 	}
 }
 
-// TestACaseCarriesItsOwnRun: one that passed cannot be put into the place of one
-// that did not. What the plan left open, such as the scenario's own topology, may
-// be anything.
+// A passing run cannot be substituted for another case's run. What the plan left open, such as the
+// scenario's own topology, may have any value.
 func TestACaseCarriesItsOwnRun(t *testing.T) {
 	read := func(change func(*Case)) error {
 		r := verdictOf("calm", "basic", 3, nil, passes("exclusion"))
@@ -383,8 +379,7 @@ func TestAMissingShardIsNoPass(t *testing.T) {
 	}
 }
 
-// TestAFailureIsNotTriedAway: a shard that ran twice counts with its gravest
-// answer, but an answer replaces a failed try.
+// A shard that ran twice counts with its most severe result, but any result replaces an error.
 func TestAFailureIsNotTriedAway(t *testing.T) {
 	ok, bad := verdictOf("calm", "basic", 1, nil, passes("exclusion")), verdictOf("calm", "basic", 1, nil, violates("exclusion", "broken"))
 	died := verdictOf("calm", "basic", 1, nil)

@@ -82,7 +82,7 @@ func TestTextGolden(t *testing.T) {
 	}
 }
 
-// allRuns are the stories in a fixed order, with more seeds of the calm one.
+// allRuns returns the fixtures in a fixed order, with more seeds of the calm one.
 func allRuns() []Run {
 	var runs []Run
 	for _, name := range []string{"kleppmann", "clock-jump", "calm", "died", "unproven", "suspected"} {
@@ -161,7 +161,7 @@ func TestJSONFollowsItsSchema(t *testing.T) {
 			t.Errorf("%s: reading and writing it again changes it (%v)", name, err)
 		}
 	}
-	// Lists that nobody filled must not become null, and the schema must bite.
+	// Empty lists must not become null, and the schema must reject invalid documents.
 	var bare bytes.Buffer
 	if err := JSON(&bare, Document{Runs: []Run{{Verdict: "pass"}}}); err != nil {
 		t.Fatal(err)

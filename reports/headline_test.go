@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestPlainly: every check has its sentence, and the gravest is told.
+// Every check has a headline, and the most severe one is used.
 func TestPlainly(t *testing.T) {
 	seen := map[string]string{}
 	for _, c := range checks.All() {

@@ -117,7 +117,7 @@ func TestExitCode(t *testing.T) {
 	}
 }
 
-// TestErrorsAreKeptApart: a run that fails in several ways tells each of them.
+// A run that fails in several ways reports each of them.
 func TestErrorsAreKeptApart(t *testing.T) {
 	r := Run{Scenario: "calm", Lock: "basic", Verdict: checker.Error, Error: "n1 is gone\nkeys are left on n1"}
 	for name, print := range map[string]func(io.Writer) error{
@@ -132,7 +132,7 @@ func TestErrorsAreKeptApart(t *testing.T) {
 	}
 }
 
-// TestRunLineOfAnEarlyFailure: what was not known yet is not told.
+// Fields that were not yet known at the failure are omitted.
 func TestRunLineOfAnEarlyFailure(t *testing.T) {
 	if got, want := runLine(Run{World: "process", Seed: 1}), "world process, seed 1, 0 ops, 0s of real time"; got != want {
 		t.Errorf("got %q, want %q", got, want)

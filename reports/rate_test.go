@@ -22,7 +22,7 @@ func TestWilson(t *testing.T) {
 	}
 }
 
-// TestUnprovenRunsAreNoPasses: a run without an answer widens nothing.
+// A run without a verdict does not count as a pass.
 func TestUnprovenRunsAreNoPasses(t *testing.T) {
 	runs := []Run{{Verdict: checker.Violation}, {Verdict: checker.Unknown}, {Verdict: checker.Error}, {Verdict: checker.Pass}}
 	if r := Violations(runs); r.Hits != 1 || r.Of != 2 {
@@ -39,8 +39,7 @@ func TestUnprovenRunsAreNoPasses(t *testing.T) {
 	}
 }
 
-// TestASmallShareIsNotNone: two updates of thousands are a damage, and a share
-// of 0 % beside them would deny it.
+// Two lost updates among thousands must not be rounded to 0 %.
 func TestASmallShareIsNotNone(t *testing.T) {
 	for _, c := range []struct {
 		lost, writes float64

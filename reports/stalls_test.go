@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// busyRun is ten seconds of a run with a TTL of one, beside stalls.
+// busyRun returns a history of ten seconds, with a TTL of one second and the given stalls.
 func busyRun(stalls ...history.Event) *history.History {
 	op := func(t time.Duration, typ history.Type) history.Event {
 		return history.Event{T: int64(t), Op: &history.Op{Process: 1, Client: "c1", F: history.Acquire, Type: typ, Acq: 1}}
@@ -48,7 +48,7 @@ func TestBusyTimes(t *testing.T) {
 	}
 }
 
-// TestWordsOfTheMachineAreWhole: a stretch that follows closely leaves no half words.
+// The label of a stall is not cut mid-word by a stall that follows closely.
 func TestWordsOfTheMachineAreWhole(t *testing.T) {
 	h := busyRun(waited(sec1, "c1", 2*sec1, 2*sec1, 2*sec1), waited(sec1, "n1", 2*sec1, 2*sec1, 2*sec1), waited(4*sec1, "c2", 5*sec1, 5*sec1, 5*sec1))
 	for _, line := range Diagram(h, nil, 100, false) {

@@ -18,8 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestOneIsDrawnAtATime: however many ask, a page is drawn once, and two are never
-// drawn side by side.
+// A page is rendered once however many requests ask for it, and never concurrently with another.
 func TestOneIsDrawnAtATime(t *testing.T) {
 	d := newPageCache()
 	var drawing, most, drawn atomic.Int32
@@ -55,7 +54,7 @@ func TestOneIsDrawnAtATime(t *testing.T) {
 	}
 }
 
-// TestFewPagesAreKept: those that were asked for last.
+// Only the most recently requested pages are cached.
 func TestFewPagesAreKept(t *testing.T) {
 	d := newPageCache()
 	for _, name := range []string{"a", "b", "c"} {
@@ -70,8 +69,7 @@ func TestFewPagesAreKept(t *testing.T) {
 	}
 }
 
-// TestWrittenReports: the report in a run's folder is sent as it is, while it is the one
-// that would be drawn.
+// The report in a run's directory is served unchanged as long as it is up to date.
 func TestWrittenReports(t *testing.T) {
 	root := runs(t)
 	s := serving(t, root)
@@ -123,7 +121,7 @@ func TestWrittenReports(t *testing.T) {
 	has("after a new verdict", false)
 }
 
-// TestLongHistoriesAreSentPieceByPiece: to look at one does not take its size.
+// Serving a history does not load all of it into memory.
 func TestLongHistoriesAreSentPieceByPiece(t *testing.T) {
 	root := runs(t)
 	path := filepath.Join(root, "calm", "basic", "sim-1", store.HistoryFile)
@@ -145,7 +143,7 @@ func TestLongHistoriesAreSentPieceByPiece(t *testing.T) {
 	}
 }
 
-// TestPackedPages: a browser gets them packed, and whoever cannot unpack them does not.
+// Pages are compressed only for clients that accept that.
 func TestPackedPages(t *testing.T) {
 	s := serving(t, runs(t))
 	for _, accepts := range []string{"gzip, br", "identity"} {

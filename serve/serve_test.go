@@ -19,8 +19,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// runs makes a folder with a violated run, a passed one, one with a hostile
-// name, and one that died; and a secret beside the folder.
+// runs creates a directory with a violated run, a passed one, one with a hostile name and one that died.
+// It puts a secret file beside the directory.
 func runs(t *testing.T) string {
 	t.Helper()
 	top := t.TempDir()
@@ -74,7 +74,7 @@ func get(t *testing.T, s *httptest.Server, path, host string) (int, string, http
 	if err != nil {
 		t.Fatal(err)
 	}
-	// As it is, without the client's own tidying of dots.
+	// Send the path verbatim, without the client's cleaning of dots.
 	req.URL.Opaque = path
 	if host != "" {
 		req.Host = host
@@ -94,7 +94,7 @@ func get(t *testing.T, s *httptest.Server, path, host string) (int, string, http
 	return res.StatusCode, string(body), res.Header
 }
 
-// TestPages holds what each page shows, and that markup in a name is none.
+// TestPages checks what each page shows, and that markup in a name is escaped.
 func TestPages(t *testing.T) {
 	s := serving(t, runs(t))
 	for _, c := range []struct {
@@ -135,8 +135,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// TestNothingElseIsServed: no path leads out of the folder, and no other site's
-// name is answered.
+// No path escapes the directory, and requests for other host names are rejected.
 func TestNothingElseIsServed(t *testing.T) {
 	root := runs(t)
 	if err := os.Symlink("..", filepath.Join(root, "calm", "basic", "up")); err != nil {

@@ -43,7 +43,7 @@ func child(t *testing.T, role string, env ...string) (*exec.Cmd, string) {
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill() // it may be gone
-		_ = cmd.Wait()         // how it ended was the test's doing
+		_ = cmd.Wait()         // the test killed it
 	})
 	line := make([]byte, 4096)
 	n, err := out.Read(line)
@@ -66,7 +66,7 @@ func open(t *testing.T) (*Place, string) {
 			t.Error(err)
 		}
 	})
-	p.Host("nobody") // has the address that the engine would give to the first that comes
+	p.Host("nobody") // reserves the address that the engine would assign first
 	return p, dir
 }
 
@@ -92,7 +92,7 @@ func startRedis(t *testing.T, p *Place, prog process.Program, args ...string) (*
 	}
 	t.Logf("start of %s took %v", prog.Server, time.Since(begin).Round(time.Millisecond))
 	for begin := time.Now(); ; time.Sleep(2 * time.Millisecond) {
-		// Bare, since go-redis would wait and repeat, and log it.
+		// A raw connection, since go-redis would wait, retry and log.
 		raw, err := net.DialTimeout("tcp", net.JoinHostPort(p.Host(prog.Server), port), 50*time.Millisecond)
 		if err == nil {
 			if err := raw.Close(); err != nil {
@@ -106,7 +106,7 @@ func startRedis(t *testing.T, p *Place, prog process.Program, args ...string) (*
 	}
 }
 
-// dial1 gives a client with one connection that is never repeated in silence.
+// dial1 returns a client with one connection and no retries.
 func dial1(t *testing.T, host string) *redis.Client {
 	c := redis.NewClient(&redis.Options{
 		Addr: net.JoinHostPort(host, port), MaxRetries: -1, PoolSize: 1,
@@ -134,7 +134,7 @@ func ctxOf(t *testing.T, f func(context.Context) error) func() error {
 	return func() error { return f(t.Context()) }
 }
 
-// gate forwards from the gateway to a server and notes who came.
+// gate forwards connections from the gateway to a server and records their source addresses.
 type gate struct {
 	ln   net.Listener
 	all  sync.WaitGroup
@@ -181,8 +181,8 @@ func (g *gate) seen() []string {
 	return slices.Clone(g.from)
 }
 
-// A replica whose primary is a proxy of ours on the gateway: this process reaches
-// servers, servers reach this process, and are told apart by their address.
+// A replica follows its primary through a proxy on the gateway. This process reaches the servers, they
+// reach it, and their addresses identify them.
 func TestServersAreReachedAndReachUs(t *testing.T) {
 	p, _ := open(t)
 	host1, host2 := p.Host("n1"), p.Host("n2") // known before they start
@@ -204,7 +204,7 @@ func TestServersAreReachedAndReachUs(t *testing.T) {
 	if from := g.seen(); len(from) == 0 || slices.ContainsFunc(from, func(f string) bool { return f != host2 }) {
 		t.Errorf("the gate saw %v, want only %s", from, host2)
 	}
-	// Before the gate's goroutines can end, both of its ends must.
+	// The gate's goroutines exit only after both servers have.
 	for _, s := range []*Server{s2, s1} {
 		if err := s.End(t.Context()); err != nil {
 			t.Error(err)
@@ -216,8 +216,8 @@ func TestServersAreReachedAndReachUs(t *testing.T) {
 	g.all.Wait()
 }
 
-// The folder has the same path on both sides, so that a command line means the
-// same, and what the server writes belongs to us.
+// The directory has the same path inside and outside the container, so command lines work in both. Files
+// that the server writes belong to this user.
 func TestFolderHasTheSamePath(t *testing.T) {
 	p, root := open(t)
 	dir := filepath.Join(root, "n1")
@@ -243,8 +243,7 @@ func TestFolderHasTheSamePath(t *testing.T) {
 	}
 }
 
-// A frozen server keeps its connections and answers nothing, and its keys grow
-// older meanwhile.
+// A frozen server keeps its connections and does not answer. Its TTLs keep running.
 func TestFrozenServer(t *testing.T) {
 	p, _ := open(t)
 	s, c := startRedis(t, p, process.Program{Server: "n1"})
@@ -318,8 +317,7 @@ func TestEndAndStartAgain(t *testing.T) {
 	timed(t, "start to first answer", func() error { startRedis(t, p, process.Program{Server: "n1"}); return nil })
 }
 
-// What is sent to a server off the network is lost without a word, and its
-// connections go on when it is back.
+// Data sent to a disconnected server is silently dropped, and its connections resume on reconnection.
 func TestDisconnectAndConnect(t *testing.T) {
 	p, _ := open(t)
 	s, _ := startRedis(t, p, process.Program{Server: "n1"})
@@ -421,7 +419,7 @@ func TestClockJumps(t *testing.T) {
 	}
 }
 
-// A program that cannot run says why in its log.
+// A program that cannot run logs the reason.
 func TestProgramThatEndsAtOnce(t *testing.T) {
 	p, _ := open(t)
 	s, err := p.start(t.Context(), process.Program{Server: "n1", Path: "redis-server", Args: []string{"--no-such-option", "1"}})
@@ -549,7 +547,7 @@ func TestMissingImageIsSaid(t *testing.T) {
 	}
 }
 
-// TestPID: the number is the server's on this machine, where its waits are looked up.
+// PID returns the server's host pid, which is used to look up its scheduling delays.
 func TestPID(t *testing.T) {
 	p, _ := open(t)
 	s, _ := startRedis(t, p, process.Program{Server: "n1"})

@@ -17,8 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestMain looks at the end whether anything of this process is left, in the
-// engine and among the goroutines. It is also the process that the tests kill.
+// TestMain checks for leaked containers, networks and goroutines. It also runs the tests' child processes.
 func TestMain(m *testing.M) {
 	if role := os.Getenv("HOLDFAST_CONTAINER_TEST"); role != "" {
 		os.Exit(play(role))
@@ -43,7 +42,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// play is what the test program does as a child of a test.
+// play is the main function of a child process.
 func play(role string) int {
 	switch role {
 	case "victim": // waits to be killed, with a server running
@@ -53,7 +52,7 @@ func play(role string) int {
 		}
 		fmt.Println(err)
 		time.Sleep(time.Minute)
-	case "available": // in a mount namespace of its own, where no socket is
+	case "available": // runs in its own mount namespace, without the engine's socket
 		if err := errors.Join(syscall.Mount("none", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""),
 			syscall.Mount("none", "/run", "tmpfs", 0, "")); err != nil {
 			fmt.Println(err)

@@ -15,9 +15,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestKilledServerRefuses: the address of a killed server is gone with its
-// container, and who dials that waits for about three seconds; at the proxies a
-// server that is down refuses at once, like a process that has died.
+// A killed server's address disappears with its container, so a direct dial hangs for about three seconds.
+// The proxies must refuse at once, as the host of a dead process does.
 func TestKilledServerRefuses(t *testing.T) {
 	p, dir := open(t)
 	w, err := process.Start(t.Context(), process.Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Place: p, Dir: dir})
@@ -53,8 +52,7 @@ func TestKilledServerRefuses(t *testing.T) {
 	}
 }
 
-// ask sends a PING over a connection of its own and gives the answer, empty
-// where the connection ends instead.
+// ask sends PING on a new connection and returns the reply, or "" if there is none.
 func ask(t *testing.T, addr string) string {
 	t.Helper()
 	c, err := net.DialTimeout("tcp", addr, time.Second)
@@ -69,7 +67,7 @@ func ask(t *testing.T, addr string) string {
 	return string(reply[:n])
 }
 
-// TestAServerThatDiesIsTold: somebody else has killed it, past the world.
+// A server that is killed behind the world's back is reported.
 func TestAServerThatDiesIsTold(t *testing.T) {
 	p, dir := open(t)
 	told := make(chan *cluster.Lost, 2)
@@ -93,7 +91,7 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := w.Restart(t.Context(), "n1", cluster.Keep); err != nil { // the death of the first is a fault's
+	if err := w.Restart(t.Context(), "n1", cluster.Keep); err != nil { // a kill by a fault is not reported
 		t.Fatal(err)
 	}
 	kill()
@@ -105,7 +103,7 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 	case <-time.After(20 * time.Second):
 		t.Fatal("nobody was told")
 	}
-	// One that dies at the very end is known by the time that the world is closed.
+	// A death at the very end is reported before Close returns.
 	if err := w.Restart(t.Context(), "n1", cluster.Keep); err != nil {
 		t.Fatal(err)
 	}

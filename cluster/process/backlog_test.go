@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// TestTheStreamBeforeTheAnswer: what a node did before it was asked what it
-// holds names the tokens, and is not taken for what came after.
+// Commands that a node ran before a snapshot name the tokens in it, and are not applied on top of it.
 func TestTheStreamBeforeTheAnswer(t *testing.T) {
 	t.Parallel()
 	var told []history.Server

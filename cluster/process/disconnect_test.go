@@ -10,8 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// A node off the network is silent to everybody but us, and a cut that somebody
-// made meanwhile outlives its return.
+// A disconnected node answers only the direct connection. A cut made meanwhile survives reconnection.
 func TestDisconnect(t *testing.T) {
 	w := start(t, cluster.Independent, 2, 2)
 	ctx := t.Context()
@@ -29,7 +28,7 @@ func TestDisconnect(t *testing.T) {
 	must(t, other.Set(ctx, "k", "v", 0).Err())
 	must(t, w.Cut(ctx, cluster.Link{From: "c2", To: "n1"}, cluster.Drop))
 	must(t, w.Reconnect(ctx, "n1"))
-	must(t, w.Reconnect(ctx, "n1")) // is nothing
+	must(t, w.Reconnect(ctx, "n1")) // a no-op
 	must(t, dial(t, w, "c1", "n1").Set(ctx, "k", "v", 0).Err())
 	if got := stored(t, w, "n1", "lost"); got != "" {
 		t.Errorf("what was sent to a node off the network is there: %q", got)

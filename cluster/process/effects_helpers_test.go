@@ -13,15 +13,15 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
 )
 
-// written is a command that changes keys, and what has to be there before it.
+// written is a command that changes keys, with the setup that it needs.
 type written struct {
 	before []string
 	does   string
-	// nameless: what the command leaves names nobody, as far as the trace knows.
+	// nameless means that the trace cannot attribute the result to an owner.
 	nameless bool
 }
 
-// dump stands for what DUMP says of lock:a.
+// dump is a placeholder for the reply to DUMP lock:a.
 const dump = "{dump}"
 
 var (
@@ -35,8 +35,8 @@ var (
 	flow  = []string{"xadd lock:a 1-1 f v", "xgroup create lock:a g 0"}
 )
 
-// allWritten has every command that can write, expire, move or delete a key, with
-// its variants. TestTraceKnowsEveryCommand wants those of each server in here.
+// allWritten returns every command that can write, expire, move or delete a key, with its variants.
+// TestTraceKnowsEveryCommand checks that it is complete for each server.
 func allWritten() []written {
 	all := slices.Concat(writtenStrings, writtenKeys, writtenHashes, writtenSorted)
 	for _, w := range writtenUnnamed {
@@ -153,7 +153,7 @@ func arguments(t *testing.T, conn *redis.Conn, line string) []any {
 	return args
 }
 
-// unlike tells where the trace of n1 and n1 differ.
+// unlike returns the differences between the traced and the actual state of n1.
 func unlike(t *testing.T, w *World, nameless bool) (differences []string) {
 	t.Helper()
 	tr := w.trace.tracers["n1"]
@@ -173,13 +173,13 @@ func unlike(t *testing.T, w *World, nameless bool) (differences []string) {
 			k.Lapse(now)
 		}
 		switch {
-		case k == nil && is.Over(now): // it was asked for at its last moment
+		case k == nil && is.Over(now): // it expired just as it was read
 		case k == nil:
 			differences = append(differences, fmt.Sprintf("%v is there", id))
 		case (k.Expire == 0) != (is.Expire == 0) || max(k.Expire-is.Expire, is.Expire-k.Expire) > 1000: // of 5 seconds or more, on a busy machine
 			differences = append(differences, fmt.Sprintf("%v ends at %d, not at %d", id, is.Expire, k.Expire))
 		case k.Kind == keyspace.Other && (nameless || is.Kind == keyspace.Other):
-		case k.Kind == keyspace.Counter && k.Value == "" && nameless: // what was counted on is not known
+		case k.Kind == keyspace.Counter && k.Value == "" && nameless: // the counter's initial value is unknown
 		case k.Value != is.Value || !reflect.DeepEqual(k.Fields, is.Fields):
 			differences = append(differences, fmt.Sprintf("%v holds %q %v, not %q %v", id, is.Value, is.Fields, k.Value, k.Fields))
 		}

@@ -30,9 +30,8 @@ var ways = map[string]func(ctx context.Context, c *redis.Conn, args []any) *redi
 	},
 }
 
-// TestTraceHoldsWhatTheServerHolds sends every command that writes, and compares what
-// the trace then takes the keys for with what they are, and the reply that it tells, if
-// it tells one, with the server's.
+// TestTraceHoldsWhatTheServerHolds sends every write command. It compares the traced keys with the actual
+// ones, and the traced reply, if any, with the server's.
 func TestTraceHoldsWhatTheServerHolds(t *testing.T) { onEveryVersion(t, holdsWhatTheServerHolds) }
 
 func holdsWhatTheServerHolds(t *testing.T, on func(*Config)) {
@@ -52,7 +51,7 @@ func holdsWhatTheServerHolds(t *testing.T, on func(*Config)) {
 			name, _, _ := strings.Cut(line, " ")
 			return table[name] == nil
 		}) {
-			continue // of another version
+			continue // this version lacks the command
 		}
 		for way, send := range ways {
 			if way == "script" && slices.Contains(table[name].Flags, "noscript") {
@@ -90,11 +89,11 @@ func holdsWhatTheServerHolds(t *testing.T, on func(*Config)) {
 // untried are commands that are marked as writing and are not in the table.
 var untried = []string{
 	"function", "pfselftest", "trimslots", // change no key
-	"migrate",                  // wants another server: TestClusterServesAndMigrates
-	"vadd", "vrem", "vsetattr", // no event tells of vector sets, and no lock is one
+	"migrate",                  // needs a second server: TestClusterServesAndMigrates
+	"vadd", "vrem", "vsetattr", // vector sets emit no events, and no lock uses them
 }
 
-// TestTraceKnowsEveryCommand: no command of the server that writes is left undecided.
+// Every write command of the server is either tested or listed in untried.
 func TestTraceKnowsEveryCommand(t *testing.T) { onEveryVersion(t, knowsEveryCommand) }
 
 func knowsEveryCommand(t *testing.T, on func(*Config)) {

@@ -70,8 +70,7 @@ func TestCutLosesRequestsOrReplies(t *testing.T) {
 	}
 }
 
-// TestMendEndsConnectionsWithAHole: a connection that lost bytes must not go
-// on, and one that lost none must.
+// When a link heals, a connection that lost bytes must end, and one that lost none must continue.
 func TestMendEndsConnectionsWithAHole(t *testing.T) {
 	w := start(t, cluster.Single, 1, 1)
 	addr := w.Endpoints("c1")["n1"]
@@ -122,8 +121,7 @@ func TestResetRefusesAtOnce(t *testing.T) {
 	must(t, dial(t, w, "c1", "n1").Ping(t.Context()).Err())
 }
 
-// TestDelay shows both uses: a slow link, and the write that comes late, when
-// its sender has given up.
+// TestDelay covers a slow link, and a write that arrives after its sender has timed out.
 func TestDelay(t *testing.T) {
 	w := start(t, cluster.Single, 1, 1)
 	client := dial(t, w, "c1", "n1")
@@ -218,7 +216,7 @@ func TestClocks(t *testing.T) {
 	must(t, client.Set(ctx, "k", "v", time.Minute).Err())
 	begin = time.Now()
 	must(t, w.RateClock(ctx, "n1", 10))
-	const wrong = 20 * time.Millisecond // nine times what the calibration may be wrong
+	const wrong = 20 * time.Millisecond // nine times the possible calibration error
 	if off := shownOffset(t, client); off < -wrong || off > 9*time.Since(begin)+wrong {
 		t.Errorf("a change of rate made the clock jump by %s in %s", off, time.Since(begin))
 	}
@@ -243,8 +241,8 @@ func TestClocks(t *testing.T) {
 	}
 }
 
-// shownOffset is how far a node's clock is ahead, by the quickest of its answers. It can be wrong by
-// half of the round trip, so on a busy machine it asks until that is short.
+// shownOffset returns how far a node's clock is ahead, from its fastest reply. The error is up to half the
+// round trip, so on a busy machine it samples until that is short.
 func shownOffset(t *testing.T, c *redis.Client) (off time.Duration) {
 	t.Helper()
 	for best, i := time.Hour, 0; i < 5 || best > 2*time.Millisecond && i < 500; i++ {

@@ -22,7 +22,7 @@ import (
 
 func pidOf(w *World, name string) int { return w.nodes[name].server.(*localServer).child.Pid }
 
-// TestAServerThatDiesIsTold, whatever it runs and whatever hangs on it.
+// The death of a server is reported in every topology.
 func TestAServerThatDiesIsTold(t *testing.T) {
 	for _, tt := range []struct {
 		topology  cluster.Topology
@@ -45,12 +45,12 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 			w := start(t, tt.topology, tt.nodes, 1, func(c *Config) { c.OnLost, c.Witnesses = l.add, tt.witnesses })
 			must(t, syscall.Kill(pidOf(w, tt.victim), syscall.SIGKILL))
 			l.await(t, "server "+tt.victim+" exited unexpectedly", "signal: killed")
-			must(t, w.Attest(t.Context())) // has nothing to add
+			must(t, w.Attest(t.Context())) // reports nothing more
 		})
 	}
 }
 
-// TestAServerThatEndsInOrderIsTold too.
+// A graceful exit is reported too.
 func TestAServerThatEndsInOrderIsTold(t *testing.T) {
 	var l losses
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
@@ -58,8 +58,7 @@ func TestAServerThatEndsInOrderIsTold(t *testing.T) {
 	l.await(t, "server n1 exited unexpectedly: exit status 0", "bye bye")
 }
 
-// TestASessionOfPostgresThatDies takes the server along: it would end all the
-// other sessions and start them anew, with nobody told.
+// If a PostgreSQL session dies, the server must exit. Otherwise it would silently restart all sessions.
 func TestASessionOfPostgresThatDies(t *testing.T) {
 	needs.Met(t, AvailableFor(cluster.Postgres))
 	var l losses
@@ -70,8 +69,7 @@ func TestASessionOfPostgresThatDies(t *testing.T) {
 	l.await(t, "server n1 exited unexpectedly")
 }
 
-// TestWhatFaultsEndIsNoLoss: nothing is told of servers that somebody ends, nor
-// of the end of the world.
+// Servers that are ended by a fault or by Close are not reported as lost.
 func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 	for topology, nodes := range map[cluster.Topology]int{cluster.Single: 1, cluster.Etcd: 3} {
 		t.Run(string(topology), func(t *testing.T) {
@@ -80,7 +78,7 @@ func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 			w := start(t, topology, nodes, 1, func(c *Config) { c.OnLost = l.add })
 			ctx := t.Context()
 			must(t, w.Kill(ctx, "n1"))
-			must(t, w.Attest(ctx)) // nobody expects it to answer
+			must(t, w.Attest(ctx)) // a killed node need not answer
 			must(t, w.Restart(ctx, "n1", cluster.Keep))
 			must(t, w.Restart(ctx, "n1", cluster.Keep)) // kills it first
 			must(t, w.Stall(ctx, "n1"))
@@ -95,8 +93,7 @@ func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 	}
 }
 
-// TestTheLastMomentIsAttested: a server that dies just before the end of a run
-// is told by the time that the world is closed, and one that hangs is told of.
+// A server that dies just before the end of a run is reported before Close returns.
 func TestTheLastMomentIsAttested(t *testing.T) {
 	var l losses
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
@@ -108,7 +105,7 @@ func TestTheLastMomentIsAttested(t *testing.T) {
 	}
 }
 
-// TestAServerThatHangsIsNotAttested: somebody else has stopped it.
+// Attest fails for a server that was stopped from outside.
 func TestAServerThatHangsIsNotAttested(t *testing.T) {
 	w := start(t, cluster.Single, 1, 1)
 	must(t, syscall.Kill(pidOf(w, "n1"), syscall.SIGSTOP))
@@ -118,7 +115,7 @@ func TestAServerThatHangsIsNotAttested(t *testing.T) {
 	}
 }
 
-// TestAProxyThatGoesDeafIsTold, which toxiproxy only logs, and a relay as well.
+// A proxy or relay that stops accepting connections is reported. Toxiproxy itself only logs that.
 func TestAProxyThatGoesDeafIsTold(t *testing.T) {
 	for what, addr := range map[string]func(w *World) string{
 		"a proxy":            func(w *World) string { return w.Endpoints("c1")["n1"] },
@@ -154,7 +151,7 @@ func deafen(t *testing.T, addr string) {
 	t.Fatalf("nobody listens at %s", addr)
 }
 
-// somebodys starts a redis-server that is not the world's.
+// somebodys starts a redis-server that the world does not manage.
 func somebodys(t *testing.T, addr string) *exec.Cmd {
 	t.Helper()
 	host, port, err := net.SplitHostPort(addr)
@@ -163,7 +160,7 @@ func somebodys(t *testing.T, addr string) *exec.Cmd {
 	must(t, cmd.Start())
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill() // it may be gone
-		_ = cmd.Wait()         // how it ended was the test's doing
+		_ = cmd.Wait()         // the test killed it
 	})
 	eventually(t, "a server", func() bool {
 		c, err := net.DialTimeout("tcp", addr, time.Second)
@@ -175,7 +172,7 @@ func somebodys(t *testing.T, addr string) *exec.Cmd {
 	return cmd
 }
 
-// freeAddr is an address at which nobody listens.
+// freeAddr returns an address at which nothing listens.
 func freeAddr(t *testing.T) string {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -184,7 +181,7 @@ func freeAddr(t *testing.T) string {
 	return ln.Addr().String()
 }
 
-// onExisting starts a world on a server that is not its own.
+// onExisting starts a world on an existing server.
 func onExisting(t *testing.T, l *losses) (*World, string, *exec.Cmd) {
 	t.Helper()
 	needs.Met(t, Available())
@@ -204,16 +201,16 @@ func TestAnExistingServerThatDies(t *testing.T) {
 	must(t, cmd.Process.Kill())
 	l.await(t, "the server at "+addr+" stopped answering", "refused")
 	needs.Within(t, "noticing the loss", time.Since(begin), maxSilence)
-	w.cfg.KeyMark = "" // nobody is there to remove keys from
+	w.cfg.KeyMark = "" // skips the removal of keys from the dead server
 }
 
-// TestAnExistingServerThatHangs: a short silence is nothing, a long one is.
+// A short silence is tolerated, and a long one is reported.
 func TestAnExistingServerThatHangs(t *testing.T) {
 	var l losses
 	_, addr, cmd := onExisting(t, &l)
 	stop := func(sig syscall.Signal) { must(t, cmd.Process.Signal(sig)) }
 	stop(syscall.SIGSTOP)
-	time.Sleep(1300 * time.Millisecond) // more than one question goes unanswered for
+	time.Sleep(1300 * time.Millisecond) // longer than the timeout of one health check
 	stop(syscall.SIGCONT)
 	time.Sleep(maxSilence)
 	if all := l.all(); len(all) > 0 {
@@ -224,8 +221,8 @@ func TestAnExistingServerThatHangs(t *testing.T) {
 	l.await(t, "the server at "+addr+" stopped answering", "timeout")
 }
 
-// TestAnExistingServerThatIsReplaced has forgotten what it knew, even if nobody
-// saw it away: behind an address may be a balancer.
+// A replaced server has lost its data, so it is reported even if it never seemed down. The address may be
+// that of a load balancer.
 func TestAnExistingServerThatIsReplaced(t *testing.T) {
 	var l losses
 	needs.Met(t, Available())
@@ -240,7 +237,7 @@ func TestAnExistingServerThatIsReplaced(t *testing.T) {
 	start(t, cluster.Single, 1, 1, func(c *Config) {
 		c.OnLost, c.Existing, c.KeyMark = l.add, []Existing{{Addr: r.Addr()}}, "holdfast:test:"
 	})
-	time.Sleep(2 * healthCheckEvery) // it has been asked
+	time.Sleep(2 * healthCheckEvery) // lets a health check see the first server
 	leads.Store(&second)
 	must(t, old.Process.Kill())
 	l.await(t, "the server at "+r.Addr()+" was replaced or restarted")

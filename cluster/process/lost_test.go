@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// losses are what a world said is gone.
+// losses collects what a world reports as lost.
 type losses struct {
 	mu   sync.Mutex
 	said []string
@@ -30,7 +30,7 @@ func (l *losses) all() []string {
 	return slices.Clone(l.said)
 }
 
-// await wants one loss, soon, and no other until the test's end.
+// await waits for one loss, and checks at the end of the test that there was no other.
 func (l *losses) await(t *testing.T, words ...string) {
 	t.Helper()
 	begin := time.Now()
@@ -48,7 +48,7 @@ func (l *losses) await(t *testing.T, words ...string) {
 	})
 }
 
-// TestAFaultMeetsAServerThatDied: that it is killed again excuses nothing.
+// A server's unexpected death is reported even if a fault then kills it again.
 func TestAFaultMeetsAServerThatDied(t *testing.T) {
 	s := &foreignServer{done: make(chan struct{})}
 	l := &serverRun{server: s}
@@ -59,8 +59,7 @@ func TestAFaultMeetsAServerThatDied(t *testing.T) {
 	}
 }
 
-// TestADeathIsToldWhenTheWorldEnds, if it came first: which of the two is seen
-// first is chance.
+// A death that precedes the end of the world is reported, whichever of the two is observed first.
 func TestADeathIsToldWhenTheWorldEnds(t *testing.T) {
 	var l losses
 	w := &World{cfg: Config{OnLost: l.add, Log: slog.New(slog.DiscardHandler)}}

@@ -16,9 +16,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestTraceOfRandomCommands sends the commands of [allWritten] one upon the other, on any
-// keys and in any database, some of them in one piece: what the trace says of a key is
-// so, or it says that it does not know.
+// TestTraceOfRandomCommands sends the commands of [allWritten] in sequence, on random keys and databases,
+// some in batches. The traced state of each key must be correct or marked as unknown.
 func TestTraceOfRandomCommands(t *testing.T) { onEveryVersion(t, ofRandomCommands) }
 
 func ofRandomCommands(t *testing.T, on func(*Config)) {
@@ -56,7 +55,7 @@ func ofRandomCommands(t *testing.T, on func(*Config)) {
 	}
 }
 
-// randomCommand is one with its keys dealt anew. None of them waits.
+// randomCommand returns a nonblocking command with random keys.
 func randomCommand(rng *rand.Rand) string {
 	all := slices.DeleteFunc(allWritten(), func(c written) bool {
 		return strings.HasPrefix(c.does, "b") && !strings.HasPrefix(c.does, "bit") || strings.Contains(c.does, dump)

@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
-// The lock of these tests has its slot, 105, on n1, which n4 copies.
+// clusterLock hashes to slot 105, which is on n1. Its replica is n4.
 const clusterLock = "lock:{orders}"
 
 func startCluster(t *testing.T, adapt ...func(*Config)) *World {
@@ -29,8 +29,7 @@ func startCluster(t *testing.T, adapt ...func(*Config)) *World {
 	return start(t, cluster.RedisCluster, 6, 2, append([]func(*Config){named}, adapt...)...)
 }
 
-// clusterClient is go-redis's own client for clusters, told of all nodes as a
-// client reaches them.
+// clusterClient returns a go-redis cluster client that reaches all nodes through a client's proxies.
 func clusterClient(t *testing.T, w *World, client string) *redis.ClusterClient {
 	t.Helper()
 	var addrs []string
@@ -40,7 +39,7 @@ func clusterClient(t *testing.T, w *World, client string) *redis.ClusterClient {
 	known, own := w.Announced(), w.Endpoints(client)
 	c := redis.NewClusterClient(&redis.ClusterOptions{
 		Addrs: addrs, ClientName: client, DialTimeout: time.Second, ReadTimeout: readTimeout, DialerRetries: 1,
-		ClusterStateReloadInterval: readTimeout, // a dead primary sends nobody anywhere
+		ClusterStateReloadInterval: readTimeout, // a dead primary sends no redirects
 		Dialer: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			if name, ok := known[addr]; ok {
 				addr = own[name]
@@ -85,8 +84,7 @@ func TestClusterServesAndMigrates(t *testing.T) {
 	}
 }
 
-// TestClusterMigrationSendsClientsElsewhere: ASK while the key has gone and the
-// slot has not, MOVED when both have.
+// A node answers ASK once the key has moved, and MOVED once the slot has too.
 func TestClusterMigrationSendsClientsElsewhere(t *testing.T) {
 	w := startCluster(t)
 	ctx := t.Context()
@@ -116,8 +114,7 @@ func TestClusterMigrationSendsClientsElsewhere(t *testing.T) {
 	}
 }
 
-// TestClusterElects: the primary dies with a lock that its replica has not heard
-// of, is replaced, and comes back as a replica.
+// The primary dies with an unreplicated lock, is replaced, and comes back as a replica.
 func TestClusterElects(t *testing.T) {
 	var seen record
 	w := startCluster(t, func(c *Config) { c.OnServer = seen.add })
@@ -150,8 +147,7 @@ func TestClusterElects(t *testing.T) {
 	eventually(t, "n1 has what n4 has", func() bool { return stored(t, w, "n1", clusterLock) == "another-token" })
 }
 
-// TestClusterDeposes: with a vote and without one, the replica takes the place of
-// a primary that runs, and has the lock; the trace says so.
+// The replica replaces a running primary, with or without a vote. It has the lock, as the trace shows.
 func TestClusterDeposes(t *testing.T) {
 	for _, how := range []cluster.Deposition{cluster.Force, cluster.Takeover} {
 		t.Run(string(how), func(t *testing.T) {
@@ -174,7 +170,7 @@ func TestClusterDeposes(t *testing.T) {
 	}
 }
 
-// TestClusterPairIsCutWithItsBus: only the pair, and both of its ports.
+// A cut affects only its pair of nodes, on both the client port and the bus port.
 func TestClusterPairIsCutWithItsBus(t *testing.T) {
 	w := startCluster(t)
 	ctx := t.Context()
@@ -213,8 +209,7 @@ func TestClusterPairIsCutWithItsBus(t *testing.T) {
 	})
 }
 
-// TestClusterKeepsItsNames: a node that lost its data is still who it was, and
-// has its slots.
+// A node that loses its data keeps its identity and its slots.
 func TestClusterKeepsItsNames(t *testing.T) {
 	w := startCluster(t)
 	ctx := t.Context()
@@ -244,8 +239,7 @@ func TestClientsAreCutOneByOne(t *testing.T) {
 	must(t, two.Get(ctx, clusterLock).Err())
 }
 
-// TestNodesDialFromAddressesOfTheirOwn: a junction knows them without asking the
-// kernel.
+// Each node dials from its own address, so a junction identifies it without asking the kernel.
 func TestNodesDialFromAddressesOfTheirOwn(t *testing.T) {
 	w := startCluster(t)
 	known := make(map[string]bool)
@@ -323,7 +317,7 @@ func TestUndump(t *testing.T) {
 	}
 }
 
-// shortly is the trace of a node: who, what, which key, and whose it is then.
+// shortly returns a node's trace in short form: client, command, key and resulting owner.
 func shortly(r *record, node string) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -9,9 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// TestRestartLeavesTheClockAlone: clients take locks as soon as a node is back, and
-// a clock that is slowed down to be measured, and put right, ends their keys early.
-// Its rate can be changed all the same.
+// A restart must not calibrate the clock. Clients take locks as soon as a node is back, and slowing the
+// clock down and resetting it would expire their keys early. Its rate can still be changed.
 func TestRestartLeavesTheClockAlone(t *testing.T) {
 	w := start(t, cluster.Single, 1, 1)
 	ctx := t.Context()
@@ -29,7 +28,7 @@ func TestRestartLeavesTheClockAlone(t *testing.T) {
 	if off := shownOffset(t, client); off < -wrong || off > 9*time.Since(begin)+wrong {
 		t.Errorf("a change of rate made the clock jump by %s in %s", off, time.Since(begin))
 	}
-	must(t, w.Restart(ctx, "n1", cluster.Keep)) // now it has to be measured at once
+	must(t, w.Restart(ctx, "n1", cluster.Keep)) // this time it must be calibrated at once
 	if !w.nodes["n1"].clock.calibrated() {
 		t.Error("the clock has another rate than real time, and nobody knows since when")
 	}

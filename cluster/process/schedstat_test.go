@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestWaits: of more programs than cores that all want to run, each is kept waiting.
-// One that sleeps is not, and one that was stopped is nobody's to keep waiting.
+// With more runnable programs than cores, each accumulates scheduling delay. A sleeping or stopped program
+// does not.
 func TestWaits(t *testing.T) {
 	needs.Met(t, Available())
 	spawn := children.NewSpawner()

@@ -7,11 +7,10 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// patience is how long a client of these tests waits for an answer: long enough for
-// a busy machine.
+// patience is the client timeout in these tests. It is long enough for a busy machine.
 const patience = 3 * time.Second
 
-// as is a client of a node through a client's own proxy.
+// as returns a Redis client that reaches a node through the given client's proxy.
 func as(t *testing.T, w *World, client, node string) *redis.Client {
 	t.Helper()
 	c := redis.NewClient(&redis.Options{

@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// promotions are what a world said of those that happened by themselves.
+// promotions collects the automatic failovers that a world reports.
 type promotions struct {
 	mu   sync.Mutex
 	said []promotion
@@ -124,12 +124,12 @@ func TestSentinelsElectAnother(t *testing.T) {
 	}
 }
 
-// standstill of this process, which has the proxies, is one that sentinels may take for
+// standstill is the length of a stall of this process, which runs the proxies, that sentinels may take for
 // dead servers.
 const standstill = 150 * time.Millisecond
 
-// With the primary out of reach of everybody but one client, there are two. After a
-// standstill the story is told once more.
+// If only one client can reach the primary, there are two primaries. The test is repeated once if this
+// process stalled.
 func TestSplitBrain(t *testing.T) {
 	worst := needs.Watch(t)
 	err := splitBrain(t)
@@ -238,7 +238,7 @@ func TestOnePairIsCut(t *testing.T) {
 	}
 }
 
-// A primary that loses its data keeps its part, and so does a sentinel.
+// A node and a sentinel that lose their data keep their roles.
 func TestSentinelsLoseData(t *testing.T) {
 	w, _ := startSentinel(t)
 	ctx := t.Context()
@@ -257,8 +257,8 @@ func TestSentinelsLoseData(t *testing.T) {
 	}
 }
 
-// Sentinels that have stood still for two seconds do nothing for thirty. A primary that
-// dies then is not replaced, which the world tells.
+// Sentinels that stall for two seconds enter TILT mode and do nothing for thirty. A primary that dies then
+// is not replaced, which the world reports.
 func TestSentinelsInTilt(t *testing.T) {
 	w, p := startSentinel(t)
 	ctx := t.Context()

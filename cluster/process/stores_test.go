@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// startStore starts a world of another store.
+// startStore starts a world with a non-Redis store.
 func startStore(t *testing.T, topology cluster.Topology, nodes int) *World {
 	t.Helper()
 	needs.Met(t, AvailableFor(topology))
@@ -64,7 +64,7 @@ func do(t *testing.T, what string, err error) {
 	}
 }
 
-// cutPair cuts both directions between two parties, or mends them.
+// cutPair cuts or heals both directions between two parties.
 func cutPair(t *testing.T, w *World, a, b string, cut bool) {
 	t.Helper()
 	for _, l := range []cluster.Link{{From: a, To: b}, {From: b, To: a}} {
@@ -134,8 +134,8 @@ func establishedTo(t *testing.T, own netip.AddrPort) []netip.AddrPort {
 	return out
 }
 
-// An ensemble lives through the loss of one member, however it is lost, and no
-// word between two members goes around the proxies.
+// An ensemble survives any kind of loss of one member, and no traffic between members bypasses the
+// proxies.
 func TestEnsemble(t *testing.T) {
 	for _, topology := range []cluster.Topology{cluster.Etcd, cluster.ZooKeeper} {
 		t.Run(string(topology), func(t *testing.T) {
@@ -145,7 +145,7 @@ func TestEnsemble(t *testing.T) {
 				awaitServing(t, w, "c1", name, true)
 			}
 
-			// A client's own link, and nobody else's.
+			// Cutting one client's link affects no other client.
 			cutPair(t, w, "c1", "n2", true)
 			if err := ready(w, "c1", "n2", 300*time.Millisecond); err == nil {
 				t.Error("c1 reaches n2 over a link that is cut")
@@ -163,12 +163,12 @@ func TestEnsemble(t *testing.T) {
 			cutPair(t, w, "n1", "n3", false)
 			awaitServing(t, w, "c1", "n1", true)
 
-			// A pair alone: a majority finds a way.
+			// With only one pair cut, a majority remains.
 			cutPair(t, w, "n2", "n3", true)
 			awaitServing(t, w, "c1", "n1", true)
 			cutPair(t, w, "n2", "n3", false)
 
-			// Killed and started again, with its data; a lost majority is one.
+			// Members are killed and restarted with their data. Without a majority there is no service.
 			do(t, "kill", w.Kill(ctx, "n3"))
 			awaitServing(t, w, "c1", "n1", true)
 			do(t, "kill", w.Kill(ctx, "n1"))
@@ -212,7 +212,7 @@ func connectPostgres(t *testing.T, w *World, client string) *pgx.Conn {
 	return c
 }
 
-// A server with processes of its own is stopped, killed and moved in time as one.
+// A server with child processes is stopped, killed and clock-shifted as a whole.
 func TestPostgres(t *testing.T) {
 	w := startStore(t, cluster.Postgres, 1)
 	ctx := t.Context()
@@ -241,7 +241,7 @@ func TestPostgres(t *testing.T) {
 		t.Errorf("another rate: %v", err)
 	}
 
-	// The session's process is none of the server's group.
+	// The session's process is not in the server's process group.
 	do(t, "stall", w.Stall(ctx, "n1"))
 	answer := make(chan error, 1)
 	go func() { _, err := c.Exec(context.WithoutCancel(ctx), "SELECT 1"); answer <- err }()
@@ -273,12 +273,12 @@ func TestPostgres(t *testing.T) {
 
 	home := w.nodes["n1"].home
 	pid = w.nodes["n1"].server.(*localServer).child.Pid
-	do(t, "stall", w.Stall(ctx, "n1")) // a world may end like that
+	do(t, "stall", w.Stall(ctx, "n1")) // Close must cope with a stalled server
 	do(t, "close", w.Close())
 	nothingLeft(t, pid, home)
 }
 
-// nothingLeft looks for what a server may leave outside its world's folder.
+// nothingLeft checks for what a server may leave outside its world's directory.
 func nothingLeft(t *testing.T, pid int, home string) {
 	t.Helper()
 	if _, err := os.Stat(home); home != "" && err == nil {
@@ -299,8 +299,7 @@ func nothingLeft(t *testing.T, pid int, home string) {
 	}
 }
 
-// A world that is killed while its PostgreSQL stands still leaves processes that
-// do not notice. Whoever clears up after it ends them.
+// If a world is killed while its PostgreSQL is stopped, processes remain. The next cleanup kills them.
 func TestRemainsOfPostgres(t *testing.T) {
 	needs.Met(t, AvailableFor(cluster.Postgres))
 	t.Parallel()

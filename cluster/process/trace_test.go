@@ -59,7 +59,7 @@ func TestTraceFollowsALock(t *testing.T) {
 	}
 	for i, pttl := range []int64{5000, 5000, 9000, 9000, -2, 30, -1, -2, 1000} {
 		ev, at := r.events[i], r.at[i]
-		passed := (at - r.at[max(i-1, 0)]) / 1e6 // in ms: what the event before had set has run down
+		passed := (at - r.at[max(i-1, 0)]) / 1e6 // in ms; the previous TTL has run down by this much
 		if d := pttl - ev.PTTL; d < 0 || d > 20+passed || pttl < 0 && d != 0 {
 			t.Errorf("after event %d the PTTL is %d, want about %d", i+1, ev.PTTL, pttl)
 		}
@@ -133,8 +133,7 @@ func TestTraceOfHashesAndSortedSets(t *testing.T) {
 	}
 }
 
-// TestTraceNamesTheHolder of locks that are taken in other ways than with SET NX PX,
-// and in another database.
+// The trace names the holder of locks that are not taken with SET NX PX, or are in another database.
 func TestTraceNamesTheHolder(t *testing.T) { onEveryVersion(t, traceNamesTheHolder) }
 
 func traceNamesTheHolder(t *testing.T, on func(*Config)) {
@@ -192,8 +191,8 @@ func TestTraceOfAnyBytes(t *testing.T) {
 	}
 }
 
-// TestTraceEndsADeadKey that a command names and does not look at: the server tells of
-// its end only when somebody does.
+// The trace reports the expiry of a key that a command names but does not access. The server itself
+// reports it only on access.
 func TestTraceEndsADeadKey(t *testing.T) { onEveryVersion(t, traceEndsADeadKey) }
 
 func traceEndsADeadKey(t *testing.T, on func(*Config)) {
@@ -201,7 +200,7 @@ func traceEndsADeadKey(t *testing.T, on func(*Config)) {
 	w := start(t, cluster.Single, 1, 2, on, func(cfg *Config) { cfg.OnServer = r.add })
 	ctx := t.Context()
 	c1, c2 := dial(t, w, "c1", "n1"), dial(t, w, "c2", "n1")
-	const tries = 20 // each may meet the server's own look at its keys, ten times a second
+	const tries = 20 // any one try may coincide with active expiry, which runs ten times a second
 	for range tries {
 		must(t, c1.Do(ctx, "SET", "lock", "token", "PX", 5).Err())
 		time.Sleep(10 * time.Millisecond)
@@ -224,8 +223,7 @@ func traceEndsADeadKey(t *testing.T, on func(*Config)) {
 	}
 }
 
-// TestTraceOfWaitingClients: whoever waits for a key is served after the command that
-// brings something, and no line of MONITOR says so.
+// A blocked client is served after the command that pushes an element, which MONITOR does not show.
 func TestTraceOfWaitingClients(t *testing.T) { onEveryVersion(t, traceOfWaitingClients) }
 
 func traceOfWaitingClients(t *testing.T, on func(*Config)) {

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestTheFirstServerInThePath is taken, whatever its name.
+// The first server in PATH is used, whatever its name.
 func TestTheFirstServerInThePath(t *testing.T) {
 	needs.Met(t, Available())
 	dir := t.TempDir()

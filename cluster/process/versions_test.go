@@ -10,8 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// TestVersions starts every topology of Redis servers with every version, breaks it, and
-// looks at what the trace says.
+// TestVersions starts every Redis topology with every version, injects faults, and checks the trace.
 func TestVersions(t *testing.T) {
 	onEveryVersion(t, func(t *testing.T, on func(*Config)) {
 		t.Run("replicated", func(t *testing.T) {

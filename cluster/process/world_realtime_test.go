@@ -125,7 +125,7 @@ func (c *ticks) between(from, to int64) (n int) {
 	return n
 }
 
-// TestCloseWhateverIsBroken: nothing that is broken may hold up the end.
+// No active fault may block Close.
 func TestCloseWhateverIsBroken(t *testing.T) {
 	r := new(record)
 	w := start(t, cluster.Replicated, 3, 2, func(cfg *Config) { cfg.OnServer = r.add })

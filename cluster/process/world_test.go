@@ -23,8 +23,8 @@ import (
 // monotonic clock every millisecond.
 const clientEnv = "HOLDFAST_TEST_CLIENT"
 
-// worldEnv turns the test binary into a harness with a world in the folder
-// named, which prints the pid of its node and waits to be killed.
+// worldEnv turns the test binary into a harness that starts a world in the named directory, prints the pid
+// of its node and waits to be killed.
 const worldEnv = "HOLDFAST_TEST_WORLD"
 
 // worldTopologyEnv is that world's topology. The node of another store than
@@ -85,7 +85,7 @@ func (r *record) add(ev history.Server, at int64) {
 	r.events, r.at = append(r.events, ev), append(r.at, at)
 }
 
-// take gives the events since the last time.
+// take returns the events since the last call.
 func (r *record) take() []history.Server {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -94,7 +94,7 @@ func (r *record) take() []history.Server {
 	return all
 }
 
-// lines are the events of a node in short.
+// lines returns the events of a node in short form.
 func (r *record) lines(node string) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -134,12 +134,10 @@ func start(t *testing.T, topology cluster.Topology, nodes, clients int, adapt ..
 	return w
 }
 
-// readTimeout must outlast a stutter of a busy machine, and is waited for in
-// full by every test of a lost message.
+// readTimeout must outlast a stall of a busy machine. Every test of a lost message waits for it in full.
 const readTimeout = 500 * time.Millisecond
 
-// dial gives a client's warm connection, without retries, so that every
-// outcome is seen as it is.
+// dial returns a connected client without retries, so that no error is hidden.
 func dial(t *testing.T, w *World, client, endpoint string) *redis.Client {
 	t.Helper()
 	c := redis.NewClient(&redis.Options{
@@ -155,7 +153,7 @@ func dial(t *testing.T, w *World, client, endpoint string) *redis.Client {
 	return c
 }
 
-// stored is what a node holds, asked past all proxies.
+// stored returns the value of a key on a node, bypassing the proxies.
 func stored(t *testing.T, w *World, node, key string) string {
 	t.Helper()
 	value, err := w.nodes[node].direct.Get(t.Context(), key).Result()

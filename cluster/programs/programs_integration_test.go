@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/programs/programtest"
 )
 
-// What others dial and what a member listens on are two things, and the least
-// lease of a second needs the short election.
+// A member's advertised and listening addresses differ, and a minimum lease of one second needs a short
+// election timeout.
 func TestEtcdArguments(t *testing.T) {
 	t.Parallel()
 	e := programs.Etcd{

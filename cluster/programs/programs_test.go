@@ -7,7 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/programs"
 )
 
-// Without a program the error says so, and callers can tell.
+// A missing program gives an error that callers can recognize.
 func TestMissing(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	if _, err := programs.FindEtcd(); !errors.Is(err, programs.ErrMissing) {

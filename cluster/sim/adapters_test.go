@@ -19,8 +19,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
-// TestAdaptersHearTheSame is TestLibrariesHearTheSame for the libraries in other languages.
-// JVMs are dear: every day one lock is heard of each of their two Redis clients.
+// TestAdaptersHearTheSame is TestLibrariesHearTheSame for the libraries in other languages. JVMs are slow,
+// so outside "make long" only one lock runs for each of their two Redis clients.
 func TestAdaptersHearTheSame(t *testing.T) {
 	race.Never(t, "most of it happens in other processes")
 	daily := []string{"redisson-read-write.yaml", "spring-integration.yaml"}
@@ -57,8 +57,8 @@ func TestAdaptersHearTheSame(t *testing.T) {
 // adapterTTL is short, since a renewal is waited for. On the servers no time passes.
 const adapterTTL = 2 * time.Second
 
-// useAllOf makes a library send all that it has: it takes, re-enters, is refused, waits, renews,
-// extends, reads, releases, and extends and releases what has expired.
+// useAllOf makes a library send all of its commands: it acquires, re-enters, is refused, waits, renews,
+// extends, reads, releases, and extends and releases an expired lease.
 func useAllOf(t *testing.T, f *adapter.File, h sim.Hub) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
@@ -86,7 +86,7 @@ func useAllOf(t *testing.T, f *adapter.File, h sim.Hub) {
 		}
 		return lease
 	}
-	end := func(leases ...impl.Lease) { // what they are told does not matter here
+	end := func(leases ...impl.Lease) { // the results do not matter here
 		for _, lease := range leases {
 			if e, ok := lease.(impl.Extender); ok {
 				_ = e.Extend(ctx)

@@ -14,13 +14,12 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// Each of these is a place in a client's code that writes what it is given.
+// These functions are distinct call sites of Write.
 
 func here(c net.Conn, b []byte)  { _, _ = c.Write(b) }
 func there(c net.Conn, b []byte) { _, _ = c.Write(b) }
 
-// TestCallersOfACommand: an event leads to the Write that sent its command, however the
-// commands come in.
+// An event identifies the Write call that sent its command, however the commands arrive.
 func TestCallersOfACommand(t *testing.T) {
 	set, get, ping := encode([]string{"SET", "lock", "1"}), encode([]string{"GET", "lock"}), encode([]string{"PING"})
 	for _, c := range []struct {
@@ -74,7 +73,7 @@ func TestCallersOfACommand(t *testing.T) {
 		}, []string{"SET here", "GET there"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var mu sync.Mutex // instants are apart, which the race detector cannot know
+			var mu sync.Mutex // virtual time orders the accesses, but the race detector cannot see that
 			by := map[*history.Server]string{}
 			var got []string
 			inWorld(t, Config{

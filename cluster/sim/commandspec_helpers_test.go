@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// tell gives the reply to a request as Go values: strings, ints, nil and slices.
+// tell sends a request and returns the reply as Go values: strings, ints, nil and slices.
 func (c *rawConn) tell(t *testing.T, args ...string) any {
 	t.Helper()
 	reply, err := c.ask(encode(args))

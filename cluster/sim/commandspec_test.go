@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestShapesAreRedis holds the tables of commands against COMMAND of a real server.
+// TestShapesAreRedis compares the command tables with COMMAND on a real server.
 func TestShapesAreRedis(t *testing.T) {
 	named := map[string]flags{
 		"write": write, "readonly": reads, "denyoom": denyoom, "noscript": noscript, "loading": loading, "stale": stale,

@@ -19,7 +19,7 @@ var (
 	aChannel = one("a", "b", "a1")
 )
 
-// together are the commands by which connections meet.
+// together lists the commands through which connections interact.
 var together = []command{
 	{"WATCH", []part{many(anything)}}, {"WATCH", []part{anything}}, {"UNWATCH", nil}, {"MULTI", nil}, {"MULTI", nil}, {"MULTI", nil},
 	{"EXEC", nil}, {"EXEC", nil}, {"EXEC", nil}, {"EXEC", nil}, {"DISCARD", nil},
@@ -68,9 +68,8 @@ func turns(t *rapid.T) turn {
 	return turn{On: on, step: step{Args: args}}
 }
 
-// TestConnectionsMeetAsInRealRedis holds transactions, messages and waits against a
-// redis-server: random commands on several connections, which see what the others
-// do.
+// TestConnectionsMeetAsInRealRedis compares transactions, pub/sub and blocking commands with a
+// redis-server, using random commands on several connections.
 func TestConnectionsMeetAsInRealRedis(t *testing.T) {
 	needs.FixedSeed(t)
 	for _, protocol := range []string{"2", "3"} {

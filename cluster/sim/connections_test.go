@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// crowd is a pair with several connections to each side: what one does may tell
-// others something, or end their wait.
+// crowd is a pair with several connections to each side. A command on one may send a message to others, or
+// unblock them.
 type crowd struct {
 	*pair
 	real  []*net.TCPConn
@@ -26,7 +26,7 @@ type crowd struct {
 // members is how many connections a crowd has.
 const members = 3
 
-// gather opens fresh connections, with a protocol each, on empty servers.
+// gather opens new connections, each with its protocol, to empty servers.
 func (p *pair) gather(protocol string) *crowd {
 	c := &crowd{pair: p}
 	for _, args := range [][]string{{"FLUSHALL"}, {"CONFIG", "SET", "notify-keyspace-events", ""}} {
@@ -60,9 +60,8 @@ func (c *crowd) scatter() {
 	c.settle()
 }
 
-// settle waits until the real server has read and written all that there is: what
-// it had to read before a PING is answered with the PING at the latest, and is
-// written before the next one is read.
+// settle waits until the real server has processed all input and written all output. Input that precedes a
+// PING is handled no later than the PING, and its output is written before the next PING is read.
 func (c *crowd) settle() {
 	for range 2 {
 		if _, err := c.conn.ask(encode([]string{"PING"})); err != nil {
@@ -71,8 +70,7 @@ func (c *crowd) settle() {
 	}
 }
 
-// do sends a command on a connection to both sides and says what differs, on any
-// connection.
+// do sends a command on one connection to both sides, and returns any difference on any connection.
 func (c *crowd) do(on int, args ...string) string {
 	c.compared++
 	request := encode(args)
@@ -152,10 +150,9 @@ func split(s string) (all []string) {
 	}
 }
 
-// sift takes the pushes of RESP3 out of replies. Redis 7.0 writes a message to the
-// one who causes it where it stands just then, before its reply, behind it, or in
-// the middle of an EXEC's; the sim node writes it behind. The answer to a
-// SUBSCRIBE looks like a message and is a reply.
+// sift separates RESP3 pushes from replies. Redis 7.0 writes a push to the client that caused it at once:
+// before the reply, after it, or inside an EXEC reply. The sim node writes it after. The reply to
+// SUBSCRIBE looks like a push but counts as a reply.
 func sift(s string) (replies, pushes string) {
 	in := bufio.NewReader(strings.NewReader(s))
 	var rest, aside bytes.Buffer
@@ -234,8 +231,8 @@ func (t turn) String() string { return fmt.Sprintf("%d: %v", t.On, t.step) }
 
 var crowdKeys = []string{"list", "queue", "text", "num", "hash", "zset"}
 
-// play plays turns on fresh connections. What a connection sends while it waits
-// comes after its wait, and is left out.
+// play runs turns on new connections. It omits commands of a blocked connection, since they would run only
+// after it unblocks.
 func (c *crowd) play(turns []turn) string {
 	for i, t := range turns {
 		d := ""

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// inDatabase is a client that has selected one.
+// inDatabase returns a client that has selected the given database.
 func (s stage) inDatabase(number int) *redis.Client {
 	o := s.endpointOf("c1", "n1").Options()
 	o.DB, o.Protocol, o.DisableIdentity = number, 2, true
@@ -58,7 +58,7 @@ func TestKeysOfOtherDatabases(t *testing.T) {
 	})
 }
 
-// TestDatabasesSurvive what keys of the first one do.
+// Keys in other databases survive the same faults as keys in database 0.
 func TestDatabasesSurvive(t *testing.T) {
 	play(t, Config{Topology: cluster.Replicated, Nodes: 2, Clients: 1, Fsync: true}, func(s stage) {
 		rdb, other := s.inDatabase(5), s.inDatabase(0)

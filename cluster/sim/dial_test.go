@@ -9,8 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// TestALostSYNIsSentAgain: a client without a time-out for its dial is not cut off for longer than
-// TCP would have it.
+// A lost SYN is retransmitted, so a dial without a timeout waits no longer than it would with TCP.
 func TestALostSYNIsSentAgain(t *testing.T) {
 	for _, c := range []struct {
 		cut, took time.Duration

@@ -14,10 +14,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestSameRepliesAsRealRedis holds the sim node against a redis-server: random
-// commands and scripts, with both clocks standing still and jumping. The seed
-// is fixed, so that one change gives one result; the tag long or
-// -rapid.checks and -rapid.seed explore further.
+// TestSameRepliesAsRealRedis compares the sim node with a redis-server on random commands and scripts,
+// with both clocks frozen between jumps. The seed is fixed so that the result is reproducible; the tag
+// long, or -rapid.checks and -rapid.seed, explore further.
 func TestSameRepliesAsRealRedis(t *testing.T) {
 	needs.FixedSeed(t)
 	scripts, samples := append(implScripts(t), lockScripts(t)...), scriptSamples(t)
@@ -39,8 +38,8 @@ func TestSameRepliesAsRealRedis(t *testing.T) {
 	}
 }
 
-// implScripts are the scripts of all locks, with what each takes. A script
-// that the table does not know fails the test.
+// implScripts returns the scripts of all locks with their parameters. A script that is missing from
+// scriptTable fails the test.
 func implScripts(t *testing.T) []scriptCall {
 	t.Helper()
 	files, err := filepath.Glob("../../impl/*/*.lua")

@@ -72,7 +72,7 @@ func (p *pair) do(args ...string) string {
 	return ""
 }
 
-// normalise takes out of a reply what cannot agree, each for its reason.
+// normalise removes the parts of a reply that legitimately differ.
 func normalise(args []string, reply []byte) string {
 	s := string(reply)
 	switch strings.ToUpper(args[0]) {
@@ -83,7 +83,7 @@ func normalise(args []string, reply []byte) string {
 			s = before + after
 		}
 	case "HGETALL", "HKEYS", "HVALS", "KEYS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "HSCAN", "ZSCAN", "SSCAN":
-		// The order of a hash or a set is nobody's promise.
+		// The order of a hash or a set is unspecified.
 		s = sortElements(s, strings.EqualFold(args[0], "HGETALL"))
 	case "EVAL", "EVALSHA", "SCRIPT":
 		// Two compilers word syntax errors differently.
@@ -97,7 +97,7 @@ func normalise(args []string, reply []byte) string {
 	return s
 }
 
-// normaliseEach does it with what a transaction answers.
+// normaliseEach normalises each element of an EXEC reply.
 func normaliseEach(queued [][]string, reply []byte) string {
 	head, body, _ := strings.Cut(string(reply), "\r\n")
 	if head != "*"+strconv.Itoa(len(queued)) {
@@ -112,8 +112,8 @@ func normaliseEach(queued [][]string, reply []byte) string {
 	return head
 }
 
-// What Lua's own errors say and the sim node does not know: which variable it is, and
-// what has been called that is no function. And where a table lies in memory.
+// These match details that the sim node cannot reproduce: in Lua's errors, the name of a variable and the
+// kind of value that was called, and the address of a table.
 var (
 	address     = regexp.MustCompile(`0x[0-9a-f]{12}`)
 	variables   = regexp.MustCompile(`(?:local|global|field|upvalue|method|constant) '[^']*' \(a (\w+) value\)`)
@@ -152,7 +152,7 @@ func (s step) String() string {
 	return fmt.Sprintf("%.80q", s.Args)
 }
 
-// run plays steps on empty servers.
+// run executes steps on empty servers.
 func (p *pair) run(steps []step) string {
 	p.setClock(epoch)
 	for _, clean := range [][]string{{"DISCARD"}, {"UNWATCH"}, {"FLUSHALL"}, {"SCRIPT", "FLUSH"}} {
@@ -184,9 +184,8 @@ func (p *pair) play(s step) string {
 	return "" // what rapid shrinks a step to
 }
 
-// move moves both clocks. Redis drops a key whose time is up when somebody
-// touches it, or by and by; one that nobody touched before the clock went back
-// may be there again. So all keys are touched before and after.
+// move moves both clocks. Redis deletes an expired key on access or in the background, so an untouched one
+// may reappear when the clock goes back. All keys are therefore touched before and after.
 func (p *pair) move(by time.Duration) string {
 	if p.sess.tx.open { // they would only be queued
 		p.setClock(p.wall.Add(max(by, 0)))
@@ -202,8 +201,8 @@ func (p *pair) move(by time.Duration) string {
 	return p.do(touch...)
 }
 
-// TestNoLockSendsWhatIsRefused lists the commands that the node refuses by name. None of
-// those is among them that the random comparison plays for the sake of locks.
+// TestNoLockSendsWhatIsRefused checks that the commands that the node rejects by name include none that
+// the random comparison generates for locks.
 func TestNoLockSendsWhatIsRefused(t *testing.T) {
 	w, err := New(Config{Topology: cluster.Single, Nodes: 1, Clients: 1})
 	if err != nil {

@@ -18,7 +18,7 @@ type trouble struct {
 	options []string // of the server
 	begin   func(t *testing.T, r *realRedis, c *rawConn)
 	sample  []string // a request that is refused
-	skip    []string // commands that would end the state, or say something else
+	skip    []string // commands that would end the state, or give another error
 }
 
 func configured(setting, value string) func(*testing.T, *realRedis, *rawConn) {
@@ -29,8 +29,7 @@ func configured(setting, value string) func(*testing.T, *realRedis, *rawConn) {
 	}
 }
 
-// follow makes a server the replica of another one. With its clock standing still it
-// never gets as far as to have its data.
+// follow makes a server the replica of another. With its clock frozen, it never completes the sync.
 func follow(serveStale string) func(*testing.T, *realRedis, *rawConn) {
 	return func(t *testing.T, r *realRedis, c *rawConn) {
 		configured("replica-serve-stale-data", serveStale)(t, r, c)
@@ -48,7 +47,7 @@ func until(t *testing.T, what string, done func() bool) {
 	}
 }
 
-// unsaved makes a snapshot fail: a folder stands where it should be.
+// unsaved makes a snapshot fail by putting a directory at its path.
 func unsaved(t *testing.T, _ *realRedis, c *rawConn) {
 	dir := c.tell(t, "CONFIG", "GET", "dir").([]any)[1].(string)
 	if err := os.Mkdir(filepath.Join(dir, "dump.rdb"), 0o700); err != nil {
@@ -70,8 +69,8 @@ func spin(t *testing.T, r *realRedis, c *rawConn) {
 	t.Cleanup(func() { c.tell(t, "SCRIPT", "KILL") })
 }
 
-// reload lets the server load its data again, which takes six seconds. It looks out
-// for requests after each kilobyte, and so after each key.
+// reload makes the server reload its data, which takes six seconds. It polls for requests after each
+// kilobyte, and so after each key.
 func reload(t *testing.T, r *realRedis, c *rawConn) {
 	c.tell(t, "DEBUG", "POPULATE", "3000", "key", "1024")
 	configured("rdbcompression", "no")(t, r, c)
@@ -94,7 +93,7 @@ var troubles = []trouble{
 	{"BUSY", nil, spin, set, []string{"SCRIPT|KILL", "FUNCTION|KILL", "FUNCTION|STATS"}},
 	{"LOADING", []string{"--enable-debug-command", "yes"}, reload, set, nil},
 	{"CLUSTERDOWN", []string{"--cluster-enabled", "yes"}, func(*testing.T, *realRedis, *rawConn) {}, set,
-		[]string{"ZDIFFSTORE", "ZINTERSTORE", "ZUNIONSTORE"}}, // no keys are found behind a number that is none
+		[]string{"ZDIFFSTORE", "ZINTERSTORE", "ZUNIONSTORE"}}, // their keys are not found if the key count is not a number
 }
 
 // unasked are commands that end a server or its state, take a connection over, or take
@@ -147,7 +146,7 @@ func TestEveryCommandInEveryTrouble(t *testing.T) {
 	}
 }
 
-// everyCommand has a request for each, of the right length.
+// everyCommand returns a request with the right arity for each command.
 func everyCommand(skip []string) (all [][]string) {
 	add := func(name string, c commandSpec) {
 		for _, x := range append(skip, unasked...) {
@@ -172,8 +171,8 @@ func everyCommand(skip []string) (all [][]string) {
 	return all
 }
 
-// dialogues are what is said on one connection: transactions, and scripts that go
-// on to something that is refused.
+// dialogues are command sequences on one connection: transactions, and scripts that reach a rejected
+// command.
 var dialogues = [][][]string{
 	{{"MULTI"}, {"GET", "k"}, {"EXEC"}},
 	{{"MULTI"}, {"DEL", "k"}, {"EXEC"}},

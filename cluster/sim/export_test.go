@@ -17,7 +17,7 @@ func (h Hub) Env(client string) impl.Env { return h.hub.env(client, 2) }
 // Pass moves the clocks of both servers, which otherwise stand still.
 func (h Hub) Pass(d time.Duration) { h.hub.advance(d) }
 
-// Differences has what is not simulated among them.
+// Differences includes the commands that are not simulated.
 func (h Hub) Differences() (requests int, found []string) {
 	requests, found = h.hub.differences()
 	for _, what := range h.hub.node.world.Unsimulated() {

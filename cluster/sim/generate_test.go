@@ -171,7 +171,7 @@ type scriptCall struct {
 	keys, argv []part
 }
 
-// scriptTable says what the scripts of the locks take, by path under impl.
+// scriptTable gives the parameters of the locks' scripts, by path under impl.
 var scriptTable = map[string]scriptCall{
 	"basic/delete_if_mine.lua":     {keys: []part{str}, argv: []part{value}},
 	"fair/delete_if_mine.lua":      {keys: []part{str}, argv: []part{value}},
@@ -200,8 +200,6 @@ var scriptTable = map[string]scriptCall{
 	"watchdog/extend_if_mine.lua":  {keys: []part{str}, argv: []part{value, millis}},
 }
 
-// luaSamples are what the conversions between Lua and Redis and the library of
-// scripts must agree on.
 // steps draws a command, a script or a move of the clock.
 func steps(scripts []scriptCall, samples []string) *rapid.Generator[step] {
 	return rapid.Custom(func(t *rapid.T) step {

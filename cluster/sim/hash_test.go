@@ -5,11 +5,11 @@ import (
 	"testing"
 )
 
-// TestFNV1a: histories of each seed hang on it.
+// The history of every seed depends on this hash.
 func TestFNV1a(t *testing.T) {
 	for _, s := range []string{"", "c1>n1>1", "\xff\x00 lock"} {
 		want := fnv.New64a()
-		_, _ = want.Write([]byte(s)) // a hash takes everything
+		_, _ = want.Write([]byte(s)) // never fails
 		if got := fnv1a(s); got != want.Sum64() {
 			t.Errorf("%q: %x, want %x", s, got, want.Sum64())
 		}

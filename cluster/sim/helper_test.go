@@ -17,8 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// stage is a world with what tests do in it. Its methods report with Errorf:
-// a Fatal would leave the bubble's first goroutine in the middle of it.
+// stage is a world with test helpers. Its methods report with Errorf, because Fatal would end the bubble's
+// main goroutine early.
 type stage struct {
 	*World
 	t      testing.TB
@@ -29,7 +29,7 @@ type stage struct {
 // play runs f in a world with a server trace of keys that contain "lock".
 func play(t testing.TB, cfg Config, f func(s stage)) {
 	t.Helper()
-	var mu sync.Mutex // instants are apart, which the race detector cannot know
+	var mu sync.Mutex // virtual time orders the accesses, but the race detector cannot see that
 	var events []history.Server
 	cfg.LockNames = []string{"lock"}
 	cfg.OnServer = func(ev *history.Server) {
@@ -113,7 +113,7 @@ func timedOut(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) || errors.As(err, &ne) && ne.Timeout()
 }
 
-// looked is [node.stateOf] from outside the node.
+// looked calls [node.stateOf] from outside the node.
 func (n *node) looked(key string) keyState {
 	n.mu.Lock()
 	defer n.mu.Unlock()

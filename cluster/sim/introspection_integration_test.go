@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// small are requests that are no work on keys. The answers of a plain server that has
-// just begun are the same byte for byte, but for the numbers of connections.
+// small lists requests that touch no keys. A newly started server gives the same replies byte for byte,
+// apart from connection IDs.
 var small = [][]string{
 	{"CLUSTER", "SLOTS"}, {"CLUSTER", "SHARDS"}, {"CLUSTER", "INFO"}, {"CLUSTER", "NODES"}, {"CLUSTER", "MYID"}, {"CLUSTER", "KEYSLOT", "a"}, {"CLUSTER", "NOSUCH"}, {"CLUSTER"},
 	{"CLUSTER", "HELP"}, {"READONLY"}, {"READWRITE"}, {"ASKING"}, {"ROLE"}, {"SELECT", "15"}, {"SELECT", "16"}, {"SELECT", "-1"}, {"SELECT", "x"}, {"SELECT", "99999999999"},
@@ -57,8 +57,8 @@ func TestAnswersAboutTheServer(t *testing.T) {
 	}
 }
 
-// A node has the fields that Redis has, in the same order. What it computes has the same value,
-// unless that is a figure of the moment.
+// A node has the same INFO fields as Redis, in the same order. Those that it computes have the same value,
+// unless they vary over time.
 func TestInfoIsAsInRedis(t *testing.T) {
 	p := newPair(t)
 	for _, args := range [][]string{{"SET", "a", "v", "PX", "1000"}, {"SET", "b", "v"}, {"EVAL", "return 1", "0"}} {
@@ -111,8 +111,7 @@ func TestSettingsAreRedis(t *testing.T) {
 	}
 }
 
-// TestCommandIsAsInRedis: the same is told of each command, in an order that is nobody's
-// promise.
+// COMMAND describes each command as Redis does, in unspecified order.
 func TestCommandIsAsInRedis(t *testing.T) {
 	for _, protocol := range []string{"2", "3"} {
 		p := newPair(t)

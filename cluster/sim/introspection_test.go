@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// TestConnectionsHaveNumbers of their own.
+// Each connection has its own ID.
 func TestConnectionsHaveNumbers(t *testing.T) {
 	play(t, single(2), func(s stage) {
 		a, b := s.redis("c1", "n1"), s.redis("c2", "n1")
@@ -22,7 +22,7 @@ func TestConnectionsHaveNumbers(t *testing.T) {
 	})
 }
 
-// TestNodesKnowTheirReplicas: clients ask for them to know what to wait for.
+// A node reports its replicas, which clients use to decide how many to wait for.
 func TestNodesKnowTheirReplicas(t *testing.T) {
 	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1}, func(s stage) {
 		primary, replica := s.redis("c1", cluster.Primary), s.redis("c1", "n2")
@@ -48,7 +48,7 @@ func TestNodesKnowTheirReplicas(t *testing.T) {
 	})
 }
 
-// TestNoAnswerIsInvented where a server would give one that the node does not know.
+// The node does not invent a reply that it cannot know.
 func TestNoAnswerIsInvented(t *testing.T) {
 	s := nodeIn(t, "").newSession("c1")
 	for _, args := range [][]string{{"CONFIG", "SET", noticeSetting, "KEn"}, {"COMMAND", "INFO", "config|get"}} {

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// story is what two clients do: one has the lock while the other asks, gives it back,
-// and has it again until its time is up. What they are told does not matter here.
+// story runs two clients: one holds the lock while the other tries it, releases it, and takes it again
+// until it expires. The results of the calls do not matter here.
 func (h *hub) story(t *testing.T, build impl.New, protocol, attempts int) {
 	var locks []impl.Lock
 	for _, client := range []string{"c1", "c2"} {

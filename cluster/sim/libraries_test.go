@@ -16,8 +16,8 @@ import (
 	watched "github.com/holdfast-io/holdfast/impl/transaction"
 )
 
-// TestLibrariesHearTheSame lets the libraries themselves talk to a redis-server while
-// a sim node listens in: every request of theirs has the same answer from both.
+// TestLibrariesHearTheSame runs the libraries against a redis-server and mirrors their requests to a sim
+// node. Both must give the same replies.
 func TestLibrariesHearTheSame(t *testing.T) {
 	for _, lock := range []struct {
 		name string

@@ -11,7 +11,7 @@ var samples = map[string][]string{
 	"I": {"0", "1", "2", "-1", "3", "10", "x", "100", "-2", "1"}, "F": {"0", "1", "2.5", "-1.5", "1e3", "inf", "x", "(1", "-inf"},
 }
 
-// ask draws a request of a syntax, most of it about one key.
+// ask draws a request of the given syntax, mostly on one key.
 func ask(r *rand.Rand, form, key string) (args []string) {
 	keys := []string{"str", "num", "list", "set", "set2", "hash", "hash2", "zset", "zset2", "ttl", "none"}
 	part := func(s string) {

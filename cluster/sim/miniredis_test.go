@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// syntax says how commands on keys are asked for. K is a key, S a text, I a whole
-// number, F one with a fraction, P a pattern, L an end of a range of texts; ? may be
-// missing, * comes up to three times, and a word stands for itself.
+// syntax is the grammar of the commands on keys. K is a key, S a string, I an integer, F a float, P a
+// pattern and L a lexicographic bound; ? is optional, * repeats up to three times, and any other word is
+// literal.
 var syntax = []string{
 	"APPEND K S", "COPY K K ?DB,I ?REPLACE", "DBSIZE", "DECR K", "DECRBY K I", "DEL K*", "ECHO S", "EXISTS K*", "EXPIRE K I ?NX|XX|GT|LT", "EXPIREAT K I ?NX|XX|GT|LT",
 	"EXPIRETIME K", "FLUSHALL ?ASYNC|SYNC|x", "FLUSHDB ?ASYNC|SYNC|x", "GET K", "GETBIT K I", "GETDEL K", "GETEX K ?EX,I|PX,I|PERSIST", "GETRANGE K I I", "GETSET K S",
@@ -30,8 +30,7 @@ var syntax = []string{
 	"ZREVRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I", "ZREVRANK K S", "ZSCAN K I ?MATCH,P ?COUNT,I", "ZSCORE K S", "ZUNION I K* ?WEIGHTS,F,F ?WITHSCORES", "ZUNIONSTORE K I K* ?AGGREGATE,MAX",
 }
 
-// drawn are commands whose answer is left to chance, and when they are asked more
-// than once to the order of a hash table.
+// drawn lists commands whose reply is random or depends on the order of a hash table.
 var drawn = []string{"RANDOMKEY", "SCAN", "QUIT", "ZRANDMEMBER"}
 
 var store = [][]string{
@@ -39,8 +38,8 @@ var store = [][]string{
 	{"ZADD", "zset", "1", "a", "2", "b", "3", "m"}, {"ZADD", "zset2", "1", "a", "5", "x"}, {"SET", "ttl", "v", "PX", "100000"},
 }
 
-// TestEveryCommandOnKeys holds each command that the node runs against a real server,
-// with all its options, with mistakes, and on keys of every type.
+// TestEveryCommandOnKeys compares each simulated command with a real server, with all options, with
+// invalid arguments, and on keys of every type.
 func TestEveryCommandOnKeys(t *testing.T) {
 	for name := range commandSpecs {
 		simulated := miniredisCommands[name] || ownDataHandler(name) != nil

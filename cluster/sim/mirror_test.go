@@ -18,9 +18,8 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// hub is a redis-server that clients talk to, and a sim node that is told every
-// request at the same moment. Clients hear the server; what the node would have said
-// is kept beside it, connection by connection, to be compared.
+// hub sends every client request to a redis-server and a sim node at once. Clients get the server's
+// replies. The node's replies are kept for each connection, for comparison.
 type hub struct {
 	*pair
 	mu      sync.Mutex // one request at a time, or the two could see them in another order
@@ -42,14 +41,13 @@ type mirror struct {
 	over      bool
 }
 
-// request is one that a client has sent, and how much the node had answered before.
+// request is a client's request, with the length of the node's output before it.
 type request struct {
 	text string
 	from int
 }
 
-// newHub has clocks that say what the clients' say: some locks name the end of a lease
-// and not its length.
+// newHub returns a hub whose clocks match the clients', since some locks send an absolute expiry time.
 func newHub(t *testing.T) *hub {
 	h := &hub{pair: newPair(t)}
 	h.setClock(time.Now().Truncate(time.Millisecond))
@@ -87,7 +85,7 @@ func (h *hub) dial(context.Context) (net.Conn, error) {
 	return m, nil
 }
 
-// listen keeps what the server says.
+// listen records the server's output.
 func (m *mirror) listen() {
 	b := make([]byte, 4096)
 	for {
@@ -103,7 +101,7 @@ func (m *mirror) listen() {
 	}
 }
 
-// tell passes on to the client what the server has said.
+// tell forwards the server's output to the client.
 func (m *mirror) tell(far net.Conn) {
 	defer far.Close()
 	for told := 0; ; {
@@ -120,7 +118,7 @@ func (m *mirror) tell(far net.Conn) {
 	}
 }
 
-// hear keeps what the node says unasked, or later.
+// hear records the node's pushes and delayed replies.
 func (m *mirror) hear(p outputChunk) {
 	m.mu.Lock()
 	m.sim.Write(p.b)
@@ -138,8 +136,7 @@ func (m *mirror) feed(b string) {
 	m.sess.node.deliver(nil, f.otherOutput)
 }
 
-// Write sends a request to both, and waits until the server has said as much as the
-// node.
+// Write sends a request to both, and waits until the server's output is as long as the node's.
 func (m *mirror) Write(b []byte) (int, error) {
 	m.hub.mu.Lock()
 	defer m.hub.mu.Unlock()
@@ -159,8 +156,8 @@ func (m *mirror) Write(b []byte) (int, error) {
 // wholeInfo narrows what ioredis asks on each connection to a part without figures of the machine.
 var wholeInfo = strings.NewReplacer(string(encode([]string{"info"})), string(encode([]string{"info", "cluster"})))
 
-// catchUp waits for what the node has said already, for a second at most: the server
-// may say something else.
+// catchUp waits until the server's output is as long as the node's, but for at most a second, since the
+// two may differ.
 func (m *mirror) catchUp() {
 	stop := time.AfterFunc(time.Second, m.news.Broadcast)
 	defer stop.Stop()
@@ -229,10 +226,10 @@ func TestOrdered(t *testing.T) {
 	}
 }
 
-// givenNumber is the number that a server gives a connection.
+// givenNumber matches the ID that a server assigns to a connection.
 var givenNumber = regexp.MustCompile(`(\$2\r\nid\r\n:)\d+`)
 
-// differences compares all that was said, and counts the requests.
+// differences compares all output, and counts the requests.
 func (h *hub) differences() (requests int, found []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -249,7 +246,7 @@ func (h *hub) differences() (requests int, found []string) {
 			}
 			last := ""
 			for _, r := range m.asked {
-				if r.from <= at+8 { // the number of a connection can be as much longer
+				if r.from <= at+8 { // a connection ID can be this much longer
 					last = r.text
 				}
 			}
@@ -266,7 +263,7 @@ func (h *hub) env(client string, protocol int) impl.Env {
 		Client: client, Name: "job", TTL: 10 * time.Second, Retries: impl.Retries{Given: true, N: 1},
 		Nodes: []impl.Node{{Name: "n1", Dial: h.dial, Options: func() *redis.Options {
 			return &redis.Options{
-				Addr: "127.0.0.1:6379", Protocol: protocol, // the dialer knows better
+				Addr: "127.0.0.1:6379", Protocol: protocol, // unused: the dialer ignores it
 				Dialer:                   func(ctx context.Context, _, _ string) (net.Conn, error) { return h.dial(ctx) },
 				MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 			}

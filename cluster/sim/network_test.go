@@ -131,8 +131,7 @@ func TestMendResetsConnectionsWithHoles(t *testing.T) {
 	})
 }
 
-// A node off the network is silent to everybody, and neither verb touches what
-// the other has done to a link.
+// A disconnected node answers nobody. Disconnecting and cutting a link do not undo each other.
 func TestDisconnectAndReconnect(t *testing.T) {
 	play(t, Config{Topology: cluster.Independent, Nodes: 2, Clients: 2, Seed: 1}, func(s stage) {
 		one, two, other := s.redis("c1", "n1"), s.redis("c2", "n1"), s.redis("c1", "n2")

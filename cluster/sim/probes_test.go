@@ -4,7 +4,7 @@ package sim
 
 import "testing"
 
-// TestProbes: a command of a later server spoils a run, unless a script takes its place.
+// A command of a later Redis version invalidates a run, unless the client falls back to a script.
 func TestProbes(t *testing.T) {
 	const deletes, renews = "return redis.call('UNLINK', KEYS[1])", "return redis.call('pexpire', KEYS[1], 9)"
 	delex, set := []string{"DELEX", "k", "IFEQ", "me"}, []string{"SET", "k", "me", "IFEQ", "me", "PX", "9"}

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestProgramsAsRealRedis plays scripts that are put together at random: what the
-// libraries make of odd values, odd patterns and odd formats, one call in another.
+// TestProgramsAsRealRedis runs random scripts that nest library calls with unusual values, patterns and
+// formats.
 func TestProgramsAsRealRedis(t *testing.T) {
 	needs.FixedSeed(t)
 	p := newPair(t)
@@ -36,7 +36,7 @@ var luaValues = []string{
 // luaPieces make up patterns.
 var luaPieces = []string{"a", "b", "%a", "%d", "%w", "%s", "%p", "[a-c]", "[^a]", "[%w:]", ".", ",", ":", "(", ")", "()", "*", "+", "-", "?", "^", "$", "%1", "%b()", "%f[%w]", "%%", "%", "["}
 
-// luaScalars is how many of them are no table, which has an address.
+// luaScalars is the number of values that are not tables. A table would print its address.
 const luaScalars = 31
 
 // luaCalls are calls with places for values: V for any, S for a scalar, P for a pattern, F for a
@@ -52,7 +52,7 @@ var luaCalls = []string{
 	"redis.call('get', KEYS[1])", "redis.call('hset', KEYS[2], V, V)", "redis.error_reply(V)", "redis.status_reply(V)",
 }
 
-// program draws a script that returns what a few calls make of each other.
+// program draws a script that returns the result of a few nested calls.
 func program(t *rapid.T) string {
 	var out strings.Builder
 	names := []string{}

@@ -75,7 +75,7 @@ func (r *realRedis) launch(t *testing.T, server, preload string, options []strin
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // says that it was killed
+		_ = cmd.Wait() // it was killed
 		for _, left := range []string{"faketime_shm_%d", "sem.faketime_sem_%d"} {
 			_ = os.Remove(fmt.Sprintf("/dev/shm/"+left, cmd.Process.Pid))
 		}
@@ -124,8 +124,7 @@ func freeAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// setClock makes the server's wall clock stand at a time, from the next time
-// it looks.
+// setClock freezes the server's wall clock at a time, from its next reading on.
 func (r *realRedis) setClock(t testing.TB, wall time.Time) {
 	t.Helper()
 	next := r.clock + ".next"

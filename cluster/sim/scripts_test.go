@@ -26,7 +26,7 @@ func scriptSamples(t *testing.T) []string {
 	return out
 }
 
-// TestScriptsAsRealRedis plays all samples on a sim node and on a redis-server.
+// TestScriptsAsRealRedis runs all samples on a sim node and on a redis-server.
 func TestScriptsAsRealRedis(t *testing.T) {
 	for _, protocol := range []string{"2", "3"} {
 		t.Run("RESP"+protocol, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestScriptsAsRealRedis(t *testing.T) {
 	}
 }
 
-// kinds are the words with which the scripts of locks in testdata say what they take.
+// kinds maps the words with which the scripts in testdata declare their parameters.
 var kinds = map[string]part{
 	"string": str, "counter": num, "hash": hash, "zset": zset, "list": list, "channel": one("channel"),
 	"token": one("token-1", "token-1", "token-1", "token-2", ""), "ms": millis, "seconds": one("1", "2", "10", "0", "-1"), "now": instant,

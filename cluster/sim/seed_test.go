@@ -17,11 +17,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/globalrand"
 )
 
-// contention is a run with all that could make two runs differ: clients that
-// meet, faults, pauses, replication, expiry. It returns the trace as bytes.
+// contention runs everything that could make two runs differ: contending clients, faults, pauses,
+// replication and expiry. It returns the trace as bytes.
 func contention(t *testing.T, seed uint64, round func(ctx context.Context, rdb *redis.Client, value string)) string {
 	t.Helper()
-	var mu sync.Mutex // instants are apart, which the race detector cannot know
+	var mu sync.Mutex // virtual time orders the accesses, but the race detector cannot see that
 	var out strings.Builder
 	cfg := Config{Topology: cluster.Replicated, Nodes: 3, Clients: 4, Seed: seed, LockNames: []string{"lock"}, ReplicationLag: time.Millisecond,
 		OnServer: func(ev *history.Server) {
@@ -81,7 +81,7 @@ func alone(ctx context.Context, rdb *redis.Client, value string) {
 	_ = rdb.Eval(ctx, "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", []string{"lock"}, value).Err()
 }
 
-// inCompany is a round in which they wake each other, by all means that there are.
+// inCompany is a round in which clients wake each other in every supported way.
 func inCompany(ctx context.Context, rdb *redis.Client, value string) {
 	messages := rdb.Subscribe(ctx, "lock:free")
 	defer messages.Close()

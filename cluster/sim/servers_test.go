@@ -24,7 +24,7 @@ func TestClockJumpsAndRates(t *testing.T) {
 			t.Errorf("a jump back prolongs: %v", d)
 		}
 		s.ok("jump", s.JumpClock(s.ctx, "n1", 16*time.Second))
-		s.holds("n1", "lock", "") // at once, with nobody asking
+		s.holds("n1", "lock", "") // at once, without an access
 		set()
 		s.ok("rate", s.RateClock(s.ctx, "n1", 2))
 		time.Sleep(2 * time.Second)
@@ -79,8 +79,7 @@ func TestRestartKeepsLosesOrHasTheLastFsync(t *testing.T) {
 	}
 }
 
-// TestOldDataIsOverdue: a key that the disk had, and another had taken its place
-// since, comes back when its time is up already.
+// A key that was on disk and has since been replaced is restored already expired.
 func TestOldDataIsOverdue(t *testing.T) {
 	play(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s stage) {
 		rdb := s.redis("c1", "n1")
@@ -215,7 +214,7 @@ func TestReplicationLagsAndIsReadOnly(t *testing.T) {
 	})
 }
 
-// TestReplicaServesNothingOverdue, and keeps it until its primary says otherwise.
+// A replica hides an expired key, but keeps it until its primary deletes it.
 func TestReplicaServesNothingOverdue(t *testing.T) {
 	play(t, replicated(0), func(s stage) {
 		rdb, replica := s.redis("c1", cluster.Primary), s.redis("c1", "n2")
@@ -247,7 +246,7 @@ func TestReplicaServesNothingOverdue(t *testing.T) {
 	})
 }
 
-// TestReplicaHasWhatWasSent, and not what the primary has made of it since.
+// A replica has the value that was sent, not the primary's later changes to it.
 func TestReplicaHasWhatWasSent(t *testing.T) {
 	play(t, replicated(50*time.Millisecond), func(s stage) {
 		rdb := s.redis("c1", cluster.Primary)

@@ -48,8 +48,7 @@ func TestStrikes(t *testing.T) {
 	}
 }
 
-// TestDelayedRequestHoldsUpItsConnectionOnly: what comes in behind it waits
-// and is executed after it; other connections are served meanwhile.
+// Requests behind a delayed one wait and run after it. Other connections are served meanwhile.
 func TestDelayedRequestHoldsUpItsConnectionOnly(t *testing.T) {
 	play(t, single(2), func(s stage) {
 		rdb, other := s.redis("c1", "n1"), s.redis("c2", "n1")

@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// TestTransactionsAsGoRedisMakesThem: TxPipelined runs all at once, and the trace
-// has each command with what it left; MULTI and EXEC have no key and no line.
+// TxPipelined runs atomically, and the trace has each command with its effect. MULTI and EXEC have no key
+// and are not traced.
 func TestTransactionsAsGoRedisMakesThem(t *testing.T) {
 	play(t, single(1), func(s stage) {
 		rdb := s.redis("c1", "n1")
@@ -41,8 +41,7 @@ func TestTransactionsAsGoRedisMakesThem(t *testing.T) {
 	})
 }
 
-// TestWhatMakesATransactionDirty: whatever changes a watched key does, whoever it
-// is, and nothing else.
+// Any change to a watched key, by anyone, aborts the transaction. Nothing else does.
 func TestWhatMakesATransactionDirty(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -93,7 +92,7 @@ func TestWhatMakesATransactionDirty(t *testing.T) {
 	}
 }
 
-// watchers is how many keys somebody watches.
+// watchers returns the number of watched keys.
 func watchers(n *node) int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -143,8 +142,7 @@ func TestNodeForgetsWhoHasGone(t *testing.T) {
 	}
 }
 
-// TestBlowsOnTransactions: a blow on a command of a transaction hits the EXEC that
-// runs it, since one reply answers all.
+// A fault aimed at a command in a transaction hits the EXEC, since one reply answers all commands.
 func TestBlowsOnTransactions(t *testing.T) {
 	for _, c := range []struct {
 		deed cluster.Deed

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// asUsual is a client of go-redis as it comes, with RESP3.
+// asUsual returns a go-redis client with default options, and so RESP3.
 func (s stage) asUsual(client, node string) *redis.Client {
 	s.t.Helper()
 	rdb := redis.NewClient(s.endpointOf(client, node).Options())
@@ -20,8 +20,7 @@ func (s stage) asUsual(client, node string) *redis.Client {
 	return rdb
 }
 
-// TestMessagesReachWhoListens, over go-redis's channel, and nobody whose
-// connection has ended.
+// Messages reach subscribers through go-redis's channel, but not those whose connection has ended.
 func TestMessagesReachWhoListens(t *testing.T) {
 	play(t, single(2), func(s stage) {
 		a, b := s.asUsual("c1", "n1"), s.asUsual("c2", "n1")
@@ -50,8 +49,7 @@ func TestMessagesReachWhoListens(t *testing.T) {
 	})
 }
 
-// TestMessagesGetLost, and the connection ends when the link is whole again, so
-// that go-redis subscribes anew.
+// Messages are lost during a cut. The connection ends when the link heals, so go-redis resubscribes.
 func TestMessagesGetLost(t *testing.T) {
 	play(t, single(2), func(s stage) {
 		a, b := s.asUsual("c1", "n1"), s.asUsual("c2", "n1")
@@ -74,8 +72,8 @@ func TestMessagesGetLost(t *testing.T) {
 	})
 }
 
-// TestPausedSubscriber: go-redis looks after the connection from a goroutine of its
-// own while another closes it, and a pause must not stop the time of everybody.
+// go-redis runs health checks on one goroutine while another closes the connection. A pause then must not
+// stop virtual time.
 func TestPausedSubscriber(t *testing.T) {
 	play(t, single(1), func(s stage) {
 		rdb := s.asUsual("c1", "n1")
@@ -87,7 +85,7 @@ func TestPausedSubscriber(t *testing.T) {
 		s.ok("pause", s.PauseClient(s.ctx, "c1"))
 		began := time.Now()
 		time.AfterFunc(10*time.Second, func() { s.ok("resume", s.ResumeClient(s.ctx, "c1")) })
-		time.Sleep(5 * time.Second) // the connection is looked after every 3 s
+		time.Sleep(5 * time.Second) // the health check runs every 3 s
 		s.ok("close", messages.Close())
 		s.ok("PING", rdb.Ping(s.ctx).Err())
 		s.took("the pause", began, 10*time.Second, 10*time.Second+10*time.Millisecond)
@@ -100,7 +98,7 @@ func TestPausedSubscriber(t *testing.T) {
 	})
 }
 
-// TestExpiryIsAnnounced with its own millisecond, if the server is set to.
+// If configured, the server publishes an expiry in the millisecond in which it happens.
 func TestExpiryIsAnnounced(t *testing.T) {
 	play(t, single(1), func(s stage) {
 		rdb := s.asUsual("c1", "n1")
@@ -121,8 +119,8 @@ func TestExpiryIsAnnounced(t *testing.T) {
 	})
 }
 
-// wait lets clients block one after the other and gives what each was told, with
-// the moment, in the order of the answers.
+// wait blocks the clients one after another. The returned function gives each reply with its time, in the
+// order of arrival.
 func (s stage) wait(key string, timeout time.Duration, clients ...string) (told func() []string) {
 	answers := make(chan string, len(clients))
 	began := time.Now()
@@ -172,8 +170,7 @@ func TestWhoCameFirstIsServedFirst(t *testing.T) {
 	})
 }
 
-// TestADeadWaiterTakesASignal: a node that has not heard of a connection's end
-// gives the element to nobody.
+// A node that has not seen a connection end still hands it the element, which is then lost.
 func TestADeadWaiterTakesASignal(t *testing.T) {
 	play(t, single(3), func(s stage) {
 		dead := s.redis("c1", "n1") // gives up after 300 ms
@@ -193,7 +190,7 @@ func TestADeadWaiterTakesASignal(t *testing.T) {
 	})
 }
 
-// TestBlowsOnWaits hit the reply, which comes when there is something to tell.
+// A fault aimed at a blocking command hits its reply, whenever that is sent.
 func TestBlowsOnWaits(t *testing.T) {
 	for _, c := range []struct {
 		blow cluster.Strike
@@ -231,8 +228,7 @@ func TestBlowsOnWaits(t *testing.T) {
 	}
 }
 
-// TestWaitsOverAStall: a node that comes back reads what has come in before it
-// looks at the time.
+// After a stall, a node reads pending input before it checks timeouts.
 func TestWaitsOverAStall(t *testing.T) {
 	play(t, single(3), func(s stage) {
 		told := s.wait("signal", 2*time.Second, "c1", "c2")
@@ -245,14 +241,14 @@ func TestWaitsOverAStall(t *testing.T) {
 		time.Sleep(4 * time.Second)
 		s.ok("unstall", s.Unstall(s.ctx, "n1"))
 		got := told()
-		slices.Sort(got) // both are told at one moment
+		slices.Sort(got) // both replies come at one instant
 		if !slices.Equal(got, []string{"c1 a 4.3s", "c2 nothing 4.3s"}) {
 			t.Errorf("told %q", got)
 		}
 	})
 }
 
-// TestRequestsBehindAWait are executed after it, in one pipeline.
+// Requests that are pipelined behind a blocking command run after it.
 func TestRequestsBehindAWait(t *testing.T) {
 	play(t, single(2), func(s stage) {
 		rdb, other := s.asUsual("c1", "n1"), s.redis("c2", "n1")
@@ -309,7 +305,7 @@ func TestWaitForReplicas(t *testing.T) {
 	})
 }
 
-// TestTrackingTellsOfChanges, once for each read, and not of a client's own.
+// Client tracking sends one invalidation for each read, and none for the client's own writes.
 func TestTrackingTellsOfChanges(t *testing.T) {
 	play(t, single(2), func(s stage) {
 		conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
@@ -325,7 +321,7 @@ func TestTrackingTellsOfChanges(t *testing.T) {
 			time.Sleep(time.Millisecond)
 			s.ok("deadline", conn.SetReadDeadline(time.Now().Add(time.Millisecond)))
 			got := make([]byte, 500)
-			n, _ := conn.Read(got) // nothing is an answer too
+			n, _ := conn.Read(got) // an empty read is a valid result
 			if string(got[:n]) != want {
 				t.Errorf("%q got %q, want %q", args, got[:n], want)
 			}
@@ -338,7 +334,7 @@ func TestTrackingTellsOfChanges(t *testing.T) {
 		s.ok("HELLO", err)
 		ask("+OK\r\n", "CLIENT", "TRACKING", "ON", "NOLOOP")
 		ask("_\r\n", "GET", "lock")
-		ask("+OK\r\n", "SET", "lock", "v") // its own, of which it is not told
+		ask("+OK\r\n", "SET", "lock", "v") // its own write causes no invalidation
 		ask("$1\r\nv\r\n", "GET", "lock")
 		s.ok("SET", other.Set(s.ctx, "lock", "w", time.Second).Err())
 		ask(invalid + "*1\r\n$4\r\nlock\r\n")

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// TestWebAssemblyPlaysTheSameRuns: the same answer, byte for byte, with its history.
+// The WebAssembly build gives the same answer and history, byte for byte.
 func TestWebAssemblyPlaysTheSameRuns(t *testing.T) {
 	node, err := exec.LookPath("node")
 	needs.Met(t, err)
@@ -24,7 +24,7 @@ func TestWebAssemblyPlaysTheSameRuns(t *testing.T) {
 	}
 	support := filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js")
 	program := filepath.Join(t.TempDir(), "holdfast.wasm")
-	build := exec.Command("go", "build", "-trimpath", "-o", program, ".") // as the site is, or all would be compiled twice
+	build := exec.Command("go", "build", "-trimpath", "-o", program, ".") // the same flags as the site's build, to share the build cache
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

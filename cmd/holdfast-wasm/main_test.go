@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestRefusals name what is wrong.
+// The error for an invalid request names the problem.
 func TestRefusals(t *testing.T) {
 	for request, want := range map[string]string{
 		`{`:                                 "read the request",

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestProcess: how a process of ours ended, and whether that was the lock.
+// TestProcess checks whether each way in which a process ends is blamed on the lock.
 func TestProcess(t *testing.T) {
 	const lock = "\n\ngoroutine 7 [running]:\ngithub.com/holdfast-io/holdfast/impl/basic.(*Lock).Acquire(0x1)\n\t/src/basic.go:1"
 	const ours = "\n\ngoroutine 7 [running]:\ngithub.com/holdfast-io/holdfast/harness/play.(*Client).round(0x1)\n\t/src/client.go:1"
@@ -32,7 +32,7 @@ func TestProcess(t *testing.T) {
 		var said LastWords
 		cmd := exec.Command("sh", "-c", `printf %s "$1" >&2; `+c.ends, "sh", c.says)
 		cmd.Stderr = &said
-		_ = cmd.Run() // how it ends is the question
+		_ = cmd.Run() // the exit state is checked below
 		got := Process(cmd.ProcessState, said.String())
 		if !errors.Is(got, c.want) || c.want == nil && got != nil {
 			t.Errorf("%s: %v, want %v", name, got, c.want)

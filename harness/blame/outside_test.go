@@ -68,8 +68,8 @@ func TestModuleWithoutADot(t *testing.T) {
 	}
 }
 
-// TestWaitsOutside: a wait that the runtime does not call durable is for something from
-// outside the bubble, and told by its line where it is the lock's.
+// A wait that the runtime does not mark as durable is for something outside the bubble. It is reported
+// with its source line if that is in the lock.
 func TestWaitsOutside(t *testing.T) {
 	const (
 		lock = "payouts.(*Lock).wait(0xc0001)\n\t/src/payouts.go:88 +0x1\npayouts.(*Lock).Acquire(0xc0001)\n\t/src/payouts.go:40 +0x1\n" +

@@ -29,12 +29,12 @@ type fakeLock struct {
 
 func (l *fakeLock) Acquire(context.Context) (impl.Lease, error) { return l.lease, l.err }
 
-// plainLease tells nothing.
+// plainLease implements none of the optional lease interfaces.
 type plainLease struct{ err error }
 
 func (l *plainLease) Release(context.Context) error { return l.err }
 
-// talkative tells everything that a lease can tell.
+// talkative is a lease that implements the optional interfaces.
 type talkative struct {
 	plainLease
 	fence uint64

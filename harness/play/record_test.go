@@ -29,8 +29,7 @@ func TestThreadRetires(t *testing.T) {
 	}
 }
 
-// TestOutcome: definite errors are fails, all others are infos, each with its
-// code and text.
+// A definite error is recorded as fail and any other as info, each with its code and text.
 func TestOutcome(t *testing.T) {
 	for _, c := range []struct {
 		err  error
@@ -68,8 +67,8 @@ func TestStoreOutcome(t *testing.T) {
 	}
 }
 
-// TestAcquireRecords: invoke before the call, ok after it with all that the
-// lease tells, and nothing to hold after a failure.
+// An acquire records invoke before the call and ok after it, with the lease's details. A failure leaves
+// nothing held.
 func TestAcquireRecords(t *testing.T) {
 	var n notebook
 	start := time.Now()
@@ -104,8 +103,7 @@ func TestAcquireRecords(t *testing.T) {
 	}
 }
 
-// TestValid: a hold is believed in until its lease tells that it is over; what
-// it tells is noted when it is new.
+// A hold is believed until its lease reports that it is over. Only changes are recorded.
 func TestValid(t *testing.T) {
 	hold := func(l impl.Lease) (*hold, *notebook) {
 		n := &notebook{}
@@ -157,7 +155,7 @@ func TestLiveness(t *testing.T) {
 	granted := func(client string) {
 		l.observe(history.Event{Op: &history.Op{Client: client, F: history.Acquire, Type: history.OK}})
 	}
-	granted("c1") // before the phase: shows nothing
+	granted("c1") // before the phase, so it does not count
 	l.observe(history.Event{Nemesis: &history.Nemesis{Fault: "cut"}})
 	l.observe(finalEvent())
 	l.observe(history.Event{Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.Fail}})

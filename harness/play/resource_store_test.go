@@ -24,8 +24,7 @@ func (f *frail) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	return f.Builtin.Do(ctx, c)
 }
 
-// TestADoorIsShutAfterAnError: nothing goes through any more, nobody is
-// answered, and nothing is recorded.
+// After a store error, no request is forwarded, answered or recorded.
 func TestADoorIsShutAfterAnError(t *testing.T) {
 	store := &frail{Builtin: value.NewBuiltin(value.Guarded)}
 	var seen []history.Resource
@@ -62,8 +61,7 @@ func (m *moody) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	return out, err
 }
 
-// TestADoorIsShutWhenTheStoreChangesByItself: a store that forgets a write, or
-// that others write to, is no witness.
+// A store that forgets a write, or that others write to, cannot serve as evidence.
 func TestADoorIsShutWhenTheStoreChangesByItself(t *testing.T) {
 	for by, want := range map[int64]string{-1: "it has version 1, but the last call left version 2", 5: "it has version 7"} {
 		for _, call := range []string{`{"f":"read"}`, `{"f":"write","seen":2}`} {

@@ -40,7 +40,7 @@ func (b *bench) ask(t *testing.T, client string, req request) answer {
 	return a
 }
 
-// TestPlainResource takes every write, whatever its writer has read.
+// A plain resource accepts every write, whatever its writer has read.
 func TestPlainResource(t *testing.T) {
 	b := newBench(value.Plain)
 	b.ask(t, "c1", request{F: history.Read, Fence: fence(2)})
@@ -57,8 +57,8 @@ func TestPlainResource(t *testing.T) {
 	}
 }
 
-// TestGuardedResource plays the timeline in the resource's comment: reads
-// count, so that the write of A comes too late.
+// TestGuardedResource follows the timeline in the resource's comment: reads advance the fence too, so A's
+// write is rejected.
 func TestGuardedResource(t *testing.T) {
 	b := newBench(value.Guarded)
 	b.ask(t, "a", request{F: history.Read, Fence: fence(33)})
@@ -80,8 +80,7 @@ func TestGuardedResource(t *testing.T) {
 	}
 }
 
-// TestCheckedResource refuses a write over what its writer has not read, and
-// looks at no fence.
+// A checked resource rejects a write over a version that its writer has not read, and ignores fences.
 func TestCheckedResource(t *testing.T) {
 	b := newBench(value.Checked)
 	if a := b.ask(t, "b", request{F: history.Write, Fence: fence(34)}); a.Refused != "" || a.Version != 1 {
@@ -149,7 +148,7 @@ func TestStorageErrors(t *testing.T) {
 	if _, err := s.call(context.Background(), time.Second, request{}); !errors.Is(err, io.ErrClosedPipe) || s.conn != nil {
 		t.Errorf("a failed dial: %v", err)
 	}
-	s.close() // without a connection it is nothing
+	s.close() // a no-op without a connection
 	s.dial = func(context.Context) (net.Conn, error) {
 		ours, theirs := net.Pipe()
 		go func() {

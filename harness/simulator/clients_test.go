@@ -126,7 +126,7 @@ func TestConstructorPanics(t *testing.T) {
 	}
 }
 
-// TestAddressesLeadNowhere looks at the addresses and does not dial them.
+// TestAddressesLeadNowhere inspects the addresses and does not dial them.
 func TestAddressesLeadNowhere(t *testing.T) {
 	var mu sync.Mutex
 	var hosts []string

@@ -90,7 +90,7 @@ func TestAtRest(t *testing.T) {
 	}
 }
 
-// TestStuckInTheBackground: no call of the harness leads to a renewer.
+// A renewer is stuck although no call of the harness is on its stack.
 func TestStuckInTheBackground(t *testing.T) {
 	const head = "goroutine 7 [sync.Mutex.Lock, synctest bubble 3]:\nsync.(*Mutex).Lock(...)\n"
 	for frame, want := range map[string]bool{"example.org/locks.(*Lock).renew(0xc0a0)": true, "github.com/redis/go-redis/v9.(*PubSub).Ping(0xc0b0)": false} {

@@ -14,10 +14,10 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// TestRunsShareNoTimers plays runs in one process in which go-redis's callers
-// wait for a connection. With a timer of the run before, the process ends.
+// Several runs share one process while go-redis callers wait for a connection. Reusing a timer from an
+// earlier run would crash the process.
 func TestRunsShareNoTimers(t *testing.T) {
-	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // only what the harness collects is collected
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // only the harness's explicit collections run
 	lock, ok := catalogue.Find("redsync+failfast")
 	if !ok {
 		t.Fatal("no such lock")
@@ -61,7 +61,7 @@ func (n narrow) Acquire(ctx context.Context) (impl.Lease, error) {
 	return nil, impl.ErrNotObtained
 }
 
-// TestASmallPoolSharesNoTimers: who says how many connections there are is the lock.
+// The same holds when the lock sets the pool size itself.
 func TestASmallPoolSharesNoTimers(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	calm, err := scenarios.Load("calm")

@@ -11,7 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim"
 )
 
-// TestAClientGoesOnAfterWhoResumesIt, in the same instant, however slow that one is.
+// A resumed client continues after the goroutine that resumed it, in the same instant, however slow that
+// is.
 func TestAClientGoesOnAfterWhoResumesIt(t *testing.T) {
 	clients := []string{"c1", "c2"}
 	var mu sync.Mutex

@@ -19,8 +19,7 @@ func (s slow) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	return s.Builtin.Do(ctx, c)
 }
 
-// TestADeskHoldsTheClock: however long a store takes, virtual time does not go
-// on, and its own clock is the real one.
+// Virtual time stands still however long a store takes, and the store sees the real clock.
 func TestADeskHoldsTheClock(t *testing.T) {
 	d := newStoreProxy(slow{value.NewBuiltin(value.Plain)})
 	defer d.end()
@@ -41,7 +40,7 @@ func TestADeskHoldsTheClock(t *testing.T) {
 	}
 }
 
-// TestADeskThatHasEnded lets nobody wait.
+// Calls do not block after the proxy has been closed.
 func TestADeskThatHasEnded(t *testing.T) {
 	d := newStoreProxy(value.NewBuiltin(value.Plain))
 	d.end()

@@ -10,7 +10,7 @@ import (
 func (b *tab) read(address string) {
 	b.t.Helper()
 	file, _, _ := strings.Cut(address, "#")
-	b.visit("about:blank", "about:blank") // a new address behind the # alone opens nothing
+	b.visit("about:blank", "about:blank") // changing only the fragment would not reload the page
 	b.visit(address, file)
 	b.do(chromedp.WaitReady(chromedp.CSS("body[data-ready=yes]")))
 	b.settle()
@@ -35,21 +35,20 @@ func (b *tab) red() int {
 	})()`)
 }
 
-// drawn gives the part of the run that the diagram shows, as it is written
-// beside the buttons.
+// drawn returns the visible range of the diagram, as printed beside the buttons.
 func (b *tab) drawn() string {
 	b.t.Helper()
 	b.settle()
 	return b.text("range")
 }
 
-// text is what stands in an element.
+// text returns the text of an element.
 func (b *tab) text(id string) string {
 	b.t.Helper()
 	return ask[string](b, `document.getElementById(%q).textContent`, id)
 }
 
-// inWindow says whether an element is seen without scrolling.
+// inWindow reports whether an element is visible without scrolling.
 func (b *tab) inWindow(id string) bool {
 	b.t.Helper()
 	return ask[bool](b, `new Promise((done) => new IntersectionObserver((seen) => done(seen[0].isIntersecting)).observe(document.getElementById(%q)))`, id)

@@ -1,7 +1,6 @@
 package page_test
 
-// pan turns the wheel sideways before each of 60 frames, and gives how many
-// frames were drawn in a second.
+// pan scrolls sideways before each of 60 frames, and returns the frame rate.
 func (b *tab) pan() float64 {
 	b.t.Helper()
 	return ask[float64](b, `new Promise((done) => {

@@ -14,17 +14,14 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// What a person wants of a page of 100,000 ops. It is held with the tag long,
-// on a machine that does nothing else; otherwise a fifth of them has to do, the
-// figures are only told, and the patience of the test is the limit.
+// Limits for a page of 100,000 ops. They apply with the tag long, on an idle machine.
 const (
 	longestWait = 2 * time.Second // until the diagram is there
 	fewest      = 20.0            // frames a second while it is dragged
 )
 
-// TestLongRunInABrowser holds that a long run's page comes up and
-// moves: zoomed out, where every pixel stands for dozens of ops, and zoomed in,
-// where every command is an arrow.
+// TestLongRunInABrowser checks that a long run's page loads and pans, both zoomed out, where a pixel
+// covers dozens of ops, and zoomed in, where every command is an arrow.
 func TestLongRunInABrowser(t *testing.T) {
 	strict := needs.Long()
 	h := many(opsOfALongRun())

@@ -18,8 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestMatrixInABrowser follows a cell to the report of its run, and leaves a
-// picture of each look of the matrix.
+// TestMatrixInABrowser follows a cell to its report, and saves screenshots of the matrix.
 func TestMatrixInABrowser(t *testing.T) {
 	root := t.TempDir()
 	locks := []string{"basic", "watchdog", "redlock", "service", "basic+fence", "reference"}

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// replayed waits until the page shows another run than the one with this sum.
+// replayed waits until the page shows a run whose hash differs from before.
 func replayed(b *tab, before string) (sha256 string) {
 	b.t.Helper()
 	return ask[string](b, `new Promise((done, fail) => {

@@ -22,8 +22,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// tryPlayground does what a visitor does: looks at the first story, plays it in a terminal,
-// moves every control, and sends the link to somebody else.
+// tryPlayground acts as a visitor: it views the first preset, runs it in a terminal, moves every control,
+// and opens the shared link.
 func tryPlayground(b *tab, address string, terminal func(dir, command string) (sha256 string)) {
 	b.t.Helper()
 	t := b.t
@@ -58,12 +58,12 @@ func tryPlayground(b *tab, address string, terminal func(dir, command string) (s
 	if again := replayed(b, ""); again != last {
 		t.Errorf("the link %s shows %s, and was made of %s", link, again, last)
 	}
-	b.visit(address, address) // the first story again
+	b.visit(address, address) // the first preset again
 	ask[bool](b, `(() => { document.querySelector("#stories button").click(); return true; })()`)
 	replayed(b, last)
 }
 
-// everyLook holds that a page fits a desk and a phone, and keeps its pictures.
+// everyLook checks that a page fits a desktop and a phone, and saves screenshots.
 func everyLook(b *tab, page string, drawn func()) {
 	b.t.Helper()
 	for _, c := range []struct {
@@ -77,7 +77,7 @@ func everyLook(b *tab, page string, drawn func()) {
 	}
 }
 
-// TestPlayground plays on the server that shows the page.
+// TestPlayground runs simulations on the server that serves the page.
 func TestPlayground(t *testing.T) {
 	s := httptest.NewServer(playground.Handler())
 	t.Cleanup(func() { s.CloseClientConnections(); s.Close() })
@@ -96,7 +96,7 @@ func TestPlayground(t *testing.T) {
 	everyLook(b, "risk", func() { estimated(b, state) })
 }
 
-// TestPlaygroundAlone plays in the browser, and after the first visit without a network.
+// TestPlaygroundAlone runs simulations in the browser, and offline after the first visit.
 func TestPlaygroundAlone(t *testing.T) {
 	b := open(t)
 	s, program := site(t), filepath.Join(t.TempDir(), "holdfast")
@@ -115,7 +115,7 @@ func TestPlaygroundAlone(t *testing.T) {
 	s.CloseClientConnections()
 	s.Close()
 	b.do(chromedp.Navigate("about:blank"))
-	b.visit(s.URL+"/index.html", s.URL+"/") // which this server sends on to /
+	b.visit(s.URL+"/index.html", s.URL+"/") // which this server redirects to /
 	if !ask[bool](b, `$("ladder").textContent.includes("LOST UPDATE")`) {
 		t.Error("there is no picture while the simulator starts")
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// estimated waits until the page of risks is in a state, and gives its command.
+// estimated waits until the risk page is in a state, and returns its command.
 func estimated(b *tab, state string) string {
 	b.t.Helper()
 	return ask[string](b, `new Promise((done, fail) => (function look() {
@@ -25,8 +25,7 @@ func estimated(b *tab, state string) string {
 
 const anyEstimate = "narrowing|settled|final"
 
-// tryRisk moves sliders by the keyboard while the page still plays, and sends the link to
-// somebody else.
+// tryRisk moves sliders with the keyboard while the page is still computing, and opens the shared link.
 func tryRisk(b *tab, address string, sliders ...string) {
 	b.t.Helper()
 	b.visit(address+"risk.html", address)
@@ -47,8 +46,8 @@ func tryRisk(b *tab, address string, sliders ...string) {
 	}
 }
 
-// sameInATerminal holds that the page's command prints every line of the page's answer.
-// Only the tag long waits for what would change it.
+// sameInATerminal checks that the page's command prints every line of the page's answer. Only with the tag
+// long does it wait for later refinements.
 func sameInATerminal(b *tab, program string) {
 	b.t.Helper()
 	state, shown := "settled|final", "#headline, #causes tr"

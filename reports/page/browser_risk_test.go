@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// TestPlaygroundTimes measures what docs/how-to/playground.md tells, each time in a browser that
-// has never seen the page.
+// TestPlaygroundTimes measures the times in docs/how-to/playground.md, each in a fresh browser.
 func TestPlaygroundTimes(t *testing.T) {
 	chromium(t)
 	address := site(t).URL + "/"

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// serving plays runs into a folder and serves it.
+// serving stores some runs in a directory and serves it.
 func serving(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
@@ -38,8 +38,8 @@ func serving(t *testing.T) string {
 	return s.URL
 }
 
-// TestServeInABrowser goes the way of somebody who looks for a run: the list,
-// a filter, a report, back, two marks, the comparison.
+// TestServeInABrowser follows a user who looks for a run: the list, a filter, a report, back, two
+// selections, the comparison.
 func TestServeInABrowser(t *testing.T) {
 	base := serving(t)
 	b := open(t)

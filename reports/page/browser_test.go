@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// onDisk writes a page into a file and gives its address.
+// onDisk writes a page to a file and returns its URL.
 func onDisk(t testing.TB, r reports.Run, h *history.History) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "report.html")
@@ -28,8 +28,7 @@ func onDisk(t testing.TB, r reports.Run, h *history.History) string {
 	return "file://" + file
 }
 
-// TestReportInABrowser plays what a reader does with the report of a run that
-// went wrong.
+// TestReportInABrowser follows a reader through the report of a run with a violation.
 func TestReportInABrowser(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
 	address := onDisk(t, r, h)
@@ -65,7 +64,7 @@ func TestReportInABrowser(t *testing.T) {
 	}
 }
 
-// TestZoomAndPan holds that buttons, keys, wheel and mouse move the diagram.
+// TestZoomAndPan checks that buttons, keys, wheel and mouse move the diagram.
 func TestZoomAndPan(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
 	b := open(t)
@@ -107,12 +106,12 @@ func TestZoomAndPan(t *testing.T) {
 	}
 }
 
-// wheel turns it with Ctrl held down. The protocol wants both deltas.
+// wheel turns the mouse wheel with Ctrl held down. The protocol requires both deltas.
 func wheel(up float64) chromedp.MouseOption {
 	return func(p *input.DispatchMouseEventParams) { p.DeltaX, p.DeltaY, p.Modifiers = 1, up, 2 }
 }
 
-// TestDeepLinks holds that an address with an op or a violation shows it.
+// TestDeepLinks checks that an address with an op or a violation shows it.
 func TestDeepLinks(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
 	address := onDisk(t, r, h)
@@ -148,8 +147,8 @@ func TestDeepLinks(t *testing.T) {
 	}
 }
 
-// TestPicturesOfReports leaves a picture of each look of a report, and holds
-// that none is wider than its window.
+// TestPicturesOfReports saves a screenshot of each view of a report, and checks that none is wider than
+// its window.
 func TestPicturesOfReports(t *testing.T) {
 	b := open(t)
 	for _, run := range [][2]string{{"kleppmann-gc-pause", "basic"}, {"kleppmann-clock-jump", "redlock"}} {
@@ -166,8 +165,7 @@ func TestPicturesOfReports(t *testing.T) {
 	}
 }
 
-// TestHostileReportInABrowser holds that hostile names run nothing, ask for
-// nothing, and leave nothing on the console.
+// Hostile names run no code, cause no request, and log nothing to the console.
 func TestHostileReportInABrowser(t *testing.T) {
 	b := open(t)
 	for _, bad := range hostile[:5] {

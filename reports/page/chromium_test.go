@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// patience is how long anything in the browser may take on a busy machine.
+// patience is the timeout for any step in the browser. It allows for a busy machine.
 const patience = 90 * time.Second
 
 // chromium finds the browser. Without one the test skips on a laptop, and fails
@@ -50,7 +50,7 @@ type tab struct {
 	mu     sync.Mutex
 	wrong  []string // errors on the console
 	asked  []string // addresses that were requested
-	inside []string // what addresses may begin with
+	inside []string // allowed URL prefixes
 }
 
 // open starts a browser with one empty page. The browser, its children and its
@@ -60,8 +60,7 @@ type tab struct {
 func open(t testing.TB) *tab {
 	t.Helper()
 	path := chromium(t)
-	// The profile is made below TMPDIR; the folder is the mark by which the
-	// processes of this browser are found again.
+	// The profile is created under TMPDIR. That directory also identifies this browser's processes.
 	home := t.TempDir()
 	t.Setenv("TMPDIR", home)
 	var said bytes.Buffer
@@ -100,7 +99,7 @@ func open(t testing.TB) *tab {
 	return b
 }
 
-// hear notes what the page asks for and what it complains about.
+// hear records the page's requests and errors.
 func (b *tab) hear(ev any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -124,7 +123,7 @@ func told(v any) string {
 	return string(text)
 }
 
-// judge holds that the console is empty and that no request left.
+// judge checks that the console is empty and that no request went elsewhere.
 func (b *tab) judge() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -179,15 +178,15 @@ func (b *tab) settle() {
 	ask[bool](b, `new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
 }
 
-// look gives the page a theme and a width.
+// look sets the page's theme and size.
 func (b *tab) look(theme string, width, height int64) {
 	b.t.Helper()
 	b.do(chromedp.EmulateViewport(width, height), media(theme))
 	b.settle()
 }
 
-// media is what the system of the reader asks for: a theme, and nothing that
-// moves, since a page that still scrolls is not what a test looks at.
+// media emulates the reader's preferences: a theme, and reduced motion, so that no test sees a page that
+// is still scrolling.
 func media(theme string) chromedp.Action[chromedp.Void] {
 	return chromedp.Func(func(ctx context.Context, at *chromedp.Target) error {
 		_, err := cdp.Call(ctx, at, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
@@ -197,7 +196,7 @@ func media(theme string) chromedp.Action[chromedp.Void] {
 	})
 }
 
-// picture keeps a picture of the whole page among the test's artifacts.
+// picture saves a screenshot of the whole page as a test artifact.
 func (b *tab) picture(name string) {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, patience)
@@ -213,7 +212,7 @@ func (b *tab) picture(name string) {
 	b.t.Logf("%s, %d bytes", file, len(png))
 }
 
-// fits holds that nobody has to scroll sideways to read.
+// fits checks that the page needs no horizontal scrolling.
 func (b *tab) fits(what string) {
 	b.t.Helper()
 	if over := ask[int](b, `document.documentElement.scrollWidth - document.documentElement.clientWidth`); over > 0 {
@@ -221,8 +220,7 @@ func (b *tab) fits(what string) {
 	}
 }
 
-// processesOf lists the processes that were started with the folder in their
-// command line.
+// processesOf lists the processes whose command line contains the directory.
 func processesOf(folder string) []string {
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline") // the pattern is fine; elsewhere there is none
 	var found []string

@@ -1,7 +1,7 @@
 package page
 
-// What the tests outside the package look at. They are outside because they
-// play real runs, and what plays runs imports this package.
+// Exported for the external tests. They are external because they need real runs, and the packages that
+// execute runs import this one.
 var (
 	PageCSS = styleCSS
 	LogicJS = logicJS

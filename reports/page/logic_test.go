@@ -66,8 +66,7 @@ func TestScriptsParse(t *testing.T) {
 	}
 }
 
-// TestEveryEventArrives holds that what the page shows of an event is what the
-// history says: the two are written by different code.
+// The page shows each event as the history records it. The two are encoded by different code.
 func TestEveryEventArrives(t *testing.T) {
 	for _, run := range [][2]string{{"kleppmann-clock-jump", "redlock"}, {"kleppmann-fencing", "basic+fence"}, {"renewal-blip", "reference"}} {
 		vm, h := load(t, run[0], run[1])
@@ -144,10 +143,10 @@ func inSeconds(ns int64) string {
 	return strings.TrimRight(strings.TrimRight(s, "0"), ".") + " s"
 }
 
-// TestLanes holds what the lanes of Kleppmann's story show.
+// TestLanes checks the lanes of Kleppmann's scenario.
 func TestLanes(t *testing.T) {
 	vm, h := load(t, "kleppmann-gc-pause", "basic")
-	lease := facts.Gather(h).Acquisitions[0].Guaranteed[0].To // what it is, package checker says
+	lease := facts.Gather(h).Acquisitions[0].Guaranteed[0].To // as package checker computes it
 	for code, want := range map[string]string{
 		`m.lanes.map((l) => l.kind + " " + l.name)`:                                                          `["client c1","client c2","node n1","storage storage"]`,
 		`[m.lanes[0].holds[0].ops, m.lanes[0].holds[0].from === m.T[2], m.lanes[0].holds[0].to === m.T[64]]`: `[[0,2,64],true,true]`,
@@ -177,7 +176,7 @@ func TestLanes(t *testing.T) {
 	}
 }
 
-// TestClockAndDown holds what the lanes of nodes show of faults.
+// TestClockAndDown checks what the lanes of nodes show of faults.
 func TestClockAndDown(t *testing.T) {
 	vm, _ := load(t, "kleppmann-clock-jump", "redlock")
 	if got := value(t, vm, `m.lanes.filter((l) => l.name === "n3").map((l) => l.clocks.map((c) => Math.round(c.offset / 1e9)))`); got != "[[20,0]]" {
@@ -245,7 +244,7 @@ func TestDataOfAStory(t *testing.T) {
 	}
 }
 
-// TestContrast holds the contrast of WCAG AA: 4.5 for text, 3 for lines and
+// TestContrast checks the contrast of WCAG AA: 4.5 for text, 3 for lines and
 // marks that carry meaning, in both themes.
 func TestContrast(t *testing.T) {
 	for name, theme := range themes(t) {
@@ -268,8 +267,8 @@ func TestContrast(t *testing.T) {
 	}
 }
 
-// themes reads the colours from the style sheet; the dark ones stand there
-// twice, for the system's choice and for the reader's.
+// themes reads the colors from the style sheet. The dark ones appear twice, for the system's preference
+// and for the reader's.
 func themes(t *testing.T) map[string]map[string]string {
 	t.Helper()
 	blocks := regexp.MustCompile(`color-scheme: (light|dark);([^}]*)`).FindAllStringSubmatch(page.PageCSS, -1)

@@ -40,7 +40,7 @@ func links(t *testing.T, text string) []string {
 	return out
 }
 
-// TestMatrixPage holds what a cell and a claim say, and where they lead.
+// TestMatrixPage checks the text and links of cells and claims.
 func TestMatrixPage(t *testing.T) {
 	var runs []reports.Run
 	for i := range 5 {
@@ -80,8 +80,7 @@ func TestMatrixPage(t *testing.T) {
 	}
 }
 
-// TestHostileMatrix holds that names are text, and that no name makes a link
-// that leaves the disk.
+// Names are escaped, and no name creates a link to anything but a local file.
 func TestHostileMatrix(t *testing.T) {
 	for _, bad := range append([]string{"javascript:alert(1)", "//evil.example/x", "a b#c?d%2e"}, hostile...) {
 		folder := strings.ReplaceAll(bad, "/", "_")

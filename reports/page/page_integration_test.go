@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// opsOfALongRun is how many ops the tests of long runs have: a fifth of what is
-// promised, or with the tag long all of it.
+// opsOfALongRun returns the number of ops in a long run: the documented number with the tag long, and
+// otherwise a fifth of it.
 func opsOfALongRun() int {
 	if needs.Long() {
 		return 100_000
@@ -21,8 +21,8 @@ func opsOfALongRun() int {
 	return 20_000
 }
 
-// TestSizeOfALongRun holds the size of a long run's page: under 145 bytes an op
-// beside what every page has, which is less than 15 MB for 100,000. The time is measured by BenchmarkWrite.
+// A long run's page takes under 145 bytes per op on top of the fixed part, which is less than 15 MB for
+// 100,000. BenchmarkWrite measures the time.
 func TestSizeOfALongRun(t *testing.T) {
 	h := many(opsOfALongRun())
 	r := verdict.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})

@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// played is a real run.
+// played returns a real run.
 func played(t testing.TB, scenario, lock string) (reports.Run, *history.History) {
 	t.Helper()
 	r, h := campaign.Play(context.Background(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
@@ -84,8 +84,8 @@ func textOf(n *html.Node) string {
 	return b.String()
 }
 
-// standsAlone holds that a page has its two scripts, asks for nothing, and has
-// no attribute that runs code.
+// standsAlone checks that a page has the given number of scripts, loads nothing, and has no attribute that
+// runs code.
 func standsAlone(t *testing.T, text string, scripts int) {
 	t.Helper()
 	n := 0
@@ -148,7 +148,7 @@ func TestSameRunSameBytes(t *testing.T) {
 	}
 }
 
-// TestOrderOfAnswers holds that a reader meets the verdict first, then what
+// TestOrderOfAnswers checks that a reader meets the verdict first, then what
 // went wrong, the picture, and how to repeat it.
 func TestOrderOfAnswers(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
@@ -167,8 +167,7 @@ func TestOrderOfAnswers(t *testing.T) {
 	}
 }
 
-// TestLabels holds that everything one can use has a name, and that ids are
-// there once.
+// Every control has a label, and IDs are unique.
 func TestLabels(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
 	text := write(t, r, h)
@@ -209,7 +208,7 @@ var hostile = []string{
 	"a\u2028b\u2029c", "bell\a esc\x1b[31m null\x00", "bad utf8 \xff\xfe", "\u202egnp.exe", strings.Repeat("long", 5000),
 }
 
-// spoiled is a real run whose every name, error and reply is a text.
+// spoiled returns a real run with bad in every name, error and reply.
 func spoiled(t testing.TB, bad string) (reports.Run, *history.History) {
 	t.Helper()
 	r, h := played(t, "kleppmann-clock-jump", "redlock")
@@ -240,8 +239,7 @@ func spoiled(t testing.TB, bad string) (reports.Run, *history.History) {
 	return r, h
 }
 
-// TestHostileNames holds that names, errors and replies are text, whatever
-// stands in them.
+// Names, errors and replies are escaped, whatever they contain.
 func TestHostileNames(t *testing.T) {
 	for _, bad := range hostile {
 		r, h := spoiled(t, bad)
@@ -275,7 +273,7 @@ func TestHostileNames(t *testing.T) {
 	}
 }
 
-// TestNothingToDraw holds that a run that left little still has its page.
+// TestNothingToDraw checks that a run that left little still has its page.
 func TestNothingToDraw(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
 	for name, c := range map[string]struct {
@@ -303,7 +301,7 @@ func TestNothingToDraw(t *testing.T) {
 	}
 }
 
-// TestMalformedHistory holds that no history keeps the verdict from being
+// TestMalformedHistory checks that no history keeps the verdict from being
 // shown.
 func TestMalformedHistory(t *testing.T) {
 	r, h := played(t, "kleppmann-gc-pause", "basic")
@@ -318,7 +316,7 @@ func TestMalformedHistory(t *testing.T) {
 	}
 }
 
-// many is a history of so many ops, by 30 clients, with a fault in the middle.
+// many returns a history with the given number of ops, by 30 clients, with a fault in the middle.
 func many(ops int) *history.History {
 	h := &history.History{Header: history.Header{Schema: history.Schema, Scenario: "many", Lock: "basic", World: "sim", Topology: "single",
 		Nodes: 1, Clients: 30, TTL: 10 * time.Second}}

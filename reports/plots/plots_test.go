@@ -21,7 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// played gives the plots of a real run by their names.
+// played returns the plots of a real run by name.
 func played(t *testing.T, scenario, lock string) map[string]plots.Plot {
 	t.Helper()
 	r, h := campaign.Play(context.Background(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
@@ -40,8 +40,7 @@ func plotsOf(t *testing.T, r reports.Run, h *history.History) map[string]plots.P
 	return out
 }
 
-// words lists the texts of a drawing from top to bottom of the file, and holds
-// that it is well formed and draws only.
+// words lists the texts of an SVG in file order, and checks that it is well formed and only draws.
 func words(t *testing.T, svg string) []string {
 	t.Helper()
 	var out []string
@@ -123,7 +122,7 @@ func TestFigures(t *testing.T) {
 	}
 }
 
-// TestShading holds that a fault is shaded where it was, and nothing in a calm
+// TestShading checks that a fault is shaded where it was, and nothing in a calm
 // run.
 func TestShading(t *testing.T) {
 	shaded := func(scenario string) bool {
@@ -137,8 +136,7 @@ func TestShading(t *testing.T) {
 	}
 }
 
-// TestStories holds that the diagram of messages tells what the scenario is
-// about.
+// The sequence diagram shows what the scenario is about.
 func TestStories(t *testing.T) {
 	for _, c := range []struct {
 		scenario, lock string
@@ -170,7 +168,7 @@ func TestSameRunSameBytes(t *testing.T) {
 			t.Errorf("two drawings of %s differ", name)
 		}
 	}
-	// Pixels are slow to draw, and all plots have theirs from one painter.
+	// Rasterizing is slow, and all plots share the code for it, so one plot suffices.
 	const painted = "clocks"
 	var a, b bytes.Buffer
 	if err := errors.Join(one[painted].PNG(&a), other[painted].PNG(&b)); err != nil {

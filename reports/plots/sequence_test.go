@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// heights is a pen that notes how far down each text first stands.
+// heights is a pen that records the y position at which each text first appears.
 type heights map[string]float64
 
 func (heights) Line(ladder.Ink, float64, []float64, ladder.Point, ladder.Point) {}

@@ -73,7 +73,7 @@ func TestSweepFigures(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	// 4 of 40 are 10 %: an axis to 100 would press the line to the ground.
+	// 4 of 40 is 10 %: an axis up to 100 would flatten the line.
 	if said := words(t, string(ps["lost-updates"].SVG())); slices.Contains(said, "100") {
 		t.Errorf("the axis of the lost updates goes to 100 %%: %q", said)
 	}
@@ -98,8 +98,7 @@ func TestSweepLines(t *testing.T) {
 	}
 }
 
-// TestOddSweeps: nothing was played, nothing was answered, one value, a name
-// with markup.
+// TestOddSweeps covers no runs, no verdicts, a single value, and a name with markup.
 func TestOddSweeps(t *testing.T) {
 	if n := len(plots.OfSweep(reports.Sweep{Axes: []string{"pause"}})); n != 0 {
 		t.Errorf("%d plots of nothing", n)

@@ -37,7 +37,7 @@ func TestTicks(t *testing.T) {
 	}
 }
 
-// TestThin holds that points on one spot are drawn once and others stay.
+// TestThin checks that points on one spot are drawn once and others stay.
 func TestThin(t *testing.T) {
 	c := &chart{facts: gathered(100)}
 	xys := points(100_000, 100)

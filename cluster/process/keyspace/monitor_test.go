@@ -48,8 +48,7 @@ func quoted(args []string) string {
 	return b.String()
 }
 
-// FuzzMonitor: arguments of any bytes come out of a line as they went into it, and no
-// line at all is harmful.
+// FuzzMonitor checks that any arguments survive quoting and parsing, and that no line causes a panic.
 func FuzzMonitor(f *testing.F) {
 	damaged.Seeds(f, 2000, `1700000000.123456 [0 127.0.0.1:5555] "SET" "lock:x" "a \"b\""`, `1.5 [3 lua] "del" "\x00\xff\\"`, "SET\x00lock:x\x00\x01\xfe\"")
 	f.Fuzz(func(t *testing.T, b []byte) {

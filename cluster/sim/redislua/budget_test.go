@@ -2,7 +2,7 @@ package redislua
 
 import "testing"
 
-// TestEndlessScripts: a script that never ends is ended, and the state lives on.
+// An endless script is aborted, and the Lua state stays usable.
 func TestEndlessScripts(t *testing.T) {
 	run := runner(t)
 	for _, script := range []string{

@@ -21,8 +21,8 @@ func newState(t testing.TB) (*lua.LState, *Library) {
 	return L, Open(L, quiet{NewMemory()})
 }
 
-// runner runs scripts with arguments, which they see as "...". An error of a script is
-// one of its results; one of ours fails the test.
+// runner runs scripts with arguments, which they see as "...". A script's error is returned as a result;
+// an internal error fails the test.
 func runner(f testing.TB) func(t *testing.T, script string, args ...lua.LValue) []string {
 	L, lib := newState(f)
 	lib.steps = 100_000
