@@ -31,8 +31,8 @@ func file(t *testing.T, script string) string {
 	return filepath.Join(dir, "mine.yaml")
 }
 
-// play runs the scenario calm against a lock file.
-func play(t *testing.T, path string) reports.Run {
+// runCalm runs the scenario calm against a lock file.
+func runCalm(t *testing.T, path string) reports.Run {
 	t.Helper()
 	needs.Programs(t, "cc")
 	f, err := adapter.Load(path)
@@ -51,7 +51,7 @@ func server(cases string) string {
 }
 
 // An adapter's failure is a run error that describes it, and never a violation of the lock.
-func TestAnAdapterIsNoLock(t *testing.T) {
+func TestAdapterFailureIsARunError(t *testing.T) {
 	for name, c := range map[string]struct{ script, word string }{
 		"it ends":              {"echo oh dear >&2; exit 3", "(exit status 3); its standard error:\noh dear"},
 		"it is killed":         {"kill -9 $$", "signal killed"},
@@ -71,9 +71,9 @@ func TestAnAdapterIsNoLock(t *testing.T) {
 		"no program":           {"exec ./missing", "not found"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := play(t, file(t, c.script))
+			r := runCalm(t, file(t, c.script))
 			if !strings.Contains(r.Error, c.word) {
-				t.Errorf("the error is %q, want in it %q", r.Error, c.word)
+				t.Errorf("the error is %q, want it to contain %q", r.Error, c.word)
 			}
 			for _, check := range r.Checks {
 				if len(check.Violations) > 0 {
@@ -98,7 +98,7 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: ./static\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := play(t, path); !strings.Contains(r.Error, "linked statically") || !strings.Contains(r.Error, "--on process") {
+	if r := runCalm(t, path); !strings.Contains(r.Error, "linked statically") || !strings.Contains(r.Error, "--on process") {
 		t.Errorf("the error is %q", r.Error)
 	}
 }
@@ -106,7 +106,7 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 // Each client starts once for all runs, with its own randomness.
 func TestEachClientStartsOnce(t *testing.T) {
 	path := file(t, `read -r drawn </dev/urandom; printf '%s\n' "$drawn" >>starts`+"\n"+server("acquire) echo $n no;;"))
-	if first, second := play(t, path), play(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {
+	if first, second := runCalm(t, path), runCalm(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {
 		t.Errorf("%s and %s: %s", first.HistorySHA256, second.HistorySHA256, first.Error)
 	}
 	text, err := os.ReadFile(filepath.Join(filepath.Dir(path), "starts"))
@@ -121,7 +121,7 @@ func TestAWarmUpNeedsClose(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := play(t, path); !strings.Contains(r.Error, "during warm-up: it failed to close the lock") {
+	if r := runCalm(t, path); !strings.Contains(r.Error, "during warm-up: it failed to close the lock") {
 		t.Errorf("the error is %q", r.Error)
 	}
 }
@@ -132,7 +132,7 @@ func TestALockThatHangsIsNotWarmedUp(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := play(t, path); r.Error != "" {
+	if r := runCalm(t, path); r.Error != "" {
 		t.Errorf("the error is %q", r.Error)
 	}
 }

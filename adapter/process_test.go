@@ -29,10 +29,10 @@ func TestProcesses(t *testing.T) {
 		select {
 		case err := <-over:
 			if !strings.Contains(err.Error(), word) {
-				t.Errorf("%s: %v, want in it %q", script, err, word)
+				t.Errorf("%s: %v, want it to contain %q", script, err, word)
 			}
 		case <-time.After(time.Minute):
-			t.Errorf("%s: nobody was told of its end", script)
+			t.Errorf("%s: its exit was not reported", script)
 		}
 		p.Close()
 	}

@@ -37,7 +37,7 @@ func TestSecretsDoNotLeaveTheAdapter(t *testing.T) {
 			if err := os.WriteFile(path, []byte("command: sh adapter.sh --password hunter2-flag\nenv: {OWN_SECRET: hunter2-own}\n"), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			run, err := json.Marshal(play(t, path))
+			run, err := json.Marshal(runCalm(t, path))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -64,7 +64,7 @@ func TestSecretsInErrorsAboutTheLockFile(t *testing.T) {
 		_, err := adapter.Load(path)
 		got := fmt.Sprint(err)
 		if err == nil {
-			got = play(t, path).Error
+			got = runCalm(t, path).Error
 		}
 		if got == "" || strings.Contains(got, "hunter2") {
 			t.Errorf("%q: %s", text, got)

@@ -32,7 +32,7 @@ func TestUnsupportedFeatureIsUnknown(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(filepath.Dir(path), "alarm.py"), []byte(waitsForAlarm), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if r := play(t, path); r.Verdict != checker.Unknown || r.Matched || !strings.Contains(r.Checks[0].Reason, "SIGALRM") {
+		if r := runCalm(t, path); r.Verdict != checker.Unknown || r.Matched || !strings.Contains(r.Checks[0].Reason, "SIGALRM") {
 			t.Errorf("%s: %s: %s %+v", verb, r.Verdict, r.Error, r.Checks)
 		}
 		f, err := adapter.Load(path)

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// libraries requires what scripts/install-adapters.sh installs.
-func libraries(t *testing.T) {
+// needLibraries requires what scripts/install-adapters.sh installs.
+func needLibraries(t *testing.T) {
 	t.Helper()
 	for _, installed := range []string{"python/lib", "node/node_modules", "java/target/classes", "rust/target"} {
 		if _, err := os.Stat(installed); err != nil {

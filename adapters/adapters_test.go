@@ -22,7 +22,7 @@ import (
 
 // A seed gives the same history whatever the machine's load, also with faults.
 func TestSeedsRepeat(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	times := 2
 	if needs.Long() {
 		times = 100
@@ -58,22 +58,22 @@ func files(t *testing.T) (all []string) {
 	return all
 }
 
-// alone runs one client briefly. It skips the warm-up unless warm is set.
-func alone(t *testing.T, file string, warm bool) reports.Run {
+// runOneClient runs one client briefly. It skips the warm-up unless warm is set.
+func runOneClient(t *testing.T, file string, warm bool) reports.Run {
 	t.Helper()
 	f, s := load(t, file), scenario(t, "testdata/alone.yaml")
 	f.WarmUp = f.WarmUp && warm
 	s.Suit(f.Spec())
 	s.Clients = 1
-	r, _ := playIn(t, "sim", s, f)
+	r, _ := runIn(t, "sim", s, f)
 	return r
 }
 
 // Every lock file acquires, extends and releases its lock without a violation.
-func TestEveryFilePlays(t *testing.T) {
-	libraries(t)
+func TestEveryLockFileRuns(t *testing.T) {
+	needLibraries(t)
 	for _, file := range files(t) {
-		if r := alone(t, file, false); r.Verdict != checker.Pass || r.Ops < 4 {
+		if r := runOneClient(t, file, false); r.Verdict != checker.Pass || r.Ops < 4 {
 			t.Errorf("%s: %s %q after %d calls", file, r.Verdict, violations(r), r.Ops)
 		}
 	}
@@ -81,12 +81,12 @@ func TestEveryFilePlays(t *testing.T) {
 
 // A copied process gives the same history as a fresh one, in each language.
 func TestACopyIsAFreshStart(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for _, file := range []string{redisPy, redlock, "ruby/ruby-redis.yaml", "rust/rslock.yaml", watchdog} {
 		t.Setenv(adapter.CopiesVariable, "on")
-		copied := alone(t, file, true).HistorySHA256
+		copied := runOneClient(t, file, true).HistorySHA256
 		t.Setenv(adapter.CopiesVariable, "off")
-		if fresh := alone(t, file, true).HistorySHA256; fresh != copied || fresh == "" {
+		if fresh := runOneClient(t, file, true).HistorySHA256; fresh != copied || fresh == "" {
 			t.Errorf("%s: a copy gives %q, a fresh start %q", file, copied, fresh)
 		}
 	}
@@ -109,32 +109,32 @@ func foreignDeletes(r reports.Run) bool {
 
 // A holder sleeps past its lease and then releases. A release without an owner check is reported, and
 // the library's own release is not.
-func TestAMistakeIsFound(t *testing.T) {
-	libraries(t)
+func TestForeignDeleteIsFound(t *testing.T) {
+	needLibraries(t)
 	if r := run(t, redisPy, "kleppmann-gc-pause", 1); foreignDeletes(r) {
 		t.Errorf("redis-py is accused: %+v", r.Checks)
 	}
 	if r := run(t, "testdata/redis-py-deletes.yaml", "kleppmann-gc-pause", 1); !foreignDeletes(r) {
-		t.Errorf("the mistake was not found: %+v", r.Checks)
+		t.Errorf("the bug was not found: %+v", r.Checks)
 	}
 }
 
 // The adapters in this directory pass the trial of check-adapter.
 func TestTrials(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	tried := []string{redisPy, "python/redis-py-asyncio.yaml", redlock, redisson}
 	if needs.Long() {
 		tried = files(t)
 	}
 	for _, path := range tried {
-		if wrong := try(t, path); wrong != "" {
+		if wrong := runTrial(t, path); wrong != "" {
 			t.Errorf("%s: %s", path, wrong)
 		}
 	}
 }
 
-// try runs the trial of check-adapter and returns its first complaint, if any.
-func try(t *testing.T, path string) string {
+// runTrial runs the trial of check-adapter and returns its first complaint, if any.
+func runTrial(t *testing.T, path string) string {
 	t.Helper()
 	f, err := adapter.Load(path)
 	if err != nil {
@@ -153,8 +153,8 @@ func try(t *testing.T, path string) string {
 }
 
 // The trial finds bugs in adapters, and reports the expected behavior.
-func TestTrialsFindMistakes(t *testing.T) {
-	libraries(t)
+func TestTrialsFindAdapterBugs(t *testing.T) {
+	needLibraries(t)
 	program, err := filepath.Abs("testdata/mistaken.py")
 	if err != nil {
 		t.Fatal(err)
@@ -171,17 +171,17 @@ func TestTrialsFindMistakes(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if wrong := try(t, path); !strings.Contains(wrong, words) {
-			t.Errorf("%s: %q, want in it %q", mistake, wrong, words)
+		if wrong := runTrial(t, path); !strings.Contains(wrong, words) {
+			t.Errorf("%s: %q, want it to contain %q", mistake, wrong, words)
 		}
 	}
 }
 
 // A call that never reached the library causes no violation.
-func TestTheProtocolAccusesNobody(t *testing.T) {
-	libraries(t)
+func TestProtocolCausesNoViolation(t *testing.T) {
+	needLibraries(t)
 	for _, name := range []string{"testdata/busy-at-release.yaml", "testdata/tiny-extend.yaml"} {
-		if r, _ := playIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
+		if r, _ := runIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
 			t.Errorf("%s: %v", name, violations(r))
 		}
 	}
@@ -189,7 +189,7 @@ func TestTheProtocolAccusesNobody(t *testing.T) {
 
 // The adapter packages treat 0 as "no", since a Lua script returns 0 if it changed nothing.
 func TestZeroMeansNo(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for dir, args := range map[string][]string{
 		"python/src": {"python3", "-B", "-c", `import holdfast.adapter as h
 class Lock:
@@ -211,13 +211,13 @@ require('./lib/adapter.js').serve(class { acquire = next; extend = next; release
 // TestEarlierAdaptersKeepWorking runs what new-adapter wrote before there were packages. Do not
 // update those files.
 func TestEarlierAdaptersKeepWorking(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	lib, err := filepath.Abs("python/lib")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PYTHONPATH", lib)
-	if wrong := try(t, "testdata/protocol1/orders.yaml"); wrong != "" {
+	if wrong := runTrial(t, "testdata/protocol1/orders.yaml"); wrong != "" {
 		t.Error(wrong)
 	}
 }

@@ -25,7 +25,7 @@ var failoverResults = map[string]string{
 
 // TestFailoverPageHolds runs the command of every row of docs/findings/failover.md.
 func TestFailoverPageHolds(t *testing.T) {
-	virtualServers(t)
+	needVirtualServers(t)
 	page, err := os.ReadFile("../docs/findings/failover.md")
 	if err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func (f finding) name() string {
 // shownIn runs the finding's scenario in a world and checks that the finding appears.
 func (f finding) shownIn(t *testing.T, world string) reports.Run {
 	t.Helper()
-	r, h := playIn(t, world, scenario(t, f.scenario), load(t, f.file))
+	r, h := runIn(t, world, scenario(t, f.scenario), load(t, f.file))
 	said := func(e history.Event) bool { return e.Op != nil && strings.Contains(e.Op.Error, f.shows) }
 	if !slices.Contains(violations(r), f.shows) && !slices.ContainsFunc(h.Events, said) {
 		t.Errorf("%s does not show %q: %s %q", world, f.shows, r.Verdict, violations(r))

@@ -15,7 +15,7 @@ var simOnly = []string{"findings/release-refused.yaml", "permits-client-clock", 
 
 // No finding is an artifact of copying a process.
 func TestFindingsInFreshProcesses(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	t.Setenv(adapter.CopiesVariable, "off")
 	for _, f := range findings {
 		t.Run(f.name(), func(t *testing.T) { f.shownIn(t, "sim") })
@@ -24,7 +24,7 @@ func TestFindingsInFreshProcesses(t *testing.T) {
 
 // No finding is an artifact of the simulator.
 func TestFindingsOnRealServers(t *testing.T) {
-	realServers(t)
+	needRealServers(t)
 	for _, f := range findings {
 		t.Run(f.name(), func(t *testing.T) {
 			if slices.Contains(simOnly, f.scenario) {

@@ -14,7 +14,7 @@ import (
 
 // Each finding reproduces in the simulator, and the page has its command.
 func TestFindingsHold(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	page, err := os.ReadFile("../docs/findings/redis-libraries.md")
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func TestFindingsHold(t *testing.T) {
 // TestRedisPyRetriesOnlyWithItsConstructor: the two findings about commands that are sent again
 // hold for Redis(host, port). A client from Redis.from_url does not retry.
 func TestRedisPyRetriesOnlyWithItsConstructor(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	page, err := os.ReadFile("../docs/findings/redis-libraries.md")
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func TestRedisPyRetriesOnlyWithItsConstructor(t *testing.T) {
 	for _, name := range []string{"findings/set-reply-lost.yaml", "findings/release-reply-lost.yaml"} {
 		f := load(t, redisPy)
 		f.Command, f.WarmUp = []string{"python3", "-c", fromURL}, false
-		_, h := playIn(t, "sim", scenario(t, name), f)
+		_, h := runIn(t, "sim", scenario(t, name), f)
 		failed := func(with string) bool {
 			return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && strings.Contains(e.Op.Error, with) })
 		}
@@ -62,8 +62,8 @@ func TestRedisPyRetriesOnlyWithItsConstructor(t *testing.T) {
 
 // python-redis-lock keeps waiting after holdfast has timed the call out. The commands that it then
 // sends must not be attributed to an earlier hold.
-func TestACallThatGoesOnIsNoLeftover(t *testing.T) {
-	libraries(t)
+func TestTimedOutCallIsNotALeftover(t *testing.T) {
+	needLibraries(t)
 	if found := violations(run(t, "python/python-redis-lock.yaml", "slow-work", 1)); len(found) > 0 {
 		t.Errorf("it is accused of %q", found)
 	}

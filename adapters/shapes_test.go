@@ -51,7 +51,7 @@ h.serve(Lock)`
 )
 
 func TestLocksThatHoldAroundABlock(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	classes := t.TempDir()
 	source := filepath.Join(classes, "Mine.java")
 	if err := os.WriteFile(source, []byte(javaHold), 0o600); err != nil {
@@ -94,11 +94,11 @@ h.serve(Lock)`
 // TestABlockThatIsAbortedEndsItsHold: the holder does not go on as if it had the lock, although the
 // lock file does not declare lost.
 func TestABlockThatIsAbortedEndsItsHold(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for _, command := range [][]string{{"python3", "-c", pythonAbort}, {"node", "-e", nodeAbort}} {
 		f := load(t, sharedRedisPy)
 		f.Command, f.WarmUp = command, false
-		_, h := playIn(t, "sim", scenario(t, "testdata/alone.yaml"), f)
+		_, h := runIn(t, "sim", scenario(t, "testdata/alone.yaml"), f)
 		if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && e.Op.F == history.Lost }) {
 			t.Errorf("%s: the holder never lost the lock", command[0])
 		}
@@ -108,7 +108,7 @@ func TestABlockThatIsAbortedEndsItsHold(t *testing.T) {
 // A warm-up leaves a block open. If the garbage collector ended it, its cleanup would run in the task
 // of a later hold, and a timeout of the Redis client would cancel that.
 func TestAbandonedBlockStaysOpen(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	const adapter = `import gc, holdfast.adapter as h
 class Lock:
     def __init__(self, *_): gc.collect()

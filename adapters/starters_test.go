@@ -82,7 +82,7 @@ stream_set_timeout`},
 
 // TestStartersFitOtherShapes follows the last comment of each starter, and checks the adapter.
 func TestStartersFitOtherShapes(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	needs.Programs(t, "cc", "php")
 	for _, l := range adapters.Languages() {
 		edits, ok := starterEdits[l.Name]
@@ -101,7 +101,7 @@ func TestStartersFitOtherShapes(t *testing.T) {
 			t.Run(l.Name+"/"+shape.name, func(t *testing.T) {
 				program := program
 				program.Text = edited(t, program.Text, shape.edits)
-				if wrong := try(t, install(t, l.Name, program, shape.file)); wrong != "" {
+				if wrong := runTrial(t, install(t, l.Name, program, shape.file)); wrong != "" {
 					t.Error(wrong)
 				}
 			})

@@ -33,7 +33,7 @@ func suiteResult(r reports.Run) string {
 
 // TestSuiteTablesHold runs every cell of the tables under "Results of the suites".
 func TestSuiteTablesHold(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	page, err := os.ReadFile("../docs/findings/redis-libraries.md")
 	if err != nil {
 		t.Fatal(err)

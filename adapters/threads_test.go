@@ -28,25 +28,25 @@ func redeclared(t *testing.T, file, declarations string) string {
 // TestThreadsShareALockObject runs correct locks in each language: calls overlap, nothing is
 // reported, and a seed gives one history.
 func TestThreadsShareALockObject(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for _, file := range []string{redeclared(t, redisPy, "threads: true"), sharedRedisPy, nodeTasks, redissonThreads} {
 		s := scenario(t, "threads-at-once")
-		r, h := playIn(t, "sim", s, load(t, file))
+		r, h := runIn(t, "sim", s, load(t, file))
 		if !slices.ContainsFunc(h.Events, func(e history.Event) bool {
 			return e.Op != nil && e.Op.Thread > 0 && e.Op.F == history.Release && e.Op.Type == history.OK
 		}) || len(violations(r)) > 0 {
 			t.Errorf("%s: %s %q, or no second thread has held the lock", file, r.Verdict, violations(r))
 		}
-		if again, _ := playIn(t, "sim", s, load(t, file)); again.HistorySHA256 != r.HistorySHA256 {
+		if again, _ := runIn(t, "sim", s, load(t, file)); again.HistorySHA256 != r.HistorySHA256 {
 			t.Errorf("%s: one seed gave two histories", file)
 		}
 	}
 }
 
 func TestCancellationReachesTheLibrary(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for file, want := range map[string]string{sharedRedisPy: "CancelledError", nodeTasks: "AbortError", redissonThreads: "InterruptedException"} {
-		r, h := playIn(t, "sim", scenario(t, "testdata/cancel-waiter.yaml"), load(t, file))
+		r, h := runIn(t, "sim", scenario(t, "testdata/cancel-waiter.yaml"), load(t, file))
 		if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && strings.Contains(e.Op.Error, want) }) {
 			t.Errorf("%s: no call failed with %s", file, want)
 		}
@@ -57,14 +57,14 @@ func TestCancellationReachesTheLibrary(t *testing.T) {
 }
 
 func TestTrialChecksThreadsAndCancel(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for _, c := range []struct{ file, want string }{
 		{sharedRedisPy, ""},
 		{nodeTasks, ""},
 		{redeclared(t, redisPy, "cancel: true"), "that needs async methods"},
 		{redeclared(t, "testdata/protocol1/orders.yaml", "threads: true"), "does not support calls on threads"},
 	} {
-		if wrong := try(t, c.file); !strings.Contains(wrong, c.want) || c.want == "" && wrong != "" {
+		if wrong := runTrial(t, c.file); !strings.Contains(wrong, c.want) || c.want == "" && wrong != "" {
 			t.Errorf("%s: got %q, want %q", c.file, wrong, c.want)
 		}
 	}

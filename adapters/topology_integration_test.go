@@ -12,14 +12,14 @@ import (
 
 // TestTrialsWithATopology includes the warm-up.
 func TestTrialsWithATopology(t *testing.T) {
-	virtualServers(t)
+	needVirtualServers(t)
 	files := []string{failoverFile("redis-py-sentinel")}
 	if needs.Long() {
 		files, _ = filepath.Glob(failoverFile("*")) // the pattern is well formed
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			if wrong := try(t, file); wrong != "" {
+			if wrong := runTrial(t, file); wrong != "" {
 				t.Error(wrong)
 			}
 		})
@@ -28,8 +28,8 @@ func TestTrialsWithATopology(t *testing.T) {
 
 // TestClientFollowsRedirects: an adapter reaches the addresses that servers announce.
 func TestClientFollowsRedirects(t *testing.T) {
-	virtualServers(t)
-	r, _ := playIn(t, "sim", scenario(t, "cluster-slot-migration"), load(t, failoverFile("redis-py-cluster")))
+	needVirtualServers(t)
+	r, _ := runIn(t, "sim", scenario(t, "cluster-slot-migration"), load(t, failoverFile("redis-py-cluster")))
 	if r.Verdict != checker.Pass { // the scenario's coverage requires redirects
 		t.Errorf("got %s %q, want a pass", r.Verdict, violations(r))
 	}

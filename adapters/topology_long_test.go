@@ -17,7 +17,7 @@ import (
 // A seed gives the same history through a failover, for each library in both modes. A lock file's
 // topology replaces that of the scenario.
 func TestSeedsRepeatThroughAFailover(t *testing.T) {
-	virtualServers(t)
+	needVirtualServers(t)
 	const runs = 20
 	for _, library := range []string{"redis-py", "ioredis", "redisson", "lettuce"} {
 		for _, mode := range []string{"sentinel", "cluster"} {
@@ -46,7 +46,7 @@ func isFailover(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fau
 
 // An adapter reaches announced addresses in real time, and the trace attributes its commands to it.
 func TestAdapterReachesAnnouncedAddressesInRealTime(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	needs.Met(t, process.Available())
 	f, s := load(t, failoverFile("redis-py-sentinel")), scenario(t, "testdata/alone.yaml")
 	s.Suit(f.Spec())

@@ -14,10 +14,10 @@ import (
 // failoverFile returns the path of a lock file whose client runs in Sentinel or Cluster mode.
 func failoverFile(name string) string { return "failover/" + name + ".yaml" }
 
-// virtualServers declares what a test needs to run libraries on real servers in virtual time.
-func virtualServers(t *testing.T) {
+// needVirtualServers declares what a test needs to run libraries on real servers in virtual time.
+func needVirtualServers(t *testing.T) {
 	t.Helper()
-	libraries(t)
+	needLibraries(t)
 	needs.Programs(t, "cc", "redis-server")
 }
 

@@ -15,31 +15,31 @@ import (
 )
 
 func TestClientCreatedAtImport(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	t.Setenv("REDIS_URL", "redis://127.0.0.1:1") // it must be replaced
-	if r := alone(t, "testdata/at-import.yaml", true); r.Verdict != checker.Pass || r.Ops < 2 {
+	if r := runOneClient(t, "testdata/at-import.yaml", true); r.Verdict != checker.Pass || r.Ops < 2 {
 		t.Errorf("%s %q after %d calls: %s", r.Verdict, violations(r), r.Ops, r.Error)
 	}
 }
 
 func TestGreenletsRunBetweenCalls(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	const file = "testdata/greenlet-renewer.yaml"
-	if wrong := try(t, file); wrong != "" && !strings.Contains(wrong, "every run has to restart it") {
+	if wrong := runTrial(t, file); wrong != "" && !strings.Contains(wrong, "every run has to restart it") {
 		t.Error(wrong)
 	}
 }
 
 func TestTrialNoticesAMissingRenewer(t *testing.T) {
-	libraries(t)
-	if wrong := try(t, redeclared(t, redisPy, "abilities: [renews]")); !strings.Contains(wrong, "the file declares renews") {
+	needLibraries(t)
+	if wrong := runTrial(t, redeclared(t, redisPy, "abilities: [renews]")); !strings.Contains(wrong, "the file declares renews") {
 		t.Errorf("got %q", wrong)
 	}
 }
 
 // TestTrialAcceptsALibraryThatHidesErrors: such a lock runs, so the trial only notes it.
 func TestTrialAcceptsALibraryThatHidesErrors(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	f := load(t, redisPy)
 	f.Command, f.WarmUp = []string{"python3", "../testdata/mistaken.py", "hides_errors"}, false
 	steps, err := trial.Of(f)
@@ -51,7 +51,7 @@ func TestTrialAcceptsALibraryThatHidesErrors(t *testing.T) {
 
 // The trial names the missing declaration, and passes once a minimum hold time is declared.
 func TestTrialNamesTheMissingDeclaration(t *testing.T) {
-	virtualServers(t)
+	needVirtualServers(t)
 	for _, c := range []struct{ lock, declared, want string }{
 		{"holds_half", "", "add min_hold to the file"},
 		{"holds_half", "min_hold: 5s", ""},
@@ -71,9 +71,9 @@ func TestTrialNamesTheMissingDeclaration(t *testing.T) {
 	}
 }
 
-// TestARunThatIsNotReproducibleSaysSo: the adapter's timing depends on a file that outlives its runs.
-func TestARunThatIsNotReproducibleSaysSo(t *testing.T) {
-	libraries(t)
+// TestIrreproducibleRunIsReported: the adapter's timing depends on a file that outlives its runs.
+func TestIrreproducibleRunIsReported(t *testing.T) {
+	needLibraries(t)
 	const counting = `import os, redis.lock, runpy, sys, time
 take = redis.lock.Lock.acquire
 def acquire(lock, **options):
@@ -86,7 +86,7 @@ runpy.run_path("redis_py_deletes.py")`
 	for file, want := range map[string]bool{filepath.Join(t.TempDir(), "calls"): true, os.DevNull: false} {
 		f, s := load(t, "testdata/redis-py-deletes.yaml"), scenario(t, "pause-at-work")
 		f.Command, f.WarmUp, s.Clients = []string{"python3", "-c", counting, file}, false, 2
-		r, _ := playIn(t, "sim", s, f)
+		r, _ := runIn(t, "sim", s, f)
 		if got := strings.Contains(fmt.Sprint(r.Checks), "not reproducible"); got != want || !foreignDeletes(r) {
 			t.Errorf("%s: not reproducible is %t, with %q", file, got, violations(r))
 		}

@@ -16,16 +16,16 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// realServers declares what a test needs to run libraries on real servers, which takes minutes.
-func realServers(t *testing.T) {
+// needRealServers declares what a test needs to run libraries on real servers, which takes minutes.
+func needRealServers(t *testing.T) {
 	t.Helper()
-	libraries(t)
+	needLibraries(t)
 	needs.Met(t, process.Available())
 }
 
 // outcome returns what both worlds must agree on: the verdict, and whether there were two holders.
 // Which further overlaps follow from the first can depend on milliseconds.
-func told(r reports.Run) string {
+func outcome(r reports.Run) string {
 	overlap := slices.ContainsFunc(violations(r), func(v string) bool { return strings.HasPrefix(v, checks.Exclusion) })
 	return fmt.Sprintf("%s (two holders: %t)", r.Verdict, overlap)
 }
@@ -34,7 +34,7 @@ func told(r reports.Run) string {
 // is due only to a suspicion, which cannot be confirmed there, if the simulator found it harmless.
 func agree(simulated, served reports.Run) bool {
 	if simulated.Verdict != checker.Pass || served.Verdict != checker.Unknown {
-		return told(simulated) == told(served)
+		return outcome(simulated) == outcome(served)
 	}
 	return slices.EqualFunc(simulated.Checks, served.Checks, func(there, here checker.Result) bool {
 		return !here.Applies || here.Verdict == checker.Pass ||
@@ -45,7 +45,7 @@ func agree(simulated, served reports.Run) bool {
 // TestParity: each library has the same verdict in the simulator and on real servers, in eleven
 // scenarios. The runs mostly wait: two idle cores can take -parallel 5.
 func TestParity(t *testing.T) {
-	realServers(t)
+	needRealServers(t)
 	for _, file := range []string{
 		redisPy, redlock, watchdog, "python/python-redis-lock.yaml", "python/redlock-py.yaml", "node/redis-semaphore-mutex.yaml",
 		"ruby/ruby-redis.yaml", "rust/rslock.yaml", "java/shedlock.yaml", "java/spring-integration.yaml",
@@ -58,23 +58,23 @@ func TestParity(t *testing.T) {
 				t.Run(name, func(t *testing.T) {
 					s := scenario(t, name)
 					s.Clients = 2 // each is a process to start
-					simulated, _ := playIn(t, "sim", s, load(t, file))
+					simulated, _ := runIn(t, "sim", s, load(t, file))
 					t.Parallel()
-					served, h := playIn(t, "process", s, load(t, file))
+					served, h := runIn(t, "process", s, load(t, file))
 					accused := slices.ContainsFunc(violations(served), func(v string) bool { return !slices.Contains(violations(simulated), v) })
 					if stall, ok := stalled.Explains(h, accused); ok && !agree(simulated, served) {
-						t.Logf("%s, after %s: repeating the run", told(served), stall)
-						served, _ = playIn(t, "process", s, load(t, file))
+						t.Logf("%s, after %s: repeating the run", outcome(served), stall)
+						served, _ = runIn(t, "process", s, load(t, file))
 					}
 					if !agree(simulated, served) {
-						t.Errorf("the simulator says %s, real servers say %s", told(simulated), told(served))
+						t.Errorf("the simulator says %s, real servers say %s", outcome(simulated), outcome(served))
 						for _, c := range slices.Concat(simulated.Checks, served.Checks) {
 							if c.Applies && (c.Reason != "" || len(c.Violations) > 0) {
 								t.Logf("%s: %s %.400s", c.Name, c.Reason, fmt.Sprint(c.Violations))
 							}
 						}
 					}
-					t.Log(told(served))
+					t.Log(outcome(served))
 				})
 			}
 		})

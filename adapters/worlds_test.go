@@ -50,7 +50,7 @@ func scenario(t *testing.T, name string) *scenarios.Scenario {
 	return s
 }
 
-func playIn(t *testing.T, world string, s *scenarios.Scenario, f *adapter.File) (reports.Run, *history.History) {
+func runIn(t *testing.T, world string, s *scenarios.Scenario, f *adapter.File) (reports.Run, *history.History) {
 	t.Helper()
 	r, h := campaign.PlayScenario(t.Context(), s, f.Spec(), store.Job{World: world, Seed: 1, TTL: ttl})
 	if r.Error != "" {

@@ -32,7 +32,7 @@ const operations = `{"ClientId":0,"Input":{"op":"acquire","lock":"x"},"Output":{
 
 func TestCheckForeign(t *testing.T) {
 	edn, ops := write(t, "handover.edn", handover), write(t, "ops.json", operations)
-	nobody := write(t, "nobody.edn", strings.ReplaceAll(handover, ":type :ok", ":type :fail"))
+	unusedAddr := write(t, "nobody.edn", strings.ReplaceAll(handover, ":type :ok", ":type :fail"))
 	for _, c := range []struct {
 		code int
 		says string
@@ -46,7 +46,7 @@ func TestCheckForeign(t *testing.T) {
 		{reports.ExitExpected, "PASS", []string{edn, "--lease", "5ms"}},
 		{reports.ExitExpected, "porcupine, calls: 3, processes: 2", []string{ops}},
 		{reports.ExitViolation, "was refused between 0.00000003s and 0.00000004s although nobody can have held the lock", []string{ops, "--strict-busy"}},
-		{reports.ExitUnknown, "no acquire succeeded", []string{nobody}},
+		{reports.ExitUnknown, "no acquire succeeded", []string{unusedAddr}},
 		{reports.ExitError, "ops.json: line 1: the entry has no :process", []string{ops, "--from", "jepsen"}},
 		{reports.ExitError, "ops.json: line 1:", []string{ops, "--from", "holdfast"}},
 		{reports.ExitError, "cas.edn: line 1: unknown :f :cas", []string{write(t, "cas.edn", strings.ReplaceAll(handover, ":acquire", ":cas"))}},

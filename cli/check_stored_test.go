@@ -114,7 +114,7 @@ func TestCheckAgreesWithRun(t *testing.T) {
 			builtin := func(words ...string) result { return invoke(t, append(words, "--format", "json")...) }
 			command := builtin
 			if unusualLocks[args[1]] != nil {
-				command = func(words ...string) result { return asOwn(t, args[1], append(words, "--format", "json")...) }
+				command = func(words ...string) result { return runUserProgram(t, args[1], append(words, "--format", "json")...) }
 			}
 			want := judgement(t, command(append([]string{"run", args[0], "--out", out, "--lock"}, args[1:]...)...).want(t, c.code))
 			dirs, err := filepath.Glob(filepath.Join(out, args[0], args[1], "*"))
@@ -129,7 +129,7 @@ func TestCheckAgreesWithRun(t *testing.T) {
 			agree("by the same program", command("check", dirs[0]))
 			agree("by holdfast itself", builtin("check", dirs[0]))
 			if args[1] == "binary-error" {
-				asOwn(t, args[1], "replay", dirs[0]).want(t, reports.ExitExpected, "the same history, byte by byte")
+				runUserProgram(t, args[1], "replay", dirs[0]).want(t, reports.ExitExpected, "the same history, byte by byte")
 			}
 			job, verdict := filepath.Join(dirs[0], store.RunFile), filepath.Join(dirs[0], store.VerdictFile)
 			saved := read(t, job)

@@ -17,7 +17,7 @@ import (
 
 // A sweep that is killed or interrupted keeps its finished runs, and the same command runs the rest.
 // The output equals that of an undisturbed sweep.
-func TestGoesOn(t *testing.T) {
+func TestSweepResumes(t *testing.T) {
 	t.Parallel()
 	args := strings.Fields("matrix --scenario kleppmann-gc-pause --lock basic,reference --seeds 20 --sweep pause=0..2ttl --quiet --format json")
 	undisturbed := programIn(t, t.TempDir(), nil, args...).want(t, reports.ExitExpected)
@@ -39,7 +39,7 @@ func TestGoesOn(t *testing.T) {
 		}
 		least = verdicts()
 		if sig == syscall.SIGINT && !strings.Contains(v.said("stderr"), "run the same command again to resume") {
-			t.Errorf("nobody is told how to go on: %s", v.said("stderr"))
+			t.Errorf("no hint on how to resume: %s", v.said("stderr"))
 		}
 	}
 	again := programIn(t, dir, nil, args...).want(t, reports.ExitExpected, "resuming an interrupted command")
@@ -51,8 +51,8 @@ func TestGoesOn(t *testing.T) {
 	if again.out != undisturbed.out {
 		t.Errorf("another result than that of an undisturbed sweep\n%.1000s\n%.1000s", again.out, undisturbed.out)
 	}
-	told := regexp.MustCompile(`(\d+) of 200 runs are already done`).FindStringSubmatch(again.errs)
-	if told == nil || len(told[1]) < 2 {
+	done := regexp.MustCompile(`(\d+) of 200 runs are already done`).FindStringSubmatch(again.errs)
+	if done == nil || len(done[1]) < 2 {
 		t.Errorf("nothing of what was done is left: %s", again.errs)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "runs", unfinishedDir)); err == nil {
@@ -62,7 +62,7 @@ func TestGoesOn(t *testing.T) {
 }
 
 // A cell has room for only one word, so the reason for a failure is printed separately.
-func TestMatrixSaysWhyRunsFailed(t *testing.T) {
+func TestMatrixReportsWhyRunsFailed(t *testing.T) {
 	needs.Programs(t, "cc")
 	t.Parallel()
 	dir := t.TempDir()

@@ -242,7 +242,7 @@ func TestListIsComplete(t *testing.T) {
 	}
 	for i, name := range worldNames() {
 		if i >= len(inv.Worlds) || inv.Worlds[i].Name != name || inv.Worlds[i].Available != (inv.Worlds[i].Reason == "") {
-			t.Errorf("world %s is not told, or not why it is not here: %+v", name, inv.Worlds)
+			t.Errorf("world %s is not listed, or lacks the reason why it is unavailable: %+v", name, inv.Worlds)
 		}
 	}
 	if !inv.Worlds[0].Available {

@@ -13,7 +13,7 @@ import (
 
 // launchInContainer starts the scenario breaking with its server in a container,
 // and returns when a worker is stopped and the server frozen.
-func launchInContainer(t *testing.T) *victim {
+func launchInContainer(t *testing.T) *testProcess {
 	t.Helper()
 	needContainers(t)
 	v := start(t, t.TempDir(), "run", write(t, "breaking.yaml", breaking), "--on", "container", "--lock", "basic", "--ttl", leases.String())
@@ -32,7 +32,7 @@ func launchInContainer(t *testing.T) *victim {
 }
 
 // things returns the containers and networks that the command's processes created.
-func (v *victim) things() []container.Thing {
+func (v *testProcess) things() []container.Thing {
 	v.t.Helper()
 	all, err := container.Things(v.t.Context())
 	if err != nil {
@@ -42,8 +42,8 @@ func (v *victim) things() []container.Thing {
 	return slices.DeleteFunc(all, func(c container.Thing) bool { return v.known[c.Maker] == "" })
 }
 
-// leftNoThings is like leftNothing, but also checks for containers and networks.
-func (v *victim) leftNoThings(pids []int) {
+// checkNoContainersLeft is like leftNothing, but also checks for containers and networks.
+func (v *testProcess) checkNoContainersLeft(pids []int) {
 	v.t.Helper()
 	if left := v.things(); len(left) != 0 {
 		v.t.Errorf("left: %v", left)

@@ -13,6 +13,6 @@ func TestInterruptInContainers(t *testing.T) {
 	v := launchInContainer(t)
 	pids := v.pids()
 	v.signal(syscall.SIGINT)
-	v.judged("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
-	v.leftNoThings(pids)
+	v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
+	v.checkNoContainersLeft(pids)
 }

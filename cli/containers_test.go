@@ -28,7 +28,7 @@ func TestInterruptOfTheStartInContainers(t *testing.T) {
 	if code := v.exit().ExitCode(); code != reports.ExitError {
 		t.Errorf("exit code %d\n%s%s", code, v.said("stdout"), v.said("stderr"))
 	}
-	v.leftNoThings(pids)
+	v.checkNoContainersLeft(pids)
 }
 
 // TestHarnessKilledInContainers: the kernel ends the clients, and the next run
@@ -45,7 +45,7 @@ func TestHarnessKilledInContainers(t *testing.T) {
 	if out, err := next.CombinedOutput(); err != nil {
 		t.Errorf("the next run: %v\n%s", err, out)
 	}
-	v.leftNoThings(pids)
+	v.checkNoContainersLeft(pids)
 }
 
 // A start that fails for a missing image leaves nothing behind.
@@ -59,5 +59,5 @@ func TestFailedStartInContainers(t *testing.T) {
 	if code != reports.ExitError || !strings.Contains(says, "image holdfast.invalid/redis:none is not available locally and cannot be pulled") {
 		t.Errorf("exit code %d\n%s", code, says)
 	}
-	v.leftNoThings(nil)
+	v.checkNoContainersLeft(nil)
 }

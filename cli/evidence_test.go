@@ -23,7 +23,7 @@ func onlyRun(t *testing.T, code int, args ...string) reports.Run {
 }
 
 // The command that a confirmed suspicion names reproduces the harm.
-func TestShownAgain(t *testing.T) {
+func TestConfirmationCommandReproduces(t *testing.T) {
 	out := t.TempDir()
 	for _, c := range onlyRun(t, reports.ExitViolation, "run", "calm", "--lock", "no-ttl", "--out", out).Checks {
 		if c.Name != checks.TTL {

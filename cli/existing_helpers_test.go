@@ -11,10 +11,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-const sesame = "open-sesame"
+const redisPassword = "open-sesame"
 
-// somebodys starts a password-protected redis-server that holdfast does not manage.
-func somebodys(t *testing.T, more ...string) (addr string, client *redis.Client) {
+// startExistingRedis starts a password-protected redis-server that holdfast does not manage.
+func startExistingRedis(t *testing.T, more ...string) (addr string, client *redis.Client) {
 	t.Helper()
 	needs.Programs(t, "redis-server")
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -27,12 +27,12 @@ func somebodys(t *testing.T, more ...string) (addr string, client *redis.Client)
 		t.Fatal(err)
 	}
 	cmd := exec.Command("redis-server", append([]string{
-		"--port", port, "--bind", "127.0.0.1", "--save", "", "--requirepass", sesame, "--dir", t.TempDir(),
+		"--port", port, "--bind", "127.0.0.1", "--save", "", "--requirepass", redisPassword, "--dir", t.TempDir(),
 	}, more...)...)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	client = redis.NewClient(&redis.Options{Addr: addr, Password: sesame, MaxRetries: -1})
+	client = redis.NewClient(&redis.Options{Addr: addr, Password: redisPassword, MaxRetries: -1})
 	t.Cleanup(func() {
 		_ = client.Close()
 		_ = cmd.Process.Kill()

@@ -19,14 +19,14 @@ import (
 func TestExistingServers(t *testing.T) {
 	needServers(t)
 	t.Parallel()
-	addr, client := somebodys(t)
+	addr, client := startExistingRedis(t)
 	if err := client.Set(t.Context(), "basic:orders", "somebody else's", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
 	out := t.TempDir()
-	r := invoke(t, "run", "kleppmann-gc-pause", "--lock", "basic,basic+fence", "--on", "redis://:"+sesame+"@"+addr, "--out", out, "-v").
+	r := invoke(t, "run", "kleppmann-gc-pause", "--lock", "basic,basic+fence", "--on", "redis://:"+redisPassword+"@"+addr, "--out", out, "-v").
 		want(t, reports.ExitExpected, "c2 was granted the lock", "writes   keys whose names contain", "--on redis://:PASSWORD@"+addr, "world external")
-	if all := r.out + r.errs; strings.Contains(all, sesame) {
+	if all := r.out + r.errs; strings.Contains(all, redisPassword) {
 		t.Errorf("the password is shown:\n%s", all)
 	}
 	keys, err := client.Keys(t.Context(), "*").Result()
@@ -36,28 +36,28 @@ func TestExistingServers(t *testing.T) {
 	dir := filepath.Join(out, "kleppmann-gc-pause", "basic", "external-1")
 	for _, name := range []string{store.RunFile, store.VerdictFile, store.HistoryFile, store.ReportFile} {
 		text, err := os.ReadFile(filepath.Join(dir, name))
-		if err != nil || strings.Contains(string(text), sesame) {
+		if err != nil || strings.Contains(string(text), redisPassword) {
 			t.Errorf("%s: %v, or it keeps the password", name, err)
 		}
 	}
 }
 
 // Unsuitable servers are rejected before anything is written.
-func TestExistingServersThatWillNotDo(t *testing.T) {
+func TestUnsuitableExistingServers(t *testing.T) {
 	needServers(t)
 	t.Parallel()
-	addr, _ := somebodys(t)
+	addr, _ := startExistingRedis(t)
 	_, port, _ := net.SplitHostPort(addr)
-	replica, client := somebodys(t, "--replicaof", "127.0.0.1 "+port, "--masterauth", sesame)
+	replica, client := startExistingRedis(t, "--replicaof", "127.0.0.1 "+port, "--masterauth", redisPassword)
 	_ = client
-	member, _ := somebodys(t, "--cluster-enabled", "yes")
-	at := "redis://:" + sesame + "@"
+	member, _ := startExistingRedis(t, "--cluster-enabled", "yes")
+	at := "redis://:" + redisPassword + "@"
 	for address, words := range map[string]string{
 		at + replica:                     "is a replica of 127.0.0.1:" + port,
 		at + member:                      "is a Redis Cluster node",
 		at + addr + ",localhost:" + port: "are the same server",
 		"redis://" + addr:                "NOAUTH",
-		"redis://" + nobody(t):           "does not answer",
+		"redis://" + unusedAddr(t):       "does not answer",
 	} {
 		invoke(t, "run", "calm", "--lock", "basic", "--on", address, "--out", t.TempDir()).want(t, reports.ExitError, words)
 	}
@@ -77,8 +77,8 @@ func TestExistingServersThatWillNotDo(t *testing.T) {
 func TestExistingServersCannotDoEverything(t *testing.T) {
 	needServers(t)
 	t.Parallel()
-	addr, client := somebodys(t)
-	at := "redis://:" + sesame + "@" + addr
+	addr, client := startExistingRedis(t)
+	at := "redis://:" + redisPassword + "@" + addr
 	invoke(t, "run", "kleppmann-clock-jump", "--lock", "basic", "--on", at, "--out", t.TempDir()).
 		want(t, reports.ExitUnknown, "the external world cannot do: clock-jump")
 	invoke(t, "run", "failover-before-replication", "--lock", "basic", "--on", at, "--out", t.TempDir()).
@@ -91,21 +91,21 @@ func TestExistingServersCannotDoEverything(t *testing.T) {
 // Errors suggest a fix, and contain none of go-redis's log output.
 func TestErrorsOfExistingServers(t *testing.T) {
 	needServers(t)
-	addr, client := somebodys(t)
-	full, _ := somebodys(t, "--maxmemory", "1")
-	at := "redis://:" + sesame + "@"
+	addr, client := startExistingRedis(t)
+	full, _ := startExistingRedis(t, "--maxmemory", "1")
+	at := "redis://:" + redisPassword + "@"
 	for address, want := range map[string][2]string{
-		"redis://" + addr:                        {"requires a password: NOAUTH", "Try: --on redis://:PASSWORD@" + addr},
-		"redis://:wrong@" + addr:                 {"rejected the user name or password: WRONGPASS", "Try: check the user name and password"},
-		"redis://someone:" + sesame + "@" + addr: {"rejected the user name or password: WRONGPASS", "redis://USER:PASSWORD@" + addr},
-		at + addr + "/99":                        {"has no database 99", "/0"},
-		at + full:                                {"rejects writes: OOM", "Try: give the server more memory"},
-		"redis://" + nobody(t):                   {"does not answer", "Try: start the server, or check the host and port"},
-		"rediss://:" + sesame + "@" + addr:       {"the server at " + addr, "--on redis://" + addr},
+		"redis://" + addr:                               {"requires a password: NOAUTH", "Try: --on redis://:PASSWORD@" + addr},
+		"redis://:wrong@" + addr:                        {"rejected the user name or password: WRONGPASS", "Try: check the user name and password"},
+		"redis://someone:" + redisPassword + "@" + addr: {"rejected the user name or password: WRONGPASS", "redis://USER:PASSWORD@" + addr},
+		at + addr + "/99":                               {"has no database 99", "/0"},
+		at + full:                                       {"rejects writes: OOM", "Try: give the server more memory"},
+		"redis://" + unusedAddr(t):                      {"does not answer", "Try: start the server, or check the host and port"},
+		"rediss://:" + redisPassword + "@" + addr:       {"the server at " + addr, "--on redis://" + addr},
 	} {
 		r := program(t, nil, "run", "calm", "--lock", "basic", "--on", address, "--out", t.TempDir())
 		r.want(t, reports.ExitError, want[:]...)
-		if all := r.out + r.errs; strings.Contains(all, sesame) || strings.Contains(all, "pool.go") {
+		if all := r.out + r.errs; strings.Contains(all, redisPassword) || strings.Contains(all, "pool.go") {
 			t.Errorf("a password, or what go-redis logs:\n%s", all)
 		}
 	}

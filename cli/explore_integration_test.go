@@ -29,7 +29,7 @@ func TestExploreRepeats(t *testing.T) {
 		t.Fatal(err)
 	}
 	if f.Schema != explore.Schema || f.Played != f.Plans || len(f.Groups) < 5 {
-		t.Errorf("schema %q, %d of %d played, %d groups", f.Schema, f.Played, f.Plans, len(f.Groups))
+		t.Errorf("schema %q, %d of %d run, %d groups", f.Schema, f.Played, f.Plans, len(f.Groups))
 	}
 	for _, g := range f.Groups {
 		words := strings.Fields(g.Repeat)

@@ -14,7 +14,7 @@ import (
 )
 
 // wallTimes matches the output that differs from run to run.
-var tookSo = regexp.MustCompile(`("wall_seconds": |, )[0-9.e-]+(s wall)?`)
+var wallTimes = regexp.MustCompile(`("wall_seconds": |, )[0-9.e-]+(s wall)?`)
 
 // readable returns, for each kind of input file, a sample and the command line that reads it.
 func readable(t *testing.T) map[string]struct {
@@ -56,20 +56,20 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 	dir := t.TempDir()
 	for name, c := range readable(t) {
 		path := filepath.Join(dir, name)
-		told := func(b []byte) string {
+		output := func(b []byte) string {
 			put(t, path, string(b))
 			args := slices.Clone(c.args)
 			args[slices.Index(args, "FILE")] = path
 			r := invoke(t, args...)
-			return tookSo.ReplaceAllString(r.out+r.errs, "")
+			return wallTimes.ReplaceAllString(r.out+r.errs, "")
 		}
-		want := told([]byte(c.text))
+		want := output([]byte(c.text))
 		if strings.Contains(want, "Try:") {
 			t.Errorf("%s: %s", name, want)
 		}
 		ways := saved.Variants(c.text)
 		for _, way := range slices.Sorted(maps.Keys(ways)) {
-			if got := told(ways[way]); got != want {
+			if got := output(ways[way]); got != want {
 				t.Errorf("%s with %s:\n%.600s\nwant\n%.600s", name, way, got, want)
 			}
 		}
@@ -77,7 +77,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 }
 
 // Every command names a file of the wrong type, and suggests a fix.
-func TestWhatIsNoText(t *testing.T) {
+func TestWrongFileTypes(t *testing.T) {
 	dir := t.TempDir()
 	for name, c := range readable(t) {
 		path := filepath.Join(dir, name)

@@ -22,7 +22,7 @@ import (
 )
 
 func TestBaseline(t *testing.T) {
-	inFolder(t, "baseline: known.json\n"+failing)
+	chdirToSuite(t, "baseline: known.json\n"+failing)
 	invoke(t, "gate").want(t, exitUsage, "known.json", "--update-baseline")
 	invoke(t, "gate", "--update-baseline").want(t, reports.ExitExpected, "findings added, 0 removed", "PASSED", "KNOWN ")
 	first := read(t, "known.json")
@@ -134,9 +134,9 @@ func TestTwoGatesKeepTheFindingsOfBoth(t *testing.T) {
 	}
 }
 
-// TestGateTellsACauseOnce checks that a cause is one entry, which counts the scenarios that
+// TestGateReportsACauseOnce checks that a cause is one entry, which counts the scenarios that
 // show it. The JSON document names them all.
-func TestGateTellsACauseOnce(t *testing.T) {
+func TestGateReportsACauseOnce(t *testing.T) {
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "holdfast.yaml"), "runs: [{locks: redislock, scenarios: [slow-work, pause-at-work], seeds: 1}]\n")
 	r := programIn(t, dir, nil, "gate", "-o", "gate.json")

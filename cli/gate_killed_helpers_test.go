@@ -25,8 +25,8 @@ func gateFiles() []string {
 	return []string{"-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md"}
 }
 
-// gateFolder returns a directory with a suite and an empty baseline.
-func gateFolder(t *testing.T, text string) string {
+// gateDir returns a directory with a suite and an empty baseline.
+func gateDir(t *testing.T, text string) string {
 	t.Helper()
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, gate.FileName), text)
@@ -37,8 +37,8 @@ func gateFolder(t *testing.T, text string) string {
 	return dir
 }
 
-// wholeOrAbsent checks that every output file of a gate that exists is complete.
-func wholeOrAbsent(t *testing.T, dir string) {
+// checkOutputsComplete checks that every output file of a gate that exists is complete.
+func checkOutputsComplete(t *testing.T, dir string) {
 	t.Helper()
 	readers := map[string]func(path string) error{
 		"known.json": func(path string) error { _, err := store.ReadBaseline(path); return err },
@@ -95,9 +95,9 @@ func endsWith(end string) func(string) error {
 	}
 }
 
-// begun waits until only the spinning run is still going, and returns its worker. The other workers
+// awaitSpinner waits until only the spinning run is still going, and returns its worker. The other workers
 // stay idle in the pool.
-func (v *victim) begun() (worker int) {
+func (v *testProcess) awaitSpinner() (worker int) {
 	v.t.Helper()
 	j := store.Job{Scenario: "node-refuses", Lock: "unruly-spins", World: "sim", Seed: 1}
 	var before []int
@@ -125,7 +125,7 @@ func idle(pid int) bool {
 }
 
 // again runs the gate again in the same directory, and checks its exit code and outputs.
-func (v *victim) again(code int, args ...string) {
+func (v *testProcess) again(code int, args ...string) {
 	v.t.Helper()
 	next := exec.Command(binary(v.t), append(append([]string{"gate"}, gateFiles()...), args...)...)
 	next.Dir, next.Env = v.dir, v.cmd.Env
@@ -138,7 +138,7 @@ func (v *victim) again(code int, args ...string) {
 			v.t.Error(err)
 		}
 	}
-	wholeOrAbsent(v.t, v.dir)
+	checkOutputsComplete(v.t, v.dir)
 	err := filepath.WalkDir(v.dir, func(path string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(path, ".tmp") {
 			v.t.Errorf("left: %s", path)

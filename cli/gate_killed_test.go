@@ -30,7 +30,7 @@ var withoutSpin = spinning[:strings.Index(spinning, "  - {locks: unruly-spins")]
 // the baseline is unchanged, and the next gate can use the same directory.
 func TestGateKilled(t *testing.T) {
 	t.Parallel()
-	dir := gateFolder(t, spinning)
+	dir := gateDir(t, spinning)
 	known := read(t, filepath.Join(dir, "known.json"))
 	put(t, filepath.Join(dir, gate.FileName), withoutSpin)
 	before := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
@@ -42,7 +42,7 @@ func TestGateKilled(t *testing.T) {
 	}
 	put(t, filepath.Join(dir, gate.FileName), spinning)
 	v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
-	v.begun()
+	v.awaitSpinner()
 	v.signal(syscall.SIGKILL)
 	v.exit()
 	killed := time.Now()
@@ -56,7 +56,7 @@ func TestGateKilled(t *testing.T) {
 	if got := read(t, filepath.Join(dir, "known.json")); got != known {
 		t.Errorf("the baseline has changed:\n%s", got)
 	}
-	wholeOrAbsent(t, dir)
+	checkOutputsComplete(t, dir)
 	v.again(reports.ExitViolation, "--lock", "basic,release-without-owner-check")
 	v.leftNothing(nil, true)
 }
@@ -64,7 +64,7 @@ func TestGateKilled(t *testing.T) {
 // TestGateKilledAtAnyMoment leaves whole files or none.
 func TestGateKilledAtAnyMoment(t *testing.T) {
 	t.Parallel()
-	dir := gateFolder(t, withoutSpin)
+	dir := gateDir(t, withoutSpin)
 	took := time.Duration(0)
 	moments := 5
 	if needs.Long() {
@@ -81,21 +81,21 @@ func TestGateKilledAtAnyMoment(t *testing.T) {
 		_ = v.cmd.Process.Kill() // it may have ended
 		v.exit()
 		v.leftNothing(nil, false)
-		wholeOrAbsent(t, dir)
+		checkOutputsComplete(t, dir)
 		if t.Failed() {
 			t.Fatalf("killed after %d/%d of %v", i, moments, took)
 		}
 	}
-	last := &victim{t: t, cmd: exec.Command(binary(t)), dir: dir}
+	last := &testProcess{t: t, cmd: exec.Command(binary(t)), dir: dir}
 	last.again(reports.ExitExpected, "--update-baseline")
 }
 
 // If a gate's child is killed, its run is an error and the other runs are unaffected.
 func TestGatesChildKilled(t *testing.T) {
 	t.Parallel()
-	dir := gateFolder(t, strings.ReplaceAll(spinning, "basic, release-without-owner-check", "basic, reference"))
+	dir := gateDir(t, strings.ReplaceAll(spinning, "basic, release-without-owner-check", "basic, reference"))
 	v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
-	if err := syscall.Kill(v.begun(), syscall.SIGKILL); err != nil {
+	if err := syscall.Kill(v.awaitSpinner(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
 	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}

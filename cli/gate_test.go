@@ -34,8 +34,8 @@ var gateCases = []struct {
 	{"no such lock", failing, []string{"--lock", "none"}, exitUsage},
 }
 
-// inFolder writes a suite to a new directory and changes to it.
-func inFolder(t *testing.T, suite string) {
+// chdirToSuite writes a suite to a new directory and changes to it.
+func chdirToSuite(t *testing.T, suite string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{"holdfast.yaml": suite, "never-fires.yaml": neverFires} {
@@ -47,7 +47,7 @@ func inFolder(t *testing.T, suite string) {
 
 func TestGateExitCodesAreTheSameInEveryFormat(t *testing.T) {
 	for _, c := range gateCases {
-		inFolder(t, c.suite)
+		chdirToSuite(t, c.suite)
 		for i, format := range gateFormats() {
 			if i > 0 && !needs.Long() {
 				break
@@ -82,7 +82,7 @@ func read(t *testing.T, path string) string {
 
 // Two merged shards equal one run byte for byte, apart from times, in every format and file.
 func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
-	inFolder(t, failing+"  - {locks: [basic, redlock], scenarios: [./never-fires.yaml, partition-minority]}\n")
+	chdirToSuite(t, failing+"  - {locks: [basic, redlock], scenarios: [./never-fires.yaml, partition-minority]}\n")
 	outputs := func(name string) []string {
 		return []string{"-o", name + ".json", "--junit", name + ".xml", "--summary", name + ".md"}
 	}
@@ -116,7 +116,7 @@ func TestTwoShardsJoinedEqualOneRun(t *testing.T) {
 
 // Runs beyond the budget are unknown. The lowest seeds of all locks run first.
 func TestBudgetIsNoPass(t *testing.T) {
-	inFolder(t, "seeds: 4000\nruns:\n  - {locks: [basic, watchdog], scenarios: calm}\n")
+	chdirToSuite(t, "seeds: 4000\nruns:\n  - {locks: [basic, watchdog], scenarios: calm}\n")
 	r := invoke(t, "gate", "--budget", "1s", "--out", "", "--format", "json", "--junit", "gate.xml")
 	r.want(t, reports.ExitUnknown)
 	var g reports.Gate
@@ -125,7 +125,7 @@ func TestBudgetIsNoPass(t *testing.T) {
 	}
 	played, skipped := g.Counts[reports.CasePassed], g.Counts[reports.CaseSkipped]
 	if played == 0 || skipped == 0 || played+skipped != 8000 {
-		t.Fatalf("%d played and %d skipped of 8000", played, skipped)
+		t.Fatalf("%d run and %d skipped of 8000", played, skipped)
 	}
 	last := map[string]uint64{}
 	for _, c := range g.Cases {
@@ -133,7 +133,7 @@ func TestBudgetIsNoPass(t *testing.T) {
 		case c.Run != nil:
 			last[c.Lock] = c.Seed
 		case c.Reason != "the budget of 1s was used up":
-			t.Fatalf("case %d was not played for the reason %q", c.Index, c.Reason)
+			t.Fatalf("case %d was not run for the reason %q", c.Index, c.Reason)
 		}
 	}
 	if a, b := last["basic"], last["watchdog"]; max(a, b)-min(a, b) > 1 {
@@ -146,7 +146,7 @@ func TestBudgetIsNoPass(t *testing.T) {
 
 // On GitHub, annotations go to stderr, the summary is appended, and stdout has only the result.
 func TestGateOnGitHub(t *testing.T) {
-	inFolder(t, failing)
+	chdirToSuite(t, failing)
 	summary := filepath.Join(t.TempDir(), "summary.md")
 	if err := os.WriteFile(summary, []byte("# before\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -169,7 +169,7 @@ func TestGateOnGitHub(t *testing.T) {
 }
 
 func TestGateUsage(t *testing.T) {
-	inFolder(t, failing)
+	chdirToSuite(t, failing)
 	for _, c := range []struct{ args, say string }{
 		{"gate calm", `takes no arguments, got "calm"`},
 		{"gate --shard 5/4", "is not a shard"},

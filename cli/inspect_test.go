@@ -21,7 +21,7 @@ func TestInspect(t *testing.T) {
 	if err := s.Set("setnx:stuck", "1"); err != nil {
 		t.Fatal(err)
 	}
-	down := nobody(t)
+	down := unusedAddr(t)
 	invoke(t, "inspect", "orders", "--redis", s.Addr()).want(t, reports.ExitExpected, "lock:orders", "held by 3f2a91c0..., 1m0s").lacks(t, token)
 	invoke(t, "inspect", "orders", "--redis", "redis://"+s.Addr(), "--tokens").want(t, reports.ExitExpected, token)
 	invoke(t, "inspect", "orders", "--redis", s.Addr(), "--lock", "redlock").want(t, reports.ExitExpected, "redlock:orders", "free").lacks(t, "lock:orders  held")

@@ -63,7 +63,7 @@ var built = sync.OnceValues(func() (string, error) {
 // the binary again as a worker.
 func TestMain(m *testing.M) {
 	if kind := os.Getenv(ownVariable); kind != "" {
-		theirs(kind).Main()
+		userProgram(kind).Main()
 	}
 	if len(os.Args) > 1 && (os.Args[1] == harness.WorkerVerb || os.Args[1] == childVerb || os.Args[1] == testWorkerVerb) {
 		whole.Main()
@@ -173,8 +173,8 @@ func write(t *testing.T, name, content string) string {
 	return path
 }
 
-// nobody reserves an address at which no server listens.
-func nobody(t *testing.T) string {
+// unusedAddr reserves an address at which no server listens.
+func unusedAddr(t *testing.T) string {
 	t.Helper()
 	s, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)
 	if err != nil {

@@ -13,6 +13,6 @@ func TestOwnLocksRunOnOneCPU(t *testing.T) {
 		{"run", "calm", "--seeds", "2"},
 		{"matrix", "--scenario", "calm,slow-work"},
 	} {
-		asOwn(t, "dated", args...).want(t, reports.ExitExpected, "calm")
+		runUserProgram(t, "dated", args...).want(t, reports.ExitExpected, "calm")
 	}
 }

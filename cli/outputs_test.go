@@ -60,10 +60,10 @@ func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 		}
 		r := invoke(t, append(args, path)...)
 		if r.code != reports.ExitError && r.code != exitUsage || !strings.Contains(r.errs, "a directory") {
-			t.Errorf("%s into a folder: exit code %d\n%s", args[0], r.code, r.errs)
+			t.Errorf("%s into a directory: exit code %d\n%s", args[0], r.code, r.errs)
 		}
 		if _, err := os.Stat(inside); err != nil {
-			t.Errorf("%s into a folder: %v", args[0], err)
+			t.Errorf("%s into a directory: %v", args[0], err)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func TestManyMergesIntoOneFile(t *testing.T) {
 }
 
 // An unwritable output is reported, with a hint, before any run.
-func TestOutputsAreLookedAtFirst(t *testing.T) {
+func TestOutputsAreCheckedFirst(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
@@ -166,7 +166,7 @@ func TestOutputsAreLookedAtFirst(t *testing.T) {
 		}
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 1 {
-		t.Errorf("the folder has %v now (%v)", entries, err)
+		t.Errorf("the directory has %v now (%v)", entries, err)
 	}
 }
 

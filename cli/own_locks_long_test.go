@@ -14,6 +14,6 @@ import (
 // simulator does not judge it.
 func TestConfigWithServers(t *testing.T) {
 	needs.Met(t, process.Available())
-	asOwn(t, "by-address", "run", "calm", "--on", "sim").want(t, reports.ExitUnknown, "asks for real servers: use --on process")
-	asOwn(t, "by-address", "gate", "--suite", "auto").want(t, reports.ExitExpected, "the fault search: it needs the simulator")
+	runUserProgram(t, "by-address", "run", "calm", "--on", "sim").want(t, reports.ExitUnknown, "asks for real servers: use --on process")
+	runUserProgram(t, "by-address", "gate", "--suite", "auto").want(t, reports.ExitExpected, "the fault search: it needs the simulator")
 }

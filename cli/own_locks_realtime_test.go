@@ -12,7 +12,7 @@ import (
 func TestOwnLockOnServers(t *testing.T) {
 	t.Parallel()
 	needServers(t)
-	asOwn(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "--on process")
-	asOwn(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
+	runUserProgram(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "--on process")
+	runUserProgram(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
 		want(t, reports.ExitUnknown, "16 runs", "skipping out-of-memory, which only the simulator can run")
 }

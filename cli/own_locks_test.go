@@ -24,8 +24,8 @@ const ownVariable = "HOLDFAST_TEST_OWN"
 // baselineVariable is the Config.Baseline of such a program.
 const baselineVariable = "HOLDFAST_TEST_BASELINE"
 
-// theirs returns the user's program of the given kind.
-func theirs(kind string) Program {
+// userProgram returns the user's program of the given kind.
+func userProgram(kind string) Program {
 	if build, ok := unusualLocks[kind]; ok {
 		return Program{Locks: []holdfast.Config{{Name: kind, New: build}}}
 	}
@@ -52,8 +52,8 @@ func theirs(kind string) Program {
 	return p
 }
 
-// asOwn runs a command line of such a program.
-func asOwn(t *testing.T, kind string, args ...string) result {
+// runUserProgram runs a command line of such a program.
+func runUserProgram(t *testing.T, kind string, args ...string) result {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], args...)
 	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), ownVariable+"="+kind)
@@ -64,18 +64,18 @@ func asOwn(t *testing.T, kind string, args ...string) result {
 }
 
 // A broken lock fails the gate, and the replay command uses the program's name. A sound lock passes.
-func TestGateOfOnesOwn(t *testing.T) {
+func TestGateOfUserProgram(t *testing.T) {
 	t.Parallel()
-	asOwn(t, "simulator", "gate", "--suite", "quick", "--lock", "ours").
+	runUserProgram(t, "simulator", "gate", "--suite", "quick", "--lock", "ours").
 		want(t, reports.ExitViolation, "LIMIT  ours: no renewal", "VIOLATION exclusion: overrun", "Replay: "+os.Args[0]+" run slow-work --lock ours --seed 1").
 		lacks(t, "holdfast run")
-	asOwn(t, "simulator", "gate", "--suite", "quick", "--lock", "careful").want(t, reports.ExitExpected, "PASSED")
+	runUserProgram(t, "simulator", "gate", "--suite", "quick", "--lock", "careful").want(t, reports.ExitExpected, "PASSED")
 }
 
 func TestGateFollowsTheConfig(t *testing.T) {
 	t.Setenv(baselineVariable, filepath.Join(t.TempDir(), "baseline.json"))
 	gate := func(kind string, flags ...string) result {
-		return asOwn(t, kind, append([]string{"gate", "--suite", "quick", "--seeds", "1", "--lock", "ours"}, flags...)...)
+		return runUserProgram(t, kind, append([]string{"gate", "--suite", "quick", "--seeds", "1", "--lock", "ours"}, flags...)...)
 	}
 	gate("lenient").want(t, reports.ExitExpected, "LIMIT")
 	gate("lenient", "--fail-on", "limit").want(t, reports.ExitViolation)
@@ -88,25 +88,25 @@ func TestGateFollowsTheConfig(t *testing.T) {
 // TestOwnCommandLine: the help and the hints are about the program at hand.
 func TestOwnCommandLine(t *testing.T) {
 	t.Parallel()
-	asOwn(t, "simulator", "--help").want(t, reports.ExitExpected, os.Args[0]+" gate").lacks(t, "inspect")
-	asOwn(t, "simulator", "run").want(t, exitUsage, "Try: "+os.Args[0]+" list scenarios")
-	asOwn(t, "simulator", "list", "locks").want(t, reports.ExitExpected, "ours", "careful").lacks(t, "redlock")
-	asOwn(t, "simulator", "run", "calm", "--lock", "redlock").want(t, exitUsage, `there is no lock "redlock"`)
-	asOwn(t, "simulator", "run", "calm", "--on", "process").want(t, exitUsage, `import "github.com/holdfast-io/holdfast/cli/servers"`)
+	runUserProgram(t, "simulator", "--help").want(t, reports.ExitExpected, os.Args[0]+" gate").lacks(t, "inspect")
+	runUserProgram(t, "simulator", "run").want(t, exitUsage, "Try: "+os.Args[0]+" list scenarios")
+	runUserProgram(t, "simulator", "list", "locks").want(t, reports.ExitExpected, "ours", "careful").lacks(t, "redlock")
+	runUserProgram(t, "simulator", "run", "calm", "--lock", "redlock").want(t, exitUsage, `there is no lock "redlock"`)
+	runUserProgram(t, "simulator", "run", "calm", "--on", "process").want(t, exitUsage, `import "github.com/holdfast-io/holdfast/cli/servers"`)
 }
 
-func TestAClockJumpsForALockOfOnesOwn(t *testing.T) {
+func TestClockJumpForUserLock(t *testing.T) {
 	t.Parallel()
-	asOwn(t, "dated", "run", "client-clock-ahead").want(t, reports.ExitExpected, "PASS")
+	runUserProgram(t, "dated", "run", "client-clock-ahead").want(t, reports.ExitExpected, "PASS")
 }
 
 func TestRiskIsOfTheOnlyLock(t *testing.T) {
 	t.Parallel()
-	asOwn(t, "dated", "risk").want(t, exitUsage, "--ttl is missing", os.Args[0]+" risk --lock dated")
+	runUserProgram(t, "dated", "risk").want(t, exitUsage, "--ttl is missing", os.Args[0]+" risk --lock dated")
 }
 
 // A misconfigured program reports what is wrong with its main.
-func TestProgramsThatCannotBe(t *testing.T) {
+func TestMisconfiguredPrograms(t *testing.T) {
 	for want, p := range map[string]Program{
 		"has no locks":             {},
 		"has no constructor":       {Locks: []holdfast.Config{{Name: "a"}}},

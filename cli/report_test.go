@@ -120,9 +120,9 @@ func TestReportOfARunThatDied(t *testing.T) {
 	page("RUN FAILED", "the run recorded no history", repeat, "There is nothing to draw")
 	remove(store.RunFile)
 	if r := invoke(t, "report", dir); r.code != reports.ExitError || !strings.Contains(r.errs, store.RunFile) {
-		t.Errorf("a folder without a run: exit code %d, %s", r.code, r.errs)
+		t.Errorf("a directory without a run: exit code %d, %s", r.code, r.errs)
 	}
 	if r := invoke(t, "report", filepath.Join(dir, "none")); r.code != reports.ExitError {
-		t.Errorf("no folder at all: exit code %d", r.code)
+		t.Errorf("no directory at all: exit code %d", r.code)
 	}
 }

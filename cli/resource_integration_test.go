@@ -26,7 +26,7 @@ func TestResourceOfRunMatrixAndGate(t *testing.T) {
 		if r.code != 0 {
 			t.Errorf("%v: exit code %d\n%s%s", args, r.code, r.out, r.errs)
 		}
-		secretive(t, dir, r)
+		checkNoPassword(t, dir, r)
 	}
 	folder := filepath.Join(dir, "kleppmann-fencing", "basic+fence", "sim-redis-4")
 	h, _, err := store.ReadHistory(folder)
@@ -37,7 +37,7 @@ func TestResourceOfRunMatrixAndGate(t *testing.T) {
 	if r.code != 0 || !strings.Contains(r.out, "the same history, byte by byte") || !strings.Contains(r.out, " --resource "+shown(t, place)) {
 		t.Errorf("replay: exit code %d\n%s%s", r.code, r.out, r.errs)
 	}
-	secretive(t, dir, r)
+	checkNoPassword(t, dir, r)
 	if r = program(t, nil, "replay", folder); r.code != reports.ExitError || !strings.Contains(r.errs, "NOAUTH") || !strings.Contains(r.errs, "set "+passwordVariable) {
 		t.Errorf("replay without the password: exit code %d\n%s%s", r.code, r.out, r.errs)
 	}

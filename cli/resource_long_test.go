@@ -21,7 +21,7 @@ func TestResourceOnRealServers(t *testing.T) {
 		if r.code != 0 {
 			t.Errorf("%s: exit code %d\n%s%s", scenario, r.code, r.out, r.errs)
 		}
-		secretive(t, dir, r)
+		checkNoPassword(t, dir, r)
 		folder := filepath.Join(dir, scenario, lock, "process-postgres-1")
 		h, _, err := store.ReadHistory(folder)
 		if err != nil {

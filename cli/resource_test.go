@@ -24,8 +24,8 @@ func shown(t *testing.T, text string) string {
 	return u.String()
 }
 
-// secretive fails the test if the password appears in the output or in any file under dir.
-func secretive(t *testing.T, dir string, r result) {
+// checkNoPassword fails the test if the password appears in the output or in any file under dir.
+func checkNoPassword(t *testing.T, dir string, r result) {
 	t.Helper()
 	if strings.Contains(r.out+r.errs, "s3cr3t") {
 		t.Errorf("the password is printed:\n%s%s", r.out, r.errs)
@@ -47,7 +47,7 @@ func secretive(t *testing.T, dir string, r result) {
 
 // An unreachable resource is reported with a hint before the first run, and leaves no files.
 func TestResourceThatCannotBeReached(t *testing.T) {
-	addr, dir := nobody(t), filepath.Join(t.TempDir(), "runs")
+	addr, dir := unusedAddr(t), filepath.Join(t.TempDir(), "runs")
 	for _, args := range [][]string{{"run", "calm"}, {"matrix"}, {"gate"}, {"matrix", "--scenario", "calm", "--sweep", "hold=0..1ttl"}} {
 		for _, place := range []string{"postgres://u:s3cr3t@" + addr + "/db", "redis://u:s3cr3t@" + addr + "/0"} {
 			r := invoke(t, append(args, "--out", dir, "--resource", place)...)

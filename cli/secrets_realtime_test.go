@@ -16,39 +16,39 @@ import (
 )
 
 // runNoLeak runs a command line in dir, and fails the test if the password is printed or in any file.
-func told(t *testing.T, dir string, code int, env []string, args ...string) result {
+func runNoLeak(t *testing.T, dir string, code int, env []string, args ...string) result {
 	t.Helper()
 	r := programIn(t, dir, append(env, "TMPDIR="+dir), args...)
 	if r.code != code {
 		t.Errorf("%q: exit code %d, want %d\n%.3000s%.3000s", args, r.code, code, r.out, r.errs)
 	}
-	secretive(t, dir, r)
+	checkNoPassword(t, dir, r)
 	return r
 }
 
 // Every command runs against servers with a password, which must appear in no output and no file.
-func TestNoVerbTellsAPassword(t *testing.T) {
+func TestNoCommandLeaksAPassword(t *testing.T) {
 	needServers(t)
 	at, postgres, dir := storetest.Redis(t), storetest.Postgres(t), t.TempDir()
 	const fine, broken = reports.ExitExpected, reports.ExitViolation
-	told(t, dir, fine, nil, "run", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--resource", postgres)
-	told(t, dir, fine, nil, "matrix", "--scenario", "calm", "--lock", "basic", "--on", at, "--html", "matrix.html")
-	r := told(t, dir, fine, nil, "matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--sweep", "pause=0..2ttl", "--steps", "2", "--png", "plots")
+	runNoLeak(t, dir, fine, nil, "run", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--resource", postgres)
+	runNoLeak(t, dir, fine, nil, "matrix", "--scenario", "calm", "--lock", "basic", "--on", at, "--html", "matrix.html")
+	r := runNoLeak(t, dir, fine, nil, "matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--on", at, "--sweep", "pause=0..2ttl", "--steps", "2", "--png", "plots")
 	if !strings.Contains(r.out, "2ttl") || !strings.Contains(r.out, "1/1 (") {
 		t.Errorf("the sweep shows no pause that broke the lock:\n%s%s", r.out, r.errs)
 	}
-	told(t, dir, fine, nil, "gate", "--suite", "quick", "--lock", "reference", "--resource", at, "-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md")
-	told(t, dir, fine, nil, "merge", "gate.json")
+	runNoLeak(t, dir, fine, nil, "gate", "--suite", "quick", "--lock", "reference", "--resource", at, "-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md")
+	runNoLeak(t, dir, fine, nil, "merge", "gate.json")
 
 	folder := filepath.Join("runs", "kleppmann-gc-pause", "basic", "external-postgres-1")
 	password := []string{serversVariable + "=" + storetest.Secret, passwordVariable + "=" + storetest.Secret}
-	told(t, dir, fine, password, "replay", folder, "--out", "again")
-	told(t, dir, reports.ExitError, nil, "replay", folder)
-	told(t, dir, fine, nil, "check", folder)
-	told(t, dir, fine, nil, "report", folder)
-	told(t, dir, fine, nil, "report", folder, "--png", "pictures")
-	told(t, dir, fine, nil, "inspect", "orders", "--redis", at)
-	told(t, dir, fine, password, "run", "calm", "--lock", "basic", "--on", shown(t, at))
+	runNoLeak(t, dir, fine, password, "replay", folder, "--out", "again")
+	runNoLeak(t, dir, reports.ExitError, nil, "replay", folder)
+	runNoLeak(t, dir, fine, nil, "check", folder)
+	runNoLeak(t, dir, fine, nil, "report", folder)
+	runNoLeak(t, dir, fine, nil, "report", folder, "--png", "pictures")
+	runNoLeak(t, dir, fine, nil, "inspect", "orders", "--redis", at)
+	runNoLeak(t, dir, fine, password, "run", "calm", "--lock", "basic", "--on", shown(t, at))
 
 	// Addresses that are invalid or unreachable.
 	_, place, _ := strings.Cut(at, "@") // always a local address, since anything parsed as a host is resolved
@@ -63,14 +63,14 @@ func TestNoVerbTellsAPassword(t *testing.T) {
 			{"gate", "--on", wrong}, {"run", "calm", "--lock", "basic", "--resource", wrong}, {"inspect", "orders", "--redis", wrong},
 		} {
 			r := program(t, nil, line...)
-			secretive(t, dir, r)
+			checkNoPassword(t, dir, r)
 			if r.code == fine || r.code == broken {
 				t.Errorf("%q: exit code %d\n%s%s", line, r.code, r.out, r.errs)
 			}
 		}
 	}
 	suite := write(t, "suite.yaml", "on: "+at+"\nruns: [{locks: basic}]\n")
-	secretive(t, dir, invoke(t, "gate", "--config", suite).want(t, exitUsage, "suite.yaml:1"))
+	checkNoPassword(t, dir, invoke(t, "gate", "--config", suite).want(t, exitUsage, "suite.yaml:1"))
 	browse(t, dir)
 }
 
@@ -86,7 +86,7 @@ func browse(t *testing.T, dir string) {
 	for i := 0; i < len(pages); i++ {
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest("GET", pages[i], nil))
-		secretive(t, dir, result{out: w.Body.String()})
+		checkNoPassword(t, dir, result{out: w.Body.String()})
 		for _, link := range regexp.MustCompile(`href="(/[^"#]*)"`).FindAllStringSubmatch(w.Body.String(), -1) {
 			if !slices.Contains(pages, link[1]) {
 				pages = append(pages, link[1])

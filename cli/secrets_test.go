@@ -28,19 +28,19 @@ func TestServersThatRepeatThePassword(t *testing.T) {
 			if err != nil {
 				return
 			}
-			go parrot(c)
+			go echoArguments(c)
 		}
 	}()
 	at := "redis://u:s3cr3t%2F%22@" + l.Addr().String()
 	for _, line := range [][]string{
 		{"run", "calm", "--lock", "basic", "--on", at}, {"run", "calm", "--lock", "basic", "--resource", at}, {"inspect", "orders", "--redis", at},
 	} {
-		secretive(t, t.TempDir(), invoke(t, line...).want(t, reports.ExitError, "unknown command", "***"))
+		checkNoPassword(t, t.TempDir(), invoke(t, line...).want(t, reports.ExitError, "unknown command", "***"))
 	}
 }
 
-// parrot answers every command with an error that repeats its arguments.
-func parrot(c net.Conn) {
+// echoArguments answers every command with an error that repeats its arguments.
+func echoArguments(c net.Conn) {
 	defer c.Close()
 	for in := bufio.NewReader(c); ; {
 		var words, size int
@@ -66,7 +66,7 @@ func parrot(c net.Conn) {
 
 // Every command rejects an address with a password, before doing anything, in each argument and flag
 // that would not keep it secret. New commands are covered automatically.
-func TestNowhereElse(t *testing.T) {
+func TestPasswordsAreRejectedInOtherArguments(t *testing.T) {
 	const address = "redis://user:s3cr3t@127.0.0.1:1"
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -76,7 +76,7 @@ func TestNowhereElse(t *testing.T) {
 		refused := func(args ...string) {
 			lines++
 			r := invoke(t, slices.Concat(path, args)...).want(t, exitUsage, "address with a password")
-			secretive(t, dir, r)
+			checkNoPassword(t, dir, r)
 		}
 		refused(address)
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {

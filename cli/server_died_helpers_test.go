@@ -11,9 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// void checks for a failed run: exit code 12 with the reason, a stored history, and no violation,
+// wantFailedRun checks for a failed run: exit code 12 with the reason, a stored history, and no violation,
 // either now or in a later check.
-func (v *victim) void(lock string, words ...string) {
+func (v *testProcess) wantFailedRun(lock string, words ...string) {
 	v.t.Helper()
 	began := time.Now()
 	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
@@ -23,7 +23,7 @@ func (v *victim) void(lock string, words ...string) {
 		v.t.Errorf("the lock is blamed:\n%s", r.out)
 	}
 	if strings.Contains(r.out, "client c") {
-		v.t.Errorf("what was ended with the world is told as a failure:\n%s", r.out)
+		v.t.Errorf("what was ended with the world is reported as a failure:\n%s", r.out)
 	}
 	found, err := filepath.Glob(filepath.Join(v.dir, "runs", "long", lock, "*", store.VerdictFile))
 	if err != nil || len(found) != 1 {
@@ -37,8 +37,8 @@ func (v *victim) void(lock string, words ...string) {
 	invoke(v.t, "check", folder).want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
 }
 
-// working waits until clients and servers have been running for a while.
-func (v *victim) working() {
+// awaitClients waits until clients and servers have been running for a while.
+func (v *testProcess) awaitClients() {
 	v.t.Helper()
 	v.patience = time.Minute // an ensemble of servers takes its time to start
 	v.await("three clients", func() bool { return len(v.running("worker")) == 3 })

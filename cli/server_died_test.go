@@ -57,7 +57,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 				t.Fatal(err)
 			}
 			v := start(t, dir, args...)
-			v.working()
+			v.awaitClients()
 			pids, victims := v.pids(), v.running(tt.word)
 			if tt.below && len(victims) > 0 {
 				victims = childrenOf(t, victims[0])
@@ -68,7 +68,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 			if err := syscall.Kill(victims[len(victims)-1], syscall.SIGKILL); err != nil {
 				t.Fatal(err)
 			}
-			v.void(tt.lock, " exited unexpectedly")
+			v.wantFailedRun(tt.lock, " exited unexpectedly")
 			v.leftNothing(pids, true)
 		})
 	}
@@ -115,16 +115,16 @@ func TestExistingServerGone(t *testing.T) {
 		t.Run(sig.String(), func(t *testing.T) {
 			needServers(t)
 			t.Parallel()
-			addr, client := somebodys(t)
+			addr, client := startExistingRedis(t)
 			pid := pidOf(t, client)
-			v := start(t, t.TempDir(), "run", write(t, "long.yaml", long), "--lock", "basic", "--on", "redis://:"+sesame+"@"+addr)
-			v.working()
+			v := start(t, t.TempDir(), "run", write(t, "long.yaml", long), "--lock", "basic", "--on", "redis://:"+redisPassword+"@"+addr)
+			v.awaitClients()
 			if err := syscall.Kill(pid, sig); err != nil { // a child of this test
 				t.Fatal(err)
 			}
-			v.void("basic", "the server at "+addr+" stopped answering")
+			v.wantFailedRun("basic", "the server at "+addr+" stopped answering")
 			for _, name := range []string{"stdout", "stderr"} {
-				if strings.Contains(v.said(name), sesame) || strings.Contains(v.said(name), "pool.go") {
+				if strings.Contains(v.said(name), redisPassword) || strings.Contains(v.said(name), "pool.go") {
 					t.Errorf("%s has a password, or what go-redis logs:\n%s", name, v.said(name))
 				}
 			}

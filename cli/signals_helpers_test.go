@@ -41,8 +41,8 @@ const leases = 30 * time.Second
 // marker is an environment variable that identifies the command's processes, even after reparenting.
 const marker = "HOLDFAST_TEST_MARK"
 
-// victim is a running holdfast command and its descendants.
-type victim struct {
+// testProcess is a running holdfast command and its descendants.
+type testProcess struct {
 	t         *testing.T
 	cmd       *exec.Cmd
 	mark      string
@@ -54,15 +54,15 @@ type victim struct {
 }
 
 // start starts a command line in dir.
-func start(t *testing.T, dir string, args ...string) *victim {
+func start(t *testing.T, dir string, args ...string) *testProcess {
 	t.Helper()
 	return startWith(t, dir, func(*exec.Cmd) {}, args...)
 }
 
 // startWith is like start, but lets adapt change the command first.
-func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) *victim {
+func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) *testProcess {
 	t.Helper()
-	v := &victim{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", patience: 10 * time.Second}
+	v := &testProcess{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", patience: 10 * time.Second}
 	v.cmd = exec.Command(binary(t), args...)
 	v.cmd.Dir, v.cmd.Stdout, v.cmd.Stderr = v.dir, v.file("stdout"), v.file("stderr")
 	v.cmd.Env = append(os.Environ(), v.mark, "TMPDIR="+v.temp)
@@ -84,8 +84,8 @@ func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) 
 	return v
 }
 
-// awaitBreakage waits until both faults of the scenario breaking are active.
-func (v *victim) awaitBreakage() {
+// awaitFaults waits until both faults of the scenario breaking are active.
+func (v *testProcess) awaitFaults() {
 	v.t.Helper()
 	v.await("a stopped worker and a stopped server", func() bool {
 		return len(v.stopped("worker")) == 1 && len(v.stopped("redis-server")) == 1
@@ -93,7 +93,7 @@ func (v *victim) awaitBreakage() {
 }
 
 // file creates the file for one of the program's output streams, which tests read while it runs.
-func (v *victim) file(name string) *os.File {
+func (v *testProcess) file(name string) *os.File {
 	v.t.Helper()
 	f, err := os.Create(filepath.Join(v.dir, name))
 	if err != nil {
@@ -103,7 +103,7 @@ func (v *victim) file(name string) *os.File {
 	return f
 }
 
-func (v *victim) said(name string) string {
+func (v *testProcess) said(name string) string {
 	b, err := os.ReadFile(filepath.Join(v.dir, name))
 	if err != nil {
 		v.t.Error(err)
@@ -112,11 +112,11 @@ func (v *victim) said(name string) string {
 }
 
 // await polls, by default for at most ten seconds.
-func (v *victim) await(what string, ok func() bool) {
+func (v *testProcess) await(what string, ok func() bool) {
 	v.t.Helper()
 	for limit := time.Now().Add(v.patience); !ok(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(limit) {
-			v.t.Fatalf("waited in vain for %s\n%s%s", what, v.said("stdout"), v.said("stderr"))
+			v.t.Fatalf("timed out waiting for %s\n%s%s", what, v.said("stdout"), v.said("stderr"))
 		}
 	}
 }
@@ -124,7 +124,7 @@ func (v *victim) await(what string, ok func() bool) {
 // pids returns the command's live processes: those with the marker, their children, and those found
 // before. No one rule suffices: redis-server overwrites its environment with its title, and an orphan
 // gets a new parent.
-func (v *victim) pids() []int {
+func (v *testProcess) pids() []int {
 	out := v.found()
 	for known := -1; known != len(v.known); out = v.found() { // a child may be listed before its parent
 		known = len(v.known)
@@ -132,7 +132,7 @@ func (v *victim) pids() []int {
 	return out
 }
 
-func (v *victim) found() []int {
+func (v *testProcess) found() []int {
 	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is fine
 	var out []int
 	for _, file := range files {
@@ -169,7 +169,7 @@ func sharedMemory(pid int) []string {
 }
 
 // running returns the command's processes whose command line contains word.
-func (v *victim) running(word string) []int {
+func (v *testProcess) running(word string) []int {
 	return slices.DeleteFunc(v.pids(), func(pid int) bool {
 		line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 		return err != nil || !strings.Contains(string(line), word)
@@ -177,7 +177,7 @@ func (v *victim) running(word string) []int {
 }
 
 // stopped is like running, but returns only processes that SIGSTOP has stopped.
-func (v *victim) stopped(word string) []int {
+func (v *testProcess) stopped(word string) []int {
 	return slices.DeleteFunc(v.running(word), func(pid int) bool {
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 		return err != nil || !strings.Contains(string(stat), ") T ")
@@ -185,7 +185,7 @@ func (v *victim) stopped(word string) []int {
 }
 
 // signal sends sig to the main process only.
-func (v *victim) signal(sig syscall.Signal) {
+func (v *testProcess) signal(sig syscall.Signal) {
 	v.t.Helper()
 	if err := v.cmd.Process.Signal(sig); err != nil {
 		v.t.Fatal(err)
@@ -193,7 +193,7 @@ func (v *victim) signal(sig syscall.Signal) {
 }
 
 // exit waits for the program's end, which must come soon.
-func (v *victim) exit() *os.ProcessState {
+func (v *testProcess) exit() *os.ProcessState {
 	v.t.Helper()
 	done := make(chan struct{})
 	go func() { defer close(done); _ = v.cmd.Wait() }()
@@ -207,7 +207,7 @@ func (v *victim) exit() *os.ProcessState {
 
 // leftNothing waits until all processes have exited. With scratchToo, it also checks that no temporary
 // files remain, and no shared memory of the given pids.
-func (v *victim) leftNothing(pids []int, scratchToo bool) {
+func (v *testProcess) leftNothing(pids []int, scratchToo bool) {
 	v.t.Helper()
 	v.await("the end of all processes", func() bool { return len(v.pids()) == 0 })
 	if !scratchToo {
@@ -223,7 +223,7 @@ func (v *victim) leftNothing(pids []int, scratchToo bool) {
 	}
 	err := filepath.WalkDir(v.temp, func(path string, _ fs.DirEntry, err error) error {
 		if path != v.temp {
-			v.t.Errorf("left in the temporary folder: %s", path)
+			v.t.Errorf("left in the temporary directory: %s", path)
 		}
 		return err
 	})
@@ -233,14 +233,14 @@ func (v *victim) leftNothing(pids []int, scratchToo bool) {
 }
 
 // folder returns the directory in which the run is stored.
-func (v *victim) folder() string {
+func (v *testProcess) folder() string {
 	j := store.Job{Scenario: "breaking.yaml", Lock: "basic", World: v.world, Seed: 1, TTL: leases}
 	return j.Dir(filepath.Join(v.dir, "runs"))
 }
 
-// judged checks the result of an aborted run: exit code 12, the words in the output, every fault healed,
+// wantAborted checks the result of an aborted run: exit code 12, the words in the output, every fault healed,
 // and a history that check can read.
-func (v *victim) judged(words ...string) {
+func (v *testProcess) wantAborted(words ...string) {
 	v.t.Helper()
 	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
 	r.want(v.t, reports.ExitError, append(words, "RUN FAILED", "breaking / basic")...)

@@ -21,11 +21,11 @@ import (
 
 // launch starts the scenario and returns when a worker and a server are
 // stopped.
-func launch(t *testing.T) *victim {
+func launch(t *testing.T) *testProcess {
 	t.Helper()
 	needServers(t)
 	v := start(t, t.TempDir(), "run", write(t, "breaking.yaml", breaking), "--on", "process", "--lock", "basic", "--ttl", leases.String())
-	v.awaitBreakage()
+	v.awaitFaults()
 	return v
 }
 
@@ -36,14 +36,14 @@ func TestInterrupt(t *testing.T) {
 			v := launch(t)
 			pids := v.pids()
 			v.signal(sig)
-			v.judged("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
+			v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
 			v.leftNothing(pids, true)
 		})
 	}
 }
 
 // Pressing Ctrl-C twice in quick succession must not lose the history.
-func TestDoubleTap(t *testing.T) {
+func TestQuickSecondInterruptIsIgnored(t *testing.T) {
 	for _, apart := range []time.Duration{10 * time.Millisecond, signalDebounce / 2} {
 		t.Run(apart.String(), func(t *testing.T) {
 			if apart == signalDebounce/2 {
@@ -55,7 +55,7 @@ func TestDoubleTap(t *testing.T) {
 			v.signal(syscall.SIGINT)
 			time.Sleep(apart)
 			_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
-			v.judged("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
+			v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
 			v.leftNothing(pids, true)
 		})
 	}
@@ -85,7 +85,7 @@ func killWorker(t *testing.T, sig syscall.Signal, says string) {
 			break
 		}
 	}
-	v.judged(says)
+	v.wantAborted(says)
 	text, err := os.ReadFile(filepath.Join(v.folder(), store.HistoryFile))
 	if err != nil || !strings.Contains(string(text), `"f":"crash"`) {
 		t.Errorf("the history does not know that the client died, and would believe in it for ever: %v", err)
@@ -103,7 +103,7 @@ func TestHarnessKilled(t *testing.T) {
 	second.Dir = v.dir
 	if out, _ := second.CombinedOutput(); second.ProcessState.ExitCode() != reports.ExitError ||
 		!strings.Contains(strings.Join(strings.Fields(string(out)), " "), "another run is writing to this directory") { // the line may wrap
-		t.Errorf("a second run into the same folder: exit code %d\n%s", second.ProcessState.ExitCode(), out)
+		t.Errorf("a second run into the same directory: exit code %d\n%s", second.ProcessState.ExitCode(), out)
 	}
 	v.signal(syscall.SIGKILL)
 	v.exit()
@@ -123,7 +123,7 @@ func TestSecondInterrupt(t *testing.T) {
 	needServers(t)
 	v := startWith(t, t.TempDir(), func(cmd *exec.Cmd) { cmd.Stdout = fullPipe(t) },
 		"run", write(t, "breaking.yaml", breaking), "--on", "process", "--lock", "basic", "--ttl", leases.String())
-	v.awaitBreakage()
+	v.awaitFaults()
 	first := time.Now()
 	v.signal(syscall.SIGINT)
 	v.await("the first interrupt's message", func() bool {

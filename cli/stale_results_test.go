@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// unnamed removes the CI run ID from the environment.
-func unnamed(t *testing.T) {
+// clearCIRun removes the CI run ID from the environment.
+func clearCIRun(t *testing.T) {
 	t.Helper()
 	for _, name := range slices.Concat(ciRuns, []string{githubEvent}) {
 		t.Setenv(name, "")
@@ -45,7 +45,7 @@ func TestAGateThatCannotStart(t *testing.T) {
 	for _, why := range [][]string{
 		{}, {"--sheeds", "3"}, {"--seeds", "x"}, {"--seeds"}, {"surplus"}, {"--suite", "quik"}, {"--config", "nothing.yaml"}, {"--baseline", "known.json"},
 		{"--suite", "quick", "--baseline", "nothing.json"}, {"--suite", "quick", "--shard", "5/4"}, {"--suite", "quick", "--out", "/dev/null/x"},
-		{"--suite", "quick", "--resource", "redis://" + nobody(t)}, {"--suite", "redis://:s3cr3t@127.0.0.1:1"}, {"--run-id", ""},
+		{"--suite", "quick", "--resource", "redis://" + unusedAddr(t)}, {"--suite", "redis://:s3cr3t@127.0.0.1:1"}, {"--run-id", ""},
 	} {
 		for _, args := range [][]string{slices.Concat([]string{"gate"}, outputs, why), slices.Concat([]string{"gate"}, why, outputs)} {
 			if args[1] == "--seeds" && args[2] == "-o" {
@@ -102,7 +102,7 @@ func TestOtherResults(t *testing.T) {
 }
 
 // A mistyped command never removes a user's file, whichever flag names it.
-func TestASlipOfTheFinger(t *testing.T) {
+func TestTypoRemovesNoUserFile(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const notes = "my notes\n"
 	baseline := `{"schema": "holdfast/baseline/v1", "findings": []}`
@@ -160,7 +160,7 @@ func TestNothingIsWrittenOverWhatIsRead(t *testing.T) {
 
 // merge rejects shards from different CI runs.
 func TestShardsOfOneRun(t *testing.T) {
-	unnamed(t)
+	clearCIRun(t)
 	t.Chdir(t.TempDir())
 	put(t, "holdfast.yaml", "runs: [{locks: basic, scenarios: [calm, slow-work]}]\n")
 	shard := func(n, run string) {
@@ -190,7 +190,7 @@ func TestShardsOfOneRun(t *testing.T) {
 
 	// Results without a run ID, which older releases write, are merged in CI too, unless --run-id is
 	// given or the other results have one.
-	unnamed(t)
+	clearCIRun(t)
 	shard("1", "")
 	invoke(t, merge...).want(t, exitUsage, "it is from the run 43, the first is from a run without an ID")
 	shard("2", "")

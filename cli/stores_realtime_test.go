@@ -10,7 +10,7 @@ import (
 )
 
 // A scenario that cannot run is unknown, with the reason.
-func TestStoresThatCannotPlay(t *testing.T) {
+func TestUnsupportedStoreScenarios(t *testing.T) {
 	for _, tt := range []struct {
 		args []string
 		want string

@@ -14,7 +14,7 @@ import (
 )
 
 // The server is reachable, so each hint must address the actual problem.
-func TestResourceErrorsSayWhatToDo(t *testing.T) {
+func TestResourceErrorsHaveHints(t *testing.T) {
 	own := storetest.Postgres(t)
 	db, err := pgx.Connect(t.Context(), own)
 	if err != nil {

@@ -10,14 +10,14 @@ import (
 )
 
 // Errors about this machine or its servers suggest a fix.
-func TestErrorsSayWhatToDo(t *testing.T) {
-	invoke(t, "inspect", "orders", "--redis", nobody(t)).want(t, reports.ExitError, "Try: start the server, or correct the address")
+func TestErrorsHaveHints(t *testing.T) {
+	invoke(t, "inspect", "orders", "--redis", unusedAddr(t)).want(t, reports.ExitError, "Try: start the server, or correct the address")
 	invoke(t, "serve", t.TempDir(), "--listen", "bogus").want(t, reports.ExitError, "--listen bogus: ", "Try: --listen 127.0.0.1:7780")
 	needServers(t)
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "none"))
 	r := invoke(t, "run", "calm", "--lock", "basic", "--on", "process", "--out=", "--quiet")
 	r.want(t, reports.ExitError, "Try: set TMPDIR to a writable directory")
 	if r.out != "" {
-		t.Errorf("something was played: %s", r.out)
+		t.Errorf("something was run: %s", r.out)
 	}
 }

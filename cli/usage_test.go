@@ -81,7 +81,7 @@ func TestUsageErrors(t *testing.T) {
 	}
 }
 
-func TestScenarioFilesWithMistakes(t *testing.T) {
+func TestInvalidScenarioFiles(t *testing.T) {
 	path := write(t, "wrong.yaml", "name: wrong\nabout: Two mistakes.\nclient: 2\nnemesis:\n  - when: {op: write, type: ok}\n    paus: {client: caller}\n")
 	invoke(t, "run", path).want(t, exitUsage, path+":3:1", path+":6:5", `"clients"`, `"pause"`)
 

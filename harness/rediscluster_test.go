@@ -22,7 +22,7 @@ func TestRetriesThatAreOff(t *testing.T) {
 		least   int32
 	}{{retries: -1, most: 1, least: 1}, {retries: 0, most: 9, least: 2}} {
 		var sets atomic.Int32
-		addr := deafServer(t, &sets)
+		addr := droppingServer(t, &sets)
 		a := &assignment{Client: "c1", Nodes: []endpoint{{Name: "n1", Addr: addr, Known: addr}}}
 		n := a.clusterNode()
 		o := n.Options()
@@ -38,8 +38,8 @@ func TestRetriesThatAreOff(t *testing.T) {
 	}
 }
 
-// deafServer is a cluster of one node that closes the connection on every SET.
-func deafServer(t *testing.T, sets *atomic.Int32) string {
+// droppingServer is a cluster of one node that closes the connection on every SET.
+func droppingServer(t *testing.T, sets *atomic.Int32) string {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -52,14 +52,14 @@ func deafServer(t *testing.T, sets *atomic.Int32) string {
 			if err != nil {
 				return
 			}
-			go answerDeafly(c, ln.Addr().(*net.TCPAddr).Port, sets)
+			go serveDropping(c, ln.Addr().(*net.TCPAddr).Port, sets)
 		}
 	}()
 	return ln.Addr().String()
 }
 
-// answerDeafly implements just enough RESP for a client to discover the node.
-func answerDeafly(c net.Conn, port int, sets *atomic.Int32) {
+// serveDropping implements just enough RESP for a client to discover the node.
+func serveDropping(c net.Conn, port int, sets *atomic.Int32) {
 	defer func() { _ = c.Close() }() // the client sees the connection end
 	r := bufio.NewReader(c)
 	for {

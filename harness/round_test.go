@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// begins returns the first n events of a client, one line each.
-func begins(h *history.History, client string, n int) []string {
+// firstEvents returns the first n events of a client, one line each.
+func firstEvents(h *history.History, client string, n int) []string {
 	var out []string
 	for _, op := range ops(h, func(op *history.Op) bool {
 		return op.Client == client && (op.Type == history.Invoke || op.F == history.Worked)
@@ -52,7 +52,7 @@ func TestRounds(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := simulate(t, oneRound+c.yaml, entry(t, c.lock))
-			if got := begins(h, c.client, len(c.want)); !slices.Equal(got, c.want) {
+			if got := firstEvents(h, c.client, len(c.want)); !slices.Equal(got, c.want) {
 				t.Errorf("got  %v\nwant %v", got, c.want)
 			}
 		})
@@ -130,7 +130,7 @@ func TestWorkloadsThatDoNotFit(t *testing.T) {
 }
 
 // The header records the kind of lock, and no field that older histories lack.
-func TestHeaderTellsTheKind(t *testing.T) {
+func TestHeaderRecordsTheLockKind(t *testing.T) {
 	for _, c := range []struct {
 		yaml, lock, kind string
 		permits          int

@@ -11,8 +11,8 @@ import (
 
 const ms = int64(time.Millisecond)
 
-// told formats stalls: the process, the start, the duration and the time lost.
-func told(events []history.Event) []string {
+// formatStalls formats stalls: the process, the start, the duration and the time lost.
+func formatStalls(events []history.Event) []string {
 	var out []string
 	for _, ev := range events {
 		s := ev.Stall
@@ -50,8 +50,8 @@ func TestLedger(t *testing.T) {
 				}
 			}
 			l.flush()
-			if !slices.Equal(told(got), tt.want) {
-				t.Errorf("got  %q\nwant %q", told(got), tt.want)
+			if !slices.Equal(formatStalls(got), tt.want) {
+				t.Errorf("got  %q\nwant %q", formatStalls(got), tt.want)
 			}
 			if p := history.Validate(&history.History{Header: history.Header{Schema: history.Schema, TTL: 1, Clients: 1}, Events: got}); len(p) > 0 {
 				t.Error(p)
@@ -93,7 +93,7 @@ func TestDeliberatePausesAreNoStalls(t *testing.T) {
 			s := stalls{slot: 50 * time.Millisecond}
 			s.add(tt.stall)
 			s.record(r)
-			if got := told(r.Events()[len(faults):]); !slices.Equal(got, tt.want) {
+			if got := formatStalls(r.Events()[len(faults):]); !slices.Equal(got, tt.want) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})

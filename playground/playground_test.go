@@ -53,7 +53,7 @@ func TestStories(t *testing.T) {
 }
 
 // Every combination of the controls is a valid run.
-func TestEveryChoicePlays(t *testing.T) {
+func TestEveryChoiceRuns(t *testing.T) {
 	for _, lock := range Locks {
 		for _, moment := range []string{BeforeWrite, AtWork, BeforeYes} {
 			for _, resource := range resources {

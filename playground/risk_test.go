@@ -10,7 +10,7 @@ import (
 const usual = `{"lock":"basic","numbers":{"ttl":10,"every":60,"hold":2,"clients":5,"days":30,"pauses":2,"longest":45,"restarts":4,"holds":20}}`
 
 // An estimate stops when its request is canceled, so a moved slider does not wait for the old answer.
-func TestRiskEndsWhenNobodyListens(t *testing.T) {
+func TestRiskStopsWhenCanceled(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var e estimate

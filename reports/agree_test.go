@@ -8,9 +8,9 @@ import (
 
 // The fixtures have fixed verdicts, so that a report can be tested without the checks. The verdicts must
 // still agree with the checks.
-func TestStoriesAgreeWithTheChecks(t *testing.T) {
+func TestFixturesAgreeWithTheChecks(t *testing.T) {
 	for _, name := range []string{"kleppmann", "clock-jump", "calm"} {
-		run, h := stories[name]()
+		run, h := reportFixtures[name]()
 		byHand := map[string]checker.Result{}
 		for _, r := range run.Checks {
 			byHand[r.Name] = r

@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// seated returns a history of two seconds in which every op has a client, a thread and a lock.
-func seated(change func(*history.Header), events ...history.Event) *history.History {
+// threadHistory returns a history of two seconds in which every op has a client, a thread and a lock.
+func threadHistory(change func(*history.Header), events ...history.Event) *history.History {
 	h := &history.History{Header: history.Header{Schema: history.Schema, Lock: "some", World: "sim", TTL: time.Second, Clients: 2}, Events: events}
 	change(&h.Header)
 	return h
@@ -40,7 +40,7 @@ func granted(from, to float64, op history.Op) []history.Event {
 func TestLanesOfThreadsAndLocks(t *testing.T) {
 	first := granted(0.1, 0.5, history.Op{Client: "c1", Lock: "orders", Acq: 1})
 	second := granted(1, 1.5, history.Op{Client: "c1", Process: 2, Thread: 1, Lock: "stock", Acq: 2})
-	h := seated(func(*history.Header) {}, append(first, append(second, opAt(2, history.Op{Process: -1, Client: "c1", F: history.Crash, Type: history.Note}))...)...)
+	h := threadHistory(func(*history.Header) {}, append(first, append(second, opAt(2, history.Op{Process: -1, Client: "c1", F: history.Crash, Type: history.Note}))...)...)
 	picture := Diagram(h, nil, 100, false)
 	if !strings.Contains(picture[0], "Who held the locks orders and stock") {
 		t.Errorf("the title does not say which locks: %s", picture[0])
@@ -57,7 +57,7 @@ func TestLanesOfReadersAndPermits(t *testing.T) {
 	reader := granted(0.1, 1, history.Op{Client: "c1", Lock: "orders", Mode: history.Reading, Acq: 1})
 	events := append(reader[:2:2], keyAt(0.2, "readers:orders", "c1#1", "2"))
 	events = append(events, reader[2:]...)
-	picture := Diagram(seated(func(h *history.Header) { h.Kind = history.KindRW }, events...), nil, 100, false)
+	picture := Diagram(threadHistory(func(h *history.Header) { h.Kind = history.KindRW }, events...), nil, 100, false)
 	if l := laneOf(t, picture, "c1"); !strings.Contains(l, "::") || strings.Contains(l, "=") {
 		t.Errorf("a hold for reading: %s", l)
 	}
@@ -67,7 +67,7 @@ func TestLanesOfReadersAndPermits(t *testing.T) {
 	holder := granted(0.1, 1, history.Op{Client: "c1", Lock: "orders", Acq: 1})
 	events = append(holder[:2:2], keyAt(0.2, "permits:orders", "c2#1,c1#1,c3#1", ""))
 	events = append(events, holder[2:]...)
-	picture = Diagram(seated(func(h *history.Header) { h.Kind, h.Permits = history.KindSemaphore, 3 }, events...), nil, 100, false)
+	picture = Diagram(threadHistory(func(h *history.Header) { h.Kind, h.Permits = history.KindSemaphore, 3 }, events...), nil, 100, false)
 	if l := laneOf(t, picture, "n1 permits"); !strings.Contains(l, "33") {
 		t.Errorf("the node counts three permits: %s", l)
 	}

@@ -38,7 +38,7 @@ func inOrder(s string, parts ...string) bool {
 	return true
 }
 
-func TestDiagramTellsKleppmannsStory(t *testing.T) {
+func TestDiagramOfKleppmannsScenario(t *testing.T) {
 	run, h := kleppmann()
 	picture := Diagram(h, run.Checks, 100, false)
 	if l := laneOf(t, picture, "c1"); !inOrder(l, "=", "r", "p", "P", "*", "#") || strings.Contains(l, "!") {

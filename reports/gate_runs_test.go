@@ -15,8 +15,8 @@ import (
 	"github.com/holdfast-io/holdfast/suite"
 )
 
-// TestJUnitOfPlayedGates validates the output of real gates, with every possible outcome of a case.
-func TestJUnitOfPlayedGates(t *testing.T) {
+// TestJUnitOfRealGates validates the output of real gates, with every possible outcome of a case.
+func TestJUnitOfRealGates(t *testing.T) {
 	plan := suite.Suite{Name: "played", World: "sim", Entries: []gate.Entry{
 		{Locks: []string{"reference", "basic", "release-without-owner-check"}, Scenarios: []string{"calm", "slow-work"}, Seeds: 2},
 	}}

@@ -18,7 +18,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-var stories = map[string]func() (Run, *history.History){
+var reportFixtures = map[string]func() (Run, *history.History){
 	"kleppmann": withSeverity(kleppmann), "clock-jump": withSeverity(clockJump), "suspected": withSeverity(suspected),
 	"calm": calm, "died": died, "unproven": unproven,
 }
@@ -56,7 +56,7 @@ func golden(t *testing.T, name string, write func(io.Writer) error) string {
 }
 
 func TestTextGolden(t *testing.T) {
-	for name, story := range stories {
+	for name, story := range reportFixtures {
 		run, h := story()
 		for _, width := range []struct {
 			name string
@@ -86,7 +86,7 @@ func TestTextGolden(t *testing.T) {
 func allRuns() []Run {
 	var runs []Run
 	for _, name := range []string{"kleppmann", "clock-jump", "calm", "died", "unproven", "suspected"} {
-		r, _ := stories[name]()
+		r, _ := reportFixtures[name]()
 		runs = append(runs, r)
 	}
 	for seed := range 3 {
@@ -110,7 +110,7 @@ func TestManyGolden(t *testing.T) {
 	runs := allRuns()
 	m := MatrixOf(runs, []string{"basic", "reentrant"}, []string{"calm"}, claims)
 	histories := func(r Run) *history.History {
-		for _, story := range stories {
+		for _, story := range reportFixtures {
 			if same, h := story(); same.Repeat == r.Repeat {
 				return h
 			}

@@ -89,7 +89,7 @@ func get(t *testing.T, s *httptest.Server, path, host string) (int, string, http
 		t.Fatal(err)
 	}
 	if strings.Contains(string(body), "the secret") {
-		t.Errorf("%s shows what lies outside the folder", path)
+		t.Errorf("%s shows what lies outside the directory", path)
 	}
 	return res.StatusCode, string(body), res.Header
 }

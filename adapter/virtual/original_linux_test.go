@@ -40,13 +40,13 @@ func started(t *testing.T, copies bool, args ...string) Program {
 }
 
 func TestCopiesDoWhatTheOriginalWould(t *testing.T) {
-	itself := play(t, started(t, false, "python3", "testdata/copied.py"), "go")
+	itself := runProgram(t, started(t, false, "python3", "testdata/copied.py"), "go")
 	if len(itself.lines) != 2 || itself.lines[0] != "b'Has' b'waits' 5 b'one' 30 True" || !strings.HasPrefix(itself.lines[1], "(2000, 1, 1, 0, 0)") {
 		t.Fatalf("%q: %v", itself.lines, itself.err)
 	}
 	program := started(t, true, "python3", "testdata/copied.py")
 	for range 3 {
-		if h := play(t, program, "go"); !slices.Equal(h.lines, itself.lines) || !strings.Contains(h.err.Error(), "exit status 0") {
+		if h := runProgram(t, program, "go"); !slices.Equal(h.lines, itself.lines) || !strings.Contains(h.err.Error(), "exit status 0") {
 			t.Errorf("a copy said %q, want %q: %v", h.lines, itself.lines, h.err)
 		}
 	}
@@ -58,13 +58,13 @@ func TestProgramIsCopiedAfterItsLastActiveThreadHasEnded(t *testing.T) {
 		t.Fatalf("not copied: %s", program.From.Obstacle)
 	}
 	for range 2 {
-		if h := play(t, program, "go"); !slices.Equal(h.lines, []string{"go"}) {
+		if h := runProgram(t, program, "go"); !slices.Equal(h.lines, []string{"go"}) {
 			t.Errorf("%q, %v", h.lines, h.err)
 		}
 	}
 }
 
-func TestWhatCannotBeCopiedGoesOnItself(t *testing.T) {
+func TestUncopyableProgramRunsDirectly(t *testing.T) {
 	for code, words := range map[string]string{
 		"import mmap; x = mmap.mmap(-1, 9)":                        "shares memory",
 		"import socket; x = socket.socket(socket.AF_UNIX)":         "open descriptor",
@@ -72,9 +72,9 @@ func TestWhatCannotBeCopiedGoesOnItself(t *testing.T) {
 	} {
 		program := started(t, true, "python3", "-c", code+"; print(input())")
 		if !strings.Contains(program.From.Obstacle, words) {
-			t.Errorf("%s: %q, want in it %q", code, program.From.Obstacle, words)
+			t.Errorf("%s: %q, want it to contain %q", code, program.From.Obstacle, words)
 		}
-		if h := play(t, program, "go"); !slices.Equal(h.lines, []string{"go"}) || !program.From.Spent() {
+		if h := runProgram(t, program, "go"); !slices.Equal(h.lines, []string{"go"}) || !program.From.Spent() {
 			t.Errorf("%s: %q, %v", code, h.lines, h.err)
 		}
 	}

@@ -29,7 +29,7 @@ func useLibrary(t *testing.T) preload {
 
 func runsInVirtualTime(t *testing.T, args ...string) {
 	t.Helper()
-	if h := play(t, Program{Args: args}); strings.Join(h.lines, "") != "2000" || strings.Contains(h.err.Error(), "ld.so") {
+	if h := runProgram(t, Program{Args: args}); strings.Join(h.lines, "") != "2000" || strings.Contains(h.err.Error(), "ld.so") {
 		t.Errorf("%q printed %q: %v", args, h.lines, h.err)
 	}
 }
@@ -120,7 +120,7 @@ func TestConditionClockDoesNotDependOnGlibcLayout(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	args := append([]string{"sh", "-c", `LD_PRELOAD="$LD_PRELOAD $0" exec "$1" condition monotonic`, other}, built(t, "jumps")...)
-	if h := play(t, Program{Args: args, WallClock: jumpsBack}); strings.Join(h.lines, "") != "10 s, -20 by the day" {
+	if h := runProgram(t, Program{Args: args, WallClock: jumpsBack}); strings.Join(h.lines, "") != "10 s, -20 by the day" {
 		t.Errorf("%q: %v", h.lines, h.err)
 	}
 }

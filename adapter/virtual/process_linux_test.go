@@ -24,8 +24,8 @@ type heard struct {
 	took  time.Duration // virtual
 }
 
-// play runs a program for ten virtual minutes at most. It may end before.
-func play(t *testing.T, program Program, input ...string) (h heard) {
+// runProgram runs a program for ten virtual minutes at most. It may end before.
+func runProgram(t *testing.T, program Program, input ...string) (h heard) {
 	t.Helper()
 	needs.Programs(t, "cc", "python3")
 	err := sim.Bubble(func() {
@@ -61,7 +61,7 @@ func play(t *testing.T, program Program, input ...string) (h heard) {
 
 func TestSleepsTakeNoTime(t *testing.T) {
 	began := time.Now()
-	h := play(t, Program{Args: []string{"python3", "-c", "import time\nt = time.time()\ntime.sleep(60)\nprint(round(time.time() - t), flush=True)"}})
+	h := runProgram(t, Program{Args: []string{"python3", "-c", "import time\nt = time.time()\ntime.sleep(60)\nprint(round(time.time() - t), flush=True)"}})
 	if len(h.lines) != 1 || h.lines[0] != "60" || !strings.Contains(h.err.Error(), "exit status 0") {
 		t.Errorf("%+v", h)
 	}
@@ -79,7 +79,7 @@ try:
 except socket.gaierror as e:
     print(e.errno == socket.EAI_NONAME, socket.gethostbyname("localhost"), flush=True)
 `
-	if h := play(t, Program{Args: []string{"python3", "-c", script}}); strings.Join(h.lines, "") != "True 127.0.0.1" {
+	if h := runProgram(t, Program{Args: []string{"python3", "-c", script}}); strings.Join(h.lines, "") != "True 127.0.0.1" {
 		t.Errorf("%+v", h)
 	}
 }
@@ -109,7 +109,7 @@ func TestTheTimeOfDayJumps(t *testing.T) {
 	program := built(t, "jumps")
 	for _, wait := range []string{"sleep", "condition", "semaphore", "timer", "futex"} {
 		for clock, want := range map[string]string{"monotonic": "10 s, -20 by the day", "wall": "40 s, 10 by the day"} {
-			h := play(t, Program{Args: append(program, wait, clock), WallClock: jumpsBack})
+			h := runProgram(t, Program{Args: append(program, wait, clock), WallClock: jumpsBack})
 			if got := strings.Join(h.lines, "\n"); got != want {
 				t.Errorf("%s by the %s clock: %q (%v), want %q", wait, clock, got, h.err, want)
 			}
@@ -118,7 +118,7 @@ func TestTheTimeOfDayJumps(t *testing.T) {
 }
 
 func TestTimersAndTimeOutsOfSockets(t *testing.T) {
-	h := play(t, Program{Args: built(t, "waits"), Dial: func(context.Context, string) (net.Conn, error) {
+	h := runProgram(t, Program{Args: built(t, "waits"), Dial: func(context.Context, string) (net.Conn, error) {
 		silent, _ := net.Pipe()
 		return silent, nil
 	}})

@@ -10,7 +10,7 @@ import (
 // An event loop polls if its next timer is too near to sleep for. Polling must advance virtual time
 // quickly, because each poll is expensive with many threads.
 func TestPollingLetsTimeGoOn(t *testing.T) {
-	h := play(t, Program{Args: []string{"python3", "-c", `import select, time
+	h := runProgram(t, Program{Args: []string{"python3", "-c", `import select, time
 loop, polls, due = select.epoll(), 0, time.monotonic_ns() + 5000
 while time.monotonic_ns() < due:
     loop.poll(0)

@@ -38,7 +38,7 @@ func TestAlarmsRunInVirtualTime(t *testing.T) {
 		"sleep": interrupted, "select": interrupted, "asyncio": interrupted, "recv": interrupted, "event": interrupted,
 		"pause": interrupted, "cancelled": "3, 60", "periodic": "9, 60",
 	} {
-		h := play(t, Program{Args: []string{"python3", "testdata/alarm.py", wait}, Dial: dialPeer(false)})
+		h := runProgram(t, Program{Args: []string{"python3", "testdata/alarm.py", wait}, Dial: dialPeer(false)})
 		if got := strings.Join(h.lines, ", "); got != want {
 			t.Errorf("%s: got %q, want %q (%v)", wait, got, want, h.err)
 		}
@@ -48,7 +48,7 @@ func TestAlarmsRunInVirtualTime(t *testing.T) {
 func TestAlarmsRunInCopies(t *testing.T) {
 	needs.Programs(t, "cc", "python3")
 	program := started(t, true, "python3", "-c", "import sys; sys.argv[1:] = [input()]; exec(open('testdata/alarm.py').read())")
-	if h := play(t, program, "sleep"); strings.Join(h.lines, ", ") != "interrupted, 3" {
+	if h := runProgram(t, program, "sleep"); strings.Join(h.lines, ", ") != "interrupted, 3" {
 		t.Errorf("%q: %v", h.lines, h.err)
 	}
 }
@@ -59,7 +59,7 @@ func TestUnsupportedTimersAreRefusedByNameWhenDue(t *testing.T) {
 		wait, name string
 		due        time.Duration
 	}{{"blocked", "SIGALRM", 3 * time.Second}, {"posix-timer", "timer_create", 30 * time.Second}} {
-		h := play(t, Program{Args: []string{"python3", "testdata/alarm.py", c.wait}})
+		h := runProgram(t, Program{Args: []string{"python3", "testdata/alarm.py", c.wait}})
 		if !errors.Is(h.err, ErrUnable) || !strings.Contains(h.err.Error(), c.name) || h.took.Round(time.Second) != c.due {
 			t.Errorf("%s: after %v: %v", c.wait, h.took, h.err)
 		}
@@ -83,7 +83,7 @@ func TestTCPTimeouts(t *testing.T) {
 		{probes + " TCP_USER_TIMEOUT=5000 connect send", false, "open"},
 	} {
 		args := append([]string{"python3", "testdata/keepalive.py"}, strings.Fields(c.args)...)
-		if h := play(t, Program{Args: args, Dial: dialPeer(c.cut)}); strings.Join(h.lines, "") != c.want {
+		if h := runProgram(t, Program{Args: args, Dial: dialPeer(c.cut)}); strings.Join(h.lines, "") != c.want {
 			t.Errorf("%s, cut %v: got %q, want %q (%v)", c.args, c.cut, h.lines, c.want, h.err)
 		}
 	}
@@ -93,7 +93,7 @@ func TestStdioWaitsInVirtualTime(t *testing.T) {
 	needs.Programs(t, "cc")
 	program := built(t, "stdio")
 	const want = "descriptor 0, fgets a, getline b, scanf c, fread d, getc e, fdopen f, reopened"
-	if h := play(t, Program{Args: program}, strings.Fields("a b c d e f")...); strings.Join(h.lines, ", ") != want {
+	if h := runProgram(t, Program{Args: program}, strings.Fields("a b c d e f")...); strings.Join(h.lines, ", ") != want {
 		t.Errorf("got %q, want %q (%v)", h.lines, want, h.err)
 	}
 }

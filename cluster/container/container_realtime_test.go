@@ -218,7 +218,7 @@ func TestServersAreReachedAndReachUs(t *testing.T) {
 
 // The directory has the same path inside and outside the container, so command lines work in both. Files
 // that the server writes belong to this user.
-func TestFolderHasTheSamePath(t *testing.T) {
+func TestDirectoryHasTheSamePath(t *testing.T) {
 	p, root := open(t)
 	dir := filepath.Join(root, "n1")
 	write(t, dir, "redis.conf", "maxclients 77\n")

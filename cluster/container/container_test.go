@@ -20,7 +20,7 @@ import (
 // TestMain checks for leaked containers, networks and goroutines. It also runs the tests' child processes.
 func TestMain(m *testing.M) {
 	if role := os.Getenv("HOLDFAST_CONTAINER_TEST"); role != "" {
-		os.Exit(play(role))
+		os.Exit(childMain(role))
 	}
 	code := m.Run()
 	if needs.MayUseDocker() && Available(context.Background(), "") == nil {
@@ -42,8 +42,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// play is the main function of a child process.
-func play(role string) int {
+// childMain is the main function of a child process.
+func childMain(role string) int {
 	switch role {
 	case "victim": // waits to be killed, with a server running
 		p, err := Open(context.Background(), Config{})

@@ -68,11 +68,11 @@ func ask(t *testing.T, addr string) string {
 }
 
 // A server that is killed behind the world's back is reported.
-func TestAServerThatDiesIsTold(t *testing.T) {
+func TestServerDeathIsReported(t *testing.T) {
 	p, dir := open(t)
-	told := make(chan *cluster.Lost, 2)
+	reported := make(chan *cluster.Lost, 2)
 	w, err := process.Start(t.Context(), process.Config{
-		Topology: cluster.Single, Nodes: 1, Clients: 1, Place: p, Dir: dir, OnLost: func(l *cluster.Lost) { told <- l },
+		Topology: cluster.Single, Nodes: 1, Clients: 1, Place: p, Dir: dir, OnLost: func(l *cluster.Lost) { reported <- l },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -96,12 +96,12 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 	}
 	kill()
 	select {
-	case l := <-told:
+	case l := <-reported:
 		if !strings.HasPrefix(l.Error(), "server n1 exited unexpectedly: n1 was terminated by signal 9") {
-			t.Errorf("told: %v", l)
+			t.Errorf("reported: %v", l)
 		}
 	case <-time.After(20 * time.Second):
-		t.Fatal("nobody was told")
+		t.Fatal("nothing was reported")
 	}
 	// A death at the very end is reported before Close returns.
 	if err := w.Restart(t.Context(), "n1", cluster.Keep); err != nil {
@@ -115,7 +115,7 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Error(err)
 	}
-	if len(told) != 1 {
-		t.Errorf("%d deaths were told of the last server", len(told))
+	if len(reported) != 1 {
+		t.Errorf("%d deaths were reported for the last server", len(reported))
 	}
 }

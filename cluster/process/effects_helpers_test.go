@@ -153,8 +153,8 @@ func arguments(t *testing.T, conn *redis.Conn, line string) []any {
 	return args
 }
 
-// unlike returns the differences between the traced and the actual state of n1.
-func unlike(t *testing.T, w *World, nameless bool) (differences []string) {
+// traceDiffs returns the differences between the traced and the actual state of n1.
+func traceDiffs(t *testing.T, w *World, nameless bool) (differences []string) {
 	t.Helper()
 	tr := w.trace.tracers["n1"]
 	holds, err := tr.snapshot(t.Context())

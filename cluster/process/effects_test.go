@@ -79,7 +79,7 @@ func holdsWhatTheServerHolds(t *testing.T, on func(*Config)) {
 					t.Errorf("%v, then %q (%s): the trace says that the reply was %s, the server said %v", c.before, c.does, way, ev.Reply, reply)
 				}
 			}
-			for _, difference := range unlike(t, w, c.nameless) {
+			for _, difference := range traceDiffs(t, w, c.nameless) {
 				t.Errorf("%v, then %q (%s): %s", c.before, c.does, way, difference)
 			}
 		}

@@ -23,12 +23,12 @@ import (
 func pidOf(w *World, name string) int { return w.nodes[name].server.(*localServer).child.Pid }
 
 // The death of a server is reported in every topology.
-func TestAServerThatDiesIsTold(t *testing.T) {
+func TestServerDeathIsReported(t *testing.T) {
 	for _, tt := range []struct {
-		topology  cluster.Topology
-		nodes     int
-		witnesses int
-		victim    string
+		topology   cluster.Topology
+		nodes      int
+		witnesses  int
+		killedNode string
 	}{
 		{cluster.Single, 1, 0, "n1"},
 		{cluster.Independent, 3, 0, "n2"},
@@ -43,15 +43,15 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 			needs.Met(t, AvailableFor(tt.topology))
 			var l losses
 			w := start(t, tt.topology, tt.nodes, 1, func(c *Config) { c.OnLost, c.Witnesses = l.add, tt.witnesses })
-			must(t, syscall.Kill(pidOf(w, tt.victim), syscall.SIGKILL))
-			l.await(t, "server "+tt.victim+" exited unexpectedly", "signal: killed")
+			must(t, syscall.Kill(pidOf(w, tt.killedNode), syscall.SIGKILL))
+			l.await(t, "server "+tt.killedNode+" exited unexpectedly", "signal: killed")
 			must(t, w.Attest(t.Context())) // reports nothing more
 		})
 	}
 }
 
 // A graceful exit is reported too.
-func TestAServerThatEndsInOrderIsTold(t *testing.T) {
+func TestGracefulServerExitIsReported(t *testing.T) {
 	var l losses
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
 	must(t, syscall.Kill(pidOf(w, "n1"), syscall.SIGTERM))
@@ -70,7 +70,7 @@ func TestASessionOfPostgresThatDies(t *testing.T) {
 }
 
 // Servers that are ended by a fault or by Close are not reported as lost.
-func TestWhatFaultsEndIsNoLoss(t *testing.T) {
+func TestInjectedKillIsNotALoss(t *testing.T) {
 	for topology, nodes := range map[cluster.Topology]int{cluster.Single: 1, cluster.Etcd: 3} {
 		t.Run(string(topology), func(t *testing.T) {
 			needs.Met(t, AvailableFor(topology))
@@ -87,7 +87,7 @@ func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 			must(t, w.Attest(ctx))
 			must(t, w.Close())
 			if all := l.all(); len(all) > 0 {
-				t.Errorf("told: %q", all)
+				t.Errorf("reported: %q", all)
 			}
 		})
 	}
@@ -101,7 +101,7 @@ func TestTheLastMomentIsAttested(t *testing.T) {
 	must(t, w.Attest(t.Context()))
 	must(t, w.Close())
 	if all := l.all(); len(all) != 1 {
-		t.Errorf("told: %q", all)
+		t.Errorf("reported: %q", all)
 	}
 }
 
@@ -116,7 +116,7 @@ func TestAServerThatHangsIsNotAttested(t *testing.T) {
 }
 
 // A proxy or relay that stops accepting connections is reported. Toxiproxy itself only logs that.
-func TestAProxyThatGoesDeafIsTold(t *testing.T) {
+func TestProxyAcceptFailureIsReported(t *testing.T) {
 	for what, addr := range map[string]func(w *World) string{
 		"a proxy":            func(w *World) string { return w.Endpoints("c1")["n1"] },
 		"the junction of n2": func(w *World) string { return w.junctions["n2"].Addr() },
@@ -124,14 +124,14 @@ func TestAProxyThatGoesDeafIsTold(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			var l losses
 			w := startCluster(t, func(c *Config) { c.OnLost = l.add })
-			deafen(t, addr(w))
+			breakAccept(t, addr(w))
 			l.await(t, what, "stopped accepting connections")
 		})
 	}
 }
 
-// deafen makes the next Accept at an address of this process fail.
-func deafen(t *testing.T, addr string) {
+// breakAccept makes the next Accept at an address of this process fail.
+func breakAccept(t *testing.T, addr string) {
 	t.Helper()
 	files, err := os.ReadDir("/proc/self/fd")
 	must(t, err)
@@ -151,8 +151,8 @@ func deafen(t *testing.T, addr string) {
 	t.Fatalf("nobody listens at %s", addr)
 }
 
-// somebodys starts a redis-server that the world does not manage.
-func somebodys(t *testing.T, addr string) *exec.Cmd {
+// startExistingRedis starts a redis-server that the world does not manage.
+func startExistingRedis(t *testing.T, addr string) *exec.Cmd {
 	t.Helper()
 	host, port, err := net.SplitHostPort(addr)
 	must(t, err)
@@ -186,7 +186,7 @@ func onExisting(t *testing.T, l *losses) (*World, string, *exec.Cmd) {
 	t.Helper()
 	needs.Met(t, Available())
 	addr := freeAddr(t)
-	cmd := somebodys(t, addr)
+	cmd := startExistingRedis(t, addr)
 	w := start(t, cluster.Single, 1, 1, func(c *Config) {
 		c.OnLost, c.Existing, c.KeyMark = l.add, []Existing{{Addr: addr}}, "holdfast:test:"
 	})
@@ -214,7 +214,7 @@ func TestAnExistingServerThatHangs(t *testing.T) {
 	stop(syscall.SIGCONT)
 	time.Sleep(maxSilence)
 	if all := l.all(); len(all) > 0 {
-		t.Errorf("of a short silence is told: %q", all)
+		t.Errorf("a short silence was reported: %q", all)
 	}
 	stop(syscall.SIGSTOP)
 	t.Cleanup(func() { stop(syscall.SIGCONT) }) // keys are removed at the end
@@ -227,8 +227,8 @@ func TestAnExistingServerThatIsReplaced(t *testing.T) {
 	var l losses
 	needs.Met(t, Available())
 	first, second := freeAddr(t), freeAddr(t)
-	old := somebodys(t, first)
-	somebodys(t, second)
+	old := startExistingRedis(t, first)
+	startExistingRedis(t, second)
 	var leads atomic.Pointer[string]
 	leads.Store(&first)
 	r, err := proxies.StartRelay("balancer", "127.0.0.1", l.add, func(net.Conn) (string, []byte, error) { return *leads.Load(), nil, nil })

@@ -14,20 +14,20 @@ import (
 
 // losses collects what a world reports as lost.
 type losses struct {
-	mu   sync.Mutex
-	said []string
+	mu       sync.Mutex
+	reported []string
 }
 
 func (l *losses) add(lost *cluster.Lost) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.said = append(l.said, lost.Error())
+	l.reported = append(l.reported, lost.Error())
 }
 
 func (l *losses) all() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.said)
+	return slices.Clone(l.reported)
 }
 
 // await waits for one loss, and checks at the end of the test that there was no other.
@@ -43,7 +43,7 @@ func (l *losses) await(t *testing.T, words ...string) {
 	}
 	t.Cleanup(func() { // runs before the world is closed
 		if all := l.all(); len(all) != 1 {
-			t.Errorf("told: %q", all)
+			t.Errorf("reported: %q", all)
 		}
 	})
 }
@@ -60,7 +60,7 @@ func TestAFaultMeetsAServerThatDied(t *testing.T) {
 }
 
 // A death that precedes the end of the world is reported, whichever of the two is observed first.
-func TestADeathIsToldWhenTheWorldEnds(t *testing.T) {
+func TestDeathBeforeCloseIsReported(t *testing.T) {
 	var l losses
 	w := &World{cfg: Config{OnLost: l.add, Log: slog.New(slog.DiscardHandler)}}
 	w.ctx, w.cancel = context.WithCancel(t.Context())

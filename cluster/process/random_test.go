@@ -48,7 +48,7 @@ func ofRandomCommands(t *testing.T, on func(*Config)) {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
 			must(t, w.SyncTrace(t.Context()))
-			if all := unlike(t, w, true); len(all) > 0 {
+			if all := traceDiffs(t, w, true); len(all) > 0 {
 				t.Fatalf("seed %d, after\n%s\n%s", seed, strings.Join(story, "\n"), strings.Join(all, "\n"))
 			}
 		}

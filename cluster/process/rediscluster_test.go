@@ -78,7 +78,7 @@ func TestClusterServesAndMigrates(t *testing.T) {
 		"n1": {"c1 SET lock:{orders} c1#1", "MIGRATE lock:{orders} gone"},
 		"n2": {history.Moved + " lock:{orders} c1#1", "c1 GET lock:{orders} c1#1", "c1 DEL lock:{orders} gone"},
 	} {
-		if got := shortly(&seen, node); !slices.Equal(got, want) {
+		if got := shortTrace(&seen, node); !slices.Equal(got, want) {
 			t.Errorf("%s: the trace has %q, want %q", node, got, want)
 		}
 	}
@@ -132,7 +132,7 @@ func TestClusterElects(t *testing.T) {
 	}
 	t.Logf("elected after %s", time.Since(killed).Round(time.Millisecond))
 	eventually(t, "the trace tells what the elected one lacks", func() bool {
-		return slices.Contains(shortly(&seen, "n4"), history.Promoted+" lock:{orders} gone")
+		return slices.Contains(shortTrace(&seen, "n4"), history.Promoted+" lock:{orders} gone")
 	})
 	eventually(t, "granted again", func() bool {
 		ok, err := c.SetNX(ctx, clusterLock, "another-token", time.Minute).Result()
@@ -160,7 +160,7 @@ func TestClusterDeposes(t *testing.T) {
 			must(t, w.Depose(ctx, "n4", how))
 			t.Logf("%s took %s", how, time.Since(begin).Round(time.Millisecond))
 			eventually(t, "the trace tells what the new one has", func() bool {
-				return slices.Contains(shortly(&seen, "n4"), history.Promoted+" lock:{orders} c1#1")
+				return slices.Contains(shortTrace(&seen, "n4"), history.Promoted+" lock:{orders} c1#1")
 			})
 			eventually(t, "n1 copies n4", func() bool {
 				primary, replicas, err := w.Shard(ctx)
@@ -317,8 +317,8 @@ func TestUndump(t *testing.T) {
 	}
 }
 
-// shortly returns a node's trace in short form: client, command, key and resulting owner.
-func shortly(r *record, node string) []string {
+// shortTrace returns a node's trace in short form: client, command, key and resulting owner.
+func shortTrace(r *record, node string) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var out []string

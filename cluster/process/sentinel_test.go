@@ -19,8 +19,8 @@ import (
 
 // promotions collects the automatic failovers that a world reports.
 type promotions struct {
-	mu   sync.Mutex
-	said []promotion
+	mu       sync.Mutex
+	reported []promotion
 }
 
 type promotion struct {
@@ -31,13 +31,13 @@ type promotion struct {
 func (p *promotions) add(old, name string, at, told int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.said = append(p.said, promotion{old: old, name: name, at: at, told: told})
+	p.reported = append(p.reported, promotion{old: old, name: name, at: at, told: told})
 }
 
 func (p *promotions) all() []promotion {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.Clone(p.said)
+	return slices.Clone(p.reported)
 }
 
 func startSentinel(t *testing.T, adapt ...func(*Config)) (*World, *promotions) {
@@ -124,9 +124,9 @@ func TestSentinelsElectAnother(t *testing.T) {
 	}
 }
 
-// standstill is the length of a stall of this process, which runs the proxies, that sentinels may take for
+// stallLimit is the length of a stall of this process, which runs the proxies, that sentinels may take for
 // dead servers.
-const standstill = 150 * time.Millisecond
+const stallLimit = 150 * time.Millisecond
 
 // If only one client can reach the primary, there are two primaries. The test is repeated once if this
 // process stalled.
@@ -134,7 +134,7 @@ func TestSplitBrain(t *testing.T) {
 	worst := needs.Watch(t)
 	err := splitBrain(t)
 	switch lag := worst(); {
-	case err != nil && lag > standstill:
+	case err != nil && lag > stallLimit:
 		t.Logf("%v, while this process stood still for %v: again", err, lag)
 		t.Run("again", func(t *testing.T) {
 			if err := splitBrain(t); err != nil {

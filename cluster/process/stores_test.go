@@ -275,11 +275,11 @@ func TestPostgres(t *testing.T) {
 	pid = w.nodes["n1"].server.(*localServer).child.Pid
 	do(t, "stall", w.Stall(ctx, "n1")) // Close must cope with a stalled server
 	do(t, "close", w.Close())
-	nothingLeft(t, pid, home)
+	checkNothingLeft(t, pid, home)
 }
 
-// nothingLeft checks for what a server may leave outside its world's directory.
-func nothingLeft(t *testing.T, pid int, home string) {
+// checkNothingLeft checks for what a server may leave outside its world's directory.
+func checkNothingLeft(t *testing.T, pid int, home string) {
 	t.Helper()
 	if _, err := os.Stat(home); home != "" && err == nil {
 		t.Errorf("%s is still there", home)
@@ -329,5 +329,5 @@ func TestRemainsOfPostgres(t *testing.T) {
 			t.Errorf("process %d lives on", p.Pid)
 		}
 	}
-	nothingLeft(t, pid, home)
+	checkNothingLeft(t, pid, home)
 }

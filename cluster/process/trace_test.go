@@ -186,7 +186,7 @@ func TestTraceOfAnyBytes(t *testing.T) {
 		must(t, c1.Set(t.Context(), "lock"+odd(), odd(), 0).Err())
 	}
 	must(t, w.SyncTrace(t.Context()))
-	for _, difference := range unlike(t, w, false) {
+	for _, difference := range traceDiffs(t, w, false) {
 		t.Error(difference)
 	}
 }
@@ -245,7 +245,7 @@ func traceOfWaitingClients(t *testing.T, on func(*Config)) {
 		must(t, c1.Do(ctx, story.brings...).Err())
 		must(t, <-served)
 		must(t, w.SyncTrace(ctx))
-		for _, difference := range unlike(t, w, true) {
+		for _, difference := range traceDiffs(t, w, true) {
 			t.Errorf("%v: %s", story.waits, difference)
 		}
 	}

@@ -55,7 +55,7 @@ func TestVersions(t *testing.T) {
 			must(t, w.MoveKeys(t.Context(), "n1", "n2"))
 			must(t, w.CloseSlot(t.Context(), "n1", "n2"))
 			must(t, w.SyncTrace(t.Context()))
-			if got, want := shortly(r, "n2"), history.Moved+" lock:{orders} c1#1"; len(got) != 1 || got[0] != want {
+			if got, want := shortTrace(r, "n2"), history.Moved+" lock:{orders} c1#1"; len(got) != 1 || got[0] != want {
 				t.Errorf("n2 has %q, want %q", got, want)
 			}
 		})

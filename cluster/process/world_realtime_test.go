@@ -58,7 +58,7 @@ func TestTopologiesStartAndLeaveNothingBehind(t *testing.T) {
 				}
 			}
 			if _, err := os.Stat(w.cfg.Dir); !os.IsNotExist(err) {
-				t.Errorf("the scratch folder is still there: %v", err)
+				t.Errorf("the scratch directory is still there: %v", err)
 			}
 			if got := r.lines("n1"); c.topology == cluster.Single &&
 				(len(got) < 2 || !strings.HasPrefix(got[len(got)-1], "left lock")) {
@@ -165,7 +165,7 @@ func TestStartThatFailsLeavesNothing(t *testing.T) {
 		t.Error("a cancelled start succeeded")
 	}
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
-		t.Errorf("the scratch folder is still there: %v", err)
+		t.Errorf("the scratch directory is still there: %v", err)
 	}
 	for _, bad := range []Config{
 		{Topology: "ring", Nodes: 1, Clients: 1},

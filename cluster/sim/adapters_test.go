@@ -19,9 +19,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
-// TestAdaptersHearTheSame is TestLibrariesHearTheSame for the libraries in other languages. JVMs are slow,
+// TestAdaptersGetTheSameReplies is TestLibrariesGetTheSameReplies for the libraries in other languages. JVMs are slow,
 // so outside "make long" only one lock runs for each of their two Redis clients.
-func TestAdaptersHearTheSame(t *testing.T) {
+func TestAdaptersGetTheSameReplies(t *testing.T) {
 	race.Never(t, "most of it happens in other processes")
 	daily := []string{"redisson-read-write.yaml", "spring-integration.yaml"}
 	for language, installed := range map[string]string{"python": "lib", "node": "node_modules", "java": "target/classes", "ruby": "../python/lib", "rust": "target"} {

@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// crowd is a pair with several connections to each side. A command on one may send a message to others, or
+// connGroup is a pair with several connections to each side. A command on one may send a message to others, or
 // unblock them.
-type crowd struct {
+type connGroup struct {
 	*pair
 	real  []*net.TCPConn
 	sim   []*nodeSession
@@ -27,8 +27,8 @@ type crowd struct {
 const members = 3
 
 // gather opens new connections, each with its protocol, to empty servers.
-func (p *pair) gather(protocol string) *crowd {
-	c := &crowd{pair: p}
+func (p *pair) gather(protocol string) *connGroup {
+	c := &connGroup{pair: p}
 	for _, args := range [][]string{{"FLUSHALL"}, {"CONFIG", "SET", "notify-keyspace-events", ""}} {
 		if d := p.do(args...); d != "" {
 			p.t.Fatal(d)
@@ -52,7 +52,7 @@ func (p *pair) gather(protocol string) *crowd {
 }
 
 // scatter closes the connections.
-func (c *crowd) scatter() {
+func (c *connGroup) scatter() {
 	for i := range members {
 		_ = c.real[i].Close()
 		c.sim[i].hangUp()
@@ -62,7 +62,7 @@ func (c *crowd) scatter() {
 
 // settle waits until the real server has processed all input and written all output. Input that precedes a
 // PING is handled no later than the PING, and its output is written before the next PING is read.
-func (c *crowd) settle() {
+func (c *connGroup) settle() {
 	for range 2 {
 		if _, err := c.conn.ask(encode([]string{"PING"})); err != nil {
 			c.t.Fatal(err)
@@ -71,7 +71,7 @@ func (c *crowd) settle() {
 }
 
 // do sends a command on one connection to both sides, and returns any difference on any connection.
-func (c *crowd) do(on int, args ...string) string {
+func (c *connGroup) do(on int, args ...string) string {
 	c.compared++
 	request := encode(args)
 	if _, err := c.real[on].Write(request); err != nil {
@@ -82,13 +82,13 @@ func (c *crowd) do(on int, args ...string) string {
 	c.node.deliver(nil, f.otherOutput)
 	c.settle()
 	return c.differ(fmt.Sprintf("%d: %.80q", on, args), func(s string) string {
-		replies, pushes := sift(s)
+		replies, pushes := splitPushes(s)
 		return normalise(args, []byte(inOrder(replies))) + inOrder(pushes)
 	})
 }
 
 // move moves both clocks. The order in which keys expire is not promised.
-func (c *crowd) move(by time.Duration) string {
+func (c *connGroup) move(by time.Duration) string {
 	c.setClock(c.wall.Add(by))
 	for _, args := range [][]string{{"SELECT", "1"}, append([]string{"EXISTS"}, crowdKeys...), {"SELECT", "0"}, append([]string{"EXISTS"}, crowdKeys...)} {
 		if _, err := c.conn.ask(encode(args)); err != nil {
@@ -104,7 +104,7 @@ func (c *crowd) move(by time.Duration) string {
 	})
 }
 
-func (c *crowd) differ(what string, normal func(string) string) string {
+func (c *connGroup) differ(what string, normal func(string) string) string {
 	for i := range members {
 		want, got := normal(available(c.real[i])), normal(c.heard[i].String())
 		c.heard[i].Reset()
@@ -150,10 +150,10 @@ func split(s string) (all []string) {
 	}
 }
 
-// sift separates RESP3 pushes from replies. Redis 7.0 writes a push to the client that caused it at once:
+// splitPushes separates RESP3 pushes from replies. Redis 7.0 writes a push to the client that caused it at once:
 // before the reply, after it, or inside an EXEC reply. The sim node writes it after. The reply to
 // SUBSCRIBE looks like a push but counts as a reply.
-func sift(s string) (replies, pushes string) {
+func splitPushes(s string) (replies, pushes string) {
 	in := bufio.NewReader(strings.NewReader(s))
 	var rest, aside bytes.Buffer
 	for {
@@ -233,7 +233,7 @@ var crowdKeys = []string{"list", "queue", "text", "num", "hash", "zset"}
 
 // play runs turns on new connections. It omits commands of a blocked connection, since they would run only
 // after it unblocks.
-func (c *crowd) play(turns []turn) string {
+func (c *connGroup) play(turns []turn) string {
 	for i, t := range turns {
 		d := ""
 		switch s := c.sim[t.On]; {

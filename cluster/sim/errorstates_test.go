@@ -96,16 +96,16 @@ var troubles = []trouble{
 		[]string{"ZDIFFSTORE", "ZINTERSTORE", "ZUNIONSTORE"}}, // their keys are not found if the key count is not a number
 }
 
-// unasked are commands that end a server or its state, take a connection over, or take
+// skippedCommands are commands that end a server or its state, take a connection over, or take
 // long.
-var unasked = []string{
+var skippedCommands = []string{
 	"SHUTDOWN", "MONITOR", "SYNC", "PSYNC", "DEBUG", "REPLICAOF", "SLAVEOF", "FAILOVER", "SAVE", "BGSAVE", "MIGRATE", "MODULE|", "CONFIG|REWRITE",
 	"PFSELFTEST", "CLIENT|PAUSE", "CLIENT|KILL", "CLIENT|REPLY", "CLUSTER|RESET", "CLUSTER|FAILOVER", "ACL|",
 }
 
-// TestEveryCommandInEveryTrouble: a node refuses what a real server in the same state
+// TestEveryCommandInEveryErrorState: a node refuses what a real server in the same state
 // refuses, command by command, and runs the rest.
-func TestEveryCommandInEveryTrouble(t *testing.T) {
+func TestEveryCommandInEveryErrorState(t *testing.T) {
 	for _, trouble := range troubles {
 		t.Run(trouble.word, func(t *testing.T) {
 			real := startRedis(t, epoch, trouble.options...)
@@ -149,7 +149,7 @@ func TestEveryCommandInEveryTrouble(t *testing.T) {
 // everyCommand returns a request with the right arity for each command.
 func everyCommand(skip []string) (all [][]string) {
 	add := func(name string, c commandSpec) {
-		for _, x := range append(skip, unasked...) {
+		for _, x := range append(skip, skippedCommands...) {
 			if name == x || strings.HasSuffix(x, "|") && strings.HasPrefix(name, x) {
 				return
 			}

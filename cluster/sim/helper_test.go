@@ -17,9 +17,9 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// stage is a world with test helpers. Its methods report with Errorf, because Fatal would end the bubble's
+// testWorld is a world with test helpers. Its methods report with Errorf, because Fatal would end the bubble's
 // main goroutine early.
-type stage struct {
+type testWorld struct {
 	*World
 	t      testing.TB
 	ctx    context.Context
@@ -27,7 +27,7 @@ type stage struct {
 }
 
 // play runs f in a world with a server trace of keys that contain "lock".
-func play(t testing.TB, cfg Config, f func(s stage)) {
+func play(t testing.TB, cfg Config, f func(s testWorld)) {
 	t.Helper()
 	var mu sync.Mutex // virtual time orders the accesses, but the race detector cannot see that
 	var events []history.Server
@@ -38,7 +38,7 @@ func play(t testing.TB, cfg Config, f func(s stage)) {
 		events = append(events, *ev)
 	}
 	inWorld(t, cfg, func(w *World) {
-		f(stage{World: w, t: t, ctx: context.Background(), events: &events})
+		f(testWorld{World: w, t: t, ctx: context.Background(), events: &events})
 	})
 }
 
@@ -46,12 +46,12 @@ func single(clients int) Config {
 	return Config{Topology: cluster.Single, Nodes: 1, Clients: clients}
 }
 
-func (s stage) endpointOf(client, node string) impl.Node {
+func (s testWorld) endpointOf(client, node string) impl.Node {
 	return s.Endpoint(client, node, cluster.SimAddress(1), func(ctx context.Context) (net.Conn, error) { return s.Dial(ctx, client, node) })
 }
 
 // redis is a warm client that tries each command once and waits for 300 ms.
-func (s stage) redis(client, node string) *redis.Client {
+func (s testWorld) redis(client, node string) *redis.Client {
 	s.t.Helper()
 	o := s.endpointOf(client, node).Options()
 	o.MaxRetries = -1
@@ -66,14 +66,14 @@ func (s stage) redis(client, node string) *redis.Client {
 	return rdb
 }
 
-func (s stage) ok(what string, err error) {
+func (s testWorld) ok(what string, err error) {
 	s.t.Helper()
 	if err != nil {
 		s.t.Errorf("%s: %v", what, err)
 	}
 }
 
-func (s stage) refused(what string, err error) {
+func (s testWorld) refused(what string, err error) {
 	s.t.Helper()
 	if err == nil {
 		s.t.Errorf("%s: no error", what)
@@ -81,7 +81,7 @@ func (s stage) refused(what string, err error) {
 }
 
 // holds checks a key on a node itself; an empty value means that it is absent.
-func (s stage) holds(node, key, want string) {
+func (s testWorld) holds(node, key, want string) {
 	s.t.Helper()
 	n := s.byName[node]
 	n.mu.Lock()
@@ -92,7 +92,7 @@ func (s stage) holds(node, key, want string) {
 }
 
 // took checks how long something has taken in virtual time.
-func (s stage) took(what string, began time.Time, atLeast, below time.Duration) {
+func (s testWorld) took(what string, began time.Time, atLeast, below time.Duration) {
 	s.t.Helper()
 	if d := time.Since(began); d < atLeast || d >= below {
 		s.t.Errorf("%s took %v, want %v to %v", what, d, atLeast, below)
@@ -100,7 +100,7 @@ func (s stage) took(what string, began time.Time, atLeast, below time.Duration) 
 }
 
 // trace puts the trace into one line per event.
-func (s stage) trace() []string {
+func (s testWorld) trace() []string {
 	var out []string
 	for _, ev := range *s.events {
 		out = append(out, fmt.Sprintf("%s %s %s %s %q owner=%s value=%s pttl=%d", ev.Node, ev.Client, ev.Cmd, ev.Key, ev.Reply, ev.Owner, ev.Value, ev.PTTL))
@@ -113,8 +113,8 @@ func timedOut(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) || errors.As(err, &ne) && ne.Timeout()
 }
 
-// looked calls [node.stateOf] from outside the node.
-func (n *node) looked(key string) keyState {
+// lockedStateOf calls [node.stateOf] from outside the node.
+func (n *node) lockedStateOf(key string) keyState {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.stateOf(key)

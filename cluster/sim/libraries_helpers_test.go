@@ -12,9 +12,9 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// story runs two clients: one holds the lock while the other tries it, releases it, and takes it again
+// exerciseLock runs two clients: one holds the lock while the other tries it, releases it, and takes it again
 // until it expires. The results of the calls do not matter here.
-func (h *hub) story(t *testing.T, build impl.New, protocol, attempts int) {
+func (h *hub) exerciseLock(t *testing.T, build impl.New, protocol, attempts int) {
 	var locks []impl.Lock
 	for _, client := range []string{"c1", "c2"} {
 		lock, err := build(h.env(client, protocol))

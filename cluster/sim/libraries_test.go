@@ -16,9 +16,9 @@ import (
 	watched "github.com/holdfast-io/holdfast/impl/transaction"
 )
 
-// TestLibrariesHearTheSame runs the libraries against a redis-server and mirrors their requests to a sim
+// TestLibrariesGetTheSameReplies runs the libraries against a redis-server and mirrors their requests to a sim
 // node. Both must give the same replies.
-func TestLibrariesHearTheSame(t *testing.T) {
+func TestLibrariesGetTheSameReplies(t *testing.T) {
 	for _, lock := range []struct {
 		name string
 		new  impl.New
@@ -37,7 +37,7 @@ func TestLibrariesHearTheSame(t *testing.T) {
 		for _, protocol := range []int{2, 3} {
 			t.Run(fmt.Sprintf("%s/RESP%d", lock.name, protocol), func(t *testing.T) {
 				h := newHub(t)
-				h.story(t, lock.new, protocol, attempts)
+				h.exerciseLock(t, lock.new, protocol, attempts)
 				requests, found := h.differences()
 				for _, d := range found {
 					t.Error(d)

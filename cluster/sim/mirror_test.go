@@ -182,7 +182,7 @@ func (m *mirror) Close() error {
 
 // replyBytes is the length of a stream without its pushes.
 func replyBytes(stream *bytes.Buffer) int {
-	replies, _ := sift(stream.String())
+	replies, _ := splitPushes(stream.String())
 	return len(replies)
 }
 
@@ -190,7 +190,7 @@ func replyBytes(stream *bytes.Buffer) int {
 // the replies and that of the messages. An invalidation comes whenever the server notices
 // that a key has expired, which depends on its background cycle.
 func ordered(stream string) string {
-	replies, pushes := sift(stream)
+	replies, pushes := splitPushes(stream)
 	var messages, invalidations []string
 	for _, push := range split(pushes) {
 		if strings.HasPrefix(push, ">2\r\n$10\r\ninvalidate\r\n") {

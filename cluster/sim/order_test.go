@@ -27,8 +27,8 @@ func TestConnectionsAreOrderedStreams(t *testing.T) {
 			for seed := uint64(1); seed <= 150 && !t.Failed(); seed++ {
 				cfg := single(2)
 				cfg.Seed = seed
-				play(t, cfg, func(s stage) {
-					x := &traffic{stage: s, rng: rand.New(rand.NewPCG(seed, 0)), lossy: lossy}
+				play(t, cfg, func(s testWorld) {
+					x := &traffic{testWorld: s, rng: rand.New(rand.NewPCG(seed, 0)), lossy: lossy}
 					x.run()
 					for _, st := range x.streams {
 						executed += x.check(st, seed)
@@ -44,7 +44,7 @@ func TestConnectionsAreOrderedStreams(t *testing.T) {
 
 // traffic is one random run.
 type traffic struct {
-	stage
+	testWorld
 	rng     *rand.Rand
 	lossy   bool
 	streams []*numbered
@@ -186,7 +186,7 @@ func (x *traffic) check(st *numbered, seed uint64) int {
 	for n := range st.sent {
 		want = append(want, strconv.Itoa(n+1))
 	}
-	executed := x.byName["n1"].looked(st.key).list
+	executed := x.byName["n1"].lockedStateOf(st.key).list
 	isPrefix := func(a, b []string) bool { return len(a) <= len(b) && slices.Equal(a, b[:len(a)]) }
 	switch {
 	case !isPrefix(executed, want):
@@ -200,7 +200,7 @@ func (x *traffic) check(st *numbered, seed uint64) int {
 }
 
 // rawConn dials n1 for a client.
-func (s stage) rawConn(client string) net.Conn {
+func (s testWorld) rawConn(client string) net.Conn {
 	conn, err := s.dial(s.ctx, s.clients[client], "n1")
 	s.ok("dial", err)
 	return conn
@@ -223,7 +223,7 @@ func exchange(conn net.Conn, requests ...string) string {
 // A fault that a command triggers must not put its push ahead of that command's reply: the
 // client would cache a value whose invalidation it has already seen.
 func TestPushDoesNotOvertakeAnEarlierReply(t *testing.T) {
-	play(t, single(1), func(s stage) {
+	play(t, single(1), func(s testWorld) {
 		conn := s.rawConn("c1")
 		exchange(conn, "HELLO 3", "CLIENT TRACKING ON", "SET lock v")
 		s.cfg.OnServer = func(ev *history.Server) {
@@ -239,7 +239,7 @@ func TestPushDoesNotOvertakeAnEarlierReply(t *testing.T) {
 
 // A request that is resumed by one message must not publish ahead of that message.
 func TestMessagesKeepTheirOrderWhenARequestResumes(t *testing.T) {
-	play(t, single(1), func(s stage) {
+	play(t, single(1), func(s testWorld) {
 		waiter, listener, sender := s.rawConn("c1"), s.rawConn("c1"), s.rawConn("c1")
 		exchange(listener, "SUBSCRIBE news")
 		exchange(waiter, "BLPOP queue 0", "PUBLISH news second")
@@ -253,7 +253,7 @@ func TestMessagesKeepTheirOrderWhenARequestResumes(t *testing.T) {
 
 // A restarted server knows no connection of the old one, even one that the client has closed.
 func TestRequestInFlightDoesNotReachARestartedNode(t *testing.T) {
-	play(t, single(1), func(s stage) {
+	play(t, single(1), func(s testWorld) {
 		conn := s.rawConn("c1")
 		s.ok("delay", s.Delay(s.ctx, up, time.Second))
 		_, _ = conn.Write(encode([]string{"SET", "k", "v"}))

@@ -81,8 +81,8 @@ func alone(ctx context.Context, rdb *redis.Client, value string) {
 	_ = rdb.Eval(ctx, "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", []string{"lock"}, value).Err()
 }
 
-// inCompany is a round in which clients wake each other in every supported way.
-func inCompany(ctx context.Context, rdb *redis.Client, value string) {
+// wakingRound is a round in which clients wake each other in every supported way.
+func wakingRound(ctx context.Context, rdb *redis.Client, value string) {
 	messages := rdb.Subscribe(ctx, "lock:free")
 	defer messages.Close()
 	_ = rdb.Watch(ctx, func(tx *redis.Tx) error {
@@ -105,7 +105,7 @@ func inCompany(ctx context.Context, rdb *redis.Client, value string) {
 }
 
 func TestSameSeedSameBytes(t *testing.T) {
-	for name, round := range map[string]func(context.Context, *redis.Client, string){"alone": alone, "in company": inCompany} {
+	for name, round := range map[string]func(context.Context, *redis.Client, string){"alone": alone, "in company": wakingRound} {
 		t.Run(name, func(t *testing.T) { sameBytes(t, round) })
 	}
 }

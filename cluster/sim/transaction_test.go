@@ -16,7 +16,7 @@ import (
 // TxPipelined runs atomically, and the trace has each command with its effect. MULTI and EXEC have no key
 // and are not traced.
 func TestTransactionsAsGoRedisMakesThem(t *testing.T) {
-	play(t, single(1), func(s stage) {
+	play(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		var value *redis.StringCmd
@@ -46,31 +46,31 @@ func TestWhatMakesATransactionDirty(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		dirty bool
-		do    func(s stage, other *redis.Client)
+		do    func(s testWorld, other *redis.Client)
 	}{
-		{"nothing", false, func(stage, *redis.Client) {}},
-		{"another key", false, func(s stage, other *redis.Client) { other.Set(s.ctx, "else", "w", 0) }},
-		{"a refused SET", false, func(s stage, other *redis.Client) { other.SetNX(s.ctx, "lock", "w", 0) }},
-		{"the same value", true, func(s stage, other *redis.Client) { other.Set(s.ctx, "lock", "v", 0) }},
-		{"another key with the same value in its place", true, func(s stage, other *redis.Client) {
+		{"nothing", false, func(testWorld, *redis.Client) {}},
+		{"another key", false, func(s testWorld, other *redis.Client) { other.Set(s.ctx, "else", "w", 0) }},
+		{"a refused SET", false, func(s testWorld, other *redis.Client) { other.SetNX(s.ctx, "lock", "w", 0) }},
+		{"the same value", true, func(s testWorld, other *redis.Client) { other.Set(s.ctx, "lock", "v", 0) }},
+		{"another key with the same value in its place", true, func(s testWorld, other *redis.Client) {
 			s.ok("COPY", other.Copy(s.ctx, "lock", "twin", 0, false).Err())
 			s.ok("RENAME", other.Rename(s.ctx, "twin", "lock").Err())
 		}},
-		{"a copy of its copy", true, func(s stage, other *redis.Client) {
+		{"a copy of its copy", true, func(s testWorld, other *redis.Client) {
 			s.ok("COPY", other.Copy(s.ctx, "lock", "twin", 0, false).Err())
 			s.ok("COPY", other.Copy(s.ctx, "twin", "lock", 0, true).Err())
 		}},
-		{"its own name", false, func(s stage, other *redis.Client) { s.ok("RENAME", other.Rename(s.ctx, "lock", "lock").Err()) }},
-		{"a new time to live", true, func(s stage, other *redis.Client) { other.PExpire(s.ctx, "lock", time.Minute) }},
-		{"a script", true, func(s stage, other *redis.Client) {
+		{"its own name", false, func(s testWorld, other *redis.Client) { s.ok("RENAME", other.Rename(s.ctx, "lock", "lock").Err()) }},
+		{"a new time to live", true, func(s testWorld, other *redis.Client) { other.PExpire(s.ctx, "lock", time.Minute) }},
+		{"a script", true, func(s testWorld, other *redis.Client) {
 			other.Eval(s.ctx, "return redis.call('del', KEYS[1])", []string{"lock"})
 		}},
-		{"expiry", true, func(stage, *redis.Client) { time.Sleep(2 * time.Second) }},
-		{"a jump of the clock", true, func(s stage, _ *redis.Client) { s.ok("jump", s.JumpClock(s.ctx, "n1", time.Minute)) }},
-		{"a flush", true, func(s stage, _ *redis.Client) { s.ok("flush", s.Flush(s.ctx, "n1", false)) }},
+		{"expiry", true, func(testWorld, *redis.Client) { time.Sleep(2 * time.Second) }},
+		{"a jump of the clock", true, func(s testWorld, _ *redis.Client) { s.ok("jump", s.JumpClock(s.ctx, "n1", time.Minute)) }},
+		{"a flush", true, func(s testWorld, _ *redis.Client) { s.ok("flush", s.Flush(s.ctx, "n1", false)) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			play(t, single(2), func(s stage) {
+			play(t, single(2), func(s testWorld) {
 				rdb, other := s.redis("c1", "n1"), s.redis("c2", "n1")
 				defer rdb.Close()
 				defer other.Close()
@@ -104,20 +104,20 @@ func watchers(n *node) int {
 func TestNodeForgetsWhoHasGone(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		end   func(s stage, conn io.Closer)
-		later func(s stage)
+		end   func(s testWorld, conn io.Closer)
+		later func(s testWorld)
 	}{
-		{"closed", func(s stage, conn io.Closer) { s.ok("close", conn.Close()) }, nil},
-		{"closed over a cut link", func(s stage, conn io.Closer) {
+		{"closed", func(s testWorld, conn io.Closer) { s.ok("close", conn.Close()) }, nil},
+		{"closed over a cut link", func(s testWorld, conn io.Closer) {
 			s.ok("cut", s.Cut(s.ctx, up, cluster.Drop))
 			s.ok("close", conn.Close())
-		}, func(s stage) { s.ok("mend", s.Mend(s.ctx, up)) }},
-		{"reset", func(s stage, _ io.Closer) { s.ok("reset", s.Cut(s.ctx, down, cluster.Reset)) }, nil},
-		{"crashed", func(s stage, _ io.Closer) { s.ok("crash", s.CrashClient(s.ctx, "c1")) }, nil},
-		{"killed", func(s stage, _ io.Closer) { s.ok("kill", s.Kill(s.ctx, "n1")) }, nil},
+		}, func(s testWorld) { s.ok("mend", s.Mend(s.ctx, up)) }},
+		{"reset", func(s testWorld, _ io.Closer) { s.ok("reset", s.Cut(s.ctx, down, cluster.Reset)) }, nil},
+		{"crashed", func(s testWorld, _ io.Closer) { s.ok("crash", s.CrashClient(s.ctx, "c1")) }, nil},
+		{"killed", func(s testWorld, _ io.Closer) { s.ok("kill", s.Kill(s.ctx, "n1")) }, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			play(t, single(1), func(s stage) {
+			play(t, single(1), func(s testWorld) {
 				conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 				s.ok("dial", err)
 				_, err = conn.Write(encode([]string{"WATCH", "lock"}))
@@ -143,13 +143,13 @@ func TestNodeForgetsWhoHasGone(t *testing.T) {
 }
 
 // A fault aimed at a command in a transaction hits the EXEC, since one reply answers all commands.
-func TestBlowsOnTransactions(t *testing.T) {
+func TestFaultsOnTransactions(t *testing.T) {
 	for _, c := range []struct {
 		deed cluster.Deed
 		left string
 	}{{cluster.LoseRequest, ""}, {cluster.LoseReply, "v"}} {
 		t.Run(string(c.deed), func(t *testing.T) {
-			play(t, single(1), func(s stage) {
+			play(t, single(1), func(s testWorld) {
 				rdb := s.redis("c1", "n1")
 				defer rdb.Close()
 				s.ok("strike", s.Strike(s.ctx, cluster.Strike{Client: "c1", Node: "n1", Command: "SET", Nth: 2, Deed: c.deed}))
@@ -171,7 +171,7 @@ func TestBlowsOnTransactions(t *testing.T) {
 // TestErrorsOfTransactions: a node that answers errors, or that is a replica,
 // refuses a transaction as a whole.
 func TestErrorsOfTransactions(t *testing.T) {
-	play(t, single(1), func(s stage) {
+	play(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		const oom = "OOM command not allowed when used memory > 'maxmemory'."

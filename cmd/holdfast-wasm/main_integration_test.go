@@ -15,7 +15,7 @@ import (
 )
 
 // The WebAssembly build gives the same answer and history, byte for byte.
-func TestWebAssemblyPlaysTheSameRuns(t *testing.T) {
+func TestWebAssemblyGivesTheSameRuns(t *testing.T) {
 	node, err := exec.LookPath("node")
 	needs.Met(t, err)
 	root, err := exec.Command("go", "env", "GOROOT").Output()

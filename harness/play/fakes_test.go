@@ -9,13 +9,13 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// notebook keeps what a thread records.
-type notebook struct {
+// eventLog keeps what a thread records.
+type eventLog struct {
 	mu  sync.Mutex
 	ops []history.Op
 }
 
-func (n *notebook) record(ev history.Event) {
+func (n *eventLog) record(ev history.Event) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.ops = append(n.ops, *ev.Op)
@@ -34,18 +34,18 @@ type plainLease struct{ err error }
 
 func (l *plainLease) Release(context.Context) error { return l.err }
 
-// talkative is a lease that implements the optional interfaces.
-type talkative struct {
+// fullLease is a lease that implements the optional interfaces.
+type fullLease struct {
 	plainLease
 	fence uint64
 	until time.Time
 	lost  chan struct{}
 }
 
-func (l *talkative) Fence() uint64         { return l.fence }
-func (l *talkative) Until() time.Time      { return l.until }
-func (l *talkative) Lost() <-chan struct{} { return l.lost }
+func (l *fullLease) Fence() uint64         { return l.fence }
+func (l *fullLease) Until() time.Time      { return l.until }
+func (l *fullLease) Lost() <-chan struct{} { return l.lost }
 
-func newThread(n *notebook) *thread {
+func newThread(n *eventLog) *thread {
 	return &thread{client: "c2", process: 1, retire: 3, clock: func() int64 { return 7 }, record: n.record}
 }

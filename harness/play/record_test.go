@@ -13,7 +13,7 @@ import (
 // TestThreadRetires: after an unknown outcome the process number is never used
 // again, and the next one is still this client's own.
 func TestThreadRetires(t *testing.T) {
-	var n notebook
+	var n eventLog
 	th := newThread(&n)
 	for _, kind := range []history.Type{history.OK, history.Fail, history.Info, history.OK, history.Info, history.OK} {
 		th.done(history.Op{F: history.Acquire, Type: kind})
@@ -70,9 +70,9 @@ func TestStoreOutcome(t *testing.T) {
 // An acquire records invoke before the call and ok after it, with the lease's details. A failure leaves
 // nothing held.
 func TestAcquireRecords(t *testing.T) {
-	var n notebook
+	var n eventLog
 	start := time.Now()
-	lease := &talkative{fence: 33, until: start.Add(time.Second), lost: make(chan struct{})}
+	lease := &fullLease{fence: 33, until: start.Add(time.Second), lost: make(chan struct{})}
 	r := recorded{lock: &fakeLock{lease: lease}, name: "orders", thread: newThread(&n), start: start}
 	h, err := r.acquire(context.Background(), 5, "")
 	if err != nil || h.acq != 5 {
@@ -99,14 +99,14 @@ func TestAcquireRecords(t *testing.T) {
 		}
 	}
 	if ok := n.ops[1]; ok.Fence == nil || *ok.Fence != 33 || ok.Until == nil || *ok.Until != time.Second.Nanoseconds() {
-		t.Errorf("acquire ok lost what the lease told: %+v", ok)
+		t.Errorf("acquire ok lost what the lease reported: %+v", ok)
 	}
 }
 
 // A hold is believed until its lease reports that it is over. Only changes are recorded.
 func TestValid(t *testing.T) {
-	hold := func(l impl.Lease) (*hold, *notebook) {
-		n := &notebook{}
+	hold := func(l impl.Lease) (*hold, *eventLog) {
+		n := &eventLog{}
 		r := recorded{lock: &fakeLock{lease: l}, name: "orders", thread: newThread(n), start: time.Now()}
 		h, err := r.acquire(context.Background(), 1, "")
 		if err != nil {
@@ -114,14 +114,14 @@ func TestValid(t *testing.T) {
 		}
 		return h, n
 	}
-	last := func(n *notebook) string { return n.ops[len(n.ops)-1].F }
+	last := func(n *eventLog) string { return n.ops[len(n.ops)-1].F }
 
 	h, n := hold(&plainLease{})
 	if !h.valid() || h.lost() != nil || last(n) != history.Acquire {
 		t.Errorf("a lease that tells nothing: %+v", n.ops)
 	}
 
-	told := &talkative{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
+	told := &fullLease{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
 	h, n = hold(told)
 	if !h.valid() || last(n) != history.Acquire {
 		t.Errorf("nothing new was told, and %s was noted", last(n))
@@ -135,7 +135,7 @@ func TestValid(t *testing.T) {
 		t.Errorf("the end has passed: %+v", n.ops)
 	}
 
-	told = &talkative{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
+	told = &fullLease{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
 	h, n = hold(told)
 	close(told.lost)
 	if h.valid() || last(n) != history.Lost {

@@ -10,13 +10,13 @@ import (
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
-// frail is a store that fails at its second call and would work again after it.
-type frail struct {
+// failOnceStore is a store that fails at its second call and would work again after it.
+type failOnceStore struct {
 	*value.Builtin
 	calls int
 }
 
-func (f *frail) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
+func (f *failOnceStore) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	f.calls++
 	if f.calls == 2 {
 		return value.Outcome{}, errors.New("the disk is full")
@@ -25,8 +25,8 @@ func (f *frail) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 }
 
 // After a store error, no request is forwarded, answered or recorded.
-func TestADoorIsShutAfterAnError(t *testing.T) {
-	store := &frail{Builtin: value.NewBuiltin(value.Guarded)}
+func TestResourceStopsAfterAStoreError(t *testing.T) {
+	store := &failOnceStore{Builtin: value.NewBuiltin(value.Guarded)}
 	var seen []history.Resource
 	var told []error
 	door := NewResource(store, func(ev history.Event) { seen = append(seen, *ev.Resource) }, func(err error) { told = append(told, err) })
@@ -45,14 +45,14 @@ func TestADoorIsShutAfterAnError(t *testing.T) {
 	}
 }
 
-// moody is a store that changes its value by itself after its second call.
-type moody struct {
+// driftingStore is a store that changes its value by itself after its second call.
+type driftingStore struct {
 	*value.Builtin
 	calls int
 	by    int64
 }
 
-func (m *moody) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
+func (m *driftingStore) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	out, err := m.Builtin.Do(ctx, c)
 	m.calls++
 	if m.calls > 2 {
@@ -62,10 +62,10 @@ func (m *moody) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 }
 
 // A store that forgets a write, or that others write to, cannot serve as evidence.
-func TestADoorIsShutWhenTheStoreChangesByItself(t *testing.T) {
+func TestResourceStopsIfTheStoreChangesByItself(t *testing.T) {
 	for by, want := range map[int64]string{-1: "it has version 1, but the last call left version 2", 5: "it has version 7"} {
 		for _, call := range []string{`{"f":"read"}`, `{"f":"write","seen":2}`} {
-			store := &moody{Builtin: value.NewBuiltin(value.Plain), by: by}
+			store := &driftingStore{Builtin: value.NewBuiltin(value.Plain), by: by}
 			seen := 0
 			door := NewResource(store, func(history.Event) { seen++ }, nil)
 			session := door.Session("c1")

@@ -15,19 +15,19 @@ import (
 
 func fence(n uint64) *uint64 { return &n }
 
-// bench is a resource with what it recorded.
-type bench struct {
+// recordedResource is a resource with what it recorded.
+type recordedResource struct {
 	*Resource
 	seen []history.Resource
 }
 
-func newBench(rule value.Rule) *bench {
-	b := &bench{}
+func newBench(rule value.Rule) *recordedResource {
+	b := &recordedResource{}
 	b.Resource = NewResource(value.NewBuiltin(rule), func(ev history.Event) { b.seen = append(b.seen, *ev.Resource) }, nil)
 	return b
 }
 
-func (b *bench) ask(t *testing.T, client string, req request) answer {
+func (b *recordedResource) ask(t *testing.T, client string, req request) answer {
 	t.Helper()
 	line, err := json.Marshal(req)
 	if err != nil {

@@ -36,15 +36,15 @@ func run(t *testing.T, steps string, build impl.New) *play.Result {
 	return play.Play(t.Context(), play.Config{Scenario: s, Lock: impl.Spec{Name: "test", New: build}, World: simulator.World{}, Seed: 1})
 }
 
-// talkative is a correct lock that reads its key when it is built and when it is closed.
-type talkative struct {
+// setupReadingLock is a correct lock that reads its key when it is built and when it is closed.
+type setupReadingLock struct {
 	impl.Lock
 	rdb *redis.Client
 	key string
 }
 
 func newTalkative(env impl.Env) (impl.Lock, error) {
-	l := &talkative{rdb: redis.NewClient(env.Nodes[0].Options()), key: env.Name}
+	l := &setupReadingLock{rdb: redis.NewClient(env.Nodes[0].Options()), key: env.Name}
 	err := l.rdb.Exists(env.Context, l.key).Err()
 	if err == nil {
 		l.Lock, err = reference.New(env)
@@ -55,7 +55,7 @@ func newTalkative(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-func (l *talkative) Close() error {
+func (l *setupReadingLock) Close() error {
 	return errors.Join(l.rdb.Exists(context.Background(), l.key).Err(), l.rdb.Close(), l.Lock.(io.Closer).Close())
 }
 
@@ -105,18 +105,18 @@ func TestConstructorFails(t *testing.T) {
 			return nil, refusal
 		}
 		l, err := newTalkative(env)
-		return slowClose{l.(*talkative)}, err
+		return slowClose{l.(*setupReadingLock)}, err
 	})
 	if !errors.Is(r.Err, play.ErrNotBuilt) || !errors.Is(r.Err, refusal) || len(r.Leaks) > 0 {
 		t.Errorf("error %v, leaks %q", r.Err, r.Leaks)
 	}
 }
 
-type slowClose struct{ *talkative }
+type slowClose struct{ *setupReadingLock }
 
 func (l slowClose) Close() error {
 	time.Sleep(time.Minute)
-	return l.talkative.Close()
+	return l.setupReadingLock.Close()
 }
 
 func TestConstructorPanics(t *testing.T) {

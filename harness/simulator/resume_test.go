@@ -13,7 +13,7 @@ import (
 
 // A resumed client continues after the goroutine that resumed it, in the same instant, however slow that
 // is.
-func TestAClientGoesOnAfterWhoResumesIt(t *testing.T) {
+func TestResumedClientRunsAfterItsResumer(t *testing.T) {
 	clients := []string{"c1", "c2"}
 	var mu sync.Mutex
 	var order []string

@@ -20,7 +20,7 @@ func (s slow) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 }
 
 // Virtual time stands still however long a store takes, and the store sees the real clock.
-func TestADeskHoldsTheClock(t *testing.T) {
+func TestStoreProxyHoldsTheClock(t *testing.T) {
 	d := newStoreProxy(slow{value.NewBuiltin(value.Plain)})
 	defer d.end()
 	s := simulateBubble(t, func() time.Duration {
@@ -41,7 +41,7 @@ func TestADeskHoldsTheClock(t *testing.T) {
 }
 
 // Calls do not block after the proxy has been closed.
-func TestADeskThatHasEnded(t *testing.T) {
+func TestClosedStoreProxyDoesNotBlock(t *testing.T) {
 	d := newStoreProxy(value.NewBuiltin(value.Plain))
 	d.end()
 	if _, err := d.Do(context.Background(), value.Call{}); !errors.Is(err, errRunOver) {

@@ -30,7 +30,7 @@ func onDisk(t testing.TB, r reports.Run, h *history.History) string {
 
 // TestReportInABrowser follows a reader through the report of a run with a violation.
 func TestReportInABrowser(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	address := onDisk(t, r, h)
 	b := open(t)
 	b.read(address)
@@ -66,7 +66,7 @@ func TestReportInABrowser(t *testing.T) {
 
 // TestZoomAndPan checks that buttons, keys, wheel and mouse move the diagram.
 func TestZoomAndPan(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	b := open(t)
 	b.read(onDisk(t, r, h))
 	b.do(chromedp.Click(chromedp.CSS("#fit")))
@@ -113,7 +113,7 @@ func wheel(up float64) chromedp.MouseOption {
 
 // TestDeepLinks checks that an address with an op or a violation shows it.
 func TestDeepLinks(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	address := onDisk(t, r, h)
 	v := r.Checks[slices.IndexFunc(r.Checks, func(c checker.Result) bool { return c.Name == "updates" })].Violations[0]
 	op := v.Ops[0]
@@ -152,7 +152,7 @@ func TestDeepLinks(t *testing.T) {
 func TestPicturesOfReports(t *testing.T) {
 	b := open(t)
 	for _, run := range [][2]string{{"kleppmann-gc-pause", "basic"}, {"kleppmann-clock-jump", "redlock"}} {
-		r, h := played(t, run[0], run[1])
+		r, h := realRun(t, run[0], run[1])
 		b.read(onDisk(t, r, h))
 		for _, c := range []struct {
 			name, theme   string
@@ -169,7 +169,7 @@ func TestPicturesOfReports(t *testing.T) {
 func TestHostileReportInABrowser(t *testing.T) {
 	b := open(t)
 	for _, bad := range hostile[:5] {
-		r, h := spoiled(t, bad)
+		r, h := hostileRun(t, bad)
 		b.read(onDisk(t, r, h))
 		if n := ask[int](b, `document.querySelectorAll("#x, img, svg[onload]").length`); n != 0 {
 			t.Errorf("%q became %d elements", bad, n)

@@ -24,8 +24,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// patience is the timeout for any step in the browser. It allows for a busy machine.
-const patience = 90 * time.Second
+// browserTimeout is the timeout for any step in the browser. It allows for a busy machine.
+const browserTimeout = 90 * time.Second
 
 // chromium finds the browser. Without one the test skips on a laptop, and fails
 // where everything must be tested.
@@ -66,7 +66,7 @@ func open(t testing.TB) *tab {
 	var said bytes.Buffer
 	opts := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]),
 		chromedp.ExecPath(path), chromedp.CombinedOutput(&said), chromedp.WindowSize(1280, 900),
-		chromedp.WSURLReadTimeout(patience),
+		chromedp.WSURLReadTimeout(browserTimeout),
 		// Nothing resolves: a page that asked for anything would fail at it.
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
 		chromedp.Flag("hide-scrollbars", true))
@@ -84,7 +84,7 @@ func open(t testing.TB) *tab {
 		}
 		b.judge()
 	})
-	if err := chromedp.Listen(ctx, b.hear); err != nil {
+	if err := chromedp.Listen(ctx, b.recordEvent); err != nil {
 		stop() // and with it what writes to said
 		t.Fatalf("%s does not start: %v\n%s", path, err, said.String())
 	}
@@ -99,8 +99,8 @@ func open(t testing.TB) *tab {
 	return b
 }
 
-// hear records the page's requests and errors.
-func (b *tab) hear(ev any) {
+// recordEvent records the page's requests and errors.
+func (b *tab) recordEvent(ev any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch e := ev.(type) {
@@ -143,7 +143,7 @@ func (b *tab) judge() {
 // do runs steps one after the other.
 func (b *tab) do(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, browserTimeout)
 	defer cancel()
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		b.t.Fatal(err)
@@ -162,7 +162,7 @@ func (b *tab) visit(address, base string) {
 // ask evaluates a script.
 func ask[T any](b *tab, script string, args ...any) T {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, browserTimeout)
 	defer cancel()
 	v, err := chromedp.Run(ctx, chromedp.Evaluate[T](fmt.Sprintf(script, args...), chromedp.EvalAwaitPromise))
 	if err != nil {
@@ -199,7 +199,7 @@ func media(theme string) chromedp.Action[chromedp.Void] {
 // picture saves a screenshot of the whole page as a test artifact.
 func (b *tab) picture(name string) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, browserTimeout)
 	defer cancel()
 	png, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
 	if err != nil {

@@ -21,7 +21,7 @@ func TestMomentsOutOfAllBounds(t *testing.T) {
 		}
 	}
 	if got := optionalTime(nil, at); got != 0 {
-		t.Errorf("nothing was told: %d", got)
+		t.Errorf("nothing was reported: %d", got)
 	}
 }
 

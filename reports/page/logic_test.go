@@ -38,7 +38,7 @@ func value(t *testing.T, vm *goja.Runtime, code string) string {
 // load decodes the data of a run's page as the page does.
 func load(t *testing.T, scenario, lock string) (*goja.Runtime, *history.History) {
 	t.Helper()
-	r, h := played(t, scenario, lock)
+	r, h := realRun(t, scenario, lock)
 	vm := browserless(t)
 	if err := vm.Set("text", dataOf(t, write(t, r, h))); err != nil {
 		t.Fatal(err)
@@ -219,8 +219,8 @@ func TestViews(t *testing.T) {
 	}
 }
 
-// TestDataOfAStory is the embedded data of a short history, to the byte.
-func TestDataOfAStory(t *testing.T) {
+// TestDataOfAShortHistory is the embedded data of a short history, to the byte.
+func TestDataOfAShortHistory(t *testing.T) {
 	fence, big, until := uint64(7), uint64(1)<<60, int64(90)
 	h := &history.History{Header: history.Header{TTL: 50}, Events: []history.Event{
 		{T: 10, Op: &history.Op{Client: "c<1>", F: history.Acquire, Type: history.Invoke, Acq: 1}},

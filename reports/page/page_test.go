@@ -24,8 +24,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// played returns a real run.
-func played(t testing.TB, scenario, lock string) (reports.Run, *history.History) {
+// realRun returns a real run.
+func realRun(t testing.TB, scenario, lock string) (reports.Run, *history.History) {
 	t.Helper()
 	r, h := campaign.Play(context.Background(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
 	if h == nil {
@@ -84,9 +84,9 @@ func textOf(n *html.Node) string {
 	return b.String()
 }
 
-// standsAlone checks that a page has the given number of scripts, loads nothing, and has no attribute that
+// checkSelfContained checks that a page has the given number of scripts, loads nothing, and has no attribute that
 // runs code.
-func standsAlone(t *testing.T, text string, scripts int) {
+func checkSelfContained(t *testing.T, text string, scripts int) {
 	t.Helper()
 	n := 0
 	for _, e := range elements(t, text) {
@@ -119,9 +119,9 @@ func standsAlone(t *testing.T, text string, scripts int) {
 }
 
 func TestPageStandsAlone(t *testing.T) {
-	r, h := played(t, "kleppmann-clock-jump", "redlock")
+	r, h := realRun(t, "kleppmann-clock-jump", "redlock")
 	text := write(t, r, h)
-	standsAlone(t, text, 2)
+	checkSelfContained(t, text, 2)
 	for _, e := range elements(t, text) {
 		if e.Data == "script" && attr(e, "type") == "" {
 			sum := sha256.Sum256([]byte(textOf(e)))
@@ -139,19 +139,19 @@ func TestPageStandsAlone(t *testing.T) {
 }
 
 func TestSameRunSameBytes(t *testing.T) {
-	r, h := played(t, "kleppmann-clock-jump", "redlock")
+	r, h := realRun(t, "kleppmann-clock-jump", "redlock")
 	one := write(t, r, h)
 	r.WallSeconds *= 3
 	r.History, r.Report = "/elsewhere/history.jsonl", "/elsewhere/report.html"
 	if other := write(t, r, h); one != other {
-		t.Error("the page of one run differs with the time it took or the folder it is in")
+		t.Error("the page of one run differs with the time it took or the directory it is in")
 	}
 }
 
 // TestOrderOfAnswers checks that a reader meets the verdict first, then what
 // went wrong, the picture, and how to repeat it.
 func TestOrderOfAnswers(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	text := write(t, r, h)
 	at := 0
 	for _, want := range []string{
@@ -169,7 +169,7 @@ func TestOrderOfAnswers(t *testing.T) {
 
 // Every control has a label, and IDs are unique.
 func TestLabels(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	text := write(t, r, h)
 	ids := map[string]bool{}
 	for _, e := range elements(t, text) {
@@ -208,10 +208,10 @@ var hostile = []string{
 	"a\u2028b\u2029c", "bell\a esc\x1b[31m null\x00", "bad utf8 \xff\xfe", "\u202egnp.exe", strings.Repeat("long", 5000),
 }
 
-// spoiled returns a real run with bad in every name, error and reply.
-func spoiled(t testing.TB, bad string) (reports.Run, *history.History) {
+// hostileRun returns a real run with bad in every name, error and reply.
+func hostileRun(t testing.TB, bad string) (reports.Run, *history.History) {
 	t.Helper()
-	r, h := played(t, "kleppmann-clock-jump", "redlock")
+	r, h := realRun(t, "kleppmann-clock-jump", "redlock")
 	for i := range h.Events {
 		switch e := &h.Events[i]; {
 		case e.Op != nil && e.Op.Client == "": // a phase
@@ -242,11 +242,11 @@ func spoiled(t testing.TB, bad string) (reports.Run, *history.History) {
 // Names, errors and replies are escaped, whatever they contain.
 func TestHostileNames(t *testing.T) {
 	for _, bad := range hostile {
-		r, h := spoiled(t, bad)
+		r, h := hostileRun(t, bad)
 		text := write(t, r, h)
 		name := fmt.Sprintf("%.20q", bad)
 		t.Run(name, func(t *testing.T) {
-			standsAlone(t, text, 2)
+			checkSelfContained(t, text, 2)
 			if len(text) > 2<<20 {
 				t.Errorf("the page has %d bytes", len(text))
 			}
@@ -275,7 +275,7 @@ func TestHostileNames(t *testing.T) {
 
 // TestNothingToDraw checks that a run that left little still has its page.
 func TestNothingToDraw(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	for name, c := range map[string]struct {
 		h    *history.History
 		want string
@@ -286,7 +286,7 @@ func TestNothingToDraw(t *testing.T) {
 		r := r
 		r.Error, r.Verdict, r.Checks = "the child process died\npanic: oh", checker.Error, nil
 		text := write(t, r, c.h)
-		standsAlone(t, text, 1)
+		checkSelfContained(t, text, 1)
 		for _, want := range []string{c.want, "the child process died", "RUN FAILED", "No checks were run."} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s: the page does not say %q", name, want)
@@ -297,14 +297,14 @@ func TestNothingToDraw(t *testing.T) {
 	for n := 1; n < len(h.Events); n += 7 {
 		cut := &history.History{Header: h.Header, Events: h.Events[:n]}
 		r.Checks = checker.Judge(cut)
-		standsAlone(t, write(t, r, cut), 2)
+		checkSelfContained(t, write(t, r, cut), 2)
 	}
 }
 
 // TestMalformedHistory checks that no history keeps the verdict from being
 // shown.
 func TestMalformedHistory(t *testing.T) {
-	r, h := played(t, "kleppmann-gc-pause", "basic")
+	r, h := realRun(t, "kleppmann-gc-pause", "basic")
 	for i := range h.Events {
 		h.Events[i].T = math.MaxInt64 - h.Events[i].T*int64(i%3)
 		if i%5 == 0 {
@@ -357,8 +357,8 @@ func many(ops int) *history.History {
 }
 
 func BenchmarkWrite(b *testing.B) {
-	pause, story := played(b, "kleppmann-gc-pause", "basic")
-	jump, nodes := played(b, "kleppmann-clock-jump", "redlock")
+	pause, story := realRun(b, "kleppmann-gc-pause", "basic")
+	jump, nodes := realRun(b, "kleppmann-clock-jump", "redlock")
 	for _, c := range []struct {
 		name string
 		r    reports.Run

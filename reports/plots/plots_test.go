@@ -21,8 +21,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// played returns the plots of a real run by name.
-func played(t *testing.T, scenario, lock string) map[string]plots.Plot {
+// plotsOfRun returns the plots of a real run by name.
+func plotsOfRun(t *testing.T, scenario, lock string) map[string]plots.Plot {
 	t.Helper()
 	r, h := campaign.Play(context.Background(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
 	return plotsOf(t, r, h)
@@ -76,7 +76,7 @@ func words(t *testing.T, svg string) []string {
 }
 
 func TestFigures(t *testing.T) {
-	ps := played(t, "kleppmann-gc-pause", "basic")
+	ps := plotsOfRun(t, "kleppmann-gc-pause", "basic")
 	for name, want := range map[string][]string{
 		"latency":   {"Acquire latency by outcome", "time (s)", "latency", "1 ms", "granted (7)", "refused (9)"},
 		"quantiles": {"Latency of granted acquires", "median", "p95", "max"},
@@ -126,7 +126,7 @@ func TestFigures(t *testing.T) {
 // run.
 func TestShading(t *testing.T) {
 	shaded := func(scenario string) bool {
-		return strings.Contains(string(played(t, scenario, "basic")["rates"].SVG()), "#F7E8CB")
+		return strings.Contains(string(plotsOfRun(t, scenario, "basic")["rates"].SVG()), "#F7E8CB")
 	}
 	if !shaded("kleppmann-gc-pause") {
 		t.Error("the pause is not shaded")
@@ -148,7 +148,7 @@ func TestStories(t *testing.T) {
 		{"crash-restart-amnesia", "basic", []string{"kill: n1 killed, restarts empty", "n1 loses c1's key", "version 2 over 1, had read 0: LOST UPDATE"}},
 		{"delayed-write", "basic", []string{"release", "get lease", "version 8 over 7, had read 0: LOST UPDATE"}},
 	} {
-		got := words(t, string(played(t, c.scenario, c.lock)["kleppmann"].SVG()))
+		got := words(t, string(plotsOfRun(t, c.scenario, c.lock)["kleppmann"].SVG()))
 		at := 0
 		for _, w := range c.want {
 			i := slices.Index(got[at:], w)
@@ -162,7 +162,7 @@ func TestStories(t *testing.T) {
 }
 
 func TestSameRunSameBytes(t *testing.T) {
-	one, other := played(t, "kleppmann-clock-jump", "redlock"), played(t, "kleppmann-clock-jump", "redlock")
+	one, other := plotsOfRun(t, "kleppmann-clock-jump", "redlock"), plotsOfRun(t, "kleppmann-clock-jump", "redlock")
 	for name, p := range one {
 		if !bytes.Equal(p.SVG(), other[name].SVG()) || p.Inline() != other[name].Inline() {
 			t.Errorf("two drawings of %s differ", name)

@@ -35,8 +35,8 @@ func ladderOf(t *testing.T, scenario, lock string) (reports.Run, heights) {
 	return r, pen
 }
 
-// TestADeadlockIsToldAsOne: it looks neither like a free lock nor like two holders of one.
-func TestADeadlockIsToldAsOne(t *testing.T) {
+// TestDeadlockIsShownAsSuch: it looks neither like a free lock nor like two holders of one.
+func TestDeadlockIsShownAsSuch(t *testing.T) {
 	r, said := ladderOf(t, "opposite-orders", "watchdog")
 	if got := reports.Plainly(r); !strings.Contains(got, "wait for each other") {
 		t.Errorf("the headline is %q", got)

@@ -37,7 +37,7 @@ func tryPlayground(b *tab, address string, terminal func(dir, command string) (s
 		t.Fatal(err)
 	}
 	if again := terminal(dir, ask[string](b, `document.getElementById("command").textContent`)); again != first {
-		t.Errorf("the page has played %s, and the terminal %s", first, again)
+		t.Errorf("the page has run %s, and the terminal %s", first, again)
 	}
 	last := first
 	for _, change := range []string{
@@ -63,8 +63,8 @@ func tryPlayground(b *tab, address string, terminal func(dir, command string) (s
 	replayed(b, last)
 }
 
-// everyLook checks that a page fits a desktop and a phone, and saves screenshots.
-func everyLook(b *tab, page string, drawn func()) {
+// checkLayouts checks that a page fits a desktop and a phone, and saves screenshots.
+func checkLayouts(b *tab, page string, drawn func()) {
 	b.t.Helper()
 	for _, c := range []struct {
 		name, theme   string
@@ -87,13 +87,13 @@ func TestPlayground(t *testing.T) {
 		run, _ := campaign.Play(t.Context(), job, "")
 		return run.HistorySHA256
 	})
-	everyLook(b, "play", func() { replayed(b, "") })
+	checkLayouts(b, "play", func() { replayed(b, "") })
 	sliders, state := []string{"holds"}, anyEstimate
 	if needs.Long() {
 		sliders, state = append(sliders, "ttl", "every", "hold", "clients", "days", "pauses", "longest", "restarts"), "final"
 	}
 	tryRisk(b, s.URL+"/", sliders...)
-	everyLook(b, "risk", func() { estimated(b, state) })
+	checkLayouts(b, "risk", func() { estimated(b, state) })
 }
 
 // TestPlaygroundAlone runs simulations in the browser, and offline after the first visit.
