@@ -19,7 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// file writes a lock's file whose command is a script for sh.
+// file writes a lock file whose command runs a shell script, and returns its path.
 func file(t *testing.T, script string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -31,8 +31,8 @@ func file(t *testing.T, script string) string {
 	return filepath.Join(dir, "mine.yaml")
 }
 
-// play plays a calm run.
-func play(t *testing.T, path string) reports.Run {
+// runCalm runs the scenario calm against a lock file.
+func runCalm(t *testing.T, path string) reports.Run {
 	t.Helper()
 	needs.Programs(t, "cc")
 	f, err := adapter.Load(path)
@@ -45,14 +45,13 @@ func play(t *testing.T, path string) reports.Run {
 	return r
 }
 
-// server answers each call by a case of its verb.
+// server returns an adapter script that handles the given shell cases and answers ok otherwise.
 func server(cases string) string {
 	return "while read n verb rest; do case $verb in\n" + cases + "\nhello) echo $n ok protocol=1;;\n*) echo $n ok;;\nesac; done\n"
 }
 
-// TestAnAdapterIsNoLock: what an adapter does wrong is an error of the run that says what it
-// was, and no check accuses the lock of it.
-func TestAnAdapterIsNoLock(t *testing.T) {
+// An adapter's failure is a run error that describes it, and never a violation of the lock.
+func TestAdapterFailureIsARunError(t *testing.T) {
 	for name, c := range map[string]struct{ script, word string }{
 		"it ends":              {"echo oh dear >&2; exit 3", "(exit status 3); its standard error:\noh dear"},
 		"it is killed":         {"kill -9 $$", "signal killed"},
@@ -72,9 +71,9 @@ func TestAnAdapterIsNoLock(t *testing.T) {
 		"no program":           {"exec ./missing", "not found"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := play(t, file(t, c.script))
+			r := runCalm(t, file(t, c.script))
 			if !strings.Contains(r.Error, c.word) {
-				t.Errorf("the error is %q, want in it %q", r.Error, c.word)
+				t.Errorf("the error is %q, want it to contain %q", r.Error, c.word)
 			}
 			for _, check := range r.Checks {
 				if len(check.Violations) > 0 {
@@ -85,8 +84,7 @@ func TestAnAdapterIsNoLock(t *testing.T) {
 	}
 }
 
-// TestProgramsPastVirtualTime: a program that never loads the library is noticed, and what to
-// do is said.
+// A program that never loads the preload library is detected, and the error suggests a way out.
 func TestProgramsPastVirtualTime(t *testing.T) {
 	needs.Programs(t, "cc")
 	dir := t.TempDir()
@@ -100,15 +98,15 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: ./static\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := play(t, path); !strings.Contains(r.Error, "linked statically") || !strings.Contains(r.Error, "--on process") {
+	if r := runCalm(t, path); !strings.Contains(r.Error, "linked statically") || !strings.Contains(r.Error, "--on process") {
 		t.Errorf("the error is %q", r.Error)
 	}
 }
 
-// TestEachClientStartsOnce for all runs, with randomness of its own.
+// Each client starts once for all runs, with its own randomness.
 func TestEachClientStartsOnce(t *testing.T) {
 	path := file(t, `read -r drawn </dev/urandom; printf '%s\n' "$drawn" >>starts`+"\n"+server("acquire) echo $n no;;"))
-	if first, second := play(t, path), play(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {
+	if first, second := runCalm(t, path), runCalm(t, path); first.Error != "" || first.HistorySHA256 != second.HistorySHA256 {
 		t.Errorf("%s and %s: %s", first.HistorySHA256, second.HistorySHA256, first.Error)
 	}
 	text, err := os.ReadFile(filepath.Join(filepath.Dir(path), "starts"))
@@ -123,7 +121,7 @@ func TestAWarmUpNeedsClose(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := play(t, path); !strings.Contains(r.Error, "during warm-up: it failed to close the lock") {
+	if r := runCalm(t, path); !strings.Contains(r.Error, "during warm-up: it failed to close the lock") {
 		t.Errorf("the error is %q", r.Error)
 	}
 }
@@ -134,7 +132,7 @@ func TestALockThatHangsIsNotWarmedUp(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := play(t, path); r.Error != "" {
+	if r := runCalm(t, path); r.Error != "" {
 		t.Errorf("the error is %q", r.Error)
 	}
 }

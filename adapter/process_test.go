@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestProcesses: how a program in real time ends is told once, and in words.
+// The end of a process in real time is reported with its reason.
 func TestProcesses(t *testing.T) {
 	for script, word := range map[string]string{
 		"echo 1 ok; echo oh dear >&2; exit 3": "(exit status 3); its standard error:\noh dear",
@@ -29,10 +29,10 @@ func TestProcesses(t *testing.T) {
 		select {
 		case err := <-over:
 			if !strings.Contains(err.Error(), word) {
-				t.Errorf("%s: %v, want in it %q", script, err, word)
+				t.Errorf("%s: %v, want it to contain %q", script, err, word)
 			}
 		case <-time.After(time.Minute):
-			t.Errorf("%s: nobody was told of its end", script)
+			t.Errorf("%s: its exit was not reported", script)
 		}
 		p.Close()
 	}

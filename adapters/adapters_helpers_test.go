@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// libraries wants what scripts/install-adapters.sh installs.
-func libraries(t *testing.T) {
+// needLibraries requires what scripts/install-adapters.sh installs.
+func needLibraries(t *testing.T) {
 	t.Helper()
 	for _, installed := range []string{"python/lib", "node/node_modules", "java/target/classes", "rust/target"} {
 		if _, err := os.Stat(installed); err != nil {
@@ -22,7 +22,7 @@ func libraries(t *testing.T) {
 	}
 }
 
-// run plays a scenario against the lock of a file.
+// run runs a scenario against a lock file in the simulator.
 func run(t *testing.T, file, scenario string, seed uint64) reports.Run {
 	t.Helper()
 	f, err := adapter.Load(file)

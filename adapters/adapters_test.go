@@ -1,7 +1,6 @@
 //go:build integration
 
-// Package adapters_test plays the adapters that are kept here, each with the library that it
-// is for.
+// Package adapters_test runs each adapter in this directory with its library.
 package adapters_test
 
 import (
@@ -21,10 +20,9 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestSeedsRepeat: whatever the machine does beside it, a seed gives one history, also with
-// faults.
+// A seed gives the same history whatever the machine's load, also with faults.
 func TestSeedsRepeat(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	times := 2
 	if needs.Long() {
 		times = 100
@@ -47,7 +45,7 @@ func TestSeedsRepeat(t *testing.T) {
 	}
 }
 
-// files are those of all locks that are kept here.
+// files returns the lock files of all languages.
 func files(t *testing.T) (all []string) {
 	t.Helper()
 	for _, language := range []string{"python", "node", "ruby", "rust", "java"} {
@@ -60,41 +58,41 @@ func files(t *testing.T) (all []string) {
 	return all
 }
 
-// alone plays one client for a moment, and without a warm-up unless that is asked for.
-func alone(t *testing.T, file string, warm bool) reports.Run {
+// runOneClient runs one client briefly. It skips the warm-up unless warm is set.
+func runOneClient(t *testing.T, file string, warm bool) reports.Run {
 	t.Helper()
 	f, s := load(t, file), scenario(t, "testdata/alone.yaml")
 	f.WarmUp = f.WarmUp && warm
 	s.Suit(f.Spec())
 	s.Clients = 1
-	r, _ := playIn(t, "sim", s, f)
+	r, _ := runIn(t, "sim", s, f)
 	return r
 }
 
-// TestEveryFilePlays: each takes, extends and releases its lock, and is accused of nothing.
-func TestEveryFilePlays(t *testing.T) {
-	libraries(t)
+// Every lock file acquires, extends and releases its lock without a violation.
+func TestEveryLockFileRuns(t *testing.T) {
+	needLibraries(t)
 	for _, file := range files(t) {
-		if r := alone(t, file, false); r.Verdict != checker.Pass || r.Ops < 4 {
+		if r := runOneClient(t, file, false); r.Verdict != checker.Pass || r.Ops < 4 {
 			t.Errorf("%s: %s %q after %d calls", file, r.Verdict, violations(r), r.Ops)
 		}
 	}
 }
 
-// TestACopyIsAFreshStart, in each language.
+// A copied process gives the same history as a fresh one, in each language.
 func TestACopyIsAFreshStart(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for _, file := range []string{redisPy, redlock, "ruby/ruby-redis.yaml", "rust/rslock.yaml", watchdog} {
 		t.Setenv(adapter.CopiesVariable, "on")
-		copied := alone(t, file, true).HistorySHA256
+		copied := runOneClient(t, file, true).HistorySHA256
 		t.Setenv(adapter.CopiesVariable, "off")
-		if fresh := alone(t, file, true).HistorySHA256; fresh != copied || fresh == "" {
+		if fresh := runOneClient(t, file, true).HistorySHA256; fresh != copied || fresh == "" {
 			t.Errorf("%s: a copy gives %q, a fresh start %q", file, copied, fresh)
 		}
 	}
 }
 
-// foreignDeletes says whether a run shows that a lock deletes keys of others.
+// foreignDeletes reports whether a run shows that a lock deletes another client's key.
 func foreignDeletes(r reports.Run) bool {
 	for _, c := range r.Checks {
 		if c.Name != checks.Ownership {
@@ -109,34 +107,34 @@ func foreignDeletes(r reports.Run) bool {
 	return false
 }
 
-// TestAMistakeIsFound: a holder sleeps past its lease and then releases. A release that does
-// not look whose key it deletes is found, and the library's own is not accused.
-func TestAMistakeIsFound(t *testing.T) {
-	libraries(t)
+// A holder sleeps past its lease and then releases. A release without an owner check is reported, and
+// the library's own release is not.
+func TestForeignDeleteIsFound(t *testing.T) {
+	needLibraries(t)
 	if r := run(t, redisPy, "kleppmann-gc-pause", 1); foreignDeletes(r) {
 		t.Errorf("redis-py is accused: %+v", r.Checks)
 	}
 	if r := run(t, "testdata/redis-py-deletes.yaml", "kleppmann-gc-pause", 1); !foreignDeletes(r) {
-		t.Errorf("the mistake was not found: %+v", r.Checks)
+		t.Errorf("the bug was not found: %+v", r.Checks)
 	}
 }
 
-// TestTrials: the adapters that are kept here speak for their locks.
+// The adapters in this directory pass the trial of check-adapter.
 func TestTrials(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	tried := []string{redisPy, "python/redis-py-asyncio.yaml", redlock, redisson}
 	if needs.Long() {
 		tried = files(t)
 	}
 	for _, path := range tried {
-		if wrong := try(t, path); wrong != "" {
+		if wrong := runTrial(t, path); wrong != "" {
 			t.Errorf("%s: %s", path, wrong)
 		}
 	}
 }
 
-// try holds a trial, and gives what is wrong first.
-func try(t *testing.T, path string) string {
+// runTrial runs the trial of check-adapter and returns its first complaint, if any.
+func runTrial(t *testing.T, path string) string {
 	t.Helper()
 	f, err := adapter.Load(path)
 	if err != nil {
@@ -154,9 +152,9 @@ func try(t *testing.T, path string) string {
 	return ""
 }
 
-// TestTrialsFindMistakes of adapters, each in the words of what is wanted instead.
-func TestTrialsFindMistakes(t *testing.T) {
-	libraries(t)
+// The trial finds bugs in adapters, and reports the expected behavior.
+func TestTrialsFindAdapterBugs(t *testing.T) {
+	needLibraries(t)
 	program, err := filepath.Abs("testdata/mistaken.py")
 	if err != nil {
 		t.Fatal(err)
@@ -173,25 +171,25 @@ func TestTrialsFindMistakes(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if wrong := try(t, path); !strings.Contains(wrong, words) {
-			t.Errorf("%s: %q, want in it %q", mistake, wrong, words)
+		if wrong := runTrial(t, path); !strings.Contains(wrong, words) {
+			t.Errorf("%s: %q, want it to contain %q", mistake, wrong, words)
 		}
 	}
 }
 
-// TestTheProtocolAccusesNobody of what never reached the library.
-func TestTheProtocolAccusesNobody(t *testing.T) {
-	libraries(t)
+// A call that never reached the library causes no violation.
+func TestProtocolCausesNoViolation(t *testing.T) {
+	needLibraries(t)
 	for _, name := range []string{"testdata/busy-at-release.yaml", "testdata/tiny-extend.yaml"} {
-		if r, _ := playIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
+		if r, _ := runIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
 			t.Errorf("%s: %v", name, violations(r))
 		}
 	}
 }
 
-// TestZeroMeansNo to the helpers: it is what a script answers that has changed nothing.
+// The adapter packages treat 0 as "no", since a Lua script returns 0 if it changed nothing.
 func TestZeroMeansNo(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	for dir, args := range map[string][]string{
 		"python/src": {"python3", "-B", "-c", `import holdfast.adapter as h
 class Lock:
@@ -213,13 +211,13 @@ require('./lib/adapter.js').serve(class { acquire = next; extend = next; release
 // TestEarlierAdaptersKeepWorking runs what new-adapter wrote before there were packages. Do not
 // update those files.
 func TestEarlierAdaptersKeepWorking(t *testing.T) {
-	libraries(t)
+	needLibraries(t)
 	lib, err := filepath.Abs("python/lib")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PYTHONPATH", lib)
-	if wrong := try(t, "testdata/protocol1/orders.yaml"); wrong != "" {
+	if wrong := runTrial(t, "testdata/protocol1/orders.yaml"); wrong != "" {
 		t.Error(wrong)
 	}
 }

@@ -32,7 +32,7 @@ const operations = `{"ClientId":0,"Input":{"op":"acquire","lock":"x"},"Output":{
 
 func TestCheckForeign(t *testing.T) {
 	edn, ops := write(t, "handover.edn", handover), write(t, "ops.json", operations)
-	nobody := write(t, "nobody.edn", strings.ReplaceAll(handover, ":type :ok", ":type :fail"))
+	unusedAddr := write(t, "nobody.edn", strings.ReplaceAll(handover, ":type :ok", ":type :fail"))
 	for _, c := range []struct {
 		code int
 		says string
@@ -46,7 +46,7 @@ func TestCheckForeign(t *testing.T) {
 		{reports.ExitExpected, "PASS", []string{edn, "--lease", "5ms"}},
 		{reports.ExitExpected, "porcupine, calls: 3, processes: 2", []string{ops}},
 		{reports.ExitViolation, "was refused between 0.00000003s and 0.00000004s although nobody can have held the lock", []string{ops, "--strict-busy"}},
-		{reports.ExitUnknown, "no acquire succeeded", []string{nobody}},
+		{reports.ExitUnknown, "no acquire succeeded", []string{unusedAddr}},
 		{reports.ExitError, "ops.json: line 1: the entry has no :process", []string{ops, "--from", "jepsen"}},
 		{reports.ExitError, "ops.json: line 1:", []string{ops, "--from", "holdfast"}},
 		{reports.ExitError, "cas.edn: line 1: unknown :f :cas", []string{write(t, "cas.edn", strings.ReplaceAll(handover, ":acquire", ":cas"))}},
@@ -66,8 +66,7 @@ func TestCheckForeign(t *testing.T) {
 	}
 }
 
-// TestCheckForeignJSON: the verdict names the entries of the file, and is of the
-// same schema as every other.
+// The verdict refers to the entries of the file, and follows the usual schema.
 func TestCheckForeignJSON(t *testing.T) {
 	r := invoke(t, "check", write(t, "handover.edn", handover), "--format", "json")
 	run := validRun(t, r)
@@ -80,7 +79,7 @@ func TestCheckForeignJSON(t *testing.T) {
 	}
 }
 
-// TestViewer: the page holds the calls of the contradiction and the fault.
+// The viewer page shows the conflicting calls and the fault.
 func TestViewer(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "page.html")
 	holds := func(what ...string) {
@@ -116,7 +115,7 @@ func TestViewer(t *testing.T) {
 	}
 }
 
-// TestForeignFlagsOfOwnHistories: a flag that would do nothing is refused.
+// A flag that would have no effect is rejected.
 func TestForeignFlagsOfOwnHistories(t *testing.T) {
 	dir := t.TempDir()
 	invoke(t, "run", "calm", "--lock", "basic", "--out", dir)

@@ -15,9 +15,9 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// TestGoesOn: a sweep that was killed, and one that was interrupted, have their runs, and the
-// same command plays the others. What comes out is what an undisturbed one prints.
-func TestGoesOn(t *testing.T) {
+// A sweep that is killed or interrupted keeps its finished runs, and the same command runs the rest.
+// The output equals that of an undisturbed sweep.
+func TestSweepResumes(t *testing.T) {
 	t.Parallel()
 	args := strings.Fields("matrix --scenario kleppmann-gc-pause --lock basic,reference --seeds 20 --sweep pause=0..2ttl --quiet --format json")
 	undisturbed := programIn(t, t.TempDir(), nil, args...).want(t, reports.ExitExpected)
@@ -33,13 +33,13 @@ func TestGoesOn(t *testing.T) {
 		v.await("more runs", func() bool { return verdicts() > least+20 })
 		v.signal(sig)
 		v.exit()
-		// What was cut off is played again.
+		// A run with a truncated history must be run again.
 		if err := os.Truncate(stored(store.HistoryFile)[0], 5000); err != nil {
 			t.Fatal(err)
 		}
 		least = verdicts()
 		if sig == syscall.SIGINT && !strings.Contains(v.said("stderr"), "run the same command again to resume") {
-			t.Errorf("nobody is told how to go on: %s", v.said("stderr"))
+			t.Errorf("no hint on how to resume: %s", v.said("stderr"))
 		}
 	}
 	again := programIn(t, dir, nil, args...).want(t, reports.ExitExpected, "resuming an interrupted command")
@@ -51,8 +51,8 @@ func TestGoesOn(t *testing.T) {
 	if again.out != undisturbed.out {
 		t.Errorf("another result than that of an undisturbed sweep\n%.1000s\n%.1000s", again.out, undisturbed.out)
 	}
-	told := regexp.MustCompile(`(\d+) of 200 runs are already done`).FindStringSubmatch(again.errs)
-	if told == nil || len(told[1]) < 2 {
+	done := regexp.MustCompile(`(\d+) of 200 runs are already done`).FindStringSubmatch(again.errs)
+	if done == nil || len(done[1]) < 2 {
 		t.Errorf("nothing of what was done is left: %s", again.errs)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "runs", unfinishedDir)); err == nil {
@@ -61,8 +61,8 @@ func TestGoesOn(t *testing.T) {
 	programIn(t, dir, nil, args...).lacks(t, "resuming")
 }
 
-// TestMatrixSaysWhyRunsFailed: a cell has room for a word only.
-func TestMatrixSaysWhyRunsFailed(t *testing.T) {
+// A cell has room for only one word, so the reason for a failure is printed separately.
+func TestMatrixReportsWhyRunsFailed(t *testing.T) {
 	needs.Programs(t, "cc")
 	t.Parallel()
 	dir := t.TempDir()

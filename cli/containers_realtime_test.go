@@ -7,13 +7,12 @@ import (
 	"testing"
 )
 
-// TestInterruptInContainers: a frozen server, a stopped client, and nothing is
-// left of either when the command has ended.
+// An interrupt leaves nothing behind, even with a frozen server and a stopped client.
 func TestInterruptInContainers(t *testing.T) {
 	t.Parallel()
 	v := launchInContainer(t)
 	pids := v.pids()
 	v.signal(syscall.SIGINT)
-	v.judged("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
-	v.leftNoThings(pids)
+	v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
+	v.checkNoContainersLeft(pids)
 }

@@ -11,19 +11,18 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestGateOnServersKilled: as for one run, and the next gate takes away what is
-// left in scratch folders and shared memory.
+// A killed gate leaves no process, and the next gate removes its scratch directories and shared memory.
 func TestGateOnServersKilled(t *testing.T) {
 	t.Parallel()
 	needServers(t)
-	dir := gateFolder(t, "on: process\nbaseline: known.json\nruns:\n  - {locks: basic, scenarios: ./breaking.yaml, ttl: "+leases.String()+"}\n")
+	dir := gateDir(t, "on: process\nbaseline: known.json\nruns:\n  - {locks: basic, scenarios: ./breaking.yaml, ttl: "+leases.String()+"}\n")
 	v := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
-	v.awaitBreakage()
+	v.awaitFaults()
 	pids := v.pids()
 	v.signal(syscall.SIGKILL)
 	v.exit()
 	v.leftNothing(nil, false)
-	wholeOrAbsent(t, dir)
+	checkOutputsComplete(t, dir)
 	put(t, filepath.Join(dir, gate.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
 	v.again(reports.ExitExpected)
 	v.leftNothing(pids, true)

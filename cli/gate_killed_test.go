@@ -17,9 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// spinning is a suite in which one run never comes to an end: its lock spins in
-// the child process, deaf to everything, until the harness gives it up after
-// seconds.
+// spinning is a suite with one run that does not finish: its lock spins in the child process, ignoring
+// cancellation, until the harness gives up after some seconds.
 const spinning = "baseline: known.json\nruns:\n" +
 	"  - {locks: [basic, release-without-owner-check], scenarios: [calm, slow-work], seeds: 3}\n" +
 	"  - {locks: unruly-spins, scenarios: [node-refuses]}\n"
@@ -27,13 +26,11 @@ const spinning = "baseline: known.json\nruns:\n" +
 // withoutSpin is the same suite without that run.
 var withoutSpin = spinning[:strings.Index(spinning, "  - {locks: unruly-spins")]
 
-// TestGateKilled in the midst of a run that would take seconds: its child
-// process ends with it, the results of a gate before it are not there to be
-// taken for its own, the baseline is as it was, and the next gate plays into
-// the same folder.
+// TestGateKilled kills a gate during a long run. Its child exits, no results of an earlier gate remain,
+// the baseline is unchanged, and the next gate can use the same directory.
 func TestGateKilled(t *testing.T) {
 	t.Parallel()
-	dir := gateFolder(t, spinning)
+	dir := gateDir(t, spinning)
 	known := read(t, filepath.Join(dir, "known.json"))
 	put(t, filepath.Join(dir, gate.FileName), withoutSpin)
 	before := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
@@ -45,7 +42,7 @@ func TestGateKilled(t *testing.T) {
 	}
 	put(t, filepath.Join(dir, gate.FileName), spinning)
 	v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
-	v.begun()
+	v.awaitSpinner()
 	v.signal(syscall.SIGKILL)
 	v.exit()
 	killed := time.Now()
@@ -59,7 +56,7 @@ func TestGateKilled(t *testing.T) {
 	if got := read(t, filepath.Join(dir, "known.json")); got != known {
 		t.Errorf("the baseline has changed:\n%s", got)
 	}
-	wholeOrAbsent(t, dir)
+	checkOutputsComplete(t, dir)
 	v.again(reports.ExitViolation, "--lock", "basic,release-without-owner-check")
 	v.leftNothing(nil, true)
 }
@@ -67,7 +64,7 @@ func TestGateKilled(t *testing.T) {
 // TestGateKilledAtAnyMoment leaves whole files or none.
 func TestGateKilledAtAnyMoment(t *testing.T) {
 	t.Parallel()
-	dir := gateFolder(t, withoutSpin)
+	dir := gateDir(t, withoutSpin)
 	took := time.Duration(0)
 	moments := 5
 	if needs.Long() {
@@ -75,7 +72,7 @@ func TestGateKilledAtAnyMoment(t *testing.T) {
 	}
 	for i := range moments + 1 {
 		v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
-		if i == 0 { // how long it takes when nobody kills it
+		if i == 0 { // measure an undisturbed gate
 			v.exit()
 			took = time.Since(v.began)
 			continue
@@ -84,22 +81,21 @@ func TestGateKilledAtAnyMoment(t *testing.T) {
 		_ = v.cmd.Process.Kill() // it may have ended
 		v.exit()
 		v.leftNothing(nil, false)
-		wholeOrAbsent(t, dir)
+		checkOutputsComplete(t, dir)
 		if t.Failed() {
 			t.Fatalf("killed after %d/%d of %v", i, moments, took)
 		}
 	}
-	last := &victim{t: t, cmd: exec.Command(binary(t)), dir: dir}
+	last := &testProcess{t: t, cmd: exec.Command(binary(t)), dir: dir}
 	last.again(reports.ExitExpected, "--update-baseline")
 }
 
-// TestGatesChildKilled: the run that it played has failed, which is no pass,
-// and the others are as they were.
+// If a gate's child is killed, its run is an error and the other runs are unaffected.
 func TestGatesChildKilled(t *testing.T) {
 	t.Parallel()
-	dir := gateFolder(t, strings.ReplaceAll(spinning, "basic, release-without-owner-check", "basic, reference"))
+	dir := gateDir(t, strings.ReplaceAll(spinning, "basic, release-without-owner-check", "basic, reference"))
 	v := start(t, dir, append([]string{"gate", "--update-baseline"}, gateFiles()...)...)
-	if err := syscall.Kill(v.begun(), syscall.SIGKILL); err != nil {
+	if err := syscall.Kill(v.awaitSpinner(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
 	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}

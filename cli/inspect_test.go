@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestInspect holds the exit codes, and that tokens are not shown unasked.
+// TestInspect checks the exit codes, and that full tokens are shown only on request.
 func TestInspect(t *testing.T) {
 	s := miniredis.RunT(t)
 	const token = "3f2a91c05d7e4b6f"
@@ -21,7 +21,7 @@ func TestInspect(t *testing.T) {
 	if err := s.Set("setnx:stuck", "1"); err != nil {
 		t.Fatal(err)
 	}
-	down := nobody(t)
+	down := unusedAddr(t)
 	invoke(t, "inspect", "orders", "--redis", s.Addr()).want(t, reports.ExitExpected, "lock:orders", "held by 3f2a91c0..., 1m0s").lacks(t, token)
 	invoke(t, "inspect", "orders", "--redis", "redis://"+s.Addr(), "--tokens").want(t, reports.ExitExpected, token)
 	invoke(t, "inspect", "orders", "--redis", s.Addr(), "--lock", "redlock").want(t, reports.ExitExpected, "redlock:orders", "free").lacks(t, "lock:orders  held")
@@ -41,7 +41,7 @@ func TestInspect(t *testing.T) {
 	}
 }
 
-// TestServersThatRefuse: to start one that is there helps nobody.
+// If a server rejects the password, the hint must not be to start the server.
 func TestServersThatRefuse(t *testing.T) {
 	s := miniredis.RunT(t)
 	s.RequireAuth("right")

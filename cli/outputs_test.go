@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// results are a gate's document and a stored run, to write things of.
+// results creates a gate result and a stored run, as input for other commands.
 func results(t *testing.T) (dir, document, stored string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -29,8 +29,7 @@ func results(t *testing.T) (dir, document, stored string) {
 	return dir, document, filepath.Join(root, "calm", "basic", "sim-1")
 }
 
-// TestOutputsLeaveWhatIsBeside: a folder that is called like a temporary file
-// is its owner's, whatever becomes of the result.
+// A user's directory that is named like a temporary file survives, whether or not the write succeeds.
 func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 	dir, document, stored := results(t)
 	for name, args := range map[string][]string{
@@ -51,7 +50,7 @@ func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 		if info, err := os.Stat(path); err != nil || info.Size() == 0 {
 			t.Errorf("%s: the result: %v", args[0], err)
 		}
-		// And where nothing can be written, nothing goes either.
+		// If the output is a directory, its contents survive too.
 		if err := os.Remove(path); err != nil {
 			t.Fatal(err)
 		}
@@ -61,15 +60,15 @@ func TestOutputsLeaveWhatIsBeside(t *testing.T) {
 		}
 		r := invoke(t, append(args, path)...)
 		if r.code != reports.ExitError && r.code != exitUsage || !strings.Contains(r.errs, "a directory") {
-			t.Errorf("%s into a folder: exit code %d\n%s", args[0], r.code, r.errs)
+			t.Errorf("%s into a directory: exit code %d\n%s", args[0], r.code, r.errs)
 		}
 		if _, err := os.Stat(inside); err != nil {
-			t.Errorf("%s into a folder: %v", args[0], err)
+			t.Errorf("%s into a directory: %v", args[0], err)
 		}
 	}
 }
 
-// TestOutputsIntoFIFOsAndLinks: what is no regular file stays what it is.
+// A FIFO or a symbolic link is written through, not replaced.
 func TestOutputsIntoFIFOsAndLinks(t *testing.T) {
 	dir, document, stored := results(t)
 	for name, args := range map[string][]string{
@@ -83,7 +82,7 @@ func TestOutputsIntoFIFOsAndLinks(t *testing.T) {
 		}
 		got := make(chan int, 1)
 		go func() {
-			b, _ := os.ReadFile(fifo) // what is missing shows below
+			b, _ := os.ReadFile(fifo) // a failure shows as an empty result
 			got <- len(b)
 		}()
 		invoke(t, append(args, fifo)...).want(t, 0)
@@ -112,7 +111,7 @@ func TestOutputsIntoFIFOsAndLinks(t *testing.T) {
 	}
 }
 
-// TestManyMergesIntoOneFile: each writes a file of its own first.
+// Concurrent merges do not collide, because each writes its own temporary file.
 func TestManyMergesIntoOneFile(t *testing.T) {
 	dir, document, _ := results(t)
 	path := filepath.Join(dir, "cc.json")
@@ -132,9 +131,8 @@ func TestManyMergesIntoOneFile(t *testing.T) {
 	}
 }
 
-// TestOutputsAreLookedAtFirst: a target that cannot be written is told before
-// anything is played, with what to do about it.
-func TestOutputsAreLookedAtFirst(t *testing.T) {
+// An unwritable output is reported, with a hint, before any run.
+func TestOutputsAreCheckedFirst(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
@@ -168,7 +166,7 @@ func TestOutputsAreLookedAtFirst(t *testing.T) {
 		}
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 1 {
-		t.Errorf("the folder has %v now (%v)", entries, err)
+		t.Errorf("the directory has %v now (%v)", entries, err)
 	}
 }
 
@@ -179,8 +177,7 @@ func (full) Write([]byte) (int, error) {
 	return 0, &fs.PathError{Op: "write", Path: "/dev/stdout", Err: syscall.ENOSPC}
 }
 
-// TestFullStdout: a finding is graver than a result that cannot be written, and
-// a result that cannot be written is never a success.
+// A write error is never a success, but a finding takes precedence in the exit code.
 func TestFullStdout(t *testing.T) {
 	_, document, stored := results(t)
 	page := filepath.Join(t.TempDir(), "page.html")

@@ -8,11 +8,11 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestOwnLockOnServers: the clients of real servers find it too.
+// Client processes on real servers can find a user's lock too.
 func TestOwnLockOnServers(t *testing.T) {
 	t.Parallel()
 	needServers(t)
-	asOwn(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "--on process")
-	asOwn(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
+	runUserProgram(t, "servers", "run", "calm", "--lock", "careful", "--on", "process").want(t, reports.ExitExpected, "--on process")
+	runUserProgram(t, "servers", "gate", "--lock", "careful", "--on", "process", "--seeds", "1", "--budget", "1ns").
 		want(t, reports.ExitUnknown, "16 runs", "skipping out-of-memory, which only the simulator can run")
 }

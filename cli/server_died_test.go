@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// long has clients at work and nothing broken until long after the test.
+// long is a scenario without faults that outlasts the test.
 const long = `name: long
 about: Three clients work on and on and nothing breaks.
 clients: 3
@@ -25,7 +25,7 @@ length: 300ttl
 workload: {hold: 0.1ttl}
 `
 
-// TestServerKilledFromOutside is never the lock's deed, and never unseen.
+// A server that is killed from outside is always noticed, and never blamed on the lock.
 func TestServerKilledFromOutside(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -33,7 +33,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 		store                cluster.Topology
 		// word is in the command line of the process to kill.
 		word string
-		// below says to kill a child of it instead: a session of PostgreSQL.
+		// below means that a child of it is killed instead: a PostgreSQL session.
 		below bool
 	}{
 		{name: "redis", lock: "basic", word: "redis-server"},
@@ -57,7 +57,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 				t.Fatal(err)
 			}
 			v := start(t, dir, args...)
-			v.working()
+			v.awaitClients()
 			pids, victims := v.pids(), v.running(tt.word)
 			if tt.below && len(victims) > 0 {
 				victims = childrenOf(t, victims[0])
@@ -68,13 +68,13 @@ func TestServerKilledFromOutside(t *testing.T) {
 			if err := syscall.Kill(victims[len(victims)-1], syscall.SIGKILL); err != nil {
 				t.Fatal(err)
 			}
-			v.void(tt.lock, " exited unexpectedly")
+			v.wantFailedRun(tt.lock, " exited unexpectedly")
 			v.leftNothing(pids, true)
 		})
 	}
 }
 
-// childrenOf are the processes that a process has started.
+// childrenOf returns the children of a process.
 func childrenOf(t *testing.T, pid int) []int {
 	t.Helper()
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/children", pid, pid))
@@ -92,7 +92,7 @@ func childrenOf(t *testing.T, pid int) []int {
 	return out
 }
 
-// pidOf asks a server for its process.
+// pidOf returns the process ID of a server.
 func pidOf(t *testing.T, c *redis.Client) int {
 	t.Helper()
 	info, err := c.Info(t.Context(), "server").Result()
@@ -115,16 +115,16 @@ func TestExistingServerGone(t *testing.T) {
 		t.Run(sig.String(), func(t *testing.T) {
 			needServers(t)
 			t.Parallel()
-			addr, client := somebodys(t)
+			addr, client := startExistingRedis(t)
 			pid := pidOf(t, client)
-			v := start(t, t.TempDir(), "run", write(t, "long.yaml", long), "--lock", "basic", "--on", "redis://:"+sesame+"@"+addr)
-			v.working()
+			v := start(t, t.TempDir(), "run", write(t, "long.yaml", long), "--lock", "basic", "--on", "redis://:"+redisPassword+"@"+addr)
+			v.awaitClients()
 			if err := syscall.Kill(pid, sig); err != nil { // a child of this test
 				t.Fatal(err)
 			}
-			v.void("basic", "the server at "+addr+" stopped answering")
+			v.wantFailedRun("basic", "the server at "+addr+" stopped answering")
 			for _, name := range []string{"stdout", "stderr"} {
-				if strings.Contains(v.said(name), sesame) || strings.Contains(v.said(name), "pool.go") {
+				if strings.Contains(v.said(name), redisPassword) || strings.Contains(v.said(name), "pool.go") {
 					t.Errorf("%s has a password, or what go-redis logs:\n%s", name, v.said(name))
 				}
 			}

@@ -19,8 +19,8 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// breaking has a client stopped and a node stalled from early on until long
-// after the test: whoever interrupts it, interrupts both.
+// breaking is a scenario that pauses a client and stalls a node from early on until long after the test,
+// so that an interrupt finds both faults active.
 const breaking = `name: breaking
 about: A client is paused and a node stalls until the end.
 clients: 3
@@ -35,32 +35,38 @@ nemesis:
 expect: {exclusion: pass}
 `
 
-// leases are long enough to outlast the test, so that nobody loses one.
+// leases is a TTL that outlasts the test, so that no lease expires.
 const leases = 30 * time.Second
 
-// marker in the environment tells our processes from all others, whoever
-// their parent is by then.
+// marker is an environment variable that identifies the command's processes, even after reparenting.
 const marker = "HOLDFAST_TEST_MARK"
 
-// victim is a running holdfast with everything that belongs to it.
-type victim struct {
+// testProcess is a running holdfast command and its descendants.
+type testProcess struct {
 	t         *testing.T
 	cmd       *exec.Cmd
 	mark      string
 	temp, dir string
 	began     time.Time
-	known     map[int]string // pid to start
+	known     map[int]string // pid to start time
 	world     string
 	patience  time.Duration // of await
 }
 
-// start starts a command line in a folder.
-func start(t *testing.T, dir string, args ...string) *victim {
+// start starts a command line in dir.
+func start(t *testing.T, dir string, args ...string) *testProcess {
 	t.Helper()
-	v := &victim{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", patience: 10 * time.Second}
+	return startWith(t, dir, func(*exec.Cmd) {}, args...)
+}
+
+// startWith is like start, but lets adapt change the command first.
+func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) *testProcess {
+	t.Helper()
+	v := &testProcess{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", patience: 10 * time.Second}
 	v.cmd = exec.Command(binary(t), args...)
 	v.cmd.Dir, v.cmd.Stdout, v.cmd.Stderr = v.dir, v.file("stdout"), v.file("stderr")
 	v.cmd.Env = append(os.Environ(), v.mark, "TMPDIR="+v.temp)
+	adapt(v.cmd)
 	if err := v.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -68,8 +74,7 @@ func start(t *testing.T, dir string, args ...string) *victim {
 		for _, pid := range v.pids() {
 			_ = syscall.Kill(pid, syscall.SIGKILL) // ours by its mark or its parent
 		}
-		// Who was killed cannot tidy up, and a later process with the same pid
-		// would be blamed for it.
+		// A killed process cannot remove its files, and a later process with its pid would be blamed for them.
 		for pid := range v.known {
 			for _, file := range sharedMemory(pid) {
 				_ = os.Remove(file) // the next start of libfaketime does not mind
@@ -79,16 +84,16 @@ func start(t *testing.T, dir string, args ...string) *victim {
 	return v
 }
 
-// awaitBreakage waits until the scenario breaking has struck.
-func (v *victim) awaitBreakage() {
+// awaitFaults waits until both faults of the scenario breaking are active.
+func (v *testProcess) awaitFaults() {
 	v.t.Helper()
 	v.await("a stopped worker and a stopped server", func() bool {
 		return len(v.stopped("worker")) == 1 && len(v.stopped("redis-server")) == 1
 	})
 }
 
-// file takes one of the program's streams: tests read it while it runs.
-func (v *victim) file(name string) *os.File {
+// file creates the file for one of the program's output streams, which tests read while it runs.
+func (v *testProcess) file(name string) *os.File {
 	v.t.Helper()
 	f, err := os.Create(filepath.Join(v.dir, name))
 	if err != nil {
@@ -98,7 +103,7 @@ func (v *victim) file(name string) *os.File {
 	return f
 }
 
-func (v *victim) said(name string) string {
+func (v *testProcess) said(name string) string {
 	b, err := os.ReadFile(filepath.Join(v.dir, name))
 	if err != nil {
 		v.t.Error(err)
@@ -107,20 +112,19 @@ func (v *victim) said(name string) string {
 }
 
 // await polls, by default for at most ten seconds.
-func (v *victim) await(what string, ok func() bool) {
+func (v *testProcess) await(what string, ok func() bool) {
 	v.t.Helper()
 	for limit := time.Now().Add(v.patience); !ok(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(limit) {
-			v.t.Fatalf("waited in vain for %s\n%s%s", what, v.said("stdout"), v.said("stderr"))
+			v.t.Fatalf("timed out waiting for %s\n%s%s", what, v.said("stdout"), v.said("stderr"))
 		}
 	}
 }
 
-// pids are all processes of ours that run: those with the mark, the children
-// of ours, and those that were found before. A redis-server writes its
-// title over its environment, and who has lost its parent is no child any more,
-// so that neither is enough.
-func (v *victim) pids() []int {
+// pids returns the command's live processes: those with the marker, their children, and those found
+// before. No one rule suffices: redis-server overwrites its environment with its title, and an orphan
+// gets a new parent.
+func (v *testProcess) pids() []int {
 	out := v.found()
 	for known := -1; known != len(v.known); out = v.found() { // a child may be listed before its parent
 		known = len(v.known)
@@ -128,7 +132,7 @@ func (v *victim) pids() []int {
 	return out
 }
 
-func (v *victim) found() []int {
+func (v *testProcess) found() []int {
 	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is fine
 	var out []int
 	for _, file := range files {
@@ -140,8 +144,8 @@ func (v *victim) found() []int {
 		if err != nil {
 			continue
 		}
-		// Behind the name in brackets: the state, the parent, and as the
-		// twentieth the start, which tells a pid from its next owner.
+		// After the name in parentheses come the state and the parent. The 20th field is the start time,
+		// which detects the reuse of a pid.
 		fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
 		if len(fields) < 20 || fields[0] == "Z" {
 			continue
@@ -158,30 +162,30 @@ func (v *victim) found() []int {
 	return out
 }
 
-// sharedMemory are the files that libfaketime makes for a process.
+// sharedMemory returns the files that libfaketime creates for a process.
 func sharedMemory(pid int) []string {
 	found, _ := filepath.Glob(fmt.Sprintf("/dev/shm/*faketime*_%d", pid)) // the pattern is fine
 	return found
 }
 
-// running are the processes of ours whose command line has a word.
-func (v *victim) running(word string) []int {
+// running returns the command's processes whose command line contains word.
+func (v *testProcess) running(word string) []int {
 	return slices.DeleteFunc(v.pids(), func(pid int) bool {
 		line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 		return err != nil || !strings.Contains(string(line), word)
 	})
 }
 
-// stopped are those that stand still under SIGSTOP.
-func (v *victim) stopped(word string) []int {
+// stopped is like running, but returns only processes that SIGSTOP has stopped.
+func (v *testProcess) stopped(word string) []int {
 	return slices.DeleteFunc(v.running(word), func(pid int) bool {
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 		return err != nil || !strings.Contains(string(stat), ") T ")
 	})
 }
 
-// signal sends one to the program alone.
-func (v *victim) signal(sig syscall.Signal) {
+// signal sends sig to the main process only.
+func (v *testProcess) signal(sig syscall.Signal) {
 	v.t.Helper()
 	if err := v.cmd.Process.Signal(sig); err != nil {
 		v.t.Fatal(err)
@@ -189,7 +193,7 @@ func (v *victim) signal(sig syscall.Signal) {
 }
 
 // exit waits for the program's end, which must come soon.
-func (v *victim) exit() *os.ProcessState {
+func (v *testProcess) exit() *os.ProcessState {
 	v.t.Helper()
 	done := make(chan struct{})
 	go func() { defer close(done); _ = v.cmd.Wait() }()
@@ -201,9 +205,9 @@ func (v *victim) exit() *os.ProcessState {
 	return v.cmd.ProcessState
 }
 
-// leftNothing looks for everything that a run could leave behind. Pids are
-// those of the run's processes.
-func (v *victim) leftNothing(pids []int, scratchToo bool) {
+// leftNothing waits until all processes have exited. With scratchToo, it also checks that no temporary
+// files remain, and no shared memory of the given pids.
+func (v *testProcess) leftNothing(pids []int, scratchToo bool) {
 	v.t.Helper()
 	v.await("the end of all processes", func() bool { return len(v.pids()) == 0 })
 	if !scratchToo {
@@ -212,14 +216,14 @@ func (v *victim) leftNothing(pids []int, scratchToo bool) {
 	for _, pid := range pids {
 		for _, file := range sharedMemory(pid) {
 			info, err := os.Stat(file)
-			if err == nil && info.ModTime().After(v.began) { // or it is of an earlier owner of the pid
+			if err == nil && info.ModTime().After(v.began) { // an older file is from an earlier use of the pid
 				v.t.Errorf("left in shared memory: %s", file)
 			}
 		}
 	}
 	err := filepath.WalkDir(v.temp, func(path string, _ fs.DirEntry, err error) error {
 		if path != v.temp {
-			v.t.Errorf("left in the temporary folder: %s", path)
+			v.t.Errorf("left in the temporary directory: %s", path)
 		}
 		return err
 	})
@@ -228,15 +232,15 @@ func (v *victim) leftNothing(pids []int, scratchToo bool) {
 	}
 }
 
-// folder is where the run is stored.
-func (v *victim) folder() string {
+// folder returns the directory in which the run is stored.
+func (v *testProcess) folder() string {
 	j := store.Job{Scenario: "breaking.yaml", Lock: "basic", World: v.world, Seed: 1, TTL: leases}
 	return j.Dir(filepath.Join(v.dir, "runs"))
 }
 
-// judged wants exit code 12 with words on stderr, the verdict of what was
-// recorded on stdout, every fault healed, and a history that check can read.
-func (v *victim) judged(words ...string) {
+// wantAborted checks the result of an aborted run: exit code 12, the words in the output, every fault healed,
+// and a history that check can read.
+func (v *testProcess) wantAborted(words ...string) {
 	v.t.Helper()
 	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
 	r.want(v.t, reports.ExitError, append(words, "RUN FAILED", "breaking / basic")...)

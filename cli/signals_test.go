@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -19,11 +21,11 @@ import (
 
 // launch starts the scenario and returns when a worker and a server are
 // stopped.
-func launch(t *testing.T) *victim {
+func launch(t *testing.T) *testProcess {
 	t.Helper()
 	needServers(t)
 	v := start(t, t.TempDir(), "run", write(t, "breaking.yaml", breaking), "--on", "process", "--lock", "basic", "--ttl", leases.String())
-	v.awaitBreakage()
+	v.awaitFaults()
 	return v
 }
 
@@ -34,29 +36,32 @@ func TestInterrupt(t *testing.T) {
 			v := launch(t)
 			pids := v.pids()
 			v.signal(sig)
-			v.judged("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
+			v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
 			v.leftNothing(pids, true)
 		})
 	}
 }
 
-// TestDoubleTap: people press Ctrl-C twice, and the history must not be the price.
-func TestDoubleTap(t *testing.T) {
+// Pressing Ctrl-C twice in quick succession must not lose the history.
+func TestQuickSecondInterruptIsIgnored(t *testing.T) {
 	for _, apart := range []time.Duration{10 * time.Millisecond, signalDebounce / 2} {
 		t.Run(apart.String(), func(t *testing.T) {
+			if apart == signalDebounce/2 {
+				needs.LongOnly(t, "a stall of half a second makes it a second interrupt")
+			}
 			t.Parallel()
 			v := launch(t)
 			pids := v.pids()
 			v.signal(syscall.SIGINT)
 			time.Sleep(apart)
 			_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
-			v.judged("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
+			v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
 			v.leftNothing(pids, true)
 		})
 	}
 }
 
-// TestWorkerKilledFromOutside, at once and in order: neither is the lock's deed.
+// A worker that is killed or terminated from outside is not blamed on the lock.
 func TestWorkerKilledFromOutside(t *testing.T) {
 	for sig, says := range map[syscall.Signal]string{
 		syscall.SIGKILL: "exited unexpectedly: signal: killed",
@@ -80,7 +85,7 @@ func killWorker(t *testing.T, sig syscall.Signal, says string) {
 			break
 		}
 	}
-	v.judged(says)
+	v.wantAborted(says)
 	text, err := os.ReadFile(filepath.Join(v.folder(), store.HistoryFile))
 	if err != nil || !strings.Contains(string(text), `"f":"crash"`) {
 		t.Errorf("the history does not know that the client died, and would believe in it for ever: %v", err)
@@ -88,9 +93,8 @@ func killWorker(t *testing.T, sig syscall.Signal, says string) {
 	v.leftNothing(pids, true)
 }
 
-// TestHarnessKilled: nobody can tidy up then, but the kernel ends everybody,
-// and the next run removes what is left. Meanwhile nobody else may write to
-// the run's folder.
+// A killed harness cannot clean up, but the kernel kills its children and the next run removes the rest.
+// While it runs, no other process may write to the run's directory.
 func TestHarnessKilled(t *testing.T) {
 	t.Parallel()
 	v := launch(t)
@@ -99,7 +103,7 @@ func TestHarnessKilled(t *testing.T) {
 	second.Dir = v.dir
 	if out, _ := second.CombinedOutput(); second.ProcessState.ExitCode() != reports.ExitError ||
 		!strings.Contains(strings.Join(strings.Fields(string(out)), " "), "another run is writing to this directory") { // the line may wrap
-		t.Errorf("a second run into the same folder: exit code %d\n%s", second.ProcessState.ExitCode(), out)
+		t.Errorf("a second run into the same directory: exit code %d\n%s", second.ProcessState.ExitCode(), out)
 	}
 	v.signal(syscall.SIGKILL)
 	v.exit()
@@ -112,55 +116,49 @@ func TestHarnessKilled(t *testing.T) {
 	v.leftNothing(pids, true)
 }
 
-// TestSecondInterrupt ends the program at once, in the middle of what the first
-// one began: here it waits for a server that somebody stops again and again.
-// Now and then the server gets through all the same between two stops, and the
-// first interrupt has done its work before the second one comes: that says
-// nothing, and is tried again.
+// TestSecondInterrupt checks that a later interrupt kills a program whose shutdown hangs. Stdout is a
+// full pipe, so the program blocks when it prints the result and cannot exit by itself.
 func TestSecondInterrupt(t *testing.T) {
 	t.Parallel()
-	for range 5 {
-		if interruptTwice(t) {
-			return
-		}
-	}
-	t.Error("the first interrupt was done five times before the second one came")
-}
-
-// interruptTwice says whether the second interrupt came in time.
-func interruptTwice(t *testing.T) bool {
-	t.Helper()
-	v := launch(t)
-	servers := v.running("redis-server")
-	quit, ended := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(ended)
-		for {
-			select {
-			case <-quit:
-				return
-			case <-time.After(time.Millisecond):
-				_ = syscall.Kill(servers[0], syscall.SIGSTOP) // it may have ended
-			}
-		}
-	}()
-	defer func() { close(quit); <-ended }()
+	needServers(t)
+	v := startWith(t, t.TempDir(), func(cmd *exec.Cmd) { cmd.Stdout = fullPipe(t) },
+		"run", write(t, "breaking.yaml", breaking), "--on", "process", "--lock", "basic", "--ttl", leases.String())
+	v.awaitFaults()
+	first := time.Now()
 	v.signal(syscall.SIGINT)
 	v.await("the first interrupt's message", func() bool {
 		return strings.Contains(v.said("stderr"), "to exit immediately, wait a second and interrupt again")
 	})
-	time.Sleep(signalDebounce + 100*time.Millisecond) // sooner, it is a part of the first
-	began := time.Now()
-	_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
-	state := v.exit()
-	status, ok := state.Sys().(syscall.WaitStatus)
-	if ok && status.Exited() && status.ExitStatus() == reports.ExitError {
-		return false
+	v.await("an interrupt to end the program", func() bool {
+		_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
+		return !slices.Contains(v.pids(), v.cmd.Process.Pid)
+	})
+	took := time.Since(first)
+	if took < signalDebounce {
+		t.Errorf("the program ended %v after the first interrupt, want at least %v", took, signalDebounce)
 	}
-	needs.Within(t, "ending", time.Since(began), 2*time.Second)
-	if !ok || !status.Signaled() {
-		t.Errorf("it ended with %v", state)
+	needs.Within(t, "ending", took, signalDebounce+2*time.Second)
+	state := v.exit()
+	if status, ok := state.Sys().(syscall.WaitStatus); !ok || status.Signal() != syscall.SIGINT {
+		t.Errorf("the program ended with %v, want it killed by SIGINT", state)
 	}
 	v.leftNothing(nil, false)
-	return true
+}
+
+// fullPipe returns the write end of a pipe that is full and is never read.
+func fullPipe(t *testing.T) *os.File {
+	t.Helper()
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _, _ = r.Close(), w.Close() })
+	size, err := unix.FcntlInt(w.Fd(), unix.F_GETPIPE_SZ, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.Write(make([]byte, size)); err != nil {
+		t.Fatal(err)
+	}
+	return w
 }

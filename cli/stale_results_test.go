@@ -9,16 +9,15 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// unnamed takes the CI's own run out of the environment.
-func unnamed(t *testing.T) {
+// clearCIRun removes the CI run ID from the environment.
+func clearCIRun(t *testing.T) {
 	t.Helper()
 	for _, name := range slices.Concat(ciRuns, []string{githubEvent}) {
 		t.Setenv(name, "")
 	}
 }
 
-// TestAGateThatCannotStart leaves no result of the one before, for whatever reason
-// it cannot, and touches nothing that it reads.
+// A gate that cannot start, for any reason, removes the results of an earlier gate and keeps its inputs.
 func TestAGateThatCannotStart(t *testing.T) {
 	t.Chdir(t.TempDir())
 	results := []string{"gate.json", "gate.xml", "gate.md"}
@@ -46,7 +45,7 @@ func TestAGateThatCannotStart(t *testing.T) {
 	for _, why := range [][]string{
 		{}, {"--sheeds", "3"}, {"--seeds", "x"}, {"--seeds"}, {"surplus"}, {"--suite", "quik"}, {"--config", "nothing.yaml"}, {"--baseline", "known.json"},
 		{"--suite", "quick", "--baseline", "nothing.json"}, {"--suite", "quick", "--shard", "5/4"}, {"--suite", "quick", "--out", "/dev/null/x"},
-		{"--suite", "quick", "--resource", "redis://" + nobody(t)}, {"--suite", "redis://:s3cr3t@127.0.0.1:1"}, {"--run-id", ""},
+		{"--suite", "quick", "--resource", "redis://" + unusedAddr(t)}, {"--suite", "redis://:s3cr3t@127.0.0.1:1"}, {"--run-id", ""},
 	} {
 		for _, args := range [][]string{slices.Concat([]string{"gate"}, outputs, why), slices.Concat([]string{"gate"}, why, outputs)} {
 			if args[1] == "--seeds" && args[2] == "-o" {
@@ -81,7 +80,7 @@ func TestAGateThatCannotStart(t *testing.T) {
 	}
 }
 
-// TestOtherResults: the page of a command that fails is not that of one before it.
+// A command that fails does not leave the page of an earlier one.
 func TestOtherResults(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const page = "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<meta http-equiv=\"Content-Security-Policy\" content=\"\">"
@@ -102,8 +101,8 @@ func TestOtherResults(t *testing.T) {
 	}
 }
 
-// TestASlipOfTheFinger costs nobody a file of his own, whatever flag names it.
-func TestASlipOfTheFinger(t *testing.T) {
+// A mistyped command never removes a user's file, whichever flag names it.
+func TestTypoRemovesNoUserFile(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const notes = "my notes\n"
 	baseline := `{"schema": "holdfast/baseline/v1", "findings": []}`
@@ -125,7 +124,7 @@ func TestASlipOfTheFinger(t *testing.T) {
 	}
 }
 
-// TestNothingIsWrittenOverWhatIsRead by any command.
+// No command overwrites one of its inputs.
 func TestNothingIsWrittenOverWhatIsRead(t *testing.T) {
 	t.Chdir(t.TempDir())
 	put(t, "own.yaml", "name: own\nabout: Nothing breaks.\nlocks: [basic]\n")
@@ -159,9 +158,9 @@ func TestNothingIsWrittenOverWhatIsRead(t *testing.T) {
 	invoke(t, "matrix", "--scenario", "calm", "--lock", "basic", "--quiet", "--html", "calm").want(t, reports.ExitExpected)
 }
 
-// TestShardsOfOneRun: a result cannot stand for one of another run.
+// merge rejects shards from different CI runs.
 func TestShardsOfOneRun(t *testing.T) {
-	unnamed(t)
+	clearCIRun(t)
 	t.Chdir(t.TempDir())
 	put(t, "holdfast.yaml", "runs: [{locks: basic, scenarios: [calm, slow-work]}]\n")
 	shard := func(n, run string) {
@@ -173,7 +172,7 @@ func TestShardsOfOneRun(t *testing.T) {
 	shard("1", "41")
 	shard("2", "41")
 	merge := []string{"merge", "1.json", "2.json", "-o", "gate.json"}
-	invoke(t, merge...).want(t, reports.ExitExpected, "PASSED") // on somebody's own machine
+	invoke(t, merge...).want(t, reports.ExitExpected, "PASSED") // outside CI
 	if text := read(t, "gate.json"); !strings.Contains(text, `"run_id": "41"`) {
 		t.Errorf("the whole does not say of which run it is: %.300s", text)
 	}
@@ -184,14 +183,14 @@ func TestShardsOfOneRun(t *testing.T) {
 	t.Setenv("CI_PIPELINE_ID", "42")
 	invoke(t, merge...).want(t, exitUsage, "from the run 41, not from the run 42")
 	invoke(t, append(merge, "--run-id", "41")...).want(t, reports.ExitExpected, "PASSED")
-	t.Setenv(githubEvent, "workflow_run") // another workflow has played
+	t.Setenv(githubEvent, "workflow_run") // the gates ran in another workflow
 	invoke(t, merge...).want(t, reports.ExitExpected, "PASSED")
 	shard("2", "43")
 	invoke(t, merge...).want(t, exitUsage, "it is from the run 43, the first is from the run 41")
 
-	// Results that name no run, as older releases write them, are joined in a CI too,
-	// unless the run is named or the others have one.
-	unnamed(t)
+	// Results without a run ID, which older releases write, are merged in CI too, unless --run-id is
+	// given or the other results have one.
+	clearCIRun(t)
 	shard("1", "")
 	invoke(t, merge...).want(t, exitUsage, "it is from the run 43, the first is from a run without an ID")
 	shard("2", "")

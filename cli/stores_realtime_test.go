@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// What cannot be played says so, and is no pass.
-func TestStoresThatCannotPlay(t *testing.T) {
+// A scenario that cannot run is unknown, with the reason.
+func TestUnsupportedStoreScenarios(t *testing.T) {
 	for _, tt := range []struct {
 		args []string
 		want string

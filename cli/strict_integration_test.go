@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestResourceErrorsSayWhatToDo: the server is there, and to start it helps nobody.
-func TestResourceErrorsSayWhatToDo(t *testing.T) {
+// The server is reachable, so each hint must address the actual problem.
+func TestResourceErrorsHaveHints(t *testing.T) {
 	own := storetest.Postgres(t)
 	db, err := pgx.Connect(t.Context(), own)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 
 const ms = int64(time.Millisecond)
 
-// told are stalls in words: who, from when, for how long, how much of it was lost.
-func told(events []history.Event) []string {
+// formatStalls formats stalls: the process, the start, the duration and the time lost.
+func formatStalls(events []history.Event) []string {
 	var out []string
 	for _, ev := range events {
 		s := ev.Stall
@@ -21,8 +21,7 @@ func told(events []history.Event) []string {
 	return out
 }
 
-// TestLedger: an idle machine has nothing to tell, a long wait is told with its own
-// time, and many short ones together.
+// An idle machine reports nothing. A long stall is reported on its own, and many short ones together.
 func TestLedger(t *testing.T) {
 	type wait struct {
 		every, lost int64 // milliseconds
@@ -51,8 +50,8 @@ func TestLedger(t *testing.T) {
 				}
 			}
 			l.flush()
-			if !slices.Equal(told(got), tt.want) {
-				t.Errorf("got  %q\nwant %q", told(got), tt.want)
+			if !slices.Equal(formatStalls(got), tt.want) {
+				t.Errorf("got  %q\nwant %q", formatStalls(got), tt.want)
 			}
 			if p := history.Validate(&history.History{Header: history.Header{Schema: history.Schema, TTL: 1, Clients: 1}, Events: got}); len(p) > 0 {
 				t.Error(p)
@@ -61,8 +60,8 @@ func TestLedger(t *testing.T) {
 	}
 }
 
-// TestDeliberatePausesAreNoStalls: a client that the nemesis has stopped wakes late.
-// What the machine took from it before and after is still told.
+// A client that the nemesis paused wakes late, which is not a stall. Stalls before and after the pause are
+// still reported.
 func TestDeliberatePausesAreNoStalls(t *testing.T) {
 	fault := func(at int64, id int, phase, kind, on string, took int64) history.Event {
 		return history.Event{T: at * ms, Nemesis: &history.Nemesis{ID: id, Fault: kind, Phase: phase, On: []string{on}, Took: took * ms}}
@@ -94,7 +93,7 @@ func TestDeliberatePausesAreNoStalls(t *testing.T) {
 			s := stalls{slot: 50 * time.Millisecond}
 			s.add(tt.stall)
 			s.record(r)
-			if got := told(r.Events()[len(faults):]); !slices.Equal(got, tt.want) {
+			if got := formatStalls(r.Events()[len(faults):]); !slices.Equal(got, tt.want) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})

@@ -18,7 +18,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-var stories = map[string]func() (Run, *history.History){
+var reportFixtures = map[string]func() (Run, *history.History){
 	"kleppmann": withSeverity(kleppmann), "clock-jump": withSeverity(clockJump), "suspected": withSeverity(suspected),
 	"calm": calm, "died": died, "unproven": unproven,
 }
@@ -56,7 +56,7 @@ func golden(t *testing.T, name string, write func(io.Writer) error) string {
 }
 
 func TestTextGolden(t *testing.T) {
-	for name, story := range stories {
+	for name, story := range reportFixtures {
 		run, h := story()
 		for _, width := range []struct {
 			name string
@@ -82,11 +82,11 @@ func TestTextGolden(t *testing.T) {
 	}
 }
 
-// allRuns are the stories in a fixed order, with more seeds of the calm one.
+// allRuns returns the fixtures in a fixed order, with more seeds of the calm one.
 func allRuns() []Run {
 	var runs []Run
 	for _, name := range []string{"kleppmann", "clock-jump", "calm", "died", "unproven", "suspected"} {
-		r, _ := stories[name]()
+		r, _ := reportFixtures[name]()
 		runs = append(runs, r)
 	}
 	for seed := range 3 {
@@ -110,7 +110,7 @@ func TestManyGolden(t *testing.T) {
 	runs := allRuns()
 	m := MatrixOf(runs, []string{"basic", "reentrant"}, []string{"calm"}, claims)
 	histories := func(r Run) *history.History {
-		for _, story := range stories {
+		for _, story := range reportFixtures {
 			if same, h := story(); same.Repeat == r.Repeat {
 				return h
 			}
@@ -161,7 +161,7 @@ func TestJSONFollowsItsSchema(t *testing.T) {
 			t.Errorf("%s: reading and writing it again changes it (%v)", name, err)
 		}
 	}
-	// Lists that nobody filled must not become null, and the schema must bite.
+	// Empty lists must not become null, and the schema must reject invalid documents.
 	var bare bytes.Buffer
 	if err := JSON(&bare, Document{Runs: []Run{{Verdict: "pass"}}}); err != nil {
 		t.Fatal(err)

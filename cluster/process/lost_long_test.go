@@ -22,13 +22,13 @@ import (
 
 func pidOf(w *World, name string) int { return w.nodes[name].server.(*localServer).child.Pid }
 
-// TestAServerThatDiesIsTold, whatever it runs and whatever hangs on it.
-func TestAServerThatDiesIsTold(t *testing.T) {
+// The death of a server is reported in every topology.
+func TestServerDeathIsReported(t *testing.T) {
 	for _, tt := range []struct {
-		topology  cluster.Topology
-		nodes     int
-		witnesses int
-		victim    string
+		topology   cluster.Topology
+		nodes      int
+		witnesses  int
+		killedNode string
 	}{
 		{cluster.Single, 1, 0, "n1"},
 		{cluster.Independent, 3, 0, "n2"},
@@ -43,23 +43,22 @@ func TestAServerThatDiesIsTold(t *testing.T) {
 			needs.Met(t, AvailableFor(tt.topology))
 			var l losses
 			w := start(t, tt.topology, tt.nodes, 1, func(c *Config) { c.OnLost, c.Witnesses = l.add, tt.witnesses })
-			must(t, syscall.Kill(pidOf(w, tt.victim), syscall.SIGKILL))
-			l.await(t, "server "+tt.victim+" exited unexpectedly", "signal: killed")
-			must(t, w.Attest(t.Context())) // has nothing to add
+			must(t, syscall.Kill(pidOf(w, tt.killedNode), syscall.SIGKILL))
+			l.await(t, "server "+tt.killedNode+" exited unexpectedly", "signal: killed")
+			must(t, w.Attest(t.Context())) // reports nothing more
 		})
 	}
 }
 
-// TestAServerThatEndsInOrderIsTold too.
-func TestAServerThatEndsInOrderIsTold(t *testing.T) {
+// A graceful exit is reported too.
+func TestGracefulServerExitIsReported(t *testing.T) {
 	var l losses
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
 	must(t, syscall.Kill(pidOf(w, "n1"), syscall.SIGTERM))
 	l.await(t, "server n1 exited unexpectedly: exit status 0", "bye bye")
 }
 
-// TestASessionOfPostgresThatDies takes the server along: it would end all the
-// other sessions and start them anew, with nobody told.
+// If a PostgreSQL session dies, the server must exit. Otherwise it would silently restart all sessions.
 func TestASessionOfPostgresThatDies(t *testing.T) {
 	needs.Met(t, AvailableFor(cluster.Postgres))
 	var l losses
@@ -70,9 +69,8 @@ func TestASessionOfPostgresThatDies(t *testing.T) {
 	l.await(t, "server n1 exited unexpectedly")
 }
 
-// TestWhatFaultsEndIsNoLoss: nothing is told of servers that somebody ends, nor
-// of the end of the world.
-func TestWhatFaultsEndIsNoLoss(t *testing.T) {
+// Servers that are ended by a fault or by Close are not reported as lost.
+func TestInjectedKillIsNotALoss(t *testing.T) {
 	for topology, nodes := range map[cluster.Topology]int{cluster.Single: 1, cluster.Etcd: 3} {
 		t.Run(string(topology), func(t *testing.T) {
 			needs.Met(t, AvailableFor(topology))
@@ -80,7 +78,7 @@ func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 			w := start(t, topology, nodes, 1, func(c *Config) { c.OnLost = l.add })
 			ctx := t.Context()
 			must(t, w.Kill(ctx, "n1"))
-			must(t, w.Attest(ctx)) // nobody expects it to answer
+			must(t, w.Attest(ctx)) // a killed node need not answer
 			must(t, w.Restart(ctx, "n1", cluster.Keep))
 			must(t, w.Restart(ctx, "n1", cluster.Keep)) // kills it first
 			must(t, w.Stall(ctx, "n1"))
@@ -89,14 +87,13 @@ func TestWhatFaultsEndIsNoLoss(t *testing.T) {
 			must(t, w.Attest(ctx))
 			must(t, w.Close())
 			if all := l.all(); len(all) > 0 {
-				t.Errorf("told: %q", all)
+				t.Errorf("reported: %q", all)
 			}
 		})
 	}
 }
 
-// TestTheLastMomentIsAttested: a server that dies just before the end of a run
-// is told by the time that the world is closed, and one that hangs is told of.
+// A server that dies just before the end of a run is reported before Close returns.
 func TestTheLastMomentIsAttested(t *testing.T) {
 	var l losses
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
@@ -104,11 +101,11 @@ func TestTheLastMomentIsAttested(t *testing.T) {
 	must(t, w.Attest(t.Context()))
 	must(t, w.Close())
 	if all := l.all(); len(all) != 1 {
-		t.Errorf("told: %q", all)
+		t.Errorf("reported: %q", all)
 	}
 }
 
-// TestAServerThatHangsIsNotAttested: somebody else has stopped it.
+// Attest fails for a server that was stopped from outside.
 func TestAServerThatHangsIsNotAttested(t *testing.T) {
 	w := start(t, cluster.Single, 1, 1)
 	must(t, syscall.Kill(pidOf(w, "n1"), syscall.SIGSTOP))
@@ -118,8 +115,8 @@ func TestAServerThatHangsIsNotAttested(t *testing.T) {
 	}
 }
 
-// TestAProxyThatGoesDeafIsTold, which toxiproxy only logs, and a relay as well.
-func TestAProxyThatGoesDeafIsTold(t *testing.T) {
+// A proxy or relay that stops accepting connections is reported. Toxiproxy itself only logs that.
+func TestProxyAcceptFailureIsReported(t *testing.T) {
 	for what, addr := range map[string]func(w *World) string{
 		"a proxy":            func(w *World) string { return w.Endpoints("c1")["n1"] },
 		"the junction of n2": func(w *World) string { return w.junctions["n2"].Addr() },
@@ -127,14 +124,14 @@ func TestAProxyThatGoesDeafIsTold(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			var l losses
 			w := startCluster(t, func(c *Config) { c.OnLost = l.add })
-			deafen(t, addr(w))
+			breakAccept(t, addr(w))
 			l.await(t, what, "stopped accepting connections")
 		})
 	}
 }
 
-// deafen makes the next Accept at an address of this process fail.
-func deafen(t *testing.T, addr string) {
+// breakAccept makes the next Accept at an address of this process fail.
+func breakAccept(t *testing.T, addr string) {
 	t.Helper()
 	files, err := os.ReadDir("/proc/self/fd")
 	must(t, err)
@@ -154,8 +151,8 @@ func deafen(t *testing.T, addr string) {
 	t.Fatalf("nobody listens at %s", addr)
 }
 
-// somebodys starts a redis-server that is not the world's.
-func somebodys(t *testing.T, addr string) *exec.Cmd {
+// startExistingRedis starts a redis-server that the world does not manage.
+func startExistingRedis(t *testing.T, addr string) *exec.Cmd {
 	t.Helper()
 	host, port, err := net.SplitHostPort(addr)
 	must(t, err)
@@ -163,7 +160,7 @@ func somebodys(t *testing.T, addr string) *exec.Cmd {
 	must(t, cmd.Start())
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill() // it may be gone
-		_ = cmd.Wait()         // how it ended was the test's doing
+		_ = cmd.Wait()         // the test killed it
 	})
 	eventually(t, "a server", func() bool {
 		c, err := net.DialTimeout("tcp", addr, time.Second)
@@ -175,7 +172,7 @@ func somebodys(t *testing.T, addr string) *exec.Cmd {
 	return cmd
 }
 
-// freeAddr is an address at which nobody listens.
+// freeAddr returns an address at which nothing listens.
 func freeAddr(t *testing.T) string {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -184,12 +181,12 @@ func freeAddr(t *testing.T) string {
 	return ln.Addr().String()
 }
 
-// onExisting starts a world on a server that is not its own.
+// onExisting starts a world on an existing server.
 func onExisting(t *testing.T, l *losses) (*World, string, *exec.Cmd) {
 	t.Helper()
 	needs.Met(t, Available())
 	addr := freeAddr(t)
-	cmd := somebodys(t, addr)
+	cmd := startExistingRedis(t, addr)
 	w := start(t, cluster.Single, 1, 1, func(c *Config) {
 		c.OnLost, c.Existing, c.KeyMark = l.add, []Existing{{Addr: addr}}, "holdfast:test:"
 	})
@@ -204,34 +201,34 @@ func TestAnExistingServerThatDies(t *testing.T) {
 	must(t, cmd.Process.Kill())
 	l.await(t, "the server at "+addr+" stopped answering", "refused")
 	needs.Within(t, "noticing the loss", time.Since(begin), maxSilence)
-	w.cfg.KeyMark = "" // nobody is there to remove keys from
+	w.cfg.KeyMark = "" // skips the removal of keys from the dead server
 }
 
-// TestAnExistingServerThatHangs: a short silence is nothing, a long one is.
+// A short silence is tolerated, and a long one is reported.
 func TestAnExistingServerThatHangs(t *testing.T) {
 	var l losses
 	_, addr, cmd := onExisting(t, &l)
 	stop := func(sig syscall.Signal) { must(t, cmd.Process.Signal(sig)) }
 	stop(syscall.SIGSTOP)
-	time.Sleep(1300 * time.Millisecond) // more than one question goes unanswered for
+	time.Sleep(1300 * time.Millisecond) // longer than the timeout of one health check
 	stop(syscall.SIGCONT)
 	time.Sleep(maxSilence)
 	if all := l.all(); len(all) > 0 {
-		t.Errorf("of a short silence is told: %q", all)
+		t.Errorf("a short silence was reported: %q", all)
 	}
 	stop(syscall.SIGSTOP)
 	t.Cleanup(func() { stop(syscall.SIGCONT) }) // keys are removed at the end
 	l.await(t, "the server at "+addr+" stopped answering", "timeout")
 }
 
-// TestAnExistingServerThatIsReplaced has forgotten what it knew, even if nobody
-// saw it away: behind an address may be a balancer.
+// A replaced server has lost its data, so it is reported even if it never seemed down. The address may be
+// that of a load balancer.
 func TestAnExistingServerThatIsReplaced(t *testing.T) {
 	var l losses
 	needs.Met(t, Available())
 	first, second := freeAddr(t), freeAddr(t)
-	old := somebodys(t, first)
-	somebodys(t, second)
+	old := startExistingRedis(t, first)
+	startExistingRedis(t, second)
 	var leads atomic.Pointer[string]
 	leads.Store(&first)
 	r, err := proxies.StartRelay("balancer", "127.0.0.1", l.add, func(net.Conn) (string, []byte, error) { return *leads.Load(), nil, nil })
@@ -240,7 +237,7 @@ func TestAnExistingServerThatIsReplaced(t *testing.T) {
 	start(t, cluster.Single, 1, 1, func(c *Config) {
 		c.OnLost, c.Existing, c.KeyMark = l.add, []Existing{{Addr: r.Addr()}}, "holdfast:test:"
 	})
-	time.Sleep(2 * healthCheckEvery) // it has been asked
+	time.Sleep(2 * healthCheckEvery) // lets a health check see the first server
 	leads.Store(&second)
 	must(t, old.Process.Kill())
 	l.await(t, "the server at "+r.Addr()+" was replaced or restarted")

@@ -12,25 +12,25 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// losses are what a world said is gone.
+// losses collects what a world reports as lost.
 type losses struct {
-	mu   sync.Mutex
-	said []string
+	mu       sync.Mutex
+	reported []string
 }
 
 func (l *losses) add(lost *cluster.Lost) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.said = append(l.said, lost.Error())
+	l.reported = append(l.reported, lost.Error())
 }
 
 func (l *losses) all() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.said)
+	return slices.Clone(l.reported)
 }
 
-// await wants one loss, soon, and no other until the test's end.
+// await waits for one loss, and checks at the end of the test that there was no other.
 func (l *losses) await(t *testing.T, words ...string) {
 	t.Helper()
 	begin := time.Now()
@@ -43,12 +43,12 @@ func (l *losses) await(t *testing.T, words ...string) {
 	}
 	t.Cleanup(func() { // runs before the world is closed
 		if all := l.all(); len(all) != 1 {
-			t.Errorf("told: %q", all)
+			t.Errorf("reported: %q", all)
 		}
 	})
 }
 
-// TestAFaultMeetsAServerThatDied: that it is killed again excuses nothing.
+// A server's unexpected death is reported even if a fault then kills it again.
 func TestAFaultMeetsAServerThatDied(t *testing.T) {
 	s := &foreignServer{done: make(chan struct{})}
 	l := &serverRun{server: s}
@@ -59,9 +59,8 @@ func TestAFaultMeetsAServerThatDied(t *testing.T) {
 	}
 }
 
-// TestADeathIsToldWhenTheWorldEnds, if it came first: which of the two is seen
-// first is chance.
-func TestADeathIsToldWhenTheWorldEnds(t *testing.T) {
+// A death that precedes the end of the world is reported, whichever of the two is observed first.
+func TestDeathBeforeCloseIsReported(t *testing.T) {
 	var l losses
 	w := &World{cfg: Config{OnLost: l.add, Log: slog.New(slog.DiscardHandler)}}
 	w.ctx, w.cancel = context.WithCancel(t.Context())

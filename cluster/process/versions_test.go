@@ -10,8 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// TestVersions starts every topology of Redis servers with every version, breaks it, and
-// looks at what the trace says.
+// TestVersions starts every Redis topology with every version, injects faults, and checks the trace.
 func TestVersions(t *testing.T) {
 	onEveryVersion(t, func(t *testing.T, on func(*Config)) {
 		t.Run("replicated", func(t *testing.T) {
@@ -56,7 +55,7 @@ func TestVersions(t *testing.T) {
 			must(t, w.MoveKeys(t.Context(), "n1", "n2"))
 			must(t, w.CloseSlot(t.Context(), "n1", "n2"))
 			must(t, w.SyncTrace(t.Context()))
-			if got, want := shortly(r, "n2"), history.Moved+" lock:{orders} c1#1"; len(got) != 1 || got[0] != want {
+			if got, want := shortTrace(r, "n2"), history.Moved+" lock:{orders} c1#1"; len(got) != 1 || got[0] != want {
 				t.Errorf("n2 has %q, want %q", got, want)
 			}
 		})

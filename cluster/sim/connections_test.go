@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// crowd is a pair with several connections to each side: what one does may tell
-// others something, or end their wait.
-type crowd struct {
+// connGroup is a pair with several connections to each side. A command on one may send a message to others, or
+// unblock them.
+type connGroup struct {
 	*pair
 	real  []*net.TCPConn
 	sim   []*nodeSession
@@ -26,9 +26,9 @@ type crowd struct {
 // members is how many connections a crowd has.
 const members = 3
 
-// gather opens fresh connections, with a protocol each, on empty servers.
-func (p *pair) gather(protocol string) *crowd {
-	c := &crowd{pair: p}
+// gather opens new connections, each with its protocol, to empty servers.
+func (p *pair) gather(protocol string) *connGroup {
+	c := &connGroup{pair: p}
 	for _, args := range [][]string{{"FLUSHALL"}, {"CONFIG", "SET", "notify-keyspace-events", ""}} {
 		if d := p.do(args...); d != "" {
 			p.t.Fatal(d)
@@ -52,7 +52,7 @@ func (p *pair) gather(protocol string) *crowd {
 }
 
 // scatter closes the connections.
-func (c *crowd) scatter() {
+func (c *connGroup) scatter() {
 	for i := range members {
 		_ = c.real[i].Close()
 		c.sim[i].hangUp()
@@ -60,10 +60,9 @@ func (c *crowd) scatter() {
 	c.settle()
 }
 
-// settle waits until the real server has read and written all that there is: what
-// it had to read before a PING is answered with the PING at the latest, and is
-// written before the next one is read.
-func (c *crowd) settle() {
+// settle waits until the real server has processed all input and written all output. Input that precedes a
+// PING is handled no later than the PING, and its output is written before the next PING is read.
+func (c *connGroup) settle() {
 	for range 2 {
 		if _, err := c.conn.ask(encode([]string{"PING"})); err != nil {
 			c.t.Fatal(err)
@@ -71,9 +70,8 @@ func (c *crowd) settle() {
 	}
 }
 
-// do sends a command on a connection to both sides and says what differs, on any
-// connection.
-func (c *crowd) do(on int, args ...string) string {
+// do sends a command on one connection to both sides, and returns any difference on any connection.
+func (c *connGroup) do(on int, args ...string) string {
 	c.compared++
 	request := encode(args)
 	if _, err := c.real[on].Write(request); err != nil {
@@ -84,13 +82,13 @@ func (c *crowd) do(on int, args ...string) string {
 	c.node.deliver(nil, f.otherOutput)
 	c.settle()
 	return c.differ(fmt.Sprintf("%d: %.80q", on, args), func(s string) string {
-		replies, pushes := sift(s)
+		replies, pushes := splitPushes(s)
 		return normalise(args, []byte(inOrder(replies))) + inOrder(pushes)
 	})
 }
 
 // move moves both clocks. The order in which keys expire is not promised.
-func (c *crowd) move(by time.Duration) string {
+func (c *connGroup) move(by time.Duration) string {
 	c.setClock(c.wall.Add(by))
 	for _, args := range [][]string{{"SELECT", "1"}, append([]string{"EXISTS"}, crowdKeys...), {"SELECT", "0"}, append([]string{"EXISTS"}, crowdKeys...)} {
 		if _, err := c.conn.ask(encode(args)); err != nil {
@@ -106,7 +104,7 @@ func (c *crowd) move(by time.Duration) string {
 	})
 }
 
-func (c *crowd) differ(what string, normal func(string) string) string {
+func (c *connGroup) differ(what string, normal func(string) string) string {
 	for i := range members {
 		want, got := normal(available(c.real[i])), normal(c.heard[i].String())
 		c.heard[i].Reset()
@@ -152,11 +150,10 @@ func split(s string) (all []string) {
 	}
 }
 
-// sift takes the pushes of RESP3 out of replies. Redis 7.0 writes a message to the
-// one who causes it where it stands just then, before its reply, behind it, or in
-// the middle of an EXEC's; the sim node writes it behind. The answer to a
-// SUBSCRIBE looks like a message and is a reply.
-func sift(s string) (replies, pushes string) {
+// splitPushes separates RESP3 pushes from replies. Redis 7.0 writes a push to the client that caused it at once:
+// before the reply, after it, or inside an EXEC reply. The sim node writes it after. The reply to
+// SUBSCRIBE looks like a push but counts as a reply.
+func splitPushes(s string) (replies, pushes string) {
 	in := bufio.NewReader(strings.NewReader(s))
 	var rest, aside bytes.Buffer
 	for {
@@ -234,9 +231,9 @@ func (t turn) String() string { return fmt.Sprintf("%d: %v", t.On, t.step) }
 
 var crowdKeys = []string{"list", "queue", "text", "num", "hash", "zset"}
 
-// play plays turns on fresh connections. What a connection sends while it waits
-// comes after its wait, and is left out.
-func (c *crowd) play(turns []turn) string {
+// play runs turns on new connections. It omits commands of a blocked connection, since they would run only
+// after it unblocks.
+func (c *connGroup) play(turns []turn) string {
 	for i, t := range turns {
 		d := ""
 		switch s := c.sim[t.On]; {

@@ -9,8 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// TestALostSYNIsSentAgain: a client without a time-out for its dial is not cut off for longer than
-// TCP would have it.
+// A lost SYN is retransmitted, so a dial without a timeout waits no longer than it would with TCP.
 func TestALostSYNIsSentAgain(t *testing.T) {
 	for _, c := range []struct {
 		cut, took time.Duration
@@ -20,7 +19,7 @@ func TestALostSYNIsSentAgain(t *testing.T) {
 		{4 * time.Second, 7 * time.Second, nil},
 		{100 * time.Second, 127 * time.Second, syscall.ETIMEDOUT},
 	} {
-		play(t, single(1), func(s stage) {
+		play(t, single(1), func(s testWorld) {
 			s.ok("cut", s.Cut(s.ctx, up, cluster.Drop))
 			time.AfterFunc(c.cut, func() { s.ok("mend", s.Mend(s.ctx, up)) })
 			began := time.Now()

@@ -9,9 +9,9 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// TestConnectionsHaveNumbers of their own.
+// Each connection has its own ID.
 func TestConnectionsHaveNumbers(t *testing.T) {
-	play(t, single(2), func(s stage) {
+	play(t, single(2), func(s testWorld) {
 		a, b := s.redis("c1", "n1"), s.redis("c2", "n1")
 		defer a.Close()
 		defer b.Close()
@@ -22,9 +22,9 @@ func TestConnectionsHaveNumbers(t *testing.T) {
 	})
 }
 
-// TestNodesKnowTheirReplicas: clients ask for them to know what to wait for.
+// A node reports its replicas, which clients use to decide how many to wait for.
 func TestNodesKnowTheirReplicas(t *testing.T) {
-	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1}, func(s stage) {
+	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1}, func(s testWorld) {
 		primary, replica := s.redis("c1", cluster.Primary), s.redis("c1", "n2")
 		defer primary.Close()
 		defer replica.Close()
@@ -48,7 +48,7 @@ func TestNodesKnowTheirReplicas(t *testing.T) {
 	})
 }
 
-// TestNoAnswerIsInvented where a server would give one that the node does not know.
+// The node does not invent a reply that it cannot know.
 func TestNoAnswerIsInvented(t *testing.T) {
 	s := nodeIn(t, "").newSession("c1")
 	for _, args := range [][]string{{"CONFIG", "SET", noticeSetting, "KEn"}, {"COMMAND", "INFO", "config|get"}} {

@@ -12,19 +12,18 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// asUsual is a client of go-redis as it comes, with RESP3.
-func (s stage) asUsual(client, node string) *redis.Client {
+// defaultClient returns a go-redis client with default options, and so RESP3.
+func (s testWorld) defaultClient(client, node string) *redis.Client {
 	s.t.Helper()
 	rdb := redis.NewClient(s.endpointOf(client, node).Options())
 	s.ok("warming up "+client, rdb.Ping(s.ctx).Err())
 	return rdb
 }
 
-// TestMessagesReachWhoListens, over go-redis's channel, and nobody whose
-// connection has ended.
+// Messages reach subscribers through go-redis's channel, but not those whose connection has ended.
 func TestMessagesReachWhoListens(t *testing.T) {
-	play(t, single(2), func(s stage) {
-		a, b := s.asUsual("c1", "n1"), s.asUsual("c2", "n1")
+	play(t, single(2), func(s testWorld) {
+		a, b := s.defaultClient("c1", "n1"), s.defaultClient("c2", "n1")
 		defer a.Close()
 		defer b.Close()
 		messages := b.Subscribe(s.ctx, "released")
@@ -50,11 +49,10 @@ func TestMessagesReachWhoListens(t *testing.T) {
 	})
 }
 
-// TestMessagesGetLost, and the connection ends when the link is whole again, so
-// that go-redis subscribes anew.
+// Messages are lost during a cut. The connection ends when the link heals, so go-redis resubscribes.
 func TestMessagesGetLost(t *testing.T) {
-	play(t, single(2), func(s stage) {
-		a, b := s.asUsual("c1", "n1"), s.asUsual("c2", "n1")
+	play(t, single(2), func(s testWorld) {
+		a, b := s.defaultClient("c1", "n1"), s.defaultClient("c2", "n1")
 		defer a.Close()
 		defer b.Close()
 		messages := b.Subscribe(s.ctx, "released")
@@ -74,11 +72,11 @@ func TestMessagesGetLost(t *testing.T) {
 	})
 }
 
-// TestPausedSubscriber: go-redis looks after the connection from a goroutine of its
-// own while another closes it, and a pause must not stop the time of everybody.
+// go-redis runs health checks on one goroutine while another closes the connection. A pause then must not
+// stop virtual time.
 func TestPausedSubscriber(t *testing.T) {
-	play(t, single(1), func(s stage) {
-		rdb := s.asUsual("c1", "n1")
+	play(t, single(1), func(s testWorld) {
+		rdb := s.defaultClient("c1", "n1")
 		defer rdb.Close()
 		messages := rdb.Subscribe(s.ctx, "released")
 		_, err := messages.Receive(s.ctx)
@@ -87,7 +85,7 @@ func TestPausedSubscriber(t *testing.T) {
 		s.ok("pause", s.PauseClient(s.ctx, "c1"))
 		began := time.Now()
 		time.AfterFunc(10*time.Second, func() { s.ok("resume", s.ResumeClient(s.ctx, "c1")) })
-		time.Sleep(5 * time.Second) // the connection is looked after every 3 s
+		time.Sleep(5 * time.Second) // the health check runs every 3 s
 		s.ok("close", messages.Close())
 		s.ok("PING", rdb.Ping(s.ctx).Err())
 		s.took("the pause", began, 10*time.Second, 10*time.Second+10*time.Millisecond)
@@ -100,10 +98,10 @@ func TestPausedSubscriber(t *testing.T) {
 	})
 }
 
-// TestExpiryIsAnnounced with its own millisecond, if the server is set to.
+// If configured, the server publishes an expiry in the millisecond in which it happens.
 func TestExpiryIsAnnounced(t *testing.T) {
-	play(t, single(1), func(s stage) {
-		rdb := s.asUsual("c1", "n1")
+	play(t, single(1), func(s testWorld) {
+		rdb := s.defaultClient("c1", "n1")
 		defer rdb.Close()
 		s.ok("CONFIG", rdb.ConfigSet(s.ctx, "notify-keyspace-events", "Ex").Err())
 		messages := rdb.PSubscribe(s.ctx, "__keyevent@*__:expired")
@@ -121,13 +119,13 @@ func TestExpiryIsAnnounced(t *testing.T) {
 	})
 }
 
-// wait lets clients block one after the other and gives what each was told, with
-// the moment, in the order of the answers.
-func (s stage) wait(key string, timeout time.Duration, clients ...string) (told func() []string) {
+// wait blocks the clients one after another. The returned function gives each reply with its time, in the
+// order of arrival.
+func (s testWorld) wait(key string, timeout time.Duration, clients ...string) (told func() []string) {
 	answers := make(chan string, len(clients))
 	began := time.Now()
 	for _, name := range clients {
-		rdb := s.asUsual(name, "n1")
+		rdb := s.defaultClient(name, "n1")
 		go func() {
 			got, err := rdb.BLPop(s.ctx, timeout, key).Result()
 			word := "nothing"
@@ -150,7 +148,7 @@ func (s stage) wait(key string, timeout time.Duration, clients ...string) (told 
 }
 
 func TestWhoCameFirstIsServedFirst(t *testing.T) {
-	play(t, single(4), func(s stage) {
+	play(t, single(4), func(s testWorld) {
 		told := s.wait("lock:signal", 5*time.Second, "c2", "c3", "c1")
 		rdb := s.redis("c4", "n1")
 		defer rdb.Close()
@@ -172,10 +170,9 @@ func TestWhoCameFirstIsServedFirst(t *testing.T) {
 	})
 }
 
-// TestADeadWaiterTakesASignal: a node that has not heard of a connection's end
-// gives the element to nobody.
+// A node that has not seen a connection end still hands it the element, which is then lost.
 func TestADeadWaiterTakesASignal(t *testing.T) {
-	play(t, single(3), func(s stage) {
+	play(t, single(3), func(s testWorld) {
 		dead := s.redis("c1", "n1") // gives up after 300 ms
 		s.ok("time-out", dead.ConfigGet(s.ctx, "notify-keyspace-events").Err())
 		go func() { _ = dead.Do(s.ctx, "BLPOP", "lock:signal", 0).Err() }()
@@ -193,8 +190,8 @@ func TestADeadWaiterTakesASignal(t *testing.T) {
 	})
 }
 
-// TestBlowsOnWaits hit the reply, which comes when there is something to tell.
-func TestBlowsOnWaits(t *testing.T) {
+// A fault aimed at a blocking command hits its reply, whenever that is sent.
+func TestFaultsOnBlockingCommands(t *testing.T) {
 	for _, c := range []struct {
 		blow cluster.Strike
 		want string
@@ -204,7 +201,7 @@ func TestBlowsOnWaits(t *testing.T) {
 		{cluster.Strike{Deed: cluster.DelayRequest, By: 2 * time.Second}, "c1 a 2s"},
 	} {
 		t.Run(string(c.blow.Deed), func(t *testing.T) {
-			play(t, single(2), func(s stage) {
+			play(t, single(2), func(s testWorld) {
 				c.blow.Client, c.blow.Node, c.blow.Command, c.blow.Nth = "c1", "n1", "BLPOP", 1
 				s.ok("strike", s.Strike(s.ctx, c.blow))
 				rdb := s.redis("c2", "n1")
@@ -231,10 +228,9 @@ func TestBlowsOnWaits(t *testing.T) {
 	}
 }
 
-// TestWaitsOverAStall: a node that comes back reads what has come in before it
-// looks at the time.
+// After a stall, a node reads pending input before it checks timeouts.
 func TestWaitsOverAStall(t *testing.T) {
-	play(t, single(3), func(s stage) {
+	play(t, single(3), func(s testWorld) {
 		told := s.wait("signal", 2*time.Second, "c1", "c2")
 		rdb := s.redis("c3", "n1")
 		defer rdb.Close()
@@ -245,17 +241,17 @@ func TestWaitsOverAStall(t *testing.T) {
 		time.Sleep(4 * time.Second)
 		s.ok("unstall", s.Unstall(s.ctx, "n1"))
 		got := told()
-		slices.Sort(got) // both are told at one moment
+		slices.Sort(got) // both replies come at one instant
 		if !slices.Equal(got, []string{"c1 a 4.3s", "c2 nothing 4.3s"}) {
 			t.Errorf("told %q", got)
 		}
 	})
 }
 
-// TestRequestsBehindAWait are executed after it, in one pipeline.
+// Requests that are pipelined behind a blocking command run after it.
 func TestRequestsBehindAWait(t *testing.T) {
-	play(t, single(2), func(s stage) {
-		rdb, other := s.asUsual("c1", "n1"), s.redis("c2", "n1")
+	play(t, single(2), func(s testWorld) {
+		rdb, other := s.defaultClient("c1", "n1"), s.redis("c2", "n1")
 		defer rdb.Close()
 		defer other.Close()
 		time.AfterFunc(time.Second, func() { s.ok("RPUSH", other.RPush(s.ctx, "signal", "a").Err()) })
@@ -276,8 +272,8 @@ func TestRequestsBehindAWait(t *testing.T) {
 // TestWaitForReplicas: WAIT answers when a replica has what its connection wrote,
 // or when its time is up.
 func TestWaitForReplicas(t *testing.T) {
-	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1, ReplicationLag: 10 * time.Millisecond}, func(s stage) {
-		rdb := s.asUsual("c1", cluster.Primary)
+	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1, ReplicationLag: 10 * time.Millisecond}, func(s testWorld) {
+		rdb := s.defaultClient("c1", cluster.Primary)
 		defer rdb.Close()
 		wait := func(what string, replicas int, want int64, least, most time.Duration) {
 			t.Helper()
@@ -309,9 +305,9 @@ func TestWaitForReplicas(t *testing.T) {
 	})
 }
 
-// TestTrackingTellsOfChanges, once for each read, and not of a client's own.
-func TestTrackingTellsOfChanges(t *testing.T) {
-	play(t, single(2), func(s stage) {
+// Client tracking sends one invalidation for each read, and none for the client's own writes.
+func TestTrackingInvalidates(t *testing.T) {
+	play(t, single(2), func(s testWorld) {
 		conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 		s.ok("dial", err)
 		other := s.redis("c2", "n1")
@@ -325,7 +321,7 @@ func TestTrackingTellsOfChanges(t *testing.T) {
 			time.Sleep(time.Millisecond)
 			s.ok("deadline", conn.SetReadDeadline(time.Now().Add(time.Millisecond)))
 			got := make([]byte, 500)
-			n, _ := conn.Read(got) // nothing is an answer too
+			n, _ := conn.Read(got) // an empty read is a valid result
 			if string(got[:n]) != want {
 				t.Errorf("%q got %q, want %q", args, got[:n], want)
 			}
@@ -338,7 +334,7 @@ func TestTrackingTellsOfChanges(t *testing.T) {
 		s.ok("HELLO", err)
 		ask("+OK\r\n", "CLIENT", "TRACKING", "ON", "NOLOOP")
 		ask("_\r\n", "GET", "lock")
-		ask("+OK\r\n", "SET", "lock", "v") // its own, of which it is not told
+		ask("+OK\r\n", "SET", "lock", "v") // its own write causes no invalidation
 		ask("$1\r\nv\r\n", "GET", "lock")
 		s.ok("SET", other.Set(s.ctx, "lock", "w", time.Second).Err())
 		ask(invalid + "*1\r\n$4\r\nlock\r\n")

@@ -11,8 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim"
 )
 
-// TestAClientGoesOnAfterWhoResumesIt, in the same instant, however slow that one is.
-func TestAClientGoesOnAfterWhoResumesIt(t *testing.T) {
+// A resumed client continues after the goroutine that resumed it, in the same instant, however slow that
+// is.
+func TestResumedClientRunsAfterItsResumer(t *testing.T) {
 	clients := []string{"c1", "c2"}
 	var mu sync.Mutex
 	var order []string

@@ -19,9 +19,8 @@ func (s slow) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	return s.Builtin.Do(ctx, c)
 }
 
-// TestADeskHoldsTheClock: however long a store takes, virtual time does not go
-// on, and its own clock is the real one.
-func TestADeskHoldsTheClock(t *testing.T) {
+// Virtual time stands still however long a store takes, and the store sees the real clock.
+func TestStoreProxyHoldsTheClock(t *testing.T) {
 	d := newStoreProxy(slow{value.NewBuiltin(value.Plain)})
 	defer d.end()
 	s := simulateBubble(t, func() time.Duration {
@@ -41,8 +40,8 @@ func TestADeskHoldsTheClock(t *testing.T) {
 	}
 }
 
-// TestADeskThatHasEnded lets nobody wait.
-func TestADeskThatHasEnded(t *testing.T) {
+// Calls do not block after the proxy has been closed.
+func TestClosedStoreProxyDoesNotBlock(t *testing.T) {
 	d := newStoreProxy(value.NewBuiltin(value.Plain))
 	d.end()
 	if _, err := d.Do(context.Background(), value.Call{}); !errors.Is(err, errRunOver) {
