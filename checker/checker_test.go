@@ -37,7 +37,7 @@ func TestOverallCountsWhatApplies(t *testing.T) {
 }
 
 func TestJudge(t *testing.T) {
-	h := story(join(grant(1, "c1", 1), arrive(2, "c1", 1, 0, 0, true), invoke(3, "c1", history.Release, 1), ok(3.1, "c1", history.Release, 1),
+	h := basicHistory(join(grant(1, "c1", 1), arrive(2, "c1", 1, 0, 0, true), invoke(3, "c1", history.Release, 1), ok(3.1, "c1", history.Release, 1),
 		final(20), grant(21, "c2", 2))...)
 	results := Judge(h)
 	for i, c := range All() {
@@ -69,12 +69,12 @@ func TestJudge(t *testing.T) {
 
 func TestAssumptions(t *testing.T) {
 	try(t, checks.Assumptions, []trial{
-		{name: "well formed", want: Pass, history: story(grant(1, "c1", 1)...)},
-		{name: "an answer that no server gave", want: Unknown, reason: "the simulator does not support XREAD, GEOADD", history: with(story(grant(1, "c1", 1)...),
+		{name: "well formed", want: Pass, history: basicHistory(grant(1, "c1", 1)...)},
+		{name: "an answer that no server gave", want: Unknown, reason: "the simulator does not support XREAD, GEOADD", history: with(basicHistory(grant(1, "c1", 1)...),
 			func(h *history.Header) { h.Unsimulated = []string{"XREAD", "GEOADD"} })},
 	})
 
-	h := story(ok(1, "c1", history.Acquire, 1), ok(2, "c1", history.Acquire, 1), ok(3, "c1", history.Acquire, 1), ok(4, "c1", history.Acquire, 1))
+	h := basicHistory(ok(1, "c1", history.Acquire, 1), ok(2, "c1", history.Acquire, 1), ok(3, "c1", history.Acquire, 1), ok(4, "c1", history.Acquire, 1))
 	results := Judge(h)
 	if len(results) != 1 || results[0].Verdict != Error || Overall(results) != Error {
 		t.Fatalf("a malformed history was judged: %+v", results)
@@ -92,7 +92,7 @@ func TestAssumptionsOfTheHeader(t *testing.T) {
 		"quorum below 0":        func(h *history.Header) { h.Quorum = -1 },
 		"quorum past the nodes": func(h *history.Header) { h.Quorum = 1000 },
 	} {
-		if r := assumptions(gathered(with(story(grant(1, "c1", 1)...), change))); r.Verdict != Error || !strings.Contains(r.Reason, "quorum") {
+		if r := assumptions(gathered(with(basicHistory(grant(1, "c1", 1)...), change))); r.Verdict != Error || !strings.Contains(r.Reason, "quorum") {
 			t.Errorf("%s: %s (%s)", name, r.Verdict, r.Reason)
 		}
 	}
@@ -100,7 +100,7 @@ func TestAssumptionsOfTheHeader(t *testing.T) {
 
 func TestPanicIsAnError(t *testing.T) {
 	checks := []Check{{Name: "clumsy", Run: func(*Facts) Result { panic("fell over") }}}
-	r := judge(story(), checks)[0]
+	r := judge(basicHistory(), checks)[0]
 	if r.Name != "clumsy" || r.Verdict != Error || !r.Applies || !strings.Contains(r.Reason, "fell over") || !strings.Contains(r.Reason, "checker_test.go") {
 		t.Errorf("%+v", r)
 	}
@@ -114,7 +114,7 @@ func TestPanicIsAnError(t *testing.T) {
 }
 
 func TestFaultWords(t *testing.T) {
-	h := story(fault(0.2, 1, history.Start, "1.5 TTL"), fault(1, 2, history.Start, "2 TTL forward"), fault(15.2, 1, history.Stop, ""), final(30))
+	h := basicHistory(fault(0.2, 1, history.Start, "1.5 TTL"), fault(1, 2, history.Start, "2 TTL forward"), fault(15.2, 1, history.Stop, ""), final(30))
 	f := gathered(h)
 	if got, want := facts.InWords(f.Active(ns(10), ns(20))), "pause (1.5 TTL, 0.20s to 15.20s); pause (2 TTL forward, from 1.00s on)"; got != want {
 		t.Errorf("%q, want %q", got, want)
@@ -139,7 +139,7 @@ func FuzzJudge(f *testing.F) {
 		}
 		f.Add(buf.Bytes())
 	}
-	h := with(story(join(invoke(0, "c1", history.Acquire, 1), server(0.1, "n1", "c1", "SET", "c1#1", 10),
+	h := with(basicHistory(join(invoke(0, "c1", history.Acquire, 1), server(0.1, "n1", "c1", "SET", "c1#1", 10),
 		fence(until(ok(0.2, "c1", history.Acquire, 1), 9), 3), fault(1, 1, history.Start, "x"), server(8, "n1", "c1", "EVALSHA", "c1#1", 10),
 		until(note(8.1, "c1", history.Check, 1), 18), fault(9, 1, history.Stop, ""), grant(12, "c2", 2), arrive(13, "c2", 2, 0, 0, true), token(arrive(14, "c1", 1, 0, 1, true), 3),
 		invoke(15, "c1", history.Release, 1), info(15.1, "c1", history.Release, 1), final(16), note(17, "c2", history.Crash, 0), invoke(18, "c3", history.Acquire, 3))...),
@@ -178,7 +178,7 @@ func BenchmarkJudge(b *testing.B) {
 		events = append(events, grant(at+0.2, who, i+1)...)
 		events = append(events, invoke(at+0.5, who, history.Release, i+1), ok(at+0.6, who, history.Release, i+1))
 	}
-	h := story(events...)
+	h := basicHistory(events...)
 	for b.Loop() {
 		Judge(h)
 	}

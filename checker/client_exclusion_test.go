@@ -13,7 +13,7 @@ import (
 
 // expiresAt is a run on a real server in which c1's key, stamped at 1.1 with a TTL of 10, expires at another time.
 func expiresAt(at float64) *history.History {
-	return with(story(join(invoke(1, "c1", history.Acquire, 1), server(1.1, "n1", "c1", "SET", "c1#1", 10), ok(1.2, "c1", history.Acquire, 1),
+	return with(basicHistory(join(invoke(1, "c1", history.Acquire, 1), server(1.1, "n1", "c1", "SET", "c1#1", 10), ok(1.2, "c1", history.Acquire, 1),
 		gone(at, "n1", "", history.Expired), invoke(at+0.001, "c2", history.Acquire, 2), ok(at+0.002, "c2", history.Acquire, 2), note(13, "c2", history.Worked, 2))...),
 		func(h *history.Header) { h.World = "process" })
 }
@@ -21,90 +21,90 @@ func expiresAt(at float64) *history.History {
 func TestExclusion(t *testing.T) {
 	const acquire, release = history.Acquire, history.Release
 	try(t, checks.Exclusion, []trial{
-		{name: "one after the other", want: Pass, history: story(join(
+		{name: "one after the other", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(5, "c1", release, 1), ok(5.1, "c1", release, 1), grant(5.2, "c2", 2))...)},
-		{name: "granted as soon as the release is invoked", want: Pass, history: story(join(
+		{name: "granted as soon as the release is invoked", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(5, "c2", acquire, 2), invoke(6, "c1", release, 1), ok(6, "c2", acquire, 2), fail(7, "c1", release, 1))...)},
 		{name: "late release of an expired lock is refused", want: Violation, kind: Overrun, ops: []int{1, 3, 4},
 			summary: []string{"c2 was granted the lock at 11.00s while c1 still believed it held it (granted at 1.00s, its lease ended at 10.90s)", "c1 outlived its lease by 4.10s (0.41 TTL)"},
-			history: story(join(grant(1, "c1", 1), grant(11, "c2", 2), invoke(15, "c1", release, 1), fail(15.1, "c1", release, 1))...)},
+			history: basicHistory(join(grant(1, "c1", 1), grant(11, "c2", 2), invoke(15, "c1", release, 1), fail(15.1, "c1", release, 1))...)},
 		{name: "pause while holding", want: Violation, kind: Overrun, ops: []int{3, 6, 8}, fault: "pause (1.5 TTL, 1.20s to 16.20s)",
-			history: story(join(invoke(0, "c1", acquire, 1), fault(0.1, 9, history.Start, "before"), fault(0.2, 9, history.Stop, ""), ok(1, "c1", acquire, 1), fault(1.2, 1, history.Start, "1.5 TTL"), grant(11, "c2", 2),
+			history: basicHistory(join(invoke(0, "c1", acquire, 1), fault(0.1, 9, history.Start, "before"), fault(0.2, 9, history.Stop, ""), ok(1, "c1", acquire, 1), fault(1.2, 1, history.Start, "1.5 TTL"), grant(11, "c2", 2),
 				fault(16.2, 1, history.Stop, ""), invoke(16.3, "c1", release, 1))...)},
 		{name: "a real server stamped the grant a moment late", want: Violation, kind: Overrun, ops: []int{2, 5}, history: expiresAt(11.05)},
 		{name: "a real server lost the key earlier than that explains", want: Violation, kind: Broken, ops: []int{2, 5}, history: expiresAt(10.5)},
 		{name: "the grant was recorded late", want: Violation, kind: Overrun, ops: []int{2, 4},
-			history: with(story(join(invoke(1, "c1", acquire, 1), clocked(server(5, "n1", "c1", "SET", "c1#1", 10), 1.1), ok(5.1, "c1", acquire, 1),
+			history: with(basicHistory(join(invoke(1, "c1", acquire, 1), clocked(server(5, "n1", "c1", "SET", "c1#1", 10), 1.1), ok(5.1, "c1", acquire, 1),
 				grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...), func(h *history.Header) { h.World = "process" })},
 		{name: "promised twice", want: Violation, kind: Broken, ops: []int{1, 3},
 			summary: []string{"c2 was granted the lock at 5.00s while c1 still believed it held it (granted at 1.00s)", "c1's lease was guaranteed until 10.90s: the lock broke its promise"},
-			history: story(join(grant(1, "c1", 1), grant(5, "c2", 2), note(6, "c2", history.Worked, 2))...)},
+			history: basicHistory(join(grant(1, "c1", 1), grant(5, "c2", 2), note(6, "c2", history.Worked, 2))...)},
 		{name: "pause in acquire is an overrun, not broken", want: Violation, kind: Overrun, ops: []int{4, 5}, fault: "pause (1.02 TTL, 0.10s to 10.30s)",
 			summary: []string{"c1 heard at 15.00s that it had been granted the lock, when its lease had already ended at 10.00s", "c1 outlived its lease by 6.00s"},
-			history: story(join(invoke(0, "c1", acquire, 1), fault(0.1, 1, history.Start, "1.02 TTL"), fault(10.3, 1, history.Stop, ""), grant(10.5, "c2", 2), ok(15, "c1", acquire, 1), note(16, "c1", history.Worked, 1))...)},
-		{name: "belief ended by told validity", want: Pass, history: story(join(
+			history: basicHistory(join(invoke(0, "c1", acquire, 1), fault(0.1, 1, history.Start, "1.02 TTL"), fault(10.3, 1, history.Stop, ""), grant(10.5, "c2", 2), ok(15, "c1", acquire, 1), note(16, "c1", history.Worked, 1))...)},
+		{name: "belief ended by told validity", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), grant(11, "c2", 2), note(15, "c1", history.Worked, 1))...)},
 		{name: "belief goes on by a later validity told in time", want: Violation, kind: Broken, ops: []int{1, 5},
-			history: story(join(invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), invoke(8, "c1", history.Extend, 1), until(ok(8.1, "c1", history.Extend, 1), 18),
+			history: basicHistory(join(invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), invoke(8, "c1", history.Extend, 1), until(ok(8.1, "c1", history.Extend, 1), 18),
 				grant(11, "c2", 2), note(15, "c1", history.Worked, 1))...)},
-		{name: "belief has a gap where the later validity was told late", want: Pass, history: story(join(
+		{name: "belief has a gap where the later validity was told late", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), grant(11, "c2", 2), invoke(12, "c2", release, 2), ok(12.1, "c2", release, 2),
 			until(note(13, "c1", history.Check, 1), 20), note(15, "c1", history.Worked, 1))...)},
-		{name: "loss notice ends belief", want: Pass, history: story(join(
+		{name: "loss notice ends belief", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), note(4, "c1", history.Lost, 1), grant(5, "c2", 2), invoke(15, "c1", release, 1))...)},
-		{name: "crash ends belief", want: Pass, history: story(join(
+		{name: "crash ends belief", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), note(4, "c1", history.Crash, 0), grant(11.1, "c2", 2), note(12, "c2", history.Worked, 2))...)},
-		{name: "abandon ends belief", want: Pass, history: story(join(
+		{name: "abandon ends belief", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), note(4, "c1", history.Abandon, 1), grant(11.1, "c2", 2), note(12, "c2", history.Worked, 2))...)},
-		{name: "drift shortens the guarantee", want: Violation, kind: Overrun, ops: []int{1, 3}, history: with(story(join(
+		{name: "drift shortens the guarantee", want: Violation, kind: Overrun, ops: []int{1, 3}, history: with(basicHistory(join(
 			grant(1, "c1", 1), grant(10.85, "c2", 2), note(12, "c2", history.Worked, 2))...), func(h *history.Header) { h.Drift = 0.01 })},
 		{name: "a session near its end when it took the lock", want: Violation, kind: Overrun, ops: []int{1, 3}, summary: []string{"its lease guaranteed until 2.40s", "outlived what it was guaranteed by"},
-			history: with(story(join(grant(1, "c1", 1), grant(7, "c2", 2), note(12, "c2", history.Worked, 2))...), func(h *history.Header) { h.Drift = 0.85 })},
+			history: with(basicHistory(join(grant(1, "c1", 1), grant(7, "c2", 2), note(12, "c2", history.Worked, 2))...), func(h *history.Header) { h.Drift = 0.85 })},
 		{name: "and one that was taken away at once", want: Violation, kind: Broken, ops: []int{1, 3},
-			history: with(story(join(grant(1, "c1", 1), grant(2, "c2", 2), note(12, "c2", history.Worked, 2))...), func(h *history.Header) { h.Drift = 0.85 })},
+			history: with(basicHistory(join(grant(1, "c1", 1), grant(2, "c2", 2), note(12, "c2", history.Worked, 2))...), func(h *history.Header) { h.Drift = 0.85 })},
 		{name: "two threads of one client", want: Violation, kind: Broken, ops: []int{1, 3}, summary: []string{"c1 (acquisition 2)", "c1 (acquisition 1)"},
-			history: story(join(grant(1, "c1/1", 1), grant(2, "c1/2", 2), note(3, "c1/2", history.Worked, 2))...)},
+			history: basicHistory(join(grant(1, "c1/1", 1), grant(2, "c1/2", 2), note(3, "c1/2", history.Worked, 2))...)},
 		{name: "renewal in the trace extends the guarantee", want: Violation, kind: Broken, ops: []int{2, 5}, summary: []string{"guaranteed until 18.00s"},
-			history: story(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
+			history: basicHistory(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
 				server(8, "n1", "c1", "EVALSHA", "c1#1", 10), grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...)},
 		{name: "a renewal of another token does not", want: Violation, kind: Overrun, ops: []int{2, 5},
-			history: story(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
+			history: basicHistory(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
 				server(8, "n1", "c1", "EVALSHA", "c2#1", 10), grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...)},
 		{name: "nor a refused one, nor a look", want: Violation, kind: Overrun, ops: []int{2, 6},
-			history: story(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
+			history: basicHistory(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
 				server(2, "n1", "c1", "EVALSHA", "c1#1", 8.95), server(8, "n1", "c1", "GET", "c1#1", 10), grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...)},
 		{name: "nor one after the lease had ended", want: Violation, kind: Overrun, ops: []int{2, 4},
-			history: story(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
+			history: basicHistory(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), ok(1, "c1", acquire, 1),
 				grant(12, "c2", 2), server(13, "n1", "c1", "EVALSHA", "c1#1", 10), note(14, "c2", history.Worked, 2))...)},
 		{name: "an acquire that waited has its lease from the grant", want: Violation, kind: Broken, ops: []int{2, 4},
-			history: story(join(invoke(1, "c1", acquire, 1), server(20, "n1", "c1", "SET", "c1#1", 10), ok(20.1, "c1", acquire, 1),
+			history: basicHistory(join(invoke(1, "c1", acquire, 1), server(20, "n1", "c1", "SET", "c1#1", 10), ok(20.1, "c1", acquire, 1),
 				grant(25, "c2", 2), note(26, "c2", history.Worked, 2))...)},
 		{name: "a renewal that changes the token extends the guarantee", want: Violation, kind: Broken, ops: []int{2, 6}, summary: []string{"guaranteed until 18.00s"},
-			history: story(join(taken(1, "c1", 1, "c1#1"), server(4, "n1", "c1", "EVALSHA", "c1#2", 10), server(8, "n1", "c1", "EVALSHA", "c1#3", 10), grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...)},
+			history: basicHistory(join(taken(1, "c1", 1, "c1#1"), server(4, "n1", "c1", "EVALSHA", "c1#2", 10), server(8, "n1", "c1", "EVALSHA", "c1#3", 10), grant(12, "c2", 2), note(13, "c2", history.Worked, 2))...)},
 		{name: "a grant that asked no node, slow enough for a lease to be over", want: Violation, kind: Broken, ops: []int{2, 4},
 			summary: []string{"c2 was told at 14.00s that it holds the lock, but it had asked no node", "c1 believed it held it (granted at 3.00s)", "the lock broke its promise"},
-			history: insim(story(join(taken(3, "c1", 1, "c1#1"), invoke(3.5, "c2", acquire, 2), ok(14, "c2", acquire, 2), note(15, "c2", history.Worked, 2))...))},
+			history: insim(basicHistory(join(taken(3, "c1", 1, "c1#1"), invoke(3.5, "c2", acquire, 2), ok(14, "c2", acquire, 2), note(15, "c2", history.Worked, 2))...))},
 		{name: "a yes to a refusal, slow enough for a lease to be over", want: Violation, kind: Broken, ops: []int{2, 5},
 			summary: []string{"c2 was told at 14.00s that it holds the lock, but no node had granted it"},
-			history: insim(story(join(taken(3, "c1", 1, "c1#1"), invoke(3.5, "c2", acquire, 2), server(3.6, "n1", "c2", "SET", "c1#1", 9.35), ok(14, "c2", acquire, 2), note(15, "c2", history.Worked, 2))...))},
+			history: insim(basicHistory(join(taken(3, "c1", 1, "c1#1"), invoke(3.5, "c2", acquire, 2), server(3.6, "n1", "c2", "SET", "c1#1", 9.35), ok(14, "c2", acquire, 2), note(15, "c2", history.Worked, 2))...))},
 		{name: "a slow grant that a node gave is the holder's matter", want: Violation, kind: Overrun, ops: []int{5, 6},
-			history: insim(story(join(invoke(0, "c1", acquire, 1), server(0.1, "n1", "c1", "SET", "c1#1", 10), gone(10.101, "n1", "", history.Expired),
+			history: insim(basicHistory(join(invoke(0, "c1", acquire, 1), server(0.1, "n1", "c1", "SET", "c1#1", 10), gone(10.101, "n1", "", history.Expired),
 				taken(11, "c2", 2, "c2#1"), ok(15, "c1", acquire, 1), note(16, "c1", history.Worked, 1))...))},
 		{name: "outlived its lease, and extended it when the next one's was over", want: Violation, kind: Overrun, ops: []int{1, 3},
 			summary: []string{"c1 still believed it held it (granted at 1.00s, its lease ended at 10.90s): c1 outlived its lease by 10.80s (1.08 TTL)"},
-			history: story(join(grant(1, "c1", 1), grant(11.5, "c2", 2), invoke(21.6, "c1", history.Extend, 1), ok(21.7, "c1", history.Extend, 1), note(22, "c2", history.Worked, 2), note(25, "c1", history.Worked, 1))...)},
+			history: basicHistory(join(grant(1, "c1", 1), grant(11.5, "c2", 2), invoke(21.6, "c1", history.Extend, 1), ok(21.7, "c1", history.Extend, 1), note(22, "c2", history.Worked, 2), note(25, "c1", history.Worked, 1))...)},
 		{name: "extended inside the next one's lease", want: Violation, kind: Broken, ops: []int{1, 3},
 			summary: []string{"c1, which had been granted the lock at 1.00s, was told at 15.10s that it holds it still, while c2 held it (granted at 11.50s) with a lease guaranteed until 21.40s"},
-			history: story(join(grant(1, "c1", 1), grant(11.5, "c2", 2), invoke(15, "c1", history.Extend, 1), ok(15.1, "c1", history.Extend, 1), note(17, "c1", history.Worked, 1))...)},
+			history: basicHistory(join(grant(1, "c1", 1), grant(11.5, "c2", 2), invoke(15, "c1", history.Extend, 1), ok(15.1, "c1", history.Extend, 1), note(17, "c1", history.Worked, 1))...)},
 		{name: "without a trace, a lease begins when the last holder's is over", want: Violation, kind: Broken, ops: []int{5, 7},
 			summary: []string{"c3 was granted the lock at 14.00s while c2 still believed it held it (granted at 9.20s), although c2's lease was guaranteed until 19.00s"},
-			history: story(join(grant(1, "c1", 1), invoke(2, "c2", acquire, 2), invoke(9, "c1", release, 1), ok(9.1, "c1", release, 1), ok(9.2, "c2", acquire, 2), grant(14, "c3", 3), note(15, "c2", history.Worked, 2))...)},
+			history: basicHistory(join(grant(1, "c1", 1), invoke(2, "c2", acquire, 2), invoke(9, "c1", release, 1), ok(9.1, "c1", release, 1), ok(9.2, "c2", acquire, 2), grant(14, "c3", 3), note(15, "c2", history.Worked, 2))...)},
 		{name: "without a trace, granted inside another's lease whenever it was", want: Violation, kind: Broken, ops: []int{1, 5},
-			history: story(join(grant(1, "c1", 1), invoke(1.5, "c2", acquire, 2), invoke(8, "c1", history.Extend, 1), ok(8.1, "c1", history.Extend, 1), ok(12, "c2", acquire, 2), note(15, "c1", history.Worked, 1))...)},
+			history: basicHistory(join(grant(1, "c1", 1), invoke(1.5, "c2", acquire, 2), invoke(8, "c1", history.Extend, 1), ok(8.1, "c1", history.Extend, 1), ok(12, "c2", acquire, 2), note(15, "c1", history.Worked, 1))...)},
 		{name: "without a trace, a turn that came late may be a short one", want: Violation, kind: Overrun, ops: []int{1, 3},
 			summary: []string{"granted at 13.00s after it had asked at 1.00s, its lease ended at 11.00s"},
-			history: story(join(invoke(1, "c1", acquire, 1), ok(13, "c1", acquire, 1), grant(14, "c2", 2), note(15, "c1", history.Worked, 1))...)},
-		{name: "no acquire succeeded", want: Unknown, reason: "no acquire succeeded", history: story(
+			history: basicHistory(join(invoke(1, "c1", acquire, 1), ok(13, "c1", acquire, 1), grant(14, "c2", 2), note(15, "c1", history.Worked, 1))...)},
+		{name: "no acquire succeeded", want: Unknown, reason: "no acquire succeeded", history: basicHistory(
 			invoke(1, "c1", acquire, 1), fail(2, "c1", acquire, 1))},
 	})
 }
@@ -114,7 +114,7 @@ func TestExclusion(t *testing.T) {
 func TestExclusionAgainstBruteForce(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		f := gathered(story())
+		f := gathered(basicHistory())
 		f.Locks = []string{"a"}
 		for i := range 1 + r.IntN(12) {
 			a := &Acquisition{Acq: i, Client: fmt.Sprint("c", i), Lock: "a", Outcome: history.OK, DoneIndex: i, BeliefEndIndex: -1}
@@ -168,7 +168,7 @@ func anyOverlap(xs, ys []Interval) bool {
 // broken pair is found although it comes last.
 func TestExclusionCountsAll(t *testing.T) {
 	for _, holders := range []int{300, 3000} { // 44,850 pairs and 4,498,500
-		f := gathered(story())
+		f := gathered(basicHistory())
 		f.Locks = []string{"a"}
 		for i := range holders {
 			at := int64(i)
@@ -203,7 +203,7 @@ func TestExclusionListsAtMost(t *testing.T) {
 		}
 		events = append(events, invoke(at, who, history.Acquire, i+1), ok(at, who, history.Acquire, i+1))
 	}
-	r := exclusion(gathered(story(append(events, note(14, "c1", history.Worked, 1))...)))
+	r := exclusion(gathered(basicHistory(append(events, note(14, "c1", history.Worked, 1))...)))
 	kinds := map[string]int{}
 	for _, v := range r.Violations {
 		kinds[v.Kind]++

@@ -23,61 +23,61 @@ func tokened(g []history.Event, n uint64) []history.Event {
 func TestLinearizability(t *testing.T) {
 	const acquire, release = history.Acquire, history.Release
 	try(t, checks.Linearizability, []trial{
-		{name: "one after the other", want: Pass, history: story(join(
+		{name: "one after the other", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(5, "c1", release, 1), ok(5.1, "c1", release, 1), grant(5.2, "c2", 2))...)},
 		{name: "granted while held", want: Violation, kind: NotLinearizable, ops: []int{1, 3},
 			summary: []string{"c2 was granted the lock at 5.00s, when c1 held it since 1.00s with a lease until 10.90s"},
-			history: story(join(grant(1, "c1", 1), grant(5, "c2", 2))...)},
-		{name: "a lock without a key ends with its holder", want: Pass, history: story(join(
+			history: basicHistory(join(grant(1, "c1", 1), grant(5, "c2", 2))...)},
+		{name: "a lock without a key ends with its holder", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), note(2, "c1", history.Crash, 0), grant(3, "c2", 2))...)},
-		{name: "a killed holder is dead before that is known", want: Pass, history: story(join(
+		{name: "a killed holder is dead before that is known", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), grant(3, "c2", 2),
 			history.Event{T: ns(3.1), Nemesis: &history.Nemesis{ID: 1, Fault: "crash", Phase: history.Start, On: []string{"c1"}, Took: ns(0.5)}},
 			note(3.1, "c1", history.Crash, 0))...)},
-		{name: "the lease ended", want: Pass, history: story(join(grant(1, "c1", 1), grant(11, "c2", 2))...)},
-		{name: "late release says no", want: Pass, history: story(join(
+		{name: "the lease ended", want: Pass, history: basicHistory(join(grant(1, "c1", 1), grant(11, "c2", 2))...)},
+		{name: "late release says no", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), grant(11, "c2", 2), invoke(12, "c1", release, 1), fail(12.1, "c1", release, 1), invoke(13, "c2", release, 2), ok(13.1, "c2", release, 2))...)},
-		{name: "late release says yes and frees nothing", want: Pass, history: story(join(
+		{name: "late release says yes and frees nothing", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), grant(11, "c2", 2), invoke(12, "c1", release, 1), ok(12.1, "c1", release, 1), invoke(13, "c2", release, 2), ok(13.1, "c2", release, 2))...)},
 		{name: "a late release does not free another's lock", want: Violation, kind: NotLinearizable, ops: []int{3, 7},
-			history: story(join(grant(1, "c1", 1), grant(11, "c2", 2), invoke(12, "c1", release, 1), ok(12.1, "c1", release, 1), grant(13, "c3", 3))...)},
-		{name: "a turn that came after more than a TTL", want: Pass, history: story(join(
+			history: basicHistory(join(grant(1, "c1", 1), grant(11, "c2", 2), invoke(12, "c1", release, 1), ok(12.1, "c1", release, 1), grant(13, "c3", 3))...)},
+		{name: "a turn that came after more than a TTL", want: Pass, history: basicHistory(join(
 			invoke(0.5, "c2", acquire, 2), grant(1, "c1", 1), note(9, "c1", history.Worked, 1), invoke(10.5, "c1", release, 1), ok(10.6, "c1", release, 1), ok(12, "c2", acquire, 2), invoke(13, "c2", release, 2), ok(13.1, "c2", release, 2))...)},
-		{name: "a token of 0 binds nothing", want: Pass, history: able(story(join(tokened(grant(1, "c1", 1), 5), tokened(grant(12, "c2", 2), 0))...), "fence")},
+		{name: "a token of 0 binds nothing", want: Pass, history: able(basicHistory(join(tokened(grant(1, "c1", 1), 5), tokened(grant(12, "c2", 2), 0))...), "fence")},
 		{name: "a smaller token than before", want: Violation, kind: NotLinearizable, ops: []int{0, 1, 2, 3}, summary: []string{"c1 5", "c2 1"},
-			history: able(story(join(tokened(grant(1, "c1", 1), 5), tokened(grant(12, "c2", 2), 1))...), "fence")},
-		{name: "free again at the first moment of the run", want: Pass, history: story(
+			history: able(basicHistory(join(tokened(grant(1, "c1", 1), 5), tokened(grant(12, "c2", 2), 1))...), "fence")},
+		{name: "free again at the first moment of the run", want: Pass, history: basicHistory(
 			invoke(0, "c1", acquire, 1), ok(0, "c1", acquire, 1), invoke(0, "c1", release, 1), info(1, "c1", release, 1),
 			invoke(1.5, "c2", acquire, 2), ok(2, "c2", acquire, 2))},
-		{name: "unknown release may have freed", want: Pass, history: story(join(
+		{name: "unknown release may have freed", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(2, "c1", release, 1), info(3, "c1", release, 1), grant(4, "c2", 2))...)},
 		{name: "a release that left no client frees nothing", want: Violation, kind: NotLinearizable, ops: []int{1, 5},
-			history: story(join(grant(1, "c1", 1), invoke(2, "c1", release, 1), code(fail(3, "c1", release, 1), facts.Unreachable), grant(4, "c2", 2))...)},
-		{name: "not held is the service's word", want: Pass, history: story(join(
+			history: basicHistory(join(grant(1, "c1", 1), invoke(2, "c1", release, 1), code(fail(3, "c1", release, 1), facts.Unreachable), grant(4, "c2", 2))...)},
+		{name: "not held is the service's word", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(2, "c1", release, 1), code(fail(3, "c1", release, 1), "UNLOCK_FAILED"), grant(4, "c2", 2))...)},
-		{name: "a loss notice is the lock's word", want: Pass, history: story(join(grant(1, "c1", 1), note(3, "c1", history.Lost, 1), grant(4, "c2", 2))...)},
-		{name: "granted as the release is invoked", want: Pass, history: story(join(
+		{name: "a loss notice is the lock's word", want: Pass, history: basicHistory(join(grant(1, "c1", 1), note(3, "c1", history.Lost, 1), grant(4, "c2", 2))...)},
+		{name: "granted as the release is invoked", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(1.5, "c2", acquire, 2), invoke(2, "c1", release, 1), ok(2, "c2", acquire, 2))...)},
-		{name: "a second release changes nothing", want: Pass, history: story(join(grant(1, "c1", 1), invoke(2, "c1", release, 1), ok(2.1, "c1", release, 1),
+		{name: "a second release changes nothing", want: Pass, history: basicHistory(join(grant(1, "c1", 1), invoke(2, "c1", release, 1), ok(2.1, "c1", release, 1),
 			invoke(3, "c1", release, 1), code(fail(3.1, "c1", release, 1), facts.Unreachable), grant(4, "c2", 2))...)},
-		{name: "a refused extend is the service's word", want: Pass, history: story(join(
+		{name: "a refused extend is the service's word", want: Pass, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(2, "c1", history.Extend, 1), code(fail(3, "c1", history.Extend, 1), "UNLOCK_FAILED"), grant(4, "c2", 2))...)},
-		{name: "an extend that the server had no memory for says nothing of who holds it", want: Violation, kind: NotLinearizable, ops: []int{1, 5}, history: story(join(
+		{name: "an extend that the server had no memory for says nothing of who holds it", want: Violation, kind: NotLinearizable, ops: []int{1, 5}, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(2, "c1", history.Extend, 1), code(fail(3, "c1", history.Extend, 1), "OOM"), grant(4, "c2", 2))...)},
-		{name: "an extend that left no client is not", want: Violation, kind: NotLinearizable, ops: []int{1, 5}, history: story(join(
+		{name: "an extend that left no client is not", want: Violation, kind: NotLinearizable, ops: []int{1, 5}, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(2, "c1", history.Extend, 1), code(fail(3, "c1", history.Extend, 1), facts.Unreachable), grant(4, "c2", 2))...)},
-		{name: "unknown acquire dropped", want: Pass, history: story(join(
+		{name: "unknown acquire dropped", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), info(1, "c1", acquire, 1), grant(2, "c2", 2), invoke(3, "c2", release, 2), ok(3.1, "c2", release, 2), grant(4, "c3", 3))...)},
-		{name: "unknown acquire that took effect", want: Pass, history: story(join(
+		{name: "unknown acquire that took effect", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), info(1, "c1", acquire, 1), invoke(2, "c2", acquire, 2), fail(3, "c2", acquire, 2), grant(11, "c2", 3))...)},
-		{name: "an extend keeps the lease", want: Violation, kind: NotLinearizable, ops: []int{1, 5}, history: story(join(
+		{name: "an extend keeps the lease", want: Violation, kind: NotLinearizable, ops: []int{1, 5}, history: basicHistory(join(
 			grant(1, "c1", 1), invoke(8, "c1", history.Extend, 1), ok(8.1, "c1", history.Extend, 1), grant(12, "c2", 2))...)},
-		{name: "pause in acquire", want: Pass, history: story(join(
+		{name: "pause in acquire", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), grant(10.5, "c2", 2), ok(15, "c1", acquire, 1))...)},
 		{name: "no free moment since it asked", want: Violation, kind: NotLinearizable, ops: []int{0, 1, 2, 3},
 			summary: []string{"c2 was granted the lock at 3.00s", "since it asked at 2.00s"},
-			history: story(join(grant(1, "c1", 1), invoke(2, "c2", acquire, 2), ok(3, "c2", acquire, 2), invoke(3, "c2", release, 2), ok(4, "c2", release, 2))...)},
-		{name: "no acquire succeeded", want: Unknown, reason: "no acquire succeeded", history: story(invoke(1, "c1", acquire, 1))},
+			history: basicHistory(join(grant(1, "c1", 1), invoke(2, "c2", acquire, 2), ok(3, "c2", acquire, 2), invoke(3, "c2", release, 2), ok(4, "c2", release, 2))...)},
+		{name: "no acquire succeeded", want: Unknown, reason: "no acquire succeeded", history: basicHistory(invoke(1, "c1", acquire, 1))},
 	})
 }
 
@@ -88,7 +88,7 @@ func TestLinearizabilityOfALongHistory(t *testing.T) {
 		at := int64(i) * 10
 		holds[i] = hold{a: &Acquisition{Acq: i + 1}, invoked: at, granted: at + 1, free: at + 2, freedBy: at + 3}
 	}
-	f := gathered(story())
+	f := gathered(basicHistory())
 	r := Result{Verdict: Pass}
 	f.linearize(&r, holds)
 	if r.Verdict != Pass || len(r.Violations) > 0 {
@@ -161,7 +161,7 @@ func scramble(r *rand.Rand) *history.History {
 			}
 		}
 	}
-	return story(events...)
+	return basicHistory(events...)
 }
 
 type fullStep struct {
@@ -261,7 +261,7 @@ func TestContradictionsAreMinimal(t *testing.T) {
 					who := []string{"c1", "c2", "c3"}[n%3]
 					events = append(events, grantOf(rng, at, who, n+1)...)
 				}
-				f := gathered(with(story(timely(events)...), kind))
+				f := gathered(with(basicHistory(timely(events)...), kind))
 				r := linearizability(f)
 				if r.Verdict != Violation {
 					continue

@@ -18,7 +18,7 @@ func oneOfTwo(more ...any) *history.History {
 			invoke(at+1, "c3", history.Acquire, 20+i), fail(at+1.1, "c3", history.Acquire, 20+i))...)
 	}
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.T, b.T) })
-	return with(story(events...), permits(2))
+	return with(basicHistory(events...), permits(2))
 }
 
 func TestALostPermit(t *testing.T) {

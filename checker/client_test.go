@@ -24,7 +24,7 @@ func TestBlocked(t *testing.T) {
 		"one call that waits":     {join([]history.Event{invoke(2, "c2", acquire, 1), ok(9, "c2", acquire, 1)}, end), 7},
 		"somebody holds the lock": {join(taken(0.5, "c1", 1, "c1#1"), refused(2, 2), refused(8, 3), end), 0},
 	} {
-		if got := Blocked(story(c.events...), ns(1)); got != time.Duration(ns(c.want)) {
+		if got := Blocked(basicHistory(c.events...), ns(1)); got != time.Duration(ns(c.want)) {
 			t.Errorf("%s: %v, want %gs", name, got, c.want)
 		}
 	}

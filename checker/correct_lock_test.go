@@ -233,7 +233,7 @@ func (s *correctService) choose(c *caller) {
 
 // runCorrectService is a run of such a service.
 func runCorrectService(r *rand.Rand) *correctService {
-	s := &correctService{r: r, h: story(), fences: map[string]uint64{}, locks: []string{"orders", "orders-eu"}[:1+r.IntN(2)], rough: r.IntN(2) == 0}
+	s := &correctService{r: r, h: basicHistory(), fences: map[string]uint64{}, locks: []string{"orders", "orders-eu"}[:1+r.IntN(2)], rough: r.IntN(2) == 0}
 	h := &s.h.Header
 	h.TTL = []time.Duration{10 * time.Millisecond, 15 * time.Millisecond, 1500 * time.Millisecond, 10 * time.Second, 3 * time.Hour}[r.IntN(5)]
 	h.LivenessBound, h.Resource = 2*h.TTL, ""

@@ -33,7 +33,7 @@ func TestBelief(t *testing.T) {
 		{"abandoned after the end", join(told, note(12, "c1", history.Abandon, 1), end), []Interval{{From: ns(1), To: ns(9)}}, EndUntil, -1},
 		{"crash", join(untold, note(5, "c1", history.Crash, 0), note(50, "c1", history.Crash, 0)), []Interval{{From: ns(1), To: ns(5)}}, EndCrash, 2},
 	} {
-		a := gathered(story(tt.events...)).ByAcq[1]
+		a := gathered(basicHistory(tt.events...)).ByAcq[1]
 		if fmt.Sprint(a.Belief) != fmt.Sprint(tt.want) || a.BeliefWhy != tt.why || a.BeliefEndIndex != tt.index {
 			t.Errorf("%s: believed %v, ended by %s (event %d), want %v, %s (%d)", tt.name, a.Belief, a.BeliefWhy, a.BeliefEndIndex, tt.want, tt.why, tt.index)
 		}
@@ -72,7 +72,7 @@ func TestGuaranteedLease(t *testing.T) {
 		{"a renewal after the release does not count", join(set, invoke(3, "c1", release, 1), server(8, "n1", "c1", "EVALSHA", "c1#1", 10), ok(9, "c1", release, 1)), []Interval{{From: ns(1), To: ns(3)}}, 10.95},
 		{"heard of when it was over", join(invoke(0, "c1", acquire, 1), ok(15, "c1", acquire, 1), end), nil, 10},
 	} {
-		a := gathered(story(tt.events...)).ByAcq[1]
+		a := gathered(basicHistory(tt.events...)).ByAcq[1]
 		if fmt.Sprint(a.Guaranteed) != fmt.Sprint(tt.want) || a.LeaseEnd != ns(tt.lease) {
 			t.Errorf("%s: guaranteed %v, lease until %d, want %v and %d", tt.name, a.Guaranteed, a.LeaseEnd, tt.want, ns(tt.lease))
 		}
@@ -91,7 +91,7 @@ func TestQuorumLease(t *testing.T) {
 		for _, n := range nodes {
 			events = append(events, server(8, n, "c1", "EVALSHA", "c1#1", 10))
 		}
-		return with(story(append(events, note(30, "c1", history.Worked, 1))...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 5 })
+		return with(basicHistory(append(events, note(30, "c1", history.Worked, 1))...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 5 })
 	}
 	for _, tt := range []struct {
 		name string
@@ -113,7 +113,7 @@ func TestQuorumLease(t *testing.T) {
 
 // TestAlias: the holder's own token, not one that its refused attempts saw.
 func TestAlias(t *testing.T) {
-	a := gathered(story(
+	a := gathered(basicHistory(
 		invoke(0, "c1", history.Acquire, 1),
 		server(0.1, "n1", "c1", "SET", "c2#1", 3),
 		server(0.2, "n1", "c1", "SET", "c1#1", 3),

@@ -155,8 +155,8 @@ func token(e history.Event, n uint64) history.Event {
 	return e
 }
 
-// story returns a single-node history of the lock "basic" with the given events.
-func story(events ...history.Event) *history.History {
+// basicHistory returns a single-node history of the lock "basic" with the given events.
+func basicHistory(events ...history.Event) *history.History {
 	return &history.History{
 		Header: history.Header{Schema: history.Schema, Lock: "basic", Resource: "plain", Topology: "single", Nodes: 1, Clients: 1,
 			TTL: ttl, LivenessBound: 5 * time.Second},
@@ -253,7 +253,7 @@ func reentrant(h *history.Header)         { h.Reentrant = true }
 
 // three is a history on three nodes of which two are a quorum.
 func three(events ...history.Event) *history.History {
-	return with(story(events...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 3 })
+	return with(basicHistory(events...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 3 })
 }
 
 // gathered are the facts of a history as the checks have them.

@@ -9,7 +9,7 @@ import (
 
 func TestIndependence(t *testing.T) {
 	given := func(all ...history.Given) *history.History {
-		return with(story(grant(1, "c1", 1)...), func(h *history.Header) { h.Nodes, h.Given = len(all), all })
+		return with(basicHistory(grant(1, "c1", 1)...), func(h *history.Header) { h.Nodes, h.Given = len(all), all })
 	}
 	node := func(name, copies, cluster string) history.Given {
 		return history.Given{Node: name, Copies: copies, Cluster: cluster}
@@ -24,7 +24,7 @@ func TestIndependence(t *testing.T) {
 		{name: "two of a cluster among others", want: Violation, kind: OneCluster, summary: []string{"one cluster: n1, n3."},
 			history: given(node("n1", "", "a"), node("n2", "", ""), node("n3", "", "a"))},
 		{name: "nobody has asked", want: Unknown, skipped: true, reason: "roles were not recorded",
-			history: with(story(grant(1, "c1", 1)...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 5 })},
-		{name: "a lock on one node", want: Unknown, skipped: true, reason: "does not use a quorum", history: story(grant(1, "c1", 1)...)},
+			history: with(basicHistory(grant(1, "c1", 1)...), func(h *history.Header) { h.Topology, h.Nodes = "independent", 5 })},
+		{name: "a lock on one node", want: Unknown, skipped: true, reason: "does not use a quorum", history: basicHistory(grant(1, "c1", 1)...)},
 	})
 }

@@ -28,7 +28,7 @@ func TestLongHistories(t *testing.T) {
 			return join(taken(at+0.1, who, i+1, who+"#1"), given(at+0.5, who, i+1))
 		}},
 	} {
-		h := story()
+		h := basicHistory()
 		for i := range rounds {
 			h.Events = append(h.Events, tt.round(i, float64(i))...)
 		}

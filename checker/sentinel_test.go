@@ -9,7 +9,7 @@ import (
 
 // watched is a history of a primary n1 with replicas that sentinels promote.
 func watched(events ...any) *history.History {
-	return with(story(join(events...)...), func(h *history.Header) { h.Topology, h.Nodes, h.World = "sentinel", 3, "process" })
+	return with(basicHistory(join(events...)...), func(h *history.Header) { h.Topology, h.Nodes, h.World = "sentinel", 3, "process" })
 }
 
 // promoted is a promotion by the sentinels, over as soon as it has happened.

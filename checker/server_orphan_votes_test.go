@@ -25,7 +25,7 @@ func TestVotesAfterALostRelease(t *testing.T) {
 				strikes = append(strikes, strike)
 			}
 		}
-		return with(story(join(strikes, invoke(0.9, "c1", history.Acquire, 1), grants, ok(1.1, "c1", history.Acquire, 1),
+		return with(basicHistory(join(strikes, invoke(0.9, "c1", history.Acquire, 1), grants, ok(1.1, "c1", history.Acquire, 1),
 			invoke(3, "c1", history.Release, 1), releases, ok(3.1, "c1", history.Release, 1), expiries, final(20))...),
 			func(h *history.Header) { h.Topology, h.Nodes = "independent", 3 })
 	}

@@ -60,7 +60,7 @@ func simulate(r *rand.Rand) *history.History {
 		}
 	}
 	slices.SortStableFunc(s.events, func(a, b history.Event) int { return cmp.Compare(a.T, b.T) })
-	return story(s.events...)
+	return basicHistory(s.events...)
 }
 
 func (s *simulated) call(c *simulatedClient, f string) {

@@ -20,15 +20,15 @@ func TestAdaptersEndWithHoldfast(t *testing.T) {
 				put(t, filepath.Join(dir, "busy.sh"), strings.Replace(fake, "acquire) ", "acquire) sleep 987 & while :; do :; done; ", 1))
 				put(t, filepath.Join(dir, "busy.yaml"), "command: nice -n 19 sh busy.sh\n")
 				v := start(t, dir, strings.Fields(line)...)
-				v.patience = time.Minute
+				v.timeout = time.Minute
 				v.await("the adapter's child", func() bool { return len(v.running("sleep\x00987")) > 0 })
 				pids := v.pids()
 				v.signal(sig)
 				v.exit()
-				if sig == syscall.SIGINT && !strings.Contains(v.said("stderr"), "interrupted") {
-					t.Errorf("it says %q", v.said("stderr"))
+				if sig == syscall.SIGINT && !strings.Contains(v.output("stderr"), "interrupted") {
+					t.Errorf("it says %q", v.output("stderr"))
 				}
-				v.leftNothing(pids, false)
+				v.checkNoLeftovers(pids, false)
 			})
 		}
 	}

@@ -38,8 +38,8 @@ func TestSweepResumes(t *testing.T) {
 			t.Fatal(err)
 		}
 		least = verdicts()
-		if sig == syscall.SIGINT && !strings.Contains(v.said("stderr"), "run the same command again to resume") {
-			t.Errorf("no hint on how to resume: %s", v.said("stderr"))
+		if sig == syscall.SIGINT && !strings.Contains(v.output("stderr"), "run the same command again to resume") {
+			t.Errorf("no hint on how to resume: %s", v.output("stderr"))
 		}
 	}
 	again := programIn(t, dir, nil, args...).want(t, reports.ExitExpected, "resuming an interrupted command")

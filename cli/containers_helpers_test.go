@@ -17,7 +17,7 @@ func launchInContainer(t *testing.T) *testProcess {
 	t.Helper()
 	needContainers(t)
 	v := start(t, t.TempDir(), "run", write(t, "breaking.yaml", breaking), "--on", "container", "--lock", "basic", "--ttl", leases.String())
-	v.world, v.patience = "container", time.Minute // the engine may be busy
+	v.world, v.timeout = "container", time.Minute // the engine may be busy
 	// Clean up in case the test ends before the command does. Concurrent sweeps are safe, because a sweep
 	// removes only what belongs to dead processes.
 	t.Cleanup(func() {
@@ -42,11 +42,11 @@ func (v *testProcess) things() []container.Thing {
 	return slices.DeleteFunc(all, func(c container.Thing) bool { return v.known[c.Maker] == "" })
 }
 
-// checkNoContainersLeft is like leftNothing, but also checks for containers and networks.
+// checkNoContainersLeft is like checkNoLeftovers, but also checks for containers and networks.
 func (v *testProcess) checkNoContainersLeft(pids []int) {
 	v.t.Helper()
 	if left := v.things(); len(left) != 0 {
 		v.t.Errorf("left: %v", left)
 	}
-	v.leftNothing(pids, true)
+	v.checkNoLeftovers(pids, true)
 }

@@ -19,14 +19,14 @@ func TestInterruptOfTheStartInContainers(t *testing.T) {
 	needContainers(t)
 	t.Parallel()
 	v := start(t, t.TempDir(), "run", "cluster-failover", "--lock", "basic", "--on", "container")
-	v.patience = time.Minute
+	v.timeout = time.Minute
 	v.await("the container of a server", func() bool {
 		return slices.ContainsFunc(v.things(), func(c container.Thing) bool { return c.Labels["holdfast.server"] == "n1" })
 	})
 	pids := v.pids()
 	v.signal(syscall.SIGINT)
 	if code := v.exit().ExitCode(); code != reports.ExitError {
-		t.Errorf("exit code %d\n%s%s", code, v.said("stdout"), v.said("stderr"))
+		t.Errorf("exit code %d\n%s%s", code, v.output("stdout"), v.output("stderr"))
 	}
 	v.checkNoContainersLeft(pids)
 }
@@ -39,7 +39,7 @@ func TestHarnessKilledInContainers(t *testing.T) {
 	pids := v.pids()
 	v.signal(syscall.SIGKILL)
 	v.exit()
-	v.leftNothing(nil, false)
+	v.checkNoLeftovers(nil, false)
 	next := exec.Command(binary(t), "run", "calm", "--on", "container", "--lock", "basic", "--out", t.TempDir())
 	next.Env = v.cmd.Env
 	if out, err := next.CombinedOutput(); err != nil {
@@ -55,7 +55,7 @@ func TestFailedStartInContainers(t *testing.T) {
 	v := start(t, t.TempDir(), "run", "calm", "--lock", "basic", "--on", "container", "--image", "holdfast.invalid/redis:none")
 	v.pids()
 	code := v.exit().ExitCode()
-	says := v.said("stdout") + v.said("stderr")
+	says := v.output("stdout") + v.output("stderr")
 	if code != reports.ExitError || !strings.Contains(says, "image holdfast.invalid/redis:none is not available locally and cannot be pulled") {
 		t.Errorf("exit code %d\n%s", code, says)
 	}

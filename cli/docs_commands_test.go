@@ -102,7 +102,7 @@ type commandChecker struct {
 }
 
 func newCommandChecker(t *testing.T) commandChecker {
-	return commandChecker{has: stocked(t), makefile: read(t, "../Makefile")}
+	return commandChecker{has: wholeDependencies(t), makefile: read(t, "../Makefile")}
 }
 
 func (c commandChecker) check(args []string) error {

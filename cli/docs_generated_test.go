@@ -94,7 +94,7 @@ func commandsPage(t *testing.T) string {
 	// Some defaults come from the environment of a CI job.
 	t.Setenv(githubSummary, "")
 	t.Setenv(onGitHub, "")
-	commands := slices.DeleteFunc(slices.Clone(newRoot(streams{deps: stocked(t)}).Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
+	commands := slices.DeleteFunc(slices.Clone(newRoot(streams{deps: wholeDependencies(t)}).Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
 	var b bytes.Buffer
 	b.WriteString(generatedNotice + "# Commands and flags\n\n")
 	b.WriteString("`holdfast COMMAND --help` prints the same text. See also [exit codes](exit-codes.md) and\n[environment variables](environment.md).\n\n")

@@ -45,7 +45,7 @@ func TestExploreRepeats(t *testing.T) {
 // behind the groups, which only a real search has.
 func searchText(t *testing.T, lock string, runs int) result {
 	t.Helper()
-	has := stocked(t)
+	has := wholeDependencies(t)
 	f, err := explore.Exploration{Kit: has.kit, Child: has.child, Lock: lock, Seed: 1, Runs: runs, Out: "runs"}.Run(t.Context())
 	if err != nil {
 		t.Fatal(err)

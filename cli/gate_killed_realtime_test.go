@@ -21,9 +21,9 @@ func TestGateOnServersKilled(t *testing.T) {
 	pids := v.pids()
 	v.signal(syscall.SIGKILL)
 	v.exit()
-	v.leftNothing(nil, false)
+	v.checkNoLeftovers(nil, false)
 	checkOutputsComplete(t, dir)
 	put(t, filepath.Join(dir, gate.FileName), "on: process\nruns:\n  - {locks: basic, scenarios: calm}\n")
 	v.again(reports.ExitExpected)
-	v.leftNothing(pids, true)
+	v.checkNoLeftovers(pids, true)
 }

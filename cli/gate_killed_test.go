@@ -35,7 +35,7 @@ func TestGateKilled(t *testing.T) {
 	put(t, filepath.Join(dir, gate.FileName), withoutSpin)
 	before := start(t, dir, append([]string{"gate"}, gateFiles()...)...)
 	if code := before.exit().ExitCode(); code != reports.ExitViolation {
-		t.Fatalf("the gate before exits with %d\n%s%s", code, before.said("stdout"), before.said("stderr"))
+		t.Fatalf("the gate before exits with %d\n%s%s", code, before.output("stdout"), before.output("stderr"))
 	}
 	if err := os.RemoveAll(filepath.Join(dir, "runs")); err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func TestGateKilled(t *testing.T) {
 	v.signal(syscall.SIGKILL)
 	v.exit()
 	killed := time.Now()
-	v.leftNothing(nil, false)
+	v.checkNoLeftovers(nil, false)
 	needs.Within(t, "ending the child process", time.Since(killed), 2*time.Second)
 	for _, name := range []string{"gate.json", "gate.xml", "gate.md"} {
 		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
@@ -58,7 +58,7 @@ func TestGateKilled(t *testing.T) {
 	}
 	checkOutputsComplete(t, dir)
 	v.again(reports.ExitViolation, "--lock", "basic,release-without-owner-check")
-	v.leftNothing(nil, true)
+	v.checkNoLeftovers(nil, true)
 }
 
 // TestGateKilledAtAnyMoment leaves whole files or none.
@@ -80,7 +80,7 @@ func TestGateKilledAtAnyMoment(t *testing.T) {
 		time.Sleep(took * time.Duration(i) / time.Duration(moments))
 		_ = v.cmd.Process.Kill() // it may have ended
 		v.exit()
-		v.leftNothing(nil, false)
+		v.checkNoLeftovers(nil, false)
 		checkOutputsComplete(t, dir)
 		if t.Failed() {
 			t.Fatalf("killed after %d/%d of %v", i, moments, took)
@@ -98,7 +98,7 @@ func TestGatesChildKilled(t *testing.T) {
 	if err := syscall.Kill(v.awaitSpinner(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
+	r := result{code: v.exit().ExitCode(), out: v.output("stdout"), errs: v.output("stderr")}
 	r.want(t, reports.ExitError, "ERROR", "12 as expected, 1 failed to run", "unruly-spins: node-refuses: the run failed")
 	f, err := os.Open(filepath.Join(dir, "gate.json"))
 	if err != nil {
@@ -124,5 +124,5 @@ func TestGatesChildKilled(t *testing.T) {
 	if xml := read(t, filepath.Join(dir, "gate.xml")); !strings.Contains(xml, `errors="1"`) || strings.Count(xml, "<error ") != 1 {
 		t.Errorf("the JUnit file does not say that one run failed\n%s", xml)
 	}
-	v.leftNothing(nil, true)
+	v.checkNoLeftovers(nil, true)
 }

@@ -30,8 +30,8 @@ var scratch string
 // whole is the full program, as in cmd/holdfast.
 var whole = Program{Catalogue: builtin.Locks(), Servers: servers.Real()}
 
-// stocked returns the dependencies of whole's commands.
-func stocked(t testing.TB) *dependencies {
+// wholeDependencies returns the dependencies of whole's commands.
+func wholeDependencies(t testing.TB) *dependencies {
 	t.Helper()
 	has, err := whole.assemble(io.Discard)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 func (v *testProcess) wantFailedRun(lock string, words ...string) {
 	v.t.Helper()
 	began := time.Now()
-	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
+	r := result{code: v.exit().ExitCode(), out: v.output("stdout"), errs: v.output("stderr")}
 	v.t.Logf("it ended after %v", time.Since(began).Round(time.Millisecond))
 	r.want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
 	if strings.Contains(r.out, "VIOLATION") {
@@ -40,7 +40,7 @@ func (v *testProcess) wantFailedRun(lock string, words ...string) {
 // awaitClients waits until clients and servers have been running for a while.
 func (v *testProcess) awaitClients() {
 	v.t.Helper()
-	v.patience = time.Minute // an ensemble of servers takes its time to start
+	v.timeout = time.Minute // an ensemble of servers takes its time to start
 	v.await("three clients", func() bool { return len(v.running("worker")) == 3 })
 	time.Sleep(2500 * time.Millisecond) // on a busy machine they take over a second to begin
 }

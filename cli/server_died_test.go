@@ -69,7 +69,7 @@ func TestServerKilledFromOutside(t *testing.T) {
 				t.Fatal(err)
 			}
 			v.wantFailedRun(tt.lock, " exited unexpectedly")
-			v.leftNothing(pids, true)
+			v.checkNoLeftovers(pids, true)
 		})
 	}
 }
@@ -124,8 +124,8 @@ func TestExistingServerGone(t *testing.T) {
 			}
 			v.wantFailedRun("basic", "the server at "+addr+" stopped answering")
 			for _, name := range []string{"stdout", "stderr"} {
-				if strings.Contains(v.said(name), redisPassword) || strings.Contains(v.said(name), "pool.go") {
-					t.Errorf("%s has a password, or what go-redis logs:\n%s", name, v.said(name))
+				if strings.Contains(v.output(name), redisPassword) || strings.Contains(v.output(name), "pool.go") {
+					t.Errorf("%s has a password, or what go-redis logs:\n%s", name, v.output(name))
 				}
 			}
 		})

@@ -50,7 +50,7 @@ type testProcess struct {
 	began     time.Time
 	known     map[int]string // pid to start time
 	world     string
-	patience  time.Duration // of await
+	timeout   time.Duration // of await
 }
 
 // start starts a command line in dir.
@@ -62,7 +62,7 @@ func start(t *testing.T, dir string, args ...string) *testProcess {
 // startWith is like start, but lets adapt change the command first.
 func startWith(t *testing.T, dir string, adapt func(*exec.Cmd), args ...string) *testProcess {
 	t.Helper()
-	v := &testProcess{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", patience: 10 * time.Second}
+	v := &testProcess{t: t, mark: fmt.Sprintf("%s=%d-%d", marker, os.Getpid(), time.Now().UnixNano()), temp: t.TempDir(), dir: dir, began: time.Now(), known: map[int]string{}, world: "process", timeout: 10 * time.Second}
 	v.cmd = exec.Command(binary(t), args...)
 	v.cmd.Dir, v.cmd.Stdout, v.cmd.Stderr = v.dir, v.file("stdout"), v.file("stderr")
 	v.cmd.Env = append(os.Environ(), v.mark, "TMPDIR="+v.temp)
@@ -103,7 +103,7 @@ func (v *testProcess) file(name string) *os.File {
 	return f
 }
 
-func (v *testProcess) said(name string) string {
+func (v *testProcess) output(name string) string {
 	b, err := os.ReadFile(filepath.Join(v.dir, name))
 	if err != nil {
 		v.t.Error(err)
@@ -114,9 +114,9 @@ func (v *testProcess) said(name string) string {
 // await polls, by default for at most ten seconds.
 func (v *testProcess) await(what string, ok func() bool) {
 	v.t.Helper()
-	for limit := time.Now().Add(v.patience); !ok(); time.Sleep(20 * time.Millisecond) {
+	for limit := time.Now().Add(v.timeout); !ok(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(limit) {
-			v.t.Fatalf("timed out waiting for %s\n%s%s", what, v.said("stdout"), v.said("stderr"))
+			v.t.Fatalf("timed out waiting for %s\n%s%s", what, v.output("stdout"), v.output("stderr"))
 		}
 	}
 }
@@ -200,14 +200,14 @@ func (v *testProcess) exit() *os.ProcessState {
 	select {
 	case <-done:
 	case <-time.After(20 * time.Second):
-		v.t.Fatalf("it did not end\n%s%s", v.said("stdout"), v.said("stderr"))
+		v.t.Fatalf("it did not end\n%s%s", v.output("stdout"), v.output("stderr"))
 	}
 	return v.cmd.ProcessState
 }
 
-// leftNothing waits until all processes have exited. With scratchToo, it also checks that no temporary
+// checkNoLeftovers waits until all processes have exited. With scratchToo, it also checks that no temporary
 // files remain, and no shared memory of the given pids.
-func (v *testProcess) leftNothing(pids []int, scratchToo bool) {
+func (v *testProcess) checkNoLeftovers(pids []int, scratchToo bool) {
 	v.t.Helper()
 	v.await("the end of all processes", func() bool { return len(v.pids()) == 0 })
 	if !scratchToo {
@@ -242,7 +242,7 @@ func (v *testProcess) folder() string {
 // and a history that check can read.
 func (v *testProcess) wantAborted(words ...string) {
 	v.t.Helper()
-	r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
+	r := result{code: v.exit().ExitCode(), out: v.output("stdout"), errs: v.output("stderr")}
 	r.want(v.t, reports.ExitError, append(words, "RUN FAILED", "breaking / basic")...)
 	path := v.folder()
 	text, err := os.ReadFile(filepath.Join(path, store.HistoryFile))

@@ -46,13 +46,13 @@ func TestInterruptInTheSimulator(t *testing.T) {
 					_ = syscall.Kill(pid, sig) // it may have ended
 				}
 			}
-			r := result{code: v.exit().ExitCode(), out: v.said("stdout"), errs: v.said("stderr")}
+			r := result{code: v.exit().ExitCode(), out: v.output("stdout"), errs: v.output("stderr")}
 			r.want(t, reports.ExitError, "interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs", "RUN FAILED")
 			h, _, err := store.ReadHistory(folder)
 			if err != nil || len(h.Events) < 1000 {
 				t.Errorf("the stored history: %v", err)
 			}
-			v.leftNothing(nil, false)
+			v.checkNoLeftovers(nil, false)
 		})
 	}
 }

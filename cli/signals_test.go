@@ -37,7 +37,7 @@ func TestInterrupt(t *testing.T) {
 			pids := v.pids()
 			v.signal(sig)
 			v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
-			v.leftNothing(pids, true)
+			v.checkNoLeftovers(pids, true)
 		})
 	}
 }
@@ -56,7 +56,7 @@ func TestQuickSecondInterruptIsIgnored(t *testing.T) {
 			time.Sleep(apart)
 			_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
 			v.wantAborted("interrupted: undoing", "interrupted: 1 of 1 runs", "stored under runs")
-			v.leftNothing(pids, true)
+			v.checkNoLeftovers(pids, true)
 		})
 	}
 }
@@ -90,7 +90,7 @@ func killWorker(t *testing.T, sig syscall.Signal, says string) {
 	if err != nil || !strings.Contains(string(text), `"f":"crash"`) {
 		t.Errorf("the history does not know that the client died, and would believe in it for ever: %v", err)
 	}
-	v.leftNothing(pids, true)
+	v.checkNoLeftovers(pids, true)
 }
 
 // A killed harness cannot clean up, but the kernel kills its children and the next run removes the rest.
@@ -107,13 +107,13 @@ func TestHarnessKilled(t *testing.T) {
 	}
 	v.signal(syscall.SIGKILL)
 	v.exit()
-	v.leftNothing(nil, false)
+	v.checkNoLeftovers(nil, false)
 	next := exec.Command(binary(t), "run", "calm", "--on", "process", "--lock", "basic", "--out", t.TempDir())
 	next.Env = v.cmd.Env
 	if out, err := next.CombinedOutput(); err != nil {
 		t.Errorf("the next run: %v\n%s", err, out)
 	}
-	v.leftNothing(pids, true)
+	v.checkNoLeftovers(pids, true)
 }
 
 // TestSecondInterrupt checks that a later interrupt kills a program whose shutdown hangs. Stdout is a
@@ -127,7 +127,7 @@ func TestSecondInterrupt(t *testing.T) {
 	first := time.Now()
 	v.signal(syscall.SIGINT)
 	v.await("the first interrupt's message", func() bool {
-		return strings.Contains(v.said("stderr"), "to exit immediately, wait a second and interrupt again")
+		return strings.Contains(v.output("stderr"), "to exit immediately, wait a second and interrupt again")
 	})
 	v.await("an interrupt to end the program", func() bool {
 		_ = v.cmd.Process.Signal(syscall.SIGINT) // it may have ended
@@ -142,7 +142,7 @@ func TestSecondInterrupt(t *testing.T) {
 	if status, ok := state.Sys().(syscall.WaitStatus); !ok || status.Signal() != syscall.SIGINT {
 		t.Errorf("the program ended with %v, want it killed by SIGINT", state)
 	}
-	v.leftNothing(nil, false)
+	v.checkNoLeftovers(nil, false)
 }
 
 // fullPipe returns the write end of a pipe that is full and is never read.

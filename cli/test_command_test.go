@@ -183,16 +183,16 @@ func TestDaemonOfAnApplicationEndsWithHoldfast(t *testing.T) {
 	const daemon = "import os\nif not os.fork():\n    os.setsid()\n    os.mkdir('spinning')\n    while True: pass\nos.wait()\n"
 	put(t, filepath.Join(dir, "daemon.py"), daemon)
 	v := start(t, dir, "test", "--out", "", "--check", "true", "--", "python3", "daemon.py")
-	v.patience *= 12
+	v.timeout *= 12
 	v.await("the daemon", func() bool {
 		_, err := os.Stat(filepath.Join(dir, "spinning"))
 		return err == nil
 	})
 	pids := v.pids()
-	v.patience /= 12
+	v.timeout /= 12
 	v.signal(syscall.SIGKILL)
 	v.exit()
-	v.leftNothing(pids, true)
+	v.checkNoLeftovers(pids, true)
 }
 
 func setApplicationEnv(t *testing.T) {
@@ -208,16 +208,16 @@ func TestApplicationInterrupted(t *testing.T) {
 		dir := t.TempDir()
 		put(t, filepath.Join(dir, "draining.py"), read(t, applications+"/draining.py"))
 		v := start(t, dir, "test", "--out", "", "--workers", "2", "--for", "8s", "--once", `job \d+ done`, "--", "python3", "draining.py")
-		v.patience *= 12
+		v.timeout *= 12
 		v.await("a finding", func() bool {
-			return strings.Contains(v.said("stderr"), "found: ") || signal == syscall.SIGKILL && len(v.running("draining.py")) > 2
+			return strings.Contains(v.output("stderr"), "found: ") || signal == syscall.SIGKILL && len(v.running("draining.py")) > 2
 		})
 		pids := v.pids()
 		v.signal(signal)
 		code := v.exit().ExitCode()
-		v.leftNothing(pids, true)
+		v.checkNoLeftovers(pids, true)
 		if signal == syscall.SIGINT {
-			result{code: code, out: v.said("stdout")}.want(t, reports.ExitViolation, "BUG", "receives SIGTERM")
+			result{code: code, out: v.output("stdout")}.want(t, reports.ExitViolation, "BUG", "receives SIGTERM")
 		}
 	}
 }
@@ -241,7 +241,7 @@ func TestKilledWhileCompiling(t *testing.T) {
 	pids := v.pids()
 	v.signal(syscall.SIGKILL)
 	v.exit()
-	v.leftNothing(pids, true)
+	v.checkNoLeftovers(pids, true)
 	if left, _ := filepath.Glob(filepath.Join(cache, "holdfast", "*", "*")); len(left) > 0 {
 		t.Errorf("left in the cache: %q", left)
 	}

@@ -103,7 +103,7 @@ func TestScenariosThatWouldOverwriteEachOther(t *testing.T) {
 
 // Every command line in the help texts parses, including its flags and arguments.
 func TestExamplesParse(t *testing.T) {
-	root := newRoot(streams{deps: stocked(t)})
+	root := newRoot(streams{deps: wholeDependencies(t)})
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("my-scenario.yaml", []byte("name: my-scenario\nabout: Nothing breaks.\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -135,7 +135,7 @@ func parses(t *testing.T, line string) {
 		t.Errorf("%q is no command line of holdfast", line)
 		return
 	}
-	root := newRoot(streams{deps: stocked(t)})
+	root := newRoot(streams{deps: wholeDependencies(t)})
 	var ran *cobra.Command
 	var args []string
 	commands := []*cobra.Command{root}
@@ -149,7 +149,7 @@ func parses(t *testing.T, line string) {
 		t.Errorf("%q: %v", line, err)
 		return
 	}
-	sel := selection{deps: stocked(t), seeds: 1}
+	sel := selection{deps: wholeDependencies(t), seeds: 1}
 	world := string(cluster.Sim)
 	for flag, into := range map[string]*string{"on": &world, "format": &sel.format, "topology": &sel.topology} {
 		if f := ran.Flags().Lookup(flag); f != nil && f.Value.String() != "" {

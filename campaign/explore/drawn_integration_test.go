@@ -113,6 +113,6 @@ func TestShrinking(t *testing.T) {
 	}
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: g.File, Lock: e.Lock, World: string(cluster.Sim), Seed: 1}, runs.Keep{})
 	if !slices.ContainsFunc(reports.Violated(run.Checks), func(r checker.Result) bool { return r.Name == g.Check }) || int(judge.Grants(run)) != g.Shrunk.To.Rounds {
-		t.Errorf("%s gives %s in %v rounds, want %s in %d", g.File, run.Outcome, grants(run), g.Kind, g.Shrunk.To.Rounds)
+		t.Errorf("%s gives %s in %v rounds, want %s in %d", g.File, run.Outcome, judge.Grants(run), g.Kind, g.Shrunk.To.Rounds)
 	}
 }

@@ -26,7 +26,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-func child(t *testing.T, role string, env ...string) (*exec.Cmd, string) {
+func startChild(t *testing.T, role string, env ...string) (*exec.Cmd, string) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(append(os.Environ(), env...), "HOLDFAST_CONTAINER_TEST="+role)
@@ -485,7 +485,7 @@ func TestNoPortIsPublished(t *testing.T) {
 func TestSweep(t *testing.T) {
 	p, _ := open(t)
 	startRedis(t, p, process.Program{Server: "n1"})
-	cmd, said := child(t, "victim")
+	cmd, said := startChild(t, "victim")
 	if said != "<nil>" {
 		t.Fatal(said)
 	}
@@ -532,7 +532,7 @@ func TestMissingEngineIsSaid(t *testing.T) {
 	if os.Getuid() != 0 {
 		needs.NotApplicable(t, "hiding the engine's socket needs root")
 	}
-	_, said := child(t, "available", "DOCKER_HOST=unix:///nowhere/docker.sock")
+	_, said := startChild(t, "available", "DOCKER_HOST=unix:///nowhere/docker.sock")
 	if !strings.Contains(said, "no Docker engine is responding") || !strings.Contains(said, "with-docker.sh") {
 		t.Errorf("without an engine: %s", said)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	proc "github.com/holdfast-io/holdfast/internal/system/child"
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // The labels of everything that a run creates. A PID alone is not enough: it is reused over time, and
@@ -42,7 +42,7 @@ func self() processIdentity {
 // startTimeOf returns a process's start time, or "" if it does not exist or is a zombie. A zombie can
 // remain forever if PID 1 is not a real init.
 func startTimeOf(pid int) string {
-	stat, err := proc.TaskOf(pid).Stat()
+	stat, err := child.TaskOf(pid).Stat()
 	if err != nil || stat.Exited() {
 		return ""
 	}

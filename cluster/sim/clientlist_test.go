@@ -6,7 +6,7 @@ import (
 )
 
 func TestClientListAndKill(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		holder, gone, asker := s.rawConn("c1"), s.rawConn("c1"), s.rawConn("c1")
 		exchange(holder, "CLIENT SETNAME holder", "SUBSCRIBE lock")
 		exchange(gone, "CLIENT SETNAME gone")

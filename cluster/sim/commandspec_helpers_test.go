@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// tell sends a request and returns the reply as Go values: strings, ints, nil and slices.
-func (c *rawConn) tell(t *testing.T, args ...string) any {
+// query sends a request and returns the reply as Go values: strings, ints, nil and slices.
+func (c *rawConn) query(t *testing.T, args ...string) any {
 	t.Helper()
 	reply, err := c.ask(encode(args))
 	if err != nil {

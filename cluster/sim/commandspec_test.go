@@ -27,7 +27,7 @@ func TestShapesAreRedis(t *testing.T) {
 			t.Errorf("%s: %+v in the table, %+v in Redis", name, got, want)
 		}
 	}
-	for _, c := range startRedis(t, epoch).dial(t).tell(t, "COMMAND").([]any) {
+	for _, c := range startRedis(t, epoch).dial(t).query(t, "COMMAND").([]any) {
 		info := c.([]any)
 		told++
 		compare(info, commandSpecs)

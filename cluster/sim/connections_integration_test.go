@@ -80,7 +80,7 @@ func TestConnectionsMeetAsInRealRedis(t *testing.T) {
 				p.setClock(epoch)
 				c := p.gather(protocol)
 				defer c.scatter()
-				if d := c.play(all); d != "" {
+				if d := c.execute(all); d != "" {
 					rt.Fatal(d)
 				}
 			})

@@ -231,9 +231,9 @@ func (t turn) String() string { return fmt.Sprintf("%d: %v", t.On, t.step) }
 
 var crowdKeys = []string{"list", "queue", "text", "num", "hash", "zset"}
 
-// play runs turns on new connections. It omits commands of a blocked connection, since they would run only
+// execute runs turns on new connections. It omits commands of a blocked connection, since they would run only
 // after it unblocks.
-func (c *connGroup) play(turns []turn) string {
+func (c *connGroup) execute(turns []turn) string {
 	for i, t := range turns {
 		d := ""
 		switch s := c.sim[t.On]; {

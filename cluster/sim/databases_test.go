@@ -20,7 +20,7 @@ func (s testWorld) inDatabase(number int) *redis.Client {
 // TestKeysOfOtherDatabases: one name in two databases is two keys, to clients and to
 // the trace.
 func TestKeysOfOtherDatabases(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		three, zero := s.inDatabase(3), s.inDatabase(0)
 		defer three.Close()
 		defer zero.Close()
@@ -60,7 +60,7 @@ func TestKeysOfOtherDatabases(t *testing.T) {
 
 // Keys in other databases survive the same faults as keys in database 0.
 func TestDatabasesSurvive(t *testing.T) {
-	play(t, Config{Topology: cluster.Replicated, Nodes: 2, Clients: 1, Fsync: true}, func(s testWorld) {
+	inTracedWorld(t, Config{Topology: cluster.Replicated, Nodes: 2, Clients: 1, Fsync: true}, func(s testWorld) {
 		rdb, other := s.inDatabase(5), s.inDatabase(0)
 		defer rdb.Close()
 		defer other.Close()

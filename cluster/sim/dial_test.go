@@ -19,7 +19,7 @@ func TestALostSYNIsSentAgain(t *testing.T) {
 		{4 * time.Second, 7 * time.Second, nil},
 		{100 * time.Second, 127 * time.Second, syscall.ETIMEDOUT},
 	} {
-		play(t, single(1), func(s testWorld) {
+		inTracedWorld(t, single(1), func(s testWorld) {
 			s.ok("cut", s.Cut(s.ctx, up, cluster.Drop))
 			time.AfterFunc(c.cut, func() { s.ok("mend", s.Mend(s.ctx, up)) })
 			began := time.Now()

@@ -161,7 +161,7 @@ func (p *pair) run(steps []step) string {
 		}
 	}
 	for i, s := range steps {
-		if d := p.play(s); d != "" {
+		if d := p.execute(s); d != "" {
 			var before strings.Builder
 			for _, b := range steps[:i] {
 				if b.Args != nil || b.Move != 0 {
@@ -174,7 +174,7 @@ func (p *pair) run(steps []step) string {
 	return ""
 }
 
-func (p *pair) play(s step) string {
+func (p *pair) execute(s step) string {
 	switch {
 	case s.Args != nil:
 		return p.do(s.Args...)

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// trouble brings a real server into a state in which it refuses commands.
-type trouble struct {
+// errorCase brings a real server into a state in which it refuses commands.
+type errorCase struct {
 	word    string
 	options []string // of the server
 	begin   func(t *testing.T, r *realRedis, c *rawConn)
@@ -23,7 +23,7 @@ type trouble struct {
 
 func configured(setting, value string) func(*testing.T, *realRedis, *rawConn) {
 	return func(t *testing.T, _ *realRedis, c *rawConn) {
-		if got := c.tell(t, "CONFIG", "SET", setting, value); got != "OK" {
+		if got := c.query(t, "CONFIG", "SET", setting, value); got != "OK" {
 			t.Fatalf("%s: %v", setting, got)
 		}
 	}
@@ -34,7 +34,7 @@ func follow(serveStale string) func(*testing.T, *realRedis, *rawConn) {
 	return func(t *testing.T, r *realRedis, c *rawConn) {
 		configured("replica-serve-stale-data", serveStale)(t, r, c)
 		host, port, _ := net.SplitHostPort(startRedis(t, epoch).addr)
-		c.tell(t, "REPLICAOF", host, port)
+		c.query(t, "REPLICAOF", host, port)
 	}
 }
 
@@ -49,14 +49,14 @@ func until(t *testing.T, what string, done func() bool) {
 
 // unsaved makes a snapshot fail by putting a directory at its path.
 func unsaved(t *testing.T, _ *realRedis, c *rawConn) {
-	dir := c.tell(t, "CONFIG", "GET", "dir").([]any)[1].(string)
+	dir := c.query(t, "CONFIG", "GET", "dir").([]any)[1].(string)
 	if err := os.Mkdir(filepath.Join(dir, "dump.rdb"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	configured("save", "3600 1000")(t, nil, c)
-	c.tell(t, "BGSAVE")
+	c.query(t, "BGSAVE")
 	until(t, "a failed snapshot", func() bool {
-		return strings.Contains(c.tell(t, "INFO", "persistence").(string), "rdb_last_bgsave_status:err")
+		return strings.Contains(c.query(t, "INFO", "persistence").(string), "rdb_last_bgsave_status:err")
 	})
 }
 
@@ -66,13 +66,13 @@ func spin(t *testing.T, r *realRedis, c *rawConn) {
 	if _, err := r.dial(t).Write(encode([]string{"EVAL", "while true do end", "0"})); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { c.tell(t, "SCRIPT", "KILL") })
+	t.Cleanup(func() { c.query(t, "SCRIPT", "KILL") })
 }
 
 // reload makes the server reload its data, which takes six seconds. It polls for requests after each
 // kilobyte, and so after each key.
 func reload(t *testing.T, r *realRedis, c *rawConn) {
-	c.tell(t, "DEBUG", "POPULATE", "3000", "key", "1024")
+	c.query(t, "DEBUG", "POPULATE", "3000", "key", "1024")
 	configured("rdbcompression", "no")(t, r, c)
 	configured("key-load-delay", "2000")(t, r, c)
 	configured("loading-process-events-interval-bytes", "1024")(t, r, c)
@@ -83,7 +83,7 @@ func reload(t *testing.T, r *realRedis, c *rawConn) {
 
 var set = []string{"SET", "k", "v"}
 
-var troubles = []trouble{
+var errorCases = []errorCase{
 	{"OOM", nil, configured("maxmemory", "1"), set, nil},
 	{"NOREPLICAS", nil, configured("min-replicas-to-write", "1"), set, nil},
 	{"NOAUTH", nil, configured("requirepass", "secret"), set, nil},
@@ -106,19 +106,19 @@ var skippedCommands = []string{
 // TestEveryCommandInEveryErrorState: a node refuses what a real server in the same state
 // refuses, command by command, and runs the rest.
 func TestEveryCommandInEveryErrorState(t *testing.T) {
-	for _, trouble := range troubles {
-		t.Run(trouble.word, func(t *testing.T) {
-			real := startRedis(t, epoch, trouble.options...)
-			trouble.begin(t, real, real.dial(t))
+	for _, tc := range errorCases {
+		t.Run(tc.word, func(t *testing.T) {
+			real := startRedis(t, epoch, tc.options...)
+			tc.begin(t, real, real.dial(t))
 			var text string
-			until(t, "the trouble", func() bool {
-				text = fmt.Sprint(real.dial(t).tell(t, trouble.sample...))
-				return strings.HasPrefix(text, trouble.word+" ")
+			until(t, "the error state", func() bool {
+				text = fmt.Sprint(real.dial(t).query(t, tc.sample...))
+				return strings.HasPrefix(text, tc.word+" ")
 			})
 			n := nodeIn(t, text)
 			refused := 0
-			for _, args := range everyCommand(trouble.skip) {
-				want := strings.HasPrefix(fmt.Sprint(real.dial(t).tell(t, args...)), text)
+			for _, args := range everyCommand(tc.skip) {
+				want := strings.HasPrefix(fmt.Sprint(real.dial(t).query(t, args...)), text)
 				got := strings.HasPrefix(string(n.newSession("c1").feed(string(encode(args))).reply), "-"+text)
 				if got != want {
 					t.Errorf("%q: refused %v, by Redis %v", args, got, want)

@@ -26,8 +26,8 @@ type testWorld struct {
 	events *[]history.Server
 }
 
-// play runs f in a world with a server trace of keys that contain "lock".
-func play(t testing.TB, cfg Config, f func(s testWorld)) {
+// inTracedWorld runs f in a world with a server trace of keys that contain "lock".
+func inTracedWorld(t testing.TB, cfg Config, f func(s testWorld)) {
 	t.Helper()
 	var mu sync.Mutex // virtual time orders the accesses, but the race detector cannot see that
 	var events []history.Server

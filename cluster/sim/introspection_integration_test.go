@@ -68,7 +68,7 @@ func TestInfoIsAsInRedis(t *testing.T) {
 	}
 	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|db0:keys=2,expires=1,avg_ttl)[:=]`)
 	for _, args := range [][]string{{"INFO"}, {"INFO", "replication"}, {"INFO", "SERVER", "keyspace"}, {"INFO", "default"}} {
-		real := strings.Split(p.conn.tell(t, args...).(string), "\r\n")
+		real := strings.Split(p.conn.query(t, args...).(string), "\r\n")
 		told, _ := decode(p.sess.feed(string(encode(args))).reply)
 		lines := strings.Split(told.(string), "\r\n")
 		if len(lines) != len(real) {
@@ -96,7 +96,7 @@ func TestSettingsAreRedis(t *testing.T) {
 		return out
 	}
 	told, _ := decode(p.sess.feed(string(encode([]string{"CONFIG", "GET", "*"}))).reply)
-	got, want := pairs(told), pairs(p.conn.tell(t, "CONFIG", "GET", "*"))
+	got, want := pairs(told), pairs(p.conn.query(t, "CONFIG", "GET", "*"))
 	for _, own := range []string{"bind", "dir", "port", "protected-mode", "save"} { // the test sets them
 		delete(got, own)
 		delete(want, own)

@@ -11,7 +11,7 @@ import (
 
 // Each connection has its own ID.
 func TestConnectionsHaveNumbers(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		a, b := s.redis("c1", "n1"), s.redis("c2", "n1")
 		defer a.Close()
 		defer b.Close()
@@ -24,7 +24,7 @@ func TestConnectionsHaveNumbers(t *testing.T) {
 
 // A node reports its replicas, which clients use to decide how many to wait for.
 func TestNodesKnowTheirReplicas(t *testing.T) {
-	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1}, func(s testWorld) {
+	inTracedWorld(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1}, func(s testWorld) {
 		primary, replica := s.redis("c1", cluster.Primary), s.redis("c1", "n2")
 		defer primary.Close()
 		defer replica.Close()

@@ -81,7 +81,7 @@ func (h *hub) dial(context.Context) (net.Conn, error) {
 	h.mirrors = append(h.mirrors, m)
 	h.mu.Unlock()
 	go m.listen()
-	go m.tell(far)
+	go m.forwardReplies(far)
 	return m, nil
 }
 
@@ -101,8 +101,8 @@ func (m *mirror) listen() {
 	}
 }
 
-// tell forwards the server's output to the client.
-func (m *mirror) tell(far net.Conn) {
+// forwardReplies forwards the server's output to the client.
+func (m *mirror) forwardReplies(far net.Conn) {
 	defer far.Close()
 	for told := 0; ; {
 		m.mu.Lock()

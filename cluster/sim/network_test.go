@@ -15,7 +15,7 @@ import (
 var up, down = cluster.Link{From: "c1", To: "n1"}, cluster.Link{From: "n1", To: "c1"}
 
 func TestPausedClientStandsStill(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("delay", s.Delay(s.ctx, down, 100*time.Millisecond))
@@ -39,7 +39,7 @@ func TestPausedClientStandsStill(t *testing.T) {
 }
 
 func TestPausedClientTimesOutAfterItsPause(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("cut", s.Cut(s.ctx, down, cluster.Drop))
@@ -57,7 +57,7 @@ func TestPausedClientTimesOutAfterItsPause(t *testing.T) {
 }
 
 func TestPausedClientNeitherWritesNorDials(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 		if err != nil {
 			t.Error(err)
@@ -93,7 +93,7 @@ func TestCutsDropOneDirection(t *testing.T) {
 		left string
 	}{{"up", up, ""}, {"down", down, "v"}} {
 		t.Run(c.name, func(t *testing.T) {
-			play(t, single(1), func(s testWorld) {
+			inTracedWorld(t, single(1), func(s testWorld) {
 				rdb := s.redis("c1", "n1")
 				defer rdb.Close()
 				s.ok("cut", s.Cut(s.ctx, c.link, cluster.Drop))
@@ -117,7 +117,7 @@ func TestCutsDropOneDirection(t *testing.T) {
 }
 
 func TestMendResetsConnectionsWithHoles(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 		s.ok("dial", err)
 		s.ok("cut", s.Cut(s.ctx, up, cluster.Drop))
@@ -133,7 +133,7 @@ func TestMendResetsConnectionsWithHoles(t *testing.T) {
 
 // A disconnected node answers nobody. Disconnecting and cutting a link do not undo each other.
 func TestDisconnectAndReconnect(t *testing.T) {
-	play(t, Config{Topology: cluster.Independent, Nodes: 2, Clients: 2, Seed: 1}, func(s testWorld) {
+	inTracedWorld(t, Config{Topology: cluster.Independent, Nodes: 2, Clients: 2, Seed: 1}, func(s testWorld) {
 		one, two, other := s.redis("c1", "n1"), s.redis("c2", "n1"), s.redis("c1", "n2")
 		defer one.Close()
 		defer two.Close()
@@ -161,7 +161,7 @@ func TestDisconnectAndReconnect(t *testing.T) {
 }
 
 func TestResetRefusesAtOnce(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 		s.ok("dial", err)
 		began := time.Now()
@@ -180,7 +180,7 @@ func TestResetRefusesAtOnce(t *testing.T) {
 }
 
 func TestDelayedRequestArrivesAfterHealing(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.refused("negative delay", s.Delay(s.ctx, up, -1))
@@ -197,7 +197,7 @@ func TestDelayedRequestArrivesAfterHealing(t *testing.T) {
 }
 
 func TestLostReplyIsTheNthOfItsName(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		rdb, other := s.redis("c1", "n1"), s.redis("c2", "n1")
 		defer rdb.Close()
 		defer other.Close()
@@ -216,7 +216,7 @@ func TestLostReplyIsTheNthOfItsName(t *testing.T) {
 }
 
 func TestCrashedClientReachesNobody(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		done := make(chan error)
 		s.ok("crash", s.CrashClient(s.ctx, "c1"))
@@ -237,7 +237,7 @@ func TestCrashedClientReachesNobody(t *testing.T) {
 }
 
 func TestUnknownNamesAreErrors(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		bad := cluster.Link{From: "c1", To: "n9"}
 		for what, err := range map[string]error{
 			"PauseClient": s.PauseClient(s.ctx, "c9"), "ResumeClient": s.ResumeClient(s.ctx, "c9"), "CrashClient": s.CrashClient(s.ctx, "c9"),

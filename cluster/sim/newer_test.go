@@ -36,7 +36,7 @@ func TestFeaturesOfLaterServers(t *testing.T) {
 		{eval("return tokn"), ""},
 		{eval("return redis.cal('get', 'k')"), ""},
 	} {
-		play(t, single(1), func(s testWorld) {
+		inTracedWorld(t, single(1), func(s testWorld) {
 			reply := s.byName["n1"].newSession("c1").feed(string(encode(c.request))).reply
 			if got := s.Unsimulated(); !slices.Equal(got, slices.DeleteFunc([]string{c.want}, func(s string) bool { return s == "" })) {
 				t.Errorf("%q: reported %q, want %q; the reply was %q", c.request, got, c.want, reply)

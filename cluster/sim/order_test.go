@@ -27,7 +27,7 @@ func TestConnectionsAreOrderedStreams(t *testing.T) {
 			for seed := uint64(1); seed <= 150 && !t.Failed(); seed++ {
 				cfg := single(2)
 				cfg.Seed = seed
-				play(t, cfg, func(s testWorld) {
+				inTracedWorld(t, cfg, func(s testWorld) {
 					x := &traffic{testWorld: s, rng: rand.New(rand.NewPCG(seed, 0)), lossy: lossy}
 					x.run()
 					for _, st := range x.streams {
@@ -223,7 +223,7 @@ func exchange(conn net.Conn, requests ...string) string {
 // A fault that a command triggers must not put its push ahead of that command's reply: the
 // client would cache a value whose invalidation it has already seen.
 func TestPushDoesNotOvertakeAnEarlierReply(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		conn := s.rawConn("c1")
 		exchange(conn, "HELLO 3", "CLIENT TRACKING ON", "SET lock v")
 		s.cfg.OnServer = func(ev *history.Server) {
@@ -239,7 +239,7 @@ func TestPushDoesNotOvertakeAnEarlierReply(t *testing.T) {
 
 // A request that is resumed by one message must not publish ahead of that message.
 func TestMessagesKeepTheirOrderWhenARequestResumes(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		waiter, listener, sender := s.rawConn("c1"), s.rawConn("c1"), s.rawConn("c1")
 		exchange(listener, "SUBSCRIBE news")
 		exchange(waiter, "BLPOP queue 0", "PUBLISH news second")
@@ -253,7 +253,7 @@ func TestMessagesKeepTheirOrderWhenARequestResumes(t *testing.T) {
 
 // A restarted server knows no connection of the old one, even one that the client has closed.
 func TestRequestInFlightDoesNotReachARestartedNode(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		conn := s.rawConn("c1")
 		s.ok("delay", s.Delay(s.ctx, up, time.Second))
 		_, _ = conn.Write(encode([]string{"SET", "k", "v"}))

@@ -9,7 +9,7 @@ import (
 // TestScanFindsWhatStays: keys come and go between the pages of a scan, and those that
 // are there all the while are found.
 func TestScanFindsWhatStays(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		for i := range 100 {

@@ -13,7 +13,7 @@ import (
 )
 
 func TestClockJumpsAndRates(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		pttl := func() time.Duration { return rdb.PTTL(s.ctx, "lock").Val().Round(100 * time.Millisecond) }
@@ -49,7 +49,7 @@ func TestRestartKeepsLosesOrHasTheLastFsync(t *testing.T) {
 		cluster.Keep: {"v", "w"}, cluster.Lose: {"", ""}, cluster.Fsynced: {"v", ""},
 	} {
 		t.Run(string(data), func(t *testing.T) {
-			play(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s testWorld) {
+			inTracedWorld(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s testWorld) {
 				rdb := s.redis("c1", "n1")
 				defer rdb.Close()
 				s.ok("load", rdb.ScriptLoad(s.ctx, "return 1").Err())
@@ -81,7 +81,7 @@ func TestRestartKeepsLosesOrHasTheLastFsync(t *testing.T) {
 
 // A key that was on disk and has since been replaced is restored already expired.
 func TestOldDataIsOverdue(t *testing.T) {
-	play(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s testWorld) {
+	inTracedWorld(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("old", rdb.Set(s.ctx, "lock", "v", 2*time.Second).Err())
@@ -102,7 +102,7 @@ func TestOldDataIsOverdue(t *testing.T) {
 // TestOldDataComesBack: a key that was deleted after the last fsync is there
 // again, and the trace says so.
 func TestOldDataComesBack(t *testing.T) {
-	play(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s testWorld) {
+	inTracedWorld(t, Config{Topology: cluster.Single, Nodes: 1, Clients: 1, Fsync: true}, func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock", "v", time.Minute).Err())
@@ -119,14 +119,14 @@ func TestOldDataComesBack(t *testing.T) {
 }
 
 func TestFsyncNeedsDisks(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		s.ok("kill", s.Kill(s.ctx, "n1"))
 		s.refused("restart", s.Restart(s.ctx, "n1", cluster.Fsynced))
 	})
 }
 
 func TestKeysExpireWhileTheirNodeIsDown(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock", "v", time.Second).Err())
@@ -138,7 +138,7 @@ func TestKeysExpireWhileTheirNodeIsDown(t *testing.T) {
 }
 
 func TestStalledNodeAnswersLaterInOrder(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		a, b := s.redis("c1", "n1"), s.redis("c2", "n1")
 		defer a.Close()
 		defer b.Close()
@@ -160,7 +160,7 @@ func TestStalledNodeAnswersLaterInOrder(t *testing.T) {
 }
 
 func TestFlushAndErrorReply(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock", "v", 0).Err())
@@ -192,7 +192,7 @@ func replicated(lag time.Duration) Config {
 }
 
 func TestReplicationLagsAndIsReadOnly(t *testing.T) {
-	play(t, replicated(50*time.Millisecond), func(s testWorld) {
+	inTracedWorld(t, replicated(50*time.Millisecond), func(s testWorld) {
 		rdb, replica := s.redis("c1", cluster.Primary), s.redis("c1", "n2")
 		defer rdb.Close()
 		defer replica.Close()
@@ -216,7 +216,7 @@ func TestReplicationLagsAndIsReadOnly(t *testing.T) {
 
 // A replica hides an expired key, but keeps it until its primary deletes it.
 func TestReplicaServesNothingOverdue(t *testing.T) {
-	play(t, replicated(0), func(s testWorld) {
+	inTracedWorld(t, replicated(0), func(s testWorld) {
 		rdb, replica := s.redis("c1", cluster.Primary), s.redis("c1", "n2")
 		defer rdb.Close()
 		defer replica.Close()
@@ -248,7 +248,7 @@ func TestReplicaServesNothingOverdue(t *testing.T) {
 
 // A replica has the value that was sent, not the primary's later changes to it.
 func TestReplicaHasWhatWasSent(t *testing.T) {
-	play(t, replicated(50*time.Millisecond), func(s testWorld) {
+	inTracedWorld(t, replicated(50*time.Millisecond), func(s testWorld) {
 		rdb := s.redis("c1", cluster.Primary)
 		defer rdb.Close()
 		s.ok("ZADD", rdb.ZAdd(s.ctx, "lock:z", redis.Z{Score: 1, Member: "a"}).Err())
@@ -265,7 +265,7 @@ func TestReplicaHasWhatWasSent(t *testing.T) {
 }
 
 func TestPromotionWithoutTheKey(t *testing.T) {
-	play(t, replicated(0), func(s testWorld) {
+	inTracedWorld(t, replicated(0), func(s testWorld) {
 		rdb := s.redis("c1", cluster.Primary)
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock:old", "v", 0).Err())
@@ -290,7 +290,7 @@ func TestPromotionWithoutTheKey(t *testing.T) {
 }
 
 func TestMendedReplicationLinkCatchesUp(t *testing.T) {
-	play(t, replicated(0), func(s testWorld) {
+	inTracedWorld(t, replicated(0), func(s testWorld) {
 		rdb := s.redis("c1", cluster.Primary)
 		defer rdb.Close()
 		repl := cluster.Link{From: "n1", To: "n2"}
@@ -311,7 +311,7 @@ func TestMendedReplicationLinkCatchesUp(t *testing.T) {
 }
 
 func TestPromotedReplicaHasTheAbsoluteExpiry(t *testing.T) {
-	play(t, replicated(0), func(s testWorld) {
+	inTracedWorld(t, replicated(0), func(s testWorld) {
 		rdb := s.redis("c1", cluster.Primary)
 		defer rdb.Close()
 		s.ok("jump", s.JumpClock(s.ctx, "n1", 11*time.Second))

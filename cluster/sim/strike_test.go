@@ -25,7 +25,7 @@ func TestStrikes(t *testing.T) {
 		{deed: cluster.DelayReply, err: os.ErrDeadlineExceeded, at: "2", later: "2"},
 	} {
 		t.Run(string(c.deed), func(t *testing.T) {
-			play(t, single(1), func(s testWorld) {
+			inTracedWorld(t, single(1), func(s testWorld) {
 				rdb := s.redis("c1", "n1")
 				defer rdb.Close()
 				s.ok("first", rdb.Set(s.ctx, "k", "1", 0).Err())
@@ -50,7 +50,7 @@ func TestStrikes(t *testing.T) {
 
 // Requests behind a delayed one wait and run after it. Other connections are served meanwhile.
 func TestDelayedRequestHoldsUpItsConnectionOnly(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		rdb, other := s.redis("c1", "n1"), s.redis("c2", "n1")
 		defer rdb.Close()
 		defer other.Close()
@@ -73,7 +73,7 @@ func TestDelayedRequestHoldsUpItsConnectionOnly(t *testing.T) {
 }
 
 func TestStrikesThatMakeNoSense(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		s.refused("no such deed", s.Strike(s.ctx, cluster.Strike{Client: "c1", Node: "n1", Deed: "eat"}))
 		s.refused("no such link", s.Strike(s.ctx, cluster.Strike{Client: "c1", Node: "n9", Deed: cluster.LoseReply}))
 		s.refused("a delay of nothing", s.Strike(s.ctx, cluster.Strike{Client: "c1", Node: "n1", Deed: cluster.DelayReply}))
@@ -81,7 +81,7 @@ func TestStrikesThatMakeNoSense(t *testing.T) {
 }
 
 func TestCancelCall(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		s.refused("nobody", s.CancelCall(s.ctx, "c9"))
 		s.refused("no call", s.CancelCall(s.ctx, "c1"))
 		var called atomic.Int32

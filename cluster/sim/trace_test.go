@@ -7,7 +7,7 @@ import (
 )
 
 func TestTraceNamesOwnersByClient(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		a, b := s.redis("c1", "n1"), s.redis("c2", "n1")
 		defer a.Close()
 		defer b.Close()
@@ -37,7 +37,7 @@ func TestTraceNamesOwnersByClient(t *testing.T) {
 }
 
 func TestLeftoversAreWhatIsStillThere(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock", "v", 0).Err())
@@ -50,7 +50,7 @@ func TestLeftoversAreWhatIsStillThere(t *testing.T) {
 }
 
 func TestPromotionIsInTheTrace(t *testing.T) {
-	play(t, replicated(0), func(s testWorld) {
+	inTracedWorld(t, replicated(0), func(s testWorld) {
 		rdb := s.redis("c1", "primary")
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock", "v", 0).Err())
@@ -64,7 +64,7 @@ func TestPromotionIsInTheTrace(t *testing.T) {
 }
 
 func TestTraceDistinguishesTokensFromCounts(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		c := s.redis("c1", "n1")
 		defer c.Close()
 		s.ok("SET", c.SetNX(s.ctx, "lock", "17", time.Second).Err()) // a token that looks like a number
@@ -90,7 +90,7 @@ func TestTraceDistinguishesTokensFromCounts(t *testing.T) {
 // TestTraceHasWhatIsNotDeclared: a script need not list its keys, and FLUSHALL
 // names none.
 func TestTraceHasWhatIsNotDeclared(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		c := s.redis("c1", "n1")
 		defer c.Close()
 		s.ok("EVAL", c.Eval(s.ctx, "redis.call('set', 'else', 1); return redis.call('set', 'a-lock', ARGV[1])", nil, "v").Err())

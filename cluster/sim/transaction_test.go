@@ -16,7 +16,7 @@ import (
 // TxPipelined runs atomically, and the trace has each command with its effect. MULTI and EXEC have no key
 // and are not traced.
 func TestTransactionsAsGoRedisMakesThem(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		var value *redis.StringCmd
@@ -70,7 +70,7 @@ func TestWhatMakesATransactionDirty(t *testing.T) {
 		{"a flush", true, func(s testWorld, _ *redis.Client) { s.ok("flush", s.Flush(s.ctx, "n1", false)) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			play(t, single(2), func(s testWorld) {
+			inTracedWorld(t, single(2), func(s testWorld) {
 				rdb, other := s.redis("c1", "n1"), s.redis("c2", "n1")
 				defer rdb.Close()
 				defer other.Close()
@@ -117,7 +117,7 @@ func TestNodeForgetsWhoHasGone(t *testing.T) {
 		{"killed", func(s testWorld, _ io.Closer) { s.ok("kill", s.Kill(s.ctx, "n1")) }, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			play(t, single(1), func(s testWorld) {
+			inTracedWorld(t, single(1), func(s testWorld) {
 				conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 				s.ok("dial", err)
 				_, err = conn.Write(encode([]string{"WATCH", "lock"}))
@@ -149,7 +149,7 @@ func TestFaultsOnTransactions(t *testing.T) {
 		left string
 	}{{cluster.LoseRequest, ""}, {cluster.LoseReply, "v"}} {
 		t.Run(string(c.deed), func(t *testing.T) {
-			play(t, single(1), func(s testWorld) {
+			inTracedWorld(t, single(1), func(s testWorld) {
 				rdb := s.redis("c1", "n1")
 				defer rdb.Close()
 				s.ok("strike", s.Strike(s.ctx, cluster.Strike{Client: "c1", Node: "n1", Command: "SET", Nth: 2, Deed: c.deed}))
@@ -171,7 +171,7 @@ func TestFaultsOnTransactions(t *testing.T) {
 // TestErrorsOfTransactions: a node that answers errors, or that is a replica,
 // refuses a transaction as a whole.
 func TestErrorsOfTransactions(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		const oom = "OOM command not allowed when used memory > 'maxmemory'."

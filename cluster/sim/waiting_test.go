@@ -22,7 +22,7 @@ func (s testWorld) defaultClient(client, node string) *redis.Client {
 
 // Messages reach subscribers through go-redis's channel, but not those whose connection has ended.
 func TestMessagesReachWhoListens(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		a, b := s.defaultClient("c1", "n1"), s.defaultClient("c2", "n1")
 		defer a.Close()
 		defer b.Close()
@@ -51,7 +51,7 @@ func TestMessagesReachWhoListens(t *testing.T) {
 
 // Messages are lost during a cut. The connection ends when the link heals, so go-redis resubscribes.
 func TestMessagesGetLost(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		a, b := s.defaultClient("c1", "n1"), s.defaultClient("c2", "n1")
 		defer a.Close()
 		defer b.Close()
@@ -75,7 +75,7 @@ func TestMessagesGetLost(t *testing.T) {
 // go-redis runs health checks on one goroutine while another closes the connection. A pause then must not
 // stop virtual time.
 func TestPausedSubscriber(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.defaultClient("c1", "n1")
 		defer rdb.Close()
 		messages := rdb.Subscribe(s.ctx, "released")
@@ -100,7 +100,7 @@ func TestPausedSubscriber(t *testing.T) {
 
 // If configured, the server publishes an expiry in the millisecond in which it happens.
 func TestExpiryIsAnnounced(t *testing.T) {
-	play(t, single(1), func(s testWorld) {
+	inTracedWorld(t, single(1), func(s testWorld) {
 		rdb := s.defaultClient("c1", "n1")
 		defer rdb.Close()
 		s.ok("CONFIG", rdb.ConfigSet(s.ctx, "notify-keyspace-events", "Ex").Err())
@@ -148,7 +148,7 @@ func (s testWorld) wait(key string, timeout time.Duration, clients ...string) (t
 }
 
 func TestWhoCameFirstIsServedFirst(t *testing.T) {
-	play(t, single(4), func(s testWorld) {
+	inTracedWorld(t, single(4), func(s testWorld) {
 		told := s.wait("lock:signal", 5*time.Second, "c2", "c3", "c1")
 		rdb := s.redis("c4", "n1")
 		defer rdb.Close()
@@ -172,7 +172,7 @@ func TestWhoCameFirstIsServedFirst(t *testing.T) {
 
 // A node that has not seen a connection end still hands it the element, which is then lost.
 func TestADeadWaiterTakesASignal(t *testing.T) {
-	play(t, single(3), func(s testWorld) {
+	inTracedWorld(t, single(3), func(s testWorld) {
 		dead := s.redis("c1", "n1") // gives up after 300 ms
 		s.ok("time-out", dead.ConfigGet(s.ctx, "notify-keyspace-events").Err())
 		go func() { _ = dead.Do(s.ctx, "BLPOP", "lock:signal", 0).Err() }()
@@ -201,7 +201,7 @@ func TestFaultsOnBlockingCommands(t *testing.T) {
 		{cluster.Strike{Deed: cluster.DelayRequest, By: 2 * time.Second}, "c1 a 2s"},
 	} {
 		t.Run(string(c.blow.Deed), func(t *testing.T) {
-			play(t, single(2), func(s testWorld) {
+			inTracedWorld(t, single(2), func(s testWorld) {
 				c.blow.Client, c.blow.Node, c.blow.Command, c.blow.Nth = "c1", "n1", "BLPOP", 1
 				s.ok("strike", s.Strike(s.ctx, c.blow))
 				rdb := s.redis("c2", "n1")
@@ -230,7 +230,7 @@ func TestFaultsOnBlockingCommands(t *testing.T) {
 
 // After a stall, a node reads pending input before it checks timeouts.
 func TestWaitsOverAStall(t *testing.T) {
-	play(t, single(3), func(s testWorld) {
+	inTracedWorld(t, single(3), func(s testWorld) {
 		told := s.wait("signal", 2*time.Second, "c1", "c2")
 		rdb := s.redis("c3", "n1")
 		defer rdb.Close()
@@ -250,7 +250,7 @@ func TestWaitsOverAStall(t *testing.T) {
 
 // Requests that are pipelined behind a blocking command run after it.
 func TestRequestsBehindAWait(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		rdb, other := s.defaultClient("c1", "n1"), s.redis("c2", "n1")
 		defer rdb.Close()
 		defer other.Close()
@@ -272,7 +272,7 @@ func TestRequestsBehindAWait(t *testing.T) {
 // TestWaitForReplicas: WAIT answers when a replica has what its connection wrote,
 // or when its time is up.
 func TestWaitForReplicas(t *testing.T) {
-	play(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1, ReplicationLag: 10 * time.Millisecond}, func(s testWorld) {
+	inTracedWorld(t, Config{Topology: cluster.Replicated, Nodes: 3, Clients: 1, ReplicationLag: 10 * time.Millisecond}, func(s testWorld) {
 		rdb := s.defaultClient("c1", cluster.Primary)
 		defer rdb.Close()
 		wait := func(what string, replicas int, want int64, least, most time.Duration) {
@@ -307,7 +307,7 @@ func TestWaitForReplicas(t *testing.T) {
 
 // Client tracking sends one invalidation for each read, and none for the client's own writes.
 func TestTrackingInvalidates(t *testing.T) {
-	play(t, single(2), func(s testWorld) {
+	inTracedWorld(t, single(2), func(s testWorld) {
 		conn, err := s.dial(s.ctx, s.clients["c1"], "n1")
 		s.ok("dial", err)
 		other := s.redis("c2", "n1")
