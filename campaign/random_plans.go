@@ -48,7 +48,7 @@ func (d *generator) anyFault() (nemesis.Step, bool) {
 			s.When.At = d.span(0.01, 3) // at time 0 there is no call to cancel
 		}
 	case 3:
-		return d.jump(s)
+		return d.clockFault(s)
 	case 4:
 		return d.dataLoss(s)
 	default:
@@ -64,8 +64,8 @@ func (d *generator) anyFault() (nemesis.Step, bool) {
 	return s, true
 }
 
-// jump draws a clock that steps forward or back, or runs at a rate far from real time.
-func (d *generator) jump(s nemesis.Step) (nemesis.Step, bool) {
+// clockFault draws a clock that steps forward or back, or runs at a rate far from real time.
+func (d *generator) clockFault(s nemesis.Step) (nemesis.Step, bool) {
 	by := d.span(0.05, 2)
 	switch d.rng.IntN(3) {
 	case 0:

@@ -35,7 +35,7 @@ const minDeadlockDivisor = 10
 // A cycle ends only when a thread gives up or a lease expires. Neither is intended, so every
 // cycle is a violation. A single thread forms a cycle if it cannot re-enter its own lock.
 func (f evidence) deadlocks() []Found {
-	waits := f.nested()
+	waits := f.nestedAcquires()
 	if len(waits) == 0 || f.Permits() > 1 { // a semaphore's waiter needs only one of the holders to leave
 		return nil
 	}
@@ -78,9 +78,9 @@ type edge struct {
 	holder *facts.Acquisition
 }
 
-// nested finds the acquires made inside a hold of the same thread, and merges consecutive
+// nestedAcquires finds the acquires made inside a hold of the same thread, and merges consecutive
 // attempts on the same lock.
-func (f evidence) nested() []blocked {
+func (f evidence) nestedAcquires() []blocked {
 	holds := map[facts.Thread][]*facts.Acquisition{}
 	row := map[facts.Thread]int{} // 1-based index of each thread's latest wait
 	var waits []blocked

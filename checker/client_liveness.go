@@ -170,12 +170,12 @@ func (w *lockDemand) noGrantViolation(row [2]span, until, bound int64, although 
 	return Found{Kind: NoGrant, Ops: ops, Roles: Roles{RoleVictim: first.a.InvokeIndex},
 		suspects: f.Active(0, until), late: f.refusedFor(first, last, bound),
 		Summary: fmt.Sprintf("nobody held %s and %s asked for it from %s on, but it was not granted for %s (bound %s), although %s.",
-			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound), although) + w.remainingKey(first.From, last.To)}
+			f.TheLock(w.lock), first.a.Client, f.At(first.From), f.Long(last.To-first.From), f.At(bound), although) + w.describeRemainingKey(first.From, last.To)}
 }
 
-// remainingKey returns a sentence about the only key that was used during a wait, if it lasts
+// describeRemainingKey returns a sentence about the only key that was used during a wait, if it lasts
 // more than a TTL longer. Otherwise it returns "".
-func (w *lockDemand) remainingKey(from, to int64) string {
+func (w *lockDemand) describeRemainingKey(from, to int64) string {
 	f := w.facts
 	events := f.History.Events
 	var last *history.Event

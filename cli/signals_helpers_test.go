@@ -232,8 +232,8 @@ func (v *testProcess) checkNoLeftovers(pids []int, scratchToo bool) {
 	}
 }
 
-// folder returns the directory in which the run is stored.
-func (v *testProcess) folder() string {
+// runDir returns the directory in which the run is stored.
+func (v *testProcess) runDir() string {
 	j := store.Job{Scenario: "breaking.yaml", Lock: "basic", World: v.world, Seed: 1, TTL: leases}
 	return j.Dir(filepath.Join(v.dir, "runs"))
 }
@@ -244,7 +244,7 @@ func (v *testProcess) wantAborted(words ...string) {
 	v.t.Helper()
 	r := result{code: v.exit().ExitCode(), out: v.output("stdout"), errs: v.output("stderr")}
 	r.want(v.t, reports.ExitError, append(words, "RUN FAILED", "breaking / basic")...)
-	path := v.folder()
+	path := v.runDir()
 	text, err := os.ReadFile(filepath.Join(path, store.HistoryFile))
 	if err != nil {
 		v.t.Fatal(err)

@@ -172,7 +172,7 @@ func TestTriggerMatches(t *testing.T) {
 		{Trigger{Command: "*"}, served("c1", "n1", "DEL"), true},
 		{Trigger{Command: "any", Client: "c1"}, served("c2", "n1", "SET"), false},
 		{Trigger{Command: "any", Node: "n1"}, served("c1", "n2", "SET"), false},
-		// Not a client's: expiries and what replication and the harness do.
+		// Expiries, replication and the harness send no client commands.
 		{Trigger{Command: "any"}, served("", "n1", history.Expired), false},
 		{Trigger{Command: "SET"}, served("", "n1", "SET"), false},
 		// Refused for want of the script: it comes again as EVAL.

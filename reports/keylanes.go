@@ -30,7 +30,7 @@ func faultCaption(ft facts.Fault) string {
 
 // faultLanes draws a lane for each kind of fault and target, in order of
 // their first start.
-func (p *timelineDiagram) faultLanes() (lanes []*lane, left int) {
+func (p *timelineDiagram) faultLanes() (lanes []*lane, omitted int) {
 	byName, bands := map[string]*lane{}, map[*lane][]band{}
 	for _, ft := range p.faults {
 		if !p.shows(ft.Start, ft.Stop) {
@@ -40,7 +40,7 @@ func (p *timelineDiagram) faultLanes() (lanes []*lane, left int) {
 		l := byName[name]
 		if l == nil {
 			if len(lanes) == maxDrawnFaults {
-				left++
+				omitted++
 				continue
 			}
 			l = &lane{label: ft.Fault, cells: blank(p.cols, ' ')}
@@ -52,7 +52,7 @@ func (p *timelineDiagram) faultLanes() (lanes []*lane, left int) {
 	for _, l := range lanes {
 		p.bands(l, '~', bands[l]...)
 	}
-	return lanes, left
+	return lanes, omitted
 }
 
 // band is an interval with a caption.
@@ -111,7 +111,7 @@ type change struct {
 
 // keyLanes draws the owner of each key on each node. It omits keys that never have an owner, such as
 // fence counters.
-func (p *timelineDiagram) keyLanes() (lanes []*lane, left int) {
+func (p *timelineDiagram) keyLanes() (lanes []*lane, omitted int) {
 	type place struct{ node, key string }
 	changes := map[place][]change{}
 	owned := map[place]bool{}
@@ -140,12 +140,12 @@ func (p *timelineDiagram) keyLanes() (lanes []*lane, left int) {
 		return cmp.Or(cmp.Compare(a.key, b.key), natural(a.node, b.node))
 	})
 	if len(places) > maxDrawnNodes {
-		left, places = len(places)-maxDrawnNodes, places[:maxDrawnNodes]
+		omitted, places = len(places)-maxDrawnNodes, places[:maxDrawnNodes]
 	}
 	for _, at := range places {
 		lanes = append(lanes, &lane{label: at.node + " " + labels[at.key], cells: p.ownership(changes[at]), counts: counts[at.key] != ""})
 	}
-	return lanes, left
+	return lanes, omitted
 }
 
 // ownership assigns each column to the owner that held the key for most of it.

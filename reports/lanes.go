@@ -35,9 +35,9 @@ var symbols = []symbol{
 }
 
 // firstPoint is the rank of the first mark that stands for an instant rather than an interval.
-var firstPoint = rankOf('e')
+var firstPoint = drawPriority('e')
 
-func rankOf(mark rune) int {
+func drawPriority(mark rune) int {
 	return slices.IndexFunc(symbols, func(s symbol) bool { return s.mark == mark })
 }
 
@@ -56,9 +56,9 @@ func (l *lane) paint(f *frame, from, to int64, mark rune) {
 	if !f.shows(from, to) || to < from {
 		return
 	}
-	rank := rankOf(mark)
+	rank := drawPriority(mark)
 	for c := f.col(from); c <= f.col(to); c++ {
-		if rank > rankOf(l.cells[c]) {
+		if rank > drawPriority(l.cells[c]) {
 			l.cells[c] = mark
 		}
 	}
@@ -78,10 +78,10 @@ func (l *lane) point(f *frame, t int64, mark rune) {
 		return
 	}
 	c := f.col(t)
-	if rankOf(l.cells[c]) >= firstPoint && c+1 < f.cols && rankOf(l.cells[c+1]) < firstPoint {
+	if drawPriority(l.cells[c]) >= firstPoint && c+1 < f.cols && drawPriority(l.cells[c+1]) < firstPoint {
 		c++
 	}
-	if rankOf(mark) > rankOf(l.cells[c]) {
+	if drawPriority(mark) > drawPriority(l.cells[c]) {
 		l.cells[c] = mark
 	}
 }

@@ -28,7 +28,7 @@ func kit() runs.Kit {
 	}}
 }
 
-// logOf has pauses of so many lengths, all a step apart.
+// logOf returns a log of n pauses, with the lengths step, 2*step and so on.
 func logOf(observed, step time.Duration, n int) pauses.Log {
 	log := pauses.Log{Observed: observed}
 	for i := range n {

@@ -254,7 +254,7 @@ func (t *trial) lostReply() string {
 	return ""
 }
 
-// reason returns the first word of an adapter's explanation for a no, typically an exception's type.
+// reason returns the first word of an adapter's error message, typically an exception's type.
 func reason(err error) string {
 	var refused *impl.Error
 	if !errors.As(err, &refused) || refused.Err == nil {

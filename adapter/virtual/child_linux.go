@@ -93,7 +93,7 @@ const noRandomAddresses = 0x0040000
 // spawn starts the program in its own process group, with a parent-death signal, and without address
 // randomization, since programs sort by address. The last two belong to the starting thread, which
 // the Go runtime keeps alive.
-func (p *Program) spawn(files preload, far [socketCount]int) (int, error) {
+func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
 	path := p.Args[0]
 	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
 		path = filepath.Join(p.Dir, path)
@@ -134,7 +134,7 @@ func forkExec(path string, args []string, dir string, env []string, inherited []
 
 // environment returns this process's environment, plus the program's variables and those that enable
 // virtual time.
-func (p *Program) environment(files preload) []string {
+func (p *Program) environment(files preloadFiles) []string {
 	env := slices.Concat(os.Environ(), p.Env)
 	add := func(name, suffix string) {
 		before := ""

@@ -15,14 +15,14 @@ import (
 )
 
 // useLibrary makes programs load what findLibrary returns in the current environment.
-func useLibrary(t *testing.T) preload {
+func useLibrary(t *testing.T) preloadFiles {
 	t.Helper()
 	files, err := findLibrary()
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := library
-	library = func() (preload, error) { return files, nil }
+	library = func() (preloadFiles, error) { return files, nil }
 	t.Cleanup(func() { library = before })
 	return files
 }

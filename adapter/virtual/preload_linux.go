@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// preload has the paths of the files that a program loads at startup.
-type preload struct {
+// preloadFiles has the paths of the files that a program loads at startup.
+type preloadFiles struct {
 	library string // for LD_PRELOAD
 	script  string // for node's --require
 }
@@ -28,16 +28,16 @@ var loaders = map[string][]string{
 // library builds the preload library on first use.
 var library = sync.OnceValues(findLibrary)
 
-func findLibrary() (preload, error) { return findBuild(programBuild) }
+func findLibrary() (preloadFiles, error) { return findBuild(programBuild) }
 
 // findBuild installs a library in the first usable cache directory, and returns its paths.
-func findBuild(b build) (preload, error) {
+func findBuild(b build) (preloadFiles, error) {
 	if loaders[runtime.GOARCH] == nil {
-		return preload{}, errPlatform()
+		return preloadFiles{}, errPlatform()
 	}
 	key, err := cacheKey(loaders[runtime.GOARCH]...)
 	if err != nil {
-		return preload{}, err
+		return preloadFiles{}, err
 	}
 	var failures []string
 	for _, root := range []func() (string, error){cacheDir, privateTempDir} {
@@ -53,11 +53,11 @@ func findBuild(b build) (preload, error) {
 			path, err = loadable(filepath.Join(dir, libraryFile))
 		}
 		if err == nil || errors.Is(err, ErrUnable) {
-			return preload{library: path, script: filepath.Join(dir, scriptFile)}, err
+			return preloadFiles{library: path, script: filepath.Join(dir, scriptFile)}, err
 		}
 		failures = append(failures, err.Error())
 	}
-	return preload{}, unable("no directory can hold the preload library (%s): set XDG_CACHE_HOME to a writable directory", strings.Join(failures, "; "))
+	return preloadFiles{}, unable("no directory can hold the preload library (%s): set XDG_CACHE_HOME to a writable directory", strings.Join(failures, "; "))
 }
 
 func cacheDir() (string, error) {

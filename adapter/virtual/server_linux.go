@@ -23,7 +23,7 @@ type Server struct {
 	buf   []byte
 }
 
-var serverLibrary = sync.OnceValues(func() (preload, error) { return findBuild(serverBuild) })
+var serverLibrary = sync.OnceValues(func() (preloadFiles, error) { return findBuild(serverBuild) })
 
 // PrepareServers builds the library that servers need, or explains why it cannot.
 func PrepareServers() error {

@@ -113,13 +113,13 @@ func (d drawer) workload(s *scenarios.Scenario) *scenarios.Scenario {
 	if d.oneIn(3) { // short holds first, and then a rest
 		w.Windows = []scenarios.Window{{To: nemesis.TTLs(pick(d, 0.05, 0.3)), Hold: nemesis.TTLs(0.02), Rest: nemesis.TTLs(pick(d, 0, 0.3, 0.45, 0.7, 1.1))}}
 	}
-	d.actors(s)
+	d.varyClients(s)
 	s.Length = nemesis.TTLs(pick(d, 1.2, 1.2, 2.2))
 	return s
 }
 
-// actors varies who takes the lock, and how often at once.
-func (d drawer) actors(s *scenarios.Scenario) {
+// varyClients varies who takes the lock, and how often at once.
+func (d drawer) varyClients(s *scenarios.Scenario) {
 	w := &s.Workload
 	switch {
 	case d.lock.Kind == impl.KindSemaphore:

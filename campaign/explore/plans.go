@@ -29,7 +29,7 @@ type fault struct {
 	// loses is set if data is lost, jumps if a clock jump ends a lease early, which has the same
 	// effect, and stops if a client is paused for longer than a lease.
 	loses, jumps, stops bool
-	// late is set if a reply does not arrive in time, and aborts if a call ends at once.
+	// late is set if the fault makes a call time out, and aborts if it makes the call fail immediately.
 	late, aborts bool
 	// brief is set if the fault is over at once, so that the liveness phase may follow directly. A
 	// slow request is not brief: it may set a key after its sender gave up, which no lock can prevent.

@@ -73,7 +73,7 @@ func (f *Facts) HasUnreadKeys() bool {
 	return len(f.History.Header.Untraced) > 0 || len(k.opaque) > 0 || slices.ContainsFunc(k.Places, func(p Place) bool { return !k.Judged(p) })
 }
 
-// withoutOwners returns a copy of a history whose keys name nobody, like those of a lock that is a list.
+// withoutOwners returns a copy of a history in which no key has an owner, as for a lock stored as a list.
 func withoutOwners(h *history.History) *history.History {
 	plain := &history.History{Header: h.Header, Events: slices.Clone(h.Events)}
 	for i, e := range plain.Events {

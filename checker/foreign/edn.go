@@ -121,7 +121,7 @@ func (e edn) items(depth int, k kind, closing byte) (value, error) {
 		if k == dict && len(v.items)%2 == 1 && seen.isDuplicate(v.items, depth == entryDepth) {
 			return v, e.errorf("the key %s appears twice in the map that begins in line %d", item, opened)
 		}
-		e.keep(depth, v.items)
+		e.rememberEntry(depth, v.items)
 	}
 }
 

@@ -132,7 +132,7 @@ func (j jsonText) items(depth int, k kind, closing byte) (value, error) {
 			return v, err
 		}
 		v.items = append(v.items, item)
-		j.keep(depth, v.items)
+		j.rememberEntry(depth, v.items)
 		b, err := j.next()
 		switch {
 		case err != nil:

@@ -122,7 +122,7 @@ func (s *source) itemBuffer(depth int) []value {
 	return nil
 }
 
-func (s *source) keep(depth int, items []value) {
+func (s *source) rememberEntry(depth int, items []value) {
 	if depth == entryDepth {
 		s.entry = items
 	}

@@ -189,7 +189,7 @@ func BenchmarkSweep(b *testing.B) {
 }
 
 // plain is the cheapest porcupine model of each lock: the holder, its count and the last fence. It has
-// no leases and no owners, so it decides less than the sweep.
+// no leases and no owners, so it checks fewer properties than this package.
 type plain struct {
 	holder, count int
 	fence         uint64

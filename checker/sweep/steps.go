@@ -232,8 +232,8 @@ func (f *frontier) choices(s *state, e event) []int32 {
 	return out
 }
 
-// nest reports whether a grant to the class would continue a nest with a repeated fence that a hold
-// is about to leave. A grant at its own deadline would come too late:
+// nest reports whether a reentrant acquire with a repeated fence must be granted now, because the
+// hold that it re-enters is about to be released. Granting it at its own deadline would be too late:
 //
 //	A [1 2]..[4 5]          fence 7
 //	B    [3          9]     fence 7, of the same owner: granted by 5, while A held

@@ -82,9 +82,9 @@ const (
 	// Reentrant is held by one owner at a time, through any number of
 	// acquisitions. Each ends by its own release or by its own lease.
 	Reentrant
-	// ReentrantFenced is Reentrant with fences that rise along the order of
-	// grants. One granted while its owner holds may repeat the last fence, if
-	// that was given during the same unbroken hold.
+	// ReentrantFenced is Reentrant with fences that increase with each grant.
+	// An owner that re-enters the lock may get its last fence again, if it has
+	// held the lock ever since.
 	ReentrantFenced
 	// ReadWrite is held by one writer or by any number of readers.
 	ReadWrite

@@ -19,8 +19,8 @@ type local struct {
 	host  string
 	spawn *children.Spawner
 	track func(func()) // runs a goroutine that the world waits for
-	// bindsSource reports whether Redis nodes can be configured with a source address.
-	bindsSource func() bool
+	// hasBindSourceAddr reports whether Redis nodes can be configured with a source address.
+	hasBindSourceAddr func() bool
 
 	mu      sync.Mutex
 	running map[string]*localServer // by party
@@ -31,7 +31,7 @@ var _ Place = (*local)(nil)
 func newLocal(t tools, host string, spawn *children.Spawner, track func(func())) *local {
 	return &local{
 		tools: t, host: host, spawn: spawn, track: track, running: make(map[string]*localServer),
-		bindsSource: sync.OnceValue(func() bool { return bindsSource(t.server) }),
+		hasBindSourceAddr: sync.OnceValue(func() bool { return hasBindSourceAddr(t.server) }),
 	}
 }
 

@@ -41,7 +41,7 @@ func TestServerDeathIsReported(t *testing.T) {
 	} {
 		t.Run(string(tt.topology), func(t *testing.T) {
 			needs.Met(t, AvailableFor(tt.topology))
-			var l losses
+			var l lostServers
 			w := start(t, tt.topology, tt.nodes, 1, func(c *Config) { c.OnLost, c.Witnesses = l.add, tt.witnesses })
 			must(t, syscall.Kill(pidOf(w, tt.killedNode), syscall.SIGKILL))
 			l.await(t, "server "+tt.killedNode+" exited unexpectedly", "signal: killed")
@@ -52,7 +52,7 @@ func TestServerDeathIsReported(t *testing.T) {
 
 // A graceful exit is reported too.
 func TestGracefulServerExitIsReported(t *testing.T) {
-	var l losses
+	var l lostServers
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
 	must(t, syscall.Kill(pidOf(w, "n1"), syscall.SIGTERM))
 	l.await(t, "server n1 exited unexpectedly: exit status 0", "bye bye")
@@ -61,7 +61,7 @@ func TestGracefulServerExitIsReported(t *testing.T) {
 // If a PostgreSQL session dies, the server must exit. Otherwise it would silently restart all sessions.
 func TestASessionOfPostgresThatDies(t *testing.T) {
 	needs.Met(t, AvailableFor(cluster.Postgres))
-	var l losses
+	var l lostServers
 	w := start(t, cluster.Postgres, 1, 1, func(c *Config) { c.OnLost = l.add })
 	var pid int
 	must(t, connectPostgres(t, w, "c1").QueryRow(t.Context(), "SELECT pg_backend_pid()").Scan(&pid))
@@ -74,7 +74,7 @@ func TestInjectedKillIsNotALoss(t *testing.T) {
 	for topology, nodes := range map[cluster.Topology]int{cluster.Single: 1, cluster.Etcd: 3} {
 		t.Run(string(topology), func(t *testing.T) {
 			needs.Met(t, AvailableFor(topology))
-			var l losses
+			var l lostServers
 			w := start(t, topology, nodes, 1, func(c *Config) { c.OnLost = l.add })
 			ctx := t.Context()
 			must(t, w.Kill(ctx, "n1"))
@@ -95,7 +95,7 @@ func TestInjectedKillIsNotALoss(t *testing.T) {
 
 // A server that dies just before the end of a run is reported before Close returns.
 func TestTheLastMomentIsAttested(t *testing.T) {
-	var l losses
+	var l lostServers
 	w := start(t, cluster.Single, 1, 1, func(c *Config) { c.OnLost = l.add })
 	must(t, syscall.Kill(pidOf(w, "n1"), syscall.SIGKILL))
 	must(t, w.Attest(t.Context()))
@@ -122,7 +122,7 @@ func TestProxyAcceptFailureIsReported(t *testing.T) {
 		"the junction of n2": func(w *World) string { return w.junctions["n2"].Addr() },
 	} {
 		t.Run(what, func(t *testing.T) {
-			var l losses
+			var l lostServers
 			w := startCluster(t, func(c *Config) { c.OnLost = l.add })
 			breakAccept(t, addr(w))
 			l.await(t, what, "stopped accepting connections")
@@ -182,7 +182,7 @@ func freeAddr(t *testing.T) string {
 }
 
 // onExisting starts a world on an existing server.
-func onExisting(t *testing.T, l *losses) (*World, string, *exec.Cmd) {
+func onExisting(t *testing.T, l *lostServers) (*World, string, *exec.Cmd) {
 	t.Helper()
 	needs.Met(t, Available())
 	addr := freeAddr(t)
@@ -194,7 +194,7 @@ func onExisting(t *testing.T, l *losses) (*World, string, *exec.Cmd) {
 }
 
 func TestAnExistingServerThatDies(t *testing.T) {
-	var l losses
+	var l lostServers
 	w, addr, cmd := onExisting(t, &l)
 	must(t, w.Attest(t.Context()))
 	begin := time.Now()
@@ -206,7 +206,7 @@ func TestAnExistingServerThatDies(t *testing.T) {
 
 // A short silence is tolerated, and a long one is reported.
 func TestAnExistingServerThatHangs(t *testing.T) {
-	var l losses
+	var l lostServers
 	_, addr, cmd := onExisting(t, &l)
 	stop := func(sig syscall.Signal) { must(t, cmd.Process.Signal(sig)) }
 	stop(syscall.SIGSTOP)
@@ -224,7 +224,7 @@ func TestAnExistingServerThatHangs(t *testing.T) {
 // A replaced server has lost its data, so it is reported even if it never seemed down. The address may be
 // that of a load balancer.
 func TestAnExistingServerThatIsReplaced(t *testing.T) {
-	var l losses
+	var l lostServers
 	needs.Met(t, Available())
 	first, second := freeAddr(t), freeAddr(t)
 	old := startExistingRedis(t, first)

@@ -12,26 +12,26 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// losses collects what a world reports as lost.
-type losses struct {
+// lostServers collects what a world reports as lost.
+type lostServers struct {
 	mu       sync.Mutex
 	reported []string
 }
 
-func (l *losses) add(lost *cluster.Lost) {
+func (l *lostServers) add(lost *cluster.Lost) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.reported = append(l.reported, lost.Error())
 }
 
-func (l *losses) all() []string {
+func (l *lostServers) all() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.reported)
 }
 
 // await waits for one loss, and checks at the end of the test that there was no other.
-func (l *losses) await(t *testing.T, words ...string) {
+func (l *lostServers) await(t *testing.T, words ...string) {
 	t.Helper()
 	begin := time.Now()
 	eventually(t, "the loss", func() bool { return len(l.all()) > 0 })
@@ -61,7 +61,7 @@ func TestAFaultMeetsAServerThatDied(t *testing.T) {
 
 // A death that precedes the end of the world is reported, whichever of the two is observed first.
 func TestDeathBeforeCloseIsReported(t *testing.T) {
-	var l losses
+	var l lostServers
 	w := &World{cfg: Config{OnLost: l.add, Log: slog.New(slog.DiscardHandler)}}
 	w.ctx, w.cancel = context.WithCancel(t.Context())
 	w.cancel()

@@ -50,7 +50,7 @@ func (clusterServer) program(_ context.Context, n *node) (Program, error) {
 // machine's sockets, and each cluster node dials a dead one ten times a second. The address reuses the x
 // and y of the world's address 127.77.x.y, which no other world has.
 func (w *World) sourceOf(name string) string {
-	if here, ok := w.place.(*local); !ok || !here.bindsSource() {
+	if here, ok := w.place.(*local); !ok || !here.hasBindSourceAddr() {
 		return ""
 	}
 	i := slices.Index(w.servers(), name)

@@ -11,7 +11,7 @@ import (
 //
 //	from    what                            without it
 //	7.0     PEXPIRETIME                     PTTL and TIME, for all versions: timeLeft
-//	7.0     bind-source-addr                callers are found by their sockets: bindsSource
+//	7.0     bind-source-addr                callers are found by their sockets: hasBindSourceAddr
 //	7.0     SENTINEL DEBUG sets periods     a longer down-after time: sentinelServer.started
 //	7.0     small hashes are listpacks      ziplists: keyspace.Undump
 //	7.4     fields of a hash expire         no field expires: keyspace.Key.Lapse
@@ -21,8 +21,8 @@ import (
 // versionText matches the major version in the --version output of Redis and Valkey.
 var versionText = regexp.MustCompile(` v=(\d+)\.`)
 
-// bindsSource reports whether a server has the setting bind-source-addr.
-func bindsSource(server string) bool {
+// hasBindSourceAddr reports whether a server has the setting bind-source-addr.
+func hasBindSourceAddr(server string) bool {
 	out, err := exec.Command(server, "--version").Output()
 	found := versionText.FindSubmatch(out)
 	if err != nil || found == nil {

@@ -201,17 +201,17 @@ func (p *pair) move(by time.Duration) string {
 	return p.do(touch...)
 }
 
-// TestNoLockSendsWhatIsRefused checks that the commands that the node rejects by name include none that
-// the random comparison generates for locks.
+// TestNoLockSendsWhatIsRefused checks that the simulated node implements every command that the
+// differential test generates for locks.
 func TestNoLockSendsWhatIsRefused(t *testing.T) {
 	w, err := New(Config{Topology: cluster.Single, Nodes: 1, Clients: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
-	played := map[string]bool{}
+	generated := map[string]bool{}
 	for _, c := range commands {
-		played[strings.ToUpper(c.name)] = true
+		generated[strings.ToUpper(c.name)] = true
 	}
 	var refused []string
 	for name := range commandSpecs {
@@ -219,7 +219,7 @@ func TestNoLockSendsWhatIsRefused(t *testing.T) {
 			continue
 		}
 		refused = append(refused, name)
-		if played[name] {
+		if generated[name] {
 			t.Errorf("%s is refused", name)
 		}
 	}

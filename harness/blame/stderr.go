@@ -47,8 +47,8 @@ func (w *LastWords) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// String returns the text without secrets. The word or line in which it was cut is left out,
-// because a part of a secret cannot be recognized.
+// String returns the text without secrets. If the text was truncated, the partial word or line is
+// dropped, because a part of a secret cannot be recognized.
 func (w *LastWords) String() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -34,17 +34,17 @@ type plainLease struct{ err error }
 
 func (l *plainLease) Release(context.Context) error { return l.err }
 
-// fullLease is a lease that implements the optional interfaces.
-type fullLease struct {
+// leaseWithOptions is a lease that implements the optional interfaces.
+type leaseWithOptions struct {
 	plainLease
 	fence uint64
 	until time.Time
 	lost  chan struct{}
 }
 
-func (l *fullLease) Fence() uint64         { return l.fence }
-func (l *fullLease) Until() time.Time      { return l.until }
-func (l *fullLease) Lost() <-chan struct{} { return l.lost }
+func (l *leaseWithOptions) Fence() uint64         { return l.fence }
+func (l *leaseWithOptions) Until() time.Time      { return l.until }
+func (l *leaseWithOptions) Lost() <-chan struct{} { return l.lost }
 
 func newThread(n *eventLog) *thread {
 	return &thread{client: "c2", process: 1, retire: 3, clock: func() int64 { return 7 }, record: n.record}

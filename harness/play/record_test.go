@@ -72,7 +72,7 @@ func TestStoreOutcome(t *testing.T) {
 func TestAcquireRecords(t *testing.T) {
 	var n eventLog
 	start := time.Now()
-	lease := &fullLease{fence: 33, until: start.Add(time.Second), lost: make(chan struct{})}
+	lease := &leaseWithOptions{fence: 33, until: start.Add(time.Second), lost: make(chan struct{})}
 	r := recorded{lock: &fakeLock{lease: lease}, name: "orders", thread: newThread(&n), start: start}
 	h, err := r.acquire(context.Background(), 5, "")
 	if err != nil || h.acq != 5 {
@@ -121,7 +121,7 @@ func TestValid(t *testing.T) {
 		t.Errorf("a lease that tells nothing: %+v", n.ops)
 	}
 
-	told := &fullLease{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
+	told := &leaseWithOptions{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
 	h, n = hold(told)
 	if !h.valid() || last(n) != history.Acquire {
 		t.Errorf("nothing new was told, and %s was noted", last(n))
@@ -135,7 +135,7 @@ func TestValid(t *testing.T) {
 		t.Errorf("the end has passed: %+v", n.ops)
 	}
 
-	told = &fullLease{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
+	told = &leaseWithOptions{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
 	h, n = hold(told)
 	close(told.lost)
 	if h.valid() || last(n) != history.Lost {

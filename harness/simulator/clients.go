@@ -55,7 +55,7 @@ func (s *stage) Begin(strike func()) error {
 				m.Run(contexts[i])
 			}
 			if m.Draining() {
-				s.exit(m)
+				s.exitClient(m)
 			}
 		})
 		s.awaitBuild(m)

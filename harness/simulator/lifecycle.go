@@ -45,8 +45,8 @@ func (s *stage) Shutdown(_ context.Context, client string, cancelContext bool) e
 	return nil
 }
 
-// exit ends a client that has drained: it closes its locks, and its connections end.
-func (s *stage) exit(m *member) {
+// exitClient ends a client that has drained: it closes its locks, and its connections end.
+func (s *stage) exitClient(m *member) {
 	s.Step(m.Name)
 	if s.stopping.Load() {
 		return // the end of the run closes it

@@ -49,7 +49,7 @@ func baselines() []baseline {
 		{
 			name: "etcd", fence: true, expires: true, steal: stealEtcd,
 			start: func(t testing.TB) []*programtest.Server { return programtest.Etcd(t, 3) },
-			// The TTL from the last answer, and up to a second until the client looks.
+			// The session ends one TTL after the last reply, and the client checks once a second.
 			lostWithin: ttl + time.Second + slack,
 		},
 		{

@@ -36,7 +36,7 @@ type Trace struct {
 	Verbatim string `json:",omitempty"`
 	// Match is the text that those lines share.
 	Match string
-	// Matches are the first matches of --once, in runs without a fault.
+	// Matches are the first pieces of output that match --once. Only runs without a fault have them.
 	Matches []Match `json:",omitempty"`
 	// Unmatched is true if the workers printed nothing that they must print only once.
 	Unmatched bool

@@ -1,6 +1,6 @@
-// Package proxies sits between the parties of a world of real servers. It cuts and delays individual
+// Package proxies forwards TCP traffic between clients and real servers. It cuts and delays individual
 // directions, drops individual replies, and relays connections. gate.go handles the bytes in transit,
-// proxy.go the connections of one pair, and relay.go addresses that several parties dial.
+// proxy.go the connections of one pair, and relay.go addresses that several processes dial.
 package proxies
 
 import (

@@ -2,7 +2,7 @@
 // expected finding or none, and for a bug its witness: the single run that shows it.
 // tests/verdicts runs the table.
 //
-// To add a bug, add it and its twin to one of the lists below, and record its witness:
+// To add a bug, add it and its twin (the same lock without the bug) to a list below, and record its witness:
 //
 //	go test -tags long ./tests/verdicts -run 'TestSearch/lock/NAME' -update
 package corpus
