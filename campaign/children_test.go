@@ -75,7 +75,7 @@ func TestChildrenMatchThisProcess(t *testing.T) {
 	theirs := Runner{Child: f.child, Done: func(r reports.Run) { reported = append(reported, r) }}.Play(t.Context(), jobs)
 	f.gone(t)
 	if len(theirs) != len(jobs) || len(reported) != len(jobs) {
-		t.Fatalf("%d runs and %d told of %d jobs", len(theirs), len(reported), len(jobs))
+		t.Fatalf("%d runs and %d reported of %d jobs", len(theirs), len(reported), len(jobs))
 	}
 	for i, j := range jobs {
 		run := theirs[i]

@@ -42,12 +42,12 @@ func TestExclusion(t *testing.T) {
 		{name: "pause in acquire is an overrun, not broken", want: Violation, kind: Overrun, ops: []int{4, 5}, fault: "pause (1.02 TTL, 0.10s to 10.30s)",
 			summary: []string{"c1 heard at 15.00s that it had been granted the lock, when its lease had already ended at 10.00s", "c1 outlived its lease by 6.00s"},
 			history: basicHistory(join(invoke(0, "c1", acquire, 1), fault(0.1, 1, history.Start, "1.02 TTL"), fault(10.3, 1, history.Stop, ""), grant(10.5, "c2", 2), ok(15, "c1", acquire, 1), note(16, "c1", history.Worked, 1))...)},
-		{name: "belief ended by told validity", want: Pass, history: basicHistory(join(
+		{name: "belief ended by the reported validity", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), grant(11, "c2", 2), note(15, "c1", history.Worked, 1))...)},
-		{name: "belief goes on by a later validity told in time", want: Violation, kind: Broken, ops: []int{1, 5},
+		{name: "belief goes on by a later validity notified in time", want: Violation, kind: Broken, ops: []int{1, 5},
 			history: basicHistory(join(invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), invoke(8, "c1", history.Extend, 1), until(ok(8.1, "c1", history.Extend, 1), 18),
 				grant(11, "c2", 2), note(15, "c1", history.Worked, 1))...)},
-		{name: "belief has a gap where the later validity was told late", want: Pass, history: basicHistory(join(
+		{name: "belief has a gap where the later validity was reported late", want: Pass, history: basicHistory(join(
 			invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9.9), grant(11, "c2", 2), invoke(12, "c2", release, 2), ok(12.1, "c2", release, 2),
 			until(note(13, "c1", history.Check, 1), 20), note(15, "c1", history.Worked, 1))...)},
 		{name: "loss notice ends belief", want: Pass, history: basicHistory(join(

@@ -63,6 +63,6 @@ func TestStoodStill(t *testing.T) {
 		{name: "another is granted it", want: Pass, history: whole(join(failedAcquires(1, 8, "c1", 1, "n1", "n2"), taken(8.5, "c2", 80, "c2#1"), given(8.6, "c2", 80), failedAcquires(9, 16, "c1", 20, "n1", "n2"), end))},
 		{name: "asked for now and then", want: Pass, history: whole(join(failedAcquires(1, 2, "c1", 1), failedAcquires(7, 8, "c1", 2), failedAcquires(13, 14, "c1", 3), end))},
 		{name: "one node, and nothing is wrong with it", want: Violation, kind: NoGrant, ops: []int{0, 22}, history: insim(basicHistory(join(failedAcquires(1, 13, "c1", 1), end)...))},
-		{name: "no trace tells whose keys are left", want: Pass, history: basicHistory(join(failedAcquires(1, 13, "c1", 1), final(32), grant(33, "c1", 91))...)},
+		{name: "no trace shows whose keys are left", want: Pass, history: basicHistory(join(failedAcquires(1, 13, "c1", 1), final(32), grant(33, "c1", 91))...)},
 	})
 }

@@ -45,7 +45,7 @@ func TestCoverage(t *testing.T) {
 		{name: "refused when the lease was over", want: Pass, history: asks(basicHistory(join(grant(0.5, "c2", 2), invoke(1, "c1", acquire, 1), server(1.1, "n1", "c1", "SET", "c1#1", 10), fail(12, "c1", acquire, 1))...), history.Coverage{LateAnswer: true})},
 		{name: "held up before it was granted", want: Unknown, reason: "no acquire returned after its lease", history: asks(basicHistory(invoke(0, "c1", acquire, 1), valued(keyed(server(0.1, "n1", "c1", "INCR", "", -0.001), "lock:a:count"), "1"),
 			server(14.9, "n1", "c1", "SET", "c1#1", 10), ok(15, "c1", acquire, 1)), history.Coverage{LateAnswer: true})},
-		{name: "no trace tells when it was granted", want: Pass, history: asks(basicHistory(invoke(0, "c1", acquire, 1), ok(15, "c1", acquire, 1)), history.Coverage{LateAnswer: true})},
+		{name: "no trace shows when it was granted", want: Pass, history: asks(basicHistory(invoke(0, "c1", acquire, 1), ok(15, "c1", acquire, 1)), history.Coverage{LateAnswer: true})},
 		{name: "outlived its TTL", want: Pass, history: asks(basicHistory(join(grant(1, "c1", 1), arrive(11.2, "c1", 1, 0, 0, true))...), history.Coverage{Outlived: true})},
 		{name: "outlived it inside the acquire", want: Pass, history: asks(basicHistory(invoke(0, "c1", acquire, 1), ok(15, "c1", acquire, 1)), history.Coverage{Outlived: true})},
 		{name: "waited, then was quick", want: Unknown, reason: "no client held the lock for longer", history: asks(basicHistory(invoke(0, "c1", acquire, 1), server(14.9, "n1", "c1", "SET", "c1#1", 10),

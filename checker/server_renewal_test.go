@@ -28,12 +28,12 @@ func TestRenewal(t *testing.T) {
 		{name: "its holder is notified before the next try is due", want: Pass, history: basicHistory(join(refused, leftAt(10.96), renewed)...)},
 		{name: "extended by hand, without an answer", want: Unknown, skipped: true, reason: "no lease was renewed in the background", history: basicHistory(join(taken(1, "c1", 1, "c1#1"), invoke(6, "c1", history.Extend, 1), server(6.1, "n1", "c1", "EVALSHA", "c1#1", 10),
 			info(9, "c1", history.Extend, 1), taken(20, "c2", 2, "c2#1"), note(32, "c2", history.Worked, 2))...)},
-		{name: "a lease that ends unrenewed, and its holder is told", want: Violation, kind: Stopped, ops: []int{2, 2},
+		{name: "a lease that ends unrenewed, and its holder is notified", want: Violation, kind: Stopped, ops: []int{2, 2},
 			summary: []string{"c1's lease on the lock, last confirmed at 1.00s, ran out at 10.85s", "since 5.35s"}, fault: "",
 			history: basicHistory(join(held, leftAt(10.85), renewed)...)},
 		{name: "after a blip that was over in time", want: Violation, kind: Stopped, ops: []int{2, 2}, fault: "cut",
 			history: basicHistory(join(held, blip(4, 4.5, "c1->n1"), leftAt(10.85), renewed)...)},
-		{name: "and its holder is not told", want: Violation, kind: Stopped, ops: []int{2, 2},
+		{name: "and its holder is not notified", want: Violation, kind: Stopped, ops: []int{2, 2},
 			history: basicHistory(join(held, overran, renewed)...)},
 		{name: "the blip may have met the one try", want: Pass, history: basicHistory(join(held, blip(4, 5.5, "c1->n1"), leftAt(10.85), renewed)...)},
 		{name: "the node is in trouble", want: Pass, history: basicHistory(join(held, blip(6, 7, "n1"), leftAt(10.85), renewed)...)},
@@ -131,7 +131,7 @@ func TestLateRenewal(t *testing.T) {
 			history: basicHistory(join(held, expired, invoke(10.99, "c1", history.Extend, 1), anew, ok(11.1, "c1", history.Extend, 1), out)...)},
 		{name: "acquired again under the same token", want: Unknown, skipped: true, reason: never,
 			history: with(basicHistory(join(held, expired, invoke(10.99, "c1", history.Acquire, 2), anew, ok(11.1, "c1", history.Acquire, 2), given(12, "c1", 2), note(13, "c1", history.Worked, 1))...), reentrant)},
-		{name: "the holder has been told", want: Unknown, skipped: true, reason: never, history: basicHistory(join(held, note(10.9, "c1", history.Lost, 1), expired, anew)...)},
+		{name: "the holder has been notified", want: Unknown, skipped: true, reason: never, history: basicHistory(join(held, note(10.9, "c1", history.Lost, 1), expired, anew)...)},
 		{name: "the key was lost before", want: Unknown, skipped: true, reason: never, history: basicHistory(join(held, gone(3, "n1", "", history.Lostkeys), anew, out)...)},
 	})
 	votes := func(at float64, cmd, token string, nodes ...string) (out []history.Event) {

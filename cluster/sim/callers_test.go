@@ -65,7 +65,7 @@ func TestCallersOfACommand(t *testing.T) {
 			time.Sleep(time.Second)
 			there(c, get)
 		}, []string{"SET here", "expired", "GET there"}},
-		{"a client that stands still", func(s testWorld, c, _ net.Conn) {
+		{"a paused client", func(s testWorld, c, _ net.Conn) {
 			s.ok("pause", s.PauseClient(s.ctx, "c1"))
 			time.AfterFunc(time.Second, func() { s.ok("go on", s.ResumeClient(s.ctx, "c1")) })
 			here(c, set)
