@@ -37,6 +37,9 @@ a design limit, and fails the test only with --fenced. A pass needs evidence: a 
 finished its work, the lock was contended, the invariant looked at something, and the faults
 struck. Otherwise the result is unknown.
 
+With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
+port, the command runs against it with $PORT set. Its output counts as the worker's.
+
 With --topology sentinel or cluster, real servers run in virtual time and elect a new
 primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER,
 or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
@@ -51,6 +54,7 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 		Example: `  holdfast test --setup 'python3 seed.py' --check 'python3 check.py' -- python3 worker.py
   holdfast test --once 'sent report \d+' --for 2m -- node scheduler.js
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
+  holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start
   holdfast test --topology sentinel --check 'python3 check.py' -- python3 worker.py
   holdfast test --config holdfast.yaml --junit holdfast.xml`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -83,6 +87,7 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 		}
 	}
 	if baseline != nil {
+		search.Name = f.nameIn(baseline)
 		search.Accepted = func(found reports.Finding) bool { return f.update || reports.Has(baseline.Findings, found) }
 	}
 	result, err := searchApplication(ctx, io, f, search)

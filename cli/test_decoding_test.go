@@ -26,6 +26,8 @@ func TestReplayCommandHidesOnlySecrets(t *testing.T) {
 		{"USER=postgres", subprocess.Options{Real: []string{url}}, "job", "--real postgres://postgres:PASSWORD@db/postgres -- job"},
 		{"PG=" + url, subprocess.Options{Real: []string{url}, Setup: "psql " + url}, "job", `--setup 'psql '"$PG" --real "$PG" -- job`},
 		{"PW=Zq7abc", subprocess.Options{Setup: `PGPASSWORD="$PW" psql`, Once: "password: .*"}, "job", `--setup 'PGPASSWORD="$PW" psql' --once 'password: .*' -- job`},
+		{"API_TOKEN=Zq7abc", subprocess.Options{Requests: []string{`curl -H "X-Token: Yp6" h:$PORT`, "./buy Zq7abc"}}, "job", `--request 'curl -H "X-Token: PASSWORD" h:$PORT' --request './buy '"$API_TOKEN" -- job`},
+		{"A=b", subprocess.Options{Requests: []string{`jwt=$(./login); curl -H "Authorization: Bearer $jwt" h`}}, "job", `--request 'jwt=$(./login); curl -H "Authorization: Bearer $jwt" h' -- job`},
 	} {
 		t.Run(c.env, func(t *testing.T) {
 			name, value, _ := strings.Cut(c.env, "=")

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,6 +46,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.SetInterspersed(false)
 	fl.IntVar(&f.workers, "workers", app.DefaultWorkers, "number of copies of the program")
+	fl.StringArrayVar(&f.Requests, "request", nil, "shell command that sends a request to the program, a server, at $PORT (repeatable)")
 	fl.StringVar(&f.Setup, "setup", "", "shell command that resets the data before each run")
 	fl.StringVar(&f.Check, "check", "", "shell command that exits with 0 if the invariant holds after a run")
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
@@ -65,7 +67,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
 	f.outputs.flags(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
-	annotateFlags(cmd, redacted, "real", "setup", "check")
+	annotateFlags(cmd, redacted, "real", "setup", "check", "request")
 }
 
 // readConfig fills in the options that no flag has set.
@@ -90,6 +92,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 		"real": func() { f.Real = a.Real }, "fenced": func() { f.fenced = a.Fenced }, "seed": func() { f.seed = a.Seed },
 		"name": func() { f.name = a.Name }, "baseline": func() { f.baseline = a.Baseline },
 		"topology": func() { f.topology = a.Topology }, "server": func() { f.server = a.Server },
+		"request": func() { f.Requests = a.Requests },
 	} {
 		if !cmd.Flags().Changed(flag) {
 			set()
@@ -109,6 +112,8 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return usage(tryTest, "name the program to test after --, as in: holdfast test --check ./check.sh -- python3 worker.py")
 	case f.Check == "" && f.Once == "":
 		return usage(tryTest, "state what must hold, with --check COMMAND or --once REGEX")
+	case slices.ContainsFunc(f.Requests, func(command string) bool { return strings.TrimSpace(command) == "" }):
+		return usage(tryTest, "--request is empty: give a shell command, such as 'curl -s localhost:$PORT/orders'")
 	case f.workers < 1 || f.workers > app.MaxWorkers:
 		return usage(tryTest, "--workers %d: must be from 1 to %d", f.workers, app.MaxWorkers)
 	case f.stop < 0 || f.stop > maxFor:
@@ -144,7 +149,7 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 // search returns the search that the flags describe, without its engine.
 func (f *testFlags) search() (app.Search, error) {
 	s := app.Search{
-		Name: f.applicationName(), Workers: f.workers, Seed: f.seed, For: f.stop,
+		Name: f.applicationName(), Workers: f.workers, Requests: len(f.Requests), Seed: f.seed, For: f.stop,
 		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: f.replay,
 		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server},
 	}

@@ -38,13 +38,15 @@ func quoteCommand(command []string, secrets secret.Redactor) (words []string) {
 // expansion matches what a shell expands to a secret, and so is none itself.
 var expansion = regexp.MustCompile(`^\$(?:\{?([A-Za-z_]\w*)\}?(?:[;&|)]|$)|\()`)
 
-func isExpansion(text string) bool {
+// isExpansion reports whether a part of a script is a command's output, or a variable that the
+// environment or the script sets.
+func isExpansion(text, script string) bool {
 	m := expansion.FindStringSubmatch(text)
 	if m == nil {
 		return false
 	}
 	_, isSet := os.LookupEnv(m[1])
-	return isSet || m[1] == ""
+	return isSet || m[1] == "" || strings.Contains(script, m[1]+"=")
 }
 
 // quoteWithout quotes a word for a shell. A secret is replaced by the environment variable that
@@ -53,7 +55,7 @@ func quoteWithout(word string, found []secret.Span, secrets secret.Redactor) str
 	var quoted, plain string
 	end := 0
 	for _, s := range found {
-		if s.End <= end || isExpansion(word[s.Start:s.End]) {
+		if s.End <= end || isExpansion(word[s.Start:s.End], word) {
 			continue
 		}
 		s.Start = max(s.Start, end)

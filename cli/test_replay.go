@@ -1,9 +1,6 @@
 package cli
 
 import (
-	"cmp"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,47 +9,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/reports"
 )
-
-// applicationName identifies the application in reports and baselines.
-func (f *testFlags) applicationName() string {
-	name, isCode := programName(f.Command)
-	if !isCode {
-		name = f.Secrets().Redact(name)
-	}
-	return cmp.Or(f.name, name)
-}
-
-var sourceFile = regexp.MustCompile(`[\w.-]+\.(py|[cm]?[jt]s|jar|java|rb|php|sh)\b`)
-
-// programName returns the script or class that a command runs. If isCode is false, it may be
-// any argument, and so a secret.
-func programName(command []string) (name string, isCode bool) {
-	if name := sourceFile.FindString(strings.Join(command, " ")); name != "" && !slices.Contains(command, "-cp") {
-		return name, true
-	}
-	if i := firstOperand(command); i > 0 {
-		return command[i], namesCode(command, i)
-	}
-	return filepath.Base(command[0]), true
-}
-
-// firstOperand returns the index of the first argument that is neither a flag nor a path, or -1.
-func firstOperand(command []string) int {
-	for i := 1; i < len(command); i++ {
-		if word := command[i]; !strings.HasPrefix(word, "-") && !strings.ContainsAny(word, " /:*") && command[i-1] != "-cp" {
-			return i
-		}
-	}
-	return -1
-}
-
-// namesCode reports whether a command's first operand is a file, a module or a main class.
-func namesCode(command []string, i int) bool {
-	program := filepath.Base(command[0])
-	isModule := strings.HasPrefix(program, "python") && command[i-1] == "-m"
-	isClass := program == "java" && !slices.Contains(command[:i], "-jar")
-	return isModule || isClass || isFile(command[i]) || isFile(command[i]+".py")
-}
 
 // replay returns the command that runs a plan, or with nil the whole search.
 func (f *testFlags) replay(plan *app.Plan) string {
@@ -66,6 +22,9 @@ func (f *testFlags) replay(plan *app.Plan) string {
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
 	add("workers", strconv.Itoa(f.workers), f.workers != app.DefaultWorkers)
 	add("setup", hide(f.Setup), f.Setup != "")
+	for _, command := range f.Requests {
+		add("request", hide(command), true)
+	}
 	add("check", hide(f.Check), f.Check != "")
 	add("once", quoteWithout(f.Once, secrets.FindKnown(f.Once), secrets), f.Once != "") // "password: .*" has none
 	add("for", runs.Quote(f.stop.String()), f.stop != 0)

@@ -11,6 +11,7 @@ import (
 type Application struct {
 	Name, Baseline     string
 	Command, Real      []string
+	Requests           []string
 	Setup, Check, Once string
 	Topology, Server   string
 	Workers            int
@@ -24,6 +25,7 @@ type Application struct {
 // application is the YAML form of [Application].
 type application struct {
 	Command []string `yaml:"command"`
+	Request []string `yaml:"request"`
 	Workers int      `yaml:"workers"`
 	Setup   string   `yaml:"setup"`
 	Check   string   `yaml:"check"`
@@ -53,7 +55,8 @@ func ReadApplication(path string) (*Application, error) {
 	t := doc.Test
 	a := &Application{
 		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
+		Requests: t.Request,
+		Workers:  t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
 	}
 	if len(a.Command) == 1 && !isList {
 		a.Command = []string{"sh", "-c", a.Command[0]}

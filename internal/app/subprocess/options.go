@@ -18,6 +18,8 @@ type Options struct {
 	Command []string
 	// Setup and Check are shell commands, and Once is a regular expression. Each may be empty.
 	Setup, Check, Once string
+	// Requests are shell commands that run against each worker, a server, with $PORT set.
+	Requests []string
 	// Real has the URLs of real servers.
 	Real []string
 	// Scratch is a directory that is removed after the test.

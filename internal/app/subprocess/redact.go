@@ -10,7 +10,8 @@ import (
 
 // Secrets returns the secrets of the options and the environment.
 func (o Options) Secrets() secret.Redactor {
-	return secret.NewRedactor(slices.Concat(o.Command, o.Real, strings.Fields(o.Setup), strings.Fields(o.Check)), os.Environ())
+	scripts := strings.Join(append([]string{o.Setup, o.Check}, o.Requests...), " ")
+	return secret.NewRedactor(slices.Concat(o.Command, o.Real, strings.Fields(scripts)), os.Environ())
 }
 
 // Redactor returns a function that removes those secrets from a text.

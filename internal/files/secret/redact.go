@@ -14,9 +14,11 @@ const (
 	// not among them: locks have both, and reports need them.
 	secretName = `(?:passw(?:or)?d|passphrase|requirepass|masterauth|secret|credentials?|(?:\b|_)pass|_pwd|[;?&]pwd|(?:\b|_)auth` +
 		`|(?:api|access|private|secret)[_-]?key|(?:auth|access|api|session|refresh|[?&])[_-]?token|[?&](?:key|sig|signature)|password[_-]?(?:hash|digest|confirmation))`
-	quoted   = `"((?:[^"\\\n]|\\.)+)|'((?:[^'\\\n]|\\.)+)|\\"((?:[^"\\\n]|\\[^"])+)` // the closing quote may be cut off
-	value    = `(?:b?(?:` + quoted + `)|([^\s"']+))`
-	argument = `(?:b?(?:` + quoted + `)\\?["']?|([^\s"'\\,\[\](){}$][^\s\\]*))`
+	quoted       = `"((?:[^"\\\n]|\\.)+)|'((?:[^'\\\n]|\\.)+)|\\"((?:[^"\\\n]|\\[^"])+)` // the closing quote may be cut off
+	value        = `(?:b?(?:` + quoted + `)|([^\s"']+))`
+	argument     = `(?:b?(?:` + quoted + `)\\?["']?|([^\s"'\\,\[\](){}$][^\s\\]*))`
+	headerFlag   = `(?:\s-[a-zA-Z]*H *|--header[ =])\\?["']?`
+	secretHeader = `(?i:[\w-]*(?:authorization|token|signature|session(?:-id)?))`
 	// separator is what stands between the words of a command: in a log line, in a printed
 	// list, in an error of ioredis, Redisson or the server, or in RESP, raw or escaped.
 	separator = `(?:(?:\r\n|\\r\\n)\$\d+(?:\r\n|\\r\\n)|[)"'` + "`" + `]*,?\s*(?:with args beginning with|args|params)[:=]\s*\[?\s*|\\?["']?(?:,\s*| +))`
@@ -33,6 +35,10 @@ var patterns = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)(?:--[\w-]*` + secretName + `|\b(?:requirepass|masterauth|bearer)|authorization\W+basic|(?:redis|valkey)-cli\b[^\n]*? -a)["',]*? +` + value),
 	regexp.MustCompile(`\b(?:mysql|mariadb)[\w-]* (?:[^\n]*? )?-p` + value),
 	regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
+	// The headers and cookies of an HTTP client's command line
+	regexp.MustCompile(headerFlag + secretHeader + `: *(?:[A-Za-z][\w-]* +)?([^\s"'\\]+)\\?["']`),
+	regexp.MustCompile(headerFlag + secretHeader + `:([^\s"'\\]+)`),
+	regexp.MustCompile(`(?:` + headerFlag + `(?i:cookie): *|\bcurl (?:(?:[^\n]|\\\n)*? )?(?:-b ?|--cookie )["']?)[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`),
 }
 
 // issuedToken matches the credentials that show their issuer, wherever they stand. Each has one of tokenHints.
@@ -58,7 +64,7 @@ var notASecret = regexp.MustCompile(`(?i)^(?:failed|failure|error|err|command|re
 
 // hints are in every text that a pattern matches. Most texts have none, and some are
 // redacted thousands of times in a run.
-var hints = []string{"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "-cli", "mysql", "mariadb", "curl", "api", "access", "private", "key=", "sig"}
+var hints = []string{"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "-cli", "mysql", "mariadb", "curl", "api", "access", "private", "key=", "sig", "--header"}
 
 // Span is the position of a secret in a text.
 type Span struct{ Start, End int }

@@ -18,6 +18,8 @@ var shapes = []string{
 	"*3\r\n$4\r\nAUTH\r\n$3\r\napp\r\n$7\r\nhunter2\r\n", `b'*2\r\n$4\r\nAUTH\r\n$7\r\nhunter2\r\n'`,
 	"command: { name: 'auth', args: [ 'app', 'hunter2' ] }", "name: 'auth',\n  args: [\n    'hunter2'\n  ]", "command: (AUTH), params: [app, hunter2]",
 	"ERR unknown command 'AUTH', with args beginning with: 'hunter2'",
+	"curl -H 'Authorization: Token hunter2' h", `curl -sH "authorization: hunter2" h`, "curl -H X-Token:hunter2 h", "wget --header='X-CSRF-Token: hunter2' h",
+	"curl -H 'Cookie: a=b; sid=hunter2' h", "curl -s -b sid=hunter2 h", "curl -H 'X-Api-Key: hunter2' h",
 }
 
 func TestRedact(t *testing.T) {
@@ -38,6 +40,7 @@ func TestRedactKeepsOrdinaryText(t *testing.T) {
 		"ERR AUTH <password> called without any password configured", "password=None", "token=7f3a key=orders fence: 7",
 		"at file:///app/node_modules/@redis/client/index.js:12:3", "redis://127.0.77.1:1/0", "java.lang.Object@1b6d3586",
 		"example.com/x/auth.(*T).Auth(0xc0)\n\t/go/pkg/mod/example.com/x@v1.2.3/auth/password.go:12 +0x1d", "10s passed: no answer",
+		"curl -b jar.txt -H 'Idempotency-Key: 7f3a' -H 'Content-Type: text/plain' h",
 	} {
 		if got := Redact(text); got != text {
 			t.Errorf("%q became %q", text, got)
