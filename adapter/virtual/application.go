@@ -8,6 +8,13 @@ type Application struct {
 	// StopAt, if not 0, stops the program where it can become an original: at [FirstSharing], or
 	// at the point that a [TooLateError] names. See [Process.Original].
 	StopAt int
+	// Service is true for a server that is copied with all of its processes and connections. For it,
+	// [FirstSharing] is where it first uses a data file or shared memory, or [Process.EndStartup].
+	Service bool
+	// Stopped, if not nil, is called when the program has stopped at StopAt.
+	Stopped func()
+	// Listening, if not nil, is called when the program begins to listen on a TCP port.
+	Listening func(port int)
 	// ErrorLine receives each line of its standard error.
 	ErrorLine func(string)
 	// File is called before the program accesses a data file.
@@ -25,11 +32,11 @@ type Application struct {
 // FirstSharing is where a program first uses a connection, a data file or shared memory.
 const FirstSharing = -1
 
-// TooLateError means that a program had several processes at [FirstSharing]. A copy is one
-// process, so it has to be made at an earlier Point.
+// TooLateError means that a copy has to be made at an earlier Point: a program that is no service
+// had several processes at [FirstSharing], or a service got other replies than its original.
 type TooLateError struct{ Point int }
 
-func (*TooLateError) Error() string { return "the program has started other processes" }
+func (*TooLateError) Error() string { return "the program must be copied at an earlier point" }
 
 // Access is a way of using a data file.
 type Access int

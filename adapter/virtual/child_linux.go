@@ -19,6 +19,8 @@ type child struct {
 	pid int
 	// Our ends of the socket pairs: one to the preload library, and the standard streams.
 	control, in, out, errs int
+	// numbers identify the child's ends; see socketNumber.
+	numbers [socketCount]int64
 	// untie releases the tie that kills its process group when this process exits.
 	untie func()
 }
@@ -38,7 +40,11 @@ func startChild(start func(far [socketCount]int) (pid int, err error)) (child, e
 		closeAll(near[:])
 		return child{}, err
 	}
-	return child{pid: pid, control: near[0], in: near[1], out: near[2], errs: near[3], untie: proc.Tie(pid)}, nil
+	c := child{pid: pid, control: near[0], in: near[1], out: near[2], errs: near[3], untie: proc.Tie(pid)}
+	for i, fd := range far {
+		c.numbers[i] = socketNumber(fd)
+	}
+	return c, nil
 }
 
 // answer sends an answer to the library. If the process has exited, the next read reports it.
@@ -64,15 +70,21 @@ func (c child) reap() {
 // socketPairs returns our ends and the child's ends of new socket pairs.
 func socketPairs() (near, far [socketCount]int, err error) {
 	for i := range near {
-		pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-		if err != nil {
+		if near[i], far[i], err = socketPair(); err != nil {
 			closeAll(near[:i])
 			closeAll(far[:i])
 			return near, far, err
 		}
-		near[i], far[i] = pair[0], pair[1]
 	}
 	return near, far, setReadTimeout(near[0])
+}
+
+func socketPair() (near, far int, err error) {
+	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return -1, -1, err
+	}
+	return pair[0], pair[1], nil
 }
 
 // setReadTimeout makes reads from the library time out, so that the watchdog can check a silent program.
@@ -109,6 +121,9 @@ func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
 			return 0, err
 		}
 		env, inherited = append(env, "HOLDFAST_APPLICATION="+l.name), inherited[:3]
+		if p.Application.Service {
+			env = append(env, "HOLDFAST_SERVICE=1")
+		}
 	}
 	return forkExec(path, p.Args, p.Dir, env, inherited)
 }

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // maxRequest is how much a program may write to a connection between two waits.
@@ -113,17 +111,7 @@ func (c *conn) pending() bool {
 	if len(c.in) == 0 {
 		return c.eof
 	}
-	return c.events() != 0
-}
-
-// events returns POLLOUT if the socket has room, and POLLHUP if the program has closed it.
-func (c *conn) events() int16 {
-	socket := []unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLOUT}}
-	for {
-		if _, err := unix.Poll(socket, 0); !errors.Is(err, unix.EINTR) {
-			return socket[0].Revents
-		}
-	}
+	return socketEvents(c.fd) != 0
 }
 
 // collect empties the socket, and reports whether the program has closed it.
@@ -201,7 +189,7 @@ func (p *Process) hangUp(c *conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	awaited := c.endAt != 0 || len(c.in) > 0 || c.keepalive.lastReceived <= c.sentAt && p.now() < c.sentAt+replyTime
-	if p.Application != nil && awaited && c.events()&unix.POLLHUP == 0 {
+	if p.Application != nil && awaited && !isHungUp(c.fd) {
 		c.endAt = c.sentAt + replyTime
 		return
 	}

@@ -1,45 +1,41 @@
 package virtual
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"syscall"
-	"time"
 
 	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
-
-// member is one process of an application.
-type member struct {
-	pid     int
-	channel int  // socket to its library; -1 until it connects, and again during an exec
-	waiting bool // it waits for an answer
-	until   int64
-	exiting bool // it has announced its exit
-	signals []syscall.Signal
-	// Until untie is called, the kernel kills the process if this one dies: a daemon has left
-	// the group of the first process.
-	untie func()
-}
 
 // family is the state of an application's processes. One of them runs at a time.
 type family struct {
 	members []*member
 	signals []syscall.Signal // for the first process; guarded by the mutex of the Process
-	// images counts the forks and execs so far; each gets its own seed.
-	images int64
+	inherited
 	// touches counts the points at which a copy could start.
-	touches        int
+	touches      int
+	fileLocation string
+	files        []fileRequest
+	partialErr   []byte
+	bypassed     bool
+}
+
+// inherited is the state that a copy takes over from its original.
+type inherited struct {
+	// images counts the forks and execs so far; each gets its own seed.
+	images         int64
+	ephemeralPorts int64
 	names, sockets []string
-	fileLocation   string
-	files          []func()
-	partialErr     []byte
-	bypassed       bool
+}
+
+// fileRequest has the arguments of [Application.File].
+type fileRequest struct {
+	access         Access
+	path, location string
 }
 
 // The questions that only applications ask, as in library/turns.h.
@@ -57,6 +53,11 @@ const (
 const (
 	exiting = 64 + iota
 	examined
+	listening
+	nextPort
+	usesData
+	borrow
+	lend
 )
 
 const bySharing = 1
@@ -64,19 +65,36 @@ const bySharing = 1
 // startFamily prepares the first process. A copy has its connection; a new process makes one.
 func (p *Process) startFamily() {
 	_ = syscall.Shutdown(p.in, syscall.SHUT_WR)
-	first := &member{pid: p.pid, channel: p.control, untie: func() {}}
-	p.members, p.control = []*member{first}, -1
+	first := &member{pid: p.pid, id: p.pid, channel: p.control, untie: func() {}}
+	if p.members == nil { // the copy of a service has them
+		p.members, p.control = []*member{first}, -1
+	}
 	if p.From == nil {
-		p.disconnect(first)
+		first.disconnect()
 		return
 	}
-	p.images, p.names = p.From.images, slices.Clone(p.From.names)
+	first.id = p.From.child.pid
+	p.inherited = p.From.inherited
+	p.names, p.sockets = slices.Clone(p.names), slices.Clone(p.sockets)
 	p.partialOut, p.partialErr = slices.Clone(p.From.partialOut), slices.Clone(p.From.partialErr)
 }
 
 // supervise runs an application until all of its processes have exited, or it is closed or kept.
 func (p *Process) supervise() error {
 	w := watchdog{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
+	await := p.await
+	if p.isRecording() {
+		await = p.recordWait
+	}
+	if p.replayed != nil {
+		until, err := p.replayStartup()
+		if err == nil {
+			err = await(until)
+		}
+		if err != nil || p.ctx.Err() != nil {
+			return err
+		}
+	}
 	for {
 		// One process may unblock any other, so repeat until all are idle.
 		for i, idle := 0, 0; idle < len(p.members); i++ {
@@ -97,7 +115,7 @@ func (p *Process) supervise() error {
 			return p.exited()
 		}
 		first := slices.MinFunc(p.members, func(a, b *member) int { return cmp.Compare(a.until, b.until) })
-		if err := p.await(first.until); err != nil || p.ctx.Err() != nil {
+		if err := await(first.until); err != nil || p.kept || p.ctx.Err() != nil {
 			return err
 		}
 	}
@@ -146,7 +164,7 @@ func (p *Process) turn(m *member, w *watchdog) (ran bool, err error) {
 		}
 		q, fd, err := receiveQuestion(m.channel, w)
 		if errors.Is(err, errClosed) {
-			p.disconnect(m)
+			m.disconnect()
 			ran = true
 			continue
 		}
@@ -181,8 +199,12 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		return unableApplication(features[q.a])
 	case spawned:
 		p.mu.Lock()
-		p.members = append(p.members, &member{pid: int(q.a), channel: -1, untie: proc.TieProcess(int(q.a))})
+		p.members = append(p.members, &member{pid: int(q.a), id: int(q.a), parent: m.id, channel: -1, untie: proc.TieProcess(int(q.a))})
 		p.mu.Unlock()
+	case listening:
+		p.listen(port{fd: fd, port: int(q.a), number: q.b})
+	case usesData:
+		p.usesData = true
 	case exiting:
 		m.exiting = true
 	case examined:
@@ -211,9 +233,12 @@ func (p *Process) serveText(m *member, q question) error {
 		p.setLocation(q.a, text)
 		return nil
 	case fileAccess:
-		at := p.fileLocation
-		p.fileLocation, p.files = "", append(p.files, func() { p.Application.File(Access(q.a), text, at) })
+		p.files = append(p.files, fileRequest{Access(q.a), text, p.fileLocation})
+		p.fileLocation = ""
 		return nil
+	case nextPort:
+		p.ephemeralPorts++
+		value = p.ephemeralPorts
 	case signal:
 		value = p.signalMembers(m, int(q.a>>8), syscall.Signal(q.a&0xff))
 	case localSocket:
@@ -284,146 +309,30 @@ func (p *Process) Original() (*Original, error) {
 	if !p.kept {
 		return nil, cmp.Or(p.failure, errGone)
 	}
-	o := &Original{child: p.child, images: p.images, names: p.names, partialOut: p.partialOut, partialErr: p.partialErr}
-	o.child.control = p.members[0].channel
-	if err := o.freeze(); err != nil {
+	o := &Original{child: p.child, inherited: p.inherited}
+	var err error
+	if p.Application.Service {
+		o.service = &frozenService{members: p.members, steps: p.steps}
+		err = o.freezeService()
+	} else {
+		o.partialOut, o.partialErr = p.partialOut, p.partialErr
+		o.child.control = p.members[0].channel
+		o.Obstacle, err = freeze(o.child.control)
+	}
+	if err != nil {
 		o.Close()
 		return nil, err
 	}
 	return o, nil
 }
 
-// Signal sends a signal to an application's first process when it next has the turn.
-func (p *Process) Signal(s syscall.Signal) {
-	p.mu.Lock()
-	p.signals = append(p.signals, s)
-	p.mu.Unlock()
-	p.notify()
-}
-
-// Catches reports whether an application's first process has a handler for a signal.
-func (p *Process) Catches(s syscall.Signal) bool {
-	status, _ := proc.TaskOf(p.pid).Read("status") // empty if it has exited
-	_, rest, _ := strings.Cut(string(status), "SigCgt:")
-	var caught uint64
-	_, _ = fmt.Sscanf(rest, "%x", &caught)
-	return caught>>(s-1)&1 != 0
-}
-
-// ProcessIDs returns the IDs by which an application's running processes know themselves.
-func (p *Process) ProcessIDs() (ids []int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, m := range p.members {
-		if m.pid == p.pid && p.From != nil {
-			ids = append(ids, p.From.child.pid)
-		} else {
-			ids = append(ids, m.pid)
-		}
-	}
-	return ids
-}
-
-// signalMembers implements kill(2) within the application, and returns the number of receivers.
-func (p *Process) signalMembers(sender *member, to int, s syscall.Signal) (n int64) {
-	if p.From != nil && max(to, -to) == p.From.child.pid {
-		to = to / p.From.child.pid * p.pid
-	}
-	if to == 0 {
-		group, _ := syscall.Getpgid(sender.pid)
-		to = -group
-	}
-	for _, m := range p.members {
-		if group, _ := syscall.Getpgid(m.pid); m.pid != to && group != -to {
-			continue
-		}
-		n++
-		if s == syscall.SIGKILL || m.channel < 0 && m.until == never {
-			_ = syscall.Kill(m.pid, s) // it may have exited
-		} else {
-			m.signals = append(m.signals, s)
-		}
-	}
-	if n == 0 && to > 0 && state(to) == 'Z' {
-		return 1
-	}
-	return n
-}
-
-func (p *Process) disconnect(m *member) {
-	if m.channel >= 0 {
-		_ = syscall.Close(m.channel)
-	}
-	m.channel, m.waiting = -1, false
-}
-
-// awaitConnection waits until a process connects or exits. If it sleeps instead, it has not loaded the
-// library and may be waiting for another process, so the next process gets its turn.
-func (p *Process) awaitConnection(m *member, w *watchdog) (connected bool, err error) {
-	for tries := 0; ; tries++ {
-		if m.channel, err = accept(m.pid, 100*time.Microsecond<<min(tries/10, 6)); m.channel >= 0 || err != nil {
-			m.until = 0
-			return err == nil, err
-		}
-		switch s := state(m.pid); {
-		case s == 'Z' || s == 0:
-			p.bypassed = p.bypassed || !m.exiting && exitedNormally(m.pid)
-			p.mu.Lock()
-			p.members = slices.DeleteFunc(p.members, func(o *member) bool { return o == m })
-			p.mu.Unlock()
-			m.untie()
-			return false, nil
-		case p.ctx.Err() != nil:
-			return false, nil
-		case s == 'S' && tries > 30 && !(&watchdog{pid: m.pid}).loaded():
-			return false, p.uncontrolled(m, w)
-		case tries%100 == 99:
-			if err := w.check(); err != nil {
-				return false, err
-			}
-		}
-	}
-}
-
-// maxUncontrolledTurns is how often a process without the library may be found asleep, at 10 ms each.
-const maxUncontrolledTurns = 500
-
-func (p *Process) uncontrolled(m *member, w *watchdog) error {
-	m.until = never
-	w.idleUncontrolled++
-	if w.idleUncontrolled <= maxUncontrolledTurns {
-		_, err := p.flush()
-		return err
-	}
-	name, _ := proc.TaskOf(m.pid).Read("comm")
-	return unableApplication(fmt.Sprintf("%q did not load the preload library, because it is linked statically or was started without LD_PRELOAD", bytes.TrimSpace(name)))
-}
-
 // reportFiles passes on the accesses to data files since the last wait.
 func (p *Process) reportFiles() {
 	files := p.files
 	p.files = nil
-	for _, report := range files {
-		report()
+	for _, f := range files {
+		p.Application.File(f.access, f.path, f.location)
 	}
-}
-
-// endFamily kills and reaps the processes that the first one has started.
-func (p *Process) endFamily() {
-	for _, m := range p.members {
-		if m.pid != p.pid {
-			_ = syscall.Kill(m.pid, syscall.SIGKILL) // it may have exited
-		}
-		m.untie()
-	}
-	p.reap()
-	for _, m := range p.members {
-		p.disconnect(m)
-		if m.pid != p.pid {
-			reapOrphan(m.pid)
-		}
-	}
-	reapOrphan(-p.pid)
 }
 
 func unableApplication(reason string) error { return fmt.Errorf("%w: %s", ErrUnable, reason) }

@@ -38,6 +38,9 @@ var listen = sync.OnceValues(func() (*listener, error) {
 		unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0))
 })
 
+// acceptInterval is how long to wait for a connection before checking that its process lives.
+const acceptInterval = 5 * time.Millisecond
+
 // accept returns the connection of a process, or -1 if none arrives in time.
 func accept(pid int, timeout time.Duration) (int, error) {
 	l, err := listen()

@@ -3,6 +3,7 @@
 package virtual
 
 import (
+	"net"
 	"syscall"
 	"time"
 )
@@ -26,6 +27,12 @@ func (*Process) Keep(time.Time, bool) (*Original, error) { return nil, ErrUnable
 
 // Original always fails on this platform.
 func (*Process) Original() (*Original, error) { return nil, ErrUnable }
+
+// Accept reports false.
+func (*Process) Accept(int, net.Conn) bool { return false }
+
+// EndStartup does nothing.
+func (*Process) EndStartup() {}
 
 // Signal does nothing.
 func (*Process) Signal(syscall.Signal) {}

@@ -34,6 +34,7 @@ var features = []string{
 const (
 	again = iota + 1
 	keep
+	childStatus
 )
 
 const questionSize = int(unsafe.Sizeof(question{}))

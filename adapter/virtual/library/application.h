@@ -7,13 +7,15 @@
 #pragma GCC visibility push(hidden)
 
 // The questions of this file, in the order of the constants in ../family_linux.go.
-enum { EXITING = 64, EXAMINED };
+enum { EXITING = 64, EXAMINED, LISTENING, NEXT_PORT, USES_DATA, BORROW, LEND };
 
 // application reports whether this process belongs to an application in virtual time.
+// service reports whether that application is a server that gets requests.
 #ifdef SERVER
 static inline int application(void) { return 0; }
+static inline int service(void) { return 0; }
 #else
-int application(void);
+int application(void), service(void);
 #endif
 
 // controlled also requires that the calling thread takes turns.
@@ -30,7 +32,7 @@ int64_t ask_text(int64_t what, int64_t a, const char *text);
 
 // touch is called before the process first uses something that it shares with others. Up to
 // there, all runs are the same, and can start from a copy.
-enum touch { BY_FORK, BY_SHARING };
+enum touch { BY_FORK, BY_SHARING, BY_NETWORK };
 void touch(enum touch);
 
 // locate has the runtime report the source line of a request on a connection (see connection_number),
@@ -59,6 +61,9 @@ long open_file(int dir, const char *path, int flags, int mode);
 // is_shared reports whether a path is in the run's directory, or names a file that workers write.
 int is_shared(const char *path);
 
+// is_private reports whether a path is in the directory of the hooks and of a service's temporary files.
+int is_private(const char *path);
+
 // examine is called before a process looks at a path or changes it, without opening it. It reports
 // whether the path is shared.
 int examine(int dir, const char *path);
@@ -83,6 +88,23 @@ int is_simulator(int fd);
 // child of a copy use its own.
 int original_id(void);
 void forget_original(void);
+
+// fork_service_copies returns in each copy of a service's process, which start_copy has
+// connected to the simulator.
+void fork_service_copies(void), start_copy(int parent);
+
+// borrow_descriptor returns what the simulator or an earlier process of the copy has made in the
+// place of a descriptor of the original, or a negative number.
+int borrow_descriptor(int64_t key);
+
+// receive_descriptor receives one that is sent with a single byte.
+long receive_descriptor(int from, int flags);
+
+// update_adopted adds a child to a copy, or with a wait status reports its exit. reap_adopted is
+// waitpid with WNOHANG for those children. The limit is also in ../service_copy_linux.go.
+enum { MAX_SERVICE_PROCESSES = 256 };
+void update_adopted(int id, int status), forget_adopted(void);
+long reap_adopted(int id, int *status, int options);
 
 #pragma GCC visibility pop
 

@@ -29,7 +29,10 @@ static int real_parent, visible_parent;
 // Shells and runtimes use low descriptors for their own purposes.
 enum { FIRST_PRIVATE_FD = 300 };
 
+static int is_service;
+
 int application(void) { return address_size && virtual(); }
+int service(void) { return is_service; }
 
 static void join(void) {
 	int fd = KERNEL(SYS_socket, AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -49,6 +52,7 @@ void start_application(const char *name) {
 	size_t size = strnlen(name, sizeof address.sun_path - 1);
 	memcpy(address.sun_path + 1, name, size);
 	address_size = offsetof(struct sockaddr_un, sun_path) + 1 + size;
+	is_service = getenv("HOLDFAST_SERVICE") != 0;
 	forbid_connections();
 	join();
 }
@@ -58,7 +62,15 @@ void start_child(void) {
 	real_parent = process;
 	visible_parent = original_id() ?: process;
 	forget_original();
+	forget_adopted();
 	process = KERNEL(SYS_getpid);
+	join();
+}
+
+void start_copy(int parent) {
+	KERNEL(SYS_close, simulator);
+	real_parent = KERNEL(SYS_getppid);
+	visible_parent = parent;
 	join();
 }
 
@@ -112,24 +124,36 @@ struct waited {
 
 static long has_changed(void *arg) {
 	struct waited *w = arg;
-	return KERNEL(SYS_wait4, w->id, w->result, w->options | WNOHANG, w->usage);
+	long adopted = reap_adopted(w->id, w->result, 0);
+	if (adopted > 0) return adopted;
+	long r = KERNEL(SYS_wait4, w->id, w->result, w->options | WNOHANG, w->usage);
+	return r == -ECHILD ? adopted : r;
 }
 
 static long has_info(void *arg) {
 	struct waited *w = arg;
 	siginfo_t *info = w->result;
+	int status;
+	long adopted = w->which == P_PID || w->which == P_ALL ? reap_adopted(w->which == P_PID ? w->id : -1, &status, w->options) : -ECHILD;
+	if (adopted > 0) {
+		*info = (siginfo_t){.si_signo = SIGCHLD, .si_code = WIFEXITED(status) ? CLD_EXITED : CLD_KILLED};
+		info->si_status = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
+		return info->si_pid = adopted;
+	}
 	info->si_pid = 0;
-	return KERNEL(SYS_waitid, w->which, w->id, info, w->options | WNOHANG, 0) ?: info->si_pid;
+	long r = KERNEL(SYS_waitid, w->which, w->id, info, w->options | WNOHANG, 0) ?: info->si_pid;
+	return r == -ECHILD ? adopted : r;
 }
 
 static long wait_for_child(long (*ready)(void *), struct waited *w) {
 	long r = ready(w);
+	if (w->options & WNOHANG) return r;
 	while (!r || (r == -EINTR && alarm_restarts())) r = await(NEVER, ready, w);
 	return r;
 }
 
 pid_t wait4(pid_t id, int *status, int options, struct rusage *usage) {
-	if (!controlled() || options & WNOHANG) return told(KERNEL(SYS_wait4, id, status, options, usage));
+	if (!controlled()) return told(KERNEL(SYS_wait4, id, status, options, usage));
 	return told(wait_for_child(has_changed, &(struct waited){0, id, options, status, usage}));
 }
 pid_t wait3(int *status, int options, struct rusage *usage) { return wait4(-1, status, options, usage); }
@@ -137,7 +161,7 @@ pid_t waitpid(pid_t id, int *status, int options) { return wait4(id, status, opt
 pid_t wait(int *status) { return wait4(-1, status, 0, 0); }
 
 int waitid(idtype_t which, id_t id, siginfo_t *info, int options) {
-	if (!controlled() || options & WNOHANG || !info) return told(KERNEL(SYS_waitid, which, id, info, options, 0));
+	if (!controlled() || !info) return told(KERNEL(SYS_waitid, which, id, info, options, 0));
 	return told(wait_for_child(has_info, &(struct waited){which, id, options, info, 0})) < 0 ? -1 : 0;
 }
 

@@ -32,6 +32,8 @@ static int is_listed(const char *path) {
 
 int is_shared(const char *path) { return has_prefix(path, getenv("HOLDFAST_DIR")) || is_listed(path); }
 
+int is_private(const char *path) { return has_prefix(path, getenv("HOLDFAST_PRIVATE")); }
+
 // is_data reports whether a file holds data: it is in the run's directory, is being written, or
 // was written in an earlier run. Caches, and temporary files with their random names, do not.
 static int is_data(const char *path, int flags) {
@@ -39,7 +41,7 @@ static int is_data(const char *path, int flags) {
 	if (flags & O_DIRECTORY || has_suffix(path, "-journal") || has_suffix(path, "-wal") || has_suffix(path, "-shm")) return 0;
 	if (is_shared(path)) return strcmp(path, getenv("HOLDFAST_DIR") ?: "") != 0;
 	if ((flags & O_ACCMODE) == O_RDONLY || has_prefix(path, "/dev/") || has_prefix(path, "/proc/")) return 0;
-	if (strstr(path, ".pyc") || strstr(path, "cache/") || has_prefix(path, getenv("HOLDFAST_PRIVATE"))) return 0;
+	if (strstr(path, ".pyc") || strstr(path, "cache/") || is_private(path)) return 0;
 	if (flags & O_EXCL && has_prefix(path, getenv("TMPDIR") ?: "/tmp/")) snprintf(temporary, sizeof temporary, "%s", path);
 	return strcmp(path, temporary) != 0;
 }

@@ -1,5 +1,5 @@
 // Pipes, local sockets and host names of an application.
-#include "application.h"
+#include "sockets.h"
 #include <arpa/inet.h>
 #include <dlfcn.h>
 #include <limits.h>
@@ -55,7 +55,8 @@ int bind(int fd, const struct sockaddr *to, socklen_t len) {
 	struct sockaddr_in four = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	struct sockaddr_in6 six = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
 	if (!controlled() || to->sa_family == AF_NETLINK) return told(KERNEL(SYS_bind, fd, to, len));
-	touch(BY_SHARING);
+	touch(BY_NETWORK);
+	if (is_unconnected(fd)) return told(bind_port(fd, ntohs(((const struct sockaddr_in *)to)->sin_port))); // of either family
 	if (to->sa_family == AF_INET) return told(KERNEL(SYS_bind, fd, &four, sizeof four));
 	if (to->sa_family == AF_INET6) return told(KERNEL(SYS_bind, fd, &six, sizeof six));
 	if (to->sa_family == AF_UNIX) is_own(to, len, 1);

@@ -69,7 +69,7 @@ int socket(int domain, int type, int protocol) {
 
 // is_emulated reports whether an option is not the kernel's business.
 static int is_emulated(int fd, int level, int name) {
-	return (level != SOL_SOCKET || name == MARK_CONNECTION || name == MARK_IPV6 || name == SO_REUSEPORT) && is_connection(fd);
+	return (level != SOL_SOCKET || name == MARK_CONNECTION || name == MARK_IPV6 || name == MARK_LISTENER || name == SO_REUSEPORT) && is_connection(fd);
 }
 
 int setsockopt(int fd, int level, int name, const void *value, socklen_t len) {
@@ -93,6 +93,7 @@ int getsockopt(int fd, int level, int name, void *value, socklen_t *len) {
 	if (r || *len != sizeof(int) || !is_connection(fd)) return told(r);
 	int *number = value;
 	if (name == SO_DOMAIN) *number = connection_family(fd);
+	if (name == SO_ACCEPTCONN) *number = is_listener(fd);
 	if (name == SO_PROTOCOL) *number = IPPROTO_TCP;
 	// The simulator refuses by closing a full pair.
 	if (name == SO_ERROR && *number == ECONNRESET) *number = ECONNREFUSED;

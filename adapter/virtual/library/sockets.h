@@ -12,9 +12,31 @@ static inline int socket_option(int fd, int name) {
 	return value;
 }
 
-// A connection is marked with two options that mean nothing on a Unix socket. So it is known
-// under any descriptor, also after an exec.
-enum { MARK_CONNECTION = SO_BROADCAST, MARK_IPV6 = SO_NO_CHECK };
+static inline long set_socket_option(int fd, int name, int value) { return KERNEL(SYS_setsockopt, fd, SOL_SOCKET, name, &value, sizeof value); }
+
+// A connection is marked with options that mean nothing on a Unix socket. So it is known
+// under any descriptor, also after an exec. A listener counts as a connection.
+enum { MARK_CONNECTION = SO_BROADCAST, MARK_IPV6 = SO_NO_CHECK, MARK_LISTENER = SO_DONTROUTE, MARK_PORT = SO_MAX_PACING_RATE };
+
+// copy_socket_options copies the marks, and the options that have an effect here.
+static inline void copy_socket_options(int from, int to) {
+	static const int names[] = {SO_RCVTIMEO, SO_SNDTIMEO, SO_KEEPALIVE, MARK_CONNECTION, MARK_IPV6, MARK_LISTENER, MARK_PORT};
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+		struct timeval value; // the largest of them
+		socklen_t size = sizeof value;
+		if (!KERNEL(SYS_getsockopt, from, SOL_SOCKET, names[i], &value, &size)) KERNEL(SYS_setsockopt, to, SOL_SOCKET, names[i], &value, size);
+	}
+}
+
+// replace_socket puts the program's end of a pair in the place of its TCP socket.
+void replace_socket(int fd, int end, int family);
+
+// is_unconnected reports whether a descriptor is a TCP socket before connect or listen.
+int is_unconnected(int fd), is_listener(int fd);
+
+// local_port returns the port of an application's socket that was bound or accepted, or 0.
+int local_port(int fd);
+long bind_port(int fd, int port), accept_connection(int listener, struct sockaddr *from, socklen_t *len, int flags);
 
 static inline int is_internet(int family) { return family == AF_INET || family == AF_INET6; }
 

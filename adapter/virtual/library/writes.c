@@ -63,7 +63,7 @@ static long transmit(int fd, struct msghdr m, int flags) {
 	if (is_connection(fd)) {
 		m.msg_name = 0; // TCP ignores it
 		m.msg_namelen = 0;
-		locate(connection_number(fd));
+		if (!local_port(fd)) locate(connection_number(fd)); // a response has no source line
 		return turns() ? send_all(fd, &m, flags, SIMULATED_NETWORK) : KERNEL(SYS_sendmsg, fd, &m, flags);
 	}
 	if (turns() && is_line(fd)) return send_all(fd, &m, flags, SIMULATOR);
