@@ -19,12 +19,15 @@ func (s *search) calibrate() ([]evidence, error) {
 	if err != nil {
 		return nil, err
 	}
-	plans := s.calmPlans(alone)
-	if err := s.probeCopies(plans[0]); err != nil {
+	if err := s.probeCopies(s.calmPlans(alone)[0]); err != nil {
+		return nil, err
+	}
+	others, err := s.runOtherCommands(alone.Plan)
+	if err != nil {
 		return nil, err
 	}
 	var calm []*Trace
-	for _, p := range plans {
+	for _, p := range s.servicePlans(s.calmPlans(alone)) {
 		t, err := s.learn(s.task(p))
 		if err != nil {
 			return nil, err
@@ -51,7 +54,7 @@ func (s *search) calibrate() ([]evidence, error) {
 		return nil, err
 	}
 	s.planner.sigterm = slices.ContainsFunc(all, func(t *Trace) bool { return t.HandlesSIGTERM })
-	all = all[:2]
+	all = slices.Concat(all[:1], others, all[1:2])
 	if s.profile.Endless || s.Workers == 1 {
 		all = all[1:] // a scheduler or a consumer has its rivals from the start
 	}
@@ -90,7 +93,14 @@ func (s *search) learn(t task) (*Trace, error) {
 // runAlone runs one worker, and finds out whether it ends.
 func (s *search) runAlone() (*Trace, error) {
 	plan := Plan{Starts: staggered(1, 0, 0), Stop: cmp.Or(s.For, firstStop)}
+	requirement := s.requireRequests
+	if s.Requests > 0 {
+		plan.Stop, requirement = max(s.For, firstStop), s.requireResponse
+	}
 	t, err := s.learn(s.freshTask(plan))
+	if err == nil {
+		err = requirement(t)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -124,6 +134,9 @@ func (s *search) runAlone() (*Trace, error) {
 		}
 	}
 	s.profile.Duration, s.profile.Work = t.last(1), findLocks(t, s.profile.Locks).work(t, 1)
+	if t.Served {
+		s.profile.Duration = t.handlingTime()
+	}
 	return t, nil
 }
 
@@ -141,7 +154,7 @@ func (s *search) calmPlans(alone *Trace) (plans []Plan) {
 		arrivals = append(arrivals, staggered(s.Workers, turn, turn), staggered(s.Workers, turn/2, turn/2))
 	}
 	outlasted := func(h *hold) bool {
-		return h.how == expired && h.to < s.profile.Duration && (!s.profile.Endless || s.profile.Locks[pattern(h.key)].Released)
+		return h.from >= 0 && h.how == expired && h.to < s.profile.Duration && (!s.profile.Endless || s.profile.Locks[pattern(h.key)].Released)
 	}
 	if i := slices.IndexFunc(l.holds, outlasted); i >= 0 && s.Workers > 1 {
 		arrivals = append(arrivals, staggered(s.Workers, l.holds[i].to-l.holds[i].from+5*time.Millisecond, 10*time.Millisecond))

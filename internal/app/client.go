@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -64,7 +65,48 @@ type Client struct {
 	unfinishedOut, unfinishedErr []byte
 	// These record what the check has looked at.
 	examined, readOutput, usedRedis bool
+	// replica is where a request command sends its requests. It is nil for other actors.
+	replica *Client
+	// ports are those on which the actor has listened, the latest at listenedAt. The run's mutex guards both.
+	ports      []int
+	listenedAt time.Time
 }
+
+// isWorker reports whether the actor's requests are recorded, and suffer faults.
+func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil }
+
+// Locates reports whether the source lines of the actor's requests are wanted at any cost.
+func (c *Client) Locates() bool { return c.Locate && c.isWorker() }
+
+func (c *Client) start(actor Actor) Instance {
+	instance := actor.Start(c)
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.instance = instance
+	return instance
+}
+
+func (c *Client) kill(instance Instance) {
+	time.Sleep(time.Until(c.instant(0))) // it may be in the middle of a write
+	instance.Kill()
+}
+
+func (c *Client) noteExit(exit Exit) {
+	if exit.Killed || exit.Stopped {
+		c.printUnfinished()
+	}
+	if exit.Status == 0 {
+		return
+	}
+	text := fmt.Sprintf("exits with status %d", exit.Status)
+	if c.replica != nil {
+		text = "its request " + text
+	}
+	c.run.record(Event{Worker: c.Worker, Kind: Note, Text: text})
+}
+
+// Done is closed when the actor has ended.
+func (c *Client) Done() <-chan struct{} { return c.killed }
 
 // Exit reports that the actor has ended by itself.
 func (c *Client) Exit(status int) { c.end(Exit{Status: status}) }
@@ -111,7 +153,7 @@ func (c *Client) Inconclusive() bool {
 	return c.run.Unknown != "" || c.Context.Err() != nil
 }
 
-// Restart ends the setup or the check, which wants to run in another way. The run is discarded
+// Restart ends an actor that wants to run in another way. The run is discarded
 // and begins again, so that nothing of the first attempt is left.
 func (c *Client) Restart() {
 	c.run.restart.Store(true)
@@ -161,7 +203,7 @@ func replaceWords(text string, with map[string]string) string {
 // before a request begins here: once the request is sent, its timeout is running.
 func (c *Client) Step() {
 	r := c.run
-	if p := r.Plan; p.Fault == PauseBefore && p.Request == 0 && p.Worker == c.Worker && r.now() >= p.At && r.strike(-1) {
+	if p := r.Plan; p.Fault == PauseBefore && p.Request == 0 && p.Worker == c.Worker && c.isWorker() && r.now() >= p.At && r.strike(-1) {
 		c.pause()
 	}
 	c.sleep(c.pausedFor())
@@ -183,7 +225,7 @@ func (c *Client) pause() {
 }
 
 // instant returns a time after d at which no other actor can wake: two that did would race.
-func (c *Client) instant(d time.Duration) time.Time { return instant(c.Worker, d) }
+func (c *Client) instant(d time.Duration) time.Time { return instant(c.slot(), d) }
 
 func instant(worker int, d time.Duration) time.Time {
 	return time.Now().Add(d).Truncate(time.Microsecond).Add(time.Microsecond + time.Duration(Slot(worker)+2*MaxWorkers))
@@ -191,6 +233,19 @@ func instant(worker int, d time.Duration) time.Time {
 
 // Slot returns the nanosecond of each microsecond at which a worker wakes from its own sleeps.
 func Slot(worker int) int64 { return 800 + int64(worker) }
+
+// The numbers from which request commands and loopback connections take their slots.
+const requestSlot, arrivalSlot = 4 * MaxWorkers, 6 * MaxWorkers
+
+func (c *Client) slot() int {
+	if c.replica != nil {
+		return requestSlot + c.Worker
+	}
+	return c.Worker
+}
+
+// Slot is [Slot] for any actor.
+func (c *Client) Slot() int64 { return Slot(c.slot()) }
 
 // sleep returns early if the actor is killed.
 func (c *Client) sleep(d time.Duration) {
@@ -205,18 +260,28 @@ func (c *Client) sleep(d time.Duration) {
 	}
 }
 
-// Dial connects to the simulated Redis, or to a real server that the user has named.
+// Dial connects to the simulated Redis, to a real server that the user has named, or to a port of
+// the application.
 func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err error) {
 	r, protocol := c.run, ""
 	if c.Ended() {
 		return nil, net.ErrClosed
 	}
+	server := cmp.Or(c.replica, c)
+	port := server.ownPort(address)
+	if port != 0 && c.replica != nil {
+		return c.dialLocal(server, port)
+	}
+	caller, _ := r.attribution.woken(sameDial)
 	if r.app.Servers != nil {
 		conn, protocol, err = r.app.Servers.Dial(address)
 	}
 	t := &tap{Conn: conn, client: c, kind: Kind(protocol), decoder: wire.NewDecoder(protocol)}
 	if protocol == "" {
 		t, err = c.dialRedis(ctx, address)
+	}
+	if t == nil && port != 0 {
+		return c.dialLocal(c, port)
 	}
 	if t == nil {
 		c.Refused(address)
@@ -225,6 +290,8 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	if err != nil {
 		return nil, err
 	}
+	t.awaiting = caller // some servers speak first
+	r.attribution.wake(caller)
 	if c.Fingerprinted {
 		t.Conn = markedConn{t.Conn, c, protocol}
 	}
@@ -237,6 +304,11 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 // Refused reports that the actor wanted a server that the user has not named. address is a host
 // and a port, or the path of a Unix socket.
 func (c *Client) Refused(address string) {
+	if c.replica != nil {
+		c.Unknown(fmt.Sprintf("the request connects to %s, but the server listens on port %d. Send it to localhost:$PORT, "+
+			"in single quotes so that your shell leaves $PORT alone; name any other server with --real", address, c.Port()))
+		return
+	}
 	c.Unknown(fmt.Sprintf("%s connects to %s, which was refused. %s", c.role(), address, c.adviceFor(address)))
 }
 
@@ -250,9 +322,9 @@ func (c *Client) role() string {
 // File records an access to a data file, and applies the fault that is planned for it.
 func (c *Client) File(text string, write bool, location string) {
 	c.mark(text)
-	if c.Worker == 0 || c.Ended() {
+	if !c.isWorker() || c.Ended() {
 		c.requests.Add(1)
-		c.readOutput = c.readOutput || text == "read "+outputFile
+		c.readOutput = c.readOutput || text == "read "+outputFile || text == "read "+responsesFile
 		return
 	}
 	e := c.request(File, text, c.locate(location))
@@ -299,7 +371,7 @@ func (c *Client) running() Instance {
 
 func (c *Client) isTarget(e Event) bool {
 	p := c.run.Plan
-	return p.Worker == c.Worker && p.Request == e.Request && p.Fault != NoFault
+	return p.Worker == e.Worker && p.Request == e.Request && p.Fault != NoFault
 }
 
 // terminationGrace is how long a worker has after SIGTERM, as in Kubernetes.

@@ -115,18 +115,22 @@ func (s *search) interrupted(f *Finding) *Finding {
 // shrink returns a finding's plan without the workers that it does not need.
 func (s *search) shrink(f *Finding) (Plan, error) {
 	plan := f.Plan
+	if s.Requests > 1 && s.profile.Needed > 0 { // the invariant may need the work of any one command
+		return plan, nil
+	}
 	for w := len(f.Plan.Starts); w >= 1 && !s.outOfTime(); w-- {
 		if len(plan.Starts) <= max(s.profile.Needed, 1) || w == f.Plan.Worker {
 			continue
 		}
-		smaller := plan.without(w)
+		smaller := plan.without(w, s.Requests)
 		run, _, err := s.execute(s.task(smaller))
 		if err != nil {
 			return plan, err
 		}
 		s.ran(run)
 		s.count(run)
-		if run.Checks[0].Kind == f.Violation().Kind {
+		// Fewer requests at one replica are easier to tell apart, and may show a cause.
+		if kind := run.Checks[0].Kind; kind == f.Violation().Kind || plan.Shared && descriptions[kind].severity == checks.Bug {
 			plan = smaller
 		}
 	}

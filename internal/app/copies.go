@@ -34,6 +34,10 @@ const clockShift = 397*24*time.Hour + time.Hour + time.Minute + time.Second
 // probeCopies finds the programs that use what the clock showed before they were copied. It runs
 // a plan long after and long before the originals started.
 func (s *search) probeCopies(p Plan) error {
+	if s.Requests > 0 { // replicas always start on time, so only the commands need the probes
+		s.uncopied.LateWorkers = true
+		p.Starts = p.Starts[:1]
+	}
 	for _, shift := range []time.Duration{clockShift, -clockShift} {
 		if s.outOfTime() && !s.suspicious {
 			return errStop

@@ -16,6 +16,9 @@ const (
 	File   Kind = "file"   // a request
 	Output Kind = "output" // a line that a worker printed
 	Note   Kind = "note"   // a fault, or the start or end of a worker
+
+	Received Kind = "received" // an HTTP request that reaches a replica
+	Response Kind = "response" // its Reply is the status
 )
 
 // Event is one thing that happened in a run.

@@ -110,7 +110,7 @@ func (v evidence) onlyUndone() bool {
 	if v.profile.Needed > 1 {
 		return done < v.profile.Needed || slices.ContainsFunc(v.Exits, func(e Exit) bool { return e.Status != 0 })
 	}
-	return done == 0 && !late && pattern(v.Verbatim) == pattern(v.profile.Undone)
+	return (done == 0 || v.profile.Commands > 1) && !late && pattern(v.Verbatim) == pattern(v.profile.Undone)
 }
 
 func (v evidence) neverExpires() *cause {
@@ -289,6 +289,10 @@ func (v evidence) refusalBefore(event int) (text string) {
 		if i >= event || request.Worker != e.Worker {
 			continue
 		}
+		// The requests at one replica may have one owner ID, and the lock then admits them all.
+		if v.Plan.Shared && slices.ContainsFunc(v.holds, func(h *hold) bool { return v.Events[h.acquire].Text == request.Text }) {
+			return ""
+		}
 		if request.Answered > 0 && request.Answered <= e.At {
 			return "found " + v.shown(v.requests[i]) + " taken"
 		}
@@ -302,6 +306,9 @@ func (v evidence) unexplained() *cause {
 	c := &cause{"race", v.Repeated, "No two workers held a lock at the same time."}
 	if f := v.Plan.Fault; f != NoFault && !f.delays() {
 		c.kind, c.culprit = "interrupted", v.Struck
+	}
+	if v.Plan.Shared {
+		c.facts = ""
 	}
 	if len(v.holds) == 0 {
 		c.facts = "No lock in Redis was recognized."

@@ -16,7 +16,8 @@ import (
 var brokenCheck = regexp.MustCompile(`(?m)^[\w.]*(ModuleNotFound|Import|Syntax|Indentation|Name|Reference|NoClassDefFound)Error\b|Cannot find module|can't open file|Could not find or load main class`)
 
 // outputFile is the file in the run's directory in which the check finds what the workers printed.
-const outputFile = "output"
+// responsesFile has only what the request commands of a service printed.
+const outputFile, responsesFile = "output", "responses"
 
 // checkInvariant sets Broken, and what the run shows about the invariant itself.
 func (r *run) checkInvariant() error {
@@ -65,13 +66,21 @@ func (r *run) writeOutput() error {
 	if r.app.Dir == "" {
 		return nil
 	}
-	path := filepath.Join(r.app.Dir, outputFile)
+	err := r.writeLines(outputFile, r.printed)
+	if err == nil && r.Served {
+		err = r.writeLines(responsesFile, slices.DeleteFunc(slices.Clone(r.printed), func(l printed) bool { return l.client.isWorker() }))
+	}
+	return err
+}
+
+func (r *run) writeLines(name string, lines []printed) error {
+	path := filepath.Join(r.app.Dir, name)
 	if _, err := os.Lstat(path); err == nil {
-		r.Unknown = "the setup or the program has created $HOLDFAST_DIR/" + outputFile + ", where the check finds what the workers printed. Use another name"
+		r.Unknown = "the setup or the program has created $HOLDFAST_DIR/" + name + ", where the check finds what the workers printed. Use another name"
 		return nil
 	}
 	var output strings.Builder
-	for _, l := range r.printed {
+	for _, l := range lines {
 		output.WriteString(l.text + "\n")
 	}
 	return os.WriteFile(path, []byte(output.String()), 0o600)
@@ -98,7 +107,7 @@ func (r *run) didWork(setupData string) bool {
 	}
 	l := findLocks(&r.Trace, r.setting.Locks)
 	for i, e := range r.Events {
-		if e.Kind == wire.HTTP || e.Kind != Output && l.isWork(&r.Trace, i) {
+		if e.At >= 0 && (e.Kind == wire.HTTP || e.Kind != Output && l.isWork(&r.Trace, i)) {
 			return true
 		}
 	}
@@ -116,7 +125,14 @@ func (r *run) probeStuckLock() {
 	r.mu.Lock()
 	r.clients = append(r.clients, c)
 	r.mu.Unlock()
-	r.Exits = append(r.Exits, r.work(c, start, start+r.setting.Duration+10*time.Second))
+	if duration := r.setting.Duration + 10*time.Second; r.Served {
+		time.Sleep(start - r.now())
+		plan := Plan{Starts: staggered(1, 0, 0), Stop: duration, Commands: []int{r.Plan.command(r.Events[before].Worker - 1)}}
+		exits, _ := r.serve([]*Client{c}, plan) // a replica that does not start proves nothing
+		r.Exits = append(r.Exits, exits...)
+	} else {
+		r.Exits = append(r.Exits, r.work(c, start, start+duration))
+	}
 	h := leftBehind(&r.Trace, r.setting.Locks)
 	r.Stuck = h != nil && h.acquire == before && slices.ContainsFunc(findLocks(&r.Trace, r.setting.Locks).refused, func(i int) bool { return r.Events[i].Worker == c.Worker })
 }

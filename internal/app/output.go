@@ -71,7 +71,7 @@ func (c *Client) print(l printed, show bool) {
 	r := c.run
 	l.client, l.at, l.text, l.event = c, r.now(), strings.TrimRight(l.text, "\r"), -1
 	if show || len(r.matches(l)) > 0 {
-		l.event = r.record(Event{Worker: c.Worker, Kind: Output, Text: c.normalize(plain(l.text))})
+		l.event = r.record(Event{Worker: c.caller(Event{Kind: Output}).Worker, Kind: Output, Text: c.normalize(plain(l.text))})
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -122,13 +122,19 @@ func (l printed) mirrors(o printed) bool {
 	return l.client == o.client && l.at == o.at && l.isError != o.isError
 }
 
-// checkOnce sets Broken if a match of --once was printed twice.
+// checkOnce sets Broken if a match of --once was printed twice. Servers and request commands are
+// counted apart, because an access log repeats the response.
 func (r *run) checkOnce() {
-	seen := map[string][]printed{}
+	type source struct {
+		match    string
+		isWorker bool
+	}
+	seen := map[source][]printed{}
 	for _, l := range r.printed {
 		for _, match := range r.matches(l) {
-			before := seen[match]
-			seen[match] = append(before, l)
+			key := source{match, l.client.isWorker()}
+			before := seen[key]
+			seen[key] = append(before, l)
 			switch {
 			case len(before) == 0:
 				r.noteMatch(l.client, match)
@@ -161,7 +167,7 @@ func (r *run) mayBeBuffered() bool {
 	for _, l := range r.printed {
 		w := l.client.Worker
 		i, ok := last[w]
-		if !ok || !r.isJudged(l) {
+		if !ok || !r.isJudged(l) || r.Served {
 			continue
 		}
 		// A line that follows a write at once, long before the exit, has waited in no buffer.

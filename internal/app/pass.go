@@ -32,6 +32,8 @@ func (s *search) missingEvidence() string {
 	case s.figures[figureTaken] == 0 && s.wroteKeys:
 		return "no worker took a lock: the workers wrote to Redis, but used no key as a lock. holdfast recognizes a key that is set with NX, " +
 			"created with a TTL in a script, or set and deleted by one worker. For another kind of lock, see docs/how-to/your-own-lock.md"
+	case s.figures[figureTaken] == 0 && s.Requests > 0:
+		return cmp.Or(s.doubt, s.withDirections("no request made the server take a lock. Check that it uses the Redis in REDIS_URL, and that the request reaches the handler; "+s.sample))
 	case s.figures[figureTaken] == 0:
 		return s.withDirections("no worker took a lock. Check that the program uses the Redis in REDIS_URL, and that it has work to do; a scheduler may need a longer --for")
 	case s.doubt != "":
@@ -53,7 +55,7 @@ func (s *search) missingEvidence() string {
 // a holder does its work and the invariant looks at it.
 func (s *search) weighEvidence(calm []*Trace) {
 	worked := slices.ContainsFunc(calm, func(t *Trace) bool { return t.Worked })
-	switch failure := s.holdersFail(calm); {
+	switch failure := cmp.Or(s.requestsFail(calm), s.holdersFail(calm)); {
 	case failure != "" && !worked:
 		s.unproven = cmp.Or(s.unproven, failure)
 	case failure != "": // faults may still damage what it does
@@ -130,6 +132,9 @@ func printsException(t *Trace, l *locks, h *hold) bool {
 // failureOf describes how a worker fails in a run without faults.
 func failureOf(t *Trace, worker int) string {
 	text := "the program fails without any fault"
+	if t.Served {
+		text = "the request fails without any fault: " + t.responses(worker)
+	}
 	if status := t.Exits[worker-1].Status; status != 0 {
 		text += fmt.Sprintf(" (exit status %d)", status)
 	}

@@ -41,6 +41,11 @@ type Plan struct {
 	Starts []time.Duration
 	// Stop is when workers that are still running are stopped.
 	Stop time.Duration
+	// Shared sends all requests of a service to the replica of the first worker.
+	Shared bool `json:",omitempty"`
+	// Commands has the request commands of the first workers, counted from 0. The other workers take
+	// the following commands in turn.
+	Commands []int `json:",omitempty"`
 
 	Fault Fault
 	// Worker and Request, both counted from 1, are where the fault strikes. Without a Request,
@@ -52,13 +57,17 @@ type Plan struct {
 }
 
 // String returns the plan in the form that [ParsePlan] reads, such as
-// "0s,20ms/1m0s/w1/pause-after/3/4s".
+// "0s,20ms/1m0s/w1/pause-after/3/4s". Requests to one replica are joined by "+", and "0s@2" uses
+// the second command.
 func (p Plan) String() string {
 	var starts []string
 	for _, s := range p.Starts {
 		starts = append(starts, s.String())
 	}
-	text := strings.Join(starts, ",") + "/" + p.Stop.String()
+	for i, command := range p.Commands {
+		starts[i] += fmt.Sprint("@", command+1)
+	}
+	text := strings.Join(starts, p.separator()) + "/" + p.Stop.String()
 	if p.Fault != NoFault {
 		where := strconv.Itoa(p.Request)
 		if p.Request == 0 {
@@ -67,6 +76,22 @@ func (p Plan) String() string {
 		text += fmt.Sprintf("/w%d/%s/%s/%v", p.Worker, p.Fault, where, p.For)
 	}
 	return strings.ReplaceAll(text, "µ", "u")
+}
+
+func (p Plan) separator() string {
+	if p.Shared {
+		return "+"
+	}
+	return ","
+}
+
+// command returns the request command of a worker, both counted from 0. It may exceed their number.
+func (p Plan) command(worker int) int {
+	if len(p.Commands) == 0 {
+		return worker
+	}
+	last := min(worker, len(p.Commands)-1)
+	return p.Commands[last] + worker - last
 }
 
 var planPattern = regexp.MustCompile(`^([^/]+)/([^/]+)(?:/w(\d{1,2})/([a-z-]+)/([^/]+)/([^/]+))?$`)
@@ -88,8 +113,17 @@ func ParsePlan(text string) (p Plan, err error) {
 	if m == nil {
 		return p, invalid
 	}
-	for s := range strings.SplitSeq(m[1], ",") {
-		p.Starts = append(p.Starts, duration(s))
+	p.Shared = strings.LastIndex(m[1], "+") > 0 && !strings.Contains(m[1], ",")
+	for s := range strings.SplitSeq(m[1], p.separator()) {
+		start, text, hasCommand := strings.Cut(s, "@")
+		p.Starts = append(p.Starts, duration(start))
+		if hasCommand {
+			command, _ := strconv.Atoi(text)
+			p.Commands = append(p.Commands, command-1)
+			if command < 1 || command > MaxWorkers || len(p.Commands) != len(p.Starts) {
+				err = invalid
+			}
+		}
 	}
 	if p.Stop, p.Fault = duration(m[2]), Fault(m[4]); p.Fault != NoFault {
 		p.Worker, _ = strconv.Atoi(m[3])  // it matched digits
@@ -104,15 +138,22 @@ func ParsePlan(text string) (p Plan, err error) {
 			err = invalid
 		}
 	}
-	if len(p.Starts) > MaxWorkers {
+	if len(p.Starts) > MaxWorkers || p.Shared && p.Fault != NoFault && p.Fault != SlowCall {
 		err = invalid
 	}
 	return p, err
 }
 
-// without returns the plan without one worker, counted from 1.
-func (p Plan) without(worker int) Plan {
+// without returns the plan without one worker, counted from 1. The others keep their commands.
+func (p Plan) without(worker, commands int) Plan {
+	var kept []int
+	for i := range p.Starts {
+		if commands > 1 && i != worker-1 {
+			kept = append(kept, p.command(i)%commands)
+		}
+	}
 	p.Starts = slices.Delete(slices.Clone(p.Starts), worker-1, worker)
+	p.Commands, p.Shared = kept, p.Shared && len(p.Starts) > 1
 	if p.Worker > worker {
 		p.Worker--
 	}

@@ -23,7 +23,7 @@ func points(runs ...evidence) (kept []point, omitted int) {
 	for _, v := range runs {
 		first, last := map[string]int{}, map[string]int{}
 		for i, e := range v.Events {
-			if e.Request == 0 || isNoScript(&e) || v.isFrameworks(i) && (!e.Write || len(v.heldAt(v.Trace, i)) == 0) {
+			if e.Request == 0 || e.At < 0 || isNoScript(&e) || v.isFrameworks(i) && (!e.Write || len(v.heldAt(v.Trace, i)) == 0) {
 				continue
 			}
 			class := v.class(i)
@@ -137,6 +137,9 @@ var rounds = []struct {
 
 func (n planner) plans(at []point) (all []Plan) {
 	for _, round := range rounds {
+		if round.fault == LoseReply && !round.long { // after the short pauses
+			all = append(all, n.sharedPlans(at)...)
+		}
 		for _, p := range at {
 			if n.applies(round.fault, round.long, p) {
 				all = append(all, n.plansAt(round.fault, round.long, p)...)
@@ -176,7 +179,7 @@ func (n planner) applies(fault Fault, long bool, p point) bool {
 func (n planner) plansAt(fault Fault, long bool, p point) (plans []Plan) {
 	e := &p.Events[p.event]
 	short, longer := p.lengths()
-	plan := Plan{Starts: p.Plan.Starts, Fault: fault, Worker: e.Worker, Request: e.Request}
+	plan := Plan{Starts: p.Plan.Starts, Commands: p.Plan.Commands, Fault: fault, Worker: e.Worker, Request: e.Request}
 	// A worker that wakes to access a file and then makes a request can only be paused at the request.
 	if previous := p.previous(); fault == PauseBefore && (previous == nil || previous.Kind != File || e.At-previous.At > time.Millisecond) {
 		plan.Request, plan.At = 0, e.At.Truncate(time.Microsecond)
@@ -219,7 +222,7 @@ func (n planner) plansAt(fault Fault, long bool, p point) (plans []Plan) {
 
 // lead returns how long a worker takes from its start to its first request.
 func (p point) lead() time.Duration {
-	i := slices.IndexFunc(p.Events, func(e Event) bool { return e.Request > 0 })
+	i := slices.IndexFunc(p.Events, func(e Event) bool { return e.Request > 0 && e.At >= 0 })
 	return p.Events[i].At
 }
 

@@ -25,6 +25,10 @@ type Profile struct {
 	// Undone its [Trace.Verbatim] if none does.
 	Needed int
 	Undone string
+	// Commands is the number of a service's request commands, and AfterResponse how long it works
+	// after its last response. Silence, if not 0, is how long a run waits for more such work.
+	Commands               int           `json:",omitempty"`
+	AfterResponse, Silence time.Duration `json:",omitempty"`
 }
 
 // Lock describes how a lock is used.
@@ -41,6 +45,12 @@ type Lock struct {
 // learn adds what a run without faults shows.
 func (p *Profile) learn(t *Trace) {
 	p.Began = t.Began
+	if t.Served {
+		p.AfterResponse = max(p.AfterResponse, t.afterResponse())
+	}
+	if t.Unattributed {
+		return
+	}
 	l := findLocks(t, p.Locks)
 	for _, h := range l.holds {
 		lock := p.Locks[pattern(h.key)]
@@ -69,9 +79,11 @@ func sameSite(t *Trace, a, b int) bool { return pattern(t.Events[a].Text) == pat
 func (l *locks) work(t *Trace, worker int) int {
 	var writes, lines int
 	for i, e := range t.Events {
-		if e.Worker == worker && e.Kind == Output {
+		switch {
+		case e.Worker != worker || e.At < 0:
+		case e.Kind == Output:
 			lines++
-		} else if e.Worker == worker && l.isWork(t, i) {
+		case l.isWork(t, i):
 			writes++
 		}
 	}

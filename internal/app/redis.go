@@ -129,7 +129,7 @@ func (r *run) requestOf(worker int, s *history.Server) (event int, command []str
 	event = -1
 	for i := len(r.Events) - 1; i >= max(0, len(r.Events)-maxPipeline); i-- {
 		e := &r.Events[i]
-		if e.Worker != worker || e.commands == nil {
+		if e.Worker != worker && (!r.Plan.Shared || worker > 1) || e.commands == nil {
 			continue
 		}
 		k := slices.IndexFunc(e.commands, func(words []string) bool {

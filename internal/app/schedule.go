@@ -46,7 +46,7 @@ const (
 func (v evidence) steps(culprit int, long bool) []step {
 	var all []step
 	for i, e := range v.Events {
-		s := step{checker.Step{T: int64(e.At), Who: fmt.Sprint("w", e.Worker), Line: e.Line, Culprit: i == culprit}, v.weight(i)}
+		s := step{checker.Step{T: int64(e.At), Who: v.who(&e), Line: e.Line, Culprit: i == culprit}, v.weight(i)}
 		request, reply := e.Shown, e.ShownReply
 		if e.Request == 0 {
 			request = e.Text
@@ -71,12 +71,22 @@ func (v evidence) steps(culprit int, long bool) []step {
 	}
 	for _, h := range v.holds {
 		if (h.how == expired || h.how == lost) && len(v.Events) > 0 && h.to < v.Events[len(v.Events)-1].At {
-			what := fmt.Sprintf("w%d's %s %s", h.worker, v.shown(h.key), map[ending]string{expired: "expires", lost: "is lost"}[h.how])
+			what := fmt.Sprintf("%s's %s %s", v.who(&v.Events[h.acquire]), v.shown(h.key), map[ending]string{expired: "expires", lost: "is lost"}[h.how])
 			all = append(all, step{checker.Step{T: int64(h.to), Who: "redis", What: what}, essential})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.T, b.T) })
 	return all
+}
+
+// anyWorker stands for any of the requests at a shared replica.
+const anyWorker = "w*"
+
+func (v evidence) who(e *Event) string {
+	if v.Unattributed && e.Kind != Received && e.Kind != Response {
+		return anyWorker
+	}
+	return fmt.Sprint("w", e.Worker)
 }
 
 // effect describes what a request did to a lock.
@@ -99,6 +109,10 @@ func (v evidence) weight(event int) int {
 	switch {
 	case event == v.Struck, e.Kind == Note && (strings.HasPrefix(e.Text, faultPrefix) || e.Text == electedNote):
 		return essential
+	case e.At < 0 && v.effect(event) == "": // a replica's startup
+		return incidental
+	case e.Kind == Received, e.Kind == Response:
+		return relevant
 	case e.Kind == Output && v.Repeated >= 0 && strings.Contains(e.Text, v.Match):
 		return essential
 	case e.Kind == Output && (strings.HasPrefix(e.Text, " ") || stackFrame.MatchString(e.Text) || v.Exits[e.Worker-1].Status != 0 && !problem.MatchString(e.Text)):

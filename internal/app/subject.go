@@ -141,6 +141,12 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 func (v evidence) found(c *cause) checker.Found {
 	d := descriptions[c.kind]
 	f := checker.Found{Kind: c.kind, Ops: []int{}, Summary: c.facts, Severity: d.severity, Title: d.title, Fix: d.fix, Schedule: v.schedule(c.culprit)}
+	if v.Plan.Shared {
+		f.Summary = strings.TrimSpace(f.Summary + " All requests went to one replica.")
+	}
+	if v.Unattributed {
+		f.Summary = strings.ReplaceAll(f.Summary, "w1", anyWorker) + " Its steps could not be told apart by request, and are shown as " + anyWorker + "."
+	}
 	if c.culprit >= 0 {
 		f.Ops = []int{c.culprit}
 		if v.Events[c.culprit].Line != "" {

@@ -62,6 +62,11 @@ type Trace struct {
 	Blocked bool
 	// HandlesSIGTERM is true if a worker had a handler for it.
 	HandlesSIGTERM bool
+	// Served is true if the workers are requests to a service, and Port is the first on which one listened.
+	Served bool `json:",omitempty"`
+	Port   int  `json:",omitempty"`
+	// Unattributed is true if the work of a shared replica could not be told apart by request.
+	Unattributed bool `json:",omitempty"`
 }
 
 // Digest identifies everything that happened, with its times.
@@ -84,11 +89,21 @@ func (t *Trace) last(worker int) time.Duration {
 	return 0
 }
 
+// lastRequest returns when the workers last made a request or got a reply.
+func (t *Trace) lastRequest() (last time.Duration) {
+	for _, e := range t.Events {
+		if e.Request > 0 {
+			last = max(last, e.At, e.Answered)
+		}
+	}
+	return last
+}
+
 // lastLines returns the end of a worker's output.
 func (t *Trace) lastLines(worker int) string {
 	var lines []string
 	for _, e := range t.Events {
-		if e.Worker == worker && e.Kind == Output {
+		if e.Worker == worker && e.Kind == Output && e.At >= 0 {
 			lines = append(lines, e.Text)
 		}
 	}

@@ -33,7 +33,13 @@ type Builder struct {
 
 	options  json.RawMessage
 	app      *app.App
-	programs []*Program
+	programs []program
+}
+
+// program is an actor that keeps processes between runs.
+type program interface {
+	app.Actor
+	Close()
 }
 
 // Build is for [app.Subject].
@@ -68,8 +74,15 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 		}
 		servers = append(servers, s)
 	}
-	worker := New(o.Command, hooks)
-	a, b.programs = &app.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []*Program{worker}
+	var worker program = New(o.Command, hooks)
+	if len(o.Requests) > 0 {
+		worker = NewService(o.Command, hooks)
+	}
+	a, b.programs = &app.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []program{worker}
+	a.Port = userPort()
+	for _, text := range o.Requests {
+		a.Requests = append(a.Requests, NewRequest(text, hooks))
+	}
 	for actor, text := range map[*app.Actor]string{&a.Setup: o.Setup, &a.Check: o.Check} {
 		if text != "" {
 			command := NewCommand(text, hooks, servers)

@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
@@ -43,6 +42,7 @@ func New(args []string, hooks *Hooks) *Program {
 
 var (
 	quoted        = regexp.MustCompile(`\\.|'[^']*'|"(\\.|[^"\\])*"`)
+	usesPort      = regexp.MustCompile(`\$(PORT\b|\{PORT\})`)
 	simpleCommand = regexp.MustCompile("^\\s*([\\w./-]+)( [^;&|()`\n]*)?\\s*$")
 )
 
@@ -102,7 +102,7 @@ echo "holdfast cannot keep programs off the real network: it needs seccomp, and 
 exit 126`
 
 // describe returns the virtual program of a worker, without its connections to a run.
-func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
+func (p *Program) describe(worker int, s *app.Setting, locate bool) virtual.Program {
 	var names []string
 	for _, file := range s.Files {
 		names = append(names, filepath.Base(file))
@@ -110,6 +110,10 @@ func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 	env := []string{
 		redisVariable + "=redis://" + app.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
 		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1", originalVariable + "=0",
+		"npm_config_update_notifier=false", "npm_config_logs_max=0", // npm would ask its registry, and write a new file in each run
+	}
+	if worker > 0 && userPort() == 0 && slices.ContainsFunc(p.args, usesPort.MatchString) { // so that it starts, and is recognized as a server
+		env = append(env, fmt.Sprint(portVariable, "=", app.DefaultPort))
 	}
 	seed := int64(s.Seed%(1<<32))<<8 + int64(worker) + 1
 	if s.Reseeded && worker > 0 {
@@ -117,7 +121,7 @@ func (p *Program) describe(worker int, s *app.Setting) virtual.Program {
 	}
 	return virtual.Program{
 		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
-		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, s.Locate && worker > 0)),
+		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate)),
 		Seed: seed, Slot: app.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}
@@ -144,7 +148,7 @@ func (p *Program) Prepare(worker int, s *app.Setting) {
 const startupLimit = 10 * time.Minute
 
 func (p *Program) startOriginal(worker int, s *app.Setting, stopAt int) (_ *original, err error) {
-	o, v := &original{}, p.describe(worker, s)
+	o, v := &original{}, p.describe(worker, s, false)
 	v.Env = append(v.Env, originalVariable+"=1")
 	refused := false // a copy would not repeat that
 	bubble := sim.Bubble(func() {
@@ -178,17 +182,20 @@ func (p *Program) startOriginal(worker int, s *app.Setting, stopAt int) (_ *orig
 
 // Start implements [app.Actor].
 func (p *Program) Start(c *app.Client) app.Instance {
-	return p.start(c, func(err error) {
-		if exit, ok := errors.AsType[*virtual.ExitError](err); ok {
-			c.Exit(exit.Status)
-		} else {
-			c.Unable(err.Error())
-		}
-	})
+	return p.start(c, func(err error) { reportEnd(c, err) })
 }
 
-func (p *Program) start(c *app.Client, ended func(error)) *instance {
-	v, i := p.describe(c.Worker, c.Setting), &instance{}
+func reportEnd(c *app.Client, err error) {
+	if exit, ok := errors.AsType[*virtual.ExitError](err); ok {
+		c.Exit(exit.Status)
+	} else {
+		c.Unable(err.Error())
+	}
+}
+
+// attach returns the virtual program of an actor in a run, and its instance before the start.
+func (p *Program) attach(c *app.Client, ended func(error)) (virtual.Program, *instance) {
+	v, i := p.describe(c.Worker, c.Setting, c.Locates()), &instance{}
 	v.Dial, v.Host.Step, v.Ended = c.Dial, c.Step, ended
 	v.Line = func(text string) {
 		if !isRuntimeNotice(text) {
@@ -202,6 +209,7 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 			}
 		},
 		Unfinished: c.SetUnfinished,
+		Listening:  c.Listening,
 		Examined:   func() { c.Examined(false) },
 		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
 		Refused: func(path string) {
@@ -210,9 +218,14 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 			}
 		},
 	}
-	if c.Locate && c.Worker > 0 {
+	if c.Locates() {
 		i.dumps = p.hooks.threadDumps(c.Worker)
 	}
+	return v, i
+}
+
+func (p *Program) start(c *app.Client, ended func(error)) *instance {
+	v, i := p.attach(c, ended)
 	begin := time.Now().Truncate(time.Microsecond)
 	if o := p.originals[c.Worker]; o != nil && c.MayCopy(c.Worker, !begin.Equal(p.began)) {
 		c.Copied()
@@ -228,11 +241,7 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 		v.From = o.Original
 	}
 	setClocks(&v, begin)
-	var err error
-	if i.process, err = v.Start(); err != nil {
-		ended(err)
-	}
-	return i
+	return i.start(v)
 }
 
 // systemSockets belong to the system's log, name, UUID and message services and to monitoring
@@ -258,36 +267,6 @@ func accessFile(c *app.Client, a virtual.Access, path, location string) {
 		c.Wrote(filepath.Base(path))
 	}
 	c.File(accessNames[a]+" "+filepath.Base(path), a == virtual.WriteFile || a == virtual.Modify || a == virtual.Commit, location)
-}
-
-// instance is a running program. Its process is nil if it could not start.
-type instance struct {
-	process *virtual.Process
-	dumps   *threadDumps
-}
-
-func (i *instance) Kill() {
-	if i.process != nil {
-		i.process.Close()
-	}
-}
-
-func (i *instance) Terminate()               { i.process.Signal(syscall.SIGTERM) }
-func (i *instance) HandlesTermination() bool { return i.process.Catches(syscall.SIGTERM) }
-
-func (i *instance) IDs() []int {
-	if i.process == nil {
-		return nil
-	}
-	return i.process.ProcessIDs()
-}
-
-// Location returns where a JVM has made its latest request.
-func (i *instance) Location() string {
-	if i.dumps == nil {
-		return ""
-	}
-	return i.dumps.location()
 }
 
 // appendOption returns the entry of an environment variable with words after its present value.

@@ -1,0 +1,250 @@
+package app
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+)
+
+// In a service, a worker is one request command together with the server's work on it. Each has a
+// replica of its own, unless the plan is shared. The replicas start one after the other, and the
+// run's time begins when all are ready, so the events of their startup have negative times.
+
+// Server is an [Instance] that may listen. It calls [Client.Listening] when it does.
+type Server interface {
+	// Accept passes it a connection, and reports whether it still listens on the port.
+	Accept(port int, conn net.Conn) bool
+	// Ready is called when a replica's startup is over.
+	Ready()
+}
+
+const (
+	// DefaultPort is $PORT, unless [App.Port] is set. Every replica has its own ports.
+	DefaultPort = 8765
+	// listenTimeout is the virtual time in which a replica must listen.
+	listenTimeout = 5 * time.Minute
+	// A replica gets warmUp after it listens on $PORT, for example to fork its workers. Another port
+	// may be one for metrics, which the real one follows.
+	warmUp, otherPortWarmUp = time.Second, 5 * time.Second
+)
+
+// Listening reports that the actor listens on a port.
+func (c *Client) Listening(port int) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if !slices.Contains(c.ports, port) {
+		c.ports = append(c.ports, port)
+		c.listenedAt = time.Now()
+	}
+	if c.isWorker() {
+		c.run.Port = cmp.Or(c.run.Port, port)
+	}
+}
+
+// Port returns the port on which a replica should listen, or on which a request finds its replica.
+func (c *Client) Port() int {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	port := cmp.Or(c.run.app.Port, DefaultPort)
+	if c.replica != nil && !slices.Contains(c.replica.ports, port) {
+		return slices.Min(c.replica.ports) // those of the system's choice are high
+	}
+	return port
+}
+
+// Late reports whether a replica starts at another time than in most runs.
+func (c *Client) Late() bool { return c.Shift != 0 || !c.run.starting.Load() }
+
+// replicas are the servers of a run.
+type replicas struct {
+	clients []*Client
+	killed  sync.WaitGroup
+}
+
+// start returns false if the replica does not get ready.
+func (g *replicas) start(c *Client) bool {
+	c.sleep(time.Until(c.instant(0)))
+	instance := c.start(c.run.app.Worker)
+	g.clients = append(g.clients, c)
+	g.killed.Go(func() {
+		<-c.killed
+		c.kill(instance)
+	})
+	for deadline := time.Now().Add(listenTimeout); !c.Ended() && !c.isReady(); {
+		if time.Now().After(deadline) {
+			c.Unable(fmt.Sprintf("the program did not listen on a TCP port within %s of virtual time, so it got no request. "+
+				"Start it on $PORT, or leave out --request if it is no server", listenTimeout))
+		}
+		c.sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
+	}
+	if server, ok := instance.(Server); ok {
+		server.Ready()
+	}
+	return !c.Ended()
+}
+
+func (c *Client) isReady() bool {
+	port := c.Port()
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	since := time.Since(c.listenedAt)
+	return slices.Contains(c.ports, port) && since >= warmUp || len(c.ports) > 0 && since >= otherPortWarmUp
+}
+
+func (g *replicas) stop() {
+	for _, c := range g.clients {
+		c.end(Exit{Stopped: true})
+	}
+	g.killed.Wait()
+}
+
+// serve runs the given workers of a service, and returns how they ended.
+func (r *run) serve(workers []*Client, plan Plan) ([]Exit, error) {
+	var servers replicas
+	exits := make([]Exit, len(workers))
+	for i, c := range workers {
+		if (i == 0 || !plan.Shared) && (c.Inconclusive() || !servers.start(c)) {
+			servers.stop()
+			return exits, c.startupError()
+		}
+	}
+	r.endStartup()
+	if plan.Shared {
+		r.attribution.enable()
+	}
+	var senders sync.WaitGroup
+	begin := r.now()
+	for i, c := range workers {
+		replica := servers.clients[min(i, len(servers.clients)-1)]
+		request := r.app.Requests[plan.command(i)%len(r.app.Requests)]
+		senders.Go(func() { exits[i] = r.send(request, c, replica, begin+plan.Starts[i], begin+plan.Stop) })
+	}
+	senders.Wait()
+	interrupted := r.awaitSilence(workers, begin+plan.Stop)
+	servers.stop()
+	r.finishAttribution()
+	for i, c := range workers {
+		c.end(Exit{Stopped: true})
+		exits[i] = c.serviceExit(exits[i], interrupted)
+	}
+	return exits, nil
+}
+
+// startupError explains why a replica has ended before it was ready, unless the run has a reason.
+func (c *Client) startupError() error {
+	if c.Inconclusive() {
+		return nil
+	}
+	return fmt.Errorf("the server exited with status %d before it got a request: %s", (<-c.exit).Status,
+		c.withDirections(cmp.Or(oneLine(c.run.lastLines(c.Worker)), "it printed nothing")))
+}
+
+// endStartup makes the present the beginning of the run's time.
+func (r *run) endStartup() {
+	if !r.starting.Swap(false) {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	took := r.now()
+	r.startup.Store(int64(took))
+	for i := range r.Events {
+		e := &r.Events[i]
+		e.At -= took
+		if e.Answered != 0 {
+			e.Answered -= took
+		}
+	}
+	for i := range r.Accesses {
+		r.Accesses[i].At -= took
+	}
+	for key := range r.deadlines {
+		r.deadlines[key] -= took
+	}
+	r.printed = nil // every replica prints the same banner
+}
+
+// send runs a worker's request command. It suffers no faults, and goes on while its replica is paused.
+func (r *run) send(request Actor, worker, replica *Client, start, stop time.Duration) Exit {
+	c := r.newClient(worker.Worker, MaxWorkers+2)
+	c.replica = replica
+	c.sleep(time.Until(c.instant(start - r.now())))
+	if c.Inconclusive() {
+		return Exit{Killed: true}
+	}
+	instance := c.start(request)
+	c.sleep(time.Until(c.instant(stop - r.now())))
+	c.end(Exit{Stopped: true})
+	c.kill(instance)
+	exit := <-c.exit
+	c.noteExit(exit)
+	return exit
+}
+
+const (
+	// calmSilence is how long the replicas must make no request for a run without faults to end, and
+	// faultSilence the least for one with a fault.
+	calmSilence, faultSilence = time.Minute, 10 * time.Second
+)
+
+// silence returns that time. A handler that works after its response may then wait for a lease.
+func (r *run) silence() time.Duration {
+	p := &r.setting.Profile
+	switch {
+	case p.Silence > 0:
+		return p.Silence + r.Plan.For
+	case r.Plan.Fault == NoFault:
+		return calmSilence
+	case p.AfterResponse > 0:
+		return faultSilence + p.AfterResponse + min(p.ttl(), maxDelay) + r.Plan.For
+	}
+	return faultSilence
+}
+
+// awaitSilence lets the replicas finish what they do after their responses. Those that never fall
+// silent are stopped outside a critical section; it reports whether that has failed.
+func (r *run) awaitSilence(workers []*Client, stop time.Duration) (interrupted bool) {
+	sleep := func(d time.Duration) { time.Sleep(time.Until(instant(0, d))) }
+	runs := func(c *Client) bool { return !c.Ended() && !c.Inconclusive() }
+	active := r.now()
+	for _, c := range workers {
+		active = max(active, r.now()+c.pausedFor())
+	}
+	stop = max(stop, active+r.silence())
+	for r.now() < stop {
+		if !slices.ContainsFunc(workers, runs) {
+			return false
+		}
+		sleep(min(active+r.silence(), stop) - r.now())
+		r.mu.Lock()
+		latest := r.lastRequest()
+		r.mu.Unlock()
+		if latest <= active {
+			return false
+		}
+		active = latest
+	}
+	for slices.ContainsFunc(workers, func(c *Client) bool { return runs(c) && !r.isQuiet(c.Worker) }) {
+		if r.now() > stop+stopGrace {
+			return true
+		}
+		sleep(10 * time.Millisecond)
+	}
+	return false
+}
+
+// serviceExit returns how a worker ended: with its replica, or else with its last activity.
+func (c *Client) serviceExit(request Exit, interrupted bool) Exit {
+	replica := <-c.exit
+	if replica.Killed || replica.Stopped {
+		c.printUnfinished()
+	}
+	if !replica.Stopped || request.Stopped || interrupted {
+		return replica
+	}
+	request.At = max(request.At, c.run.last(c.Worker))
+	return request
+}

@@ -1,0 +1,156 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// requireRequests ends the search of a server that has nothing to do.
+func (s *search) requireRequests(alone *Trace) error {
+	if s.Requests > 0 || alone.Port == 0 || !alone.Exits[0].Stopped || alone.lastRequest() > time.Second {
+		return nil
+	}
+	if taken, _ := findLocks(alone, s.profile.Locks).usage(alone); taken {
+		return nil
+	}
+	s.unproven = fmt.Sprintf("the program listens on port %d and waits for requests, but gets none. "+
+		"Send some, as in --request 'curl -s -X POST localhost:$PORT/orders'. If its work begins after %s, set a longer --for", alone.Port, seconds(alone.Plan.Stop))
+	return errStop
+}
+
+// requireResponse ends the search if one request command alone does not end.
+func (s *search) requireResponse(alone *Trace) error {
+	if !alone.Exits[0].Stopped {
+		return nil
+	}
+	s.unproven = fmt.Sprintf("one request alone has not finished after %s of virtual time (%s). "+
+		"The command must exit; if the work takes longer, set --for", seconds(alone.Plan.Stop), alone.responses(1))
+	return errStop
+}
+
+// runOtherCommands runs each request command but the first alone, and returns the runs that show
+// where to inject faults. The invariant may need the work of another command, so they are not judged.
+func (s *search) runOtherCommands(first Plan) (runs []*Trace, err error) {
+	for command := 1; command < s.Requests; command++ {
+		first.Commands = []int{command}
+		t, err := s.learn(s.task(first))
+		if err == nil {
+			err = s.requireResponse(t)
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.profile.Duration = max(s.profile.Duration, t.handlingTime())
+		runs = append(runs, t)
+	}
+	return runs, nil
+}
+
+// servicePlans adds to the plans without faults: each command comes first, and all go to one replica.
+func (s *search) servicePlans(plans []Plan) []Plan {
+	if s.Requests == 0 || s.Workers == 1 {
+		return plans
+	}
+	for _, p := range plans[1:] {
+		for command := 1; command < s.Requests; command++ {
+			p.Commands = []int{command}
+			plans = append(plans, p)
+		}
+	}
+	for _, p := range plans {
+		p.Shared = true
+		plans = append(plans, p)
+	}
+	return plans
+}
+
+// maxSharedDelay is below the usual timeouts of clients.
+const maxSharedDelay = 500 * time.Millisecond
+
+// sharedPlans lets the other requests overtake one at the same replica. A pause would stop all of
+// them, so one reply is delayed instead.
+func (n planner) sharedPlans(at []point) (plans []Plan) {
+	for _, p := range at {
+		short, _ := p.lengths()
+		if p.Served && len(p.Plan.Starts) == 1 && n.workers > 1 && short > 0 && p.Events[p.event].Kind != File {
+			plan := n.plansAt(SlowCall, false, p)[0]
+			plan.Shared, plan.For = true, min(short, maxSharedDelay)
+			plans = append(plans, plan)
+		}
+	}
+	return plans
+}
+
+// requestsFail returns what is wrong if the server fails on a single request, or always rejects one
+// of the commands. Otherwise it returns "". The first run has one worker.
+func (s *search) requestsFail(calm []*Trace) string {
+	for command := range s.Requests {
+		failure, succeeded := "", false
+		for _, t := range calm {
+			for i := range t.Plan.Starts {
+				if t.Plan.command(i)%s.Requests != command {
+					continue
+				}
+				succeeded = succeeded || t.succeeds(i+1)
+				if failure == "" {
+					failure = failureOf(t, i+1)
+				}
+			}
+		}
+		if !succeeded {
+			return failure
+		}
+	}
+	return ""
+}
+
+// succeeds reports whether a request command got a response without an error, and none with a
+// server error. One that does not speak HTTP only has to exit with 0.
+func (t *Trace) succeeds(worker int) bool {
+	has := func(kind Kind, from, to string) bool {
+		return slices.ContainsFunc(t.Events, func(e Event) bool {
+			return e.Worker == worker && e.Kind == kind && e.Reply >= from && e.Reply <= to
+		})
+	}
+	return t.Exits[worker-1].Status == 0 && (!has(Received, "", "") || has(Response, "100", "399") && !has(Response, "500", "599"))
+}
+
+// responses describes a worker's last exchanges with its replica.
+func (t *Trace) responses(worker int) string {
+	const maxParts = 6
+	var parts []string
+	for _, e := range t.Events {
+		if e.Worker == worker && (e.Kind == Received || e.Kind == Response) {
+			parts = append(parts, shorten(e.Text, maxRequest))
+		}
+	}
+	if len(parts) == 0 {
+		return "the server receives no HTTP request"
+	}
+	return "the server " + strings.Join(parts[max(0, len(parts)-maxParts):], ", ")
+}
+
+// handlingTime returns when the work on the requests ends. If the replicas never fall silent, what
+// they only repeat is taken for background work.
+func (t *Trace) handlingTime() (end time.Duration) {
+	busy, seen := t.lastRequest() > t.Plan.Stop-calmSilence && t.lastRequest() > t.Plan.Stop/2, map[string]bool{}
+	for _, e := range t.Events {
+		if e.Kind == Response || e.Request > 0 && (!busy || !seen[e.site()]) {
+			end = max(end, e.At, e.Answered)
+			seen[e.site()] = true
+		}
+	}
+	return end
+}
+
+// afterResponse returns how long the replicas work after the last response.
+func (t *Trace) afterResponse() time.Duration {
+	for _, e := range slices.Backward(t.Events) {
+		if e.Kind == Response {
+			return t.handlingTime() - e.At
+		}
+	}
+	return t.handlingTime()
+}

@@ -1,0 +1,38 @@
+package subprocess
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/holdfast-io/holdfast/adapter/virtual"
+	"github.com/holdfast-io/holdfast/internal/app"
+)
+
+// Request is a shell command that sends requests to a replica. It starts afresh every time.
+type Request struct{ program *Program }
+
+// NewRequest returns the actor of such a command.
+func NewRequest(text string, hooks *Hooks) Request {
+	return Request{New([]string{"/bin/sh", "-c", text}, hooks)}
+}
+
+// Prepare implements [app.Actor].
+func (Request) Prepare(int, *app.Setting) {}
+
+// Start implements [app.Actor].
+func (r Request) Start(c *app.Client) app.Instance {
+	v, i := r.program.attach(c, func(err error) {
+		if exit, ok := errors.AsType[*virtual.ExitError](err); !ok {
+			err = fmt.Errorf("the request: %w", err)
+		} else if exit.Bypassed && exit.Status != 0 {
+			err = errors.New("the request runs a Go program or a statically linked one, which cannot reach the server in virtual time; use curl or a script")
+		}
+		reportEnd(c, err)
+	})
+	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()), "no_proxy=*", "NO_PROXY=*")
+	v.Slot = c.Slot()
+	v.Seed += 4 * app.MaxWorkers // other random numbers than its replica's
+	setClocks(&v, time.Now().Truncate(time.Microsecond))
+	return i.start(v)
+}
