@@ -35,8 +35,9 @@ const (
 	maxIdleChecks = 4
 	// maxCPUPerStep limits the CPU time between two waits. A JVM takes two seconds to start.
 	maxCPUPerStep = 30 * time.Second
-	// maxCPUPerRun limits the CPU time of a run. It is checked every questionsPerCheck questions.
-	maxCPUPerRun, questionsPerCheck = 2 * time.Minute, 2000
+	// maxCPUPerRun limits the CPU time of a run. It is checked every questionsPerCheck questions,
+	// which is prime so that every process of an application has its turn.
+	maxCPUPerRun, questionsPerCheck = 2 * time.Minute, 1999
 )
 
 // begin is called before each question. A run is limited by CPU time rather than wall time, which

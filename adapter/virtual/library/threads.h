@@ -14,6 +14,7 @@ struct thread {
 	pthread_t id;
 	// What it waits for, while waits is set.
 	int waits;
+	int interrupted; // by a signal from another thread
 	int64_t deadline;
 	long (*ready)(void *), result;
 	void *arg;
