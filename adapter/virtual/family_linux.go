@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"syscall"
+	"time"
 
 	proc "github.com/holdfast-io/holdfast/internal/system/child"
 )
@@ -82,6 +83,9 @@ func (p *Process) startFamily() {
 // supervise runs an application until all of its processes have exited, or it is closed or kept.
 func (p *Process) supervise() error {
 	w := watchdog{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
+	if p.Application.Service { // a replay begins at once, and its callbacks may need what Start returns
+		time.Sleep(time.Nanosecond)
+	}
 	await := p.await
 	if p.isRecording() {
 		await = p.recordWait

@@ -234,8 +234,8 @@ func instant(worker int, d time.Duration) time.Time {
 // Slot returns the nanosecond of each microsecond at which a worker wakes from its own sleeps.
 func Slot(worker int) int64 { return 800 + int64(worker) }
 
-// The numbers from which request commands and loopback connections take their slots.
-const requestSlot, arrivalSlot = 4 * MaxWorkers, 6 * MaxWorkers
+// The numbers from which request commands, loopback connections and the sequencer take their slots.
+const requestSlot, arrivalSlot, sequencerSlot = 4 * MaxWorkers, 6 * MaxWorkers, 8 * MaxWorkers
 
 func (c *Client) slot() int {
 	if c.replica != nil {

@@ -165,7 +165,7 @@ func lookalikes(t *Trace) string {
 		other, ok := first[work]
 		if !ok {
 			first[work] = m
-		} else if other.Worker != m.Worker {
+		} else if other.Worker != m.Worker && other.Text != m.Text { // a response may repeat a server's line
 			return quotePair(other, m)
 		}
 	}

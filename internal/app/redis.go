@@ -111,7 +111,7 @@ func (r *run) addAccess(s *history.Server) {
 	}
 	if worker, _ := strconv.Atoi(strings.TrimPrefix(s.Client, "c")); worker >= 1 && worker <= len(r.clients) {
 		var command []string
-		if a.Event, command = r.requestOf(worker, s); a.Event >= 0 && !readOnly.MatchString(s.Cmd) {
+		if a.Event, command = r.requestOf(r.sequencer.sender(worker), s); a.Event >= 0 && !readOnly.MatchString(s.Cmd) {
 			r.Events[a.Event].Write = true
 		}
 		a.Zero = s.Value == "0" || s.Cmd == "SET" && len(command) > 2 && command[2] == "0"
@@ -129,7 +129,7 @@ func (r *run) requestOf(worker int, s *history.Server) (event int, command []str
 	event = -1
 	for i := len(r.Events) - 1; i >= max(0, len(r.Events)-maxPipeline); i-- {
 		e := &r.Events[i]
-		if e.Worker != worker && (!r.Plan.Shared || worker > 1) || e.commands == nil {
+		if e.Worker != worker || e.commands == nil {
 			continue
 		}
 		k := slices.IndexFunc(e.commands, func(words []string) bool {

@@ -91,7 +91,6 @@ func (s *Service) Start(c *app.Client) app.Instance {
 	if r.original == nil && r.stopAt != 0 {
 		v.Application.StopAt = r.stopAt
 		v.Application.Stopped = func() {
-			time.Sleep(time.Nanosecond) // for Start to return
 			r.keep(i.process, temp)
 			c.Restart()
 		}
