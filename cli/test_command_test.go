@@ -40,6 +40,7 @@ func TestExampleApplications(t *testing.T) {
 	needs.Programs(t, "curl")
 	env = append(env, "DATABASE_URL="+storetest.Postgres(t), "BANK_URL="+storetest.PythonService(t, "../examples/payment", "bank.py"))
 	for name, want := range map[string][]string{
+		"coupons":      {"a worker writes although it did not get the lock", "at broken.py:18", "receives POST /coupons/SPRING"},
 		"daily-report": {`"sent the report of 2026-01-01" was printed twice`, "broken.py:13"},
 		"stock":        {"a write is completed after the lock was released", "at broken.py:15", "2 of 2 items were sold"},
 		"payment":      {"the invariant breaks when the work is interrupted or repeated", "POST /charges", "at broken.py:12", "charged 2 times"},
@@ -47,6 +48,11 @@ func TestExampleApplications(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir, command := "../examples/"+name, exampleCommand(t, name)
+			env := env
+			if name == "coupons" {
+				env = append(slices.Clip(env), "PYTHONPATH=../../internal/app/testdata/services/lib")
+				command = strings.Replace(command, " -- ", " --workers 2 -- ", 1)
+			}
 			r := inShell(t, dir, env, strings.Replace(command, " -- ", " --first -- ", 1)).want(t, reports.ExitViolation)
 			for _, pattern := range want {
 				if !regexp.MustCompile(pattern).MatchString(r.out) {
@@ -59,7 +65,7 @@ func TestExampleApplications(t *testing.T) {
 			if name == "payment" {
 				command = strings.Replace(command, " -- ", " --fenced -- ", 1)
 			}
-			inShell(t, dir, env, strings.Replace(command, "broken.py", "fixed.py", 1)).want(t, reports.ExitExpected, "PASSED")
+			inShell(t, dir, env, strings.Replace(command, "broken", "fixed", 1)).want(t, reports.ExitExpected, "PASSED")
 		})
 	}
 }

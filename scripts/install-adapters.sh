@@ -2,7 +2,7 @@
 # Installs the libraries behind the adapters of ./adapters, each beside its adapter and in the
 # version that its folder names, and compiles what needs it. Arguments are languages; without
 # any, all. Ruby's gem is the system's: apt-get install ruby-redis.
-# "programs", "clients", "libraries/oldest", "libraries/newest" and "incidents" are the applications
+# "programs", "clients", "services", "libraries/oldest", "libraries/newest" and "incidents" are the applications
 # in internal/app/testdata; only the long tests need the last.
 set -u
 cd "$(dirname "$0")/../adapters" || exit
@@ -19,11 +19,16 @@ libraries() {
 	"$@" >&2 && cp "$list" "$into/.installed"
 }
 
+python_libraries() {
+	libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
+		python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt
+}
+
+node_libraries() { libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock; }
+
 # all_libraries installs those of a directory that has programs in Python, JavaScript and Java.
 all_libraries() {
-	libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
-		python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt &&
-		libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock &&
+	python_libraries && node_libraries &&
 		libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime
 }
 
@@ -33,11 +38,9 @@ compile() {
 
 install() {
 	case $language in
-	python | programs)
-		libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
-			python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt
-		;;
-	node) libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock ;;
+	python | programs) python_libraries ;;
+	node) node_libraries ;;
+	services) python_libraries && node_libraries ;;
 	clients) all_libraries ;;
 	incidents) all_libraries && compile ./*/*.java ;;
 	libraries/*) all_libraries && compile ./*.java ../*.java ;;
@@ -53,7 +56,7 @@ install() {
 	esac
 }
 
-[ $# -gt 0 ] || set -- python node java ruby rust programs clients libraries/oldest libraries/newest
+[ $# -gt 0 ] || set -- python node java ruby rust programs clients services libraries/oldest libraries/newest
 status=0
 for language; do
 	dir=$language

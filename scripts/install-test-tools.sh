@@ -69,7 +69,7 @@ missing() {
 	have_zookeeper || printf ' libzookeeper-java default-jre-headless' # no start script, no desktop
 	have_postgres || printf ' postgresql'
 	have_mariadb || printf ' mariadb-server-core mariadb-client-core'
-	for tool in sqlite3 curl jq; do
+	for tool in sqlite3 curl jq puma; do
 		command -v $tool >/dev/null 2>&1 || printf ' %s' $tool
 	done
 	have_browser || printf ' chromium'
@@ -220,7 +220,7 @@ if command -v apt-get >/dev/null 2>&1; then
 elif command -v dnf >/dev/null 2>&1; then
 	say "installing with dnf${as_root:+ (through sudo)}:$wanted"
 	# shellcheck disable=SC2046,SC2086 # a list of words
-	$as_root dnf install -y -q $(echo $wanted | sed 's/redis-server/redis/; s/chromium/chromium-headless/; s/libxml2-utils/libxml2/; s/ruby-redis/rubygem-redis/; s/php-redis/php-pecl-redis/; s/etcd-server//; s/libzookeeper-java default-jre-headless//; s/postgresql/postgresql-server/; s/mariadb-server-core mariadb-client-core/mariadb-server/; s/sqlite3/sqlite/') >&2
+	$as_root dnf install -y -q $(echo $wanted | sed 's/redis-server/redis/; s/chromium/chromium-headless/; s/libxml2-utils/libxml2/; s/ruby-redis/rubygem-redis/; s/php-redis/php-pecl-redis/; s/etcd-server//; s/libzookeeper-java default-jre-headless//; s/postgresql/postgresql-server/; s/mariadb-server-core mariadb-client-core/mariadb-server/; s/sqlite3/sqlite/; s/puma/rubygem-puma/') >&2
 elif command -v apk >/dev/null 2>&1; then
 	say "installing with apk${as_root:+ (through sudo)}: redis, chromium, libxml2-utils (libfaketime needs glibc, so real servers stay untested)"
 	$as_root apk add -q redis gcc musl-dev chromium font-dejavu libxml2-utils >&2

@@ -79,8 +79,8 @@ lint_shell() {
 lint_java() {
 	local out file files=() status=0
 	local junit=$tools/junit
-	for file; do # install-adapters.sh compiles these, with the same warnings
-		[[ $file =~ ^internal/app/testdata/(incidents|libraries)/ ]] || files+=("$file")
+	for file; do # these are compiled for their tests, with the same warnings
+		[[ $file =~ ^internal/app/testdata/(incidents|libraries|services)/ ]] || files+=("$file")
 	done
 	[ ${#files[@]} -gt 0 ] || return 0
 	scripts/install-adapters.sh java || return

@@ -32,6 +32,7 @@ func shellScript(source string) string {
 type searchCase struct {
 	worker, setup, check, once string
 	plan                       string
+	requests                   []string
 	code                       int
 	// has and lacks are parts of the text report.
 	has, lacks []string
@@ -40,8 +41,8 @@ type searchCase struct {
 func (c searchCase) run(t *testing.T) {
 	t.Helper()
 	needs.Programs(t, "redis-cli")
-	a := build(t, Options{Command: script(c.worker), Setup: c.setup, Check: c.check, Once: c.once})
-	s := app.Search{Name: "job", Workers: 2, Seed: 1, First: true, Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
+	a := build(t, Options{Command: script(c.worker), Setup: c.setup, Check: c.check, Once: c.once, Requests: c.requests})
+	s := app.Search{Name: "job", Workers: 2, Requests: len(c.requests), Seed: 1, First: true, Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
 	s.Engine = engine.Engine{Subject: app.Subject{Build: func(context.Context, json.RawMessage) (*app.App, error) { return a, nil }}}
 	s.Exclusive = true // all runs share a
 	if c.plan != "" {

@@ -7,18 +7,17 @@ import time
 DIR = os.environ["HOLDFAST_DIR"]
 WORKER = os.environ["HOLDFAST_WORKER"]
 RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end"
-_connection = None
+state = type("State", (), {})()  # a server replaces it with one for each thread
 
 
 def call(*words):
     """Returns a reply that is no array as a string, or None."""
-    global _connection
-    if not _connection:
-        _connection = _socket.socket()
-        _connection.connect(("127.0.0.1", 6379))
+    if not hasattr(state, "connection"):
+        state.connection = _socket.socket()
+        state.connection.connect(("127.0.0.1", 6379))
     parts = "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)
-    _connection.sendall(f"*{len(words)}\r\n{parts}".encode())
-    lines = _connection.recv(65536).decode().split("\r\n")
+    state.connection.sendall(f"*{len(words)}\r\n{parts}".encode())
+    lines = state.connection.recv(65536).decode().split("\r\n")
     if not lines[0]:
         raise ConnectionError("closed")
     return None if lines[0] == "$-1" else lines[1] if lines[0][0] == "$" else lines[0][1:]

@@ -1,0 +1,132 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// handler returns the source of a server with the given body of its handler.
+func handler(body string) string {
+	return "from web import *\nimport _thread, tiny\ntiny.state = _thread._local()\nmutex = _thread.allocate_lock()\n" +
+		"def handle(path):\n " + strings.ReplaceAll(body, "\n", "\n ") + "\nserve(handle)"
+}
+
+const (
+	take = "token = os.urandom(16).hex()\nwhile not call('SET', 'lock', token, 'NX', 'PX', 5000): time.sleep(0.1)\n"
+	draw = "n = int(call('GET', 'n') or 0) + 1\ncall('SET', 'n', n)\n"
+	give = "call('EVAL', RELEASE, 1, 'lock', token)\n"
+	// answer also writes an access log, which is no second ticket.
+	answer = "print('ticket', n)\nrespond(f'ticket {n}')"
+)
+
+func serviceCase(worker string, code int, has ...string) searchCase {
+	return searchCase{worker: worker, requests: []string{post}, once: `ticket \d+`, code: code, has: has}
+}
+
+func TestServiceSearch(t *testing.T) {
+	twoCommands := serviceCase(handler("if path == '/':\n "+strings.ReplaceAll(take+"n = call('INCR', 'n')\n"+give, "\n", "\n ")+
+		"\nelse:\n n = int(call('GET', 'n') or 0) + 1\n call('SET', 'n', n)\n"+answer), judge.ExitViolation, "POST /unlocked", "@2")
+	twoCommands.requests = []string{post, post + "/unlocked"}
+	responses := serviceCase(handler(take+draw+give+answer), judge.ExitExpected)
+	responses.once, responses.check, responses.plan = "", `test -z "$(sort $HOLDFAST_DIR/responses | uniq -d)"`, "0s+0s/1m"
+	runCases(t, map[string]searchCase{
+		"a correct handler passes":       serviceCase(handler(take+draw+give+answer), judge.ExitExpected, "COVERED 2 workers"),
+		"the check reads the responses":  responses,
+		"the second command has the bug": twoCommands,
+		"the work follows the response": serviceCase(handler("respond('', 202)\ntime.sleep(20)\n"+take+
+			"n = int(call('GET', 'n') or 0) + 1\n"+give+"call('SET', 'n', n)\nprint('ticket', n)"), judge.ExitViolation, "write-after-release"),
+		"all requests of a replica have one owner": serviceCase(handler(
+			"while not acquire() and call('GET', 'lock') != WORKER: pass\n"+draw+"release()\n"+answer),
+			judge.ExitViolation, "w2 deleted lock while w1 held it", "w2 SET n 1", "All requests went to one replica"),
+	})
+}
+
+func TestServiceThatCannotBeJudged(t *testing.T) {
+	request := func(c searchCase, commands ...string) searchCase {
+		c.requests = commands
+		return c
+	}
+	correct := handler(take + draw + give + answer)
+	runCases(t, map[string]searchCase{
+		"no request is given":       request(serviceCase("from web import *\nserve(None, listen(3000))", judge.ExitUnknown, "port 3000", "--request", "1 run")),
+		"it does not listen":        serviceCase("time.sleep(9999)", judge.ExitUnknown, "did not listen"),
+		"it exits":                  serviceCase("raise KeyError('DSN')", judge.ExitError, "exited with status 1", "KeyError: 'DSN'"),
+		"it never responds":         serviceCase(handler("time.sleep(9999)"), judge.ExitUnknown, "has not finished"),
+		"the path is wrong":         serviceCase(handler("respond('no such page', 404)"), judge.ExitUnknown, "responds 404", "no such page"),
+		"the handler fails":         serviceCase(handler(take+draw+give+"respond('', 500)"), judge.ExitUnknown, "responds 500"),
+		"the port is wrong":         request(serviceCase(correct, judge.ExitUnknown, "127.0.0.1:81", "localhost:$PORT"), "curl -s localhost:81"),
+		"the command is misspelled": request(serviceCase(correct, judge.ExitError, "crul", "127"), "crul localhost:$PORT"),
+	})
+}
+
+func TestRequestsAtOneReplicaKeepTheirIdentity(t *testing.T) {
+	a := build(t, Options{Command: script(handler(take + "call('SET', 'last', path)\n" + give + "respond('')")), Requests: []string{post + "/$HOLDFAST_WORKER"}})
+	trace := run(t, a, "0s+0s+1ms/1m/w1/slow-call/1/350ms", app.Setting{Seed: 1})
+	for i, path := range []string{"/1", "/2", "/3"} {
+		if !slices.ContainsFunc(trace.Events, func(e app.Event) bool { return e.Worker == i+1 && e.Text == "SET last "+path }) {
+			t.Errorf("w%d lacks its write: %+v", i+1, trace.Events)
+		}
+		if !slices.ContainsFunc(trace.Accesses, func(a app.Access) bool { return a.At < 5*time.Millisecond && trace.Events[a.Event].Worker == i+1 }) {
+			t.Errorf("w%d lacks its first attempt on the server: %+v", i+1, trace.Accesses)
+		}
+	}
+}
+
+func TestRequestsThatAMutexWakesAreNotAttributed(t *testing.T) {
+	a := build(t, Options{Command: script(handler("with mutex: call('INCR', 'n')\ncall('INCR', 'm')\nrespond('')")), Requests: []string{post}})
+	if trace := run(t, a, "0s+0s/1m", app.Setting{Seed: 1}); !trace.Unattributed {
+		t.Errorf("%+v", trace.Events)
+	}
+}
+
+func TestProgramConnectsToItsOwnPort(t *testing.T) {
+	searchCase{worker: `
+import _socket, _thread, web
+def handle(path):
+ web.respond('x' * 1000000 + ('sent' if acquire() else ''))
+listener = web.listen(0)
+_thread.start_new_thread(web.serve, (handle, listener))
+own = _socket.socket()
+own.connect(listener.getsockname())
+own.sendall(b'GET / HTTP/1.0')
+print(b''.join(iter(lambda: own.recv(65536), b''))[1000018:].decode())
+release()`, once: "^sent$", code: judge.ExitViolation, has: []string{`"sent" was printed twice`}}.run(t)
+}
+
+// A copy must not keep what its original has read at startup, from a server or from a file.
+func TestReplicaSeesTheDataOfItsOwnRun(t *testing.T) {
+	for name, c := range map[string]struct{ setup, read string }{
+		"Redis": {`redis-cli -u $REDIS_URL set plan "$PLAN"`, "call('GET', 'plan')"},
+		"file":  {`mkdir "$HOLDFAST_DIR/$PLAN"`, "os.listdir(DIR)[0]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			source := "plan = " + c.read + "\n" + handler(take+draw+give+"respond(plan)")
+			a := build(t, Options{Command: script(source), Setup: c.setup, Requests: []string{post}})
+			for _, plan := range []string{"free", "paid", "gold"} {
+				t.Setenv("PLAN", plan)
+				trace := run(t, a, "0s/1m", app.Setting{Seed: 1, Uncopied: app.Uncopied{Commands: true}})
+				if !trace.Copied || !hasOutput(trace, plan) {
+					t.Errorf("want a copy that responds %q: %+v", plan, trace)
+				}
+			}
+		})
+	}
+}
+
+func TestWebServers(t *testing.T) {
+	for _, command := range []string{
+		"python3 -m uvicorn tickets:asgi --port $PORT --lifespan off",
+		"python3 -m gunicorn --workers 2 tickets:wsgi",
+		"npm start",
+		"puma --port $PORT --workers 2",
+	} {
+		t.Run(command, func(t *testing.T) { testWebServer(t, command, 2) })
+	}
+}

@@ -1,0 +1,46 @@
+//go:build linux && (integration || long)
+
+package subprocess
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+const post = "curl -s -X POST localhost:$PORT"
+
+func hasOutput(trace *app.Trace, line string) bool {
+	return slices.ContainsFunc(trace.Events, func(e app.Event) bool { return e.Kind == app.Output && e.Text == line })
+}
+
+// testWebServer verifies that a server of testdata/services is started once, and that its copies
+// behave like a fresh start, also while they shut down.
+func testWebServer(t *testing.T, command string, repeats int) {
+	t.Helper()
+	needs.Programs(t, "curl", strings.Fields(command)[0])
+	a := build(t, Options{Command: []string{"sh", "-c", command}, Requests: []string{post}, Once: `ticket \d+`})
+	t.Chdir("../services")
+	_, err := os.Stat("lib")
+	needs.Met(t, err)
+	t.Setenv("PYTHONPATH", "lib:../programs")
+	for plan, want := range map[string]string{"0s+1s/1m": "ticket 2", "0s/1m/w1/sigterm/2/0s": "ticket 1"} {
+		fresh := run(t, a, plan, app.Setting{Seed: 1, Fresh: true, Fingerprinted: true})
+		if !hasOutput(fresh, want) {
+			t.Fatalf("%s: want %q in %+v", plan, want, fresh.Events)
+		}
+		for range repeats {
+			copied := run(t, a, plan, app.Setting{Seed: 1, Fingerprinted: true})
+			if !copied.Copied || !slices.Equal(copied.Fingerprint, fresh.Fingerprint) || copied.Digest() != fresh.Digest() {
+				t.Fatalf("%s: want a copy that equals a fresh start:\n%+v\n%+v", plan, copied, fresh)
+			}
+		}
+	}
+	if stopAt := a.Worker.(*Service).replicas[1].stopAt; stopAt > 0 {
+		t.Errorf("it is copied at step %d, before the end of its startup", stopAt)
+	}
+}
