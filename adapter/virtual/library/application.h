@@ -7,7 +7,7 @@
 #pragma GCC visibility push(hidden)
 
 // The questions of this file, in the order of the constants in ../family_linux.go.
-enum { EXITING = 64, EXAMINED, LISTENING, NEXT_PORT, USES_DATA, BORROW, LEND };
+enum { EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND };
 
 // application reports whether this process belongs to an application in virtual time.
 // service reports whether that application is a server that gets requests.

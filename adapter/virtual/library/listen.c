@@ -29,7 +29,7 @@ int listen(int fd, int backlog) {
 	if (r < 0) return told(r);
 	replace_socket(fd, pair[0], socket_option(fd, SO_DOMAIN));
 	set_socket_option(fd, MARK_LISTENER, 1);
-	tell(LISTENING, local_port(fd), connection_number(fd), pair[1]);
+	tell(LISTENS, local_port(fd), connection_number(fd), pair[1]);
 	KERNEL(SYS_close, pair[1]);
 	return 0;
 }
