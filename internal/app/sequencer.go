@@ -19,8 +19,8 @@ type sequencer struct {
 	sending int
 }
 
-// transitTime is more than a command takes to reach its server.
-const transitTime = 400 * time.Microsecond
+// transitTime is more than a command takes to reach its server; see maxLatency in package sim.
+const transitTime = 510 * time.Microsecond
 
 // enqueue calls send in its turn. The worker is 0 for what is no command on a key.
 func (s *sequencer) enqueue(worker int, send func()) {
