@@ -40,6 +40,9 @@ struck. Otherwise the result is unknown.
 With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
 port, the command runs against it with $PORT set. Its output counts as the worker's.
 
+--redis simulates a further server at an address that the program uses: a cache, a broker,
+or a node of Redlock. The servers then also go down, one at a time.
+
 With --topology sentinel or cluster, real servers run in virtual time and elect a new
 primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER,
 or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
@@ -55,6 +58,7 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
   holdfast test --once 'sent report \d+' --for 2m -- node scheduler.js
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
   holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start
+  holdfast test --redis r1:6379 --redis r2:6379 --redis r3:6379 --check ./check.sh -- node redlock.js
   holdfast test --topology sentinel --check 'python3 check.py' -- python3 worker.py
   holdfast test --config holdfast.yaml --junit holdfast.xml`,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -32,6 +32,7 @@ type testFlags struct {
 	subprocess.Options
 	config, name          string
 	topology, server      string
+	redisAddresses        []string
 	workers               int
 	stop, budget          time.Duration
 	seed                  uint64
@@ -52,6 +53,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
 	fl.DurationVar(&f.stop, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
 	fl.StringArrayVar(&f.Real, "real", nil, "URL of a test server that the programs may reach: postgres://, mysql:// or http:// (repeatable)")
+	fl.StringArrayVar(&f.Redis, "redis", nil, "address at which to simulate a further Redis server: host:port or a redis:// URL (repeatable)")
 	deploymentFlags(cmd, &f.topology, &f.server)
 	fl.BoolVar(&f.fenced, "fenced", false, "also fail on what no lock can prevent, such as a write after a long pause")
 	fl.BoolVar(&f.first, "first", false, "stop at the first finding that fails the test")
@@ -67,7 +69,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
 	f.outputs.flags(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
-	annotateFlags(cmd, redacted, "real", "setup", "check", "request")
+	annotateFlags(cmd, redacted, "real", "setup", "check", "request", "redis")
 }
 
 // readConfig fills in the options that no flag has set.
@@ -92,7 +94,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 		"real": func() { f.Real = a.Real }, "fenced": func() { f.fenced = a.Fenced }, "seed": func() { f.seed = a.Seed },
 		"name": func() { f.name = a.Name }, "baseline": func() { f.baseline = a.Baseline },
 		"topology": func() { f.topology = a.Topology }, "server": func() { f.server = a.Server },
-		"request": func() { f.Requests = a.Requests },
+		"request": func() { f.Requests = a.Requests }, "redis": func() { f.Redis = a.Redis },
 	} {
 		if !cmd.Flags().Changed(flag) {
 			set()
@@ -103,7 +105,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
-	if err := cmp.Or(notEmpty(cmd, "setup", "check", "once", "real", "plan", "config", "name", "baseline", "shard", "format", "run-id"),
+	if err := cmp.Or(notEmpty(cmd, "setup", "check", "once", "real", "redis", "plan", "config", "name", "baseline", "shard", "format", "run-id"),
 		notZero(cmd, "for", "budget"), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
 		return err
 	}
@@ -138,12 +140,29 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 	if _, err := regexp.Compile(f.Once); err != nil {
 		return usage(tryTest, "--once: %v", err)
 	}
-	for _, text := range f.Real {
-		if _, err := backend.Parse(text); err != nil {
-			return usage(tryTest, "--real %v", err)
-		}
+	if err := f.parseServers(); err != nil {
+		return err
 	}
 	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.baseline}, f.Command...)...)
+}
+
+// parseServers checks --real and --redis.
+func (f *testFlags) parseServers() (err error) {
+	if f.redisAddresses, err = app.ParseRedis(f.Redis); err != nil {
+		return usage(tryTest, "--redis %v", err)
+	}
+	for _, text := range f.Real {
+		server, err := backend.Parse(text)
+		switch {
+		case err != nil && strings.HasPrefix(text, "redis"):
+			return usage(tryTest, "--real %v. For another address, use --redis", err)
+		case err != nil:
+			return usage(tryTest, "--real %v", err)
+		case slices.ContainsFunc(f.redisAddresses, server.Is):
+			return usage(tryTest, "--real and --redis both name %s: remove one", server.Address)
+		}
+	}
+	return nil
 }
 
 // search returns the search that the flags describe, without its engine.
@@ -151,7 +170,7 @@ func (f *testFlags) search() (app.Search, error) {
 	s := app.Search{
 		Name: f.applicationName(), Workers: f.workers, Requests: len(f.Requests), Seed: f.seed, For: f.stop,
 		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: f.replay,
-		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server},
+		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses},
 	}
 	shard, err := gate.ParseShard(f.shard)
 	if err != nil {

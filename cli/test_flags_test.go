@@ -46,3 +46,30 @@ func TestRequestOption(t *testing.T) {
 		}
 	}
 }
+
+func TestRedisOption(t *testing.T) {
+	for section, want := range map[string]string{
+		"redis: Cache": "--redis cache:6379 --",
+		"redis: ['redis://app:hun,ter2@a:1/2', 'a:1', '[::1]:6380', 'localhost:6380']": "x --redis a:1 --redis 127.0.0.1:6380 -- ",
+		"redis: rediss://:hunter2@a":             "has no TLS",
+		"redis: redis://a,redis://:hunter2@b":    "a --redis of its own",
+		"redis: app:hunter2@a:1":                 "use host:port",
+		"redis: redis://app:12/hunter2@a":        "use host:port",
+		"redis: postgres://a":                    "use host:port",
+		"redis: ['6380']":                        "use host:port",
+		"redis: [a, '']":                         "use host:port",
+		"redis: a:65536":                         "from 1 to 65535",
+		"redis: [a, b, c, d, e, f, g, h]":        "at most 7",
+		"redis: a:80\n  real: http://a":          "both name a:80",
+		"real: redis://:hunter2@localhost:6380/": "use --redis",
+	} {
+		f, err := parseTestFlags(t, section)
+		got := f.replay(nil)
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, want) || strings.Contains(got, "ter2") {
+			t.Errorf("%s: got %q, want %q", section, got, want)
+		}
+	}
+}

@@ -31,6 +31,9 @@ func (f *testFlags) replay(plan *app.Plan) string {
 	for _, url := range f.Real {
 		add("real", hide(url), true)
 	}
+	for _, address := range f.redisAddresses {
+		add("redis", runs.Quote(address), true)
+	}
 	add("topology", runs.Quote(f.topology), f.topology != "")
 	add("server", runs.Quote(f.server), f.server != "")
 	add("seed", strconv.FormatUint(f.seed, 10), f.seed != 1)

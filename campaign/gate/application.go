@@ -11,7 +11,7 @@ import (
 type Application struct {
 	Name, Baseline     string
 	Command, Real      []string
-	Requests           []string
+	Requests, Redis    []string
 	Setup, Check, Once string
 	Topology, Server   string
 	Workers            int
@@ -32,6 +32,7 @@ type application struct {
 	Once    string   `yaml:"once"`
 	For     duration `yaml:"for"`
 	Real    []string `yaml:"real"`
+	Redis   []string `yaml:"redis"`
 	Fenced  bool     `yaml:"fenced"`
 
 	Topology string `yaml:"topology" words:"replicated,sentinel,cluster"`
@@ -55,8 +56,8 @@ func ReadApplication(path string) (*Application, error) {
 	t := doc.Test
 	a := &Application{
 		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		Requests: t.Request,
-		Workers:  t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
+		Requests: t.Request, Redis: t.Redis,
+		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
 	}
 	if len(a.Command) == 1 && !isList {
 		a.Command = []string{"sh", "-c", a.Command[0]}

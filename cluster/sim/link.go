@@ -79,6 +79,6 @@ func (w *World) link(id cluster.Link) (*link, error) {
 // addLinks creates the links in both directions between a and b.
 func (w *World) addLinks(a, b string) {
 	for _, id := range []cluster.Link{{From: a, To: b}, {From: b, To: a}} {
-		w.links[id] = &link{id: id, slot: int64(len(w.links)+1) % slots}
+		w.links[id] = &link{id: id, slot: int64(w.cfg.FirstSlot+len(w.links)+1) % slots}
 	}
 }

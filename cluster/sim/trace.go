@@ -146,6 +146,9 @@ func (w *World) aliasesOf(client string, tokens []string) string {
 // aliasOf returns the name that stands for a token in the history: the client that first wrote it, and a
 // count. Aliases keep histories readable, and identical for one seed although tokens are random.
 func (w *World) aliasOf(client, token string) string {
+	if w.cfg.Alias != nil {
+		return w.cfg.Alias(token)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if a, ok := w.aliases[token]; ok {

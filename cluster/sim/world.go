@@ -59,6 +59,11 @@ type Config struct {
 	Resource func(client string) func(line []byte) []byte
 	// Backend, if not nil, replaces the simulated nodes.
 	Backend Backend
+	// FirstSlot is for a world that shares its bubble with others, and has no resource. It is at
+	// least the number of their links, so that no two deliveries share an instant.
+	FirstSlot int
+	// Alias, if not nil, names the tokens in the server trace. Worlds that share it agree on the names.
+	Alias func(token string) string
 
 	_ struct{} // named fields only
 }
@@ -138,7 +143,9 @@ func New(cfg Config) (*World, error) {
 		for _, server := range servers {
 			w.addLinks(name, server)
 		}
-		w.addLinks(name, cluster.Resource)
+		if cfg.FirstSlot == 0 {
+			w.addLinks(name, cluster.Resource)
+		}
 	}
 	w.connectNodes()
 	return w, nil

@@ -377,7 +377,7 @@ func (c *Client) isTarget(e Event) bool {
 // terminationGrace is how long a worker has after SIGTERM, as in Kubernetes.
 const terminationGrace = 30 * time.Second
 
-// inject applies the faults that do not concern a connection. server is the real Redis server that
+// inject applies the faults that do not concern a connection. server is the Redis server that
 // gets the request, or "".
 func (c *Client) inject(server string) {
 	switch r := c.run; r.Plan.Fault {
@@ -398,6 +398,8 @@ func (c *Client) inject(server string) {
 		}()
 	case Failover:
 		time.AfterFunc(time.Until(c.instant(2*time.Millisecond)), func() { r.failover(server) })
+	case Outage:
+		time.AfterFunc(time.Until(c.instant(0)), func() { r.beginOutage(server) })
 	case Election: // before the request arrives
 		time.AfterFunc(time.Until(c.instant(0)), func() { r.failover(server) })
 	}

@@ -20,6 +20,8 @@ type Deployment struct {
 	// Server is a redis-server or valkey-server that replaces the model. If it is empty, the
 	// topologies that the model lacks use the one in the search path.
 	Server string `json:",omitempty"`
+	// Redis has the addresses of further servers of the built-in model, from [ParseRedis].
+	Redis []string `json:",omitempty"`
 }
 
 // The environment variables that lead a program to Sentinel or Redis Cluster.
@@ -38,6 +40,12 @@ func (d Deployment) elects() bool {
 }
 
 func (d Deployment) usesServers() bool { return d.Server != "" || d.elects() }
+
+// mayStop reports whether a server gets outages: it is a single node of the model, beside others.
+func (d Deployment) mayStop(server string) bool {
+	topology, _ := d.layout(NoFault)
+	return server != "" || len(d.Redis) > 0 && topology == cluster.Single && !d.usesServers()
+}
 
 // layout returns the topology and the number of nodes for a run with a fault.
 func (d Deployment) layout(f Fault) (cluster.Topology, int) {
@@ -101,6 +109,9 @@ func (d Deployment) directions() string {
 	case cluster.RedisCluster:
 		return "the cluster's nodes are at " + nodesVariable + ", and every client, also of the setup and the check, must follow redirects"
 	}
+	if len(d.Redis) > 0 {
+		return "Redis is at REDIS_URL and at " + strings.Join(d.Redis, ", ")
+	}
 	return "Redis is at REDIS_URL, or on one host at port 6379"
 }
 
@@ -123,7 +134,7 @@ func (d Deployment) adviceFor(address string) string {
 	case port == clusterPort && d.Topology != cluster.RedisCluster:
 		return "If that is a node of a Redis Cluster, use --topology cluster"
 	case looksLikeRedis(port):
-		return "There is only one simulated Redis, so give every client its address: " + d.directions()
+		return "If that is a further Redis server, simulate it with --redis " + address + "; " + d.directions()
 	case port == "443":
 		return "TLS is not supported: point the program to a test server with plain HTTP, and name that with --real"
 	}

@@ -35,6 +35,8 @@ type Event struct {
 	Reply      string `json:"reply,omitempty"`
 	Shown      string `json:"shown,omitempty"`
 	ShownReply string `json:"shown_reply,omitempty"`
+	// Server is the one of [Deployment.Redis] that gets the request. It is empty for the default server.
+	Server string `json:"server,omitempty"`
 	// Answered is when the reply arrived, or 0.
 	Answered time.Duration `json:"answered,omitempty"`
 	// Write is true if the request is one that changes data, or a lock. MayWrite is true if it is
@@ -58,6 +60,8 @@ type Access struct {
 	At time.Duration
 	// Event is the index of the request, or -1.
 	Event int
+	// Server is as in [Event].
+	Server string `json:",omitempty"`
 	// Key must not be reported. Shown is the key without secrets, once the run is over.
 	Cmd, Key, Shown string
 	// Tokens are the values or members in the key afterwards, by aliases.
@@ -69,6 +73,11 @@ type Access struct {
 	// Zero is true if the key is a count of holders, and is 0 afterwards.
 	Zero bool `json:",omitempty"`
 }
+
+// keyID identifies a key among those of all servers.
+type keyID struct{ server, name string }
+
+func (a Access) id() keyID { return keyID{a.Server, a.Key} }
 
 // variable matches what differs between workers and runs: tokens, IDs, times and counts.
 var variable = regexp.MustCompile(`[\w+/=-]*\d[\w+/=.-]*|[\w+/=-]{20,}`)
@@ -88,5 +97,5 @@ func (e *Event) site() string {
 	if e.Kind == "redis" { // the command and its key
 		words = words[:min(len(words), 2)]
 	}
-	return strings.Join(words, " ")
+	return strings.TrimSpace(strings.Join(words, " ") + " " + e.Server)
 }

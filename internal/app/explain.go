@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -150,7 +151,7 @@ func (v evidence) alive(h *hold) bool { return v.Exits[h.worker-1].At > h.to }
 // workedAfterDelay reports whether a worker went on working after a fault had cost it its lease.
 // That alone can break the invariant, however it then releases the lock.
 func (v evidence) workedAfterDelay(worker int) bool {
-	return (v.Plan.Fault.delays() || v.Plan.Fault == Election) && slices.ContainsFunc(v.holds, func(h *hold) bool {
+	return (v.Plan.Fault.delays() || v.Plan.Fault.stopsServer()) && slices.ContainsFunc(v.holds, func(h *hold) bool {
 		return h.worker == worker && h.how == expired && v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) }) >= 0
 	})
 }
@@ -174,7 +175,7 @@ func (v evidence) lossIgnored() *cause {
 		v.afterLoss(v.Trace, h, func(i int) bool {
 			question := &v.Events[i]
 			asks := v.requests[i] == h.key && !sameSite(v.Trace, i, h.acquire)
-			if h.how != expired || !asks || question.Answered == 0 || located && question.Line == "" {
+			if h.how != expired || !asks || question.Answered == 0 || located && question.Line == "" || !v.provesLoss(h, i) {
 				return false
 			}
 			write = v.afterLoss(v.Trace, h, func(k int) bool {
@@ -204,8 +205,8 @@ func (v evidence) leaseEnded() *cause {
 			active = v.afterLoss(v.Trace, h, func(i int) bool { return !sameSite(v.Trace, i, h.acquire) })
 		}
 		ended := fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.worker, v.shown(h.key), h.to.Seconds())
-		succeeded := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.key == h.key && o.from >= h.to })
-		relied := v.alive(h) && v.Events[h.acquire].Answered > 0
+		succeeded := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.from >= h.to })
+		relied := v.alive(h) && v.isAcknowledged(h)
 		switch {
 		case !lock.Released && fault != NoFault && succeeded:
 			return &cause{"marker-expired", h.acquire, ended + ", and the key was set again."}
@@ -221,6 +222,8 @@ func (v evidence) leaseEnded() *cause {
 			return &cause{"work-outlasts-lease", active, ended + ", while it was still working."}
 		case fault == Election && v.Elected > h.to-h.ttl/2: // it had little or no time to renew
 			return &cause{"delayed-holder", active, ended + ", after Redis had no primary."}
+		case fault == Outage && v.Elected > h.to-h.ttl/2:
+			return &cause{"delayed-holder", active, ended + ", after a server had gone down."}
 		case lock.Renewed && proven >= 0 && !fault.delays() && v.Plan.Worker == h.worker:
 			return &cause{"renewal-stops", proven, ended + ", while it was still working. Without the fault it is renewed."}
 		default:
@@ -234,7 +237,7 @@ func (v evidence) leaseEnded() *cause {
 // after another worker has got that lock.
 func (v evidence) writeAfterRelease() *cause {
 	for _, h := range v.holds {
-		next := slices.IndexFunc(v.holds, func(o *hold) bool { return o.key == h.key && o.worker != h.worker && o.from >= h.to })
+		next := slices.IndexFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.worker != h.worker && o.from >= h.to })
 		if h.how != released || next < 0 {
 			continue
 		}
@@ -260,7 +263,7 @@ func (v evidence) completes(h *hold, write int) bool {
 	}
 	return slices.ContainsFunc(v.Accesses, func(w Access) bool {
 		return w.Event == write && slices.ContainsFunc(v.Accesses, func(r Access) bool {
-			return r.Key == w.Key && r.Event > h.acquire && r.Event <= h.end+1 && v.Events[r.Event].Worker == h.worker && readOnly.MatchString(r.Cmd)
+			return r.id() == w.id() && r.Event > h.acquire && r.Event <= h.end+1 && v.Events[r.Event].Worker == h.worker && readOnly.MatchString(r.Cmd)
 		})
 	})
 }
@@ -271,11 +274,12 @@ func (v evidence) writeWithoutLock() *cause {
 		if !e.Write || !v.profile.Guarded[e.site()] || slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < i }) {
 			continue
 		}
-		if refusal := v.refusalBefore(i); refusal != "" {
+		if refusal := cmp.Or(v.minorityBefore(i), v.refusalBefore(i)); refusal != "" {
 			return &cause{"write-without-lock", i, fmt.Sprintf("w%d %s, never acquired it, and made a write that it otherwise makes under the lock.", e.Worker, refusal)}
 		}
-		if v.Plan.Fault == Election && v.Struck >= 0 && i > v.Struck {
-			return &cause{"write-without-lock", i, fmt.Sprintf("w%d acquired no lock after the primary had crashed, and made a write that it otherwise makes under the lock.", e.Worker)}
+		if v.Plan.Fault.stopsServer() && v.Struck >= 0 && i > v.Struck {
+			after := map[Fault]string{Election: "the primary had crashed", Outage: "a server had gone down"}[v.Plan.Fault]
+			return &cause{"write-without-lock", i, fmt.Sprintf("w%d acquired no lock after %s, and made a write that it otherwise makes under the lock.", e.Worker, after)}
 		}
 	}
 	return nil
@@ -310,13 +314,15 @@ func (v evidence) unexplained() *cause {
 	if v.Plan.Shared {
 		c.facts = ""
 	}
-	if len(v.holds) == 0 {
+	if len(v.holds)+len(v.minority) == 0 {
 		c.facts = "No lock in Redis was recognized."
 	}
 	for _, a := range v.holds {
 		for _, b := range v.holds {
-			if a.worker != b.worker && a.from <= b.from && b.from < min(a.to, v.Exits[a.worker-1].At) && c.kind == "race" {
-				c.culprit, c.facts = b.acquire, fmt.Sprintf("w%d held %s while w%d held %s.", a.worker, v.shown(a.key), b.worker, v.shown(b.key))
+			split := a.key == b.key && !a.sameLock(b) // as when a program falls back to another server
+			if a.worker != b.worker && a.from <= b.from && b.from < min(a.to, v.Exits[a.worker-1].At) && (c.kind == "race" || split) {
+				c.kind = "race"
+				c.culprit, c.facts = b.acquire, fmt.Sprintf("w%d held %s while w%d held %s.", a.worker, onServer(a.server, v.shown(a.key)), b.worker, onServer(b.server, v.shown(b.key)))
 				return c
 			}
 		}

@@ -91,11 +91,11 @@ func (r *run) writeLines(name string, lines []printed) error {
 func (r *run) concernsWork(from int) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	written := map[string]bool{}
+	written := map[keyID]bool{}
 	for _, a := range r.Accesses[:from] {
-		written[a.Key] = written[a.Key] || a.Event >= 0 && !readOnly.MatchString(a.Cmd)
+		written[a.id()] = written[a.id()] || a.Event >= 0 && !readOnly.MatchString(a.Cmd)
 	}
-	return from == len(r.Accesses) || slices.ContainsFunc(r.Accesses[from:], func(a Access) bool { return written[a.Key] })
+	return from == len(r.Accesses) || slices.ContainsFunc(r.Accesses[from:], func(a Access) bool { return written[a.id()] })
 }
 
 // didWork reports whether the workers did anything that the invariant could see, apart from

@@ -32,6 +32,9 @@ type hold struct {
 	// ttl is the first lease, or 0 without an expiry. leases has the end of each lease.
 	ttl    time.Duration
 	leases []lease
+	// server has granted it, with firstToken. The hold of a quorum lock has grants instead.
+	server, firstToken string
+	grants             []*hold
 }
 
 // lease is a grant or a renewal.
@@ -46,6 +49,8 @@ type locks struct {
 	requests map[int]string
 	// refused are the requests that found a lock held by somebody else.
 	refused []int
+	// minority has the grants of quorum locks that were never part of a majority.
+	minority []*hold
 }
 
 // infrastructure matches the keys that libraries use like locks for their own purposes.
@@ -53,33 +58,41 @@ var infrastructure = regexp.MustCompile(`^unacked_mutex$|^redisson_unlock_latch:
 
 // lockKeys returns the keys that are used as locks: those that a worker creates with NX, or with
 // a TTL in a script, or as a string that it deletes again, and those that match a known pattern.
-func lockKeys(t *Trace, known map[string]Lock) map[string]bool {
-	keys, exists, creator := map[string]bool{}, map[string]bool{}, map[string]int{}
+func lockKeys(t *Trace, known map[string]Lock) map[keyID]bool {
+	keys, exists, creator := map[keyID]bool{}, map[keyID]bool{}, map[keyID]int{}
 	for _, a := range t.Accesses {
-		created, removed := !exists[a.Key] && a.PTTL != -2, exists[a.Key] && a.PTTL == -2
-		exists[a.Key] = a.PTTL != -2
+		created, removed := !exists[a.id()] && a.PTTL != -2, exists[a.id()] && a.PTTL == -2
+		exists[a.id()] = a.PTTL != -2
 		if a.Event < 0 || infrastructure.MatchString(a.Key) {
 			continue
 		}
-		_, isKnown := known[pattern(a.Key)]
+		lock, isKnown := known[pattern(a.Key)]
+		isKnown = isKnown && (lock.Servers == nil || slices.Contains(lock.Servers, a.Server)) // a cache may use the same names
 		switch worker := t.Events[a.Event].Worker; {
 		case created && (a.Exclusive || isKnown || strings.HasPrefix(a.Cmd, "EVAL") && a.PTTL > 0 && len(a.Tokens) > 0):
-			keys[a.Key] = true
+			keys[a.id()] = true
 		case created && slices.Contains([]string{"SET", "SETEX", "PSETEX", "GETSET", "INCR", "INCRBY"}, a.Cmd):
-			creator[a.Key] = worker
-		case removed && creator[a.Key] == worker:
-			keys[a.Key] = true
+			creator[a.id()] = worker
+		case removed && creator[a.id()] == worker:
+			keys[a.id()] = true
 		}
 	}
 	return keys
 }
 
-// findLocks follows the tokens in each lock's key.
+// findLocks returns who held which lock when.
 func findLocks(t *Trace, known map[string]Lock) *locks {
-	l, keys, held := &locks{requests: map[int]string{}}, lockKeys(t, known), map[string][]*hold{}
-	zero := map[string]bool{} // the keys that count their holders, and have none
+	l := findGrants(t, known)
+	l.joinQuorums(known)
+	return l
+}
+
+// findGrants follows the tokens in each lock's key, on each server alone.
+func findGrants(t *Trace, known map[string]Lock) *locks {
+	l, keys, held := &locks{requests: map[int]string{}}, lockKeys(t, known), map[keyID][]*hold{}
+	zero := map[keyID]bool{} // the keys that count their holders, and have none
 	for _, a := range t.Accesses {
-		if !keys[a.Key] {
+		if !keys[a.id()] {
 			continue
 		}
 		worker, tokens := 0, a.Tokens
@@ -90,12 +103,12 @@ func findLocks(t *Trace, known map[string]Lock) *locks {
 			tokens = []string{""}
 		}
 		if !readOnly.MatchString(a.Cmd) {
-			zero[a.Key] = a.Zero && (!a.Exclusive || len(held[a.Key]) == 0 && zero[a.Key])
+			zero[a.id()] = a.Zero && (!a.Exclusive || len(held[a.id()]) == 0 && zero[a.id()])
 		}
-		if zero[a.Key] {
+		if zero[a.id()] {
 			tokens = nil
 		}
-		held[a.Key] = l.apply(t, a, worker, held[a.Key], tokens)
+		held[a.id()] = l.apply(t, a, worker, held[a.id()], tokens)
 	}
 	return l
 }
@@ -119,7 +132,7 @@ func (l *locks) apply(t *Trace, a Access, worker int, before []*hold, tokens []s
 		return after
 	}
 	for _, token := range added {
-		h := &hold{key: a.Key, token: token, worker: worker, acquire: a.Event, end: -1, from: a.At, to: forever}
+		h := &hold{key: a.Key, server: a.Server, token: token, firstToken: token, worker: worker, acquire: a.Event, end: -1, from: a.At, to: forever}
 		l.holds, after = append(l.holds, h), append(after, h)
 	}
 	own := slices.IndexFunc(after, func(h *hold) bool { return h.worker == worker })
@@ -163,6 +176,9 @@ func (h *hold) extend(a Access) {
 		h.ttl = ttl
 	}
 }
+
+// sameLock reports whether two holds are of one key on one server, or of one quorum lock.
+func (h *hold) sameLock(o *hold) bool { return h.key == o.key && h.server == o.server }
 
 // leaseEndAt returns the end of the last lease that was granted before an instant, or 0. The hold may be nil.
 func (h *hold) leaseEndAt(at time.Duration) (end time.Duration) {

@@ -25,12 +25,16 @@ const (
 	Terminate   Fault = "sigterm"      // it gets SIGTERM after sending the request
 	Failover    Fault = "failover"     // a replica takes over that lacks the last writes
 	Election    Fault = "election"     // the primary crashes before the request arrives, and its successor has all writes
+	Outage      Fault = "outage"       // one of several servers stops before the request arrives, and comes back with its data
 )
 
-var faults = []Fault{PauseBefore, PauseAfter, LoseRequest, LoseReply, SlowCall, Crash, Terminate, Failover, Election}
+var faults = []Fault{PauseBefore, PauseAfter, LoseRequest, LoseReply, SlowCall, Crash, Terminate, Failover, Election, Outage}
 
 func (f Fault) pauses() bool { return f == PauseBefore || f == PauseAfter }
 func (f Fault) delays() bool { return f.pauses() || f == SlowCall }
+
+// stopsServer reports whether a server is unavailable for a while, and loses no data.
+func (f Fault) stopsServer() bool { return f == Election || f == Outage }
 
 // The usual and the greatest number of workers in a run.
 const DefaultWorkers, MaxWorkers = 3, 16
@@ -52,7 +56,7 @@ type Plan struct {
 	// PauseBefore strikes at the first instant from At on at which the worker runs.
 	Worker, Request int
 	At              time.Duration
-	// For is the length of a pause or a slow call.
+	// For is the length of a pause, a slow call or an outage.
 	For time.Duration
 }
 

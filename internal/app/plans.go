@@ -91,6 +91,15 @@ func (p point) lengths() (short, long time.Duration) {
 	return min(short, maxDelay).Round(time.Millisecond), min(long, maxTime/4).Round(time.Millisecond)
 }
 
+// outage returns how long a server is down: beyond the lease if the lock is meant to do without it.
+func (p point) outage() time.Duration {
+	short, long := p.lengths()
+	if p.isVote(p.event) {
+		return min(long, maxDelay)
+	}
+	return max(short, 10*time.Millisecond)
+}
+
 // maxDelay bounds short delays, and the long ones of programs that never end.
 const maxDelay = 5 * time.Minute
 
@@ -122,6 +131,8 @@ type planner struct {
 	sigterm bool
 	// elects is true if the servers take a while to replace a primary.
 	elects bool
+	// mayStop reports whether a server gets outages.
+	mayStop func(server string) bool
 }
 
 // rounds lists the faults in the order in which they are tried: first those that leave leases
@@ -132,7 +143,7 @@ var rounds = []struct {
 }{
 	{PauseAfter, false}, {PauseBefore, false}, {LoseReply, false}, {LoseRequest, false}, {Terminate, false}, {SlowCall, false},
 	{Crash, false}, {Crash, true}, {LoseReply, true}, {LoseRequest, true}, {Terminate, true},
-	{PauseAfter, true}, {PauseBefore, true}, {SlowCall, true}, {Election, false}, {Failover, false},
+	{PauseAfter, true}, {PauseBefore, true}, {SlowCall, true}, {Outage, false}, {Election, false}, {Failover, false},
 }
 
 func (n planner) plans(at []point) (all []Plan) {
@@ -162,7 +173,9 @@ func (n planner) applies(fault Fault, long bool, p point) bool {
 	case fault == Failover:
 		return e.Kind == "redis" && held && e.Write
 	case fault == Election:
-		return n.elects && e.Kind == "redis" && (held || e.Write)
+		return n.elects && e.Kind == "redis" && e.Server == "" && (held || e.Write)
+	case fault == Outage:
+		return e.Kind == "redis" && n.mayStop(e.Server) && (held || e.Write)
 	case fault == SlowCall:
 		return e.Kind != File && held && (e.Kind != "redis" || !long)
 	case fault == LoseReply, fault == LoseRequest:
@@ -190,10 +203,13 @@ func (n planner) plansAt(fault Fault, long bool, p point) (plans []Plan) {
 			plan.For = longer
 		}
 	}
+	if fault == Outage {
+		plan.For = p.outage()
+	}
 	arrivals, h := [][]time.Duration{plan.Starts}, p.hold()
 	if len(plan.Starts) == 1 && !long {
 		arrivals[0] = staggered(n.workers, e.At+3*time.Millisecond-p.lead(), 10*time.Millisecond)
-		if fault == Failover && n.elects { // those who come during the election may give up
+		if fault == Failover && n.elects && e.Server == "" { // those who come during the election may give up
 			arrivals = append(arrivals, staggered(n.workers, e.At+electionTime-p.lead(), 10*time.Millisecond))
 		}
 	} else if len(plan.Starts) == 1 {

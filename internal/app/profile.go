@@ -40,6 +40,9 @@ type Lock struct {
 	Renewed  bool
 	// HandedOver is true if one worker releases what another has acquired.
 	HandedOver bool
+	// Servers are those that have granted it, as in [Event].
+	Servers []string `json:",omitempty"`
+	Quorum  Quorum
 }
 
 // learn adds what a run without faults shows.
@@ -50,6 +53,9 @@ func (p *Profile) learn(t *Trace) {
 	}
 	if t.Unattributed {
 		return
+	}
+	if slices.ContainsFunc(t.Accesses, func(a Access) bool { return a.Server != "" }) {
+		p.learnServers(t)
 	}
 	l := findLocks(t, p.Locks)
 	for _, h := range l.holds {

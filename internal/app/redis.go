@@ -3,7 +3,6 @@ package app
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"regexp"
 	"slices"
@@ -15,16 +14,16 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
-// isRedis reports whether an address means the simulated Redis. There is only one, so a
-// program that names several hosts cannot be run.
+// isRedis reports whether an address means the default server. That has one host name: the first
+// that a program uses, unless the user has named localhost.
 func (r *run) isRedis(address string) bool {
 	host, port, _ := net.SplitHostPort(address)
-	if address == RedisAddress || port != "6379" || host == "127.0.0.1" {
-		return address == RedisAddress || port == "6379"
+	if address == RedisAddress || port != redisPort || host == "127.0.0.1" {
+		return address == RedisAddress || port == redisPort
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.redisHost == "" {
+	if r.redisHost == "" && !slices.Contains(r.setting.Redis, localRedis) {
 		r.redisHost = host
 	}
 	return r.redisHost == host
@@ -34,7 +33,10 @@ func (r *run) isRedis(address string) bool {
 func (c *Client) dialRedis(ctx context.Context, address string) (*tap, error) {
 	r, t := c.run, &tap{client: c, kind: wire.Redis, decoder: wire.NewDecoder(wire.Redis)}
 	var err error
-	switch {
+	switch named := r.modelAt(canonicalAddress(address)); {
+	case named != nil:
+		t.server, t.address = named.address, named.address
+		t.Conn, err = named.Endpoints(c.Name)[0].Dial(ctx)
 	case r.servers != nil:
 		if t.Conn, t.server, err = r.servers.dial(ctx, c.Name, address); t.server == "" {
 			return nil, nil
@@ -45,36 +47,29 @@ func (c *Client) dialRedis(ctx context.Context, address string) (*tap, error) {
 	default:
 		return nil, nil
 	}
+	t.Conn = &plainConn{Conn: t.Conn, client: c, address: address}
 	return t, err
 }
 
-func (r *run) noteFailover() {
-	r.fault(0, "Redis fails over to a replica that lacks the last %s of writes", seconds(replicationLag))
+func (r *run) noteFailover(address string) {
+	r.fault(0, "%s fails over to a replica that lacks the last %s of writes", serverName(address), seconds(replicationLag))
 }
 
-// failover replaces the primary of a server's data. The model has only one, and names no server.
+// failover replaces the primary of a server's data.
 func (r *run) failover(server string) {
-	if r.servers != nil {
+	if m := r.modelAt(server); m != nil {
+		m.failover()
+	} else {
 		r.servers.crashPrimary(server)
-		return
 	}
-	r.noteFailover()
-	r.promoted = map[string]bool{}
-	if err := errors.Join(r.world.Kill(context.Background(), "n1"), r.world.Promote(context.Background(), "n2")); err != nil {
-		r.Error = err.Error()
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.failedOver = true
-	r.loseKeys(func(key string) bool { return !r.promoted[key] })
 }
 
 // loseKeys records that a failover has lost the keys that match. The caller holds the mutex.
-func (r *run) loseKeys(match func(key string) bool) {
+func (r *run) loseKeys(server string, match func(key string) bool) {
 	seen := map[string]bool{}
 	for _, a := range slices.Clone(r.Accesses) {
-		if !seen[a.Key] && match(a.Key) {
-			seen[a.Key], r.Accesses = true, append(r.Accesses, Access{At: r.now(), Event: -1, Cmd: history.Lostkeys, Key: a.Key, PTTL: -2})
+		if a.Server == server && !seen[a.Key] && match(a.Key) {
+			seen[a.Key], r.Accesses = true, append(r.Accesses, Access{At: r.now(), Event: -1, Cmd: history.Lostkeys, Server: server, Key: a.Key, PTTL: -2})
 		}
 	}
 }
@@ -83,35 +78,23 @@ func (r *run) loseKeys(match func(key string) bool) {
 var readOnly = regexp.MustCompile(`^(.?GET(ALL|RANGE|BIT)?|HMGET|.?EXISTS|P?TTL|TYPE|WATCH|STRLEN|[HLX]LEN|[SZ]CARD|SM?ISMEMBER|SMEMBERS|` +
 	`H(KEYS|VALS)|LINDEX|LPOS|[LXZ](REV)?RANGE.*|ZM?SCORE|Z(REV)?RANK|ZCOUNT|.?SCAN|.*_RO)$`)
 
-// access passes on what happens on the primary of the built-in model.
-func (r *run) access(s *history.Server) {
-	if s.Cmd == history.Promoted {
-		r.promoted[s.Key] = true
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if s.Cmd != history.Promoted && (s.Node == "n1" || r.failedOver) {
-		r.addAccess(s)
-	}
-}
-
 // addAccess records an event of a primary, and matches it with its request. The caller holds the mutex.
-func (r *run) addAccess(s *history.Server) {
+func (r *run) addAccess(server string, s *history.Server) {
 	if strings.HasPrefix(s.Reply, "NOSCRIPT") {
 		return
 	}
-	a := Access{At: r.now(), Event: -1, Cmd: s.Cmd, Key: s.Key, PTTL: s.PTTL}
+	a := Access{At: r.now(), Event: -1, Cmd: s.Cmd, Server: server, Key: s.Key, PTTL: s.PTTL}
 	if s.Cmd == history.Expired { // Redis notices it at the next request
-		a.At, a.PTTL = min(a.At, cmp.Or(r.deadlines[s.Key], a.At)), -2
+		a.At, a.PTTL = min(a.At, cmp.Or(r.deadlines[a.id()], a.At)), -2
 	} else {
-		r.deadlines[s.Key] = a.At + time.Duration(max(s.PTTL, 0))*time.Millisecond
+		r.deadlines[a.id()] = a.At + time.Duration(max(s.PTTL, 0))*time.Millisecond
 		if s.Owner != "" {
 			a.Tokens = strings.Split(s.Owner, ",")
 		}
 	}
 	if worker, _ := strconv.Atoi(strings.TrimPrefix(s.Client, "c")); worker >= 1 && worker <= len(r.clients) {
 		var command []string
-		if a.Event, command = r.requestOf(r.sequencer.sender(worker), s); a.Event >= 0 && !readOnly.MatchString(s.Cmd) {
+		if a.Event, command = r.requestOf(r.sequencer.sender(worker), server, s); a.Event >= 0 && !readOnly.MatchString(s.Cmd) {
 			r.Events[a.Event].Write = true
 		}
 		a.Zero = s.Value == "0" || s.Cmd == "SET" && len(command) > 2 && command[2] == "0"
@@ -125,11 +108,11 @@ const maxPipeline = 1000
 
 // requestOf returns the worker's oldest unanswered request with a command on the key, or else
 // its latest such request, or else its latest one.
-func (r *run) requestOf(worker int, s *history.Server) (event int, command []string) {
+func (r *run) requestOf(worker int, server string, s *history.Server) (event int, command []string) {
 	event = -1
 	for i := len(r.Events) - 1; i >= max(0, len(r.Events)-maxPipeline); i-- {
 		e := &r.Events[i]
-		if e.Worker != worker || e.commands == nil {
+		if e.Worker != worker || e.Server != server || e.commands == nil {
 			continue
 		}
 		k := slices.IndexFunc(e.commands, func(words []string) bool {

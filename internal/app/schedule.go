@@ -60,7 +60,7 @@ func (v evidence) steps(culprit int, long bool) []step {
 		case e.Kind == Output:
 			s.What = "prints " + request
 		case e.Request > 0:
-			s.What = strings.TrimSuffix(request+" -> "+reply, " -> ") + v.effect(i)
+			s.What = strings.TrimSuffix(onServer(e.Server, request)+" -> "+reply, " -> ") + v.effect(i)
 		default:
 			s.What = e.Text
 		}
@@ -89,6 +89,14 @@ func (v evidence) who(e *Event) string {
 	return fmt.Sprint("w", e.Worker)
 }
 
+// onServer labels a request or a key with its server, unless that is the default one.
+func onServer(server, text string) string {
+	if server == "" {
+		return text
+	}
+	return "[" + server + "] " + text
+}
+
 // effect describes what a request did to a lock.
 func (v evidence) effect(event int) string {
 	for _, h := range v.holds {
@@ -100,6 +108,9 @@ func (v evidence) effect(event int) string {
 		case h.end == event:
 			return fmt.Sprintf(" (removes w%d's lock)", h.worker)
 		}
+	}
+	if slices.ContainsFunc(v.minority, func(g *hold) bool { return g.acquire == event }) {
+		return " (no majority)"
 	}
 	return ""
 }
@@ -129,7 +140,7 @@ func (v evidence) weight(event int) int {
 		return incidental
 	case v.isFrameworks(event) && len(v.heldAt(v.Trace, event)) == 0:
 		return incidental
-	case v.isFrameworks(event):
+	case v.isFrameworks(event), v.isVote(event):
 		return background
 	}
 	return relevant
@@ -165,9 +176,9 @@ func (v evidence) isRetried(event int) bool {
 func (v evidence) repeatsPrevious(event int) bool {
 	e := &v.Events[event]
 	for i := event - 1; i >= max(0, event-maxPipeline); i-- {
-		if o := &v.Events[i]; o.Worker == e.Worker && o.Request > 0 {
+		if o := &v.Events[i]; o.Worker == e.Worker && o.Request > 0 && (o.Server == e.Server || !v.isVote(i) || !v.isVote(event)) {
 			polls := v.requests[event] != "" || !e.works()
-			return polls && o.Answered > 0 && sameSite(v.Trace, i, event) && (o.Reply == e.Reply || v.requests[event] != "" && pattern(o.Reply) == pattern(e.Reply) && len(e.Reply) > 1)
+			return polls && o.Server == e.Server && o.Answered > 0 && sameSite(v.Trace, i, event) && (o.Reply == e.Reply || v.requests[event] != "" && pattern(o.Reply) == pattern(e.Reply) && len(e.Reply) > 1)
 		}
 	}
 	return false

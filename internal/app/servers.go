@@ -117,7 +117,7 @@ func (s *realRedis) observe(e *history.Server) {
 	defer s.run.mu.Unlock()
 	if primary {
 		s.home[e.Key] = e.Node
-		s.run.addAccess(e)
+		s.run.addAccess("", e)
 	} else {
 		s.replicated[e.Key] = e.PTTL != -2
 	}
@@ -133,12 +133,12 @@ func (s *realRedis) crashPrimary(server string) {
 	case r.setting.elects():
 		r.fault(0, "the primary crashes; its replicas lack the last %s of writes", seconds(replicationLag))
 	default:
-		r.noteFailover()
+		r.noteFailover("")
 	}
 	if r.Plan.Fault == Failover {
 		s.fail(s.eachReplica(primary, func(l cluster.Link) error { return s.Cut(ctx, l, cluster.Drop) }))
 		r.mu.Lock()
-		r.loseKeys(func(key string) bool { return s.home[key] == primary && !s.replicated[key] })
+		r.loseKeys("", func(key string) bool { return s.home[key] == primary && !s.replicated[key] })
 		r.mu.Unlock()
 	}
 	s.fail(s.Kill(ctx, primary))

@@ -29,7 +29,7 @@ func replay(t *testing.T, a *app.App, d app.Deployment, text string) ([]*app.Fin
 
 func TestADeploymentThatCannotRunIsUnknown(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	for d, want := range map[app.Deployment]string{sentinel: "the topology sentinel runs on real servers, but ", {}: "an election needs --topology"} {
+	for want, d := range map[string]app.Deployment{"the topology sentinel runs on real servers, but ": sentinel, "an election needs --topology": {}} {
 		_, report := replay(t, shop{}.app(), d, "0s,0s/1m/w1/election/1/0s")
 		if got := report.Cases[0].Run.Checks[0].Reason; report.ExitCode != judge.ExitUnknown || !strings.Contains(got, want) {
 			t.Errorf("%+v: exit code %d because %q, want %q", d, report.ExitCode, got, want)

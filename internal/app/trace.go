@@ -26,7 +26,7 @@ type Trace struct {
 	Exits []Exit
 	// Struck is the index of the request or note at which the fault struck, or -1.
 	Struck int
-	// Elected is when the servers had replaced a primary that crashed, or 0.
+	// Elected is when the servers had replaced a primary that crashed, or an outage was over, or 0.
 	Elected time.Duration `json:",omitempty"`
 	// Broken is the invariant's message if it does not hold, and Repeated the index of the line
 	// that was printed a second time, or -1.

@@ -22,6 +22,8 @@ type Options struct {
 	Requests []string
 	// Real has the URLs of real servers.
 	Real []string
+	// Redis has the addresses of further simulated servers as the user wrote them, with any passwords.
+	Redis []string
 	// Scratch is a directory that is removed after the test.
 	Scratch string
 }

@@ -193,8 +193,8 @@ func TestAdviceAppliesToTheCase(t *testing.T) {
 		return c
 	}
 	runCases(t, map[string]searchCase{
-		"a second Redis":         advice(searchCase{worker: connect(6380)}, "only one simulated Redis", "--real"),
-		"Redis at an odd port":   advice(searchCase{worker: connect(9)}, "only one simulated Redis", "--real"),
+		"a second Redis":         advice(searchCase{worker: connect(6380)}, "--redis 127.0.0.1:6380", "--real"),
+		"Redis at an odd port":   advice(searchCase{worker: connect(9)}, "--redis 127.0.0.1:9", "--real"),
 		"a database":             advice(searchCase{worker: connect(5432)}, "name it with --real"),
 		"a command of the setup": advice(searchCase{worker: sendsOnce, setup: `redis-cli -e -u $REDIS_URL function list`}, "--server redis-server"),
 	})
