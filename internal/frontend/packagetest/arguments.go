@@ -7,8 +7,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
-
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -47,18 +47,29 @@ func (t *test) appArguments(flags []string) ([]string, error) {
 		command *Command
 	}{{"--setup", t.App.Setup}, {"--check", t.App.Check}} {
 		if step.command != nil {
-			args = append(args, step.flag, step.command.Shell+shellLine(t.command(step.command.Args)))
+			args = append(args, step.flag, t.script(*step.command))
 		}
+	}
+	for _, request := range t.App.Requests {
+		args = append(args, "--request", t.script(request))
 	}
 	switch w := t.App.Worker; {
 	case w == nil || w.Shell == "" && len(w.Args) == 0:
 		return nil, errors.New("the worker's command is empty")
+	case compound.MatchString(w.Shell):
+		return append(args, "--", "sh", "-c", w.Shell), nil
 	case w.Shell != "":
 		return append(args, "--", "sh", "-c", "exec "+w.Shell), nil
 	default:
 		return slices.Concat(args, []string{"--"}, t.command(w.Args)), nil
 	}
 }
+
+// compound matches a shell command that "exec" would break or cut short, such as "./migrate && npm start".
+var compound = regexp.MustCompile(`^\s*(?:\w+=|exec |\()|[;|\n]|&&`)
+
+// script returns a command as one line for a shell.
+func (t *test) script(c Command) string { return c.Shell + shellLine(t.command(c.Args)) }
 
 func (t *test) flags() []string {
 	var flags []string

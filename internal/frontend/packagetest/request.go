@@ -45,6 +45,8 @@ type App struct {
 	Worker *Command `json:"worker"`
 	Setup  *Command `json:"setup"`
 	Check  *Command `json:"check"`
+	// Requests, if any, are sent to the worker, which is then a server.
+	Requests []Command `json:"requests"`
 }
 
 // Command is a shell command, or a program with its arguments.

@@ -62,6 +62,17 @@ func wantResponse(t *testing.T, got Response, code int, texts ...string) {
 	}
 }
 
+func TestAServerWithRequests(t *testing.T) {
+	for start, prefix := range map[string]string{"npm start 2>&1": "exec ", "./migrate && npm start": "", "MODE=test npm start": ""} {
+		r, request, _ := setUp(t, "linux", `printf '<%s>' "$@"; `+writesResult)
+		request.App.Worker = &Command{Shell: start}
+		request.App.Requests = []Command{{Shell: "curl h:$PORT"}, {Args: []string{"buy", "a b"}}}
+		request.Options = map[string]any{"redis": []any{"a:1", "b:1"}}
+		wantResponse(t, r.Run(t.Context(), request), 0,
+			"<--redis=a:1><--redis=b:1><--request><curl h:$PORT><--request><buy 'a b'><--><sh><-c><"+prefix+start+">")
+	}
+}
+
 func TestNothingPassesWithoutRunning(t *testing.T) {
 	for name, c := range map[string]struct{ system, program, docker, want string }{
 		"no engine on macOS":     {"darwin", writesResult, "", "Start Docker Desktop"},

@@ -55,13 +55,22 @@ function defineInChild () {
       failure = ''
       // A worker ends like any program. The others need not close their connections, but a
       // promise that they forgot to await gets a second of virtual time in which to fail.
-      if (role === 'setup' || role === 'check') setTimeout(() => process.exit(), 1000).unref()
+      if (role !== 'worker' && role !== 'lock') setTimeout(() => process.exit(), 1000).unref()
     })
   }
   return {
     testLock: (name, lock) => select(name, () => serve(/** @type {LockClass} */ (lock))),
-    testApp: (name, app) => select(name, /** @type {() => unknown} */ (app[/** @type {keyof App} */ (role)]))
+    testApp: (name, app) => select(name, /** @type {() => unknown} */ (stepOf(app)))
   }
+}
+
+/**
+ * Returns the part of an application that this process is to run.
+ * @param {App} app
+ */
+function stepOf (app) {
+  const [option, index = 0] = role.split('-')
+  return [app[/** @type {keyof App} */ (option)]].flat()[Number(index)]
 }
 
 /** @param {unknown} message */

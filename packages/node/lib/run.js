@@ -51,15 +51,19 @@ async function runLock (test, lock, options) {
  * @param {App} app
  */
 async function runApp (test, app) {
-  const { worker, setup, check, once, workers, duration, real, topology, fenced, budget, seed, ...common } = app
+  const { worker, request = [], setup, check, once, workers, duration, real, redis, topology, fenced, budget, seed, ...common } = app
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
-  const commands = Object.entries({ worker, setup, check }).filter(([, step]) => step !== undefined).map(([role, step]) => {
-    if (typeof step === 'string') return [role, { shell: step }]
-    return [role, { args: typeof step === 'function' ? childCommand(test, role, common) : step }]
-  })
+  /** @type {(role: string, step: App['setup']) => object | undefined} */
+  const command = (role, step) => {
+    if (step === undefined) return undefined
+    if (typeof step === 'string') return { shell: step }
+    return { args: typeof step === 'function' ? childCommand(test, role, common) : step }
+  }
+  const commands = Object.entries({ worker, setup, check }).map(([role, step]) => [role, command(role, step)])
+  const requests = [request].flat().map((step, i) => command(`request-${i}`, step))
   const time = (/** @type {number | undefined} */ ms) => ms === undefined ? undefined : `${ms}ms`
-  const options = { once, workers, real, topology, fenced, for: time(duration), budget: time(budget), seed: seed?.toString() }
-  return run(test, { app: { name: test.name, ...Object.fromEntries(commands) }, options }, common)
+  const options = { once, workers, real, redis, topology, fenced, for: time(duration), budget: time(budget), seed: seed?.toString() }
+  return run(test, { app: { name: test.name, requests, ...Object.fromEntries(commands) }, options }, common)
 }
 
 /**

@@ -88,6 +88,8 @@ export type Command = string | string[]
 export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   /** Runs in several copies, which find Redis in the environment variable REDIS_URL. */
   worker: Step
+  /** One request or a list of them. Each calls the worker, a server, at the port in the environment variable PORT. */
+  request?: Exclude<Step, string[]> | Step[]
   /** Runs before each run. */
   setup?: Step
   /** Runs after each run. The test fails if it fails, throws or returns false. */
@@ -99,6 +101,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   duration?: number
   /** The URLs of real servers that workers may reach. They are written to many times. */
   real?: string[]
+  /** The addresses of further simulated Redis servers: host:port or redis:// URLs. */
+  redis?: string[]
   /** The Redis deployment that workers use. Default: one node. */
   topology?: 'replicated' | 'sentinel' | 'cluster'
   fenced?: boolean

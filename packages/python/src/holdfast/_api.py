@@ -19,6 +19,9 @@ StrPath = str | os.PathLike[str]
 Command = Callable[[], object] | str | Sequence[StrPath]
 """A module-level function, a shell command, or a program with its arguments."""
 
+Request = Callable[[], object] | str
+"""A module-level function or a shell command that calls a server at the port in the environment variable PORT."""
+
 _ABILITIES = {"extend": "extend", "fence": "fence", "remaining": "until"}
 
 
@@ -118,12 +121,14 @@ class Holdfast:
         self,
         worker: Command,
         *,
+        request: Request | Sequence[Request] = (),
         setup: Command | None = None,
         check: Command | None = None,
         once: str | None = None,
         workers: int | None = None,
         duration: float | None = None,
         real: Sequence[str] = (),
+        redis: Sequence[str] = (),
         topology: Literal["replicated", "sentinel", "cluster"] | None = None,
         fenced: bool = False,
         budget: float | None = None,
@@ -136,15 +141,20 @@ class Holdfast:
         The test fails if check fails after a run, or if a line of output that matches once
         appears twice. The arguments are the flags of `holdfast test`; duration is its --for.
         Times are in seconds.
+
+        With one request or a list of them, worker is the start command of a server.
         """
         __tracebackhide__ = True
         commands = {"worker": worker, "setup": setup, "check": check}
-        app = {role: self._command(command) for role, command in commands.items() if command is not None}
+        app: dict[str, object] = {role: self._command(command) for role, command in commands.items() if command is not None}
+        requests = [request] if callable(request) or isinstance(request, str) else request
+        app["requests"] = [self._command(command) for command in requests]
         options = {
             "once": once,
             "workers": workers,
             "for": None if duration is None else f"{duration:f}s",
             "real": _many(real),
+            "redis": _many(redis),
             "topology": topology,
             "fenced": fenced,
             "budget": None if budget is None else f"{budget:f}s",

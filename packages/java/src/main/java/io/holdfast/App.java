@@ -2,6 +2,7 @@ package io.holdfast;
 
 import java.io.Serializable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ public final class App extends Options<App> {
     /** The steps and shell commands, by their role. */
     final Map<String, Object> steps = new HashMap<>();
 
+    /** The steps and shell commands that call a server. */
+    final List<Object> requests = new ArrayList<>();
+
     private App() {}
 
     /** Starts with the worker. Its copies find Redis in the environment variable REDIS_URL. */
@@ -25,9 +29,21 @@ public final class App extends Options<App> {
         return new App().step("worker", worker);
     }
 
-    /** Starts with a worker that is a shell command. */
+    /** Starts with a worker that is a shell command, such as the start command of a server. */
     public static App worker(String command) {
         return new App().step("worker", command);
+    }
+
+    /** Adds a request. It calls the worker, a server, at the port in the environment variable PORT. */
+    public App request(Step request) {
+        requests.add(request);
+        return this;
+    }
+
+    /** Adds a request that is a shell command. */
+    public App request(String command) {
+        requests.add(command);
+        return this;
     }
 
     /** Runs before each run. */
@@ -68,6 +84,11 @@ public final class App extends Options<App> {
     /** Names the real servers that workers may reach. They are written to many times. */
     public App real(String... urls) {
         return flag("real", List.of(urls));
+    }
+
+    /** Simulates further Redis servers at these addresses: host:port or redis:// URLs. */
+    public App redis(String... addresses) {
+        return flag("redis", List.of(addresses));
     }
 
     /** Runs the workers against "replicated", "sentinel" or "cluster" instead of one node. */

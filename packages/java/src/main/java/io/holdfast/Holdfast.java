@@ -75,18 +75,24 @@ public final class Holdfast {
     /** Runs copies of an application's worker under faults, and fails if its invariant breaks. */
     public Result checkApp(App app) {
         Map<String, Object> described = new HashMap<>(Map.of("name", "app"));
-        app.steps.forEach((role, step) -> {
-            if (step instanceof App.Step code) {
-                SerializedLambda method = methodOf(role, code);
-                if (role.equals("worker") && !method.getImplMethodName().startsWith("lambda$")) {
-                    described.put("name", method.getImplMethodName());
-                }
-                described.put(role, Map.of("args", childCommand(app, role, method.getImplClass().replace('/', '.'), method.getImplMethodName())));
-            } else {
-                described.put(role, Map.of("shell", step));
+        if (app.steps.get("worker") instanceof App.Step worker) {
+            String name = methodOf("worker", worker).getImplMethodName();
+            if (!name.startsWith("lambda$")) {
+                described.put("name", name);
             }
-        });
+        }
+        app.steps.forEach((role, step) -> described.put(role, command(app, role, step)));
+        described.put("requests", app.requests.stream().map(step -> command(app, "request", step)).toList());
         return run("app", described, app);
+    }
+
+    /** Describes a step or a shell command to the program. */
+    private Map<String, Object> command(App app, String role, Object step) {
+        if (step instanceof App.Step code) {
+            SerializedLambda method = methodOf(role, code);
+            return Map.of("args", childCommand(app, role, method.getImplClass().replace('/', '.'), method.getImplMethodName()));
+        }
+        return Map.of("shell", step);
     }
 
     /** Returns the names of the optional methods that a lock overrides, directly or through a bridge method. */
