@@ -251,10 +251,13 @@ var systemSockets = []string{
 	"/run/uuidd/", "/run/dbus/", "/run/datadog/",
 }
 
+// tsxSocket is where the loader of tsx looks for its launcher, which it does not need.
+var tsxSocket = regexp.MustCompile(`/tsx-\w+/\d+\.pipe$`)
+
 // isSystemSocket reports whether a refused connection to a Unix socket is harmless.
 func isSystemSocket(path string) bool {
 	path = strings.TrimPrefix(filepath.Clean(path), "/var")
-	return slices.ContainsFunc(systemSockets, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
+	return tsxSocket.MatchString(path) || slices.ContainsFunc(systemSockets, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
 var accessNames = map[virtual.Access]string{

@@ -4,6 +4,7 @@ const { spawn } = require('node:child_process')
 const { createRequire } = require('node:module')
 const path = require('node:path')
 const { findProgram } = require('./program.js')
+const { typeScriptFlags } = require('./typescript.js')
 
 /** @import { App, CommonOptions, LockClass, LockOptions, Result } from './types.js' */
 
@@ -74,7 +75,7 @@ async function runApp (test, app) {
 function childCommand ({ file, name }, role, { nodeArgs = [] }) {
   if (!file) throw new TypeError(`${role} is a function: use testApp of holdfast/node-test, holdfast/jest or holdfast/vitest`)
   // --test-only keeps the file's other tests from running there.
-  return [process.execPath, '--test-only', ...nodeArgs, file, CHILD_FLAG, role, name]
+  return [process.execPath, '--test-only', ...typeScriptFlags(file, nodeArgs), ...nodeArgs, file, CHILD_FLAG, role, name]
 }
 
 /**

@@ -1,5 +1,6 @@
 // Reports which source lines send each Redis command, in the replay of a run with a finding.
 'use strict'
+const { findSourceMap } = require('node:module')
 const net = require('node:net')
 const path = require('node:path')
 const { fileURLToPath } = require('node:url')
@@ -42,16 +43,31 @@ function capture () {
   const frames = []
   let inClient = false
   for (const site of callSites()) {
-    const name = site.getFileName() ?? ''
-    const file = name.startsWith('file:') ? fileURLToPath(name) : name
+    const { file, line } = sourceOf(site)
     if (CLIENT.test(file)) {
       inClient ||= frames.length === 0
     } else if (path.isAbsolute(file) && path.dirname(file) !== __dirname && frames.length < MAX_FRAMES) {
       const shown = file.includes('/node_modules/') ? file.split('/node_modules/').pop() : path.relative('', file)
-      frames.push(`${shown}:${site.getLineNumber()} ${site.getFunctionName() ?? '<anonymous>'}`)
+      frames.push(`${shown}:${line} ${site.getFunctionName() ?? '<anonymous>'}`)
     }
   }
   return { frames, inClient }
+}
+
+/**
+ * Returns the place of a call in the source. Libraries keep the lines of their installed files.
+ * @param {NodeJS.CallSite} site
+ */
+function sourceOf (site) {
+  let name = site.getFileName() ?? ''
+  let line = site.getLineNumber() ?? 0
+  const map = name.includes('/node_modules/') ? undefined : findSourceMap(name)
+  const entry = map?.findEntry(line - 1, (site.getColumnNumber() ?? 0) - 1)
+  if (entry && 'originalSource' in entry && entry.originalSource) {
+    name = entry.originalSource
+    line = entry.originalLine + 1
+  }
+  return { file: name.startsWith('file:') ? fileURLToPath(name) : name, line }
 }
 
 /** @returns {NodeJS.CallSite[]} */

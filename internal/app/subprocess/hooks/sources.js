@@ -4,13 +4,13 @@
 'use strict'
 const { readFileSync } = require('node:fs')
 const { SourceMap } = require('node:module')
-const { dirname, relative } = require('node:path')
+const { dirname, relative, resolve } = require('node:path')
 const { fileURLToPath, pathToFileURL } = require('node:url')
 
 const start = process.cwd()
 
 /** @typedef {{line?: string, library?: string}} Source It is empty for node's own code. */
-/** @typedef {{verbatim: boolean, map?: SourceMap, base?: URL}} Script It is verbatim if it is the text of its file. */
+/** @typedef {{verbatim: boolean, map?: SourceMap, base?: URL}} Script It is verbatim if it has the lines of its file. */
 /** @type {Map<string, import('node:inspector').Debugger.ScriptParsedEventDataType>} */
 const parsed = new Map()
 /** @type {Map<string, Script>} */
@@ -27,13 +27,15 @@ session?.post('Debugger.setSkipAllPauses', { skip: true })
 /**
  * @param {string} name
  * @param {URL} [base]
- * @returns {string} the path of a file URL, or any other name as it is
+ * @returns {string} the path of a file URL or of one of webpack's, or any other name as it is
  */
 function pathOf (name, base) {
+  const inProject = /^webpack:\/\/.*?\/(\.\.?\/.*)/.exec(name)?.[1]
+  if (inProject) return resolve(start, inProject)
   try {
     return base || name.startsWith('file:') ? fileURLToPath(new URL(name, base)) : name
   } catch {
-    return name // such as webpack://app/main.ts
+    return name // such as webpack://app/webpack/bootstrap
   }
 }
 
@@ -53,6 +55,18 @@ function read (path) {
 }
 
 /**
+ * Reports whether a script is the text of a file, or that text after node has replaced its types with spaces.
+ * @param {string} path
+ * @param {string} script
+ */
+function hasLinesOf (path, script) {
+  const text = read(path)
+  if (text === undefined || !/\.[cm]?ts$/.test(path)) return script === text
+  const lines = script.split('\n')
+  return text.split('\n').every((line, i) => Buffer.byteLength(line) === Buffer.byteLength(lines[i] ?? ''))
+}
+
+/**
  * @param {string} path
  * @returns {Script}
  */
@@ -61,7 +75,7 @@ function inspect (path) {
   if (!script) return { verbatim: false }
   let verbatim = false
   session?.post('Debugger.getScriptSource', { scriptId: script.scriptId }, (error, result) => { // called at once
-    verbatim = !error && result.scriptSource.replace(/^\uFEFF/, '') === read(path)
+    verbatim = !error && hasLinesOf(path, result.scriptSource.replace(/^\uFEFF/, ''))
   })
   if (!script.sourceMapURL) return { verbatim }
   try {
