@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// This file has the connection management commands. A node has one user, without a password.
+// This file has the connection management commands. A node has one user, without a password, unless
+// [Config.AnyPassword] is set.
 
 const errWrongPass = "WRONGPASS invalid username-password pair or user is disabled."
 
@@ -27,7 +28,7 @@ func (n *node) hello(peer *replyWriter, args []string, _ bool) {
 		problem, more := "", len(args)-1-i
 		switch word := strings.ToUpper(args[i]); {
 		case word == "AUTH" && more >= 2:
-			if args[i+1] != "default" {
+			if args[i+1] != "default" && !n.world.cfg.AnyPassword {
 				problem = errWrongPass
 			}
 			i += 2
@@ -86,6 +87,8 @@ func (n *node) auth(peer *replyWriter, args []string, _ bool) {
 	switch {
 	case len(args) > 3:
 		fail(peer, errSyntax)
+	case n.world.cfg.AnyPassword:
+		peer.WriteOK()
 	case len(args) == 2:
 		fail(peer, "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?")
 	case args[1] != "default":

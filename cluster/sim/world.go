@@ -45,6 +45,9 @@ type Config struct {
 	ReplicationLag time.Duration
 	// Fsync tracks the state needed to restart a node from its last fsync, at some cost in speed.
 	Fsync bool
+	// AnyPassword makes the nodes accept every user name and password, and require none. Otherwise they
+	// answer AUTH as a server without a password does.
+	AnyPassword bool
 	// OnServer receives the server trace, in order and with no lock held. It may retain the event.
 	OnServer func(*history.Server)
 	// OnCallers is called before OnServer with the call stack that sent the event's command: program
