@@ -32,7 +32,7 @@ type model struct {
 // startModel adds a model to the run.
 func (r *run) startModel(address string, config sim.Config) (m *model, err error) {
 	m = &model{run: r, address: address, promoted: map[string]bool{}}
-	config.OnServer = m.observe
+	config.OnServer, config.AnyPassword = m.observe, true
 	if r.Plan.Fault == Failover {
 		config.ReplicationLag = replicationLag
 	}

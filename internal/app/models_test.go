@@ -122,6 +122,23 @@ func TestServersShareNeitherDataNorInstants(t *testing.T) {
 	}
 }
 
+func TestPasswordsAndDatabaseNumbers(t *testing.T) {
+	var counts []int64
+	runOnThreeServers(t, func(ctx context.Context, _ app.Env, connect app.Connect) error {
+		for _, address := range []string{app.RedisAddress, "a:6379"} {
+			for _, db := range []int{0, 15, 15} {
+				o := *connect(address).Options()
+				o.Username, o.Password, o.DB = "shop", "hunter2", db
+				counts = append(counts, redis.NewClient(&o).Incr(ctx, "n").Val())
+			}
+		}
+		return nil
+	})
+	if !slices.Equal(counts, []int64{1, 1, 2, 1, 1, 2}) {
+		t.Errorf("counts %v", counts)
+	}
+}
+
 func TestTLSToRedisIsExplained(t *testing.T) {
 	for _, address := range []string{app.RedisAddress, "b:6379"} {
 		trace := runOnThreeServers(t, func(ctx context.Context, _ app.Env, connect app.Connect) error {
