@@ -50,5 +50,6 @@ func checkNodeFailures(p *project) {
 	} {
 		p.fails(child+name, want)
 	}
+	p.passes("node --test-only steps.test.js --holdfast request-1 server", "second request")
 	p.passes("npx --no holdfast run --help", "npx --no holdfast run")
 }

@@ -24,6 +24,8 @@ type member struct {
 	// Until untie is called, the kernel kills the process if this one dies: a daemon has left
 	// the group of the first process.
 	untie func()
+	// idleUncontrolled counts how often it was found asleep without the library.
+	idleUncontrolled int
 }
 
 // Signal sends a signal to an application's first process when it next has the turn.
@@ -109,7 +111,7 @@ func (p *Process) awaitConnection(m *member, w *watchdog) (connected bool, err e
 		case p.ctx.Err() != nil:
 			return false, nil
 		case s == 'S' && tries > 30 && !(&watchdog{pid: m.pid}).loaded():
-			return false, p.uncontrolled(m, w)
+			return false, p.uncontrolled(m)
 		case tries%100 == 99:
 			if err := w.check(); err != nil {
 				return false, err
@@ -121,10 +123,10 @@ func (p *Process) awaitConnection(m *member, w *watchdog) (connected bool, err e
 // maxUncontrolledTurns is how often a process without the library may be found asleep, at 10 ms each.
 const maxUncontrolledTurns = 500
 
-func (p *Process) uncontrolled(m *member, w *watchdog) error {
+func (p *Process) uncontrolled(m *member) error {
 	m.until = never
-	w.idleUncontrolled++
-	if w.idleUncontrolled <= maxUncontrolledTurns {
+	m.idleUncontrolled++
+	if m.idleUncontrolled <= maxUncontrolledTurns {
 		_, err := p.flush()
 		return err
 	}

@@ -18,9 +18,8 @@ type watchdog struct {
 	contacted bool // the library has sent a question
 
 	// application is set for a program whose child processes run in virtual time.
-	application      bool
-	idleUncontrolled int
-	unblock          func() (progress bool, err error) // may be nil
+	application bool
+	unblock     func() (progress bool, err error) // may be nil
 
 	questions int
 	idle      int // consecutive checks at which nothing ran

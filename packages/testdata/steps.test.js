@@ -10,5 +10,6 @@ testApp('unawaited', { worker: 'true', check: () => { setTimeout(() => Promise.r
 testApp('hangs', { worker: 'true', check: () => new Promise(() => {}) })
 testApp('twice', { worker: 'true', check: () => {} })
 testApp('twice', { worker: 'true', check: () => false })
+testApp('server', { worker: 'true', request: ['true', () => console.log('second request')] })
 
 const declaredLater = 'checked'

@@ -13,6 +13,7 @@ class Orders implements Lock<string> {
 serve(Orders)
 testLock('orders', Orders, { quorum: true })
 testApp('stock', { worker: async () => {}, check: './check.sh' })
+testApp('seats', { worker: 'npm start', request: ['./book.sh', async () => {}], redis: ['cache:6379'] })
 checkLock('orders.yaml').catch(error => error instanceof Failure && error.result.reports)
 // @ts-expect-error: no such severity
 nodeTestLock('orders', Orders, { failOn: 'all' })

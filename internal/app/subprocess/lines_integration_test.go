@@ -3,7 +3,6 @@
 package subprocess
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,7 +15,7 @@ import (
 var namedLine = regexp.MustCompile(`(certain|ambiguous):(\S+:\d+)`)
 
 // wantTrueLines runs a program whose requests name their own lines. Unless located is set, any may lack its line.
-func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) {
+func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) *app.Trace {
 	t.Helper()
 	result, trace := judgePlan(t, a, plan, true)
 	named := 0
@@ -33,6 +32,7 @@ func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) {
 	if named < 3 || trace.Exits[0].Status != 0 {
 		t.Errorf("%d requests name a line: %+v\n%s", named, result, events(trace))
 	}
+	return trace
 }
 
 func TestPythonLinesAreRightOrAbsent(t *testing.T) {
@@ -43,20 +43,33 @@ func TestJavaLinesAreRightOrAbsent(t *testing.T) {
 	wantTrueLines(t, buildWithLibraries(t, "oldest", Options{Command: []string{"java", "Lines"}}), "0s/1m/w1/pause-before/1500ms/20s", true)
 }
 
+func writeText(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
 	const plan, source = "0s/1m", "newest/lines.ts"
-	t.Run("tsx", func(t *testing.T) {
-		command := []string{"node", "newest/node_modules/.bin/tsx", source}
-		a := buildWithLibraries(t, "newest", Options{Command: command})
-		// Its compiler is a Go program, so a run that connects to nothing fills its cache, whose entries have a date.
-		t.Setenv("TMPDIR", t.TempDir())
-		warm := exec.Command(command[0], command[1:]...)
-		warm.Env = append(os.Environ(), "REDIS_URL=", fmt.Sprintf("NODE_OPTIONS=--import=data:text/javascript,Date.now=()=>%d", app.Epoch.UnixMilli()))
-		if out, err := warm.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
-		wantTrueLines(t, a, plan, true)
-	})
+	const tsx = "newest/node_modules/.bin/tsx"
+	for name, command := range map[string]func(t *testing.T) []string{
+		"tsx with its launcher": func(*testing.T) []string { return []string{"node", tsx, source} },
+		"tsx with an ES module": func(t *testing.T) []string {
+			main := filepath.Join(t.TempDir(), "main.mts")
+			libraries, _ := filepath.Abs("../testdata/libraries")
+			writeText(t, main, `import "`+filepath.Join(libraries, source)+`"`)
+			return []string{filepath.Join(libraries, tsx), main}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := buildWithLibraries(t, "newest", Options{Command: command(t)})
+			t.Setenv("TMPDIR", t.TempDir()) // where tsx has its cache
+			if first, cached := wantTrueLines(t, a, plan, true), wantTrueLines(t, a, plan, true); first.Digest() != cached.Digest() {
+				t.Errorf("compiling changes the trace:\n%s\n%s", events(first), events(cached))
+			}
+		})
+	}
 	compile := func(t *testing.T, flags ...string) {
 		t.Helper()
 		if out, err := exec.Command("newest/node_modules/.bin/esbuild", append(flags, source, "--format=cjs", "--platform=node")...).CombinedOutput(); err != nil {
@@ -67,6 +80,9 @@ func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
 		bundle := filepath.Join(t.TempDir(), "bundle.js")
 		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", bundle}})
 		compile(t, "--bundle", "--minify", "--sourcemap", "--outfile="+bundle)
+		wantTrueLines(t, a, plan, true)
+		webpacks := regexp.MustCompile(`"[^"]*/`+source).ReplaceAllString(readText(t, bundle+".map"), `"webpack://@shop/app/./`+source)
+		writeText(t, bundle+".map", webpacks)
 		wantTrueLines(t, a, plan, true)
 	})
 	t.Run("compiled in memory without a source map", func(t *testing.T) {

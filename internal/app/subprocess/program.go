@@ -37,7 +37,7 @@ func New(args []string, hooks *Hooks) *Program {
 	if len(args) == 3 && filepath.Base(args[0]) == "sh" && args[1] == "-c" && isSimple(args[2]) {
 		args = []string{args[0], "-c", "exec " + args[2]} // a copy is one process
 	}
-	return &Program{args: args, hooks: hooks, originals: map[int]*original{}}
+	return &Program{args: withoutTsxLauncher(args), hooks: hooks, originals: map[int]*original{}}
 }
 
 var (
@@ -250,9 +250,6 @@ var systemSockets = []string{
 	"/dev/log", "/run/syslog", "/run/systemd/", "/run/nscd/", "/run/nslcd/", "/lib/sss/", "/run/samba/winbindd/", "/run/avahi-daemon/",
 	"/run/uuidd/", "/run/dbus/", "/run/datadog/",
 }
-
-// tsxSocket is where the loader of tsx looks for its launcher, which it does not need.
-var tsxSocket = regexp.MustCompile(`/tsx-\w+/\d+\.pipe$`)
 
 // isSystemSocket reports whether a refused connection to a Unix socket is harmless.
 func isSystemSocket(path string) bool {
