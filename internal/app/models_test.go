@@ -3,11 +3,9 @@ package app_test
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -136,20 +134,5 @@ func TestPasswordsAndDatabaseNumbers(t *testing.T) {
 	})
 	if !slices.Equal(counts, []int64{1, 1, 2, 1, 1, 2}) {
 		t.Errorf("counts %v", counts)
-	}
-}
-
-func TestTLSToRedisIsExplained(t *testing.T) {
-	for _, address := range []string{app.RedisAddress, "b:6379"} {
-		trace := runOnThreeServers(t, func(ctx context.Context, _ app.Env, connect app.Connect) error {
-			conn, err := connect(address).Options().Dialer(ctx, "", "")
-			if err != nil {
-				return err
-			}
-			return tls.Client(conn, &tls.Config{ServerName: "b"}).Handshake()
-		})
-		if !strings.Contains(trace.Unknown, "TLS handshake with "+address) {
-			t.Errorf("%s: %q", address, trace.Unknown)
-		}
 	}
 }

@@ -47,7 +47,6 @@ func (c *Client) dialRedis(ctx context.Context, address string) (*tap, error) {
 	default:
 		return nil, nil
 	}
-	t.Conn = &plainConn{Conn: t.Conn, client: c, address: address}
 	return t, err
 }
 

@@ -60,7 +60,7 @@ func parseRedisAddress(text string) (address, problem string) {
 	case err != nil:
 		return "", malformed
 	case u.Scheme == "rediss" || u.Scheme == "valkeys":
-		return "", noTLS
+		return "", "the simulated Redis has no TLS. For this test, use redis:// here and in the program"
 	case u.Scheme != "redis" && u.Scheme != "valkey", !hostName.MatchString(u.Hostname()), strings.Contains(u.Path+u.RawQuery+u.Fragment, "@"):
 		return "", malformed
 	}
