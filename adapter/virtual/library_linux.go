@@ -27,6 +27,9 @@ const (
 	scriptFile  = "node.js"
 )
 
+// installedFiles are those, and what the script loads.
+var installedFiles = []string{"esbuild.js", scriptFile, libraryFile}
+
 //go:embed library/server/sources
 var serverSources string
 
@@ -64,7 +67,7 @@ func cacheKey(libc ...string) (string, error) {
 
 // complete reports whether dir has all the files that programs load.
 func complete(dir string) bool {
-	return !slices.ContainsFunc([]string{libraryFile, scriptFile}, func(name string) bool {
+	return !slices.ContainsFunc(installedFiles, func(name string) bool {
 		info, err := os.Stat(filepath.Join(dir, name))
 		return err != nil || info.Size() == 0
 	})
@@ -90,7 +93,7 @@ func (b build) install(dir string) error {
 		return err
 	}
 	// File by file, so that a directory which a cache cleaner has half emptied is repaired.
-	for _, name := range []string{scriptFile, libraryFile} {
+	for _, name := range installedFiles {
 		if complete(dir) { // replacing a library that is in use would gain nothing
 			break
 		}

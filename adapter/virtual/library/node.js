@@ -3,6 +3,7 @@
 'use strict'
 const crypto = require('crypto')
 const { openSync, readSync } = require('fs')
+require('./esbuild.js')
 
 // A copy lives for a moment, and would spend a quarter of it compiling: so all is compiled at its
 // first call, which a warm-up makes, and nothing is optimised later.

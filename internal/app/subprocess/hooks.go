@@ -32,28 +32,19 @@ func isRuntimeNotice(line string) bool {
 	return strings.HasPrefix(line, "Picked up JAVA_TOOL_OPTIONS") || strings.Contains(line, "VM warning: Options -Xverify:none and -noverify")
 }
 
-// environment returns the variables that load the hooks. Finding lines in node and the JVM is slow,
-// and is done only if locate is set.
+// environment returns the variables that load the hooks. Those of node and the JVM are slow,
+// and are loaded only if locate is set.
 func (h *Hooks) environment(worker int, locate bool) []string {
 	env := []string{"HOLDFAST_PRIVATE=" + h.dir, "HOLDFAST_PYTHON=" + filepath.Join(h.dir, "locate.py")}
 	if !strings.ContainsAny(h.dir, " \t\n") { // RUBYOPT has no quotes
 		env = append(env, appendOption("RUBYOPT", "-r"+filepath.Join(h.dir, "sync.rb")))
 	}
 	if !locate {
-		return append(env, h.nodeOptions("esbuild.js"), appendOption("JAVA_TOOL_OPTIONS", jvmOptions))
+		return append(env, appendOption("JAVA_TOOL_OPTIONS", jvmOptions))
 	}
-	return append(env, "HOLDFAST_LOCATE="+h.writes(worker), h.nodeOptions("esbuild.js", "locate.js"),
+	script := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(filepath.Join(h.dir, "locate.js"))
+	return append(env, "HOLDFAST_LOCATE="+h.writes(worker), appendOption("NODE_OPTIONS", `--require "`+script+`"`),
 		appendOption("JAVA_TOOL_OPTIONS", fmt.Sprintf(`%s -XX:+LogVMOutput -XX:-DisplayVMOutput "-XX:LogFile=%s"`, jvmOptions, h.log(worker))))
-}
-
-// nodeOptions returns the variable that makes node load some of the hooks.
-func (h *Hooks) nodeOptions(names ...string) string {
-	var flags []string
-	for _, name := range names {
-		path := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(filepath.Join(h.dir, name))
-		flags = append(flags, `--require "`+path+`"`)
-	}
-	return appendOption("NODE_OPTIONS", strings.Join(flags, " "))
 }
 
 func (h *Hooks) log(worker int) string {
