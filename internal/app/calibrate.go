@@ -19,7 +19,7 @@ func (s *search) calibrate() ([]evidence, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.probeCopies(s.calmPlans(alone)[0]); err != nil {
+	if err := s.probeCopies(s.probePlan(alone)); err != nil {
 		return nil, err
 	}
 	others, err := s.runOtherCommands(alone.Plan)

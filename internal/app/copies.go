@@ -52,6 +52,16 @@ func (s *search) probeCopies(p Plan) error {
 	return nil
 }
 
+// probePlan returns a plan in which a worker gets the lock. Workers that start together may split
+// the servers of a quorum between them, so that none does.
+func (s *search) probePlan(alone *Trace) Plan {
+	plans := s.calmPlans(alone)
+	if hasQuorum(s.profile.Locks) {
+		return plans[len(plans)-1]
+	}
+	return plans[0]
+}
+
 // samplePlans returns the plans with faults that are also run without copies: the one with the
 // longest pause, and one with a signal.
 func samplePlans(plans []Plan) (samples []Plan) {
