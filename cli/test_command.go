@@ -133,6 +133,11 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 			bar.addFinding("holdfast: found: " + found.Violation().Title)
 		}
 	}
+	if !f.quiet {
+		search.Slow = func(reason string) {
+			bar.above("holdfast: " + reason + "; see docs/explanation/virtual-time.md#copies-of-a-service")
+		}
+	}
 	findings, cases := search.Run(ctx)
 	bar.end()
 	for _, found := range findings {

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -54,6 +56,22 @@ func (p *Process) unblock() (progress bool, err error) {
 		}
 		progress = true
 		poll([]unix.PollFd{readable(p.out), readable(p.errs)}, 5*time.Millisecond)
+	}
+}
+
+// maxPipeSize is what Linux allows any user by default.
+const maxPipeSize = 1 << 20
+
+// growPipe enlarges the standard output of a blocked process, if that is a pipe, as in $(curl ...).
+// Its reader has no turn while stdio waits in the kernel. If this fails, the process stays blocked.
+func growPipe(pid int) {
+	path := fmt.Sprintf("/proc/%d/fd/1", pid)
+	if target, _ := os.Readlink(path); !strings.HasPrefix(target, "pipe:") {
+		return
+	}
+	if fd, err := unix.Open(path, unix.O_WRONLY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0); err == nil {
+		_, _ = unix.FcntlInt(uintptr(fd), unix.F_SETPIPE_SZ, maxPipeSize)
+		_ = unix.Close(fd)
 	}
 }
 

@@ -78,6 +78,8 @@ func (w *watchdog) check() error {
 	}
 	w.spent = used
 	switch {
+	case w.application && w.idle == 1:
+		growPipe(w.pid)
 	case w.application && w.idle >= maxIdleChecks:
 		return unableApplication("it is blocked on something that virtual time does not see, such as a terminal, a full pipe that it writes with C's stdio, popen, sigwait or a raw system call, as in a Go program")
 	case !w.application && !w.contacted && w.idle >= 2 && !w.loaded():

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // cases returns the search as the cases of a report: the search itself, and then its findings.
@@ -33,7 +34,7 @@ func (s *search) cases() []judge.Case {
 	case s.ctx.Err() != nil:
 		whole.Reason = "it was interrupted"
 	default:
-		whole.Reason = fmt.Sprintf("the budget was spent after %d runs; allow more time, or set no budget", s.runs)
+		whole.Reason = fmt.Sprintf("the budget was spent after %s; allow more time, or set no budget", text.Count(s.runs, "run"))
 	}
 	cases := []judge.Case{whole}
 	for i, f := range s.findings {

@@ -67,6 +67,8 @@ type Client struct {
 	examined, readOutput, usedRedis bool
 	// replica is where a request command sends its requests. It is nil for other actors.
 	replica *Client
+	// errorPages has its responses with a server error. The run's mutex guards it.
+	errorPages []byte
 	// ports are those on which the actor has listened, the latest at listenedAt. The run's mutex guards both.
 	ports      []int
 	listenedAt time.Time
@@ -351,6 +353,13 @@ func (c *Client) Copied() {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	c.run.Copied = true
+}
+
+// Slow notes why a replica repeats its startup, or a part of it, in every run.
+func (c *Client) Slow(reason string) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.Slow = cmp.Or(c.run.Slow, reason)
 }
 
 // Wrote notes that a file outside the run's directory has been written.

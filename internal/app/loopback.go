@@ -127,7 +127,7 @@ func (l *loopback) Close() error {
 func observeRequests(worker int, sender, replica *loopback) {
 	c, r := sender.client, sender.client.run
 	var mu sync.Mutex
-	decoder := wire.NewDecoder(wire.HTTP)
+	decoder, failed := wire.NewDecoder(wire.HTTP), false
 	sender.arrived = func(b []byte) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -143,6 +143,10 @@ func observeRequests(worker int, sender, replica *loopback) {
 			r.attribution.responds(worker)
 			r.record(Event{Worker: worker, Kind: Response, Text: "responds " + reply.Text, Reply: reply.Text})
 			c.mark(reply.Text)
+			failed = reply.Text >= "500"
+		}
+		if failed {
+			c.addErrorPage(b)
 		}
 	}
 }

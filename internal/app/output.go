@@ -1,6 +1,7 @@
 package app
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 	"slices"
@@ -35,9 +36,25 @@ func (c *Client) Print(line string) {
 	if c.Worker == 0 {
 		line = c.normalize(plain(strings.TrimRight(line, "\r")))
 		c.output, c.verbatim = append(c.output, c.run.app.redact(line)), append(c.verbatim, line)
-	} else if !c.Ended() {
+	} else if !c.Ended() && !c.isErrorPage(line) {
 		c.print(printed{text: line}, true)
 	}
+}
+
+func (c *Client) addErrorPage(part []byte) {
+	const maxSize = 1 << 20
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.errorPages = append(c.errorPages, part[:min(len(part), maxSize-len(c.errorPages))]...)
+}
+
+// isErrorPage reports whether a request command prints a line of a server's debug page. That quotes
+// the source, and so matches whatever the handler's response does.
+func (c *Client) isErrorPage(line string) bool {
+	const minSize = 2000 // more than a plain message with its headers
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	return len(c.errorPages) > minSize && bytes.Contains(c.errorPages, []byte("\n"+line+"\n"))
 }
 
 // PrintError records a line of the standard error. Lines in which a runtime quotes the program's

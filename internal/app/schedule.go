@@ -51,6 +51,9 @@ func (v evidence) steps(culprit int, long bool) []step {
 		if e.Request == 0 {
 			request = e.Text
 		}
+		if at := strings.Index(request, v.Match); !long && e.Kind == Output && at > 0 && at+len(v.Match) > maxRequest-2 {
+			request = ".." + request[at:] // the match would be cut off
+		}
 		if !long {
 			request, reply = shorten(request, maxRequest), shorten(reply, maxResponse)
 		}

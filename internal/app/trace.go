@@ -65,6 +65,8 @@ type Trace struct {
 	// Served is true if the workers are requests to a service, and Port is the first on which one listened.
 	Served bool `json:",omitempty"`
 	Port   int  `json:",omitempty"`
+	// Slow is the reason of [Client.Slow].
+	Slow string `json:",omitempty"`
 	// Unattributed is true if the work of a shared replica could not be told apart by request.
 	Unattributed bool `json:",omitempty"`
 }

@@ -30,6 +30,8 @@ type replica struct {
 	stopAt    int
 	original  *virtual.Original
 	temporary snapshot
+	// slow is the reason for [app.Client.Slow], or empty.
+	slow string
 }
 
 // NewService returns the actor of a server's command. It must be closed.
@@ -69,7 +71,9 @@ func (s *Service) replicaFor(c *app.Client, begin time.Time) *replica {
 	if !r.began.Equal(begin) || !slices.Equal(r.files, c.Files) {
 		r.discard(virtual.FirstSharing)
 		r.began, r.files = begin, slices.Clone(c.Files)
+		r.slow = ""
 	}
+	c.Slow(r.slow)
 	return r
 }
 
@@ -90,11 +94,16 @@ func (s *Service) Start(c *app.Client) app.Instance {
 	setClocks(&v, begin)
 	if r.original == nil && r.stopAt != 0 {
 		v.Application.StopAt = r.stopAt
+		r.slow = "each run repeats the server's startup from its first use of a file, a database or its own port"
 		v.Application.Stopped = func() {
 			r.keep(i.process, temp)
 			c.Restart()
 		}
 		i.ready = func() {
+			if c.Ended() {
+				return
+			}
+			r.slow = ""
 			i.process.EndStartup()
 			<-c.Done()
 		}
@@ -105,7 +114,7 @@ func (s *Service) Start(c *app.Client) app.Instance {
 	}
 	switch {
 	case err != nil && v.From != nil:
-		r.discard(0)
+		r.giveUp(err.Error())
 		c.Restart()
 	case err != nil:
 		reportEnd(c, err)
@@ -121,9 +130,16 @@ func (r *replica) keep(p *virtual.Process, temp string) {
 	if r.original, err = p.Original(); err == nil {
 		r.temporary, err = takeSnapshot(temp)
 	}
-	if err != nil || r.original.Obstacle != "" {
-		r.discard(0)
+	if err != nil {
+		r.giveUp(err.Error())
+	} else if r.original.Obstacle != "" {
+		r.giveUp(r.original.Obstacle)
 	}
+}
+
+func (r *replica) giveUp(obstacle string) {
+	r.discard(0)
+	r.slow = "the server starts afresh in each run, because it cannot be copied: " + obstacle
 }
 
 // replicaEnvironment adds the port, and a temporary directory of the replica's own, as in a

@@ -86,6 +86,14 @@ func TestRequestsThatAMutexWakesAreNotAttributed(t *testing.T) {
 	}
 }
 
+func TestDebugPageIsNoDuplicate(t *testing.T) {
+	page := `respond('<html>\n' + 'x' * 200000 + '\nreturn "ticket 1"\n</html>', 500)`
+	a := build(t, Options{Command: script(handler(page)), Requests: []string{`echo "$(` + post + `)"`}, Once: `ticket \d+`})
+	if trace := run(t, a, "0s,0s/1m", app.Setting{Seed: 1}); trace.Broken != "" {
+		t.Error(trace.Broken)
+	}
+}
+
 func TestProgramConnectsToItsOwnPort(t *testing.T) {
 	searchCase{worker: `
 import _socket, _thread, web
@@ -112,7 +120,7 @@ func TestReplicaSeesTheDataOfItsOwnRun(t *testing.T) {
 			for _, plan := range []string{"free", "paid", "gold"} {
 				t.Setenv("PLAN", plan)
 				trace := run(t, a, "0s/1m", app.Setting{Seed: 1, Uncopied: app.Uncopied{Commands: true}})
-				if !trace.Copied || !hasOutput(trace, plan) {
+				if !trace.Copied || !hasOutput(trace, plan) || plan != "free" && trace.Slow == "" {
 					t.Errorf("want a copy that responds %q: %+v", plan, trace)
 				}
 			}

@@ -35,12 +35,9 @@ func testWebServer(t *testing.T, command string, repeats int) {
 		}
 		for range repeats {
 			copied := run(t, a, plan, app.Setting{Seed: 1, Fingerprinted: true})
-			if !copied.Copied || !slices.Equal(copied.Fingerprint, fresh.Fingerprint) || copied.Digest() != fresh.Digest() {
+			if !copied.Copied || copied.Slow != "" || !slices.Equal(copied.Fingerprint, fresh.Fingerprint) || copied.Digest() != fresh.Digest() {
 				t.Fatalf("%s: want a copy that equals a fresh start:\n%+v\n%+v", plan, copied, fresh)
 			}
 		}
-	}
-	if stopAt := a.Worker.(*Service).replicas[1].stopAt; stopAt > 0 {
-		t.Errorf("it is copied at step %d, before the end of its startup", stopAt)
 	}
 }
