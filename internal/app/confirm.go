@@ -148,7 +148,8 @@ func (s *search) runFresh(p Plan, locate bool) (*Finding, *Trace, error) {
 	f := &Finding{Run: run, Plan: p}
 	if locate || s.counts(f) {
 		v := examine(trace, &s.profile)
-		for _, step := range v.steps(v.explain().culprit, true) {
+		c, _ := v.describe(v.explain())
+		for _, step := range v.steps(c.culprit, true) {
 			f.Timeline = append(f.Timeline, step.Step)
 		}
 	}

@@ -48,6 +48,8 @@ type Event struct {
 	// Locks is true if it asks for a lock of a database, and Denied if the reply refuses that.
 	Locks  bool `json:"locks,omitempty"`
 	Denied bool `json:"denied,omitempty"`
+	// Tables are those of an SQL request. They must not be reported.
+	Tables []string `json:"tables,omitempty"`
 	// Line is the source line that made the request, and Thread identifies its thread or task.
 	Line   string `json:"line,omitempty"`
 	Thread string `json:"thread,omitempty"`

@@ -139,7 +139,7 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 }
 
 func (v evidence) found(c *cause) checker.Found {
-	d := descriptions[c.kind]
+	c, d := v.describe(c)
 	f := checker.Found{Kind: c.kind, Ops: []int{}, Summary: c.facts, Severity: d.severity, Title: d.title, Fix: d.fix, Schedule: v.schedule(c.culprit)}
 	if v.Plan.Shared {
 		f.Summary = strings.TrimSpace(f.Summary + " All requests went to one replica.")

@@ -14,6 +14,7 @@ type query struct {
 	text     string
 	shown    Phrase
 	verdicts []verdict
+	tables   []string
 	// recorded is false if it only sets up or probes the connection.
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
@@ -115,6 +116,16 @@ func (s *session) judge(q *query, st *statement) {
 	}
 	q.recorded = q.recorded || readsData(st)
 	q.verdicts = append(q.verdicts, verdicts...)
+	q.tables = addTables(q.tables, st.tables)
+}
+
+func addTables(tables, more []string) []string {
+	for _, name := range more {
+		if len(tables) < maxTables && !slices.Contains(tables, name) {
+			tables = append(tables, name)
+		}
+	}
+	return tables
 }
 
 // verdictsOf judges the statements in a string literal.
@@ -169,6 +180,7 @@ func (s *session) execute(r *Request, q *query) *result {
 		r.Locks, res.tries = r.Locks || v.locks, res.tries || v.tries
 	}
 	r.add(q.text, q.shown, effect)
+	r.Tables = addTables(r.Tables, q.tables)
 	r.Replies++
 	return res
 }

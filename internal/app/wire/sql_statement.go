@@ -27,6 +27,24 @@ type statement struct {
 	analyzes bool
 	// compound is true if it has a body whose semicolons do not end it.
 	compound bool
+	// tables are the first that it names, without their schema. inTable is true within such a name.
+	tables  []string
+	inTable bool
+}
+
+const maxTables = 16
+
+func (s *statement) addTable(t token) {
+	previous := s.recent[0]
+	begins := previous.is("FROM") || previous.is("JOIN") || previous.is("INTO") || previous.is("UPDATE") && len(s.opening) == 2
+	switch {
+	case s.inTable && t.isName() && (previous.is(".") || previous.is("ONLY")):
+		s.tables[len(s.tables)-1] = strings.ToUpper(t.key)
+	case begins && t.isName() && len(s.tables) < maxTables:
+		s.tables, s.inTable = append(s.tables, strings.ToUpper(t.key)), true
+	default:
+		s.inTable = s.inTable && t.is(".")
+	}
 }
 
 const openingTokens = 4
@@ -38,6 +56,7 @@ func (s *statement) add(t token) {
 	if len(s.opening) < openingTokens {
 		s.opening = append(s.opening, t)
 	}
+	s.addTable(t)
 	previous := s.recent[0]
 	switch {
 	case len(s.opening) == 1, s.verb == "PREPARE" && previous.is("AS") && t.kind == word:

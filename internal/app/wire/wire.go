@@ -40,6 +40,8 @@ type Request struct {
 	Locks bool
 	// Commits is true if it commits a transaction that an earlier request has begun.
 	Commits bool
+	// Tables are the first that its SQL names, in upper case.
+	Tables []string
 	// Commands are those of a Redis request.
 	Commands [][]string
 	// Replies is how many replies [Decoder.Replies] will return for it.
