@@ -1,8 +1,9 @@
-//go:build integration
+//go:build integration && linux
 
 package app_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -46,5 +47,14 @@ func TestLocksOnSeveralServers(t *testing.T) {
 				t.Errorf("%d outages", outages)
 			}
 		})
+	}
+}
+
+func TestANamedServerBesideSentinel(t *testing.T) {
+	needs.Programs(t, "cc", "redis-server")
+	plan, _ := app.ParsePlan("0s,20ms/1m/w1/failover/1/0s")
+	findings, r := redlock{servers: threeServers[:1]}.search(t, app.Search{Only: &plan, Deployment: sentinel})
+	if len(findings) != 1 || !strings.Contains(fmt.Sprint(findings[0].Timeline), "a:6379 fails over") {
+		t.Errorf("%+v\n%+v", r.Defects, r.NotTested)
 	}
 }
