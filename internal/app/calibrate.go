@@ -154,7 +154,7 @@ func (s *search) calmPlans(alone *Trace) (plans []Plan) {
 		arrivals = append(arrivals, staggered(s.Workers, turn, turn), staggered(s.Workers, turn/2, turn/2))
 	}
 	outlasted := func(h *hold) bool {
-		return h.from >= 0 && h.how == expired && h.to < s.profile.Duration && (!s.profile.Endless || s.profile.Locks[pattern(h.key)].Released)
+		return h.from >= 0 && h.how == expired && h.to < s.profile.Duration && (!s.profile.Endless || s.profile.Locks[keyPattern(h.key)].Released)
 	}
 	if i := slices.IndexFunc(l.holds, outlasted); i >= 0 && s.Workers > 1 {
 		arrivals = append(arrivals, staggered(s.Workers, l.holds[i].to-l.holds[i].from+5*time.Millisecond, 10*time.Millisecond))

@@ -87,6 +87,26 @@ var variable = regexp.MustCompile(`[\w+/=-]*\d[\w+/=.-]*|[\w+/=-]{20,}`)
 // pattern returns text without its variable parts.
 func pattern(text string) string { return variable.ReplaceAllString(text, "#") }
 
+var (
+	// keyWord matches a word, with a number or without, unless it is too irregular to be one.
+	keyWord = regexp.MustCompile(`^([A-Z]{3,}|[A-Z]?[a-z]{3,}(?:[A-Z][a-z]+)*)\d*$`)
+	hexWord = regexp.MustCompile(`^[[:xdigit:]]+$`)
+)
+
+// keyPattern is pattern for a key. It keeps the words next to an ID, because only they tell the
+// lock order-7-lock from the data order-7.
+func keyPattern(key string) string {
+	return variable.ReplaceAllStringFunc(key, func(part string) string {
+		words := "#"
+		for _, field := range alphanumeric.FindAllString(part, -1) {
+			if m := keyWord.FindStringSubmatch(field); m != nil && !hexWord.MatchString(field) {
+				words += m[1] + "#"
+			}
+		}
+		return words
+	})
+}
+
 // works reports whether a request writes, or is a statement that may. An HTTP GET may write too,
 // but hardly ever does.
 func (e *Event) works() bool {

@@ -158,7 +158,7 @@ func (v evidence) workedAfterDelay(worker int) bool {
 
 func (v evidence) foreignRelease() *cause {
 	for _, h := range v.holds {
-		if h.how == deleted && v.alive(h) && !v.profile.Locks[pattern(h.key)].HandedOver && !v.workedAfterDelay(v.Events[h.end].Worker) {
+		if h.how == deleted && v.alive(h) && !v.profile.Locks[keyPattern(h.key)].HandedOver && !v.workedAfterDelay(v.Events[h.end].Worker) {
 			return &cause{"foreign-release", h.end, fmt.Sprintf("w%d deleted %s while w%d held it.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
 		}
 	}
@@ -198,7 +198,7 @@ func (v evidence) leaseEnded() *cause {
 		if h.how != expired && h.how != takenOver {
 			continue
 		}
-		lock, fault := v.profile.Locks[pattern(h.key)], v.Plan.Fault
+		lock, fault := v.profile.Locks[keyPattern(h.key)], v.Plan.Fault
 		active := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) })
 		proven := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) && (v.Events[i].Write || v.Events[i].Kind == Output) })
 		if active < 0 {

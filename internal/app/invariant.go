@@ -140,7 +140,7 @@ func (r *run) probeStuckLock() {
 // leftBehind returns a hold without an expiry that has not ended, of a lock that is normally released.
 func leftBehind(t *Trace, known map[string]Lock) *hold {
 	for _, h := range findLocks(t, known).holds {
-		if h.how == stillHeld && h.ttl == 0 && known[pattern(h.key)].Released && !t.Exits[h.worker-1].Stopped {
+		if h.how == stillHeld && h.ttl == 0 && known[keyPattern(h.key)].Released && !t.Exits[h.worker-1].Stopped {
 			return h
 		}
 	}

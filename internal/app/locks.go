@@ -66,7 +66,7 @@ func lockKeys(t *Trace, known map[string]Lock) map[keyID]bool {
 		if a.Event < 0 || infrastructure.MatchString(a.Key) {
 			continue
 		}
-		lock, isKnown := known[pattern(a.Key)]
+		lock, isKnown := known[keyPattern(a.Key)]
 		isKnown = isKnown && (lock.Servers == nil || slices.Contains(lock.Servers, a.Server)) // a cache may use the same names
 		switch worker := t.Events[a.Event].Worker; {
 		case created && (a.Exclusive || isKnown || strings.HasPrefix(a.Cmd, "EVAL") && a.PTTL > 0 && len(a.Tokens) > 0):
@@ -218,7 +218,7 @@ func (l *locks) heldAt(t *Trace, event int) (holds []*hold) {
 // next returns when the holder next acquires a lock of the same kind, after this hold.
 func (l *locks) next(h *hold) time.Duration {
 	for _, o := range l.holds {
-		if o.worker == h.worker && o.from >= h.to && pattern(o.key) == pattern(h.key) {
+		if o.worker == h.worker && o.from >= h.to && keyPattern(o.key) == keyPattern(h.key) {
 			return o.from
 		}
 	}

@@ -124,7 +124,7 @@ func (s *search) exchanges(t *Trace) (all []Event) {
 	for i, e := range t.Events {
 		switch key := l.requests[i]; {
 		case e.Request == 0, isNoScript(&e), e.site() == "SCRIPT LOAD":
-		case key != "" && s.profile.Locks[pattern(key)].Released && onlyLocks(t, l, i):
+		case key != "" && s.profile.Locks[keyPattern(key)].Released && onlyLocks(t, l, i):
 			all = append(all, Event{Kind: e.Kind, Text: key})
 		default:
 			all = append(all, e)

@@ -59,13 +59,13 @@ func (p *Profile) learn(t *Trace) {
 	}
 	l := findLocks(t, p.Locks)
 	for _, h := range l.holds {
-		lock := p.Locks[pattern(h.key)]
+		lock := p.Locks[keyPattern(h.key)]
 		triesToRelease := l.afterLoss(t, h, func(i int) bool { return l.requests[i] == h.key && !sameSite(t, i, h.acquire) }) >= 0
 		lock.TTL = max(lock.TTL, h.ttl)
 		lock.Released = lock.Released || h.how == released || h.how == expired && triesToRelease
 		lock.Renewed = lock.Renewed || len(h.leases) > 1 && h.how != expired && h.leases[1].from-h.from > h.ttl/10
 		lock.HandedOver = lock.HandedOver || h.how == deleted && t.Broken == "" && t.Exits[h.worker-1].At < h.to
-		p.Locks[pattern(h.key)] = lock
+		p.Locks[keyPattern(h.key)] = lock
 	}
 	for i := range t.Events {
 		if t.Events[i].Write && l.isWork(t, i) && len(l.heldAt(t, i)) > 0 {

@@ -27,7 +27,7 @@ func (q Quorum) has(server string) bool { return slices.Contains(q.Servers, serv
 func (p *Profile) learnServers(t *Trace) {
 	earlier := map[string][]*hold{}
 	for _, g := range findGrants(t, p.Locks).holds {
-		lock := p.Locks[pattern(g.key)]
+		lock := p.Locks[keyPattern(g.key)]
 		lock.Servers = union(lock.Servers, g.server)
 		earlier[g.key] = slices.DeleteFunc(earlier[g.key], func(o *hold) bool { return !o.lastsUntil(g.from) })
 		known, sharing := len(lock.Quorum.Servers), 1
@@ -42,7 +42,7 @@ func (p *Profile) learnServers(t *Trace) {
 		if n := len(lock.Quorum.Servers); n > known {
 			lock.Quorum.SharedToken = sharing == n
 		}
-		earlier[g.key], p.Locks[pattern(g.key)] = append(earlier[g.key], g), lock
+		earlier[g.key], p.Locks[keyPattern(g.key)] = append(earlier[g.key], g), lock
 	}
 	// A client that stops at a majority asks the other servers only when it is refused.
 	for key, lock := range p.Locks {
@@ -74,7 +74,7 @@ func (l *locks) joinQuorums(known map[string]Lock) {
 	var holds []*hold
 	claims := map[claim][]*hold{}
 	for _, g := range l.holds {
-		q, c := known[pattern(g.key)].Quorum, claim{key: g.key, worker: g.worker}
+		q, c := known[keyPattern(g.key)].Quorum, claim{key: g.key, worker: g.worker}
 		if !q.has(g.server) {
 			holds = append(holds, g)
 			continue
@@ -86,7 +86,7 @@ func (l *locks) joinQuorums(known map[string]Lock) {
 	}
 	counted := map[*hold]bool{}
 	for c, grants := range claims {
-		for _, h := range known[pattern(c.key)].Quorum.holds(grants) {
+		for _, h := range known[keyPattern(c.key)].Quorum.holds(grants) {
 			holds = append(holds, h)
 			for _, g := range h.grants {
 				counted[g] = true
@@ -173,7 +173,7 @@ func (q Quorum) leases(h *hold) (leases []lease) {
 	return leases
 }
 
-func (v evidence) quorumOf(key string) Quorum { return v.profile.Locks[pattern(key)].Quorum }
+func (v evidence) quorumOf(key string) Quorum { return v.profile.Locks[keyPattern(key)].Quorum }
 
 // isVote reports whether an event is a request to one server of a quorum lock.
 func (v evidence) isVote(event int) bool {

@@ -1,0 +1,28 @@
+package app_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+)
+
+func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
+	for lock, data := range map[string]string{"/map/0/0.png-lock": "/map/0/0.png", "lock_7": "page_7", "lock7": "page7"} {
+		t.Run(lock, func(t *testing.T) {
+			a := shop{}.app()
+			a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+				if e.Redis.Exists(ctx, data).Val() == 1 || !e.Redis.SetNX(ctx, lock, e.Worker, ttl).Val() {
+					return nil
+				}
+				time.Sleep(time.Second)
+				e.Redis.Set(ctx, data, "rendered", 0)
+				return e.Redis.Del(ctx, lock).Err()
+			})
+			if findings, report := search(t, a, app.Search{Workers: 2}); report.ExitCode != 0 {
+				t.Errorf("exit code %d with %q", report.ExitCode, bugs(findings))
+			}
+		})
+	}
+}
