@@ -52,7 +52,7 @@ func TestEnvironmentVariablesAreDocumented(t *testing.T) {
 		}
 	}
 	for _, name := range documented {
-		if !strings.Contains(code, `"`+name+`"`) && !slices.Contains(used, name) {
+		if !strings.Contains(code, `"`+name+`"`) && !strings.Contains(code, `"`+name+"=") && !slices.Contains(used, name) {
 			t.Errorf("docs/reference/environment.md describes %s, which holdfast does not use", name)
 		}
 	}
