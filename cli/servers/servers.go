@@ -9,6 +9,9 @@ import (
 	"io"
 	"os/exec"
 
+	_ "github.com/go-sql-driver/mysql" // for the lock monitor
+	_ "github.com/jackc/pgx/v5/stdlib" // for the lock monitor
+
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/cli/part"
 	"github.com/holdfast-io/holdfast/cluster"

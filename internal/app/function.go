@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -23,6 +25,8 @@ type Env struct {
 	Redis *redis.Client
 	// Options returns options for a client of your own. Keep their address and dialer.
 	Options func() *redis.Options
+	// Dial connects to a real server.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Func is an actor that is a Go function. An error or a panic is a non-zero exit status.
@@ -34,23 +38,22 @@ func (Func) Prepare(int, *Setting) {}
 // Start implements [Actor].
 func (f Func) Start(c *Client) Instance {
 	ctx, cancel := context.WithCancel(context.Background())
+	g := &goroutine{client: c, cancel: cancel}
 	options := func() *redis.Options {
 		o := c.run.world.Endpoints(c.Name)[0].Options()
-		o.Dialer = func(ctx context.Context, _, _ string) (net.Conn, error) {
-			c.Step()
-			conn, err := c.Dial(ctx, RedisAddress)
-			if err != nil {
-				return nil, err
-			}
-			return &goroutineConn{conn.(*tap)}, nil
+		o.Dialer = func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return g.dial(ctx, network, RedisAddress)
 		}
 		return o
 	}
-	env := Env{Worker: c.Worker, Redis: redis.NewClient(options()), Options: options}
+	env := Env{Worker: c.Worker, Redis: redis.NewClient(options()), Options: options, Dial: g.dial}
 	go func() { // ends with the run
 		<-c.run.over
 		cancel()
 		_ = env.Redis.Close() // the function may have closed it
+		for _, s := range g.dialed() {
+			_ = s.far.Close() // it cannot fail
+		}
 	}()
 	go func() {
 		status := 1
@@ -58,6 +61,7 @@ func (f Func) Start(c *Client) Instance {
 			if p := recover(); p != nil {
 				c.Print(fmt.Sprint("panic: ", p))
 			}
+			c.sleep(c.pausedFor()) // a timeout may have ended the function during a pause
 			c.Exit(status)
 		}()
 		if err := f(ctx, env); err != nil {
@@ -66,41 +70,71 @@ func (f Func) Start(c *Client) Instance {
 			status = 0
 		}
 	}()
-	return &goroutine{c, cancel}
+	return g
 }
 
 // goroutine is a running [Func]. SIGTERM cancels its context.
 type goroutine struct {
 	client *Client
 	cancel context.CancelFunc
+	// statements counts those of database/sql transactions that wait for a reply.
+	statements atomic.Int64
+
+	mu      sync.Mutex
+	sockets []*socket
 }
 
-// Kill cannot end a goroutine: a worker is suspended in its next call to Redis until the run is over.
+func (g *goroutine) dialed() []*socket {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.sockets
+}
+
+// Kill cannot end a goroutine: a worker is suspended in its next request until the run is over.
+// Real servers see its connections end, and release their locks.
 func (g *goroutine) Kill() {
+	for _, s := range g.dialed() {
+		_ = s.tap.Close() // it cannot fail
+	}
 	if g.client.Worker == 0 {
 		g.cancel()
 	}
 }
 
-func (g *goroutine) Terminate()             { g.cancel() }
+// Terminate lets the statements of transactions finish first. database/sql would wait for them
+// under a mutex, which stops virtual time unless the driver abandons them.
+func (g *goroutine) Terminate() {
+	if c := g.client; g.statements.Load() == 0 {
+		g.cancel()
+	} else if !c.Ended() {
+		time.AfterFunc(time.Until(c.instant(time.Millisecond)), g.Terminate)
+	}
+}
+
 func (*goroutine) HandlesTermination() bool { return true }
 func (*goroutine) IDs() []int               { return nil }
 
 // Location returns the innermost caller that is neither a dependency nor holdfast.
 func (*goroutine) Location() string {
-	calls := make([]uintptr, 64)
-	frames := runtime.CallersFrames(calls[:runtime.Callers(0, calls)])
 	stack := make([]byte, 32)
 	thread := strings.Fields(string(stack[:runtime.Stack(stack, false)]))[1] // of "goroutine 7 [running]"
-	for {
-		f, more := frames.Next()
+	for f := range callers {
 		dependency := strings.Contains(f.File, "@v") || strings.Contains(f.File, "/vendor/")
 		ours := strings.HasPrefix(f.Function, blame.Module+"internal/app.") || strings.HasPrefix(f.Function, strings.TrimSuffix(blame.Module, "/")+".")
 		if !dependency && !ours && blame.IsForeign(f.Function+"(") {
 			return fmt.Sprintf("%s\t%s:%d", thread, shortPath(f.File), f.Line)
 		}
-		if !more {
-			return thread + "\t"
+	}
+	return thread + "\t"
+}
+
+// callers yields the frames of this goroutine, the innermost first.
+func callers(yield func(runtime.Frame) bool) {
+	calls := make([]uintptr, 64)
+	frames := runtime.CallersFrames(calls[:runtime.Callers(0, calls)])
+	for {
+		if f, more := frames.Next(); !yield(f) || !more {
+			return
 		}
 	}
 }

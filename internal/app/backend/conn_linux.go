@@ -17,7 +17,7 @@ import (
 
 // conn is one connection. Its fields are guarded by the network's lock.
 type conn struct {
-	net.Conn // nil: only programs use a conn, and they need no addresses or deadlines
+	net.Conn // nil: its users need no addresses or deadlines
 	network  *Network
 	server   Server
 	fd       int

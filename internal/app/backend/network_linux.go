@@ -42,6 +42,7 @@ type Network struct {
 	conns    []*conn
 	queue    []*conn   // those whose request has not been sent yet, oldest first
 	last     time.Time // of the latest delivery
+	closed   bool
 	blocked  bool
 	guessed  error
 	failure  error
@@ -51,7 +52,7 @@ type Network struct {
 // NewNetwork returns a network that lasts until ctx is canceled. It must be called outside a simulation.
 func NewNetwork(ctx context.Context, servers []Server, monitor Monitor) *Network {
 	n := &Network{servers: servers, monitor: monitor, ctx: ctx, outside: make(chan func()), done: make(chan struct{}), fallback: map[string]error{}}
-	go func() { // lives as long as the process: a run may still need it to end
+	go func() { // lives until Close: a canceled run may still need it to end
 		for work := range n.outside {
 			work()
 			n.done <- struct{}{}
@@ -73,6 +74,9 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.closed {
+		return nil, n.servers[i].Protocol, net.ErrClosed
+	}
 	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i].Protocol), arrived: make(chan struct{}, 1)}
 	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
@@ -114,12 +118,27 @@ func dial(address string) (fd int, err error) {
 func (n *Network) Finish() (blocked bool, assumed, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.disconnect()
+	blocked, assumed, err = n.blocked, n.guessed, n.failure
+	n.last, n.blocked, n.guessed, n.failure = time.Time{}, false, nil, nil
+	return blocked, assumed, err
+}
+
+// Close ends the network, and the connections of a run that has not finished.
+func (n *Network) Close() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.disconnect()
+	n.closed = true
+	close(n.outside)
+}
+
+func (n *Network) disconnect() {
 	for _, c := range n.conns {
 		_ = unix.Close(c.fd)
+		c.ended = true
 	}
-	blocked, assumed, err = n.blocked, n.guessed, n.failure
-	n.conns, n.queue, n.last, n.blocked, n.guessed, n.failure = nil, nil, time.Time{}, false, nil, nil
-	return blocked, assumed, err
+	n.conns, n.queue = nil, nil
 }
 
 // settle waits until every connection is idle or blocked. Each reply may unblock others.

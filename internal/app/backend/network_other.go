@@ -18,3 +18,6 @@ func (*Network) Dial(string) (net.Conn, string, error) { return nil, "", nil }
 
 // Finish does nothing.
 func (*Network) Finish() (blocked bool, assumed, err error) { return false, nil, nil }
+
+// Close does nothing.
+func (*Network) Close() {}

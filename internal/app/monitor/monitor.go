@@ -1,19 +1,18 @@
 // Package monitor asks PostgreSQL, MySQL and MariaDB whether a session waits for a lock.
+//
+// It uses the database/sql drivers that the program has registered, so that a user's test compiles
+// only its own.
 package monitor
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
-	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/go-sql-driver/mysql"
-	_ "github.com/jackc/pgx/v5/stdlib" // the driver
 
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -22,41 +21,47 @@ import (
 
 const timeout = 10 * time.Second
 
-// New returns a monitor that keeps one connection to each server. It is not safe for concurrent use.
-func New() backend.Monitor {
-	open := map[backend.Server]*sql.DB{}
-	return func(s backend.Server, session uint32) (waiting bool, blockers []uint32, err error) {
-		defer func() { err = secret.Error(err, s.Password) }()
-		if open[s] == nil {
-			if open[s], err = connect(s); err != nil {
-				return false, nil, err
-			}
-		}
-		ctx, cancel := context.WithTimeout(context.Background(), timeout)
-		defer cancel()
-		if s.Protocol == wire.MySQL {
-			return mysqlWaits(ctx, open[s], session)
-		}
-		var list string
-		err = open[s].QueryRowContext(ctx, postgresWaits, int64(session)).Scan(&waiting, &list)
-		for id := range strings.FieldsSeq(list) {
-			blockers = append(blockers, sessionID(id))
-		}
-		return waiting, blockers, err
-	}
+// Monitor keeps one connection to each server. The zero value is ready. It is not safe for
+// concurrent use.
+type Monitor struct {
+	open map[backend.Server]*sql.DB
 }
 
-func connect(s backend.Server) (*sql.DB, error) {
+// New returns a monitor whose connections last as long as the process.
+func New() backend.Monitor { return new(Monitor).Waits }
+
+// Waits is a [backend.Monitor].
+func (m *Monitor) Waits(s backend.Server, session uint32) (waiting bool, blockers []uint32, err error) {
+	defer func() { err = secret.Error(err, s.Password) }()
+	if m.open == nil {
+		m.open = map[backend.Server]*sql.DB{}
+	}
+	db := m.open[s]
+	if db == nil {
+		if db, err = connect(s); err != nil {
+			return false, nil, err
+		}
+		m.open[s] = db
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
 	if s.Protocol == wire.MySQL {
-		c := mysql.NewConfig()
-		c.Net, c.Addr, c.User, c.Passwd = "tcp", s.Address, cmp.Or(s.User, "root"), s.Password
-		return sql.Open("mysql", c.FormatDSN())
+		return mysqlWaits(ctx, db, session)
 	}
-	u := url.URL{Scheme: "postgres", Host: s.Address, User: url.User(s.User), Path: s.Database}
-	if s.Password != "" {
-		u.User = url.UserPassword(s.User, s.Password)
+	var list string
+	err = db.QueryRowContext(ctx, postgresWaits, int64(session)).Scan(&waiting, &list)
+	for id := range strings.FieldsSeq(list) {
+		blockers = append(blockers, sessionID(id))
 	}
-	return sql.Open("pgx", u.String())
+	return waiting, blockers, err
+}
+
+// Close closes the connections.
+func (m *Monitor) Close() (err error) {
+	for _, db := range m.open {
+		err = errors.Join(err, db.Close())
+	}
+	return err
 }
 
 // postgresWaits is true if following the blockers leads to a session that is not blocked itself,

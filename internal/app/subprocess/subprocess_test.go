@@ -12,6 +12,9 @@ import (
 	"runtime"
 	"testing"
 
+	_ "github.com/go-sql-driver/mysql" // for the lock monitor
+	_ "github.com/jackc/pgx/v5/stdlib" // for the lock monitor
+
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/monitor"
 	"github.com/holdfast-io/holdfast/internal/testkit/cputime"

@@ -24,6 +24,7 @@ import (
 // App configures [Check].
 type App struct {
 	Setup, Worker, Invariant app.Func
+	Real                     []string
 	Workers                  int
 	For                      time.Duration
 	Fenced                   bool
@@ -51,14 +52,21 @@ func Check(t *testing.T, a App) {
 	}
 	seeds, err := Config{Seeds: 1}.seeds()
 	must(t, err)
-	subject := &app.App{Worker: a.Worker, Check: a.Invariant, Redact: secret.NewRedactor(nil, os.Environ()).Redact}
+	servers, err := newAppServers(t.Context(), a.Real)
+	must(t, err)
+	defer func() { must(t, servers.close()) }()
+	subject := app.App{Worker: a.Worker, Check: a.Invariant, Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
 	if a.Setup != nil {
 		subject.Setup = a.Setup
 	}
 	search := app.Search{
 		Name: t.Name(), Workers: a.Workers, Seed: seeds[0], For: a.For, Fenced: a.Fenced,
 		Engine: engine.Engine{Subject: app.Subject{
-			Build:      func(context.Context, json.RawMessage) (*app.App, error) { return subject, nil },
+			Build: func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
+				run := subject
+				run.Servers = servers.connect(ctx)
+				return &run, nil
+			},
 			StallLimit: stallLimit,
 		}},
 		Replay: func(*app.Plan) string { return replayCommand(t.Name(), seeds[0]) },

@@ -1,0 +1,83 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"runtime"
+
+	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/monitor"
+)
+
+// appServers are the real servers of an application.
+type appServers struct {
+	servers []backend.Server
+	// named maps the IP addresses of servers to the addresses in their URLs, because pgx resolves
+	// a host before it dials.
+	named   map[string]string
+	monitor monitor.Monitor
+	network *backend.Network // of the latest run
+}
+
+func newAppServers(ctx context.Context, urls []string) (*appServers, error) {
+	s := &appServers{named: map[string]string{}}
+	for _, url := range urls {
+		if err := s.add(ctx, url); err != nil {
+			return nil, fmt.Errorf("App.Real: %w", err)
+		}
+	}
+	return s, nil
+}
+
+func (s *appServers) add(ctx context.Context, url string) error {
+	if runtime.GOOS != "linux" {
+		return errors.New("real servers need Linux; run this test in a container")
+	}
+	server, err := backend.Parse(url)
+	if err != nil {
+		return err
+	}
+	if err := monitor.CheckDriver(server); err != nil {
+		return err
+	}
+	host, port, _ := net.SplitHostPort(server.Address) // Parse has joined them
+	// This also makes the resolver create its channels outside any simulation.
+	ips, err := net.DefaultResolver.LookupHost(ctx, host)
+	for _, ip := range ips {
+		s.named[net.JoinHostPort(ip, port)] = server.Address
+	}
+	s.servers = append(s.servers, server)
+	return err
+}
+
+// connect returns the network of the next run. Each has its own, because a run that was abandoned
+// keeps its goroutines, and its connections would keep their locks.
+func (s *appServers) connect(ctx context.Context) appNetwork {
+	s.disconnect()
+	s.network = backend.NewNetwork(ctx, s.servers, s.monitor.Waits)
+	return appNetwork{s.network, s.named}
+}
+
+func (s *appServers) disconnect() {
+	if s.network != nil {
+		s.network.Close()
+	}
+}
+
+func (s *appServers) close() error {
+	s.disconnect()
+	return s.monitor.Close()
+}
+
+// appNetwork also knows the servers by their IP addresses.
+type appNetwork struct {
+	*backend.Network
+	named map[string]string
+}
+
+func (n appNetwork) Dial(address string) (net.Conn, string, error) {
+	return n.Network.Dial(cmp.Or(n.named[address], address))
+}
