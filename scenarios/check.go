@@ -107,6 +107,7 @@ func (d *decoder) checkWorkload(f *document) {
 			d.checkTarget(fmt.Sprintf("/workload/%s/%d", key, i), name, onlyClientNames, stepScope{clients: f.Clients})
 		}
 	}
+	d.notNegative("/workload/extend-until", w.ExtendUntil)
 	d.notNegative("/workload/patience", w.Patience)
 	if len(w.Impatient) > 0 {
 		d.positive("/workload/patience", w.Patience)

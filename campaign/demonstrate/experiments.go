@@ -254,9 +254,11 @@ func (x *suspicion) cutOff(a *facts.Acquisition, when nemesis.Trigger, from, lea
 			s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, 2.5),
 				scenarios.Window{From: x.since(lease, 0.97), To: x.since(lease, 1.3), Rest: nemesis.TTLs(0.001)})
 			s.Length = x.since(from, 1.6)
-			// A holder whose extend fails gives up, so disable extends unless that would change the past.
+			// A holder whose extend fails gives up, so disable extends, except for those of the past.
 			if !slices.ContainsFunc(x.h.Events, func(e history.Event) bool { return e.T <= from && e.Op != nil && e.Op.F == history.Extend }) {
 				s.Workload.Extend = nemesis.Span{}
+			} else {
+				s.Workload.ExtendUntil = x.since(from, 0.001)
 			}
 		},
 	}}

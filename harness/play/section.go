@@ -162,7 +162,7 @@ func (a *actor) work(ctx context.Context, held []*hold) bool {
 		if !valid(held) {
 			return false
 		}
-		if len(extends) > 0 && sinceExtend >= every && left > 0 {
+		if len(extends) > 0 && sinceExtend >= every && left > 0 && a.stillExtends() {
 			sinceExtend = 0
 			if slices.ContainsFunc(extends, func(h *hold) bool { return !a.extend(ctx, h) }) {
 				return false
@@ -170,6 +170,11 @@ func (a *actor) work(ctx context.Context, held []*hold) bool {
 		}
 	}
 	return true
+}
+
+func (a *actor) stillExtends() bool {
+	until := a.span(a.Workload.ExtendUntil)
+	return until == 0 || time.Duration(a.Clock()) <= until
 }
 
 // extend extends the lease explicitly. On any failure the holder leaves without writing.

@@ -26,13 +26,17 @@ type renewedLock struct {
 	token string
 }
 
-// newRenewedLock turns off the client's retries: a resent SET would be refused because of the
+// newImpatientClient turns off the client's retries: a resent SET would be refused because of the
 // first. Its timeouts leave time to try again within the TTL.
-func newRenewedLock(env holdfast.Env, b bug) *renewedLock {
+func newImpatientClient(env holdfast.Env) *redis.Client {
 	options := env.Nodes[0].Options()
 	options.MaxRetries, options.DialerRetries, options.ContextTimeoutEnabled = -1, 1, true
 	options.DialTimeout, options.ReadTimeout, options.WriteTimeout = env.TTL/10, env.TTL/10, env.TTL/10
-	l := &renewedLock{client: redis.NewClient(options), key: "orders:" + env.Name, ttl: env.TTL, bug: b}
+	return redis.NewClient(options)
+}
+
+func newRenewedLock(env holdfast.Env, b bug) *renewedLock {
+	l := &renewedLock{client: newImpatientClient(env), key: "orders:" + env.Name, ttl: env.TTL, bug: b}
 	if b == tokenPerClient {
 		l.token = rand.Text()
 	}

@@ -1,5 +1,5 @@
-// Package typical has the two locks that people write most often, one with a fixed lease and one
-// that renews it, each with the most common bugs. The report must name the cause first, with
+// Package typical has the locks that people write most often, with a fixed, a renewed or an
+// extended lease, each with the most common bugs. The report must name the cause first, with
 // its source line.
 package typical
 
@@ -22,16 +22,22 @@ const (
 	renewerOutlivesRelease
 	renewerNeverStarts
 	renewerTooLate
+	extensionCountedFromReply
 )
 
 // The names of the sound locks.
 const (
-	fixedTwin   = "fixed lease"
-	renewedTwin = "renewed lease"
+	fixedTwin    = "fixed lease"
+	renewedTwin  = "renewed lease"
+	extendedTwin = "extended lease"
 )
 
 func fixedConfig(b bug) holdfast.Config {
 	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) { return newFixedLock(env, b), nil }}
+}
+
+func extendedConfig(b bug) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) { return newExtendedLock(env, b), nil }}
 }
 
 // renewedConfig declares Renews, or a lock that lets its leases end and reports that would pass too.
@@ -54,7 +60,7 @@ func renewed(name string, b bug, want known.Want) known.Entry {
 	return known.Entry{Name: name, Config: renewedConfig(b), Want: want, Twin: renewedTwin}
 }
 
-// Entries returns both locks and their bugs.
+// Entries returns the locks and their bugs.
 func Entries() []known.Entry {
 	return known.OfKind(known.GoLock, []known.Entry{
 		{Name: fixedTwin, Config: fixedConfig(none), Want: known.Want{Conclusive: true}},
@@ -69,5 +75,8 @@ func Entries() []known.Entry {
 		renewed("renewer outlives the release", renewerOutlivesRelease, causedBy("load: after-release", "renewIfMine.Run")),
 		renewed("renewer is never started", renewerNeverStarts, causedBy("renewal: stopped", `"SET"`)),
 		renewed("renewer comes too late", renewerTooLate, causedBy("renewal: stopped", `"SET"`)),
+
+		{Name: extendedTwin, Config: extendedConfig(none), Want: known.Want{Conclusive: true}},
+		{Name: "extension counted from the reply", Config: extendedConfig(extensionCountedFromReply), Twin: extendedTwin, Want: causedBy("validity: too-late", "")},
 	})
 }
