@@ -71,7 +71,23 @@ func overlappingReleases(base *scenarios.Scenario, lock impl.Spec, h *history.Hi
 		}
 		out = append(out, p)
 	}
+	if slices.Contains(lock.Abilities, impl.AbilityRenews) {
+		out = append(out, longWorkAfterOverlap(base, last, out[0].scenario.Workload.Stagger))
+	}
 	return out
+}
+
+// longWorkAfterOverlap is such a plan in which nothing excuses a missing renewal. The delay has an end
+// in the history, unlike a strike, and no other thread sends commands that could be attempts to renew.
+func longWorkAfterOverlap(base *scenarios.Scenario, release point, second nemesis.Span) plan {
+	p := stage(base, fault{kind: slowReply, detail: " (before a second thread's long work)", at: release, size: gap, step: nemesis.Step{
+		When: release.when, For: nemesis.TTLs(gap / 12),
+		Fault: nemesis.Delay{From: []string{release.client}, To: []string{release.node}, Direction: nemesis.Replies, By: nemesis.TTLs(gap)},
+	}})
+	w := &p.scenario.Workload
+	p.scenario.Clients, w.Threads, w.Stagger, w.ExtendUntil = 1, 2, second, second
+	w.Windows = []scenarios.Window{{From: second, To: nemesis.TTLs(1), Hold: nemesis.TTLs(1.5), Rest: nemesis.TTLs(1.6)}}
+	return p
 }
 
 // usagePlan returns the base run with a changed workload and no faults.

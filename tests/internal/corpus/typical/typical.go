@@ -22,6 +22,7 @@ const (
 	renewerOutlivesRelease
 	renewerNeverStarts
 	renewerTooLate
+	slotClearedByName
 	extensionCountedFromReply
 )
 
@@ -29,6 +30,7 @@ const (
 const (
 	fixedTwin    = "fixed lease"
 	renewedTwin  = "renewed lease"
+	slotTwin     = "renewal slot"
 	extendedTwin = "extended lease"
 )
 
@@ -46,6 +48,12 @@ func renewedConfig(b bug) holdfast.Config {
 		Suite: holdfast.SuiteAuto, FailOn: holdfast.SeverityAvailability, Renews: true,
 		New: func(env holdfast.Env) (holdfast.Lock, error) { return newRenewedLock(env, b), nil },
 	}
+}
+
+func slotConfig(b bug) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+		return &slotLock{renewedLock: newRenewedLock(env, b)}, nil
+	}}
 }
 
 func causedBy(finding, code string) known.Want {
@@ -75,6 +83,9 @@ func Entries() []known.Entry {
 		renewed("renewer outlives the release", renewerOutlivesRelease, causedBy("load: after-release", "renewIfMine.Run")),
 		renewed("renewer is never started", renewerNeverStarts, causedBy("renewal: stopped", `"SET"`)),
 		renewed("renewer comes too late", renewerTooLate, causedBy("renewal: stopped", `"SET"`)),
+
+		{Name: slotTwin, Config: slotConfig(none), Want: known.Want{Conclusive: true}},
+		{Name: "renewal slot cleared by name", Config: slotConfig(slotClearedByName), Twin: slotTwin, Want: causedBy("renewal: stopped", "")},
 
 		{Name: extendedTwin, Config: extendedConfig(none), Want: known.Want{Conclusive: true}},
 		{Name: "extension counted from the reply", Config: extendedConfig(extensionCountedFromReply), Twin: extendedTwin, Want: causedBy("validity: too-late", "")},
