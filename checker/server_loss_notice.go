@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -15,7 +16,7 @@ const (
 	NoNotice = "no-notice"
 	// LateNotice: the holder was notified long after the loss.
 	LateNotice = "late-notice"
-	// FalseNotice: the holder was notified of a loss after a clean release.
+	// FalseNotice: the holder was notified of a loss during or after a clean release.
 	FalseNotice = "false-notice"
 )
 
@@ -37,8 +38,12 @@ func lossNotice(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
 	held, losses, grants := len(f.Holds()), 0, f.Grants()
+	// Some locks close the channel in every release, like that of a context.
+	silent := slices.ContainsFunc(f.Holds(), f.releasedWithoutNotice)
 	for _, a := range f.Holds() {
 		if v, ok := f.falseNotice(a); ok {
+			found = append(found, v)
+		} else if v, ok := f.noticeInRelease(a); ok && silent {
 			found = append(found, v)
 		}
 		at, cause, ok := f.lossOf(a, grants[a.Lock])
@@ -183,4 +188,33 @@ func (f evidence) falseNotice(a *facts.Acquisition) (Found, bool) {
 		suspects: f.Active(a.Done, t),
 		Summary: fmt.Sprintf("%s released %s cleanly at %s and was told at %s that it had lost it.",
 			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), f.At(t))}, true
+}
+
+// releasedWithoutNotice reports whether a release succeeded, and no loss was reported.
+func (f evidence) releasedWithoutNotice(a *facts.Acquisition) bool {
+	return f.releasedInGoodTime(a) && a.Noticed < 0 && !f.History.Events[a.ReleaseDoneIndex].Op.Notified
+}
+
+// releasedInGoodTime reports whether a release succeeded when the lock had no reason to doubt its
+// lease: the first TTL was far from over, and no fault but a brief delay had occurred.
+func (f evidence) releasedInGoodTime(a *facts.Acquisition) bool {
+	ttl := int64(f.History.Header.TTL)
+	return a.ReleaseOutcome == history.OK && a.ReleaseDone <= a.Invoked+ttl*2/3 && !f.Struck(0, a.ReleaseDone, func(x *facts.Fault) bool {
+		return !strings.HasPrefix(f.History.Events[x.StartIndex].Nemesis.Deed, "delay-") || x.Start < a.ReleaseDone-ttl/20
+	})
+}
+
+// noticeInRelease finds a loss notice during such a release.
+//
+//	3.2   c1's release deletes the key; the reply is slow
+//	3.3   its renewal finds no key, and reports a loss
+//	3.5   the release returns success
+func (f evidence) noticeInRelease(a *facts.Acquisition) (Found, bool) {
+	if a.ReleaseDoneIndex < 0 || !f.History.Events[a.ReleaseDoneIndex].Op.Notified || !f.releasedInGoodTime(a) {
+		return Found{}, false
+	}
+	return Found{Kind: FalseNotice, Ops: []int{a.ReleaseIndex, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: a.ReleaseDoneIndex},
+		suspects: f.Active(a.Done, a.ReleaseDone),
+		Summary: fmt.Sprintf("%s released %s cleanly at %s and was told during that call that it had lost it.",
+			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone))}, true
 }

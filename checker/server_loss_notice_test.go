@@ -35,6 +35,13 @@ func TestLossNotice(t *testing.T) {
 			taken(11.5, "c2", 2, "c2#1"), hit(11.9, 1, history.Stop, "pause", "c1"), note(12, "c1", history.Lost, 1))...)},
 		{name: "notified of a loss after a clean release", want: Violation, kind: FalseNotice, ops: []int{5, 6}, summary: []string{"c1 released the lock cleanly at 2.10s and was told at 3.00s that it had lost it"},
 			history: basicHistory(join(taken(1, "c1", 1, "c1#1"), given(2, "c1", 1), note(3, "c1", history.Lost, 1))...)},
+		{name: "notified during a clean release", want: Violation, kind: FalseNotice, ops: []int{9, 11},
+			history: basicHistory(join(taken(1, "c1", 1, "c1#1"), given(2, "c1", 1), taken(3, "c1", 2, "c1#2"), givenWithNotice(6, 2))...)},
+		{name: "notified during every release", want: Pass, history: basicHistory(join(taken(1, "c1", 1, "c1#1"), givenWithNotice(2, 1))...)},
+		{name: "notified during a release near the lease's end", want: Pass,
+			history: basicHistory(join(taken(1, "c1", 1, "c1#1"), given(2, "c1", 1), taken(3, "c1", 2, "c1#2"), givenWithNotice(12, 2))...)},
+		{name: "notified during a release after a fault", want: Pass, history: basicHistory(join(taken(1, "c1", 1, "c1#1"), given(2, "c1", 1),
+			taken(3, "c1", 2, "c1#2"), hit(5.9, 1, history.Start, "stall", "n1"), givenWithNotice(6, 2))...)},
 		{name: "notified of a loss, and released", want: Pass, history: basicHistory(join(taken(1, "c1", 1, "c1#1"), note(1.9, "c1", history.Lost, 1), given(2, "c1", 1))...)},
 		{name: "without a trace, an acquire that waited for longer than a TTL", want: Pass, reason: "no lease was lost", history: basicHistory(
 			invoke(1, "c1", history.Acquire, 1), ok(15, "c1", history.Acquire, 1), note(20, "c1", history.Worked, 1), note(22, "c1", history.Worked, 1))},
@@ -51,4 +58,11 @@ func TestLossNotice(t *testing.T) {
 		{name: "nobody held it", want: Unknown, reason: "no acquire succeeded", history: basicHistory(invoke(1, "c1", history.Acquire, 1), fail(2, "c1", history.Acquire, 1))},
 		{name: "a lock that reports nothing", want: Unknown, skipped: true, reason: "basic does not report a lost lease to its holder", history: basicHistory(join(taken(1, "c1", 1, "c1#1"), lost)...)},
 	})
+}
+
+// givenWithNotice is a successful release of c1 during which the lease reports a loss.
+func givenWithNotice(t float64, acq int) []history.Event {
+	events := given(t, "c1", acq)
+	events[len(events)-1].Op.Notified = true
+	return events
 }

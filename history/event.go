@@ -232,6 +232,8 @@ type Op struct {
 	// Running, on a completion, means that the lock's code is still executing this call or an
 	// earlier one.
 	Running bool `json:"running,omitempty"`
+	// Notified, on a successful release, means that the lease reported a loss during the call.
+	Notified bool `json:"notified,omitempty"`
 }
 
 // Nemesis records the start or the end of a fault.

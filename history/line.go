@@ -45,11 +45,16 @@ func (o *object) op(v *Op) {
 	o.numberIfSet("version", v.Version)
 	o.textIfAny("code", v.Code)
 	o.textIfAny("error", v.Error)
-	if v.Running {
-		o.key("running")
+	o.trueIfSet("running", v.Running)
+	o.trueIfSet("notified", v.Notified)
+	o.close()
+}
+
+func (o *object) trueIfSet(key string, set bool) {
+	if set {
+		o.key(key)
 		*o = strconv.AppendBool(*o, true)
 	}
-	o.close()
 }
 
 func (o *object) nemesis(v *Nemesis) {

@@ -52,6 +52,9 @@ func (b *confirmer) confirmedInRun(check string, v checker.Found) *checker.Shown
 	if v.Kind == checker.NeverThere && !slices.ContainsFunc(b.h.Events, isCommand) {
 		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "No client sent a command to any server: clients on different machines would all hold the lock."}
 	}
+	if v.Kind == checker.FalseNotice && b.mistookOwnRelease(v) {
+		return &checker.Shown{Check: check, Kind: v.Kind, Seen: "A command of the holder reached the node after its release had deleted the key. An earlier release gave no such notice."}
+	}
 	if loss, ok := b.hiddenLoss(v); ok {
 		if shown := b.confirmedInRun(checks.LossNotice, loss); shown != nil {
 			return shown
@@ -69,6 +72,27 @@ func (b *confirmer) confirmedInRun(check string, v checker.Found) *checker.Shown
 		}
 	}
 	return nil
+}
+
+// mistookOwnRelease reports whether a false notice followed a command that found the key deleted
+// by the holder's own release, in a lock that does not signal the end of every hold in that way.
+func (b *confirmer) mistookOwnRelease(v checker.Found) bool {
+	a := b.facts.ByAcq[b.h.Events[v.Roles[checker.RoleHolder]].Op.Acq]
+	silent := slices.ContainsFunc(b.facts.Holds(), func(o *facts.Acquisition) bool {
+		return o.ReleaseOutcome == history.OK && o.ReleaseDone < a.Invoked && o.Noticed < 0 && !b.h.Events[o.ReleaseDoneIndex].Op.Notified &&
+			!slices.ContainsFunc(b.facts.Faults, func(x facts.Fault) bool { return x.Start < a.Invoked })
+	})
+	deleted := false
+	for _, s := range b.facts.Keys.Of(a.Client, a.ReleaseIndex, v.Roles[checker.RoleAnswer]) {
+		if s.Key != a.Key || s.Owner != "" {
+			continue
+		}
+		if deleted {
+			return silent && b.h.Header.Nodes == 1
+		}
+		deleted = s.Before == a.Alias
+	}
+	return false
 }
 
 // hiddenLoss returns the loss that a client did not notice because its renewal extended the

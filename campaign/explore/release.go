@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -59,4 +60,33 @@ func reusesToken(h *history.History, client string) bool {
 		}
 	}
 	return grants > 1 && len(tokens) == 1
+}
+
+// renewalsInRelease lets a renewal reach the node just after the release, where it finds no key.
+// Either the renewal is slow, or the release's reply. That happens in the second hold, when the
+// scripts are loaded and an ordinary release has been seen.
+func renewalsInRelease(base *scenarios.Scenario, h *history.History, points []point) []plan {
+	if h.Header.Nodes != 1 || !h.Header.Has(impl.AbilityRenews) || !h.Header.Has(impl.AbilityLost) {
+		return nil
+	}
+	client, renewal := cluster.ClientName(1), 0.5 // the usual interval among those that the base run is too short for
+	if i := slices.IndexFunc(points, func(p point) bool { return p.client == client && p.renews && !p.calling && p.cmd != "" }); i >= 0 {
+		renewal = max(inTTLs(points[i].t, h.Header.TTL, 0), gap)
+	}
+	near := func(offset float64) nemesis.Span { return nemesis.TTLs(math.Round((renewal+offset)*1000) / 1000) }
+	overlap := func(kind string, deed cluster.Deed, hold nemesis.Span) plan {
+		when := grantOf(2)
+		when.After = near(-gap / 2)
+		p := stage(base, fault{kind: kind, timed: true, step: nemesis.Step{
+			When: when, Fault: nemesis.Strike{Client: client, Node: cluster.NodeName(1), Deed: deed, By: nemesis.TTLs(gap)},
+		}})
+		w := &p.scenario.Workload
+		p.scenario.Clients, w.Hold, w.Extend = 1, hold, nemesis.Span{}
+		w.Windows = []scenarios.Window{{To: nemesis.TTLs(0.05), Hold: near(gap)}}
+		return p
+	}
+	return []plan{
+		overlap("a renewal during a release", cluster.DelayReply, near(-gap/3)),
+		overlap("a release during a renewal", cluster.DelayRequest, near(gap/3)),
+	}
 }

@@ -136,7 +136,7 @@ func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h
 		return nil, err
 	}
 	all := slices.Concat(fallbacks, staged(base, h, points), usagePlans(base, lock), overlappingReleases(base, lock, h, points),
-		lateRelease(base, lock, h, points), takeoverPlans, incidents(base, lock, h, points))
+		lateRelease(base, lock, h, points), renewalsInRelease(base, h, points), takeoverPlans, incidents(base, lock, h, points))
 	if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
 		all = append(all, failovers(base, points, t, x.TTL)...)
 	}

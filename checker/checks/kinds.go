@@ -80,7 +80,7 @@ var descriptions = map[string]Description{
 
 	"loss-notice: no-notice":    {Bug, "the holder is never notified that it lost the lock", "Notify the holder when a renewal is refused, and when the lease ends by its own clock."},
 	"loss-notice: late-notice":  {Bug, "the holder is notified too late that it lost the lock", "Notify the holder first, before any cleanup: at the first refused renewal, or before the lease ends by its own clock."},
-	"loss-notice: false-notice": {Availability, "the holder is notified of a loss after a clean release", ""},
+	"loss-notice: false-notice": {Availability, "the holder is notified of a loss after a clean release", "Stop the renewer and wait for it before deleting the key, or ignore its result once the release has begun."},
 
 	"renewal: stopped": {Bug, "renewal stops while the holder is still working", "Keep the renewer running until release, at a third of the TTL."},
 	"renewal: late":    {Bug, "renewal comes after the lease has ended", "Renew at a third of the TTL."},

@@ -223,9 +223,12 @@ func (h *hold) release(ctx context.Context) (clean bool) {
 	op := h.op(history.Release, history.Invoke)
 	op.Deadline = deadlineOf(ctx, h.start)
 	h.thread.note(op)
+	lostBefore := h.isLost()
 	err := h.lease.Release(ctx)
 	clean = err == nil && !h.isLost()
-	h.thread.done(outcome(h.op(history.Release, ""), err))
+	op = outcome(h.op(history.Release, ""), err)
+	op.Notified = err == nil && !clean && !lostBefore
+	h.thread.done(op)
 	return clean
 }
 

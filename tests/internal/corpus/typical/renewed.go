@@ -138,7 +138,14 @@ func (s *renewedLease) lose() {
 }
 
 func (s *renewedLease) Release(ctx context.Context) error {
-	if s.locker.bug != renewerOutlivesRelease {
+	switch s.locker.bug {
+	case renewerOutlivesRelease:
+	case renewerNotAwaited:
+		s.stop()
+	case renewerStopsAfterDelete:
+		defer s.renewer.Wait()
+		defer s.stop()
+	default:
 		s.stop()
 		s.renewer.Wait()
 	}

@@ -22,6 +22,8 @@ const (
 	renewerOutlivesRelease
 	renewerNeverStarts
 	renewerTooLate
+	renewerStopsAfterDelete
+	renewerNotAwaited
 	slotClearedByName
 	extensionCountedFromReply
 )
@@ -83,6 +85,8 @@ func Entries() []known.Entry {
 		renewed("renewer outlives the release", renewerOutlivesRelease, causedBy("load: after-release", "renewIfMine.Run")),
 		renewed("renewer is never started", renewerNeverStarts, causedBy("renewal: stopped", `"SET"`)),
 		renewed("renewer comes too late", renewerTooLate, causedBy("renewal: stopped", `"SET"`)),
+		renewed("renewer is stopped after the delete", renewerStopsAfterDelete, causedBy("loss-notice: false-notice", "")),
+		renewed("release does not wait for the renewer", renewerNotAwaited, causedBy("loss-notice: false-notice", "")),
 
 		{Name: slotTwin, Config: slotConfig(none), Want: known.Want{Conclusive: true}},
 		{Name: "renewal slot cleared by name", Config: slotConfig(slotClearedByName), Twin: slotTwin, Want: causedBy("renewal: stopped", "")},
