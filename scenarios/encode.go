@@ -129,7 +129,7 @@ func (e *encoder) fields(v reflect.Value, zeros bool) yaml.MapSlice {
 		f := v.Field(i)
 		// An empty string, an empty list or a zero count is never valid in a file, and
 		// stands for the default.
-		if f.IsZero() && (!zeros || slices.Contains(notZero, f.Kind()) || optional(f)) {
+		if f.IsZero() && (!zeros || slices.Contains(notZero, f.Kind()) || optional(f) || v.Type().Field(i).Tag.Get("optional") != "") {
 			continue
 		}
 		out = append(out, yaml.MapItem{Key: keyOf(v.Type().Field(i)), Value: e.value(f)})

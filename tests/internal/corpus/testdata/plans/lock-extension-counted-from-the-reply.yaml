@@ -16,7 +16,6 @@ workload:
   patience: 0s
   hold: 0.45ttl
   extend: 0.15ttl
-  extend-until: 0s
   think: 0.1ttl
   retry: 0.1ttl
   stagger: 0.1ttl

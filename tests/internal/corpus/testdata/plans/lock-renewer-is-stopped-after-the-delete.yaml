@@ -16,7 +16,6 @@ workload:
   patience: 0s
   hold: 0.344ttl
   extend: 0s
-  extend-until: 0s
   think: 0.1ttl
   retry: 0.1ttl
   stagger: 0.1ttl
