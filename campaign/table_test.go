@@ -162,6 +162,7 @@ func promised() map[string]map[string]cell {
 		"client-clock-back":         each(ok, "reference"),
 		"readers-and-writers":       each(ok, "rwlock"),
 		"reader-outlives-lease":     each(brokenOnly, "rwlock"),
+		"release-retried":           each(ok, "reference"),
 		"release-fails":             join(each(ok, "reentrant", "reference"), each(broken, "count-in-client-only")),
 		"one-refused-renewal":       join(each(overrun, "watchdog"), each(ok, "reference")),
 		"reset-during-acquire":      each(ok, "reference"),

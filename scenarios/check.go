@@ -13,6 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
+const maxReleaseRetries = 3
+
 // The patterns of valid names. The schema has the same ones.
 var (
 	namePattern    = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
@@ -108,6 +110,9 @@ func (d *decoder) checkWorkload(f *document) {
 		}
 	}
 	d.notNegative("/workload/extend-until", w.ExtendUntil)
+	if w.ReleaseRetries < 0 || w.ReleaseRetries > maxReleaseRetries {
+		d.fail("/workload/release-retries", "must be from 0 to %d", maxReleaseRetries)
+	}
 	d.notNegative("/workload/patience", w.Patience)
 	if len(w.Impatient) > 0 {
 		d.positive("/workload/patience", w.Patience)

@@ -123,6 +123,7 @@ func TestTheTable(t *testing.T) {
 		"client-clock-ahead":          all(ok),
 		"client-clock-back":           {"reference": ok},
 		"release-fails":               {"reentrant": ok, "reference": ok, "count-in-client-only": {broken, violation}},
+		"release-retried":             {"reference": ok},
 		"one-refused-renewal":         {"watchdog": over, "reference": ok},
 		"reset-during-acquire":        {"reference": ok},
 		"reentry":                     {"reentrant": ok, "watchdog": ok, "service": ok},

@@ -218,13 +218,19 @@ func (h *hold) extend(ctx context.Context, by scenarios.LockTTL) bool {
 }
 
 // release releases the lock and reports whether it did so without an error or a loss notification.
-func (h *hold) release(ctx context.Context) (clean bool) {
+// retry, unless it is nil, gets the result of the first attempt and returns that of all.
+func (h *hold) release(ctx context.Context, retry func(impl.Lease, error) error) (clean bool) {
 	h.askRenewal()
 	op := h.op(history.Release, history.Invoke)
-	op.Deadline = deadlineOf(ctx, h.start)
+	if retry == nil {
+		op.Deadline = deadlineOf(ctx, h.start)
+	}
 	h.thread.note(op)
 	lostBefore := h.isLost()
 	err := h.lease.Release(ctx)
+	if retry != nil {
+		err = retry(h.lease, err)
+	}
 	clean = err == nil && !h.isLost()
 	op = outcome(h.op(history.Release, ""), err)
 	op.Notified = err == nil && !clean && !lostBefore

@@ -79,7 +79,7 @@ func TestAcquireRecords(t *testing.T) {
 		t.Fatalf("%+v, %v", h, err)
 	}
 	lease.err = impl.ErrNotHeld
-	h.release(context.Background())
+	h.release(context.Background(), nil)
 	r.lock = &fakeLock{err: impl.ErrUnknownOutcome}
 	if h, err := r.acquire(context.Background(), 8, ""); err == nil {
 		t.Fatalf("a hold without a lease: %+v", h)

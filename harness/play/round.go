@@ -2,6 +2,8 @@ package play
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -138,12 +140,36 @@ func (a *actor) releaseAll(ctx context.Context, held []*hold) (clean []*hold) {
 		if a.releaseCanceled.Swap(false) {
 			done()
 		}
-		if h.release(rctx) {
+		if h.release(rctx, a.releaseRetry(ctx)) {
 			clean = append(clean, h)
 		}
 		done()
 	}
 	return clean
+}
+
+// releaseRetry returns the workload's retries of a release, or nil. Unless one succeeds, the outcome
+// is unknown: a retry may be refused because an earlier attempt has taken effect.
+func (a *actor) releaseRetry(ctx context.Context) func(impl.Lease, error) error {
+	if a.Workload.ReleaseRetries == 0 {
+		return nil
+	}
+	return func(lease impl.Lease, first error) error {
+		if first == nil || errors.Is(first, impl.ErrNotHeld) {
+			return first
+		}
+		var err error
+		for range a.Workload.ReleaseRetries {
+			a.pause(ctx, a.span(a.Workload.Retry))
+			rctx, done := a.call(context.WithoutCancel(ctx), history.Release, a.span(a.Workload.CallTimeout))
+			err = lease.Release(rctx)
+			done()
+			if err == nil {
+				return nil
+			}
+		}
+		return fmt.Errorf("%v; released again: %v", first, err)
+	}
 }
 
 // rest waits after a round.

@@ -147,7 +147,7 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 	case v.Severity == checks.Bug:
 		return "release does not delete the key", "Check that release uses the key and the token of the acquisition."
 	}
-	return "a failed release leaves the lock taken until it expires", "Retry the release after an error or a timeout."
+	return "a failed release leaves the lock taken until it expires", "Retry the release after an error or a timeout. Keep the token until then."
 }
 
 // canceledBefore reports whether a's release was called with a canceled context.

@@ -20,14 +20,14 @@ func (l extendedLock) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &extendedLease{lease.(fixedLease), l.validUntil(asked)}, nil
+	return &extendedLease{lease.(*fixedLease), l.validUntil(asked)}, nil
 }
 
 // validUntil allows 1% for clock drift.
 func (l *fixedLock) validUntil(from time.Time) time.Time { return from.Add(l.ttl - l.ttl/100) }
 
 type extendedLease struct {
-	fixedLease
+	*fixedLease
 	until time.Time
 }
 

@@ -53,7 +53,7 @@ func (l *fixedLock) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fixedLease{l, token}, nil
+	return &fixedLease{l, token}, nil
 }
 
 type fixedLease struct {
@@ -61,8 +61,14 @@ type fixedLease struct {
 	token string
 }
 
-func (s fixedLease) Release(ctx context.Context) error {
+func (s *fixedLease) Release(ctx context.Context) error {
+	if s.token == "" {
+		return holdfast.ErrNotHeld
+	}
 	deleted, err := s.lock.delete(ctx, s.token)
+	if err == nil || s.lock.bug == tokenForgottenOnError {
+		s.token = ""
+	}
 	if err == nil && deleted == 0 {
 		return holdfast.ErrNotHeld
 	}

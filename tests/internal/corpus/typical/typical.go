@@ -18,6 +18,7 @@ const (
 	millisecondsForSeconds
 	separateExpire
 	tokenForAll
+	tokenForgottenOnError
 	tokenPerClient
 	renewerOutlivesRelease
 	renewerNeverStarts
@@ -32,12 +33,17 @@ const (
 const (
 	fixedTwin    = "fixed lease"
 	renewedTwin  = "renewed lease"
+	retriedTwin  = "release retried"
 	slotTwin     = "renewal slot"
 	extendedTwin = "extended lease"
 )
 
 func fixedConfig(b bug) holdfast.Config {
 	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) { return newFixedLock(env, b), nil }}
+}
+
+func retriedConfig(b bug) holdfast.Config {
+	return holdfast.Config{Scenarios: []string{"release-retried"}, New: fixedConfig(b).New}
 }
 
 func extendedConfig(b bug) holdfast.Config {
@@ -79,6 +85,9 @@ func Entries() []known.Entry {
 		fixed("milliseconds for seconds", millisecondsForSeconds, causedBy("ttl: too-long", "l.client.Do(ctx, set...)")),
 		fixed("SET and then PEXPIRE", separateExpire, causedBy("ttl: no-ttl", "l.client.Do(ctx, set...)")),
 		fixed("one token for all", tokenForAll, causedBy("ownership: shared-token", "l.client.Do(ctx, set...)")),
+
+		{Name: retriedTwin, Config: retriedConfig(none), Want: known.Want{Conclusive: true}},
+		{Name: "token forgotten after a failed release", Config: retriedConfig(tokenForgottenOnError), Twin: retriedTwin, Want: known.Want{Finding: "orphans: orphan"}},
 
 		{Name: renewedTwin, Config: renewedConfig(none), Want: known.Want{Conclusive: true}},
 		renewed("one token for each client", tokenPerClient, causedBy("ownership: stale-release", "deleteIfMine.Run")),
