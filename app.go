@@ -3,6 +3,7 @@ package holdfast
 import (
 	"context"
 	"net"
+	"net/http"
 	"testing"
 	"time"
 
@@ -21,6 +22,12 @@ type App struct {
 	// Worker does the application's work. Its context is canceled to simulate a graceful
 	// shutdown. An error does not fail the test: faults cause errors.
 	Worker func(context.Context, AppEnv) error
+	// Handler, instead of Worker, builds one replica of an HTTP service. Its context lasts as long
+	// as the replica, and is canceled to simulate a graceful shutdown.
+	Handler func(context.Context, AppEnv) (http.Handler, error)
+	// Requests call a replica through [AppEnv.HTTP]. A worker is then one of these functions, taken
+	// in turn, with all that the service does for it. Each must succeed in some run without faults.
+	Requests []func(context.Context, AppEnv) error
 	// Invariant returns an error if the data is wrong after a run.
 	Invariant func(context.Context, AppEnv) error
 	// Real has the URLs of real PostgreSQL, MySQL or HTTP servers, such as
@@ -48,8 +55,11 @@ type AppEnv struct {
 	// Options returns options for a client of your own. Keep their address and dialer.
 	Options func() *redis.Options
 	// Dial connects to a server of [App.Real]. Use it as the DialFunc of pgx or go-sql-driver/mysql,
-	// or as the DialContext of an http.Transport. Connections end with the function that made them.
+	// or as the DialContext of an http.Transport. Connections end with their worker or replica.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// HTTP sends requests to this worker's replica, whatever the host in their URL. It is nil
+	// outside [App.Requests].
+	HTTP *http.Client
 
 	_ struct{} // named fields only
 }
@@ -59,10 +69,17 @@ type AppEnv struct {
 // no lock was taken or contended.
 func Check(t *testing.T, a App) {
 	t.Helper()
-	gotest.Check(t, gotest.App{
+	config := gotest.App{
 		Setup: actor(a.Setup), Worker: actor(a.Worker), Invariant: actor(a.Invariant),
 		Real: a.Real, Workers: a.Workers, For: a.For, Fenced: a.Fenced, Baseline: a.Baseline,
-	})
+	}
+	if a.Handler != nil {
+		config.Handler = func(ctx context.Context, e app.Env) (http.Handler, error) { return a.Handler(ctx, appEnv(e)) }
+	}
+	for _, request := range a.Requests {
+		config.Requests = append(config.Requests, actor(request))
+	}
+	gotest.Check(t, config)
 }
 
 func actor(f func(context.Context, AppEnv) error) app.Func {
@@ -70,6 +87,10 @@ func actor(f func(context.Context, AppEnv) error) app.Func {
 		return nil
 	}
 	return func(ctx context.Context, e app.Env) error {
-		return f(ctx, AppEnv{Worker: e.Worker, Redis: e.Redis, Options: e.Options, Dial: e.Dial})
+		return f(ctx, appEnv(e))
 	}
+}
+
+func appEnv(e app.Env) AppEnv {
+	return AppEnv{Worker: e.Worker, Redis: e.Redis, Options: e.Options, Dial: e.Dial, HTTP: e.HTTP}
 }

@@ -3,7 +3,9 @@ package app
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -27,6 +29,10 @@ type Env struct {
 	Options func() *redis.Options
 	// Dial connects to a real server.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// HTTP reaches the replica of a request. It is nil for other actors.
+	HTTP *http.Client
+
+	instance *goroutine
 }
 
 // Func is an actor that is a Go function. An error or a panic is a non-zero exit status.
@@ -38,7 +44,7 @@ func (Func) Prepare(int, *Setting) {}
 // Start implements [Actor].
 func (f Func) Start(c *Client) Instance {
 	ctx, cancel := context.WithCancel(context.Background())
-	g := &goroutine{client: c, cancel: cancel}
+	g := &goroutine{client: c, cancel: cancel, accepted: make(chan net.Conn), workers: map[string]int{}}
 	options := func() *redis.Options {
 		o := c.run.world.Endpoints(c.Name)[0].Options()
 		o.Dialer = func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -46,7 +52,7 @@ func (f Func) Start(c *Client) Instance {
 		}
 		return o
 	}
-	env := Env{Worker: c.Worker, Redis: redis.NewClient(options()), Options: options, Dial: g.dial}
+	env := Env{Worker: c.Worker, Redis: redis.NewClient(options()), Options: options, Dial: g.dial, HTTP: g.httpClient(), instance: g}
 	go func() { // ends with the run
 		<-c.run.over
 		cancel()
@@ -79,9 +85,18 @@ type goroutine struct {
 	cancel context.CancelFunc
 	// statements counts those of database/sql transactions that wait for a reply.
 	statements atomic.Int64
+	accepted   chan net.Conn
 
 	mu      sync.Mutex
 	sockets []*socket
+	conns   []io.Closer    // those whose peers notice a kill
+	workers map[string]int // by the ID of a goroutine
+}
+
+func (g *goroutine) closeOnKill(conn io.Closer) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.conns = append(g.conns, conn)
 }
 
 func (g *goroutine) dialed() []*socket {
@@ -93,10 +108,13 @@ func (g *goroutine) dialed() []*socket {
 // Kill cannot end a goroutine: a worker is suspended in its next request until the run is over.
 // Real servers see its connections end, and release their locks.
 func (g *goroutine) Kill() {
-	for _, s := range g.dialed() {
-		_ = s.tap.Close() // it cannot fail
+	g.mu.Lock()
+	conns := g.conns
+	g.mu.Unlock()
+	for _, conn := range conns {
+		_ = conn.Close() // it cannot fail
 	}
-	if g.client.Worker == 0 {
+	if !g.client.isWorker() {
 		g.cancel()
 	}
 }
@@ -149,13 +167,24 @@ func shortPath(file string) string {
 }
 
 // goroutineConn is where a goroutine is suspended while its worker is paused or dead.
-type goroutineConn struct{ *tap }
+type goroutineConn struct {
+	*tap
+	owner *goroutine
+}
+
+// awaitResume blocks while the actor is paused, or until the run is over if it has ended.
+func (c *Client) awaitResume() (alive bool) {
+	c.Step()
+	if c.Ended() {
+		<-c.run.over
+		return false
+	}
+	return true
+}
 
 func (c *goroutineConn) waitIfPaused() (alive bool) {
 	began := time.Now()
-	c.client.Step()
-	if c.client.Ended() {
-		<-c.client.run.over
+	if !c.client.awaitResume() {
 		return false
 	}
 	if time.Since(began) > 0 { // a paused process would have set its deadline after the pause
@@ -168,6 +197,7 @@ func (c *goroutineConn) Write(b []byte) (int, error) {
 	if !c.waitIfPaused() {
 		return 0, net.ErrClosed
 	}
+	c.client.run.attribution.assign(c.owner.caller())
 	return c.tap.Write(b)
 }
 

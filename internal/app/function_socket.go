@@ -34,6 +34,7 @@ type socket struct {
 type socketWrite struct {
 	data     []byte
 	location string
+	worker   int
 }
 
 type socketAddress string
@@ -48,12 +49,17 @@ func (g *goroutine) dial(ctx context.Context, _, address string) (net.Conn, erro
 	if err != nil {
 		return nil, err
 	}
-	t := conn.(*tap)
+	t, tapped := conn.(*tap)
+	if !tapped {
+		g.closeOnKill(conn)
+		return conn, nil
+	}
 	if t.kind == wire.Redis {
-		return &goroutineConn{t}, nil
+		return &goroutineConn{t, g}, nil
 	}
 	s := &socket{tap: t, owner: g, address: socketAddress(address), wake: make(chan struct{}, 1)}
 	s.Conn, s.far = net.Pipe()
+	g.closeOnKill(t)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	s.turn = time.Duration(len(g.sockets)) * 2 * time.Microsecond
@@ -73,7 +79,7 @@ func (s *socket) Write(b []byte) (int, error) {
 	if s.closed {
 		return 0, net.ErrClosed
 	}
-	s.writes = append(s.writes, socketWrite{bytes.Clone(b), s.owner.Location()})
+	s.writes = append(s.writes, socketWrite{bytes.Clone(b), s.owner.Location(), s.owner.caller()})
 	s.notify()
 	return len(b), nil
 }
@@ -140,6 +146,7 @@ func (s *socket) relayRequests() {
 		s.writes = nil
 		s.mu.Unlock()
 		for _, w := range writes {
+			s.owner.client.run.attribution.assign(w.worker)
 			s.tap.SetLocation(w.location)
 			_, _ = s.tap.Write(w.data) // the next read shows a failure
 		}

@@ -6,8 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -24,11 +26,59 @@ import (
 // App configures [Check].
 type App struct {
 	Setup, Worker, Invariant app.Func
+	Handler                  func(context.Context, app.Env) (http.Handler, error)
+	Requests                 []app.Func
 	Real                     []string
 	Workers                  int
 	For                      time.Duration
 	Fenced                   bool
 	Baseline                 string
+}
+
+func (a App) validate() error {
+	switch {
+	case a.Invariant == nil || (a.Worker == nil) == (a.Handler == nil):
+		return errors.New("App.Invariant must be set, and either App.Worker or App.Handler")
+	case (a.Handler == nil) != (len(a.Requests) == 0):
+		return errors.New("App.Handler and App.Requests must be set together")
+	case len(a.Requests) >= app.MaxWorkers || slices.ContainsFunc(a.Requests, func(f app.Func) bool { return f == nil }):
+		return fmt.Errorf("App.Requests must have at most %d functions, none of them nil", app.MaxWorkers-1)
+	case a.Workers < 1 || a.Workers > app.MaxWorkers || a.For < 0:
+		return fmt.Errorf("App.Workers must be from 1 to %d, and App.For must not be negative", app.MaxWorkers)
+	}
+	return nil
+}
+
+// subject returns the application without its network, which each run gets anew.
+func (a App) subject(servers *appServers) app.App {
+	if a.Handler != nil {
+		a.Worker = app.Serve(a.Handler)
+	}
+	subject := app.App{Worker: servers.watch(a.Worker), Check: a.Invariant, Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
+	if a.Setup != nil {
+		subject.Setup = a.Setup
+	}
+	for _, request := range a.Requests {
+		subject.Requests = append(subject.Requests, request)
+	}
+	return subject
+}
+
+// fieldNames translates advice for the command line.
+var fieldNames = strings.NewReplacer("--real", "App.Real", "--for", "App.For", "--request", "App.Requests", "REDIS_URL", "AppEnv.Redis")
+
+// adviseFields rewrites the reasons why a search has no verdict.
+func adviseFields(search *judge.Run) {
+	if search == nil {
+		return
+	}
+	search.Error = fieldNames.Replace(search.Error)
+	for i := range search.Checks {
+		search.Checks[i].Reason = fieldNames.Replace(search.Checks[i].Reason)
+	}
+	for i := range search.Mismatches {
+		search.Mismatches[i] = fieldNames.Replace(search.Mismatches[i])
+	}
 }
 
 // oneApp serializes parallel tests, since a run owns the process's random source.
@@ -42,11 +92,7 @@ const stallLimit = 30 * time.Second
 func Check(t *testing.T, a App) {
 	t.Helper()
 	a.Workers = cmp.Or(a.Workers, app.DefaultWorkers)
-	if a.Worker == nil || a.Invariant == nil {
-		must(t, errors.New("App.Worker and App.Invariant must be set"))
-	} else if a.Workers < 1 || a.Workers > app.MaxWorkers || a.For < 0 {
-		must(t, fmt.Errorf("App.Workers must be from 1 to %d, and App.For must not be negative", app.MaxWorkers))
-	}
+	must(t, a.validate())
 	if os.Getenv(workerVariable) != "" { // the process serves another call of this test
 		return
 	}
@@ -55,12 +101,9 @@ func Check(t *testing.T, a App) {
 	servers, err := newAppServers(t.Context(), a.Real)
 	must(t, err)
 	defer func() { must(t, servers.close()) }()
-	subject := app.App{Worker: a.Worker, Check: a.Invariant, Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
-	if a.Setup != nil {
-		subject.Setup = a.Setup
-	}
+	subject := a.subject(servers)
 	search := app.Search{
-		Name: t.Name(), Workers: a.Workers, Seed: seeds[0], For: a.For, Fenced: a.Fenced,
+		Name: t.Name(), Workers: a.Workers, Seed: seeds[0], For: a.For, Fenced: a.Fenced, Requests: len(a.Requests),
 		Engine: engine.Engine{Subject: app.Subject{
 			Build: func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
 				run := subject
@@ -84,9 +127,13 @@ func Check(t *testing.T, a App) {
 	for _, f := range findings {
 		must(t, saveTimeline(t, f))
 	}
+	adviseFields(cases[0].Run)
 	s.report = search.Report(cases)
 	s.report.Baseline = baseline
 	s.report.Evaluate()
+	if s.report.ExitCode == judge.ExitExpected {
+		must(t, servers.checkDialed())
+	}
 	if enabled(acceptVariable) {
 		must(t, s.accept())
 	}

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"net"
 	"runtime"
+	"sync/atomic"
 
+	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/monitor"
 )
@@ -20,6 +22,7 @@ type appServers struct {
 	named   map[string]string
 	monitor monitor.Monitor
 	network *backend.Network // of the latest run
+	dialed  atomic.Bool      // by a worker
 }
 
 func newAppServers(ctx context.Context, urls []string) (*appServers, error) {
@@ -51,6 +54,26 @@ func (s *appServers) add(ctx context.Context, url string) error {
 	}
 	s.servers = append(s.servers, server)
 	return err
+}
+
+// watch returns a worker that notes its use of [app.Env.Dial].
+func (s *appServers) watch(worker app.Func) app.Func {
+	return func(ctx context.Context, env app.Env) error {
+		dial := env.Dial
+		env.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+			s.dialed.Store(true)
+			return dial(ctx, network, address)
+		}
+		return worker(ctx, env)
+	}
+}
+
+// checkDialed returns an error if the workers may have bypassed the simulation.
+func (s *appServers) checkDialed() error {
+	if len(s.servers) == 0 || s.dialed.Load() {
+		return nil
+	}
+	return errors.New("UNKNOWN: no worker connected through AppEnv.Dial, so requests to App.Real got no faults. Make it the dial function of your driver")
 }
 
 // connect returns the network of the next run. Each has its own, because a run that was abandoned
