@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -115,6 +116,37 @@ func ExampleCheck() {
 	// func TestInvoice(t *testing.T)
 	_ = func(t *testing.T) {
 		holdfast.Check(t, holdfast.App{Worker: sendOnce, Invariant: sentOnce})
+	}
+}
+
+// A coupon must be redeemed once, whichever replicas get the requests.
+func ExampleCheck_handler() {
+	replica := func(_ context.Context, env holdfast.AppEnv) (http.Handler, error) {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if !env.Redis.SetNX(r.Context(), "lock:coupon", rand.Text(), time.Hour).Val() {
+				w.WriteHeader(http.StatusConflict)
+				return
+			}
+			env.Redis.SAdd(r.Context(), "redeemers", r.FormValue("user"))
+		}), nil
+	}
+	redeem := func(_ context.Context, env holdfast.AppEnv) error {
+		response, err := env.HTTP.Post(fmt.Sprint("http://shop/coupon?user=", env.Worker), "", nil)
+		if err != nil {
+			return err
+		}
+		return response.Body.Close()
+	}
+	redeemedOnce := func(ctx context.Context, env holdfast.AppEnv) error {
+		n, err := env.Redis.SCard(ctx, "redeemers").Result()
+		if err == nil && n > 1 {
+			err = fmt.Errorf("%d users redeemed the coupon", n)
+		}
+		return err
+	}
+	// func TestCoupon(t *testing.T)
+	_ = func(t *testing.T) {
+		holdfast.Check(t, holdfast.App{Handler: replica, Requests: []func(context.Context, holdfast.AppEnv) error{redeem}, Invariant: redeemedOnce})
 	}
 }
 

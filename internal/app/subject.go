@@ -84,7 +84,8 @@ func (s Subject) run(a *App, t task) *Trace {
 		return trace
 	case <-time.After(s.StallLimit):
 		return &Trace{Struck: -1, Unknown: "virtual time cannot advance: a goroutine computes without end, waits for a sync.Mutex that is " +
-			"held across a Redis call or a sleep, or waits for something outside the simulation, such as a real server"}
+			"held across a network call or a sleep (as in database/sql when a transaction times out), or waits for something outside the " +
+			"simulation, such as a real server. See docs/how-to/go-services.md"}
 	}
 }
 

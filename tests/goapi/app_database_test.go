@@ -19,6 +19,9 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/monitor"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/tests/internal/selfexec"
@@ -61,7 +64,7 @@ func (l ledger) with(f func(context.Context, holdfast.AppEnv, *sql.DB) error) fu
 	}
 }
 
-func resetStock(_ context.Context, _ holdfast.AppEnv, db *sql.DB) (err error) {
+func resetStock(_ context.Context, _ holdfast.AppEnv, db *sql.DB) error {
 	for _, statement := range []string{"CREATE TABLE IF NOT EXISTS stock (quantity int, sold int)", "DELETE FROM stock", "INSERT INTO stock VALUES (2, 0)"} {
 		if _, err := db.Exec(statement); err != nil {
 			return err
@@ -127,6 +130,7 @@ func TestCheckWithADatabase(t *testing.T) {
 	})
 	for name, start := range map[string]func(testing.TB) string{"postgres": storetest.Postgres, "mysql": storetest.MariaDB} {
 		t.Run(name, func(t *testing.T) {
+			testInterruptions(t, ledger(start(t)))
 			out := selfexec.Run(t, "", []string{databaseVariable + "=" + start(t)}, "-test.run=^TestLedger$").Output()
 			t.Log(out)
 			for _, want := range []string{"FAILED  TestLedger/broken: 1 bug", "write-after-release", "app_database_test.go:", "2 sold, 1 left", "PASSED  TestLedger/fixed"} {
@@ -140,5 +144,45 @@ func TestCheckWithADatabase(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// testInterruptions verifies that runs end, and repeat, if a transaction is interrupted while
+// another waits for its row.
+func testInterruptions(t *testing.T, l ledger) {
+	server, err := backend.Parse(string(l))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var waits monitor.Monitor
+	defer waits.Close()
+	network := backend.NewNetwork(t.Context(), []backend.Server{server}, waits.Waits)
+	defer network.Close()
+	actor := func(f func(context.Context, holdfast.AppEnv, *sql.DB) error) app.Func {
+		return func(ctx context.Context, e app.Env) error { return l.with(f)(ctx, holdfast.AppEnv{Dial: e.Dial}) }
+	}
+	subject := app.App{Setup: actor(resetStock), Check: actor(auditStock), Servers: network}
+	subject.Worker = actor(func(ctx context.Context, _ holdfast.AppEnv, db *sql.DB) error {
+		tx, err := db.BeginTx(ctx, nil)
+		if err != nil {
+			return err
+		}
+		_, err = tx.Exec("UPDATE stock SET quantity = quantity - 1, sold = sold + 1") // SIGTERM does not cancel it
+		time.Sleep(time.Second)
+		return errors.Join(err, tx.Commit())
+	})
+	for _, fault := range []app.Fault{app.Terminate, app.Crash, app.PauseAfter} {
+		plan := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute, Fault: fault, Worker: 1, Request: 2, For: time.Second}
+		setting := app.Setting{Context: t.Context(), Seed: 1}
+		first, second := subject.Run(plan, setting), subject.Run(plan, setting)
+		if problem := first.Unknown + first.Error + first.Broken; problem != "" || first.Struck < 0 {
+			t.Fatalf("%s: struck at %d: %s", fault, first.Struck, problem)
+		}
+		if exit := first.Exits[1]; exit.Status != 0 || exit.Stopped {
+			t.Errorf("%s: the second worker did not get the row: %+v", fault, exit)
+		}
+		if first.Digest() != second.Digest() {
+			t.Errorf("%s: the runs differ:\n%v\n%v", fault, first.Events, second.Events)
+		}
 	}
 }
