@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/app/monitor"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/servers/realservers"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -34,7 +34,7 @@ func Real() *part.Servers {
 		Config: kit.Config, RemoveRemains: kit.RemoveRemains,
 		WorkerVerb: harness.WorkerVerb, Work: harness.WorkWith,
 		Images: container.DefaultImage + " if make image has built it, else " + container.PublicImage,
-		Worlds: worlds, Parse: parse, Ready: ready, Reach: harness.CheckStore, LockMonitor: monitor.New,
+		Worlds: worlds, Parse: parse, Ready: ready, Reach: harness.CheckStore, LockMonitor: backend.NewMonitor,
 		GoTest: realservers.World{
 			Available: func(store string) error { return installed([]string{store}) },
 			Config:    goTestConfig, Work: harness.WorkWith, RemoveRemains: kit.RemoveRemains,

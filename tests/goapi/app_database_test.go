@@ -21,7 +21,6 @@ import (
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/app/monitor"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/tests/internal/selfexec"
@@ -154,7 +153,7 @@ func testInterruptions(t *testing.T, l ledger) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var waits monitor.Monitor
+	var waits backend.SQLMonitor
 	defer waits.Close()
 	network := backend.NewNetwork(t.Context(), []backend.Server{server}, waits.Waits)
 	defer network.Close()

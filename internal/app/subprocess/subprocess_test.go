@@ -16,7 +16,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // for the lock monitor
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/app/monitor"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/testkit/cputime"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
@@ -42,7 +42,7 @@ func build(t testing.TB, o Options) *app.App {
 	t.Setenv("PYTHONPATH", lib)
 	o.Scratch = t.TempDir()
 	options, _ := json.Marshal(o)
-	b := Builder{Monitor: monitor.New()}
+	b := Builder{Monitor: backend.NewMonitor()}
 	t.Cleanup(b.Close)
 	a, err := b.Build(context.Background(), options)
 	if err != nil {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/app/monitor"
 )
 
 // appServers are the real servers of an application.
@@ -20,7 +19,7 @@ type appServers struct {
 	// named maps the IP addresses of servers to the addresses in their URLs, because pgx resolves
 	// a host before it dials.
 	named   map[string]string
-	monitor monitor.Monitor
+	monitor backend.SQLMonitor
 	network *backend.Network // of the latest run
 	dialed  atomic.Bool      // by a worker
 }
@@ -43,7 +42,7 @@ func (s *appServers) add(ctx context.Context, url string) error {
 	if err != nil {
 		return err
 	}
-	if err := monitor.CheckDriver(server); err != nil {
+	if err := backend.CheckDriver(server); err != nil {
 		return err
 	}
 	host, port, _ := net.SplitHostPort(server.Address) // Parse has joined them

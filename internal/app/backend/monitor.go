@@ -1,8 +1,4 @@
-// Package monitor asks PostgreSQL, MySQL and MariaDB whether a session waits for a lock.
-//
-// It uses the database/sql drivers that the program has registered, so that a user's test compiles
-// only its own.
-package monitor
+package backend
 
 import (
 	"context"
@@ -14,36 +10,36 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
-const timeout = 10 * time.Second
+const monitorTimeout = 10 * time.Second
 
-// Monitor keeps one connection to each server. The zero value is ready. It is not safe for
-// concurrent use.
-type Monitor struct {
-	open map[backend.Server]*sql.DB
+// SQLMonitor asks PostgreSQL, MySQL and MariaDB whether a session waits for a lock. It uses the
+// database/sql drivers that the program has registered, so that a user's test compiles only its own.
+// The zero value is ready. It is not safe for concurrent use.
+type SQLMonitor struct {
+	open map[Server]*sql.DB
 }
 
-// New returns a monitor whose connections last as long as the process.
-func New() backend.Monitor { return new(Monitor).Waits }
+// NewMonitor returns a monitor whose connections last as long as the process.
+func NewMonitor() Monitor { return new(SQLMonitor).Waits }
 
-// Waits is a [backend.Monitor].
-func (m *Monitor) Waits(s backend.Server, session uint32) (waiting bool, blockers []uint32, err error) {
+// Waits is a [Monitor].
+func (m *SQLMonitor) Waits(s Server, session uint32) (waiting bool, blockers []uint32, err error) {
 	defer func() { err = secret.Error(err, s.Password) }()
 	if m.open == nil {
-		m.open = map[backend.Server]*sql.DB{}
+		m.open = map[Server]*sql.DB{}
 	}
 	db := m.open[s]
 	if db == nil {
-		if db, err = connect(s); err != nil {
+		if db, err = openDatabase(s); err != nil {
 			return false, nil, err
 		}
 		m.open[s] = db
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), monitorTimeout)
 	defer cancel()
 	if s.Protocol == wire.MySQL {
 		return mysqlWaits(ctx, db, session)
@@ -57,7 +53,7 @@ func (m *Monitor) Waits(s backend.Server, session uint32) (waiting bool, blocker
 }
 
 // Close closes the connections.
-func (m *Monitor) Close() (err error) {
+func (m *SQLMonitor) Close() (err error) {
 	for _, db := range m.open {
 		err = errors.Join(err, db.Close())
 	}

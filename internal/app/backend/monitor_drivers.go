@@ -1,4 +1,4 @@
-package monitor
+package backend
 
 import (
 	"cmp"
@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
@@ -21,7 +20,7 @@ var drivers = map[string]struct {
 }
 
 // CheckDriver returns an error if s is a database for which the program has no driver.
-func CheckDriver(s backend.Server) error {
+func CheckDriver(s Server) error {
 	if s.Protocol == wire.HTTP {
 		return nil
 	}
@@ -29,7 +28,7 @@ func CheckDriver(s backend.Server) error {
 	return err
 }
 
-func driverOf(s backend.Server) (string, error) {
+func driverOf(s Server) (string, error) {
 	known := drivers[s.Protocol]
 	for _, name := range known.names {
 		if slices.Contains(sql.Drivers(), name) {
@@ -39,7 +38,7 @@ func driverOf(s backend.Server) (string, error) {
 	return "", fmt.Errorf("a database/sql driver is needed to see which queries at %s wait for a lock: add import _ %q", s.Address, known.path)
 }
 
-func connect(s backend.Server) (*sql.DB, error) {
+func openDatabase(s Server) (*sql.DB, error) {
 	driver, err := driverOf(s)
 	if err != nil {
 		return nil, err
