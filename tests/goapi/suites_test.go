@@ -90,7 +90,7 @@ func TestLongWorkIsExtendedWithoutARenewer(t *testing.T) {
 	for _, name := range []string{"slow-work", "partition-holder", "renewal-blip", "rough-weather"} {
 		run, _ := runOnce(t, extended.Config, name)
 		updates := run.Checks[slices.IndexFunc(run.Checks, func(r checker.Result) bool { return r.Name == "updates" })]
-		if updates.Verdict != checker.Pass {
+		if updates.Verdict != checker.Pass || updates.Figures["writes"] == 0 {
 			t.Errorf("%s: updates is %s: %s", name, updates.Verdict, updates.Reason)
 		}
 	}
