@@ -21,12 +21,7 @@ func (f ConnectingFunc) Start(c *Client) Instance {
 			o := e.Options()
 			o.MaxRetries, o.DialerRetries = -1, 1
 			o.Dialer = func(ctx context.Context, _, _ string) (net.Conn, error) {
-				c.Step()
-				conn, err := c.Dial(ctx, address)
-				if err != nil {
-					return nil, err
-				}
-				return &goroutineConn{conn.(*tap)}, nil
+				return e.Dial(ctx, "tcp", address)
 			}
 			return redis.NewClient(o)
 		})
