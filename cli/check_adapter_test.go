@@ -32,8 +32,8 @@ func TestCheckAdapterFailsIfRunsGetNoVerdict(t *testing.T) {
 func TestCheckAdapterOnARealServer(t *testing.T) {
 	needs.Programs(t, "redis-server")
 	const acquire = "        lease = self.client.lock("
-	dir, env := redisPyAdapter(t, strings.NewReplacer(acquire, "        self.client.xlen('log')\n"+acquire), "")
-	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitUnknown, "lacks XLEN", "check-adapter --server")
+	dir, env := redisPyAdapter(t, strings.NewReplacer(acquire, "        self.client.pfcount('log')\n"+acquire), "")
+	programIn(t, dir, env, "check-adapter", "mine.yaml").want(t, reports.ExitUnknown, "lacks PFCOUNT", "check-adapter --server")
 	programIn(t, dir, env, "check-adapter", "mine.yaml", "--server", "redis-server").want(t, reports.ExitExpected, "The adapter works", "--server /")
 }
 

@@ -74,8 +74,8 @@ type Header struct {
 	Subscribed bool `json:"subscribed,omitempty"`
 	// Untraced lists the first ten other keys that clients used.
 	Untraced []string `json:"untraced,omitempty"`
-	// Unsimulated lists the requests that the simulated servers do not support, such as "XREAD
-	// BLOCK". With a real server, the run might have gone differently.
+	// Unsimulated lists the requests that the simulated servers do not support, such as "CLIENT
+	// PAUSE". With a real server, the run might have gone differently.
 	Unsimulated []string `json:"unsimulated,omitempty"`
 	// Abilities lists the abilities of the lock's leases: fence, extend, until and lost; renews if
 	// the lock promises to renew them while their holders work; and fair if it promises to grant

@@ -11,18 +11,18 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// streaming is a lock that also reads a stream, which no simulated node has.
-type streaming struct {
+// counting is a lock that also writes a HyperLogLog, which no simulated node has.
+type counting struct {
 	impl.Lock
 	client *redis.Client
 }
 
-func (l streaming) Acquire(ctx context.Context) (impl.Lease, error) {
-	_ = l.client.XAdd(ctx, &redis.XAddArgs{Stream: "log", Values: []string{"who", "me"}}).Err()
+func (l counting) Acquire(ctx context.Context) (impl.Lease, error) {
+	_ = l.client.PFAdd(ctx, "log", "me").Err()
 	return l.Lock.Acquire(ctx)
 }
 
-func (l streaming) Close() error { return l.client.Close() }
+func (l counting) Close() error { return l.client.Close() }
 
 // A lock that needs an unsimulated command does not pass the search.
 func TestNothingIsExploredWithoutAnswers(t *testing.T) {
@@ -33,10 +33,10 @@ func TestNothingIsExploredWithoutAnswers(t *testing.T) {
 	build := lock.New
 	lock.New = func(env impl.Env) (impl.Lock, error) {
 		l, err := build(env)
-		return streaming{l, redis.NewClient(env.Nodes[0].Options())}, err
+		return counting{l, redis.NewClient(env.Nodes[0].Options())}, err
 	}
 	_, err = Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, keep: every(1 << 20)}.Run(t.Context())
-	if err == nil || !strings.Contains(err.Error(), "the simulator does not support XADD") {
+	if err == nil || !strings.Contains(err.Error(), "the simulator does not support PFADD") {
 		t.Errorf("the exploration ended with %v", err)
 	}
 }

@@ -24,6 +24,7 @@ type waiter struct {
 	keys          []string
 	until         int64           // deadline on the node's wall clock in ms; 0 for none
 	pendingStrike *cluster.Strike // hit the request, and is yet to be applied to the reply
+	read          *streamRead     // for XREAD and XREADGROUP
 	// For WAIT: the number of replicas that must acknowledge change.
 	replicas int
 	change   int64
@@ -153,7 +154,11 @@ func (n *node) wake() {
 		n.ready = n.ready[1:]
 		for _, w := range slices.Clone(n.waiting) {
 			n.use(id.db)
-			if w.s.db == id.db && slices.Contains(w.keys, id.name) && n.db.Type(id.name) == blockingKeyTypes[w.name] {
+			switch {
+			case w.s.db != id.db || !slices.Contains(w.keys, id.name):
+			case w.read != nil:
+				n.wakeReader(w, id.name)
+			case n.db.Type(id.name) == blockingKeyTypes[w.name]:
 				n.answer(w, func(peer *replyWriter) { n.pop(peer, w.name, w.args, id.name) })
 			}
 		}

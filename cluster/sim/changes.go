@@ -25,6 +25,15 @@ func (n *node) changed(key, event string) {
 	n.touch(key)
 	n.invalidate(key)
 	n.notify(key, event)
+	switch event {
+	case "expire", "persist", "xdel", "xtrim": // they unblock nobody
+	default:
+		n.markReady(key)
+	}
+}
+
+// markReady makes [node.wake] look at the requests that are blocked on a key.
+func (n *node) markReady(key string) {
 	id := n.id(key)
 	for _, w := range n.waiting {
 		if w.s.db == id.db && slices.Contains(w.keys, key) && !slices.Contains(n.ready, id) {
@@ -61,7 +70,7 @@ func (n *node) dispatch(peer *replyWriter, name string, args, keys []string) {
 		return
 	}
 	run := n.runMiniredis
-	if peer.Resp3 && (name == "SPOP" && len(args) == 3 || name == "LMPOP") {
+	if peer.Resp3 && (name == "SPOP" && len(args) == 3 || name == "LMPOP" || name == "HRANDFIELD") {
 		run = n.inResp3
 	}
 	if name[0] == 'Z' {

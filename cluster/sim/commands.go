@@ -19,6 +19,8 @@ func ownDataHandler(name string) dataHandler {
 		return (*node).copyKey
 	case "RENAME", "RENAMENX":
 		return (*node).rename
+	case "BITFIELD", "BITFIELD_RO":
+		return orError((*node).bitfield)
 	case "KEYS":
 		return (*node).keys
 	case "SCAN":
@@ -30,6 +32,9 @@ func ownDataHandler(name string) dataHandler {
 		return (*node).combine
 	}
 	if f := expireHandler(name); f != nil {
+		return f
+	}
+	if f := streamHandler(name); f != nil {
 		return f
 	}
 	return stringHandler(name)
@@ -85,6 +90,8 @@ func ownHandler(name string) handler {
 		return (*node).config
 	case "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX":
 		return (*node).blockingPop
+	case "XREAD", "XREADGROUP":
+		return (*node).xread
 	case "WAIT":
 		return (*node).waitForReplicas
 	case "MULTI":
@@ -124,6 +131,9 @@ func (c commandSpec) keys(name string, args []string) []string {
 			return nil
 		}
 		return keys
+	}
+	if name == "XREAD" || name == "XREADGROUP" {
+		return streamReadKeys(args)
 	}
 	if at := numKeysIndex(name); at > 0 && len(args) > at {
 		keys := args[1:at:at]

@@ -14,7 +14,7 @@ import (
 var (
 	aList    = one("list", "queue", "list", "queue", "text")
 	aText    = one("text", "text", "num", "list")
-	anything = one(crowdKeys...)
+	anything = one("list", "queue", "text", "num", "hash", "zset")
 	seconds1 = one("0", "0.01", "0.1", "1", "5")
 	aChannel = one("a", "b", "a1")
 )

@@ -90,7 +90,8 @@ func (c *connGroup) do(on int, args ...string) string {
 // move moves both clocks. The order in which keys expire is not promised.
 func (c *connGroup) move(by time.Duration) string {
 	c.setClock(c.wall.Add(by))
-	for _, args := range [][]string{{"SELECT", "1"}, append([]string{"EXISTS"}, crowdKeys...), {"SELECT", "0"}, append([]string{"EXISTS"}, crowdKeys...)} {
+	expire := []string{"SCAN", "0", "COUNT", "1000"} // it deletes the expired keys that it visits
+	for _, args := range [][]string{{"SELECT", "1"}, expire, {"SELECT", "0"}, expire} {
 		if _, err := c.conn.ask(encode(args)); err != nil {
 			c.t.Fatal(err)
 		}
@@ -228,8 +229,6 @@ type turn struct {
 }
 
 func (t turn) String() string { return fmt.Sprintf("%d: %v", t.On, t.step) }
-
-var crowdKeys = []string{"list", "queue", "text", "num", "hash", "zset"}
 
 // execute runs turns on new connections. It omits commands of a blocked connection, since they would run only
 // after it unblocks.

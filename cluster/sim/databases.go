@@ -17,6 +17,7 @@ type database struct {
 	*miniredis.RedisDB
 	number    int
 	deadlines map[string]int64 // key -> wall clock in ms
+	streams   map[string]*stream
 	watchers  map[string][]*nodeSession
 	context   any // miniredis's state for a connection that has selected it
 }
@@ -36,6 +37,7 @@ func (n *node) use(number int) {
 	if !known {
 		n.databases = slices.Insert(n.databases, i, &database{
 			RedisDB: n.m.DB(number), number: number, deadlines: map[string]int64{}, watchers: map[string][]*nodeSession{},
+			streams: map[string]*stream{},
 		})
 	}
 	n.db = n.databases[i]

@@ -27,6 +27,7 @@ func (w *World) Evict(_ context.Context, name, key string) (found bool, err erro
 		n.drop(key)
 		n.invalidate(key)
 	})
+	n.wake()
 	n.propagate()
 	n.arm()
 	output := n.collect()

@@ -413,6 +413,7 @@ func (w *World) Flush(_ context.Context, name string, scriptsOnly bool) error {
 		lost[i] = gone(lost[i])
 	}
 	n.invalidateAll()
+	n.wake()
 	n.propagate()
 	n.arm()
 	output := n.collect()

@@ -49,8 +49,24 @@ func (n *node) inResp3(peer *replyWriter, args []string) {
 		reply = "_" + rest
 	} else if rest, list := strings.CutPrefix(reply, "*"); list && strings.EqualFold(args[0], "SPOP") {
 		reply = "~" + rest
+	} else if strings.HasPrefix(reply, "%") {
+		reply = mapAsPairs(reply)
 	}
 	peer.WriteRaw(reply)
+}
+
+// mapAsPairs converts a map of strings to an array of pairs.
+func mapAsPairs(reply string) string {
+	size, rest, _ := strings.Cut(reply[1:], "\r\n")
+	var out strings.Builder
+	out.WriteString("*" + size + "\r\n")
+	for rest != "" {
+		var field, value string
+		field, rest = inResp2(rest)
+		value, rest = inResp2(rest)
+		out.WriteString("*2\r\n" + field + value)
+	}
+	return out.String()
 }
 
 // overrideMiniredis answers a request that miniredis would handle differently from Redis, and reports

@@ -10,9 +10,10 @@ import (
 )
 
 // syntax is the grammar of the commands on keys. K is a key, S a string, I an integer, F a float, P a
-// pattern and L a lexicographic bound; ? is optional, * repeats up to three times, and any other word is
-// literal.
+// pattern and L a lexicographic bound; ? is optional, * repeats up to three times, and a word that
+// is not in [samples] is literal.
 var syntax = []string{
+	"BITFIELD K ?OVERFLOW,SAT|OVERFLOW,x GET,BITS,AT|SET,BITS,AT,N|INCRBY,BITS,AT,N|GET*", "BITFIELD_RO K ?GET,BITS,AT* ?SET,u8,0,1",
 	"APPEND K S", "COPY K K ?DB,I ?REPLACE", "DBSIZE", "DECR K", "DECRBY K I", "DEL K*", "ECHO S", "EXISTS K*", "EXPIRE K I ?NX|XX|GT|LT", "EXPIREAT K I ?NX|XX|GT|LT",
 	"EXPIRETIME K", "FLUSHALL ?ASYNC|SYNC|x", "FLUSHDB ?ASYNC|SYNC|x", "GET K", "GETBIT K I", "GETDEL K", "GETEX K ?EX,I|PX,I|PERSIST", "GETRANGE K I I", "GETSET K S",
 	"HDEL K S*", "HEXISTS K S", "HGET K S", "HGETALL K", "HINCRBY K S I", "HINCRBYFLOAT K S F", "HKEYS K", "HLEN K", "HMGET K S*", "HMSET K S,S*", "HRANDFIELD K ?I ?WITHVALUES",
@@ -35,7 +36,7 @@ var drawn = []string{"RANDOMKEY", "SCAN", "QUIT", "ZRANDMEMBER"}
 
 var store = [][]string{
 	{"FLUSHALL"}, {"SET", "str", "hello"}, {"SET", "num", "10"}, {"RPUSH", "list", "a", "b", "c", "a"}, {"SADD", "set", "a"}, {"SADD", "set2", "b"}, {"HSET", "hash", "f", "1"}, {"HSET", "hash2", "m", "x"},
-	{"ZADD", "zset", "1", "a", "2", "b", "3", "m"}, {"ZADD", "zset2", "1", "a", "5", "x"}, {"SET", "ttl", "v", "PX", "100000"},
+	{"ZADD", "zset", "1", "a", "2", "b", "3", "m"}, {"ZADD", "zset2", "1", "a", "5", "x"}, {"SET", "ttl", "v", "PX", "100000"}, {"XADD", "stream", "1", "f", "v"},
 }
 
 // TestEveryCommandOnKeys compares each simulated command with a real server, with all options, with
@@ -43,7 +44,7 @@ var store = [][]string{
 func TestEveryCommandOnKeys(t *testing.T) {
 	for name := range commandSpecs {
 		simulated := miniredisCommands[name] || ownDataHandler(name) != nil
-		tried := slices.ContainsFunc(syntax, func(s string) bool { return strings.HasPrefix(s+" ", name+" ") })
+		tried := slices.ContainsFunc(slices.Concat(syntax, streamSyntax), func(s string) bool { return strings.HasPrefix(s+" ", name+" ") })
 		if simulated && !tried && !slices.Contains(drawn, name) {
 			t.Errorf("%s is not tried", name)
 		}
@@ -64,7 +65,7 @@ func TestEveryCommandOnKeys(t *testing.T) {
 							}
 						}
 					}
-					key := []string{"str", "num", "list", "set", "hash", "zset", "zset2", "ttl", "none"}[r.IntN(9)]
+					key := []string{"str", "num", "list", "set", "hash", "zset", "zset2", "ttl", "stream", "none"}[r.IntN(10)]
 					args := ask(r, form, key)
 					d := p.do(args...)
 					if d == "" {

@@ -41,6 +41,9 @@ func classOf(event string) string {
 	case "sortstore", "rpush", "rpop":
 		return "l"
 	}
+	if event[0] == 'x' { // xadd, xgroup-create
+		return "t"
+	}
 	return event[:1] // lpush, sadd, hset, zadd
 }
 

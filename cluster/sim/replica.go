@@ -22,6 +22,7 @@ type keyState struct {
 	zset     map[string]float64
 	list     []string
 	set      []string
+	stream   *stream
 	deadline int64 // wall clock in ms; 0 without expiry
 }
 
@@ -43,6 +44,8 @@ func (n *node) stateOf(key string) keyState {
 		s.list = slices.Clone(list)
 	case "set":
 		s.set, _ = n.db.Members(key)
+	case "stream":
+		s.stream = n.db.streams[key].clone()
 	}
 	return s
 }
@@ -77,6 +80,8 @@ func (n *node) put(key string, s keyState) {
 		_, _ = n.db.Push(key, s.list...)
 	case "set":
 		_, _ = n.db.SetAdd(key, s.set...)
+	case "stream":
+		n.putStream(key, s.stream)
 	}
 	if s.deadline != 0 {
 		n.db.deadlines[key] = s.deadline
@@ -186,8 +191,8 @@ func (n *node) propagate() {
 	n.written = n.written[:0]
 }
 
-// stream is the replication link from one node to another.
-type stream struct {
+// replicationStream is the replication link from one node to another.
+type replicationStream struct {
 	rng  *rand.Rand
 	last int64
 	// needsResync: data was lost, so nothing more is sent until a full resynchronization after the link

@@ -113,7 +113,7 @@ func (n *node) deadline(command, unit, expire string) (at int64, problem string)
 // is removed.
 func (n *node) store(key, value string, deadline int64) {
 	if t := n.db.Type(key); t != "" && t != "string" {
-		n.db.Del(key)
+		n.remove(key)
 	}
 	_ = n.db.Set(key, value) // cannot fail: the key is absent or a string
 	delete(n.db.deadlines, key)
@@ -124,6 +124,10 @@ func (n *node) store(key, value string, deadline int64) {
 
 // remove deletes a key.
 func (n *node) remove(key string) {
+	if n.db.streams[key] != nil {
+		delete(n.db.streams, key)
+		n.markReady(key) // blocked consumers get an error
+	}
 	n.db.Del(key)
 	delete(n.db.deadlines, key)
 }

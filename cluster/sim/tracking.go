@@ -27,9 +27,9 @@ func (t *tracking) remembers() bool {
 
 // remember records that the current session has read keys. A read by a script counts for all the keys
 // that the script declared.
-func (n *node) remember(name string, keys []string, nested bool) {
+func (n *node) remember(c commandSpec, keys []string, nested bool) {
 	s := n.session
-	if s == nil || !s.tracking.remembers() || commandSpecs[name].flags&reads == 0 {
+	if s == nil || !s.tracking.remembers() || c.flags&reads == 0 {
 		return
 	}
 	if nested {

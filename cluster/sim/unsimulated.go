@@ -13,7 +13,7 @@ import (
 // maxUnsimulated bounds the list of unsimulated features that a run records.
 const maxUnsimulated = 10
 
-// unsimulated rejects a feature that a client or a script requested, such as "XREAD BLOCK".
+// unsimulated rejects a feature that a client or a script requested, such as "CLIENT PAUSE".
 func (n *node) unsimulated(peer *replyWriter, what string) {
 	fail(peer, n.world.recordUnsimulated(what))
 }
@@ -35,7 +35,7 @@ var newerCommands = map[string]bool{
 	"DELEX": true, "DELIFEQ": true, "DIGEST": true, "MSETEX": true, "WAITAOF": true,
 	"HEXPIRE": true, "HPEXPIRE": true, "HEXPIREAT": true, "HPEXPIREAT": true, "HTTL": true, "HPTTL": true, "HEXPIRETIME": true, "HPEXPIRETIME": true,
 	"HPERSIST": true, "HSETEX": true, "HGETEX": true, "HGETDEL": true,
-	"XACKDEL": true, "XDELEX": true, "COMMANDLOG": true,
+	"XACKDEL": true, "XDELEX": true, "XNACK": true, "XCFGSET": true, "COMMANDLOG": true,
 	"VADD": true, "VCARD": true, "VDIM": true, "VEMB": true, "VGETATTR": true, "VINFO": true, "VISMEMBER": true, "VLINKS": true,
 	"VRANDMEMBER": true, "VREM": true, "VSETATTR": true, "VSIM": true,
 }

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
@@ -96,9 +95,9 @@ func (n *node) acknowledged(replica string, change int64) {
 }
 
 // writeFinalReply writes the reply to a request that stops waiting without an element: the number of
-// replicas for WAIT, and null for a blocking pop.
+// replicas for WAIT, and null for a blocking pop or read.
 func (w *waiter) writeFinalReply(peer *replyWriter) {
-	if strings.HasPrefix(w.name, "B") {
+	if w.name != "WAIT" {
 		writeNullArray(peer)
 		return
 	}

@@ -84,7 +84,7 @@ type World struct {
 
 	mu      sync.Mutex
 	links   map[cluster.Link]*link
-	streams map[cluster.Link]*stream
+	streams map[cluster.Link]*replicationStream
 	conns   []*conn // in the order in which they were opened
 	// halfOpen are connections that have ended without their node knowing.
 	halfOpen     []*conn
@@ -124,7 +124,7 @@ func New(cfg Config) (*World, error) {
 	}
 	w := &World{
 		cfg: cfg, start: time.Now(), byName: map[string]*node{}, clients: map[string]*client{},
-		links: make(map[cluster.Link]*link, (2*cfg.Clients+cfg.Nodes)*(cfg.Nodes+1)), streams: map[cluster.Link]*stream{},
+		links: make(map[cluster.Link]*link, (2*cfg.Clients+cfg.Nodes)*(cfg.Nodes+1)), streams: map[cluster.Link]*replicationStream{},
 		aliases: map[string]string{}, tokens: map[string]int{}, counted: map[keyID]bool{},
 	}
 	var servers []string
@@ -181,7 +181,7 @@ func (w *World) connectNodes() {
 		for _, b := range w.nodes[i+1:] {
 			w.addLinks(a.name, b.name)
 			for _, id := range []cluster.Link{{From: a.name, To: b.name}, {From: b.name, To: a.name}} {
-				w.streams[id] = &stream{rng: w.stream(id.From, id.To, 0)}
+				w.streams[id] = &replicationStream{rng: w.stream(id.From, id.To, 0)}
 			}
 		}
 	}
