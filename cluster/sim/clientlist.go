@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,7 +27,7 @@ func (n *node) clientType(s *nodeSession) string {
 	return "normal"
 }
 
-// clientList is CLIENT LIST. It has the fields that describe a connection, not its buffers.
+// clientList is CLIENT LIST.
 func (n *node) clientList(peer *replyWriter, args []string) {
 	wanted := ""
 	switch {
@@ -42,21 +43,48 @@ func (n *node) clientList(peer *replyWriter, args []string) {
 	}
 	var b strings.Builder
 	for _, s := range n.connections() {
-		kind := n.clientType(s)
-		if wanted != "" && wanted != kind {
-			continue
+		if wanted == "" || wanted == n.clientType(s) {
+			b.WriteString(n.clientInfo(s))
 		}
-		flags := "N"
-		if kind == "pubsub" {
-			flags = "P"
-		} else if s.waits != nil {
-			flags = "b"
-		}
-		fmt.Fprintf(&b, "id=%d addr=127.0.0.1:%d name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d user=default\n",
-			s.id, s.id, s.peer.ClientName, n.wall().Sub(s.firstSeen)/time.Second, n.wall().Sub(s.lastSeen)/time.Second, flags, s.db,
-			len(n.subscriptionsOf(s, channels)), len(n.subscriptionsOf(s, patterns)), len(n.subscriptionsOf(s, shards)))
 	}
-	peer.WriteBulk(b.String())
+	peer.WriteVerbatim(b.String())
+}
+
+// idleBuffers are the fields of CLIENT INFO on memory. redis-py fails if one is missing.
+const idleBuffers = "qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=1024 rbp=0 obl=0 oll=0 omem=0 tot-mem=1800"
+
+// clientInfo returns a connection's line in CLIENT INFO and CLIENT LIST.
+func (n *node) clientInfo(s *nodeSession) string {
+	flags, queued, redirect, protocol := "", -1, -1, 2
+	if n.clientType(s) == "pubsub" {
+		flags += "P"
+	}
+	if s.tx.open {
+		flags += "x"
+		queued = len(s.tx.runs())
+	}
+	if s.waits != nil {
+		flags += "b"
+	}
+	if s.tracking.on {
+		flags += "t"
+		redirect = 0
+	}
+	if s.tx.dirty {
+		flags += "d"
+	}
+	if s.peer.Resp3 {
+		protocol = 3
+	}
+	command := "NULL"
+	if _, known := find(upper(s.lastCommand[0]), s.lastCommand); known {
+		command = fullName(s.lastCommand)
+	}
+	return fmt.Sprintf("id=%d addr=127.0.0.1:%[1]d laddr=127.0.0.1:6379 fd=%[1]d name=%s age=%d idle=%d flags=%s db=%d "+
+		"sub=%d psub=%d ssub=%d multi=%d %s events=r cmd=%s user=default redir=%d resp=%d\n",
+		s.id, s.peer.ClientName, n.wall().Sub(s.firstSeen)/time.Second, n.wall().Sub(s.lastSeen)/time.Second, cmp.Or(flags, "N"), s.db,
+		len(n.subscriptionsOf(s, channels)), len(n.subscriptionsOf(s, patterns)), len(n.subscriptionsOf(s, shards)),
+		queued, idleBuffers, command, redirect, protocol)
 }
 
 // clientKill is CLIENT KILL with the filters ID and TYPE. It skips the caller, as Redis does by default.

@@ -13,7 +13,8 @@ func TestClientListAndKill(t *testing.T) {
 		_ = gone.Close()
 		for _, c := range []struct{ request, has, hasNot string }{
 			{"CLIENT LIST", "id=3 ", "name=gone"},
-			{"CLIENT LIST TYPE pubsub", "id=1 addr=127.0.0.1:1 name=holder age=3 idle=3 flags=P db=0 sub=1 ", "id=3"},
+			{"CLIENT LIST TYPE pubsub", "id=1 addr=127.0.0.1:1 laddr=127.0.0.1:6379 fd=1 name=holder age=3 idle=3 flags=P db=0 sub=1 ", "id=3"},
+			{"INFO clients", "connected_clients:2\r", "-"},
 			{"CLIENT LIST TYPE other", "-ERR Unknown client type", "id="},
 			{"CLIENT KILL ID 3", ":0", "-"},
 			{"CLIENT KILL ID 1 TYPE normal", ":0", "-"},

@@ -134,6 +134,8 @@ func (n *node) client(peer *replyWriter, args []string, _ bool) {
 			break
 		}
 		peer.WriteOK()
+	case "INFO":
+		peer.WriteVerbatim(n.clientInfo(n.session))
 	case "LIST":
 		n.clientList(peer, args)
 	case "KILL":

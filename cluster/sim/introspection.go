@@ -44,11 +44,7 @@ func (n *node) info(peer *replyWriter, args []string, _ bool) {
 			out.WriteString(line + "\r\n")
 		}
 	}
-	if peer.Resp3 {
-		peer.WriteRaw(fmt.Sprintf("=%d\r\ntxt:%s\r\n", out.Len()+4, out.String()))
-		return
-	}
-	peer.WriteBulk(out.String())
+	peer.WriteVerbatim(out.String())
 }
 
 func noInfoLines() []string { return nil }
@@ -63,7 +59,10 @@ func (n *node) aboutServer() []string {
 }
 
 func (n *node) aboutClients() []string {
-	return []string{"cluster_connections:0", "maxclients:10000", fmt.Sprintf("blocked_clients:%d", len(n.waiting)), fmt.Sprintf("tracking_clients:%d", len(n.trackers))}
+	return []string{
+		fmt.Sprintf("connected_clients:%d", len(n.connections())), "cluster_connections:0", "maxclients:10000",
+		fmt.Sprintf("blocked_clients:%d", len(n.waiting)), fmt.Sprintf("tracking_clients:%d", len(n.trackers)),
+	}
 }
 
 func (n *node) aboutMemory() []string {

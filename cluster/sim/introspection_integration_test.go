@@ -86,6 +86,29 @@ func TestInfoIsAsInRedis(t *testing.T) {
 	}
 }
 
+// CLIENT INFO and CLIENT LIST are as in Redis, apart from addresses and the sizes of buffers.
+func TestClientInfoIsAsInRedis(t *testing.T) {
+	varying := regexp.MustCompile(`(^[$=]|\b(?:id|l?addr|fd|qbuf|free|mem|rbs|rbp)=)[\d.:]+`)
+	for _, protocol := range []string{"2", "3"} {
+		c := newPair(t).gather(protocol)
+		d := c.pair.do("HELLO", protocol) + c.do(0, "CLIENT", "SETNAME", "worker") + c.do(0, "SELECT", "2") + c.do(0, "BLPOP", "jobs", "0") +
+			c.do(1, "CLIENT", "TRACKING", "ON") + c.do(1, "SUBSCRIBE", "news") + c.do(1, "NOSUCH") +
+			c.do(2, "WATCH", "k") + c.do(2, "SET", "k", "v") + c.do(2, "MULTI") + c.do(2, "GET", "k")
+		if d != "" {
+			t.Fatal(d)
+		}
+		for _, sub := range []string{"INFO", "LIST"} {
+			request := encode([]string{"CLIENT", sub})
+			want, err := c.conn.ask(request)
+			got := c.sess.feed(string(request)).reply
+			if varying.ReplaceAllString(string(got), "$1") != varying.ReplaceAllString(string(want), "$1") {
+				t.Errorf("CLIENT %s with RESP%s (%v):\n  Redis %s\n  sim   %s", sub, protocol, err, want, got)
+			}
+		}
+		c.scatter()
+	}
+}
+
 func TestSettingsAreRedis(t *testing.T) {
 	p := newPair(t)
 	pairs := func(all any) map[string]string {

@@ -44,6 +44,17 @@ func (a *replyWriter) WriteBulk(s string) {
 	a.WriteRaw("\r\n")
 }
 
+// WriteVerbatim writes text for people, which has a type of its own in RESP3.
+func (a *replyWriter) WriteVerbatim(s string) {
+	if !a.Resp3 {
+		a.WriteBulk(s)
+		return
+	}
+	s = "txt:" + s
+	a.number('=', len(s))
+	a.WriteRaw(s + "\r\n")
+}
+
 // WriteNull writes a null reply.
 func (a *replyWriter) WriteNull() {
 	if a.Resp3 {

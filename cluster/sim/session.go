@@ -40,6 +40,8 @@ type nodeSession struct {
 	closed func() bool
 	// firstSeen and lastSeen are the times of its first and latest request, on the node's clock.
 	firstSeen, lastSeen time.Time
+	// lastCommand has the first two words of its latest request.
+	lastCommand []string
 	// blocked: a request is held up, and all later ones wait. delayed: a strike has delayed the request
 	// that is executed next.
 	blocked, delayed bool
