@@ -75,6 +75,10 @@ func (n *node) describeCommands(peer *replyWriter, args []string, _ bool) {
 	case len(args) == 2 && strings.EqualFold(args[1], "COUNT"):
 		peer.WriteInt(len(commandSpecs))
 		return
+	case len(args) == 2 && strings.EqualFold(args[1], "DOCS"):
+		// redis-cli asks for its help texts before it reads commands from a pipe, and works without them.
+		fail(peer, unknownCommand(args))
+		return
 	case len(args) > 1 && !strings.EqualFold(args[1], "INFO"):
 		n.unsimulated(peer, "COMMAND "+strings.ToUpper(args[1]))
 		return
