@@ -2,8 +2,8 @@
 # Installs the libraries behind the adapters of ./adapters, each beside its adapter and in the
 # version that its folder names, and compiles what needs it. Arguments are languages; without
 # any, all. Ruby's gem is the system's: apt-get install ruby-redis.
-# "programs", "clients", "services", "libraries/oldest", "libraries/newest" and "incidents" are the applications
-# in internal/app/testdata; only the long tests need the last.
+# "programs", "clients", "services", "queues", "queues/arq", "libraries/oldest", "libraries/newest" and "incidents"
+# are the applications in internal/app/testdata; only the long tests need the last.
 set -u
 cd "$(dirname "$0")/../adapters" || exit
 
@@ -38,9 +38,9 @@ compile() {
 
 install() {
 	case $language in
-	python | programs) python_libraries ;;
+	python | programs | queues/arq) python_libraries ;;
 	node) node_libraries ;;
-	services) python_libraries && node_libraries ;;
+	services | queues) python_libraries && node_libraries ;;
 	clients) all_libraries ;;
 	incidents) all_libraries && compile ./*/*.java ;;
 	libraries/*) all_libraries && compile ./*.java ../*.java ;;
@@ -56,7 +56,7 @@ install() {
 	esac
 }
 
-[ $# -gt 0 ] || set -- python node java ruby rust programs clients services libraries/oldest libraries/newest
+[ $# -gt 0 ] || set -- python node java ruby rust programs clients services queues queues/arq libraries/oldest libraries/newest
 status=0
 for language; do
 	dir=$language

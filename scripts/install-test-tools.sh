@@ -46,7 +46,7 @@ have_node() { command -v node >/dev/null 2>&1 && command -v npm >/dev/null 2>&1;
 
 have_maven() { command -v mvn >/dev/null 2>&1 && command -v javac >/dev/null 2>&1; }
 
-have_ruby() { ruby -r redis -e '' >/dev/null 2>&1; }
+have_ruby() { ruby -r redis -r sidekiq -e '' >/dev/null 2>&1; }
 
 have_php() { php -r 'exit((int) !extension_loaded("redis"));' >/dev/null 2>&1; }
 
@@ -63,7 +63,7 @@ missing() {
 	have_xmllint || printf ' libxml2-utils'
 	have_node || printf ' nodejs npm'
 	have_maven || printf ' maven default-jdk-headless'
-	have_ruby || printf ' ruby ruby-redis'
+	have_ruby || printf ' ruby ruby-redis ruby-sidekiq'
 	have_php || printf ' php-cli php-redis'
 	have_etcd || printf ' etcd-server'
 	have_zookeeper || printf ' libzookeeper-java default-jre-headless' # no start script, no desktop
@@ -140,7 +140,7 @@ as_root=""
 if [ "$(id -u)" != 0 ]; then
 	if ! command -v sudo >/dev/null 2>&1; then
 		say "missing:$wanted. Not root and no sudo: install them as root, for example"
-		say "  apt-get install -y --no-install-recommends redis-server libfaketime gcc libc6-dev libxml2-utils etcd-server libzookeeper-java default-jre-headless postgresql chromium nodejs npm maven default-jdk-headless ruby ruby-redis php-cli php-redis"
+		say "  apt-get install -y --no-install-recommends redis-server libfaketime gcc libc6-dev libxml2-utils etcd-server libzookeeper-java default-jre-headless postgresql chromium nodejs npm maven default-jdk-headless ruby ruby-redis ruby-sidekiq php-cli php-redis"
 		exit 0
 	fi
 	as_root="sudo"
@@ -220,7 +220,7 @@ if command -v apt-get >/dev/null 2>&1; then
 elif command -v dnf >/dev/null 2>&1; then
 	say "installing with dnf${as_root:+ (through sudo)}:$wanted"
 	# shellcheck disable=SC2046,SC2086 # a list of words
-	$as_root dnf install -y -q $(echo $wanted | sed 's/redis-server/redis/; s/chromium/chromium-headless/; s/libxml2-utils/libxml2/; s/ruby-redis/rubygem-redis/; s/php-redis/php-pecl-redis/; s/etcd-server//; s/libzookeeper-java default-jre-headless//; s/postgresql/postgresql-server/; s/mariadb-server-core mariadb-client-core/mariadb-server/; s/sqlite3/sqlite/; s/puma/rubygem-puma/') >&2
+	$as_root dnf install -y -q $(echo $wanted | sed 's/redis-server/redis/; s/chromium/chromium-headless/; s/libxml2-utils/libxml2/; s/ruby-redis/rubygem-redis/; s/ruby-sidekiq//; s/php-redis/php-pecl-redis/; s/etcd-server//; s/libzookeeper-java default-jre-headless//; s/postgresql/postgresql-server/; s/mariadb-server-core mariadb-client-core/mariadb-server/; s/sqlite3/sqlite/; s/puma/rubygem-puma/') >&2
 elif command -v apk >/dev/null 2>&1; then
 	say "installing with apk${as_root:+ (through sudo)}: redis, chromium, libxml2-utils (libfaketime needs glibc, so real servers stay untested)"
 	$as_root apk add -q redis gcc musl-dev chromium font-dejavu libxml2-utils >&2

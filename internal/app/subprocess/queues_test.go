@@ -1,0 +1,64 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// Two workers, started with their library's own command, run two jobs on the built-in model.
+func TestJobQueuesNeedNoServer(t *testing.T) {
+	for _, queue := range []struct{ name, libraries, setup, worker, sends string }{
+		{"BullMQ", "node_modules", "node with_bullmq.js enqueue", "node with_bullmq.js", "XREAD"},
+		{"RQ", "lib", "python3 with_rq.py", "python3 -m rq.cli worker --with-scheduler", "XADD"},
+		{"Celery", "lib", "python3 with_celery.py", "python3 -m celery -A with_celery worker --concurrency 1", "BRPOP"},
+		{"arq", "arq/lib", "python3 with_arq.py", "python3 -m arq with_arq.Settings", "PSETEX"},
+		{"Sidekiq", "", "ruby with_sidekiq.rb", "sidekiq -r ./with_sidekiq.rb -c 1", "BRPOP"},
+		{"redis-cli", "", "sh with_cli.sh enqueue", "sh with_cli.sh", "XREADGROUP"},
+	} {
+		t.Run(queue.name, func(t *testing.T) {
+			a := build(t, Options{Command: strings.Fields(queue.worker), Setup: queue.setup, Once: `drew \d+`})
+			t.Chdir("../queues")
+			lib, _ := filepath.Abs(queue.libraries)
+			_, err := os.Stat(lib)
+			needs.Met(t, err)
+			t.Setenv("PYTHONPATH", lib)
+			trace := run(t, a, "0s,0s/20s", app.Setting{Seed: 1, Fresh: true})
+			var drawn []string
+			for _, e := range trace.Events {
+				if number, ok := strings.CutPrefix(e.Text, "drew "); ok {
+					drawn = append(drawn, number)
+				}
+			}
+			slices.Sort(drawn)
+			sent := slices.ContainsFunc(trace.Accesses, func(a app.Access) bool { return a.Cmd == queue.sends })
+			if !sent || !slices.Equal(drawn, []string{"1", "2"}) {
+				t.Errorf("drew %q, sent %s: %v\n%s", drawn, queue.sends, sent, events(trace))
+			}
+		})
+	}
+}
+
+func TestMissingCommandNamesServer(t *testing.T) {
+	needs.Programs(t, "redis-cli")
+	const missing = "redis-cli -e PFADD visitors a"
+	for name, o := range map[string]Options{
+		"setup":  {Setup: missing, Command: []string{"true"}, Check: "true"},
+		"worker": {Command: strings.Fields(missing), Check: "true"},
+		"check":  {Command: []string{"true"}, Check: missing},
+	} {
+		t.Run(name, func(t *testing.T) {
+			result, _ := judgePlan(t, build(t, o), "0s/20s", false)
+			if !strings.Contains(result.Reason, "does not implement PFADD") || !strings.Contains(result.Reason, "--server") {
+				t.Errorf("%+v", result)
+			}
+		})
+	}
+}
