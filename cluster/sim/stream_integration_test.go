@@ -28,7 +28,7 @@ var streamSyntax = []string{
 // streamWork makes valid requests more frequent, and adds the commands on keys of any type.
 var streamWork = []string{
 	"XADD K NEWID f S", "XADD K NEWID f S", "XGROUP CREATE K G 0 MKSTREAM", "XREADGROUP GROUP G C COUNT 1 STREAMS K >",
-	"DEL,K|RENAME,K,stream2|COPY,K,stream2,REPLACE|RENAME,stream2,K|SET,K,v|PEXPIRE,K,10|TYPE,K|LPUSH,K,v|SUNIONSTORE,K,none|FLUSHDB",
+	"DEL,K|RENAME,K,stream2|COPY,K,stream2,REPLACE|RENAME,stream2,K|SET,K,v|EXPIRE,K,59|TYPE,K|LPUSH,K,v|SUNIONSTORE,K,none|FLUSHDB",
 }
 
 var streamStore = []string{
@@ -76,7 +76,7 @@ func TestStreamsAsRealRedis(t *testing.T) {
 			case 2, 3:
 				args = append([]string{"EVAL", "return redis.call(unpack(ARGV))", "0"}, args...)
 			case 4, 5, 6:
-				steps = append(steps, step{Move: pick[time.Duration](r, 1, 2, 10, 100, -3) * time.Millisecond})
+				steps = append(steps, step{Move: pick[time.Duration](r, 1, 2, 10, 100, 60_000, -3) * time.Millisecond})
 			}
 			steps = append(steps, step{Args: args}, step{Args: []string{"XINFO", "STREAM", "stream", "FULL"}})
 		}
@@ -123,7 +123,10 @@ func TestBlockedReadersAsRealRedis(t *testing.T) {
 		for range 50 {
 			switch r.IntN(10) {
 			case 0:
-				turns = append(turns, turn{step: step{Move: pick[time.Duration](r, 1, 5, 101) * time.Millisecond}})
+				// Reads time out before keys expire. Within one move, Redis could do either first.
+				for _, ms := range []time.Duration{1, 5, 101, 60_000}[:1+r.IntN(4)] {
+					turns = append(turns, turn{step: step{Move: ms * time.Millisecond}})
+				}
 			case 1, 2, 3:
 				add(1+r.IntN(members-1), ask(r, pick(r, blocking...), "stream")...)
 			default:
