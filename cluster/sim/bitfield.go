@@ -53,7 +53,8 @@ func (op *bitOperation) parse(args []string) (problem string) {
 		return "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is."
 	}
 	offset, inFields := strings.CutPrefix(args[1], "#")
-	if op.offset, ok = integer(offset); inFields {
+	op.offset, ok = integer(offset)
+	if inFields {
 		op.offset *= op.width
 	}
 	if !ok || op.offset < 0 || op.offset/8 >= maxBulk {
