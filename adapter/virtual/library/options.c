@@ -39,9 +39,15 @@ static struct settings *settings_of(int fd) {
 	return own;
 }
 
-struct sockaddr_in6 *datagram_peer(int fd) {
-	struct settings *s = slot(fd);
+struct sockaddr_in6 *peer_address(int fd) {
+	struct settings *s = settings_of(fd);
 	return s ? &s->peer : 0;
+}
+
+void move_settings(int from, int to) {
+	int number = connection_number(from);
+	for (struct settings *s = settings; s < settings + used; s++)
+		if (s->connection == number) s->connection = connection_number(to);
 }
 
 // index_of returns OPTIONS for an option that is not kept.

@@ -53,8 +53,11 @@ static inline int connection_family(int fd) { return socket_option(fd, MARK_IPV6
 // datagrams, such as metrics, never leave.
 int drops_datagrams(int fd);
 
-// datagram_peer has room for the address to which such a socket is connected, of either family.
-struct sockaddr_in6 *datagram_peer(int fd);
+// peer_address has room for the address to which a socket is connected, of either family.
+struct sockaddr_in6 *peer_address(int fd);
+
+// move_settings gives that address and the options of a connection to the socket that replaces it in a copy.
+void move_settings(int from, int to);
 
 // blocks reports whether a call on a descriptor would wait in the kernel for something that
 // needs a turn or virtual time.

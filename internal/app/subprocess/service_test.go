@@ -94,6 +94,14 @@ func TestDebugPageIsNoDuplicate(t *testing.T) {
 	}
 }
 
+func TestConnectionKnowsItsPeer(t *testing.T) {
+	source := "call('GET', 'n')\nearly = state.connection\n" + handler(take+draw+give+"respond(early.getpeername())")
+	a := build(t, Options{Command: script(source), Requests: []string{post}})
+	if trace := run(t, a, "0s/1m", app.Setting{Seed: 1}); !hasOutput(trace, "('127.0.0.1', 6379)") {
+		t.Errorf("%+v", trace.Events)
+	}
+}
+
 func TestProgramConnectsToItsOwnPort(t *testing.T) {
 	searchCase{worker: `
 import _socket, _thread, web
