@@ -133,9 +133,17 @@ func (s *search) runAlone() (*Trace, error) {
 			return nil, err
 		}
 	}
+	if s.figures[figureTaken] == 0 && slices.ContainsFunc(t.Accesses, func(a Access) bool { return a.Key == brokerMutex }) {
+		s.profile.Locks[brokerMutex] = Lock{}
+		s.profile.learn(t)
+		s.omit("a lock of the program's own: it took none but its task queue's " + brokerMutex)
+	}
 	s.profile.Duration, s.profile.Work = t.last(1), findLocks(t, s.profile.Locks).work(t, 1)
 	if t.Served {
 		s.profile.Duration = t.handlingTime()
+	}
+	if t.Served && s.For == 0 {
+		s.omit("work that a handler postpones by over a minute (10 s under a fault); --for waits longer")
 	}
 	return t, nil
 }

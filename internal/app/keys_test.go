@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,5 +25,19 @@ func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
 				t.Errorf("exit code %d with %q", report.ExitCode, bugs(findings))
 			}
 		})
+	}
+}
+
+func TestBrokerMutexIsTestedIfItIsTheOnlyLock(t *testing.T) {
+	a := shop{}.app()
+	a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+		if !e.Redis.SetNX(ctx, "unacked_mutex", e.Worker, 0).Val() {
+			return nil
+		}
+		e.Redis.Expire(ctx, "unacked_mutex", ttl)
+		return e.Redis.Del(ctx, "unacked_mutex").Err()
+	})
+	if findings, _ := search(t, a, app.Search{Workers: 2, First: true}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
+		t.Errorf("got %q", bugs(findings))
 	}
 }

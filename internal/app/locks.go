@@ -54,7 +54,10 @@ type locks struct {
 }
 
 // infrastructure matches the keys that libraries use like locks for their own purposes.
-var infrastructure = regexp.MustCompile(`^unacked_mutex$|^redisson_unlock_latch:`)
+var infrastructure = regexp.MustCompile(`^` + brokerMutex + `$|^redisson_unlock_latch:|:stalled-check$`)
+
+// brokerMutex is the one among them that is a true lock. It is tested if a program has no other.
+const brokerMutex = "unacked_mutex"
 
 // lockKeys returns the keys that are used as locks: those that a worker creates with NX, or with
 // a TTL in a script, or as a string that it deletes again, and those that match a known pattern.
@@ -63,10 +66,10 @@ func lockKeys(t *Trace, known map[string]Lock) map[keyID]bool {
 	for _, a := range t.Accesses {
 		created, removed := !exists[a.id()] && a.PTTL != -2, exists[a.id()] && a.PTTL == -2
 		exists[a.id()] = a.PTTL != -2
-		if a.Event < 0 || infrastructure.MatchString(a.Key) {
+		lock, isKnown := known[keyPattern(a.Key)]
+		if a.Event < 0 || !isKnown && infrastructure.MatchString(a.Key) {
 			continue
 		}
-		lock, isKnown := known[keyPattern(a.Key)]
 		isKnown = isKnown && (lock.Servers == nil || slices.Contains(lock.Servers, a.Server)) // a cache may use the same names
 		switch worker := t.Events[a.Event].Worker; {
 		case created && (a.Exclusive || isKnown || strings.HasPrefix(a.Cmd, "EVAL") && a.PTTL > 0 && len(a.Tokens) > 0):

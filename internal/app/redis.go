@@ -75,7 +75,7 @@ func (r *run) loseKeys(server string, match func(key string) bool) {
 
 // readOnly matches the commands that change no key.
 var readOnly = regexp.MustCompile(`^(.?GET(ALL|RANGE|BIT)?|HMGET|.?EXISTS|P?TTL|TYPE|WATCH|STRLEN|[HLX]LEN|[SZ]CARD|SM?ISMEMBER|SMEMBERS|` +
-	`H(KEYS|VALS)|LINDEX|LPOS|[LXZ](REV)?RANGE.*|ZM?SCORE|Z(REV)?RANK|ZCOUNT|.?SCAN|.*_RO)$`)
+	`H(KEYS|VALS)|XREAD|XINFO|XPENDING|LINDEX|LPOS|[LXZ](REV)?RANGE.*|ZM?SCORE|Z(REV)?RANK|ZCOUNT|.?SCAN|.*_RO)$`)
 
 // addAccess records an event of a primary, and matches it with its request. The caller holds the mutex.
 func (r *run) addAccess(server string, s *history.Server) {
