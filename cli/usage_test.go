@@ -130,11 +130,12 @@ func TestExamplesParse(t *testing.T) {
 // running it.
 func parses(t *testing.T, line string) {
 	t.Helper()
-	words := strings.Fields(line)
-	if len(words) == 0 || words[0] != "holdfast" {
+	calls, invalid := shellCalls(line)
+	if invalid != nil || len(calls) == 0 || calls[0][0] != "holdfast" {
 		t.Errorf("%q is no command line of holdfast", line)
 		return
 	}
+	words := calls[0]
 	root := newRoot(streams{deps: wholeDependencies(t)})
 	var ran *cobra.Command
 	var args []string
