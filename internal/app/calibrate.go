@@ -143,7 +143,7 @@ func (s *search) runAlone() (*Trace, error) {
 		s.profile.Duration = t.handlingTime()
 	}
 	if t.Served && s.For == 0 {
-		s.omit("work that a handler postpones by over a minute (10 s under a fault); --for waits longer")
+		s.omit("work that a handler postpones by over a minute")
 	}
 	return t, nil
 }

@@ -27,7 +27,7 @@ type Event struct {
 	// Worker is counted from 1. It is 0 for what happens to Redis.
 	Worker int  `json:"worker"`
 	Kind   Kind `json:"kind"`
-	// Request counts the worker's requests from 1. It is 0 for other events.
+	// Request counts the worker's requests from 1, and again after a replica's startup. It is 0 for other events.
 	Request int `json:"request,omitempty"`
 	// Text and Reply of a request have the application's data, so that redaction cannot change
 	// a verdict. They must not be reported: Shown and ShownReply are for that.

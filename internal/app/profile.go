@@ -25,10 +25,11 @@ type Profile struct {
 	// Undone its [Trace.Verbatim] if none does.
 	Needed int
 	Undone string
-	// Commands is the number of a service's request commands, and AfterResponse how long it works
-	// after its last response. Silence, if not 0, is how long a run waits for more such work.
-	Commands               int           `json:",omitempty"`
-	AfterResponse, Silence time.Duration `json:",omitempty"`
+	// Commands is the number of a service's request commands.
+	Commands int `json:",omitempty"`
+	// WorksAfterResponse is true if a handler does. Silence, if not 0, is how long a run waits for such work.
+	WorksAfterResponse bool          `json:",omitempty"`
+	Silence            time.Duration `json:",omitempty"`
 }
 
 // Lock describes how a lock is used.
@@ -49,7 +50,7 @@ type Lock struct {
 func (p *Profile) learn(t *Trace) {
 	p.Began = t.Began
 	if t.Served {
-		p.AfterResponse = max(p.AfterResponse, t.afterResponse())
+		p.WorksAfterResponse = p.WorksAfterResponse || t.worksAfterResponse()
 	}
 	if t.Unattributed {
 		return

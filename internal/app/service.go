@@ -164,6 +164,9 @@ func (r *run) endStartup() {
 	for key := range r.deadlines {
 		r.deadlines[key] -= took
 	}
+	for _, c := range r.clients { // background work goes on while the other replicas start, so its amount varies
+		c.requests.Store(0)
+	}
 	r.printed = nil // every replica prints the same banner
 }
 
@@ -184,24 +187,17 @@ func (r *run) send(request Actor, worker, replica *Client, start, stop time.Dura
 	return exit
 }
 
-const (
-	// calmSilence is how long the replicas must make no request for a run without faults to end, and
-	// faultSilence the least for one with a fault.
-	calmSilence, faultSilence = time.Minute, 10 * time.Second
-)
+// defaultSilence is how long the replicas must make no request for a run to end.
+const defaultSilence = time.Minute
 
-// silence returns that time. A handler that works after its response may then wait for a lease.
+// silence adds the time for which a fault may keep a handler waiting after its response.
 func (r *run) silence() time.Duration {
 	p := &r.setting.Profile
-	switch {
-	case p.Silence > 0:
-		return p.Silence + r.Plan.For
-	case r.Plan.Fault == NoFault:
-		return calmSilence
-	case p.AfterResponse > 0:
-		return faultSilence + p.AfterResponse + min(p.ttl(), maxDelay) + r.Plan.For
+	silence := cmp.Or(p.Silence, defaultSilence)
+	if r.Plan.Fault != NoFault && p.WorksAfterResponse {
+		return max(silence, min(p.ttl(), maxDelay)+r.Plan.For+time.Second)
 	}
-	return faultSilence
+	return silence
 }
 
 // awaitSilence lets the replicas finish what they do after their responses. Those that never fall

@@ -135,7 +135,7 @@ func (t *Trace) responses(worker int) string {
 // handlingTime returns when the work on the requests ends. If the replicas never fall silent, what
 // they only repeat is taken for background work.
 func (t *Trace) handlingTime() (end time.Duration) {
-	busy, seen := t.lastRequest() > t.Plan.Stop-calmSilence && t.lastRequest() > t.Plan.Stop/2, map[string]bool{}
+	busy, seen := t.lastRequest() > t.Plan.Stop-defaultSilence && t.lastRequest() > t.Plan.Stop/2, map[string]bool{}
 	for _, e := range t.Events {
 		if e.Kind == Response || e.Request > 0 && (!busy || !seen[e.site()]) {
 			end = max(end, e.At, e.Answered)
@@ -145,12 +145,12 @@ func (t *Trace) handlingTime() (end time.Duration) {
 	return end
 }
 
-// afterResponse returns how long the replicas work after the last response.
-func (t *Trace) afterResponse() time.Duration {
+// worksAfterResponse reports whether the replicas work after the last response.
+func (t *Trace) worksAfterResponse() bool {
 	for _, e := range slices.Backward(t.Events) {
 		if e.Kind == Response {
-			return t.handlingTime() - e.At
+			return t.handlingTime() > e.At
 		}
 	}
-	return t.handlingTime()
+	return true // it does not speak HTTP, so that is not known
 }

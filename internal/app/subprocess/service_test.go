@@ -94,6 +94,24 @@ func TestDebugPageIsNoDuplicate(t *testing.T) {
 	}
 }
 
+func TestFaultFindsItsRequestDespiteBackgroundWork(t *testing.T) {
+	const heartbeat = "import _thread\ndef beat():\n while not time.sleep(0.7): call('INCR', 'beats')\n_thread.start_new_thread(beat, ())\n"
+	a := build(t, Options{Command: script(heartbeat + handler(take+draw+give+answer)), Requests: []string{post}})
+	for _, starts := range []string{"0s", "0s,1s,2s"} {
+		trace := run(t, a, starts+"/9s/w1/crash/2/0s", app.Setting{Seed: 1})
+		if trace.Struck < 0 || trace.Events[trace.Struck].Text != "GET n" {
+			t.Errorf("%s: struck event %d of %+v", starts, trace.Struck, trace.Events)
+		}
+	}
+}
+
+func TestRunWaitsForARetryAfterAnError(t *testing.T) {
+	a := build(t, Options{Command: script(handler(take + draw + "try: " + give + "except OSError:\n respond('', 202)\n time.sleep(30)\n print('retried')")), Requests: []string{post}})
+	if trace := run(t, a, "0s/9s/w1/lose-reply/4/0s", app.Setting{Seed: 1}); !hasOutput(trace, "retried") {
+		t.Errorf("%+v", trace.Events)
+	}
+}
+
 func TestConnectionKnowsItsPeer(t *testing.T) {
 	source := "call('GET', 'n')\nearly = state.connection\n" + handler(take+draw+give+"respond(early.getpeername())")
 	a := build(t, Options{Command: script(source), Requests: []string{post}})
