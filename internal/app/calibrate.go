@@ -50,6 +50,9 @@ func (s *search) calibrate() ([]evidence, error) {
 			return nil, err
 		}
 	}
+	if err := s.weighRequests(slices.Concat(all, others)); err != nil {
+		return nil, err
+	}
 	if err := s.weighMatches(all); err != nil {
 		return nil, err
 	}

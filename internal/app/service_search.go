@@ -3,7 +3,6 @@ package app
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -81,55 +80,6 @@ func (n planner) sharedPlans(at []point) (plans []Plan) {
 		}
 	}
 	return plans
-}
-
-// requestsFail returns what is wrong if the server fails on a single request, or always rejects one
-// of the commands. Otherwise it returns "". The first run has one worker.
-func (s *search) requestsFail(calm []*Trace) string {
-	for command := range s.Requests {
-		failure, succeeded := "", false
-		for _, t := range calm {
-			for i := range t.Plan.Starts {
-				if t.Plan.command(i)%s.Requests != command {
-					continue
-				}
-				succeeded = succeeded || t.succeeds(i+1)
-				if failure == "" {
-					failure = failureOf(t, i+1)
-				}
-			}
-		}
-		if !succeeded {
-			return failure
-		}
-	}
-	return ""
-}
-
-// succeeds reports whether a request command got a response without an error, and none with a
-// server error. One that does not speak HTTP only has to exit with 0.
-func (t *Trace) succeeds(worker int) bool {
-	has := func(kind Kind, from, to string) bool {
-		return slices.ContainsFunc(t.Events, func(e Event) bool {
-			return e.Worker == worker && e.Kind == kind && e.Reply >= from && e.Reply <= to
-		})
-	}
-	return t.Exits[worker-1].Status == 0 && (!has(Received, "", "") || has(Response, "100", "399") && !has(Response, "500", "599"))
-}
-
-// responses describes a worker's last exchanges with its replica.
-func (t *Trace) responses(worker int) string {
-	const maxParts = 6
-	var parts []string
-	for _, e := range t.Events {
-		if e.Worker == worker && (e.Kind == Received || e.Kind == Response) {
-			parts = append(parts, shorten(e.Text, maxRequest))
-		}
-	}
-	if len(parts) == 0 {
-		return "the server receives no HTTP request"
-	}
-	return "the server " + strings.Join(parts[max(0, len(parts)-maxParts):], ", ")
 }
 
 // handlingTime returns when the work on the requests ends. If the replicas never fall silent, what

@@ -55,6 +55,8 @@ func TestServiceThatCannotBeJudged(t *testing.T) {
 	}
 	correct := handler(take + draw + give + answer)
 	runCases(t, map[string]searchCase{
+		"only background work takes a lock": serviceCase("import _thread\ndef lead():\n while not time.sleep(9): acquire()\n_thread.start_new_thread(lead, ())\n"+
+			handler("respond('ticket ' + WORKER + str(time.time_ns()), 302)"), judge.ExitUnknown, "no request made the server", "responds 302"),
 		"no request is given":       request(serviceCase("from web import *\nserve(None, listen(3000))", judge.ExitUnknown, "port 3000", "--request", "1 run")),
 		"it does not listen":        serviceCase("time.sleep(9999)", judge.ExitUnknown, "did not listen"),
 		"it exits":                  serviceCase("raise KeyError('DSN')", judge.ExitError, "exited with status 1", "KeyError: 'DSN'"),
