@@ -31,14 +31,15 @@ var patterns = []*regexp.Regexp{
 	// user:secret@host:port and user:secret@tcp(host)
 	regexp.MustCompile(`(?:^|[\s"'=(,])[\w.-]*:([^\s/]+)@[\w.-]+(?::\d|\()`),
 	regexp.MustCompile(`(?i)` + secretName + `\\?["']?[ \t]*(?:=>|[:=])[ \t]*` + value),
-	regexp.MustCompile(`(?i)["'][\w-]*(?:token|authorization|\bpwd)\\?["'][ \t]*:[ \t]*(?:` + quoted + `)`), // a string in JSON
+	regexp.MustCompile(`(?i)["'][\w-]*(?:token|authorization|session[_-]?id|\bpwd)\\?["'][ \t]*:[ \t]*(?:` + quoted + `)`), // a string in JSON
 	regexp.MustCompile(`(?i)(?:--[\w-]*` + secretName + `|\b(?:requirepass|masterauth|bearer)|authorization\W+basic|(?:redis|valkey)-cli\b[^\n]*? -a)["',]*? +` + value),
 	regexp.MustCompile(`\b(?:mysql|mariadb)[\w-]* (?:[^\n]*? )?-p` + value),
-	regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
+	regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-[sSfLkiv]*u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
+	regexp.MustCompile(`(?i)(?:^|[<>] |\| |set-)cookie: *[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`), // as curl -i and -v print it
 	// The headers and cookies of an HTTP client's command line
 	regexp.MustCompile(headerFlag + secretHeader + `: *(?:[A-Za-z][\w-]* +)?([^\s"'\\]+)\\?["']`),
 	regexp.MustCompile(headerFlag + secretHeader + `:([^\s"'\\]+)`),
-	regexp.MustCompile(`(?:` + headerFlag + `(?i:cookie): *|\bcurl (?:(?:[^\n]|\\\n)*? )?(?:-b ?|--cookie )["']?)[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`),
+	regexp.MustCompile(`(?:` + headerFlag + `(?i:cookie): *|\bcurl (?:(?:[^\n]|\\\n)*? )?(?:-[sSfLkiv]*b ?|--cookie )["']?)[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`),
 }
 
 // issuedToken matches the credentials that show their issuer, wherever they stand. Each has one of tokenHints.
@@ -64,7 +65,7 @@ var notASecret = regexp.MustCompile(`(?i)^(?:failed|failure|error|err|command|re
 
 // hints are in every text that a pattern matches. Most texts have none, and some are
 // redacted thousands of times in a run.
-var hints = []string{"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "-cli", "mysql", "mariadb", "curl", "api", "access", "private", "key=", "sig", "--header"}
+var hints = []string{"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "-cli", "mysql", "mariadb", "curl", "api", "access", "private", "key=", "sig", "--header", "cookie", "session"}
 
 // Span is the position of a secret in a text.
 type Span struct{ Start, End int }
