@@ -135,6 +135,9 @@ func failureOf(t *Trace, worker int) string {
 	if t.Served {
 		text = "the request fails without any fault: " + t.responses(worker)
 	}
+	if exit := t.Exits[worker-1]; exit.OfServer && !exit.Stopped {
+		text += ", and exits"
+	}
 	if status := t.Exits[worker-1].Status; status != 0 {
 		text += fmt.Sprintf(" (exit status %d)", status)
 	}

@@ -238,6 +238,7 @@ func (c *Client) serviceExit(request Exit, interrupted bool) Exit {
 	if replica.Killed || replica.Stopped {
 		c.printUnfinished()
 	}
+	replica.OfServer = true
 	if !replica.Stopped || request.Stopped || interrupted {
 		return replica
 	}

@@ -15,6 +15,8 @@ type Exit struct {
 	// Status is the exit status; Killed and Stopped workers have none.
 	Status          int
 	Killed, Stopped bool
+	// OfServer is true if it is that of a replica, and not of its request command.
+	OfServer bool `json:",omitempty"`
 }
 
 // Trace is the record of a run.

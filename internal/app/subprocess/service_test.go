@@ -60,6 +60,7 @@ func TestServiceThatCannotBeJudged(t *testing.T) {
 		"no request is given":       request(serviceCase("from web import *\nserve(None, listen(3000))", judge.ExitUnknown, "port 3000", "--request", "1 run")),
 		"it does not listen":        serviceCase("time.sleep(9999)", judge.ExitUnknown, "did not listen"),
 		"it exits":                  serviceCase("raise KeyError('DSN')", judge.ExitError, "exited with status 1", "KeyError: 'DSN'"),
+		"it dies in the handler":    serviceCase(handler("os._exit(3)"), judge.ExitError, "receives POST /, and exits (exit status 3)"),
 		"it never responds":         serviceCase(handler("time.sleep(9999)"), judge.ExitUnknown, "has not finished"),
 		"the path is wrong":         serviceCase(handler("respond('no such page', 404)"), judge.ExitUnknown, "responds 404", "no such page"),
 		"the handler fails":         serviceCase(handler(take+draw+give+"respond('', 500)"), judge.ExitUnknown, "responds 500"),
