@@ -116,6 +116,8 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return usage(tryTest, "state what must hold, with --check COMMAND or --once REGEX")
 	case slices.ContainsFunc(f.Requests, func(command string) bool { return strings.TrimSpace(command) == "" }):
 		return usage(tryTest, "--request is empty: give a shell command, such as 'curl -s localhost:$PORT/orders'")
+	case len(f.Requests) >= app.MaxWorkers:
+		return usage(tryTest, "--request is given %d times; at most %d are supported, so test the handlers in groups", len(f.Requests), app.MaxWorkers-1)
 	case f.workers < 1 || f.workers > app.MaxWorkers:
 		return usage(tryTest, "--workers %d: must be from 1 to %d", f.workers, app.MaxWorkers)
 	case f.stop < 0 || f.stop > maxFor:

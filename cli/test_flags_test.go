@@ -73,3 +73,9 @@ func TestRedisOption(t *testing.T) {
 		}
 	}
 }
+
+func TestTooManyRequests(t *testing.T) {
+	if _, err := parseTestFlags(t, "", slices.Repeat([]string{"--request", "a"}, 16)...); err == nil || !strings.Contains(err.Error(), "at most 15") {
+		t.Error(err)
+	}
+}

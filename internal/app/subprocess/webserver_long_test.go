@@ -19,7 +19,8 @@ func TestMoreWebServers(t *testing.T) {
 		"python3 -m uvicorn tickets:asgi --port $PORT --lifespan off --workers 2",
 		"python3 -m gunicorn --workers 2 --threads 2 --preload tickets:wsgi",
 		"puma",
+		"npm start",
 	} {
-		t.Run(command, func(t *testing.T) { testWebServer(t, command, 10) })
+		t.Run(command, func(t *testing.T) { testWebServer(t, command, 20) })
 	}
 }
