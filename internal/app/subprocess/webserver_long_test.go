@@ -15,7 +15,7 @@ func TestMoreWebServers(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, command := range []string{
-		"java -jar target/tickets.jar",
+		"java -jar target/tickets.jar --server.shutdown=graceful",
 		"python3 -m uvicorn tickets:asgi --port $PORT --lifespan off --workers 2",
 		"python3 -m gunicorn --workers 2 --threads 2 --preload tickets:wsgi",
 		"puma",
