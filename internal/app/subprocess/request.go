@@ -14,7 +14,7 @@ type Request struct{ program *Program }
 
 // NewRequest returns the actor of such a command.
 func NewRequest(text string, hooks *Hooks) Request {
-	return Request{New([]string{"/bin/sh", "-c", text}, hooks)}
+	return Request{&Program{args: []string{"/bin/sh", "-c", text}, hooks: hooks}}
 }
 
 // Prepare implements [app.Actor].

@@ -92,8 +92,8 @@ func TestRequestsThatAMutexWakesAreNotAttributed(t *testing.T) {
 func TestDebugPageIsNoDuplicate(t *testing.T) {
 	page := `respond('<html>\n' + 'x' * 200000 + '\nreturn "ticket 1"\n</html>', 500)`
 	a := build(t, Options{Command: script(handler(page)), Requests: []string{`echo "$(` + post + `)"`}, Once: `ticket \d+`})
-	if trace := run(t, a, "0s,0s/1m", app.Setting{Seed: 1}); trace.Broken != "" {
-		t.Error(trace.Broken)
+	if trace := run(t, a, "0s,0s/1m", app.Setting{Seed: 1}); trace.Broken != "" || !hasOutput(trace, "</html>") {
+		t.Errorf("%q, %+v", trace.Broken, trace.Exits)
 	}
 }
 
