@@ -25,7 +25,7 @@ import (
 )
 
 // firstRelease is the commit whose API users had before the first tag.
-const firstRelease = "f609126290a117317e42ab19a7cd5939a53b23a3"
+const firstRelease = "f0ffa895b665d96c52537a986fb36611f4a4a237"
 
 func main() {
 	revision := lastRelease()

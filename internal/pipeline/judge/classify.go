@@ -25,6 +25,8 @@ type Setup struct {
 	InvalidExtendTTL bool
 	// NoRetries is true if the lock was built with a retry count below one.
 	NoRetries bool
+	// Deprecated: LeaseEndsFirst is never set or read. Programs can name it through verdict.SetupOf.
+	LeaseEndsFirst bool
 }
 
 // Check runs all checks on a history and classifies their violations.
