@@ -215,6 +215,6 @@ func (f evidence) noticeInRelease(a *facts.Acquisition) (Found, bool) {
 	}
 	return Found{Kind: FalseNotice, Ops: []int{a.ReleaseIndex, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: a.ReleaseDoneIndex},
 		suspects: f.Active(a.Done, a.ReleaseDone),
-		Summary: fmt.Sprintf("%s released %s cleanly at %s and was told during that call that it had lost it.",
+		Summary: fmt.Sprintf("%s released %s cleanly at %s and was notified during that call that it had lost it.",
 			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone))}, true
 }
