@@ -40,6 +40,12 @@ type App struct {
 	For time.Duration
 	// Fenced also fails the test on what no lock can prevent, such as a write after a long pause.
 	Fenced bool
+	// Orders limits the runs that search the orders of requests. The default is 60, and -1 turns them off.
+	Orders int
+	// Faults is 2 to also try 300 pairs of faults.
+	Faults int
+	// Grace is the time from SIGTERM until a worker is killed. The default is 30 seconds.
+	Grace time.Duration
 	// Baseline is as in [Config].
 	Baseline string
 
@@ -64,14 +70,15 @@ type AppEnv struct {
 	_ struct{} // named fields only
 }
 
-// Check runs an application's workers with a fault at each of their requests, one fault
-// at a time. It fails the test with the shortest schedule that breaks the invariant, and also if
+// Check runs an application's workers with a fault at each of their requests, and in different
+// orders. It fails the test with the shortest schedule that breaks the invariant, and also if
 // no lock was taken or contended.
 func Check(t *testing.T, a App) {
 	t.Helper()
 	config := gotest.App{
 		Setup: actor(a.Setup), Worker: actor(a.Worker), Invariant: actor(a.Invariant),
 		Real: a.Real, Workers: a.Workers, For: a.For, Fenced: a.Fenced, Baseline: a.Baseline,
+		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace,
 	}
 	if a.Handler != nil {
 		config.Handler = func(ctx context.Context, e app.Env) (http.Handler, error) { return a.Handler(ctx, appEnv(e)) }

@@ -34,7 +34,8 @@ type testFlags struct {
 	topology, server      string
 	redisAddresses        []string
 	workers               int
-	stop, budget          time.Duration
+	orders, faults        int
+	stop, budget, grace   time.Duration
 	seed                  uint64
 	fenced, first         bool
 	plan, shard, baseline string
@@ -56,6 +57,9 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringArrayVar(&f.Redis, "redis", nil, "address at which to simulate a further Redis server: host:port or a redis:// URL (repeatable)")
 	deploymentFlags(cmd, &f.topology, &f.server)
 	fl.BoolVar(&f.fenced, "fenced", false, "also fail on what no lock can prevent, such as a write after a long pause")
+	fl.IntVar(&f.orders, "orders", app.DefaultOrders, "limit of the runs that search the orders of requests; 0 turns them off")
+	fl.IntVar(&f.faults, "faults", 1, "2 also tries pairs of faults: 300 of them, or as many as --budget allows")
+	fl.DurationVar(&f.grace, "grace", 0, "virtual time from SIGTERM until a worker is killed (default: 30s)")
 	fl.BoolVar(&f.first, "first", false, "stop at the first finding that fails the test")
 	fl.Uint64Var(&f.seed, "seed", 1, "seed of all latencies and random numbers")
 	fl.StringVar(&f.plan, "plan", "", "run only this plan, as a finding's Replay line gives it")
@@ -95,6 +99,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 		"name": func() { f.name = a.Name }, "baseline": func() { f.baseline = a.Baseline },
 		"topology": func() { f.topology = a.Topology }, "server": func() { f.server = a.Server },
 		"request": func() { f.Requests = a.Requests }, "redis": func() { f.Redis = a.Redis },
+		"orders": func() { f.orders = *cmp.Or(a.Orders, &f.orders) }, "faults": func() { f.faults = cmp.Or(a.Faults, 1) }, "grace": func() { f.grace = a.Grace },
 	} {
 		if !cmd.Flags().Changed(flag) {
 			set()
@@ -106,7 +111,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(notEmpty(cmd, "setup", "check", "once", "real", "redis", "plan", "config", "name", "baseline", "shard", "format", "run-id"),
-		notZero(cmd, "for", "budget"), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
+		notZero(cmd, "for", "budget", "grace"), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
 		return err
 	}
 	switch {
@@ -122,6 +127,12 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return usage(tryTest, "--workers %d: must be from 1 to %d", f.workers, app.MaxWorkers)
 	case f.stop < 0 || f.stop > maxFor:
 		return usage(tryTest, "--for %v: must be positive and at most %v", f.stop, maxFor)
+	case f.grace < 0 || f.grace > maxFor:
+		return usage(tryTest, "--grace %v: must be positive and at most %v", f.grace, maxFor)
+	case f.orders < 0:
+		return usage(tryTest, "--orders %d: must be a number of runs, or 0", f.orders)
+	case f.faults != 1 && f.faults != 2:
+		return usage(tryTest, "--faults %d: must be 1 or 2", f.faults)
 	case f.budget < 0:
 		return usage(tryTest, "--budget %v: must be positive", f.budget)
 	case f.update && f.baseline == "":
@@ -172,6 +183,7 @@ func (f *testFlags) search() (app.Search, error) {
 	s := app.Search{
 		Name: f.applicationName(), Workers: f.workers, Requests: len(f.Requests), Seed: f.seed, For: f.stop,
 		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: f.replay,
+		Orders: cmp.Or(f.orders, -1), Faults: f.faults, Grace: f.grace,
 		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses},
 	}
 	shard, err := gate.ParseShard(f.shard)

@@ -42,6 +42,10 @@ func (f *testFlags) replay(plan *app.Plan) string {
 	}
 	if plan != nil {
 		add("plan", runs.Quote(plan.String()), true)
+	} else { // these only choose plans
+		add("orders", strconv.Itoa(f.orders), f.orders != app.DefaultOrders)
+		add("faults", strconv.Itoa(f.faults), f.faults > 1)
+		add("grace", runs.Quote(f.grace.String()), f.grace != 0)
 	}
 	return reports.Program() + " " + strings.Join(slices.Concat(words, []string{"--"}, quoteCommand(f.Command, secrets)), " ")
 }

@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -117,28 +116,6 @@ func (g *Gate) defectCounts() string {
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "not as expected")
-}
-
-// coverage returns what the passing search of an application has tested, or "".
-func (g *Gate) coverage() string {
-	c := g.report().Coverage()
-	if c == nil || g.ExitCode != ExitExpected {
-		return ""
-	}
-	phrase := text.Count(c.Workers, "worker")
-	struck := c.Struck()
-	if struck == 0 {
-		return phrase + " without a fault"
-	}
-	var faults []string
-	for _, name := range slices.Sorted(maps.Keys(c.Faults)) {
-		faults = append(faults, fmt.Sprintf("%s %d", clip(name), c.Faults[name]))
-	}
-	phrase += fmt.Sprintf("; %s at %s, one per run: %s", text.Count(struck, "fault"), text.Count(c.Requests, "request"), strings.Join(faults, ", "))
-	if c.Missed > 0 {
-		phrase += fmt.Sprintf("; %d more did not strike", c.Missed)
-	}
-	return phrase
 }
 
 // tally returns the number of runs, and for a fixed suite how many have which status.

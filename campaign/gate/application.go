@@ -18,6 +18,10 @@ type Application struct {
 	For                time.Duration
 	Fenced             bool
 	Seed               uint64
+	// Orders is nil if the file does not set it.
+	Orders *int
+	Faults int
+	Grace  time.Duration
 
 	_ struct{} // named fields only
 }
@@ -34,6 +38,9 @@ type application struct {
 	Real    []string `yaml:"real"`
 	Redis   []string `yaml:"redis"`
 	Fenced  bool     `yaml:"fenced"`
+	Orders  int      `yaml:"orders"`
+	Faults  int      `yaml:"faults"`
+	Grace   duration `yaml:"grace"`
 
 	Topology string `yaml:"topology" words:"replicated,sentinel,cluster"`
 	Server   string `yaml:"server"`
@@ -46,9 +53,10 @@ func ReadApplication(path string) (*Application, error) {
 	if err != nil {
 		return nil, err
 	}
-	doc, found, isList := document{Seed: 1}, false, false
+	doc := document{Seed: 1}
+	var found, isList, hasOrders bool
 	err = scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) {
-		found, isList = p.Has("/test"), p.Has("/test/command/0")
+		found, isList, hasOrders = p.Has("/test"), p.Has("/test/command/0"), p.Has("/test/orders")
 	})
 	if err != nil || !found {
 		return nil, err
@@ -56,8 +64,11 @@ func ReadApplication(path string) (*Application, error) {
 	t := doc.Test
 	a := &Application{
 		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		Requests: t.Request, Redis: t.Redis,
+		Requests: t.Request, Redis: t.Redis, Faults: t.Faults, Grace: time.Duration(t.Grace),
 		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
+	}
+	if hasOrders {
+		a.Orders = &t.Orders
 	}
 	if len(a.Command) == 1 && !isList {
 		a.Command = []string{"sh", "-c", a.Command[0]}

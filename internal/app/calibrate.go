@@ -13,8 +13,8 @@ const (
 )
 
 // calibrate runs the application without faults. It fills in the profile, adds any finding, and
-// returns the runs at whose requests faults are to be injected.
-func (s *search) calibrate() ([]evidence, error) {
+// returns the requests at which faults are to be injected.
+func (s *search) calibrate() ([]point, error) {
 	alone, err := s.runAlone()
 	if err != nil {
 		return nil, err
@@ -57,15 +57,28 @@ func (s *search) calibrate() ([]evidence, error) {
 		return nil, err
 	}
 	s.planner.sigterm = slices.ContainsFunc(all, func(t *Trace) bool { return t.HandlesSIGTERM })
-	all = slices.Concat(all[:1], others, all[1:2])
+	s.alone = alone
+	for _, t := range slices.Concat(all, others) {
+		s.second.learn(t)
+	}
+	return s.faultPoints(others, calm), s.tryExtension()
+}
+
+// faultPoints returns the requests that get faults, given the runs of a service's other commands
+// and those of calmPlans.
+func (s *search) faultPoints(others, calm []*Trace) []point {
+	runs := slices.Concat([]*Trace{s.alone}, others, calm[:1])
 	if s.profile.Endless || s.Workers == 1 {
-		all = all[1:] // a scheduler or a consumer has its rivals from the start
+		runs = runs[1:] // a scheduler or a consumer has its rivals from the start
 	}
 	var sources []evidence
-	for _, t := range all {
+	for _, t := range runs {
 		sources = append(sources, examine(t, &s.profile))
 	}
-	return sources, s.tryExtension()
+	if s.profile.Endless && len(calm) > 1 {
+		return withStaggered(sources, examine(calm[1], &s.profile))
+	}
+	return points(sources...)
 }
 
 // considerCalm judges a run without faults by the complete profile.

@@ -120,6 +120,7 @@ func (c *Client) end(e Exit) {
 		e.At = c.run.now()
 		close(c.killed)
 		c.exit <- e
+		c.run.scheduler.Load().notify()
 	}
 }
 
@@ -205,9 +206,9 @@ func replaceWords(text string, with map[string]string) string {
 // before a request begins here: once the request is sent, its timeout is running.
 func (c *Client) Step() {
 	r := c.run
-	if p := r.Plan; p.Fault == PauseBefore && p.Request == 0 && p.Worker == c.Worker && c.isWorker() && r.now() >= p.At && r.strike(-1) {
-		c.pause()
-	}
+	c.pauseIfDue(func(f Injection) bool {
+		return f.Request == 0 && f.Worker == c.Worker && c.isWorker() && r.now() >= f.At
+	})
 	c.sleep(c.pausedFor())
 	if c.Context.Err() != nil {
 		c.end(Exit{Killed: true})
@@ -215,15 +216,6 @@ func (c *Client) Step() {
 	if c.stopping.Load() && r.isQuiet(c.Worker) {
 		c.end(Exit{Stopped: true})
 	}
-}
-
-func (c *Client) pausedFor() time.Duration {
-	return time.Duration(c.resume.Load() - time.Now().UnixNano())
-}
-
-func (c *Client) pause() {
-	c.resume.Store(c.instant(c.run.Plan.For).UnixNano())
-	c.run.fault(c.Worker, "is paused for %s", seconds(c.run.Plan.For))
 }
 
 // instant returns a time after d at which no other actor can wake: two that did would race.
@@ -238,6 +230,8 @@ func Slot(worker int) int64 { return 800 + int64(worker) }
 
 // The numbers from which request commands, loopback connections and the sequencer take their slots.
 const requestSlot, arrivalSlot, sequencerSlot = 4 * MaxWorkers, 6 * MaxWorkers, 8 * MaxWorkers
+
+const schedulerSlot = sequencerSlot + 1
 
 func (c *Client) slot() int {
 	if c.replica != nil {
@@ -325,19 +319,16 @@ func (c *Client) role() string {
 func (c *Client) File(text string, write bool, location string) {
 	c.mark(text)
 	if !c.isWorker() || c.Ended() {
-		c.requests.Add(1)
+		c.noteUnordered()
 		c.readOutput = c.readOutput || text == "read "+outputFile || text == "read "+responsesFile
 		return
 	}
 	e := c.request(File, text, c.locate(location))
-	e.Write, e.Answered = write, c.run.now()
-	if c.isTarget(e) && c.run.Plan.Fault.pauses() && c.run.strike(-1) { // the access is made after the pause
-		c.pause()
-		c.sleep(c.pausedFor())
-		e.Answered = c.run.now()
-	}
-	if i := c.run.record(e); c.isTarget(e) && c.run.strike(i) {
-		c.inject("")
+	e.Write = write
+	c.pauseIfDue(e.isTarget) // the access is made after the pause
+	if i, _ := c.admit(e); i >= 0 {
+		c.run.update(i, func(e *Event) { e.Answered = e.At })
+		c.inject(c.run.strike(i, e.isTarget), "")
 	}
 }
 
@@ -376,42 +367,6 @@ func (c *Client) running() Instance {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	return c.instance
-}
-
-func (c *Client) isTarget(e Event) bool {
-	p := c.run.Plan
-	return p.Worker == e.Worker && p.Request == e.Request && p.Fault != NoFault
-}
-
-// terminationGrace is how long a worker has after SIGTERM, as in Kubernetes.
-const terminationGrace = 30 * time.Second
-
-// inject applies the faults that do not concern a connection. server is the Redis server that
-// gets the request, or "".
-func (c *Client) inject(server string) {
-	switch r := c.run; r.Plan.Fault {
-	case PauseAfter:
-		c.pause()
-	case Crash:
-		r.fault(c.Worker, "crashes")
-		c.end(Exit{Killed: true})
-	case Terminate:
-		r.fault(c.Worker, "receives SIGTERM")
-		c.running().Terminate()
-		go func() { // ends with the worker
-			c.sleep(time.Until(c.instant(terminationGrace)))
-			if !c.Ended() {
-				r.fault(c.Worker, "is killed, %s after SIGTERM", seconds(terminationGrace))
-				c.end(Exit{Killed: true})
-			}
-		}()
-	case Failover:
-		time.AfterFunc(time.Until(c.instant(2*time.Millisecond)), func() { r.failover(server) })
-	case Outage:
-		time.AfterFunc(time.Until(c.instant(0)), func() { r.beginOutage(server) })
-	case Election: // before the request arrives
-		time.AfterFunc(time.Until(c.instant(0)), func() { r.failover(server) })
-	}
 }
 
 func (r *run) newClient(worker, number int) *Client {

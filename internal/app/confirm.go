@@ -1,9 +1,9 @@
 package app
 
 import (
+	"fmt"
 	"slices"
 
-	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -22,7 +22,7 @@ func (s *search) covers(kind string) bool {
 var races = []string{"race", "write-after-release", "write-without-lock"}
 
 // counts reports whether a finding is severe enough to fail the test.
-func (s *search) counts(f *Finding) bool { return s.Fenced || f.Violation().Severity == checks.Bug }
+func (s *search) counts(f *Finding) bool { return s.Fenced || f.isBug() }
 
 // fails reports whether it does: no baseline accepts it.
 func (s *search) fails(f *Finding) bool {
@@ -41,7 +41,7 @@ func (s *search) consider(run judge.Run, p Plan) error {
 	if !judge.Has(s.coverage.Unreported, identity(run)) {
 		s.coverage.Unreported = append(s.coverage.Unreported, identity(run))
 	}
-	attempt := kind + " " + p.scenario()
+	attempt := fmt.Sprint(kind, p.scenario(), p.Fault == Reorder, p.Earlier.Fault)
 	if s.covers(kind) || s.attempts[attempt] == maxAttempts {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (s *search) confirm(f *Finding) (*Finding, error) {
 		if err != nil {
 			return s.interrupted(f), err
 		}
-		if len(smallest.Starts) < len(f.Plan.Starts) {
+		if smallest.String() != f.Plan.String() {
 			attempts = append(attempts, attempt{smallest, true})
 		}
 		attempts = append(attempts, attempt{f.Plan, true})
@@ -110,31 +110,6 @@ func (s *search) interrupted(f *Finding) *Finding {
 	}
 	f.Run.Checks[0].Violations[0].Summary += " The search was interrupted before a fresh start could confirm this."
 	return f
-}
-
-// shrink returns a finding's plan without the workers that it does not need.
-func (s *search) shrink(f *Finding) (Plan, error) {
-	plan := f.Plan
-	if s.Requests > 1 && s.profile.Needed > 0 { // the invariant may need the work of any one command
-		return plan, nil
-	}
-	for w := len(f.Plan.Starts); w >= 1 && !s.outOfTime(); w-- {
-		if len(plan.Starts) <= max(s.profile.Needed, 1) || w == f.Plan.Worker {
-			continue
-		}
-		smaller := plan.without(w, s.Requests)
-		run, _, err := s.execute(s.task(smaller))
-		if err != nil {
-			return plan, err
-		}
-		s.ran(run)
-		s.count(run)
-		// Fewer requests at one replica are easier to tell apart, and may show a cause.
-		if kind := run.Checks[0].Kind; kind == f.Violation().Kind || plan.Shared && descriptions[kind].severity == checks.Bug {
-			plan = smaller
-		}
-	}
-	return plan, nil
 }
 
 // runFresh runs a plan without copies, and returns its finding, if any.

@@ -30,6 +30,7 @@ const fence = "Make the data refuse a stale write: a conditional update, a uniqu
 var descriptions = map[string]description{
 	"never-expires":       {checks.Bug, "a lock without an expiry stays taken for ever", "Set the TTL in the command that takes the lock."},
 	"waits-forever":       {checks.Bug, "workers wait for ever", "Take locks in one order, release them on every path, and give each wait a timeout."},
+	"deadlock":            {checks.Bug, "workers wait for each other's locks", "Take the locks in one order, or release the first when the second is taken."},
 	"foreign-release":     {checks.Bug, "a worker deletes another worker's lock", "Release only a lock that was acquired, by comparing a unique token and deleting in one script."},
 	"loss-ignored":        {checks.Bug, "a worker goes on writing after Redis has answered that its lock is gone", "Stop the work when an extension or an ownership check fails."},
 	"renewal-stops":       {checks.Bug, "the lease is no longer renewed while the work goes on", "Keep renewing after an error and during shutdown, or stop the work when renewal ends."},
@@ -44,6 +45,7 @@ var descriptions = map[string]description{
 	"slow-call":      {checks.Limit, "a call that takes longer than the lease breaks the invariant", "Renew the lease while waiting. " + fence},
 	"delayed-holder": {checks.Limit, "a holder that a fault delays beyond its lease breaks the invariant", fence},
 	"marker-expired": {checks.Limit, "a worker that comes after the key has expired breaks the invariant", "Record in the data that the work is done."},
+	"clock-ahead":    {checks.Limit, "a worker whose clock is ahead breaks the invariant", "Let the server decide when a lease ends: use a TTL, or its own time."},
 	"failover":       {checks.Limit, "a failover that loses writes breaks the invariant", "Keep the data in a store that does not lose writes. " + fence},
 }
 
@@ -73,19 +75,20 @@ func examine(t *Trace, p *Profile) evidence {
 // before the limits are those that the program could avoid although it has lost its lease.
 var rules = []func(evidence) *cause{
 	evidence.neverExpires, evidence.waitsForever,
-	evidence.failover, evidence.foreignRelease, evidence.lossIgnored, evidence.leaseEnded,
+	evidence.failover, evidence.clockAhead, evidence.deadlock, evidence.foreignRelease, evidence.lossIgnored, evidence.leaseEnded,
 	evidence.writeAfterRelease, evidence.writeWithoutLock, evidence.unexplained,
 }
 
+// lockRules apply although the invariant holds.
+var lockRules = []func(evidence) *cause{evidence.neverExpires, evidence.waitsForever, evidence.deadlock, evidence.releaseByWaiter}
+
 // explain returns why a run failed, or nil if it did not.
 func (v evidence) explain() *cause {
+	applicable := rules
 	if v.Broken == "" {
-		if c := v.neverExpires(); c != nil {
-			return c
-		}
-		return v.waitsForever()
+		applicable = lockRules
 	}
-	for _, rule := range rules {
+	for _, rule := range applicable {
 		if c := rule(v); c != nil {
 			return c
 		}
@@ -102,11 +105,11 @@ func (v evidence) onlyUndone() bool {
 	}
 	done, late := 0, false
 	for i, exit := range v.Exits {
-		ended := exit.Killed || v.Plan.Fault == Terminate && v.Plan.Worker == i+1
+		ended := exit.Killed || v.Plan.hits(i+1, func(f Fault) bool { return f == Terminate })
 		if v.work(v.Trace, i+1) >= v.profile.Work && !ended {
 			done++
 		}
-		late = late || i+1 != v.Plan.Worker && v.Struck >= 0 && v.last(i+1) > max(v.Events[v.Struck].At+v.Plan.For, v.Elected)+v.profile.ttl()
+		late = late || i+1 != v.Plan.Worker && i+1 != v.Plan.Earlier.Worker && v.Struck >= 0 && v.last(i+1) > max(v.Events[v.Struck].At+v.Plan.For, v.Elected)+v.profile.ttl()
 	}
 	if v.profile.Needed > 1 {
 		return done < v.profile.Needed || slices.ContainsFunc(v.Exits, func(e Exit) bool { return e.Status != 0 })
@@ -125,7 +128,7 @@ func (v evidence) neverExpires() *cause {
 // waitsForever applies if, without a fault, a worker that ends when it is alone is still waiting
 // for a lock after everybody could have had their turn.
 func (v evidence) waitsForever() *cause {
-	if v.Plan.Fault != NoFault || v.profile.Endless || len(v.Plan.Starts) < 2 {
+	if v.Plan.Fault != NoFault && v.Plan.Fault != Reorder || v.profile.Endless || len(v.Plan.Starts) < 2 {
 		return nil
 	}
 	for i, e := range slices.Backward(v.Events) {
@@ -146,12 +149,24 @@ func (v evidence) failover() *cause {
 	return &cause{"failover", v.Struck, "Redis lost writes that it had acknowledged."}
 }
 
+func (v evidence) clockAhead() *cause {
+	f := v.Plan.Earlier
+	if f.Fault != ClockAhead {
+		return nil
+	}
+	c := &cause{"clock-ahead", -1, fmt.Sprintf("w%d's clock was %s ahead.", f.Worker, seconds(f.For))}
+	if i := slices.IndexFunc(v.holds, func(h *hold) bool { return h.how == takenOver && v.Events[h.end].Worker == f.Worker }); i >= 0 {
+		c.culprit = v.holds[i].end
+	}
+	return c
+}
+
 func (v evidence) alive(h *hold) bool { return v.Exits[h.worker-1].At > h.to }
 
 // workedAfterDelay reports whether a worker went on working after a fault had cost it its lease.
 // That alone can break the invariant, however it then releases the lock.
 func (v evidence) workedAfterDelay(worker int) bool {
-	return (v.Plan.Fault.delays() || v.Plan.Fault.stopsServer()) && slices.ContainsFunc(v.holds, func(h *hold) bool {
+	return (v.Plan.Fault.delays() || v.Plan.Earlier.Fault.delays() || v.Plan.Fault.stopsServer()) && slices.ContainsFunc(v.holds, func(h *hold) bool {
 		return h.worker == worker && h.how == expired && v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) }) >= 0
 	})
 }
@@ -159,7 +174,34 @@ func (v evidence) workedAfterDelay(worker int) bool {
 func (v evidence) foreignRelease() *cause {
 	for _, h := range v.holds {
 		if h.how == deleted && v.alive(h) && !v.profile.Locks[keyPattern(h.key)].HandedOver && !v.workedAfterDelay(v.Events[h.end].Worker) {
-			return &cause{"foreign-release", h.end, fmt.Sprintf("w%d deleted %s while w%d held it.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
+			return v.deletion(h)
+		}
+	}
+	return nil
+}
+
+func (v evidence) deletion(h *hold) *cause {
+	return &cause{"foreign-release", h.end, fmt.Sprintf("w%d deleted %s while w%d held it.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
+}
+
+// releaseByWaiter applies if a worker that shuts down deletes a lock that it was refused and never
+// had, and the holder then tries to renew or release it.
+func (v evidence) releaseByWaiter() *cause {
+	waiter := v.Plan.Worker
+	if v.Plan.Fault != Terminate || v.Struck < 0 {
+		return nil
+	}
+	for _, h := range v.holds {
+		if h.how != deleted || h.end < v.Struck || v.Events[h.end].Worker != waiter || v.profile.Locks[keyPattern(h.key)].Invalidated {
+			continue
+		}
+		had := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.worker == waiter })
+		asked := slices.ContainsFunc(v.refused, func(i int) bool { return v.Events[i].Worker == waiter && sameSite(v.Trace, i, h.acquire) })
+		relies := v.afterLoss(v.Trace, h, func(i int) bool {
+			return v.requests[i] == h.key && v.Events[i].Write && !sameSite(v.Trace, i, h.acquire)
+		})
+		if asked && !had && relies >= 0 {
+			return v.deletion(h)
 		}
 	}
 	return nil
@@ -195,7 +237,7 @@ func (v evidence) lossIgnored() *cause {
 // leaseEnded applies if a lease ended while somebody relied on it.
 func (v evidence) leaseEnded() *cause {
 	for _, h := range v.holds {
-		if h.how != expired && h.how != takenOver {
+		if h.how != expired && h.how != takenOver || v.wasTakenEarly(h) {
 			continue
 		}
 		lock, fault := v.profile.Locks[keyPattern(h.key)], v.Plan.Fault
@@ -211,9 +253,9 @@ func (v evidence) leaseEnded() *cause {
 		case !lock.Released && fault != NoFault && succeeded:
 			return &cause{"marker-expired", h.acquire, ended + ", and the key was set again."}
 		case !relied:
-		case fault.pauses() && v.Plan.Worker == h.worker:
+		case v.wasPaused(h):
 			return &cause{"paused-holder", active, ended + " because it was paused."}
-		case fault == SlowCall && v.Plan.Worker == h.worker:
+		case v.Plan.hits(h.worker, func(f Fault) bool { return f == SlowCall }):
 			return &cause{"slow-call", active, ended + " because it waited for a reply."}
 		case active < 0 || !succeeded || h.how == takenOver && fault == NoFault:
 		case fault == NoFault && v.rejection(h) != "":
@@ -224,7 +266,7 @@ func (v evidence) leaseEnded() *cause {
 			return &cause{"delayed-holder", active, ended + ", after Redis had no primary."}
 		case fault == Outage && v.Elected > h.to-h.ttl/2:
 			return &cause{"delayed-holder", active, ended + ", after a server had gone down."}
-		case lock.Renewed && proven >= 0 && !fault.delays() && v.Plan.Worker == h.worker:
+		case lock.Renewed && proven >= 0 && !fault.delays() && v.Plan.Worker == h.worker && !v.Plan.hasTwoFaults():
 			return &cause{"renewal-stops", proven, ended + ", while it was still working. Without the fault it is renewed."}
 		default:
 			return &cause{"delayed-holder", active, ended + ", while it was still working."}
@@ -308,7 +350,7 @@ func (v evidence) refusalBefore(event int) (text string) {
 // unexplained names no cause, and states what is known about the locks.
 func (v evidence) unexplained() *cause {
 	c := &cause{"race", v.Repeated, "No two workers held a lock at the same time."}
-	if f := v.Plan.Fault; f != NoFault && !f.delays() {
+	if slices.ContainsFunc(v.Plan.injections(), func(f Injection) bool { return !f.Fault.delays() }) {
 		c.kind, c.culprit = "interrupted", v.Struck
 	}
 	if v.Plan.Shared {
@@ -316,6 +358,10 @@ func (v evidence) unexplained() *cause {
 	}
 	if len(v.holds)+len(v.minority) == 0 {
 		c.facts = "No lock in Redis was recognized."
+	}
+	if i := slices.IndexFunc(v.holds, v.wasTakenEarly); i >= 0 {
+		h := v.holds[i]
+		return &cause{"race", h.end, fmt.Sprintf("w%d took %s from w%d.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
 	}
 	for _, a := range v.holds {
 		for _, b := range v.holds {

@@ -101,8 +101,8 @@ func (r *run) concernsWork(from int) bool {
 // didWork reports whether the workers did anything that the invariant could see, apart from
 // locking. setupData identifies the files that the setup left.
 func (r *run) didWork(setupData string) bool {
-	_, inProcess := r.app.Worker.(Func) // it may change variables
-	if inProcess || r.checkedWork || r.data != setupData || r.app.Once != nil && !r.Unmatched {
+	// A Go function may change variables.
+	if r.InProcess || r.checkedWork || r.data != setupData || r.app.Once != nil && !r.Unmatched {
 		return true
 	}
 	l := findLocks(&r.Trace, r.setting.Locks)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/orders"
 )
 
 // Fault is what happens at one request.
@@ -26,12 +28,19 @@ const (
 	Failover    Fault = "failover"     // a replica takes over that lacks the last writes
 	Election    Fault = "election"     // the primary crashes before the request arrives, and its successor has all writes
 	Outage      Fault = "outage"       // one of several servers stops before the request arrives, and comes back with its data
+	ClockAhead  Fault = "clock-ahead"  // the worker's time of day is ahead from its start
+	Reorder     Fault = "order"        // workers wait for their turns in [Plan.Order], and nothing fails
 )
 
 var faults = []Fault{PauseBefore, PauseAfter, LoseRequest, LoseReply, SlowCall, Crash, Terminate, Failover, Election, Outage}
 
 func (f Fault) pauses() bool { return f == PauseBefore || f == PauseAfter }
-func (f Fault) delays() bool { return f.pauses() || f == SlowCall }
+func (f Fault) delays() bool { return f.pauses() || f == SlowCall || f == Reorder }
+
+// hitsWorker reports whether a fault at a request leaves the servers alone.
+func (f Fault) hitsWorker() bool {
+	return slices.Contains(faults, f) && f != Failover && !f.stopsServer()
+}
 
 // stopsServer reports whether a server is unavailable for a while, and loses no data.
 func (f Fault) stopsServer() bool { return f == Election || f == Outage }
@@ -51,18 +60,39 @@ type Plan struct {
 	// the following commands in turn.
 	Commands []int `json:",omitempty"`
 
+	// Injection is the plan's last fault. Earlier, unless it is zero, strikes before.
+	Injection
+	Earlier Injection    `json:",omitzero"`
+	Order   orders.Order `json:",omitempty"`
+}
+
+// Injection is a fault with its place.
+type Injection struct {
 	Fault Fault
 	// Worker and Request, both counted from 1, are where the fault strikes. Without a Request,
-	// PauseBefore strikes at the first instant from At on at which the worker runs.
+	// PauseBefore strikes at the first instant from At on at which the worker runs, and Terminate at At.
 	Worker, Request int
 	At              time.Duration
-	// For is the length of a pause, a slow call or an outage.
+	// For is the length of a pause, a slow call or an outage, a clock's offset, or a grace period.
 	For time.Duration
 }
 
+// injections returns the plan's faults in their order.
+func (p Plan) injections() []Injection {
+	return slices.DeleteFunc([]Injection{p.Earlier, p.Injection}, func(f Injection) bool { return f.Worker == 0 })
+}
+
+// hits reports whether a worker gets a fault of some kind.
+func (p Plan) hits(worker int, matches func(Fault) bool) bool {
+	return p.Worker == worker && matches(p.Fault) || p.Earlier.Worker == worker && matches(p.Earlier.Fault)
+}
+
+// hasTwoFaults is false for a wrong clock, whose pause only makes the workers meet.
+func (p Plan) hasTwoFaults() bool { return p.Earlier.Fault.hitsWorker() }
+
 // String returns the plan in the form that [ParsePlan] reads, such as
-// "0s,20ms/1m0s/w1/pause-after/3/4s". Requests to one replica are joined by "+", and "0s@2" uses
-// the second command.
+// "0s,20ms/1m0s/w1/pause-after/3/4s" or "0s,0s/1m0s/order/1x3.2". Requests to one replica are
+// joined by "+", and "0s@2" uses the second command.
 func (p Plan) String() string {
 	var starts []string
 	for _, s := range p.Starts {
@@ -72,12 +102,15 @@ func (p Plan) String() string {
 		starts[i] += fmt.Sprint("@", command+1)
 	}
 	text := strings.Join(starts, p.separator()) + "/" + p.Stop.String()
-	if p.Fault != NoFault {
-		where := strconv.Itoa(p.Request)
-		if p.Request == 0 {
-			where = p.At.String()
+	if p.Fault == Reorder {
+		text += "/order/" + p.Order.String()
+	}
+	for _, f := range p.injections() {
+		where := strconv.Itoa(f.Request)
+		if f.Request == 0 {
+			where = f.At.String()
 		}
-		text += fmt.Sprintf("/w%d/%s/%s/%v", p.Worker, p.Fault, where, p.For)
+		text += fmt.Sprintf("/w%d/%s/%s/%v", f.Worker, f.Fault, where, f.For)
 	}
 	return strings.ReplaceAll(text, "µ", "u")
 }
@@ -98,7 +131,7 @@ func (p Plan) command(worker int) int {
 	return p.Commands[last] + worker - last
 }
 
-var planPattern = regexp.MustCompile(`^([^/]+)/([^/]+)(?:/w(\d{1,2})/([a-z-]+)/([^/]+)/([^/]+))?$`)
+var planPattern = regexp.MustCompile(`^([^/]+)/([^/]+)(?:/order/([^/]+)|((?:/w\d{1,2}/[a-z-]+/[^/]+/[^/]+){0,2}))$`)
 
 // maxTime bounds the times of a plan.
 const maxTime = 30 * 24 * time.Hour
@@ -129,23 +162,37 @@ func ParsePlan(text string) (p Plan, err error) {
 			}
 		}
 	}
-	if p.Stop, p.Fault = duration(m[2]), Fault(m[4]); p.Fault != NoFault {
-		p.Worker, _ = strconv.Atoi(m[3])  // it matched digits
-		p.Request, _ = strconv.Atoi(m[5]) // or it is a time
-		p.For = duration(m[6])
-		if p.Fault == PauseBefore && p.Request == 0 {
-			p.At = duration(m[5])
-		} else if p.Request < 1 {
+	p.Stop = duration(m[2])
+	for fields := range slices.Chunk(strings.Split(m[4], "/")[1:], 4) {
+		f := Injection{Fault: Fault(fields[1]), For: duration(fields[3])}
+		f.Worker, _ = strconv.Atoi(fields[0][1:]) // it matched digits
+		f.Request, _ = strconv.Atoi(fields[2])    // or it is a time
+		if f.Request == 0 && slices.Contains([]Fault{PauseBefore, Terminate, ClockAhead}, f.Fault) {
+			f.At = duration(fields[2])
+		} else if f.Request < 1 {
 			err = invalid
 		}
-		if !slices.Contains(faults, p.Fault) || p.Worker < 1 || p.Worker > len(p.Starts) {
+		if f.Worker < 1 || f.Worker > len(p.Starts) {
 			err = invalid
 		}
+		p.Earlier, p.Injection = p.Injection, f
 	}
-	if len(p.Starts) > MaxWorkers || p.Shared && p.Fault != NoFault && p.Fault != SlowCall {
+	ok := m[4] == "" || slices.Contains(faults, p.Fault)
+	if m[3] != "" {
+		p.Fault = Reorder
+		p.Order, ok = orders.Parse(m[3], len(p.Starts))
+	}
+	if !ok || !p.isPossible() {
 		err = invalid
 	}
 	return p, err
+}
+
+func (p Plan) isPossible() bool {
+	if p.Earlier.Fault != NoFault && (p.Shared || !p.Fault.hitsWorker() || !p.hasTwoFaults() && p.Earlier.Fault != ClockAhead) {
+		return false
+	}
+	return len(p.Starts) <= MaxWorkers && (!p.Shared || p.Fault == NoFault || p.Fault == SlowCall)
 }
 
 // without returns the plan without one worker, counted from 1. The others keep their commands.
@@ -161,13 +208,22 @@ func (p Plan) without(worker, commands int) Plan {
 	if p.Worker > worker {
 		p.Worker--
 	}
+	if p.Earlier.Worker > worker {
+		p.Earlier.Worker--
+	}
+	p.Order = p.Order.Without(worker)
 	return p
 }
 
+const pauseScenario = "pause"
+
 // scenario names the plan's fault in reports and baselines.
 func (p Plan) scenario() string {
-	if p.Fault.pauses() {
-		return "pause"
+	switch {
+	case p.Earlier.Fault == ClockAhead:
+		return string(ClockAhead)
+	case p.Fault.pauses(), p.Fault == Reorder: // the same bug shows under both
+		return pauseScenario
 	}
 	return string(cmp.Or(p.Fault, "no-fault"))
 }

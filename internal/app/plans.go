@@ -1,124 +1,9 @@
 package app
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"time"
 )
-
-// maxPoints bounds the requests at which faults are injected.
-const maxPoints = 30
-
-// point is a request of a run without faults, at which faults are injected.
-type point struct {
-	evidence
-	event int
-}
-
-// points returns the requests of the given runs that differ in code or outcome. Of a repeated
-// write it takes the first and the last. If there are too many, those around locks are kept.
-func points(runs ...evidence) (kept []point, omitted int) {
-	seen := map[string]bool{}
-	for _, v := range runs {
-		first, last := map[string]int{}, map[string]int{}
-		for i, e := range v.Events {
-			if e.Request == 0 || e.At < 0 || isNoScript(&e) || v.isFrameworks(i) && (!e.Write || len(v.heldAt(v.Trace, i)) == 0) {
-				continue
-			}
-			class := v.class(i)
-			if f, ok := first[class]; !ok && !seen[class] {
-				first[class], seen[class] = i, true
-			} else if ok && v.Events[f].Worker == e.Worker && e.works() && !slices.Contains(v.refused, i) {
-				last[class] = i
-			}
-		}
-		for _, i := range slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Values(first)), maps.Values(last)))) {
-			kept = append(kept, point{v, i})
-		}
-	}
-	slices.SortStableFunc(kept, func(a, b point) int { return a.remoteness() - b.remoteness() })
-	return kept[:min(len(kept), maxPoints)], max(len(kept)-maxPoints, 0)
-}
-
-// class is equal for requests at which a fault is likely to have the same effect.
-func (v evidence) class(event int) string {
-	e := &v.Events[event]
-	class := e.Line + " " + e.site() + v.effect(event)
-	if v.requests[event] != "" {
-		class += pattern(e.Text)
-	}
-	if slices.Contains(v.refused, event) {
-		class += " refused"
-	}
-	return class
-}
-
-func (p point) remoteness() int {
-	switch e := &p.Events[p.event]; {
-	case p.requests[p.event] != "" || len(p.heldAt(p.Trace, p.event)) > 0:
-		return 0
-	case e.Line != "":
-		return 1
-	}
-	return 2
-}
-
-// hold returns the hold whose lease a pause at the point would end first, or nil.
-func (p point) hold() *hold {
-	holds := p.heldAt(p.Trace, p.event)
-	if len(holds) == 0 {
-		return nil
-	}
-	return slices.MinFunc(holds, func(a, b *hold) int { return cmp.Compare(cmp.Or(a.ttl, forever), cmp.Or(b.ttl, forever)) })
-}
-
-// lengths returns a delay that the worker's lease survives, and one that it does not. The
-// latter is 0 if no lock is known.
-func (p point) lengths() (short, long time.Duration) {
-	ttl := p.profile.ttl()
-	if len(p.profile.Locks) == 0 {
-		return time.Second / 2, 0
-	}
-	short = ttl * 3 / 10
-	if h := p.hold(); h != nil && h.ttl > 0 {
-		ttl, short = h.ttl, min(h.slack(p.Events[p.event].At)*9/10, max(time.Minute, h.ttl/10))
-	}
-	long = ttl * 12 / 10
-	if !p.profile.Endless {
-		long += p.profile.Duration
-	}
-	return min(short, maxDelay).Round(time.Millisecond), min(long, maxTime/4).Round(time.Millisecond)
-}
-
-// outage returns how long a server is down: beyond the lease if the lock is meant to do without it.
-func (p point) outage() time.Duration {
-	short, long := p.lengths()
-	if p.isVote(p.event) {
-		return min(long, maxDelay)
-	}
-	return max(short, 10*time.Millisecond)
-}
-
-// maxDelay bounds short delays, and the long ones of programs that never end.
-const maxDelay = 5 * time.Minute
-
-// followsReply reports whether the worker sends the request as soon as it has the previous
-// reply. A pause before it is then a pause after the previous request.
-func (p point) followsReply() bool {
-	previous := p.previous()
-	return previous != nil && previous.Kind != File && previous.Answered == p.Events[p.event].At
-}
-
-// previous returns the worker's request before the point, or nil.
-func (p point) previous() *Event {
-	for i, e := range slices.Backward(p.Events[:p.event]) {
-		if e.Worker == p.Events[p.event].Worker && e.Request > 0 {
-			return &p.Events[i]
-		}
-	}
-	return nil
-}
 
 // planner makes the plans with faults.
 type planner struct {
@@ -128,48 +13,103 @@ type planner struct {
 	// postpone it.
 	stop    time.Duration
 	extends bool
+	// sigterm is true if the program handles it. Otherwise it is a crash.
 	sigterm bool
+	grace   time.Duration
 	// elects is true if the servers take a while to replace a primary.
 	elects bool
 	// mayStop reports whether a server gets outages.
 	mayStop func(server string) bool
 }
 
-// rounds lists the faults in the order in which they are tried: first those that leave leases
-// alone, so that a bug is shown with the mildest fault.
-var rounds = []struct {
-	fault Fault
-	long  bool
-}{
-	{PauseAfter, false}, {PauseBefore, false}, {LoseReply, false}, {LoseRequest, false}, {Terminate, false}, {SlowCall, false},
-	{Crash, false}, {Crash, true}, {LoseReply, true}, {LoseRequest, true}, {Terminate, true},
-	{PauseAfter, true}, {PauseBefore, true}, {SlowCall, true}, {Outage, false}, {Election, false}, {Failover, false},
+// round is one fault, which is tried at all points.
+type round struct {
+	fault  Fault
+	length length
 }
 
+// rounds lists the faults in the order in which they are tried: first those that leave leases
+// alone, so that a bug is shown with the mildest fault.
+var rounds = []round{
+	{PauseAfter, brief}, {PauseBefore, brief},
+	{PauseAfter, short}, {PauseBefore, short}, {LoseReply, short}, {LoseRequest, short}, {Terminate, short}, {SlowCall, short},
+	{Crash, short}, {Crash, long}, {LoseReply, long}, {LoseRequest, long}, {Terminate, long},
+	{PauseAfter, long}, {PauseBefore, long}, {SlowCall, long}, {Outage, short}, {Election, short}, {Failover, short},
+}
+
+// handOvers are the rounds in which a lock changes hands. A repeated point gets only these.
+var handOvers = []round{{Terminate, short}, {Crash, long}, {PauseAfter, long}}
+
 func (n planner) plans(at []point) (all []Plan) {
-	for _, round := range rounds {
-		if round.fault == LoseReply && !round.long { // after the short pauses
+	for _, r := range rounds {
+		if r == (round{LoseReply, short}) { // after the short pauses
 			all = append(all, n.sharedPlans(at)...)
 		}
 		for _, p := range at {
-			if n.applies(round.fault, round.long, p) {
-				all = append(all, n.plansAt(round.fault, round.long, p)...)
+			if n.applies(r, p) {
+				all = append(all, n.plansAt(r, p)...)
 			}
 		}
 	}
-	return all
+	seen := map[string]bool{}
+	return slices.DeleteFunc(all, func(p Plan) bool {
+		isDuplicate := seen[p.String()]
+		seen[p.String()] = true
+		return isDuplicate
+	})
 }
 
-func (n planner) applies(fault Fault, long bool, p point) bool {
+// timeoutPlans returns the longest pauses that clients with these timeouts do not notice.
+func (n planner) timeoutPlans(at []point, timeouts map[Kind]time.Duration) (plans []Plan) {
+	r := round{PauseAfter, short}
+	for _, p := range at {
+		if timeout := timeouts[p.Events[p.event].Kind]; timeout > 0 && timeout < p.delay(short) && n.applies(r, p) {
+			plan := n.plansAt(r, p)[0]
+			plan.For = (timeout * 9 / 10).Round(time.Millisecond)
+			plans = append(plans, plan)
+		}
+	}
+	return plans
+}
+
+// clockPlans lets a worker whose clock is ahead by more than a lease meet a holder. That can matter
+// only if a worker sends its time of day to the lock. A Go function has no clock of its own.
+func (n planner) clockPlans(at []point) (plans []Plan) {
+	const maxPlans = 4
+	r, inRedis := round{PauseAfter, brief}, len(n.profile.Locks) > 0
+	sendsTime := func(p point) bool {
+		return (p.requests[p.event] != "" || !inRedis) && timestamp.MatchString(p.Events[p.event].Text)
+	}
+	if n.workers == 1 || at[0].InProcess || !slices.ContainsFunc(at, sendsTime) {
+		return nil
+	}
+	for _, p := range at {
+		if h := p.hold(); len(plans) < maxPlans && n.applies(r, p) && (h != nil && h.end != p.event || !inRedis && sendsTime(p)) {
+			plan := n.plansAt(r, p)[0]
+			offset := min(max(n.profile.ttl()*12/10, p.storedLease()*12/10), maxTime).Round(time.Second)
+			plan.Earlier = Injection{Fault: ClockAhead, Worker: plan.Worker%len(plan.Starts) + 1, For: max(offset, time.Second)}
+			plans = append(plans, plan)
+		}
+	}
+	return plans
+}
+
+func (n planner) applies(r round, p point) bool {
 	e, held := &p.Events[p.event], p.hold() != nil
-	short, longer := p.lengths()
+	fault, late, delay := r.fault, r.length == long, p.delay(r.length)
 	switch {
-	case fault.delays() && (long && (longer == 0 || !held || n.profile.Endless && longer > maxDelay) || !long && short <= 0):
+	case p.repeated && !slices.Contains(handOvers, r):
+		return false
+	case fault.delays() && (delay <= 0 || late && (!held || n.profile.Endless && delay > maxDelay)):
+		return false
+	case r.length == brief && (slices.Contains(p.refused, p.event) || p.isFrameworks(p.event) || fault == PauseBefore && p.previous() == nil):
 		return false
 	case fault == PauseBefore: // the access to a file follows its request, so that it has PauseAfter
 		return e.Kind != File && !p.followsReply()
+	case fault == Terminate && !held: // a waiter may clean up what is not its own
+		return n.sigterm && !late && slices.Contains(p.refused, p.event)
 	case fault == Terminate:
-		return n.sigterm && held && (!long || len(p.hold().leases) > 1 && len(p.Plan.Starts) == 1)
+		return n.sigterm && (!late || len(p.hold().leases) > 1 && len(p.Plan.Starts) == 1)
 	case fault == Failover:
 		return e.Kind == "redis" && held && e.Write
 	case fault == Election:
@@ -177,37 +117,35 @@ func (n planner) applies(fault Fault, long bool, p point) bool {
 	case fault == Outage:
 		return e.Kind == "redis" && n.mayStop(e.Server) && (held || e.Write)
 	case fault == SlowCall:
-		return e.Kind != File && held && (e.Kind != "redis" || !long)
+		return e.Kind != File && held && (e.Kind != "redis" || !late)
 	case fault == LoseReply, fault == LoseRequest:
 		// A read that is lost and a reply to it that is lost look the same to everybody.
-		return e.Kind != File && (e.works() || fault == LoseReply && e.MayWrite || fault == LoseRequest && !long) && (!long || len(p.Plan.Starts) == 1)
+		return e.Kind != File && (e.works() || fault == LoseReply && e.MayWrite || fault == LoseRequest && !late) && (!late || len(p.Plan.Starts) == 1)
 	case fault == Crash:
-		return (e.works() || held) && (long || n.profile.Needed == 1 && len(p.Plan.Starts) == 1) // waiters must take over
+		return (e.works() || held) && (late || n.profile.Needed == 1 && len(p.Plan.Starts) == 1) // waiters must take over
 	}
 	return true
 }
 
 // plansAt returns the plans for one fault at one point. If the point is from a run of one worker,
 // the others start when that matters: at the fault, or when the lease has ended.
-func (n planner) plansAt(fault Fault, long bool, p point) (plans []Plan) {
-	e := &p.Events[p.event]
-	short, longer := p.lengths()
-	plan := Plan{Starts: p.Plan.Starts, Commands: p.Plan.Commands, Fault: fault, Worker: e.Worker, Request: e.Request}
+func (n planner) plansAt(r round, p point) (plans []Plan) {
+	e, fault, late := &p.Events[p.event], r.fault, r.length == long
+	plan := Plan{Starts: p.Plan.Starts, Commands: p.Plan.Commands, Injection: Injection{Fault: fault, Worker: e.Worker, Request: e.Request}}
 	// A worker that wakes to access a file and then makes a request can only be paused at the request.
 	if previous := p.previous(); fault == PauseBefore && (previous == nil || previous.Kind != File || e.At-previous.At > time.Millisecond) {
 		plan.Request, plan.At = 0, e.At.Truncate(time.Microsecond)
 	}
-	if fault.delays() {
-		plan.For = short
-		if long {
-			plan.For = longer
-		}
-	}
-	if fault == Outage {
+	switch {
+	case fault.delays():
+		plan.For = p.delay(r.length)
+	case fault == Outage:
 		plan.For = p.outage()
+	case fault == Terminate:
+		plan.For = n.grace
 	}
 	arrivals, h := [][]time.Duration{plan.Starts}, p.hold()
-	if len(plan.Starts) == 1 && !long {
+	if len(plan.Starts) == 1 && !late {
 		arrivals[0] = staggered(n.workers, e.At+3*time.Millisecond-p.lead(), 10*time.Millisecond)
 		if fault == Failover && n.elects && e.Server == "" { // those who come during the election may give up
 			arrivals = append(arrivals, staggered(n.workers, e.At+electionTime-p.lead(), 10*time.Millisecond))
@@ -233,13 +171,11 @@ func (n planner) plansAt(fault Fault, long bool, p point) (plans []Plan) {
 		plan.Stop = n.end(plan)
 		plans = append(plans, plan)
 	}
+	if fault == Terminate && p.renews() && (late || len(p.Plan.Starts) > 1) { // before the renewal, the least of the lease is left
+		plan.Request, plan.At = 0, (e.At - 10*time.Millisecond).Truncate(time.Microsecond)
+		plans = append(plans, plan)
+	}
 	return plans
-}
-
-// lead returns how long a worker takes from its start to its first request.
-func (p point) lead() time.Duration {
-	i := slices.IndexFunc(p.Events, func(e Event) bool { return e.Request > 0 && e.At >= 0 })
-	return p.Events[i].At
 }
 
 // end returns when the workers of a plan are stopped.
@@ -252,7 +188,7 @@ func (n planner) end(p Plan) time.Duration {
 		return n.stop
 	}
 	turns := time.Duration(len(p.Starts)) * (n.profile.Duration + ttl)
-	return (slices.Max(append([]time.Duration{0}, p.Starts...)) + p.For + turns + stopGrace).Round(time.Second)
+	return (slices.Max(append([]time.Duration{0}, p.Starts...)) + p.Earlier.For + p.For + turns + stopGrace).Round(time.Second)
 }
 
 // extension is the time that a program needs to recover from any fault.

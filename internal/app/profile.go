@@ -41,6 +41,8 @@ type Lock struct {
 	Renewed  bool
 	// HandedOver is true if one worker releases what another has acquired.
 	HandedOver bool
+	// Invalidated is true if other workers delete it without a fault, as they would a cache entry.
+	Invalidated bool
 	// Servers are those that have granted it, as in [Event].
 	Servers []string `json:",omitempty"`
 	Quorum  Quorum
@@ -66,6 +68,7 @@ func (p *Profile) learn(t *Trace) {
 		lock.Released = lock.Released || h.how == released || h.how == expired && triesToRelease
 		lock.Renewed = lock.Renewed || len(h.leases) > 1 && h.how != expired && h.leases[1].from-h.from > h.ttl/10
 		lock.HandedOver = lock.HandedOver || h.how == deleted && t.Broken == "" && t.Exits[h.worker-1].At < h.to
+		lock.Invalidated = lock.Invalidated || h.how == deleted
 		p.Locks[keyPattern(h.key)] = lock
 	}
 	for i := range t.Events {

@@ -123,6 +123,8 @@ func (v evidence) weight(event int) int {
 	switch {
 	case event == v.Struck, e.Kind == Note && (strings.HasPrefix(e.Text, faultPrefix) || e.Text == electedNote):
 		return essential
+	case e.Kind == Note && strings.HasPrefix(e.Text, delayPrefix):
+		return v.delayWeight(event)
 	case e.At < 0 && v.effect(event) == "": // a replica's startup
 		return incidental
 	case e.Kind == Received, e.Kind == Response:
@@ -145,6 +147,14 @@ func (v evidence) weight(event int) int {
 		return incidental
 	case v.isFrameworks(event), v.isVote(event):
 		return background
+	}
+	return relevant
+}
+
+// delayWeight leaves out the delays of workers that have yet to begin, or only poll.
+func (v evidence) delayWeight(note int) int {
+	if next := note + 1; v.Events[next].Request == 1 || slices.Contains(v.refused, next) && len(v.heldAt(v.Trace, next)) == 0 {
+		return incidental
 	}
 	return relevant
 }

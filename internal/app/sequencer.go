@@ -65,6 +65,11 @@ func (t *tap) forward(worker int, b []byte) (int, error) {
 }
 
 func (t *tap) Close() error {
+	if r := t.client.run; t.stalled.Swap(false) {
+		r.mu.Lock()
+		r.HungUp = r.now()
+		r.mu.Unlock()
+	}
 	if !t.isSequenced() {
 		return t.Conn.Close()
 	}

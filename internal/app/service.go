@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/orders"
 )
 
 // In a service, a worker is one request command together with the server's work on it. Each has a
@@ -147,9 +149,11 @@ func (r *run) endStartup() {
 	if !r.starting.Swap(false) {
 		return
 	}
+	defer r.startFaults()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	took := r.now()
+	r.Startup = took
 	r.startup.Store(int64(took))
 	for i := range r.Events {
 		e := &r.Events[i]
@@ -195,7 +199,7 @@ func (r *run) silence() time.Duration {
 	p := &r.setting.Profile
 	silence := cmp.Or(p.Silence, defaultSilence)
 	if r.Plan.Fault != NoFault && p.WorksAfterResponse {
-		return max(silence, min(p.ttl(), maxDelay)+r.Plan.For+time.Second)
+		return max(silence, min(p.ttl(), maxDelay)+r.Plan.Earlier.For+r.Plan.For+time.Second)
 	}
 	return silence
 }
@@ -217,6 +221,9 @@ func (r *run) awaitSilence(workers []*Client, stop time.Duration) (interrupted b
 		sleep(min(active+r.silence(), stop) - r.now())
 		r.mu.Lock()
 		latest := r.lastRequest()
+		if r.scheduler.Load().isHolding(orders.Any) {
+			latest = r.now()
+		}
 		r.mu.Unlock()
 		if latest <= active {
 			return false

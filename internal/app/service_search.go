@@ -72,10 +72,10 @@ const maxSharedDelay = 500 * time.Millisecond
 // them, so one reply is delayed instead.
 func (n planner) sharedPlans(at []point) (plans []Plan) {
 	for _, p := range at {
-		short, _ := p.lengths()
-		if p.Served && len(p.Plan.Starts) == 1 && n.workers > 1 && short > 0 && p.Events[p.event].Kind != File {
-			plan := n.plansAt(SlowCall, false, p)[0]
-			plan.Shared, plan.For = true, min(short, maxSharedDelay)
+		delay := p.delay(short)
+		if p.Served && len(p.Plan.Starts) == 1 && n.workers > 1 && delay > 0 && p.Events[p.event].Kind != File {
+			plan := n.plansAt(round{SlowCall, short}, p)[0]
+			plan.Shared, plan.For = true, min(delay, maxSharedDelay)
 			plans = append(plans, plan)
 		}
 	}

@@ -20,8 +20,6 @@ type task struct {
 	Options json.RawMessage
 	Plan    Plan
 	Setting Setting
-	// Trace asks for the trace as the result's Observed.
-	Trace bool
 	// Exclusive is true if runs share data, so that only one can happen at a time.
 	Exclusive bool
 }
@@ -67,9 +65,7 @@ func (s Subject) Execute(ctx context.Context, r engine.Request) engine.Result {
 	trace := s.run(a, t)
 	result := engine.Result{Run: verdict(r.Job, trace, &t.Setting.Profile)}
 	result.WallSeconds = time.Since(began).Seconds()
-	if t.Trace {
-		result.Observed, _ = json.Marshal(trace) // it has only plain fields
-	}
+	result.Observed, _ = json.Marshal(trace) // it has only plain fields
 	return result
 }
 
@@ -112,7 +108,7 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 	v := examine(t, p)
 	result := checker.Result{Name: judge.InvariantCheck, Verdict: checker.Pass, Applies: true, Reason: strings.Join(t.Remarks, "\n"), Figures: map[string]float64{}}
 	taken, contended := v.usage(t)
-	contended = contended && (t.Plan.Fault == NoFault || t.Plan.Fault.pauses()) // not a retry that meets its own key
+	contended = contended && (t.Plan.Fault == NoFault || t.Plan.scenario() == pauseScenario && !t.Plan.hasTwoFaults()) // not a retry that meets its own key
 	undone := t.Error == "" && v.onlyUndone()
 	for name, is := range map[string]bool{
 		figureTaken: taken, figureContended: contended, figureUndone: undone, figureMatched: !t.Unmatched, figureStruck: t.Struck >= 0,
@@ -123,7 +119,7 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 	}
 	if t.Unknown != "" || t.Error != "" {
 		result.Verdict, result.Reason = checker.Unknown, cmp.Or(t.Unknown, t.Error)
-	} else if c := v.explain(); c != nil && !undone {
+	} else if c := v.explain(); c != nil && (!undone || c.kind == "deadlock") {
 		result.Verdict, result.Kind, result.Reason, result.Violations = checker.Violation, c.kind, t.Broken, []checker.Found{v.found(c)}
 	}
 	run := judge.Run{

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/orders"
 )
 
 // Exit is how a worker ended.
@@ -26,8 +28,14 @@ type Trace struct {
 	Accesses []Access
 	// Exits has one entry per worker.
 	Exits []Exit
-	// Struck is the index of the request or note at which the fault struck, or -1.
+	// Struck is the index of the request or note at which the last fault struck, or -1.
 	Struck int
+	// Turns are the indices of the requests that were ordered, Delays what that took, and Record their effects.
+	Turns  []int          `json:",omitempty"`
+	Delays []Delay        `json:",omitempty"`
+	Record *orders.Record `json:",omitempty"`
+	// HungUp is when a worker closed its connection during a slow call, or 0.
+	HungUp time.Duration `json:",omitempty"`
 	// Elected is when the servers had replaced a primary that crashed, or an outage was over, or 0.
 	Elected time.Duration `json:",omitempty"`
 	// Broken is the invariant's message if it does not hold, and Repeated the index of the line
@@ -47,8 +55,10 @@ type Trace struct {
 	// Worked is true if the workers did anything besides locking, and Buffered if all output that
 	// the invariant saw may have come from a buffer. Both are set only in runs without a fault.
 	Worked, Buffered bool
-	// Began is the time from [Epoch] to the start of the first worker.
-	Began time.Duration
+	// Began is the time from [Epoch] to the start of the first worker, and Startup what replicas then took.
+	Began, Startup time.Duration
+	// InProcess is true if the workers are Go functions.
+	InProcess bool `json:",omitempty"`
 	// Copied is true if an actor was a copy. Fingerprint is set if the setting asks for it.
 	Copied      bool
 	Fingerprint []string `json:",omitempty"`

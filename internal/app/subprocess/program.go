@@ -89,10 +89,10 @@ const (
 // setClocks gives a program that starts at begin the world's time of day. Its monotonic clock
 // goes on where the original's stood, and shows an ordinary uptime: libraries lose precision with
 // one of decades, and a program that confuses the two clocks would get away with it.
-func setClocks(v *virtual.Program, begin time.Time) {
+func setClocks(v *virtual.Program, begin time.Time, offset func() time.Duration) {
 	const uptime = time.Hour
 	behind := begin.Sub(time.Unix(0, 0)) - uptime
-	v.Behind, v.WallClock = behind, func() time.Time { return time.Now().Add(behind) }
+	v.Behind, v.WallClock = behind, func() time.Time { return time.Now().Add(behind + offset()) }
 }
 
 // launcher starts every program. The shell loads the preload library, which forbids real
@@ -153,7 +153,7 @@ func (p *Program) startOriginal(worker int, s *app.Setting, stopAt int) (_ *orig
 	refused := false // a copy would not repeat that
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(p.began))
-		setClocks(&v, p.began)
+		setClocks(&v, p.began, func() time.Duration { return 0 })
 		keep := func(isError bool) func(string) {
 			return func(text string) { o.lines = append(o.lines, line{time.Since(p.began), text, isError}) }
 		}
@@ -227,7 +227,7 @@ func (p *Program) attach(c *app.Client, ended func(error)) (virtual.Program, *in
 func (p *Program) start(c *app.Client, ended func(error)) *instance {
 	v, i := p.attach(c, ended)
 	begin := time.Now().Truncate(time.Microsecond)
-	if o := p.originals[c.Worker]; o != nil && c.MayCopy(c.Worker, !begin.Equal(p.began)) {
+	if o := p.originals[c.Worker]; o != nil && c.MayCopy(c.Worker, !begin.Add(c.ClockOffset()).Equal(p.began)) {
 		c.Copied()
 		for _, l := range o.lines {
 			time.Sleep(time.Until(begin.Add(l.at)))
@@ -240,7 +240,7 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 		time.Sleep(time.Until(begin.Add(o.took)))
 		v.From = o.Original
 	}
-	setClocks(&v, begin)
+	setClocks(&v, begin, c.ClockOffset)
 	return i.start(v)
 }
 

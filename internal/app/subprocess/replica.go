@@ -91,7 +91,7 @@ func (s *Service) Start(c *app.Client) app.Instance {
 	})
 	v.Env = replicaEnvironment(v.Env, c.Port(), temp)
 	v.Application.Service, v.From = true, r.original
-	setClocks(&v, begin)
+	setClocks(&v, begin, c.ClockOffset)
 	if r.original == nil && r.stopAt != 0 {
 		v.Application.StopAt = r.stopAt
 		r.slow = "each run repeats the server's startup from its first use of a file, a database or its own port"

@@ -33,6 +33,6 @@ func (r Request) Start(c *app.Client) app.Instance {
 	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()), "no_proxy=*", "NO_PROXY=*")
 	v.Slot = c.Slot()
 	v.Seed += 4 * app.MaxWorkers // other random numbers than its replica's
-	setClocks(&v, time.Now().Truncate(time.Microsecond))
+	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
 	return i.start(v)
 }

@@ -29,8 +29,8 @@ type App struct {
 	Handler                  func(context.Context, app.Env) (http.Handler, error)
 	Requests                 []app.Func
 	Real                     []string
-	Workers                  int
-	For                      time.Duration
+	Workers, Orders, Faults  int
+	For, Grace               time.Duration
 	Fenced                   bool
 	Baseline                 string
 }
@@ -45,6 +45,8 @@ func (a App) validate() error {
 		return fmt.Errorf("App.Requests must have at most %d functions, none of them nil", app.MaxWorkers-1)
 	case a.Workers < 1 || a.Workers > app.MaxWorkers || a.For < 0:
 		return fmt.Errorf("App.Workers must be from 1 to %d, and App.For must not be negative", app.MaxWorkers)
+	case a.Faults < 0 || a.Faults > 2 || a.Grace < 0:
+		return errors.New("App.Faults must be 1 or 2, and App.Grace must not be negative")
 	}
 	return nil
 }
@@ -65,7 +67,9 @@ func (a App) subject(servers *appServers) app.App {
 }
 
 // fieldNames translates advice for the command line.
-var fieldNames = strings.NewReplacer("--real", "App.Real", "--for", "App.For", "--request", "App.Requests", "REDIS_URL", "AppEnv.Redis")
+var fieldNames = strings.NewReplacer(
+	"--real", "App.Real", "--for", "App.For", "--request", "App.Requests", "--orders", "App.Orders", "--faults", "App.Faults", "REDIS_URL", "AppEnv.Redis",
+)
 
 // adviseFields rewrites the reasons why a search has no verdict.
 func adviseFields(search *judge.Run) {
@@ -104,6 +108,7 @@ func Check(t *testing.T, a App) {
 	subject := a.subject(servers)
 	search := app.Search{
 		Name: t.Name(), Workers: a.Workers, Seed: seeds[0], For: a.For, Fenced: a.Fenced, Requests: len(a.Requests),
+		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace,
 		Engine: engine.Engine{Subject: app.Subject{
 			Build: func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
 				run := subject
@@ -128,6 +133,9 @@ func Check(t *testing.T, a App) {
 		must(t, saveTimeline(t, f))
 	}
 	adviseFields(cases[0].Run)
+	for i, omitted := range cases[0].Omitted {
+		cases[0].Omitted[i] = fieldNames.Replace(omitted)
+	}
 	s.report = search.Report(cases)
 	s.report.Baseline = baseline
 	s.report.Evaluate()

@@ -28,7 +28,20 @@ type Batch struct {
 
 // RunAll executes a batch and returns one entry per job, which is nil if the job was not run.
 func (e Engine) RunAll(ctx context.Context, b Batch) []*judge.Run {
-	results := make([]*judge.Run, len(b.Jobs))
+	runs := make([]*judge.Run, len(b.Jobs))
+	e.each(ctx, b, func(i int, r *Result) { runs[i] = new(r.Run) })
+	return runs
+}
+
+// Results is like [Engine.RunAll], but keeps all that the subject returns.
+func (e Engine) Results(ctx context.Context, b Batch) []*Result {
+	results := make([]*Result, len(b.Jobs))
+	e.each(ctx, b, func(i int, r *Result) { results[i] = r })
+	return results
+}
+
+// each executes a batch, and passes the results to keep, one at a time.
+func (e Engine) each(ctx context.Context, b Batch, keep func(job int, r *Result)) {
 	order, parallel := e.schedule(b)
 	var next atomic.Int64
 	var mu sync.Mutex
@@ -40,11 +53,11 @@ func (e Engine) RunAll(ctx context.Context, b Batch) []*judge.Run {
 				if n >= len(order) || ctx.Err() != nil || !b.Deadline.IsZero() && !time.Now().Before(b.Deadline) {
 					return
 				}
-				if run := e.runInBatch(ctx, b, b.Jobs[order[n]]); run != nil {
+				if result := e.runInBatch(ctx, b, b.Jobs[order[n]]); result != nil {
 					mu.Lock()
-					results[order[n]] = run
+					keep(order[n], result)
 					if b.Done != nil {
-						b.Done(*run)
+						b.Done(result.Run)
 					}
 					mu.Unlock()
 				}
@@ -52,10 +65,9 @@ func (e Engine) RunAll(ctx context.Context, b Batch) []*judge.Run {
 		})
 	}
 	workers.Wait()
-	return results
 }
 
-func (e Engine) runInBatch(ctx context.Context, b Batch, j store.Job) *judge.Run {
+func (e Engine) runInBatch(ctx context.Context, b Batch, j store.Job) *Result {
 	if b.Skip != nil && b.Skip(j) {
 		return nil
 	}
@@ -65,9 +77,9 @@ func (e Engine) runInBatch(ctx context.Context, b Batch, j store.Job) *judge.Run
 	case err != nil && ctx.Err() != nil:
 		return nil
 	case err != nil:
-		return new(e.Subject.Crashed(r, err))
+		return &Result{Run: e.Subject.Crashed(r, err)}
 	}
-	return &res.Run
+	return &res
 }
 
 // schedule returns the order in which jobs start, and how many run at once. Jobs are grouped

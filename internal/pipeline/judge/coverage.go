@@ -1,5 +1,7 @@
 package judge
 
+import "cmp"
+
 // Coverage is what the search of an application has tested.
 type Coverage struct {
 	Workers int `json:"workers"`
@@ -9,11 +11,28 @@ type Coverage struct {
 	// those in which the worker did not reach the request.
 	Faults map[string]int `json:"faults"`
 	Missed int            `json:"missed,omitempty"`
+	// Pairs counts the runs with two faults, which are not among Faults.
+	Pairs int `json:"pairs,omitempty"`
+	// Orders is nil if the orders of requests were not searched. Expiries counts the runs with
+	// orders of two holders, after the lease of one has ended.
+	Orders   *Orders `json:"orders,omitempty"`
+	Expiries int     `json:"expiries,omitempty"`
 	// Complete is true if all plans of the search, or of its shard, were run.
 	Complete bool `json:"complete"`
 	// Unreported are the findings that runs showed and the report leaves out, because they
 	// repeat another one or were not confirmed.
 	Unreported []Finding `json:"unreported,omitempty"`
+}
+
+// Orders is what the runs without faults have covered of the orders of requests.
+type Orders struct {
+	Runs int `json:"runs"`
+	// All is the number of orders if the runs cover them all, and otherwise 0.
+	All float64 `json:"all,omitempty"`
+	// Gap is why they do not. It is empty if more runs would be needed.
+	Gap string `json:"gap,omitempty"`
+	// Conflicts is true if the search of conflicting requests that then follows has ended.
+	Conflicts bool `json:"conflicts,omitempty"`
 }
 
 // Struck returns the number of runs in which a fault was triggered.
@@ -42,6 +61,9 @@ func (r *Report) Coverage() *Coverage {
 			sum = &Coverage{Workers: c.Workers, Requests: c.Requests, Faults: map[string]int{}}
 		}
 		sum.Missed += c.Missed
+		sum.Pairs += c.Pairs
+		sum.Expiries += c.Expiries
+		sum.Orders = cmp.Or(sum.Orders, c.Orders)
 		for name, runs := range c.Faults {
 			sum.Faults[name] += runs
 		}

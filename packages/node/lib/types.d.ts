@@ -106,6 +106,12 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   /** The Redis deployment that workers use. Default: one node. */
   topology?: 'replicated' | 'sentinel' | 'cluster'
   fenced?: boolean
+  /** The limit of the runs that search the orders of requests. Default: 60. */
+  orders?: number
+  /** 2 also tries pairs of faults. */
+  faults?: 1 | 2
+  /** The milliseconds from SIGTERM until a worker is killed. Default: 30 seconds. */
+  grace?: number
   budget?: number
   seed?: number | bigint
 }

@@ -101,6 +101,21 @@ public final class App extends Options<App> {
         return flag("fenced", true);
     }
 
+    /** Limits the runs that search the orders of requests; 0 turns them off. */
+    public App orders(int runs) {
+        return flag("orders", runs);
+    }
+
+    /** With 2, also tries pairs of faults. */
+    public App faults(int faults) {
+        return flag("faults", faults);
+    }
+
+    /** Sets the virtual time from SIGTERM until a worker is killed. */
+    public App grace(Duration grace) {
+        return flag("grace", grace.toMillis() + "ms");
+    }
+
     /** Limits the real time of the search. */
     public App budget(Duration budget) {
         return flag("budget", budget.toMillis() + "ms");

@@ -1,0 +1,307 @@
+package app
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/app/orders"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// These are the reasons why the effect of a request cannot be predicted.
+const (
+	obstacleData       = "the data is not all in the simulated Redis"
+	obstacleConcurrent = "a worker makes several requests at once"
+	obstacleBlocking   = "a request blocks"
+	obstacleEndless    = "the program does not end"
+	obstacleLength     = "the requests are too many"
+	obstacleStream     = "the program uses streams"
+)
+
+// recorder notes the effect of each turn of a [scheduler]. The run's mutex guards it.
+type recorder struct {
+	orders.Record
+	run     *run
+	workers []workerRecord
+	aliases aliases
+	keys    map[keyID]*keyRecord
+	// accesses counts those that have been examined.
+	accesses int
+	// lines has the number of lines that were printed before each step.
+	lines []int
+}
+
+type workerRecord struct {
+	// step is the index of its latest step, or -1.
+	step   int
+	thread string
+	// reply has the bytes of the reply in this step.
+	reply []byte
+	// writes counts its steps that have changed a key.
+	writes  int
+	watched []keyID
+}
+
+type keyRecord struct {
+	initial, content string
+	hash             orders.Hash
+	// watchers has what may have happened to the key since a worker's WATCH.
+	watchers map[int]string
+}
+
+func (k *keyRecord) value() orders.Hash {
+	if len(k.watchers) == 0 {
+		return k.hash
+	}
+	return k.hash.Append(orders.HashOf(fmt.Sprint(k.watchers)))
+}
+
+func newRecorder(r *run) *recorder {
+	n := len(r.Plan.Starts)
+	rec := &recorder{run: r, workers: slices.Repeat([]workerRecord{{step: -1}}, n), aliases: aliases{}, keys: map[keyID]*keyRecord{}}
+	rec.First = make([]orders.Request, n)
+	switch {
+	case r.setting.Endless:
+		rec.Obstacle = obstacleEndless
+	case r.servers != nil:
+		rec.Obstacle = obstacleData
+	}
+	for _, m := range r.models {
+		contents, _ := m.Contents() // a stream matters only if a worker uses it
+		for name, content := range contents {
+			k := rec.key(keyID{m.address, name})
+			k.initial, k.content = content, content
+			rec.aliases.keep(content)
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	rec.accesses = len(r.Accesses)
+	return rec
+}
+
+func (rec *recorder) key(id keyID) *keyRecord {
+	if rec.keys[id] == nil {
+		rec.keys[id] = &keyRecord{watchers: map[int]string{}}
+	}
+	return rec.keys[id]
+}
+
+func (rec *recorder) giveUp(obstacle string) { rec.Obstacle = cmp.Or(rec.Obstacle, obstacle) }
+
+// requestText is equal for the repetitions of a request.
+func requestText(e *Event) string {
+	return e.Server + " " + e.Line + " " + withoutLiterals(strings.ReplaceAll(e.Text, "EVALSHA", "EVAL"))
+}
+
+// arrive notes a worker's next request. The caller holds the mutex.
+func (rec *recorder) arrive(e *Event, overlaps bool) {
+	w := &rec.workers[e.Worker-1]
+	w.thread = cmp.Or(w.thread, e.Thread)
+	switch {
+	case e.Kind != wire.Redis:
+		rec.giveUp(obstacleData)
+	case overlaps || e.Thread != "" && e.Thread != w.thread:
+		rec.giveUp(obstacleConcurrent)
+	}
+	request := orders.Request{Text: orders.HashOf(requestText(e)), Site: orders.HashOf(pattern(requestText(e)))}
+	if w.step < 0 {
+		rec.First[e.Worker-1] = request
+		return
+	}
+	if isNoScript(&Event{Reply: strings.TrimPrefix(string(w.reply), "-")}) { // the step goes on
+		w.reply = nil
+	} else {
+		rec.Steps[w.step].Next = request
+	}
+}
+
+// noteReply passes the bytes of a reply to the scheduler, if there is one.
+func (c *Client) noteReply(b []byte) {
+	s := c.run.scheduler.Load()
+	if s == nil {
+		return
+	}
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if rec := s.recorder; !s.isOpen && rec.Obstacle == "" {
+		rec.workers[c.Worker-1].reply = append(rec.workers[c.Worker-1].reply, b...)
+	}
+	s.notify()
+}
+
+// noteUnordered counts a request of an actor that is no worker.
+func (c *Client) noteUnordered() {
+	c.requests.Add(1)
+	if s := c.run.scheduler.Load(); s != nil && c.replica != nil {
+		c.run.mu.Lock()
+		defer c.run.mu.Unlock()
+		s.recorder.giveUp("a request command uses the data itself")
+	}
+}
+
+// begin starts the step of a turn.
+func (rec *recorder) begin(worker int) {
+	rec.run.mu.Lock()
+	defer rec.run.mu.Unlock()
+	w := &rec.workers[worker-1]
+	w.step, w.reply = len(rec.Steps), nil
+	rec.Steps = append(rec.Steps, orders.Step{Worker: worker})
+	rec.lines = append(rec.lines, len(rec.run.printed))
+}
+
+// end completes the step of a turn, unless a key has expired before.
+func (rec *recorder) end(event int) {
+	r := rec.run
+	r.mu.Lock()
+	e, accesses := r.Events[event], r.Accesses[rec.accesses:]
+	rec.accesses = len(r.Accesses)
+	rec.Expired = rec.Expired || slices.ContainsFunc(accesses, func(a Access) bool { return a.Cmd == history.Expired })
+	rec.giveUp(obstacleOf(&e))
+	skip := rec.Expired || rec.Obstacle != ""
+	r.mu.Unlock()
+	if skip {
+		return
+	}
+	commands := map[string][]string{} // by key
+	for _, a := range accesses {
+		name := databaseSuffix.ReplaceAllString(a.Key, "")
+		commands[name] = append(commands[name], a.Cmd)
+	}
+	contents, ok := r.modelAt(e.Server).Contents(slices.AppendSeq([]string{""}, maps.Keys(commands))...)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !ok {
+		rec.giveUp(obstacleStream)
+	}
+	rec.completeStep(&e, commands, contents)
+}
+
+var (
+	databaseSuffix = regexp.MustCompile(` \(database \d+\)$`)
+	// unpredictable matches the commands that depend on more than the keys in the server's trace.
+	unpredictable = regexp.MustCompile(`^(KEYS|SCAN|DBSIZE|SORT.*|FLUSH.*|SWAPDB|.?SUBSCRIBE|.?RAND.*|SPOP)$`)
+	// bulkLength matches the length of a string, which varies with the digits of a time.
+	bulkLength = regexp.MustCompile(`\$\d+\r\n`)
+	// timeLeft matches the reply to TTL for a key that expires.
+	timeLeft = regexp.MustCompile(`^:\d+\r\n$`)
+)
+
+// obstacleOf returns why a request's effect cannot be predicted, or "".
+func obstacleOf(e *Event) string {
+	for _, words := range e.commands {
+		if unpredictable.MatchString(words[0]) {
+			return "the program uses " + words[0]
+		}
+	}
+	if e.Answered == 0 {
+		return obstacleBlocking
+	}
+	return ""
+}
+
+// completeStep gets the commands on each key, and the contents that they have left.
+func (rec *recorder) completeStep(e *Event, commands map[string][]string, contents map[string]string) {
+	w := &rec.workers[e.Worker-1]
+	step := &rec.Steps[w.step]
+	rec.aliases.define(e.Worker, w.writes, e.commands)
+	reply := bulkLength.ReplaceAllString(string(w.reply), "$$")
+	if strings.HasSuffix(e.commands[0][0], "TTL") && timeLeft.MatchString(reply) {
+		reply = ":"
+	}
+	step.Reply = orders.HashOf(rec.aliases.replace(e.Worker, replaceWords(reply, rec.run.pids)))
+
+	before := map[keyID]orders.Hash{}
+	for name := range commands {
+		before[keyID{e.Server, name}] = rec.key(keyID{e.Server, name}).value()
+	}
+	if slices.ContainsFunc(e.commands, endsWatch) {
+		for _, id := range w.watched {
+			before[id] = rec.keys[id].value()
+		}
+		for _, id := range w.watched {
+			delete(rec.keys[id].watchers, e.Worker)
+		}
+		w.watched = nil
+	}
+	wrote := false
+	for _, name := range slices.Sorted(maps.Keys(commands)) {
+		wrote = rec.update(e, name, commands[name], contents[name]) || wrote
+	}
+	if wrote {
+		w.writes++
+	}
+	for id, value := range before {
+		step.Keys = append(step.Keys, orders.Change{Key: orders.HashOf(id.server, replaceWords(id.name, rec.run.pids)), Before: value, After: rec.keys[id].value()})
+	}
+	slices.SortFunc(step.Keys, func(a, b orders.Change) int { return cmp.Compare(a.Key, b.Key) })
+}
+
+func endsWatch(words []string) bool {
+	return slices.Contains([]string{"EXEC", "DISCARD", "UNWATCH"}, words[0])
+}
+
+// update applies a request to a key, and reports whether its content has changed.
+func (rec *recorder) update(e *Event, name string, commands []string, content string) (changed bool) {
+	const dirty = "dirty"
+	id := keyID{e.Server, name}
+	k := rec.keys[id]
+	changed = content != k.content
+	mayWrite := slices.ContainsFunc(commands, func(c string) bool { return !readOnly.MatchString(c) })
+	for watcher, seen := range k.watchers {
+		// Whether a write without a change aborts a transaction is left to a run.
+		if write := pattern(requestText(e)); mayWrite && seen != dirty && !strings.Contains(seen, write) {
+			k.watchers[watcher] += write
+		}
+		if changed {
+			k.watchers[watcher] = dirty
+		}
+	}
+	if _, watches := k.watchers[e.Worker]; !watches && slices.Contains(commands, "WATCH") {
+		k.watchers[e.Worker] = ""
+		rec.workers[e.Worker-1].watched = append(rec.workers[e.Worker-1].watched, id)
+	}
+	if changed {
+		k.content, k.hash = content, 0
+	}
+	if changed && content != k.initial {
+		k.hash = orders.HashOf(rec.aliases.replace(e.Worker, replaceWords(content, rec.run.pids)))
+	}
+	return changed
+}
+
+// finish returns the record, once the invariant has been checked.
+func (rec *recorder) finish() *orders.Record {
+	r := rec.run
+	_, rec.SeesMemory = r.app.Check.(Func)
+	rec.SeesOutput = r.readOutput
+	switch {
+	case len(rec.Steps) >= orders.MaxLength:
+		rec.giveUp(obstacleLength)
+	case rec.SeesMemory && !r.checkedWork:
+		rec.giveUp(obstacleData)
+	}
+	if rec.Obstacle != "" {
+		return &orders.Record{Obstacle: rec.Obstacle}
+	}
+	latest, begun := map[int]*orders.Step{}, 0
+	for i, l := range r.printed {
+		for ; begun < len(rec.Steps) && rec.lines[begun] <= i; begun++ {
+			latest[rec.Steps[begun].Worker] = &rec.Steps[begun]
+		}
+		seen := r.matches(l)
+		if r.readOutput {
+			seen = append(seen, withoutLiterals(l.text))
+		}
+		if step := latest[l.client.Worker]; step != nil && len(seen) > 0 {
+			step.Printed = step.Printed.Append(orders.HashOf(l.client.normalize(strings.Join(seen, "\n"))))
+		}
+	}
+	rec.Steps = slices.DeleteFunc(rec.Steps, func(s orders.Step) bool { return s.Reply == 0 }) // those after an expiry
+	return &rec.Record
+}
