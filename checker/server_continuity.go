@@ -111,8 +111,9 @@ func (c *continuityChecker) confirmations(a *facts.Acquisition) []confirmed {
 	for n, i := range a.Told {
 		until := f.UntilAt(i)
 		if n > 0 && until > told {
-			// The validity stems from a server's confirmation at most one TTL before its end.
-			since := until - int64(f.History.Header.TTL)
+			// The validity stems from a server's confirmation at most one TTL before its end, unless
+			// the lock counts from a slow reply. The validity check reports that.
+			since := min(until-int64(f.History.Header.TTL), f.lastRenewal(a, a.Told[n-1], i))
 			out = append(out, confirmed{index: i, t: f.History.Events[i].T, since: since, what: "was told that its lease lasts until " + f.At(until)})
 		}
 		told = max(told, until)
@@ -124,6 +125,22 @@ func (c *continuityChecker) confirmations(a *facts.Acquisition) []confirmed {
 	}
 	slices.SortStableFunc(out, func(x, y confirmed) int { return cmp.Compare(x.index, y.index) })
 	return out
+}
+
+// lastRenewal returns the time of the holder's last command on its key between two events if that
+// lengthened its lease, and otherwise [facts.Never].
+func (f evidence) lastRenewal(a *facts.Acquisition, from, to int) int64 {
+	at := int64(facts.Never)
+	for _, s := range f.Keys.Of(a.Client, from, to) {
+		switch {
+		case s.Key != a.Key:
+		case s.Owner == a.Alias && s.Before == a.Alias && s.Moved > 0:
+			at = s.T
+		default:
+			at = facts.Never
+		}
+	}
+	return at
 }
 
 // revived returns when an extend created the holder's key anew, or else when it was invoked. A
