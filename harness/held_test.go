@@ -1,9 +1,6 @@
 package harness
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 // lostTwice first drops a subscriber's connection and then cuts its link. go-redis redials while holding a
 // mutex, which the lock needs in order to unsubscribe.
@@ -25,10 +22,16 @@ nemesis:
 coverage: {acquires-during: 1}
 `
 
-// A mutex that is held across a network call is not reported as a hang.
-func TestAMutexOverANetworkCall(t *testing.T) {
-	r := Run(t.Context(), Config{Scenario: parsed(t, lostTwice), Lock: entry(t, "pubsub"), Seed: 1})
-	if !strings.Contains(r.Skipped, "a goroutine waits for a mutex") {
-		t.Errorf("it ended with %v, skipped %q", r.Err, r.Skipped)
+func TestAPubSubReconnectsReproducibly(t *testing.T) {
+	histories := map[string]bool{}
+	for range 3 {
+		r := Run(t.Context(), Config{Scenario: parsed(t, lostTwice), Lock: entry(t, "pubsub"), Seed: 1})
+		if r.Err != nil || r.Skipped != "" || len(r.Leaks) > 0 {
+			t.Fatalf("it ended with %v, skipped %q, leaks %q", r.Err, r.Skipped, r.Leaks)
+		}
+		histories[r.History.SHA256()] = true
+	}
+	if len(histories) != 1 {
+		t.Errorf("one seed gave %d histories", len(histories))
 	}
 }

@@ -31,8 +31,10 @@ type watchdog struct {
 	crowded atomic.Bool
 	// computes is set if an external program has been busy since the last check.
 	computes atomic.Bool
-	last     int64
-	count    int
+	// behindPubSub is set if the run was abandoned for [stall.behindPubSub].
+	behindPubSub bool
+	last         int64
+	count        int
 }
 
 // stopped returns the result of a run that has stalled, or nil if it has not.
@@ -58,8 +60,10 @@ func (v *watchdog) stopped() *play.Result {
 	if err := blame.WaitsOutside(own); err != nil {
 		return v.partialResult(err)
 	}
-	switch unknown, hang := stallOf(own).diagnose(activityOf(events)); {
+	s := stallOf(own)
+	switch unknown, hang := s.diagnose(activityOf(events)); {
 	case unknown != "":
+		v.behindPubSub = s.behindPubSub()
 		return &play.Result{Skipped: unknown, StoodStill: true}
 	case hang != nil && v.count > earlyPolls[0]:
 		return v.partialResult(hang)
