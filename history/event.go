@@ -234,6 +234,8 @@ type Op struct {
 	Running bool `json:"running,omitempty"`
 	// Notified, on a successful release, means that the lease reported a loss during the call.
 	Notified bool `json:"notified,omitempty"`
+	// Retried, on the completion of a release, means that the caller released again after an error.
+	Retried bool `json:"retried,omitempty"`
 }
 
 // Nemesis records the start or the end of a fault.

@@ -47,6 +47,7 @@ func (o *object) op(v *Op) {
 	o.textIfAny("error", v.Error)
 	o.trueIfSet("running", v.Running)
 	o.trueIfSet("notified", v.Notified)
+	o.trueIfSet("retried", v.Retried)
 	o.close()
 }
 

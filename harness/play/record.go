@@ -218,7 +218,7 @@ func (h *hold) extend(ctx context.Context, by scenarios.LockTTL) bool {
 }
 
 // release releases the lock and reports whether it did so without an error or a loss notification.
-// retry, unless it is nil, gets the result of the first attempt and returns that of all.
+// retry, unless it is nil, gets the error of a failed first attempt and returns the result of all.
 func (h *hold) release(ctx context.Context, retry func(impl.Lease, error) error) (clean bool) {
 	h.askRenewal()
 	op := h.op(history.Release, history.Invoke)
@@ -228,12 +228,14 @@ func (h *hold) release(ctx context.Context, retry func(impl.Lease, error) error)
 	h.thread.note(op)
 	lostBefore := h.isLost()
 	err := h.lease.Release(ctx)
-	if retry != nil {
+	retried := retry != nil && err != nil && !errors.Is(err, impl.ErrNotHeld)
+	if retried {
 		err = retry(h.lease, err)
 	}
 	clean = err == nil && !h.isLost()
 	op = outcome(h.op(history.Release, ""), err)
 	op.Notified = err == nil && !clean && !lostBefore
+	op.Retried = retried
 	h.thread.done(op)
 	return clean
 }

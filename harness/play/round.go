@@ -2,7 +2,6 @@ package play
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -155,9 +154,6 @@ func (a *actor) releaseRetry(ctx context.Context) func(impl.Lease, error) error 
 		return nil
 	}
 	return func(lease impl.Lease, first error) error {
-		if first == nil || errors.Is(first, impl.ErrNotHeld) {
-			return first
-		}
 		var err error
 		for range a.Workload.ReleaseRetries {
 			a.pause(ctx, a.span(a.Workload.Retry))

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -71,7 +72,7 @@ func Scenarios(lock impl.Spec) []string {
 	}
 	fenced := slices.Contains(lock.Abilities, impl.AbilityFence)
 	add(!fenced && lock.Kind == impl.KindMutex, "kleppmann-gc-pause")
-	add(!lock.Quorum, "release-fails")
+	add(!lock.Quorum, "release-fails", judge.SecondReleaseScenario)
 	add(lock.Store != "", "reset-during-acquire")
 	add(lock.Store == "" && lock.NeedsServers && !lock.Quorum && slices.Contains(lock.Abilities, impl.AbilityRenews), "one-refused-renewal")
 	add(fenced, "kleppmann-fencing")

@@ -134,6 +134,9 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 		return "", d.Fix
 	case !a.Held():
 		return checks.Describe(checks.Answers, checker.NoButKept).Title, v.failedAcquireAdvice()
+	case a.ReleaseDoneIndex >= 0 && v.History.Events[a.ReleaseDoneIndex].Op.Retried && v.Severity != checks.Bug:
+		return "after a failed or canceled release, a second release does not free the lock",
+			"Keep the token until the server has answered, so that the caller can release again."
 	case a.ReleaseIndex < 0 || a.ReleaseOutcome == history.OK:
 		return "", ""
 	case v.canceledBefore(a):

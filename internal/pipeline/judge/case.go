@@ -97,7 +97,7 @@ const calmScenario = "calm"
 
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
-	if c.Run == nil {
+	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil {
 		return nil
 	}
 	var all []rating

@@ -44,6 +44,9 @@ func (r *Report) Gaps(c *Case) []Gap {
 		}
 		return []Gap{{Reason: "not run: " + c.Reason, State: New, Runs: 1, Repeat: c.Repeat}}
 	}
+	if gap, ok := r.secondReleaseGap(c); ok {
+		return []Gap{gap}
+	}
 	gap := Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: "nothing proven", State: New, Runs: 1, Repeat: c.Repeat}
 	if c.Run.Error != "" {
 		gap.Reason = "the run failed: " + WhyFailed(c.Run.Error)
