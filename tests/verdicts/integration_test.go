@@ -57,7 +57,8 @@ func searchSample(t *testing.T, ids ...string) {
 func TestSoundSample(t *testing.T) {
 	searchSample(t,
 		"lock/fixed lease", "lock/renewed lease", "lock/reference", "lock/redislock", "lock/declared key and minimum hold",
-		"lock/declared fixed TTL", "lock/re-entrant", "lock/woken by a message", "lock/permits that are swept", "lock/a session", "builtin/redislock")
+		"lock/declared fixed TTL", "lock/re-entrant", "lock/woken by a message", "lock/permits that are swept", "lock/a session",
+		"lock/waiter on a PubSub channel", "builtin/redislock")
 }
 
 // TestBugsFromScratch verifies that the search still reaches bugs of different kinds.

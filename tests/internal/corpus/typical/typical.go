@@ -4,6 +4,9 @@
 package typical
 
 import (
+	"sync"
+	"testing"
+
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
@@ -27,6 +30,7 @@ const (
 	renewerNotAwaited
 	slotClearedByName
 	extensionCountedFromReply
+	timeoutTakenForGrant
 )
 
 // The names of the sound locks.
@@ -36,6 +40,12 @@ const (
 	retriedTwin  = "release retried"
 	slotTwin     = "renewal slot"
 	extendedTwin = "extended lease"
+	waiterTwin   = "waiter on a PubSub channel"
+)
+
+const (
+	retriedScenario = "release-retried"
+	retriedTitle    = "a second release does not free the lock"
 )
 
 func fixedConfig(b bug) holdfast.Config {
@@ -43,7 +53,16 @@ func fixedConfig(b bug) holdfast.Config {
 }
 
 func retriedConfig(b bug) holdfast.Config {
-	return holdfast.Config{Scenarios: []string{"release-retried"}, New: fixedConfig(b).New}
+	return holdfast.Config{Suite: holdfast.SuiteAuto, FailOn: holdfast.SeverityAvailability, New: fixedConfig(b).New}
+}
+
+// releasedOnce is a test of a sound lock whose second Release calls again.
+func releasedOnce(name string, again func() error, prints string) known.Entry {
+	return known.Entry{Name: name, Kind: known.GoTest, Subtests: "(calm|" + retriedScenario + ")", Want: known.Want{Prints: []string{prints}}, Test: func(t *testing.T) {
+		holdfast.Test(t, holdfast.SuiteAuto, func(env holdfast.Env) (holdfast.Lock, error) {
+			return onceLock{newFixedLock(env, none), again}, nil
+		})
+	}}
 }
 
 func extendedConfig(b bug) holdfast.Config {
@@ -64,6 +83,12 @@ func slotConfig(b bug) holdfast.Config {
 	}}
 }
 
+func subscribedConfig(b bug) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+		return subscribedLock{newFixedLock(env, b)}, nil
+	}}
+}
+
 func causedBy(finding, code string) known.Want {
 	return known.Want{Finding: "^" + finding + "($|[, ])", First: true, Code: code}
 }
@@ -78,6 +103,18 @@ func renewed(name string, b bug, want known.Want) known.Entry {
 
 // Entries returns the locks and their bugs.
 func Entries() []known.Entry {
+	return append(locks(),
+		releasedOnce("second release does nothing", func() error { return nil }, retriedTitle),
+		releasedOnce("second release panics", func() error { panic("released twice") }, "(conduct: panic) does not count"),
+		releasedOnce("second release blocks", func() error { select {} }, "(conduct: hang) does not count"),
+		releasedOnce("second release unlocks a free mutex", func() error {
+			new(sync.Mutex).Unlock()
+			return nil
+		}, "(conduct: panic) does not count"),
+	)
+}
+
+func locks() []known.Entry {
 	return known.OfKind(known.GoLock, []known.Entry{
 		{Name: fixedTwin, Config: fixedConfig(none), Want: known.Want{Conclusive: true}},
 		fixed("release without an owner check", releaseWithoutOwnerCheck, causedBy("ownership: foreign-delete", "l.client.Del")),
@@ -86,8 +123,9 @@ func Entries() []known.Entry {
 		fixed("SET and then PEXPIRE", separateExpire, causedBy("ttl: no-ttl", "l.client.Do(ctx, set...)")),
 		fixed("one token for all", tokenForAll, causedBy("ownership: shared-token", "l.client.Do(ctx, set...)")),
 
-		{Name: retriedTwin, Config: retriedConfig(none), Want: known.Want{Conclusive: true}},
-		{Name: "token forgotten after a failed release", Config: retriedConfig(tokenForgottenOnError), Twin: retriedTwin, Want: known.Want{Finding: "orphans: orphan"}},
+		{Name: retriedTwin, Config: retriedConfig(none), Subtests: retriedScenario, Want: known.Want{Conclusive: true}},
+		{Name: "token forgotten after a failed release", Config: retriedConfig(tokenForgottenOnError), Subtests: retriedScenario, Twin: retriedTwin,
+			Want: known.Want{Finding: "orphans: orphan", Prints: []string{retriedTitle}}},
 
 		{Name: renewedTwin, Config: renewedConfig(none), Want: known.Want{Conclusive: true}},
 		renewed("one token for each client", tokenPerClient, causedBy("ownership: stale-release", "deleteIfMine.Run")),
@@ -102,5 +140,8 @@ func Entries() []known.Entry {
 
 		{Name: extendedTwin, Config: extendedConfig(none), Want: known.Want{Conclusive: true}},
 		{Name: "extension counted from the reply", Config: extendedConfig(extensionCountedFromReply), Twin: extendedTwin, Want: causedBy("validity: too-late", "")},
+
+		{Name: waiterTwin, Config: subscribedConfig(none), Want: known.Want{Conclusive: true}},
+		{Name: "waiter takes a timeout for a grant", Config: subscribedConfig(timeoutTakenForGrant), Twin: waiterTwin, Want: known.Want{Finding: "lease: never-there"}},
 	})
 }
