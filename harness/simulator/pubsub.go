@@ -11,16 +11,15 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/servers/resubscribe"
 )
 
 // behindPubSub reports whether go-redis waits for a mutex while a PubSub reconnects.
 func (s stall) behindPubSub() bool {
-	return slices.ContainsFunc(s.blocked, blame.InLibrary) && slices.ContainsFunc(s.idle, resubscribe.Reconnects)
+	return slices.ContainsFunc(s.blocked, blame.InLibrary) && slices.ContainsFunc(s.idle, reconnects)
 }
 
 // repeatWithBackgroundReconnects repeats a run that stalled behind a PubSub after these events.
-// Other runs do not use package resubscribe, because it shifts the times of go-redis's attempts.
+// Other runs do not use [deferringDialer], because it shifts the times of go-redis's attempts.
 func repeatWithBackgroundReconnects(ctx context.Context, c play.Config, stalled *play.Result, events []history.Event) *play.Result {
 	build := c.Lock.New
 	c.Lock.New = func(env impl.Env) (impl.Lock, error) {
@@ -28,7 +27,7 @@ func repeatWithBackgroundReconnects(ctx context.Context, c play.Config, stalled 
 		for i, node := range env.Nodes {
 			env.Nodes[i].Options = func() *redis.Options {
 				o := node.Options()
-				o.Dialer = resubscribe.Dialer(o.Dialer)
+				o.Dialer = deferringDialer(o.Dialer)
 				return o
 			}
 		}

@@ -1,4 +1,4 @@
-package resubscribe
+package simulator
 
 import (
 	"bytes"
@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// conn answers a handshake itself, and repeats it on a real connection once it is complete.
-type conn struct {
+// deferredConn answers a handshake itself, and repeats it on a real connection once it is complete.
+type deferredConn struct {
 	ctx  context.Context // of the dial
 	addr address
 	dial func(context.Context) (net.Conn, error)
@@ -28,12 +28,12 @@ type conn struct {
 	err       error
 }
 
-func newConn(ctx context.Context, addr string, dial func(context.Context) (net.Conn, error)) *conn {
-	return &conn{ctx: ctx, addr: address(addr), dial: dial, done: make(chan struct{})}
+func newDeferredConn(ctx context.Context, addr string, dial func(context.Context) (net.Conn, error)) *deferredConn {
+	return &deferredConn{ctx: ctx, addr: address(addr), dial: dial, done: make(chan struct{})}
 }
 
 // Write implements [net.Conn]. It does not wait for the attempt.
-func (c *conn) Write(b []byte) (int, error) {
+func (c *deferredConn) Write(b []byte) (int, error) {
 	c.mu.Lock()
 	if inner := c.inner; inner != nil {
 		c.mu.Unlock()
@@ -57,7 +57,7 @@ func (c *conn) Write(b []byte) (int, error) {
 }
 
 // Read implements [net.Conn]. Its deadline does not end the attempt, which has its own timeouts.
-func (c *conn) Read(b []byte) (int, error) {
+func (c *deferredConn) Read(b []byte) (int, error) {
 	c.mu.Lock()
 	if c.cancel == nil && c.replies.Len() > 0 {
 		defer c.mu.Unlock()
@@ -82,7 +82,7 @@ func (c *conn) Read(b []byte) (int, error) {
 
 // Close implements [net.Conn]. It waits for the attempt, as PubSub.Close would for the mutex. That
 // is possible only while the PubSub's reader waits too, and so cannot ask for the mutex.
-func (c *conn) Close() error {
+func (c *deferredConn) Close() error {
 	c.mu.Lock()
 	if c.awaited {
 		c.mu.Unlock()
@@ -103,7 +103,7 @@ func (c *conn) Close() error {
 }
 
 // startLocked starts the attempt, unless it has started already.
-func (c *conn) startLocked() {
+func (c *deferredConn) startLocked() {
 	if c.cancel != nil {
 		return
 	}
@@ -127,7 +127,7 @@ func (c *conn) startLocked() {
 	}()
 }
 
-func (c *conn) connect(ctx context.Context) error {
+func (c *deferredConn) connect(ctx context.Context) error {
 	inner, err := c.dial(ctx)
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (c *conn) connect(ctx context.Context) error {
 }
 
 // adopt sends what is queued, and passes all further calls to the real connection.
-func (c *conn) adopt(inner net.Conn) error {
+func (c *deferredConn) adopt(inner net.Conn) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for c.err == nil && len(c.queued) > 0 {
@@ -165,7 +165,7 @@ func (c *conn) adopt(inner net.Conn) error {
 }
 
 // SetReadDeadline implements [net.Conn].
-func (c *conn) SetReadDeadline(t time.Time) error {
+func (c *deferredConn) SetReadDeadline(t time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.deadline = t
@@ -176,16 +176,16 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 }
 
 // SetDeadline implements [net.Conn]. Simulated writes have no deadline.
-func (c *conn) SetDeadline(t time.Time) error { return c.SetReadDeadline(t) }
+func (c *deferredConn) SetDeadline(t time.Time) error { return c.SetReadDeadline(t) }
 
 // SetWriteDeadline implements [net.Conn].
-func (c *conn) SetWriteDeadline(time.Time) error { return nil }
+func (c *deferredConn) SetWriteDeadline(time.Time) error { return nil }
 
 // LocalAddr implements [net.Conn].
-func (c *conn) LocalAddr() net.Addr { return address("") }
+func (c *deferredConn) LocalAddr() net.Addr { return address("") }
 
 // RemoteAddr implements [net.Conn].
-func (c *conn) RemoteAddr() net.Addr { return c.addr }
+func (c *deferredConn) RemoteAddr() net.Addr { return c.addr }
 
 type address string
 

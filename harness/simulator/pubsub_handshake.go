@@ -1,4 +1,4 @@
-package resubscribe
+package simulator
 
 import (
 	"context"

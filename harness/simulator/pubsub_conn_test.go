@@ -1,4 +1,4 @@
-package resubscribe
+package simulator
 
 import (
 	"context"
@@ -23,7 +23,7 @@ func subscribe(t *testing.T, setup ...any) (client, server net.Conn) {
 	t.Helper()
 	near, server := net.Pipe()
 	start := time.Now()
-	client = newConn(t.Context(), "n1", func(context.Context) (net.Conn, error) {
+	client = newDeferredConn(t.Context(), "n1", func(context.Context) (net.Conn, error) {
 		time.Sleep(dialTime)
 		return near, nil
 	})
