@@ -142,6 +142,6 @@ func locks() []known.Entry {
 		{Name: "extension counted from the reply", Config: extendedConfig(extensionCountedFromReply), Twin: extendedTwin, Want: causedBy("validity: too-late", "")},
 
 		{Name: waiterTwin, Config: subscribedConfig(none), Want: known.Want{Conclusive: true}},
-		{Name: "waiter takes a timeout for a grant", Config: subscribedConfig(timeoutTakenForGrant), Twin: waiterTwin, Want: known.Want{Finding: "lease: never-there"}},
+		{Name: "waiter takes a timeout for a grant", Config: subscribedConfig(timeoutTakenForGrant), Twin: waiterTwin, Want: known.Want{Finding: "exclusion: broken"}},
 	})
 }

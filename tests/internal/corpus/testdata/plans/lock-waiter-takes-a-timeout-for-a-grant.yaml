@@ -1,5 +1,5 @@
-# holdfast {"seed":1,"ttl":"10s","scenario":"explore: node stall","check":"lease","kind":"never-there","severity":"bug"}
-name: never-there-node-stall
+# holdfast {"seed":1,"ttl":"10s","scenario":"explore: node stall","check":"exclusion","kind":"broken","severity":"bug"}
+name: broken-node-stall
 about: The node stalls before the clients subscribe, so each PubSub reconnects while a SET times out.
 topology: single
 clients: 2
