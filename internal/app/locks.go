@@ -80,7 +80,30 @@ func lockKeys(t *Trace, known map[string]Lock) map[keyID]bool {
 			keys[a.id()] = true
 		}
 	}
+	addScriptedLocks(t, keys)
 	return keys
+}
+
+// addScriptedLocks adds the keys that a script creates without a TTL. Queues do that too, so the script
+// must answer yes to one worker and no to another, and the first must delete the key.
+func addScriptedLocks(t *Trace, keys map[keyID]bool) {
+	exists, granted, refused := map[keyID]bool{}, map[keyID]*Event{}, map[keyID]bool{}
+	for _, a := range t.Accesses {
+		id, existed := a.id(), exists[a.id()]
+		exists[id] = a.PTTL != -2
+		if a.Event < 0 {
+			continue
+		}
+		switch e, grant := &t.Events[a.Event], granted[id]; {
+		case !existed && a.PTTL == -1 && len(a.Tokens) == 1 && strings.HasPrefix(a.Cmd, "EVAL") && (e.Reply == "OK" || e.Reply == "1"):
+			granted[id], refused[id] = e, false
+		case grant == nil:
+		case !exists[id]:
+			keys[id], granted[id] = keys[id] || refused[id] && e.Worker == grant.Worker, nil
+		case e.Worker != grant.Worker && (e.Reply == "0" || e.Reply == "nil") && pattern(requestText(e)) == pattern(requestText(grant)):
+			refused[id] = true
+		}
+	}
 }
 
 // findLocks returns who held which lock when.

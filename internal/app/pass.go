@@ -31,7 +31,7 @@ func (s *search) missingEvidence() string {
 		return s.unproven
 	case s.figures[figureTaken] == 0 && s.wroteKeys:
 		return "no worker took a lock: the workers wrote to Redis, but used no key as a lock. holdfast recognizes a key that is set with NX, " +
-			"created with a TTL in a script, or set and deleted by one worker. For another kind of lock, see docs/how-to/your-own-lock.md"
+			"granted by a script, or set and deleted by one worker. For another kind of lock, see docs/how-to/your-own-lock.md"
 	case s.figures[figureTaken] == 0 && s.Requests > 0:
 		return cmp.Or(s.doubt, s.withDirections("no request made the server take a lock. Check that it uses the Redis in REDIS_URL, and that the request reaches the handler; "+s.sample))
 	case s.figures[figureTaken] == 0:

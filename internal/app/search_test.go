@@ -315,7 +315,8 @@ func TestUsersTextStaysTextInThePage(t *testing.T) {
 }
 
 func FuzzParsePlan(f *testing.F) {
-	for _, seed := range []string{"0s/1m0s", "0s,3ms,13ms/50s/w1/pause-after/1/4.317s", "0s,1us/5s/w2/pause-before/1.5ms/2s", "0s/1s/w2/crash/1/0s", "/"} {
+	for _, seed := range []string{"0s/1m0s", "0s,3ms,13ms/50s/w1/pause-after/1/4.317s", "0s,1us/5s/w2/pause-before/1.5ms/2s", "0s/1s/w2/crash/1/0s", "/",
+		"0s,0s/1m/order/1x3.2.0x11", "0s,1s/9s/w1/crash/2/0s/w2/sigterm/3s/1m", "0s,0s/9s/w2/clock-ahead/0s/6s/w1/pause-after/1/50ms"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

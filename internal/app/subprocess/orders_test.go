@@ -1,0 +1,103 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/orders"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// observer is a check that, unlike an [app.Func], is not assumed to share variables with the workers.
+type observer struct{ app.Func }
+
+// everyOrder runs all orders that begin with a prefix, and returns their number.
+func everyOrder(prefix orders.Order, run func(orders.Order) *app.Trace) int {
+	trace, count := run(prefix), 1
+	var order orders.Order
+	for _, event := range trace.Turns {
+		order = append(order, trace.Events[event].Worker)
+	}
+	for i := len(prefix); i < len(order); i++ {
+		for worker := 1; worker <= len(trace.Exits); worker++ {
+			if worker != order[i] && slices.Contains(order[i:], worker) {
+				count += everyOrder(order[:i].Then(worker, 1), run)
+			}
+		}
+	}
+	return count
+}
+
+func TestPredictionReachesTheOutcomesOfEveryOrder(t *testing.T) {
+	modules, _ := filepath.Abs("../../../adapters/node/node_modules")
+	for name, c := range map[string]struct {
+		command []string
+		workers int
+	}{
+		"Python, lost updates": {script("call('SET', 'a', (call('GET', 'a') or '') + WORKER)"), 3},
+		"Python, tokens and times": {script("mine = f'{time.time()} {os.urandom(16).hex()}'\ncall('SET', 'lock', mine)\n" +
+			"if call('GET', 'lock') == mine:\n call('APPEND', 'a', WORKER)\n call('DEL', 'lock')"), 2},
+		"Python, WATCH": {script("if WORKER == '1':\n call('WATCH', 'b')\n b = call('GET', 'b')\n call('MULTI')\n call('SET', 'a', b)\n call('EXEC')\n" +
+			"else:\n call('SET', 'b', 1)\n call('DEL', 'b')"), 2},
+		"node, a bounded wait": {[]string{"node", "unlocked.js"}, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("NODE_PATH", modules)
+			a, outcomes, runs := build(t, Options{Command: c.command}), map[string]bool{}, 0
+			a.Check = observer{func(ctx context.Context, e app.Env) error {
+				outcomes[fmt.Sprint(e.Redis.MGet(ctx, "a", "b").Val(), e.Redis.Exists(ctx, "lock").Val())] = true
+				return nil
+			}}
+			run := func(o orders.Order) *app.Trace {
+				runs++
+				plan := app.Plan{Starts: make([]time.Duration, c.workers), Stop: time.Minute, Injection: app.Injection{Fault: app.Reorder}, Order: o}
+				return a.Run(plan, app.Setting{Context: t.Context(), Seed: 1})
+			}
+			result := orders.Predict(run(nil).Record, func(o orders.Order) *orders.Record { return run(o).Record })
+			reached := maps.Clone(outcomes)
+			t.Logf("%d runs reach %d outcomes of %v orders", runs, len(reached), result.Orders)
+			clear(outcomes)
+			if all := everyOrder(nil, run); result.Orders != float64(all) || !maps.Equal(reached, outcomes) || len(outcomes) < 3 {
+				t.Errorf("%+v with the outcomes %v, want %d orders with %v", result, reached, all, outcomes)
+			}
+		})
+	}
+}
+
+func TestAClockThatIsAheadIsALimit(t *testing.T) {
+	const worker = `
+call('PING')
+TAKE = "if tonumber(redis.call('get', KEYS[1]) or 0) < tonumber(ARGV[1]) then return redis.call('set', KEYS[1], ARGV[1] + 60) end"
+if call('SETNX', 'lock', int(time.time()) + 60) == '1' or call('EVAL', TAKE, 1, 'lock', int(time.time())):
+ if not call('GET', 'done'):
+  call('SET', 'done', 1)
+  print('sent')
+ call('DEL', 'lock')`
+	searchCase{worker: worker, once: "sent", code: judge.ExitExpected, has: []string{"LIMIT a worker whose clock is ahead", "runs cover all"}}.run(t)
+}
+
+// The renewal that is due when SIGTERM comes is skipped. A signal after a renewal leaves enough of the lease.
+func TestSIGTERMJustBeforeARenewal(t *testing.T) {
+	const worker = `
+import signal
+stopping = []
+signal.signal(signal.SIGTERM, lambda *_: stopping.append(time.time()))
+if acquire() and not call('GET', 'done'):
+ began = time.time()
+ time.sleep(3)
+ if stopping and stopping[0] < began + 1: raise SystemExit
+ if not stopping: call('PEXPIRE', 'lock', 5000)
+ time.sleep(3)
+ call('SET', 'done', 1)
+ print('sent')
+release()`
+	searchCase{worker: worker, once: "sent", code: judge.ExitViolation, has: []string{"renewal-stops", "/w1/sigterm/2.99"}}.run(t)
+}
