@@ -28,7 +28,7 @@ type App struct {
 	// Requests call a replica through [AppEnv.HTTP]. A worker is then one of these functions, taken
 	// in turn, with all that the service does for it. Each must succeed in some run without faults.
 	Requests []func(context.Context, AppEnv) error
-	// Invariant returns an error if the data is wrong after a run.
+	// Invariant returns an error if the data is wrong after a run. If it is nil, only the locking is judged.
 	Invariant func(context.Context, AppEnv) error
 	// Real has the URLs of real PostgreSQL, MySQL or HTTP servers, such as
 	// "postgres://user:password@127.0.0.1:5432/db", which [AppEnv.Dial] reaches. They are really
@@ -46,6 +46,10 @@ type App struct {
 	Faults int
 	// Grace is the time from SIGTERM until a worker is killed. The default is 30 seconds.
 	Grace time.Duration
+	// LockKeys are patterns of the keys that are locks, such as "lock:*". By default, they are inferred from their use.
+	LockKeys []string
+	// ShowLimits also prints the schedule of each design limit.
+	ShowLimits bool
 	// Baseline is as in [Config].
 	Baseline string
 
@@ -78,7 +82,7 @@ func Check(t *testing.T, a App) {
 	config := gotest.App{
 		Setup: actor(a.Setup), Worker: actor(a.Worker), Invariant: actor(a.Invariant),
 		Real: a.Real, Workers: a.Workers, For: a.For, Fenced: a.Fenced, Baseline: a.Baseline,
-		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace,
+		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace, LockKeys: a.LockKeys, ShowLimits: a.ShowLimits,
 	}
 	if a.Handler != nil {
 		config.Handler = func(ctx context.Context, e app.Env) (http.Handler, error) { return a.Handler(ctx, appEnv(e)) }

@@ -32,6 +32,8 @@ type gateOutputs struct {
 	summary     string
 	annotations bool
 	runID       string
+	// allInFull also prints the schedules of limits.
+	allInFull bool
 }
 
 // ciRuns lists the environment variables in which CI systems identify a pipeline run. The ID is
@@ -156,7 +158,9 @@ func (o *gateOutputs) publish(io streams, g *reports.Gate) error {
 	case "junit":
 		add(g.JUnit(io.out))
 	default:
-		add(g.Text(io.out, textOptions(io.out)))
+		options := textOptions(io.out)
+		options.AllInFull = o.allInFull
+		add(g.Text(io.out, options))
 	}
 	if o.annotations {
 		add(inCheckout(g, "").Annotations(io.err))

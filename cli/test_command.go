@@ -30,12 +30,13 @@ func newTest(io streams) *cobra.Command {
 		Long: `Runs several copies of an unmodified Python, node or Java program in virtual time,
 against a simulated Redis at $REDIS_URL or localhost:6379. Each run injects one fault at
 one request: a pause, a lost request or reply, a slow call, a crash, SIGTERM or a failover.
+Further runs try the orders of requests, and faults in recovery code.
 
 Your invariant judges each run: the exit code of --check, or text matching --once that is
 printed twice. A broken invariant is a bug, unless no lock could have prevented it. That is
 a design limit, and fails the test only with --fenced. A pass needs evidence: a holder
 finished its work, the lock was contended, the invariant looked at something, and the faults
-struck. Otherwise the result is unknown.
+struck. Otherwise the result is unknown. Without an invariant, only the locking is judged.
 
 With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
 port, the command runs against it with $PORT set. Its output counts as the worker's.
@@ -55,6 +56,7 @@ It needs Linux. See docs/how-to/applications.md.
 
 Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 		Example: `  holdfast test --setup 'python3 seed.py' --check 'python3 check.py' -- python3 worker.py
+  holdfast test -- python3 worker.py
   holdfast test --once 'sent report \d+' --for 2m -- node scheduler.js
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
   holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start

@@ -141,7 +141,7 @@ func TestWhatCannotBeTestedIsNoPass(t *testing.T) {
 		{[]string{"--check", "python3 -c 'import nothing'", "--", "python3", "-c", "pass"}, reports.ExitError, "No module named"},
 		{[]string{"--setup", "exit 3", "--check", "true", "--", "true"}, reports.ExitError, "the setup failed with exit status 3"},
 		{[]string{"--check", "true", "--", "python3", "-c", "import socket; socket.socket().connect_ex(('localhost', 9))"}, reports.ExitUnknown, "127.0.0.1:9"},
-		{[]string{"--", "true"}, exitUsage, "--check COMMAND or --once REGEX"},
+		{[]string{"--fenced", "--", "true"}, exitUsage, "--check COMMAND or --once REGEX"},
 		{[]string{"--once", "(", "--", "true"}, exitUsage, "--once: "},
 		{[]string{"--once", "x", "--", "python3 worker.py"}, exitUsage, "separate words"},
 		{[]string{"--once", "x", "--real", "https://127.0.0.1", "--", "true"}, exitUsage, "TLS is not supported"},

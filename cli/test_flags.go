@@ -32,6 +32,7 @@ type testFlags struct {
 	subprocess.Options
 	config, name          string
 	topology, server      string
+	lockKeys              []string
 	redisAddresses        []string
 	workers               int
 	orders, faults        int
@@ -60,6 +61,8 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.IntVar(&f.orders, "orders", app.DefaultOrders, "limit of the runs that search the orders of requests; 0 turns them off")
 	fl.IntVar(&f.faults, "faults", 1, "2 also tries pairs of faults: 300 of them, or as many as --budget allows")
 	fl.DurationVar(&f.grace, "grace", 0, "virtual time from SIGTERM until a worker is killed (default: 30s)")
+	fl.StringArrayVar(&f.lockKeys, "lock-key", nil, "pattern of the keys that are locks, such as 'lock:*' (repeatable; default: inferred from their use)")
+	fl.BoolVar(&f.outputs.allInFull, "show-limits", false, "also print the schedule of each design limit")
 	fl.BoolVar(&f.first, "first", false, "stop at the first finding that fails the test")
 	fl.Uint64Var(&f.seed, "seed", 1, "seed of all latencies and random numbers")
 	fl.StringVar(&f.plan, "plan", "", "run only this plan, as a finding's Replay line gives it")
@@ -98,7 +101,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 		"real": func() { f.Real = a.Real }, "fenced": func() { f.fenced = a.Fenced }, "seed": func() { f.seed = a.Seed },
 		"name": func() { f.name = a.Name }, "baseline": func() { f.baseline = a.Baseline },
 		"topology": func() { f.topology = a.Topology }, "server": func() { f.server = a.Server },
-		"request": func() { f.Requests = a.Requests }, "redis": func() { f.Redis = a.Redis },
+		"request": func() { f.Requests = a.Requests }, "redis": func() { f.Redis = a.Redis }, "lock-key": func() { f.lockKeys = a.LockKeys },
 		"orders": func() { f.orders = *cmp.Or(a.Orders, &f.orders) }, "faults": func() { f.faults = cmp.Or(a.Faults, 1) }, "grace": func() { f.grace = a.Grace },
 	} {
 		if !cmd.Flags().Changed(flag) {
@@ -117,8 +120,10 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 	switch {
 	case len(f.Command) == 0:
 		return usage(tryTest, "name the program to test after --, as in: holdfast test --check ./check.sh -- python3 worker.py")
-	case f.Check == "" && f.Once == "":
-		return usage(tryTest, "state what must hold, with --check COMMAND or --once REGEX")
+	case f.Check == "" && f.Once == "" && f.fenced:
+		return usage(tryTest, "--fenced needs an invariant: state what must hold, with --check COMMAND or --once REGEX")
+	case slices.Contains(f.lockKeys, ""):
+		return usage(tryTest, "--lock-key is empty: give a pattern, such as 'lock:*'")
 	case slices.ContainsFunc(f.Requests, func(command string) bool { return strings.TrimSpace(command) == "" }):
 		return usage(tryTest, "--request is empty: give a shell command, such as 'curl -s localhost:$PORT/orders'")
 	case len(f.Requests) >= app.MaxWorkers:
@@ -183,7 +188,7 @@ func (f *testFlags) search() (app.Search, error) {
 	s := app.Search{
 		Name: f.applicationName(), Workers: f.workers, Requests: len(f.Requests), Seed: f.seed, For: f.stop,
 		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: f.replay,
-		Orders: cmp.Or(f.orders, -1), Faults: f.faults, Grace: f.grace,
+		Orders: cmp.Or(f.orders, -1), Faults: f.faults, Grace: f.grace, LockKeys: f.lockKeys, Limits: f.outputs.allInFull,
 		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses},
 	}
 	shard, err := gate.ParseShard(f.shard)

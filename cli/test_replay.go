@@ -34,11 +34,17 @@ func (f *testFlags) replay(plan *app.Plan) string {
 	for _, address := range f.redisAddresses {
 		add("redis", runs.Quote(address), true)
 	}
+	for _, pattern := range f.lockKeys {
+		add("lock-key", quoteWithout(pattern, secrets.FindKnown(pattern), secrets), true)
+	}
 	add("topology", runs.Quote(f.topology), f.topology != "")
 	add("server", runs.Quote(f.server), f.server != "")
 	add("seed", strconv.FormatUint(f.seed, 10), f.seed != 1)
 	if f.fenced {
 		words = append(words, "--fenced")
+	}
+	if f.outputs.allInFull {
+		words = append(words, "--show-limits")
 	}
 	if plan != nil {
 		add("plan", runs.Quote(plan.String()), true)

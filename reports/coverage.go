@@ -42,6 +42,25 @@ func (g *Gate) coverage() string {
 	return strings.Join(parts, "; ")
 }
 
+// lockKeys returns which keys of an application were taken for locks, or "".
+func (g *Gate) lockKeys() string {
+	const maxKeys = 6
+	list := func(keys []string) string {
+		if len(keys) > maxKeys {
+			return fmt.Sprintf("%s and %d more", clip(strings.Join(keys[:maxKeys], ", ")), len(keys)-maxKeys)
+		}
+		return clip(strings.Join(keys, ", "))
+	}
+	switch c := g.report().Coverage(); {
+	case c == nil:
+		return ""
+	case len(c.OtherKeys) == 0:
+		return list(c.Locks)
+	default:
+		return list(c.Locks) + "; not " + list(c.OtherKeys)
+	}
+}
+
 func orderCoverage(o *judge.Orders) string {
 	if o.All > 0 && o.Runs == 1 {
 		return "1 run covers all orders of requests"

@@ -41,7 +41,7 @@ func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 			p.toleratedDefect(d)
 		}
 	}
-	if !short && (len(g.NotTested)+len(g.Vanished)+len(g.Untested) > 0 || g.coverage() != "") {
+	if !short && (len(g.NotTested)+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.coverage() != "") {
 		p.add("")
 	}
 	p.gateFooter(g)
@@ -72,6 +72,9 @@ func (p *page) gateHeadline(g *Gate) {
 }
 
 func (p *page) gateFooter(g *Gate) {
+	if text := g.lockKeys(); text != "" {
+		p.labeled("LOCKS", "", text)
+	}
 	if text := g.coverage(); text != "" {
 		p.labeled("COVERED", "", text)
 	}

@@ -18,6 +18,7 @@ type Application struct {
 	For                time.Duration
 	Fenced             bool
 	Seed               uint64
+	LockKeys           []string
 	// Orders is nil if the file does not set it.
 	Orders *int
 	Faults int
@@ -41,6 +42,7 @@ type application struct {
 	Orders  int      `yaml:"orders"`
 	Faults  int      `yaml:"faults"`
 	Grace   duration `yaml:"grace"`
+	LockKey []string `yaml:"lock-key"`
 
 	Topology string `yaml:"topology" words:"replicated,sentinel,cluster"`
 	Server   string `yaml:"server"`
@@ -64,7 +66,7 @@ func ReadApplication(path string) (*Application, error) {
 	t := doc.Test
 	a := &Application{
 		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		Requests: t.Request, Redis: t.Redis, Faults: t.Faults, Grace: time.Duration(t.Grace),
+		Requests: t.Request, Redis: t.Redis, LockKeys: t.LockKey, Faults: t.Faults, Grace: time.Duration(t.Grace),
 		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
 	}
 	if hasOrders {

@@ -61,7 +61,8 @@ func (s *search) calibrate() ([]point, error) {
 	for _, t := range slices.Concat(all, others) {
 		s.second.learn(t)
 	}
-	return s.faultPoints(others, calm), s.tryExtension()
+	err = s.tryExtension()
+	return s.faultPoints(others, calm), err
 }
 
 // faultPoints returns the requests that get faults, given the runs of a service's other commands
@@ -95,7 +96,7 @@ func (s *search) learn(t task) (*Trace, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.profile.learn(trace)
+	s.keys.learn(&s.profile, trace)
 	s.wroteKeys = s.wroteKeys || slices.ContainsFunc(trace.Events, func(e Event) bool { return e.Kind == "redis" && e.Write })
 	if run.Checks[0].Kind != "" || len(t.Plan.Starts) == 1 && trace.Exits[0].Status != 0 {
 		s.suspicious = true
@@ -149,12 +150,7 @@ func (s *search) runAlone() (*Trace, error) {
 			return nil, err
 		}
 	}
-	if s.figures[figureTaken] == 0 && slices.ContainsFunc(t.Accesses, func(a Access) bool { return a.Key == brokerMutex }) {
-		s.profile.Locks[brokerMutex] = Lock{}
-		s.profile.learn(t)
-		s.omit("a lock of the program's own: it took none but its task queue's " + brokerMutex)
-	}
-	s.profile.Duration, s.profile.Work = t.last(1), findLocks(t, s.profile.Locks).work(t, 1)
+	s.profile.Duration, s.profile.Work = t.last(1), findLocks(t, &s.profile).work(t, 1)
 	if t.Served {
 		s.profile.Duration = t.handlingTime()
 	}
@@ -168,7 +164,7 @@ func (s *search) runAlone() (*Trace, error) {
 // other, during the first one's critical section, and when its lease has ended while it works.
 func (s *search) calmPlans(alone *Trace) (plans []Plan) {
 	arrivals := [][]time.Duration{staggered(s.Workers, 0, 0)}
-	l := findLocks(alone, s.profile.Locks)
+	l := findLocks(alone, &s.profile)
 	if s.profile.Endless && s.Workers > 1 && len(l.holds) > 0 { // as in a deployment
 		h := l.holds[0]
 		gap := min(min(h.to, s.planner.stop)-h.from, cmp.Or(h.ttl, forever), 20*time.Second) / time.Duration(s.Workers)
@@ -254,7 +250,7 @@ func (v evidence) takesLockForData() bool {
 // tryExtension finds out whether a program that never ends may run longer, to recover from a
 // fault. A check may count the runs of a scheduled job.
 func (s *search) tryExtension() error {
-	if !s.profile.Endless || len(s.findings) > 0 || s.Only != nil {
+	if !s.profile.Endless || len(s.findings) > 0 {
 		return nil
 	}
 	t, err := s.learn(s.task(Plan{Starts: staggered(s.Workers, 0, 0), Stop: s.planner.stop + s.planner.extension()}))

@@ -72,7 +72,7 @@ func (s *search) confirm(f *Finding) (*Finding, error) {
 		locate bool
 	}
 	var attempts []attempt
-	if s.counts(f) {
+	if s.counts(f) || s.Limits {
 		smallest, err := s.shrink(f)
 		if err != nil {
 			return s.interrupted(f), err
@@ -122,11 +122,7 @@ func (s *search) runFresh(p Plan, locate bool) (*Finding, *Trace, error) {
 	}
 	f := &Finding{Run: run, Plan: p}
 	if locate || s.counts(f) {
-		v := examine(trace, &s.profile)
-		c, _ := v.describe(v.explain())
-		for _, step := range v.steps(c.culprit, true) {
-			f.Timeline = append(f.Timeline, step.Step)
-		}
+		f.Timeline = examine(trace, &s.profile).timeline()
 	}
 	return f, trace, nil
 }

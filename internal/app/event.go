@@ -50,12 +50,23 @@ type Event struct {
 	Denied bool `json:"denied,omitempty"`
 	// Tables are those of an SQL request. They must not be reported.
 	Tables []string `json:"tables,omitempty"`
+	// Parameters and InTransaction are as in package wire. Connection is the index of the first request on the same one.
+	Parameters    uint32 `json:"parameters,omitempty"`
+	InTransaction bool   `json:"in_transaction,omitempty"`
+	Connection    int    `json:"connection,omitempty"`
+	// Parts has the commands of a short pipeline.
+	Parts []Part `json:"parts,omitempty"`
 	// Line is the source line that made the request, and Thread identifies its thread or task.
 	Line   string `json:"line,omitempty"`
 	Thread string `json:"thread,omitempty"`
 
 	commands [][]string
+	// cachedSite is set by site.
+	cachedSite string
 }
+
+// Part is one command of a pipeline.
+type Part struct{ Shown, ShownReply string }
 
 // Access is one command of Redis on one key, or the key's expiry.
 type Access struct {
@@ -115,9 +126,13 @@ func (e *Event) works() bool {
 
 // site identifies the requests that the same code makes for the same purpose.
 func (e *Event) site() string {
+	if e.cachedSite != "" {
+		return e.cachedSite
+	}
 	words := strings.Fields(pattern(e.Text))
 	if e.Kind == "redis" { // the command and its key
 		words = words[:min(len(words), 2)]
 	}
-	return strings.TrimSpace(strings.Join(words, " ") + " " + e.Server)
+	e.cachedSite = strings.TrimSpace(strings.Join(words, " ") + " " + e.Server)
+	return e.cachedSite
 }

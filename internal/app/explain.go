@@ -3,9 +3,7 @@ package app
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
@@ -32,13 +30,14 @@ var descriptions = map[string]description{
 	"waits-forever":       {checks.Bug, "workers wait for ever", "Take locks in one order, release them on every path, and give each wait a timeout."},
 	"deadlock":            {checks.Bug, "workers wait for each other's locks", "Take the locks in one order, or release the first when the second is taken."},
 	"foreign-release":     {checks.Bug, "a worker deletes another worker's lock", "Release only a lock that was acquired, by comparing a unique token and deleting in one script."},
+	"foreign-extension":   {checks.Bug, "a worker extends another worker's lock", "Extend only a lock that is still your own, by comparing a unique token and extending in one script."},
 	"loss-ignored":        {checks.Bug, "a worker goes on writing after Redis has answered that its lock is gone", "Stop the work when an extension or an ownership check fails."},
 	"renewal-stops":       {checks.Bug, "the lease is no longer renewed while the work goes on", "Keep renewing after an error and during shutdown, or stop the work when renewal ends."},
 	"renewal-fails":       {checks.Bug, "Redis rejects the renewal, and the work outlasts the lease", "Correct the renewal, and stop the work when it fails. After NOSCRIPT, send the script itself with EVAL."},
 	"work-outlasts-lease": {checks.Bug, "the work takes longer than the lease", "Renew the lease while working, or make the TTL longer than the work."},
 	"write-after-release": {checks.Bug, "a write is completed after the lock was released", "Commit or await the write before releasing the lock."},
 	"write-without-lock":  {checks.Bug, "a worker writes although it did not get the lock", "Do the work only if the acquire succeeded."},
-	"race":                {checks.Bug, "the invariant breaks although no lease has ended", ""},
+	"race":                {checks.Bug, "the invariant breaks, and the cause was not determined", ""},
 	"interrupted":         {checks.Bug, "the invariant breaks when the work is interrupted or repeated", "A lock does not undo or deduplicate work: make the change atomic, and safe to repeat."},
 
 	"paused-holder":  {checks.Limit, "a holder that is paused beyond its lease breaks the invariant", fence},
@@ -59,7 +58,7 @@ type evidence struct {
 }
 
 func examine(t *Trace, p *Profile) evidence {
-	v := evidence{t, findLocks(t, p.Locks), p, map[string]map[string]bool{}}
+	v := evidence{t, findLocks(t, p), p, map[string]map[string]bool{}}
 	for i := range t.Events {
 		if e := &t.Events[i]; e.Line != "" && e.Kind == "redis" && v.requests[i] == "" {
 			if v.sites[e.Line] == nil {
@@ -71,25 +70,35 @@ func examine(t *Trace, p *Profile) evidence {
 	return v
 }
 
+// rule returns nil if it does not apply.
+type rule func(evidence) *cause
+
 // rules are tried in order. Each states only what the accesses to a lock's key prove. The bugs
 // before the limits are those that the program could avoid although it has lost its lease.
-var rules = []func(evidence) *cause{
+var rules = []rule{
 	evidence.neverExpires, evidence.waitsForever,
 	evidence.failover, evidence.clockAhead, evidence.deadlock, evidence.foreignRelease, evidence.lossIgnored, evidence.leaseEnded,
 	evidence.writeAfterRelease, evidence.writeWithoutLock, evidence.unexplained,
 }
 
-// lockRules apply although the invariant holds.
-var lockRules = []func(evidence) *cause{evidence.neverExpires, evidence.waitsForever, evidence.deadlock, evidence.releaseByWaiter}
-
 // explain returns why a run failed, or nil if it did not.
 func (v evidence) explain() *cause {
 	applicable := rules
-	if v.Broken == "" {
+	if v.Unchecked {
+		applicable = slices.Concat(lockRules, uncheckedRules)
+	} else if v.Broken == "" || v.onlyUndone() {
 		applicable = lockRules
 	}
-	for _, rule := range applicable {
-		if c := rule(v); c != nil {
+	c := v.firstCause(applicable)
+	if c != nil && descriptions[c.kind].severity == checks.Limit { // it does not excuse these
+		return cmp.Or(v.renewalAbandoned(), v.foreignExtension(), c)
+	}
+	return c
+}
+
+func (v evidence) firstCause(rules []rule) *cause {
+	for _, applies := range rules {
+		if c := applies(v); c != nil {
 			return c
 		}
 	}
@@ -121,7 +130,10 @@ func (v evidence) neverExpires() *cause {
 	if !v.Stuck {
 		return nil
 	}
-	h := leftBehind(v.Trace, v.profile.Locks)
+	h := leftBehind(v.Trace, v.profile)
+	if h == nil { // later runs have changed the profile
+		return nil
+	}
 	return &cause{"never-expires", h.acquire, fmt.Sprintf("w%d left %s without a TTL, and a worker that started an hour later could not get it.", h.worker, v.shown(h.key))}
 }
 
@@ -173,7 +185,7 @@ func (v evidence) workedAfterDelay(worker int) bool {
 
 func (v evidence) foreignRelease() *cause {
 	for _, h := range v.holds {
-		if h.how == deleted && v.alive(h) && !v.profile.Locks[keyPattern(h.key)].HandedOver && !v.workedAfterDelay(v.Events[h.end].Worker) {
+		if h.how == deleted && v.alive(h) && !v.lockOf(h).HandedOver && !v.workedAfterDelay(v.Events[h.end].Worker) {
 			return v.deletion(h)
 		}
 	}
@@ -182,29 +194,6 @@ func (v evidence) foreignRelease() *cause {
 
 func (v evidence) deletion(h *hold) *cause {
 	return &cause{"foreign-release", h.end, fmt.Sprintf("w%d deleted %s while w%d held it.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
-}
-
-// releaseByWaiter applies if a worker that shuts down deletes a lock that it was refused and never
-// had, and the holder then tries to renew or release it.
-func (v evidence) releaseByWaiter() *cause {
-	waiter := v.Plan.Worker
-	if v.Plan.Fault != Terminate || v.Struck < 0 {
-		return nil
-	}
-	for _, h := range v.holds {
-		if h.how != deleted || h.end < v.Struck || v.Events[h.end].Worker != waiter || v.profile.Locks[keyPattern(h.key)].Invalidated {
-			continue
-		}
-		had := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.worker == waiter })
-		asked := slices.ContainsFunc(v.refused, func(i int) bool { return v.Events[i].Worker == waiter && sameSite(v.Trace, i, h.acquire) })
-		relies := v.afterLoss(v.Trace, h, func(i int) bool {
-			return v.requests[i] == h.key && v.Events[i].Write && !sameSite(v.Trace, i, h.acquire)
-		})
-		if asked && !had && relies >= 0 {
-			return v.deletion(h)
-		}
-	}
-	return nil
 }
 
 // lossIgnored applies if a thread asks about its lock after the loss, and then makes a write that
@@ -222,54 +211,13 @@ func (v evidence) lossIgnored() *cause {
 			}
 			write = v.afterLoss(v.Trace, h, func(k int) bool {
 				e := &v.Events[k]
-				return e.At >= question.Answered && e.Write && v.profile.Guarded[e.site()] && e.Thread == question.Thread &&
+				return e.At >= question.Answered && e.Write && v.needsLock(k) && e.Thread == question.Thread &&
 					!slices.ContainsFunc(v.heldAt(v.Trace, k), func(o *hold) bool { return o.acquire > i })
 			})
 			return write >= 0
 		})
 		if write >= 0 {
 			return &cause{"loss-ignored", write, fmt.Sprintf("w%d asked about %s after it had expired, and then wrote all the same.", h.worker, v.shown(h.key))}
-		}
-	}
-	return nil
-}
-
-// leaseEnded applies if a lease ended while somebody relied on it.
-func (v evidence) leaseEnded() *cause {
-	for _, h := range v.holds {
-		if h.how != expired && h.how != takenOver || v.wasTakenEarly(h) {
-			continue
-		}
-		lock, fault := v.profile.Locks[keyPattern(h.key)], v.Plan.Fault
-		active := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) })
-		proven := v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) && (v.Events[i].Write || v.Events[i].Kind == Output) })
-		if active < 0 {
-			active = v.afterLoss(v.Trace, h, func(i int) bool { return !sameSite(v.Trace, i, h.acquire) })
-		}
-		ended := fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.worker, v.shown(h.key), h.to.Seconds())
-		succeeded := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.from >= h.to })
-		relied := v.alive(h) && v.isAcknowledged(h)
-		switch {
-		case !lock.Released && fault != NoFault && succeeded:
-			return &cause{"marker-expired", h.acquire, ended + ", and the key was set again."}
-		case !relied:
-		case v.wasPaused(h):
-			return &cause{"paused-holder", active, ended + " because it was paused."}
-		case v.Plan.hits(h.worker, func(f Fault) bool { return f == SlowCall }):
-			return &cause{"slow-call", active, ended + " because it waited for a reply."}
-		case active < 0 || !succeeded || h.how == takenOver && fault == NoFault:
-		case fault == NoFault && v.rejection(h) != "":
-			return &cause{"renewal-fails", active, ended + ", after Redis had answered " + v.rejection(h) + "."}
-		case fault == NoFault:
-			return &cause{"work-outlasts-lease", active, ended + ", while it was still working."}
-		case fault == Election && v.Elected > h.to-h.ttl/2: // it had little or no time to renew
-			return &cause{"delayed-holder", active, ended + ", after Redis had no primary."}
-		case fault == Outage && v.Elected > h.to-h.ttl/2:
-			return &cause{"delayed-holder", active, ended + ", after a server had gone down."}
-		case lock.Renewed && proven >= 0 && !fault.delays() && v.Plan.Worker == h.worker && !v.Plan.hasTwoFaults():
-			return &cause{"renewal-stops", proven, ended + ", while it was still working. Without the fault it is renewed."}
-		default:
-			return &cause{"delayed-holder", active, ended + ", while it was still working."}
 		}
 	}
 	return nil
@@ -303,6 +251,9 @@ func (v evidence) completes(h *hold, write int) bool {
 		}
 		return false
 	}
+	if e := &v.Events[write]; len(e.Tables) > 0 && v.Events[h.acquire].Kind == e.Kind {
+		return slices.ContainsFunc(v.Events[h.acquire:h.end], func(r Event) bool { return r.Worker == h.worker && !r.Write && slices.Contains(r.Tables, e.Tables[0]) })
+	}
 	return slices.ContainsFunc(v.Accesses, func(w Access) bool {
 		return w.Event == write && slices.ContainsFunc(v.Accesses, func(r Access) bool {
 			return r.id() == w.id() && r.Event > h.acquire && r.Event <= h.end+1 && v.Events[r.Event].Worker == h.worker && readOnly.MatchString(r.Cmd)
@@ -313,7 +264,7 @@ func (v evidence) completes(h *hold, write int) bool {
 // writeWithoutLock applies if a worker that was refused, or found no primary, makes a write that needs the lock.
 func (v evidence) writeWithoutLock() *cause {
 	for i, e := range v.Events {
-		if !e.Write || !v.profile.Guarded[e.site()] || slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < i }) {
+		if !e.Write || !v.profile.Guarded[e.site()] || v.profile.Unguarded[e.site()] && (v.profile.Endless || v.resent() != nil) || slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < i }) {
 			continue
 		}
 		if refusal := cmp.Or(v.minorityBefore(i), v.refusalBefore(i)); refusal != "" {
@@ -356,35 +307,18 @@ func (v evidence) unexplained() *cause {
 	if v.Plan.Shared {
 		c.facts = ""
 	}
-	if len(v.holds)+len(v.minority) == 0 {
+	if len(v.holds)+len(v.minority) == 0 && len(v.databaseHolds()) == 0 {
 		c.facts = "No lock in Redis was recognized."
-	}
-	if i := slices.IndexFunc(v.holds, v.wasTakenEarly); i >= 0 {
-		h := v.holds[i]
-		return &cause{"race", h.end, fmt.Sprintf("w%d took %s from w%d.", v.Events[h.end].Worker, v.shown(h.key), h.worker)}
 	}
 	for _, a := range v.holds {
 		for _, b := range v.holds {
 			split := a.key == b.key && !a.sameLock(b) // as when a program falls back to another server
 			if a.worker != b.worker && a.from <= b.from && b.from < min(a.to, v.Exits[a.worker-1].At) && (c.kind == "race" || split) {
 				c.kind = "race"
-				c.culprit, c.facts = b.acquire, fmt.Sprintf("w%d held %s while w%d held %s.", a.worker, onServer(a.server, v.shown(a.key)), b.worker, onServer(b.server, v.shown(b.key)))
+				c.facts = fmt.Sprintf("w%d held %s while w%d held %s.", a.worker, onServer(a.server, v.shown(a.key)), b.worker, onServer(b.server, v.shown(b.key)))
 				return c
 			}
 		}
 	}
 	return c
-}
-
-// rejected matches the errors that a healthy Redis gives to a faulty script call.
-var rejected = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|ERR)\b`)
-
-// rejection returns the error of the holder's last request about its lock before the lease ended, or "".
-func (v evidence) rejection(h *hold) (code string) {
-	for _, e := range v.Events[h.acquire+1:] {
-		if e.At < h.to && e.Worker == h.worker && e.Request > 0 && strings.Contains(e.Text, h.key) {
-			code = rejected.FindString(e.Reply)
-		}
-	}
-	return code
 }

@@ -88,8 +88,11 @@ func (s *search) runPlans(plans []Plan) error {
 	}
 }
 
-// isRedundant reports whether a plan can only show what is known.
+// isRedundant reports whether a plan can only show what is known, or what nothing would notice.
 func (s *search) isRedundant(p Plan) bool {
+	if s.alone.Unchecked && (p.Fault == Failover || p.Earlier.Fault == ClockAhead) {
+		return true
+	}
 	if p.Earlier.Fault == ClockAhead { // it would be blamed for a bug that needs only its pause
 		return s.has("clock-ahead") || slices.ContainsFunc(s.findings, func(f *Finding) bool { return f.Plan.For == briefPause || f.Plan.Fault == Reorder && f.isBug() })
 	}

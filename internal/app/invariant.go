@@ -105,7 +105,7 @@ func (r *run) didWork(setupData string) bool {
 	if r.InProcess || r.checkedWork || r.data != setupData || r.app.Once != nil && !r.Unmatched {
 		return true
 	}
-	l := findLocks(&r.Trace, r.setting.Locks)
+	l := findLocks(&r.Trace, &r.setting.Profile)
 	for i, e := range r.Events {
 		if e.At >= 0 && (e.Kind == wire.HTTP || e.Kind != Output && l.isWork(&r.Trace, i)) {
 			return true
@@ -117,10 +117,10 @@ func (r *run) didWork(setupData string) bool {
 // probeStuckLock starts one more worker an hour later if a lock without an expiry was left
 // behind. Some locks keep their expiry in the value, so only a refusal proves that it is stuck.
 func (r *run) probeStuckLock() {
-	if r.Unknown != "" || leftBehind(&r.Trace, r.setting.Locks) == nil {
+	if r.Unknown != "" || leftBehind(&r.Trace, &r.setting.Profile) == nil {
 		return
 	}
-	before, start := leftBehind(&r.Trace, r.setting.Locks).acquire, r.now()+time.Hour
+	before, start := leftBehind(&r.Trace, &r.setting.Profile).acquire, r.now()+time.Hour
 	c := r.newClient(len(r.clients)+1, len(r.clients)+1)
 	r.mu.Lock()
 	r.clients = append(r.clients, c)
@@ -133,14 +133,17 @@ func (r *run) probeStuckLock() {
 	} else {
 		r.Exits = append(r.Exits, r.work(c, start, start+duration))
 	}
-	h := leftBehind(&r.Trace, r.setting.Locks)
-	r.Stuck = h != nil && h.acquire == before && slices.ContainsFunc(findLocks(&r.Trace, r.setting.Locks).refused, func(i int) bool { return r.Events[i].Worker == c.Worker })
+	h := leftBehind(&r.Trace, &r.setting.Profile)
+	r.Stuck = h != nil && h.acquire == before && slices.ContainsFunc(findLocks(&r.Trace, &r.setting.Profile).refused, func(i int) bool { return r.Events[i].Worker == c.Worker })
 }
 
-// leftBehind returns a hold without an expiry that has not ended, of a lock that is normally released.
-func leftBehind(t *Trace, known map[string]Lock) *hold {
-	for _, h := range findLocks(t, known).holds {
-		if h.how == stillHeld && h.ttl == 0 && known[keyPattern(h.key)].Released && !t.Exits[h.worker-1].Stopped {
+// leftBehind returns a hold without an expiry that has not ended, of a lock that is normally
+// released or has a TTL.
+func leftBehind(t *Trace, p *Profile) *hold {
+	for _, h := range findLocks(t, p).holds {
+		lock := p.Locks[keyPattern(h.key)]
+		unreleased := h.ttl == 0 && lock.Released
+		if h.how == stillHeld && !t.Exits[h.worker-1].Stopped && (unreleased || h.persists && lock.TTL > 0 && !lock.Persists && t.Plan.Fault != NoFault) {
 			return h
 		}
 	}

@@ -1,7 +1,7 @@
 package app
 
 import (
-	"regexp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -32,6 +32,13 @@ type hold struct {
 	// ttl is the first lease, or 0 without an expiry. leases has the end of each lease.
 	ttl    time.Duration
 	leases []lease
+	// persists is true if the key had no TTL when it was last seen. extendedBy has the requests of
+	// other workers that have prolonged it, and expires is when it then ends.
+	persists   bool
+	extendedBy []int
+	expires    time.Duration
+	// shared is true if the key had another holder at the same time.
+	shared bool
 	// server has granted it, with firstToken. The hold of a quorum lock has grants instead.
 	server, firstToken string
 	grants             []*hold
@@ -42,7 +49,7 @@ type lease struct{ from, to time.Duration }
 
 const forever = time.Duration(1 << 62)
 
-// locks is what the accesses of a run show about its locks. The user names none.
+// locks is what the accesses of a run show about its locks.
 type locks struct {
 	holds []*hold
 	// requests has the key of each request that touches a lock.
@@ -53,70 +60,31 @@ type locks struct {
 	minority []*hold
 }
 
-// infrastructure matches the keys that libraries use like locks for their own purposes.
-var infrastructure = regexp.MustCompile(`^` + brokerMutex + `$|^redisson_unlock_latch:|:stalled-check$`)
-
-// brokerMutex is the one among them that is a true lock. It is tested if a program has no other.
-const brokerMutex = "unacked_mutex"
-
-// lockKeys returns the keys that are used as locks: those that a worker creates with NX, or with
-// a TTL in a script, or as a string that it deletes again, and those that match a known pattern.
-func lockKeys(t *Trace, known map[string]Lock) map[keyID]bool {
-	keys, exists, creator := map[keyID]bool{}, map[keyID]bool{}, map[keyID]int{}
-	for _, a := range t.Accesses {
-		created, removed := !exists[a.id()] && a.PTTL != -2, exists[a.id()] && a.PTTL == -2
-		exists[a.id()] = a.PTTL != -2
-		lock, isKnown := known[keyPattern(a.Key)]
-		if a.Event < 0 || !isKnown && infrastructure.MatchString(a.Key) {
-			continue
-		}
-		isKnown = isKnown && (lock.Servers == nil || slices.Contains(lock.Servers, a.Server)) // a cache may use the same names
-		switch worker := t.Events[a.Event].Worker; {
-		case created && (a.Exclusive || isKnown || strings.HasPrefix(a.Cmd, "EVAL") && a.PTTL > 0 && len(a.Tokens) > 0):
-			keys[a.id()] = true
-		case created && slices.Contains([]string{"SET", "SETEX", "PSETEX", "GETSET", "INCR", "INCRBY"}, a.Cmd):
-			creator[a.id()] = worker
-		case removed && creator[a.id()] == worker:
-			keys[a.id()] = true
-		}
-	}
-	addScriptedLocks(t, keys)
-	return keys
-}
-
-// addScriptedLocks adds the keys that a script creates without a TTL. Queues do that too, so the script
-// must answer yes to one worker and no to another, and the first must delete the key.
-func addScriptedLocks(t *Trace, keys map[keyID]bool) {
-	exists, granted, refused := map[keyID]bool{}, map[keyID]*Event{}, map[keyID]bool{}
-	for _, a := range t.Accesses {
-		id, existed := a.id(), exists[a.id()]
-		exists[id] = a.PTTL != -2
-		if a.Event < 0 {
-			continue
-		}
-		switch e, grant := &t.Events[a.Event], granted[id]; {
-		case !existed && a.PTTL == -1 && len(a.Tokens) == 1 && strings.HasPrefix(a.Cmd, "EVAL") && (e.Reply == "OK" || e.Reply == "1"):
-			granted[id], refused[id] = e, false
-		case grant == nil:
-		case !exists[id]:
-			keys[id], granted[id] = keys[id] || refused[id] && e.Worker == grant.Worker, nil
-		case e.Worker != grant.Worker && (e.Reply == "0" || e.Reply == "nil") && pattern(requestText(e)) == pattern(requestText(grant)):
-			refused[id] = true
-		}
-	}
-}
-
 // findLocks returns who held which lock when.
-func findLocks(t *Trace, known map[string]Lock) *locks {
-	l := findGrants(t, known)
-	l.joinQuorums(known)
+func findLocks(t *Trace, p *Profile) *locks {
+	keys := lockKeys(t, p)
+	maps.DeleteFunc(keys, func(id keyID, _ bool) bool { return p.isOther(id.name) })
+	l := findGrants(t, keys)
+	l.joinQuorums(p.Locks)
 	return l
 }
 
-// findGrants follows the tokens in each lock's key, on each server alone.
-func findGrants(t *Trace, known map[string]Lock) *locks {
-	l, keys, held := &locks{requests: map[int]string{}}, lockKeys(t, known), map[keyID][]*hold{}
-	zero := map[keyID]bool{} // the keys that count their holders, and have none
+// findOthers returns the holds of the keys that are only set like locks.
+func findOthers(t *Trace, p *Profile) []*hold {
+	keys := map[keyID]bool{}
+	for _, a := range t.Accesses {
+		if _, seen := keys[a.id()]; !seen {
+			keys[a.id()] = p.isOther(a.Key)
+		}
+	}
+	return findGrants(t, keys).holds
+}
+
+// findGrants follows the tokens in some keys, on each server alone.
+func findGrants(t *Trace, keys map[keyID]bool) *locks {
+	l, held := &locks{requests: map[int]string{}}, map[keyID][]*hold{}
+	zero := map[keyID]bool{}        // the keys that count their holders, and have none
+	unowned := map[keyID][]string{} // the tokens that the setup has left
 	for _, a := range t.Accesses {
 		if !keys[a.id()] {
 			continue
@@ -133,6 +101,13 @@ func findGrants(t *Trace, known map[string]Lock) *locks {
 		}
 		if zero[a.id()] {
 			tokens = nil
+		}
+		if worker == 0 && len(l.holds) == 0 {
+			unowned[a.id()] = a.Tokens
+		}
+		if left := unowned[a.id()]; len(left) > 0 {
+			unowned[a.id()] = slices.DeleteFunc(slices.Clone(left), func(token string) bool { return !slices.Contains(tokens, token) })
+			tokens = slices.DeleteFunc(slices.Clone(tokens), func(token string) bool { return slices.Contains(left, token) })
 		}
 		held[a.id()] = l.apply(t, a, worker, held[a.id()], tokens)
 	}
@@ -160,6 +135,10 @@ func (l *locks) apply(t *Trace, a Access, worker int, before []*hold, tokens []s
 	for _, token := range added {
 		h := &hold{key: a.Key, server: a.Server, token: token, firstToken: token, worker: worker, acquire: a.Event, end: -1, from: a.At, to: forever}
 		l.holds, after = append(l.holds, h), append(after, h)
+	}
+	for _, h := range after {
+		h.shared = h.shared || len(after) > 1
+		h.observe(a, worker)
 	}
 	own := slices.IndexFunc(after, func(h *hold) bool { return h.worker == worker })
 	if own >= 0 {
@@ -201,6 +180,21 @@ func (h *hold) extend(a Access) {
 	if h.ttl == 0 {
 		h.ttl = ttl
 	}
+}
+
+// observe records the expiry that an access of any worker has left. A script that prolongs a lock
+// may be a waiter's way to queue up, so only a plain command counts.
+func (h *hold) observe(a Access, worker int) {
+	expires := a.At + time.Duration(a.PTTL)*time.Millisecond
+	if worker != h.worker && h.ttl > 0 && !h.persists && h.token != "" && expires > h.expires+briefPause/2 && strings.Contains(a.Cmd, "EXPIRE") {
+		h.extendedBy = append(h.extendedBy, a.Event)
+	}
+	h.persists, h.expires = a.PTTL == -1, expires
+}
+
+// isRenewed reports whether the holder has extended its lease, other than as a part of acquiring it.
+func (h *hold) isRenewed() bool {
+	return len(h.leases) > 1 && h.leases[len(h.leases)-1].from-h.from > h.ttl/10
 }
 
 // sameLock reports whether two holds are of one key on one server, or of one quorum lock.
@@ -269,9 +263,26 @@ func (l *locks) afterLoss(t *Trace, h *hold, match func(event int) bool) int {
 	return -1
 }
 
+// asksAfterLoss reports whether a worker tries to renew or release a hold that has ended. If
+// another of its threads has the lock by then, only the token shows that.
+func (l *locks) asksAfterLoss(t *Trace, h *hold) bool {
+	acquire := strings.Replace(t.Events[h.acquire].Text, h.key, "", 1)
+	token, until := token.FindString(acquire), l.next(h)
+	for i := h.acquire + 1; i < len(t.Events) && (t.Events[i].At < until || token != ""); i++ {
+		e := &t.Events[i]
+		if e.Worker == h.worker && e.At > h.to && l.requests[i] == h.key && (e.At < until || strings.Contains(e.Text, token)) && !sameSite(t, i, h.acquire) {
+			return true
+		}
+	}
+	return false
+}
+
 // usage reports whether any lock was taken, and whether one was wanted while it was held.
 func (l *locks) usage(t *Trace) (taken, contended bool) {
 	taken, contended = len(l.holds) > 0, len(l.refused) > 0
+	if len(l.holds) == 0 && len(t.leaseRows()) > 0 {
+		return true, true
+	}
 	for _, e := range t.Events {
 		if e.Locks {
 			taken, contended = true, contended || t.Blocked || e.Denied

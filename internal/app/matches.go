@@ -120,7 +120,7 @@ func (s *search) exchangeTheSame(a, b *Trace) bool {
 // exchanges returns the requests of a run, without the loading of scripts, and with only the key
 // of a lock that is released: its token is random, and no data.
 func (s *search) exchanges(t *Trace) (all []Event) {
-	l := findLocks(t, s.profile.Locks)
+	l := findLocks(t, &s.profile)
 	for i, e := range t.Events {
 		switch key := l.requests[i]; {
 		case e.Request == 0, isNoScript(&e), e.site() == "SCRIPT LOAD":

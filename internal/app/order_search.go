@@ -154,7 +154,7 @@ func (s *search) expiryPlans() (plans []Plan) {
 			continue
 		}
 		acquired = cmp.Or(acquired, turn+1)
-		if h.acquire == i || h.end == i || seen[v.class(i)] || v.isFrameworks(i) {
+		if h.acquire == i || h.end == i || seen[v.class(i)] || v.isBrokers(i) {
 			continue
 		}
 		seen[v.class(i)] = true
@@ -185,7 +185,7 @@ func (v evidence) turns() (turns []orders.Turn) {
 		t := orders.Turn{Worker: e.Worker, At: e.At, Site: orders.HashOf(e.Line, e.site()), OnLock: v.requests[i] != "" || e.Locks}
 		t.Writes = (e.works() || e.Locks) && !slices.Contains(v.refused, i)
 		switch {
-		case v.isFrameworks(i):
+		case v.isBrokers(i):
 		case e.Kind == wire.Redis:
 			t.Data = keys[i]
 		case e.Kind == File:

@@ -180,7 +180,7 @@ func (r *run) mayBeBuffered() bool {
 			writes[e.Worker]++
 		}
 	}
-	late, held := false, findLocks(&r.Trace, r.setting.Locks)
+	late, held := false, findLocks(&r.Trace, &r.setting.Profile)
 	for _, l := range r.printed {
 		w := l.client.Worker
 		i, ok := last[w]

@@ -29,9 +29,11 @@ func (s *search) missingEvidence() string {
 	switch {
 	case s.unproven != "":
 		return s.unproven
+	case len(s.LockKeys) > 0 && len(s.profile.Locks) == 0:
+		return "no worker set a key that matches --lock-key. The pattern must match the whole key, with any prefix that a library adds, as in '*lock:*'"
 	case s.figures[figureTaken] == 0 && s.wroteKeys:
 		return "no worker took a lock: the workers wrote to Redis, but used no key as a lock. holdfast recognizes a key that is set with NX, " +
-			"granted by a script, or set and deleted by one worker. For another kind of lock, see docs/how-to/your-own-lock.md"
+			"granted by a script, or set and deleted by one worker. Name any other with --lock-key, or see docs/how-to/your-own-lock.md"
 	case s.figures[figureTaken] == 0 && s.Requests > 0:
 		return cmp.Or(s.doubt, s.withDirections("no request made the server take a lock. Check that it uses the Redis in REDIS_URL, and that the request reaches the handler; "+s.sample))
 	case s.figures[figureTaken] == 0:
@@ -63,6 +65,8 @@ func (s *search) weighEvidence(calm []*Trace) {
 	case !slices.ContainsFunc(calm, func(t *Trace) bool { return !t.Blind }):
 		s.doubt = "the check made no request and read neither a file in $HOLDFAST_DIR nor one that a worker wrote, " +
 			"so it cannot tell right from wrong. Let it read the data that the lock protects"
+	case calm[0].Unchecked:
+		s.omit("the data: only the locking was judged, because no invariant was given")
 	case !worked && !calm[0].Unmatched:
 		s.doubt = "no worker changed any data, so the check had nothing to judge. Give the program work to do in the setup"
 		if output := calm[0].lastLines(1); output != "" {
@@ -100,7 +104,7 @@ func (s *search) holdersFail(calm []*Trace) (failure string) {
 		return failureOf(alone, 1)
 	}
 	for _, t := range calm {
-		l := findLocks(t, s.profile.Locks)
+		l := findLocks(t, &s.profile)
 		for _, h := range l.holds {
 			if t.Exits[h.worker-1].Status == 0 && !printsException(t, l, h) {
 				return ""

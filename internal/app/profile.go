@@ -2,6 +2,7 @@ package app
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -9,6 +10,9 @@ import (
 type Profile struct {
 	// Locks are by the pattern of their key.
 	Locks map[string]Lock
+	// Others are the keys that are set like locks, but are none. Declared, if not empty, has the user's patterns of all locks.
+	Others   map[string]Other `json:",omitempty"`
+	Declared []string         `json:",omitempty"`
 	// Files are the data files that are written outside the run's directory.
 	Files []string
 	// Began is the time from [Epoch] to the start of the first worker.
@@ -17,8 +21,9 @@ type Profile struct {
 	Duration time.Duration
 	// Endless is true if a worker runs until it is stopped.
 	Endless bool
-	// Guarded are the sites of the writes that are made while a lock is held.
-	Guarded map[string]bool
+	// Guarded are the sites of the writes and lines that come while a lock is held. Unguarded are
+	// those that come without one in a run that passes, and Repeatable those of several workers there.
+	Guarded, Unguarded, Repeatable map[string]bool
 	// Work is the number of writes and lines of one worker alone.
 	Work int
 	// Needed is the number of workers that must do their work for the invariant to hold, and
@@ -41,49 +46,95 @@ type Lock struct {
 	Renewed  bool
 	// HandedOver is true if one worker releases what another has acquired.
 	HandedOver bool
-	// Invalidated is true if other workers delete it without a fault, as they would a cache entry.
-	Invalidated bool
+	// Recurs is true if it is left to expire, and is then set again by the same worker or without harm.
+	Recurs bool
+	// Exclusive is true if it has kept a worker out, and Shared if it has had several holders at once.
+	Exclusive, Shared bool
+	// Persists is true if it is left without a TTL.
+	Persists bool
 	// Servers are those that have granted it, as in [Event].
 	Servers []string `json:",omitempty"`
 	Quorum  Quorum
 }
 
-// learn adds what a run without faults shows.
+// isLease reports whether holders rely on the lock until they give it up.
+func (l Lock) isLease() bool { return l.Renewed || l.Released && !l.Recurs }
+
+// Other describes a key that is no lock.
+type Other struct {
+	Role Role
+	// Exclusive is true if it is set with NX.
+	Exclusive bool
+}
+
+func newProfile(declared []string) Profile {
+	return Profile{Locks: map[string]Lock{}, Declared: declared, Guarded: map[string]bool{}, Unguarded: map[string]bool{}, Repeatable: map[string]bool{}}
+}
+
+func (p *Profile) isOther(key string) bool {
+	return len(p.Others) > 0 && p.Others[keyPattern(key)].Role != ""
+}
+
+// learn adds what a run without faults shows, apart from locks.
 func (p *Profile) learn(t *Trace) {
 	p.Began = t.Began
 	if t.Served {
 		p.WorksAfterResponse = p.WorksAfterResponse || t.worksAfterResponse()
 	}
-	if t.Unattributed {
-		return
-	}
-	if slices.ContainsFunc(t.Accesses, func(a Access) bool { return a.Server != "" }) {
-		p.learnServers(t)
-	}
-	l := findLocks(t, p.Locks)
-	for _, h := range l.holds {
-		lock := p.Locks[keyPattern(h.key)]
-		triesToRelease := l.afterLoss(t, h, func(i int) bool { return l.requests[i] == h.key && !sameSite(t, i, h.acquire) }) >= 0
-		lock.TTL = max(lock.TTL, h.ttl)
-		lock.Released = lock.Released || h.how == released || h.how == expired && triesToRelease
-		lock.Renewed = lock.Renewed || len(h.leases) > 1 && h.how != expired && h.leases[1].from-h.from > h.ttl/10
-		lock.HandedOver = lock.HandedOver || h.how == deleted && t.Broken == "" && t.Exits[h.worker-1].At < h.to
-		lock.Invalidated = lock.Invalidated || h.how == deleted
-		p.Locks[keyPattern(h.key)] = lock
-	}
-	for i := range t.Events {
-		if t.Events[i].Write && l.isWork(t, i) && len(l.heldAt(t, i)) > 0 {
-			p.Guarded[t.Events[i].site()] = true
-		}
-	}
 	for _, file := range t.Files {
-		if !slices.Contains(p.Files, file) {
+		if !slices.Contains(p.Files, file) && !t.Unattributed {
 			p.Files = append(p.Files, file)
 		}
 	}
 }
 
-func sameSite(t *Trace, a, b int) bool { return pattern(t.Events[a].Text) == pattern(t.Events[b].Text) }
+func (p *Profile) learnLocks(t *Trace) {
+	if slices.ContainsFunc(t.Accesses, func(a Access) bool { return a.Server != "" }) {
+		p.learnServers(t)
+	}
+	l := findLocks(t, p)
+	for _, h := range l.holds {
+		lock := p.Locks[keyPattern(h.key)]
+		overdue := (h.how == expired || h.how == deleted) && l.asksAfterLoss(t, h)
+		recurs := h.how == expired && !overdue && slices.ContainsFunc(l.holds, func(o *hold) bool {
+			return o.sameLock(h) && o.from >= h.to && (o.worker == h.worker || p.Endless && t.Broken == "")
+		})
+		lock.TTL = max(lock.TTL, h.ttl)
+		lock.Released = lock.Released || h.how == released || overdue || len(p.Declared) > 0
+		lock.Renewed = lock.Renewed || h.isRenewed() && h.how != expired
+		lock.Recurs = lock.Recurs || recurs && !h.isRenewed() && len(p.Declared) == 0
+		lock.HandedOver = lock.HandedOver || h.how == deleted && t.Broken == "" && t.Exits[h.worker-1].At < h.to
+		lock.Shared = lock.Shared || h.shared
+		lock.Persists = lock.Persists || h.how == stillHeld && h.persists
+		lock.Exclusive = lock.Exclusive || slices.ContainsFunc(l.refused, func(i int) bool { return l.requests[i] == h.key && t.Events[i].Write })
+		p.Locks[keyPattern(h.key)] = lock
+	}
+}
+
+func (p *Profile) learnGuarded(t *Trace) {
+	v, workers := examine(t, p).withDatabaseLocks(), map[string]int{}
+	for i := range t.Events {
+		e := &t.Events[i]
+		if !e.Write && e.Kind != Output || !v.isWork(t, i) {
+			continue
+		}
+		held := len(v.heldAt(t, i)) > 0
+		if held {
+			p.Guarded[e.site()] = true
+		} else if t.Broken == "" {
+			p.Unguarded[e.site()] = true
+		}
+		if other := workers[e.site()]; e.Write && t.Broken == "" && other != 0 && other != e.Worker {
+			p.Repeatable[e.site()] = true
+		}
+		workers[e.site()] = e.Worker
+	}
+}
+
+func sameSite(t *Trace, a, b int) bool {
+	site := func(i int) string { return pattern(strings.ReplaceAll(t.Events[i].Text, "EVALSHA", "EVAL")) }
+	return site(a) == site(b)
+}
 
 // work counts a worker's writes, or its lines if it writes nothing.
 func (l *locks) work(t *Trace, worker int) int {

@@ -26,7 +26,7 @@ func (q Quorum) has(server string) bool { return slices.Contains(q.Servers, serv
 // to a second server looks the same.
 func (p *Profile) learnServers(t *Trace) {
 	earlier := map[string][]*hold{}
-	for _, g := range findGrants(t, p.Locks).holds {
+	for _, g := range findGrants(t, lockKeys(t, p)).holds {
 		lock := p.Locks[keyPattern(g.key)]
 		lock.Servers = union(lock.Servers, g.server)
 		earlier[g.key] = slices.DeleteFunc(earlier[g.key], func(o *hold) bool { return !o.lastsUntil(g.from) })

@@ -6,14 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
-)
-
-// These describe a race more closely. Its kind stays the same, so that baselines keep accepting it.
-var (
-	readBeforeLock = description{checks.Bug, "a worker acts on data that it read before it had the lock", "Read the data, or check the condition again, after acquiring the lock."}
-	differentLocks = description{checks.Bug, "workers change the same data under different locks", "Derive the lock's key from the data that it protects, and from nothing else."}
 )
 
 // dataUse is a request's use of a key that is no lock, of a table or of a file.
@@ -33,21 +26,33 @@ func (v evidence) dataUses() (all [][]dataUse) {
 		all[index[id]] = append(all[index[id]], use)
 	}
 	for _, a := range v.Accesses {
-		if a.Event >= 0 && v.requests[a.Event] == "" && !v.isFrameworks(a.Event) {
+		if a.Event >= 0 && v.requests[a.Event] == "" && !v.isBrokers(a.Event) {
 			reads := readOnly.MatchString(a.Cmd)
 			add(a.id(), dataUse{a.Event, reads, !reads && !strings.HasPrefix(a.Cmd, "EVAL")})
 		}
 	}
 	for i, e := range v.Events {
+		if v.requests[i] != "" {
+			continue
+		}
 		for k, table := range e.Tables {
 			add(keyID{string(e.Kind), table}, dataUse{i, !e.MayWrite, k == 0 && e.Write && changedRows.MatchString(e.Reply)})
 		}
-		// SQLite's steps have longer names, and concern a whole database.
-		if access, name, _ := strings.Cut(e.Text, " "); e.Kind == File && !strings.Contains(name, " ") {
-			add(keyID{string(File), name}, dataUse{i, access == "read", access == "write"})
+		// SQLite's steps, "read from" and "write to", concern a whole database.
+		if words := strings.Fields(e.Text); e.Kind == File && (words[0] == "read" || words[0] == "write") && !v.beginsWrite(i) {
+			add(keyID{string(File), words[len(words)-1]}, dataUse{i, words[0] == "read", words[0] == "write"})
+		} else if e.Kind == wire.HTTP {
+			add(keyID{server: wire.HTTP}, dataUse{event: i, reads: !e.Write})
 		}
 	}
 	return all
+}
+
+// beginsWrite reports whether a step of SQLite is only the read with which each write begins.
+func (v evidence) beginsWrite(event int) bool {
+	e := &v.Events[event]
+	next := slices.IndexFunc(v.Events[event+1:], func(o Event) bool { return o.Worker == e.Worker && o.Request > 0 })
+	return strings.HasPrefix(e.Text, "read from ") && next >= 0 && strings.HasPrefix(v.Events[event+1+next].Text, "write to ") && e.Line != "" && v.Events[event+1+next].Line == e.Line
 }
 
 var changedRows = regexp.MustCompile(`^(UPDATE|DELETE|INSERT 0|OK,) [1-9]`)
@@ -58,21 +63,27 @@ func (v evidence) isDuring(h *hold, event int) bool {
 	return e.Worker == h.worker && event > h.acquire && e.At <= h.to
 }
 
-// staleRead applies if a holder writes data that it has last read without a lock, and that the
-// previous holder has changed since.
+// staleRead applies if a holder has last read some data without a lock, the previous holder has
+// changed it since, and it now writes that data or repeats the other's work.
 //
 //	w1   acquire  write  release
 //	w2      read                  acquire  write
 func (v evidence) staleRead() *cause {
+	_, duplicate := v.duplicate()
 	for _, uses := range v.dataUses() {
 		for _, h := range v.holds {
 			first := slices.IndexFunc(uses, func(u dataUse) bool { return v.isDuring(h, u.event) })
-			if first < 0 || !uses[first].writes {
-				continue
+			act := -1
+			if first >= 0 && uses[first].writes {
+				act = uses[first].event
 			}
-			if read, writer := v.outdatedRead(h, uses[:first]); writer != 0 {
-				return &cause{"race", read, fmt.Sprintf("w%d read this before it acquired %s. w%d changed it in between, and w%d wrote it without reading it again.",
-					h.worker, v.shown(h.key), writer, h.worker)}
+			if duplicate >= 0 && v.isDuring(h, duplicate) && (first < 0 || duplicate < uses[first].event) {
+				act = duplicate
+			}
+			before := slices.DeleteFunc(slices.Clone(uses), func(u dataUse) bool { return u.event >= act })
+			if read, writer := v.outdatedRead(h, before); writer != 0 {
+				return &cause{"race", act, fmt.Sprintf("w%d read the data at %.3fs%s, before it acquired %s. w%d changed it in between, and w%d went on without reading it again.",
+					h.worker, v.Events[read].At.Seconds(), v.place(read), v.shown(h.key), writer, h.worker)}
 			}
 		}
 	}
@@ -95,21 +106,40 @@ func (v evidence) outdatedRead(h *hold, before []dataUse) (read, writer int) {
 	return 0, 0
 }
 
-// disjointLocks applies if a holder reads and then writes a key or a file, and in between the holder
-// of another lock writes it. Tables prove nothing here: the two may have used different rows.
+// disjointLocks applies if a holder reads and then writes some data, and in between the holder
+// of another lock writes it; or if two such holders do the same work at the same time.
 func (v evidence) disjointLocks() *cause {
 	for _, uses := range v.dataUses() {
-		if kind := v.Events[uses[0].event].Kind; kind != wire.Redis && kind != File {
-			continue
-		}
 		for _, h := range v.holds {
-			if write, other := v.lostUpdate(h, uses); other != nil {
+			if write, other := v.lostUpdate(h, uses); other != nil && v.useSameRows(h, other, uses) {
 				return &cause{"race", write, fmt.Sprintf("w%d read and wrote this while it held %s. In between, w%d wrote it while it held %s.",
 					h.worker, onServer(h.server, v.shown(h.key)), other.worker, onServer(other.server, v.shown(other.key)))}
 			}
 		}
 	}
-	return nil
+	first, second := v.duplicate()
+	if first < 0 {
+		return nil
+	}
+	a, b := v.heldAt(v.Trace, first), v.heldAt(v.Trace, second)
+	common := slices.ContainsFunc(a, func(h *hold) bool { return slices.ContainsFunc(b, h.sameLock) })
+	if len(a) == 0 || len(b) == 0 || common || b[0].from > a[0].to || v.profile.Endless {
+		return nil
+	}
+	return &cause{"race", second, fmt.Sprintf("w%d did this while it held %s, and w%d while it held %s.",
+		a[0].worker, onServer(a[0].server, v.shown(a[0].key)), b[0].worker, onServer(b[0].server, v.shown(b[0].key)))}
+}
+
+// useSameRows reports whether two holders have certainly used the same data. For a table, they must have made the same query.
+func (v evidence) useSameRows(a, b *hold, uses []dataUse) bool {
+	if e := &v.Events[uses[0].event]; len(e.Tables) == 0 {
+		return e.Kind == wire.Redis || len(strings.Fields(e.Text)) == 2
+	}
+	return slices.ContainsFunc(uses, func(x dataUse) bool {
+		return x.reads && v.isDuring(a, x.event) && slices.ContainsFunc(uses, func(y dataUse) bool {
+			return v.isDuring(b, y.event) && v.Events[x.event].Text == v.Events[y.event].Text && v.Events[x.event].Parameters == v.Events[y.event].Parameters
+		})
+	})
 }
 
 // lostUpdate returns such a write of a holder, and the other's hold or nil.
@@ -132,15 +162,23 @@ func (v evidence) lostUpdate(h *hold, uses []dataUse) (write int, other *hold) {
 	return 0, nil
 }
 
-// describe returns a cause with its description, as closely as the use of data shows it.
-func (v evidence) describe(c *cause) (*cause, description) {
-	if c.kind == "race" {
-		if closer := v.disjointLocks(); closer != nil {
-			return closer, differentLocks
-		}
-		if closer := v.staleRead(); closer != nil {
-			return closer, readBeforeLock
+// conflict returns uses of one piece of data by two workers: if possible a write that comes between
+// another worker's read and write, and otherwise the first two of which one writes.
+func (v evidence) conflict() (pair []dataUse) {
+	for _, uses := range v.dataUses() {
+		previous := map[int]int{} // by worker, an index of uses
+		for i, u := range uses {
+			worker := v.Events[u.event].Worker
+			if k, ok := previous[worker]; ok && uses[k].reads && !u.reads {
+				if between := slices.IndexFunc(uses[k:i], func(o dataUse) bool { return !o.reads }); between >= 0 {
+					return []dataUse{uses[k], uses[k+between], u}
+				}
+			}
+			if pair == nil && i > 0 && v.Events[uses[i-1].event].Worker != worker && (u.writes || uses[i-1].writes) {
+				pair = uses[i-1 : i+1]
+			}
+			previous[worker] = i
 		}
 	}
-	return c, descriptions[c.kind]
+	return pair
 }

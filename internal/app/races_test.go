@@ -41,10 +41,10 @@ func seller(steps string) *app.App {
 
 func TestRacesAreDescribedByTheirData(t *testing.T) {
 	for steps, want := range map[string]struct{ title, marked string }{
-		"read acquire":                 {"read before it had the lock", "GET stock"},
+		"read acquire":                 {"read before it had the lock", "SET stock"},
 		"own-key acquire read":         {"under different locks", "SET stock"},
-		"read acquire read-and-ignore": {"although no lease has ended", ""},
-		"read":                         {"although no lease has ended", ""},
+		"read acquire read-and-ignore": {"was not determined", ""},
+		"read":                         {"was not determined", ""},
 	} {
 		t.Run(steps, func(t *testing.T) {
 			findings, _ := search(t, seller(steps), app.Search{First: true})

@@ -43,7 +43,7 @@ func (c *secondFaults) collect(v evidence) {
 	first, retried := &v.Events[v.Struck], false
 	for i := v.Struck + 1; i < len(v.Events); i++ {
 		e := &v.Events[i]
-		if e.Request == 0 || e.Worker > len(v.Plan.Starts) || isNoScript(e) || v.isFrameworks(i) || !e.Write && !c.anywhere {
+		if e.Request == 0 || e.Worker > len(v.Plan.Starts) || isNoScript(e) || v.isBrokers(i) || !e.Write && !c.anywhere {
 			continue
 		}
 		p, site := point{evidence: v, event: i}, e.Line+" "+e.site()

@@ -51,5 +51,6 @@ func (t *Trace) shown(key string) string {
 			return a.Shown
 		}
 	}
-	return ""
+	name, _, _ := strings.Cut(key, "\x00") // of a lock in a database
+	return cmp.Or(name, "the lock")
 }

@@ -106,9 +106,9 @@ func (r *run) addAccess(server string, s *history.Server) {
 const maxPipeline = 1000
 
 // requestOf returns the worker's oldest unanswered request with a command on the key, or else
-// its latest such request, or else its latest one.
+// its latest such request, or else its latest one. A script may use keys that its request does not name.
 func (r *run) requestOf(worker int, server string, s *history.Server) (event int, command []string) {
-	event = -1
+	event, script := -1, -1
 	for i := len(r.Events) - 1; i >= max(0, len(r.Events)-maxPipeline); i-- {
 		e := &r.Events[i]
 		if e.Worker != worker || e.Server != server || e.commands == nil {
@@ -118,11 +118,17 @@ func (r *run) requestOf(worker int, server string, s *history.Server) (event int
 			return words[0] == s.Cmd && slices.ContainsFunc(words[1:], func(w string) bool { return w == s.Key || strings.HasPrefix(s.Key, w+" (database") })
 		})
 		open := e.Answered == 0 && r.now()-e.At < 50*time.Millisecond
+		if open && strings.HasPrefix(s.Cmd, "EVAL") && slices.ContainsFunc(e.commands, func(words []string) bool { return words[0] == s.Cmd }) {
+			script = i
+		}
 		if k >= 0 && (open || command == nil) {
 			event, command = i, e.commands[k]
 		} else if event < 0 {
 			event = i
 		}
+	}
+	if script >= 0 && (command == nil || r.Events[event].Answered > 0) {
+		return script, nil
 	}
 	return event, command
 }

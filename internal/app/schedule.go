@@ -32,6 +32,8 @@ func shorten(text string, length int) string {
 type step struct {
 	checker.Step
 	weight int
+	// event is its index, or -1.
+	event int
 }
 
 // The weights of steps.
@@ -42,32 +44,23 @@ const (
 	essential
 )
 
-// steps returns all events and the ends of leases, in order, at full length if long is set.
-func (v evidence) steps(culprit int, long bool) []step {
+// steps returns all events and the ends of leases, in order, at full length if whole is set.
+func (v evidence) steps(d diagnosis, whole bool) []step {
 	var all []step
 	for i, e := range v.Events {
-		s := step{checker.Step{T: int64(e.At), Who: v.who(&e), Line: e.Line, Culprit: i == culprit}, v.weight(i)}
-		request, reply := e.Shown, e.ShownReply
-		if e.Request == 0 {
-			request = e.Text
-		}
-		if at := strings.Index(request, v.Match); !long && e.Kind == Output && at > 0 && at+len(v.Match) > maxRequest-2 {
-			request = ".." + request[at:] // the match would be cut off
-		}
-		if !long {
-			request, reply = shorten(request, maxRequest), shorten(reply, maxResponse)
-		}
+		s := step{checker.Step{T: int64(e.At), Who: v.who(&e), What: e.Text, Line: v.lineOf(i), Culprit: i == d.culprit}, v.weight(i), i}
 		switch {
 		case e.Worker == 0:
-			s.Who, s.What = "redis", e.Text
+			s.Who = "redis"
 		case e.Kind == Output:
-			s.What = "prints " + request
+			if at := strings.Index(e.Text, v.Match); !whole && at > 0 && at+len(v.Match) > maxRequest-2 {
+				s.What = ".." + e.Text[at:] // the match would be cut off
+			}
+			s.What = "prints " + exchange("", s.What, "", whole)
 		case e.Request > 0:
-			s.What = strings.TrimSuffix(onServer(e.Server, request)+" -> "+reply, " -> ") + v.effect(i)
-		default:
-			s.What = e.Text
+			s.What = exchange(e.Server, e.Shown, e.ShownReply, whole) + v.effect(i)
 		}
-		if s.Culprit {
+		if s.Culprit || slices.Contains(d.related, i) {
 			s.weight = essential
 		}
 		all = append(all, s)
@@ -75,11 +68,31 @@ func (v evidence) steps(culprit int, long bool) []step {
 	for _, h := range v.holds {
 		if (h.how == expired || h.how == lost) && len(v.Events) > 0 && h.to < v.Events[len(v.Events)-1].At {
 			what := fmt.Sprintf("%s's %s %s", v.who(&v.Events[h.acquire]), v.shown(h.key), map[ending]string{expired: "expires", lost: "is lost"}[h.how])
-			all = append(all, step{checker.Step{T: int64(h.to), Who: "redis", What: what}, essential})
+			s := step{checker.Step{T: int64(h.to), Who: "redis", What: what}, essential, -1}
+			if v.lockOf(h).Recurs && h.acquire != d.culprit {
+				s.weight = relevant
+			}
+			all = append(all, s)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.T, b.T) })
 	return all
+}
+
+// timeline returns all steps of a failing run.
+func (v evidence) timeline() []checker.Step {
+	c := v.explain()
+	v = v.withDatabaseLocks()
+	return v.rows(v.steps(v.diagnose(c), true), true)
+}
+
+func (v evidence) rows(steps []step, whole bool) (rows []checker.Step) {
+	for _, s := range steps {
+		for _, row := range v.split(s, whole) {
+			rows = append(rows, row.Step)
+		}
+	}
+	return rows
 }
 
 // anyWorker stands for any of the requests at a shared replica.
@@ -104,6 +117,8 @@ func onServer(server, text string) string {
 func (v evidence) effect(event int) string {
 	for _, h := range v.holds {
 		switch {
+		case h.acquire == event && h.end == event:
+			return " (acquires and releases)"
 		case h.acquire == event:
 			return " (acquires)"
 		case h.end == event && h.how == released:
@@ -141,8 +156,6 @@ func (v evidence) weight(event int) int {
 		return background
 	case v.effect(event) != "":
 		return relevant
-	case v.repeatsPrevious(event):
-		return incidental
 	case v.isFrameworks(event) && len(v.heldAt(v.Trace, event)) == 0:
 		return incidental
 	case v.isFrameworks(event), v.isVote(event):
@@ -173,6 +186,10 @@ func (v evidence) isFrameworks(event int) bool {
 	return e.Line == "" && hasLines || len(v.sites[e.Line]) >= frameworkSites
 }
 
+// isBrokers is isFrameworks for a program that never ends. In another, many requests from one line
+// are more likely to come from the user's own helper function.
+func (v evidence) isBrokers(event int) bool { return v.profile.Endless && v.isFrameworks(event) }
+
 // isNoScript reports whether a request is a script that the client has yet to load.
 func isNoScript(e *Event) bool { return strings.HasPrefix(e.Reply, "NOSCRIPT") }
 
@@ -185,21 +202,9 @@ func (v evidence) isRetried(event int) bool {
 	})
 }
 
-// repeatsPrevious reports whether a request is a poll or a renewal that the worker has just made.
-func (v evidence) repeatsPrevious(event int) bool {
-	e := &v.Events[event]
-	for i := event - 1; i >= max(0, event-maxPipeline); i-- {
-		if o := &v.Events[i]; o.Worker == e.Worker && o.Request > 0 && (o.Server == e.Server || !v.isVote(i) || !v.isVote(event)) {
-			polls := v.requests[event] != "" || !e.works()
-			return polls && o.Server == e.Server && o.Answered > 0 && sameSite(v.Trace, i, event) && (o.Reply == e.Reply || v.requests[event] != "" && pattern(o.Reply) == pattern(e.Reply) && len(e.Reply) > 1)
-		}
-	}
-	return false
-}
-
 // schedule returns the steps that matter most, preferring those near the fault and the culprit.
-func (v evidence) schedule(culprit int) []checker.Step {
-	all := slices.DeleteFunc(v.steps(culprit, false), func(s step) bool { return s.weight == incidental })
+func (v evidence) schedule(d diagnosis) []checker.Step {
+	all := v.fold(v.steps(d, false))
 	var anchors, order []int
 	for i, s := range all {
 		order = append(order, i)
@@ -208,21 +213,24 @@ func (v evidence) schedule(culprit int) []checker.Step {
 		}
 	}
 	distance := func(i int) int {
-		d := len(all) + i
+		least := len(all) + i
 		for _, a := range anchors {
-			d = min(d, max(a-i, i-a))
+			least = min(least, max(a-i, i-a))
 		}
-		return d
+		return least
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Or(all[b].weight-all[a].weight, distance(a)-distance(b)) })
-	order = order[:min(len(order), maxSteps)]
-	slices.Sort(order)
-	var steps []checker.Step
-	for _, i := range order {
-		steps = append(steps, all[i].Step)
+	var kept []step
+	n := 0
+	for rows := 0; n < len(order) && rows < maxSteps; n++ {
+		rows += len(v.split(all[order[n]], false))
 	}
-	if omitted := len(all) - len(steps); omitted > 0 {
-		steps = append(steps, checker.Step{T: steps[len(steps)-1].T, What: fmt.Sprintf("(%d more steps are in the timeline)", omitted)})
+	for _, i := range slices.Sorted(slices.Values(order[:n])) {
+		kept = append(kept, all[i])
 	}
-	return steps
+	rows := v.rows(kept, false)
+	if omitted := len(all) - len(kept); omitted > 0 {
+		rows = append(rows, checker.Step{T: rows[len(rows)-1].T, What: fmt.Sprintf("(%d more steps are in the timeline)", omitted)})
+	}
+	return rows
 }

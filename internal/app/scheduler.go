@@ -159,7 +159,7 @@ func (s *scheduler) loop() {
 			worker, order = order[0], order[1:]
 		}
 		h := s.choose(worker, last)
-		if h == nil && worker == orders.Any {
+		if h == nil && worker <= orders.Any {
 			break
 		}
 		if h == nil {
@@ -181,14 +181,14 @@ func (s *scheduler) loop() {
 // choose returns the request for an element of the order, or nil.
 func (s *scheduler) choose(worker, last int) *heldRequest {
 	r := s.run
-	if worker != orders.Any { // the second half of a run is left for the workers to finish
+	if worker > orders.Any { // the second half of a run is left for the workers to finish
 		patience := max(r.setting.Duration, min(r.setting.ttl(), maxDelay)) + time.Second
 		return s.awaitRequest(worker, min(max(r.now(), r.Plan.Starts[worker-1])+patience, r.Plan.Stop/2))
 	}
 	oldest := s.awaitRequest(orders.Any, r.Plan.Stop)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if h := s.next(last); h != nil && !s.streak[requestText(&h.event)] { // one that spins would starve the others
+	if h := s.next(last); h != nil && worker == orders.Any && !s.streak[requestText(&h.event)] { // one that spins would starve the others
 		return h
 	}
 	return oldest

@@ -11,7 +11,7 @@ func (s *search) requireRequests(alone *Trace) error {
 	if s.Requests > 0 || alone.Port == 0 || !alone.Exits[0].Stopped || alone.lastRequest() > time.Second {
 		return nil
 	}
-	if taken, _ := findLocks(alone, s.profile.Locks).usage(alone); taken {
+	if taken, _ := findLocks(alone, &s.profile).usage(alone); taken {
 		return nil
 	}
 	s.unproven = fmt.Sprintf("the program listens on port %d and waits for requests, but gets none. "+

@@ -119,7 +119,7 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 	}
 	if t.Unknown != "" || t.Error != "" {
 		result.Verdict, result.Reason = checker.Unknown, cmp.Or(t.Unknown, t.Error)
-	} else if c := v.explain(); c != nil && (!undone || c.kind == "deadlock") {
+	} else if c := v.explain(); c != nil {
 		result.Verdict, result.Kind, result.Reason, result.Violations = checker.Violation, c.kind, t.Broken, []checker.Found{v.found(c)}
 	}
 	run := judge.Run{
@@ -136,18 +136,19 @@ func verdict(j store.Job, t *Trace, p *Profile) judge.Run {
 }
 
 func (v evidence) found(c *cause) checker.Found {
-	c, d := v.describe(c)
-	f := checker.Found{Kind: c.kind, Ops: []int{}, Summary: c.facts, Severity: d.severity, Title: d.title, Fix: d.fix, Schedule: v.schedule(c.culprit)}
+	v = v.withDatabaseLocks()
+	d := v.diagnose(c)
+	f := checker.Found{Kind: c.kind, Ops: []int{}, Summary: d.facts, Severity: d.severity, Title: d.title, Fix: d.fix, Schedule: v.schedule(d)}
 	if v.Plan.Shared {
 		f.Summary = strings.TrimSpace(f.Summary + " All requests went to one replica.")
 	}
 	if v.Unattributed {
 		f.Summary = strings.ReplaceAll(f.Summary, "w1", anyWorker) + " Its steps could not be told apart by request, and are shown as " + anyWorker + "."
 	}
-	if c.culprit >= 0 {
-		f.Ops = []int{c.culprit}
-		if v.Events[c.culprit].Line != "" {
-			f.Calls = []string{v.Events[c.culprit].Line}
+	if d.culprit >= 0 {
+		f.Ops = []int{d.culprit}
+		if line := v.culpritLine(d.culprit); line != "" {
+			f.Calls = []string{line}
 		}
 	}
 	return f

@@ -50,6 +50,8 @@ type Trace struct {
 	Matches []Match `json:",omitempty"`
 	// Unmatched is true if the workers printed nothing that they must print only once.
 	Unmatched bool
+	// Unchecked is true if there is no invariant.
+	Unchecked bool `json:",omitempty"`
 	// Blind is true if the check made no request and looked at no data file.
 	Blind bool
 	// Worked is true if the workers did anything besides locking, and Buffered if all output that
@@ -101,6 +103,16 @@ func (t *Trace) last(worker int) time.Duration {
 		}
 	}
 	return 0
+}
+
+// accessesOf returns those of a request.
+func (t *Trace) accessesOf(event int) (all []Access) {
+	for _, a := range t.Accesses {
+		if a.Event == event {
+			all = append(all, a)
+		}
+	}
+	return all
 }
 
 // lastRequest returns when the workers last made a request or got a reply.

@@ -19,6 +19,8 @@ const (
 	// Any stands for the worker that sent the last request if it has a new one, and otherwise for
 	// the one that has waited longest.
 	Any = 0
+	// Next stands for the worker that has waited longest, so that all take turns.
+	Next = -1
 	// MaxLength is the number of requests in a run that can be ordered.
 	MaxLength = 2000
 )
@@ -46,10 +48,12 @@ func (o Order) String() string {
 	for _, s := range o.Segments() {
 		words = append(words, strings.TrimSuffix(fmt.Sprintf("%dx%d", o[s.From], s.To-s.From), "x1"))
 	}
-	return strings.Join(words, ".")
+	return strings.ReplaceAll(strings.Join(words, "."), strconv.Itoa(Next), nextSymbol)
 }
 
-var segmentPattern = regexp.MustCompile(`^(\d{1,2})(?:x([1-9]\d{0,3}))?$`)
+const nextSymbol = "n"
+
+var segmentPattern = regexp.MustCompile(`^(\d{1,2}|n)(?:x([1-9]\d{0,3}))?$`)
 
 // Parse reads an order for a number of workers.
 func Parse(text string, workers int) (o Order, ok bool) {
@@ -58,7 +62,7 @@ func Parse(text string, workers int) (o Order, ok bool) {
 		if m == nil {
 			return nil, false
 		}
-		worker, _ := strconv.Atoi(m[1]) // both are digits or empty
+		worker, _ := strconv.Atoi(strings.Replace(m[1], nextSymbol, strconv.Itoa(Next), 1)) // the pattern has checked both
 		count, _ := strconv.Atoi(m[2])
 		o = o.Then(worker, max(count, 1))
 		if worker > workers || len(o) > MaxLength {

@@ -106,6 +106,9 @@ func (p *predictor) isActive() bool { return p.model != nil && !p.stopped }
 
 // try runs an order, and expects it to make a condition true.
 func (p *predictor) try(o Order, expected func() bool) {
+	if len(p.records)%2 == 1 { // two workers in a critical section do harm only if they take turns
+		o = o.Then(Next, max(min(len(p.records[0].Steps), MaxLength-len(o)), 0))
+	}
 	r := p.run(o)
 	switch {
 	case r == nil:

@@ -70,7 +70,7 @@ func (m *machine) step(w int) Step {
 func (m *machine) run(o Order) *Record {
 	r := &Record{First: []Request{m.next(0), m.next(1), m.next(2)}}
 	for _, w := range slices.Concat(o, slices.Repeat(Order{1, 2, 3}, 30)) {
-		if m.next(w-1) != (Request{}) {
+		if w > 0 && m.next(w-1) != (Request{}) {
 			r.Steps = append(r.Steps, m.step(w-1))
 		}
 	}

@@ -28,7 +28,7 @@ const (
 )
 
 // The flags of the server's status.
-const mysqlMoreResults, mysqlCursorExists, mysqlNoBackslashEscapes = 0x0008, 0x0040, 0x0200
+const mysqlInTransaction, mysqlMoreResults, mysqlCursorExists, mysqlNoBackslashEscapes = 0x0001, 0x0008, 0x0040, 0x0200
 
 // mysqlState is what the next packet of a reply is.
 type mysqlState int
@@ -145,6 +145,7 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 		d.statements[lastPrepared] = c.statement
 	case mysqlExecute, mariaDBBulkExec:
 		c.statement = d.statements[f.fixed(4)]
+		r.addParameters(f)
 		if c.statement == nil {
 			c.statement = &mysqlStatement{query: d.unknownQuery("")}
 		}
@@ -312,6 +313,7 @@ func (d *mysql) readStatus(f mysqlFields, isEOF bool) mysqlStatus {
 		f.length() // the last ID
 	}
 	status := mysqlStatus(f.fixed(2))
+	d.inTransaction = status.has(mysqlInTransaction)
 	d.backslashes = !status.has(mysqlNoBackslashEscapes)
 	return status
 }

@@ -111,7 +111,8 @@ func (d *postgres) send(r *Request, kind byte, body []byte) *result {
 		q := d.parse(text)
 		d.statements[first], d.prepared[strings.ToUpper(first)] = q, q.verdicts
 	case 'B':
-		name, _ := cString(body)
+		name, values := cString(body)
+		r.addParameters(values)
 		q := d.statements[name]
 		if q == nil { // PREPARE has made it
 			q = d.unknownQuery(name)
@@ -146,6 +147,7 @@ func (d *postgres) Replies(b []byte) (replies []Reply) {
 		if !d.receive(kind, body) {
 			continue
 		}
+		d.inTransaction = kind != 'Z' || string(body) != "I" // an implicit one lasts until Sync
 		for i, res := range d.results {
 			if res.tag == "BEGIN" && (i+1 < len(d.results) || len(d.pending) > 0) { // what follows says more
 				res.tag = ""

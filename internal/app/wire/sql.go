@@ -2,6 +2,7 @@ package wire
 
 import (
 	"cmp"
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,6 +31,8 @@ type session struct {
 	uncommitted Effect
 	// began is true if the request that is being decoded has begun a transaction.
 	began bool
+	// inTransaction is what the server has last said about that.
+	inTransaction bool
 }
 
 // sqlHousekeeping matches the start of what drivers send by themselves. It decides the numbers of
@@ -157,9 +160,14 @@ func (s *session) unknownQuery(name string) *query {
 	return s.parse("EXECUTE " + cmp.Or(name, "unnamed"))
 }
 
+// addParameters adds the values of a prepared statement to the checksum.
+func (r *Request) addParameters(values []byte) {
+	r.Parameters = crc32.Update(r.Parameters, crc32.IEEETable, values)
+}
+
 // execute adds a query to a request, and returns what collects its reply.
 func (s *session) execute(r *Request, q *query) *result {
-	res := &result{query: q, secret: q.secret}
+	res := &result{session: s, query: q, secret: q.secret}
 	if !q.recorded {
 		return res
 	}

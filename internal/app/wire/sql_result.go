@@ -8,7 +8,8 @@ import (
 
 // result collects the reply to a query.
 type result struct {
-	query *query
+	session *session
+	query   *query
 	// tries is true if the first column tells whether a lock was granted.
 	tries bool
 	// secret is true if the query or a column is named like a secret.
@@ -37,18 +38,26 @@ func (r *result) addRow(columns func() []string) {
 	r.rows++
 }
 
-// appendReply summarizes a recorded query by its error, its first row or its last command tag.
+// appendReply adds the reply of a query that is recorded.
 func (r *result) appendReply(replies []Reply) []Reply {
-	switch {
-	case !r.query.recorded:
+	if !r.query.recorded {
 		return replies
+	}
+	reply := r.summary()
+	reply.InTransaction = r.session.inTransaction
+	return append(replies, reply)
+}
+
+// summary returns a query's error, its first row or its last command tag.
+func (r *result) summary() Reply {
+	switch {
 	case r.failure != "":
-		return append(replies, Reply{Text: printable(r.failure), Shown: showFailure(r.failure), Denied: r.busy})
+		return Reply{Text: printable(r.failure), Shown: showFailure(r.failure), Denied: r.busy}
 	case r.rows == 0:
-		return append(replies, plainReply(r.tag))
+		return plainReply(r.tag)
 	}
 	denied := r.tries && len(r.row) > 0 && (r.row[0] == "f" || r.row[0] == "0")
-	return append(replies, Reply{Text: printableWords(r.row, ", "), Shown: r.showRows(), Denied: denied})
+	return Reply{Text: printableWords(r.row, ", "), Shown: r.showRows(), Denied: denied}
 }
 
 // showRows shows the small numbers and the booleans of the first row, and how many rows there are.

@@ -42,11 +42,18 @@ type Request struct {
 	Commits bool
 	// Tables are the first that its SQL names, in upper case.
 	Tables []string
+	// Parameters is a checksum of those of its prepared statements.
+	Parameters uint32
+	// Parts has Shown for each command or statement, up to one more than [MaxParts].
+	Parts []Phrase
 	// Commands are those of a Redis request.
 	Commands [][]string
 	// Replies is how many replies [Decoder.Replies] will return for it.
 	Replies int
 }
+
+// MaxParts is the length of the longest pipeline whose commands are shown one by one.
+const MaxParts = 8
 
 // add appends one command, statement or HTTP request.
 func (r *Request) add(text string, shown Phrase, effect Effect) {
@@ -62,6 +69,9 @@ func (r *Request) add(text string, shown Phrase, effect Effect) {
 		r.Text = truncate(r.Text+text, maxText)
 	}
 	r.Shown.append(shown)
+	if len(r.Parts) <= MaxParts {
+		r.Parts = append(r.Parts, shown)
+	}
 	r.Effect = max(r.Effect, effect)
 }
 
@@ -71,6 +81,8 @@ type Reply struct {
 	Shown Phrase
 	// Denied is true if a database has refused a lock that another session holds.
 	Denied bool
+	// InTransaction is true if a transaction is open afterwards.
+	InTransaction bool
 }
 
 // plainReply returns a reply that has none of the application's data.

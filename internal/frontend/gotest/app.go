@@ -28,17 +28,19 @@ type App struct {
 	Setup, Worker, Invariant app.Func
 	Handler                  func(context.Context, app.Env) (http.Handler, error)
 	Requests                 []app.Func
-	Real                     []string
+	Real, LockKeys           []string
 	Workers, Orders, Faults  int
 	For, Grace               time.Duration
-	Fenced                   bool
+	Fenced, ShowLimits       bool
 	Baseline                 string
 }
 
 func (a App) validate() error {
 	switch {
-	case a.Invariant == nil || (a.Worker == nil) == (a.Handler == nil):
-		return errors.New("App.Invariant must be set, and either App.Worker or App.Handler")
+	case (a.Worker == nil) == (a.Handler == nil):
+		return errors.New("either App.Worker or App.Handler must be set")
+	case a.Invariant == nil && a.Fenced:
+		return errors.New("App.Fenced needs App.Invariant")
 	case (a.Handler == nil) != (len(a.Requests) == 0):
 		return errors.New("App.Handler and App.Requests must be set together")
 	case len(a.Requests) >= app.MaxWorkers || slices.ContainsFunc(a.Requests, func(f app.Func) bool { return f == nil }):
@@ -56,7 +58,10 @@ func (a App) subject(servers *appServers) app.App {
 	if a.Handler != nil {
 		a.Worker = app.Serve(a.Handler)
 	}
-	subject := app.App{Worker: servers.watch(a.Worker), Check: a.Invariant, Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
+	subject := app.App{Worker: servers.watch(a.Worker), Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
+	if a.Invariant != nil {
+		subject.Check = a.Invariant
+	}
 	if a.Setup != nil {
 		subject.Setup = a.Setup
 	}
@@ -68,7 +73,8 @@ func (a App) subject(servers *appServers) app.App {
 
 // fieldNames translates advice for the command line.
 var fieldNames = strings.NewReplacer(
-	"--real", "App.Real", "--for", "App.For", "--request", "App.Requests", "--orders", "App.Orders", "--faults", "App.Faults", "REDIS_URL", "AppEnv.Redis",
+	"--real", "App.Real", "--for", "App.For", "--request", "App.Requests", "--orders", "App.Orders", "--faults", "App.Faults",
+	"--lock-key", "App.LockKeys", "REDIS_URL", "AppEnv.Redis",
 )
 
 // adviseFields rewrites the reasons why a search has no verdict.
@@ -108,7 +114,7 @@ func Check(t *testing.T, a App) {
 	subject := a.subject(servers)
 	search := app.Search{
 		Name: t.Name(), Workers: a.Workers, Seed: seeds[0], For: a.For, Fenced: a.Fenced, Requests: len(a.Requests),
-		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace,
+		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace, LockKeys: a.LockKeys, Limits: a.ShowLimits,
 		Engine: engine.Engine{Subject: app.Subject{
 			Build: func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
 				run := subject
@@ -146,7 +152,7 @@ func Check(t *testing.T, a App) {
 		must(t, s.accept())
 	}
 	var text strings.Builder
-	must(t, (*reports.Gate)(&s.report).Text(&text, reports.TextOptions{Width: textWidth}))
+	must(t, (*reports.Gate)(&s.report).Text(&text, reports.TextOptions{Width: textWidth, AllInFull: a.ShowLimits}))
 	s.print(strings.TrimSpace(text.String()))
 }
 

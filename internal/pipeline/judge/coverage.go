@@ -5,6 +5,9 @@ import "cmp"
 // Coverage is what the search of an application has tested.
 type Coverage struct {
 	Workers int `json:"workers"`
+	// Locks has an example of each kind of key that was taken for a lock, and OtherKeys of those that are only set like one.
+	Locks     []string `json:"locks,omitempty"`
+	OtherKeys []string `json:"other_keys,omitempty"`
 	// Requests is the number of requests for which faults were planned.
 	Requests int `json:"requests"`
 	// Faults counts, by the name of the fault, the runs in which it was triggered. Missed counts
@@ -58,7 +61,7 @@ func (r *Report) Coverage() *Coverage {
 			continue
 		}
 		if sum == nil {
-			sum = &Coverage{Workers: c.Workers, Requests: c.Requests, Faults: map[string]int{}}
+			sum = &Coverage{Workers: c.Workers, Locks: c.Locks, OtherKeys: c.OtherKeys, Requests: c.Requests, Faults: map[string]int{}}
 		}
 		sum.Missed += c.Missed
 		sum.Pairs += c.Pairs

@@ -52,7 +52,7 @@ async function runLock (test, lock, options) {
  * @param {App} app
  */
 async function runApp (test, app) {
-  const { worker, request = [], setup, check, once, workers, duration, real, redis, topology, fenced, orders, faults, grace, budget, seed, ...common } = app
+  const { worker, request = [], setup, check, once, workers, duration, real, redis, topology, fenced, orders, faults, grace, lockKey, showLimits, budget, seed, ...common } = app
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   /** @type {(role: string, step: App['setup']) => object | undefined} */
   const command = (role, step) => {
@@ -63,7 +63,8 @@ async function runApp (test, app) {
   const commands = Object.entries({ worker, setup, check }).map(([role, step]) => [role, command(role, step)])
   const requests = [request].flat().map((step, i) => command(`request-${i}`, step))
   const time = (/** @type {number | undefined} */ ms) => ms === undefined ? undefined : `${ms}ms`
-  const options = { once, workers, real, redis, topology, fenced, orders, faults, grace: time(grace), for: time(duration), budget: time(budget), seed: seed?.toString() }
+  const search = { orders, faults, grace: time(grace), 'lock-key': lockKey, 'show-limits': showLimits }
+  const options = { once, workers, real, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
   return run(test, { app: { name: test.name, requests, ...Object.fromEntries(commands) }, options }, common)
 }
 

@@ -112,6 +112,10 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   faults?: 1 | 2
   /** The milliseconds from SIGTERM until a worker is killed. Default: 30 seconds. */
   grace?: number
+  /** Patterns of the keys that are locks, such as 'lock:*'. Default: inferred from their use. */
+  lockKey?: string[]
+  /** Also prints the schedule of each design limit. */
+  showLimits?: boolean
   budget?: number
   seed?: number | bigint
 }

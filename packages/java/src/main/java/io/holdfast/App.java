@@ -116,6 +116,16 @@ public final class App extends Options<App> {
         return flag("grace", grace.toMillis() + "ms");
     }
 
+    /** Declares the keys that are locks, by patterns such as "lock:*". */
+    public App lockKey(String... patterns) {
+        return flag("lock-key", List.of(patterns));
+    }
+
+    /** Also prints the schedule of each design limit. */
+    public App showLimits() {
+        return flag("show-limits", true);
+    }
+
     /** Limits the real time of the search. */
     public App budget(Duration budget) {
         return flag("budget", budget.toMillis() + "ms");

@@ -1,0 +1,112 @@
+package app
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// duplicate returns two events in which different workers do the same work: they print what must be
+// printed once, or else add the same thing to some data. Both are -1 if there are none.
+func (v evidence) duplicate() (first, second int) {
+	if v.Repeated >= 0 {
+		first = slices.IndexFunc(v.Events, func(e Event) bool { return e.Kind == Output && strings.Contains(e.Text, v.Match) })
+		if first < 0 || v.Events[first].Worker == v.Events[v.Repeated].Worker {
+			return -1, -1
+		}
+		return first, v.Repeated
+	}
+	seen := map[string]int{}
+	for i, e := range v.Events {
+		// What several workers do in a run that passes is no duplicate.
+		if !e.Write || v.requests[i] != "" || !additive.MatchString(e.Text) || v.isBrokers(i) || v.profile.Repeatable[e.site()] {
+			continue
+		}
+		id := fmt.Sprint(e.Text, e.Parameters)
+		if first, ok := seen[id]; ok && v.Events[first].Worker != e.Worker {
+			return first, i
+		}
+		seen[id] = i
+	}
+	return -1, -1
+}
+
+var (
+	// additive matches the requests that have twice the effect if they are made twice.
+	additive = regexp.MustCompile(`(?i)(^|; )([LR]PUSH|[HZ]?(INCR|DECR)\w*|APPEND|XADD|INSERT|POST) `)
+	// idempotent matches those whose repetition has no effect, and the same reply.
+	idempotent = regexp.MustCompile(`^(SET \S+ \S+( [EP]X \d+)?|P?SETEX [^;]*|H?MSET [^;]*|P?EXPIRE [^;]*|PUT .*)$`)
+)
+
+// rerun applies if two holders do the same job one after the other, and the second has no way to
+// know: it reads nothing that the first has written.
+func (v evidence) rerun() *cause {
+	first, second := v.duplicate()
+	if first < 0 || v.profile.Needed > 1 {
+		return nil
+	}
+	for _, a := range v.heldAt(v.Trace, first) {
+		for _, b := range v.heldAt(v.Trace, second) {
+			if a.sameLock(b) && a.how == released && a.to <= b.from && !v.mayHaveChecked(a.worker, second) {
+				return &cause{"race", second, fmt.Sprintf("w%d did this and released %s. w%d then acquired it and did the same, without reading anything that w%d had written.",
+					a.worker, v.shown(a.key), b.worker, a.worker)}
+			}
+		}
+	}
+	return nil
+}
+
+// mayHaveChecked reports whether, before an event, its worker has used data that another one writes at any time.
+func (v evidence) mayHaveChecked(other, event int) bool {
+	worker := v.Events[event].Worker
+	return slices.ContainsFunc(v.dataUses(), func(uses []dataUse) bool {
+		return slices.ContainsFunc(uses, func(u dataUse) bool { return v.Events[u.event].Worker == other && !u.reads }) &&
+			slices.ContainsFunc(uses, func(u dataUse) bool { return v.Events[u.event].Worker == worker && u.event < event && !u.writes })
+	})
+}
+
+// resent applies if the write whose reply was lost is executed a second time for the same worker.
+func (v evidence) resent() *cause {
+	if v.Plan.Fault != LoseReply || v.Struck < 0 || v.requests[v.Struck] != "" {
+		return nil
+	}
+	lost := &v.Events[v.Struck]
+	if !lost.Write || lost.InTransaction || idempotent.MatchString(lost.Text) { // a transaction ends with its connection
+		return nil
+	}
+	for i := v.Struck + 1; i < len(v.Events); i++ {
+		e := &v.Events[i]
+		if e.Worker != lost.Worker || !e.Write || v.isBrokers(i) && !v.isBrokers(v.Struck) {
+			continue
+		}
+		if strings.Replace(e.Text, "EVALSHA", "EVAL", 1) == strings.Replace(lost.Text, "EVALSHA", "EVAL", 1) && e.Parameters == lost.Parameters {
+			return &cause{"interrupted", i, fmt.Sprintf("w%d sent this write twice, and it was executed both times.", e.Worker)}
+		}
+		if v.requests[i] == "" && e.Kind == lost.Kind && (lost.Kind == wire.Redis || !lost.Commits) { // it has gone on to other work
+			break
+		}
+	}
+	return nil
+}
+
+// renewalEnded applies if the lease that the work has outlasted is one that gets renewals.
+func (v evidence) renewalEnded() *cause {
+	for _, h := range v.holds {
+		c := v.leaseEnding(h)
+		switch {
+		case c == nil:
+			continue
+		case h.isRenewed():
+			c.facts += fmt.Sprintf(" It was last renewed at %.3fs.", h.leases[len(h.leases)-1].from.Seconds())
+		case v.lockOf(h).Renewed:
+			c.facts += " It was not renewed, although other leases of this lock are."
+		default:
+			return nil
+		}
+		return c
+	}
+	return nil
+}
