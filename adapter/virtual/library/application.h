@@ -39,6 +39,9 @@ void touch(enum touch);
 // or with -1 on a file.
 void locate(int number), prepare_runtime(void);
 
+// run_compiler lets a JVM's compiler do the work that it has been given.
+void run_compiler(void);
+
 // What a runtime writes to this descriptor is the location of its next request.
 enum { LOCATION_FD = INT32_MAX };
 void set_location(const char *text, size_t size);

@@ -44,10 +44,19 @@ int pthread_mutex_timedlock(pthread_mutex_t *m, const struct timespec *t) {
 int pthread_mutex_clocklock(pthread_mutex_t *m, clockid_t clock, const struct timespec *t) {
 	return take(m, TRY(pthread_mutex_trylock), at(clock, t));
 }
-int pthread_mutex_unlock(pthread_mutex_t *m) {
+
+static int release(pthread_mutex_t *m) {
 	REAL("pthread_mutex_unlock");
 	int r = real(m);
 	wake(m, 1);
+	return r;
+}
+
+int pthread_mutex_unlock(pthread_mutex_t *m) {
+	int r = release(m);
+#ifndef SERVER
+	run_compiler();
+#endif
 	return r;
 }
 
@@ -73,7 +82,7 @@ int pthread_cond_init(pthread_cond_t *c, const pthread_condattr_t *attributes) {
 // A waiter sleeps on the condition's address. A thread that takes no turns, or that handles an
 // alarm, wakes spuriously, which POSIX allows.
 static int wait_on(pthread_cond_t *c, pthread_mutex_t *m, int64_t deadline) {
-	pthread_mutex_unlock(m);
+	release(m);
 	int woken = 1;
 	if (turns()) woken = sleep_on(c, deadline);
 	else KERNEL(SYS_sched_yield);

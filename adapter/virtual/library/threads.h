@@ -12,6 +12,7 @@ struct thread {
 	_Atomic int turn;  // a futex
 	int ended, joined; // joined counts those that wait for its end
 	pthread_t id;
+	int compiles; // for a JVM
 	// What it waits for, while waits is set.
 	int waits;
 	int interrupted; // by a signal from another thread
@@ -35,6 +36,9 @@ extern __thread int self __attribute__((tls_model("initial-exec")));
 
 // rouse wakes a thread that is parked.
 void rouse(struct thread *, int why);
+
+// lend_turn runs a thread that has been woken until it waits again. No third thread runs, and no time passes.
+void lend_turn(struct thread *);
 
 // freeze stops the calling thread for good. It returns in each copy that calls thaw.
 void freeze(void), thaw(struct thread *);
