@@ -39,6 +39,10 @@ void touch(enum touch);
 // or with -1 on a file.
 void locate(int number), prepare_runtime(void);
 
+// prepare_classes records or preloads the classes of a JVM. It runs Java code, which is not
+// possible where the JVM itself is the caller, as it may be for a file.
+void prepare_classes(void);
+
 // run_compiler lets a JVM's compiler do the work that it has been given.
 void run_compiler(void);
 

@@ -13,7 +13,10 @@ import (
 var hookFiles embed.FS
 
 // Hooks are the files through which runtimes report source lines and flush their output.
-type Hooks struct{ dir string }
+type Hooks struct {
+	dir     string
+	classes classList
+}
 
 // InstallHooks writes them into a new directory.
 func InstallHooks(dir string) (*Hooks, error) {
@@ -21,7 +24,7 @@ func InstallHooks(dir string) (*Hooks, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Hooks{dir}, os.CopyFS(dir, files)
+	return &Hooks{dir: dir}, os.CopyFS(dir, files)
 }
 
 // jvmOptions suit a JVM that lives for a moment.

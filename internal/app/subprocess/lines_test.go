@@ -28,7 +28,7 @@ func TestThreadDumpsGiveALineOnlyWhereItIsCertain(t *testing.T) {
 	reads := func(id, line int) string {
 		return dumpedThread(id, line, "sun.nio.ch.NioSocketImpl.read", "redis.clients.jedis.Jedis.get")
 	}
-	hooks := &Hooks{t.TempDir()}
+	hooks := &Hooks{dir: t.TempDir()}
 	d := hooks.threadDumps(1)
 	var writes, dumps strings.Builder
 	for _, c := range []struct {

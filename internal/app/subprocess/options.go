@@ -68,6 +68,7 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 	if err != nil {
 		return nil, err
 	}
+	hooks.classes = classList(dir + "/../classes") // not cleaned, to keep its length
 	var servers []backend.Server
 	for _, text := range o.Real {
 		s, err := backend.Parse(text)

@@ -1,0 +1,61 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+func buildStartup(t *testing.T, option string) *app.App {
+	t.Helper()
+	needs.Programs(t, "javac")
+	classes := t.TempDir()
+	a := build(t, Options{Command: []string{"java", option, "-cp", classes, "Startup"}})
+	if out, err := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "-d", classes, "Startup.java").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return a
+}
+
+func TestJavaIsCompiledWhileOtherThreadsWait(t *testing.T) {
+	lines, _ := runOne(t, buildStartup(t, "-XX:+PrintCompilation"), true)
+	var order []int
+	for _, text := range []string{"Startup::hot", "computed", "other thread"} {
+		order = append(order, slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, text) }))
+	}
+	if order[0] < 0 || !slices.IsSorted(order) {
+		t.Errorf("the compilation, the end of the loop and the other thread are on lines %v", order)
+	}
+}
+
+func TestJavaCopiesLoadNoClasses(t *testing.T) {
+	a := buildStartup(t, "-Xcheck:jni") // it prints a warning for any misuse
+	observe := func(s app.Setting) (loaded, hash string) {
+		t.Helper()
+		var lines []string
+		for _, e := range run(t, a, "0s/1m", s).Events {
+			lines = append(lines, e.Text)
+		}
+		if len(lines) != 6 || lines[2] != "connected" || lines[3] != "initialized" {
+			t.Fatalf("it printed %q", lines)
+		}
+		return lines[4], lines[5]
+	}
+	first, _ := observe(app.Setting{Fresh: true})
+	loaded, hash := observe(app.Setting{})
+	if first == "0" || loaded != "0" || !isCopied(a) {
+		t.Errorf("the first run loaded %s classes and the next %s; copied: %v", first, loaded, isCopied(a))
+	}
+	if _, compared := observe(app.Setting{Fresh: true, Fingerprinted: true}); compared != hash {
+		t.Errorf("a copy has the identity hash %s, and the start that it is compared with %s", hash, compared)
+	}
+	if confirmed, _ := observe(app.Setting{Fresh: true}); confirmed != first {
+		t.Errorf("a fresh start loaded %s classes, want %s", confirmed, first)
+	}
+}
