@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -57,5 +58,15 @@ func TestJavaCopiesLoadNoClasses(t *testing.T) {
 	}
 	if confirmed, _ := observe(app.Setting{Fresh: true}); confirmed != first {
 		t.Errorf("a fresh start loaded %s classes, want %s", confirmed, first)
+	}
+}
+
+func TestJavaRandomNumbersIgnoreTheTimeOfDay(t *testing.T) {
+	a := buildStartup(t, "-ea")
+	computed := func(seed uint64, shift time.Duration) string {
+		return run(t, a, "0s/1m", app.Setting{Fresh: true, Seed: seed, Shift: shift}).Events[0].Text
+	}
+	if first, late, other := computed(1, 0), computed(1, time.Hour), computed(2, 0); late != first || other == first {
+		t.Errorf("%q, an hour later %q, and with another seed %q", first, late, other)
 	}
 }

@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.net.URI;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Computes, connects, and counts the classes that it loads after that. */
 public final class Startup {
@@ -30,7 +31,7 @@ public final class Startup {
     for (int i = 0; i < 100_000; i++) {
       sum = hot(sum);
     }
-    System.out.println("computed");
+    System.out.println("computed " + ThreadLocalRandom.current().nextLong());
     URI redis = URI.create(System.getenv("REDIS_URL"));
     new Socket(redis.getHost(), redis.getPort()).close();
     System.out.println("connected");
