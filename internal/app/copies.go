@@ -32,13 +32,14 @@ func (s *Setting) FirstStart() time.Time {
 const clockShift = 397*24*time.Hour + time.Hour + time.Minute + time.Second
 
 // probeCopies finds the programs that use what the clock showed before they were copied. It runs
-// a plan long after and long before the originals started.
+// a plan long before and long after the originals started. In the other order, the copy of a
+// scheduler would first work through a year of missed times.
 func (s *search) probeCopies(p Plan) error {
 	if s.Requests > 0 { // replicas always start on time, so only the commands need the probes
 		s.uncopied.LateWorkers = true
 		p.Starts = p.Starts[:1]
 	}
-	for _, shift := range []time.Duration{clockShift, -clockShift} {
+	for _, shift := range []time.Duration{-clockShift, clockShift} {
 		if s.outOfTime() && !s.suspicious {
 			return errStop
 		}

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 var (
@@ -151,4 +153,41 @@ func (v evidence) sharedLeaseRow() *cause {
 		}
 	}
 	return nil
+}
+
+// oldSnapshot applies if a holder reads in a transaction that it began before it had the lock, and
+// gets the same answer as the previous holder, which has changed the table since.
+func (v evidence) oldSnapshot() *cause {
+	for _, uses := range v.dataUses() {
+		for k, u := range uses {
+			e, held := &v.Events[u.event], v.heldAt(v.Trace, u.event)
+			if !u.reads || !e.InTransaction || e.Kind != wire.MySQL || len(held) == 0 { // PostgreSQL's default has no such snapshot
+				continue
+			}
+			first := v.firstReadInTransaction(u.event)
+			same := slices.IndexFunc(uses[:k], func(o dataUse) bool {
+				p := &v.Events[o.event]
+				return p.Worker != e.Worker && p.Text == e.Text && p.Parameters == e.Parameters && p.Reply == e.Reply
+			})
+			if first < held[0].acquire && same >= 0 && slices.ContainsFunc(uses[same:k], func(o dataUse) bool { return o.writes && o.event > first }) {
+				return &cause{"race", u.event, fmt.Sprintf("w%d's transaction had made a query%s before it acquired %s. This one does not show what w%d has written since.",
+					e.Worker, v.place(first), v.shown(held[0].key), v.Events[uses[same].event].Worker)}
+			}
+		}
+	}
+	return nil
+}
+
+func (t *Trace) firstReadInTransaction(read int) (first int) {
+	e := &t.Events[read]
+	for i := read; i >= e.Connection; i-- {
+		switch o := &t.Events[i]; {
+		case o.Kind != e.Kind || o.Connection != e.Connection:
+		case !o.InTransaction:
+			return first
+		case len(o.Tables) > 0 && !o.Write:
+			first = i
+		}
+	}
+	return first
 }

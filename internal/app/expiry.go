@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // leaseEnded applies if a lease ended while somebody relied on it.
@@ -42,7 +43,7 @@ func (v evidence) leaseEnding(h *hold) *cause {
 		active = v.afterLoss(v.Trace, h, func(i int) bool { return !sameSite(v.Trace, i, h.acquire) })
 	}
 	switch {
-	case lock.Recurs && !lock.isLease() && (fault == NoFault || v.Plan.For == briefPause): // it is meant to expire
+	case lock.isThrottle() && (fault == NoFault || v.Plan.For == briefPause): // it is meant to expire
 	case !lock.isLease() && fault != NoFault && succeeded:
 		return &cause{"marker-expired", h.acquire, ended + ", and the key was set again."}
 	case !v.alive(h) || !v.isAcknowledged(h):
@@ -98,4 +99,38 @@ func (v evidence) rejection(h *hold) (code string) {
 		}
 	}
 	return code
+}
+
+// renewalEnded applies if the lease that the work has outlasted is one that gets renewals.
+func (v evidence) renewalEnded() *cause {
+	for _, h := range v.holds {
+		c := v.leaseEnding(h)
+		switch {
+		case c == nil:
+			continue
+		case h.isRenewed():
+			c.facts += fmt.Sprintf(" It was last renewed at %.3fs.", h.leases[len(h.leases)-1].from.Seconds())
+		case v.lockOf(h).Renewed:
+			c.facts += " It was not renewed, although other leases of this lock are."
+		default:
+			return nil
+		}
+		return c
+	}
+	return nil
+}
+
+// leaseShortened applies if that lease would have lasted longer without a request of its holder.
+func (v evidence) leaseShortened() *cause {
+	for _, h := range v.holds {
+		if h.how != expired || h.grants != nil || v.leaseEnding(h) == nil || h.leaseEndAt(h.to) < h.to+briefPause {
+			continue
+		}
+		for _, a := range v.Accesses {
+			if a.Key == h.key && a.Event >= 0 && v.isDuring(h, a.Event) && a.PTTL >= 0 && a.At+time.Duration(a.PTTL)*time.Millisecond < h.to+replyTime {
+				return &cause{"work-outlasts-lease", a.Event, fmt.Sprintf("This request left a TTL of %d ms. %s, while it was still working.", a.PTTL, v.leaseEnd(h))}
+			}
+		}
+	}
+	return nil
 }

@@ -251,9 +251,6 @@ func (v evidence) completes(h *hold, write int) bool {
 		}
 		return false
 	}
-	if e := &v.Events[write]; len(e.Tables) > 0 && v.Events[h.acquire].Kind == e.Kind {
-		return slices.ContainsFunc(v.Events[h.acquire:h.end], func(r Event) bool { return r.Worker == h.worker && !r.Write && slices.Contains(r.Tables, e.Tables[0]) })
-	}
 	return slices.ContainsFunc(v.Accesses, func(w Access) bool {
 		return w.Event == write && slices.ContainsFunc(v.Accesses, func(r Access) bool {
 			return r.id() == w.id() && r.Event > h.acquire && r.Event <= h.end+1 && v.Events[r.Event].Worker == h.worker && readOnly.MatchString(r.Cmd)

@@ -132,7 +132,7 @@ func (c *classifier) role(key string) Role {
 		return Heartbeat
 	case lock.isLease():
 		return Lease
-	case lock.Recurs:
+	case lock.isThrottle():
 		return Throttle
 	}
 	return Marker

@@ -46,8 +46,9 @@ type Lock struct {
 	Renewed  bool
 	// HandedOver is true if one worker releases what another has acquired.
 	HandedOver bool
-	// Recurs is true if it is left to expire, and is then set again by the same worker or without harm.
-	Recurs bool
+	// Releases counts the holds that were released. Recurrences counts those that were left to
+	// expire, after which the key was set again by the same worker or without harm.
+	Releases, Recurrences int
 	// Exclusive is true if it has kept a worker out, and Shared if it has had several holders at once.
 	Exclusive, Shared bool
 	// Persists is true if it is left without a TTL.
@@ -58,7 +59,11 @@ type Lock struct {
 }
 
 // isLease reports whether holders rely on the lock until they give it up.
-func (l Lock) isLease() bool { return l.Renewed || l.Released && !l.Recurs }
+func (l Lock) isLease() bool { return l.Renewed || l.Released && !l.isThrottle() }
+
+func (l Lock) isThrottle() bool {
+	return !l.Renewed && l.Recurrences > 0 && l.Releases <= 3*l.Recurrences
+}
 
 // Other describes a key that is no lock.
 type Other struct {
@@ -102,7 +107,11 @@ func (p *Profile) learnLocks(t *Trace) {
 		lock.TTL = max(lock.TTL, h.ttl)
 		lock.Released = lock.Released || h.how == released || overdue || len(p.Declared) > 0
 		lock.Renewed = lock.Renewed || h.isRenewed() && h.how != expired
-		lock.Recurs = lock.Recurs || recurs && !h.isRenewed() && len(p.Declared) == 0
+		if recurs && !h.isRenewed() && len(p.Declared) == 0 {
+			lock.Recurrences++
+		} else if h.how == released {
+			lock.Releases++
+		}
 		lock.HandedOver = lock.HandedOver || h.how == deleted && t.Broken == "" && t.Exits[h.worker-1].At < h.to
 		lock.Shared = lock.Shared || h.shared
 		lock.Persists = lock.Persists || h.how == stillHeld && h.persists

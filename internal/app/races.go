@@ -97,6 +97,7 @@ func (v evidence) outdatedRead(h *hold, before []dataUse) (read, writer int) {
 		switch e, held := &v.Events[u.event], v.heldAt(v.Trace, u.event); {
 		case e.Worker == h.worker && u.reads && len(held) == 0:
 			return u.event, writer
+		case e.Worker == h.worker && u.writes && len(held) > 0 && !slices.ContainsFunc(held, h.sameLock): // another item of a list
 		case e.Worker == h.worker:
 			return 0, 0
 		case u.writes && slices.ContainsFunc(held, h.sameLock):
@@ -162,23 +163,67 @@ func (v evidence) lostUpdate(h *hold, uses []dataUse) (write int, other *hold) {
 	return 0, nil
 }
 
-// conflict returns uses of one piece of data by two workers: if possible a write that comes between
-// another worker's read and write, and otherwise the first two of which one writes.
-func (v evidence) conflict() (pair []dataUse) {
+// interleaving is a worker's read and write of some data, with another worker's write in between.
+type interleaving struct{ read, between, write dataUse }
+
+// interleavings returns those of all data.
+func (v evidence) interleavings() (all []interleaving) {
 	for _, uses := range v.dataUses() {
 		previous := map[int]int{} // by worker, an index of uses
 		for i, u := range uses {
 			worker := v.Events[u.event].Worker
 			if k, ok := previous[worker]; ok && uses[k].reads && !u.reads {
 				if between := slices.IndexFunc(uses[k:i], func(o dataUse) bool { return !o.reads }); between >= 0 {
-					return []dataUse{uses[k], uses[k+between], u}
+					all = append(all, interleaving{uses[k], uses[k+between], u})
 				}
-			}
-			if pair == nil && i > 0 && v.Events[uses[i-1].event].Worker != worker && (u.writes || uses[i-1].writes) {
-				pair = uses[i-1 : i+1]
 			}
 			previous[worker] = i
 		}
 	}
-	return pair
+	return all
+}
+
+func (v evidence) isLocked(u dataUse) bool { return len(v.heldAt(v.Trace, u.event)) > 0 }
+
+// lateWrite applies if a worker reads under a lock, and writes after it has released that.
+func (v evidence) lateWrite() *cause {
+	for _, x := range v.interleavings() {
+		held := v.heldAt(v.Trace, x.read.event)
+		if x.write.writes && len(held) > 0 && held[0].how == released && !v.isLocked(x.write) {
+			return &cause{"race", x.write.event, fmt.Sprintf("w%d read the data%s while it held %s, and wrote it after the release. w%d wrote it in between.",
+				held[0].worker, v.place(x.read.event), v.shown(held[0].key), v.Events[x.between.event].Worker)}
+		}
+	}
+	return nil
+}
+
+// unlockedUpdate applies if workers update some data at the same time, and there is no lock at all.
+func (v evidence) unlockedUpdate() *cause {
+	for _, x := range v.interleavings() {
+		if e := &v.Events[x.write.event]; x.write.writes && len(v.holds) == 0 && !slices.ContainsFunc(v.Events, func(o Event) bool { return o.Locks || o.Kind == wire.Redis }) {
+			return &cause{"race", x.write.event, fmt.Sprintf("w%d read the data%s and wrote it, and w%d wrote it in between. No worker made a request to Redis.",
+				e.Worker, v.place(x.read.event), v.Events[x.between.event].Worker)}
+		}
+	}
+	return nil
+}
+
+// conflict returns uses of one piece of data by two workers: if possible an interleaving, and
+// otherwise two of which one writes. Those under a lock are preferred.
+func (v evidence) conflict() []dataUse {
+	var all [][]dataUse
+	for _, x := range v.interleavings() {
+		all = append(all, []dataUse{x.read, x.between, x.write})
+	}
+	for _, uses := range v.dataUses() {
+		for i := 1; i < len(uses); i++ {
+			if v.Events[uses[i-1].event].Worker != v.Events[uses[i].event].Worker && (uses[i].writes || uses[i-1].writes) {
+				all = append(all, uses[i-1:i+1])
+			}
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return all[max(slices.IndexFunc(all, func(uses []dataUse) bool { return slices.ContainsFunc(uses, v.isLocked) }), 0)]
 }

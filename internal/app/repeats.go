@@ -91,22 +91,3 @@ func (v evidence) resent() *cause {
 	}
 	return nil
 }
-
-// renewalEnded applies if the lease that the work has outlasted is one that gets renewals.
-func (v evidence) renewalEnded() *cause {
-	for _, h := range v.holds {
-		c := v.leaseEnding(h)
-		switch {
-		case c == nil:
-			continue
-		case h.isRenewed():
-			c.facts += fmt.Sprintf(" It was last renewed at %.3fs.", h.leases[len(h.leases)-1].from.Seconds())
-		case v.lockOf(h).Renewed:
-			c.facts += " It was not renewed, although other leases of this lock are."
-		default:
-			return nil
-		}
-		return c
-	}
-	return nil
-}

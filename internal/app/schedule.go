@@ -69,7 +69,7 @@ func (v evidence) steps(d diagnosis, whole bool) []step {
 		if (h.how == expired || h.how == lost) && len(v.Events) > 0 && h.to < v.Events[len(v.Events)-1].At {
 			what := fmt.Sprintf("%s's %s %s", v.who(&v.Events[h.acquire]), v.shown(h.key), map[ending]string{expired: "expires", lost: "is lost"}[h.how])
 			s := step{checker.Step{T: int64(h.to), Who: "redis", What: what}, essential, -1}
-			if v.lockOf(h).Recurs && h.acquire != d.culprit {
+			if v.lockOf(h).isThrottle() && h.acquire != d.culprit {
 				s.weight = relevant
 			}
 			all = append(all, s)
