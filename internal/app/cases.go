@@ -15,6 +15,7 @@ import (
 // cases returns the search as the cases of a report: the search itself, and then its findings.
 func (s *search) cases() []judge.Case {
 	s.noteUnreported()
+	s.adoptAcceptedKinds()
 	s.coverage.Locks, s.coverage.OtherKeys = s.keys.describe(&s.profile)
 	whole := judge.Case{
 		Index: max(s.Shard-1, 0), Scenario: judge.SearchName, Lock: s.Name, World: string(cluster.Sim), Seed: s.Seed,

@@ -26,7 +26,7 @@ func (s *search) counts(f *Finding) bool { return s.Fenced || f.isBug() }
 
 // fails reports whether it does: no baseline accepts it.
 func (s *search) fails(f *Finding) bool {
-	return s.counts(f) && (s.Accepted == nil || !s.Accepted(identity(f.Run)))
+	return s.counts(f) && s.acceptedKind(f) == ""
 }
 
 // maxAttempts bounds the confirmations of one kind of finding under one kind of fault.
@@ -42,7 +42,7 @@ func (s *search) consider(run judge.Run, p Plan) error {
 		s.coverage.Unreported = append(s.coverage.Unreported, identity(run))
 	}
 	attempt := fmt.Sprint(kind, p.scenario(), p.Fault == Reorder, p.Earlier.Fault)
-	if s.covers(kind) || s.attempts[attempt] == maxAttempts {
+	if s.covers(kind) || s.attempts[attempt] == maxAttempts || s.postpone(&Finding{Run: run, Plan: p}) {
 		return nil
 	}
 	s.attempts[attempt]++

@@ -161,7 +161,7 @@ func (v evidence) oldSnapshot() *cause {
 	for _, uses := range v.dataUses() {
 		for k, u := range uses {
 			e, held := &v.Events[u.event], v.heldAt(v.Trace, u.event)
-			if !u.reads || !e.InTransaction || e.Kind != wire.MySQL || len(held) == 0 { // PostgreSQL's default has no such snapshot
+			if !u.reads || !e.InTransaction || len(held) == 0 || !v.keepsSnapshot(u.event) {
 				continue
 			}
 			first := v.firstReadInTransaction(u.event)
@@ -176,6 +176,15 @@ func (v evidence) oldSnapshot() *cause {
 		}
 	}
 	return nil
+}
+
+var snapshotLevel = regexp.MustCompile(`(?i)REPEATABLE READ|SERIALIZABLE`)
+
+// keepsSnapshot reports whether a query is known to see what the first of its transaction saw, as it does by default in MySQL.
+func (t *Trace) keepsSnapshot(query int) bool {
+	e := &t.Events[query]
+	return e.Kind == wire.MySQL && !e.Locks ||
+		slices.ContainsFunc(t.Events[e.Connection:query], func(o Event) bool { return o.Connection == e.Connection && snapshotLevel.MatchString(o.Text) })
 }
 
 func (t *Trace) firstReadInTransaction(read int) (first int) {

@@ -24,7 +24,7 @@ const (
 
 // keyUsage counts how the runs without faults use the keys of one pattern.
 type keyUsage struct {
-	holds, released, idle, filled int
+	holds, released, quick, idle, filled int
 	// exclusive is true if one was set with NX, and wanted if a second worker tried to set one.
 	exclusive, wanted bool
 	// example is one of them, without secrets.
@@ -73,6 +73,9 @@ func (c *classifier) count(v evidence) {
 		if h.how == released {
 			u.released++
 		}
+		if h.isQuick() {
+			u.quick++
+		}
 		if v.guardsNothing(h) {
 			u.idle++
 		}
@@ -88,9 +91,11 @@ func (c *classifier) count(v evidence) {
 	}
 }
 
+func (h *hold) isQuick() bool { return h.how == released && h.to-h.from <= noticeableDelay }
+
 // guardsNothing reports whether a holder releases at once, and meanwhile at most reads from Redis.
 func (v evidence) guardsNothing(h *hold) bool {
-	if h.how != released || h.to-h.from > noticeableDelay {
+	if !h.isQuick() {
 		return false
 	}
 	for i := h.acquire + 1; i < h.end; i++ {
@@ -126,7 +131,7 @@ func (c *classifier) role(key string) Role {
 		return Lease
 	case u.filled > 0 && u.filled == u.holds && (u.released < u.holds || !u.exclusive):
 		return Cache
-	case u.idle*2 > u.holds:
+	case u.idle*2 > u.holds, u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted:
 		return Idle
 	case lock.Renewed && !u.wanted && !u.exclusive && u.released == 0:
 		return Heartbeat
@@ -155,6 +160,16 @@ func (c *classifier) others() map[string]Other {
 		}
 	}
 	return others
+}
+
+// hasExpiringKeys reports whether a key that is set like a lock is meant to expire.
+func (c *classifier) hasExpiringKeys() bool {
+	for key := range c.usage {
+		if role := c.role(key); role != Lease && role != Idle {
+			return true
+		}
+	}
+	return false
 }
 
 // describe lists the keys that a profile takes for locks, and the others, each with its role.

@@ -53,7 +53,8 @@ func (v evidence) foreignExtension() *cause {
 		for _, i := range h.extendedBy {
 			e, previous := &v.Events[i], point{evidence: v, event: i}.previous()
 			repairs := previous != nil && strings.Contains(previous.Text, "TTL ") // it has seen the key without one
-			if !v.isExcused() && !repairs && v.lockOf(h).isLease() && !v.lockOf(h).Shared && !v.lockOf(h).HandedOver && v.Exits[h.worker-1].At > e.At {
+			matters := v.Exits[h.worker-1].At > e.At || v.Broken != "" && v.blocks(h)
+			if lock := v.lockOf(h); matters && !v.isExcused() && !repairs && lock.isLease() && !lock.Shared && !lock.HandedOver {
 				return &cause{"foreign-extension", i, fmt.Sprintf("w%d extended %s while w%d held it.", e.Worker, v.shown(h.key), h.worker)}
 			}
 		}
@@ -114,6 +115,12 @@ func (v evidence) overwritten() *cause {
 		matters := v.Broken != "" || v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) && v.profile.Guarded[v.Events[i].site()] }) >= 0
 		if matters && (v.wasTakenEarly(h) || v.Plan.Fault == NoFault && h.to-h.from < briefPause) {
 			return &cause{"race", h.end, fmt.Sprintf("w%d took %s from w%d, which had acquired it %s before.", v.Events[h.end].Worker, v.shown(h.key), h.worker, seconds(max(h.to-h.from, time.Millisecond)))}
+		}
+	}
+	for _, i := range v.refused { // with equal values, the key shows no new holder
+		e, h := &v.Events[i], v.holdThroughout(i, v.Events[i].At)
+		if h != nil && e.Reply == "OK" && strings.HasPrefix(e.Text, "SET") && e.Text == v.Events[h.acquire].Text && v.lockOf(h).Released && v.Plan.Fault == NoFault {
+			return &cause{"race", i, fmt.Sprintf("w%d set %s while w%d held it.", e.Worker, v.shown(h.key), h.worker)}
 		}
 	}
 	return nil

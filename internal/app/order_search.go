@@ -176,13 +176,18 @@ func (v evidence) turns() (turns []orders.Turn) {
 	for _, a := range v.Accesses {
 		keys[a.Event] = append(keys[a.Event], onServer(a.Server, a.Key))
 	}
-	uncommitted := map[int][]string{}
+	uncommitted, seen := map[int][]string{}, map[string]bool{}
 	for _, i := range v.Turns {
 		e := &v.Events[i]
 		if e.At > v.Plan.Stop/2 {
 			break
 		}
 		t := orders.Turn{Worker: e.Worker, At: e.At, Site: orders.HashOf(e.Line, e.site()), OnLock: v.requests[i] != "" || e.Locks}
+		if id := fmt.Sprint(e.Worker, t.Site); seen[id] && !t.OnLock { // a loop's first round differs from the others
+			t.Site++
+		} else {
+			seen[id] = true
+		}
 		t.Writes = (e.works() || e.Locks) && !slices.Contains(v.refused, i)
 		switch {
 		case v.isBrokers(i):

@@ -59,6 +59,51 @@ func (v evidence) rerun() *cause {
 	return nil
 }
 
+// rerunAfterExpiry applies if a marker is all that keeps a job from running twice, and has expired in between.
+func (v evidence) rerunAfterExpiry() *cause {
+	first, second := v.duplicate()
+	if first < 0 || len(v.profile.Locks) > 1 {
+		return nil
+	}
+	a, b := v.heldAt(v.Trace, first), v.heldAt(v.Trace, second)
+	if len(a) != 1 || len(b) != 1 || !a[0].sameLock(b[0]) || a[0].how != expired || v.lockOf(a[0]).Released || v.mayHaveChecked(a[0].worker, second) {
+		return nil
+	}
+	return &cause{"race", second, fmt.Sprintf("w%d did this, and %s expired at %.3fs. w%d then set it and did the same.", a[0].worker, v.shown(a[0].key), a[0].to.Seconds(), b[0].worker)}
+}
+
+// workWithoutLock is writeWithoutLock for work that shows only as a duplicate.
+func (v evidence) workWithoutLock() *cause {
+	first, second := v.duplicate()
+	for _, i := range []int{first, second} {
+		if i < 0 || !v.needsLock(i) {
+			continue
+		}
+		worker := v.Events[i].Worker
+		had := slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == worker && h.acquire < i })
+		if refusal := v.refusalBefore(i); !had && refusal != "" {
+			return &cause{"race", i, fmt.Sprintf("w%d %s, never acquired it, and did work that it otherwise does under the lock.", worker, refusal)}
+		}
+	}
+	return nil
+}
+
+// workAfterRelease applies if a fault makes a worker release its lock before the end of its work.
+func (v evidence) workAfterRelease() *cause {
+	for _, h := range v.holds {
+		work := v.afterLoss(v.Trace, h, v.needsLock)
+		if h.how != released || work < 0 || h.end <= v.Struck {
+			continue
+		}
+		for _, o := range v.holds {
+			if o.sameLock(h) && o.worker != h.worker && o.from >= h.to && o.acquire < work {
+				return &cause{"interrupted", work, fmt.Sprintf("w%d released %s%s before this work, and w%d acquired it in between.", h.worker, v.shown(h.key), v.place(h.end), o.worker)}
+			}
+		}
+	}
+	return nil
+}
+
 // mayHaveChecked reports whether, before an event, its worker has used data that another one writes at any time.
 func (v evidence) mayHaveChecked(other, event int) bool {
 	worker := v.Events[event].Worker

@@ -1,0 +1,222 @@
+package app_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+func (n node) extend(key string) (string, error) {
+	return n.try("EVAL", `if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("pexpire", KEYS[1], 2000) end return 0`, 1, key, n.id, "extend")
+}
+
+func releasesAfterRefusal(n node) {
+	got := n.tryLock("lock")
+	if got {
+		time.Sleep(time.Second)
+		n.do("SET", "paid", "x")
+		n.unlock("lock")
+	} else if !n.fixed {
+		n.do("DEL", "lock")
+	}
+}
+
+func extendsWhileWaiting(n node) {
+	for try := 0; !n.tryLock("lock"); try++ {
+		if !n.fixed {
+			n.do("PEXPIRE", "lock", 2000)
+		}
+		if try == 10 {
+			return
+		}
+		time.Sleep(400 * time.Millisecond)
+	}
+	time.Sleep(time.Second)
+	n.do("SET", "paid", "x")
+	n.unlock("lock")
+}
+
+// leads never releases. Its renewal ends at the first error.
+func leads(n node) {
+	leading := n.tryLock("leader")
+	for tick, renews := 0, true; tick < 8 && leading; tick++ {
+		n.do("SET", "tick", tick)
+		time.Sleep(600 * time.Millisecond)
+		if renews {
+			reply, err := n.extend("leader")
+			renews, leading = err == nil || n.fixed, reply != "0"
+		}
+	}
+}
+
+func marksInTwoSteps(n node) {
+	if n.fixed && n.tryLock("marker") || !n.fixed && n.do("SETNX", "marker", n.id) == "1" && n.do("PEXPIRE", "marker", 2000) == "1" {
+		n.do("SET", "paid", "x")
+	}
+}
+
+func TestLocksAreJudgedWithoutAnInvariant(t *testing.T) {
+	for kind, work := range map[string]func(node){
+		"foreign-release": releasesAfterRefusal, "foreign-extension": extendsWhileWaiting, "renewal-stops": leads, "never-expires": marksInTwoSteps,
+	} {
+		t.Run(kind, func(t *testing.T) {
+			s := app.Search{Workers: 2, First: true}
+			broken, fixed := nodeApp(work, node.paidOnce, false), nodeApp(work, node.paidOnce, true)
+			for range 2 { // with an invariant that holds, and without one
+				if findings, _ := search(t, broken, s); !slices.Equal(bugs(findings), []string{kind}) {
+					t.Errorf("bugs: %v", bugs(findings))
+				}
+				broken.Check, fixed.Check = nil, nil
+			}
+			if _, r := search(t, fixed, s); r.ExitCode != judge.ExitExpected || !strings.Contains(fmt.Sprint(r.NotTested), "only the locking was judged") {
+				t.Errorf("the twin: %+v %+v", r.Defects, r.NotTested)
+			}
+		})
+	}
+}
+
+func TestCausesAreNamed(t *testing.T) {
+	locked := func(work func(node)) func(node) {
+		return func(n node) {
+			n.lock("lock")
+			work(n)
+			n.unlock("lock")
+		}
+	}
+	payAfter := func(wait func(node)) func(node) {
+		return locked(func(n node) {
+			if n.do("GET", "paid") == "" {
+				wait(n)
+				n.do("APPEND", "paid", "x")
+			}
+		})
+	}
+	for title, c := range map[string]struct {
+		work   func(node)
+		marked string
+	}{
+		"a job runs again after its lock was released": {locked(func(n node) { n.do("APPEND", "paid", "x") }), "APPEND"},
+		"a write is sent again after its reply was lost": {locked(func(n node) {
+			if n.do("GET", "paid") != "" {
+				return
+			}
+			if _, err := n.try("APPEND", "paid", "x"); err != nil {
+				n.do("APPEND", "paid", "x")
+			}
+		}), "APPEND paid x -> 2"},
+		"the work takes longer than the lease": {payAfter(func(node) { time.Sleep(3 * time.Second) }), "APPEND"},
+		"the lease is no longer renewed while the work goes on": {payAfter(func(n node) {
+			time.Sleep(time.Second)
+			_, _ = n.extend("lock")
+			time.Sleep(3 * time.Second)
+		}), "APPEND"},
+		"a holder shortens its own lease": {payAfter(func(n node) {
+			n.do("PEXPIRE", "lock", 2)
+			time.Sleep(time.Second)
+		}), "PEXPIRE"},
+		"the invariant breaks, and the cause was not determined": {func(n node) { // a throttle's expiry is no cause
+			for range 3 {
+				n.tryLock("throttle")
+				time.Sleep(3 * time.Second)
+				n.do("SET", "seen", n.id)
+			}
+			n.do("SET", "paid", strings.Repeat("x", len(n.do("GET", "paid"))+n.id))
+		}, ""},
+	} {
+		t.Run(title, func(t *testing.T) {
+			findings, _ := search(t, nodeApp(c.work, node.paidOnce, false), app.Search{Workers: 2, First: true})
+			v := findings[len(findings)-1].Violation()
+			marked := slices.ContainsFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit && strings.HasPrefix(s.What, c.marked) })
+			if v.Title != title || marked != (c.marked != "") {
+				t.Errorf("%+v", v)
+			}
+		})
+	}
+}
+
+func TestKeysAreClassifiedByTheirUse(t *testing.T) {
+	a := nodeApp(func(n node) { // the names mislead
+		if n.do("GET", "lock") == "" {
+			n.do("SET", "lock", n.do("GET", "source")+"value", "NX", "EX", 60)
+		}
+		if n.tryLock("mutex") {
+			n.unlock("mutex")
+		}
+		for range 2 {
+			n.tryLock("lease")
+			time.Sleep(3 * time.Second)
+		}
+		n.lock("cache")
+		n.count()
+		n.unlock("cache")
+	}, node.counted, false)
+	plan, _ := app.ParsePlan("0s,0s/1m")
+	for declared, want := range map[string]string{
+		"":          "[cache] [lease (throttle) lock (cache entry) mutex (housekeeping)]",
+		"c*e mute?": "[cache mutex] []",
+		"ache":      "[] []",
+	} {
+		_, r := search(t, a, app.Search{Workers: 2, Only: &plan, LockKeys: strings.Fields(declared)})
+		if got := fmt.Sprint(r.Coverage().Locks, r.Coverage().OtherKeys); got != want || declared == "ache" && r.ExitCode != judge.ExitUnknown {
+			t.Errorf("%q: got %s and exit code %d, want %s", declared, got, r.ExitCode, want)
+		}
+	}
+}
+
+func TestScheduleFoldsPollsAndSplitsPipelines(t *testing.T) {
+	findings, _ := search(t, nodeApp(func(n node) {
+		n.lock("lock")
+		time.Sleep(time.Second)
+		_, _ = n.client.Pipelined(context.Background(), func(p redis.Pipeliner) error {
+			p.Append(context.Background(), "paid", "x")
+			return p.Set(context.Background(), "state", "done", 0).Err()
+		})
+		n.unlock("lock")
+	}, node.paidOnce, false), app.Search{Workers: 2})
+	var rows []string
+	for _, s := range findings[0].Violation().Schedule {
+		rows = append(rows, s.What)
+	}
+	if len(rows) != 9 || !strings.Contains(rows[1], "-> nil (10 times, until 0.9") || rows[2] != "APPEND paid x -> 1" || rows[3] != "SET state done -> OK" {
+		t.Error(strings.Join(rows, "\n"))
+	}
+}
+
+func TestABaselineAcceptsAFindingUnderItsFormerKind(t *testing.T) {
+	deadlocks := func(n node) {
+		n.lock(fmt.Sprint("account-", n.id))
+		time.Sleep(100 * time.Millisecond)
+		began := time.Now()
+		n.lock(fmt.Sprint("account-", 3-n.id))
+		n.do("APPEND", "paid", strings.Repeat("xx", int(time.Since(began)/time.Second)))
+		n.unlock("account-1")
+		n.unlock("account-2")
+	}
+	isPaid := func(n node) bool { return n.do("GET", "paid") != "" }
+	for _, c := range []struct {
+		app            *app.App
+		scenario, kind string
+		want           int
+	}{
+		{nodeApp(deadlocks, node.paidOnce, false), "no-fault", "work-outlasts-lease", judge.ExitExpected},
+		{nodeApp(extendsWhileWaiting, isPaid, false), "lose-reply", "interrupted", judge.ExitExpected},
+		{nodeApp(extendsWhileWaiting, node.paidOnce, false), "lose-reply", "interrupted", judge.ExitViolation},
+	} {
+		entry := judge.Finding{Lock: "shop", Scenario: judge.SearchPrefix + c.scenario, Check: judge.InvariantCheck, Kind: c.kind}
+		findings, r := search(t, c.app, app.Search{Workers: 2, Accepted: func(f judge.Finding) bool { return f == entry }})
+		r.Baseline = &judge.Baseline{Findings: []judge.Finding{entry}}
+		r.Evaluate()
+		if r.ExitCode != c.want || len(bugs(findings)) != 1 {
+			t.Errorf("%s: exit code %d with %+v", c.kind, r.ExitCode, r.Defects)
+		}
+	}
+}
