@@ -69,8 +69,11 @@ func (v evidence) needsLock(event int) bool {
 }
 
 // renewalAbandoned applies if a holder makes no further attempt to renew after one lost request or
-// SIGTERM, and goes on working when its lease has ended.
+// SIGTERM, and goes on working when its lease has ended. Fencing is a way to allow that.
 func (v evidence) renewalAbandoned() *cause {
+	if v.profile.Fenced && v.Broken == "" {
+		return nil
+	}
 	if f := v.Plan.Fault; v.Struck < 0 || v.Plan.hasTwoFaults() || f != LoseRequest && f != LoseReply && f != Terminate {
 		return nil
 	}

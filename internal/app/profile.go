@@ -19,6 +19,8 @@ type Profile struct {
 	Began time.Duration
 	// Duration is how long one worker alone is active.
 	Duration time.Duration
+	// Fenced is true if the data is meant to refuse the writes of a former holder.
+	Fenced bool `json:",omitempty"`
 	// Endless is true if a worker runs until it is stopped.
 	Endless bool
 	// Guarded are the sites of the writes and lines that come while a lock is held. Unguarded are

@@ -171,7 +171,7 @@ func testInterruptions(t *testing.T, l ledger) {
 		return errors.Join(err, tx.Commit())
 	})
 	for _, fault := range []app.Fault{app.Terminate, app.Crash, app.PauseAfter} {
-		plan := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute, Fault: fault, Worker: 1, Request: 2, For: time.Second}
+		plan := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute, Injection: app.Injection{Fault: fault, Worker: 1, Request: 2, For: time.Second}}
 		setting := app.Setting{Context: t.Context(), Seed: 1}
 		first, second := subject.Run(plan, setting), subject.Run(plan, setting)
 		if problem := first.Unknown + first.Error + first.Broken; problem != "" || first.Struck < 0 {

@@ -82,7 +82,8 @@ func (p *Program) Close() {
 
 const (
 	redisVariable = "REDIS_URL"
-	// originalVariable is 1 for a program that is to be copied, whose hooks may take shortcuts.
+	// originalVariable is 1 for a program that is to be copied, whose hooks may take shortcuts. With 2,
+	// they take none but allocate the same memory: Celery orders its startup by the addresses of objects.
 	originalVariable = "HOLDFAST_ORIGINAL"
 )
 
@@ -227,6 +228,9 @@ func (p *Program) attach(c *app.Client, ended func(error)) (virtual.Program, *in
 
 func (p *Program) start(c *app.Client, ended func(error)) *instance {
 	v, i := p.attach(c, ended)
+	if c.Fingerprinted { // it is compared with a copy
+		v.Env = append(v.Env, originalVariable+"=2")
+	}
 	begin := time.Now().Truncate(time.Microsecond)
 	if o := p.originals[c.Worker]; o != nil && c.MayCopy(c.Worker, !begin.Add(c.ClockOffset()).Equal(p.began)) {
 		c.Copied()

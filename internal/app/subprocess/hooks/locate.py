@@ -84,7 +84,7 @@ def prepare() -> str:
             return task
 
         asyncio.BaseEventLoop.create_task = create_and_note
-    if os.environ.get("HOLDFAST_ORIGINAL") == "1":
+    if os.environ.get("HOLDFAST_ORIGINAL") in ("1", "2"):
         with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], "quick_exit.py"), "rb") as source:
             exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_exit"})
     return ""

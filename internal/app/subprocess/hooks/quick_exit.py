@@ -181,6 +181,8 @@ def install() -> None:
     is_program = (main.f_globals.get("__name__"), main.f_code.co_name) in (("__main__", "<module>"), ("runpy", "_run_module_as_main"))
     if is_program and not gc.get_freeze_count() and "python" in os.path.basename(os.readlink("/proc/self/exe")):  # a host has an exit of its own
         atexit.register(id, _QuickExit(main))
+        if os.environ["HOLDFAST_ORIGINAL"] == "2":  # only the allocations were wanted
+            gc.unfreeze()
 
 
 install()
