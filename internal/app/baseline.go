@@ -18,7 +18,7 @@ func (s *search) formerKinds(f *Finding) []string {
 	switch f.Violation().Kind {
 	case "deadlock":
 		return []string{"work-outlasts-lease", "race"}
-	case "foreign-extension":
+	case "foreign-extension", "lease-revived":
 		return []string{"paused-holder", "marker-expired"}
 	case "renewal-stops":
 		return []string{"marker-expired", "delayed-holder"}

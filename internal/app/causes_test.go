@@ -119,6 +119,18 @@ func TestCausesAreNamed(t *testing.T) {
 			_, _ = n.extend("lock")
 			time.Sleep(3 * time.Second)
 		}), "APPEND"},
+		"a renewal takes the lock again after another worker has had it": {payAfter(func(n node) {
+			time.Sleep(time.Second)
+			if n.do("EVAL", `if (redis.call("get", KEYS[1]) or ARGV[1]) == ARGV[1] then return redis.call("psetex", KEYS[1], 2000, ARGV[1]) end`, 1, "lock", n.id, "renew") == "" {
+				panic("lost")
+			}
+		}), "EVAL lock 1 renew"},
+		"a worker deletes another worker's lock": {func(n node) { // after a pause, and without harm
+			n.lock("lock")
+			time.Sleep(time.Second)
+			n.do("SET", "paid", "x")
+			n.do("DEL", "lock")
+		}, "DEL lock"},
 		"a holder shortens its own lease": {payAfter(func(n node) {
 			n.do("PEXPIRE", "lock", 2)
 			time.Sleep(time.Second)

@@ -50,6 +50,7 @@ var refinements = map[string][]refinement{
 		like("write-after-release", evidence.workAfterRelease),
 		{evidence.retryMeetsOwnLock, "an acquire that is sent again finds its own lock taken", "After an error, compare the lock's token with your own before giving up."},
 		{evidence.resent, "a write is sent again after its reply was lost", "The first attempt had succeeded. Give the write a unique key, or turn off the client's retries for it."},
+		{evidence.workInterrupted, "the invariant breaks when the work is interrupted or repeated", "A lock does not undo or deduplicate work: make the change atomic, and safe to repeat."},
 	},
 	"work-outlasts-lease": {
 		{evidence.leaseShortened, "a holder shortens its own lease", "Check the time that this request sets, and its unit."},
@@ -74,7 +75,7 @@ func (v evidence) diagnose(c *cause) diagnosis {
 			return d
 		}
 	}
-	if c.kind != "race" {
+	if d.fix != "" {
 		return d
 	}
 	var steps []string

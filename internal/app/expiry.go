@@ -134,3 +134,19 @@ func (v evidence) leaseShortened() *cause {
 	}
 	return nil
 }
+
+// leaseRevived applies if a holder gets its lost lock back by a request that is no acquire, and
+// then overwrites what another holder has written in between.
+func (v evidence) leaseRevived() *cause {
+	for _, x := range v.interleavings() {
+		before, after := v.heldAt(v.Trace, x.read.event), v.heldAt(v.Trace, x.write.event)
+		if len(before) != 1 || len(after) != 1 || !x.write.writes || v.isExcused() {
+			continue
+		}
+		if a, b := before[0], after[0]; a.how == expired && a.sameLock(b) && a.token == b.token && !sameSite(v.Trace, a.acquire, b.acquire) {
+			return &cause{"lease-revived", b.acquire, fmt.Sprintf("%s. This request set the key again, and w%d then overwrote%s what w%d had written.",
+				v.leaseEnd(a), a.worker, v.place(x.write.event), v.Events[x.between.event].Worker)}
+		}
+	}
+	return nil
+}

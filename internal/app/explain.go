@@ -33,12 +33,13 @@ var descriptions = map[string]description{
 	"foreign-extension":   {checks.Bug, "a worker extends another worker's lock", "Extend only a lock that is still your own, by comparing a unique token and extending in one script."},
 	"loss-ignored":        {checks.Bug, "a worker goes on writing after Redis has answered that its lock is gone", "Stop the work when an extension or an ownership check fails."},
 	"renewal-stops":       {checks.Bug, "the lease is no longer renewed while the work goes on", "Keep renewing after an error and during shutdown, or stop the work when renewal ends."},
+	"lease-revived":       {checks.Bug, "a renewal takes the lock again after another worker has had it", "Let the renewal fail if the key is gone, and stop the work."},
 	"renewal-fails":       {checks.Bug, "Redis rejects the renewal, and the work outlasts the lease", "Correct the renewal, and stop the work when it fails. After NOSCRIPT, send the script itself with EVAL."},
 	"work-outlasts-lease": {checks.Bug, "the work takes longer than the lease", "Renew the lease while working, or make the TTL longer than the work."},
 	"write-after-release": {checks.Bug, "a write is completed after the lock was released", "Commit or await the write before releasing the lock."},
 	"write-without-lock":  {checks.Bug, "a worker writes although it did not get the lock", "Do the work only if the acquire succeeded."},
 	"race":                {checks.Bug, "the invariant breaks, and the cause was not determined", ""},
-	"interrupted":         {checks.Bug, "the invariant breaks when the work is interrupted or repeated", "A lock does not undo or deduplicate work: make the change atomic, and safe to repeat."},
+	"interrupted":         {checks.Bug, "the invariant breaks after a fault, and the cause was not determined", ""},
 
 	"paused-holder":  {checks.Limit, "a holder that is paused beyond its lease breaks the invariant", fence},
 	"slow-call":      {checks.Limit, "a call that takes longer than the lease breaks the invariant", "Renew the lease while waiting. " + fence},
@@ -91,7 +92,7 @@ func (v evidence) explain() *cause {
 	}
 	c := v.firstCause(applicable)
 	if c != nil && descriptions[c.kind].severity == checks.Limit { // it does not excuse these
-		return cmp.Or(v.renewalAbandoned(), v.foreignExtension(), c)
+		return cmp.Or(v.renewalAbandoned(), v.foreignExtension(), v.leaseRevived(), c)
 	}
 	return c
 }

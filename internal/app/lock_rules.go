@@ -32,19 +32,27 @@ func (v evidence) isExcused() bool {
 // neither dead nor held up.
 func (v evidence) deletedInUse() *cause {
 	for _, h := range v.holds {
-		if h.how != deleted || v.isExcused() || v.lockOf(h).HandedOver || !v.reliesOn(h) {
+		if h.how != deleted && !v.isReleasedLate(h) || v.isExcused() || v.lockOf(h).HandedOver || !v.reliesOn(h) {
 			continue
 		}
 		deleter := v.Events[h.end].Worker
 		competes := slices.ContainsFunc(v.Accesses, func(a Access) bool {
 			return a.Event >= 0 && a.Event < h.end && a.Key == h.key && v.Events[a.Event].Worker == deleter && sameSite(v.Trace, a.Event, h.acquire)
-		})
+		}) || h.how != deleted
 		takesOver := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.worker == deleter && o.acquire > h.end })
 		if competes && v.lockOf(h).Exclusive && (!takesOver || v.delayOf(h.worker, 0, h.to) == 0) {
 			return v.deletion(h)
 		}
 	}
 	return nil
+}
+
+// isReleasedLate reports whether a lock without a TTL is deleted by the worker from which it was taken over.
+func (v evidence) isReleasedLate(h *hold) bool {
+	return h.how == takenOver && strings.HasPrefix(v.Events[h.end].Text, "DEL ") && v.delayOf(h.worker, 0, h.to) == 0 &&
+		slices.ContainsFunc(v.holds, func(o *hold) bool {
+			return o.sameLock(h) && o.how == takenOver && o.worker == v.Events[h.end].Worker && o.to <= h.from && v.next(o) > h.to && v.wasPaused(o)
+		})
 }
 
 // foreignExtension applies if a worker prolongs a lock that has another worker's token.

@@ -160,7 +160,7 @@ func (n planner) plansAt(r round, p point) (plans []Plan) {
 			arrival = max(end-p.lead(), e.At) + 5*time.Millisecond
 		}
 		arrivals[0] = staggered(min(n.workers, max(2, n.profile.Needed)), arrival, 10*time.Millisecond)
-		if fault.pauses() && h.how == released && n.workers > 2 {
+		if fault.pauses() && h.how == released && (n.workers > 2 || n.workers == 2 && p.hasFinished(h)) {
 			// The paused worker releases while the second holds the lock, and then the third asks.
 			release := h.to + plan.For
 			second, third := release-(h.from+h.to)/2, release+time.Millisecond-h.from

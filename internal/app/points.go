@@ -139,6 +139,16 @@ func (p point) outage() time.Duration {
 // maxDelay bounds short delays, and the long ones of programs that never end.
 const maxDelay = 5 * time.Minute
 
+// hasFinished reports whether a holder makes no further write before its release.
+func (p point) hasFinished(h *hold) bool {
+	for i := p.event + 1; i < h.end; i++ {
+		if p.Events[i].Write && p.isWork(p.Trace, i) {
+			return false
+		}
+	}
+	return p.event < h.end || !p.followsReply()
+}
+
 // renews reports whether the request extends a lease.
 func (p point) renews() bool {
 	e, h := &p.Events[p.event], p.hold()

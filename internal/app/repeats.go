@@ -136,3 +136,15 @@ func (v evidence) resent() *cause {
 	}
 	return nil
 }
+
+// workInterrupted applies if a worker had begun its work when the fault struck.
+func (v evidence) workInterrupted() *cause {
+	for i := 0; i <= v.Struck; i++ {
+		e := &v.Events[i]
+		isHit := v.Plan.hits(e.Worker, func(f Fault) bool { return !f.delays() })
+		if isHit && e.At >= 0 && (e.Kind != Output && v.isWork(v.Trace, i) || v.needsLock(i)) {
+			return v.unexplained()
+		}
+	}
+	return nil
+}
