@@ -15,7 +15,7 @@ var (
 	// literal matches what may differ between equal runs: a time or a random token.
 	literal = regexp.MustCompile(timePattern + `|[\w+/=-]{20,}|\b[0-9a-f]{16,}\b|\b0\.\d{12,}`)
 	// plainWords matches a long name, which is no token.
-	plainWords = regexp.MustCompile(`^([a-z]+[_/-]?)+\d{0,4}$`)
+	plainWords = regexp.MustCompile(`^[A-Za-z_/-]+\d{0,4}$`)
 )
 
 func replaceLiterals(text string, replace func(string) string) string {
@@ -49,14 +49,17 @@ func (a aliases) keep(content string) {
 }
 
 // define names the new literals in a worker's commands. The rounds of a poll write nothing, and so
-// have equal names.
-func (a aliases) define(worker, writes int, commands [][]string) {
-	n := 0
+// have equal names. What looks like a token may be a constant, unless it goes to a lock.
+func (a aliases) define(worker, writes int, commands [][]string, onLock bool) {
+	n, variable := 0, timestamp
+	if onLock {
+		variable = literal
+	}
 	for _, words := range commands {
 		if strings.HasPrefix(words[0], "EVAL") { // a script's source and its digest are the same to Redis
 			words = words[min(2, len(words)):]
 		}
-		for _, l := range literal.FindAllString(strings.Join(words, " "), -1) {
+		for _, l := range variable.FindAllString(strings.Join(words, " "), -1) {
 			n++
 			key := aliasKey{worker, l}
 			a[key] = cmp.Or(a[key], fmt.Sprintf("<%d.%d.%d>", worker, writes, n))

@@ -84,6 +84,24 @@ func TestLocksAreJudgedWithoutAnInvariant(t *testing.T) {
 	}
 }
 
+func TestDataBesideALockIsNotJudgedAsOne(t *testing.T) {
+	for _, set := range [][]any{{"INCR", "state"}, {"SETNX", "state", 1}, {"SET", "state", "busy"}} {
+		a := nodeApp(func(n node) {
+			n.do(set...)
+			time.Sleep(time.Duration(3-n.id) * 40 * time.Millisecond)
+			n.lock("lock")
+			n.count()
+			time.Sleep(100 * time.Millisecond)
+			n.do("DEL", "state")
+			n.unlock("lock")
+		}, node.counted, false)
+		a.Check = nil
+		if _, r := search(t, a, app.Search{Workers: 2, First: true}); r.ExitCode != judge.ExitExpected {
+			t.Errorf("%v: %+v", set, r.Defects)
+		}
+	}
+}
+
 func TestCausesAreNamed(t *testing.T) {
 	locked := func(work func(node)) func(node) {
 		return func(n node) {

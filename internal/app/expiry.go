@@ -79,7 +79,7 @@ func (v evidence) otherKeyExpired() *cause {
 		expiry := fmt.Sprintf("w%d's %s expired at %.3fs", h.worker, v.shown(h.key), h.to.Seconds())
 		switch {
 		case h.how != expired:
-		case (key.Role == Heartbeat || key.Role == Idle && key.Exclusive) && v.wasPaused(h):
+		case (key.Role == Heartbeat || key.Role == Status || key.Role == Idle && key.Exclusive) && v.wasPaused(h):
 			return &cause{"paused-holder", h.acquire, expiry + " because it was paused."}
 		case (key.Role == Marker || key.Role == Throttle && key.Exclusive && v.Plan.Fault.delays()) && isSucceeded(h, holds):
 			return &cause{"marker-expired", h.acquire, expiry + ", and the key was set again."}

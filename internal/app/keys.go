@@ -20,6 +20,7 @@ const (
 	Cache     Role = "cache entry"  // it is set after a miss and a read of something else
 	Heartbeat Role = "heartbeat"    // one worker keeps it alive, and no other asks for it
 	Idle      Role = "housekeeping" // it is released at once, and guards no work
+	Status    Role = "status"       // it is set without a condition and deleted, beside a real lock
 )
 
 // keyUsage counts how the runs without faults use the keys of one pattern.
@@ -27,6 +28,8 @@ type keyUsage struct {
 	holds, released, quick, idle, filled int
 	// exclusive is true if one was set with NX, and wanted if a second worker tried to set one.
 	exclusive, wanted bool
+	// conditional is true if one was set with NX or in a script.
+	conditional bool
 	// example is one of them, without secrets.
 	example string
 }
@@ -83,6 +86,7 @@ func (c *classifier) count(v evidence) {
 			u.filled++
 		}
 		u.exclusive = u.exclusive || slices.ContainsFunc(v.accessesOf(h.acquire), func(a Access) bool { return a.Key == h.key && a.Exclusive })
+		u.conditional = u.conditional || u.exclusive || strings.Contains(v.Events[h.acquire].Text, "EVAL")
 	}
 	for _, i := range v.refused {
 		if u := c.usage[keyPattern(v.requests[i])]; u != nil && v.Events[i].Write {
@@ -125,7 +129,18 @@ func (v evidence) fillsCache(h *hold) bool {
 }
 
 func (c *classifier) role(key string) Role {
-	lock, u := c.candidates.Locks[key], cmp.Or(c.usage[key], &keyUsage{})
+	role := c.ownRole(key)
+	for other, u := range c.usage {
+		if role == Lease && len(c.candidates.Declared) == 0 && !c.usage[key].conditional && u.conditional && c.ownRole(other) == Lease {
+			return Status
+		}
+	}
+	return role
+}
+
+// ownRole does not look at the other keys.
+func (c *classifier) ownRole(key string) Role {
+	lock, u := c.candidates.Locks[key], c.usage[key]
 	switch {
 	case len(c.candidates.Declared) > 0:
 		return Lease
@@ -154,7 +169,7 @@ func (c *classifier) others() map[string]Other {
 	others := map[string]Other{}
 	for key, u := range c.usage {
 		role := c.role(key)
-		isMinor := role == Throttle || role == Heartbeat || role == Marker && !u.exclusive
+		isMinor := role == Throttle || role == Heartbeat || role == Status || role == Marker && !u.exclusive
 		if isMinor && hasLease || (role == Idle || role == Cache) && (hasLease || hasMarker) {
 			others[key] = Other{role, u.exclusive}
 		}

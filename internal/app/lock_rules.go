@@ -40,11 +40,19 @@ func (v evidence) deletedInUse() *cause {
 			return a.Event >= 0 && a.Event < h.end && a.Key == h.key && v.Events[a.Event].Worker == deleter && sameSite(v.Trace, a.Event, h.acquire)
 		}) || h.how != deleted
 		takesOver := slices.ContainsFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.worker == deleter && o.acquire > h.end })
-		if competes && v.lockOf(h).Exclusive && (!takesOver || v.delayOf(h.worker, 0, h.to) == 0) {
+		if competes && !v.isFlag(h) && v.lockOf(h).Exclusive && (!takesOver || v.delayOf(h.worker, 0, h.to) == 0) {
 			return v.deletion(h)
 		}
 	}
 	return nil
+}
+
+// isFlag reports whether a key was removed by a worker that had another lock meanwhile, as happens
+// to a flag such as "dirty".
+func (v evidence) isFlag(h *hold) bool {
+	return slices.ContainsFunc(v.holds, func(o *hold) bool {
+		return o.worker == v.Events[h.end].Worker && keyPattern(o.key) != keyPattern(h.key) && o.acquire < h.end && o.to > h.from && o.end != h.end
+	})
 }
 
 // isReleasedLate reports whether a lock without a TTL is deleted by the worker from which it was taken over.
@@ -120,7 +128,7 @@ func (v evidence) overlapsSuccessor() *cause {
 // overwritten applies if a worker replaces the token in a lock whose lease has not ended.
 func (v evidence) overwritten() *cause {
 	for _, h := range v.holds {
-		if h.how != takenOver || v.isExcused() || v.lockOf(h).Shared || !v.lockOf(h).isLease() || !v.alive(h) {
+		if h.how != takenOver || v.isExcused() || v.lockOf(h).Shared || !v.lockOf(h).isLease() || !v.alive(h) || v.isFlag(h) {
 			continue
 		}
 		matters := v.Broken != "" || v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) && v.profile.Guarded[v.Events[i].site()] }) >= 0

@@ -192,6 +192,9 @@ func (p Plan) isPossible() bool {
 	if p.Earlier.Fault != NoFault && (p.Shared || !p.Fault.hitsWorker() || !p.hasTwoFaults() && p.Earlier.Fault != ClockAhead) {
 		return false
 	}
+	if p.Fault == Reorder && slices.Max(p.Starts) >= p.Stop {
+		return false
+	}
 	return len(p.Starts) <= MaxWorkers && (!p.Shared || p.Fault == NoFault || p.Fault == SlowCall)
 }
 

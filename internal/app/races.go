@@ -209,21 +209,31 @@ func (v evidence) unlockedUpdate() *cause {
 }
 
 // conflict returns uses of one piece of data by two workers: if possible an interleaving, and
-// otherwise two of which one writes. Those under a lock are preferred.
+// otherwise two of which one writes.
 func (v evidence) conflict() []dataUse {
-	var all [][]dataUse
-	for _, x := range v.interleavings() {
-		all = append(all, []dataUse{x.read, x.between, x.write})
+	var locked, unlocked, pair, orderedPair []dataUse // the earliest of each
+	for _, x := range slices.Backward(v.interleavings()) {
+		if uses := []dataUse{x.read, x.between, x.write}; slices.ContainsFunc(uses, v.isLocked) {
+			locked = uses
+		} else {
+			unlocked = uses
+		}
 	}
-	for _, uses := range v.dataUses() {
-		for i := 1; i < len(uses); i++ {
-			if v.Events[uses[i-1].event].Worker != v.Events[uses[i].event].Worker && (uses[i].writes || uses[i-1].writes) {
-				all = append(all, uses[i-1:i+1])
+	for _, uses := range slices.Backward(v.dataUses()) {
+		for i := len(uses) - 1; i > 0; i-- {
+			switch a, b := uses[i-1], uses[i]; {
+			case v.Events[a.event].Worker == v.Events[b.event].Worker, !a.writes && !b.writes:
+			case v.isLocked(a) && v.isLocked(b):
+				orderedPair = uses[i-1 : i+1]
+			default:
+				pair = uses[i-1 : i+1]
 			}
 		}
 	}
-	if len(all) == 0 {
-		return nil
+	for _, uses := range [][]dataUse{locked, unlocked, pair} {
+		if uses != nil {
+			return uses
+		}
 	}
-	return all[max(slices.IndexFunc(all, func(uses []dataUse) bool { return slices.ContainsFunc(uses, v.isLocked) }), 0)]
+	return orderedPair
 }

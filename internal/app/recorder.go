@@ -209,7 +209,11 @@ func obstacleOf(e *Event) string {
 func (rec *recorder) completeStep(e *Event, commands map[string][]string, contents map[string]string) {
 	w := &rec.workers[e.Worker-1]
 	step := &rec.Steps[w.step]
-	rec.aliases.define(e.Worker, w.writes, e.commands)
+	onLock := slices.ContainsFunc(slices.Collect(maps.Keys(commands)), func(key string) bool {
+		_, isLock := rec.run.setting.Locks[keyPattern(key)]
+		return isLock
+	})
+	rec.aliases.define(e.Worker, w.writes, e.commands, onLock)
 	reply := bulkLength.ReplaceAllString(string(w.reply), "$$")
 	if strings.HasSuffix(e.commands[0][0], "TTL") && timeLeft.MatchString(reply) {
 		reply = ":"
@@ -283,6 +287,8 @@ func (rec *recorder) finish() *orders.Record {
 	switch {
 	case len(rec.Steps) >= orders.MaxLength:
 		rec.giveUp(obstacleLength)
+	case slices.ContainsFunc(r.Accesses[rec.accesses:], func(a Access) bool { return strings.HasSuffix(a.Cmd, "TTL") && a.PTTL >= 0 }):
+		rec.giveUp("the check reads a TTL")
 	case rec.SeesMemory && !r.checkedWork:
 		rec.giveUp(obstacleData)
 	}
@@ -296,7 +302,7 @@ func (rec *recorder) finish() *orders.Record {
 		}
 		seen := r.matches(l)
 		if r.readOutput {
-			seen = append(seen, withoutLiterals(l.text))
+			seen = append(seen, timestamp.ReplaceAllString(l.text, "#"))
 		}
 		if step := latest[l.client.Worker]; step != nil && len(seen) > 0 {
 			step.Printed = step.Printed.Append(orders.HashOf(l.client.normalize(strings.Join(seen, "\n"))))

@@ -47,6 +47,8 @@ func TestPredictionReachesTheOutcomesOfEveryOrder(t *testing.T) {
 			"if call('GET', 'lock') == mine:\n call('APPEND', 'a', WORKER)\n call('DEL', 'lock')"), 2},
 		"Python, WATCH": {script("if WORKER == '1':\n call('WATCH', 'b')\n b = call('GET', 'b')\n call('MULTI')\n call('SET', 'a', b)\n call('EXEC')\n" +
 			"else:\n call('SET', 'b', 1)\n call('DEL', 'b')"), 2},
+		"Python, constants like tokens": {script("for key in 'ab':\n if WORKER == '1': call('SET', key, (call('GET', 'n') or '0') * 32)\n" +
+			"if WORKER == '2':\n call('SET', 'n', 1)\n call('SET', 'n', 2)"), 2},
 		"node, a bounded wait": {[]string{"node", "unlocked.js"}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,14 +9,15 @@ db = sqlite3.connect(os.path.join(os.environ["HOLDFAST_DIR"], "app.db"))
 
 
 def flush():
-    if not r.set("lock:flush", "1", nx=True, ex=10):
+    lock = r.lock("lock:flush", timeout=10)
+    if not lock.acquire(blocking=False):
         return
     try:
         time.sleep(1)  # aggregate
         with db:
             db.execute("update counters set total = total + pending, pending = 0")
     finally:
-        r.delete("lock:flush")
+        lock.release()
 
 
 for _ in range(6):
