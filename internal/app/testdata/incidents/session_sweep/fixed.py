@@ -6,10 +6,11 @@ import redis
 
 r = redis.from_url(os.environ["REDIS_URL"])
 SWEPT = Path(os.environ["HOLDFAST_DIR"], "swept")
+lock = r.lock("lock:sweep", timeout=20)
 
 
 def try_lock():
-    return r.set("lock:sweep", "held", nx=True, ex=20)
+    return lock.acquire(blocking=False)
 
 
 def sweep():
@@ -24,7 +25,7 @@ def sweep():
         r.delete("sessions:idle")
         SWEPT.touch()
     finally:
-        r.delete("lock:sweep")
+        lock.release()
 
 
 sweep()
