@@ -32,7 +32,7 @@ func TestReplayCommandHidesOnlySecrets(t *testing.T) {
 		t.Run(c.env, func(t *testing.T) {
 			name, value, _ := strings.Cut(c.env, "=")
 			t.Setenv(name, value)
-			f := testFlags{Options: c.options, workers: 3, seed: 1}
+			f := testFlags{Options: c.options, workers: 3, orders: 60, seed: 1}
 			if f.Command == nil {
 				f.Command = []string{"job"}
 			}

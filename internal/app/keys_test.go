@@ -19,7 +19,8 @@ func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
 				}
 				time.Sleep(time.Second)
 				e.Redis.Set(ctx, data, "rendered", 0)
-				return e.Redis.Del(ctx, lock).Err()
+				node{client: e.Redis, id: e.Worker}.unlock(lock)
+				return nil
 			})
 			if findings, report := search(t, a, app.Search{Workers: 2}); report.ExitCode != 0 {
 				t.Errorf("exit code %d with %q", report.ExitCode, bugs(findings))
