@@ -44,6 +44,7 @@ func (v evidence) leaseEnding(h *hold) *cause {
 	}
 	switch {
 	case lock.isThrottle() && (fault == NoFault || v.Plan.For == briefPause): // it is meant to expire
+	case lock.Recurrences > 0 && fault == NoFault && !h.isRenewed() && !v.asksAfterLoss(v.Trace, h): // and so is this one
 	case !lock.isLease() && fault != NoFault && succeeded:
 		return &cause{"marker-expired", h.acquire, ended + ", and the key was set again."}
 	case !v.alive(h) || !v.isAcknowledged(h):
