@@ -150,7 +150,7 @@ r.delete(key)
 `)
 	env := append(needApplications(t), "TOKEN_1_SECRET=Zq7first", "TOKEN_2_SECRET=Zq7second")
 	testIn(t, dir, env, "--workers", "2", "--plan", "0s,500ms/1m", "--once", "sent", "--", "python3", "test_job.py").
-		want(t, reports.ExitViolation, "w1 held lock:PASSWORD while w2 held lock:PASSWORD").lacks(t, "Zq7")
+		want(t, reports.ExitViolation, "while it held lock:PASSWORD, and w2 while it held lock:PASSWORD").lacks(t, "Zq7")
 }
 
 func TestACommonPasswordChangesNoReport(t *testing.T) {

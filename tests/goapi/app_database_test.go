@@ -144,6 +144,7 @@ func TestCheckWithADatabase(t *testing.T) {
 			}
 		})
 	}
+	t.Run("causes", testCausesInDatabaseLocks)
 }
 
 // testInterruptions verifies that runs end, and repeat, if a transaction is interrupted while

@@ -65,7 +65,7 @@ func runSteps(steps string) func(context.Context, holdfast.AppEnv, *sql.DB) erro
 func TestDatabaseLock(t *testing.T) {
 	l := ledger(os.Getenv(databaseVariable))
 	if l == "" {
-		needs.NotApplicable(t, "TestCausesInDatabaseLocks runs it")
+		needs.NotApplicable(t, "TestCheckWithADatabase runs it")
 	}
 	const reset = "DROP TABLE IF EXISTS stock, leases; CREATE TABLE stock AS SELECT 2 AS quantity, 0 AS sold; CREATE TABLE leases AS SELECT 0::bigint AS until"
 	for name, c := range databaseLocks {
@@ -77,12 +77,7 @@ func TestDatabaseLock(t *testing.T) {
 	}
 }
 
-func TestCausesInDatabaseLocks(t *testing.T) {
-	t.Cleanup(func() {
-		if err := storetest.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
+func testCausesInDatabaseLocks(t *testing.T) {
 	env := []string{databaseVariable + "=" + storetest.Postgres(t)}
 	for name, c := range databaseLocks {
 		t.Run(name, func(t *testing.T) {
