@@ -271,7 +271,8 @@ func (l *locks) asksAfterLoss(t *Trace, h *hold) bool {
 	for i := h.acquire + 1; i < len(t.Events) && (t.Events[i].At < until || token != ""); i++ {
 		e := &t.Events[i]
 		if e.Worker == h.worker && e.At > h.to && l.requests[i] == h.key && (e.At < until || strings.Contains(e.Text, token)) && !sameSite(t, i, h.acquire) {
-			return true
+			// Acquires with binary arguments do not look alike.
+			return !slices.ContainsFunc(l.holds, func(o *hold) bool { return o.acquire == i && o.token != h.token })
 		}
 	}
 	return false
