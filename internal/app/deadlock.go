@@ -37,7 +37,7 @@ func (v evidence) deadlock() *cause {
 // waitsFor returns the hold that a holder has been waiting for at a time, and its first request
 // for it. It returns nil unless the holder was free to run, and has done nothing else since.
 func (v evidence) waitsFor(h *hold, end time.Duration) (request int, wanted *hold) {
-	if !v.profile.Locks[keyPattern(h.key)].Released || v.Exits[h.worker-1].At < end || v.delayOf(h.worker, h.from, end) > (end-h.from)/10 || !v.isAcknowledged(h) {
+	if !v.lockOf(h).Released || v.Exits[h.worker-1].At < end || v.delayOf(h.worker, h.from, end) > (end-h.from)/10 || !v.isAcknowledged(h) {
 		return 0, nil
 	}
 	for i := h.acquire + 1; i < len(v.Events) && v.Events[i].At < end; i++ {

@@ -124,6 +124,9 @@ func (e *Event) works() bool {
 	return e.Write || e.MayWrite && (e.Kind == wire.Postgres || e.Kind == wire.MySQL)
 }
 
+// textAsEval is equal for a script that is sent in full and by its digest.
+func (e *Event) textAsEval() string { return strings.ReplaceAll(e.Text, "EVALSHA", "EVAL") }
+
 // site identifies the requests that the same code makes for the same purpose.
 func (e *Event) site() string {
 	if e.cachedSite != "" {

@@ -262,7 +262,7 @@ func (v evidence) completes(h *hold, write int) bool {
 // writeWithoutLock applies if a worker that was refused, or found no primary, makes a write that needs the lock.
 func (v evidence) writeWithoutLock() *cause {
 	for i, e := range v.Events {
-		if !e.Write || !v.profile.Guarded[e.site()] || v.profile.Unguarded[e.site()] && (v.profile.Endless || v.resent() != nil) || slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < i }) {
+		if !e.Write || !v.profile.Guarded[e.site()] || v.profile.Unguarded[e.site()] && (v.profile.Endless || v.resent() != nil) || v.hasAcquired(e.Worker, i) {
 			continue
 		}
 		if refusal := cmp.Or(v.minorityBefore(i), v.refusalBefore(i)); refusal != "" {

@@ -235,6 +235,11 @@ func (l *locks) heldAt(t *Trace, event int) (holds []*hold) {
 	return holds
 }
 
+// hasAcquired reports whether a worker has had any lock before an event.
+func (l *locks) hasAcquired(worker, event int) bool {
+	return slices.ContainsFunc(l.holds, func(h *hold) bool { return h.worker == worker && h.acquire < event })
+}
+
 // next returns when the holder next acquires a lock of the same kind, after this hold.
 func (l *locks) next(h *hold) time.Duration {
 	for _, o := range l.holds {

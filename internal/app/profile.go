@@ -2,7 +2,6 @@ package app
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -143,8 +142,7 @@ func (p *Profile) learnGuarded(t *Trace) {
 }
 
 func sameSite(t *Trace, a, b int) bool {
-	site := func(i int) string { return pattern(strings.ReplaceAll(t.Events[i].Text, "EVALSHA", "EVAL")) }
-	return site(a) == site(b)
+	return pattern(t.Events[a].textAsEval()) == pattern(t.Events[b].textAsEval())
 }
 
 // work counts a worker's writes, or its lines if it writes nothing.

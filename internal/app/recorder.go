@@ -96,7 +96,7 @@ func (rec *recorder) giveUp(obstacle string) { rec.Obstacle = cmp.Or(rec.Obstacl
 
 // requestText is equal for the repetitions of a request.
 func requestText(e *Event) string {
-	return e.Server + " " + e.Line + " " + withoutLiterals(strings.ReplaceAll(e.Text, "EVALSHA", "EVAL"))
+	return e.Server + " " + e.Line + " " + withoutLiterals(e.textAsEval())
 }
 
 // arrive notes a worker's next request. The caller holds the mutex.

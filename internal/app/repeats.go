@@ -80,8 +80,7 @@ func (v evidence) workWithoutLock() *cause {
 			continue
 		}
 		worker := v.Events[i].Worker
-		had := slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == worker && h.acquire < i })
-		if refusal := v.refusalBefore(i); !had && refusal != "" {
+		if refusal := v.refusalBefore(i); !v.hasAcquired(worker, i) && refusal != "" {
 			return &cause{"race", i, fmt.Sprintf("w%d %s, never acquired it, and did work that it otherwise does under the lock.", worker, refusal)}
 		}
 	}

@@ -150,7 +150,7 @@ func (v evidence) weight(event int) int {
 		return incidental
 	case isNoScript(e) && v.isRetried(event), e.Kind == Note && e.Text == "starts":
 		return incidental
-	case e.Kind == Output && !slices.ContainsFunc(v.holds, func(h *hold) bool { return h.worker == e.Worker && h.acquire < event }):
+	case e.Kind == Output && !v.hasAcquired(e.Worker, event):
 		return incidental // such as a banner
 	case e.Kind == Output, e.Kind == Note:
 		return background

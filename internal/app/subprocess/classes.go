@@ -11,7 +11,7 @@ import (
 // read the same list. adapter/virtual/library/classes.c is the other end.
 type classList string
 
-// variable returns the entry of the environment that tells a program what to do with the list.
+// variable returns the environment variable that selects whether a program records, preloads or ignores the list.
 // Its length is always the same, because it decides memory addresses.
 func (l classList) variable(worker int, s *app.Setting) string {
 	const ignore, record, preload = "-", "R", "P"
