@@ -16,11 +16,22 @@ func (v evidence) blocks(h *hold) bool {
 		})
 }
 
-// leftWithoutTTL applies if that lock has no expiry, also none in its value.
+// isOnlyChange reports whether a lock that was left behind is all that the workers have changed,
+// and the invariant holds if they change nothing. A marker may be meant to stay.
+func (v evidence) isOnlyChange(h *hold) bool {
+	for i, e := range v.Events {
+		if e.At >= 0 && e.works() && v.requests[i] != h.key {
+			return false
+		}
+	}
+	return h.how == stillHeld && v.Repeated < 0 && v.profile.Needed == 0 && !v.lockOf(h).Persists
+}
+
+// leftWithoutTTL applies if such a lock has no expiry, also none in its value.
 func (v evidence) leftWithoutTTL() *cause {
 	for _, h := range v.holds {
-		if h.persists && v.blocks(h) && (v.lockOf(h).TTL > 0 || !timestamp.MatchString(v.Events[h.acquire].Text)) {
-			return &cause{"interrupted", h.acquire, fmt.Sprintf("w%d left %s without a TTL, and no later worker could get it.", h.worker, v.shown(h.key))}
+		if h.persists && (v.blocks(h) || v.isOnlyChange(h)) && (v.lockOf(h).TTL > 0 || !timestamp.MatchString(v.Events[h.acquire].Text)) {
+			return &cause{"interrupted", h.acquire, fmt.Sprintf("w%d left %s without a TTL, so no later worker can get it.", h.worker, v.shown(h.key))}
 		}
 	}
 	return nil
@@ -46,10 +57,23 @@ func (v evidence) refusedByItself(h *hold) int {
 	return -1
 }
 
+// hasGuardedWork reports whether any worker has done work that needs a lock.
+func (v evidence) hasGuardedWork() bool {
+	for i := range v.Events {
+		if v.needsLock(i) {
+			return true
+		}
+	}
+	return false
+}
+
 // retryMeetsOwnLock applies if an acquire is sent again after a lost reply, and the worker then does no work.
 func (v evidence) retryMeetsOwnLock() *cause {
 	for _, h := range v.holds {
-		if i := v.refusedByItself(h); i >= 0 && h.acquire == v.Struck && v.Plan.Fault == LoseReply && v.blocks(h) {
+		if h.acquire != v.Struck || v.Plan.Fault != LoseReply {
+			continue
+		}
+		if i := v.refusedByItself(h); i >= 0 && (v.blocks(h) || h.how == stillHeld && !v.hasGuardedWork()) {
 			return &cause{"interrupted", i, fmt.Sprintf("w%d's first attempt had acquired %s. Its second was refused, and nobody released the lock.", h.worker, v.shown(h.key))}
 		}
 	}

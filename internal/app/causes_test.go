@@ -149,6 +149,22 @@ func TestCausesAreNamed(t *testing.T) {
 			n.do("SET", "paid", "x")
 			n.do("DEL", "lock")
 		}, "DEL lock"},
+		"workers change the same data without a common lock": {func(n node) {
+			if n.do("GET", "paid") == "" {
+				time.Sleep(time.Second)
+				n.do("APPEND", "paid", "x")
+			}
+		}, "APPEND paid x -> 2"},
+		"an acquire that is sent again finds its own lock taken": {func(n node) {
+			reply, err := n.try("SET", "lock", n.id, "NX", "PX", 2000)
+			if err != nil && !n.tryLock("lock") && n.do("GET", "lock") == fmt.Sprint(n.id) {
+				n.do("SET", "paid", "never")
+			} else if reply == "OK" {
+				time.Sleep(time.Second)
+				n.do("INCR", "runs")
+				n.unlock("lock")
+			}
+		}, "SET lock"},
 		"a holder shortens its own lease": {payAfter(func(n node) {
 			n.do("PEXPIRE", "lock", 2)
 			time.Sleep(time.Second)
@@ -170,6 +186,49 @@ func TestCausesAreNamed(t *testing.T) {
 				t.Errorf("%+v", v)
 			}
 		})
+	}
+}
+
+func TestOnlyALockThatShouldExpireIsBlamedForStaying(t *testing.T) {
+	isConsistent := func(n node) bool { return n.do("PTTL", "marker") != "-1" || n.do("GET", "paid") != "" }
+	marksForEver := func(n node) {
+		if n.do("SETNX", "marker", n.id) == "1" {
+			n.do("SET", "paid", "x")
+		}
+	}
+	for title, work := range map[string]func(node){"stays taken for ever": marksInTwoSteps, "not determined": marksForEver} {
+		findings, _ := search(t, nodeApp(work, isConsistent, false), app.Search{Workers: 2, First: true})
+		if v := findings[0].Violation(); !strings.HasSuffix(v.Title, title) {
+			t.Errorf("want %q: %+v", title, v)
+		}
+	}
+}
+
+// Only a signal in the middle of the job leaves time both for the lease to end and for the job to finish.
+func TestSIGTERMWithinTheGracePeriodOfTheEnd(t *testing.T) {
+	work := func(n node) {
+		if !n.tryLock("lock") {
+			return
+		}
+		for range 10 {
+			time.Sleep(700 * time.Millisecond)
+			select {
+			case <-n.stop:
+				if !n.fixed {
+					continue
+				}
+			default:
+			}
+			_, _ = n.extend("lock")
+		}
+		n.do("SET", "paid", "x")
+		n.unlock("lock")
+	}
+	for fixed, want := range map[bool][]string{false: {"renewal-stops"}, true: nil} {
+		findings, _ := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Workers: 2, First: true, Grace: 3 * time.Second})
+		if !slices.Equal(bugs(findings), want) {
+			t.Errorf("got %v, want %v", bugs(findings), want)
+		}
 	}
 }
 

@@ -178,7 +178,10 @@ func (v evidence) oldSnapshot() *cause {
 	return nil
 }
 
-var snapshotLevel = regexp.MustCompile(`(?i)REPEATABLE READ|SERIALIZABLE`)
+var (
+	snapshotLevel = regexp.MustCompile(`(?i)REPEATABLE READ|SERIALIZABLE`)
+	isSelect      = regexp.MustCompile(`(?i)^\s*SELECT\b`)
+)
 
 // keepsSnapshot reports whether a query is known to see what the first of its transaction saw, as it does by default in MySQL.
 func (t *Trace) keepsSnapshot(query int) bool {
@@ -194,7 +197,7 @@ func (t *Trace) firstReadInTransaction(read int) (first int) {
 		case o.Kind != e.Kind || o.Connection != e.Connection:
 		case !o.InTransaction:
 			return first
-		case len(o.Tables) > 0 && !o.Write:
+		case len(o.Tables) > 0 && !o.Write, o.Kind == wire.Postgres && isSelect.MatchString(o.Text): // there, any query takes the snapshot
 			first = i
 		}
 	}

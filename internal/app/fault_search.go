@@ -19,14 +19,18 @@ func (s *search) injectFaults(at []point) error {
 		return nil
 	}
 	near, far := at[:min(len(at), nearPoints)], at[min(len(at), nearPoints):]
-	plans := s.shard(s.planner.plans(near))
+	plans, farPlans := s.shard(s.planner.plans(near)), s.shard(s.planner.plans(far))
+	isLimit := func(p Plan) bool { return p.Fault == Failover && !s.Fenced }
+	runCounting := func(plans []Plan) error { return s.runPlans(slices.DeleteFunc(slices.Clone(plans), isLimit)) }
+	limits := slices.DeleteFunc(slices.Concat(plans, farPlans), func(p Plan) bool { return !isLimit(p) })
 	for _, phase := range []func() error{
-		func() error { return s.runPlans(plans) },
+		func() error { return runCounting(plans) },
 		func() error { return s.runPlans(s.planner.timeoutPlans(at, s.timeouts)) },
 		s.searchOrders,
 		s.searchExpiries,
-		func() error { return s.runPlans(s.shard(s.planner.plans(far))) },
+		func() error { return runCounting(farPlans) },
 		s.injectSecondFaults,
+		func() error { return s.runPlans(limits) },
 		func() error { return s.runPlans(s.shard(s.planner.clockPlans(at))) },
 		func() error { return s.compareSamples(plans) },
 	} {

@@ -69,6 +69,12 @@ func (c *classifier) learn(p *Profile, t *Trace) {
 
 func (c *classifier) count(v evidence) {
 	c.inDatabase = c.inDatabase || len(v.databaseHolds()) > 0
+	exclusive := map[int][]string{} // by event, the keys that it sets with NX
+	for _, a := range v.Accesses {
+		if a.Exclusive {
+			exclusive[a.Event] = append(exclusive[a.Event], a.Key)
+		}
+	}
 	for _, h := range v.holds {
 		u := cmp.Or(c.usage[keyPattern(h.key)], &keyUsage{example: v.shown(h.key)})
 		c.usage[keyPattern(h.key)] = u
@@ -85,7 +91,7 @@ func (c *classifier) count(v evidence) {
 		if v.fillsCache(h) {
 			u.filled++
 		}
-		u.exclusive = u.exclusive || slices.ContainsFunc(v.accessesOf(h.acquire), func(a Access) bool { return a.Key == h.key && a.Exclusive })
+		u.exclusive = u.exclusive || slices.Contains(exclusive[h.acquire], h.key)
 		u.conditional = u.conditional || u.exclusive || strings.Contains(v.Events[h.acquire].Text, "EVAL")
 	}
 	for _, i := range v.refused {

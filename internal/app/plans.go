@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -127,6 +128,9 @@ func (n planner) applies(r round, p point) bool {
 	return true
 }
 
+// signalLead is how long before a renewal a holder gets SIGTERM.
+const signalLead = 10 * time.Millisecond
+
 // plansAt returns the plans for one fault at one point. If the point is from a run of one worker,
 // the others start when that matters: at the fault, or when the lease has ended.
 func (n planner) plansAt(r round, p point) (plans []Plan) {
@@ -172,8 +176,10 @@ func (n planner) plansAt(r round, p point) (plans []Plan) {
 		plans = append(plans, plan)
 	}
 	if fault == Terminate && p.renews() && (late || len(p.Plan.Starts) > 1) { // before the renewal, the least of the lease is left
-		plan.Request, plan.At = 0, (e.At - 10*time.Millisecond).Truncate(time.Microsecond)
-		plans = append(plans, plan)
+		for _, renewal := range []time.Duration{e.At, p.renewalWithin(cmp.Or(n.grace, DefaultGrace) - signalLead)} {
+			plan.Request, plan.At = 0, (renewal - signalLead).Truncate(time.Microsecond)
+			plans = append(plans, plan)
+		}
 	}
 	return plans
 }

@@ -155,6 +155,18 @@ func (p point) renews() bool {
 	return h != nil && e.At > h.from+briefPause && slices.ContainsFunc(h.leases, func(l lease) bool { return l.from > e.At && l.from <= e.Answered })
 }
 
+// renewalWithin returns the time of the holder's first renewal, from the point on, after which it
+// finishes within a grace period. It would be killed after an earlier SIGTERM, which does no harm.
+func (p point) renewalWithin(grace time.Duration) time.Duration {
+	h := p.hold()
+	for i := p.event; i < h.end; i++ {
+		if e := &p.Events[i]; e.Worker == h.worker && e.At+grace > h.to && (point{evidence: p.evidence, event: i}).renews() {
+			return e.At
+		}
+	}
+	return p.Events[p.event].At
+}
+
 // followsReply reports whether the worker sends the request as soon as it has the previous
 // reply. A pause before it is then a pause after the previous request.
 func (p point) followsReply() bool {

@@ -197,12 +197,14 @@ func (v evidence) lateWrite() *cause {
 	return nil
 }
 
-// unlockedUpdate applies if workers update some data at the same time, and there is no lock at all.
+// unlockedUpdate applies if workers update some data at the same time, and none has made a request
+// that could have taken a lock.
 func (v evidence) unlockedUpdate() *cause {
+	mayLock := func(e Event) bool { return e.Locks || e.Kind == wire.Redis && (e.Write || e.MayWrite) }
 	for _, x := range v.interleavings() {
-		if e := &v.Events[x.write.event]; x.write.writes && len(v.holds) == 0 && !slices.ContainsFunc(v.Events, func(o Event) bool { return o.Locks || o.Kind == wire.Redis }) {
-			return &cause{"race", x.write.event, fmt.Sprintf("w%d read the data%s and wrote it, and w%d wrote it in between. No worker made a request to Redis.",
-				e.Worker, v.place(x.read.event), v.Events[x.between.event].Worker)}
+		if x.write.writes && len(v.holds) == 0 && !slices.ContainsFunc(v.Events[:x.between.event], mayLock) {
+			return &cause{"race", x.write.event, fmt.Sprintf("w%d read the data%s and wrote it, and w%d wrote it in between. Neither had asked Redis or a database for a lock.",
+				v.Events[x.write.event].Worker, v.place(x.read.event), v.Events[x.between.event].Worker)}
 		}
 	}
 	return nil

@@ -44,7 +44,7 @@ func TestRacesAreDescribedByTheirData(t *testing.T) {
 		"read acquire":                 {"read before it had the lock", "SET stock"},
 		"own-key acquire read":         {"under different locks", "SET stock"},
 		"read acquire read-and-ignore": {"was not determined", ""},
-		"read":                         {"was not determined", ""},
+		"read":                         {"without a common lock", "SET stock"},
 	} {
 		t.Run(steps, func(t *testing.T) {
 			findings, _ := search(t, seller(steps), app.Search{First: true})

@@ -83,6 +83,48 @@ func (v evidence) workWithoutLock() *cause {
 		if refusal := v.refusalBefore(i); !v.hasAcquired(worker, i) && refusal != "" {
 			return &cause{"race", i, fmt.Sprintf("w%d %s, never acquired it, and did work that it otherwise does under the lock.", worker, refusal)}
 		}
+		if key := v.unansweredAcquire(i); key != "" {
+			return &cause{"race", i, fmt.Sprintf("w%d had no reply to its request for %s, did not ask again, and did work that it otherwise does under the lock.", worker, v.shown(key))}
+		}
+	}
+	return nil
+}
+
+// unansweredAcquire returns the key of a lock if the worker's last request about it before an event
+// is an acquire whose reply was lost, and that lease has ended.
+func (v evidence) unansweredAcquire(event int) string {
+	for i := event - 1; i >= 0; i-- {
+		if v.Events[i].Worker != v.Events[event].Worker || v.requests[i] == "" {
+			continue
+		}
+		if v.Events[i].Answered == 0 && slices.ContainsFunc(v.holds, func(h *hold) bool { return h.acquire == i && h.to < v.Events[event].At }) {
+			return v.requests[i]
+		}
+		break
+	}
+	return ""
+}
+
+// sharedHold applies if two threads of a worker make the same read during one hold, and then the
+// same write, and the work is done twice.
+func (v evidence) sharedHold() *cause {
+	if first, _ := v.duplicate(); first >= 0 || v.Repeated < 0 {
+		return nil
+	}
+	areTwins := func(x, y dataUse) bool {
+		a, b := &v.Events[x.event], &v.Events[y.event]
+		return a.Worker == v.Events[v.Repeated].Worker && a.Worker == b.Worker && a.Thread != b.Thread && a.Text == b.Text && a.Parameters == b.Parameters
+	}
+	for _, uses := range v.dataUses() {
+		for ; len(uses) >= 4; uses = uses[1:] {
+			if !uses[0].reads || !uses[2].writes || !areTwins(uses[0], uses[1]) || !areTwins(uses[2], uses[3]) {
+				continue
+			}
+			if held := v.heldAt(v.Trace, uses[1].event); len(held) == 1 && v.isDuring(held[0], uses[0].event) {
+				return &cause{"race", uses[3].event, fmt.Sprintf("Two threads of w%d read the data%s during one hold of %s, before either wrote it.",
+					held[0].worker, v.place(uses[1].event), v.shown(held[0].key))}
+			}
+		}
 	}
 	return nil
 }
@@ -90,12 +132,14 @@ func (v evidence) workWithoutLock() *cause {
 // workAfterRelease applies if a fault makes a worker release its lock before the end of its work.
 func (v evidence) workAfterRelease() *cause {
 	for _, h := range v.holds {
-		work := v.afterLoss(v.Trace, h, v.needsLock)
-		if h.how != released || work < 0 || h.end <= v.Struck {
+		if h.how != released || h.end <= v.Struck {
 			continue
 		}
 		for _, o := range v.holds {
-			if o.sameLock(h) && o.worker != h.worker && o.from >= h.to && o.acquire < work {
+			if !o.sameLock(h) || o.worker == h.worker || o.from < h.to {
+				continue
+			}
+			if work := v.afterLoss(v.Trace, h, func(i int) bool { return i > o.acquire && v.needsLock(i) }); work >= 0 {
 				return &cause{"interrupted", work, fmt.Sprintf("w%d released %s%s before this work, and w%d acquired it in between.", h.worker, v.shown(h.key), v.place(h.end), o.worker)}
 			}
 		}
@@ -126,7 +170,7 @@ func (v evidence) resent() *cause {
 		if e.Worker != lost.Worker || !e.Write || v.isBrokers(i) && !v.isBrokers(v.Struck) {
 			continue
 		}
-		if strings.Replace(e.Text, "EVALSHA", "EVAL", 1) == strings.Replace(lost.Text, "EVALSHA", "EVAL", 1) && e.Parameters == lost.Parameters {
+		if e.textAsEval() == lost.textAsEval() && e.Parameters == lost.Parameters {
 			return &cause{"interrupted", i, fmt.Sprintf("w%d sent this write twice, and it was executed both times.", e.Worker)}
 		}
 		if v.requests[i] == "" && e.Kind == lost.Kind && (lost.Kind == wire.Redis || !lost.Commits) { // it has gone on to other work

@@ -105,16 +105,6 @@ func (t *Trace) last(worker int) time.Duration {
 	return 0
 }
 
-// accessesOf returns those of a request.
-func (t *Trace) accessesOf(event int) (all []Access) {
-	for _, a := range t.Accesses {
-		if a.Event == event {
-			all = append(all, a)
-		}
-	}
-	return all
-}
-
 // lastRequest returns when the workers last made a request or got a reply.
 func (t *Trace) lastRequest() (last time.Duration) {
 	for _, e := range t.Events {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,7 +84,11 @@ if call('SETNX', 'lock', int(time.time()) + 60) == '1' or call('EVAL', TAKE, 1, 
   call('SET', 'done', 1)
   print('sent')
  call('DEL', 'lock')`
-	searchCase{worker: worker, once: "sent", code: judge.ExitExpected, has: []string{"LIMIT a worker whose clock is ahead", "runs cover all"}}.run(t)
+	usesServerClock := strings.Replace(worker, "int(time.time())", "int(call('EVAL', 'return redis.call(\"time\")[1]', 0))", 2)
+	runCases(t, map[string]searchCase{
+		"broken": {worker: worker, once: "sent", code: judge.ExitExpected, has: []string{"LIMIT a worker whose clock is ahead", "runs cover all"}},
+		"fixed":  {worker: usesServerClock, once: "sent", code: judge.ExitExpected, has: []string{"clock-ahead"}, lacks: []string{"clock is ahead"}},
+	})
 }
 
 // The renewal that is due when SIGTERM comes is skipped. A signal after a renewal leaves enough of the lease.
@@ -101,5 +106,9 @@ if acquire() and not call('GET', 'done'):
  call('SET', 'done', 1)
  print('sent')
 release()`
-	searchCase{worker: worker, once: "sent", code: judge.ExitViolation, has: []string{"renewal-stops", "/w1/sigterm/2.99"}}.run(t)
+	keepsRenewing := strings.Replace(worker, "if not stopping: ", "", 1)
+	runCases(t, map[string]searchCase{
+		"broken": {worker: worker, once: "sent", code: judge.ExitViolation, has: []string{"renewal-stops", "/w1/sigterm/2.99"}},
+		"fixed":  {worker: keepsRenewing, once: "sent", plan: "0s,5.01s/1m/w1/sigterm/2.99s/0s", code: judge.ExitExpected},
+	})
 }

@@ -1,0 +1,49 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+func TestCausesOfWorkThatIsDoneTwice(t *testing.T) {
+	const job = `
+def job():
+ if not call('GET', 'done'):
+  call('SET', 'progress', 1)
+  time.sleep(1)
+  call('SET', 'done', 1)
+  print('sent')
+`
+	finds := func(title, plan, worker string) searchCase {
+		return searchCase{worker: job + worker, once: "sent", plan: plan, code: judge.ExitViolation, has: []string{title}}
+	}
+	runCases(t, map[string]searchCase{
+		"two threads share a hold": finds("two threads of a worker are inside the lock", "", `
+import threading
+if acquire():
+ threading.Timer(0.5, job).start()
+ job()
+ time.sleep(1)
+ release()`),
+		"SIGTERM releases early": finds("after the lock was released", "0s,500ms/1m/w1/sigterm/1/0s", `
+import signal
+stopping = []
+signal.signal(signal.SIGTERM, lambda *_: stopping.append(1))
+if acquire():
+ if stopping: release()
+ job()
+ release()`),
+		"an unanswered acquire counts as granted": finds("had no reply to its request", "0s,6s/1m/w1/lose-reply/1/0s", `
+try: leads = acquire()
+except Exception:
+ time.sleep(7)
+ print('sent')
+ leads = False
+if leads:
+ job()
+ release()`),
+	})
+}
