@@ -309,3 +309,27 @@ func TestABaselineAcceptsAFindingUnderItsFormerKind(t *testing.T) {
 		}
 	}
 }
+
+func TestALostReplyWithoutAVerdictHidesNoOtherBug(t *testing.T) {
+	work := func(n node) {
+		reply, err := n.try("SET", "lock", n.id, "NX", "PX", 2000)
+		if err != nil {
+			_, _ = n.try("FUNCTION", "LIST") // not simulated
+		}
+		if reply != "OK" {
+			return
+		}
+		time.Sleep(time.Second)
+		n.do("SET", "paid", "x")
+		if n.fixed {
+			n.unlock("lock")
+		} else {
+			n.do("DEL", "lock")
+		}
+	}
+	for fixed, want := range map[bool]int{false: judge.ExitViolation, true: judge.ExitUnknown} {
+		if _, r := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Workers: 2}); r.ExitCode != want {
+			t.Errorf("got exit code %d, want %d: %+v", r.ExitCode, want, r.Defects)
+		}
+	}
+}

@@ -38,7 +38,7 @@ func (s *search) injectFaults(at []point) error {
 			return err
 		}
 	}
-	s.coverage.Complete = true
+	s.coverage.Complete = s.problem == nil
 	return s.huntPairs()
 }
 
@@ -54,7 +54,7 @@ func (s *search) shard(all []Plan) (plans []Plan) {
 
 // compareSamples makes sure that a pass does not rest on copies that differ under faults.
 func (s *search) compareSamples(plans []Plan) error {
-	if slices.ContainsFunc(s.findings, s.fails) {
+	if s.problem != nil || slices.ContainsFunc(s.findings, s.fails) {
 		return nil
 	}
 	for _, p := range samplePlans(plans) {
@@ -85,6 +85,10 @@ func (s *search) runPlans(plans []Plan) error {
 		}
 		s.announce(len(plans))
 		batch := plans[:min(len(plans), size)]
+		// Some old clients spin on a closed connection, which takes long to detect. One run shows that.
+		if i := slices.IndexFunc(batch, Plan.disconnects); i >= 0 && !s.disconnected {
+			batch, s.disconnected = batch[:i+1], true
+		}
 		if err := s.runBatch(batch); err != nil {
 			return err
 		}
@@ -94,6 +98,9 @@ func (s *search) runPlans(plans []Plan) error {
 
 // isRedundant reports whether a plan can only show what is known, or what nothing would notice.
 func (s *search) isRedundant(p Plan) bool {
+	if s.problem != nil && p.disconnects() {
+		return true
+	}
 	if s.alone.Unchecked && (p.Fault == Failover || p.Earlier.Fault == ClockAhead) {
 		return true
 	}
@@ -127,6 +134,12 @@ func (s *search) runBatch(batch []Plan) error {
 			err = s.consider(run, batch[i])
 		case s.problem == nil:
 			err = s.giveUp(run, s.task(batch[i]))
+			if s.problem != nil && batch[i].disconnects() { // the search cannot pass, but other faults may show a bug
+				s.omit("further lost requests and replies, after one that had no verdict")
+				err = nil
+			}
+		case !batch[i].disconnects():
+			err = errStop
 		}
 		if errors.Is(err, errCopiesDiffer) {
 			return err

@@ -239,3 +239,8 @@ func staggered(n int, first, gap time.Duration) []time.Duration {
 	}
 	return starts
 }
+
+// disconnects reports whether a worker loses a connection.
+func (p Plan) disconnects() bool {
+	return slices.ContainsFunc(p.injections(), func(f Injection) bool { return f.Fault == LoseReply || f.Fault == LoseRequest })
+}
