@@ -272,14 +272,14 @@ func (f evidence) yesButGone(a *facts.Acquisition) (Found, bool) {
 		return Found{}, false
 	}
 	last := own[len(own)-1]
-	whose := "nobody's"
+	state := "was already gone"
 	if last.Before != "" {
-		whose = facts.OwnerOf(last.Before) + "'s"
+		state = "already belonged to " + facts.OwnerOf(last.Before)
 	}
 	return Found{Kind: YesButGone, Ops: []int{a.ReleaseIndex, last.Index, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleCall: a.ReleaseIndex, RoleAnswer: a.ReleaseDoneIndex},
 		suspects: f.Active(a.ReleaseInvoked, a.ReleaseDone),
-		Summary: fmt.Sprintf("%s's release of %s said yes at %s, but the key was %s when it came: it had released nothing.",
-			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), whose)}, true
+		Summary: fmt.Sprintf("%s's release of %s reported success at %s, but the key %s: it had released nothing.",
+			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), state)}, true
 }
 
 // noButDeleted finds a release that reported "not held" although it deleted its key.
@@ -308,6 +308,6 @@ func (f evidence) noButDeleted(a *facts.Acquisition) (Found, bool) {
 	}
 	return Found{Kind: NoButDeleted, Ops: []int{a.ReleaseIndex, s.Index, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleCall: a.ReleaseIndex, RoleAnswer: a.ReleaseDoneIndex},
 		late: f.gaveUpOn(a.Client, a.ReleaseInvoked, a.ReleaseDone),
-		Summary: fmt.Sprintf("%s's release of %s said at %s that nothing was held, but it had deleted %s at %s.",
+		Summary: fmt.Sprintf("%s's release of %s reported at %s that nothing was held, but it had deleted %s at %s.",
 			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), what, f.At(s.T))}, true
 }

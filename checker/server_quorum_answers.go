@@ -101,7 +101,7 @@ func (f evidence) yesButKept(a *facts.Acquisition) (Found, bool) {
 	}
 	return Found{Kind: YesButKept, Ops: []int{a.ReleaseIndex, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleCall: a.ReleaseIndex, RoleAnswer: a.ReleaseDoneIndex},
 		suspects: f.Active(a.ReleaseInvoked, a.ReleaseDone), late: f.gaveUpOn(a.Client, a.ReleaseInvoked, a.ReleaseDone),
-		Summary: fmt.Sprintf("%s's release of %s said yes at %s, but %d nodes, which are a quorum, carried its token until %s at least, although nothing had kept it from deleting it.",
+		Summary: fmt.Sprintf("%s's release of %s reported success at %s, but %d nodes, which are a quorum, carried its token until %s at least, although nothing had kept it from deleting it.",
 			a.Client, f.TheLock(a.Lock), f.At(a.ReleaseDone), kept, f.At(a.ReleaseDone+grace))}, true
 }
 

@@ -60,13 +60,13 @@ func searchText(t *testing.T, lock string, runs int) result {
 func TestExploreText(t *testing.T) {
 	t.Chdir(t.TempDir())
 	searchText(t, "basic", 60).want(t, reports.ExitViolation, "\nFAILED  basic: ",
-		"\nLIMIT  no renewal: ", "VIOLATION exclusion: overrun, updates: lost-update in explore: client pause at ",
+		"\nLIMIT  no renewal: ", "VIOLATION exclusion: overrun, updates: lost-update in the fault search (client pause",
 		"outlived its lease", "\n  Fix: ", "\n  Replay: holdfast run runs/explore/basic/", unavoidable)
 	searchText(t, "unruly-panics", 10).want(t, reports.ExitViolation, "\nBUG  ", "assignment to entry in nil map", "unruly.panics")
 }
 
 // unavoidable is the short entry for a failure that no lock on one node can avoid.
-const unavoidable = "\nLIMIT         a server that loses its data"
+const unavoidable = "\nLIMIT         like any lease, unsafe after "
 
 // A failure that no lock can avoid is shown, but is not a finding.
 func TestExploreTextOfASoundLock(t *testing.T) {

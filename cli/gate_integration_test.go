@@ -70,7 +70,7 @@ func TestTheStandardSuitePasses(t *testing.T) {
 	if !needs.Long() {
 		args = append(args, "--seeds", "1", "--shard", "1/6")
 	}
-	invoke(t, args...).want(t, reports.ExitExpected, "PASSED  suite standard")
+	invoke(t, args...).want(t, reports.ExitExpected, "PASSED  ", "(suite standard, ")
 }
 
 // After Ctrl-C, finished runs are reported, the rest are unknown, and the gate does not pass.

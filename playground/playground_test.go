@@ -28,10 +28,10 @@ func asked(t *testing.T, c Choices) Answer {
 func TestStories(t *testing.T) {
 	want := map[string]string{
 		"Kleppmann: a long pause":               "one kept working after its lease had expired",
-		"The same with fencing tokens":          "one kept working after its lease had expired",
+		"The same with fencing tokens":          "No update was lost",
 		"Kleppmann: a clock jumps":              "both with a valid lease",
 		"Sanfilippo: the pause comes too early": "The lock held",
-		"Sanfilippo: check and set":             "one kept working after its lease had expired",
+		"Sanfilippo: check and set":             "No update was lost",
 		"A node loses its data":                 "both with a valid lease",
 		"No faults":                             "The lock held",
 	}

@@ -223,7 +223,7 @@ func callsOf(h *history.History, events []int) (calls, faults []Call) {
 	}
 	for _, f := range facts.Gather(h).Faults {
 		if f.Start <= to && f.Stop >= from {
-			faults = append(faults, Call{Who: f.Fault, What: f.What, From: f.Start, To: f.Stop})
+			faults = append(faults, Call{Who: f.Name(), What: f.What, From: f.Start, To: f.Stop})
 		}
 	}
 	return calls, faults

@@ -31,7 +31,7 @@ func (g *Gate) coverage() string {
 		parts = append(parts, text.Count(c.Pairs, "run")+" with two faults")
 	}
 	if c.Missed > 0 {
-		parts = append(parts, fmt.Sprintf("%d more did not strike", c.Missed))
+		parts = append(parts, fmt.Sprintf("%d more could not be injected", c.Missed))
 	}
 	if c.Expiries > 0 {
 		parts = append(parts, text.Count(c.Expiries, "order")+" of an old and a new holder")

@@ -39,20 +39,19 @@ func lineLabel(d judge.Defect) string {
 
 func severityLabel(s checks.Severity) string { return strings.ToUpper(Printable(clip(string(s)))) }
 
-// defect prints a defect in full: the title, the code, the schedule, the fix and the replay command.
+// defect prints a defect in full: what happened, the fix, and last the names that scripts and baselines use.
 func (p *page) defect(d judge.Defect) {
 	p.heading(severityLabel(d.Severity), d.Title)
 	p.frames(lineLabel(d), shownCalls(d.Violation))
-	p.addWrapped("  VIOLATION ", clip(violationNames(d)+" in "+scenarioList(d)))
-	if d.Severity != checks.Limit || d.Check == judge.InvariantCheck {
-		p.schedule(d.Violation.Schedule)
-	}
+	p.addWrapped("  ", upper(clip(sentence(d.Violation))))
 	label := "  Invariant: "
 	for l := range strings.Lines(clip(d.Message)) {
 		p.add(label + Printable(strings.TrimSuffix(l, "\n")))
 		label = strings.Repeat(" ", len(label))
 	}
-	p.addWrapped("  ", upper(clip(sentence(d.Violation))))
+	if d.Severity != checks.Limit || d.Check == judge.InvariantCheck {
+		p.schedule(d.Violation.Schedule)
+	}
 	if s := d.Violation.Shown; s != nil && s.Tried != "" && d.Severity != checks.Limit {
 		p.addWrapped("  ", clip(howShown(d.Violation)))
 	}
@@ -62,8 +61,13 @@ func (p *page) defect(d judge.Defect) {
 	}
 	p.add("  Replay: " + Printable(clip(d.Repeat)))
 	if d.Timeline != "" {
-		p.add("  Timeline: " + Printable(clip(d.Timeline)))
+		p.add("  Report: " + Printable(clip(d.Timeline)))
 	}
+	names := violationNames(d)
+	if d.Check != judge.InvariantCheck { // an application has no scenarios
+		names += " in " + scenarioList(d)
+	}
+	p.addWrapped("  VIOLATION ", clip(names))
 }
 
 // heading prints the first line of a defect.
@@ -99,9 +103,21 @@ func violationNames(d judge.Defect) string {
 // scenarioList returns, for example, "slow-work and 10 more".
 func scenarioList(d judge.Defect) string {
 	if n := len(d.Scenarios) - 1; n > 0 {
-		return fmt.Sprintf("%s and %d more", d.Scenarios[0], n)
+		return fmt.Sprintf("%s and %d more", scenarioName(d.Scenarios[0]), n)
 	}
-	return strings.Join(d.Scenarios, "")
+	return scenarioName(strings.Join(d.Scenarios, ""))
+}
+
+// scenarioName spells out the names that baselines have for the runs of a fault search.
+func scenarioName(name string) string {
+	const search = "the fault search"
+	if fault, ok := strings.CutPrefix(name, judge.SearchPrefix); ok {
+		return search + " (" + fault + ")"
+	}
+	if name == judge.SearchName {
+		return search
+	}
+	return name
 }
 
 // schedule prints the steps of a violation as a table, with ">" at the culprit.

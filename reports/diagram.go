@@ -120,7 +120,7 @@ func gutterOf(h *history.History, width int) int {
 		case e.Server != nil:
 			widest = max(widest, len(e.Server.Node)+1+len(labels[e.Server.Key]))
 		case e.Nemesis != nil && e.Nemesis.Phase != history.Never:
-			widest = max(widest, len(e.Nemesis.Fault))
+			widest = max(widest, len(facts.Fault{Fault: e.Nemesis.Fault}.Name()))
 		}
 	}
 	return min(widest, 14, width/4) + 2

@@ -118,21 +118,27 @@ func (g *Gate) defectCounts() string {
 	return cmp.Or(strings.Join(parts, ", "), "not as expected")
 }
 
+// extent returns what was run. It names a suite only if the user has chosen it for a gate.
+func (g *Gate) extent() string {
+	extent := g.shardNote() + ", " + g.tally()
+	if lock, _ := g.onlyLock(); g.Mode == judge.ModeGate && g.Suite.Name != lock {
+		return "suite " + Printable(clip(g.Suite.Name)) + extent
+	}
+	return strings.TrimPrefix(extent, ", ")
+}
+
 // tally returns the number of runs, and for a fixed suite how many have which status.
 func (g *Gate) tally() string {
-	runs, classes, complete := 0, 0, true
+	runs := 0
 	searched := slices.ContainsFunc(g.Cases, func(c judge.Case) bool { return c.Searched > 0 })
 	for i := range g.Cases {
 		if c := &g.Cases[i]; c.Searched > 0 {
-			runs, classes, complete = runs+c.Searched, classes+c.Classes, complete && c.Classes > 0
+			runs += c.Searched
 		} else if (c.Part == 0 || !searched) && (c.Run != nil || g.Mode == judge.ModeGate) {
 			runs++
 		}
 	}
 	total := text.Count(runs, "run")
-	if complete && classes > 0 {
-		total += fmt.Sprintf(", all %d classes of faults", classes)
-	}
 	if g.Mode != judge.ModeGate {
 		return total
 	}
@@ -188,6 +194,7 @@ func (g *Gate) gaps() []judge.Gap {
 	var all []judge.Gap
 	var more []int
 	for _, gap := range g.NotTested {
+		gap.Scenario = scenarioName(gap.Scenario)
 		i := slices.IndexFunc(all, func(o judge.Gap) bool {
 			return o.Lock == gap.Lock && o.Check == gap.Check && o.Reason == gap.Reason && o.State == gap.State
 		})
@@ -251,7 +258,7 @@ func (g *Gate) describeGap(gap judge.Gap) string {
 
 // describeFinding returns, for example, "basic in kleppmann-gc-pause: exclusion, overrun".
 func describeFinding(f Finding) string {
-	s := fmt.Sprintf("%s in %s: %s", clip(f.Lock), clip(f.Scenario), clip(f.Check))
+	s := fmt.Sprintf("%s in %s: %s", clip(f.Lock), clip(scenarioName(f.Scenario)), clip(f.Check))
 	switch f.Kind {
 	case f.Check:
 		return s

@@ -42,7 +42,7 @@ func TestJUnitOfAGate(t *testing.T) {
 		`<testcase name="basic, seed 3" classname="calm" time="0.250">`, `<failure type="exclusion/broken" message="bug: a second client acquires the lock during a valid lease">`,
 		"c1  r==*", "repeat: holdfast run calm --lock basic --seed 3", `tests="7" failures="2" errors="1" time="1.500"`,
 		`<testsuite name="slow-work" tests="2" failures="1" errors="0" skipped="1" time="0.500">`,
-		"<![CDATA[BUG  a second client acquires the lock during a valid lease\n  VIOLATION exclusion: broken, updates: lost-update in calm\n  c2 saw broken.\n  Replay: ",
+		"<![CDATA[BUG  a second client acquires the lock during a valid lease\n  c2 saw broken.\n  Replay: ",
 		`<skipped message="unknown, which is not a pass: coverage: too few grants"><![CDATA[unknown, which is not a pass: coverage: too few grants]]></skipped>`,
 		`<skipped message="unknown, which is not a pass: not run: the budget was used up">`,
 	} {

@@ -27,9 +27,13 @@ type block struct {
 // vanished findings, what was not tested, each failing defect in full, and a table of all
 // runs. What does not fit is left out by whole rows and entries, and counted at the end.
 func (g *Gate) Markdown(w io.Writer, limit int) error {
+	subject := "Suite **" + md(clip(g.Suite.Name)) + "**"
+	if name, _ := g.onlyLock(); g.report().OnApplication() {
+		subject = "**" + md(clip(name)) + "**"
+	}
 	blocks := []block{
 		{lines: []string{fmt.Sprintf("## holdfast gate: %s", g.result()), "",
-			fmt.Sprintf("Suite **%s**%s: %s. %s.", md(clip(g.Suite.Name)), md(g.shardNote()), g.defectCounts(), g.tally())}},
+			fmt.Sprintf("%s%s: %s. %s.", subject, md(g.shardNote()), g.defectCounts(), g.tally())}},
 		g.defectTable(), g.vanishedTable(), g.gapList(),
 	}
 	if text := g.coverage(); text != "" {

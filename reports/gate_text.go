@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -21,10 +22,14 @@ const (
 func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 	p := newPage(opt)
 	p.gateHeadline(g)
+	defects := g.Defects
+	if !opt.AllInFull {
+		defects = joinLeaseLimits(defects)
+	}
 	short := false // whether the previous entry was a short one
-	for i, d := range g.Defects {
+	for i, d := range defects {
 		if i == maxListed {
-			p.add("", fmt.Sprintf("... and %d more; the JSON document has them all", len(g.Defects)-i))
+			p.add("", fmt.Sprintf("... and %d more; the JSON document has them all", len(defects)-i))
 			break
 		}
 		full := d.State == judge.New || opt.AllInFull && d.State == judge.Tolerated
@@ -41,6 +46,9 @@ func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 			p.toleratedDefect(d)
 		}
 	}
+	if g.report().OnApplication() && !opt.AllInFull && slices.ContainsFunc(defects, isToleratedLimit) {
+		p.labeled("", "", showLimits)
+	}
 	if !short && (len(g.NotTested)+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.coverage() != "") {
 		p.add("")
 	}
@@ -56,19 +64,17 @@ func (p *page) gateHeadline(g *Gate) {
 	if color == "" {
 		color = yellow
 	}
-	result, suite := p.paint(bold+";"+color, g.result()), "suite "+Printable(clip(g.Suite.Name))+g.shardNote()+", "+g.tally()
-	if g.Mode == judge.ModeGate {
-		p.add(result + "  " + suite)
-		return
+	result, counts := p.paint(bold+";"+color, g.result()), g.defectCounts()
+	if g.Mode == judge.ModeGate && g.ExitCode == ExitExpected && len(g.Defects) == 0 { // its scenarios may expect bugs
+		counts = "nothing unexpected"
 	}
-	counts := g.defectCounts()
 	if g.passedUntested() {
 		result, counts = p.paint(bold+";"+yellow, "NOT TESTED"), "no run was conclusive"
 	}
 	if lock, one := g.onlyLock(); one && lock != judge.UnnamedLock {
 		counts = Printable(clip(lock)) + ": " + counts
 	}
-	p.add(result + "  " + counts + "   (" + suite + ")")
+	p.add(result + "  " + counts + "   (" + g.extent() + ")")
 }
 
 func (p *page) gateFooter(g *Gate) {
@@ -84,11 +90,7 @@ func (p *page) gateFooter(g *Gate) {
 			p.labeled("NOT TESTED", "", fmt.Sprintf("and %d more", len(gaps)-i))
 			break
 		}
-		if gap.State == judge.New {
-			p.labeled("UNKNOWN", yellow, g.describeGap(gap))
-		} else {
-			p.labeled("NOT TESTED", "", g.describeGap(gap))
-		}
+		p.gap(g, gap)
 	}
 	for _, f := range g.Vanished {
 		p.labeled("VANISHED", "", describeFinding(f)+": "+g.whyVanished(f)+"; --update-baseline removes it")
@@ -112,7 +114,33 @@ func (p *page) toleratedDefect(d judge.Defect) {
 	if d.Fix != "" {
 		p.labeled("", "", "Fix: "+clip(d.Fix))
 	}
-	p.add(strings.Repeat(" ", labelWidth) + "Replay: " + Printable(clip(d.Repeat)))
+	p.replay(d.Repeat)
+}
+
+// gap prints something that was not tested.
+func (p *page) gap(g *Gate, gap judge.Gap) {
+	if gap.State != judge.New {
+		p.labeled("NOT TESTED", "", g.describeGap(gap))
+		return
+	}
+	label := "UNKNOWN"
+	if g.ExitCode == ExitError { // the first line has the verdict
+		label = "NOT TESTED"
+	}
+	command := gap.Repeat
+	gap.Repeat = ""
+	if g.report().OnApplication() { // its search counts as one run
+		gap.Runs = 0
+	}
+	p.labeled(label, yellow, g.describeGap(gap))
+	if command != "" {
+		p.replay(command)
+	}
+}
+
+// replay prints the command of a short entry. It is not wrapped, so that it can be pasted.
+func (p *page) replay(command string) {
+	p.add(strings.Repeat(" ", labelWidth) + "Replay: " + Printable(clip(command)))
 }
 
 // labelWidth is the width of the first column of short entries.

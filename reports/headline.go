@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -27,8 +28,18 @@ func Plainly(r Run) string {
 	switch {
 	case involves(checker.Broken):
 		return "Two clients held the lock at once, both with a valid lease."
+	case involves(checker.Overrun) && x.Severity == checks.Limit && savedByResource(r):
+		return "No update was lost: a holder outlived its lease, but the resource rejected the stale write."
 	case involves(checker.Overrun):
 		return "Two clients held the lock at once: one kept working after its lease had expired."
 	}
 	return upper(x.Title) + "."
+}
+
+// savedByResource reports whether the resource has rejected a write, and lost none.
+func savedByResource(r Run) bool {
+	rejected := slices.ContainsFunc(r.Errors, func(e ErrorCount) bool { return e.Code == "REFUSED" })
+	return rejected && slices.ContainsFunc(r.Checks, func(c checker.Result) bool {
+		return c.Name == checks.Updates && c.Applies && c.Verdict == checker.Pass
+	})
 }

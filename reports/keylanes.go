@@ -43,7 +43,7 @@ func (p *timelineDiagram) faultLanes() (lanes []*lane, omitted int) {
 				omitted++
 				continue
 			}
-			l = &lane{label: ft.Fault, cells: blank(p.cols, ' ')}
+			l = &lane{label: ft.Name(), cells: blank(p.cols, ' ')}
 			byName[name] = l
 			lanes = append(lanes, l)
 		}

@@ -91,6 +91,9 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	short := opt.Short && Stand(r) == AsExpected
 	compact := opt.Compact || short
 	p.add(Printable(repeatOf(r)))
+	if r.Verdict == checker.Violation && classified(r) {
+		p.addWrapped("", Plainly(r))
+	}
 	p.verdict(r)
 	s := p.addCauses(r)
 	if !compact && len(s.Violations) > 1 {
@@ -253,11 +256,10 @@ func (p *page) cause(x Explained) {
 	}
 	p.heading(x.Label(), x.Title)
 	p.calls(x.Calls)
-	p.addWrapped("  ", x.Names())
+	p.addWrapped("  ", x.Sentence)
 	for _, step := range x.Schedule {
 		p.add("  " + step)
 	}
-	p.addWrapped("  ", x.Sentence)
 	p.stack(x.Stack)
 	p.addWrapped("  ", x.Shown)
 	if x.Again != "" {
@@ -265,6 +267,7 @@ func (p *page) cause(x Explained) {
 	}
 	p.addWrapped("  ", x.Harm)
 	p.addWrapped("  Fix: ", x.Do)
+	p.addWrapped("  Checks: ", x.Names())
 }
 
 func (p *page) stack(lines []string) {

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// TestEveryClassIsRun verifies the counts, and that the report claims all classes only if it is true.
+// TestEveryClassIsRun verifies the counts, and that the report lists the classes that were left out.
 func TestEveryClassIsRun(t *testing.T) {
 	t.Parallel()
 	crashes := func(p plan) bool { return p.faults[0].kind == "client crash" }
@@ -25,10 +25,10 @@ func TestEveryClassIsRun(t *testing.T) {
 	if one.ClassesRun != one.Classes || one.Classes != all.Classes || one.Played != one.Classes+len(runVariants)+1 || one.Played+one.Left != all.Played || one.Left == 0 {
 		t.Errorf("%d of %d classes in %d runs, %d left out of %d", one.ClassesRun, one.Classes, one.Played, one.Left, all.Played)
 	}
-	if text := headline(one); !strings.Contains(text, ", all ") || strings.Contains(text, "classes of plans") {
+	if text := headline(one); strings.Contains(text, "classes of plans") {
 		t.Errorf("a complete search reports:\n%s", text)
 	}
-	if text := headline(explored(t, Exploration{Lock: "basic", PerClass: 1, Runs: 8, keep: crashes})); strings.Contains(text, ", all ") || !strings.Contains(text, "limited to 8 runs") {
+	if text := headline(explored(t, Exploration{Lock: "basic", PerClass: 1, Runs: 8, keep: crashes})); !strings.Contains(text, "classes of plans") || !strings.Contains(text, "limited to 8 runs") {
 		t.Errorf("an incomplete search reports:\n%s", text)
 	}
 }

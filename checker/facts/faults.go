@@ -31,6 +31,14 @@ type Fault struct {
 // String returns a description of the fault.
 func (f Fault) String() string { return f.description }
 
+// Name returns the kind of the fault as reports print it.
+func (f Fault) Name() string {
+	if f.Fault == "strike" { // the name in scenario files for the delay or loss of one message
+		return "network"
+	}
+	return f.Fault
+}
+
 // faults pairs the starts and stops.
 func (f *Facts) faults() {
 	open := map[int]int{}
@@ -78,9 +86,9 @@ func (f *Facts) describe(fault *Fault) string {
 		what = strings.Join(fault.On, ", ")
 	}
 	if fault.StopIndex < 0 {
-		return fmt.Sprintf("%s (%s, from %s on)", fault.Fault, what, f.At(fault.Start))
+		return fmt.Sprintf("%s (%s, from %s on)", fault.Name(), what, f.At(fault.Start))
 	}
-	return fmt.Sprintf("%s (%s, %s to %s)", fault.Fault, what, f.At(fault.Start), f.At(fault.Stop))
+	return fmt.Sprintf("%s (%s, %s to %s)", fault.Name(), what, f.At(fault.Start), f.At(fault.Stop))
 }
 
 // FinalAt returns the start of the final phase, if there is one.

@@ -191,7 +191,7 @@ func (j *judge) release(known, r int32) string {
 	}
 	if at < 0 {
 		if op.Outcome == OK && !j.rules.LenientRelease {
-			j.contradict(fmt.Sprintf("release %d said yes, although acquire %d had been refused",
+			j.contradict(fmt.Sprintf("release %d succeeded, although acquire %d had been refused",
 				op.ID, j.ops[-2-at].ID), -2-at, r)
 		}
 		return ""
@@ -203,7 +203,7 @@ func (j *judge) release(known, r int32) string {
 	switch {
 	case op.Outcome == OK && !j.rules.LenientRelease:
 		if h.yes >= 0 {
-			j.contradict(fmt.Sprintf("releases %d and %d both said yes, but acquire %d can be released only once",
+			j.contradict(fmt.Sprintf("releases %d and %d both succeeded, but acquire %d can be released only once",
 				j.ops[h.yes].ID, op.ID, j.ops[h.acquire].ID), h.acquire, h.yes, r)
 		}
 		h.yes = r

@@ -346,7 +346,7 @@ func (s *sequence) faults() {
 		}
 		notes++
 		if notes <= 4 {
-			s.steps = append(s.steps, step{t: max(x.Start, from), from: serviceLane, words: x.Fault + ": " + x.What, alarm: true})
+			s.steps = append(s.steps, step{t: max(x.Start, from), from: serviceLane, words: x.Name() + ": " + x.What, alarm: true})
 		}
 	}
 }

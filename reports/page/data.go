@@ -313,7 +313,7 @@ func faultsOf(f *facts.Facts) []fault {
 				}
 			}
 		}
-		out = append(out, fault{Fault: displayText(x.Fault), What: displayText(cmp.Or(x.What, strings.Join(x.On, ", "))), Why: displayText(x.Why),
+		out = append(out, fault{Fault: displayText(x.Name()), What: displayText(cmp.Or(x.What, strings.Join(x.On, ", "))), Why: displayText(x.Why),
 			On: on, From: x.Start, To: x.Stop, Stopped: x.StopIndex >= 0})
 	}
 	for _, b := range reports.BusyTimes(f.History) {

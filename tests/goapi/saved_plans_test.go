@@ -50,7 +50,7 @@ func TestFailingPlansAreSaved(t *testing.T) {
 		t.Fatal("no replay command runs the saved plan")
 	}
 	saved, file := name+"/saved-"+replay[2], filepath.Join(dir, "testdata", "holdfast", name, replay[2]+".yaml")
-	if out := test("buggy", replay[1], false, "--- FAIL: "+saved, "already canceled", ", 1 run)"); strings.Contains(out, name+"/search") {
+	if out := test("buggy", replay[1], false, "--- FAIL: "+saved, "already canceled", "(1 run)"); strings.Contains(out, name+"/search") {
 		t.Errorf("the replay searches again:\n%s", out)
 	}
 	out := test("fixed", name+"/(saved-|calm)", true, "--- PASS: "+saved, name+"/calm")

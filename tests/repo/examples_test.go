@@ -87,7 +87,7 @@ func TestExampleExplores(t *testing.T) {
 	wantAll(t, "\n"+out,
 		"--- FAIL: TestAvailability/no-grant-after-connection-cut-after-SET-in-acquire",
 		"AVAILABILITY  a failed acquire leaves the lock taken until it expires", "at lock.go:39 (*Locker).Lock",
-		"answers: no-but-kept, liveness: no-grant, orphans: orphan in explore: connection cut after SET",
+		"answers: no-but-kept, liveness: no-grant, orphans: orphan in the fault search (connection cut",
 		">  0.022s  c1     acquire is refused", "c1     calls acquire and does not get the lock for 9.19s",
 		"\n::error file=examples/orders/lock.go,line=39,title=holdfast availability%3A a failed acquire leaves the lock taken until it expires::")
 	text, err := os.ReadFile(summary)

@@ -64,7 +64,7 @@ func startServer(t *testing.T, kind, dir string) (variable, url string) {
 // testApplicationWitness verifies that an application's plan shows its bug.
 func testApplicationWitness(t *testing.T, e known.Entry) {
 	o := runApplication(t, e.App, "--plan", e.Witness.Plan)
-	printed := known.Want{Prints: []string{"VIOLATION " + e.Witness.Finding + " "}}
+	printed := known.Want{Prints: []string{"VIOLATION " + e.Witness.Finding + "\n"}}
 	o.verify(t, errors.Join(o.checkCode(reports.ExitViolation), o.checkFinding(e.Want), o.checkText(printed)))
 }
 
