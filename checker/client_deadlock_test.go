@@ -44,7 +44,7 @@ func TestDeadlock(t *testing.T) {
 			history: with(basicHistory(join(on("orders", grant(1, "c1", 1)...), on("orders", invoke(2, "c1", acquire, 3), fail(6, "c1", acquire, 3)), ended(8))...), reentrant)},
 		{name: "its second request is lost", want: Pass, history: reenters(hit(2, 1, history.Start, "strike", "c1->n1"), hit(2.1, 1, history.Stop, "strike", "c1->n1"))},
 		{name: "the node stalls until it gives up", want: Pass, history: reenters(hit(2, 1, history.Start, "stall", "n1"), hit(5.9, 1, history.Stop, "stall", "n1"))},
-		{name: "another's request is lost", want: Violation, kind: Deadlock, ops: []int{2, 3}, fault: "strike",
+		{name: "another's request is lost", want: Violation, kind: Deadlock, ops: []int{2, 3}, fault: "network",
 			history: reenters(hit(2, 1, history.Start, "strike", "c2->n1"), hit(2.1, 1, history.Stop, "strike", "c2->n1"))},
 		{name: "slowly let in again by a lock that is re-entrant", want: Pass,
 			history: with(basicHistory(join(on("orders", grant(1, "c1", 1)...), on("orders", invoke(2, "c1", acquire, 3), ok(6, "c1", acquire, 3), invoke(7, "c1", release, 3), ok(7.05, "c1", release, 3), invoke(7.1, "c1", release, 1)), ended(8))...), reentrant)},

@@ -40,7 +40,7 @@ func TestAnswers(t *testing.T) {
 		{name: "one of a call that was held up", want: Pass, history: basicHistory(join(hit(0, 1, history.Start, "cut", "c1->n1"), asked(0.8, fail, tooLate, set, gone(0.7, "n1", "c1", "DEL")))...)},
 		{name: "yes to a release of nothing", want: Violation, kind: YesButGone, ops: []int{4, 5, 6}, summary: []string{"the key was already gone"},
 			history: basicHistory(join(held, expired, released(ok, "", absent))...)},
-		{name: "yes to a release of another's", want: Violation, kind: YesButGone, ops: []int{5, 6, 7}, summary: []string{"the key was c2's"},
+		{name: "yes to a release of another's", want: Violation, kind: YesButGone, ops: []int{5, 6, 7}, summary: []string{"the key already belonged to c2"},
 			history: basicHistory(join(held, expired, server(12, "n1", "c2", "SET", "c2#1", 10), released(ok, "", server(15.1, "n1", "c1", "EVALSHA", "c2#1", 6.9)))...)},
 		{name: "yes, since the first try did it", want: Pass, history: basicHistory(join(held, lengthened, released(ok, "", deleted, server(15.2, "n1", "c1", "EVALSHA", "", -0.002)))...)},
 		{name: "no to a release of nothing", want: Pass, history: basicHistory(join(held, expired, released(fail, notHeld, absent))...)},

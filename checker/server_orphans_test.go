@@ -71,7 +71,7 @@ func TestOrphans(t *testing.T) {
 			server(6, "n1", "c1", "SET", "c1#1", 10), gone(16.1, "n1", "", history.Expired))...)},
 		{name: "a delayed copy of an earlier grant arrives in a later hold", want: Pass, history: basicHistory(join(hit(0, 1, history.Start, "delay", "c1->n1"), taken(1, "c1", 1, "c1#1"), hit(1.5, 1, history.Stop, "delay", "c1->n1"), given(2, "c1", 1),
 			taken(4, "c1", 2, "c1#2"), invoke(5, "c1", release, 2), gone(5.05, "n1", "c1", "EVALSHA"), server(5.06, "n1", "c1", "EVALSHA", "c1#1", 10), ok(5.1, "c1", release, 2), gone(15.1, "n1", "", history.Expired))...)},
-		{name: "its own request, and a slow reply", want: Violation, kind: Orphan, ops: []int{1, 3, 2}, fault: "strike", history: basicHistory(join(struck, left(end))...)},
+		{name: "its own request, and a slow reply", want: Violation, kind: Orphan, ops: []int{1, 3, 2}, fault: "network", history: basicHistory(join(struck, left(end))...)},
 		{name: "the old primary's keys are nobody's", want: Pass, history: with(basicHistory(join(taken(1, "c1", 1, "c1#1"), hit(2, 1, history.Start, "failover", "n1", "n2"), hit(2.5, 1, history.Stop, "failover", "n1", "n2"),
 			invoke(3, "c1", release, 1), server(3.1, "n2", "c1", "EVALSHA", "", -0.002), fail(3.2, "c1", release, 1), final(20))...), func(h *history.Header) { h.Topology, h.Nodes = "replicated", 2 })},
 		{name: "the replica had not heard of the release", want: Pass, history: with(basicHistory(join(taken(1, "c1", 1, "c1#1"), given(3, "c1", 1), hit(3.2, 1, history.Start, "failover", "n1", "n2"),
