@@ -206,7 +206,7 @@ func (ErrorReply) Kind() string { return "error-reply" }
 
 // Needs implements [Fault].
 func (f ErrorReply) Needs() []cluster.Ability {
-	if f.Reply == "" || cluster.RaisedInScripts(f.Reply) {
+	if cluster.RaisedInScripts(f.Reply) {
 		return []cluster.Ability{cluster.CanErrorReply}
 	}
 	return []cluster.Ability{cluster.CanRefuseRequests}
