@@ -166,9 +166,12 @@ func (d *Ladder) step(p Pen, s step, y float64) {
 	from := d.x(s.from)
 	if s.to == "" {
 		box(p, c, from-2.5, y-2.5, from+2.5, y+2.5)
-		if s.from == serviceLane || d.slim && boldWidth(s.words) > d.gap-20 {
+		switch {
+		case s.from == storageLane && d.slim:
+			d.over(p, c, s.alarm, from-8-boldWidth(s.words), y, s.words)
+		case s.from == serviceLane, s.from == storageLane, d.slim && boldWidth(s.words) > d.gap-20:
 			d.over(p, c, s.alarm, from+8, y, s.words)
-		} else { // on the left, where a pause is hatched; messages to the storage start on the right
+		default: // on the left, where a pause is hatched; messages to the storage start on the right
 			d.label(p, c, s.alarm, End, from-16, y, s.words)
 		}
 		return

@@ -280,10 +280,24 @@ func (s *sequence) arrivals() {
 			st.words, st.answer = "read", fmt.Sprintf("version %d", w.Version)
 		case history.Write:
 			st.write(w)
+			s.overwritten(w)
 		default:
 			continue
 		}
 		s.steps = append(s.steps, st)
+	}
+}
+
+// overwritten adds the write that w has lost, if it belongs to a hold that is not drawn.
+func (s *sequence) overwritten(w facts.Arrival) {
+	if !w.Applied || w.Seen == w.Before {
+		return
+	}
+	for _, x := range s.facts.Resource {
+		if x.F == history.Write && x.Applied && x.Version == w.Before && s.about(x.Acq) == nil {
+			s.steps = append(s.steps, step{t: x.T, from: storageLane, words: fmt.Sprintf("version %d, from another hold by %s", x.Version, x.Client)})
+			return
+		}
 	}
 }
 
@@ -352,7 +366,7 @@ func (s *sequence) faults() {
 }
 
 // Dimensions that do not depend on the width, in points.
-const header, stretch = 34, 150
+const header, stretch = 34, 70
 
 // layoutMetrics has the other dimensions: the lane spacing, the margins and the minimum row height.
 type layoutMetrics struct {
