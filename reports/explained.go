@@ -27,6 +27,8 @@ type Explained struct {
 	Calls []string
 	// Schedule is the events that show the defect, one per line, with ">" at the culprit.
 	Schedule []string
+	// Steps are those events for a diagram.
+	Steps    []checker.Step
 	Sentence string
 	// Stack is where the lock panicked or hangs, one frame per line.
 	Stack []string
@@ -74,7 +76,7 @@ func explainAll(r Run) []Explained {
 
 func explain(r Run, c Cause, expected bool) Explained {
 	x := Explained{
-		Check: c.Check, Name: c.Name(), Severity: c.Severity(), Title: c.Title(), Expected: expected,
+		Check: c.Check, Name: c.Name(), Severity: c.Severity(), Title: c.Title(), Expected: expected, Steps: c.Found.Schedule,
 		Calls: shownCalls(c.Found), Sentence: upper(sentence(c.Found)), Shown: howShown(c.Found), Do: c.Advice(),
 	}
 	if x.Severity == checks.Bug && c.Check != checks.Conduct && c.Check != judge.LeakCheck && !classified(r) {

@@ -122,7 +122,7 @@ func (s *search) runFresh(p Plan, locate bool) (*Finding, *Trace, error) {
 	}
 	f := &Finding{Run: run, Plan: p}
 	if locate || s.counts(f) {
-		f.Timeline = examine(trace, &s.profile).timeline()
+		f.illustrate(examine(trace, &s.profile))
 	}
 	return f, trace, nil
 }

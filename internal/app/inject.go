@@ -79,9 +79,12 @@ func (c *Client) pauseIfDue(isDue func(Injection) bool) (paused bool) {
 	return true
 }
 
+// pausePrefix comes before the length of a pause in its note.
+const pausePrefix = "is paused for "
+
 func (c *Client) pause(d time.Duration) {
 	c.resume.Store(c.instant(d).UnixNano())
-	c.run.fault(c.Worker, "is paused for %s", seconds(d))
+	c.run.fault(c.Worker, pausePrefix+"%s", seconds(d))
 }
 
 func (c *Client) pausedFor() time.Duration {

@@ -2,39 +2,81 @@ package app
 
 import (
 	_ "embed" // the template
+	"errors"
 	"fmt"
-	"html/template"
 	"io"
-	"slices"
+	"os"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/view"
+	"github.com/holdfast-io/holdfast/reports"
 )
 
 //go:embed page.html
 var pageText string
 
-// maxRows bounds the timeline of a page.
-const maxRows = 5000
+const (
+	findingSchema   = "holdfast/finding/v1"
+	maxFindingBytes = 64 << 20
+)
 
-// WriteHTML writes a finding as a page with one column for each worker.
-func (f *Finding) WriteHTML(w io.Writer) error {
-	page, err := template.New("page").Funcs(template.FuncMap{
-		"seconds": func(t int64) string { return fmt.Sprintf("%.3f s", float64(t)/1e9) },
-		"isFault": func(s checker.Step) bool { return strings.HasPrefix(s.What, faultPrefix) },
-	}).Parse(pageText)
+// StoredFinding has what it takes to show and to replay a finding. Its texts are those of the
+// report, and so have no secrets.
+type StoredFinding struct {
+	Schema      string        `json:"schema"`
+	Application string        `json:"application"`
+	Violation   checker.Found `json:"violation"`
+	// Message is what the invariant has reported.
+	Message string `json:"message,omitempty"`
+	// Replay is the command that the report prints. Arguments are those of holdfast test, quoted for a shell.
+	Replay    string `json:"replay"`
+	Arguments string `json:"arguments"`
+	// Redacted is true if the arguments lack a secret that was in no environment variable.
+	Redacted bool `json:"redacted,omitempty"`
+	Diagrams
+}
+
+// Stored returns the finding as it is saved, without its arguments.
+func (f *Finding) Stored() *StoredFinding {
+	return &StoredFinding{
+		Schema: findingSchema, Application: f.Run.Lock, Violation: f.Violation(), Message: f.Run.Checks[0].Reason,
+		Replay: f.Run.Repeat, Diagrams: f.diagrams,
+	}
+}
+
+// ErrNoFinding is the error for a JSON file of another format.
+var ErrNoFinding = errors.New("it does not have the format " + findingSchema)
+
+// ReadFinding reads a stored finding with open, which is [os.OpenFile] or the method of an [os.Root].
+func ReadFinding(open func(string, int, os.FileMode) (*os.File, error), path string) (*StoredFinding, error) {
+	text, err := infile.ReadFile(open, path, maxFindingBytes)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var lanes []string
-	for _, s := range f.Timeline {
-		if !slices.Contains(lanes, s.Who) {
-			lanes = append(lanes, s.Who)
-		}
+	var f StoredFinding
+	if err := infile.JSON(text, &f, false); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	slices.Sort(lanes)
-	return page.Execute(w, map[string]any{
-		"Name": f.Run.Lock, "Violation": f.Violation(), "Message": f.Run.Checks[0].Reason, "Replay": f.Run.Repeat,
-		"Lanes": lanes, "Steps": f.Timeline[:min(len(f.Timeline), maxRows)], "Omitted": max(len(f.Timeline)-maxRows, 0),
-	})
+	if f.Schema != findingSchema {
+		return nil, fmt.Errorf("%s: %w", path, ErrNoFinding)
+	}
+	return &f, nil
+}
+
+// WriteHTML writes the finding's report.
+func (f *Finding) WriteHTML(w io.Writer) error { return f.Stored().WriteHTML(w) }
+
+// WriteHTML writes the finding's report.
+func (f *StoredFinding) WriteHTML(w io.Writer) error {
+	v := f.Violation
+	summary := view.Summary{
+		Label: strings.ToUpper(string(v.Severity)), Class: string(v.Severity), Title: v.Title, Subject: f.Application,
+		Invariant: strings.Join(reports.Indented(f.Message, ""), "\n"), Calls: v.Calls, Fix: v.Fix, Diagram: &f.Schedule,
+	}
+	if v.Summary != "" {
+		summary.Facts = []string{v.Summary}
+	}
+	return view.Template(pageText).Execute(w, map[string]any{"Policy": view.Policy, "Summary": summary, "Replay": f.Replay, "Timeline": &f.Timeline})
 }

@@ -17,6 +17,9 @@ const (
 	maxRequest, maxResponse = 64, 24
 )
 
+// redisLane has the steps that are no worker's.
+const redisLane = "redis"
+
 // token matches a random token, of which the beginning is enough.
 var token = regexp.MustCompile(`\b([0-9a-f]{6})[0-9a-f-]{18,}\b`)
 
@@ -51,7 +54,7 @@ func (v evidence) steps(d diagnosis, whole bool) []step {
 		s := step{checker.Step{T: int64(e.At), Who: v.who(&e), What: e.Text, Line: v.lineOf(i), Culprit: i == d.culprit}, v.weight(i), i}
 		switch {
 		case e.Worker == 0:
-			s.Who = "redis"
+			s.Who = redisLane
 		case e.Kind == Output:
 			if at := strings.Index(e.Text, v.Match); !whole && at > 0 && at+len(v.Match) > maxRequest-2 {
 				s.What = ".." + e.Text[at:] // the match would be cut off
@@ -68,7 +71,7 @@ func (v evidence) steps(d diagnosis, whole bool) []step {
 	for _, h := range v.holds {
 		if (h.how == expired || h.how == lost) && len(v.Events) > 0 && h.to < v.Events[len(v.Events)-1].At {
 			what := fmt.Sprintf("%s's %s %s", v.who(&v.Events[h.acquire]), v.shown(h.key), map[ending]string{expired: "expires", lost: "is lost"}[h.how])
-			s := step{checker.Step{T: int64(h.to), Who: "redis", What: what}, essential, -1}
+			s := step{checker.Step{T: int64(h.to), Who: redisLane, What: what}, essential, -1}
 			if v.lockOf(h).isThrottle() && h.acquire != d.culprit {
 				s.weight = relevant
 			}
@@ -79,11 +82,12 @@ func (v evidence) steps(d diagnosis, whole bool) []step {
 	return all
 }
 
-// timeline returns all steps of a failing run.
-func (v evidence) timeline() []checker.Step {
-	c := v.explain()
-	v = v.withDatabaseLocks()
-	return v.rows(v.steps(v.diagnose(c), true), true)
+// timeline returns the steps of a failing run, without a service's startup and the loading of scripts.
+func (v evidence) timeline(d diagnosis) []checker.Step {
+	firstRequest := slices.IndexFunc(v.Events, func(e Event) bool { return e.Kind == Received })
+	return v.rows(slices.DeleteFunc(v.steps(d, true), func(s step) bool {
+		return s.weight == incidental && (s.T < 0 || s.event < firstRequest || isNoScript(&v.Events[s.event]))
+	}), true)
 }
 
 func (v evidence) rows(steps []step, whole bool) (rows []checker.Step) {
@@ -202,8 +206,17 @@ func (v evidence) isRetried(event int) bool {
 	})
 }
 
-// schedule returns the steps that matter most, preferring those near the fault and the culprit.
+// schedule returns the steps of the text report.
 func (v evidence) schedule(d diagnosis) []checker.Step {
+	rows, omitted := v.mainSteps(d, maxSteps)
+	if omitted > 0 {
+		rows = append(rows, checker.Step{T: rows[len(rows)-1].T, What: fmt.Sprintf("(%d more steps are in the timeline)", omitted)})
+	}
+	return rows
+}
+
+// mainSteps returns the steps that matter most, preferring those near the fault and the culprit.
+func (v evidence) mainSteps(d diagnosis, limit int) (_ []checker.Step, omitted int) {
 	all := v.fold(v.steps(d, false))
 	var anchors, order []int
 	for i, s := range all {
@@ -213,6 +226,9 @@ func (v evidence) schedule(d diagnosis) []checker.Step {
 		}
 	}
 	distance := func(i int) int {
+		if all[i].Culprit { // it stays even if essential steps must go
+			return -1
+		}
 		least := len(all) + i
 		for _, a := range anchors {
 			least = min(least, max(a-i, i-a))
@@ -222,15 +238,11 @@ func (v evidence) schedule(d diagnosis) []checker.Step {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Or(all[b].weight-all[a].weight, distance(a)-distance(b)) })
 	var kept []step
 	n := 0
-	for rows := 0; n < len(order) && rows < maxSteps; n++ {
+	for rows := 0; n < len(order) && rows < limit; n++ {
 		rows += len(v.split(all[order[n]], false))
 	}
 	for _, i := range slices.Sorted(slices.Values(order[:n])) {
 		kept = append(kept, all[i])
 	}
-	rows := v.rows(kept, false)
-	if omitted := len(all) - len(kept); omitted > 0 {
-		rows = append(rows, checker.Step{T: rows[len(rows)-1].T, What: fmt.Sprintf("(%d more steps are in the timeline)", omitted)})
-	}
-	return rows
+	return v.rows(kept, false), len(all) - len(kept)
 }

@@ -35,7 +35,7 @@ func TestReportInABrowser(t *testing.T) {
 	b := open(t)
 	b.read(address)
 	b.fits("the report")
-	if got := ask[string](b, `document.querySelector("h1").innerText`); !strings.Contains(got, "VIOLATION") || !strings.Contains(got, "Two clients held the lock at once") {
+	if got := ask[string](b, `document.querySelector("h1").innerText`); !strings.Contains(got, "LIMIT") || !strings.Contains(got, "Two clients held the lock at once") {
 		t.Errorf("the headline is %q", got)
 	}
 	if !b.inWindow("story") {
@@ -43,7 +43,7 @@ func TestReportInABrowser(t *testing.T) {
 	}
 
 	// The violation is marked in the text and in the picture.
-	b.do(chromedp.Click(chromedp.CSS(`a.see[data-violation="0"]`)))
+	b.do(chromedp.Click(chromedp.CSS("#h-violations")), chromedp.Click(chromedp.CSS(`a.see[data-violation="0"]`)))
 	chosen := b.red()
 	if got := ask[string](b, `getComputedStyle(document.getElementById("violation-1")).outlineStyle`); got != "solid" {
 		t.Errorf("the chosen violation has an outline %s", got)
@@ -61,6 +61,18 @@ func TestReportInABrowser(t *testing.T) {
 	}
 	if got := b.text("said"); !strings.HasPrefix(got, "Violation 1 of 5: c2 was granted the lock") {
 		t.Errorf("a screen reader is told %q", got)
+	}
+}
+
+func TestFirstScreenInABrowser(t *testing.T) {
+	r, h := realRun(t, "pause-inside-release", "release-get-then-del")
+	b := open(t)
+	b.read(onDisk(t, r, h))
+	b.look("light", 1366, 768)
+	for _, part := range []string{"h1", "#source", "#fix", "#story .schedule"} {
+		if !ask[bool](b, `document.querySelector(%q).getBoundingClientRect().bottom <= innerHeight`, part) {
+			t.Errorf("%s ends below the first screen", part)
+		}
 	}
 }
 
@@ -151,7 +163,7 @@ func TestDeepLinks(t *testing.T) {
 // its window.
 func TestPicturesOfReports(t *testing.T) {
 	b := open(t)
-	for _, run := range [][2]string{{"kleppmann-gc-pause", "basic"}, {"kleppmann-clock-jump", "redlock"}} {
+	for _, run := range [][2]string{{"kleppmann-gc-pause", "basic"}, {"pause-inside-release", "release-get-then-del"}} {
 		r, h := realRun(t, run[0], run[1])
 		b.read(onDisk(t, r, h))
 		for _, c := range []struct {

@@ -1,9 +1,11 @@
 package page
 
+import "github.com/holdfast-io/holdfast/internal/view"
+
 // Exported for the external tests. They are external because they need real runs, and the packages that
 // execute runs import this one.
 var (
-	PageCSS = styleCSS
+	PageCSS = view.CSS() + pageCSS
 	LogicJS = logicJS
 	ViewJS  = viewJS
 	Script  = script

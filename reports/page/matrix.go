@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/view"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -56,7 +57,7 @@ type seen struct{ Scenario, ID string }
 // by paths relative to dir, so the page and the reports can be moved together.
 func WriteMatrix(w io.Writer, m reports.Matrix, dir string) error {
 	t := table{
-		Policy: noScriptPolicy, CSS: template.CSS(styleCSS + matrixCSS), Title: "Lock and scenario matrix",
+		Policy: noScriptPolicy, CSS: template.CSS(view.CSS() + pageCSS + matrixCSS), Title: "Lock and scenario matrix",
 		Key: "The cells show " + displayText(m.Key()), Tally: displayText(m.Tally),
 	}
 	for _, r := range m.Rows {

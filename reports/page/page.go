@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/internal/view"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/reports/plots"
@@ -38,9 +39,7 @@ var (
 	//go:embed assets/view.js
 	viewJS string
 
-	styleCSS = ladder.Palette + pageCSS
-
-	layout = template.Must(template.New("page").Parse(pageHTML))
+	layout = view.Template(pageHTML)
 	script = logicJS + chartJS + viewJS
 	policy = contentPolicy(script)
 )
@@ -60,8 +59,7 @@ func Ours(head []byte) bool {
 // fetch anything.
 func contentPolicy(script string) string {
 	sum := sha256.Sum256([]byte(script))
-	return "default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; style-src 'unsafe-inline'; script-src 'sha256-" +
-		base64.StdEncoding.EncodeToString(sum[:]) + "'"
+	return view.Policy + "; script-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }
 
 // maxListedViolations is how many violations of one check the page lists.
@@ -76,27 +74,26 @@ const maxTextBytes = 2000
 // content is what the template shows.
 type content struct {
 	Policy, Word, Detail, Class string
-	// Plainly is the headline.
-	Plainly string
-	// Ladder is the sequence diagram, and Slim is its form for narrow screens.
-	Ladder, Slim            template.HTML
-	LadderCaption           string
-	Standing, StandingClass string
-	Scenario, Lock, About   string
-	Seed                    uint64
-	Grounds                 []string
-	Blame, Damage           string
-	Causes                  []reports.Explained
-	Remarks                 []string
-	Violations              []violation
-	Label, Nothing, Text    string
-	Plots                   []figure
-	Checks                  []check
-	Config                  [][2]string
-	Leaks                   []string
-	Repeat                  string
-	CSS                     template.CSS
-	JS, Data                template.JS
+	Summary                     view.Summary
+	// schedule is that of the first cause.
+	schedule []checker.Step
+	// Ladder is the sequence diagram of a run without a schedule, and Slim is its form for narrow screens.
+	Ladder, Slim         template.HTML
+	LadderCaption        string
+	Standing             string
+	Grounds              []string
+	Blame, Damage        string
+	Causes               []reports.Explained
+	Remarks              []string
+	Violations           []violation
+	Label, Nothing, Text string
+	Plots                []figure
+	Checks               []check
+	Config               [][2]string
+	Leaks                []string
+	Repeat               string
+	CSS                  template.CSS
+	JS, Data             template.JS
 }
 
 // figure is a plot with its caption. Package plots has already escaped the SVG.
@@ -146,7 +143,9 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	tamed := reports.Tame(h)
 	gathered := facts.Gather(tamed)
 	c.Text = clip(strings.Join(reports.DiagramOf(gathered, r.Checks, textWidth, false), "\n"), 100_000)
-	if l, ok := ladder.Of(gathered, r.Checks); ok {
+	if len(c.schedule) > 0 {
+		c.Summary.Diagram = diagramOf(gathered, c.schedule)
+	} else if l, ok := ladder.Of(gathered, r.Checks); ok {
 		c.Ladder, c.Slim, c.LadderCaption = template.HTML(l.SVG()), template.HTML(l.Slim().SVG()), displayText(l.Caption())
 	}
 	for _, p := range plots.Of(gathered, r.Checks) {
@@ -160,7 +159,7 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 		return err
 	}
 	c.Data = template.JS(data)
-	c.Label = fmt.Sprintf("Timeline of %s with %s: %s, %s, %s over %s.", c.Scenario, c.Lock,
+	c.Label = fmt.Sprintf("Timeline of %s: %s, %s, %s over %s.", c.Summary.Subject,
 		text.Count(len(clientsOf(tamed)), "client"), text.Count(len(placesOf(tamed)), "server key"), text.Count(len(gathered.Faults), "fault"), seconds(gathered.End))
 	return nil
 }
@@ -169,17 +168,12 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 func newContent(r reports.Run) content {
 	s := reports.Tell(r, maxListedViolations)
 	c := content{
-		Policy: policy, CSS: template.CSS(styleCSS), JS: template.JS(script),
-		Word: displayText(s.Word), Detail: displayText(s.Detail), Class: classOf(r.Verdict), Plainly: reports.Plainly(r),
-		Standing: s.Standing.String(), StandingClass: "violation",
-		Scenario: displayText(r.Scenario), Lock: displayText(r.Lock), Seed: r.Seed, About: displayText(r.About),
-		Blame: displayText(s.Blame), Damage: displayText(s.Damage), Repeat: displayText(s.Repeat),
+		Policy: policy, CSS: template.CSS(pageCSS), JS: template.JS(script),
+		Word: displayText(s.Word), Detail: displayText(s.Detail), Class: classOf(r.Verdict), Summary: summarize(r, s),
+		Standing: s.Standing.String(), Blame: displayText(s.Blame), Damage: displayText(s.Damage), Repeat: displayText(s.Repeat),
 	}
-	if s.Standing == reports.AsExpected {
-		c.StandingClass = "pass"
-		if r.Verdict == checker.Violation {
-			c.Standing = "expected by this scenario"
-		}
+	if len(s.Causes) > 0 {
+		c.schedule = s.Causes[0].Steps
 	}
 	for _, x := range s.Causes {
 		for _, text := range []*string{&x.Name, &x.Title, &x.Sentence, &x.Shown, &x.Again, &x.Then, &x.Harm, &x.Do} {

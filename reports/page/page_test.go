@@ -155,15 +155,37 @@ func TestOrderOfAnswers(t *testing.T) {
 	text := write(t, r, h)
 	at := 0
 	for _, want := range []string{
-		`<span class="badge violation">VIOLATION</span> Two clients held the lock at once`, "exclusion: overrun, updates: lost-update",
-		"c2 was granted the lock at 10.19s", "Responsible:</strong> the holder, which kept acting", "Damage:</strong> 2 of 7", `<figure class="ladder"`, `<section id="diagram"`, `id="lanes"`, "<pre>Who held the lock", `<h2 id="h-violations">`, `<h2 id="h-plots">`,
-		`<h2 id="h-checks">`, "basic hands out no fencing tokens", `<h2 id="h-config">`, "sha256 " + r.HistorySHA256, `id="repeat">holdfast run kleppmann-gc-pause --lock basic --seed 1<`,
+		`<span class="badge limit">LIMIT</span>`, "Two clients held the lock at once", "Issue a fencing token", "c2 was granted the lock at 10.19s",
+		`<figure class="ladder"`, "version 2, from another hold by c2", "version 3 over 2", `id="repeat">holdfast run kleppmann-gc-pause --lock basic --seed 1<`,
+		`id="lanes"`, "<pre>Who held the lock", "Responsible:</strong> the holder, which kept acting", "Damage:</strong> 2 of 7", `id="h-violations"`, `id="h-plots"`,
+		`id="h-checks"`, "exclusion: overrun, updates: lost-update", "basic hands out no fencing tokens", `id="h-config"`, "sha256 " + r.HistorySHA256,
 	} {
 		i := strings.Index(text[at:], want)
 		if i < 0 {
 			t.Fatalf("after byte %d the page does not say %q", at, want)
 		}
 		at += i
+	}
+}
+
+func TestDiagramOfABug(t *testing.T) {
+	r, h := realRun(t, "pause-inside-release", "release-get-then-del")
+	var got []string
+	for _, e := range elements(t, write(t, r, h)) {
+		if mark, ok := strings.CutPrefix(attr(e, "class"), "event "); ok && mark != "" {
+			got = append(got, mark+": "+strings.TrimSpace(e.FirstChild.Data))
+			for bar := e.Parent.FirstChild; bar != e; bar = bar.NextSibling {
+				got = append(got, attr(bar, "class"))
+			}
+		}
+	}
+	want := []string{
+		"fault: paused for 15s", "before holding", "after holding", "after paused",
+		"lease-end: c1's key lock:orders expires",
+		"culprit: DEL lock:orders → 1, deletes c2's key", "before lapsed",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

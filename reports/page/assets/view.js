@@ -109,6 +109,7 @@
     const v = m.data.violations[k];
     if (!v) return;
     state.violation = k;
+    $("violations").open = true;
     const ts = v.ops.filter((i) => i >= 0 && i < m.n).map((i) => m.T[i]);
     if (ts.length) show(Logic.around(Math.min(...ts), Math.max(...ts), m.ttl, m.end));
     document.querySelectorAll("ol.violations li").forEach((li) => li.classList.toggle("chosen", li.id === "violation-" + (k + 1)));
