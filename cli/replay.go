@@ -19,13 +19,23 @@ func newReplay(io streams) *cobra.Command {
 	sel := selection{}
 	cmd := &cobra.Command{
 		Use:   "replay PATH",
-		Short: "Rerun a stored run and compare the results",
+		Short: "Rerun a stored run or finding",
 		Long: `Reruns a stored run from its configuration and compares the new run with the old one.
 In the simulator, which is deterministic, the histories must be byte-identical; on real
-servers, the verdicts must match.`,
-		Example: `  holdfast replay runs/kleppmann-gc-pause/basic/sim-1`,
-		Args:    oneArg("path"),
+servers, the verdicts must match.
+
+PATH can also be the report of a finding of holdfast test. The stored command is then
+printed and run in the current directory, so replay only files that you trust. The exit
+code is that of holdfast test: 10 while the bug is there.`,
+		Example: `  holdfast replay runs/kleppmann-gc-pause/basic/sim-1
+  holdfast replay runs/test/job.py/race.html`,
+		Args: oneArg("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if path, finding, err := readFinding(args[0]); err != nil {
+				return err
+			} else if finding != nil {
+				return replayFinding(cmd.Context(), io, path, finding, sel.out)
+			}
 			job, err := store.ReadJob(args[0])
 			if err != nil {
 				return noRunError("replay", args[0], err)

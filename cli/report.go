@@ -27,15 +27,22 @@ func newReport(io streams) *cobra.Command {
 	var out, pngDir string
 	cmd := &cobra.Command{
 		Use:   "report DIR",
-		Short: "Write the HTML report of a stored run",
+		Short: "Write the HTML report of a stored run or finding",
 		Long: `Writes report.html for a stored run: a self-contained file with the contents of the
 text report and a zoomable timeline. DIR is a run directory. A run that crashed is
-shown up to its last recorded event.`,
+shown up to its last recorded event. For a finding of holdfast test, give its JSON file;
+the application is not run.`,
 		Example: `  holdfast report runs/kleppmann-gc-pause/basic/sim-1
   holdfast report runs/kleppmann-gc-pause/basic/sim-1 -o pause.html
-  holdfast report runs/kleppmann-gc-pause/basic/sim-1 --png pictures`,
+  holdfast report runs/kleppmann-gc-pause/basic/sim-1 --png pictures
+  holdfast report runs/test/job.py/race.json -o race.html`,
 		Args: oneArg("run directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if path, finding, err := readFinding(args[0]); err != nil {
+				return err
+			} else if finding != nil {
+				return reportFinding(cmd, io, path, finding, out)
+			}
 			r, h, err := io.deps.loadRun(cmd.Context(), args[0])
 			if err != nil {
 				return err

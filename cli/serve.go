@@ -29,7 +29,8 @@ clients held the lock.`
 		Short: short,
 		Long: `Serves the runs under DIR (default: runs) to a browser: a table that can be filtered by
 lock, scenario, verdict and world, the latest verdict of each lock in each scenario,
-a side-by-side comparison of two runs, and each run's report. The server is read-only
+a side-by-side comparison of two runs, and each run's report. The findings of holdfast test
+are listed too. The server runs no stored command, writes nothing
 and reads nothing outside DIR.` + play + ` It has no authentication, so it listens only on
 loopback unless --listen sets another address.`,
 		Example: `  holdfast serve

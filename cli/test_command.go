@@ -9,8 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
 
 	"github.com/spf13/cobra"
 
@@ -143,23 +141,9 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 	findings, cases := search.Run(ctx)
 	bar.end()
 	for _, found := range findings {
-		err = errors.Join(err, writeTimeline(f.out, found))
+		err = errors.Join(err, f.storeFinding(found))
 	}
 	return new(reports.Gate(search.Report(cases))), err
-}
-
-var unsafeInPath = regexp.MustCompile(`[^\w.-]+|^\.+$`)
-
-func writeTimeline(root string, f *app.Finding) error {
-	if root == "" || f.Timeline == nil {
-		return nil
-	}
-	path := filepath.Join(root, testVerb, unsafeInPath.ReplaceAllString(f.Run.Lock, "_"), f.Violation().Kind+".html")
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
-	}
-	f.Run.Report = path
-	return intoFile("--out", path, f.WriteHTML)
 }
 
 // testWorkerVerb is the hidden command of the processes that execute an application's runs.

@@ -28,6 +28,7 @@ type filter struct {
 type cell struct{ ID, Word, Class string }
 
 type listing struct {
+	Findings  []findingRow
 	Filters   []filter
 	Rows      []row
 	Found     int
@@ -51,7 +52,7 @@ func (s *server) list(w http.ResponseWriter, r *http.Request) {
 		{"verdict", func(e entry) string { return string(e.Run.Verdict) }},
 		{"world", func(e entry) string { return e.Run.World }},
 	}
-	var l listing
+	l := listing{Findings: s.findings()}
 	shown := all
 	for _, f := range fields {
 		words := map[string]bool{}

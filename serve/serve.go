@@ -1,5 +1,5 @@
 // Package serve shows stored runs in a browser: a filterable table, the newest verdict of each lock in
-// each scenario, a comparison of two runs, and each run's report.
+// each scenario, a comparison of two runs, each run's report, and the findings in applications.
 //
 // It is read-only and confined to one directory. It opens only the files of runs found there, and does
 // not follow symbolic links that lead outside. It shows stored verdicts and never recomputes them.
@@ -68,6 +68,7 @@ func NewBeside(dir string, pages map[string]http.Handler) (http.Handler, func() 
 	mux.HandleFunc("GET /{$}", s.list)
 	mux.HandleFunc("GET /compare", s.compare)
 	mux.HandleFunc("GET /run/{scenario}/{lock}/{leaf}/{file}", s.file)
+	mux.HandleFunc("GET /finding/{file...}", s.finding)
 	for path, page := range pages {
 		mux.Handle(path, http.StripPrefix(strings.TrimSuffix(path, "/"), page))
 	}
@@ -100,12 +101,14 @@ func isLoopbackHost(host string) bool {
 }
 
 // pathOf returns the URL path of a run's file.
-func pathOf(id, file string) string {
+func pathOf(id, file string) string { return "/run/" + escapePath(id+"/"+file) }
+
+func escapePath(path string) string {
 	var parts []string
-	for _, p := range append(strings.Split(id, "/"), file) {
+	for p := range strings.SplitSeq(path, "/") {
 		parts = append(parts, url.PathEscape(p))
 	}
-	return "/run/" + strings.Join(parts, "/")
+	return strings.Join(parts, "/")
 }
 
 // render executes a template and sends the page.

@@ -1,0 +1,155 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+var unsafeInPath = regexp.MustCompile(`[^\w.-]+|^\.+$`)
+
+// testPrefix returns how a command line of holdfast test begins.
+func testPrefix() string { return reports.Program() + " " + testVerb + " " }
+
+func withExtension(path, extension string) string {
+	return strings.TrimSuffix(path, filepath.Ext(path)) + extension
+}
+
+// storeFinding writes the report of a finding, and beside it the data for replay, report and serve.
+func (f *testFlags) storeFinding(found *app.Finding) error {
+	if f.out == "" || found.Timeline == nil {
+		return nil
+	}
+	path := filepath.Join(f.out, testVerb, unsafeInPath.ReplaceAllString(found.Run.Lock, "_"), found.Violation().Kind+".html")
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	found.Run.Report = path
+	stored := found.Stored()
+	stored.Arguments = strings.TrimPrefix(f.replay(&found.Plan), testPrefix())
+	stored.Redacted = !f.canRestore(stored.Arguments)
+	if err := intoFile("--out", path, stored.WriteHTML); err != nil {
+		return err
+	}
+	return intoFile("--out", withExtension(path, ".json"), func(w io.Writer) error { return json.NewEncoder(w).Encode(stored) })
+}
+
+// canRestore reports whether the environment has every secret that was taken out of the arguments.
+func (f *testFlags) canRestore(arguments string) bool {
+	words, err := unquoteWords(arguments)
+	given := slices.Concat([]string{f.Setup, f.Check, f.Once}, f.Requests, f.Real, f.lockKeys, f.Command)
+	return err == nil && !slices.ContainsFunc(given, func(word string) bool { return word != "" && !slices.Contains(words, word) })
+}
+
+// readFinding reads the finding that a path names: its JSON file, its page, or a directory that has
+// only this one. The finding is nil if the path is something else, such as the run of a lock.
+func readFinding(path string) (string, *app.StoredFinding, error) {
+	if entries, err := os.ReadDir(path); err == nil {
+		return onlyFinding(path, entries)
+	}
+	path = withExtension(path, ".json")
+	if !isFile(path) || isRunDirectory(filepath.Dir(path)) {
+		return "", nil, nil
+	}
+	finding, err := app.ReadFinding(os.OpenFile, path)
+	if errors.Is(err, app.ErrNoFinding) {
+		return "", nil, nil
+	}
+	return path, finding, err
+}
+
+func isRunDirectory(dir string) bool {
+	return isFile(filepath.Join(dir, store.RunFile)) || isFile(filepath.Join(dir, store.VerdictFile))
+}
+
+func onlyFinding(dir string, entries []os.DirEntry) (path string, finding *app.StoredFinding, _ error) {
+	var paths []string
+	for _, entry := range entries {
+		if entry.IsDir() || filepath.Ext(entry.Name()) != ".json" {
+			continue
+		}
+		if file, f, _ := readFinding(filepath.Join(dir, entry.Name())); f != nil { // other files may be anything
+			path, finding = file, f
+			paths = append(paths, file)
+		}
+	}
+	if len(paths) > 1 {
+		return "", nil, &usageError{msg: fmt.Sprintf("%s has several findings; name one of them: %s", dir, strings.Join(paths, ", "))}
+	}
+	return path, finding, nil
+}
+
+// reportFinding writes the page of the finding at path to out, or else beside it.
+func reportFinding(cmd *cobra.Command, std streams, path string, finding *app.StoredFinding, out string) error {
+	if cmd.Flags().Changed("png") {
+		return usage("holdfast report --help", "--png draws the plots of a lock's run; a finding in an application has none")
+	}
+	out = cmp.Or(out, withExtension(path, ".html"))
+	if err := rejectIfInput(cmd, "--output", out, path); err != nil {
+		return err
+	}
+	if err := intoFile("--output", out, finding.WriteHTML); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(std.out, out)
+	return err
+}
+
+// replayFinding prints the command of the finding at path, and runs it.
+func replayFinding(ctx context.Context, std streams, path string, finding *app.StoredFinding, out string) error {
+	fmt.Fprintf(std.out, "%s\n\n", reports.Inert(reports.Printable(testPrefix()+finding.Arguments)))
+	if finding.Redacted {
+		return fmt.Errorf("%s: a secret was not stored; put it in place of %s and run the command above", path, secret.Word)
+	}
+	args, err := unquoteWords(finding.Arguments)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	test := newTest(std)
+	test.SetContext(ctx)
+	if err := test.ParseFlags(append([]string{"--name", finding.Application, "--out", out}, args...)); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return test.RunE(test, test.Flags().Args())
+}
+
+// quotedPart matches a piece of a word of [quoteWithout]: a variable, a quoted text, an escaped
+// character, or a plain text.
+var quotedPart = regexp.MustCompile(`^(?:"\$(\w+)"|'([^']*)'|\\(.)|([^ '"\\]+))`)
+
+// unquoteWords reverses [quoteWithout] for a list of words, with the secrets of the environment.
+func unquoteWords(line string) ([]string, error) {
+	words := []string{""}
+	for line != "" {
+		if rest, ok := strings.CutPrefix(line, " "); ok {
+			words, line = append(words, ""), rest
+			continue
+		}
+		m := quotedPart.FindStringSubmatch(line)
+		if m == nil {
+			return nil, errors.New("the stored command is malformed; run holdfast test again")
+		}
+		value, isSet := os.LookupEnv(m[1])
+		if m[1] != "" && !isSet {
+			return nil, fmt.Errorf("set the environment variable %s, which has a secret that was not stored", m[1])
+		}
+		words[len(words)-1] += value + m[2] + m[3] + m[4]
+		line = line[len(m[0]):]
+	}
+	return words, nil
+}

@@ -1,0 +1,61 @@
+package serve
+
+import (
+	"cmp"
+	"io/fs"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/view"
+)
+
+// findingPatterns match the findings of holdfast test, and those of the packages, which have a directory for each test.
+var findingPatterns = []string{"test/*/*.json", "*/test/*/*.json"}
+
+// findingRow is a finding in the list.
+type findingRow struct{ URL, Application, Severity, Title, When string }
+
+func (s *server) findingFiles() (files []string) {
+	for _, pattern := range findingPatterns {
+		found, _ := fs.Glob(s.root.FS(), pattern) // the pattern is valid, and unreadable entries are skipped
+		files = append(files, found...)
+	}
+	return files
+}
+
+// findings lists the readable findings in applications, the newest first.
+func (s *server) findings() (rows []findingRow) {
+	for _, file := range s.findingFiles() {
+		info, err := s.root.Stat(file)
+		if err != nil {
+			continue
+		}
+		if f, err := app.ReadFinding(s.root.OpenFile, file); err == nil {
+			rows = append(rows, findingRow{
+				URL: "/finding/" + escapePath(file), Application: f.Application, Severity: string(f.Violation.Severity),
+				Title: f.Violation.Title, When: info.ModTime().UTC().Format(time.DateTime),
+			})
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b findingRow) int { return cmp.Compare(b.When, a.When) })
+	return rows
+}
+
+// finding serves the report of a finding, drawn from its stored data.
+func (s *server) finding(w http.ResponseWriter, r *http.Request) {
+	file := r.PathValue("file")
+	if !slices.Contains(s.findingFiles(), file) {
+		http.NotFound(w, r)
+		return
+	}
+	f, err := app.ReadFinding(s.root.OpenFile, file)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusNotFound)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.Header().Set("Content-Security-Policy", view.Policy+"; frame-ancestors 'none'")
+	_ = f.WriteHTML(w) // the client may have disconnected
+}
