@@ -47,7 +47,7 @@ func (s *search) missingEvidence() string {
 	case s.Only == nil && s.coverage.Struck()+s.coverage.Missed == 0 && (s.Shards <= 1 || s.coverage.Requests == 0):
 		return "no fault was injected, because the first workers made no request before they ended. If --for is set, make it longer"
 	case s.coverage.Missed > s.coverage.Struck():
-		return fmt.Sprintf("%d of %d faults never struck, because the workers did not make the requests that they had made before. Check that the setup resets all data",
+		return fmt.Sprintf("%d of %d faults were never injected, because the workers did not make the requests that they had made before. Check that the setup resets all data",
 			s.coverage.Missed, s.coverage.Missed+s.coverage.Struck())
 	}
 	return ""

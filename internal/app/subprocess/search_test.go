@@ -124,7 +124,7 @@ func TestACheckThatFailsByChanceAccusesNobody(t *testing.T) {
 
 func TestAReplayWhoseFaultMissesIsNoPass(t *testing.T) {
 	runCases(t, map[string]searchCase{
-		"too few requests": {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/9/0s", code: judge.ExitUnknown, has: []string{"never struck"}},
+		"too few requests": {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/9/0s", code: judge.ExitUnknown, has: []string{"never injected"}},
 		"no lock":          {worker: "pass", once: "sent", plan: "0s,20ms/1m", code: judge.ExitUnknown, has: []string{"no worker took a lock"}},
 		"it strikes":       {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/2/0s", has: []string{"1 fault at 1 request"}},
 	})
