@@ -67,7 +67,7 @@ func TestMatrixInABrowser(t *testing.T) {
 		t.Errorf("the cell of basic in kleppmann-gc-pause says %q", got)
 	}
 	b.do(chromedp.Click(chromedp.CSS("#cell-2-1 a")), chromedp.WaitReady(chromedp.CSS("body[data-ready=yes]")))
-	if got := ask[string](b, `document.querySelector("h1").innerText`); !strings.Contains(got, "VIOLATION") {
+	if got := ask[string](b, `document.querySelector("h1").innerText`); !strings.Contains(got, "LIMIT") {
 		t.Errorf("the cell leads to %q", got)
 	}
 }

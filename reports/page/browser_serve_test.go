@@ -72,7 +72,7 @@ func TestServeInABrowser(t *testing.T) {
 
 	b.do(chromedp.Click(chromedp.CSS(`table.matrix a[href="/run/kleppmann-gc-pause/basic/sim-1/report.html"]`)),
 		chromedp.WaitReady(chromedp.CSS("body[data-ready=yes]")))
-	if got := ask[string](b, `document.querySelector("h1").innerText`); !strings.Contains(got, "VIOLATION") {
+	if got := ask[string](b, `document.querySelector("h1").innerText`); !strings.Contains(got, "LIMIT") {
 		t.Errorf("the report has the headline %q", got)
 	}
 	if b.red() == 0 {
