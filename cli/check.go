@@ -22,7 +22,7 @@ func newCheck(io streams) *cobra.Command {
 	var opts checkFlags
 	cmd := &cobra.Command{
 		Use:   "check PATH",
-		Short: "Check a stored history again, or check a Jepsen history",
+		Short: "Judge the history of a stored run again, or a Jepsen history",
 		Long: `Checks a recorded history again; no server is needed. PATH is a history.jsonl file or
 a run directory. The verdict and the exit code are those of holdfast run: what a history
 does not record, such as expectations, leaks and the results of confirmation runs, comes

@@ -37,7 +37,7 @@ func newExplore(io streams) *cobra.Command {
 	var x exploration
 	cmd := &cobra.Command{
 		Use:   "explore LOCK",
-		Short: "Search for failures of a lock by injecting faults systematically",
+		Short: "Test a lock with a longer fault search than that of gate",
 		Long: `Executes a few short runs without faults, lists their injection points (each command
 on each node, each step of each client), and then injects each kind of fault at each
 point: lost and delayed requests and replies, canceled contexts, paused clients, and
@@ -46,7 +46,7 @@ reply form a class, of which two are run. Drawn plans follow: random workloads w
 to three faults. Failures are grouped by cause. The plan for each cause is shrunk and
 saved as a scenario, with a command that reproduces it.
 
-With --depth 2, the search continues until --budget expires with pairs of faults,
+With --faults 2, the search continues until --budget expires with pairs of faults,
 each of which the lock tolerates on its own.
 
 Exit codes: 0 nothing found, 10 failure found, 11 a run was inconclusive, 12 the search
@@ -56,7 +56,7 @@ but do not affect the exit code.`,
   holdfast explore basic --exhaustive --drawn 5000
   holdfast explore basic --topology sentinel
   holdfast explore redlock --nodes 5 --format markdown
-  holdfast explore reference --depth 2 --budget 10m`,
+  holdfast explore reference --faults 2 --budget 10m`,
 		Args: oneArg("lock"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return io.deps.Names, cobra.ShellCompDirectiveNoFileComp
@@ -70,8 +70,11 @@ but do not affect the exit code.`,
 		},
 	}
 	f := cmd.Flags()
-	f.IntVar(&x.Depth, "depth", 1, "faults per planned run: 1, or 2 to also try pairs")
-	f.DurationVar(&x.Budget, "budget", time.Minute, "time limit for trying pairs of faults (with --depth 2)")
+	f.IntVar(&x.Depth, "faults", 1, "faults per planned run: 1, or 2 to also try pairs")
+	f.IntVar(&x.Depth, "depth", 1, "the same as --faults")
+	hideFlags(cmd, "depth")
+	failOnFlag(cmd, (*string)(&x.FailOn), "limit")
+	f.DurationVar(&x.Budget, "budget", time.Minute, "time limit for trying pairs of faults (with --faults 2)")
 	f.BoolVar(&x.exhaustive, "exhaustive", false, "run every plan with one fault, not two of each class")
 	f.IntVar(&x.Drawn, "drawn", explore.DefaultDrawn, "number of runs with a random workload and up to three faults")
 	f.Uint64Var(&x.Seed, "seed", 1, "random seed for all runs, drawn plans and pairs of faults")
@@ -103,7 +106,7 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	if x.topology != "" && e.Quorum {
 		return usage("holdfast explore "+x.Lock, "--topology does not apply to %s, which needs independent nodes", x.Lock)
 	}
-	if err := notZero(cmd, "ttl", "clients"); err != nil {
+	if err := cmp.Or(notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn))); err != nil {
 		return err
 	}
 	if !slices.Contains(formatNames(), x.format) {
@@ -116,7 +119,7 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	for _, n := range []struct {
 		flag             string
 		got, least, most int
-	}{{"depth", x.Depth, 1, maxDepth}, {"nodes", x.Nodes, 1, maxExploreNodes}, {"clients", cmp.Or(x.Clients, 2), 2, maxExploreClients}} {
+	}{{"faults", x.Depth, 1, maxDepth}, {"nodes", x.Nodes, 1, maxExploreNodes}, {"clients", cmp.Or(x.Clients, 2), 2, maxExploreClients}} {
 		if n.got < n.least || n.got > n.most {
 			return usage(try, "--%s %d: must be between %d and %d", n.flag, n.got, n.least, n.most)
 		}
@@ -128,7 +131,7 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 		return usage(try, "--budget %v: must be positive", x.Budget)
 	}
 	if cmd.Flags().Changed("budget") && x.Depth < 2 {
-		return usage("holdfast explore "+x.Lock+" --depth 2", "--budget limits the search for pairs of faults and requires --depth 2")
+		return usage("holdfast explore "+x.Lock+" --faults 2", "--budget limits the search for pairs of faults and requires --faults 2")
 	}
 	return ensureOutputDir("--out", x.Out)
 }

@@ -18,9 +18,9 @@ func TestExploreUsage(t *testing.T) {
 	}{
 		{"explore", "takes one lock"},
 		{"explore basik", `did you mean "basic"`},
-		{"explore basic --depth 3", "--depth 3: must be between 1 and 2"},
+		{"explore basic --depth 3", "--faults 3: must be between 1 and 2"},
 		{"explore basic --depth 2 --budget 0s", "must be positive"},
-		{"explore basic --budget 5s", "--depth 2"},
+		{"explore basic --budget 5s", "--faults 2"},
 		{"explore redlock --nodes 0", "--nodes 0: must be between 1 and 9"},
 		{"explore basic --clients 1", "--clients 1: must be between 2 and 5"},
 		{"explore basic --ttl -5s", "must be positive"},

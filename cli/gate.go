@@ -59,7 +59,7 @@ against your locks, with three seeds. If their Config has SuiteAuto, that is the
 	}
 	cmd := &cobra.Command{
 		Use:   "gate",
-		Short: "Run a suite in CI and fail on new findings",
+		Short: "Test a lock with a suite of faults, and fail on new findings",
 		Long: `To test your own lock, use --suite auto. It runs the scenarios that fit the lock and
 a fault search, and fails on bugs. Availability issues and design limits are listed,
 and fail the gate only with --fail-on.
@@ -98,7 +98,7 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	fl.StringVar(&f.config, "config", "", "suite file (default: "+gate.FileName+" if it exists)")
 	fl.StringVar(&f.suite, "suite", gate.Standard, "built-in suite to use when there is no suite file: "+strings.Join(suiteNames(), ", "))
 	fl.StringSliceVar(&f.locks, "lock", nil, "run only these locks (comma-separated), or a group: all, libraries, baselines, mutants")
-	fl.StringVar(&f.failOn, "fail-on", "", "least severity that fails the gate: bug, availability or limit (default: bug for --suite auto, otherwise limit)")
+	failOnFlag(cmd, &f.failOn, "bug for --suite auto, otherwise limit")
 	fl.IntVar(&f.seeds, "seeds", 0, "number of seeds, overriding the suite's")
 	fl.Var(&f.on, "on", "world to run in, overriding the suite's: sim or process")
 	deploymentFlags(cmd, &f.topology, &f.server)
@@ -112,7 +112,6 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	f.resultOutputs.flags(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
 	complete(cmd, "suite", suiteNames)
-	complete(cmd, "fail-on", severityNames)
 	complete(cmd, "lock", io.deps.Words)
 	complete(cmd, "on", gateWorlds)
 	return cmd
@@ -120,19 +119,12 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 
 func suiteNames() []string { return append([]string{gate.Auto}, gate.Names()...) }
 
-func severityNames() (names []string) {
-	for _, s := range checks.Severities() {
-		names = append(names, string(s))
-	}
-	return names
-}
-
 const tryGate = "holdfast gate --help"
 
 // gate checks the flags and reads the suite and the baseline.
 func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error) {
 	var none gate.Gate
-	if err := notEmpty(cmd, "config", "suite", "lock", "on", "resource", "baseline", "shard", "format", "run-id", "fail-on"); err != nil {
+	if err := notEmpty(cmd, "config", "suite", "lock", "on", "resource", "baseline", "shard", "format", "run-id"); err != nil {
 		return none, err
 	}
 	if err := f.resultOutputs.validate(tryGate); err != nil {
@@ -148,8 +140,8 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error)
 	if s.Name == gate.Auto && s.File == "" && len(s.Only) == 0 && d.own != nil {
 		s.Only = d.own.names
 	}
-	if f.failOn != "" && !slices.Contains(severityNames(), f.failOn) {
-		return none, unknownWord("severity", f.failOn, severityNames(), tryGate)
+	if err := checkFailOn(cmd, f.failOn); err != nil {
+		return none, err
 	}
 	if on := f.on.String(); on != "" {
 		if !slices.Contains(gateWorlds(), on) {
@@ -276,6 +268,9 @@ func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
 }
 
 func runGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
+	if g.Suite.File == "" && len(g.Suite.Only) == 0 && g.Suite.Name != gate.Auto && io.deps.own == nil && !f.quiet {
+		fmt.Fprintln(io.err, reports.AsCalled("holdfast: testing the built-in locks; for your own, use "+testLockCommand))
+	}
 	if g.Suite.File == "" && g.Suite.World == string(cluster.Process) {
 		g.Without = simulatedOnly(ctx, io)
 	}

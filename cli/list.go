@@ -49,6 +49,8 @@ type listedLock struct {
 type listedFault struct {
 	Name   string   `json:"name"`
 	Worlds []string `json:"worlds"`
+	// Partly has the worlds that can inject it only with some of its options.
+	Partly []string `json:"partly,omitempty"`
 }
 
 type listedCheck struct {
@@ -61,12 +63,14 @@ var listCategories = []string{"scenarios", "locks", "faults", "checks", "worlds"
 
 func newList(io streams) *cobra.Command {
 	var asJSON bool
+	var format string
+	formats := []string{"text", "json"}
 	cmd := &cobra.Command{
 		Use:   "list [scenarios|locks|faults|checks|worlds]",
 		Short: "List the available scenarios, locks, faults, checks and worlds",
 		Example: `  holdfast list
   holdfast list scenarios
-  holdfast list --json`,
+  holdfast list --format json`,
 		ValidArgs: listCategories,
 		Args: func(_ *cobra.Command, args []string) error {
 			for _, a := range args {
@@ -77,19 +81,25 @@ func newList(io streams) *cobra.Command {
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if !slices.Contains(formats, format) {
+				return unknownWord("format", format, formats, "holdfast list --help")
+			}
 			inv, err := io.deps.takeInventory(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
-			if asJSON {
+			if asJSON || format == "json" {
 				enc := json.NewEncoder(io.out)
 				enc.SetIndent("", "  ")
 				return enc.Encode(inv)
 			}
-			return inv.print(io)
+			return inv.print(io, len(args) == 0)
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "the same as --format json")
+	hideFlags(cmd, "json")
+	cmd.Flags().StringVar(&format, "format", "text", "output format: text or json")
+	complete(cmd, "format", func() []string { return formats })
 	return cmd
 }
 
@@ -151,6 +161,8 @@ func listFaults(worlds []part.World) []listedFault {
 		for _, w := range worlds {
 			if !slices.ContainsFunc(f.Needs(), func(a cluster.Ability) bool { return !slices.Contains(w.Abilities, a) }) {
 				lf.Worlds = append(lf.Worlds, w.Name)
+			} else if slices.Contains(f.Needs(), cluster.CanErrorReply) && slices.Contains(w.Abilities, cluster.CanRefuseRequests) {
+				lf.Partly = append(lf.Partly, w.Name)
 			}
 		}
 		out = append(out, lf)
@@ -158,8 +170,8 @@ func listFaults(worlds []part.World) []listedFault {
 	return out
 }
 
-// print writes the inventory as text.
-func (inv inventory) print(io streams) error {
+// print writes the inventory as text. An overview only counts the mutants.
+func (inv inventory) print(io streams, overview bool) error {
 	w := tabwriter.NewWriter(io.out, 0, 0, 2, ' ', 0)
 	title := func(s string) { fmt.Fprintf(w, "%s\n", s) }
 	row := func(name, about string) { fmt.Fprintf(w, "  %s\t%s\n", name, about) }
@@ -171,18 +183,26 @@ func (inv inventory) print(io streams) error {
 	}
 	if len(inv.Locks) > 0 {
 		title("LOCKS  --lock NAME")
-		for _, l := range inv.Locks {
+		locks := slices.DeleteFunc(slices.Clone(inv.Locks), func(l listedLock) bool { return overview && l.Mutant })
+		for _, l := range locks {
 			about := l.About
 			if l.Mutant {
 				about = fmt.Sprintf("mutant of %s: %s", l.TwinOf, l.About)
 			}
 			row(l.Name, about)
 		}
+		if n := len(inv.Locks) - len(locks); n > 0 {
+			row("mutants", reports.AsCalled(fmt.Sprintf("%d variants with a planted bug; holdfast list locks names them", n)))
+		}
 	}
 	if len(inv.Faults) > 0 {
 		title("FAULTS  for the nemesis section of a scenario")
 		for _, f := range inv.Faults {
-			row(f.Name, "in "+strings.Join(f.Worlds, ", "))
+			where := "in " + strings.Join(f.Worlds, ", ")
+			if len(f.Partly) > 0 {
+				where += "; with some options in " + strings.Join(f.Partly, ", ")
+			}
+			row(f.Name, where)
 		}
 	}
 	if len(inv.Checks) > 0 {

@@ -27,7 +27,7 @@ func newMatrix(io streams) *cobra.Command {
 	var pageFile string
 	cmd := &cobra.Command{
 		Use:   "matrix",
-		Short: "Run all locks against all scenarios and compare claims with results",
+		Short: "Compare locks over all scenarios, in one table",
 		Long: `Runs locks against scenarios and prints a table with one word per cell: the most
 severe finding, or pass. A ! marks a result that the scenario did not expect. Below
 the table, the claims of each lock's author are listed next to the measured results.

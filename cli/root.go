@@ -76,10 +76,14 @@ func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, 
 	if err == nil {
 		err = rejectExposedPassword(root, args)
 	}
+	cmd := root
 	if err == nil {
-		err = root.ExecuteContext(ctx)
+		cmd, err = root.ExecuteContextC(ctx)
 	}
 	var done exitError
+	if err != nil && !errors.As(err, &done) {
+		err = redirectProgram(cmd, err)
+	}
 	var wrong *usageError
 	switch {
 	case err == nil:
@@ -96,22 +100,10 @@ func (p Program) execute(ctx context.Context, args []string, in io.Reader, out, 
 
 func newRoot(io streams) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "holdfast",
-		Short: "Test distributed locks with deterministic fault injection",
-		Long: `holdfast tests whether a distributed lock keeps mutual exclusion under faults: pauses,
-partitions, failovers, clock jumps and lost replies. It reports each violation with its
-cause and its effect on the protected resource. Scenarios run in a built-in deterministic
-simulator with no dependencies; --on process runs them on real redis-server processes.
-
-Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 unknown
-(inconclusive), 12 harness error, 64 usage error.`,
-		Example: `  holdfast run kleppmann-gc-pause                 Kleppmann's GC pause, on five locks
-  holdfast run kleppmann-gc-pause --on process    the same on real Redis, with a real SIGSTOP
-  holdfast run calm --lock all --seeds 20         no faults, every lock, twenty seeds
-  holdfast test --check ./check.sh -- ./worker    test an application that uses a lock
-  holdfast matrix                                 all locks against all scenarios
-  holdfast gate                                   run a suite in CI and fail on new findings
-  holdfast list                                   list scenarios, locks, faults, checks and worlds`,
+		Use:           "holdfast",
+		Short:         "Test distributed locks with deterministic fault injection",
+		Long:          rootOpening + rootUses + rootExitCodes,
+		Example:       rootExample,
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -146,6 +138,9 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 	if io.deps.own != nil {
 		root.Example = ownExample
 	}
+	if io.deps.catalogue == nil {
+		root.Long = rootOpening + rootExitCodes
+	}
 	root.SetOut(io.out) // the completion commands capture it when they are created
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
@@ -162,6 +157,7 @@ Exit codes: 0 all results as expected, 10 violation or failed expectation, 11 un
 			return target.Help()
 		}})
 	applyProgramName(root)
+	groupCommands(root)
 	return root
 }
 
@@ -232,6 +228,9 @@ func flagError(cmd *cobra.Command, err error) error {
 	}
 	if !unknown {
 		return usage(try, "%v", err)
+	}
+	if word == "--lock" && cmd.Name() == testVerb {
+		return usage(testLockCommand, "holdfast test takes an application, and --lock-key names its keys. A lock itself has another command")
 	}
 	var flags []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {

@@ -26,7 +26,7 @@ func newRun(io streams) *cobra.Command {
 	var sel selection
 	cmd := &cobra.Command{
 		Use:   "run SCENARIO...",
-		Short: "Run scenarios against locks and report the results",
+		Short: "Show what one scenario does to a lock",
 		Long: `Runs each scenario against each lock, checks the recorded history, and reports
 each violation with its cause and its effect on the protected resource. A scenario
 is a built-in name (see holdfast list) or the path of a YAML file.

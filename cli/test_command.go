@@ -34,9 +34,10 @@ Further runs try the orders of requests, and faults in recovery code.
 
 Your invariant judges each run: the exit code of --check, or text matching --once that is
 printed twice. A broken invariant is a bug, unless no lock could have prevented it. That is
-a design limit, and fails the test only with --fenced. A pass needs evidence: a holder
-finished its work, the lock was contended, the invariant looked at something, and the faults
-struck. Otherwise the result is unknown. Without an invariant, only the locking is judged.
+a design limit, and fails the test only with --fail-on limit. A pass needs evidence: a
+holder finished its work, the lock was contended, the invariant looked at something, and the
+faults took effect. Otherwise the result is unknown. Without an invariant, only the locking
+is judged.
 
 With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
 port, the command runs against it with $PORT set. Its output counts as the worker's.
@@ -49,7 +50,7 @@ primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTI
 or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
 
 The workers, the setup and the check reach only the servers that --real names. These are
-written to in every run, hundreds of times: name test servers only, and reset them in
+written to in every run: name test servers only, and reset them in
 --setup. $HOLDFAST_DIR is a directory that is empty at the start of each run, and
 $HOLDFAST_WORKER counts from 1.
 It needs Linux. See docs/how-to/applications.md.

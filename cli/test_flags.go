@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,10 +14,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -30,6 +34,7 @@ const (
 // testFlags are the flags of holdfast test.
 type testFlags struct {
 	subprocess.Options
+	failOn                string
 	config, name          string
 	topology, server      string
 	lockKeys              []string
@@ -57,13 +62,15 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringArrayVar(&f.Real, "real", nil, "URL of a test server that the programs may reach: postgres://, mysql:// or http:// (repeatable)")
 	fl.StringArrayVar(&f.Redis, "redis", nil, "address at which to simulate a further Redis server: host:port or a redis:// URL (repeatable)")
 	deploymentFlags(cmd, &f.topology, &f.server)
-	fl.BoolVar(&f.fenced, "fenced", false, "also fail on what no lock can prevent, such as a write after a long pause")
+	fl.BoolVar(&f.fenced, "fenced", false, "the same as --fail-on limit")
+	hideFlags(cmd, "fenced")
+	failOnFlag(cmd, &f.failOn, "bug")
 	fl.IntVar(&f.orders, "orders", app.DefaultOrders, "limit of the runs that search the orders of requests; 0 turns them off")
 	fl.IntVar(&f.faults, "faults", 1, "2 also tries pairs of faults: 300 of them, or as many as --budget allows")
 	fl.DurationVar(&f.grace, "grace", 0, "virtual time from SIGTERM until a worker is killed (default: 30s)")
 	fl.StringArrayVar(&f.lockKeys, "lock-key", nil, "pattern of the keys that are locks, such as 'lock:*' (repeatable; default: inferred from their use)")
 	fl.BoolVar(&f.outputs.allInFull, "show-limits", false, "also print the schedule of each design limit")
-	fl.BoolVar(&f.first, "first", false, "stop at the first finding that fails the test")
+	fl.BoolVar(&f.first, "first", false, firstUsage)
 	fl.Uint64Var(&f.seed, "seed", 1, "seed of all latencies and random numbers")
 	fl.StringVar(&f.plan, "plan", "", "run only this plan, as a finding's Replay line gives it")
 	fl.StringVar(&f.config, "config", "", "file with these options under \"test\" (default: "+gate.FileName+", if no command is given)")
@@ -95,10 +102,13 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 	if len(f.Command) == 0 {
 		f.Command = a.Command
 	}
+	if !cmd.Flags().Changed("fenced") && !cmd.Flags().Changed("fail-on") {
+		f.fenced, f.failOn = a.Fenced, a.FailOn
+	}
 	for flag, set := range map[string]func(){
 		"workers": func() { f.workers = cmp.Or(a.Workers, app.DefaultWorkers) }, "setup": func() { f.Setup = a.Setup },
 		"check": func() { f.Check = a.Check }, "once": func() { f.Once = a.Once }, "for": func() { f.stop = a.For },
-		"real": func() { f.Real = a.Real }, "fenced": func() { f.fenced = a.Fenced }, "seed": func() { f.seed = a.Seed },
+		"real": func() { f.Real = a.Real }, "seed": func() { f.seed = a.Seed },
 		"name": func() { f.name = a.Name }, "baseline": func() { f.baseline = a.Baseline },
 		"topology": func() { f.topology = a.Topology }, "server": func() { f.server = a.Server },
 		"request": func() { f.Requests = a.Requests }, "redis": func() { f.Redis = a.Redis }, "lock-key": func() { f.lockKeys = a.LockKeys },
@@ -114,14 +124,18 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(notEmpty(cmd, "setup", "check", "once", "real", "redis", "plan", "config", "name", "baseline", "shard", "format", "run-id"),
-		notZero(cmd, "for", "budget", "grace"), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
+		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.failOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
 		return err
 	}
+	limits := f.failOn == string(checks.Limit)
+	f.fenced = f.fenced || limits
 	switch {
+	case f.fenced && f.failOn != "" && !limits:
+		return usage(tryTest, "--fenced means --fail-on limit, and contradicts --fail-on %s: remove one", f.failOn)
 	case len(f.Command) == 0:
 		return usage(tryTest, "name the program to test after --, as in: holdfast test --check ./check.sh -- python3 worker.py")
 	case f.Check == "" && f.Once == "" && f.fenced:
-		return usage(tryTest, "--fenced needs an invariant: state what must hold, with --check COMMAND or --once REGEX")
+		return usage(tryTest, "--fail-on limit needs an invariant: state what must hold, with --check COMMAND or --once REGEX")
 	case slices.Contains(f.lockKeys, ""):
 		return usage(tryTest, "--lock-key is empty: give a pattern, such as 'lock:*'")
 	case slices.ContainsFunc(f.Requests, func(command string) bool { return strings.TrimSpace(command) == "" }):
@@ -149,11 +163,7 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return err
 	}
 	if _, err := exec.LookPath(f.Command[0]); err != nil {
-		advice := ""
-		if strings.Contains(f.Command[0], " ") && !isFile(f.Command[0]) {
-			advice = ". Give the command and its arguments as separate words"
-		}
-		return usage(tryTest, "cannot run the program: %v%s", err, advice)
+		return usage(tryTest, "cannot run the program: %v%s", err, adviseOnProgram(f.Command[0]))
 	}
 	if _, err := regexp.Compile(f.Once); err != nil {
 		return usage(tryTest, "--once: %v", err)
@@ -162,6 +172,19 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return err
 	}
 	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.baseline}, f.Command...)...)
+}
+
+// adviseOnProgram returns what to do about a program that cannot be executed, or "".
+func adviseOnProgram(name string) string {
+	switch interpreter := interpreters[filepath.Ext(name)]; {
+	case strings.Contains(name, " ") && !isFile(name):
+		return ". Give the command and its arguments as separate words"
+	case interpreter != "" && isFile(name):
+		return ". Name its interpreter too: -- " + interpreter + " " + runs.Quote(name)
+	case infile.IsYAML(name):
+		return ". For a file of options use --config, and for a lock file " + testLockCommand
+	}
+	return ""
 }
 
 // parseServers checks --real and --redis.

@@ -79,3 +79,35 @@ func TestTooManyRequests(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestFailOnOption(t *testing.T) {
+	for _, c := range []struct {
+		section, args string
+		fenced        bool
+	}{
+		{"", "--fail-on limit", true},
+		{"", "--fenced", true},
+		{"", "--fail-on availability", false},
+		{"fail-on: limit", "", true},
+		{"fenced: true", "", true},
+		{"fenced: true", "--fail-on bug", false},
+		{"fail-on: bug", "--fenced", true},
+		{"fail-on: limit", "--fenced=false", false},
+	} {
+		f, err := parseTestFlags(t, c.section, strings.Fields(c.args)...)
+		if search, _ := f.search(); err != nil || search.Fenced != c.fenced {
+			t.Errorf("%+v: limits count: %v, %v", c, search.Fenced, err)
+		}
+	}
+}
+
+func TestFileRefusesWhatFlagsRefuse(t *testing.T) {
+	for section, want := range map[string]string{
+		"grace: 0s": "greater than zero", "grace: -1s": "greater than zero", "faults: 0": "holdfast.yaml:3", "workers: 0": "holdfast.yaml:3",
+		"fail-on: limits": `"limit"`, "fail-on: bug\n  fenced: true": "contradicts",
+	} {
+		if _, err := parseTestFlags(t, section); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", section, err, want)
+		}
+	}
+}

@@ -40,9 +40,7 @@ func (f *testFlags) replay(plan *app.Plan) string {
 	add("topology", runs.Quote(f.topology), f.topology != "")
 	add("server", runs.Quote(f.server), f.server != "")
 	add("seed", strconv.FormatUint(f.seed, 10), f.seed != 1)
-	if f.fenced {
-		words = append(words, "--fenced")
-	}
+	add("fail-on", "limit", f.fenced)
 	if f.outputs.allInFull {
 		words = append(words, "--show-limits")
 	}

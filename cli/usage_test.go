@@ -66,7 +66,9 @@ func TestUsageErrors(t *testing.T) {
 		{"check a b", "takes one path, got 2"},
 		{"replay", "takes one path, got 0"},
 		{"list sceanrios", `did you mean "scenarios"?`},
-		{"list --jsn", `did you mean "--json"?`},
+		{"list --format jsn", `did you mean "json"?`},
+		{"test --fail-on limits", `did you mean "limit"?`},
+		{"explore basic --fail-on bugs", `did you mean "bug"?`},
 		{"completion bsh", `did you mean "bash"?`},
 		{"completion bash now", "takes no argument"},
 		{"--on process", `there is no flag "--on"`},
@@ -108,6 +110,7 @@ func TestExamplesParse(t *testing.T) {
 	if err := os.WriteFile("my-scenario.yaml", []byte("name: my-scenario\nabout: Nothing breaks.\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	put(t, "orders.yaml", "command: [sh]\n")
 	for _, cmd := range append(root.Commands(), root) {
 		if cmd.Hidden || cmd.Name() == "help" {
 			continue

@@ -102,7 +102,7 @@ func (f *Findings) Replay(c reports.Case) (Group, store.Job, error) {
 func (f *Findings) Report() *reports.Gate {
 	g := &reports.Gate{
 		Suite: reports.GateSuite{Name: judge.SearchName, Runs: 1}, Shards: reports.GateShards{Of: 1, Have: []int{1}},
-		Mode: judge.ModeExplore, Interrupted: f.Interrupted, Cases: f.search.Cases(f, nil),
+		Mode: judge.ModeExplore, FailOn: f.search.FailOn, Interrupted: f.Interrupted, Cases: f.search.Cases(f, nil),
 	}
 	(*judge.Report)(g).EvaluateSearch(f.tally())
 	return g

@@ -23,6 +23,8 @@ type Application struct {
 	Orders *int
 	Faults int
 	Grace  time.Duration
+	// FailOn is the least severity that fails the test. Fenced means "limit".
+	FailOn string
 
 	_ struct{} // named fields only
 }
@@ -46,6 +48,7 @@ type application struct {
 
 	Topology string `yaml:"topology" words:"replicated,sentinel,cluster"`
 	Server   string `yaml:"server"`
+	FailOn   string `yaml:"fail-on" words:"bug,availability,limit"`
 }
 
 // ReadApplication reads the options of holdfast test from a suite file. It returns nil if the
@@ -59,6 +62,9 @@ func ReadApplication(path string) (*Application, error) {
 	var found, isList, hasOrders bool
 	err = scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) {
 		found, isList, hasOrders = p.Has("/test"), p.Has("/test/command/0"), p.Has("/test/orders")
+		if p.Has("/test/grace") && doc.Test.Grace <= 0 {
+			p.Fail("/test/grace", "must be greater than zero")
+		}
 	})
 	if err != nil || !found {
 		return nil, err
@@ -66,7 +72,7 @@ func ReadApplication(path string) (*Application, error) {
 	t := doc.Test
 	a := &Application{
 		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		Requests: t.Request, Redis: t.Redis, LockKeys: t.LockKey, Faults: t.Faults, Grace: time.Duration(t.Grace),
+		FailOn: t.FailOn, Requests: t.Request, Redis: t.Redis, LockKeys: t.LockKey, Faults: t.Faults, Grace: time.Duration(t.Grace),
 		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
 	}
 	if hasOrders {

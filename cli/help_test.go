@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+func TestHelpListsEachCommandOnceInItsGroup(t *testing.T) {
+	help := invoke(t, "--help").want(t, reports.ExitExpected, "Test your code:\n  test ", "See a demonstration:\n  run ", "Work with results:\n  serve ").out
+	for _, verb := range verbs(newRoot(streams{deps: wholeDependencies(t)})) {
+		if n := strings.Count(help, "\n  "+verb+" "); n != 1 {
+			t.Errorf("%s is listed %d times in\n%s", verb, n, help)
+		}
+	}
+}
+
+func TestWrongCommandNamesTheRightOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	put(t, "broken.py", "import redis\n")
+	for _, line := range []string{"check", "run", "run -- python3", "gate", "gate --lock", "explore", "matrix"} {
+		invoke(t, strings.Fields(line+" broken.py")...).want(t, exitUsage, "Try: holdfast test -- python3 broken.py")
+	}
+	invoke(t, "test", "broken.py").want(t, exitUsage, "-- python3 broken.py")
+	invoke(t, "test", "--lock", "orders.yaml").want(t, exitUsage, "Try: "+testLockCommand)
+	invoke(t, "test", "orders.yaml").want(t, exitUsage, testLockCommand)
+}
+
+func TestListFaults(t *testing.T) {
+	text := invoke(t, "list", "faults").out
+	if !regexp.MustCompile(`error-reply +in sim; with some options in process`).MatchString(text) {
+		t.Error(text)
+	}
+	invoke(t, "list", "faults", "--format", "json").want(t, reports.ExitExpected, `"partly"`, invoke(t, "list", "faults", "--json").out)
+}
