@@ -59,7 +59,7 @@ func (s *search) add(f *Finding) {
 		s.findings = slices.DeleteFunc(s.findings, func(o *Finding) bool { return o.Violation().Kind == "race" })
 	}
 	s.findings = append(s.findings, f)
-	if s.Found != nil && s.counts(f) {
+	if s.Found != nil && s.fails(f) {
 		s.Found(f)
 	}
 }

@@ -1,0 +1,30 @@
+package app_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+func TestSavedPlansRunFirstAndAccuseNoFixedProgram(t *testing.T) {
+	ran := 0
+	findings, whole := search(t, shop{plainDelete: true}.app(), app.Search{First: true, Ran: func() { ran++ }})
+	if whole.Cases[0].Searched != ran {
+		t.Errorf("the report counts %d runs, and the progress %d", whole.Cases[0].Searched, ran)
+	}
+	plan := findings[len(findings)-1].Plan
+	findings, again := search(t, shop{plainDelete: true}.app(), app.Search{First: true, Saved: []app.SavedPlan{{Plan: plan}}})
+	if len(bugs(findings)) != 1 || again.Cases[0].Searched >= ran {
+		t.Errorf("bugs %q after %d runs, want one in fewer than %d", bugs(findings), again.Cases[0].Searched, ran)
+	}
+	unreached, short := plan, app.Plan{Starts: []time.Duration{0, 0, 0}, Stop: 500 * time.Millisecond}
+	unreached.Request = 99
+	_, fixed := search(t, shop{work: time.Second}.app(), app.Search{Saved: []app.SavedPlan{{Plan: plan}, {Plan: short}, {Plan: unreached, File: "old.yaml"}}})
+	if fixed.ExitCode != judge.ExitExpected || !slices.ContainsFunc(fixed.NotTested, func(g judge.Gap) bool { return strings.Contains(g.Reason, "old.yaml") }) {
+		t.Errorf("exit code %d\n%+v\n%+v", fixed.ExitCode, fixed.Defects, fixed.NotTested)
+	}
+}
