@@ -36,9 +36,18 @@ func (r *Report) acceptable(g Gap) (Finding, bool) {
 	return f, ok && !r.OnApplication()
 }
 
+// The reasons of cases that a suite has left out after a failure.
+const (
+	StoppedAtFirst = "the test stopped at its first finding"
+	DoesNotStart   = "the lock's program does not start"
+)
+
 // Gaps returns why a case is inconclusive, if it is.
 func (r *Report) Gaps(c *Case) []Gap {
 	if c.Run == nil {
+		if (c.Reason == StoppedAtFirst || c.Reason == DoesNotStart) && r.Counts[CaseFailed]+r.Counts[CaseError] > 0 {
+			return []Gap{{Lock: c.Lock, Reason: "the remaining runs: " + c.Reason, State: Tolerated}}
+		}
 		if c.Scenario == SearchName {
 			return []Gap{{Lock: c.Lock, Reason: "the fault search did not finish: " + c.Reason, State: New}}
 		}
