@@ -68,7 +68,7 @@ func (x *searcher) runDrawn(ctx context.Context, budget int) error {
 func (x *searcher) mayDraw(ctx context.Context) bool {
 	f := x.findings
 	stalls := x.stalls.any() || f.Inconclusive > 0 || f.DrawnUnknown > maxStallsPerCause+f.Played/1000
-	return !x.expired(ctx) && (x.Cost == 0 || x.spent < x.Cost) && !stalls
+	return !x.stopped && !x.expired(ctx) && (x.Cost == 0 || x.spent < x.Cost) && !stalls
 }
 
 // drawer draws plans for one lock.

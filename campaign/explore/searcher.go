@@ -40,6 +40,8 @@ type searcher struct {
 	twoNames bool
 	// classesRun has the classes of which a plan was run.
 	classesRun map[string]bool
+	// stopped is true once Interim has ended the search.
+	stopped bool
 }
 
 // voters returns the number of nodes of a quorum lock, and zero for any other.
@@ -197,25 +199,41 @@ func (x *searcher) runAll(ctx context.Context, plans []plan) []plan {
 		jobs = append(jobs, j)
 	}
 	x.plan(len(plans))
-	results := runs.Runner{
+	runner := runs.Runner{
 		Kit: x.kit(func(name string) plan { return plans[byName[name]] }), Child: x.Child, Crew: x.Workers, Until: x.Until,
 		Skip: func(j store.Job) bool {
 			return x.stalls.enough(plans[byName[j.Scenario]].cause(), x.Runs > 0 || x.Cost > 0)
 		},
 		Done: func(r reports.Run) { x.report(plans[byName[r.Scenario]], r) },
-	}.Play(ctx, jobs)
+	}
+	size := max(len(jobs), 1)
+	if x.Interim != nil {
+		size = interimBatch
+	}
 	var clean []plan
-	for _, r := range results {
-		p := plans[byName[r.Scenario]]
-		if p.class != "" && !interrupted(r) {
-			x.classesRun[p.class] = true
+	for batch := range slices.Chunk(jobs, size) {
+		if x.stopped {
+			break
 		}
-		if x.take(p, r) && !p.staged && !p.odd {
-			clean = append(clean, p)
+		for _, r := range runner.Play(ctx, batch) {
+			p := plans[byName[r.Scenario]]
+			if p.class != "" && !interrupted(r) {
+				x.classesRun[p.class] = true
+			}
+			if x.take(p, r) && !p.staged && !p.odd {
+				clean = append(clean, p)
+			}
+		}
+		if x.Interim != nil {
+			x.findings.Groups = x.sorter.sorted()
+			x.stopped = x.Interim(x.Cases(x.findings, nil)[1:])
 		}
 	}
 	return clean
 }
+
+// interimBatch does not depend on the number of CPUs, so that every machine stops at the same run.
+const interimBatch = 32
 
 // report passes a run on as soon as it has ended.
 func (x *searcher) report(p plan, r reports.Run) {

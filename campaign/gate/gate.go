@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/saved"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -39,6 +41,14 @@ type Gate struct {
 	Without func(store.Job) bool
 	// Searched, if set, is called after each run of a fault search.
 	Searched func()
+	// First ends the gate soon after the first finding that fails it.
+	First bool
+	// Found, if set, is called as soon as a defect fails the gate. The result may merge several.
+	Found func(judge.Defect)
+	// Saved has the plans of a package's test. They belong to the fault search.
+	Saved saved.Selection
+
+	watcher *watcher
 
 	_ struct{} // named fields only
 }
@@ -101,14 +111,27 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 	if g.Baseline != nil {
 		out.Baseline = &reports.GateBaseline{File: g.BaselineFile, Findings: append([]reports.Finding{}, g.Baseline.Findings...)}
 	}
+	g.watcher = &watcher{report: judge.Report(*out), found: g.Found, reported: map[[2]string]bool{}}
+	regressions := map[int][]reports.Case{}
+	for _, j := range jobs {
+		if j.Search {
+			regressions[j.Index] = g.runSaved(ctx, j)
+		}
+	}
 	out.Cases = g.runScenarios(ctx, slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search }))
 	if cluster.World(g.Suite.World).Real() { // the search is simulated, in workers of another kind
 		g.Runner.Crew.End()
 	}
 	for _, j := range jobs {
-		if j.Search {
-			out.Cases = append(out.Cases, g.search(ctx, j)...)
+		var cases []reports.Case
+		if j.Search && !g.Saved.Only {
+			cases = g.search(ctx, j)
 		}
+		for i, c := range regressions[j.Index] {
+			c.Index, c.Part = j.Index, len(cases)+i+1
+			out.Cases = append(out.Cases, c)
+		}
+		out.Cases = append(out.Cases, cases...)
 	}
 	out.Interrupted = ctx.Err() != nil
 	out.Settle()
@@ -120,42 +143,97 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 	return out
 }
 
-func (g Gate) runScenarios(ctx context.Context, jobs []Job) []reports.Case {
-	var batch []store.Job
+// firstBatch is how many scenarios run between the points at which [Gate.First] can stop. It does
+// not depend on the number of CPUs, so that every machine reports the same runs.
+const firstBatch = 8
+
+func (g Gate) runScenarios(ctx context.Context, jobs []Job) (cases []reports.Case) {
+	var all []store.Job
 	for _, j := range jobs {
-		batch = append(batch, j.Job)
+		all = append(all, j.Job)
+		cases = append(cases, caseOf(j))
 	}
-	var cases []reports.Case
-	for i, run := range g.Runner.RunAll(ctx, batch) {
-		c := caseOf(jobs[i])
-		c.Run = run
-		if run != nil {
-			run.Scenario = c.Scenario // a run that failed early knows only its path
+	runner, size := g.watchedRunner(jobs, cases), len(jobs)
+	if g.First {
+		size = firstBatch
+	}
+	results := make([]*reports.Run, len(jobs))
+	for i := 0; i < len(jobs) && !g.stopped(); i += size {
+		copy(results[i:], runner.RunAll(ctx, all[i:min(i+size, len(all))]))
+	}
+	for i, run := range results {
+		c := &cases[i]
+		// How many runs fail to start beside the first depends on the machine.
+		if run == nil || g.watcher.cannotStart(all[i]) && neverStarted(*run) && !isFirstOfLock(jobs, i) {
+			c.Reason = cmp.Or(g.whyNotRun(ctx, jobs[i]), "it was skipped")
 		} else {
-			c.Reason = g.whyNotRun(ctx)
+			c.Run, run.Scenario = run, c.Scenario // a run that failed early knows only its path
 		}
-		if g.omitsSearch(jobs[i].Lock) && !slices.ContainsFunc(jobs[:i], func(j Job) bool { return j.Lock == jobs[i].Lock }) {
+		if g.omitsSearch(jobs[i].Lock) && isFirstOfLock(jobs, i) {
 			c.Omitted = []string{auto.NoSearch}
 		}
-		cases = append(cases, c)
 	}
 	return cases
 }
 
-// search runs the fault search of one lock.
-func (g Gate) search(ctx context.Context, j Job) []reports.Case {
+// watchedRunner returns a runner that shows the watcher the run of each job, in a copy of its case.
+func (g Gate) watchedRunner(jobs []Job, cases []reports.Case) runs.Runner {
+	byCommand := map[string]int{}
+	for i, c := range cases {
+		byCommand[c.Repeat] = i
+	}
 	r := g.Runner
-	search := auto.Search{Exploration: explore.Exploration{
+	r.Skip = func(j store.Job) bool { return g.watcher.cannotStart(j) || g.Runner.Skip != nil && g.Runner.Skip(j) }
+	r.Done = func(run reports.Run) {
+		if g.Runner.Done != nil {
+			g.Runner.Done(run)
+		}
+		i, ok := byCommand[run.Repeat]
+		if !ok {
+			return
+		}
+		if neverStarted(run) && isFirstOfLock(jobs, i) {
+			g.watcher.unstartable.Store(jobs[i].Lock, true)
+		}
+		c := cases[i]
+		c.Run, run.Scenario = &run, c.Scenario
+		g.watcher.see(c)
+	}
+	return r
+}
+
+func (g Gate) stopped() bool { return g.First && g.watcher.failed() }
+
+func (g Gate) exploration(j Job) explore.Exploration {
+	r := g.Runner
+	return explore.Exploration{
 		Kit: r.Kit, Child: r.Child, Workers: r.Crew, Until: r.Until, Out: r.Root, Done: g.Searched,
 		Lock: j.Lock, Seed: j.Seed, Auto: true, Shrink: auto.FailOn(g.FailOn), Topology: cluster.Topology(j.Topology), Server: j.Server,
-	}}
-	expired := func() bool { return ctx.Err() != nil || !r.Until.IsZero() && !time.Now().Before(r.Until) }
-	cases := []reports.Case{search.Case()}
-	if !expired() {
-		_, cases = search.Run(ctx)
 	}
-	if expired() { // its findings count, but an incomplete search is not a pass
-		cases[0].Run, cases[0].Reason = nil, g.whyNotRun(ctx)
+}
+
+// search runs the fault search of one lock.
+func (g Gate) search(ctx context.Context, j Job) []reports.Case {
+	search := auto.Search{Exploration: g.exploration(j)}
+	if g.First || g.Found != nil {
+		search.Exploration.Interim = func(cases []reports.Case) bool {
+			g.watcher.see(cases...)
+			return g.stopped()
+		}
+	}
+	cases := []reports.Case{search.Case()}
+	if g.whyNotRun(ctx, j) == "" {
+		var found *explore.Findings
+		found, cases = search.Run(ctx)
+		if g.Saved.Store != nil {
+			g.addPlans(found, cases[1:])
+		}
+	}
+	if why := g.whyNotRun(ctx, j); why != "" { // its findings count, but an incomplete search is not a pass
+		cases[0].Run, cases[0].Reason = nil, why
+	}
+	if g.stopped() || g.watcher.cannotStart(j.Job) { // the reason covers all that is left out
+		cases[0].Omitted = nil
 	}
 	for i := range cases {
 		cases[i].Index = j.Index
@@ -163,11 +241,19 @@ func (g Gate) search(ctx context.Context, j Job) []reports.Case {
 	return cases
 }
 
-func (g Gate) whyNotRun(ctx context.Context) string {
-	if ctx.Err() != nil {
+// whyNotRun returns why a job may no longer start, or "".
+func (g Gate) whyNotRun(ctx context.Context, j Job) string {
+	switch until := g.Runner.Until; {
+	case ctx.Err() != nil:
 		return "the gate was interrupted"
+	case g.watcher.cannotStart(j.Job):
+		return judge.DoesNotStart
+	case g.stopped():
+		return judge.StoppedAtFirst
+	case !until.IsZero() && !time.Now().Before(until):
+		return fmt.Sprintf("the budget of %v was used up", g.Budget)
 	}
-	return fmt.Sprintf("the budget of %v was used up", g.Budget)
+	return ""
 }
 
 func caseOf(j Job) reports.Case {
