@@ -19,8 +19,10 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cli/part"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -37,7 +39,8 @@ type gateFlags struct {
 	topology      string
 	server        string
 	baseline      string
-	update        bool
+	update, first bool
+	runner        runnerFlags
 	failOn        string
 	shard         string
 	budget        time.Duration
@@ -91,7 +94,7 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 			if err != nil {
 				return err
 			}
-			return runGate(cmd.Context(), io, f, g)
+			return runGate(cmd.Context(), io, &f, g)
 		},
 	}
 	fl := cmd.Flags()
@@ -109,7 +112,9 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	fl.DurationVar(&f.budget, "budget", 0, "start no new runs after this much time (default: no limit)")
 	fl.StringVar(&f.out, "out", "runs", `directory to store runs in; "" stores nothing and omits the timelines`)
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
+	fl.BoolVar(&f.first, "first", false, firstUsage)
 	f.resultOutputs.flags(cmd)
+	f.runner.add(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
 	complete(cmd, "suite", suiteNames)
 	complete(cmd, "lock", io.deps.Words)
@@ -162,7 +167,7 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error)
 			s.Entries[i].Seeds = f.seeds
 		}
 	}
-	g := gate.Gate{Suite: s, Locks: d.Locks, Budget: f.budget, RunID: f.resultOutputs.runID, FailOn: checks.Severity(f.failOn)}
+	g := gate.Gate{Suite: s, Locks: d.Locks, Budget: f.budget, First: f.first, RunID: f.resultOutputs.runID, FailOn: checks.Severity(f.failOn)}
 	g.Runner.Kit = d.kit
 	if g.Shard, err = gate.ParseShard(f.shard); err != nil {
 		return none, usage(tryGate, "--shard %v", err)
@@ -174,6 +179,8 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error)
 		return none, usage(tryGate, "--seeds %d: must be at most %d", f.seeds, maxRuns)
 	case cmd.Flags().Changed("budget") && f.budget <= 0:
 		return none, usage(tryGate, "--budget %v: must be positive", f.budget)
+	case f.update && f.first:
+		return none, usage(tryGate, "--update-baseline needs the whole suite and cannot be used with --first")
 	case f.update && g.Shard.Of > 1:
 		return none, usage("holdfast merge --help", "--update-baseline needs the whole suite and cannot be used with --shard")
 	}
@@ -267,7 +274,7 @@ func simulatedOnly(ctx context.Context, io streams) func(store.Job) bool {
 	}
 }
 
-func runGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
+func runGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate) error {
 	if g.Suite.File == "" && len(g.Suite.Only) == 0 && g.Suite.Name != gate.Auto && io.deps.own == nil && !f.quiet {
 		fmt.Fprintln(io.err, reports.AsCalled("holdfast: testing the built-in locks; for your own, use "+testLockCommand))
 	}
@@ -307,30 +314,55 @@ func runGate(ctx context.Context, io streams, f gateFlags, g gate.Gate) error {
 		}
 	}
 	defer context.AfterFunc(ctx, func() { fmt.Fprintln(io.err, interruptedRuns) })()
-	var list []store.Job
-	searches := 0
-	for _, j := range jobs {
-		if j.Search {
-			searches++
-		} else {
-			list = append(list, j.Job)
-		}
+	if jobs, err = f.runner.prepareGate(io, &g, jobs); err != nil {
+		return err
 	}
-	bar := newProgress(io.err, list, f.quiet)
-	bar.planned(len(list) + searches*auto.SearchRuns)
-	g.Searched = bar.progress.step
-	if searches > 0 { // most findings of a search are design limits
-		bar.label("run with findings", "runs with findings")
-	}
-	g.Runner = runs.Runner{Kit: io.deps.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.deps.child, Apart: io.deps.sessionChild, Done: bar.step}
-	result := g.Play(ctx, jobs, id)
-	bar.end()
+	result := executeGate(ctx, io, f, g, jobs, id)
 	if f.update && !result.Interrupted {
 		if err := updateBaseline(io, f.baseline, result); err != nil {
 			return err
 		}
 	}
-	return f.resultOutputs.publish(io, result)
+	return f.runner.publish(io, f.resultOutputs, result)
+}
+
+// executeGate runs the jobs with a progress display.
+func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, jobs []gate.Job, id reports.GateSuite) *reports.Gate {
+	var list []store.Job
+	searched, adapters := len(g.Saved.First), map[string]bool{}
+	for _, j := range gate.ByRounds(jobs) {
+		adapters[infile.BaseName(j.Lock)] = infile.IsYAML(j.Lock)
+		if !j.Search {
+			list = append(list, j.Job)
+		} else if !g.Saved.Only {
+			searched += auto.SearchRuns
+		}
+	}
+	bar := newProgress(io.err, list, f.quiet)
+	bar.planned(len(list) + searched)
+	bar.label("finding", "findings")
+	g.Searched = bar.progress.step
+	if !f.quiet {
+		g.Found = func(d judge.Defect) { bar.addFinding(foundLine(d.Lock, d.Severity, d.Title, d.Violation)) }
+	}
+	g.Runner = runs.Runner{Kit: io.deps.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.deps.child, Apart: io.deps.sessionChild, Done: bar.finish}
+	result := g.Play(ctx, jobs, id)
+	bar.end()
+	if paths := importPaths(); paths != "" || f.runner.used() {
+		for i := range result.Cases {
+			c := &result.Cases[i]
+			if f.runner.used() {
+				c.Repeat = f.runner.lockReplay(c)
+			} else if adapters[c.Lock] {
+				c.Repeat = paths + c.Repeat
+			}
+			if c.Run != nil {
+				c.Run.Repeat = c.Repeat
+			}
+		}
+		result.Settle()
+	}
+	return result
 }
 
 // baselineTimeout is how long a gate waits for another gate to finish writing the baseline,

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -11,6 +12,9 @@ import (
 	"golang.org/x/term"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -56,6 +60,9 @@ const (
 	progressEvery = 200 * time.Millisecond
 	barWidth      = 24
 	narrowBar     = 10 // for terminals of fewer than 100 columns
+
+	// sampleRuns is how many runs an estimate needs, since the first ones also start the programs.
+	sampleRuns = 20
 
 	// In a pipe the first line comes after ten seconds, and each gap is twice
 	// the one before, up to a minute: a log of an hour has 61 lines.
@@ -198,7 +205,9 @@ func (p *progress) line(spent time.Duration, bar int) string {
 		if p.thing != "" {
 			parts = append(parts, p.findings())
 		}
-		parts = append(parts, rate(p.done, spent), left.Round(time.Second).String()+" left")
+		if p.until > 0 || p.done >= min(p.total/10, sampleRuns) {
+			parts = append(parts, rate(p.done, spent), left.Round(time.Second).String()+" left")
+		}
 	}
 	if now := p.now(); now != "" {
 		parts = append(parts, now)
@@ -265,6 +274,15 @@ func (p *progress) step() {
 	}
 }
 
+// foundLine describes a finding while the test goes on.
+func foundLine(subject string, severity checks.Severity, title string, v checker.Found) string {
+	line := fmt.Sprintf("holdfast: found in %s: %s  %s", subject, strings.ToUpper(string(severity)), title)
+	if i := slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit && s.Line != "" }); i >= 0 {
+		line += " (" + v.Schedule[i].Line + ")"
+	}
+	return reports.Inert(reports.Printable(line))
+}
+
 // addFinding counts a finding and prints it above the bar.
 func (p *progress) addFinding(line string) {
 	p.mu.Lock()
@@ -303,12 +321,19 @@ type runProgress struct {
 	first int             // index of the first unfinished job
 }
 
-// step counts a run.
-func (p *runProgress) step(r reports.Run) {
+// finish counts a run.
+func (p *runProgress) finish(r reports.Run) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done++
 	p.over[r.Repeat] = true
+}
+
+// step counts a run, and counts it as found unless its scenario expects its result.
+func (p *runProgress) step(r reports.Run) {
+	p.finish(r)
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if reports.Stand(r) != reports.AsExpected {
 		p.found++
 	}
@@ -323,7 +348,7 @@ func (p *runProgress) current() string {
 		return ""
 	}
 	j := p.jobs[p.first]
-	return reports.Printable(fmt.Sprintf("%s / %s on %s", j.Scenario, j.Lock, j.World))
+	return reports.Printable(fmt.Sprintf("%s / %s on %s", j.Scenario, infile.BaseName(j.Lock), j.World))
 }
 
 // label sets the singular and plural name of what is counted as found.

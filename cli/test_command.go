@@ -81,6 +81,9 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := f.runner.prepareSearch(io, &search); err != nil {
+		return err
+	}
 	baseline, err := f.readBaseline()
 	if err != nil {
 		return err
@@ -111,7 +114,7 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
 		(*judge.Report)(result).AddFailure()
 	}
-	return f.outputs.publish(io, result)
+	return f.runner.publish(io, f.outputs, result)
 }
 
 // searchApplication returns the report of a search, or nil if it could not start.
@@ -132,8 +135,8 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 	bar.start()
 	search.Planned, search.Ran = bar.planned, bar.step
 	search.Found = func(found *app.Finding) {
-		if !f.quiet {
-			bar.addFinding("holdfast: found: " + found.Violation().Title)
+		if v := found.Violation(); !f.quiet {
+			bar.addFinding(foundLine(search.Name, v.Severity, v.Title, v))
 		}
 	}
 	if !f.quiet {

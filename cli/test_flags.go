@@ -48,6 +48,7 @@ type testFlags struct {
 	update, quiet         bool
 	out                   string
 	outputs               gateOutputs
+	runner                runnerFlags
 }
 
 func (f *testFlags) add(cmd *cobra.Command) {
@@ -82,6 +83,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.out, "out", "runs", `directory for the HTML timelines; "" writes none`)
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
 	f.outputs.flags(cmd)
+	f.runner.add(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
 	annotateFlags(cmd, redacted, "real", "setup", "check", "request", "redis")
 }
@@ -210,7 +212,7 @@ func (f *testFlags) parseServers() (err error) {
 func (f *testFlags) search() (app.Search, error) {
 	s := app.Search{
 		Name: f.applicationName(), Workers: f.workers, Requests: len(f.Requests), Seed: f.seed, For: f.stop,
-		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: f.replay,
+		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: func(p *app.Plan) string { return importPaths() + f.replay(p) },
 		Orders: cmp.Or(f.orders, -1), Faults: f.faults, Grace: f.grace, LockKeys: f.lockKeys, Limits: f.outputs.allInFull,
 		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses},
 	}

@@ -16,9 +16,9 @@ type ecosystem struct {
 }
 
 var ecosystems = []ecosystem{
-	{"python", "pytest.md", "test_lock.py", "test_stock.py", [2]string{"(Orders)", `(Orders, scenarios=["slow-work"])`}},
-	{"node", "node.md", "lock.test.js", "stock.test.js", [2]string{"\n})\n", "\n}, { scenarios: ['slow-work'] })\n"}},
-	{"java", "junit.md", "src/test/java/LockTest.java", "src/test/java/StockTest.java", [2]string{"(Orders.class)", `(Orders.class, new LockOptions().scenarios("slow-work"))`}},
+	{"python", "pytest.md", "test_lock.py", "test_stock.py", [2]string{"(Orders)", `(Orders, scenarios=["slow-work"], first=True, budget=3600)`}},
+	{"node", "node.md", "lock.test.js", "stock.test.js", [2]string{"\n})\n", "\n}, { scenarios: ['slow-work'], first: true, budget: 3600000 })\n"}},
+	{"java", "junit.md", "src/test/java/LockTest.java", "src/test/java/StockTest.java", [2]string{"(Orders.class)", `(Orders.class, new LockOptions().scenarios("slow-work").first().budget(Duration.ofHours(1)))`}},
 }
 
 // command returns the nth command that the page shows as failing.
@@ -44,10 +44,20 @@ func checkLockExample(p *project, e ecosystem, narrow bool) {
 		p.Error(err)
 	}
 	if e.name == "python" || needs.Long() {
-		p.fails(regexp.MustCompile(`Replay: (.*)`).FindStringSubmatch(out)[1], "foreign-delete")
+		p.replay(out, "release deletes another client's lock")
 	}
 	p.fix(e.lockFile, 0)
 	p.passes(p.command(0), "holdfast: testing")
+}
+
+// replay pastes the first Replay line of a failure, which must fail in its one run.
+func (p *project) replay(failure, want string) {
+	p.Helper()
+	line := regexp.MustCompile(`Replay: (HOLDFAST_REPLAY=.*)`).FindStringSubmatch(failure)
+	if line == nil {
+		p.Fatalf("no Replay line in\n%s", failure)
+	}
+	p.fails(line[1], want, `Only \S+ was run`)
 }
 
 func readTestdata(p *project, name string) string {

@@ -18,7 +18,8 @@ func TestExamplesInFull(t *testing.T) {
 			p := newProject(t, e.page)
 			p.copyExample(e.appFile)
 			line := regexp.MustCompile("reach `([^`]+)`").FindStringSubmatch(p.page)[1]
-			p.fails(p.command(1), "the last item was sold twice", regexp.QuoteMeta(line), `\[\[ATTACHMENT\|`)
+			out := p.fails(p.command(1), "the last item was sold twice", regexp.QuoteMeta(line), `\[\[ATTACHMENT\|`)
+			p.replay(out, regexp.QuoteMeta(line))
 			p.fix(e.appFile, 1)
 			p.passes(p.command(1), "holdfast: testing")
 		})
@@ -42,7 +43,8 @@ func TestOtherNodeRunners(t *testing.T) {
 	} {
 		p.copyExample(e.lockFile)
 		p.write(runner.file, strings.NewReplacer(append(runner.edits, e.narrow[:]...)...).Replace(p.read(e.lockFile)))
-		p.fails(runner.command, "holdfast: testing", "at "+runner.file+":11 release", `report\.html`)
+		out := p.fails(runner.command, "holdfast: testing", "at "+runner.file+":11 release", `report\.html`)
+		p.replay(out, runner.file+":11")
 		p.fix(runner.file, 0)
 		p.passes(runner.command)
 	}

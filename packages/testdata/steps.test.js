@@ -1,3 +1,4 @@
+const assert = require('node:assert')
 const { test } = require('node:test')
 const { testApp } = require('holdfast/node-test')
 
@@ -11,5 +12,7 @@ testApp('hangs', { worker: 'true', check: () => new Promise(() => {}) })
 testApp('twice', { worker: 'true', check: () => {} })
 testApp('twice', { worker: 'true', check: () => false })
 testApp('server', { worker: 'true', request: ['true', () => console.log('second request')] })
+testApp('bare', { worker: 'true', check: () => assert(declaredLater.length <= 1) })
+testApp('equal', { worker: 'true', check: () => assert.strictEqual(declaredLater.length, 1) })
 
 const declaredLater = 'checked'

@@ -60,3 +60,13 @@ def test_refused_topology(holdfast):
 def test_refused_adapter_bug(holdfast):
     text = refusal(holdfast.check_lock, Misspelled, scenarios=["calm"])
     assert "delet" in text and "BUG" not in text
+
+
+def test_refused_import(holdfast, tmp_path):
+    (tmp_path / "bad.yaml").write_text("command: [python3, -S, -c, import nosuchmodule]")
+    text = refusal(holdfast.check_lock, tmp_path / "bad.yaml")
+    assert "nosuchmodule" in text and "1 run)" in text.splitlines()[0]
+
+
+def test_refused_spent_budget(holdfast):
+    assert refusal(holdfast.check_lock, Orders, budget=1e-6).startswith("UNKNOWN")

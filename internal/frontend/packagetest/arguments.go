@@ -17,7 +17,7 @@ import (
 
 // arguments returns holdfast's command line, after writing the files that it names.
 func (t *test) arguments() ([]string, error) {
-	flags := t.flags()
+	flags := append(t.planFlags(), t.flags()...)
 	if t.App != nil {
 		return t.appArguments(flags)
 	}
@@ -74,6 +74,9 @@ func (t *test) script(c Command) string { return c.Shell + shellLine(t.command(c
 func (t *test) flags() []string {
 	var flags []string
 	for _, name := range slices.Sorted(maps.Keys(t.Options)) {
+		if name == "first" && t.accepting() { // a baseline needs the whole test
+			continue
+		}
 		values, isList := t.Options[name].([]any)
 		if !isList {
 			values = []any{t.Options[name]}
@@ -88,7 +91,7 @@ func (t *test) flags() []string {
 		return flags
 	}
 	baseline := t.absolute(t.Baseline)
-	if accepting() {
+	if t.accepting() {
 		return append(flags, "--baseline", t.path(baseline), "--update-baseline")
 	}
 	if _, err := os.Stat(baseline); errors.Is(err, os.ErrNotExist) { // nothing is accepted yet
@@ -97,8 +100,10 @@ func (t *test) flags() []string {
 	return append(flags, "--baseline", t.path(baseline))
 }
 
-func accepting() bool {
-	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(os.Getenv(acceptVariable)))
+func (t *test) accepting() bool { return t.Baseline != "" && enabled(acceptVariable) }
+
+func enabled(variable string) bool {
+	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(os.Getenv(variable)))
 }
 
 // lockFile returns the path of the lock file, which it writes unless the request names one.

@@ -127,6 +127,7 @@ func (t *test) containerCommand() []string {
 	}
 	add(t.Directory)
 	add(t.out)
+	add(t.testdata())
 	if t.Baseline != "" {
 		add(filepath.Dir(t.absolute(t.Baseline)))
 	}

@@ -7,8 +7,10 @@ package packagetest
 
 // Request describes the test of a lock or of an application.
 type Request struct {
-	// ID identifies the test within its project.
+	// ID identifies the test within its project, on every machine.
 	ID string `json:"id"`
+	// Rerun is the user's command that runs only this test. It is empty if the runner is not known.
+	Rerun []string `json:"rerun"`
 	// Directory is the absolute working directory of all commands.
 	Directory string `json:"directory"`
 	// Runtime is python, node or java, and Executable is the program that runs the test.
@@ -68,11 +70,14 @@ type Response struct {
 const (
 	// CommandVariable sets how printed commands call the program.
 	CommandVariable = "HOLDFAST_COMMAND"
+	// ReplayVariable names the only run of a test.
+	ReplayVariable = "HOLDFAST_REPLAY"
 
-	acceptVariable  = "HOLDFAST_ACCEPT"
-	reportsVariable = "HOLDFAST_REPORTS"
-	engineVariable  = "HOLDFAST_ENGINE"
-	imageVariable   = "HOLDFAST_IMAGE"
+	testdataVariable = "HOLDFAST_TESTDATA"
+	acceptVariable   = "HOLDFAST_ACCEPT"
+	reportsVariable  = "HOLDFAST_REPORTS"
+	engineVariable   = "HOLDFAST_ENGINE"
+	imageVariable    = "HOLDFAST_IMAGE"
 )
 
 // runtimes has each runtime's program in the container, and the variable that takes Request.Path.

@@ -112,8 +112,13 @@ func (t *test) makeDirectory() error {
 	root := t.absolute(cmp.Or(os.Getenv(reportsVariable), reportsDirectory))
 	id := sha256.Sum256([]byte(t.ID))
 	t.out = filepath.Join(root, fmt.Sprintf("%.60s-%x", t.name, id[:3]))
-	if err := errors.Join(os.RemoveAll(t.out), os.MkdirAll(t.out, 0o755)); err != nil {
+	if err := cmp.Or(os.MkdirAll(t.out, 0o755), t.clearReports()); err != nil {
 		return fmt.Errorf("%w; set %s to a writable directory", err, reportsVariable)
+	}
+	if t.host.engine != "" && enabled(testdataVariable) { // only what exists can be mounted
+		if err := os.MkdirAll(t.testdata(), 0o755); err != nil {
+			return fmt.Errorf("%w; set %s to a writable directory, or to off", err, testdataVariable)
+		}
 	}
 	return os.WriteFile(t.file(".gitignore"), []byte("*\n"), 0o644)
 }
@@ -159,7 +164,7 @@ func (t *test) commandLine(engineFlags ...string) []string {
 	return slices.Concat(line, engineFlags, []string{t.host.image})
 }
 
-// writeLauncher writes the script with which the report's replay commands start.
+// writeLauncher writes the script with which the commands in a lock's HTML reports start.
 func (t *test) writeLauncher() error {
 	script := fmt.Sprintf("#!/bin/sh\ncd %s && exec %s \"$@\"\n", runs.Quote(t.Directory), shellLine(t.commandLine()))
 	if t.host.windows {
@@ -198,6 +203,9 @@ func (t *test) execute(ctx context.Context, args []string, stdout, stderr io.Wri
 
 func (t *test) respond(code int, stdout, stderr string) (Response, error) {
 	r := Response{ExitCode: code, Text: strings.TrimSpace(stdout)}
+	if t.replayed() != "" && code == reports.ExitUnknown { // the advice for a plan that no longer fits
+		r.Text = strings.ReplaceAll(r.Text, " --plan", " "+ReplayVariable)
+	}
 	result, err := t.result()
 	judged := slices.Contains([]int{reports.ExitExpected, reports.ExitViolation, reports.ExitUnknown}, code)
 	switch {

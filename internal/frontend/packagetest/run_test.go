@@ -35,7 +35,7 @@ func setUp(t *testing.T, system, program string) (Runner, Request, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, variable := range []string{engineVariable, imageVariable, reportsVariable, acceptVariable} {
+	for _, variable := range []string{engineVariable, imageVariable, reportsVariable, acceptVariable, testdataVariable, ReplayVariable} {
 		t.Setenv(variable, "")
 	}
 	t.Setenv("PATH", filepath.Join(root, "path"))
@@ -122,6 +122,22 @@ func TestArgumentsOfAnApplication(t *testing.T) {
 		`><--once=-x><--real=a><--real=b><--seed=18446744073709551615><--setup><a | b><--check><./check 'it'\''s'><--></venv/bin/python><worker.py><hunter2>`)
 	if launcher, err := os.ReadFile(filepath.Join(got.Directory, "holdfast")); err != nil || strings.Contains(string(launcher), "hunter2") {
 		t.Errorf("the launcher: %v\n%s", err, launcher)
+	}
+}
+
+func TestArgumentsForPlans(t *testing.T) {
+	for _, c := range []struct{ variable, value, want, not string }{
+		{ReplayVariable, "calm:1", "<--runner-replay=calm:1><--runner-failing=testdata/holdfast/stock-", "baseline"},
+		{testdataVariable, "off", "<--runner-command=pytest 'a.py::b[hunter2xyz]'><--first=true>", "failing"},
+		{acceptVariable, "1", "--update-baseline", "--first"},
+		{"DB_PASSWORD", "hunter2xyz", "--runner-recent", "hunter2"},
+	} {
+		r, request, _ := setUp(t, "linux", writesResult+`; printf '<%s>' "$@"`)
+		request.Rerun, request.Baseline, request.Options = []string{"pytest", "a.py::b[hunter2xyz]"}, "known.json", map[string]any{"first": true}
+		t.Setenv(c.variable, c.value)
+		if got := r.Run(t.Context(), request).Text; !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
+			t.Errorf("%+v: %s", c, got)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
@@ -31,6 +32,9 @@ func (t *test) timelines(ctx context.Context) []string {
 		case c.File != "": // the fault search stores the scenario, but not its run
 			dir := t.file("findings", fmt.Sprint(i+1))
 			replay := []string{"run", c.File, "--lock", t.path(t.lock), "--auto", "--seed", fmt.Sprint(c.Seed), "--out", t.path(dir)}
+			if c.Run != nil && c.Run.TTLNanos > 0 {
+				replay = append(replay, "--ttl", time.Duration(c.Run.TTLNanos).String())
+			}
 			_, _ = t.execute(ctx, replay, io.Discard, io.Discard)
 			pages = append(pages, pagesIn(dir)...)
 		}

@@ -1,7 +1,9 @@
 // Defines tests. A test file is loaded by its runner, and again by each process that holdfast
 // starts for one of its classes or functions. There, testLock and testApp run that part instead.
 'use strict'
+const path = require('node:path')
 const { serve } = require('./adapter.js')
+const { describeFailure } = require('./assertions.js')
 const { CHILD_FLAG, passed, runApp, runLock } = require('./run.js')
 
 /** @import { App, LockClass, Result, TestApp, TestLock } from './types.js' */
@@ -17,13 +19,15 @@ const isChild = flag === CHILD_FLAG
 
 /**
  * @param {Register} register
+ * @param {(file: string, pattern: string) => string[]} [rerun] returns the runner's command for the tests of a file that match
  * @returns {{ testLock: TestLock, testApp: TestApp }}
  */
-function define (register) {
+function define (register, rerun) {
   if (isChild) return defineInChild()
   /** @type {(name: string, run: (test: Test) => Promise<Result>) => void} */
   const add = (name, run) => register(name, async (test, attach) => {
-    const result = await run({ ...test, name })
+    const pattern = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + '$' // the names of its groups may precede it
+    const result = await run({ ...test, name, rerun: rerun?.(path.relative('.', test.file ?? '.'), pattern) })
     await attach(result)
     passed(result)
   })
@@ -50,7 +54,7 @@ function defineInChild () {
       try {
         if (await start() === false) fail(`${role} returned false`)
       } catch (error) {
-        fail(error)
+        fail(describeFailure(error))
       }
       failure = ''
       // A worker ends like any program. The others need not close their connections, but a

@@ -12,6 +12,6 @@ const { testLock, testApp } = define((name, body) => {
     const lines = result.exitCode === 0 ? [result.text, ...attachments] : attachments
     if (lines.length > 0) console.log(lines.join('\n'))
   }), NO_TIMEOUT)
-})
+}, (file, pattern) => ['npx', 'jest', file, '-t', pattern])
 
 module.exports = { testLock, testApp }

@@ -10,11 +10,14 @@ const { typeScriptFlags } = require('./typescript.js')
 
 /**
  * A test's name and file. Its classes and functions run in processes that load that file.
- * @typedef {{ name: string, id?: string, file?: string, signal?: AbortSignal }} Test
+ * rerun is the command that runs only this test.
+ * @typedef {{ name: string, id?: string, file?: string, rerun?: string[], signal?: AbortSignal }} Test
  */
 
 /** Marks the arguments of such a process: FILE --holdfast ROLE NAME. */
 const CHILD_FLAG = '--holdfast'
+
+const time = (/** @type {number | undefined} */ ms) => ms === undefined ? undefined : `${ms}ms`
 
 class Failure extends Error {
   /** @param {Result} result */
@@ -32,7 +35,7 @@ class Failure extends Error {
  * @param {LockOptions} options
  */
 async function runLock (test, lock, options) {
-  const { quorum, reentrant, fair, threads, cancel, permits, renews, reportsLoss, silentRelease, drift, minHold, fixedTtl, keys, topology, failOn = 'bug', scenarios, ...common } = options
+  const { quorum, reentrant, fair, threads, cancel, permits, renews, reportsLoss, silentRelease, drift, minHold, fixedTtl, keys, topology, failOn = 'bug', scenarios, first, budget, ...common } = options
   const has = (/** @type {string} */ method) => typeof lock === 'function' && method in (lock.prototype ?? {})
   if (typeof lock !== 'string' && !(has('acquire') && has('release')) && !has('hold')) {
     throw new TypeError('a lock is the path of a lock file, or a class with the methods acquire and release, or hold')
@@ -44,7 +47,7 @@ async function runLock (test, lock, options) {
     fixed_ttl: fixedTtl && `${fixedTtl}ms`, readers: has('acquireRead'), warm_up: has('close')
   }
   const subject = typeof lock === 'string' ? { file: lock } : { name: test.name, command: childCommand(test, 'lock', common) }
-  return run(test, { lock: { ...subject, declared, scenarios }, options: { 'fail-on': failOn } }, common)
+  return run(test, { lock: { ...subject, declared, scenarios }, options: { 'fail-on': failOn, first, budget: time(budget) } }, common)
 }
 
 /**
@@ -52,7 +55,7 @@ async function runLock (test, lock, options) {
  * @param {App} app
  */
 async function runApp (test, app) {
-  const { worker, request = [], setup, check, once, workers, duration, real, redis, topology, fenced, orders, faults, grace, lockKey, showLimits, budget, seed, ...common } = app
+  const { worker, request = [], setup, check, once, workers, duration, real, redis, topology, failOn, fenced, first, orders, faults, grace, lockKey, showLimits, budget, seed, ...common } = app
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   /** @type {(role: string, step: App['setup']) => object | undefined} */
   const command = (role, step) => {
@@ -62,8 +65,7 @@ async function runApp (test, app) {
   }
   const commands = Object.entries({ worker, setup, check }).map(([role, step]) => [role, command(role, step)])
   const requests = [request].flat().map((step, i) => command(`request-${i}`, step))
-  const time = (/** @type {number | undefined} */ ms) => ms === undefined ? undefined : `${ms}ms`
-  const search = { orders, faults, grace: time(grace), 'lock-key': lockKey, 'show-limits': showLimits }
+  const search = { 'fail-on': failOn, first, orders, faults, grace: time(grace), 'lock-key': lockKey, 'show-limits': showLimits }
   const options = { once, workers, real, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
   return run(test, { app: { name: test.name, requests, ...Object.fromEntries(commands) }, options }, common)
 }
@@ -94,7 +96,8 @@ function run (test, subject, options) {
   const modules = createRequire(test.file ?? path.join(cwd, 'test.js')).resolve.paths('holdfast') ?? []
   const request = {
     ...subject,
-    id: test.id ?? `${test.file} ${test.name}`,
+    id: test.id ?? `${path.relative(cwd, test.file ?? cwd).replaceAll(path.sep, '/')} ${test.name}`,
+    rerun: test.rerun,
     directory: cwd,
     runtime: 'node',
     executable: process.execPath,

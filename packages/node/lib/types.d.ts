@@ -36,6 +36,12 @@ export interface Lock<Lease = any> {
 export type LockClass = new (name: string, ttl: number, nodes: Node[]) => Lock
 
 export interface CommonOptions {
+  /** The least severity that fails the test. Default: bug. */
+  failOn?: 'bug' | 'availability' | 'limit'
+  /** Stops at the first finding that fails the test. */
+  first?: boolean
+  /** Milliseconds of real time after which no further run starts. The test then fails as unknown. */
+  budget?: number
   /** A file of accepted findings. Run the test with HOLDFAST_ACCEPT=1 to write it. */
   baseline?: string
   /** Additional environment variables. */
@@ -75,8 +81,6 @@ export interface LockOptions extends CommonOptions {
   keys?: string[]
   /** Its client is in that mode. The nodes are then the sentinels or the seed nodes. */
   topology?: 'sentinel' | 'cluster'
-  /** The least severity that fails the test. Default: bug. */
-  failOn?: 'bug' | 'availability' | 'limit'
   /** Runs only these scenarios, and no fault search. */
   scenarios?: string[]
 }
@@ -105,6 +109,7 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   redis?: string[]
   /** The Redis deployment that workers use. Default: one node. */
   topology?: 'replicated' | 'sentinel' | 'cluster'
+  /** The same as failOn: 'limit'. */
   fenced?: boolean
   /** The limit of the runs that search the orders of requests. Default: 60. */
   orders?: number
@@ -116,7 +121,6 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   lockKey?: string[]
   /** Also prints the schedule of each design limit. */
   showLimits?: boolean
-  budget?: number
   seed?: number | bigint
 }
 

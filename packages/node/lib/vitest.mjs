@@ -10,4 +10,4 @@ export const { testLock, testApp } = define((name, body) => {
       if (result.exitCode === 0) console.log(result.text)
       for (const path of result.reports) await annotate?.('holdfast timeline', { path, contentType: 'text/html' })
     }))
-})
+}, (file, pattern) => ['npx', 'vitest', 'run', file, '-t', pattern])

@@ -53,7 +53,7 @@ class Failure(AssertionError):
 class Holdfast:
     """Runs tests. Commands run in directory, and relative paths start there.
 
-    test_id must differ between tests, because it names the directory of their reports.
+    test_id must differ between tests, because it names the directories of their reports and saved plans.
     """
 
     def __init__(self, test_id: str = "", directory: StrPath = ".") -> None:
@@ -81,6 +81,8 @@ class Holdfast:
         topology: Literal["sentinel", "cluster"] | None = None,
         fail_on: Literal["bug", "availability", "limit"] = "bug",
         scenarios: Sequence[str] = (),
+        first: bool = False,
+        budget: float | None = None,
         baseline: StrPath | None = None,
         env: Mapping[str, str] | None = None,
     ) -> Result:
@@ -88,6 +90,7 @@ class Holdfast:
 
         lock is a module-level class with the methods of `holdfast.adapter.serve`, or the path of
         a lock file. The arguments up to topology declare what a class is; times are in seconds.
+        first stops at the first finding. A test that uses up its budget of real time fails as unknown.
         """
         __tracebackhide__ = True
         declared: dict[str, object] = {
@@ -115,7 +118,8 @@ class Holdfast:
         else:
             subject = {"file": os.fspath(lock)}
         described = subject | {"declared": declared | {"abilities": abilities}, "scenarios": _many(scenarios)}
-        return self._run({"lock": described, "options": {"fail-on": fail_on}}, baseline, env)
+        options = {"fail-on": fail_on, "first": first, "budget": _seconds(budget)}
+        return self._run({"lock": described, "options": options}, baseline, env)
 
     def check_app(
         self,
@@ -130,7 +134,9 @@ class Holdfast:
         real: Sequence[str] = (),
         redis: Sequence[str] = (),
         topology: Literal["replicated", "sentinel", "cluster"] | None = None,
+        fail_on: Literal["bug", "availability", "limit"] | None = None,
         fenced: bool = False,
+        first: bool = False,
         lock_key: Sequence[str] = (),
         show_limits: bool = False,
         orders: int | None = None,
@@ -151,30 +157,32 @@ class Holdfast:
         """
         __tracebackhide__ = True
         commands = {"worker": worker, "setup": setup, "check": check}
-        app: dict[str, object] = {role: self._command(command) for role, command in commands.items() if command is not None}
+        app: dict[str, object] = {role: self._command(role, command) for role, command in commands.items() if command is not None}
         requests = [request] if callable(request) or isinstance(request, str) else request
-        app["requests"] = [self._command(command) for command in requests]
+        app["requests"] = [self._command("request", command) for command in requests]
         options = {
             "once": once,
             "workers": workers,
-            "for": None if duration is None else f"{duration:f}s",
+            "for": _seconds(duration),
             "real": _many(real),
             "redis": _many(redis),
             "topology": topology,
+            "fail-on": fail_on,
             "fenced": fenced,
+            "first": first,
             "lock-key": _many(lock_key),
             "show-limits": show_limits,
             "orders": orders,
             "faults": faults,
-            "grace": None if grace is None else f"{grace:f}s",
-            "budget": None if budget is None else f"{budget:f}s",
+            "grace": _seconds(grace),
+            "budget": _seconds(budget),
             "seed": seed,
         }
         return self._run({"app": app | {"name": getattr(worker, "__name__", "app")}, "options": options}, baseline, env)
 
-    def _command(self, command: Command) -> dict[str, object]:
+    def _command(self, role: str, command: Command) -> dict[str, object]:
         if callable(command):
-            return {"args": self._child("call", command)}
+            return {"args": self._child(role, command)}
         if isinstance(command, str):
             return {"shell": command}
         return {"args": [os.fspath(word) for word in command]}
@@ -191,6 +199,7 @@ class Holdfast:
         self._calls += 1
         request = test | {
             "id": f"{self._test_id} {self._calls}",
+            "rerun": self._rerun(),
             "directory": str(self._directory),
             "runtime": "python",
             "executable": sys.executable,
@@ -204,6 +213,10 @@ class Holdfast:
         self._finished(result, response["exitCode"])
         return result
 
+    def _rerun(self) -> list[str]:
+        """Returns the command that runs only this test, if it is known."""
+        return []
+
     def _running(self) -> contextlib.AbstractContextManager[object]:
         return contextlib.nullcontext()
 
@@ -211,6 +224,10 @@ class Holdfast:
         __tracebackhide__ = True
         if exit_code != 0:
             raise Failure(result, exit_code)
+
+
+def _seconds(time: float | None) -> str | None:
+    return None if time is None else f"{time:f}s"
 
 
 def _many(values: Sequence[str]) -> list[str]:

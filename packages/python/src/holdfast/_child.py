@@ -1,6 +1,6 @@
 """Runs a class or function of a test module in a process that holdfast starts.
 
-python -m holdfast._child lock|call FILE MODULE NAME
+python -m holdfast._child lock|worker|request|setup|check FILE MODULE NAME
 """
 
 import functools
@@ -9,12 +9,13 @@ import importlib.util
 import os
 import sys
 import types
+from importlib.machinery import SourceFileLoader
 from typing import Any
 
 from holdfast.adapter import serve
 
 
-def _load(file: str, name: str) -> types.ModuleType:
+def _load(file: str, name: str, loader: type[SourceFileLoader]) -> types.ModuleType:
     """Imports a module by its name if that leads to its file, so that relative imports work."""
     try:
         spec = None if name == "__main__" else importlib.util.find_spec(name)
@@ -22,7 +23,8 @@ def _load(file: str, name: str) -> types.ModuleType:
         spec = None
     if spec and spec.origin and os.path.samefile(spec.origin, file):
         return importlib.import_module(name)
-    spec = importlib.util.spec_from_file_location("__holdfast_test__", os.path.abspath(file))
+    name, file = "__holdfast_test__", os.path.abspath(file)
+    spec = importlib.util.spec_from_file_location(name, file, loader=loader(name, file))
     assert spec and spec.loader, f"{file} is not a Python module"
     module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
@@ -30,7 +32,12 @@ def _load(file: str, name: str) -> types.ModuleType:
 
 
 def main(role: str, file: str, module: str, name: str) -> None:
-    target: Any = functools.reduce(getattr, name.split("."), _load(file, module))
+    loader = SourceFileLoader
+    if role in ("setup", "check"):  # the code under test stays as it is
+        from holdfast import _asserts
+
+        loader = _asserts.install(file)
+    target: Any = functools.reduce(getattr, name.split("."), _load(file, module, loader))
     if role == "lock":
         serve(target)
         return

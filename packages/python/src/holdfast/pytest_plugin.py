@@ -1,6 +1,8 @@
 """The pytest plugin: the fixture `holdfast`."""
 
 import contextlib
+import os
+import sys
 from collections.abc import Iterator
 
 import pytest
@@ -12,6 +14,14 @@ class _PytestHoldfast(Holdfast):
     def __init__(self, request: pytest.FixtureRequest) -> None:
         super().__init__(request.node.nodeid, request.config.rootpath)
         self._item: pytest.Item = request.node
+
+    def _rerun(self) -> list[str]:
+        config = self._item.config
+        arguments = getattr(config, "workerinput", {}).get("mainargv", sys.argv)  # under pytest-xdist
+        # Only python -m puts the current directory on the import path.
+        as_module = os.path.basename(arguments[0]) == "__main__.py"
+        program = [os.path.basename(sys.executable), "-m", "pytest"] if as_module else ["pytest"]
+        return [*program, config.cwd_relative_nodeid(self._item.nodeid)]
 
     @contextlib.contextmanager
     def _running(self) -> Iterator[None]:

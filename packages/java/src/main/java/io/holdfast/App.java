@@ -126,9 +126,9 @@ public final class App extends Options<App> {
         return flag("show-limits", true);
     }
 
-    /** Limits the real time of the search. */
+    @Override // compiled tests link to this return type
     public App budget(Duration budget) {
-        return flag("budget", budget.toMillis() + "ms");
+        return super.budget(budget);
     }
 
     /** Sets the seed of the search. */

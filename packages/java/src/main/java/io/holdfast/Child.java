@@ -25,7 +25,11 @@ final class Child {
                 System.exit(1);
             }
         } catch (InvocationTargetException e) {
-            e.getCause().printStackTrace();
+            if (e.getCause() instanceof AssertionError failure) {
+                System.err.println(Assertions.describe(failure));
+            } else {
+                e.getCause().printStackTrace();
+            }
             System.exit(1);
         }
         if (!role.equals("worker")) { // a worker ends like any program; the others need not stop their threads

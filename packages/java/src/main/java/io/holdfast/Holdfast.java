@@ -31,16 +31,18 @@ public final class Holdfast {
     private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private final String testId;
+    private final List<String> rerun;
     private final Consumer<Result> attach;
     private int calls;
 
     /** For other test runners. The ID must differ between tests, because it names the directory of their reports. */
     public Holdfast(String testId) {
-        this(testId, result -> {});
+        this(testId, List.of(), result -> {});
     }
 
-    Holdfast(String testId, Consumer<Result> attach) {
+    Holdfast(String testId, List<String> rerun, Consumer<Result> attach) {
         this.testId = testId;
+        this.rerun = rerun;
         this.attach = attach;
     }
 
@@ -140,6 +142,7 @@ public final class Holdfast {
             kind, subject, "id", testId + " " + ++calls, "directory", Path.of("").toAbsolutePath().toString(),
             "runtime", "java", "executable", JAVA, "options", options.flags, "env", options.env,
             "path", Stream.of(classPath.split(File.pathSeparator)).map(entry -> new File(entry).getAbsolutePath()).toList()));
+        request.put("rerun", rerun);
         request.put("baseline", options.baseline);
         Result result;
         try {

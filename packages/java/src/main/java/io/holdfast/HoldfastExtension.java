@@ -1,6 +1,8 @@
 package io.holdfast;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -17,7 +19,7 @@ public final class HoldfastExtension implements ParameterResolver {
 
     @Override
     public Holdfast resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return new Holdfast(context.getUniqueId(), result -> {
+        return new Holdfast(context.getUniqueId(), rerun(context), result -> {
             if (result.exitCode() == 0) {
                 System.out.println(result.text());
             }
@@ -26,5 +28,23 @@ public final class HoldfastExtension implements ParameterResolver {
                 System.out.println("[[ATTACHMENT|" + report + "]]"); // read from JUnit XML by Jenkins and GitLab
             }
         });
+    }
+
+    /** Returns the build tool's command that runs only this test, in its module's directory. An IDE has none. */
+    private static List<String> rerun(ExtensionContext context) {
+        String type = context.getRequiredTestClass().getName();
+        String method = context.getTestMethod().map(m -> m.getName()).orElse("*");
+        if (System.getProperty("org.gradle.test.worker") != null) {
+            return List.of(wrapperOr("gradle"), "test", "--tests", type + "." + method);
+        }
+        if (System.getProperty("surefire.test.class.path") != null) {
+            return List.of(wrapperOr("mvn"), "test", "-Dtest=" + type + "#" + method);
+        }
+        return List.of();
+    }
+
+    private static String wrapperOr(String tool) {
+        String wrapper = "./" + tool + "w";
+        return Files.isExecutable(Path.of(wrapper)) ? wrapper : tool;
     }
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Declares what a lock guarantees beyond what its methods show, and how to test it. */
@@ -93,9 +92,9 @@ public final class LockOptions extends Options<LockOptions> {
         return this;
     }
 
-    /** Sets the least severity that fails the test. */
+    @Override // compiled tests link to this return type
     public LockOptions failOn(Severity severity) {
-        return flag("fail-on", severity.name().toLowerCase(Locale.ROOT));
+        return super.failOn(severity);
     }
 
     /** Runs only these scenarios, and no fault search. */

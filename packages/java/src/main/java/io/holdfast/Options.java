@@ -1,8 +1,10 @@
 package io.holdfast;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -19,6 +21,21 @@ public abstract sealed class Options<T extends Options<T>> permits App, LockOpti
     Options() {}
 
     abstract T self();
+
+    /** Sets the least severity that fails the test. */
+    public T failOn(LockOptions.Severity severity) {
+        return flag("fail-on", severity.name().toLowerCase(Locale.ROOT));
+    }
+
+    /** Stops at the first finding that fails the test. */
+    public T first() {
+        return flag("first", true);
+    }
+
+    /** Limits the real time of the test. If that cuts it short, it fails as unknown. */
+    public T budget(Duration budget) {
+        return flag("budget", budget.toMillis() + "ms");
+    }
 
     /** Names a file of accepted findings. Run the test with HOLDFAST_ACCEPT=1 to write it. */
     public T baseline(String file) {

@@ -1,0 +1,149 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-io/holdfast/campaign/gate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/frontend/packagetest"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/saved"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// runnerFlags are the hidden flags with which the packages call gate and test. They save failing
+// plans, and make Replay lines call the user's test runner.
+type runnerFlags struct {
+	store   saved.Store
+	command string
+	replay  string
+}
+
+func (f *runnerFlags) add(cmd *cobra.Command) {
+	fl := cmd.Flags()
+	fl.StringVar(&f.store.Failing, "runner-failing", "", "directory of the plans that have failed the test")
+	fl.StringVar(&f.store.Recent, "runner-recent", "", "directory of the plans of the last report")
+	fl.StringVar(&f.command, "runner-command", "", "shell command that runs the test")
+	fl.StringVar(&f.replay, "runner-replay", "", "name of the only run")
+	hideFlags(cmd, "runner-failing", "runner-recent", "runner-command", "runner-replay")
+	annotateFlags(cmd, redacted, "runner-command")
+	f.store.Command = f.replayLine
+}
+
+func (f *runnerFlags) used() bool { return f.store.Recent != "" }
+
+// replayLine returns the command that replays a named run, or with "" the whole test.
+func (f *runnerFlags) replayLine(name string) string {
+	setting := packagetest.ReplayVariable + "=" + runs.Quote(name)
+	switch {
+	case name == "" && f.command == "":
+		return "run this test again"
+	case name == "":
+		return f.command
+	case f.command == "":
+		return "run this test with " + setting
+	}
+	return setting + " " + f.command
+}
+
+// plans returns the plan to replay, or else those that have failed. A name that is not found may
+// belong to another test or machine. The whole test then runs, and finds the same plans again.
+func (f *runnerFlags) plans(io streams) (saved.Selection, error) {
+	if f.replay != "" {
+		p, err := f.store.Find(f.replay)
+		if err != nil {
+			return saved.Selection{}, err
+		}
+		if p != nil {
+			return saved.Selection{Store: &f.store, First: []saved.Plan{*p}, Only: true}, nil
+		}
+		fmt.Fprintf(io.err, "holdfast: this test has no run %q, so all of it runs\n", f.replay)
+		f.replay = ""
+	}
+	failing, err := saved.Read(f.store.Failing)
+	return saved.Selection{Store: &f.store, First: failing}, err
+}
+
+func scenarioRunName(scenario string, seed uint64) string {
+	return fmt.Sprintf("%s:%d", scenario, seed)
+}
+
+// prepareGate gives a gate its saved plans, and returns the jobs that are to run.
+func (f *runnerFlags) prepareGate(io streams, g *gate.Gate, jobs []gate.Job) (_ []gate.Job, err error) {
+	if !f.used() {
+		return jobs, nil
+	}
+	if i := slices.IndexFunc(jobs, func(j gate.Job) bool { return !j.Search && scenarioRunName(j.Name, j.Seed) == f.replay }); i >= 0 {
+		return jobs[i : i+1], nil
+	}
+	g.Saved, err = f.plans(io)
+	return slices.DeleteFunc(jobs, func(j gate.Job) bool { return g.Saved.Only && !j.Search }), err
+}
+
+// lockReplay returns the Replay line of a gate's case.
+func (f *runnerFlags) lockReplay(c *reports.Case) string {
+	switch {
+	case c.Part > 0:
+		return c.Repeat // it names its plan
+	case c.Scenario == judge.SearchName:
+		return f.replayLine("")
+	}
+	return f.replayLine(scenarioRunName(c.Scenario, c.Seed))
+}
+
+// prepareSearch gives the search of an application its saved plans. A plan has the options that
+// it was made for, because it may inject a fault that other options rule out.
+func (f *runnerFlags) prepareSearch(io streams, s *app.Search) error {
+	if !f.used() {
+		return nil
+	}
+	options := fmt.Sprintf("options: {workers: %d, requests: %d, seed: %d, faults: %d, orders: %v, grace: %v, for: %v, topology: %q, redis: %d}",
+		s.Workers, s.Requests, s.Seed, s.Faults, s.Orders >= 0, s.Grace, s.For, s.Topology, len(s.Redis))
+	s.Replay = func(p *app.Plan) string {
+		if p == nil {
+			return f.replayLine("")
+		}
+		return f.replayLine(f.store.Add("plan", fmt.Appendf(nil, "plan: %s\n%s\n", p, options)).Name)
+	}
+	selection, err := f.plans(io)
+	for _, file := range selection.First {
+		first, rest, _ := strings.Cut(string(file.Text), "\n")
+		plan, err := app.ParsePlan(strings.TrimSpace(strings.TrimPrefix(first, "plan:")))
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s:1: not the plan of an application; restore or delete the file", file.Path)
+		case strings.TrimSpace(rest) != options:
+			fmt.Fprintf(io.err, "holdfast: skipping %s, which was saved with other options and can be deleted\n", file.Path)
+			f.replay = ""
+		case selection.Only:
+			s.Only = &plan
+		default:
+			s.Saved = append(s.Saved, app.SavedPlan{Plan: plan, File: file.Path})
+		}
+	}
+	return err
+}
+
+// publish saves the plans of a result and writes it. A plan that cannot be saved does not change the verdict.
+func (f *runnerFlags) publish(io streams, outputs gateOutputs, g *reports.Gate) error {
+	if f.replay != "" { // one run says nothing about the rest of a baseline
+		g.Vanished, g.Untested, outputs.allInFull = g.Vanished[:0], g.Untested[:0], true
+	}
+	written, unsaved := f.store.Save((*judge.Report)(g))
+	err := outputs.publish(io, g)
+	if f.replay != "" {
+		fmt.Fprintf(io.out, "\nOnly %s was run, because %s is set.\n", f.replay, packagetest.ReplayVariable)
+	}
+	for _, path := range written {
+		fmt.Fprint(io.out, "\nFailing plan written to ", path)
+	}
+	if unsaved != nil {
+		fmt.Fprint(io.out, "\nA plan was not saved: ", unsaved)
+	}
+	return err
+}

@@ -1,0 +1,57 @@
+package packagetest
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+)
+
+// recentPlans is the directory, among a test's reports, of the plans that they name.
+const recentPlans = "plans"
+
+// testdata returns the directory of the failing plans of all tests, or "" if the user wants none.
+func (t *test) testdata() string {
+	root := os.Getenv(testdataVariable)
+	if root != "" && !enabled(testdataVariable) {
+		return ""
+	}
+	return t.absolute(cmp.Or(root, filepath.Join("testdata", "holdfast")))
+}
+
+// replayed returns the name of the only run, if any. A baseline needs the whole test.
+func (t *test) replayed() string {
+	if t.accepting() {
+		return ""
+	}
+	return os.Getenv(ReplayVariable)
+}
+
+// planFlags returns the flags for saving and replaying plans.
+func (t *test) planFlags() []string {
+	flags := []string{"--runner-recent=" + t.path(t.file(recentPlans)), "--runner-replay=" + t.replayed()}
+	if root := t.testdata(); root != "" {
+		flags = append(flags, "--runner-failing="+t.path(filepath.Join(root, filepath.Base(t.out))))
+	}
+	environment := os.Environ()
+	for name, value := range t.Env {
+		environment = append(environment, name+"="+value)
+	}
+	// A test's name may have its parameters. The shells of Windows cannot set a variable for one command.
+	if command := shellLine(t.Rerun); !t.host.windows && secret.NewRedactor(nil, environment).Redact(command) == command {
+		flags = append(flags, "--runner-command="+command)
+	}
+	return flags
+}
+
+// clearReports removes the files of the test's last run, except the plans that a replay needs.
+func (t *test) clearReports() error {
+	entries, err := os.ReadDir(t.out)
+	for _, e := range entries {
+		if e.Name() != recentPlans || t.replayed() == "" {
+			err = cmp.Or(err, os.RemoveAll(t.file(e.Name())))
+		}
+	}
+	return err
+}
