@@ -126,3 +126,7 @@ func TestExploreStopsIfTheLockCannotRun(t *testing.T) {
 		r.lacks(t, claim)
 	}
 }
+
+func TestExploreFailsOnTheChosenSeverity(t *testing.T) {
+	invoke(t, "explore", "redislock", "--out=", "--drawn", "0", "--params=false", "--fail-on", "bug").want(t, reports.ExitExpected, "PASSED", "AVAILABILITY")
+}

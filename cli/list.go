@@ -159,10 +159,12 @@ func listFaults(worlds []part.World) []listedFault {
 	for _, f := range nemesis.Kinds() {
 		lf := listedFault{Name: f.Kind()}
 		for _, w := range worlds {
-			if !slices.ContainsFunc(f.Needs(), func(a cluster.Ability) bool { return !slices.Contains(w.Abilities, a) }) {
-				lf.Worlds = append(lf.Worlds, w.Name)
-			} else if slices.Contains(f.Needs(), cluster.CanErrorReply) && slices.Contains(w.Abilities, cluster.CanRefuseRequests) {
+			lacks := func(a cluster.Ability) bool { return !slices.Contains(w.Abilities, a) }
+			switch {
+			case lf.Name == (nemesis.ErrorReply{}).Kind() && lacks(cluster.CanErrorReply) && !lacks(cluster.CanRefuseRequests):
 				lf.Partly = append(lf.Partly, w.Name)
+			case !slices.ContainsFunc(f.Needs(), lacks):
+				lf.Worlds = append(lf.Worlds, w.Name)
 			}
 		}
 		out = append(out, lf)

@@ -31,7 +31,6 @@ func (f *runnerFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.command, "runner-command", "", "shell command that runs the test")
 	fl.StringVar(&f.replay, "runner-replay", "", "name of the only run")
 	hideFlags(cmd, "runner-failing", "runner-recent", "runner-command", "runner-replay")
-	annotateFlags(cmd, redacted, "runner-command")
 	f.store.Command = f.replayLine
 }
 

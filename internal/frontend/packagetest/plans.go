@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
@@ -38,8 +39,10 @@ func (t *test) planFlags() []string {
 	for name, value := range t.Env {
 		environment = append(environment, name+"="+value)
 	}
-	// A test's name may have its parameters. The shells of Windows cannot set a variable for one command.
-	if command := shellLine(t.Rerun); !t.host.windows && secret.NewRedactor(nil, environment).Redact(command) == command {
+	command := shellLine(t.Rerun)
+	// A test's name may have its parameters, such as a URL with a password.
+	private := strings.Contains(command, "://") || secret.NewRedactor(nil, environment).Redact(command) != command
+	if !private && !t.host.windows { // its shells cannot set a variable for one command
 		flags = append(flags, "--runner-command="+command)
 	}
 	return flags

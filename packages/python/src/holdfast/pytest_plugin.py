@@ -21,7 +21,8 @@ class _PytestHoldfast(Holdfast):
         # Only python -m puts the current directory on the import path.
         as_module = os.path.basename(arguments[0]) == "__main__.py"
         program = [os.path.basename(sys.executable), "-m", "pytest"] if as_module else ["pytest"]
-        return [*program, config.cwd_relative_nodeid(self._item.nodeid)]
+        file = os.path.relpath(self._item.path, config.invocation_params.dir)
+        return [*program, file + "::" + self._item.nodeid.partition("::")[2]]
 
     @contextlib.contextmanager
     def _running(self) -> Iterator[None]:
