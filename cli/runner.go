@@ -121,6 +121,7 @@ func (f *runnerFlags) prepareSearch(io streams, s *app.Search) error {
 			f.replay = ""
 		case selection.Only:
 			s.Only = &plan
+			fallthrough
 		default:
 			s.Saved = append(s.Saved, app.SavedPlan{Plan: plan, File: file.Path})
 		}

@@ -23,6 +23,9 @@ func TestSavedPlansRunFirstAndAccuseNoFixedProgram(t *testing.T) {
 	}
 	unreached, short := plan, app.Plan{Starts: []time.Duration{0, 0, 0}, Stop: 500 * time.Millisecond}
 	unreached.Request = 99
+	if findings, _ := search(t, shop{work: time.Second}.app(), app.Search{Only: &short, Saved: []app.SavedPlan{{Plan: short}}}); len(findings) > 0 {
+		t.Errorf("the replay accuses a program that has become slower: %q", bugs(findings))
+	}
 	_, fixed := search(t, shop{work: time.Second}.app(), app.Search{Saved: []app.SavedPlan{{Plan: plan}, {Plan: short}, {Plan: unreached, File: "old.yaml"}}})
 	if fixed.ExitCode != judge.ExitExpected || !slices.ContainsFunc(fixed.NotTested, func(g judge.Gap) bool { return strings.Contains(g.Reason, "old.yaml") }) {
 		t.Errorf("exit code %d\n%+v\n%+v", fixed.ExitCode, fixed.Defects, fixed.NotTested)
