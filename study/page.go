@@ -65,9 +65,9 @@ func (p *page) tests(b Book, tests []Test) {
 		a := b[t.Case].Ask(t.Asks)
 		share := a.Share().String()
 		if a.Share() == Sometimes {
-			share += ", " + a.String() + ","
+			share += ", " + a.String()
 		}
-		row := []string{scenarioLink(t.Scenario), "`" + t.Lock + "`", fmt.Sprintf("**%s** %s", share, t.Asks.Words)}
+		row := []string{scenarioLink(t.Scenario), "`" + t.Lock + "`", fmt.Sprintf("%s: **%s**", t.Asks.Words, share)}
 		at := slices.IndexFunc(rows, func(r []string) bool { return r[0] == row[0] && r[2] == row[2] })
 		if at >= 0 {
 			rows[at][1] += ", " + row[1]

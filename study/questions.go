@@ -30,7 +30,7 @@ var (
 	FenceBack  = Question{Words: "a later holder had the smaller fencing token", checks: []string{"fencing"}}
 	KeyLeft    = Question{Words: "an orphaned vote stayed on a node", checks: []string{"orphans"}}
 	ExtendLate = Question{Words: "a lease was extended after another client had held the lock", checks: []string{"continuity"}, remark: checker.OwnerBetween}
-	NoGrant    = Question{Words: "nobody was granted the lock for 0.9 TTL or longer", minGap: 0.9}
+	NoGrant    = Question{Words: "the lock was unavailable for 0.9 TTL or longer", minGap: 0.9}
 )
 
 // Answer counts the runs.

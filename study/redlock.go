@@ -92,7 +92,7 @@ func (p *page) introduction(seeds int) {
 	p.heading(2, "Method")
 	always, never := reports.RateOf(seeds, seeds), reports.RateOf(0, seeds)
 	p.list(
-		fmt.Sprintf("Each case, a scenario and a lock, was executed in %s in holdfast's deterministic simulator, with five nodes for Redlock "+
+		fmt.Sprintf("Each case, a scenario and a lock, was run %s in holdfast's deterministic simulator, with five nodes for Redlock "+
 			"and a TTL of 10 s. The runs differ in network latencies and in the delays between a client's attempts. **Always** is %s "+
 			"and **never** is %s, with the 95 percent Wilson confidence interval of the rate.", times(seeds), counted(always), counted(never)),
 		"Each scenario injects its fault at the worst moment. **The rates show how likely a fault is to cause harm at that "+
@@ -102,8 +102,8 @@ func (p *page) introduction(seeds int) {
 		"`redlock` is the published algorithm. `redlock-telling` also gives its holder a deadline a tenth of the TTL before "+
 			"expiry; `redlock-bare` and the `redlock-without-...` variants omit safeguards. `basic` is the common single-Redis lock, "+
 			"and `reference` is a correct one that renews its lease and notifies its holder when it expires. `+fence` adds fencing tokens.",
-		"To reproduce any row, run `holdfast run SCENARIO --lock LOCK`. The timelines show each kind of outcome once; [reading a "+
-			"report](../how-to/reading-a-report.md) explains them.",
+		"To reproduce any row, run `holdfast run SCENARIO --lock LOCK`. [Reading a "+
+			"report](../how-to/reading-a-report.md) explains the timelines.",
 	)
 }
 
