@@ -15,15 +15,15 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// failoverRow matches the end of a row of the page: result, real time and command.
-var failoverRow = regexp.MustCompile("\\| ([a-z ]+) \\| [a-z ]+ \\| `holdfast run (\\S+) --lock (\\S+)` \\|\n")
+// failoverRow matches the end of a row of the page: result, scenario and lock.
+var failoverRow = regexp.MustCompile("\\| ([a-z ]+) \\| `(\\S+)` \\| `(\\S+)` \\|\n")
 
 // failoverResults maps each result on the page to its violation.
 var failoverResults = map[string]string{
 	"passes": "", "two holders": "exclusion: broken", "lease lost": "lease: data-lost", "no grant": "liveness: no-grant",
 }
 
-// TestFailoverPageHolds runs the command of every row of docs/findings/failover.md.
+// TestFailoverPageHolds runs every row of docs/findings/failover.md.
 func TestFailoverPageHolds(t *testing.T) {
 	needVirtualServers(t)
 	page, err := os.ReadFile("../docs/findings/failover.md")
@@ -31,7 +31,7 @@ func TestFailoverPageHolds(t *testing.T) {
 		t.Fatal(err)
 	}
 	rows := failoverRow.FindAllStringSubmatch(string(page), -1)
-	if commands := strings.Count(string(page), "| `holdfast run "); len(rows) == 0 || len(rows) != commands {
+	if commands := strings.Count(string(page), "` | `"); len(rows) == 0 || len(rows) != commands {
 		t.Fatalf("understood %d of %d rows", len(rows), commands)
 	}
 	slices.SortStableFunc(rows, func(a, b []string) int { return strings.Compare(a[3], b[3]) }) // each adapter warms up once

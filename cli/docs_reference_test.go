@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -90,16 +91,20 @@ func checkSections(t *testing.T) (sections map[string]string, order []string) {
 // reports, with exactly its kinds.
 func TestEveryCheckIsExplained(t *testing.T) {
 	sections, order := checkSections(t)
-	if want := append(checks.Names(), checks.Conduct); !slices.Equal(order, want) {
+	if want := append(checks.Names(), checks.Conduct, judge.LeakCheck); !slices.Equal(order, want) {
 		t.Errorf("docs/reference/checks.md has sections for %v, want %v", order, want)
 	}
-	all := checks.All()
-	for _, c := range all {
-		got := captures("(?m)^- `([a-z-]+)`", sections[c.Name])
-		if want := slices.Sorted(slices.Values(c.Kinds)); !slices.Equal(got, want) {
-			t.Errorf("docs/reference/checks.md lists the kinds %v for %s, want %v", got, c.Name, want)
+	kinds := map[string][]string{}
+	for _, name := range describedKinds(t) {
+		check, kind, _ := strings.Cut(name, ": ")
+		kinds[check] = append(kinds[check], kind)
+	}
+	for _, name := range order {
+		if got := captures("(?m)^- `([a-z-]+)`", sections[name]); !slices.Equal(got, kinds[name]) {
+			t.Errorf("docs/reference/checks.md lists the kinds %v for %s, want %v", got, name, kinds[name])
 		}
 	}
+	all := checks.All()
 	slices.SortStableFunc(all, func(a, b checks.Check) int { return a.Gravity - b.Gravity })
 	ranked := []string{checks.Conduct}
 	for _, c := range all {
@@ -121,7 +126,7 @@ func TestCheckExamples(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(sections)) {
 		m := example.FindStringSubmatch(sections[name])
 		if m == nil {
-			if name != checks.Assumptions && name != checks.Coverage { // these are never violated
+			if name != checks.Assumptions && name != checks.Coverage && name != judge.LeakCheck { // no verdict has these as violated checks
 				t.Errorf("docs/reference/checks.md has no example for %s", name)
 			}
 			continue

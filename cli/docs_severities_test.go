@@ -23,8 +23,10 @@ Every finding has one of three severities:
 | ^limit^ | The finding follows from the design, whoever implements it. | Work outlasts a lease that is not renewed. A node loses its data. |
 
 ^Config.FailOn^ in [go test](../how-to/go-test.md) and ^--fail-on^ in [the gate](../how-to/gate.md) set the lowest
-severity that fails. The default is ^bug^ for the suite ^auto^, and ^limit^ for all others. Findings below the threshold
+severity that fails. The default is ^bug^ for applications and the suite ^auto^, and ^limit^ for all others. Findings below the threshold
 are still printed.
+
+[Findings in applications](application-findings.md) have their own table. The rest of this page is about locks.
 
 A violation has the [default severity](#default-severities) of its kind unless an [exemption](#exemptions) applies. Most
 design limits are exemptions, because the same violation is a bug in one lock and a limit in another: an ^overrun^ is a
@@ -84,10 +86,7 @@ func severitiesPage(t *testing.T) string {
 	for _, name := range describedKinds(t) {
 		check, kind, _ := strings.Cut(name, ": ")
 		d := checks.Describe(check, kind)
-		if slices.Contains(checks.Names(), check) || check == checks.Conduct {
-			check = fmt.Sprintf("[%s](checks.md#%[1]s)", check)
-		}
-		fmt.Fprintf(&b, "| %s | `%s` | %s | %s |\n", check, kind, d.Severity, markdownCell(d.Title))
+		fmt.Fprintf(&b, "| [%s](checks.md#%[1]s) | `%s` | %s | %s |\n", check, kind, d.Severity, markdownCell(d.Title))
 	}
 	return b.String()
 }

@@ -71,10 +71,10 @@ func TestExampleOutputIsAsShown(t *testing.T) {
 
 // checkConsole runs the command of a console block and compares its output with the block.
 // It reports whether the command succeeded.
-func checkConsole(t *testing.T, dir string, f fence) bool {
+func checkConsole(t *testing.T, dir string, f fence, env ...string) bool {
 	t.Helper()
 	command, shown := f.typed()
-	out, ok := runShell(t, dir, command)
+	out, ok := runShell(t, dir, command, env...)
 	if missing, same := unlike(shown, strings.Split(strings.TrimRight(out, "\n"), "\n")); !same {
 		t.Errorf("line %d: %s\nnot printed: %s\nprinted:\n%s", f.first+1, command, missing, out)
 	}

@@ -1,0 +1,94 @@
+//go:build integration && linux
+
+package cli
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// serviceFileName matches the file name that introduces a block of a web service's code.
+var serviceFileName = regexp.MustCompile("`(\\w+\\.(?:py|yaml))`")
+
+func TestReadmeWebService(t *testing.T) {
+	t.Parallel()
+	followWebServicePage(t, "../README.md", []bool{false})
+}
+
+func TestWebServiceTutorial(t *testing.T) {
+	t.Parallel()
+	want := []bool{false}
+	if needs.Long() {
+		want = append(want, true, true) // each fix takes a whole search
+	}
+	followWebServicePage(t, "../docs/tutorial-web-service.md", want)
+}
+
+// followWebServicePage writes and edits the files that a page shows, in an empty directory. It runs one
+// "holdfast test" for each element of want, which is whether that command succeeds, and compares the output.
+func followWebServicePage(t *testing.T, page string, want []bool) {
+	env, dir := webServiceEnv(t), t.TempDir()
+	var passed []bool
+	for _, f := range fences(strings.Split(read(t, page), "\n")) {
+		switch f.language {
+		case "python", "yaml", "diff":
+			name := serviceFileName.FindStringSubmatch(f.intro)
+			if name == nil {
+				t.Fatalf("line %d: the text before the code names no file", f.first)
+			}
+			path, text := filepath.Join(dir, name[1]), strings.Join(f.text, "\n")+"\n"
+			if f.language == "diff" {
+				text = applyDiff(t, read(t, path), f)
+			}
+			put(t, path, text)
+		case "console":
+			if strings.HasPrefix(f.text[0], "$ holdfast test") && len(passed) < len(want) {
+				f.text[0] = strings.Replace(f.text[0], " test", " test --quiet", 1) // progress depends on the machine
+				passed = append(passed, checkConsole(t, dir, f, env...))
+			}
+		}
+	}
+	if !slices.Equal(passed, want) {
+		t.Errorf("the commands succeeded: %v, want %v", passed, want)
+	}
+}
+
+// webServiceEnv returns an environment in which holdfast, Flask, gunicorn and redis-py are installed.
+func webServiceEnv(t *testing.T) []string {
+	t.Helper()
+	env := needApplications(t)
+	lib, err := filepath.Abs("../internal/app/testdata/services/lib")
+	if err != nil {
+		t.Fatal(err)
+	}
+	needs.Programs(t, "curl", lib+"/bin/gunicorn")
+	for i, entry := range env {
+		if path, ok := strings.CutPrefix(entry, "PATH="); ok {
+			env[i] = "PATH=" + filepath.Dir(binary(t)) + ":" + lib + "/bin:" + path
+		}
+	}
+	return append(env, "PYTHONPATH="+lib)
+}
+
+// applyDiff returns text with the one hunk of a diff block applied.
+func applyDiff(t *testing.T, text string, diff fence) string {
+	t.Helper()
+	var before, after string
+	for _, line := range diff.text {
+		if line[0] != '+' {
+			before += line[1:] + "\n"
+		}
+		if line[0] != '-' {
+			after += line[1:] + "\n"
+		}
+	}
+	if strings.Count(text, before) != 1 {
+		t.Fatalf("line %d: the diff does not apply to:\n%s", diff.first, text)
+	}
+	return strings.Replace(text, before, after, 1)
+}
