@@ -36,7 +36,7 @@ func TestFailoverPageHolds(t *testing.T) {
 	}
 	slices.SortStableFunc(rows, func(a, b []string) int { return strings.Compare(a[3], b[3]) }) // each adapter warms up once
 	for _, row := range rows {
-		result, scenario, lock := row[1], row[2], row[3]
+		result, scenario, lock := row[1], strings.TrimPrefix(row[2], "adapters/"), strings.TrimPrefix(row[3], "adapters/")
 		t.Run(strings.TrimPrefix(lock, "failover/")+","+scenario, func(t *testing.T) {
 			want, known := failoverResults[result]
 			if !known {

@@ -12,11 +12,12 @@ import (
 	"testing"
 )
 
-// wallTime is what differs from run to run.
-var wallTime = regexp.MustCompile(`\d+(\.\d+)?m?s wall|in \d+(\.\d+)? ?m?s\b|\(\d+\.\d+s\)|\w+\.go:\d+:|\(\d+ a second\)`)
+// varying matches what differs between runs or machines: wall times, lines of tests, lock tokens and import paths.
+var varying = regexp.MustCompile(`\d+(\.\d+)?m?s wall|in \d+(\.\d+)? ?m?s\b|\(\d+\.\d+s\)|\w+\.go:\d+:|\(\d+ a second\)` +
+	`|\b[0-9a-f]{6}\.\. |Replay: (\w+PATH=\S+ )*`)
 
 func same(a, b string) bool {
-	return wallTime.ReplaceAllString(a, "T") == wallTime.ReplaceAllString(b, "T")
+	return varying.ReplaceAllString(a, "T") == varying.ReplaceAllString(b, "T")
 }
 
 // unlike gives the first line of a page that the program does not print in its
