@@ -133,7 +133,7 @@ func (c commandChecker) check(args []string) error {
 // checkGo verifies the packages and test patterns of a go command. The packages "." and
 // "./..." belong to the reader's module.
 func (c commandChecker) checkGo(verb string, args []string) error {
-	if !slices.Contains(strings.Fields("build doc generate get install list mod run test tool vet"), verb) {
+	if !slices.Contains(strings.Fields("build doc env generate get install list mod run test tool vet"), verb) {
 		return fmt.Errorf("unknown command go %s", verb)
 	}
 	for i, arg := range args {

@@ -35,7 +35,7 @@ func manual(t *testing.T) map[string]string {
 func prose(text string) string {
 	lines := strings.Split(text, "\n")
 	for _, f := range fences(lines) {
-		for i := f.first; i < f.last; i++ {
+		for i := f.first - 1; i <= f.last; i++ { // with the backquotes, which would open a code span
 			lines[i] = ""
 		}
 	}

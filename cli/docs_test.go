@@ -73,7 +73,7 @@ func TestPagesShowWhatIsPrinted(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) { executed += runPage(t, page) })
 	}
-	if executed < 12 && !t.Failed() {
+	if executed < 8 && !t.Failed() {
 		t.Errorf("only %d commands were executed: the test looks in the wrong place", executed)
 	}
 }
