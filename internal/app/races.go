@@ -127,7 +127,7 @@ func (v evidence) disjointLocks() *cause {
 	if len(a) == 0 || len(b) == 0 || common || b[0].from > a[0].to || v.profile.Endless {
 		return nil
 	}
-	return &cause{"race", second, fmt.Sprintf("w%d did this while it held %s, and w%d while it held %s.",
+	return &cause{"race", second, fmt.Sprintf("w%d did the work while it held %s, and w%d while it held %s.",
 		a[0].worker, onServer(a[0].server, v.shown(a[0].key)), b[0].worker, onServer(b[0].server, v.shown(b[0].key)))}
 }
 

@@ -51,7 +51,7 @@ func (v evidence) rerun() *cause {
 	for _, a := range v.heldAt(v.Trace, first) {
 		for _, b := range v.heldAt(v.Trace, second) {
 			if a.sameLock(b) && a.how == released && a.to <= b.from && !v.mayHaveChecked(a.worker, second) {
-				return &cause{"race", second, fmt.Sprintf("w%d did this and released %s. w%d then acquired it and did the same, without reading anything that w%d had written.",
+				return &cause{"race", second, fmt.Sprintf("w%d did the work and released %s. w%d then acquired it and did the same, without reading anything that w%d had written.",
 					a.worker, v.shown(a.key), b.worker, a.worker)}
 			}
 		}
@@ -69,7 +69,7 @@ func (v evidence) rerunAfterExpiry() *cause {
 	if len(a) != 1 || len(b) != 1 || !a[0].sameLock(b[0]) || a[0].how != expired || v.lockOf(a[0]).Released || v.mayHaveChecked(a[0].worker, second) {
 		return nil
 	}
-	return &cause{"race", second, fmt.Sprintf("w%d did this, and %s expired at %.3fs. w%d then set it and did the same.", a[0].worker, v.shown(a[0].key), a[0].to.Seconds(), b[0].worker)}
+	return &cause{"race", second, fmt.Sprintf("w%d did the work, and %s expired at %.3fs. w%d then set it and did the same.", a[0].worker, v.shown(a[0].key), a[0].to.Seconds(), b[0].worker)}
 }
 
 // workWithoutLock is writeWithoutLock for work that shows only as a duplicate.

@@ -91,7 +91,7 @@ func (r Runner) run(ctx context.Context, t *test) (response Response, err error)
 		return response, err
 	}
 	if response.Reports = t.timelines(ctx); len(response.Reports) > 0 && t.Lock != nil { // an application's report names them
-		response.Text += "\nTimeline: " + strings.Join(response.Reports, "\n          ")
+		response.Text += "\nReport: " + strings.Join(response.Reports, "\n          ")
 	}
 	return response, nil
 }
