@@ -91,10 +91,10 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	short := opt.Short && Stand(r) == AsExpected
 	compact := opt.Compact || short
 	p.add(Printable(repeatOf(r)))
+	p.verdict(r) // scripts read it from the second line
 	if r.Verdict == checker.Violation && classified(r) {
 		p.addWrapped("", Plainly(r))
 	}
-	p.verdict(r)
 	s := p.addCauses(r)
 	if !compact && len(s.Violations) > 1 {
 		p.add("", "All violations")
