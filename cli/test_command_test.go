@@ -216,7 +216,7 @@ func TestApplicationInterrupted(t *testing.T) {
 		v := start(t, dir, "test", "--out", "", "--workers", "2", "--for", "8s", "--once", `job \d+ done`, "--", "python3", "draining.py")
 		v.timeout *= 12
 		v.await("a finding", func() bool {
-			return strings.Contains(v.output("stderr"), "found: ") || signal == syscall.SIGKILL && len(v.running("draining.py")) > 2
+			return strings.Contains(v.output("stderr"), "found in ") || signal == syscall.SIGKILL && len(v.running("draining.py")) > 2
 		})
 		pids := v.pids()
 		v.signal(signal)
