@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/internal/testkit/cputime"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -37,7 +37,7 @@ func BenchmarkFailover(b *testing.B) {
 					campaign.Play(b.Context(), j, "")
 				}
 				heap, descriptors := footprint()
-				start, unexpected := cputime.Total(), 0
+				start, unexpected := usage.CPU(), 0
 				for b.Loop() {
 					j.Seed++
 					if r, _ := campaign.Play(b.Context(), j, ""); reports.Stand(r) != reports.AsExpected {
@@ -45,7 +45,7 @@ func BenchmarkFailover(b *testing.B) {
 						b.Log(r.Repeat, r.Mismatches, r.Error)
 					}
 				}
-				b.ReportMetric((cputime.Total()-start).Seconds()/float64(b.N), "cpu-s/op")
+				b.ReportMetric((usage.CPU()-start).Seconds()/float64(b.N), "cpu-s/op")
 				b.ReportMetric(float64(unexpected), "unexpected")
 				heapAfter, descriptorsAfter := footprint()
 				b.ReportMetric(heapAfter-heap, "heap-growth-MiB")

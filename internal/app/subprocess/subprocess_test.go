@@ -17,9 +17,9 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/testkit/cputime"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
 
 func TestMain(m *testing.M) {
@@ -111,11 +111,11 @@ func BenchmarkRuns(b *testing.B) {
 			once := func() { run(b, a, c.starts+"/20s/w1/pause-after/2/1s", app.Setting{Seed: 1}) }
 			once()
 			once()
-			began := cputime.Total()
+			began := usage.CPU()
 			for b.Loop() {
 				once()
 			}
-			b.ReportMetric(float64(b.N)/(cputime.Total()-began).Seconds(), "runs/cpu-s")
+			b.ReportMetric(float64(b.N)/(usage.CPU()-began).Seconds(), "runs/cpu-s")
 			var m runtime.MemStats
 			runtime.GC()
 			runtime.ReadMemStats(&m)

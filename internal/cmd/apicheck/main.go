@@ -5,13 +5,11 @@
 //
 //	apicheck [REVISION]
 //
-// The default revision is the latest v* tag before HEAD, or firstRelease if there is none.
+// The default revision is the latest v* tag before HEAD, or [release.First] if there is none.
 // The exit code is 1 for incompatible changes, and 2 if the comparison could not be made.
 package main
 
 import (
-	"archive/zip"
-	"bytes"
 	"errors"
 	"fmt"
 	"go/types"
@@ -22,10 +20,9 @@ import (
 
 	"golang.org/x/exp/apidiff"
 	"golang.org/x/tools/go/packages"
-)
 
-// firstRelease is the commit whose API users had before the first tag.
-const firstRelease = "f0ffa895b665d96c52537a986fb36611f4a4a237"
+	"github.com/holdfast-io/holdfast/internal/testkit/release"
+)
 
 func main() {
 	revision := lastRelease()
@@ -49,7 +46,7 @@ func main() {
 func lastRelease() string {
 	tag, err := exec.Command("git", "describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "HEAD^").Output()
 	if err != nil {
-		return firstRelease
+		return release.First
 	}
 	return strings.TrimSpace(string(tag))
 }
@@ -61,7 +58,7 @@ func check(dir, revision string) (changes []string, compared int, err error) {
 		return nil, 0, err
 	}
 	defer os.RemoveAll(released)
-	if err := extract(dir, revision, released); err != nil {
+	if err := release.Extract(dir, revision, released); err != nil {
 		return nil, 0, err
 	}
 	before, err := load(released)
@@ -73,21 +70,6 @@ func check(dir, revision string) (changes []string, compared int, err error) {
 		return nil, 0, fmt.Errorf("load the working tree: %w", err)
 	}
 	return incompatible(before, after), len(before.Packages), nil
-}
-
-func extract(dir, revision, into string) error {
-	var stderr bytes.Buffer
-	cmd := exec.Command("git", "archive", "--format=zip", "-0", revision)
-	cmd.Dir, cmd.Stderr = dir, &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return fmt.Errorf("git archive %s: %w: %s (in a shallow clone, run git fetch --unshallow)", revision, err, bytes.TrimSpace(stderr.Bytes()))
-	}
-	files, err := zip.NewReader(bytes.NewReader(out), int64(len(out)))
-	if err != nil {
-		return err
-	}
-	return os.CopyFS(into, files)
 }
 
 // load returns the packages of a module that another module can import.

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/release"
 )
 
 func TestCheck(t *testing.T) {
@@ -20,7 +21,7 @@ func TestCheck(t *testing.T) {
 	if out, err := git.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if _, _, err := check(dir, firstRelease); err == nil || !strings.Contains(err.Error(), "--unshallow") {
+	if _, _, err := check(dir, release.First); err == nil || !strings.Contains(err.Error(), "--unshallow") {
 		t.Errorf("a revision that is missing: %v", err)
 	}
 	edit := func(text string) {

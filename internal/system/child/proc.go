@@ -61,6 +61,8 @@ type Stat struct {
 	Parent  int
 	CPU     time.Duration // user and system time
 	Threads int
+	// ChildrenCPU is the time of the children that it has waited for.
+	ChildrenCPU time.Duration
 	// StartTime, in ticks since boot, distinguishes a process from a later one with the same ID.
 	StartTime string
 	// WaitStatus is what wait(2) would report for a zombie, or -1 if the kernel does not show it.
@@ -88,7 +90,8 @@ const tick = 10 * time.Millisecond
 
 func parseStat(text []byte) (Stat, bool) {
 	// The fields are counted from the end of the name, which may contain spaces and parentheses.
-	const state, parent, userTime, systemTime, threads, startTime, waitStatus = 0, 1, 11, 12, 17, 19, 49
+	const state, parent, threads, startTime, waitStatus = 0, 1, 17, 19, 49
+	const userTime, systemTime, childrenUserTime, childrenSystemTime = 11, 12, 13, 14
 	end := bytes.LastIndexByte(text, ')')
 	fields := strings.Fields(string(text[end+1:]))
 	if end < 0 || len(fields) <= startTime {
@@ -101,6 +104,7 @@ func parseStat(text []byte) (Stat, bool) {
 	s := Stat{
 		State: fields[state][0], Parent: number(parent), CPU: time.Duration(number(userTime)+number(systemTime)) * tick,
 		Threads: number(threads), StartTime: fields[startTime], WaitStatus: -1,
+		ChildrenCPU: time.Duration(number(childrenUserTime)+number(childrenSystemTime)) * tick,
 	}
 	if len(fields) > waitStatus {
 		s.WaitStatus = number(waitStatus)

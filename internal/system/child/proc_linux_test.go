@@ -14,7 +14,7 @@ import (
 const statLine = "7 (a) R (b) Z 3 7 7 0 -1 4194304 90 0 0 0 12 5 100 200 20 0 4 0 8812"
 
 func TestParseStat(t *testing.T) {
-	want := Stat{State: 'Z', Parent: 3, CPU: 170 * time.Millisecond, Threads: 4, StartTime: "8812", WaitStatus: -1}
+	want := Stat{State: 'Z', Parent: 3, CPU: 170 * time.Millisecond, ChildrenCPU: 3 * time.Second, Threads: 4, StartTime: "8812", WaitStatus: -1}
 	if got, ok := parseStat([]byte(statLine)); !ok || got != want {
 		t.Errorf("got %+v, %v, want %+v", got, ok, want)
 	}

@@ -1,2 +1,0 @@
-// Package cputime measures processor time for benchmarks, on Linux.
-package cputime

@@ -1,0 +1,29 @@
+// Package release provides the sources of earlier versions of holdfast, from its git history.
+package release
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+)
+
+// First is the commit that users had before the first tag.
+const First = "f0ffa895b665d96c52537a986fb36611f4a4a237"
+
+// Extract copies a revision of the repository in dir into a directory.
+func Extract(dir, revision, into string) error {
+	var stderr bytes.Buffer
+	cmd := exec.Command("git", "archive", "--format=zip", "-0", revision)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return fmt.Errorf("git archive %s: %w: %s (in a shallow clone, run git fetch --unshallow)", revision, err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	files, err := zip.NewReader(bytes.NewReader(out), int64(len(out)))
+	if err != nil {
+		return err
+	}
+	return os.CopyFS(into, files)
+}
