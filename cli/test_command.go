@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
@@ -48,9 +49,10 @@ primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTI
 or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
 
 The workers, the setup and the check reach only the servers that --real names. These are
-written to in every run: name test servers only, and reset them in
---setup. $HOLDFAST_DIR is a directory that is empty at the start of each run, and
-$HOLDFAST_WORKER counts from 1.
+written to in every run: name test servers only, and reset them in --setup. Runs are then
+sequential, unless --clone-databases gives each core a copy of a PostgreSQL database.
+$HOLDFAST_DIR is a directory that is empty at the start of each run, and $HOLDFAST_WORKER
+counts from 1.
 It needs Linux. See docs/how-to/applications.md.
 
 Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
@@ -123,6 +125,13 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	f.Scratch = scratch
+	if search.Cloned && search.Only == nil {
+		drop, failed := f.CloneDatabases(ctx, runtime.GOMAXPROCS(0))
+		if failed != nil {
+			return nil, fmt.Errorf("%w. Correct that, or run without --clone-databases", failed)
+		}
+		defer func() { err = errors.Join(err, drop()) }()
+	}
 	if search.Options, err = json.Marshal(f.Options); err != nil {
 		return nil, err
 	}
@@ -138,9 +147,7 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 		}
 	}
 	if !f.quiet {
-		search.Slow = func(reason string) {
-			bar.above("holdfast: " + reason + "; see docs/explanation/virtual-time.md#copies-of-a-service")
-		}
+		search.Slow = func(reason string) { bar.above("holdfast: " + reason) }
 	}
 	findings, cases := search.Run(ctx)
 	bar.end()

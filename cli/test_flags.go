@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -43,7 +44,7 @@ type testFlags struct {
 	orders, faults        int
 	stop, budget, grace   time.Duration
 	seed                  uint64
-	fenced, first         bool
+	fenced, first, clone  bool
 	plan, shard, baseline string
 	update, quiet         bool
 	out                   string
@@ -61,6 +62,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
 	fl.DurationVar(&f.stop, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
 	fl.StringArrayVar(&f.Real, "real", nil, "URL of a test server that the programs may reach: postgres://, mysql:// or http:// (repeatable)")
+	fl.BoolVar(&f.clone, "clone-databases", false, "run on all cores, each with a temporary copy of the PostgreSQL database of --real")
 	fl.StringArrayVar(&f.Redis, "redis", nil, "address at which to simulate a further Redis server: host:port or a redis:// URL (repeatable)")
 	deploymentFlags(cmd, &f.topology, &f.server)
 	fl.BoolVar(&f.fenced, "fenced", false, "the same as --fail-on limit")
@@ -115,6 +117,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 		"topology": func() { f.topology = a.Topology }, "server": func() { f.server = a.Server },
 		"request": func() { f.Requests = a.Requests }, "redis": func() { f.Redis = a.Redis }, "lock-key": func() { f.lockKeys = a.LockKeys },
 		"orders": func() { f.orders = *cmp.Or(a.Orders, &f.orders) }, "faults": func() { f.faults = cmp.Or(a.Faults, 1) }, "grace": func() { f.grace = a.Grace },
+		"clone-databases": func() { f.clone = a.CloneDatabases },
 	} {
 		if !cmd.Flags().Changed(flag) {
 			set()
@@ -194,6 +197,9 @@ func (f *testFlags) parseServers() (err error) {
 	if f.redisAddresses, err = app.ParseRedis(f.Redis); err != nil {
 		return usage(tryTest, "--redis %v", err)
 	}
+	if f.clone && len(f.Real) == 0 {
+		return usage(tryTest, "--clone-databases needs a database: name it with --real postgres://user@127.0.0.1:5432/db")
+	}
 	for _, text := range f.Real {
 		server, err := backend.Parse(text)
 		switch {
@@ -203,6 +209,10 @@ func (f *testFlags) parseServers() (err error) {
 			return usage(tryTest, "--real %v", err)
 		case slices.ContainsFunc(f.redisAddresses, server.Is):
 			return usage(tryTest, "--real and --redis both name %s: remove one", server.Address)
+		case f.clone && server.Protocol != wire.Postgres:
+			return usage(tryTest, "--clone-databases works only with PostgreSQL, and parallel runs would share %s: remove the flag", server.Address)
+		case f.clone && server.Database == "":
+			return usage(tryTest, "--clone-databases needs the database's name in --real, as in postgres://user@%s/db", server.Address)
 		}
 	}
 	return nil
@@ -214,7 +224,7 @@ func (f *testFlags) search() (app.Search, error) {
 		Name: f.applicationName(), Workers: f.workers, Requests: len(f.Requests), Seed: f.seed, For: f.stop,
 		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: func(p *app.Plan) string { return importPaths() + f.replay(p) },
 		Orders: cmp.Or(f.orders, -1), Faults: f.faults, Grace: f.grace, LockKeys: f.lockKeys, Limits: f.outputs.allInFull,
-		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses},
+		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses}, Cloned: f.clone,
 	}
 	shard, err := gate.ParseShard(f.shard)
 	if err != nil {

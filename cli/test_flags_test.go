@@ -111,3 +111,19 @@ func TestFileRefusesWhatFlagsRefuse(t *testing.T) {
 		}
 	}
 }
+
+func TestCloneDatabasesOption(t *testing.T) {
+	for section, want := range map[string]string{
+		"":                                    "needs a database",
+		"real: [postgres://h/db, http://h]":   "only with PostgreSQL",
+		"real: [mysql://h/db]":                "only with PostgreSQL",
+		"real: [postgres://user:secret@h]":    "needs the database's name",
+		"real: [jdbc:postgresql://h:5432/db]": "",
+	} {
+		f, err := parseTestFlags(t, "clone-databases: true\n  "+section)
+		search, _ := f.search()
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) || !search.Cloned {
+			t.Errorf("%s: cloned: %v, %v, want %q", section, search.Cloned, err, want)
+		}
+	}
+}

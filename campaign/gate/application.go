@@ -24,7 +24,8 @@ type Application struct {
 	Faults int
 	Grace  time.Duration
 	// FailOn is the least severity that fails the test. Fenced means "limit".
-	FailOn string
+	FailOn         string
+	CloneDatabases bool
 
 	_ struct{} // named fields only
 }
@@ -45,6 +46,7 @@ type application struct {
 	Faults  int      `yaml:"faults"`
 	Grace   duration `yaml:"grace"`
 	LockKey []string `yaml:"lock-key"`
+	Clone   bool     `yaml:"clone-databases"`
 
 	Topology string `yaml:"topology" words:"replicated,sentinel,cluster"`
 	Server   string `yaml:"server"`
@@ -72,7 +74,7 @@ func ReadApplication(path string) (*Application, error) {
 	t := doc.Test
 	a := &Application{
 		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		FailOn: t.FailOn, Requests: t.Request, Redis: t.Redis, LockKeys: t.LockKey, Faults: t.Faults, Grace: time.Duration(t.Grace),
+		CloneDatabases: t.Clone, FailOn: t.FailOn, Requests: t.Request, Redis: t.Redis, LockKeys: t.LockKey, Faults: t.Faults, Grace: time.Duration(t.Grace),
 		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
 	}
 	if hasOrders {

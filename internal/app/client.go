@@ -269,8 +269,8 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 		return c.dialLocal(server, port)
 	}
 	caller, _ := r.attribution.woken(sameDial)
-	if r.app.Servers != nil {
-		conn, protocol, err = r.app.Servers.Dial(address)
+	if servers := r.realServers(); servers != nil {
+		conn, protocol, err = servers.Dial(address)
 	}
 	t := &tap{Conn: conn, client: c, kind: Kind(protocol), decoder: wire.NewDecoder(protocol)}
 	if protocol == "" {

@@ -13,6 +13,8 @@ type Uncopied struct {
 	LateWorkers, Workers bool
 	// Commands are the setup and the check.
 	Commands bool
+	// Databases are those of real servers, which are then not cloned.
+	Databases bool
 }
 
 // MayCopy reports whether a worker, or with 0 a command, may be a copy.
@@ -91,26 +93,36 @@ func (s *search) compareCopies(p Plan) error {
 
 // restrictCopies gives up as few copies as are needed for a run to equal one without any.
 func (s *search) restrictCopies(p Plan, shift time.Duration) error {
-	noCommands, noWorkers := s.uncopied, s.uncopied
+	noClones, noCommands, noWorkers := s.uncopied, s.uncopied, s.uncopied
+	noClones.Databases = true
 	noCommands.Commands = true
 	noWorkers.LateWorkers = true
 	noWorkers.Workers = noWorkers.Workers || shift == 0
-	neither := noWorkers
-	neither.Commands = true
+	noPrograms := noWorkers
+	noPrograms.Commands = true
+	none := noPrograms
+	none.Databases = true
 	c := comparison{search: s, plan: p, shift: shift}
 	var tried []Uncopied
-	for _, candidate := range []Uncopied{s.uncopied, noCommands, noWorkers} {
-		if candidate == neither || slices.Contains(tried, candidate) {
+	for _, candidate := range []Uncopied{s.uncopied, noClones, noCommands, noWorkers, noPrograms} {
+		if candidate == none || slices.Contains(tried, candidate) {
 			continue
 		}
 		tried = append(tried, candidate)
 		if equal, err := c.equalsFresh(candidate); equal || err != nil {
-			s.uncopied = candidate
+			s.restrictTo(candidate)
 			return err
 		}
 	}
-	s.uncopied = neither
+	s.restrictTo(none)
 	return nil
+}
+
+func (s *search) restrictTo(u Uncopied) {
+	if u.Databases && !s.uncopied.Databases && s.Slow != nil {
+		s.Slow("runs are sequential, because they differ in a clone of the database; see docs/how-to/applications.md#use-all-cores")
+	}
+	s.uncopied = u
 }
 
 // comparison compares runs of one plan. They are not judged, and not counted.
@@ -131,9 +143,7 @@ func (c *comparison) run(t task) (*Trace, error) {
 // equalsFresh reports whether a run with copies does what one without does. What differs between
 // two fresh runs, such as the values of a database's sequence, is not compared.
 func (c *comparison) equalsFresh(u Uncopied) (bool, error) {
-	t := c.search.task(c.plan)
-	t.Setting.Uncopied = u
-	copied, err := c.run(t)
+	copied, err := c.run(c.search.taskWith(c.plan, u))
 	if err != nil || !copied.Copied && copied.Fingerprint != nil {
 		return err == nil, err
 	}

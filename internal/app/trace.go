@@ -61,7 +61,7 @@ type Trace struct {
 	Began, Startup time.Duration
 	// InProcess is true if the workers are Go functions.
 	InProcess bool `json:",omitempty"`
-	// Copied is true if an actor was a copy. Fingerprint is set if the setting asks for it.
+	// Copied is true if an actor or a database was a copy. Fingerprint is set if the setting asks for it.
 	Copied      bool
 	Fingerprint []string `json:",omitempty"`
 	// Stuck is true if a worker that started an hour later could not get a lock without expiry.

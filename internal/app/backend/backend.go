@@ -23,6 +23,8 @@ type Server struct {
 	Address string
 	// User, Password and Database are for the connection that looks for lock waits.
 	User, Password, Database string
+	// Clone, if set, is the database that programs reach in the place of Database.
+	Clone string
 }
 
 var schemes = map[string]struct{ protocol, port string }{

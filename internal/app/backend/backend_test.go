@@ -9,8 +9,8 @@ import (
 
 func TestParse(t *testing.T) {
 	for text, want := range map[string]Server{
-		"postgresql+psycopg://u:p%40@db/shop":            {wire.Postgres, "db:5432", "u", "p@", "shop"},
-		"jdbc:mariadb://[::1]:3307/x?user=u&password=pw": {wire.MySQL, "[::1]:3307", "u", "pw", "x"},
+		"postgresql+psycopg://u:p%40@db/shop":            {wire.Postgres, "db:5432", "u", "p@", "shop", ""},
+		"jdbc:mariadb://[::1]:3307/x?user=u&password=pw": {wire.MySQL, "[::1]:3307", "u", "pw", "x", ""},
 		"http://localhost":                               {Protocol: wire.HTTP, Address: "localhost:80"},
 	} {
 		if got, err := Parse(text); got != want || err != nil {

@@ -30,10 +30,10 @@ type status struct {
 	database  string
 }
 
-func newFramer(protocol string) framer {
-	switch protocol {
+func newFramer(s Server) framer {
+	switch s.Protocol {
 	case wire.Postgres:
-		return &postgresFramer{}
+		return &postgresFramer{server: s}
 	case wire.MySQL:
 		return &mysqlFramer{}
 	}

@@ -93,7 +93,7 @@ var dialogs = []dialog{
 // follow feeds a framer in pieces of a size, as a connection does. It returns all that the framer
 // did, and the numbers of the replies that it took to be shorter or longer.
 func follow(protocol string, turns []string, size int) (log string, wrong []int, err error) {
-	f := newFramer(protocol)
+	f := newFramer(Server{Protocol: protocol})
 	for i := 0; i < len(turns); i += 2 {
 		var out output
 		for piece := range slices.Chunk([]byte(turns[i]), size) {
@@ -155,7 +155,7 @@ func TestFramersDoNotKeepLargeMessages(t *testing.T) {
 		{protocol: wire.HTTP, turns: []string{get, "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n"}},
 		{protocol: wire.HTTP, turns: []string{get, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n"}},
 	} {
-		f, out, piece := newFramer(d.protocol), &output{toClient: make([]byte, 0, 2*size)}, make([]byte, size)
+		f, out, piece := newFramer(Server{Protocol: d.protocol}), &output{toClient: make([]byte, 0, 2*size)}, make([]byte, size)
 		for turn := range slices.Chunk(d.turns, 2) {
 			_ = f.request([]byte(turn[0]), out)
 			for rest := []byte(turn[1]); len(rest) > 0; {

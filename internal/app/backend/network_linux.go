@@ -77,7 +77,7 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	if n.closed {
 		return nil, n.servers[i].Protocol, net.ErrClosed
 	}
-	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i].Protocol), arrived: make(chan struct{}, 1)}
+	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i]), arrived: make(chan struct{}, 1)}
 	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
 	}

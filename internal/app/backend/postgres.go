@@ -2,6 +2,7 @@ package backend
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 // postgresFramer follows the server through the client's messages, and matches each with the last
 // one that answers it.
 type postgresFramer struct {
+	server         Server
 	state          status
 	started        bool
 	sent, received scanner
@@ -44,8 +46,11 @@ func (f *postgresFramer) request(b []byte, out *output) error {
 		if f.sent.length == 0 && b[0] != 0 { // no length is that large
 			return errTLS
 		}
-		if message, b = f.sent.scan(b, postgresStartup); message != nil {
-			f.start(message, out)
+		if message, b = f.sent.scan(b, postgresStartup); message == nil {
+			continue
+		}
+		if err := f.start(message, out); err != nil {
+			return err
 		}
 	}
 	out.toServer = append(out.toServer, b...)
@@ -61,15 +66,18 @@ func (f *postgresFramer) request(b []byte, out *output) error {
 	return nil
 }
 
+// startupHeader is the length of a first message up to its parameters.
+const startupHeader = 8
+
 // start handles a connection's first message. It declines a request for encryption.
-func (f *postgresFramer) start(message []byte, out *output) {
+func (f *postgresFramer) start(message []byte, out *output) error {
 	const tls, gssapi = "\x04\xd2\x16\x2f", "\x04\xd2\x16\x30"
 	if body := string(message[4:]); body == tls || body == gssapi {
 		out.toClient, f.state.withheld = append(out.toClient, 'N'), body == tls
-		return
+		return nil
 	}
-	out.toServer, f.started, f.current = append(out.toServer, message...), true, 'Q'
-	for pair := range slices.Chunk(strings.Split(string(message[min(8, len(message)):]), "\x00"), 2) {
+	f.started, f.current = true, 'Q'
+	for pair := range slices.Chunk(strings.Split(string(message[min(startupHeader, len(message)):]), "\x00"), 2) {
 		switch pair[0] {
 		case "user":
 			f.state.user = pair[len(pair)-1]
@@ -77,6 +85,21 @@ func (f *postgresFramer) start(message []byte, out *output) {
 			f.state.database = pair[len(pair)-1]
 		}
 	}
+	if f.server.Clone != "" && f.state.user != "" { // a request to cancel a query has no user
+		if cmp.Or(f.state.database, f.state.user) != f.server.Database {
+			return unsupported("another database than the cloned one")
+		}
+		message = withDatabase(message, f.server.Clone)
+	}
+	out.toServer = append(out.toServer, message...)
+	return nil
+}
+
+// withDatabase returns a first message that selects a database. Of repeated parameters, the last counts.
+func withDatabase(message []byte, name string) []byte {
+	message = slices.Concat(message[:len(message)-1], []byte("database\x00"+name+"\x00\x00"))
+	binary.BigEndian.PutUint32(message, uint32(len(message)))
+	return message
 }
 
 // advance takes messages off the queue until one needs an answer. A client may have sent the data

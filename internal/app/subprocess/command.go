@@ -59,6 +59,8 @@ func (m *Command) Start(c *app.Client) app.Instance {
 	case m.mode == realTimeTrial && !bypassed && (err == nil || m.succeeded):
 		m.mode = afterTrial
 		c.Restart()
+	case c.Cloned:
+		c.Unable("the setup or the check needs real time, where it does not reach the clone of a database")
 	case err != nil:
 		c.Unable("the setup or the check needs real time, and could not run there: " + err.Error())
 	default:

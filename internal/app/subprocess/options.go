@@ -22,10 +22,23 @@ type Options struct {
 	Requests []string
 	// Real has the URLs of real servers.
 	Real []string
+	// Clones has, for each worker process, the name of a clone of each database in Real.
+	Clones [][]string
 	// Redis has the addresses of further simulated servers as the user wrote them, with any passwords.
 	Redis []string
 	// Scratch is a directory that is removed after the test.
 	Scratch string
+}
+
+func (o Options) servers() (servers []backend.Server, err error) {
+	for _, text := range o.Real {
+		s, err := backend.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		servers = append(servers, s)
+	}
+	return servers, nil
 }
 
 // Builder builds an application once in a worker process, and keeps it for further jobs.
@@ -36,6 +49,8 @@ type Builder struct {
 	options  json.RawMessage
 	app      *app.App
 	programs []program
+	// claim reserves this process's clones.
+	claim *os.File
 }
 
 // program is an actor that keeps processes between runs.
@@ -69,13 +84,9 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 		return nil, err
 	}
 	hooks.classes = classList(dir + "/../classes") // not cleaned, to keep its length
-	var servers []backend.Server
-	for _, text := range o.Real {
-		s, err := backend.Parse(text)
-		if err != nil {
-			return nil, err
-		}
-		servers = append(servers, s)
+	servers, err := o.servers()
+	if err != nil {
+		return nil, err
 	}
 	var worker program = New(o.Command, hooks)
 	if len(o.Requests) > 0 {
@@ -100,6 +111,12 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 	if len(servers) > 0 {
 		a.Servers = backend.NewNetwork(ctx, servers, b.Monitor)
 	}
+	if len(o.Clones) > 0 {
+		if servers, b.claim, err = o.claimClones(servers); err != nil {
+			return nil, err
+		}
+		a.Clones = backend.NewNetwork(ctx, servers, b.Monitor)
+	}
 	return a, nil
 }
 
@@ -107,6 +124,9 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 func (b *Builder) Close() {
 	for _, p := range b.programs {
 		p.Close()
+	}
+	if b.claim != nil {
+		_ = b.claim.Close() // it is empty
 	}
 	*b = Builder{Monitor: b.Monitor}
 }

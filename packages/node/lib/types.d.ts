@@ -121,6 +121,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   lockKey?: string[]
   /** Also prints the schedule of each design limit. */
   showLimits?: boolean
+  /** Runs on all cores, each with a temporary copy of the PostgreSQL database. */
+  cloneDatabases?: boolean
   seed?: number | bigint
 }
 

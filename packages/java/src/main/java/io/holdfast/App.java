@@ -121,6 +121,11 @@ public final class App extends Options<App> {
         return flag("lock-key", List.of(patterns));
     }
 
+    /** Runs on all cores, each with a temporary copy of the PostgreSQL database. */
+    public App cloneDatabases() {
+        return flag("clone-databases", true);
+    }
+
     /** Also prints the schedule of each design limit. */
     public App showLimits() {
         return flag("show-limits", true);

@@ -1,0 +1,8 @@
+//go:build !linux
+
+package subprocess
+
+import "os"
+
+// tryLock has nothing to guard where no program can run.
+func tryLock(*os.File) bool { return true }
