@@ -147,6 +147,11 @@ func forkExec(path string, args []string, dir string, env []string, inherited []
 	})
 }
 
+// jvmOptions turn off the counters for jstat, a memory-mapped file that copies would share, and the
+// timers that wake an idle JVM five times a second. Not every JDK has all of them.
+const jvmOptions = "-XX:-UsePerfData -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions " +
+	"-XX:AsyncDeflationInterval=0 -XX:GuaranteedSafepointInterval=0"
+
 // environment returns this process's environment, plus the program's variables and those that enable
 // virtual time.
 func (p *Program) environment(files preloadFiles) []string {
@@ -161,8 +166,10 @@ func (p *Program) environment(files preloadFiles) []string {
 		env = append(env, name+"="+strings.TrimSpace(before+" "+suffix))
 	}
 	add("NODE_OPTIONS", `--require "`+strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(files.script)+`"`) // node supports no other escapes
-	// The counters for jstat are a memory-mapped file, which copies would share.
-	add("JAVA_TOOL_OPTIONS", "-XX:-UsePerfData")
+	add("JAVA_TOOL_OPTIONS", jvmOptions)
+	if p.Application == nil { // no thread may wait for a stopped compiler, and this overrides -Xbatch
+		add("_JAVA_OPTIONS", "-XX:+BackgroundCompilation")
+	}
 	env = append(env, "HOLDFAST_SIMULATOR=3", "LD_PRELOAD="+files.library, "PYTHONHASHSEED=0")
 	return (&exec.Cmd{Env: env}).Environ() // removes duplicates, keeping the last
 }

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"regexp"
 	"strings"
 	"sync"
 
@@ -26,6 +27,9 @@ const (
 	margin = 4 << 10
 )
 
+// jvmNotice matches the lines with which a JVM repeats the options that holdfast has set.
+var jvmNotice = regexp.MustCompile(`(?m)^Picked up (JAVA_TOOL|_JAVA)_OPTIONS: .*\n`)
+
 // Write implements io.Writer.
 func (w *LastWords) Write(b []byte) (int, error) {
 	w.mu.Lock()
@@ -49,7 +53,7 @@ func (w *LastWords) String() string {
 	if w.truncated {
 		text = strings.ToValidUTF8(text[min(margin, len(text)):], "")
 	}
-	if text = strings.TrimSpace(text); text != "" {
+	if text = strings.TrimSpace(jvmNotice.ReplaceAllString(text, "")); text != "" {
 		return "; its standard error:\n" + text
 	}
 	return ""

@@ -46,6 +46,10 @@ void prepare_classes(void);
 // run_compiler lets a JVM's compiler do the work that it has been given.
 void run_compiler(void);
 
+// stop_compiler gives it no more turns. After an adapter's warm-up, each copy would compile the
+// same methods again, and end before that pays off.
+void stop_compiler(void);
+
 // What a runtime writes to this descriptor is the location of its next request.
 enum { LOCATION_FD = INT32_MAX };
 void set_location(const char *text, size_t size);

@@ -13,6 +13,7 @@ struct thread {
 	int ended, joined; // joined counts those that wait for its end
 	pthread_t id;
 	int compiles; // for a JVM
+	int stopped;  // it gets no more turns
 	// What it waits for, while waits is set.
 	int waits;
 	int interrupted; // by a signal from another thread
