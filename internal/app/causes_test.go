@@ -333,3 +333,24 @@ func TestALostReplyWithoutAVerdictHidesNoOtherBug(t *testing.T) {
 		}
 	}
 }
+
+func TestStaleWriteUnderALaterLeaseIsMarked(t *testing.T) {
+	work := func(n node) {
+		n.lock("lock")
+		paid := n.do("GET", "paid")
+		time.Sleep(3 * time.Second)
+		if n.do("GET", "lock") != fmt.Sprint(n.id) {
+			n.lock("lock")
+		}
+		n.do("SET", "paid", paid+"x")
+		n.do("APPEND", "log", "x")
+		n.unlock("lock")
+	}
+	isComplete := func(n node) bool { return n.do("GET", "paid") == n.do("GET", "log") }
+	findings, _ := search(t, nodeApp(work, isComplete, false), app.Search{Workers: 2, First: true})
+	v := findings[0].Violation()
+	marked := v.Schedule[slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit })].What
+	if v.Kind != "work-outlasts-lease" || !strings.HasPrefix(marked, "SET paid") {
+		t.Errorf("got %s at %q", v.Kind, marked)
+	}
+}

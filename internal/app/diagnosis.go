@@ -56,6 +56,7 @@ var refinements = map[string][]refinement{
 	"work-outlasts-lease": {
 		{evidence.leaseShortened, "a holder shortens its own lease", "Check the time that this request sets, and its unit."},
 		{evidence.renewalEnded, descriptions["renewal-stops"].title, "The lock has a renewal, but it did not run for as long as the lock was held. Find out what stops or blocks it."},
+		like("work-outlasts-lease", evidence.writeUnderLaterLease),
 	},
 }
 

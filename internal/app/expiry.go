@@ -136,6 +136,22 @@ func (v evidence) leaseShortened() *cause {
 	return nil
 }
 
+// writeUnderLaterLease applies if the holder of that lease acquires the lock again, and then
+// overwrites what another holder has written since it read the data.
+func (v evidence) writeUnderLaterLease() *cause {
+	for _, x := range v.interleavings() {
+		before, after := v.heldAt(v.Trace, x.read.event), v.heldAt(v.Trace, x.write.event)
+		if len(before) != 1 || len(after) != 1 || !x.write.writes {
+			continue
+		}
+		if lost := before[0]; lost != after[0] && lost.sameLock(after[0]) && v.leaseEnding(lost) != nil {
+			return &cause{"work-outlasts-lease", x.write.event, fmt.Sprintf("%s. It acquired the lock again, and overwrote what w%d had written since its read%s.",
+				v.leaseEnd(lost), v.Events[x.between.event].Worker, v.place(x.read.event))}
+		}
+	}
+	return nil
+}
+
 // leaseRevived applies if a holder gets its lost lock back by a request that is no acquire, and
 // then overwrites what another holder has written in between.
 func (v evidence) leaseRevived() *cause {
