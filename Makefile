@@ -16,13 +16,15 @@ PACKAGES ?= ./...
 # The packages with concurrent code of their own. Others show the race detector nothing new.
 RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./harness/simulator ./cluster/sim \
 	./cluster/process/proxies ./internal/app/backend ./serve
+# How often bench-searches runs each search.
+ROUNDS ?= 1
 ALL_TAGS = integration,realtime,long
 
 ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
 WITH_DOCKER = ./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@"' sh
 endif
 
-.PHONY: test integration race realtime long compile check vet lint api bench mutants screenshots site
+.PHONY: test integration race realtime long compile check vet lint api bench bench-searches mutants screenshots site
 .PHONY: docs install-test-tools image build packages release clean help
 
 help: ## list the targets
@@ -62,6 +64,9 @@ api: ## fail if the public API is incompatible with the last release
 
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
+
+bench-searches: ## whole searches beside those of the first release; a round takes an hour
+	$(GO) test -tags long -run '^$$' -bench Searches -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused
 	@$(GO) test -C tests/verdicts -tags long -run 'MutantsWithAllSeeds|EveryMutant' -print-mutants

@@ -1,0 +1,151 @@
+//go:build linux && long
+
+package speed
+
+import (
+	"flag"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/release"
+	"github.com/holdfast-io/holdfast/internal/testkit/usage"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+)
+
+var base = flag.String("base", release.First, "revision to compare with")
+
+var root, _ = filepath.Abs("../..")
+
+// search is a command of holdfast to measure.
+type search struct {
+	name, dir string
+	args      []string
+	// baseFlags are flags that the earlier commit needs in addition.
+	baseFlags []string
+	code      int
+}
+
+// BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
+// speed affects both. An iteration is one round.
+func BenchmarkSearches(b *testing.B) {
+	install(b)
+	sources := b.TempDir()
+	if err := release.Extract(root, *base, sources); err != nil {
+		b.Fatal(err)
+	}
+	before, now := build(b, sources), build(b, root)
+	for _, s := range searches(b) {
+		b.Run(s.name, func(b *testing.B) {
+			var earlier, current totals
+			for b.Loop() {
+				earlier.add(b, s, before, slices.Concat(s.args[:1], s.baseFlags, s.args[1:]))
+				current.add(b, s, now, s.args)
+			}
+			b.ReportMetric(0, "ns/op")
+			earlier.report(b, "base-")
+			current.report(b, "")
+		})
+	}
+}
+
+func install(b *testing.B) {
+	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "python", "java", "queues", "incidents")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		b.Fatalf("%v\n%s", err, out)
+	}
+	incidents := filepath.Join(root, corpus.IncidentDir)
+	b.Setenv("PYTHONPATH", incidents+"/lib")
+	b.Setenv("CLASSPATH", incidents+"/target/classes:"+incidents+"/target/dependency/*")
+	b.Setenv("NODE_PATH", filepath.Join(root, "internal/app/testdata/queues/node_modules"))
+}
+
+// build returns the path of a program that has compiled its preload library.
+func build(b *testing.B, dir string) string {
+	program := filepath.Join(b.TempDir(), "holdfast")
+	for _, args := range [][]string{
+		{"go", "build", "-tags", "small", "-o", program, "./cmd/holdfast"},
+		{program, "check-adapter", filepath.Join(root, "adapters/python/redis-py.yaml")},
+	} {
+		cmd := exec.Command(args[0], args[1:]...)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			b.Fatalf("%q: %v\n%s", args, err, out)
+		}
+	}
+	return program
+}
+
+func searches(b *testing.B) (all []search) {
+	entries, err := corpus.Load(root)
+	if err != nil {
+		b.Fatal(err)
+	}
+	incident := func(name string) known.App {
+		return entries[slices.IndexFunc(entries, func(e known.Entry) bool { return e.Kind == known.Application && e.Name == name })].App
+	}
+	for _, pair := range [][2]string{{"python", "catalog_sync"}, {"node", "price_list"}, {"celery", "feed_import"}, {"spring-boot", "newsletter_job"}} {
+		all = append(all, application(pair[0], incident(pair[1]), incident(pair[1]+"-fixed"))...)
+	}
+	// The first release does not simulate streams.
+	all = append(all, application("bullmq", invoices("broken"), invoices("fixed"), "--server", "redis-server")...)
+	return append(all, lock("redis-py", "python"), lock("redisson", "java"))
+}
+
+func invoices(mode string) known.App {
+	return known.App{
+		Dir: "tests/speed/testdata", Command: []string{"node", "invoices.js", mode},
+		Flags: []string{"--workers", "2", "--setup", "node invoices.js enqueue", "--once", `sent invoice \d+`, "--for", "20s"},
+	}
+}
+
+// application returns the searches to the first finding and to a pass.
+func application(name string, broken, fixed known.App, baseFlags ...string) []search {
+	args := func(a known.App, flags ...string) []string {
+		return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
+	}
+	return []search{
+		{name + "/finding", broken.Dir, args(broken, "--first"), baseFlags, reports.ExitViolation},
+		{name + "/pass", fixed.Dir, args(fixed), baseFlags, reports.ExitExpected},
+	}
+}
+
+func lock(name, language string) search {
+	return search{name: name + "/pass", dir: "adapters/" + language, args: []string{"explore", name + ".yaml", "--quiet", "--out", ""}}
+}
+
+// totals are the sums over the rounds of one commit.
+type totals struct {
+	cpuSeconds, runs, peakMegabytes float64
+}
+
+var runCount = regexp.MustCompile(`([\d,]+) runs\b`)
+
+func (t *totals) add(b *testing.B, s search, program string, args []string) {
+	var out strings.Builder
+	cmd := exec.Command(program, args...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(root, s.dir), &out, &out
+	cost, err := usage.Run(cmd)
+	count := runCount.FindStringSubmatch(out.String())
+	if cmd.ProcessState.ExitCode() != s.code || count == nil {
+		b.Fatalf("%q: %v, want exit code %d and a number of runs\n%s", cmd.Args, err, s.code, &out)
+	}
+	runs, _ := strconv.Atoi(strings.ReplaceAll(count[1], ",", ""))
+	t.cpuSeconds += cost.CPU.Seconds()
+	t.runs += float64(runs)
+	t.peakMegabytes += float64(cost.PeakMemory) / 1e6
+}
+
+func (t totals) report(b *testing.B, prefix string) {
+	rounds := float64(b.N)
+	b.ReportMetric(t.cpuSeconds/rounds, prefix+"cpu-s")
+	b.ReportMetric(t.runs/rounds, prefix+"runs")
+	b.ReportMetric(t.cpuSeconds/t.runs, prefix+"cpu-s/run")
+	b.ReportMetric(t.peakMegabytes/rounds, prefix+"peak-MB")
+}
