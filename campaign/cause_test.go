@@ -43,6 +43,6 @@ func TestObservedHarmNeedsNoReplay(t *testing.T) {
 	}
 	cause := reports.Causes(run)[0]
 	if cause.Check != checks.Ownership || !strings.Contains(cause.Line(), "basic.go") {
-		t.Errorf("the cause is told as %s at %q", cause.Name(), cause.Line())
+		t.Errorf("the cause is reported as %s at %q", cause.Name(), cause.Line())
 	}
 }

@@ -59,7 +59,7 @@ func TestStoresJudgeAlike(t *testing.T) {
 						t.Errorf("the header says %q, versions %v", h.ResourceStore, h.Versions)
 					}
 					if before.Header.ResourceStore != "" {
-						t.Errorf("the built-in resource is told as %q", before.Header.ResourceStore)
+						t.Errorf("the built-in resource is reported as %q", before.Header.ResourceStore)
 					}
 					lost, refused = lost+lostUpdates(got), refused+refusals(after)
 				}

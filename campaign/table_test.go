@@ -194,7 +194,7 @@ func TestTableCoversEveryScenario(t *testing.T) {
 		}
 		for _, lock := range s.Locks {
 			if _, ok := table[name][lock]; !ok {
-				t.Errorf("%s plays %s, and the table promises nothing of it", name, lock)
+				t.Errorf("%s runs %s, and the table promises nothing of it", name, lock)
 			}
 		}
 	}

@@ -22,8 +22,8 @@ const promptNoticeDivisor = 100
 // gets no notice and the history does not show its work.
 func (f evidence) effectiveBelief(a *facts.Acquisition) []facts.Interval {
 	n := len(a.Belief)
-	told := slices.Contains([]string{facts.EndLost, facts.EndAbandon, facts.EndCrash, facts.EndHistory}, a.BeliefWhy)
-	if done := a.BeliefWhy == facts.EndRelease && a.Worked > 0; n == 0 || !told && !done {
+	reported := slices.Contains([]string{facts.EndLost, facts.EndAbandon, facts.EndCrash, facts.EndHistory}, a.BeliefWhy)
+	if done := a.BeliefWhy == facts.EndRelease && a.Worked > 0; n == 0 || !reported && !done {
 		return a.Belief
 	}
 	last := a.Belief[n-1]

@@ -103,10 +103,10 @@ func (f evidence) gaveUp() int {
 func (f evidence) changedReads() []Found {
 	var found []Found
 	first := map[int]int{} // each acquisition's first read
-	told := map[int]bool{}
+	reported := map[int]bool{}
 	for k, x := range f.Resource {
 		a := f.ByAcq[x.Acq]
-		if x.F != history.Read || !x.Applied || a == nil || a.Mode != history.Reading || told[x.Acq] {
+		if x.F != history.Read || !x.Applied || a == nil || a.Mode != history.Reading || reported[x.Acq] {
 			continue
 		}
 		at, again := first[x.Acq]
@@ -118,7 +118,7 @@ func (f evidence) changedReads() []Found {
 		if was.Version == x.Version {
 			continue
 		}
-		told[x.Acq] = true
+		reported[x.Acq] = true
 		ops, by := []int{was.Index, x.Index}, ""
 		roles := Roles{RoleVictim: x.Index}
 		late := f.arrivedLate(a, x.T)

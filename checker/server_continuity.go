@@ -107,16 +107,16 @@ func (c *continuityChecker) confirmations(a *facts.Acquisition) []confirmed {
 	for _, x := range a.Extends {
 		out = append(out, confirmed{index: x.Index, t: x.Done, since: c.revived(a, x), what: "was told that its extend had succeeded"})
 	}
-	told := int64(0)
+	reported := int64(0)
 	for n, i := range a.Told {
 		until := f.UntilAt(i)
-		if n > 0 && until > told {
+		if n > 0 && until > reported {
 			// The validity stems from a server's confirmation at most one TTL before its end, unless
 			// the lock counts from a slow reply. The validity check reports that.
 			since := min(until-int64(f.History.Header.TTL), f.lastRenewal(a, a.Told[n-1], i))
 			out = append(out, confirmed{index: i, t: f.History.Events[i].T, since: since, what: "was told that its lease lasts until " + f.At(until)})
 		}
-		told = max(told, until)
+		reported = max(reported, until)
 	}
 	for _, s := range f.Keys.Of(a.Client, a.DoneIndex, f.WatchEnd(a)) {
 		if s.Owner == a.Alias && s.Before == a.Alias && s.Moved > 0 && s.Writes() && f.Quorum() == 1 && !c.ambiguous[a] {

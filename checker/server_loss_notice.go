@@ -162,9 +162,9 @@ func (f evidence) noticeAfterExpiry(a *facts.Acquisition, at int64, loss int, gr
 	if a.BeliefWhy != facts.EndLost || a.BeliefEndIndex != a.Noticed || expiry == nil || expiry.Cmd != history.Expired || at < a.LeaseEnd-f.Slack() {
 		return Found{}, false
 	}
-	told := a.BeliefEnd
-	late := told - max(at, a.Quiet) - f.Slack() // inside a call the holder cannot see the notice
-	impaired := f.Struck(a.LeaseStart, told, func(x *facts.Fault) bool {
+	reported := a.BeliefEnd
+	late := reported - max(at, a.Quiet) - f.Slack() // inside a call the holder cannot see the notice
+	impaired := f.Struck(a.LeaseStart, reported, func(x *facts.Fault) bool {
 		return (x.Fault == "pause" || x.Fault == "client-clock") && slices.Contains(x.On, a.Client)
 	})
 	granted, rival, taken := f.takenOver(a, grants)
@@ -173,9 +173,9 @@ func (f evidence) noticeAfterExpiry(a *facts.Acquisition, at int64, loss int, gr
 	}
 	return Found{Kind: LateNotice, Ops: []int{a.DoneIndex, loss, rival, a.Noticed},
 		Roles:    Roles{RoleHolder: a.DoneIndex, RoleLoss: loss, RoleRival: rival, RoleAnswer: a.Noticed},
-		suspects: f.Active(a.LeaseStart, told), late: []overdue{{client: a.Client, Interval: facts.Interval{From: a.LeaseStart, To: told}, by: late}},
+		suspects: f.Active(a.LeaseStart, reported), late: []overdue{{client: a.Client, Interval: facts.Interval{From: a.LeaseStart, To: reported}, by: late}},
 		Summary: fmt.Sprintf("%s's lease on %s expired at %s and %s was granted it at %s, but %s was told only at %s, %s after the expiry, although it was running.",
-			a.Client, f.TheLock(a.Lock), f.At(at), f.History.Events[rival].Op.Client, f.At(granted), a.Client, f.At(told), f.Long(told-at))}, true
+			a.Client, f.TheLock(a.Lock), f.At(at), f.History.Events[rival].Op.Client, f.At(granted), a.Client, f.At(reported), f.Long(reported-at))}, true
 }
 
 // falseNotice finds a first loss notice that came after a successful release.

@@ -15,7 +15,7 @@ func endless(events []history.Event, end int64) []history.Event {
 }
 
 func TestValidity(t *testing.T) {
-	told := func(at float64) []history.Event {
+	reported := func(at float64) []history.Event {
 		return []history.Event{invoke(0.9, "c1", history.Acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), until(ok(1, "c1", history.Acquire, 1), at)}
 	}
 	slow := func(at float64, fault ...history.Event) *history.History {
@@ -31,11 +31,11 @@ func TestValidity(t *testing.T) {
 			invoke(2, "c2", history.Acquire, 2), keyed(server(2, "n1", "c2", "EVAL", "c2#1", 1), "lock:a:waits:9f"), keyed(gone(3, "n1", "", history.Expired), "lock:a:waits:9f"),
 			invoke(4, "c1", history.Release, 1), server(4.05, "n1", "c1", "EVAL", "c1#2", 10), ok(4.1, "c1", history.Release, 1),
 			server(5, "n1", "c2", "EVAL", "c2#2", 10), until(ok(5.1, "c2", history.Acquire, 2), 14))...)},
-		{name: "reports less than the server keeps", want: Pass, history: basicHistory(told(10.8)...)},
-		{name: "reports more", want: Violation, kind: TooLate, ops: []int{2, 2}, summary: []string{"until 11.05s, but the server keeps its token until 10.95s only: 0.10s"}, history: basicHistory(told(11.05)...)},
+		{name: "reports less than the server keeps", want: Pass, history: basicHistory(reported(10.8)...)},
+		{name: "reports more", want: Violation, kind: TooLate, ops: []int{2, 2}, summary: []string{"until 11.05s, but the server keeps its token until 10.95s only: 0.10s"}, history: basicHistory(reported(11.05)...)},
 		{name: "reports more at a renewal", want: Violation, kind: TooLate, ops: []int{2, 4},
-			history: basicHistory(join(told(10.8), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), until(note(4.1, "c1", history.Check, 1), 14.5))...)},
-		{name: "reports less at a renewal", want: Pass, history: basicHistory(join(told(10.8), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), until(note(4.1, "c1", history.Check, 1), 13.9))...)},
+			history: basicHistory(join(reported(10.8), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), until(note(4.1, "c1", history.Check, 1), 14.5))...)},
+		{name: "reports less at a renewal", want: Pass, history: basicHistory(join(reported(10.8), server(4, "n1", "c1", "EVALSHA", "c1#1", 10), until(note(4.1, "c1", history.Check, 1), 13.9))...)},
 		{name: "a renewal that leaves the end where it was, since the node's clock had jumped", want: Pass, history: basicHistory(join(
 			invoke(0.9, "c1", history.Acquire, 1), clocked(server(0.95, "n1", "c1", "SET", "c1#1", 10), 5), until(ok(1, "c1", history.Acquire, 1), 10.8),
 			clocked(server(5, "n1", "c1", "EVALSHA", "c1#1", 10), 5), until(note(5.1, "c1", history.Check, 1), 14.9))...)},
@@ -45,9 +45,9 @@ func TestValidity(t *testing.T) {
 			history: slow(12, hit(1, 1, history.Start, "delay", "n1->c1"), hit(2, 1, history.Stop, "delay", "n1->c1"))},
 		{name: "a pause may have come after the lock's last look", want: Pass,
 			history: slow(12, hit(1, 1, history.Start, "pause", "c1"), hit(11.9, 1, history.Stop, "pause", "c1"))},
-		{name: "reports an end in the past", want: Violation, kind: OverAtGrant, ops: []int{0, 2}, summary: []string{"the validity that it was told had ended at 0.50s"}, history: basicHistory(told(0.5)...)},
-		{name: "reports the zero time", want: Violation, kind: OverAtGrant, ops: []int{0, 2}, history: basicHistory(endless(told(0.5), math.MinInt64)...)},
-		{name: "reports the end of time", want: Violation, kind: TooLate, ops: []int{2, 2}, history: basicHistory(endless(told(0.5), math.MaxInt64)...)},
+		{name: "reports an end in the past", want: Violation, kind: OverAtGrant, ops: []int{0, 2}, summary: []string{"the validity that it was told had ended at 0.50s"}, history: basicHistory(reported(0.5)...)},
+		{name: "reports the zero time", want: Violation, kind: OverAtGrant, ops: []int{0, 2}, history: basicHistory(endless(reported(0.5), math.MinInt64)...)},
+		{name: "reports the end of time", want: Violation, kind: TooLate, ops: []int{2, 2}, history: basicHistory(endless(reported(0.5), math.MaxInt64)...)},
 		{name: "reports the zero time of a key without an end", want: Violation, kind: OverAtGrant, ops: []int{0, 2}, count: 1,
 			history: basicHistory(invoke(0.9, "c1", history.Acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", -0.001), endless([]history.Event{ok(1, "c1", history.Acquire, 1)}, math.MinInt64)[0])},
 		{name: "notified a validity that a key of a million years covers", want: Pass,

@@ -22,12 +22,12 @@ func TestThePodsScripts(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "holdfast.yaml"), []byte("runs:\n  - {locks: [basic, redlock], scenarios: [calm, slow-work]}\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	folders := regexp.MustCompile(`/(suite|results|tmp/runs)`)
+	dirs := regexp.MustCompile(`/(suite|results|tmp/runs)`)
 	run := "uid-1"
 	pod := func(m manifest, env ...string) (int, string) {
 		t.Helper()
 		c := m.Spec.Template.Spec.Containers[0]
-		args := slices.Concat(c.Command[1:], []string{folders.ReplaceAllString(c.Args[0], dir)})
+		args := slices.Concat(c.Command[1:], []string{dirs.ReplaceAllString(c.Args[0], dir)})
 		cmd := exec.Command(c.Command[0], args...)
 		cmd.Env = append(os.Environ(), append(env, "GATE_RUN="+run, "PATH="+filepath.Dir(binary(t))+":"+os.Getenv("PATH"))...)
 		cmd.Dir = t.TempDir()

@@ -123,9 +123,9 @@ func TestBudgetIsNoPass(t *testing.T) {
 	if err := json.Unmarshal([]byte(r.out), &g); err != nil {
 		t.Fatal(err)
 	}
-	played, skipped := g.Counts[reports.CasePassed], g.Counts[reports.CaseSkipped]
-	if played == 0 || skipped == 0 || played+skipped != 8000 {
-		t.Fatalf("%d run and %d skipped of 8000", played, skipped)
+	executed, skipped := g.Counts[reports.CasePassed], g.Counts[reports.CaseSkipped]
+	if executed == 0 || skipped == 0 || executed+skipped != 8000 {
+		t.Fatalf("%d run and %d skipped of 8000", executed, skipped)
 	}
 	last := map[string]uint64{}
 	for _, c := range g.Cases {

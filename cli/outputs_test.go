@@ -138,24 +138,24 @@ func TestOutputsAreCheckedFirst(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	const folder, noFolder = "is a directory\nTry: name a file", "choose another path"
+	const directory, noDirectory = "is a directory\nTry: name a file", "choose another path"
 	for _, c := range []struct {
 		args string
 		say  string
 	}{
-		{"study redlock --seeds 8 --out " + dir, folder},
-		{"matrix --scenario calm --lock basic --out= --html " + dir, folder},
-		{"matrix --scenario calm --lock basic --out= --html " + file + "/page.html", noFolder},
-		{"matrix --scenario kleppmann-gc-pause --lock basic --out= --sweep pause=0..2ttl --png " + file, noFolder},
-		{"gate --suite quick --out= -o " + dir, folder},
-		{"gate --suite quick --out= --junit " + dir, folder},
-		{"gate --suite quick --out= --summary " + dir, folder},
+		{"study redlock --seeds 8 --out " + dir, directory},
+		{"matrix --scenario calm --lock basic --out= --html " + dir, directory},
+		{"matrix --scenario calm --lock basic --out= --html " + file + "/page.html", noDirectory},
+		{"matrix --scenario kleppmann-gc-pause --lock basic --out= --sweep pause=0..2ttl --png " + file, noDirectory},
+		{"gate --suite quick --out= -o " + dir, directory},
+		{"gate --suite quick --out= --junit " + dir, directory},
+		{"gate --suite quick --out= --summary " + dir, directory},
 		{"gate --suite quick --out= -o " + dir + "/none/g.json", "Try: mkdir -p " + dir + "/none"},
 		{"gate --suite quick --out= --update-baseline --baseline " + dir + "/none/bl.json", "Try: mkdir -p " + dir + "/none"},
-		{"explore basic --out " + file, noFolder},
-		{"run calm --lock basic --out " + file, noFolder},
-		{"run calm --lock basic --out " + file + "/below", noFolder},
-		{"gate --suite quick --out " + file, noFolder},
+		{"explore basic --out " + file, noDirectory},
+		{"run calm --lock basic --out " + file, noDirectory},
+		{"run calm --lock basic --out " + file + "/below", noDirectory},
+		{"gate --suite quick --out " + file, noDirectory},
 	} {
 		var out, errs bytes.Buffer
 		ctx, cancel := context.WithCancel(context.Background())

@@ -28,21 +28,21 @@ func TestResourceOfRunMatrixAndGate(t *testing.T) {
 		}
 		checkNoPassword(t, dir, r)
 	}
-	folder := filepath.Join(dir, "kleppmann-fencing", "basic+fence", "sim-redis-4")
-	h, _, err := store.ReadHistory(folder)
+	directory := filepath.Join(dir, "kleppmann-fencing", "basic+fence", "sim-redis-4")
+	h, _, err := store.ReadHistory(directory)
 	if err != nil || h.Header.ResourceStore != shown(t, place) {
 		t.Fatalf("the header says %q, %v", h.Header.ResourceStore, err)
 	}
-	r := program(t, []string{passwordVariable + "=" + storetest.Secret}, "replay", folder)
+	r := program(t, []string{passwordVariable + "=" + storetest.Secret}, "replay", directory)
 	if r.code != 0 || !strings.Contains(r.out, "the same history, byte by byte") || !strings.Contains(r.out, " --resource "+shown(t, place)) {
 		t.Errorf("replay: exit code %d\n%s%s", r.code, r.out, r.errs)
 	}
 	checkNoPassword(t, dir, r)
-	if r = program(t, nil, "replay", folder); r.code != reports.ExitError || !strings.Contains(r.errs, "NOAUTH") || !strings.Contains(r.errs, "set "+passwordVariable) {
+	if r = program(t, nil, "replay", directory); r.code != reports.ExitError || !strings.Contains(r.errs, "NOAUTH") || !strings.Contains(r.errs, "set "+passwordVariable) {
 		t.Errorf("replay without the password: exit code %d\n%s%s", r.code, r.out, r.errs)
 	}
 	for _, verb := range []string{"check", "report"} {
-		if r = program(t, nil, verb, folder); r.code != 0 {
+		if r = program(t, nil, verb, directory); r.code != 0 {
 			t.Errorf("%s: exit code %d\n%s%s", verb, r.code, r.out, r.errs)
 		}
 	}

@@ -22,8 +22,8 @@ func TestResourceOnRealServers(t *testing.T) {
 			t.Errorf("%s: exit code %d\n%s%s", scenario, r.code, r.out, r.errs)
 		}
 		checkNoPassword(t, dir, r)
-		folder := filepath.Join(dir, scenario, lock, "process-postgres-1")
-		h, _, err := store.ReadHistory(folder)
+		directory := filepath.Join(dir, scenario, lock, "process-postgres-1")
+		h, _, err := store.ReadHistory(directory)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -33,7 +33,7 @@ func TestResourceOnRealServers(t *testing.T) {
 				refused++
 			}
 		}
-		verdict, err := store.ReadVerdict(folder)
+		verdict, err := store.ReadVerdict(directory)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -40,13 +40,13 @@ func TestNoCommandLeaksAPassword(t *testing.T) {
 	runNoLeak(t, dir, fine, nil, "gate", "--suite", "quick", "--lock", "reference", "--resource", at, "-o", "gate.json", "--junit", "gate.xml", "--summary", "gate.md")
 	runNoLeak(t, dir, fine, nil, "merge", "gate.json")
 
-	folder := filepath.Join("runs", "kleppmann-gc-pause", "basic", "external-postgres-1")
+	directory := filepath.Join("runs", "kleppmann-gc-pause", "basic", "external-postgres-1")
 	password := []string{serversVariable + "=" + storetest.Secret, passwordVariable + "=" + storetest.Secret}
-	runNoLeak(t, dir, fine, password, "replay", folder, "--out", "again")
-	runNoLeak(t, dir, reports.ExitError, nil, "replay", folder)
-	runNoLeak(t, dir, fine, nil, "check", folder)
-	runNoLeak(t, dir, fine, nil, "report", folder)
-	runNoLeak(t, dir, fine, nil, "report", folder, "--png", "pictures")
+	runNoLeak(t, dir, fine, password, "replay", directory, "--out", "again")
+	runNoLeak(t, dir, reports.ExitError, nil, "replay", directory)
+	runNoLeak(t, dir, fine, nil, "check", directory)
+	runNoLeak(t, dir, fine, nil, "report", directory)
+	runNoLeak(t, dir, fine, nil, "report", directory, "--png", "pictures")
 	runNoLeak(t, dir, fine, nil, "inspect", "orders", "--redis", at)
 	runNoLeak(t, dir, fine, password, "run", "calm", "--lock", "basic", "--on", shown(t, at))
 

@@ -18,10 +18,10 @@ import (
 
 func newServe(io streams) *cobra.Command {
 	var listen string
-	short, play := "Browse stored runs: filter, compare, open reports", ""
+	short, playground := "Browse stored runs: filter, compare, open reports", ""
 	if io.deps.playground() != nil {
 		short = "Browse stored runs and open the interactive playground"
-		play = ` The interactive playground is at /play/: choose faults and see which
+		playground = ` The interactive playground is at /play/: choose faults and see which
 clients held the lock.`
 	}
 	cmd := &cobra.Command{
@@ -31,7 +31,7 @@ clients held the lock.`
 lock, scenario, verdict and world, the latest verdict of each lock in each scenario,
 a side-by-side comparison of two runs, and each run's report. The findings of holdfast test
 are listed too. The server runs no stored command, writes nothing
-and reads nothing outside DIR.` + play + ` It has no authentication, so it listens only on
+and reads nothing outside DIR.` + playground + ` It has no authentication, so it listens only on
 loopback unless --listen sets another address.`,
 		Example: `  holdfast serve
   holdfast serve runs --listen 127.0.0.1:8080`,
@@ -63,15 +63,15 @@ loopback unless --listen sets another address.`,
 	return cmd
 }
 
-// playPath is the URL prefix of the playground.
-const playPath = "/play/"
+// playgroundPath is the URL prefix of the playground.
+const playgroundPath = "/play/"
 
 // playground returns the playground's handler by path, or nil if the program has no built-in locks.
 func (d *dependencies) playground() map[string]http.Handler {
 	if d.catalogue == nil {
 		return nil
 	}
-	return map[string]http.Handler{playPath: d.catalogue.Playground()}
+	return map[string]http.Handler{playgroundPath: d.catalogue.Playground()}
 }
 
 // serveRuns serves until the context ends.
@@ -93,7 +93,7 @@ func serveRuns(ctx context.Context, io streams, dir, listen string) error {
 	}
 	fmt.Fprintf(io.out, "http://%s/   serving %s; press Ctrl-C to stop\n", l.Addr(), dir)
 	if pages != nil {
-		fmt.Fprintf(io.out, "http://%s%s   interactive playground\n", l.Addr(), playPath)
+		fmt.Fprintf(io.out, "http://%s%s   interactive playground\n", l.Addr(), playgroundPath)
 	}
 	// Collect often, so that rendering a report does not take twice the memory of its run.
 	if os.Getenv("GOGC") == "" {

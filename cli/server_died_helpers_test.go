@@ -29,12 +29,12 @@ func (v *testProcess) wantFailedRun(lock string, words ...string) {
 	if err != nil || len(found) != 1 {
 		v.t.Fatalf("stored: %v, %v", found, err)
 	}
-	folder := filepath.Dir(found[0])
-	verdict, err := store.ReadVerdict(folder)
+	directory := filepath.Dir(found[0])
+	verdict, err := store.ReadVerdict(directory)
 	if err != nil || verdict.Verdict != "error" || len(verdict.Checks) != 0 || verdict.Ops == 0 {
 		v.t.Errorf("verdict %s of %d ops, checks %v, %v", verdict.Verdict, verdict.Ops, verdict.Checks, err)
 	}
-	invoke(v.t, "check", folder).want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
+	invoke(v.t, "check", directory).want(v.t, reports.ExitError, append(words, "RUN FAILED")...)
 }
 
 // awaitClients waits until clients and servers have been running for a while.

@@ -14,7 +14,7 @@ import (
 // servers, whatever topology the scenario specifies for Redis.
 func TestStoresOnRealServers(t *testing.T) {
 	t.Parallel()
-	stories := []struct{ scenario, lock, want string }{
+	cases := []struct{ scenario, lock, want string }{
 		{"majority-down", "etcd", "PASS"},
 		{"kleppmann-fencing", "zookeeper", "exclusion        VIOLATION overrun"},
 		{"kleppmann-clock-jump", "postgres", "exclusion        VIOLATION broken"},
@@ -23,9 +23,9 @@ func TestStoresOnRealServers(t *testing.T) {
 		{"crash-restart-keep", "postgres", "PASS"},
 	}
 	if !needs.Long() {
-		stories = stories[:3] // one of each store
+		cases = cases[:3] // one of each store
 	}
-	for _, tt := range stories {
+	for _, tt := range cases {
 		t.Run(tt.scenario+" "+tt.lock, func(t *testing.T) {
 			t.Parallel()
 			store, _, _ := strings.Cut(tt.lock, "-")

@@ -15,7 +15,7 @@ import (
 )
 
 func TestUsageErrors(t *testing.T) {
-	folder := t.TempDir()
+	dir := t.TempDir()
 	for _, c := range []struct {
 		args string
 		say  string
@@ -39,7 +39,7 @@ func TestUsageErrors(t *testing.T) {
 		{"run calm --report sometimes", "use always, failed, never\nTry: holdfast run --help"},
 		{"run calm --topology foo", "use single, replicated, independent, sentinel, cluster, etcd, zookeeper, postgres\nTry: holdfast run --help"},
 		{"matrix --on foo", "use sim, process, container, redis://host:port\nTry: holdfast matrix --help"},
-		{"check " + folder + " --format xml", `there is no format "xml"`},
+		{"check " + dir + " --format xml", `there is no format "xml"`},
 		{"gate --config nofile.yaml", "read suite: open nofile.yaml: no such file"},
 		{"run calm --seeds 0", "must be at least 1"},
 		{"run calm --seeds 100000000", "must be at most 1000000"},
@@ -58,7 +58,7 @@ func TestUsageErrors(t *testing.T) {
 		{"run calm --ttl 1ms", "at least 20ms"},
 		{"run calm --ttl 1000000h", "at most 24h"},
 		{"run calm --ttl 10", "use a value such as 500ms, 10s or 2m"},
-		{"run " + folder, "is a directory"},
+		{"run " + dir, "is a directory"},
 		{"run ./nothing.yaml", "no such file"},
 		{"run calm a/calm.yaml", "no such file"},
 		{"matrix calm", `takes no arguments, got "calm"`},

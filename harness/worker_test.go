@@ -33,7 +33,7 @@ type conversation struct {
 // converse starts a worker against one node and a resource.
 func converse(t *testing.T, change func(*assignment)) *conversation {
 	t.Helper()
-	door := NewResource(value.NewBuiltin(value.Plain), func(history.Event) {}, nil)
+	resource := NewResource(value.NewBuiltin(value.Plain), func(history.Event) {}, nil)
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func converse(t *testing.T, change func(*assignment)) *conversation {
 			go func() {
 				lines := bufio.NewScanner(conn)
 				for lines.Scan() {
-					_, _ = conn.Write(append(door.Session("c1")(lines.Bytes()), '\n'))
+					_, _ = conn.Write(append(resource.Session("c1")(lines.Bytes()), '\n'))
 				}
 			}()
 		}

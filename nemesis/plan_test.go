@@ -104,7 +104,7 @@ func TestPlanFor(t *testing.T) {
 		cluster.Single: {everywhere, both}, cluster.Independent: {everywhere, quorum, both}, cluster.Replicated: {everywhere},
 	} {
 		if got := plan.For(topology); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s plays %v, want %v", topology, got, want)
+			t.Errorf("%s runs %v, want %v", topology, got, want)
 		}
 	}
 	if len(plan) != 3 || plan[1].Fault.Kind() != "stall" {

@@ -16,8 +16,8 @@ func TestFixturesAgreeWithTheChecks(t *testing.T) {
 			byHand[r.Name] = r
 		}
 		for _, r := range checker.Judge(h) {
-			want, told := byHand[r.Name]
-			if r.Name != "exclusion" && r.Name != "updates" || !told || !r.Applies {
+			want, reported := byHand[r.Name]
+			if r.Name != "exclusion" && r.Name != "updates" || !reported || !r.Applies {
 				continue
 			}
 			if r.Verdict == checker.Unknown {

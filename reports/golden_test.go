@@ -56,8 +56,8 @@ func golden(t *testing.T, name string, write func(io.Writer) error) string {
 }
 
 func TestTextGolden(t *testing.T) {
-	for name, story := range reportFixtures {
-		run, h := story()
+	for name, fixture := range reportFixtures {
+		run, h := fixture()
 		for _, width := range []struct {
 			name string
 			cols int
@@ -110,8 +110,8 @@ func TestManyGolden(t *testing.T) {
 	runs := allRuns()
 	m := MatrixOf(runs, []string{"basic", "reentrant"}, []string{"calm"}, claims)
 	histories := func(r Run) *history.History {
-		for _, story := range reportFixtures {
-			if same, h := story(); same.Repeat == r.Repeat {
+		for _, fixture := range reportFixtures {
+			if same, h := fixture(); same.Repeat == r.Repeat {
 				return h
 			}
 		}

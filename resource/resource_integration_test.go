@@ -126,11 +126,11 @@ type step struct {
 func runSteps(t *testing.T, first, second store, steps []step) {
 	t.Helper()
 	for i, s := range steps {
-		door := first
+		endpoint := first
 		if s.second {
-			door = second
+			endpoint = second
 		}
-		got, err := door.Do(t.Context(), Call{Write: s.write, Fence: s.fence})
+		got, err := endpoint.Do(t.Context(), Call{Write: s.write, Fence: s.fence})
 		if err != nil {
 			t.Fatalf("step %d: %v", i, err)
 		}
@@ -204,11 +204,11 @@ func TestManyAtOnce(t *testing.T) {
 		var mu sync.Mutex
 		var all []applied
 		var group sync.WaitGroup
-		for i, door := range []store{a, b} {
+		for i, endpoint := range []store{a, b} {
 			group.Go(func() {
 				for n := range uint64(each) {
 					fence := n*2 + uint64(i) + 1
-					got, err := door.Do(t.Context(), Call{Write: true, Fence: &fence})
+					got, err := endpoint.Do(t.Context(), Call{Write: true, Fence: &fence})
 					if err != nil {
 						t.Error(err)
 						return

@@ -93,9 +93,9 @@ func bruteForce(t *testing.T, q Question, cause string, seed uint64, faults int)
 // TestAgainstBruteForce raises the rates so far that harm is frequent, and lets a plain long
 // simulation count it.
 func TestAgainstBruteForce(t *testing.T) {
-	locks, played, faults, holds := []string{"basic"}, 4, 25, 40
+	locks, executed, faults, holds := []string{"basic"}, 4, 25, 40
 	if needs.Long() {
-		locks, played, holds = []string{"basic", "reentrant", "watchdog", "redlock", "reference"}, 12, 60
+		locks, executed, holds = []string{"basic", "reentrant", "watchdog", "redlock", "reference"}, 12, 60
 	}
 	// Each thing happens once a minute somewhere.
 	const minutes = float64(Year / time.Minute)
@@ -132,12 +132,12 @@ func TestAgainstBruteForce(t *testing.T) {
 				t.Fatal(err)
 			}
 			var bad [2]int
-			for seed := range played {
+			for seed := range executed {
 				for h, n := range bruteForce(t, q, cause, uint64(seed)+1, faults) {
 					bad[h] += n
 				}
 			}
-			n := float64(played * faults)
+			n := float64(executed * faults)
 			for h, e := range []Estimate{answers[0].TwoHolders, answers[0].LostWrite} {
 				share := float64(bad[h]) / n
 				// Three standard deviations of the count, plus a margin for a count of zero.

@@ -110,18 +110,18 @@ func TestAReportNarrows(t *testing.T) {
 	defer stop()
 	q := Question{Lock: "basic", TTL: 10 * time.Second, Use: Use{Every: time.Minute, Hold: 3 * time.Second, Clients: 4},
 		Causes: Causes{Pauses: logOf(30*24*time.Hour, time.Second, 60)}}
-	var told []*Report
+	var reported []*Report
 	s := model.Study{Lock: kit().Lock, Seed: 1, Holds: 16, Narrowed: func(asked bool, now func() *Report) {
-		told = append(told, now())
+		reported = append(reported, now())
 		if !asked {
 			stop()
 		}
 	}}
 	r, err := s.Report(ctx, q)
-	if err != nil || len(told) != 6 || len(told[5].TTLs) != 7 {
-		t.Fatalf("%d reports, want those of 1, 2, 4, 8 and 16 holds and one with other TTLs: %v", len(told), err)
+	if err != nil || len(reported) != 6 || len(reported[5].TTLs) != 7 {
+		t.Fatalf("%d reports, want those of 1, 2, 4, 8 and 16 holds and one with other TTLs: %v", len(reported), err)
 	}
-	for _, early := range told[:3] {
+	for _, early := range reported[:3] {
 		if a, b := early.TwoHolders, r.TwoHolders; a.High-a.Low <= b.High-b.Low || a.Low > b.Yearly || a.High < b.Yearly {
 			t.Errorf("after %d runs %v, and in the end %v", early.Runs, a, b)
 		}

@@ -211,7 +211,7 @@ var badSteps = []struct {
 func stepFile(step string) string { return head("nemesis:\n  - " + step + "\n") }
 
 func TestErrorsAreReported(t *testing.T) {
-	told := func(t *testing.T, file, want string) {
+	reported := func(t *testing.T, file, want string) {
 		t.Helper()
 		s, err := Parse("f.yaml", []byte(file))
 		if err == nil || err.Error() != want {
@@ -226,10 +226,10 @@ func TestErrorsAreReported(t *testing.T) {
 		}
 	}
 	for _, c := range bad {
-		t.Run(c.name, func(t *testing.T) { told(t, c.file, c.want) })
+		t.Run(c.name, func(t *testing.T) { reported(t, c.file, c.want) })
 	}
 	for _, c := range badSteps {
-		t.Run(c.name, func(t *testing.T) { told(t, stepFile(c.step), c.want) })
+		t.Run(c.name, func(t *testing.T) { reported(t, stepFile(c.step), c.want) })
 	}
 }
 

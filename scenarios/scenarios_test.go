@@ -47,8 +47,8 @@ func TestEveryEmbeddedScenario(t *testing.T) {
 			if len(s.ExpectedOf(lock)) == 0 {
 				t.Errorf("%s expects nothing of its own lock %s", name, lock)
 			}
-			played := s.Nemesis.For(s.TopologyOf(lock, lock == "redlock"))
-			if len(s.Nemesis) > 0 && len(played) == 0 {
+			executed := s.Nemesis.For(s.TopologyOf(lock, lock == "redlock"))
+			if len(s.Nemesis) > 0 && len(executed) == 0 {
 				t.Errorf("%s breaks nothing for %s", name, lock)
 			}
 		}

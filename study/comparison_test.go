@@ -22,7 +22,7 @@ func TestComparisonCasesExist(t *testing.T) {
 			c, reason := s.caseFor(x)
 			if c.Scenario == "" {
 				if reason == "" {
-					t.Errorf("%s under %q: neither played, nor is it said why not", s.Name, x.Name)
+					t.Errorf("%s under %q: neither executed, nor is it said why not", s.Name, x.Name)
 				}
 				continue
 			}

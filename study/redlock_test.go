@@ -30,7 +30,7 @@ func TestEveryClaimHasEvidence(t *testing.T) {
 		}
 		switch {
 		case len(c.Tests) == 0 && c.Untested == "":
-			t.Errorf("%s: neither played, nor is it said why not", c.Name)
+			t.Errorf("%s: neither executed, nor is it said why not", c.Name)
 		case len(c.Tests) > 0 && c.Shows == "":
 			t.Errorf("%s: what its runs show is not said", c.Name)
 		case c.Says == "" || c.Right == "":

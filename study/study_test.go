@@ -102,10 +102,10 @@ func TestCheck(t *testing.T) {
 
 // TestGather runs each case once with each seed, in order, and stops at a run that failed.
 func TestGather(t *testing.T) {
-	var played []store.Job
+	var executed []store.Job
 	failing := false
 	player := func(_ context.Context, j store.Job) (reports.Run, *history.History) {
-		played = append(played, j)
+		executed = append(executed, j)
 		if failing {
 			return reports.Run{Repeat: "holdfast run a", Error: "it broke"}, nil
 		}
@@ -115,11 +115,11 @@ func TestGather(t *testing.T) {
 	planned, done := 0, 0
 	o := Options{Seeds: 2, Play: player, Planned: func(n int) { planned = n }, Done: func(reports.Run) { done++ }}
 	book, err := Gather(t.Context(), []Case{a, b, a}, o)
-	if err != nil || planned != 4 || done != 4 || len(played) != 4 {
-		t.Fatalf("%v, planned %d, done %d, played %v", err, planned, done, played)
+	if err != nil || planned != 4 || done != 4 || len(executed) != 4 {
+		t.Fatalf("%v, planned %d, done %d, executed %v", err, planned, done, executed)
 	}
-	if played[0].World != "sim" || played[1].Seed != 2 || played[2].World != "process" {
-		t.Errorf("played %+v", played)
+	if executed[0].World != "sim" || executed[1].Seed != 2 || executed[2].World != "process" {
+		t.Errorf("executed %+v", executed)
 	}
 	if e := book[a]; len(e.Runs) != 2 || e.Shown.Header.Seed != 1 {
 		t.Errorf("%+v", e)
@@ -128,12 +128,12 @@ func TestGather(t *testing.T) {
 	if _, err := Gather(t.Context(), []Case{a}, o); err == nil || !strings.Contains(err.Error(), "holdfast run a: the run failed: it broke") {
 		t.Errorf("a failed run: %v", err)
 	}
-	played = nil
+	executed = nil
 	if _, err := Gather(t.Context(), []Case{a}, Options{Seeds: 2, Gaps: true, Play: func(ctx context.Context, j store.Job) (reports.Run, *history.History) {
-		failing = len(played) < 2
+		failing = len(executed) < 2
 		return player(ctx, j)
-	}}); err != nil || len(played) != 4 {
-		t.Errorf("two failures on real servers, then two runs: %v, %d played", err, len(played))
+	}}); err != nil || len(executed) != 4 {
+		t.Errorf("two failures on real servers, then two runs: %v, %d executed", err, len(executed))
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

@@ -258,19 +258,19 @@ func TestOnlySomeLocks(t *testing.T) {
 	quick.Only = []string{"redlock"}
 	for _, j := range jobsOf(t, quick) {
 		if sc, _ := load(j.Scenario); j.Lock != "redlock" || !sc.Knows("redlock") {
-			t.Errorf("%s plays %s", j.Lock, j.Scenario)
+			t.Errorf("%s runs %s", j.Lock, j.Scenario)
 		}
 	}
 	quick.Only = []string{"redislock"}
 	if got, want := len(jobsOf(t, quick)), len(quick.Entries[0].Scenarios); got != want {
-		t.Errorf("a lock that no scenario knows plays %d of %d", got, want)
+		t.Errorf("a lock that no scenario knows runs %d of %d", got, want)
 	}
 	all, err := Parse("s.yaml", []byte("runs:\n  - {locks: redislock}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got, want := len(jobsOf(t, all)), len(scenarios.NamesIn(cluster.Sim)); got != want {
-		t.Errorf("a lock that no scenario knows plays %d of %d from a file", got, want)
+		t.Errorf("a lock that no scenario knows runs %d of %d from a file", got, want)
 	}
 	file, err := Parse("s.yaml", []byte("runs:\n  - {locks: [basic, redlock], scenarios: calm}\n"))
 	if err != nil {

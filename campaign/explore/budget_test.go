@@ -88,7 +88,7 @@ func TestRunsBoundTheSearch(t *testing.T) {
 	for _, most := range []int{2, 48} {
 		f := explored(t, Exploration{Lock: "basic", Runs: most, Params: true, Depth: 2})
 		if f.Played != most || f.Plans != most || f.Left < 500 && most > 2 {
-			t.Errorf("%d runs wanted: %d planned, %d played, %d left out", most, f.Plans, f.Played, f.Left)
+			t.Errorf("%d runs wanted: %d planned, %d executed, %d left out", most, f.Plans, f.Played, f.Left)
 		}
 		if most > 2 && !slices.ContainsFunc(f.Groups, func(g Group) bool { return g.Kind == "no-grant" }) {
 			t.Errorf("a lost reply to the grant is not among the first %d runs:\n%s", most, titles(f))

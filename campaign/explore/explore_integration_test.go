@@ -131,7 +131,7 @@ func TestExplorationsAreRepeatable(t *testing.T) {
 			t.Fatal(err)
 		}
 		if f.Played != f.Plans || len(f.Groups) == 0 || f.Plans < 80 {
-			t.Errorf("%d of %d played, %d groups", f.Played, f.Plans, len(f.Groups))
+			t.Errorf("%d of %d executed, %d groups", f.Played, f.Plans, len(f.Groups))
 		}
 		return render(t, f)
 	}

@@ -100,7 +100,7 @@ func TestSavedPlansReproduce(t *testing.T) {
 			continue
 		}
 		if !slices.ContainsFunc(bad[0].Violations, func(v reportsFound) bool { return v.Summary == g.Summary }) {
-			t.Errorf("%s: another story than %q", g.File, g.Summary)
+			t.Errorf("%s: another summary than %q", g.File, g.Summary)
 		}
 	}
 	if _, err := os.Stat(stale); err == nil {
@@ -126,7 +126,7 @@ func TestInterruptedExplorationKeepsWhatItFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !f.Interrupted || f.ExitCode() != reports.ExitError || f.Played >= f.Plans {
-		t.Errorf("interrupted %v, exit code %d, %d of %d played", f.Interrupted, f.ExitCode(), f.Played, f.Plans)
+		t.Errorf("interrupted %v, exit code %d, %d of %d executed", f.Interrupted, f.ExitCode(), f.Played, f.Plans)
 	}
 	for _, g := range news {
 		got, ok := f.has(g.Check, g.Kind, g.Cause)

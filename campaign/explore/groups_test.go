@@ -252,6 +252,6 @@ func TestAWriteThatNoLockCanStop(t *testing.T) {
 		t.Errorf("exit code %d: %+v", f.ExitCode(), f.Groups)
 	}
 	if f = explored(t, Exploration{Lock: "basic", keep: keep}); f.ExitCode() != reports.ExitViolation {
-		t.Errorf("a lock that tells no end has passed: %s", titles(f))
+		t.Errorf("a lock that reports no end has passed: %s", titles(f))
 	}
 }

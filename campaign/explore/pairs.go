@@ -37,17 +37,17 @@ func (x *searcher) pairs(ctx context.Context, clean []plan) {
 			x.Lasts(x.Budget)
 		}
 	}
-	played := 0
+	executed := 0
 	for ctx.Err() == nil {
 		n := batch
 		if x.MostPairs > 0 {
-			n = min(n, x.MostPairs-played)
+			n = min(n, x.MostPairs-executed)
 		}
 		some := u.draw(n)
 		if len(some) == 0 {
 			return
 		}
-		played += len(some)
+		executed += len(some)
 		x.runAll(ctx, some)
 	}
 	if whole.Err() == nil {

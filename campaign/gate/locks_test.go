@@ -61,7 +61,7 @@ func TestLocksInFilesRunFittingScenarios(t *testing.T) {
 		"locks/a.yaml shared-lock-object": false, "locks/a.yaml kleppmann-clock-jump": false, "locks/a.yaml server-killed": true,
 	} {
 		if got := slices.ContainsFunc(jobs, func(j gate.Job) bool { return j.Lock+" "+j.Scenario == run }); got != want {
-			t.Errorf("%s is played: %v", run, got)
+			t.Errorf("%s is executed: %v", run, got)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func TestParity(t *testing.T) {
 			continue
 		}
 		in, wall := "-", "-"
-		if c, played := boxed[s.Scenario+" "+s.Lock]; played {
+		if c, executed := boxed[s.Scenario+" "+s.Lock]; executed {
 			in, wall = outcome(c), fmt.Sprintf("%.1fs", c.WallSeconds)
 		}
 		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%.1fs\t%s\t%s", s.Scenario, s.Lock, outcome(s), outcome(p), p.WallSeconds, in, wall))
@@ -187,13 +187,13 @@ func toCompare(t *testing.T, root string) []parityCase {
 	seen := map[string]bool{}
 	var parityCases []parityCase
 	for i, run := range (campaign.Runner{Keep: campaign.Keep{Root: root}}).Play(context.Background(), simulated) {
-		story := run.Scenario + ": " + outcome(run)
-		if all || !seen[story] {
+		sequence := run.Scenario + ": " + outcome(run)
+		if all || !seen[sequence] {
 			j := simulated[i]
 			j.World, j.TTL = "process", ownTTL[j.Scenario]
 			parityCases = append(parityCases, parityCase{sim: run, job: j})
 		}
-		seen[story] = true
+		seen[sequence] = true
 	}
 	return parityCases
 }

@@ -72,12 +72,12 @@ func TestFiles(t *testing.T) {
 		}
 	}
 	if got := InFolder(dir); got != filepath.Join(dir, "history.edn") {
-		t.Errorf("the history of a test's folder is %s", got)
+		t.Errorf("the history of a test's directory is %s", got)
 	}
 	if got := InFolder(t.TempDir()); strings.HasSuffix(got, "edn") || InFolder(filepath.Join(dir, "ops.json")) != filepath.Join(dir, "ops.json") {
 		t.Errorf("%s is taken for a test", got)
 	}
 	if _, _, err := ReadFile(dir, Jepsen); err == nil || !strings.Contains(err.Error(), "a directory: pass a file in it") {
-		t.Errorf("a folder: %v", err)
+		t.Errorf("a directory: %v", err)
 	}
 }

@@ -11,9 +11,9 @@ import (
 // Commands that a node ran before a snapshot name the tokens in it, and are not applied on top of it.
 func TestTheStreamBeforeTheAnswer(t *testing.T) {
 	t.Parallel()
-	var told []history.Server
+	var reported []history.Server
 	w := &World{cfg: Config{LockNames: []string{"lock"}, LockKeys: []string{"lock"}}, clientNames: []string{"c1", "c2"}}
-	w.cfg.OnServer = func(ev history.Server, _ int64) { told = append(told, ev) }
+	w.cfg.OnServer = func(ev history.Server, _ int64) { reported = append(reported, ev) }
 	tr := newTracer(newTrace(w), &node{name: "n1", clock: newClock("")})
 	tr.stream.Reset(keyspace.Space{{Name: "lock"}: {Kind: keyspace.Text, Value: "token-of-c2"}}, time.Now(), "now") // the answer
 	set := []string{"pmessage", "p", "__keyevent@0__:set", "lock"}
@@ -34,8 +34,8 @@ func TestTheStreamBeforeTheAnswer(t *testing.T) {
 	} {
 		tr.take(item.line, item.push, false)
 	}
-	if len(told) != 1 || told[0].Client != "c1" || told[0].Owner != "c2#1" || told[0].Reply != "nil" {
-		t.Errorf("told %+v, want one refused SET of c1 on a key of c2", told)
+	if len(reported) != 1 || reported[0].Client != "c1" || reported[0].Owner != "c2#1" || reported[0].Reply != "nil" {
+		t.Errorf("reported %+v, want one refused SET of c1 on a key of c2", reported)
 	}
 	if tr.stream.CatchingUp() {
 		t.Error("the mark did not end the past")

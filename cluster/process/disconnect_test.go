@@ -34,7 +34,7 @@ func TestDisconnect(t *testing.T) {
 		t.Errorf("what was sent to a node off the network is there: %q", got)
 	}
 	if err := second.Get(ctx, "k").Err(); !timedOut(err) {
-		t.Errorf("the node's return has mended a cut of a client's link: %v", err)
+		t.Errorf("the node's return has healed a cut of a client's link: %v", err)
 	}
 }
 

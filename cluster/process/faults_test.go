@@ -65,7 +65,7 @@ func TestCutLosesRequestsOrReplies(t *testing.T) {
 		must(t, w.Mend(t.Context(), c.link))
 		must(t, dial(t, w, "c1", "n1").Ping(t.Context()).Err())
 		if got := stored(t, w, "n1", c.name); got != c.applied {
-			t.Errorf("%s mended: the node holds %q, want %q: lost bytes came back", c.name, got, c.applied)
+			t.Errorf("%s healed: the node holds %q, want %q: lost bytes came back", c.name, got, c.applied)
 		}
 	}
 }

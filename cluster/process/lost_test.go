@@ -35,7 +35,7 @@ func (l *lostServers) await(t *testing.T, words ...string) {
 	t.Helper()
 	begin := time.Now()
 	eventually(t, "the loss", func() bool { return len(l.all()) > 0 })
-	t.Logf("told after %v: %s", time.Since(begin).Round(time.Millisecond), l.all()[0])
+	t.Logf("reported after %v: %s", time.Since(begin).Round(time.Millisecond), l.all()[0])
 	for _, word := range words {
 		if !strings.Contains(l.all()[0], word) {
 			t.Errorf("it says %q, without %q", l.all()[0], word)
@@ -73,6 +73,6 @@ func TestDeathBeforeCloseIsReported(t *testing.T) {
 	}
 	w.wg.Wait()
 	if n := len(l.all()); n != often {
-		t.Errorf("%d of %d deaths were told", n, often)
+		t.Errorf("%d of %d deaths were reported", n, often)
 	}
 }

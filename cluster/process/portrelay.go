@@ -18,7 +18,7 @@ func (w *World) buildPortRelays() error {
 	for _, name := range w.servers() {
 		n := w.nodes[name]
 		for _, port := range n.serverKind.ports() {
-			door, err := proxies.StartRelay("proxy of "+endpointOf(name, port), w.host, w.lost, func(net.Conn) (string, []byte, error) {
+			relay, err := proxies.StartRelay("proxy of "+endpointOf(name, port), w.host, w.lost, func(net.Conn) (string, []byte, error) {
 				if s := n.serving.Load(); s == nil || hasExited(*s) {
 					return "", nil, fmt.Errorf("node %s: %w", n.name, errDown)
 				}
@@ -27,7 +27,7 @@ func (w *World) buildPortRelays() error {
 			if err != nil {
 				return err
 			}
-			w.portRelays[endpointOf(name, port)] = door
+			w.portRelays[endpointOf(name, port)] = relay
 		}
 	}
 	return nil
@@ -35,8 +35,8 @@ func (w *World) buildPortRelays() error {
 
 // upstreamAddr returns the address at which a proxy reaches a port of a server.
 func (w *World) upstreamAddr(n *node, port string) string {
-	if door := w.portRelays[endpointOf(n.name, port)]; door != nil {
-		return door.Addr()
+	if relay := w.portRelays[endpointOf(n.name, port)]; relay != nil {
+		return relay.Addr()
 	}
 	return n.addrs[port]
 }

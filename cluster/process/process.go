@@ -81,9 +81,9 @@ type Config struct {
 	// min-replicas-max-lag, the latter in seconds; 0 leaves both off.
 	MinReplicas, MaxLag int
 	// OnPromoted is called when the nodes have elected a new primary on their own. at is the time of the
-	// promotion, and told is when a sentinel first reported it, both on the clock of OnServer. It may be
+	// promotion, and reported is when a sentinel first reported it, both on the clock of OnServer. It may be
 	// nil.
-	OnPromoted func(old, name string, at, told int64)
+	OnPromoted func(old, name string, at, reported int64)
 	// ResourceHandler returns a session of the protected resource for one connection of a client: a
 	// function from a request line to a reply line, both without the newline. A nil reply closes the
 	// connection. A nil handler means that there is no resource.

@@ -32,7 +32,7 @@ func ofRandomCommands(t *testing.T, on func(*Config)) {
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		must(t, conn.FlushAll(t.Context()).Err())
-		var story []string
+		var steps []string
 		for range steps {
 			pipe := conn.Pipeline()
 			if rng.IntN(2) == 0 {
@@ -40,7 +40,7 @@ func ofRandomCommands(t *testing.T, on func(*Config)) {
 			}
 			for range 1 + rng.IntN(most) {
 				line := randomCommand(rng)
-				story = append(story, line)
+				steps = append(steps, line)
 				pipe.Do(t.Context(), arguments(t, conn, line)...)
 			}
 			var refused redis.Error
@@ -49,7 +49,7 @@ func ofRandomCommands(t *testing.T, on func(*Config)) {
 			}
 			must(t, w.SyncTrace(t.Context()))
 			if all := traceDiffs(t, w, true); len(all) > 0 {
-				t.Fatalf("seed %d, after\n%s\n%s", seed, strings.Join(story, "\n"), strings.Join(all, "\n"))
+				t.Fatalf("seed %d, after\n%s\n%s", seed, strings.Join(steps, "\n"), strings.Join(all, "\n"))
 			}
 		}
 	}

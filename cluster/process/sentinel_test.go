@@ -24,14 +24,14 @@ type promotions struct {
 }
 
 type promotion struct {
-	old, name string
-	at, told  int64
+	old, name    string
+	at, notified int64
 }
 
-func (p *promotions) add(old, name string, at, told int64) {
+func (p *promotions) add(old, name string, at, notified int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.reported = append(p.reported, promotion{old: old, name: name, at: at, told: told})
+	p.reported = append(p.reported, promotion{old: old, name: name, at: at, notified: notified})
 }
 
 func (p *promotions) all() []promotion {
@@ -86,8 +86,8 @@ func TestSentinelsElectAnother(t *testing.T) {
 	within(t, 10*time.Second, "a promotion", func() bool { return len(p.all()) == 1 })
 	got := p.all()[0]
 	t.Logf("%s was promoted %v after the kill, and told of %v after it", got.name,
-		time.Duration(got.at-killed), time.Duration(got.told-killed))
-	if got.old != "n1" || got.name == "n1" || got.at <= killed || got.told < got.at || w.PrimaryNode() != got.name {
+		time.Duration(got.at-killed), time.Duration(got.notified-killed))
+	if got.old != "n1" || got.name == "n1" || got.at <= killed || got.notified < got.at || w.PrimaryNode() != got.name {
 		t.Errorf("promotion %+v, primary %s", got, w.PrimaryNode())
 	}
 	for _, replica := range []string{"n2", "n3"} {

@@ -231,22 +231,22 @@ func traceOfWaitingClients(t *testing.T, on func(*Config)) {
 	w := start(t, cluster.Single, 1, 2, on, func(cfg *Config) { cfg.OnServer = r.add })
 	ctx := t.Context()
 	c1, c2 := dial(t, w, "c1", "n1"), dial(t, w, "c2", "n1")
-	for _, story := range []struct{ waits, brings []any }{
+	for _, scenario := range []struct{ waits, brings []any }{
 		{waits: []any{"BLPOP", "lock:q", 1}, brings: []any{"RPUSH", "lock:q", "x"}},
 		{waits: []any{"BLMOVE", "lock:q", "lock:p", "LEFT", "RIGHT", 1}, brings: []any{"RPUSH", "lock:q", "x", "y"}},
 		{waits: []any{"BZPOPMIN", "lock:z", 1}, brings: []any{"ZADD", "lock:z", 1, "a", 2, "b"}},
 	} {
 		served := make(chan error, 1)
-		go func() { served <- c2.Do(ctx, story.waits...).Err() }()
+		go func() { served <- c2.Do(ctx, scenario.waits...).Err() }()
 		eventually(t, "c2 waits", func() bool {
 			info, err := w.nodes["n1"].direct.Info(ctx, "clients").Result()
 			return err == nil && redisadmin.Field(info, "blocked_clients") == "1"
 		})
-		must(t, c1.Do(ctx, story.brings...).Err())
+		must(t, c1.Do(ctx, scenario.brings...).Err())
 		must(t, <-served)
 		must(t, w.SyncTrace(ctx))
 		for _, difference := range traceDiffs(t, w, true) {
-			t.Errorf("%v: %s", story.waits, difference)
+			t.Errorf("%v: %s", scenario.waits, difference)
 		}
 	}
 	if got, want := r.lines("n1"), "c2 BZPOPMIN lock:z owner=c1#2 reply= value="; got[len(got)-1] != want {

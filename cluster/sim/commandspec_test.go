@@ -13,7 +13,7 @@ func TestShapesAreRedis(t *testing.T) {
 		"write": write, "readonly": reads, "denyoom": denyoom, "noscript": noscript, "loading": loading, "stale": stale,
 		"no_auth": noauth, "allow_busy": busy, "no_multi": nomulti,
 	}
-	told, toldSub := 0, 0
+	reported, reportedSub := 0, 0
 	compare := func(info []any, table map[string]commandSpec) {
 		name := strings.ToUpper(info[0].(string))
 		want := commandSpec{arity: info[1].(int), first: info[3].(int), last: info[4].(int), step: info[5].(int)}
@@ -29,14 +29,14 @@ func TestShapesAreRedis(t *testing.T) {
 	}
 	for _, c := range startRedis(t, epoch).dial(t).query(t, "COMMAND").([]any) {
 		info := c.([]any)
-		told++
+		reported++
 		compare(info, commandSpecs)
 		for _, sub := range info[9].([]any) {
-			toldSub++
+			reportedSub++
 			compare(sub.([]any), subcommands)
 		}
 	}
-	if told != len(commandSpecs) || toldSub != len(subcommands) || told < 200 {
-		t.Errorf("%d commands and %d subcommands in the tables, %d and %d in Redis", len(commandSpecs), len(subcommands), told, toldSub)
+	if reported != len(commandSpecs) || reportedSub != len(subcommands) || reported < 200 {
+		t.Errorf("%d commands and %d subcommands in the tables, %d and %d in Redis", len(commandSpecs), len(subcommands), reported, reportedSub)
 	}
 }

@@ -69,8 +69,8 @@ func TestInfoIsAsInRedis(t *testing.T) {
 	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|db0:keys=2,expires=1,avg_ttl)[:=]`)
 	for _, args := range [][]string{{"INFO"}, {"INFO", "replication"}, {"INFO", "SERVER", "keyspace"}, {"INFO", "default"}} {
 		real := strings.Split(p.conn.query(t, args...).(string), "\r\n")
-		told, _ := decode(p.sess.feed(string(encode(args))).reply)
-		lines := strings.Split(told.(string), "\r\n")
+		reported, _ := decode(p.sess.feed(string(encode(args))).reply)
+		lines := strings.Split(reported.(string), "\r\n")
 		if len(lines) != len(real) {
 			t.Fatalf("%q has %d lines, in Redis %d:\n%q\n%q", args, len(lines), len(real), lines, real)
 		}
@@ -118,8 +118,8 @@ func TestSettingsAreRedis(t *testing.T) {
 		}
 		return out
 	}
-	told, _ := decode(p.sess.feed(string(encode([]string{"CONFIG", "GET", "*"}))).reply)
-	got, want := pairs(told), pairs(p.conn.query(t, "CONFIG", "GET", "*"))
+	reported, _ := decode(p.sess.feed(string(encode([]string{"CONFIG", "GET", "*"}))).reply)
+	got, want := pairs(reported), pairs(p.conn.query(t, "CONFIG", "GET", "*"))
 	for _, own := range []string{"bind", "dir", "port", "protected-mode", "save"} { // the test sets them
 		delete(got, own)
 		delete(want, own)

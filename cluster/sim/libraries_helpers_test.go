@@ -26,8 +26,8 @@ func (h *hub) exerciseLock(t *testing.T, build impl.New, protocol, attempts int)
 		}
 		locks = append(locks, lock)
 	}
-	acquire := func(lock impl.Lock, patience time.Duration) impl.Lease {
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+	acquire := func(lock impl.Lock, timeout time.Duration) impl.Lease {
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
 		lease, err := lock.Acquire(ctx)
 		if err != nil && !errors.Is(err, impl.ErrNotObtained) && !errors.Is(err, impl.ErrUnknownOutcome) {

@@ -104,17 +104,17 @@ func (m *mirror) listen() {
 // forwardReplies forwards the server's output to the client.
 func (m *mirror) forwardReplies(far net.Conn) {
 	defer far.Close()
-	for told := 0; ; {
+	for reported := 0; ; {
 		m.mu.Lock()
-		for m.real.Len() == told && !m.over {
+		for m.real.Len() == reported && !m.over {
 			m.news.Wait()
 		}
-		b, over := bytes.Clone(m.real.Bytes()[told:]), m.over
+		b, over := bytes.Clone(m.real.Bytes()[reported:]), m.over
 		m.mu.Unlock()
 		if _, err := far.Write(b); err != nil || over && len(b) == 0 {
 			return
 		}
-		told += len(b)
+		reported += len(b)
 	}
 }
 

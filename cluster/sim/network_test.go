@@ -143,7 +143,7 @@ func TestDisconnectAndReconnect(t *testing.T) {
 		s.refused("second disconnect", s.Disconnect(s.ctx, "n1"))
 		s.ok("mend meanwhile", s.Mend(s.ctx, up))
 		if err := one.Set(s.ctx, "k", "v", 0).Err(); !timedOut(err) {
-			t.Errorf("mended, but the node is off the network: %v", err)
+			t.Errorf("healed, but the node is off the network: %v", err)
 		}
 		if err := two.Set(s.ctx, "k", "v", 0).Err(); !timedOut(err) {
 			t.Errorf("a node off the network says %v", err)

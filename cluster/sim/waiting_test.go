@@ -121,7 +121,7 @@ func TestExpiryIsAnnounced(t *testing.T) {
 
 // wait blocks the clients one after another. The returned function gives each reply with its time, in the
 // order of arrival.
-func (s testWorld) wait(key string, timeout time.Duration, clients ...string) (told func() []string) {
+func (s testWorld) wait(key string, timeout time.Duration, clients ...string) (reported func() []string) {
 	answers := make(chan string, len(clients))
 	began := time.Now()
 	for _, name := range clients {
@@ -149,14 +149,14 @@ func (s testWorld) wait(key string, timeout time.Duration, clients ...string) (t
 
 func TestWhoCameFirstIsServedFirst(t *testing.T) {
 	inTracedWorld(t, single(4), func(s testWorld) {
-		told := s.wait("lock:signal", 5*time.Second, "c2", "c3", "c1")
+		reported := s.wait("lock:signal", 5*time.Second, "c2", "c3", "c1")
 		rdb := s.redis("c4", "n1")
 		defer rdb.Close()
 		time.Sleep(time.Second)
 		s.ok("RPUSH", rdb.RPush(s.ctx, "lock:signal", "a", "b").Err())
 		want := []string{"c2 a 1s", "c3 b 1s", "c1 nothing 5s"}
-		if got := told(); !slices.Equal(got, want) {
-			t.Errorf("told %q, want %q", got, want)
+		if got := reported(); !slices.Equal(got, want) {
+			t.Errorf("reported %q, want %q", got, want)
 		}
 		trace := []string{
 			`n1 c4 RPUSH lock:signal "2" owner= value= pttl=-1`,
@@ -179,12 +179,12 @@ func TestADeadWaiterTakesASignal(t *testing.T) {
 		time.Sleep(time.Millisecond)
 		s.ok("cut", s.Cut(s.ctx, up, cluster.Drop))
 		time.Sleep(time.Second)
-		told := s.wait("lock:signal", 2*time.Second, "c2")
+		reported := s.wait("lock:signal", 2*time.Second, "c2")
 		rdb := s.redis("c3", "n1")
 		defer rdb.Close()
 		s.ok("RPUSH", rdb.RPush(s.ctx, "lock:signal", "a").Err())
-		if got := told(); !slices.Equal(got, []string{"c2 nothing 2s"}) {
-			t.Errorf("told %q", got)
+		if got := reported(); !slices.Equal(got, []string{"c2 nothing 2s"}) {
+			t.Errorf("reported %q", got)
 		}
 		s.ok("close", dead.Close())
 	})
@@ -231,7 +231,7 @@ func TestFaultsOnBlockingCommands(t *testing.T) {
 // After a stall, a node reads pending input before it checks timeouts.
 func TestWaitsOverAStall(t *testing.T) {
 	inTracedWorld(t, single(3), func(s testWorld) {
-		told := s.wait("signal", 2*time.Second, "c1", "c2")
+		reported := s.wait("signal", 2*time.Second, "c1", "c2")
 		rdb := s.redis("c3", "n1")
 		defer rdb.Close()
 		s.ok("stall", s.Stall(s.ctx, "n1"))
@@ -240,10 +240,10 @@ func TestWaitsOverAStall(t *testing.T) {
 		}
 		time.Sleep(4 * time.Second)
 		s.ok("unstall", s.Unstall(s.ctx, "n1"))
-		got := told()
+		got := reported()
 		slices.Sort(got) // both replies come at one instant
 		if !slices.Equal(got, []string{"c1 a 4.3s", "c2 nothing 4.3s"}) {
-			t.Errorf("told %q", got)
+			t.Errorf("reported %q", got)
 		}
 	})
 }

@@ -35,7 +35,7 @@ func TestLock(t *testing.T) {
 		goredis = "github.com/redis/go-redis/v9.(*Client).Process"
 		server  = "github.com/alicebob/miniredis/v2/server.(*Server).servePeer"
 		std     = "sync.(*Mutex).Unlock"
-		door    = "github.com/holdfast-io/holdfast/harness/play.(*recorded).ask"
+		wrapper = "github.com/holdfast-io/holdfast/harness/play.(*recorded).ask"
 		user    = "example.com/orders.(*Locker).Lock"
 	)
 	for name, c := range map[string]struct {
@@ -44,16 +44,16 @@ func TestLock(t *testing.T) {
 	}{
 		"lock":                          {stack(std, lock, client), true},
 		"library below the lock":        {stack(goredis, lock, client), true},
-		"lock of a user":                {stack(std, user, door, client), true},
-		"module that begins with go.":   {stack(std, "go.example.com/orders.(*Locker).Lock", door, client), true},
-		"behind a wrapper of ours":      {stack(user, Module+"internal/frontend/gotest.(*probed).Acquire", door, client), true},
-		"a lock that our tests run":     {stack(std, goredis, Module+"tests/internal/corpus/reported.(*lock).Acquire", door, client), true},
+		"lock of a user":                {stack(std, user, wrapper, client), true},
+		"module that begins with go.":   {stack(std, "go.example.com/orders.(*Locker).Lock", wrapper, client), true},
+		"behind a wrapper of ours":      {stack(user, Module+"internal/frontend/gotest.(*probed).Acquire", wrapper, client), true},
+		"a lock that our tests run":     {stack(std, goredis, Module+"tests/internal/corpus/reported.(*lock).Acquire", wrapper, client), true},
 		"recovered in a constructor":    {stack(Module+"harness/simulator.protect.func1", "panic", user, Module+"harness/play.BuildLocks"), true},
 		"a store's driver":              {stack("github.com/jackc/pgx/v5.(*Conn).Exec", Module+"resource.(*postgres).Do", client), false},
 		"a library of the command line": {stack("github.com/spf13/cobra.(*Command).Execute", Module+"cli.Main"), false},
-		"lock of a program":             {stack(std, "main.(*Locker).Lock", door, client), true},
+		"lock of a program":             {stack(std, "main.(*Locker).Lock", wrapper, client), true},
 		"started by it":                 {stack(std, "main.(*Locker).renew", "created by main.(*Locker).Lock"), true},
-		"harness at its door":           {stack(std, door, client), false},
+		"harness in its wrapper":        {stack(std, wrapper, client), false},
 		"harness":                       {stack(std, client), false},
 		"network below the lock":        {stack(network, goredis, lock, client), false},
 		"library's own":                 {stack(std, goredis), true},

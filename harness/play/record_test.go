@@ -118,26 +118,26 @@ func TestValid(t *testing.T) {
 
 	h, n := hold(&plainLease{})
 	if !h.valid() || h.lost() != nil || last(n) != history.Acquire {
-		t.Errorf("a lease that tells nothing: %+v", n.ops)
+		t.Errorf("a lease that reports nothing: %+v", n.ops)
 	}
 
-	told := &leaseWithOptions{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
-	h, n = hold(told)
+	reported := &leaseWithOptions{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
+	h, n = hold(reported)
 	if !h.valid() || last(n) != history.Acquire {
 		t.Errorf("nothing new was told, and %s was noted", last(n))
 	}
-	told.until = told.until.Add(time.Hour)
+	reported.until = reported.until.Add(time.Hour)
 	if !h.valid() || last(n) != history.Check || n.ops[2].Until == nil || len(n.ops) != 3 {
 		t.Errorf("the end moved on: %+v", n.ops)
 	}
-	told.until = time.Now().Add(-time.Nanosecond)
+	reported.until = time.Now().Add(-time.Nanosecond)
 	if h.valid() || last(n) != history.Abandon {
 		t.Errorf("the end has passed: %+v", n.ops)
 	}
 
-	told = &leaseWithOptions{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
-	h, n = hold(told)
-	close(told.lost)
+	reported = &leaseWithOptions{until: time.Now().Add(time.Hour), lost: make(chan struct{})}
+	h, n = hold(reported)
+	close(reported.lost)
 	if h.valid() || last(n) != history.Lost {
 		t.Errorf("the lease was lost: %+v", n.ops)
 	}

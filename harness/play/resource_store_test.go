@@ -28,20 +28,20 @@ func (f *failOnceStore) Do(ctx context.Context, c value.Call) (value.Outcome, er
 func TestResourceStopsAfterAStoreError(t *testing.T) {
 	store := &failOnceStore{Builtin: value.NewBuiltin(value.Guarded)}
 	var seen []history.Resource
-	var told []error
-	door := NewResource(store, func(ev history.Event) { seen = append(seen, *ev.Resource) }, func(err error) { told = append(told, err) })
-	session := door.Session("c1")
+	var reported []error
+	endpoint := NewResource(store, func(ev history.Event) { seen = append(seen, *ev.Resource) }, func(err error) { reported = append(reported, err) })
+	session := endpoint.Session("c1")
 	write := []byte(`{"f":"write","fence":1}`)
-	if got := string(session(write)); got != `{"version":1}` || door.Err() != nil {
-		t.Fatalf("the first: %s, %v", got, door.Err())
+	if got := string(session(write)); got != `{"version":1}` || endpoint.Err() != nil {
+		t.Fatalf("the first: %s, %v", got, endpoint.Err())
 	}
 	for range 3 {
 		if got := session(write); got != nil {
 			t.Errorf("answered %s", got)
 		}
 	}
-	if door.Err() == nil || len(told) != 1 || store.calls != 2 || len(seen) != 1 {
-		t.Errorf("err %v, told %v, %d calls, recorded %v", door.Err(), told, store.calls, seen)
+	if endpoint.Err() == nil || len(reported) != 1 || store.calls != 2 || len(seen) != 1 {
+		t.Errorf("err %v, told %v, %d calls, recorded %v", endpoint.Err(), reported, store.calls, seen)
 	}
 }
 
@@ -67,13 +67,13 @@ func TestResourceStopsIfTheStoreChangesByItself(t *testing.T) {
 		for _, call := range []string{`{"f":"read"}`, `{"f":"write","seen":2}`} {
 			store := &driftingStore{Builtin: value.NewBuiltin(value.Plain), by: by}
 			seen := 0
-			door := NewResource(store, func(history.Event) { seen++ }, nil)
-			session := door.Session("c1")
+			endpoint := NewResource(store, func(history.Event) { seen++ }, nil)
+			session := endpoint.Session("c1")
 			for range 2 {
 				session([]byte(`{"f":"write"}`))
 			}
-			if got := session([]byte(call)); got != nil || door.Err() == nil || !strings.Contains(door.Err().Error(), want) || seen != 2 {
-				t.Errorf("%s after a change by %d: answered %s, recorded %d, %v, want %q", call, by, got, seen, door.Err(), want)
+			if got := session([]byte(call)); got != nil || endpoint.Err() == nil || !strings.Contains(endpoint.Err().Error(), want) || seen != 2 {
+				t.Errorf("%s after a change by %d: answered %s, recorded %d, %v, want %q", call, by, got, seen, endpoint.Err(), want)
 			}
 		}
 	}

@@ -133,7 +133,7 @@ func (a *actor) work(ctx context.Context, held []*hold) bool {
 	slice := left
 	var lost <-chan struct{}
 	for _, h := range held {
-		if _, tells := h.lease.(impl.Validity); tells || h.lost() != nil {
+		if _, reportsValidity := h.lease.(impl.Validity); reportsValidity || h.lost() != nil {
 			slice = (a.TTL / checks).Truncate(time.Microsecond)
 		}
 		if lost == nil {

@@ -253,7 +253,7 @@ func lossNotice(t *testing.T, s *store) {
 	case ok:
 		t.Logf("granted to the next %v after the cut", at.Sub(cut))
 		if s.order && at.Before(lost) {
-			t.Errorf("granted %v before the loss was told", lost.Sub(at))
+			t.Errorf("granted %v before the loss was reported", lost.Sub(at))
 		}
 	}
 	network.set(open)

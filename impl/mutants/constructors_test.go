@@ -52,13 +52,13 @@ func TestOldConstructors(t *testing.T) {
 		{"transaction", old(transaction.NewWith, transaction.Mistakes{}), old(transaction.NewWith, transaction.Mistakes{WatchesLate: true})},
 		{"watchdog", old(watchdog.NewWith, watchdog.Mistakes{}), old(watchdog.NewWith, watchdog.Mistakes{Shrinks: true})},
 	} {
-		for folder, build := range map[string]impl.New{"impl/": c.right, "impl/mutants/": c.wrong} {
+		for dir, build := range map[string]impl.New{"impl/": c.right, "impl/mutants/": c.wrong} {
 			lock, err := build(env)
 			if err != nil {
 				t.Fatalf("%s: %v", c.name, err)
 			}
-			if path := reflect.TypeOf(lock).Elem().PkgPath(); !strings.HasSuffix(path, "/"+folder+c.name) {
-				t.Errorf("%s: built by %s, want %s%[1]s", c.name, path, folder)
+			if path := reflect.TypeOf(lock).Elem().PkgPath(); !strings.HasSuffix(path, "/"+dir+c.name) {
+				t.Errorf("%s: built by %s, want %s%[1]s", c.name, path, dir)
 			}
 			if err := lock.(io.Closer).Close(); err != nil {
 				t.Error(err)

@@ -185,7 +185,7 @@ func TestValidity(t *testing.T) {
 		start := time.Now()
 		until := redistest.Acquire(t, lock).(impl.Validity).Until()
 		if got := until.Sub(start); got != 9*time.Second || time.Since(start) != 30*time.Millisecond {
-			t.Errorf("told %v after the start, %v of it spent", got, time.Since(start))
+			t.Errorf("reported %v after the start, %v of it spent", got, time.Since(start))
 		}
 	})
 }

@@ -50,10 +50,10 @@ func TestLossIsReportedInTime(t *testing.T) {
 		until := s.Until()
 		<-s.Lost()
 		if now := time.Now(); now.After(until) || until.Sub(now) > ttl/100 {
-			t.Errorf("told at %v, valid until %v", now.Sub(start), until.Sub(start))
+			t.Errorf("reported at %v, valid until %v", now.Sub(start), until.Sub(start))
 		}
 		if !n.Exists(key) {
-			t.Error("the server let go before the loss was told")
+			t.Error("the server let go before the loss was reported")
 		}
 		if s.Until().After(time.Now()) {
 			t.Error("valid after the loss")
@@ -81,7 +81,7 @@ func TestRefusedRenewal(t *testing.T) {
 		held := acquire(t, b)
 		<-s.Lost()
 		if took := time.Since(start); took > ttl/3 {
-			t.Errorf("told after %v, want the next renewal", took)
+			t.Errorf("reported after %v, want the next renewal", took)
 		}
 		if err := s.Release(t.Context()); !errors.Is(err, impl.ErrNotHeld) {
 			t.Errorf("release: %v, want not held", err)

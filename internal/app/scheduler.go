@@ -182,8 +182,8 @@ func (s *scheduler) loop() {
 func (s *scheduler) choose(worker, last int) *heldRequest {
 	r := s.run
 	if worker > orders.Any { // the second half of a run is left for the workers to finish
-		patience := max(r.setting.Duration, min(r.setting.ttl(), maxDelay)) + time.Second
-		return s.awaitRequest(worker, min(max(r.now(), r.Plan.Starts[worker-1])+patience, r.Plan.Stop/2))
+		timeout := max(r.setting.Duration, min(r.setting.ttl(), maxDelay)) + time.Second
+		return s.awaitRequest(worker, min(max(r.now(), r.Plan.Starts[worker-1])+timeout, r.Plan.Stop/2))
 	}
 	oldest := s.awaitRequest(orders.Any, r.Plan.Stop)
 	r.mu.Lock()

@@ -107,15 +107,15 @@ func (b *tab) recordEvent(ev any) {
 	case *network.EventRequestWillBeSent:
 		b.asked = append(b.asked, e.Request.URL)
 	case *runtime.EventExceptionThrown:
-		b.wrong = append(b.wrong, "exception: "+told(e.ExceptionDetails))
+		b.wrong = append(b.wrong, "exception: "+reported(e.ExceptionDetails))
 	case *runtime.EventConsoleAPICalled:
-		b.wrong = append(b.wrong, fmt.Sprintf("console.%s: %s", e.Type, told(e.Args)))
+		b.wrong = append(b.wrong, fmt.Sprintf("console.%s: %s", e.Type, reported(e.Args)))
 	case *log.EventEntryAdded:
-		b.wrong = append(b.wrong, fmt.Sprintf("%s: %s %v", e.Entry.Level, e.Entry.Text, told(e.Entry)))
+		b.wrong = append(b.wrong, fmt.Sprintf("%s: %s %v", e.Entry.Level, e.Entry.Text, reported(e.Entry)))
 	}
 }
 
-func told(v any) string {
+func reported(v any) string {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return err.Error()
@@ -221,11 +221,11 @@ func (b *tab) fits(what string) {
 }
 
 // processesOf lists the processes whose command line contains the directory.
-func processesOf(folder string) []string {
+func processesOf(dir string) []string {
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline") // the pattern is fine; elsewhere there is none
 	var found []string
 	for _, f := range files {
-		if line, err := os.ReadFile(f); err == nil && bytes.Contains(line, []byte(folder)) {
+		if line, err := os.ReadFile(f); err == nil && bytes.Contains(line, []byte(dir)) {
 			found = append(found, f+": "+strings.ReplaceAll(string(line), "\x00", " "))
 		}
 	}

@@ -17,10 +17,10 @@ func cellRun(lock, scenario string, v checker.Verdict, outcome, report string) r
 		Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: v, Kind: outcome}}}
 }
 
-func writeMatrix(t *testing.T, m reports.Matrix, folder string) string {
+func writeMatrix(t *testing.T, m reports.Matrix, dir string) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := page.WriteMatrix(&b, m, folder); err != nil {
+	if err := page.WriteMatrix(&b, m, dir); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -83,8 +83,8 @@ func TestMatrixPage(t *testing.T) {
 // Names are escaped, and no name creates a link to anything but a local file.
 func TestHostileMatrix(t *testing.T) {
 	for _, bad := range append([]string{"javascript:alert(1)", "//evil.example/x", "a b#c?d%2e"}, hostile...) {
-		folder := strings.ReplaceAll(bad, "/", "_")
-		r := cellRun(bad, bad, checker.Violation, bad, filepath.Join(folder, "report.html"))
+		dir := strings.ReplaceAll(bad, "/", "_")
+		r := cellRun(bad, bad, checker.Violation, bad, filepath.Join(dir, "report.html"))
 		r.Repeat = bad
 		m := reports.MatrixOf([]reports.Run{r}, nil, nil, []reports.Claim{{Lock: bad, Claim: bad, Promise: bad, Scenarios: []string{bad}}})
 		m.Tally = bad
@@ -106,7 +106,7 @@ func TestHostileMatrix(t *testing.T) {
 				continue
 			}
 			u, err := url.Parse(to)
-			if err != nil || u.Scheme != "" || u.Host != "" || u.Fragment != "" || u.RawQuery != "" || u.Path != "./"+folder+"/report.html" {
+			if err != nil || u.Scheme != "" || u.Host != "" || u.Fragment != "" || u.RawQuery != "" || u.Path != "./"+dir+"/report.html" {
 				t.Errorf("%.30q leads to %.60q", bad, to)
 			}
 		}

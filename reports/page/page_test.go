@@ -379,13 +379,13 @@ func many(ops int) *history.History {
 }
 
 func BenchmarkWrite(b *testing.B) {
-	pause, story := realRun(b, "kleppmann-gc-pause", "basic")
+	pause, paused := realRun(b, "kleppmann-gc-pause", "basic")
 	jump, nodes := realRun(b, "kleppmann-clock-jump", "redlock")
 	for _, c := range []struct {
 		name string
 		r    reports.Run
 		h    *history.History
-	}{{"gc-pause", pause, story}, {"clock-jump", jump, nodes}, {"100000-ops", pause, many(100_000)}} {
+	}{{"gc-pause", pause, paused}, {"clock-jump", jump, nodes}, {"100000-ops", pause, many(100_000)}} {
 		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
 				b.ReportMetric(float64(len(write(b, c.r, c.h))), "bytes")

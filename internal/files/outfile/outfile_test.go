@@ -24,9 +24,9 @@ func holds(t *testing.T, path, want string) {
 }
 
 // lists wants nothing else in a directory: no temporary file may stay.
-func lists(t *testing.T, folder string, want ...string) {
+func lists(t *testing.T, directory string, want ...string) {
 	t.Helper()
-	entries, err := os.ReadDir(folder)
+	entries, err := os.ReadDir(directory)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +35,7 @@ func lists(t *testing.T, folder string, want ...string) {
 		got = append(got, e.Name())
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
-		t.Errorf("%s has %v, not %v", folder, got, want)
+		t.Errorf("%s has %v, not %v", directory, got, want)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestNeighboursStay(t *testing.T) {
 		func() error { return Check(".") },
 	} {
 		if err := f(); !errors.Is(err, ErrFolder) {
-			t.Errorf("a folder as target: %v", err)
+			t.Errorf("a directory as target: %v", err)
 		}
 	}
 	lists(t, filepath.Join(dir, "folder"), "precious")
@@ -175,16 +175,16 @@ func TestWriteToAnOwnDescriptor(t *testing.T) {
 // TestRemove takes what Write would replace, and nothing else.
 func TestRemove(t *testing.T) {
 	dir := t.TempDir()
-	file, link, pipe, folder := filepath.Join(dir, "res.json"), filepath.Join(dir, "latest"), filepath.Join(dir, "pipe"), filepath.Join(dir, "runs")
+	file, link, pipe, directory := filepath.Join(dir, "res.json"), filepath.Join(dir, "latest"), filepath.Join(dir, "pipe"), filepath.Join(dir, "runs")
 	must(t, os.Symlink("res.json", link))
 	must(t, unix.Mkfifo(pipe, 0o600))
-	must(t, os.Mkdir(folder, 0o755))
+	must(t, os.Mkdir(directory, 0o755))
 	for _, path := range []string{file, link} {
 		must(t, Write(file, []byte("old")))
 		must(t, Remove(path))
 		lists(t, dir, "latest", "pipe", "runs")
 	}
-	for _, path := range []string{file, link, pipe, folder, "/dev/stdout", "/dev/null", filepath.Join(dir, "no", "res.json"), filepath.Join(pipe, "x")} {
+	for _, path := range []string{file, link, pipe, directory, "/dev/stdout", "/dev/null", filepath.Join(dir, "no", "res.json"), filepath.Join(pipe, "x")} {
 		must(t, Remove(path))
 	}
 	lists(t, dir, "latest", "pipe", "runs")

@@ -160,17 +160,17 @@ type mutant struct {
 // MutantSeeds is the number of seeds within which a mutant must be caught.
 const MutantSeeds = 3
 
-// storyDir has the scenarios that are too specific to be built in.
-const storyDir = "campaign/testdata/stories/"
+// scenarioDir has the scenarios that are too specific to be built in.
+const scenarioDir = "campaign/testdata/stories/"
 
 func mutants(root string) []known.Entry {
 	var all []known.Entry
 	for _, group := range mutantGroups {
 		for _, m := range group.mutants {
 			w := known.Witness{Scenario: m.scenario, Seed: cmp.Or(m.seed, 1), TTL: m.ttl}
-			story := storyDir + m.scenario + ".yaml"
-			if _, err := os.Stat(filepath.Join(root, story)); err == nil {
-				w.Scenario = story
+			file := scenarioDir + m.scenario + ".yaml"
+			if _, err := os.Stat(filepath.Join(root, file)); err == nil {
+				w.Scenario = file
 			}
 			all = append(all, known.Entry{
 				Name: m.name, Kind: known.Mutant, Lock: m.name, Want: known.Want{Finding: m.finding}, Witness: w, Source: m.source, Group: group.name,
