@@ -20,7 +20,7 @@ func (v evidence) lockOf(h *hold) Lock { return v.profile.Locks[keyPattern(h.key
 
 // reliesOn reports whether a worker goes on as if it had a lease that it has lost: it tries to renew or release it.
 func (v evidence) reliesOn(h *hold) bool {
-	return v.lockOf(h).isLease() && v.alive(h) && v.isAcknowledged(h) && v.asksAfterLoss(v.Trace, h)
+	return v.isKnownLock(h) && v.lockOf(h).isLease() && v.alive(h) && v.isAcknowledged(h) && v.asksAfterLoss(v.Trace, h)
 }
 
 // isExcused reports whether the run has a fault under which no lock can tell its holders apart.
@@ -70,7 +70,7 @@ func (v evidence) foreignExtension() *cause {
 			e, previous := &v.Events[i], point{evidence: v, event: i}.previous()
 			repairs := previous != nil && strings.Contains(previous.Text, "TTL ") // it has seen the key without one
 			matters := v.Exits[h.worker-1].At > e.At || v.Broken != "" && v.blocks(h)
-			if lock := v.lockOf(h); matters && !v.isExcused() && !repairs && lock.isLease() && !lock.Shared && !lock.HandedOver {
+			if lock := v.lockOf(h); matters && v.isKnownLock(h) && !v.isExcused() && !repairs && lock.isLease() && !lock.Shared && !lock.HandedOver {
 				return &cause{"foreign-extension", i, fmt.Sprintf("w%d extended %s while w%d held it.", e.Worker, v.shown(h.key), h.worker)}
 			}
 		}
@@ -128,7 +128,7 @@ func (v evidence) overlapsSuccessor() *cause {
 // overwritten applies if a worker replaces the token in a lock whose lease has not ended.
 func (v evidence) overwritten() *cause {
 	for _, h := range v.holds {
-		if h.how != takenOver || v.isExcused() || v.lockOf(h).Shared || !v.lockOf(h).isLease() || !v.alive(h) || v.isFlag(h) {
+		if h.how != takenOver || !v.isKnownLock(h) || v.isExcused() || v.lockOf(h).Shared || !v.lockOf(h).isLease() || !v.alive(h) || v.isFlag(h) {
 			continue
 		}
 		matters := v.Broken != "" || v.afterLoss(v.Trace, h, func(i int) bool { return v.isWork(v.Trace, i) && v.profile.Guarded[v.Events[i].site()] }) >= 0
@@ -138,7 +138,7 @@ func (v evidence) overwritten() *cause {
 	}
 	for _, i := range v.refused { // with equal values, the key shows no new holder
 		e, h := &v.Events[i], v.holdThroughout(i, v.Events[i].At)
-		if h != nil && e.Reply == "OK" && strings.HasPrefix(e.Text, "SET") && e.Text == v.Events[h.acquire].Text && v.lockOf(h).Released && v.Plan.Fault == NoFault {
+		if h != nil && v.isKnownLock(h) && e.Reply == "OK" && strings.HasPrefix(e.Text, "SET") && e.Text == v.Events[h.acquire].Text && v.lockOf(h).Released && v.Plan.Fault == NoFault {
 			return &cause{"race", i, fmt.Sprintf("w%d set %s while w%d held it.", e.Worker, v.shown(h.key), h.worker)}
 		}
 	}

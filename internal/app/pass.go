@@ -65,6 +65,9 @@ func (s *search) weighEvidence(calm []*Trace) {
 	case !slices.ContainsFunc(calm, func(t *Trace) bool { return !t.Blind }):
 		s.doubt = "the check made no request and read neither a file in $HOLDFAST_DIR nor one that a worker wrote, " +
 			"so it cannot tell right from wrong. Let it read the data that the lock protects"
+	case calm[0].Unchecked && s.Workers > 1 && !s.hasKnownLock():
+		s.doubt = "no key kept a worker out: each went on in the same way, whether or not another had set it. Either the program has no lock, " +
+			"or it ignores it. State an invariant with --check or --once, or name the lock with --lock-key"
 	case calm[0].Unchecked:
 		s.omit("the data: only the locking was judged, because no invariant was given")
 	case !worked && !calm[0].Unmatched:

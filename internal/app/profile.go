@@ -50,8 +50,10 @@ type Lock struct {
 	// Releases counts the holds that were released. Recurrences counts those that were left to
 	// expire, after which the key was set again by the same worker or without harm.
 	Releases, Recurrences int
-	// Exclusive is true if it has kept a worker out, and Shared if it has had several holders at once.
+	// Exclusive is true if it has refused a worker, and Shared if it has had several holders at once.
 	Exclusive, Shared bool
+	// KeepsOut is true if a worker that found it taken has left out some of the holder's work.
+	KeepsOut bool
 	// Persists is true if it is left without a TTL.
 	Persists bool
 	// Servers are those that have granted it, as in [Event].
@@ -117,6 +119,7 @@ func (p *Profile) learnLocks(t *Trace) {
 		lock.Shared = lock.Shared || h.shared
 		lock.Persists = lock.Persists || h.how == stillHeld && h.persists
 		lock.Exclusive = lock.Exclusive || slices.ContainsFunc(l.refused, func(i int) bool { return l.requests[i] == h.key && t.Events[i].Write })
+		lock.KeepsOut = lock.KeepsOut || l.keepsOut(t, h)
 		p.Locks[keyPattern(h.key)] = lock
 	}
 }
