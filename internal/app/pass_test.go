@@ -88,3 +88,19 @@ func TestABudgetKeepsWhatRunsWithoutFaultsHaveShown(t *testing.T) {
 		t.Errorf("the race was dropped: %v", r.NotTested)
 	}
 }
+
+func TestAPlanThatEndsBeforeTheWorkIsNoPass(t *testing.T) {
+	plan, err := app.ParsePlan("0s,0s/50ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	work := func(n node) {
+		n.lock("lock")
+		time.Sleep(time.Second)
+		n.do("SET", "paid", "x")
+		n.unlock("lock")
+	}
+	if _, r := search(t, nodeApp(work, node.paidOnce, false), app.Search{Workers: 2, Only: &plan}); r.ExitCode != judge.ExitUnknown {
+		t.Errorf("exit code %d", r.ExitCode)
+	}
+}

@@ -186,7 +186,7 @@ func (v evidence) workInterrupted() *cause {
 		e := &v.Events[i]
 		isHit := v.Plan.hits(e.Worker, func(f Fault) bool { return !f.delays() })
 		if isHit && e.At >= 0 && (e.Kind != Output && v.isWork(v.Trace, i) || v.needsLock(i)) {
-			return v.unexplained()
+			return &cause{"interrupted", v.Struck, fmt.Sprintf("w%d had begun its work before the fault.", e.Worker)}
 		}
 	}
 	return nil
