@@ -62,9 +62,13 @@ func readFinding(path string) (string, *app.StoredFinding, error) {
 	if entries, err := os.ReadDir(path); err == nil {
 		return onlyFinding(path, entries)
 	}
+	isPage := filepath.Ext(path) == ".html" && isFile(path)
 	path = withExtension(path, ".json")
-	if !isFile(path) || isRunDirectory(filepath.Dir(path)) {
+	switch {
+	case isRunDirectory(filepath.Dir(path)), !isFile(path) && !isPage:
 		return "", nil, nil
+	case !isFile(path):
+		return "", nil, &usageError{msg: fmt.Sprintf("the page has no data beside it: keep %s with it, or name the directory of a lock's run", path)}
 	}
 	finding, err := app.ReadFinding(os.OpenFile, path)
 	if errors.Is(err, app.ErrNoFinding) {
@@ -129,8 +133,10 @@ func replayFinding(ctx context.Context, std streams, path string, finding *app.S
 }
 
 // quotedPart matches a piece of a word of [quoteWithout]: a variable, a quoted text, an escaped
-// character, or a plain text.
-var quotedPart = regexp.MustCompile(`^(?:"\$(\w+)"|'([^']*)'|\\(.)|([^ '"\\]+))`)
+// character, a plain text, or a text with escapes.
+var quotedPart = regexp.MustCompile(`^(?:"\$(\w+)"|'([^']*)'|\\(.)|([^ '"\\$]+)|\$'((?:[^'\\]|\\.)*)')`)
+
+var errMalformedCommand = errors.New("the stored command is malformed; run holdfast test again")
 
 // unquoteWords reverses [quoteWithout] for a list of words, with the secrets of the environment.
 func unquoteWords(line string) ([]string, error) {
@@ -142,13 +148,17 @@ func unquoteWords(line string) ([]string, error) {
 		}
 		m := quotedPart.FindStringSubmatch(line)
 		if m == nil {
-			return nil, errors.New("the stored command is malformed; run holdfast test again")
+			return nil, errMalformedCommand
+		}
+		unescaped, err := unescape(m[5])
+		if err != nil {
+			return nil, errMalformedCommand
 		}
 		value, isSet := os.LookupEnv(m[1])
 		if m[1] != "" && !isSet {
 			return nil, fmt.Errorf("set the environment variable %s, which has a secret that was not stored", m[1])
 		}
-		words[len(words)-1] += value + m[2] + m[3] + m[4]
+		words[len(words)-1] += value + m[2] + m[3] + m[4] + unescaped
 		line = line[len(m[0]):]
 	}
 	return words, nil

@@ -43,4 +43,7 @@ func TestStoredFinding(t *testing.T) {
 	programIn(t, dir, bare, "report", stored+".json", "-o", stored+".json").want(t, exitUsage)
 	put(t, filepath.Join(dir, stored+"-2.json"), read(t, filepath.Join(dir, stored+".json")))
 	programIn(t, dir, bare, "replay", filepath.Dir(stored)).want(t, exitUsage, "several findings")
+	put(t, filepath.Join(dir, "newer.json"), `{"schema": "holdfast/finding/v2"}`)
+	programIn(t, dir, bare, "replay", "newer.json").want(t, reports.ExitError, "use a newer holdfast")
+	programIn(t, dir, bare, "replay", "again.html").want(t, exitUsage, "keep again.json with it")
 }

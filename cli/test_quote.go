@@ -4,7 +4,10 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
@@ -67,7 +70,7 @@ func quoteWithout(word string, found []secret.Span, secrets secret.Redactor) str
 		}
 		plain += word[end : end+at.Start]
 		if plain != "" {
-			quoted += runs.Quote(plain)
+			quoted += quoteLine(plain)
 		}
 		quoted += `"$` + name + `"`
 		plain, end = "", end+at.End
@@ -76,7 +79,22 @@ func quoteWithout(word string, found []secret.Span, secrets secret.Redactor) str
 	if plain == "" && quoted != "" {
 		return quoted
 	}
-	return quoted + runs.Quote(plain)
+	return quoted + quoteLine(plain)
+}
+
+// quoteLine quotes a word so that it fits in one printable line, which would otherwise change a
+// script of several lines. The form $'...' is that of bash, zsh and POSIX 2024.
+func quoteLine(word string) string {
+	if utf8.ValidString(word) && !strings.ContainsFunc(word, unicode.IsControl) {
+		return runs.Quote(word)
+	}
+	escaped := strings.TrimSuffix(strconv.Quote(word)[1:], `"`)
+	return "$'" + strings.NewReplacer(`\\`, `\\`, `\"`, `"`, `'`, `\'`).Replace(escaped) + "'"
+}
+
+// unescape reverses [quoteLine] for the text between $' and '.
+func unescape(text string) (string, error) {
+	return strconv.Unquote(`"` + strings.NewReplacer(`\\`, `\\`, `\'`, `'`, `"`, `\"`).Replace(text) + `"`)
 }
 
 var identifier = regexp.MustCompile(`^[A-Za-z_]\w*$`)

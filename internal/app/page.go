@@ -59,6 +59,9 @@ func ReadFinding(open func(string, int, os.FileMode) (*os.File, error), path str
 	if err := infile.JSON(text, &f, false); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	if family, _, _ := strings.Cut(findingSchema, "/v"); f.Schema != findingSchema && strings.HasPrefix(f.Schema, family+"/v") {
+		return nil, fmt.Errorf("%s has the format %q, and this version reads only %q: use a newer holdfast", path, f.Schema, findingSchema)
+	}
 	if f.Schema != findingSchema {
 		return nil, fmt.Errorf("%s: %w", path, ErrNoFinding)
 	}
