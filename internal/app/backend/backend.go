@@ -36,6 +36,9 @@ var schemes = map[string]struct{ protocol, port string }{
 // Parse reads the URL of a server, also in the forms of JDBC and SQLAlchemy.
 func Parse(text string) (Server, error) {
 	u, err := url.Parse(strings.TrimPrefix(text, "jdbc:"))
+	if err != nil && strings.Contains(text, "@") {
+		return Server{}, fmt.Errorf("%q is not a valid URL. In a password, write %% as %%25, / as %%2F and # as %%23", secret.Redact(secret.Hide(text)))
+	}
 	if err != nil || u.Hostname() == "" {
 		return Server{}, fmt.Errorf("%q is not a URL with a host, such as postgres://user@127.0.0.1:5432/db", secret.Redact(secret.Hide(text)))
 	}

@@ -37,6 +37,7 @@ func (m *SQLMonitor) Waits(s Server, session uint32) (waiting bool, blockers []u
 		if db, err = openDatabase(s); err != nil {
 			return false, nil, err
 		}
+		db.SetConnMaxIdleTime(time.Second) // a setup that drops the database waits five seconds for other sessions
 		m.open[s] = db
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), monitorTimeout)

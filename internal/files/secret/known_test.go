@@ -3,10 +3,10 @@ package secret
 import "testing"
 
 func TestKnownSecretsAreFoundInAnyEncoding(t *testing.T) {
-	r := NewRedactor([]string{"postgres://db/shop?password=Zq7query&sslmode=disable"}, []string{"API_TOKEN=Zq7/a b<é", "PRIVATE_KEY=--\nZq7-a-line-of-a-key\n--"})
+	r := NewRedactor([]string{"postgres://db/shop?password=Zq7query&sslmode=disable"}, []string{"SECRET_KEY_BASE=Zq7rails", "API_TOKEN=Zq7/a b<é", "PRIVATE_KEY=--\nZq7-a-line-of-a-key\n--"})
 	for _, form := range []string{
 		"Zq7/a b<é", "Zq7%2Fa+b%3C%C3%A9", "Zq7%2fa%20b%3c%c3%a9", "Zq7/a%20b%3C%C3%A9", "Zq7%252Fa%2520b%253C%25C3%25A9",
-		`Zq7\/a b\u003c\u00e9`, `Zq7/a b<\xc3\xa9`, "Zq7query", "Zq7-a-line-of-a-key",
+		`Zq7\/a b\u003c\u00e9`, `Zq7/a b<\xc3\xa9`, "Zq7query", "Zq7-a-line-of-a-key", "Zq7rails",
 	} {
 		if got := r.Redact("1%20" + form + "2"); got != "1%20PASSWORD2" {
 			t.Errorf("%q became %q", form, got)

@@ -13,7 +13,7 @@ const (
 	// secretName ends the name of a setting that holds a secret. A plain "token" or "key" is
 	// not among them: locks have both, and reports need them.
 	secretName = `(?:passw(?:or)?d|passphrase|requirepass|masterauth|secret|credentials?|(?:\b|_)pass|_pwd|[;?&]pwd|(?:\b|_)auth` +
-		`|(?:api|access|private|secret)[_-]?key|(?:auth|access|api|session|refresh|[?&])[_-]?token|[?&](?:key|sig|signature)|password[_-]?(?:hash|digest|confirmation))`
+		`|(?:api|access|private|secret)[_-]?key|secret[_-]?key[_-]?base|(?:auth|access|api|session|refresh|[?&])[_-]?token|[?&](?:key|sig|signature)|password[_-]?(?:hash|digest|confirmation))`
 	quoted       = `"((?:[^"\\\n]|\\.)+)|'((?:[^'\\\n]|\\.)+)|\\"((?:[^"\\\n]|\\[^"])+)` // the closing quote may be cut off
 	value        = `(?:b?(?:` + quoted + `)|([^\s"']+))`
 	argument     = `(?:b?(?:` + quoted + `)\\?["']?|([^\s"'\\,\[\](){}$][^\s\\]*))`
