@@ -52,7 +52,7 @@ const (
 )
 
 // Locatable is a connection that receives the source location of each write, where the
-// program's runtime reports it.
+// program's runtime reports it. A write that combines several of the program's has a line for each.
 type Locatable interface{ SetLocation(string) }
 
 // ExitError is what [Program.Ended] receives when all processes of an application have exited.

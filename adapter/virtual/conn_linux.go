@@ -22,7 +22,7 @@ type conn struct {
 	dialed    bool  // dialing has started
 	number    int64 // from the inode of the program's end, which its duplicates share
 	keepalive keepalive
-	// location is the source location of the bytes that have not been flushed yet.
+	// location has the source location of each write that has not been flushed yet, one per line.
 	location string
 	// out is what has been read from the socket since the last wait.
 	out    []byte

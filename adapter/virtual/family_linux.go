@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -284,7 +285,7 @@ func (p *Process) setLocation(number int64, text string) {
 	defer p.mu.Unlock()
 	for _, c := range slices.Backward(p.conns) {
 		if c.number == number {
-			c.location = text
+			c.location = strings.TrimPrefix(c.location+"\n"+text, "\n")
 			return
 		}
 	}

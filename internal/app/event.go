@@ -66,7 +66,11 @@ type Event struct {
 }
 
 // Part is one command of a pipeline.
-type Part struct{ Shown, ShownReply string }
+type Part struct {
+	Shown, ShownReply string
+	// Line is set if the program wrote each command by itself.
+	Line string `json:",omitempty"`
+}
 
 // Access is one command of Redis on one key, or the key's expiry.
 type Access struct {

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,6 +56,7 @@ func (v evidence) split(s step, whole bool) (rows []step) {
 	for i, part := range e.Parts {
 		row := s
 		row.What, row.Culprit = exchange(e.Server, part.Shown, part.ShownReply, whole), s.Culprit && i == len(e.Parts)-1
+		row.Line = cmp.Or(part.Line, row.Line)
 		rows = append(rows, row)
 	}
 	rows[len(rows)-1].What += v.effect(s.event)

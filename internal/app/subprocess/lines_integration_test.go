@@ -3,6 +3,7 @@
 package subprocess
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,12 +15,25 @@ import (
 
 var namedLine = regexp.MustCompile(`(certain|ambiguous):(\S+:\d+)`)
 
+// commands returns the events of a trace, with one for each command of a pipeline.
+func commands(trace *app.Trace) (all []app.Event) {
+	for _, e := range trace.Events {
+		if len(e.Parts) == 0 {
+			all = append(all, e)
+		}
+		for _, part := range e.Parts {
+			all = append(all, app.Event{Request: e.Request, Text: part.Shown, Line: cmp.Or(part.Line, e.Line)})
+		}
+	}
+	return all
+}
+
 // wantTrueLines runs a program whose requests name their own lines. Unless located is set, any may lack its line.
 func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) *app.Trace {
 	t.Helper()
 	result, trace := judgePlan(t, a, plan, true)
 	named := 0
-	for _, e := range trace.Events {
+	for _, e := range commands(trace) {
 		m := namedLine.FindStringSubmatch(e.Text)
 		if m == nil || e.Request == 0 {
 			continue

@@ -14,6 +14,10 @@ async function main (url: string): Promise<Erased | void> {
     c.get('ambiguous:lines.ts:14')
   ])
   await a.get('certain:lines.ts:16')
+  await Promise.all([
+    a.get('certain:lines.ts:18'),
+    a.get('certain:lines.ts:19')
+  ])
   for (const client of [a, b, c]) client.disconnect()
 }
 
