@@ -288,7 +288,7 @@ func (v evidence) refusalBefore(event int) (text string) {
 		if v.Plan.Shared && slices.ContainsFunc(v.holds, func(h *hold) bool { return v.Events[h.acquire].Text == request.Text }) {
 			return ""
 		}
-		if request.Answered > 0 && request.Answered <= e.At {
+		if request.Answered != 0 && request.Answered <= e.At { // it is negative during a service's startup
 			return "found " + v.shown(v.requests[i]) + " taken"
 		}
 		text = "had no reply to its request for " + v.shown(v.requests[i])

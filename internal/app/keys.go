@@ -21,6 +21,7 @@ const (
 	Heartbeat Role = "heartbeat"    // one worker keeps it alive, and no other asks for it
 	Idle      Role = "housekeeping" // it is released at once, and guards no work
 	Status    Role = "status"       // it is set without a condition and deleted, beside a real lock
+	Data      Role = "data"         // it is created with NX and without a TTL, and then changed but never deleted
 )
 
 // keyUsage counts how the runs without faults use the keys of one pattern.
@@ -30,6 +31,8 @@ type keyUsage struct {
 	exclusive, wanted bool
 	// conditional is true if one was set with NX or in a script.
 	conditional bool
+	// changed is true if a plain command has changed one that had no TTL, and removed if one has ceased to exist.
+	changed, removed bool
 	// example is one of them, without secrets.
 	example string
 }
@@ -99,6 +102,20 @@ func (c *classifier) count(v evidence) {
 			u.wanted = true
 		}
 	}
+	c.countChanges(v)
+}
+
+func (c *classifier) countChanges(v evidence) {
+	exists := map[keyID]bool{}
+	for _, a := range v.Accesses {
+		existed := exists[a.id()]
+		exists[a.id()] = a.PTTL != -2
+		if u := c.usage[keyPattern(a.Key)]; u != nil && existed {
+			isPlainWrite := !a.Exclusive && !readOnly.MatchString(a.Cmd) && !strings.HasPrefix(a.Cmd, "EVAL")
+			u.changed = u.changed || a.Event >= 0 && a.PTTL == -1 && isPlainWrite
+			u.removed = u.removed || a.PTTL == -2
+		}
+	}
 }
 
 func (h *hold) isQuick() bool { return h.how == released && h.to-h.from <= noticeableDelay }
@@ -150,9 +167,12 @@ func (c *classifier) ownRole(key string) Role {
 	switch {
 	case len(c.candidates.Declared) > 0:
 		return Lease
+	case u.exclusive && u.changed && !u.removed && lock.TTL == 0:
+		return Data
 	case u.filled > 0 && u.filled == u.holds && (u.released < u.holds || !u.exclusive):
 		return Cache
-	case u.idle*2 > u.holds, u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted:
+	// In a program that ends, it is usual that all holders but the first find nothing to do.
+	case u.idle == u.holds, u.idle*2 > u.holds && c.candidates.Endless, u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted:
 		return Idle
 	case lock.Renewed && !u.wanted && !u.exclusive && u.released == 0:
 		return Heartbeat
@@ -176,7 +196,7 @@ func (c *classifier) others() map[string]Other {
 	for key, u := range c.usage {
 		role := c.role(key)
 		isMinor := role == Throttle || role == Heartbeat || role == Status || role == Marker && !u.exclusive
-		if isMinor && hasLease || (role == Idle || role == Cache) && (hasLease || hasMarker) {
+		if isMinor && hasLease || (role == Idle || role == Cache || role == Data) && (hasLease || hasMarker) {
 			others[key] = Other{role, u.exclusive}
 		}
 	}
@@ -186,7 +206,7 @@ func (c *classifier) others() map[string]Other {
 // hasExpiringKeys reports whether a key that is set like a lock is meant to expire.
 func (c *classifier) hasExpiringKeys() bool {
 	for key := range c.usage {
-		if role := c.role(key); role != Lease && role != Idle {
+		if role := c.role(key); role != Lease && role != Idle && role != Data {
 			return true
 		}
 	}

@@ -42,3 +42,43 @@ func TestBrokerMutexIsTestedIfItIsTheOnlyLock(t *testing.T) {
 		t.Errorf("got %q", bugs(findings))
 	}
 }
+
+func TestSeededDataIsNoLock(t *testing.T) {
+	spend := func(n node) {
+		n.do("HSETNX", "card", "balance", 100)
+		lock := "lock:card"
+		if !n.fixed {
+			lock = []string{"lock:ann", "lock:bob", "lock:eve"}[n.id-1]
+		}
+		n.lock(lock)
+		if n.do("HGET", "card", "balance") == "100" {
+			n.do("HSET", "card", "balance", 20)
+			n.do("APPEND", "paid", "x")
+		}
+		n.unlock(lock)
+	}
+	findings, _ := search(t, nodeApp(spend, node.paidOnce, false), app.Search{First: true})
+	if title := findings[0].Violation().Title; title != "workers change the same data under different locks" {
+		t.Errorf("got %q", title)
+	}
+	_, report := search(t, nodeApp(spend, node.paidOnce, true), app.Search{})
+	if locks := report.Cases[0].Coverage.Locks; !slices.Equal(locks, []string{"lock:card"}) {
+		t.Errorf("the locks are %q", locks)
+	}
+}
+
+// Most holders find the work done, as in a poll of a framework.
+func TestALockThatSeldomGuardsAWriteIsOne(t *testing.T) {
+	work := func(n node) {
+		n.do("SET", "seen", 1, "NX", "EX", 60)
+		n.lock("lock")
+		if n.do("GET", "paid") == "" {
+			n.do("APPEND", "paid", "x")
+		}
+		n.unlock("lock")
+	}
+	_, report := search(t, nodeApp(work, node.paidOnce, true), app.Search{})
+	if locks := report.Cases[0].Coverage.Locks; !slices.Contains(locks, "lock") {
+		t.Errorf("the locks are %q", locks)
+	}
+}

@@ -113,7 +113,7 @@ func (v evidence) disjointLocks() *cause {
 	for _, uses := range v.dataUses() {
 		for _, h := range v.holds {
 			if write, other := v.lostUpdate(h, uses); other != nil && v.useSameRows(h, other, uses) {
-				return &cause{"race", write, fmt.Sprintf("w%d read and wrote this while it held %s. In between, w%d wrote it while it held %s.",
+				return &cause{"race", write, fmt.Sprintf("w%d read and wrote the data while it held %s. In between, w%d wrote it while it held %s.",
 					h.worker, onServer(h.server, v.shown(h.key)), other.worker, onServer(other.server, v.shown(other.key)))}
 			}
 		}
