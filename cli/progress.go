@@ -190,6 +190,9 @@ func (p *progress) line(spent time.Duration, bar int) string {
 	switch {
 	case p.total == 0 || p.total > 1 && p.done == 0 && p.what != "":
 		parts = append(parts, p.what, spent.Round(time.Second).String())
+		if p.done > 0 {
+			parts = append(parts, fmt.Sprint("run ", p.done+1))
+		}
 	case p.total == 1:
 		return p.now() + ", " + spent.Round(time.Second).String()
 	case p.done == 0:

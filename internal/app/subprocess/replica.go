@@ -139,7 +139,8 @@ func (r *replica) keep(p *virtual.Process, temp string) {
 
 func (r *replica) giveUp(obstacle string) {
 	r.discard(0)
-	r.slow = "the server starts afresh in each run, because it cannot be copied: " + obstacle
+	r.slow = "the server starts afresh in each run, which is slow, because it cannot be copied (" + obstacle + "). " +
+		"If a launcher such as npm starts it, give the server's own command instead"
 }
 
 // replicaEnvironment adds the port, and a temporary directory of the replica's own, as in a
