@@ -1,10 +1,16 @@
 package app
 
-// Caches, counters and status keys are also set with NX, and deleted by whoever comes by. Only a key
-// that keeps a worker from doing something is known to be a lock.
+import "strings"
 
-// keepsOut reports whether a run shows that: a rival finds a hold's key taken, and then leaves out
-// something that the holder does. Where their steps cannot be compared, because the holder's work is
+// Caches, counters and status keys are also set with NX, and deleted by whoever comes by. A key is
+// known to be a lock only if a script releases it, or it keeps a worker from doing something.
+
+func (h *hold) isReleasedByScript(t *Trace) bool {
+	return h.how == released && h.token != "" && h.end >= 0 && strings.Contains(t.Events[h.end].Text, "EVAL")
+}
+
+// keepsOut reports whether a rival finds a hold's key taken, and then leaves out something that
+// the holder does. Where their steps cannot be compared, because the holder's work is
 // invisible or the rival is one of its threads, the rival must have brought a token of its own.
 func (l *locks) keepsOut(t *Trace, h *hold) bool {
 	if h.how == takenOver {
@@ -55,16 +61,16 @@ func (l *locks) sitesAfter(t *Trace, event int, key string) map[string]bool {
 	return sites
 }
 
-// isKnownLock reports whether a hold's key may be judged as a lock: the user has said so, it has
-// kept a worker out, or the broken invariant shows that something is wrong.
+// isKnownLock reports whether a hold's key may be judged as a lock: the user has said so, its
+// use has proven it, or the broken invariant shows that something is wrong.
 func (v evidence) isKnownLock(h *hold) bool {
-	return v.Broken != "" || len(v.profile.Declared) > 0 || v.lockOf(h).KeepsOut
+	return v.Broken != "" || len(v.profile.Declared) > 0 || v.lockOf(h).Proven
 }
 
 // hasKnownLock reports whether a search without an invariant has a lock to judge.
 func (s *search) hasKnownLock() bool {
 	for _, lock := range s.profile.Locks {
-		if lock.KeepsOut {
+		if lock.Proven {
 			return true
 		}
 	}

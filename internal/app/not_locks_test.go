@@ -61,3 +61,18 @@ func TestADeclaredLockIsJudgedAlthoughItKeepsNobodyOut(t *testing.T) {
 		t.Errorf("bugs: %v", bugs(findings))
 	}
 }
+
+// Nobody compares a token before deleting a cache entry. The lock of a job queue may never meet a rival.
+func TestALockThatAScriptReleasesNeedsNoRival(t *testing.T) {
+	a := nodeApp(func(n node) {
+		if n.tryLock("lock") {
+			defer n.unlock("lock")
+		}
+		time.Sleep(time.Second)
+		n.do("INCR", "visits")
+	}, nil, false)
+	a.Check = nil
+	if _, r := search(t, a, app.Search{Workers: 2}); r.ExitCode != judge.ExitExpected {
+		t.Errorf("%+v %+v", r.Defects, r.NotTested)
+	}
+}

@@ -52,8 +52,8 @@ type Lock struct {
 	Releases, Recurrences int
 	// Exclusive is true if it has refused a worker, and Shared if it has had several holders at once.
 	Exclusive, Shared bool
-	// KeepsOut is true if a worker that found it taken has left out some of the holder's work.
-	KeepsOut bool
+	// Proven is true if it has been used as only a lock is.
+	Proven bool
 	// Persists is true if it is left without a TTL.
 	Persists bool
 	// Servers are those that have granted it, as in [Event].
@@ -119,7 +119,7 @@ func (p *Profile) learnLocks(t *Trace) {
 		lock.Shared = lock.Shared || h.shared
 		lock.Persists = lock.Persists || h.how == stillHeld && h.persists
 		lock.Exclusive = lock.Exclusive || slices.ContainsFunc(l.refused, func(i int) bool { return l.requests[i] == h.key && t.Events[i].Write })
-		lock.KeepsOut = lock.KeepsOut || l.keepsOut(t, h)
+		lock.Proven = lock.Proven || h.isReleasedByScript(t) || l.keepsOut(t, h)
 		p.Locks[keyPattern(h.key)] = lock
 	}
 }
