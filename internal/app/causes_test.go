@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/view"
 )
 
 func (n node) extend(key string) (string, error) {
@@ -352,5 +353,25 @@ func TestStaleWriteUnderALaterLeaseIsMarked(t *testing.T) {
 	marked := v.Schedule[slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit })].What
 	if v.Kind != "work-outlasts-lease" || !strings.HasPrefix(marked, "SET paid") {
 		t.Errorf("got %s at %q", v.Kind, marked)
+	}
+}
+
+func TestDiagramShowsTheStaleRead(t *testing.T) {
+	work := func(n node) {
+		paid := n.do("GET", "paid")
+		n.lock("lock")
+		for _, key := range strings.Split("abcdefghijkl", "") {
+			n.do("SET", key, n.id)
+		}
+		if paid == "" {
+			n.do("APPEND", "paid", "x")
+		}
+		n.unlock("lock")
+	}
+	findings, _ := search(t, nodeApp(work, node.paidOnce, false), app.Search{Workers: 2, First: true})
+	rows := findings[0].Stored().Schedule.Events
+	culprit := rows[slices.IndexFunc(rows, func(e view.Event) bool { return e.Culprit })]
+	if !slices.ContainsFunc(rows, func(e view.Event) bool { return e.Who == culprit.Who && strings.HasPrefix(e.What, "GET paid") }) {
+		t.Errorf("%+v", rows)
 	}
 }

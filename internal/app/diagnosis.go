@@ -74,6 +74,7 @@ func (v evidence) diagnose(c *cause) diagnosis {
 	for _, r := range refinements[c.kind] {
 		if closer := r.applies(v); closer != nil {
 			d.culprit, d.facts, d.description = closer.culprit, closer.facts, description{checks.Bug, r.title, r.fix}
+			d.related = v.overwrittenBy(d.culprit)
 			return d
 		}
 	}

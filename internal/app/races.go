@@ -183,6 +183,16 @@ func (v evidence) interleavings() (all []interleaving) {
 	return all
 }
 
+// overwrittenBy returns the read on which a write rests and another worker's write in between, or nil.
+func (v evidence) overwrittenBy(write int) []int {
+	for _, x := range v.interleavings() {
+		if x.write.event == write {
+			return []int{x.read.event, x.between.event}
+		}
+	}
+	return nil
+}
+
 func (v evidence) isLocked(u dataUse) bool { return len(v.heldAt(v.Trace, u.event)) > 0 }
 
 // lateWrite applies if a worker reads under a lock, and writes after it has released that.
