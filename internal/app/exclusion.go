@@ -13,7 +13,7 @@ func (h *hold) isReleasedByScript(t *Trace) bool {
 // the holder does. Where their steps cannot be compared, because the holder's work is
 // invisible or the rival is one of its threads, the rival must have brought a token of its own.
 func (l *locks) keepsOut(t *Trace, h *hold) bool {
-	if h.how == takenOver {
+	if h.how == takenOver || (evidence{Trace: t, locks: l}).fillsCache(h) { // a hit also saves some work
 		return false
 	}
 	work, seen := l.sitesAfter(t, h.acquire, h.key), map[int]bool{}

@@ -16,7 +16,8 @@ var withoutLocks = map[string]func(node){
 		if n.do("GET", "cache") == "" {
 			price := n.do("HGET", "prices", "tea")
 			time.Sleep(100 * time.Millisecond)
-			n.do("SET", "cache", price, "EX", 60, "NX")
+			n.do("SET", "cache", "price="+price, "EX", 60, "NX")
+			n.do("INCR", "misses")
 		}
 		time.Sleep(200 * time.Millisecond)
 		n.do("HINCRBY", "prices", "tea", 1)
