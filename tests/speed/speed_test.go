@@ -29,7 +29,8 @@ type search struct {
 	args      []string
 	// baseFlags are flags that the earlier commit needs in addition.
 	baseFlags []string
-	code      int
+	// codes are the exit codes of a search that has done its work.
+	codes []int
 }
 
 // BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
@@ -111,13 +112,17 @@ func application(name string, broken, fixed known.App, baseFlags ...string) []se
 		return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
 	}
 	return []search{
-		{name + "/finding", broken.Dir, args(broken, "--first"), baseFlags, reports.ExitViolation},
-		{name + "/pass", fixed.Dir, args(fixed), baseFlags, reports.ExitExpected},
+		{name + "/finding", broken.Dir, args(broken, "--first"), baseFlags, []int{reports.ExitViolation}},
+		{name + "/pass", fixed.Dir, args(fixed), baseFlags, []int{reports.ExitExpected}},
 	}
 }
 
+// lock returns the search of a library's lock, which runs to its end whatever it finds.
 func lock(name, language string) search {
-	return search{name: name + "/pass", dir: "adapters/" + language, args: []string{"explore", name + ".yaml", "--quiet", "--out", ""}}
+	return search{
+		name: name + "/whole", dir: "adapters/" + language, args: []string{"explore", name + ".yaml", "--quiet", "--out", ""},
+		codes: []int{reports.ExitExpected, reports.ExitViolation},
+	}
 }
 
 // totals are the sums over the rounds of one commit.
@@ -133,8 +138,8 @@ func (t *totals) add(b *testing.B, s search, program string, args []string) {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(root, s.dir), &out, &out
 	cost, err := usage.Run(cmd)
 	count := runCount.FindStringSubmatch(out.String())
-	if cmd.ProcessState.ExitCode() != s.code || count == nil {
-		b.Fatalf("%q: %v, want exit code %d and a number of runs\n%s", cmd.Args, err, s.code, &out)
+	if !slices.Contains(s.codes, cmd.ProcessState.ExitCode()) || count == nil {
+		b.Fatalf("%q: %v, want an exit code of %v and a number of runs\n%s", cmd.Args, err, s.codes, &out)
 	}
 	runs, _ := strconv.Atoi(strings.ReplaceAll(count[1], ",", ""))
 	t.cpuSeconds += cost.CPU.Seconds()
