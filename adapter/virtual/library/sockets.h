@@ -43,6 +43,9 @@ static inline int is_internet(int family) { return family == AF_INET || family =
 // socket_inode returns 0 for what is no socket.
 uint64_t socket_inode(int fd);
 
+// local_peer returns the inode of the other end of a connection through a path, or 0 if it is unknown.
+uint64_t local_peer(int fd);
+
 // connection_number is how the simulator knows a connection.
 static inline int connection_number(int fd) { return socket_inode(fd) & INT32_MAX; }
 

@@ -161,7 +161,7 @@ func TestWebServers(t *testing.T) {
 	for _, command := range []string{
 		"python3 -m uvicorn tickets:asgi --port $PORT --lifespan off",
 		"python3 -m gunicorn --workers 2 tickets:wsgi",
-		"npm start",
+		"npm run tsx",
 		"puma --port $PORT --workers 2",
 	} {
 		t.Run(command, func(t *testing.T) { testWebServer(t, command, 2) })
