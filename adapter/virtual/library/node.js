@@ -5,11 +5,18 @@ const crypto = require('crypto')
 const { openSync, readSync } = require('fs')
 require('./esbuild.js')
 
-// A copy lives for a moment, and would spend a quarter of it compiling: so all is compiled at its
-// first call, which a warm-up makes, and nothing is optimised later.
-require('v8').setFlagsFromString('--no-opt --no-lazy-feedback-allocation --always-sparkplug')
+const { setFlagsFromString } = require('v8')
+// A copy lives for a moment, and would spend a quarter of it optimising.
+setFlagsFromString('--no-opt')
 // Each copy would finish a collection that its original has begun, and so write to the whole heap.
-require('v8').setFlagsFromString('--no-incremental-marking')
+setFlagsFromString('--no-incremental-marking')
+if (!process.env.HOLDFAST_APPLICATION) {
+  // An adapter has a warm-up, so all is compiled at its first call.
+  setFlagsFromString('--no-lazy-feedback-allocation --always-sparkplug')
+} else if (parseInt(process.versions.node) >= 20) {
+  // Each copy would also collect the young objects of the startup as soon as it is idle.
+  setFlagsFromString('--no-minor-gc-task')
+}
 
 const device = openSync('/dev/urandom') // the library answers for it
 const drawn = new Uint32Array(2)
