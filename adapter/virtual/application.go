@@ -6,7 +6,7 @@ import "fmt"
 // that it starts run in virtual time too, its standard input is empty, and it may exit.
 type Application struct {
 	// StopAt, if not 0, stops the program where it can become an original: at [FirstSharing], or
-	// at the point that a [TooLateError] names. See [Process.Original].
+	// at an earlier point, such as the one that a [TooLateError] names. See [Process.Original].
 	StopAt int
 	// Service is true for a server that is copied with all of its processes and connections. For it,
 	// [FirstSharing] is where it first uses a data file or shared memory, or [Process.EndStartup].

@@ -320,6 +320,7 @@ func (p *Process) Original() (*Original, error) {
 		o.service = &frozenService{members: p.members, steps: p.steps}
 		err = o.freezeService()
 	} else {
+		o.Point = p.touches
 		o.partialOut, o.partialErr = p.partialOut, p.partialErr
 		o.child.control = p.members[0].channel
 		o.Obstacle, err = freeze(o.child.control)

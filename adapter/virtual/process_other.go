@@ -44,7 +44,10 @@ func (*Process) Catches(syscall.Signal) bool { return false }
 func (*Process) ProcessIDs() []int { return nil }
 
 // Original is a started program that is suspended. There is none on this platform.
-type Original struct{ Obstacle string }
+type Original struct {
+	Obstacle string
+	Point    int
+}
 
 // Spent reports true.
 func (*Original) Spent() bool { return true }

@@ -19,8 +19,8 @@ import (
 // Actor is a worker, the setup or the check.
 type Actor interface {
 	// Prepare is called outside the simulation, before a run in which the actor takes part as
-	// the given worker, or as 0.
-	Prepare(worker int, run *Setting)
+	// the given worker, or as 0, and may be a copy.
+	Prepare(worker int, origin Origin, run *Setting)
 	// Start starts the actor, which calls [Client.Exit] when it ends by itself.
 	Start(c *Client) Instance
 }
@@ -339,11 +339,14 @@ func (c *Client) Examined(sawOutput bool) {
 	c.examined, c.readOutput = true, c.readOutput || sawOutput
 }
 
-// Copied notes that the actor is a copy.
-func (c *Client) Copied() {
+// Copied notes that the actor is a copy from the given [Origin.Point].
+func (c *Client) Copied(point int) {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	c.run.Copied = true
+	if c.isWorker() {
+		c.run.CopyPoint = min(point, cmp.Or(c.run.CopyPoint, point))
+	}
 }
 
 // Slow notes why a replica repeats its startup, or a part of it, in every run.

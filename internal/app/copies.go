@@ -1,58 +1,51 @@
 package app
 
 import (
-	"cmp"
 	"slices"
 	"time"
 )
 
-// Uncopied names the programs that start afresh in every run. The others may be copies of a
-// program that has started once, which saves most of a run's time.
-type Uncopied struct {
-	// LateWorkers are those that start at another time of day than their original did.
-	LateWorkers, Workers bool
-	// Commands are the setup and the check.
-	Commands bool
-	// Databases are those of real servers, which are then not cloned.
-	Databases bool
-}
-
-// MayCopy reports whether a worker, or with 0 a command, may be a copy.
-func (s *Setting) MayCopy(worker int, late bool) bool {
-	if worker == 0 {
-		return !s.Fresh && !s.Uncopied.Commands
-	}
-	return !s.Fresh && !s.Uncopied.Workers && !(late && s.Uncopied.LateWorkers)
-}
-
-// FirstStart returns when a worker starts that is not late. Originals start then too.
-func (s *Setting) FirstStart() time.Time {
-	return Epoch.Add(cmp.Or(s.Began, time.Second) + time.Microsecond)
-}
-
 // clockShift changes every field of a date and a time of day.
 const clockShift = 397*24*time.Hour + time.Hour + time.Minute + time.Second
 
+// clockShifts go back first. Otherwise the copy of a scheduler would work through a year of missed times.
+var clockShifts = []time.Duration{-clockShift, clockShift}
+
 // probeCopies finds the programs that use what the clock showed before they were copied. It runs
-// a plan long before and long after the originals started. In the other order, the copy of a
-// scheduler would first work through a year of missed times.
+// a plan long before and long after the originals started.
 func (s *search) probeCopies(p Plan) error {
-	if s.Requests > 0 { // replicas always start on time, so only the commands need the probes
-		s.uncopied.LateWorkers = true
+	if s.Requests > 0 {
 		p.Starts = p.Starts[:1]
 	}
-	for _, shift := range []time.Duration{-clockShift, clockShift} {
-		if s.outOfTime() && !s.suspicious {
-			return errStop
+	// These start at so few different times that an original for each costs less than the probes.
+	if s.Requests > 0 || s.profile.Endless {
+		s.uncopied.LateWorkers = true
+	}
+	for _, shift := range clockShifts {
+		if s.uncopied.LateWorkers {
+			break
 		}
-		if err := s.restrictCopies(p, shift); err != nil {
+		if err := s.probe(&comparison{search: s, plan: p, shift: shift}); err != nil {
 			return err
 		}
 	}
-	if s.uncopied.LateWorkers { // the probes have shown nothing about the others
-		return s.restrictCopies(p, 0)
+	if !s.uncopied.LateWorkers && s.uncopied.LatePoint == 0 { // all runs use the originals that were probed
+		return nil
+	}
+	onTime := &comparison{search: s, plan: p}
+	for _, onTime.commandShift = range clockShifts {
+		if err := s.probe(onTime); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+func (s *search) probe(c *comparison) error {
+	if s.outOfTime() && !s.suspicious {
+		return errStop
+	}
+	return s.restrictCopies(c)
 }
 
 // probePlan returns a plan in which a worker gets the lock. Workers that start together may split
@@ -85,27 +78,25 @@ func samplePlans(plans []Plan) (samples []Plan) {
 // compareCopies returns errCopiesDiffer if the copies in use do not behave like fresh starts in a plan.
 func (s *search) compareCopies(p Plan) error {
 	before := s.uncopied
-	if err := s.restrictCopies(p, 0); err != nil || s.uncopied == before {
+	if err := s.restrictCopies(&comparison{search: s, plan: p}); err != nil || s.uncopied == before {
 		return err
 	}
 	return errCopiesDiffer
 }
 
 // restrictCopies gives up as few copies as are needed for a run to equal one without any.
-func (s *search) restrictCopies(p Plan, shift time.Duration) error {
-	noClones, noCommands, noWorkers := s.uncopied, s.uncopied, s.uncopied
-	noClones.Databases = true
-	noCommands.Commands = true
-	noWorkers.LateWorkers = true
-	noWorkers.Workers = noWorkers.Workers || shift == 0
-	noPrograms := noWorkers
-	noPrograms.Commands = true
-	none := noPrograms
-	none.Databases = true
-	c := comparison{search: s, plan: p, shift: shift}
-	var tried []Uncopied
-	for _, candidate := range []Uncopied{s.uncopied, noClones, noCommands, noWorkers, noPrograms} {
-		if candidate == none || slices.Contains(tried, candidate) {
+func (s *search) restrictCopies(c *comparison) error {
+	if s.uncopied == noCopies {
+		return nil
+	}
+	if equal, err := c.equalsFresh(s.uncopied); equal || err != nil {
+		return err
+	}
+	candidates := c.restrictions(s.uncopied)
+	last := candidates[len(candidates)-1]
+	tried := []Uncopied{s.uncopied, last} // the last has no copy to compare
+	for _, candidate := range candidates {
+		if slices.Contains(tried, candidate) {
 			continue
 		}
 		tried = append(tried, candidate)
@@ -114,8 +105,30 @@ func (s *search) restrictCopies(p Plan, shift time.Duration) error {
 			return err
 		}
 	}
-	s.restrictTo(none)
+	s.restrictTo(last)
 	return nil
+}
+
+// restrictions returns the ways to copy less than u allows, the cheapest first.
+func (c *comparison) restrictions(u Uncopied) []Uncopied {
+	noClones, noCommands := u, u
+	noClones.Databases = true
+	noCommands.Commands = true
+	all := []Uncopied{noClones, noCommands}
+	for _, back := range []int{1, 2, 4} { // further back, a copy saves little
+		u.LatePoint = c.point - back
+		if c.shift != 0 && u.LatePoint > 0 {
+			all = append(all, u)
+		}
+	}
+	u.LatePoint = 0
+	u.LateWorkers = true
+	u.Workers = u.Workers || c.shift == 0
+	all = append(all, u)
+	u.Commands = true
+	all = append(all, u)
+	u.Databases = true
+	return append(all, u)
 }
 
 func (s *search) restrictTo(u Uncopied) {
@@ -129,13 +142,17 @@ func (s *search) restrictTo(u Uncopied) {
 type comparison struct {
 	search *search
 	plan   Plan
-	shift  time.Duration
+	// shift is [Setting.Shift], and commandShift [Setting.CommandShift].
+	shift, commandShift time.Duration
+	// point is [Trace.CopyPoint] of the latest run with copies.
+	point int
 	// fresh has the fingerprints of up to two runs without copies.
 	fresh [][]string
 }
 
 func (c *comparison) run(t task) (*Trace, error) {
-	t.Setting.Shift, t.Setting.Fingerprinted = c.shift, true
+	t.Setting.Shift, t.Setting.CommandShift = c.shift, c.commandShift
+	t.Setting.Fingerprinted = true
 	_, trace, err := c.search.execute(t)
 	return trace, err
 }
@@ -147,6 +164,7 @@ func (c *comparison) equalsFresh(u Uncopied) (bool, error) {
 	if err != nil || !copied.Copied && copied.Fingerprint != nil {
 		return err == nil, err
 	}
+	c.point = copied.CopyPoint
 	for i := range 2 {
 		if i == len(c.fresh) {
 			fresh, err := c.run(c.search.freshTask(c.plan))
@@ -155,6 +173,9 @@ func (c *comparison) equalsFresh(u Uncopied) (bool, error) {
 			}
 			c.fresh = append(c.fresh, fresh.Fingerprint)
 		}
+		if len(copied.Fingerprint) != len(c.fresh[i]) {
+			break
+		}
 		if agree(copied.Fingerprint, c.fresh[0], c.fresh[i]) {
 			return true, nil
 		}
@@ -162,11 +183,8 @@ func (c *comparison) equalsFresh(u Uncopied) (bool, error) {
 	return false, nil
 }
 
-// agree reports whether a fingerprint equals two others wherever those are equal.
+// agree reports whether a fingerprint equals two others of its length wherever those are equal.
 func agree(got, first, second []string) bool {
-	if len(got) != len(first) || len(first) != len(second) {
-		return false
-	}
 	for i := range got {
 		if got[i] != first[i] && first[i] == second[i] {
 			return false

@@ -13,7 +13,7 @@ type Connect func(address string) *redis.Client
 // ConnectingFunc is like [Func], for a function that chooses its servers.
 type ConnectingFunc func(context.Context, Env, Connect) error
 
-func (ConnectingFunc) Prepare(int, *Setting) {}
+func (ConnectingFunc) Prepare(int, Origin, *Setting) {}
 
 func (f ConnectingFunc) Start(c *Client) Instance {
 	return Func(func(ctx context.Context, e Env) error {

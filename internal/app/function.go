@@ -39,7 +39,7 @@ type Env struct {
 type Func func(context.Context, Env) error
 
 // Prepare implements [Actor].
-func (Func) Prepare(int, *Setting) {}
+func (Func) Prepare(int, Origin, *Setting) {}
 
 // Start implements [Actor].
 func (f Func) Start(c *Client) Instance {

@@ -58,7 +58,7 @@ func (c *Client) Port() int {
 }
 
 // Late reports whether a replica starts at another time than in most runs.
-func (c *Client) Late() bool { return c.Shift != 0 || !c.run.starting.Load() }
+func (c *Client) Late() bool { return !c.run.starting.Load() }
 
 // replicas are the servers of a run.
 type replicas struct {

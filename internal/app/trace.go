@@ -64,6 +64,8 @@ type Trace struct {
 	// Copied is true if an actor or a database was a copy. Fingerprint is set if the setting asks for it.
 	Copied      bool
 	Fingerprint []string `json:",omitempty"`
+	// CopyPoint is the earliest [Origin.Point] at which a worker was copied, or 0.
+	CopyPoint int `json:",omitempty"`
 	// Stuck is true if a worker that started an hour later could not get a lock without expiry.
 	Stuck bool
 	// Unknown is why the run proves nothing, and Error why it could not be run.

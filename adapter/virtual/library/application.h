@@ -35,6 +35,16 @@ int64_t ask_text(int64_t what, int64_t a, const char *text);
 enum touch { BY_FORK, BY_SHARING, BY_NETWORK };
 void touch(enum touch);
 
+// touch_clock is called before the process reads the time of day. A worker that starts late can be
+// a copy from there. Only the first read after file_opened was set counts, because loading files is
+// what makes a start slow.
+#ifdef SERVER
+static inline void touch_clock(void) {}
+#else
+void touch_clock(void);
+#endif
+extern int file_opened;
+
 // locate has the runtime report the source line of a request on a connection (see connection_number),
 // or with -1 on a file.
 void locate(int number), prepare_runtime(void);

@@ -1,5 +1,5 @@
 // Clocks and sleeps. All clocks show the simulator's, but those of the processor's time.
-#include "turns.h"
+#include "application.h"
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -7,6 +7,7 @@
 int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (!virtual() || is_cpu_time(clock)) return told(KERNEL(SYS_clock_gettime, clock, t));
 	if (turns()) spins(AT_MEMORY);
+	if (is_wall(clock)) touch_clock();
 	*t = timespec_of(is_wall(clock) ? now + ahead : now);
 	return 0;
 }

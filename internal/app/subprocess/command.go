@@ -43,9 +43,9 @@ func NewCommand(text string, hooks *Hooks, servers []backend.Server) *Command {
 }
 
 // Prepare implements [app.Actor].
-func (m *Command) Prepare(worker int, s *app.Setting) {
+func (m *Command) Prepare(worker int, origin app.Origin, s *app.Setting) {
 	if m.connected && m.mode == virtualTime {
-		m.Program.Prepare(worker, s)
+		m.Program.Prepare(worker, origin, s)
 	}
 }
 

@@ -31,7 +31,10 @@ func runOne(t *testing.T, a *app.App, fresh bool) (lines []string, status int) {
 }
 
 // isCopied reports whether the runs of the first worker begin with a copy.
-func isCopied(a *app.App) bool { return a.Worker.(*Program).originals[1] != nil }
+func isCopied(a *app.App) bool {
+	o := a.Worker.(*Program).originals[slotOf(1, app.Origin{})]
+	return o != nil && o.Original != nil
+}
 
 // leftBehind is all that shows of a run of exits.py.
 type leftBehind struct {

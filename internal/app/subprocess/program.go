@@ -2,10 +2,8 @@
 package subprocess
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,17 +14,15 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/app"
 )
 
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
 // gets a copy of it from just before it first uses a connection or a data file.
 type Program struct {
-	args  []string
-	hooks *Hooks
-	// originals are by worker; nil means that the program cannot be copied.
-	originals map[int]*original
+	args      []string
+	hooks     *Hooks
+	originals map[slot]*original
 	// files and began are what the originals were started for.
 	files []string
 	began time.Time
@@ -37,7 +33,7 @@ func New(args []string, hooks *Hooks) *Program {
 	if len(args) == 3 && filepath.Base(args[0]) == "sh" && args[1] == "-c" && isSimple(args[2]) {
 		args = []string{args[0], "-c", "exec " + args[2]} // a copy is one process
 	}
-	return &Program{args: withoutTsxLauncher(args), hooks: hooks, originals: map[int]*original{}}
+	return &Program{args: withoutTsxLauncher(args), hooks: hooks, originals: map[slot]*original{}}
 }
 
 var (
@@ -54,30 +50,6 @@ func isSimple(command string) bool {
 	}
 	_, err := exec.LookPath(m[1])
 	return err == nil
-}
-
-// original is a program that is suspended, with what it has done so far.
-type original struct {
-	*virtual.Original
-	took  time.Duration
-	lines []line
-}
-
-type line struct {
-	at   time.Duration
-	text string
-	// isError is true for a line of the standard error.
-	isError bool
-}
-
-// Close ends the program's originals.
-func (p *Program) Close() {
-	for _, o := range p.originals {
-		if o != nil {
-			o.Close()
-		}
-	}
-	clear(p.originals)
 }
 
 const (
@@ -127,59 +99,6 @@ func (p *Program) describe(worker int, s *app.Setting, locate bool) virtual.Prog
 		Seed: seed, Slot: app.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}
-}
-
-// Prepare implements [app.Actor].
-func (p *Program) Prepare(worker int, s *app.Setting) {
-	if began := s.FirstStart(); !slices.Equal(p.files, s.Files) || !began.Equal(p.began) {
-		p.Close()
-		p.files, p.began = slices.Clone(s.Files), began
-	}
-	// The setup may delete or create such files in ways that no copy would repeat.
-	if o, tried := p.originals[worker]; !s.MayCopy(worker, false) || worker == 0 && len(s.Files) > 0 || tried && (o == nil || !o.Spent()) {
-		return
-	}
-	o, err := p.startOriginal(worker, s, virtual.FirstSharing)
-	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
-		o, _ = p.startOriginal(worker, s, late.Point) // a run that starts the program anew reports any error
-	}
-	p.originals[worker] = o
-}
-
-// startupLimit is the virtual time in which a program must reach the point of its copy.
-const startupLimit = 10 * time.Minute
-
-func (p *Program) startOriginal(worker int, s *app.Setting, stopAt int) (_ *original, err error) {
-	o, v := &original{}, p.describe(worker, s, false)
-	v.Env = append(v.Env, originalVariable+"=1")
-	refused := false // a copy would not repeat that
-	bubble := sim.Bubble(func() {
-		time.Sleep(time.Until(p.began))
-		setClocks(&v, p.began, func() time.Duration { return 0 })
-		keep := func(isError bool) func(string) {
-			return func(text string) { o.lines = append(o.lines, line{time.Since(p.began), text, isError}) }
-		}
-		v.Line = keep(false)
-		v.Dial = func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
-		v.Ended = func(error) {}
-		v.Application = &virtual.Application{StopAt: stopAt, ErrorLine: keep(true), File: func(virtual.Access, string, string) {}}
-		v.Application.Refused = func(path string) { refused = refused || !isSystemSocket(path) }
-		var process *virtual.Process
-		if process, err = v.Start(); err != nil {
-			return
-		}
-		defer time.AfterFunc(startupLimit, process.Close).Stop()
-		o.Original, err = process.Original()
-		o.took = time.Since(p.began)
-	})
-	if err = errors.Join(err, bubble); err != nil {
-		return nil, err
-	}
-	if o.Obstacle != "" || refused {
-		o.Close()
-		return nil, errors.New("the program cannot be copied")
-	}
-	return o, nil
 }
 
 // Start implements [app.Actor].
@@ -232,8 +151,8 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 		v.Env = append(v.Env, originalVariable+"=2")
 	}
 	begin := time.Now().Truncate(time.Microsecond)
-	if o := p.originals[c.Worker]; o != nil && c.MayCopy(c.Worker, !begin.Add(c.ClockOffset()).Equal(p.began)) {
-		c.Copied()
+	if o := p.originalFor(c, begin); o != nil {
+		c.Copied(o.Point)
 		for _, l := range o.lines {
 			time.Sleep(time.Until(begin.Add(l.at)))
 			if l.isError {

@@ -56,11 +56,11 @@ func (r *replica) discard(stopAt int) {
 }
 
 // Prepare implements [app.Actor].
-func (*Service) Prepare(int, *app.Setting) {}
+func (*Service) Prepare(int, app.Origin, *app.Setting) {}
 
 // replicaFor returns the kept state that a worker may use.
 func (s *Service) replicaFor(c *app.Client, begin time.Time) *replica {
-	if c.Late() || !c.MayCopy(c.Worker, false) {
+	if c.Late() || !c.MayCopy(c.Worker) {
 		return &replica{}
 	}
 	r := s.replicas[c.Worker]
@@ -119,7 +119,7 @@ func (s *Service) Start(c *app.Client) app.Instance {
 	case err != nil:
 		reportEnd(c, err)
 	case v.From != nil:
-		c.Copied()
+		c.Copied(0)
 	}
 	return i
 }

@@ -18,7 +18,7 @@ func NewRequest(text string, hooks *Hooks) Request {
 }
 
 // Prepare implements [app.Actor].
-func (Request) Prepare(int, *app.Setting) {}
+func (Request) Prepare(int, app.Origin, *app.Setting) {}
 
 // Start implements [app.Actor].
 func (r Request) Start(c *app.Client) app.Instance {

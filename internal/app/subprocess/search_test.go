@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
@@ -33,6 +34,8 @@ type searchCase struct {
 	worker, setup, check, once string
 	plan                       string
 	requests                   []string
+	stop                       time.Duration
+	noCopies                   bool
 	code                       int
 	// has and lacks are parts of the text report.
 	has, lacks []string
@@ -44,6 +47,7 @@ func (c searchCase) run(t *testing.T) {
 	a := build(t, Options{Command: script(c.worker), Setup: c.setup, Check: c.check, Once: c.once, Requests: c.requests})
 	s := app.Search{Name: "job", Workers: 2, Requests: len(c.requests), Seed: 1, First: true, Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
 	s.Engine = engine.Engine{Subject: app.Subject{Build: func(context.Context, json.RawMessage) (*app.App, error) { return a, nil }}}
+	s.For, s.NoCopies = c.stop, c.noCopies
 	s.Exclusive = true // all runs share a
 	if c.plan != "" {
 		plan, err := app.ParsePlan(c.plan)

@@ -1,0 +1,126 @@
+package subprocess
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/adapter/virtual"
+	"github.com/holdfast-io/holdfast/cluster/sim"
+	"github.com/holdfast-io/holdfast/internal/app"
+)
+
+// slot is the place of an original. A worker has two, which bounds the memory: one for the usual
+// origin, and one for the latest other.
+type slot struct {
+	worker int
+	usual  bool
+}
+
+func slotOf(worker int, origin app.Origin) slot { return slot{worker, origin == app.Origin{}} }
+
+// original is a program that is suspended, with what it has done so far.
+type original struct {
+	// Original is nil if the program cannot be copied.
+	*virtual.Original
+	origin app.Origin
+	took   time.Duration
+	lines  []line
+}
+
+func (o *original) close() {
+	if o.Original != nil {
+		o.Close()
+	}
+}
+
+type line struct {
+	at   time.Duration
+	text string
+	// isError is true for a line of the standard error.
+	isError bool
+}
+
+// Close ends the program's originals.
+func (p *Program) Close() {
+	for _, o := range p.originals {
+		o.close()
+	}
+	clear(p.originals)
+}
+
+// Prepare implements [app.Actor].
+func (p *Program) Prepare(worker int, origin app.Origin, s *app.Setting) {
+	if began := s.FirstStart(); !slices.Equal(p.files, s.Files) || !began.Equal(p.began) {
+		p.Close()
+		p.files, p.began = slices.Clone(s.Files), began
+	}
+	// The setup may delete or create such files in ways that no copy would repeat.
+	if worker == 0 && len(s.Files) > 0 {
+		return
+	}
+	if o := p.originals[slotOf(worker, origin)]; o != nil {
+		if o.origin == origin && (o.Original == nil || !o.Spent()) {
+			return
+		}
+		o.close()
+	}
+	o, err := p.startOriginal(worker, s, origin.Delay, cmp.Or(origin.Point, virtual.FirstSharing))
+	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
+		o, err = p.startOriginal(worker, s, origin.Delay, late.Point)
+	}
+	if err != nil { // a run that starts the program anew reports any error
+		o = &original{}
+	}
+	o.origin = origin
+	p.originals[slotOf(worker, origin)] = o
+}
+
+// originalFor returns the original of an actor that starts at begin, or nil.
+func (p *Program) originalFor(c *app.Client, begin time.Time) *original {
+	origin, ok := c.OriginOf(c.Worker, begin.Add(c.ClockOffset()).Sub(p.began))
+	if o := p.originals[slotOf(c.Worker, origin)]; ok && o != nil && o.Original != nil && o.origin == origin {
+		return o
+	}
+	return nil
+}
+
+// startupLimit is the virtual time in which a program must reach the point of its copy.
+const startupLimit = 10 * time.Minute
+
+func (p *Program) startOriginal(worker int, s *app.Setting, delay time.Duration, stopAt int) (_ *original, err error) {
+	o, v := &original{}, p.describe(worker, s, false)
+	v.Env = append(v.Env, originalVariable+"=1")
+	began := p.began.Add(delay)
+	refused := false // a copy would not repeat that
+	bubble := sim.Bubble(func() {
+		time.Sleep(time.Until(began))
+		setClocks(&v, began, func() time.Duration { return 0 })
+		keep := func(isError bool) func(string) {
+			return func(text string) { o.lines = append(o.lines, line{time.Since(began), text, isError}) }
+		}
+		v.Line = keep(false)
+		v.Dial = func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
+		v.Ended = func(error) {}
+		v.Application = &virtual.Application{StopAt: stopAt, ErrorLine: keep(true), File: func(virtual.Access, string, string) {}}
+		v.Application.Refused = func(path string) { refused = refused || !isSystemSocket(path) }
+		var process *virtual.Process
+		if process, err = v.Start(); err != nil {
+			return
+		}
+		defer time.AfterFunc(startupLimit, process.Close).Stop()
+		o.Original, err = process.Original()
+		o.took = time.Since(began)
+	})
+	if err = errors.Join(err, bubble); err != nil {
+		return nil, err
+	}
+	if o.Obstacle != "" || refused {
+		o.Close()
+		return nil, errors.New("the program cannot be copied")
+	}
+	return o, nil
+}
