@@ -37,6 +37,7 @@ type jvmWrite struct {
 // jvmThread is a thread in a dump.
 type jvmThread struct {
 	name, stack string
+	call        jvmCall
 	// active is when it was last seen to begin a call, or to have a request sent for one.
 	active time.Duration
 }
@@ -128,7 +129,7 @@ func (d *threadDumps) update(dump string, at time.Duration) {
 		}
 		id, _ := strconv.ParseInt(header[2], 0, 64) // no write has the ID 0
 		_, stack, _ := strings.Cut(block, header[0])
-		t := &jvmThread{name: header[1], stack: stack, active: at}
+		t := &jvmThread{name: header[1], stack: stack, call: parseCall(stack, projectSources()), active: at}
 		if before := previous[id]; before != nil && before.stack == stack {
 			t.active = before.active
 		}
@@ -145,7 +146,7 @@ const followUp = 10 * time.Millisecond
 func (d *threadDumps) attribute(sources []jvmWrite) string {
 	var callers, waiting []*jvmThread
 	for _, t := range d.threads {
-		if sources[0].at-t.active <= followUp && parseCall(t.stack).awaitsFuture {
+		if sources[0].at-t.active <= followUp && t.call.awaitsFuture {
 			waiting = append(waiting, t)
 		}
 	}
@@ -155,7 +156,7 @@ func (d *threadDumps) attribute(sources []jvmWrite) string {
 		if t == nil || slices.Contains(callers, t) { // it has ended, or has gone on to another call
 			return nowhere
 		}
-		switch c := parseCall(t.stack); {
+		switch c := t.call; {
 		case w.fd < 0 || c.readsReply || c.awaitsFuture:
 			callers = append(callers, t)
 		case c.hasUserCode:
@@ -177,9 +178,9 @@ func (d *threadDumps) attribute(sources []jvmWrite) string {
 }
 
 func commonLocation(callers []*jvmThread) string {
-	line := parseCall(callers[0].stack).line
+	line := callers[0].call.line
 	switch {
-	case line == "", slices.ContainsFunc(callers, func(t *jvmThread) bool { return parseCall(t.stack).line != line }):
+	case line == "", slices.ContainsFunc(callers, func(t *jvmThread) bool { return t.call.line != line }):
 		return nowhere
 	case len(callers) > 1:
 		return "\t" + line
@@ -211,15 +212,20 @@ type jvmCall struct {
 	readsReply, awaitsFuture bool
 }
 
-func parseCall(stack string) (c jvmCall) {
+func parseCall(stack string, sources map[string]bool) (c jvmCall) {
 	entry, waits := "", false // entry is the outermost method of the client so far
-	for _, frame := range javaFrame.FindAllStringSubmatch(stack, -1) {
+	frames := javaFrame.FindAllStringSubmatch(stack, -1)
+	firstOwn := slices.IndexFunc(frames, func(frame []string) bool {
+		return sources[frame[2]] && !jdkClass.MatchString(frame[1]) && !libraryClass.MatchString(frame[1])
+	})
+	for i, frame := range frames {
 		switch method := frame[1]; {
 		case libraryClass.MatchString(method), jdkClient.MatchString(method):
 			entry, c.awaitsFuture = method, waits
 		case jdkClass.MatchString(method), frame[3] == "":
 			c.readsReply = c.readsReply || socketRead.MatchString(method)
 			waits = waits || entry == "" && futureWait.MatchString(method)
+		case i < firstOwn: // a library that is not listed, which may have a client below it
 		default:
 			if entry != "" && !futureClass.MatchString(entry) {
 				c.line = frame[2] + ":" + frame[3]

@@ -7,6 +7,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 )
 
@@ -77,4 +78,20 @@ func FuzzThreadDumps(f *testing.F) {
 			t.Errorf("%q is no location", d.last)
 		}
 	})
+}
+
+func TestAFrameWithoutASourceFileIsALibrary(t *testing.T) {
+	stack := dumpedThread(1, 10, "sun.nio.ch.NioSocketImpl.read", "redis.clients.jedis.Jedis.setnx", "com.example.Lock.acquire")
+	for want, files := range map[string][]string{"Sale.java:10": {"src/Sale.java", ".m2/X.java"}, "X.java:1": {"src/Sale.java", "src/X.java"}} {
+		tree := fstest.MapFS{}
+		for _, name := range files {
+			tree[name] = &fstest.MapFile{}
+		}
+		if got := parseCall(stack, findSources(tree)).line; got != want {
+			t.Errorf("with %v: %s, want %s", files, got, want)
+		}
+	}
+	if got := parseCall(stack, nil).line; got != "X.java:1" {
+		t.Errorf("without sources: %s", got)
+	}
 }
