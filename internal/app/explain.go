@@ -236,7 +236,8 @@ func (v evidence) writeAfterRelease() *cause {
 			return v.Events[i].At > v.holds[next].from && v.Events[i].Write && v.requests[i] == "" && v.completes(h, i)
 		})
 		if write >= 0 {
-			return &cause{"write-after-release", write, fmt.Sprintf("w%d released %s before this write, and w%d acquired it in between.", h.worker, v.shown(h.key), v.holds[next].worker)}
+			return &cause{"write-after-release", write, fmt.Sprintf("w%d released %s%s before this write, and w%d acquired it in between.",
+				h.worker, v.shown(h.key), v.place(h.end), v.holds[next].worker)}
 		}
 	}
 	return nil
@@ -289,7 +290,7 @@ func (v evidence) refusalBefore(event int) (text string) {
 			return ""
 		}
 		if request.Answered != 0 && request.Answered <= e.At { // it is negative during a service's startup
-			return "found " + v.shown(v.requests[i]) + " taken"
+			return "found " + v.shown(v.requests[i]) + " taken" + v.place(i)
 		}
 		text = "had no reply to its request for " + v.shown(v.requests[i])
 	}

@@ -50,8 +50,9 @@ const (
 // steps returns all events and the ends of leases, in order, at full length if whole is set.
 func (v evidence) steps(d diagnosis, whole bool) []step {
 	var all []step
+	overtaken := v.overtaken()
 	for i, e := range v.Events {
-		s := step{checker.Step{T: int64(e.At), Who: v.who(&e), What: e.Text, Line: v.lineOf(i), Culprit: i == d.culprit}, v.weight(i), i}
+		s := step{checker.Step{T: int64(cmp.Or(overtaken[i], e.At)), Who: v.who(&e), What: e.Text, Line: v.lineOf(i), Culprit: i == d.culprit}, v.weight(i), i}
 		switch {
 		case e.Worker == 0:
 			s.Who = redisLane
@@ -80,6 +81,24 @@ func (v evidence) steps(d diagnosis, whole bool) []step {
 	}
 	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.T, b.T) })
 	return all
+}
+
+// overtaken returns the times at which to show the requests that were refused because a later one
+// reached the server first. In the order in which they were sent, a free lock would seem to be refused.
+func (v evidence) overtaken() map[int]time.Duration {
+	times, acquired := map[int]time.Duration{}, map[int]*hold{}
+	for _, h := range v.holds {
+		acquired[h.acquire] = h
+	}
+	latest := map[keyID]*hold{}
+	for _, a := range v.Accesses { // they are in the server's order
+		if h := acquired[a.Event]; h != nil {
+			latest[a.id()] = h
+		} else if h := latest[a.id()]; h != nil && a.Event < h.acquire && a.Event != v.Struck && slices.Contains(v.refused, a.Event) {
+			times[a.Event] = v.Events[h.acquire].At + 1
+		}
+	}
+	return times
 }
 
 // timeline returns the steps of a failing run, without a service's startup and the loading of scripts.
@@ -151,6 +170,8 @@ func (v evidence) weight(event int) int {
 	case e.Kind == Output && v.Repeated >= 0 && strings.Contains(e.Text, v.Match):
 		return essential
 	case e.Kind == Output && (strings.HasPrefix(e.Text, " ") || stackFrame.MatchString(e.Text) || v.Exits[e.Worker-1].Status != 0 && !problem.MatchString(e.Text)):
+		return incidental
+	case e.Kind == Output && v.Served && strings.HasPrefix(e.Text, "<"): // an error page
 		return incidental
 	case isNoScript(e) && v.isRetried(event), e.Kind == Note && e.Text == "starts":
 		return incidental
