@@ -163,7 +163,11 @@ func (s *search) followUp(result *engine.Result) {
 		s.timeouts[kind] = min(timeout, cmp.Or(s.timeouts[kind], forever))
 	}
 	if t.Broken == "" && result.Run.Checks[0].Kind == "" {
-		s.second.collect(examine(t, &s.profile))
+		v := examine(t, &s.profile)
+		s.second.collect(v)
+		if v.hasUnreportedWrite() {
+			s.omit(unreportedWrites)
+		}
 	}
 }
 

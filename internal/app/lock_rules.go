@@ -10,7 +10,7 @@ import (
 // lockRules judge the locks themselves, and so apply although the invariant holds.
 var lockRules = []rule{
 	evidence.neverExpires, evidence.waitsForever, evidence.deadlock,
-	evidence.deletedInUse, evidence.foreignExtension, evidence.renewalAbandoned,
+	evidence.deletedInUse, evidence.foreignExtension, evidence.renewalAbandoned, evidence.overlapsUnreported,
 }
 
 // uncheckedRules apply in addition if there is no invariant, which could show that they do no harm.

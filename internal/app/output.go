@@ -146,10 +146,11 @@ func (r *run) checkOnce() {
 		match    string
 		isWorker bool
 	}
-	seen := map[source][]printed{}
+	seen, reported := map[source][]printed{}, map[int]bool{}
 	for _, l := range r.printed {
 		for _, match := range r.matches(l) {
 			key := source{match, l.client.isWorker()}
+			reported[r.Events[l.event].Worker] = true
 			before := seen[key]
 			seen[key] = append(before, l)
 			switch {
@@ -163,6 +164,11 @@ func (r *run) checkOnce() {
 		}
 	}
 	r.Unmatched = r.app.Once != nil && len(seen) == 0
+	for _, c := range r.clients {
+		if r.app.Once != nil && r.app.Check == nil && !reported[c.Worker] {
+			r.Unreported = append(r.Unreported, c.Worker)
+		}
+	}
 }
 
 // exitTime is longer than a runtime takes to exit once it has flushed its output.

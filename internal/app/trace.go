@@ -50,6 +50,8 @@ type Trace struct {
 	Matches []Match `json:",omitempty"`
 	// Unmatched is true if the workers printed nothing that they must print only once.
 	Unmatched bool
+	// Unreported are the workers that printed no such text, if there is no check either.
+	Unreported []int `json:",omitempty"`
 	// Unchecked is true if there is no invariant.
 	Unchecked bool `json:",omitempty"`
 	// Blind is true if the check made no request and looked at no data file.

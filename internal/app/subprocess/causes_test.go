@@ -47,3 +47,13 @@ if leads:
  release()`),
 	})
 }
+
+func TestAHolderThatFailsAtItsReleaseHidesNothing(t *testing.T) {
+	worker := func(seconds string) string {
+		return take + "n = int(call('GET', 'n') or 0) + 1\ntime.sleep(" + seconds + ")\ncall('SET', 'n', n)\nassert '1' == " + give + "print('ticket', n)"
+	}
+	runCases(t, map[string]searchCase{
+		"always":        {worker: worker("6"), once: `ticket \d+`, code: judge.ExitViolation, has: []string{"the work takes longer than the lease"}},
+		"after a pause": {worker: worker("0.1"), once: `ticket \d+`, has: []string{"NOT TESTED the writes of a holder whose lease has ended"}},
+	})
+}
