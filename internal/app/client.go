@@ -222,8 +222,11 @@ func (c *Client) Step() {
 func (c *Client) instant(d time.Duration) time.Time { return instant(c.slot(), d) }
 
 func instant(worker int, d time.Duration) time.Time {
-	return time.Now().Add(d).Truncate(time.Microsecond).Add(time.Microsecond + time.Duration(Slot(worker)+2*MaxWorkers))
+	return time.Now().Add(d).Truncate(time.Microsecond).Add(time.Microsecond + StartOffset(worker))
 }
+
+// StartOffset returns how far into a microsecond a worker is started or resumed.
+func StartOffset(worker int) time.Duration { return time.Duration(Slot(worker) + 2*MaxWorkers) }
 
 // Slot returns the nanosecond of each microsecond at which a worker wakes from its own sleeps.
 func Slot(worker int) int64 { return 800 + int64(worker) }
@@ -346,6 +349,17 @@ func (c *Client) Copied(point int) {
 	c.run.Copied = true
 	if c.isWorker() {
 		c.run.CopyPoint = min(point, cmp.Or(c.run.CopyPoint, point))
+	}
+}
+
+// Stale notes that the actor is a copy that starts later than its original.
+func (c *Client) Stale() {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if c.isWorker() {
+		c.run.StaleWorkers = append(c.run.StaleWorkers, c.Worker)
+	} else {
+		c.run.StaleCheck = true
 	}
 }
 

@@ -25,7 +25,7 @@ func (s *search) probeCopies(p Plan) error {
 		if s.uncopied.LateWorkers {
 			break
 		}
-		if err := s.probe(&comparison{search: s, plan: p, shift: shift}); err != nil {
+		if err := s.probe(s.clockProbe(p, shift)); err != nil {
 			return err
 		}
 	}
@@ -76,9 +76,11 @@ func samplePlans(plans []Plan) (samples []Plan) {
 }
 
 // compareCopies returns errCopiesDiffer if the copies in use do not behave like fresh starts in a plan.
-func (s *search) compareCopies(p Plan) error {
+func (s *search) compareCopies(p Plan) error { return s.compare(&comparison{search: s, plan: p}) }
+
+func (s *search) compare(c *comparison) error {
 	before := s.uncopied
-	if err := s.restrictCopies(&comparison{search: s, plan: p}); err != nil || s.uncopied == before {
+	if err := s.restrictCopies(c); err != nil || s.uncopied == before {
 		return err
 	}
 	return errCopiesDiffer
@@ -150,10 +152,14 @@ type comparison struct {
 	fresh [][]string
 }
 
-func (c *comparison) run(t task) (*Trace, error) {
+func (c *comparison) shifted(t task) task {
 	t.Setting.Shift, t.Setting.CommandShift = c.shift, c.commandShift
+	return t
+}
+
+func (c *comparison) run(t task) (*Trace, error) {
 	t.Setting.Fingerprinted = true
-	_, trace, err := c.search.execute(t)
+	_, trace, err := c.search.execute(c.shifted(t))
 	return trace, err
 }
 

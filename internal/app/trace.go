@@ -68,6 +68,9 @@ type Trace struct {
 	Fingerprint []string `json:",omitempty"`
 	// CopyPoint is the earliest [Origin.Point] at which a worker was copied, or 0.
 	CopyPoint int `json:",omitempty"`
+	// StaleWorkers and StaleCheck name the copies that started later than their originals.
+	StaleWorkers []int `json:",omitempty"`
+	StaleCheck   bool  `json:",omitempty"`
 	// Stuck is true if a worker that started an hour later could not get a lock without expiry.
 	Stuck bool
 	// Unknown is why the run proves nothing, and Error why it could not be run.

@@ -98,6 +98,9 @@ func (p *Program) startOriginal(worker int, s *app.Setting, delay time.Duration,
 	refused := false // a copy would not repeat that
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(began))
+		if worker > 0 {
+			time.Sleep(app.StartOffset(worker))
+		}
 		setClocks(&v, began, func() time.Duration { return 0 })
 		keep := func(isError bool) func(string) {
 			return func(text string) { o.lines = append(o.lines, line{time.Since(began), text, isError}) }

@@ -153,6 +153,9 @@ func (p *Program) start(c *app.Client, ended func(error)) *instance {
 	begin := time.Now().Truncate(time.Microsecond)
 	if o := p.originalFor(c, begin); o != nil {
 		c.Copied(o.Point)
+		if begin.Add(c.ClockOffset()).After(p.began.Add(o.origin.Delay)) {
+			c.Stale()
+		}
 		for _, l := range o.lines {
 			time.Sleep(time.Until(begin.Add(l.at)))
 			if l.isError {

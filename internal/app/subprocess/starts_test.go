@@ -35,13 +35,13 @@ while True:
  time.sleep(3)`
 
 func TestASearchStartsFewPrograms(t *testing.T) {
-	const hasDeadline = "deadline = time.time() + 1\ncall('GET', 'n')\nif time.time() > deadline: raise SystemExit\n"
+	const hasDeadline = "deadline = time.time() + 1\ncall('SET', 'seen', time.time_ns())\nif time.time() > deadline: raise SystemExit\n"
 	for name, c := range map[string]struct {
 		searchCase
 		most int
 	}{
 		"a job":                       {searchCase{worker: sendsOnce, once: "sent"}, 11},
-		"it reads the clock at first": {searchCase{worker: hasDeadline + sendsOnce, once: "sent"}, 15},
+		"it reads the clock at first": {searchCase{worker: hasDeadline + sendsOnce, once: "sent"}, 17},
 		"a scheduler":                 {searchCase{worker: scheduler, once: `sent \d+`, stop: 8 * time.Second}, 9},
 		"a replay of a service": {
 			searchCase{worker: handler(take + draw + give + answer), requests: []string{post}, once: `ticket \d+`, plan: "0s,0s/1m"}, 6,
@@ -62,12 +62,25 @@ func TestCopiesCanBeTurnedOff(t *testing.T) {
 	}
 }
 
-// The check passes with an old clock as with the right one, unless a worker has crashed.
-func TestTheCheckOfASchedulerKeepsNoOldClock(t *testing.T) {
-	check := shellScript(`
-now = time.time()
-call('GET', time.strftime('%Y', time.gmtime(now)))
-assert float(call('GET', 'began') or now) > now - 5`)
-	worker := "while True:\n if acquire():\n  call('SET', 'began', time.time())\n  call('DEL', 'began')\n  release()\n time.sleep(60)"
-	searchCase{worker: worker, check: check, stop: 20 * time.Second, code: judge.ExitViolation}.run(t)
+// In these programs, the time of the start matters only after a holder was interrupted.
+func TestAnOldClockHidesNoBugOfTheRecovery(t *testing.T) {
+	const takesOver = `
+if acquire(tries=3):
+ claimed = call('GET', 'job')
+ if not claimed or claimed != 'done' and now - float(claimed) > 3:
+  call('SET', 'job', time.time())
+  print('sent')
+  call('SET', 'job', 'done')
+ release()`
+	const claims = "def job():\n if acquire():\n  if call('SET', 'job', time.time(), 'NX'): call('SET', 'job', 'done')\n  release()\n"
+	noneStuck := shellScript("now = time.time()\nclaimed = call('GET', 'job') or 'done'\nassert claimed == 'done' or now - float(claimed) < 2")
+	for name, c := range map[string]searchCase{
+		"a worker":             {worker: "now = time.time()" + takesOver, once: "sent"},
+		"before a second read": {worker: "now = time.time()\nimport json\ncall('SET', 'seen', int(time.time()))" + takesOver, once: "sent"},
+		"a check":              {worker: claims + "job()", check: noneStuck},
+		"a scheduler's check":  {worker: claims + "while True:\n job()\n time.sleep(20)", check: noneStuck, stop: 30 * time.Second},
+	} {
+		c.code = judge.ExitViolation
+		t.Run(name, c.run)
+	}
 }
