@@ -3,6 +3,7 @@ package app
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -179,12 +180,25 @@ func (s *search) calmPlans(alone *Trace) (plans []Plan) {
 	if i := slices.IndexFunc(l.holds, outlasted); i >= 0 && s.Workers > 1 {
 		arrivals = append(arrivals, staggered(s.Workers, l.holds[i].to-l.holds[i].from+5*time.Millisecond, 10*time.Millisecond))
 	}
+	if !s.profile.Endless && s.Workers > 1 && s.profile.Duration < nextSecond && slices.ContainsFunc(l.holds, isDatedMarker) {
+		arrivals = append(arrivals, staggered(s.Workers, nextSecond, 10*time.Millisecond))
+	}
 	for _, starts := range arrivals {
 		p := Plan{Starts: starts}
 		p.Stop = s.planner.end(p)
 		plans = append(plans, p)
 	}
 	return plans
+}
+
+// nextSecond is by how much machines easily differ when they start the same scheduled job.
+const nextSecond = 1100 * time.Millisecond
+
+// isDatedMarker reports whether a key marks a job as done for over a minute, and has the time in
+// its name. If that is precise to the second, a worker that is a little late uses another key.
+func isDatedMarker(h *hold) bool {
+	isDated := strings.Contains(h.key, Epoch.Format("2006")) || timestamp.MatchString(h.key)
+	return isDated && h.how != released && h.ttl > time.Minute
 }
 
 // measureDemands finds out how many workers must do their work for the invariant to hold.
