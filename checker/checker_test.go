@@ -61,7 +61,7 @@ func TestJudge(t *testing.T) {
 			idle++
 		}
 	}
-	// No trace, no fences, no deadlines, no renewals, nothing told, not fair.
+	// No trace, no fences, no deadlines, no renewals, no notifications, not fair.
 	if idle != 14 {
 		t.Errorf("%d checks do not apply, want 14", idle)
 	}

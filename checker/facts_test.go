@@ -10,7 +10,7 @@ import (
 func TestBelief(t *testing.T) {
 	const acquire = history.Acquire
 	reported := []history.Event{invoke(0, "c1", acquire, 1), until(ok(1, "c1", acquire, 1), 9)}
-	untold := []history.Event{invoke(0, "c1", acquire, 1), ok(1, "c1", acquire, 1)}
+	unreported := []history.Event{invoke(0, "c1", acquire, 1), ok(1, "c1", acquire, 1)}
 	end := note(40, "c1", history.Worked, 1)
 	for _, tt := range []struct {
 		name   string
@@ -19,19 +19,19 @@ func TestBelief(t *testing.T) {
 		why    string
 		index  int
 	}{
-		{"without end", join(untold, end), []Interval{{From: ns(1), To: ns(40)}}, EndHistory, -1},
-		{"release invoked", join(untold, invoke(5, "c1", history.Release, 1), ok(6, "c1", history.Release, 1)), []Interval{{From: ns(1), To: ns(5)}}, EndRelease, 2},
-		{"told validity", join(reported, end), []Interval{{From: ns(1), To: ns(9)}}, EndUntil, -1},
-		{"told a later one in time", join(reported, until(note(8, "c1", history.Check, 1), 18), end), []Interval{{From: ns(1), To: ns(18)}}, EndUntil, -1},
-		{"told a later one too late", join(reported, until(note(13, "c1", history.Check, 1), 20), end), []Interval{{From: ns(1), To: ns(9)}, {From: ns(13), To: ns(20)}}, EndUntil, -1},
-		{"told at the very end", join(reported, until(note(9, "c1", history.Check, 1), 18), end), []Interval{{From: ns(1), To: ns(18)}}, EndUntil, -1},
-		{"told that it is over already", join(reported, until(note(5, "c1", history.Check, 1), 3), end), []Interval{{From: ns(1), To: ns(5)}}, EndUntil, 2},
-		{"told an earlier end", join(reported, until(note(5, "c1", history.Check, 1), 7), end), []Interval{{From: ns(1), To: ns(7)}}, EndUntil, -1},
+		{"without end", join(unreported, end), []Interval{{From: ns(1), To: ns(40)}}, EndHistory, -1},
+		{"release invoked", join(unreported, invoke(5, "c1", history.Release, 1), ok(6, "c1", history.Release, 1)), []Interval{{From: ns(1), To: ns(5)}}, EndRelease, 2},
+		{"reported validity", join(reported, end), []Interval{{From: ns(1), To: ns(9)}}, EndUntil, -1},
+		{"a later end reported in time", join(reported, until(note(8, "c1", history.Check, 1), 18), end), []Interval{{From: ns(1), To: ns(18)}}, EndUntil, -1},
+		{"a later end reported too late", join(reported, until(note(13, "c1", history.Check, 1), 20), end), []Interval{{From: ns(1), To: ns(9)}, {From: ns(13), To: ns(20)}}, EndUntil, -1},
+		{"a later end reported at the last moment", join(reported, until(note(9, "c1", history.Check, 1), 18), end), []Interval{{From: ns(1), To: ns(18)}}, EndUntil, -1},
+		{"an end in the past reported", join(reported, until(note(5, "c1", history.Check, 1), 3), end), []Interval{{From: ns(1), To: ns(5)}}, EndUntil, 2},
+		{"an earlier end reported", join(reported, until(note(5, "c1", history.Check, 1), 7), end), []Interval{{From: ns(1), To: ns(7)}}, EndUntil, -1},
 		{"granted when it was over", join(invoke(0, "c1", acquire, 1), until(ok(12, "c1", acquire, 1), 10), end), nil, EndUntil, 1},
-		{"lost, whatever is told later", join(reported, note(5, "c1", history.Lost, 1), until(note(6, "c1", history.Check, 1), 18), end), []Interval{{From: ns(1), To: ns(5)}}, EndLost, 2},
+		{"lost, whatever is reported later", join(reported, note(5, "c1", history.Lost, 1), until(note(6, "c1", history.Check, 1), 18), end), []Interval{{From: ns(1), To: ns(5)}}, EndLost, 2},
 		{"a loss notice before the grant", join(invoke(0, "c1", acquire, 1), note(0.5, "c1", history.Lost, 1), ok(1, "c1", acquire, 1), end), []Interval{{From: ns(1), To: ns(40)}}, EndHistory, -1},
 		{"abandoned after the end", join(reported, note(12, "c1", history.Abandon, 1), end), []Interval{{From: ns(1), To: ns(9)}}, EndUntil, -1},
-		{"crash", join(untold, note(5, "c1", history.Crash, 0), note(50, "c1", history.Crash, 0)), []Interval{{From: ns(1), To: ns(5)}}, EndCrash, 2},
+		{"crash", join(unreported, note(5, "c1", history.Crash, 0), note(50, "c1", history.Crash, 0)), []Interval{{From: ns(1), To: ns(5)}}, EndCrash, 2},
 	} {
 		a := gathered(basicHistory(tt.events...)).ByAcq[1]
 		if fmt.Sprint(a.Belief) != fmt.Sprint(tt.want) || a.BeliefWhy != tt.why || a.BeliefEndIndex != tt.index {

@@ -58,7 +58,7 @@ func TestTolerated(t *testing.T) {
 				votes(7, "c2", 2, "c2#1", "n1", "n2", "n3", "n4", "n5"), deletes(8, "c2", 2, "n1", "n2", "n3", "n4", "n5"))...)),
 			five(basicHistory(join(down(history.Start, 0), votes(1, "c1", 1, "c1#1", "n1", "n2"), deletes(5, "c1", 1, "n1", "n2"))...)),
 			checks.Lease},
-		{"a loss is told a little early",
+		{"a loss is reported a little early",
 			able(basicHistory(join(invoke(0.9, "c1", acquire, 1), server(0.95, "n1", "c1", "SET", "c1#1", 10), until(ok(1, "c1", acquire, 1), 10.8), note(10.7, "c1", history.Lost, 1), expired,
 				invoke(11, "c1", release, 1), server(11.05, "n1", "c1", "EVALSHA", "", -0.002), code(fail(11.1, "c1", release, 1), "UNLOCK_FAILED"))...), "lost", "until"),
 			able(basicHistory(join(first, gone(2, "n1", "", history.Lostkeys), note(9, "c1", history.Worked, 1), note(20, "c1", history.Lost, 1))...), "lost"),
