@@ -103,7 +103,7 @@ func (p *page) introduction(seeds int) {
 			"expiry; `redlock-bare` and the `redlock-without-...` variants omit safeguards. `basic` is the common single-Redis lock, "+
 			"and `reference` is a correct one that renews its lease and notifies its holder when it expires. `+fence` adds fencing tokens.",
 		"To reproduce any row, run `holdfast run SCENARIO --lock LOCK`. [Reading a "+
-			"report](../how-to/reading-a-report.md) explains the timelines.",
+			"report](../reference/run-output.md) explains the timelines.",
 	)
 }
 
