@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -10,6 +11,39 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
 )
+
+// faultNouns has the singular and the plural for the names that faults have in plans and in JSON.
+var faultNouns = map[string][2]string{
+	"clock-ahead":  {"wrong clock", "wrong clocks"},
+	"crash":        {"crash", "crashes"},
+	"election":     {"election of a new primary", "elections of a new primary"},
+	"failover":     {"Redis failover", "Redis failovers"},
+	"lose-reply":   {"lost reply", "lost replies"},
+	"lose-request": {"lost request", "lost requests"},
+	"outage":       {"Redis outage", "Redis outages"},
+	"pause":        {"pause", "pauses"},
+	"sigterm":      {"SIGTERM", "SIGTERMs"},
+	"slow-call":    {"slow reply", "slow replies"},
+}
+
+// keyRoles describes the roles of keys whose names do not explain themselves.
+var keyRoles = strings.NewReplacer(
+	" (marker)", " (left to expire)",
+	" (throttle)", " (set again after each expiry)",
+	" (housekeeping)", " (guards no work)",
+	" (status)", " (status flag)",
+)
+
+func countFaults(n int, name string) string {
+	nouns, known := faultNouns[name]
+	switch {
+	case !known:
+		return fmt.Sprintf("%d of the kind %s", n, clip(name))
+	case n == 1:
+		return "1 " + nouns[0]
+	}
+	return fmt.Sprintf("%d %s", n, nouns[1])
+}
 
 // coverage returns what the passing search of an application has tested, or "".
 func (g *Gate) coverage() string {
@@ -21,9 +55,9 @@ func (g *Gate) coverage() string {
 	if struck := c.Struck(); struck > 0 {
 		var faults []string
 		for _, name := range slices.Sorted(maps.Keys(c.Faults)) {
-			faults = append(faults, fmt.Sprintf("%s %d", clip(name), c.Faults[name]))
+			faults = append(faults, countFaults(c.Faults[name], name))
 		}
-		parts = append(parts, fmt.Sprintf("%s at %s, one per run: %s", text.Count(struck, "fault"), text.Count(c.Requests, "request"), strings.Join(faults, ", ")))
+		parts = append(parts, fmt.Sprintf("%s, one per run, at %s in the program: %s", text.Count(struck, "fault"), text.Count(c.Requests, "point"), strings.Join(faults, ", ")))
 	} else if c.Pairs == 0 {
 		parts[0] += " without a fault"
 	}
@@ -31,10 +65,10 @@ func (g *Gate) coverage() string {
 		parts = append(parts, text.Count(c.Pairs, "run")+" with two faults")
 	}
 	if c.Missed > 0 {
-		parts = append(parts, fmt.Sprintf("%d more could not be injected", c.Missed))
+		parts = append(parts, text.Count(c.Missed, "planned fault")+" could not be injected")
 	}
 	if c.Expiries > 0 {
-		parts = append(parts, text.Count(c.Expiries, "order")+" of an old and a new holder")
+		parts = append(parts, text.Count(c.Expiries, "run")+" in which a worker whose lock has expired races with the next holder")
 	}
 	if c.Orders != nil {
 		parts = append(parts, orderCoverage(c.Orders))
@@ -55,27 +89,28 @@ func (g *Gate) lockKeys() string {
 	case c == nil:
 		return ""
 	case len(c.OtherKeys) == 0:
-		return list(c.Locks)
+		return keyRoles.Replace(list(c.Locks))
 	default:
-		return list(c.Locks) + "; not " + list(c.OtherKeys)
+		return keyRoles.Replace(cmp.Or(list(c.Locks), "none") + "; not taken for locks: " + list(c.OtherKeys))
 	}
 }
 
 func orderCoverage(o *judge.Orders) string {
+	const turns = " in which the workers can take turns"
 	if o.All > 0 && o.Runs == 1 {
-		return "1 run covers all orders of requests"
+		return "1 run covers all orders" + turns
 	}
 	if o.All > 0 {
-		return fmt.Sprintf("%d runs cover all %s orders of requests", o.Runs, roundCount(o.All))
+		return fmt.Sprintf("%d runs cover all %s orders%s", o.Runs, roundCount(o.All), turns)
 	}
-	phrase := text.Count(o.Runs, "order") + " of requests"
+	phrase := text.Count(o.Runs, "order") + turns
 	if o.Conflicts {
-		phrase += " with each kind of conflict reversed"
+		phrase += " (requests for the same data were swapped)"
 	}
 	if o.Gap == "" {
-		return phrase + ", not all: that needs a higher limit for orders"
+		return phrase + ", but not all: raise --orders for more"
 	}
-	return phrase + ", not all: " + clip(o.Gap)
+	return phrase + ", but not all, because " + clip(o.Gap)
 }
 
 // roundCount returns a count such as "5700", "4.6 million" or "3e+21".

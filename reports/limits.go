@@ -22,8 +22,9 @@ var leaseHazards = map[string]string{
 	"failover":          "a failover",
 }
 
-// showLimits says how to see more of an application's limits.
-const showLimits = "For schedules and fixes, add --show-limits, or that option of your test."
+// showLimits explains why an application passes with limits, and how to see more of them.
+const showLimits = "A design limit remains even if the lock is used correctly, so it does not fail the test. " +
+	"To see the steps and a fix, add --show-limits, or that option of your test."
 
 func isToleratedLimit(d judge.Defect) bool {
 	return d.Severity == checks.Limit && d.State == judge.Tolerated

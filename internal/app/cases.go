@@ -22,7 +22,8 @@ func (s *search) cases() []judge.Case {
 		Searched: s.runs, Omitted: s.omitted, Coverage: &s.coverage, Repeat: s.Replay(nil),
 	}
 	if n := s.figures[figureUndone]; n > 0 {
-		whole.Omitted = append(whole.Omitted, fmt.Sprintf("%.0f runs in which a fault kept a worker from doing work that the check demands", n))
+		whole.Omitted = append(whole.Omitted, text.Count(int(n), "run")+" in which a fault kept a worker from doing work that the check demands. "+
+			"Check that the data is never wrong, not that all work is done")
 	}
 	run := judge.Run{World: whole.World, Topology: topologyName(s.Topology), Seed: s.Seed, Expected: map[string]string{}, Checks: []checker.Result{s.assumptions()}}
 	if s.problem != nil {

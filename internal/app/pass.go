@@ -69,7 +69,7 @@ func (s *search) weighEvidence(calm []*Trace) {
 		s.doubt = "no key kept a worker out: each went on in the same way, whether or not another had set it. Either the program has no lock, " +
 			"or it ignores it. State an invariant with --check or --once, or name the lock with --lock-key"
 	case calm[0].Unchecked:
-		s.omit("the data: only the locking was judged, because no invariant was given")
+		s.omit("whether the data stays correct: only the locking was judged, because no invariant states what must hold")
 	case !worked && !calm[0].Unmatched:
 		s.doubt = "no worker changed any data, so the check had nothing to judge. Give the program work to do in the setup"
 		if output := calm[0].lastLines(1); output != "" {
@@ -78,7 +78,7 @@ func (s *search) weighEvidence(calm []*Trace) {
 	}
 	s.sample = sampleOutput(calm)
 	if calm[0].Buffered {
-		s.omit("a crash after an effect and before its line of output: the program prints only after its last request. " +
+		s.omit("a crash after an effect, such as sending an email, and before the line that reports it: the program prints only after its last request. " +
 			"If the line stands for an earlier effect, print and flush it right after that effect")
 	}
 }
