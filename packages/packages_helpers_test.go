@@ -3,6 +3,7 @@ package packages_test
 import (
 	"os"
 	"regexp"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
@@ -42,6 +43,9 @@ func checkLockExample(p *project, e ecosystem, narrow bool) {
 	out := p.fails(p.command(0), append(want, `\[\[ATTACHMENT\|`)...)
 	if _, err := os.Stat(regexp.MustCompile(`ATTACHMENT\|(.*)\]\]`).FindStringSubmatch(out)[1]); err != nil {
 		p.Error(err)
+	}
+	if n := strings.Count(out, "Replay: "); e.name == "java" && narrow && n != 1 {
+		p.Errorf("Maven prints the finding %d times:\n%s", n, out)
 	}
 	if e.name == "python" || needs.Long() {
 		p.replay(out, "release deletes another client's lock")

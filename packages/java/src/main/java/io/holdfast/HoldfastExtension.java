@@ -6,9 +6,10 @@ import java.util.List;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /** The JUnit 5 extension. It supplies parameters of type {@link Holdfast}, and attaches their reports to the test. */
-public final class HoldfastExtension implements ParameterResolver {
+public final class HoldfastExtension implements ParameterResolver, TestExecutionExceptionHandler {
     /** JUnit calls this for {@code @ExtendWith(HoldfastExtension.class)}. */
     public HoldfastExtension() {}
 
@@ -30,6 +31,23 @@ public final class HoldfastExtension implements ParameterResolver {
         });
     }
 
+    /** Maven repeats a failure's message in its summary, so there the message is the headline, and the report is its cause. */
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable thrown) throws Throwable {
+        StackTraceElement[] stack = thrown.getStackTrace();
+        boolean isReport = thrown instanceof AssertionError && stack.length > 0 && stack[0].getClassName().equals(Holdfast.class.getName());
+        if (!isReport || !underMaven()) {
+            throw thrown;
+        }
+        AssertionError headline = new AssertionError(thrown.getMessage().strip().split("\n", 2)[0], thrown);
+        headline.setStackTrace(stack);
+        throw headline;
+    }
+
+    private static boolean underMaven() {
+        return System.getProperty("surefire.test.class.path") != null;
+    }
+
     /** Returns the build tool's command that runs only this test, in its module's directory. An IDE has none. */
     private static List<String> rerun(ExtensionContext context) {
         String type = context.getRequiredTestClass().getName();
@@ -37,7 +55,7 @@ public final class HoldfastExtension implements ParameterResolver {
         if (System.getProperty("org.gradle.test.worker") != null) {
             return List.of(wrapperOr("gradle"), "test", "--tests", type + "." + method);
         }
-        if (System.getProperty("surefire.test.class.path") != null) {
+        if (underMaven()) {
             return List.of(wrapperOr("mvn"), "test", "-Dtest=" + type + "#" + method);
         }
         return List.of();
