@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/frontend/appname"
 )
 
 // quoteCommand quotes the words of a command for a shell, without their secrets. It looks at the
@@ -27,7 +28,7 @@ func quoteCommand(command []string, secrets secret.Redactor) (words []string) {
 			}
 		}
 		switch {
-		case i == firstOperand(command) && namesCode(command, i):
+		case appname.IsCode(command, i):
 			own = nil
 		case i > 0 && strings.HasPrefix(command[i-1], "-") && secret.IsSetting(command[i-1]) && !strings.HasPrefix(word, "-"):
 			own = []secret.Span{{End: len(word)}}

@@ -35,7 +35,7 @@ func checkOptions(p *project, e ecosystem) string {
 	p.write("counter.py", readTestdata(p, "counter.py"))
 	p.write(test.file, test.source)
 	const longGrace, limitInFull = `"drew late" was printed twice`, `is paused for 1m`
-	out := p.fails("HOLDFAST_REPORTS=options "+test.command, longGrace, limitInFull, "holdfast: found in .*BUG", "Failing plan written to testdata/holdfast/")
+	out := p.fails("HOLDFAST_REPORTS=options "+test.command, longGrace, limitInFull, `holdfast: found in (counter\.py|a-counter-1).*BUG`, "Failing plan written to testdata/holdfast/")
 	files, _ := filepath.Glob(p.dir + "/options/*/result.json") // the pattern is well formed
 	text, err := os.ReadFile(files[0])
 	p.must(err)

@@ -13,7 +13,7 @@ import (
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
 	light(t, ".", 165, 20)
-	light(t, "./cli", 193, 23)
+	light(t, "./cli", 194, 23)
 }
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int) {

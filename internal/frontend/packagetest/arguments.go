@@ -54,7 +54,7 @@ func (t *test) appArguments(flags []string) ([]string, error) {
 		args = append(args, "--request", t.script(request))
 	}
 	switch w := t.App.Worker; {
-	case w == nil || w.Shell == "" && len(w.Args) == 0:
+	case w.isEmpty():
 		return nil, errors.New("the worker's command is empty")
 	case compound.MatchString(w.Shell):
 		return append(args, "--", "sh", "-c", w.Shell), nil

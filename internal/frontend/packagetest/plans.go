@@ -33,19 +33,32 @@ func (t *test) replayed() string {
 func (t *test) planFlags() []string {
 	flags := []string{"--runner-recent=" + t.path(t.file(recentPlans)), "--runner-replay=" + t.replayed()}
 	if root := t.testdata(); root != "" {
-		flags = append(flags, "--runner-failing="+t.path(filepath.Join(root, filepath.Base(t.out))))
-	}
-	environment := os.Environ()
-	for name, value := range t.Env {
-		environment = append(environment, name+"="+value)
+		flags = append(flags, "--runner-failing="+t.path(t.failingPlans(root)))
 	}
 	command := shellLine(t.Rerun)
 	// A test's name may have its parameters, such as a URL with a password.
-	private := strings.Contains(command, "://") || secret.NewRedactor(nil, environment).Redact(command) != command
+	private := strings.Contains(command, "://") || secret.NewRedactor(nil, t.environment()).Redact(command) != command
 	if !private && !t.host.windows { // its shells cannot set a variable for one command
 		flags = append(flags, "--runner-command="+command)
 	}
 	return flags
+}
+
+// failingPlans returns the test's own directory under root.
+func (t *test) failingPlans(root string) string {
+	legacy := filepath.Join(root, t.directoryName(legacyName))
+	if _, err := os.Stat(legacy); err == nil && t.isUnnamed() {
+		return legacy
+	}
+	return filepath.Join(root, filepath.Base(t.out))
+}
+
+func (t *test) environment() []string {
+	environment := os.Environ()
+	for name, value := range t.Env {
+		environment = append(environment, name+"="+value)
+	}
+	return environment
 }
 
 // clearReports removes the files of the test's last run, except the plans that a replay needs.

@@ -43,7 +43,11 @@ type Lock struct {
 
 // App has the commands of holdfast test.
 type App struct {
-	Name   string   `json:"name"`
+	// Without a Name, it is named after DefinedIn, the method around a worker that is a lambda, or
+	// else after the worker's command.
+	Name      string `json:"name"`
+	DefinedIn string `json:"definedIn"`
+
 	Worker *Command `json:"worker"`
 	Setup  *Command `json:"setup"`
 	Check  *Command `json:"check"`
@@ -56,6 +60,8 @@ type Command struct {
 	Shell string   `json:"shell"`
 	Args  []string `json:"args"`
 }
+
+func (c *Command) isEmpty() bool { return c == nil || c.Shell == "" && len(c.Args) == 0 }
 
 // Response is the outcome of a test. ExitCode is 0 only if the test ran and passed.
 type Response struct {

@@ -12,14 +12,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/reports"
@@ -70,8 +68,12 @@ func (r Runner) run(ctx context.Context, t *test) (response Response, err error)
 	if t.host, err = r.chooseHost(ctx); err != nil {
 		return response, err
 	}
+	t.name = t.subjectName()
 	if err := t.makeDirectory(); err != nil {
 		return response, err
+	}
+	if t.hasLegacyBaseline() {
+		t.name = legacyName
 	}
 	args, err := t.arguments()
 	if err != nil {
@@ -96,22 +98,16 @@ func (r Runner) run(ctx context.Context, t *test) (response Response, err error)
 	return response, nil
 }
 
-var notInName = regexp.MustCompile(`[^\pL\pN_-]+`)
+// directoryName returns the name of the test's directory among reports and saved plans.
+func (t *test) directoryName(subject string) string {
+	id := sha256.Sum256([]byte(t.ID))
+	return fmt.Sprintf("%.60s-%x", fileName(subject), id[:3])
+}
 
 // makeDirectory replaces the reports of the test's last run with an empty directory.
 func (t *test) makeDirectory() error {
-	switch {
-	case t.App != nil:
-		t.name = t.App.Name
-	case t.Lock.File != "":
-		t.name = infile.BaseName(t.Lock.File)
-	default:
-		t.name = t.Lock.Name
-	}
-	t.name = cmp.Or(strings.Trim(notInName.ReplaceAllString(t.name, "-"), "-"), "test")
 	root := t.absolute(cmp.Or(os.Getenv(reportsVariable), reportsDirectory))
-	id := sha256.Sum256([]byte(t.ID))
-	t.out = filepath.Join(root, fmt.Sprintf("%.60s-%x", t.name, id[:3]))
+	t.out = filepath.Join(root, t.directoryName(t.name))
 	if err := cmp.Or(os.MkdirAll(t.out, 0o755), t.clearReports()); err != nil {
 		return fmt.Errorf("%w; set %s to a writable directory", err, reportsVariable)
 	}

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -138,6 +139,35 @@ func TestArgumentsForPlans(t *testing.T) {
 		if got := r.Run(t.Context(), request).Text; !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("%+v: %s", c, got)
 		}
+	}
+}
+
+func TestAnUnnamedApplication(t *testing.T) {
+	r, request, _ := setUp(t, "linux", writesResult+`; printf '<%s>' "$@"`)
+	request.App, request.Baseline = &App{Worker: &Command{Shell: "gunicorn -w 2 shop:app"}}, "known.json"
+	first := r.Run(t.Context(), request)
+	wantResponse(t, first, 0, "<--name><shop:app>", "=testdata/holdfast/shop-app-")
+
+	oldPlans := "testdata/holdfast/" + strings.TrimPrefix(filepath.Base(first.Directory), "shop-")
+	err := os.CopyFS(request.Directory, fstest.MapFS{
+		oldPlans + "/plan.yaml": {},
+		"known.json":            {Data: []byte(`{"schema": "holdfast/baseline/v1", "findings": [{"lock": "app", "scenario": "s", "check": "invariant", "kind": "race"}]}`)},
+		"package.json":          {Data: []byte(`{"name": "@shop/seats"}`)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantResponse(t, r.Run(t.Context(), request), 0, "<--name><app>", "="+oldPlans+">")
+
+	request.Baseline, request.Env = "", map[string]string{"API_TOKEN": "hunter2xyz"}
+	for want, worker := range map[string]Command{
+		"@shop/seats": {Shell: "npm start"},
+		"python3":     {Args: []string{request.Executable, "-c", "print(1)"}},
+		"shop.jar":    {Shell: "java -jar target/shop-1.2-SNAPSHOT.jar"},
+		"PASSWORD":    {Shell: "./job hunter2xyz"},
+	} {
+		request.App.Worker = &worker
+		wantResponse(t, r.Run(t.Context(), request), 0, "<--name><"+want+">")
 	}
 }
 

@@ -17,7 +17,7 @@ async function checkLock (file, options = {}) {
 
 /** @param {App} app */
 async function checkApp (app) {
-  return passed(await runApp({ name: 'app', id: inspect(app) }, app))
+  return passed(await runApp({ name: '', id: inspect(app) }, app))
 }
 
 module.exports = { Failure, checkApp, checkLock, lost }

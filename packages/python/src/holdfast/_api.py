@@ -180,7 +180,7 @@ class Holdfast:
             "budget": _seconds(budget),
             "seed": seed,
         }
-        return self._run({"app": app | {"name": getattr(worker, "__name__", "app")}, "options": options}, baseline, env)
+        return self._run({"app": app | {"name": getattr(worker, "__name__", "")}, "options": options}, baseline, env)
 
     def _command(self, role: str, command: Command) -> dict[str, object]:
         if callable(command):

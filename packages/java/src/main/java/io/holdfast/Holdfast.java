@@ -76,10 +76,12 @@ public final class Holdfast {
 
     /** Runs copies of an application's worker under faults, and fails if its invariant breaks. */
     public Result checkApp(App app) {
-        Map<String, Object> described = new HashMap<>(Map.of("name", "app"));
+        Map<String, Object> described = new HashMap<>();
         if (app.steps.get("worker") instanceof App.Step worker) {
             String name = methodOf("worker", worker).getImplMethodName();
-            if (!name.startsWith("lambda$")) {
+            if (name.startsWith("lambda$")) { // lambda$METHOD$HASH$N
+                described.put("definedIn", name.split("\\$")[1]);
+            } else {
                 described.put("name", name);
             }
         }
