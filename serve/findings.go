@@ -4,17 +4,19 @@ import (
 	"cmp"
 	"io/fs"
 	"net/http"
+	"path"
 	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/view"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // findingPatterns match the findings of holdfast test, and those of the packages, which have a directory for each test.
-var findingPatterns = []string{"test/*/*.json", "*/test/*/*.json"}
+var findingPatterns = []string{"test/*/*.json", "*/test/*/*.json", "*/runs/test/*/*.json"}
 
-// findingRow is a finding in the list.
+// findingRow is a finding in the list. An unreadable one has no URL, and the reason as its title.
 type findingRow struct{ URL, Application, Severity, Title, When string }
 
 func (s *server) findingFiles() (files []string) {
@@ -22,22 +24,25 @@ func (s *server) findingFiles() (files []string) {
 		found, _ := fs.Glob(s.root.FS(), pattern) // the pattern is valid, and unreadable entries are skipped
 		files = append(files, found...)
 	}
-	return files
+	return slices.DeleteFunc(files, func(file string) bool { // a lock may be named "test"
+		return path.Base(file) == store.RunFile || path.Base(file) == store.VerdictFile
+	})
 }
 
-// findings lists the readable findings in applications, the newest first.
+// findings lists the findings in applications, the newest first.
 func (s *server) findings() (rows []findingRow) {
 	for _, file := range s.findingFiles() {
-		info, err := s.root.Stat(file)
-		if err != nil {
-			continue
+		row := findingRow{Application: path.Base(path.Dir(file))}
+		if info, err := s.root.Stat(file); err == nil {
+			row.When = info.ModTime().UTC().Format(time.DateTime)
 		}
-		if f, err := app.ReadFinding(s.root.OpenFile, file); err == nil {
-			rows = append(rows, findingRow{
-				URL: "/finding/" + escapePath(file), Application: f.Application, Severity: string(f.Violation.Severity),
-				Title: f.Violation.Title, When: info.ModTime().UTC().Format(time.DateTime),
-			})
+		if f, err := app.ReadFinding(s.root.OpenFile, file); err != nil {
+			row.Title = err.Error()
+		} else {
+			row.URL, row.Application = "/finding/"+escapePath(file), f.Application
+			row.Severity, row.Title = string(f.Violation.Severity), f.Violation.Title
 		}
+		rows = append(rows, row)
 	}
 	slices.SortStableFunc(rows, func(a, b findingRow) int { return cmp.Compare(b.When, a.When) })
 	return rows
