@@ -127,3 +127,22 @@ func TestCloneDatabasesOption(t *testing.T) {
 		}
 	}
 }
+
+func TestRangeErrorsNameTheKey(t *testing.T) {
+	for section, want := range map[string]string{
+		"workers: 0":  ":3:12: test.workers: must be at least 1, not 0",
+		"workers: 17": "test.workers: must be at most 16, not 17",
+		"faults: 3":   "test.faults: must be at most 2, not 3",
+		"orders: -1":  "test.orders: must be at least 0, not -1",
+		"grace: 0s":   "test.grace: must be greater than zero",
+		"grace: 25h":  "test.grace: must be greater than zero and at most 24h",
+		"for: -1s":    ":3:8: test.for: must be",
+		"for: 25h":    "test.for: must be",
+		"real: []":    "test.real: ",
+		"\nseed: -1":  "seed: must be at least 0, not -1",
+	} {
+		if _, err := parseTestFlags(t, section); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", section, err, want)
+		}
+	}
+}

@@ -49,7 +49,7 @@ func TestErrorsInAFile(t *testing.T) {
 		"---\n# later\n":          "write lock, ttl",
 		"ttl: 10\n":               `risk.yaml:1:6: "10" is not a duration; use a value such as 500ms`,
 		"work: a.csv\nhold: 1s\n": "risk.yaml:2:7: the work table provides",
-		"clients: 1\n":            "risk.yaml:1:10: schema validation failed",
+		"clients: 1\n":            "risk.yaml:1:10: clients: must be at least 2, not 1",
 		"restarts: {lasts: 1s}\n": "the rate is missing; write {yearly: 2}",
 		"resource: guraded\n":     `did you mean "guarded"?`,
 	} {

@@ -106,7 +106,7 @@ var bad = []struct {
 	{name: "alias", file: head("workload: &w {}\n"),
 		want: `f.yaml:3:11: anchors, aliases and tags are not supported in this file: write out the value`},
 	{name: "same key, quoted", file: head("clients: 2\n\"clients\": 3\n"), want: `f.yaml:4:1: invalid YAML: mapping key "clients" already defined at [3:1]`},
-	{name: "what only the schema refuses", file: head("length: \" 1ttl\"\n"), want: "f.yaml:3:9: schema validation failed: ' 1ttl' does not match pattern " +
+	{name: "what only the schema refuses", file: head("length: \" 1ttl\"\n"), want: "f.yaml:3:9: length: ' 1ttl' does not match pattern " +
 		`'^(0|([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]+)?ttl|(([0-9]+(\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$'`},
 	{name: "endless in hours", file: head("length: 1000000h\n"), schemaTakes: true,
 		want: `f.yaml:3:9: 1000000h0m0s is too long: the maximum is 1000ttl or 24h`},

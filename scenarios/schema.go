@@ -2,15 +2,18 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed" // the schema
 	"errors"
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
 )
@@ -60,7 +63,30 @@ func (d *decoder) validateSchema(schema *jsonschema.Schema, root ast.Node) {
 	if len(refused.InstanceLocation) > 0 {
 		path = "/" + strings.Join(refused.InstanceLocation, "/")
 	}
-	d.fail(path, "schema validation failed: %s", refused.ErrorKind.LocalizedString(message.NewPrinter(language.English)))
+	d.fail(path, "%s: %s", cmp.Or(strings.Join(refused.InstanceLocation, "."), "schema validation failed"), describeRefusal(refused.ErrorKind))
+}
+
+// describeRefusal rewords the library's range errors, which read "minimum: got 0, want 1".
+func describeRefusal(refusal jsonschema.ErrorKind) string {
+	outOfRange := func(relation string, bound, got *big.Rat) string {
+		return fmt.Sprintf("must be %s %s, not %s", relation, decimal(bound), decimal(got))
+	}
+	switch k := refusal.(type) {
+	case *kind.Minimum:
+		return outOfRange("at least", k.Want, k.Got)
+	case *kind.Maximum:
+		return outOfRange("at most", k.Want, k.Got)
+	case *kind.ExclusiveMinimum:
+		return outOfRange("greater than", k.Want, k.Got)
+	case *kind.MinItems:
+		return fmt.Sprintf("the list needs %d or more items", k.Want)
+	}
+	return refusal.LocalizedString(message.NewPrinter(language.English))
+}
+
+func decimal(r *big.Rat) string {
+	digits, _ := r.FloatPrec()
+	return r.FloatString(digits)
 }
 
 // plain converts the tree to JSON values.

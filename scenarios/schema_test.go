@@ -51,7 +51,7 @@ func TestSchemaAndLoaderAgree(t *testing.T) {
 func TestSchemaRefusesWithAPlace(t *testing.T) {
 	d := &decoder{file: "f.yaml", at: map[string]position{"/clients": {line: 3, column: 10}}}
 	d.checkSchema(d.parse([]byte("name: x\nabout: A.\nclients: 0\n")))
-	if want := "f.yaml:3:10: schema validation failed: minimum: got 0, want 1"; d.err() == nil || d.err().Error() != want {
+	if want := "f.yaml:3:10: clients: must be at least 1, not 0"; d.err() == nil || d.err().Error() != want {
 		t.Errorf("got %v, want %s", d.err(), want)
 	}
 }

@@ -53,6 +53,9 @@ type application struct {
 	FailOn   string `yaml:"fail-on" words:"bug,availability,limit"`
 }
 
+// maxTestDuration is also the limit of the flags --for and --grace.
+const maxTestDuration = 24 * time.Hour
+
 // ReadApplication reads the options of holdfast test from a suite file. It returns nil if the
 // file has none. A command that is one string is a shell command.
 func ReadApplication(path string) (*Application, error) {
@@ -64,8 +67,12 @@ func ReadApplication(path string) (*Application, error) {
 	var found, isList, hasOrders bool
 	err = scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) {
 		found, isList, hasOrders = p.Has("/test"), p.Has("/test/command/0"), p.Has("/test/orders")
-		if p.Has("/test/grace") && doc.Test.Grace <= 0 {
-			p.Fail("/test/grace", "must be greater than zero")
+		const outOfRange = "test.%s: must be greater than zero and at most %.0fh"
+		if d := time.Duration(doc.Test.Grace); p.Has("/test/grace") && d <= 0 || d > maxTestDuration {
+			p.Fail("/test/grace", outOfRange, "grace", maxTestDuration.Hours())
+		}
+		if d := time.Duration(doc.Test.For); d < 0 || d > maxTestDuration { // 0 selects the default
+			p.Fail("/test/for", outOfRange, "for", maxTestDuration.Hours())
 		}
 	})
 	if err != nil || !found {

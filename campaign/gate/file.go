@@ -168,10 +168,10 @@ func checkNumbers(p *scenarios.Places, at string, seed, seeds int, ttl duration)
 		p.Fail(at+"/seed", "a seed is a whole number from 0 up")
 	}
 	if p.Has(at+"/seeds") && (seeds < 1 || seeds > MaxRuns) {
-		p.Fail(at+"/seeds", "expected a number from 1 to %d", MaxRuns)
+		p.Fail(at+"/seeds", "seeds: expected a number from 1 to %d", MaxRuns)
 	}
 	if d := time.Duration(ttl); p.Has(at+"/ttl") && (d < LeastTTL || d > MostTTL) {
-		p.Fail(at+"/ttl", "expected a duration from %v to %v", LeastTTL, MostTTL)
+		p.Fail(at+"/ttl", "ttl: expected a duration from %v to %v", LeastTTL, MostTTL)
 	}
 }
 
