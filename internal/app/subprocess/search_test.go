@@ -101,7 +101,7 @@ func TestAPassNeedsAHolderThatWorks(t *testing.T) {
 }
 
 func TestAPassSaysWhatItCovered(t *testing.T) {
-	searchCase{worker: sendsOnce, once: "sent", has: []string{"COVERED 2 workers;", "at 4 requests", "lose-reply 7"}, lacks: []string{"NOT TESTED"}}.run(t)
+	searchCase{worker: sendsOnce, once: "sent", has: []string{"COVERED 2 workers;", "at 4 points", "7 lost replies"}, lacks: []string{"NOT TESTED"}}.run(t)
 }
 
 func TestAPassNeedsACheckThatLooks(t *testing.T) {
@@ -130,7 +130,7 @@ func TestAReplayWhoseFaultMissesIsNoPass(t *testing.T) {
 	runCases(t, map[string]searchCase{
 		"too few requests": {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/9/0s", code: judge.ExitUnknown, has: []string{"never injected"}},
 		"no lock":          {worker: "pass", once: "sent", plan: "0s,20ms/1m", code: judge.ExitUnknown, has: []string{"no worker took a lock"}},
-		"it strikes":       {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/2/0s", has: []string{"1 fault at 1 request"}},
+		"it strikes":       {worker: sendsOnce, once: "sent", plan: "0s,20ms/1m/w1/crash/2/0s", has: []string{"1 fault, one per run, at 1 point"}},
 	})
 }
 
