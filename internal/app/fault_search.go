@@ -158,7 +158,7 @@ func (s *search) followUp(result *engine.Result) {
 	if json.Unmarshal(result.Observed, t) != nil { // a run with a verdict has a trace
 		return
 	}
-	s.stale.collect(t, &s.profile)
+	s.stale.collect(t)
 	if timeout := t.timeout(); timeout > 0 {
 		kind := t.Events[t.Struck].Kind
 		s.timeouts[kind] = min(timeout, cmp.Or(s.timeouts[kind], forever))

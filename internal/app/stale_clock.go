@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
@@ -23,12 +24,12 @@ type staleRuns struct {
 	shapes []string
 }
 
-func (s *staleRuns) collect(t *Trace, p *Profile) {
+func (s *staleRuns) collect(t *Trace) {
 	if !t.StaleCheck && len(t.StaleWorkers) == 0 {
 		return
 	}
 	known := len(s.seen)
-	for _, situation := range situations(t, findLocks(t, p)) {
+	for _, situation := range situations(t) {
 		s.seen[situation] = true
 	}
 	if len(s.seen) > known {
@@ -38,31 +39,34 @@ func (s *staleRuns) collect(t *Trace, p *Profile) {
 }
 
 // situations describes what the stale copies of a run have found. The trace lacks what files and
-// the check's replies contain, so the latest write stands for the state of the data.
-func situations(t *Trace, l *locks) (all []string) {
-	var latest string
-	latestOf := map[int]string{}
+// the check's replies contain, so the writes that each worker has made stand for that.
+func situations(t *Trace) (all []string) {
+	progress := map[int]string{}
+	addProgress := func(reader string) {
+		for _, writes := range progress {
+			all = append(all, reader+" follows "+writes)
+		}
+	}
+	readsFiles := false
 	for i := range t.Events {
 		e := &t.Events[i]
 		if e.Request > 0 && slices.Contains(t.StaleWorkers, e.Worker) {
-			state := latest
-			if e.Kind != File {
-				state = pattern(e.Reply)
+			all = append(all, e.site()+" finds "+pattern(e.Reply))
+			if e.Kind == File && !readsFiles {
+				readsFiles = true
+				addProgress("a worker")
 			}
-			all = append(all, e.site()+" finds "+state)
 		}
-		if e.Write && l.requests[i] == "" {
-			latest = pattern(e.Text)
-			if e.Kind == File { // its writes all look alike
-				latest += " " + e.Line
-			}
-			latestOf[e.Worker] = latest
+		const maxProgress = 4096 // bounds the cost if all writes differ
+		if !e.Write || len(progress[e.Worker]) > maxProgress {
+			continue
+		}
+		if write := pattern(e.Text) + e.Line + "\n"; !strings.Contains(progress[e.Worker], write) {
+			progress[e.Worker] += write
 		}
 	}
 	if t.StaleCheck {
-		for _, write := range latestOf {
-			all = append(all, "the check finds "+write+" and "+latest)
-		}
+		addProgress("the check")
 	}
 	return all
 }

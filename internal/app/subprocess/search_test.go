@@ -139,8 +139,11 @@ func TestCopiesDoNotKeepAnOldClock(t *testing.T) {
 		return searchCase{worker: worker, once: "sent", code: judge.ExitViolation}
 	}
 	runCases(t, map[string]searchCase{
-		"in a key":                bug("key = f'tick:{time.time():.2f}'\nif acquire(key): print('sent')"),
-		"in a key, to the second": bug("if call('SET', time.strftime('bill:%F %T'), 1, 'NX', 'EX', 86400): print('sent')"),
+		"in a key": bug("key = f'tick:{time.time():.2f}'\nif acquire(key): print('sent')"),
+		"in a key, to the second": {
+			worker: "if call('SET', time.strftime('bill:%F %T'), 1, 'NX', 'EX', 86400): print('sent')",
+			once:   "sent", code: judge.ExitViolation, has: []string{"the invariant breaks without one"},
+		},
 		"only in a comparison": bug("now = time.time()\nif acquire(tries=9):\n" +
 			" if now - float(call('GETSET', 'last', time.time()) or 0) > 0.005: print('sent')\n release()"),
 		"a correct program gets no limit": {
