@@ -50,7 +50,7 @@ type markedConn struct {
 
 func (m markedConn) Write(b []byte) (int, error) {
 	if !wire.IsSessionControl(m.protocol, b) {
-		m.client.mark(string(b))
+		m.client.mark(string(wire.WithoutStatementIDs(m.protocol, b)))
 	}
 	return m.Conn.Write(b)
 }

@@ -1,5 +1,7 @@
 package wire
 
+import "bytes"
+
 // IsSessionControl reports whether what a client writes belongs to its login, which has a random
 // challenge of the server's or the client's process ID, or only ends its session.
 func IsSessionControl(protocol string, b []byte) bool {
@@ -10,4 +12,21 @@ func IsSessionControl(protocol string, b []byte) bool {
 		return len(b) > 3 && b[3] != 0 || string(b) == "\x01\x00\x00\x00\x01"
 	}
 	return false
+}
+
+// WithoutStatementIDs returns what a client writes, without the IDs of MySQL's prepared
+// statements. The server numbers them across connections, so they differ between equal runs.
+func WithoutStatementIDs(protocol string, b []byte) []byte {
+	if protocol != MySQL {
+		return b
+	}
+	const reset, idEnd = 0x1a, 5
+	commands := []byte{mysqlExecute, mysqlFetch, mariaDBBulkExec, MySQLSendLongData, MySQLCloseStatement, reset}
+	b = bytes.Clone(b)
+	for _, payload, rest, ok := MySQLPacket(b); ok; _, payload, rest, ok = MySQLPacket(rest) {
+		if len(payload) >= idEnd && bytes.Contains(commands, payload[:1]) {
+			clear(payload[1:idEnd])
+		}
+	}
+	return b
 }

@@ -1,0 +1,13 @@
+package wire
+
+import "testing"
+
+func TestOnlyTheIDsOfStatementsAreRemoved(t *testing.T) {
+	write := func(id string) string {
+		return "\x05\x00\x00\x00\x19" + id + "\x09\x00\x00\x00\x03select 1" + "\x08\x00\x00\x00\x17" + id + "arg"
+	}
+	sent := []byte(write("\x07\x01\x00\x00"))
+	if got, want := WithoutStatementIDs(MySQL, sent), write("\x00\x00\x00\x00"); string(got) != want || string(sent) == want {
+		t.Errorf("%q from %q, want %q", got, sent, want)
+	}
+}
