@@ -1,6 +1,9 @@
 package app
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Caches, counters and status keys are also set with NX, and deleted by whoever comes by. A key is
 // known to be a lock only if a script releases it, or it keeps a worker from doing something.
@@ -32,6 +35,28 @@ func (l *locks) keepsOut(t *Trace, h *hold) bool {
 		rivals := l.sitesAfter(t, i, h.key)
 		for site := range work {
 			if !rivals[site] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isHandedOutByQueue reports whether a worker's script gets no lock while another worker holds it,
+// and gets it when that lease has ended. A job queue refuses without looking at the job's lock.
+func (l *locks) isHandedOutByQueue(t *Trace) bool {
+	for _, h := range l.holds {
+		if h.how != expired {
+			continue
+		}
+		next := slices.IndexFunc(l.holds, func(o *hold) bool { return o.sameLock(h) && o.worker != h.worker && o.from >= h.to })
+		if next < 0 {
+			continue
+		}
+		grant := l.holds[next].acquire
+		for i := h.acquire + 1; i < grant && t.Events[i].At < h.to; i++ {
+			e := &t.Events[i]
+			if e.Worker == t.Events[grant].Worker && strings.HasPrefix(e.Text, "EVAL") && l.requests[i] == "" && sameSite(t, i, grant) {
 				return true
 			}
 		}

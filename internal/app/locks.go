@@ -285,7 +285,7 @@ func (l *locks) asksAfterLoss(t *Trace, h *hold) bool {
 
 // usage reports whether any lock was taken, and whether one was wanted while it was held.
 func (l *locks) usage(t *Trace) (taken, contended bool) {
-	taken, contended = len(l.holds) > 0, len(l.refused) > 0
+	taken, contended = len(l.holds) > 0, len(l.refused) > 0 || l.isHandedOutByQueue(t)
 	if len(l.holds) == 0 && len(t.leaseRows()) > 0 {
 		return true, true
 	}

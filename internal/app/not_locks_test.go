@@ -77,3 +77,30 @@ func TestALockThatAScriptReleasesNeedsNoRival(t *testing.T) {
 		t.Errorf("%+v %+v", r.Defects, r.NotTested)
 	}
 }
+
+// As in BullMQ, only the worker that gets the job ever touches its lock.
+func TestAQueueThatHandsOutLocksCanPass(t *testing.T) {
+	const (
+		claim = `local now = tonumber(redis.call("time")[1])
+			if now < tonumber(redis.call("hget", KEYS[1], "due") or 0) then return 0 end
+			redis.call("hset", KEYS[1], "due", now + 3, "owner", ARGV[1])
+			redis.call("set", "job:lock", ARGV[1], "PX", 2000)
+			return 1`
+		finish = `if redis.call("hget", KEYS[1], "owner") ~= ARGV[1] then return 0 end
+			redis.call("hset", KEYS[1], "due", 4000000000)
+			return redis.call("del", "job:lock")`
+	)
+	a := nodeApp(func(n node) {
+		for range 12 {
+			if n.do("EVAL", claim, 1, "queue", n.id) == "1" {
+				time.Sleep(time.Second)
+				n.do("SET", "paid", "x")
+				n.do("EVAL", finish, 1, "queue", n.id, "finish")
+			}
+			time.Sleep(400 * time.Millisecond)
+		}
+	}, node.paidOnce, true)
+	if _, r := search(t, a, app.Search{Workers: 2, Orders: -1, LockKeys: []string{"job:lock"}, For: 4500 * time.Millisecond}); r.ExitCode != judge.ExitExpected {
+		t.Errorf("exit code %d: %+v", r.ExitCode, r.NotTested)
+	}
+}

@@ -43,6 +43,7 @@ func (s *search) runSaved() error {
 			s.omit(stale)
 			continue
 		}
+		s.count(run)
 		if err := s.consider(run, p); err != nil {
 			return err
 		}
