@@ -31,6 +31,8 @@ type search struct {
 	baseFlags []string
 	// codes are the exit codes of a search that has done its work.
 	codes []int
+	// passes is true for the pass of an application, for which this commit makes more plans.
+	passes bool
 }
 
 // BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
@@ -41,17 +43,26 @@ func BenchmarkSearches(b *testing.B) {
 	if err := release.Extract(root, *base, sources); err != nil {
 		b.Fatal(err)
 	}
+	addPlanLog(b, sources)
 	before, now := build(b, sources), build(b, root)
+	b.Setenv("GOMAXPROCS", "1") // saved plans run one at a time, and each further process starts its own originals
 	for _, s := range searches(b) {
 		b.Run(s.name, func(b *testing.B) {
-			var earlier, current totals
+			var earlier, current, samePlans totals
 			for b.Loop() {
-				earlier.add(b, s, before, slices.Concat(s.args[:1], s.baseFlags, s.args[1:]))
-				current.add(b, s, now, s.args)
+				log := startPlanLog(b)
+				earlier.add(b, s, before, s.baseFlags...)
+				current.add(b, s, now)
+				if s.passes {
+					samePlans.add(b, s, now, s.flagsForPlans(b, log)...)
+				}
 			}
 			b.ReportMetric(0, "ns/op")
 			earlier.report(b, "base-")
 			current.report(b, "")
+			if s.passes {
+				samePlans.report(b, "same-plans-")
+			}
 		})
 	}
 }
@@ -95,14 +106,14 @@ func searches(b *testing.B) (all []search) {
 		all = append(all, application(pair[0], incident(pair[1]), incident(pair[1]+"-fixed"))...)
 	}
 	// The first release does not simulate streams.
-	all = append(all, application("bullmq", invoices("broken"), invoices("fixed"), "--server", "redis-server")...)
+	all = append(all, application("bullmq", invoices("broken", "--fenced"), invoices("fixed"), "--server", "redis-server")...)
 	return append(all, lock("redis-py", "python"), lock("redisson", "java"))
 }
 
-func invoices(mode string) known.App {
+func invoices(mode string, flags ...string) known.App {
 	return known.App{
 		Dir: "tests/speed/testdata", Command: []string{"node", "invoices.js", mode},
-		Flags: []string{"--workers", "2", "--setup", "node invoices.js enqueue", "--once", `sent invoice \d+`, "--for", "20s"},
+		Flags: append(flags, "--workers", "2", "--setup", "node invoices.js enqueue", "--once", `sent invoice \d+`, "--for", "20s"),
 	}
 }
 
@@ -112,8 +123,8 @@ func application(name string, broken, fixed known.App, baseFlags ...string) []se
 		return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
 	}
 	return []search{
-		{name + "/finding", broken.Dir, args(broken, "--first"), baseFlags, []int{reports.ExitViolation}},
-		{name + "/pass", fixed.Dir, args(fixed), baseFlags, []int{reports.ExitExpected}},
+		{name + "/finding", broken.Dir, args(broken, "--first"), baseFlags, []int{reports.ExitViolation}, false},
+		{name + "/pass", fixed.Dir, args(fixed), baseFlags, []int{reports.ExitExpected}, true},
 	}
 }
 
@@ -132,14 +143,17 @@ type totals struct {
 
 var runCount = regexp.MustCompile(`([\d,]+) runs\b`)
 
-func (t *totals) add(b *testing.B, s search, program string, args []string) {
+func (t *totals) add(b *testing.B, s search, program string, flags ...string) {
 	var out strings.Builder
-	cmd := exec.Command(program, args...)
+	cmd := exec.Command(program, slices.Concat(s.args[:1], flags, s.args[1:])...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(root, s.dir), &out, &out
 	cost, err := usage.Run(cmd)
 	count := runCount.FindStringSubmatch(out.String())
 	if !slices.Contains(s.codes, cmd.ProcessState.ExitCode()) || count == nil {
 		b.Fatalf("%q: %v, want an exit code of %v and a number of runs\n%s", cmd.Args, err, s.codes, &out)
+	}
+	if strings.Contains(out.String(), "saved with other options") {
+		b.Fatalf("the plans of the earlier commit were skipped:\n%s", &out)
 	}
 	runs, _ := strconv.Atoi(strings.ReplaceAll(count[1], ",", ""))
 	t.cpuSeconds += cost.CPU.Seconds()
