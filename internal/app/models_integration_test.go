@@ -26,7 +26,7 @@ func TestLocksOnSeveralServers(t *testing.T) {
 		"one server beside the data":    {lock: redlock{servers: threeServers[:1]}},
 		"a minority is enough":          {redlock{enough: 1}, "write-without-lock", "had lock on fewer than 2 of 3 servers"},
 		"DEL without a comparison":      {redlock{shop: shop{plainDelete: true}}, "foreign-release", "deleted lock while"},
-		"release before the write":      {redlock{shop: shop{releasesEarly: true}}, "write-after-release", "released lock before"},
+		"release before the write":      {redlock{shop: shop{releasesEarly: true}}, "write-after-release", "released lock (models_test.go:"},
 		"long work":                     {redlock{shop: shop{work: 6 * time.Second}}, "work-outlasts-lease", "ended at 5.0"},
 		"a failed extension is ignored": {redlock{shop: shop{asks: true, ignoresAnswer: true}}, "loss-ignored", "asked about lock"},
 		"two writes":                    {redlock{shop: shop{twoWrites: true}}, "interrupted", "No two workers held"},

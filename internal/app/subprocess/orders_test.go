@@ -87,7 +87,7 @@ if call('SETNX', 'lock', int(time.time()) + 60) == '1' or call('EVAL', TAKE, 1, 
 	usesServerClock := strings.Replace(worker, "int(time.time())", "int(call('EVAL', 'return redis.call(\"time\")[1]', 0))", 2)
 	runCases(t, map[string]searchCase{
 		"broken": {worker: worker, once: "sent", code: judge.ExitExpected, has: []string{"LIMIT a worker whose clock is ahead", "runs cover all"}},
-		"fixed":  {worker: usesServerClock, once: "sent", code: judge.ExitExpected, has: []string{"clock-ahead"}, lacks: []string{"clock is ahead"}},
+		"fixed":  {worker: usesServerClock, once: "sent", code: judge.ExitExpected, has: []string{"wrong clocks"}, lacks: []string{"clock is ahead"}},
 	})
 }
 
