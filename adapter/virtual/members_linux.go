@@ -127,8 +127,7 @@ func (p *Process) uncontrolled(m *member) error {
 	m.until = never
 	m.idleUncontrolled++
 	if m.idleUncontrolled <= maxUncontrolledTurns {
-		_, err := p.flush()
-		return err
+		return p.makeRoom() // a flush would depend on the speed, and bypass the recording of a startup
 	}
 	name, _ := proc.TaskOf(m.pid).Read("comm")
 	return unableApplication(fmt.Sprintf("%q did not load the preload library, because it is linked statically or was started without LD_PRELOAD", bytes.TrimSpace(name)))

@@ -157,6 +157,14 @@ func TestReplicaSeesTheDataOfItsOwnRun(t *testing.T) {
 	}
 }
 
+func TestACopyKeepsOutputFromBeforeAChildInRealTime(t *testing.T) {
+	command := "echo banner; env -u LD_PRELOAD sleep 0.1; exec " + shellScript(handler(take+draw+give+answer))
+	a := build(t, Options{Command: []string{"sh", "-c", command}, Requests: []string{post}})
+	if trace := run(t, a, "0s/1m", app.Setting{Seed: 1}); !trace.Copied || !hasOutput(trace, "banner") {
+		t.Errorf("want a copy that prints its banner: %+v", trace)
+	}
+}
+
 func TestWebServers(t *testing.T) {
 	for _, command := range []string{
 		"python3 -m uvicorn tickets:asgi --port $PORT --lifespan off",
