@@ -25,6 +25,9 @@ type description struct {
 
 const fence = "Make the data refuse a stale write: a conditional update, a unique key or a fencing token."
 
+const keepRenewing = "Keep renewing after an error and during shutdown, or stop the work when renewal ends. " +
+	"If your library cannot, make the TTL longer than the work."
+
 var descriptions = map[string]description{
 	"never-expires":       {checks.Bug, "a lock without an expiry stays taken for ever", "Set the TTL in the command that takes the lock."},
 	"waits-forever":       {checks.Bug, "workers wait for ever", "Take locks in one order, release them on every path, and give each wait a timeout."},
@@ -32,7 +35,7 @@ var descriptions = map[string]description{
 	"foreign-release":     {checks.Bug, "a worker deletes another worker's lock", "Release only a lock that was acquired, by comparing a unique token and deleting in one script."},
 	"foreign-extension":   {checks.Bug, "a worker extends another worker's lock", "Extend only a lock that is still your own, by comparing a unique token and extending in one script."},
 	"loss-ignored":        {checks.Bug, "a worker goes on writing after Redis has answered that its lock is gone", "Stop the work when an extension or an ownership check fails."},
-	"renewal-stops":       {checks.Bug, "the lease is no longer renewed while the work goes on", "Keep renewing after an error and during shutdown, or stop the work when renewal ends."},
+	"renewal-stops":       {checks.Bug, "the lease is no longer renewed while the work goes on", keepRenewing},
 	"lease-revived":       {checks.Bug, "a renewal takes the lock again after another worker has had it", "Let the renewal fail if the key is gone, and stop the work."},
 	"renewal-fails":       {checks.Bug, "Redis rejects the renewal, and the work outlasts the lease", "Correct the renewal, and stop the work when it fails. After NOSCRIPT, send the script itself with EVAL."},
 	"work-outlasts-lease": {checks.Bug, "the work takes longer than the lease", "Renew the lease while working, or make the TTL longer than the work."},

@@ -17,7 +17,7 @@ import (
 const (
 	obstacleData       = "the data is not all in the simulated Redis"
 	obstacleConcurrent = "a worker makes several requests at once"
-	obstacleBlocking   = "a request blocks"
+	obstacleBlocking   = "a request blocks, as BLPOP does"
 	obstacleEndless    = "the program does not end"
 	obstacleLength     = "the requests are too many"
 	obstacleStream     = "the program uses streams"
