@@ -42,6 +42,11 @@ func (l *locks) keepsOut(t *Trace, h *hold) bool {
 	return false
 }
 
+// successor returns the index of the first hold of another worker after h, or -1.
+func (l *locks) successor(h *hold) int {
+	return slices.IndexFunc(l.holds, func(o *hold) bool { return o.sameLock(h) && o.worker != h.worker && o.from >= h.to })
+}
+
 // isHandedOutByQueue reports whether a worker's script gets no lock while another worker holds it,
 // and gets it when that lease has ended. A job queue refuses without looking at the job's lock.
 func (l *locks) isHandedOutByQueue(t *Trace) bool {
@@ -49,7 +54,7 @@ func (l *locks) isHandedOutByQueue(t *Trace) bool {
 		if h.how != expired {
 			continue
 		}
-		next := slices.IndexFunc(l.holds, func(o *hold) bool { return o.sameLock(h) && o.worker != h.worker && o.from >= h.to })
+		next := l.successor(h)
 		if next < 0 {
 			continue
 		}

@@ -231,7 +231,7 @@ func (v evidence) lossIgnored() *cause {
 // after another worker has got that lock.
 func (v evidence) writeAfterRelease() *cause {
 	for _, h := range v.holds {
-		next := slices.IndexFunc(v.holds, func(o *hold) bool { return o.sameLock(h) && o.worker != h.worker && o.from >= h.to })
+		next := v.successor(h)
 		if h.how != released || next < 0 {
 			continue
 		}
