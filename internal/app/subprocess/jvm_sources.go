@@ -10,7 +10,7 @@ import (
 )
 
 // projectSources has the names of the JVM's source files below the working directory. A stack has
-// no paths, so they are what tells the user's classes from those of a library that is not listed.
+// no paths, so they distinguish the user's classes from those of a library that is not listed.
 var projectSources = sync.OnceValue(func() map[string]bool { return findSources(os.DirFS(".")) })
 
 // findSources returns nil for a tree that is too large to be one project.
