@@ -203,6 +203,9 @@ var (
 		`org\.(redisson|springframework|postgresql|mariadb|sqlite|hibernate|apache|mybatis|jooq|jdbi|quartz|aspectj|eclipse))\.|\$\$`)
 )
 
+// garbageWait is where the cleaner thread of a library, such as PostgreSQL's driver, waits forever.
+const garbageWait = "java.lang.ref.ReferenceQueue.remove"
+
 // jvmCall is what a stack shows of a call to a client.
 type jvmCall struct {
 	// line is the innermost line of the user's code, if that has called a client.
@@ -224,7 +227,7 @@ func parseCall(stack string, sources map[string]bool) (c jvmCall) {
 			entry, c.awaitsFuture = method, waits
 		case jdkClass.MatchString(method), frame[3] == "":
 			c.readsReply = c.readsReply || socketRead.MatchString(method)
-			waits = waits || entry == "" && futureWait.MatchString(method)
+			waits = (waits || entry == "" && futureWait.MatchString(method)) && method != garbageWait
 		case i < firstOwn: // a library that is not listed, which may have a client below it
 		default:
 			if entry != "" && !futureClass.MatchString(entry) {

@@ -29,6 +29,7 @@ func TestThreadDumpsGiveALineOnlyWhereItIsCertain(t *testing.T) {
 	reads := func(id, line int) string {
 		return dumpedThread(id, line, "sun.nio.ch.NioSocketImpl.read", "redis.clients.jedis.Jedis.get")
 	}
+	cleaner := dumpedThread(3, 0, "java.lang.Object.wait", "java.lang.ref.ReferenceQueue.remove", "org.postgresql.util.LazyCleaner$1.run")
 	hooks := &Hooks{dir: t.TempDir()}
 	d := hooks.threadDumps(1)
 	var writes, dumps strings.Builder
@@ -49,6 +50,7 @@ func TestThreadDumpsGiveALineOnlyWhereItIsCertain(t *testing.T) {
 		{"a wait for an earlier call", 7000, []int{loopID}, dumpedThread(1, 30, future, "io.lettuce.core.protocol.AsyncCommand.await"), nowhere},
 		{"a sleeper", 8000, []int{loopID}, dumpedThread(1, 31, "java.lang.Thread.sleep"), nowhere},
 		{"a writer that has gone on", 9000, []int{1}, dumpedThread(1, 32, "java.lang.Thread.sleep") + awaits(2, 33), nowhere},
+		{"beside a cleaner thread", 9500, []int{loopID}, awaits(1, 34) + cleaner, "\"t1\" #1\tSale.java:34"},
 		{"before a late dump", 10000, []int{1}, reads(1, 40), "\"t1\" #1\tSale.java:40"},
 		{"a late dump", 11000, []int{1}, "", nowhere},
 	} {
