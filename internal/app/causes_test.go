@@ -281,6 +281,29 @@ func TestScheduleFoldsPollsAndSplitsPipelines(t *testing.T) {
 	}
 }
 
+func TestScheduleMarksTheRightCommandOfAPipeline(t *testing.T) {
+	pipeline := func(n node, commands ...[]any) {
+		p := n.client.Pipeline()
+		for _, command := range commands {
+			p.Do(context.Background(), command...)
+		}
+		_, _ = p.Exec(context.Background())
+	}
+	findings, _ := search(t, nodeApp(func(n node) {
+		n.lock("lock")
+		pipeline(n, []any{"APPEND", "paid", "x"}, []any{"EVALSHA", strings.Repeat("0", 40), 1, "stats"}, []any{"EXISTS", "config"})
+		n.do("EVAL", "return 1", 1, "stats")
+		pipeline(n, []any{"DEL", "lock"}, []any{"EXISTS", "lock"})
+	}, node.paidOnce, false), app.Search{Workers: 2})
+	var text string
+	for _, s := range findings[0].Violation().Schedule {
+		text += fmt.Sprintln(s.What, s.Culprit)
+	}
+	if !strings.Contains(text, "APPEND paid x -> 2 true") || !strings.Contains(text, "DEL lock -> 1 (releases)") || strings.Contains(text, "NOSCRIPT") {
+		t.Error(text)
+	}
+}
+
 func TestABaselineAcceptsAFindingUnderItsFormerKind(t *testing.T) {
 	deadlocks := func(n node) {
 		n.lock(fmt.Sprint("account-", n.id))

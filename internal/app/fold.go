@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,22 +44,6 @@ func (v evidence) fold(all []step) []step {
 		}
 	}
 	return slices.DeleteFunc(all, func(s step) bool { return s.weight == incidental })
-}
-
-// split gives each command of a pipeline a row.
-func (v evidence) split(s step, whole bool) (rows []step) {
-	if s.event < 0 || len(v.Events[s.event].Parts) == 0 {
-		return []step{s}
-	}
-	e := &v.Events[s.event]
-	for i, part := range e.Parts {
-		row := s
-		row.What, row.Culprit = exchange(e.Server, part.Shown, part.ShownReply, whole), s.Culprit && i == len(e.Parts)-1
-		row.Line = cmp.Or(part.Line, row.Line)
-		rows = append(rows, row)
-	}
-	rows[len(rows)-1].What += v.effect(s.event)
-	return rows
 }
 
 // exchange describes a request with its reply.

@@ -173,7 +173,7 @@ func (v evidence) weight(event int) int {
 		return incidental
 	case e.Kind == Output && v.Served && strings.HasPrefix(e.Text, "<"): // an error page
 		return incidental
-	case isNoScript(e) && v.isRetried(event), e.Kind == Note && e.Text == "starts":
+	case isNoScript(e) && v.isRetried(event, e.Shown), e.Kind == Note && e.Text == "starts":
 		return incidental
 	case e.Kind == Output && !v.hasAcquired(e.Worker, event):
 		return incidental // such as a banner
@@ -219,11 +219,11 @@ func (v evidence) isBrokers(event int) bool { return v.profile.Endless && v.isFr
 func isNoScript(e *Event) bool { return strings.HasPrefix(e.Reply, "NOSCRIPT") }
 
 // isRetried reports whether a worker went on to run the script that Redis did not have.
-func (v evidence) isRetried(event int) bool {
+func (v evidence) isRetried(event int, shown string) bool {
 	e := &v.Events[event]
-	_, args, _ := strings.Cut(e.Text, " ")
+	_, args, _ := strings.Cut(shown, " ")
 	return slices.ContainsFunc(v.Events[event+1:min(len(v.Events), event+maxPipeline)], func(o Event) bool {
-		return o.Worker == e.Worker && o.At-e.At < time.Second && strings.Contains(o.Text, args) && o.Request > 0 && !isNoScript(&o)
+		return o.Worker == e.Worker && o.At-e.At < time.Second && strings.Contains(o.Shown, args) && o.Request > 0 && !isNoScript(&o)
 	})
 }
 
