@@ -226,7 +226,7 @@ func (f *testFlags) search() (app.Search, error) {
 		Fenced: f.fenced, First: f.first, Exclusive: len(f.Real) > 0, Replay: func(p *app.Plan) string { return importPaths() + f.replay(p) },
 		Orders: cmp.Or(f.orders, -1), Faults: f.faults, Grace: f.grace, LockKeys: f.lockKeys, Limits: f.outputs.allInFull,
 		Deployment: app.Deployment{Topology: cluster.Topology(f.topology), Server: f.server, Redis: f.redisAddresses}, Cloned: f.clone,
-		NoCopies: os.Getenv(adapter.CopiesVariable) == "off",
+		NoCopies: strings.EqualFold(os.Getenv(adapter.CopiesVariable), "off"),
 	}
 	shard, err := gate.ParseShard(f.shard)
 	if err != nil {
