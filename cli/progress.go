@@ -34,6 +34,8 @@ type progress struct {
 	what string
 	// thing and things name what found counts, in the singular and the plural.
 	thing, things string
+	// openEnded is set if the results of runs add further runs, so that the total is a lower bound.
+	openEnded bool
 
 	mu         sync.Mutex
 	total      int
@@ -198,7 +200,11 @@ func (p *progress) line(spent time.Duration, bar int) string {
 	case p.done == 0:
 		parts = append(parts, fmt.Sprintf("0 of %d runs", p.total), spent.Round(time.Second).String())
 	default:
-		runs, left := fmt.Sprintf("%d of %d runs", p.done, p.total), time.Duration(0)
+		bound := ""
+		if p.openEnded {
+			bound = "at least "
+		}
+		runs, left := fmt.Sprintf("%d of %s%d runs", p.done, bound, p.total), time.Duration(0)
 		if p.until > 0 {
 			runs, left = fmt.Sprintf("%d runs", p.done), max(p.until-spent, 0)
 		} else {
@@ -209,7 +215,7 @@ func (p *progress) line(spent time.Duration, bar int) string {
 			parts = append(parts, p.findings())
 		}
 		if p.until > 0 || p.done >= min(p.total/10, sampleRuns) {
-			parts = append(parts, rate(p.done, spent), left.Round(time.Second).String()+" left")
+			parts = append(parts, rate(p.done, spent), bound+left.Round(time.Second).String()+" left")
 		}
 	}
 	if now := p.now(); now != "" {
@@ -240,7 +246,7 @@ func (p *progress) now() string {
 	return p.currentRun()
 }
 
-// rate formats the number of runs per second, or per minute if that is less than one.
+// rate formats the number of runs per second.
 func rate(done int, spent time.Duration) string {
 	perSecond := float64(done) / max(spent.Seconds(), 0.001)
 	switch {
@@ -249,7 +255,7 @@ func rate(done int, spent time.Duration) string {
 	case perSecond >= 1:
 		return fmt.Sprintf("%.1f a second", perSecond)
 	}
-	return fmt.Sprintf("%.1f a minute", 60*perSecond)
+	return fmt.Sprintf("%.2f a second", perSecond)
 }
 
 // planned updates the total number of runs.

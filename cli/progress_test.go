@@ -35,7 +35,7 @@ func TestProgress(t *testing.T) {
 	}
 	// The second run finishes first, so the first is still shown.
 	two.step(reports.Run{Scenario: "calm", Lock: "redlock", Seed: 1, Repeat: runs.Repeat(jobs[1])})
-	if got, want := two.line(4*time.Second, barWidth), "[############............] 1 of 2 runs, 1 not as expected, 15.0 a minute, 4s left, calm / basic on process"; got != want {
+	if got, want := two.line(4*time.Second, barWidth), "[############............] 1 of 2 runs, 1 not as expected, 0.25 a second, 4s left, calm / basic on process"; got != want {
 		t.Errorf("half way: %q, want %q", got, want)
 	}
 	if got, want := two.line(50*time.Millisecond, 0), "1 of 2 runs, 1 not as expected, 20 a second, 0s left, calm / basic on process"; got != want {
@@ -50,6 +50,10 @@ func TestProgress(t *testing.T) {
 	x.step()
 	if got, want := x.line(time.Second, barWidth), "[####....................] 2 of 10 runs, 0 causes found, 2.0 a second, 4s left"; got != want {
 		t.Errorf("exploring: %q, want %q", got, want)
+	}
+	x.openEnded = true
+	if got, want := x.line(time.Second, 0), "2 of at least 10 runs, 0 causes found, 2.0 a second, at least 4s left"; got != want {
+		t.Errorf("with more runs to come: %q, want %q", got, want)
 	}
 	if w.Len() > 0 {
 		t.Errorf("quiet, and it wrote %q", w.String())
@@ -152,7 +156,7 @@ func TestBarOnATerminal(t *testing.T) {
 		lasts         time.Duration
 		wants         []string // none: nothing at all is written
 	}{
-		{"wide", "xterm-256color", "", 100, false, 1500 * time.Millisecond, []string{"\r[############............] 1 of 2 runs, ", " a minute, ", " left", "\x1b[31m1 not as expected"}},
+		{"wide", "xterm-256color", "", 100, false, 1500 * time.Millisecond, []string{"\r[############............] 1 of 2 runs, ", " a second, ", " left", "\x1b[31m1 not as expected"}},
 		{"narrow", "xterm-256color", "", 80, false, 1500 * time.Millisecond, []string{"\r[#####.....] 1 of 2", " left", "\x1b[31m"}},
 		{"no color", "xterm", "1", 80, false, 1500 * time.Millisecond, []string{"\r[#"}},
 		{"dumb", "dumb", "", 80, false, 1500 * time.Millisecond, nil},

@@ -137,7 +137,7 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 	}
 	search.Engine = engine.Engine{Subject: app.Subject{}, Command: testWorker, Workers: &engine.Workers{}}
 	defer search.Engine.Workers.Close()
-	bar := &progress{w: io.err, what: "running " + search.Name + " without faults", thing: "finding", things: "findings"}
+	bar := &progress{w: io.err, what: "running " + search.Name + " without faults", thing: "finding", things: "findings", openEnded: true}
 	bar.style, bar.color = progressStyleFor(io.err, f.quiet)
 	bar.start()
 	search.Planned, search.Ran = bar.planned, bar.step
