@@ -173,13 +173,20 @@ func (h *hold) endedBy(a Access, worker int) ending {
 // extend records the lease that an access of the holder has left.
 func (h *hold) extend(a Access) {
 	ttl := time.Duration(a.PTTL) * time.Millisecond
-	if n := len(h.leases); ttl <= 0 || n > 0 && a.At+ttl < h.leases[n-1].to+2*time.Millisecond {
+	if n := len(h.leases); ttl <= 0 || n > 0 && !h.leases[n-1].isExtendedBy(a.At, ttl) {
 		return
 	}
 	h.leases = append(h.leases, lease{a.At, a.At + ttl})
 	if h.ttl == 0 {
 		h.ttl = ttl
 	}
+}
+
+// isExtendedBy reports whether a TTL that was seen at some instant ends after the lease. Redis rounds
+// it to milliseconds, so a gain of a few counts only if the lease is as young as that.
+func (l lease) isExtendedBy(at, ttl time.Duration) bool {
+	tolerance := min(max((at-l.from)/2, 2*time.Millisecond), 10*time.Millisecond)
+	return at+ttl >= l.to+tolerance
 }
 
 // observe records the expiry that an access of any worker has left. A script that prolongs a lock

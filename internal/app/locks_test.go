@@ -1,0 +1,21 @@
+package app
+
+import (
+	"testing"
+	"time"
+)
+
+// A reentrant lock sets its TTL again a moment after the acquire. Later reads see that, rounded either way.
+func TestAReadOfTheTTLIsNoRenewal(t *testing.T) {
+	var h hold
+	h.extend(Access{PTTL: 30_000})
+	h.extend(Access{At: 1900 * time.Microsecond, PTTL: 30_000})
+	h.extend(Access{At: 20*time.Second + 500*time.Microsecond, PTTL: 10_002})
+	if h.isRenewed() {
+		t.Errorf("after a read, the leases are %v", h.leases)
+	}
+	h.extend(Access{At: 21 * time.Second, PTTL: 30_000})
+	if !h.isRenewed() {
+		t.Errorf("after a renewal, the leases are %v", h.leases)
+	}
+}
