@@ -87,7 +87,7 @@ func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) 
 		where = fmt.Sprintf("a quorum of %d nodes", f.Quorum())
 	}
 	promise := fmt.Sprintf("although its lease (granted at %s) was guaranteed until %s and %s believed in it",
-		f.At(a.Done), f.At(lastGuarantee(a)), a.Client)
+		f.At(a.Done), f.At(max(a.LeaseEnd, lastGuarantee(a))), a.Client)
 	carried := "did not carry"
 	if a.Unasked {
 		carried = "carried"

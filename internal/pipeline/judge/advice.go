@@ -170,6 +170,8 @@ func (v violation) limitAdvice(e *Exemption) string {
 		return "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-master), and set min-replicas-to-write."
 	case e.servers && slices.ContainsFunc(v.Faults, isElection):
 		return "WAIT after the acquire makes this rare. Only a resource that rejects stale writes makes it harmless."
+	case e.servers && v.History.Header.Resource == "plain":
+		return "Make the resource reject stale writes, for example with a conditional update."
 	case e.servers || v.Kind != checker.Overrun && v.check != checks.Updates:
 		return ""
 	case v.Kind == checker.Overrun && !v.renews() && !v.notifies() && !paused:

@@ -26,6 +26,8 @@ func TestAdviceFitsTheRun(t *testing.T) {
 	}{
 		{"basic+fence", "kleppmann-fencing", "", checker.Overrun, "no renewal", "Make the resource reject"},
 		{"basic+fence", "kleppmann-gc-pause", "", checker.Overrun, "Make the resource reject", "Issue a fencing token"},
+		{"basic", "failover-before-replication", "", checker.DataLost, "conditional update", "guaranteed until 2.50s"},
+		{"redlock", "kleppmann-clock-jump", "", checker.ExpiredEarly, "conditional update", "guaranteed until 2.51s"},
 		{"redislock", "extending", withWorkload("extend-ttl: -5s"), checker.StaleRelease, "Reject an extension", "delayed"},
 		{"redislock", "extending", withWorkload("extend-ttl: 0s"), checker.StaleRelease, "extend deletes", "old request"},
 		{"redislock", "extending", withWorkload("lock-tokens: prefixes"), checker.ForeignOverwrite, "exactly this acquisition's token", "one command or script"},
