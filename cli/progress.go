@@ -197,6 +197,8 @@ func (p *progress) line(spent time.Duration, bar int) string {
 		}
 	case p.total == 1:
 		return p.now() + ", " + spent.Round(time.Second).String()
+	case p.openEnded && p.done >= p.total:
+		parts = append(parts, fmt.Sprintf("%d runs", p.done), p.findings(), rate(p.done, spent))
 	case p.done == 0:
 		parts = append(parts, fmt.Sprintf("0 of %d runs", p.total), spent.Round(time.Second).String())
 	default:

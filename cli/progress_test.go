@@ -55,6 +55,10 @@ func TestProgress(t *testing.T) {
 	if got, want := x.line(time.Second, 0), "2 of at least 10 runs, 0 causes found, 2.0 a second, at least 4s left"; got != want {
 		t.Errorf("with more runs to come: %q, want %q", got, want)
 	}
+	x.planned(2)
+	if got, want := x.line(time.Second, 0), "2 runs, 0 causes found, 2.0 a second"; got != want {
+		t.Errorf("past the planned runs: %q, want %q", got, want)
+	}
 	if w.Len() > 0 {
 		t.Errorf("quiet, and it wrote %q", w.String())
 	}
