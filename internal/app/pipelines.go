@@ -20,7 +20,7 @@ func (v evidence) split(s step, whole bool) (rows []step) {
 		if i == locking {
 			row.What += v.effect(s.event)
 		}
-		if row.Culprit || !part.isNoScript() || !v.isRetried(s.event, part.Shown) {
+		if row.Culprit || !isNoScriptReply(part.ShownReply) || !v.isRetried(s.event, part.Shown) {
 			rows = append(rows, row)
 		}
 	}
@@ -32,11 +32,11 @@ func (v evidence) split(s step, whole bool) (rows []step) {
 func (v evidence) mainParts(event int) (locking, damaging int) {
 	e := &v.Events[event]
 	locking, damaging = -1, -1
-	k := slices.IndexFunc(v.holds, func(h *hold) bool { return h.acquire == event || h.end == event })
+	h := v.changedHold(event)
 	for i, part := range e.Parts {
 		switch {
 		case !part.mayWrite():
-		case k >= 0 && locking < 0 && strings.Contains(part.Shown+" ", " "+v.shown(v.holds[k].key)+" "):
+		case h != nil && locking < 0 && strings.Contains(part.Shown+" ", " "+v.shown(h.key)+" "):
 			locking = i
 		default:
 			damaging = i
@@ -45,15 +45,13 @@ func (v evidence) mainParts(event int) (locking, damaging int) {
 	if locking < 0 {
 		locking = len(e.Parts) - 1
 	}
-	if damaging < 0 || k >= 0 && v.holds[k].worker != e.Worker {
+	if damaging < 0 || h != nil && h.worker != e.Worker {
 		damaging = locking
 	}
 	return locking, damaging
 }
 
-func (p Part) isNoScript() bool { return isNoScript(&Event{Reply: p.ShownReply}) }
-
 func (p Part) mayWrite() bool {
 	name, _, _ := strings.Cut(strings.ToUpper(p.Shown), " ")
-	return !p.isNoScript() && !readOnly.MatchString(name) && !slices.Contains([]string{"MULTI", "EXEC", "BEGIN", "SELECT"}, name)
+	return !isNoScriptReply(p.ShownReply) && !readOnly.MatchString(name) && !slices.Contains([]string{"MULTI", "EXEC", "BEGIN", "SELECT"}, name)
 }

@@ -114,7 +114,7 @@ func (rec *recorder) arrive(e *Event, overlaps bool) {
 		rec.First[e.Worker-1] = request
 		return
 	}
-	if isNoScript(&Event{Reply: strings.TrimPrefix(string(w.reply), "-")}) { // the step goes on
+	if isNoScriptReply(strings.TrimPrefix(string(w.reply), "-")) { // the step goes on
 		w.reply = nil
 	} else {
 		rec.Steps[w.step].Next = request

@@ -79,7 +79,7 @@ var readOnly = regexp.MustCompile(`^(.?GET(ALL|RANGE|BIT)?|HMGET|.?EXISTS|P?TTL|
 
 // addAccess records an event of a primary, and matches it with its request. The caller holds the mutex.
 func (r *run) addAccess(server string, s *history.Server) {
-	if strings.HasPrefix(s.Reply, "NOSCRIPT") {
+	if isNoScriptReply(s.Reply) {
 		return
 	}
 	a := Access{At: r.now(), Event: -1, Cmd: s.Cmd, Server: server, Key: s.Key, PTTL: s.PTTL}

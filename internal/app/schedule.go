@@ -136,19 +136,28 @@ func onServer(server, text string) string {
 	return "[" + server + "] " + text
 }
 
+// changedHold returns the first hold that a request begins or ends, or nil.
+func (v evidence) changedHold(event int) *hold {
+	for _, h := range v.holds {
+		if h.acquire == event || h.end == event {
+			return h
+		}
+	}
+	return nil
+}
+
 // effect describes what a request did to a lock.
 func (v evidence) effect(event int) string {
-	for _, h := range v.holds {
-		switch {
-		case h.acquire == event && h.end == event:
-			return " (acquires and releases)"
-		case h.acquire == event:
-			return " (acquires)"
-		case h.end == event && h.how == released:
-			return " (releases)"
-		case h.end == event:
-			return fmt.Sprintf(" (removes w%d's lock)", h.worker)
-		}
+	switch h := v.changedHold(event); {
+	case h == nil:
+	case h.acquire == event && h.end == event:
+		return " (acquires and releases)"
+	case h.acquire == event:
+		return " (acquires)"
+	case h.how == released:
+		return " (releases)"
+	default:
+		return fmt.Sprintf(" (removes w%d's lock)", h.worker)
 	}
 	if slices.ContainsFunc(v.minority, func(g *hold) bool { return g.acquire == event }) {
 		return " (no majority)"
@@ -216,7 +225,9 @@ func (v evidence) isFrameworks(event int) bool {
 func (v evidence) isBrokers(event int) bool { return v.profile.Endless && v.isFrameworks(event) }
 
 // isNoScript reports whether a request is a script that the client has yet to load.
-func isNoScript(e *Event) bool { return strings.HasPrefix(e.Reply, "NOSCRIPT") }
+func isNoScript(e *Event) bool { return isNoScriptReply(e.Reply) }
+
+func isNoScriptReply(reply string) bool { return strings.HasPrefix(reply, "NOSCRIPT") }
 
 // isRetried reports whether a worker went on to run the script that Redis did not have.
 func (v evidence) isRetried(event int, shown string) bool {
