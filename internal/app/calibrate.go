@@ -151,6 +151,7 @@ func (s *search) runAlone() (*Trace, error) {
 			return nil, err
 		}
 	}
+	s.profile.Constants = constants(t)
 	s.profile.Duration, s.profile.Work = t.last(1), findLocks(t, &s.profile).work(t, 1)
 	if t.Served {
 		s.profile.Duration = t.handlingTime()

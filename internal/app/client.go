@@ -5,10 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -165,42 +162,6 @@ func (c *Client) Restart() {
 
 // Requests returns how many requests the actor has made.
 func (c *Client) Requests() int { return int(c.requests.Load()) }
-
-var number = regexp.MustCompile(`\d+`)
-
-// normalize removes what differs between equal runs: the directory's name, and process IDs.
-func (c *Client) normalize(text string) string {
-	text = c.run.hideDir(text)
-	c.run.mu.Lock()
-	defer c.run.mu.Unlock()
-	if c.instance != nil && c.Worker > 0 {
-		for _, id := range c.instance.IDs() {
-			if s := strconv.Itoa(id); c.run.pids[s] == "" {
-				c.processes++
-				c.run.pids[s] = fmt.Sprintf("<pid %d.%d>", c.Worker, c.processes)
-			}
-		}
-	}
-	return replaceWords(text, c.run.pids)
-}
-
-func (r *run) hideDir(text string) string {
-	if r.app.Dir == "" {
-		return text
-	}
-	return strings.ReplaceAll(text, r.app.Dir, "$HOLDFAST_DIR")
-}
-
-// replaceWords replaces the numbers in text that are no part of a longer word.
-func replaceWords(text string, with map[string]string) string {
-	inWord := func(i int) bool { return i >= 0 && i < len(text) && text[i]|0x20 >= 'a' && text[i]|0x20 <= 'z' }
-	for _, at := range slices.Backward(number.FindAllStringIndex(text, -1)) {
-		if name := with[text[at[0]:at[1]]]; name != "" && !inWord(at[0]-1) && !inWord(at[1]) {
-			text = text[:at[0]] + name + text[at[1]:]
-		}
-	}
-	return text
-}
 
 // Step is called whenever the actor is about to run, and blocks while it is paused. A pause
 // before a request begins here: once the request is sent, its timeout is running.

@@ -14,6 +14,8 @@ type Profile struct {
 	Declared []string         `json:",omitempty"`
 	// Files are the data files that are written outside the run's directory.
 	Files []string
+	// Constants are numbers that the program uses. They are left as they are if a worker's process ID equals one.
+	Constants []int `json:",omitempty"`
 	// Began is the time from [Epoch] to the start of the first worker.
 	Began time.Duration
 	// Duration is how long one worker alone is active.

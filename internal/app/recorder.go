@@ -218,7 +218,7 @@ func (rec *recorder) completeStep(e *Event, commands map[string][]string, conten
 	if strings.HasSuffix(e.commands[0][0], "TTL") && timeLeft.MatchString(reply) {
 		reply = ":"
 	}
-	step.Reply = orders.HashOf(rec.aliases.replace(e.Worker, replaceWords(reply, rec.run.pids)))
+	step.Reply = orders.HashOf(rec.aliases.replace(e.Worker, replaceNumbers(reply, rec.run.pids)))
 
 	before := map[keyID]orders.Hash{}
 	for name := range commands {
@@ -241,7 +241,7 @@ func (rec *recorder) completeStep(e *Event, commands map[string][]string, conten
 		w.writes++
 	}
 	for id, value := range before {
-		step.Keys = append(step.Keys, orders.Change{Key: orders.HashOf(id.server, replaceWords(id.name, rec.run.pids)), Before: value, After: rec.keys[id].value()})
+		step.Keys = append(step.Keys, orders.Change{Key: orders.HashOf(id.server, replaceNumbers(id.name, rec.run.pids)), Before: value, After: rec.keys[id].value()})
 	}
 	slices.SortFunc(step.Keys, func(a, b orders.Change) int { return cmp.Compare(a.Key, b.Key) })
 }
@@ -274,7 +274,7 @@ func (rec *recorder) update(e *Event, name string, commands []string, content st
 		k.content, k.hash = content, 0
 	}
 	if changed && content != k.initial {
-		k.hash = orders.HashOf(rec.aliases.replace(e.Worker, replaceWords(content, rec.run.pids)))
+		k.hash = orders.HashOf(rec.aliases.replace(e.Worker, replaceNumbers(content, rec.run.pids)))
 	}
 	return changed
 }

@@ -1,0 +1,47 @@
+package app_test
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+)
+
+// processes gives a worker function process IDs: 70000 to the first start, and id to all later ones.
+type processes struct {
+	app.Func
+	id      int
+	started atomic.Bool
+}
+
+func (p *processes) Start(c *app.Client) app.Instance {
+	if !p.started.Swap(true) {
+		return process{p.Func.Start(c), 70000}
+	}
+	return process{p.Func.Start(c), p.id}
+}
+
+type process struct {
+	app.Instance
+	id int
+}
+
+func (p process) IDs() []int { return []int{p.id} }
+
+func TestProcessIDDoesNotReplaceAConstant(t *testing.T) {
+	report := func(id int) string {
+		a := shop{}.app()
+		a.Worker = &processes{id: id, Func: shop{plainDelete: true}.worker}
+		findings, _ := search(t, a, app.Search{First: true})
+		if len(findings) == 0 {
+			t.Fatal("no finding")
+		}
+		return fmt.Sprint(findings[0].Violation().Schedule)
+	}
+	// The lock is set with EX 5.
+	if got, want := report(5), report(70001); got != want || strings.Contains(got, "<pid") {
+		t.Errorf("with the process ID 5:\n%s\nwith another:\n%s", got, want)
+	}
+}
