@@ -3,7 +3,7 @@
 # version that its folder names, and compiles what needs it. Arguments are languages; without
 # any, all. Ruby's gem is the system's: apt-get install ruby-redis.
 # "programs", "clients", "services", "queues", "queues/arq", "libraries/oldest", "libraries/newest" and "incidents"
-# are the applications in internal/app/testdata; only the long tests need the last.
+# are the applications in internal/app/testdata.
 set -u
 cd "$(dirname "$0")/../adapters" || exit
 
@@ -56,7 +56,7 @@ install() {
 	esac
 }
 
-[ $# -gt 0 ] || set -- python node java ruby rust programs clients services queues queues/arq libraries/oldest libraries/newest
+[ $# -gt 0 ] || set -- python node java ruby rust programs clients services queues queues/arq libraries/oldest libraries/newest incidents
 status=0
 for language; do
 	dir=$language

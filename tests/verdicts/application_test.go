@@ -4,13 +4,10 @@ package verdicts
 
 import (
 	"errors"
-	"fmt"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -25,19 +22,11 @@ var (
 	invariantViolation = regexp.MustCompile(`VIOLATION ([a-z-]+: [a-z-]+)`)
 )
 
-// installIncidents installs the libraries of the applications and compiles those in Java.
-var installIncidents = sync.OnceValue(func() error {
-	if out, err := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "incidents").CombinedOutput(); err != nil {
-		return fmt.Errorf("%w\n%s", err, out)
-	}
-	return nil
-})
-
 // runApplication runs holdfast test with additional flags.
 func runApplication(t *testing.T, app known.App, flags ...string) outcome {
 	t.Helper()
 	needs.Programs(t, "cc", "python3", "node", "java", "mvn", "redis-cli", "sqlite3", "psql", "curl", "jq")
-	needs.Met(t, installIncidents())
+	needInstalled(t, corpus.IncidentDir+"/target/classes")
 	shared, dir := filepath.Join(root, corpus.IncidentDir), filepath.Join(root, app.Dir)
 	dependOn(t, shared, dir)
 	env := []string{"PYTHONPATH=" + shared + "/lib", "CLASSPATH=" + shared + "/target/classes:" + shared + "/target/dependency/*"}

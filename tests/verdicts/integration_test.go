@@ -14,12 +14,8 @@ func TestGoIdioms(t *testing.T) {
 	load(t).of(known.GoTest).each(t, func(t *testing.T, e known.Entry) { testGoEntry(t, e, true) })
 }
 
-// TestApplicationWitnesses replays a sample. Each replay first calibrates with fresh processes, which
-// takes about 10 CPU seconds or more, so the others are in the long tier.
 func TestApplicationWitnesses(t *testing.T) {
-	load(t).pick(t, "application/",
-		"gift_card", "nightly_backup", "page_fetch", "parcel_label", "payout_batch", "rates_cache",
-	).each(t, testApplicationWitness)
+	load(t).of(known.Application).withWitness().each(t, testApplicationWitness)
 }
 
 func TestAdapterWitnesses(t *testing.T) {
@@ -39,19 +35,14 @@ func TestSoundDesigns(t *testing.T) {
 	sample.each(t, sample.search)
 }
 
-// pick returns the entries whose IDs are a prefix and one of the names.
-func (all table) pick(t *testing.T, prefix string, names ...string) table {
-	var sample table
-	for _, name := range names {
-		sample = append(sample, all.find(t, prefix+name))
-	}
-	return sample
-}
-
 // searchSample searches the entries with these IDs.
 func searchSample(t *testing.T, ids ...string) {
 	all := load(t)
-	all.pick(t, "", ids...).each(t, all.search)
+	var sample table
+	for _, id := range ids {
+		sample = append(sample, all.find(t, id))
+	}
+	sample.each(t, all.search)
 }
 
 func TestSoundSample(t *testing.T) {

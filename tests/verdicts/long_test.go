@@ -15,9 +15,5 @@ func TestSearch(t *testing.T) {
 	all.of(known.GoTest, known.GoLock, known.BuiltIn, known.Adapter, known.Application).each(t, all.search)
 }
 
-func TestAllApplicationWitnesses(t *testing.T) {
-	load(t).of(known.Application).withWitness().each(t, testApplicationWitness)
-}
-
 // TestMutantsWithAllSeeds runs the sound locks with more seeds than it takes to catch the mutants.
 func TestMutantsWithAllSeeds(t *testing.T) { testMutants(t, corpus.MutantSeeds) }

@@ -1,8 +1,8 @@
 // Package verdicts runs the corpus of known answers in three tiers:
 //
 //	no tag       the witness of each lock in Go, and the same run of its twin
-//	integration  the short Go tests; for a sample, the witnesses of programs and the whole search
-//	long         the witness of every application, and the whole search for every entry
+//	integration  the short Go tests, the witness of every program, and the whole search for a sample
+//	long         the whole search for every entry
 //
 // With -update, a search records the witness of each bug that it finds.
 package verdicts

@@ -183,7 +183,12 @@ func searchWithGate(t *testing.T, e known.Entry) []candidate {
 func needAdapters(t *testing.T) {
 	t.Helper()
 	needs.Programs(t, "cc", "python3")
-	if _, err := os.Stat(filepath.Join(root, "adapters/python/lib")); err != nil {
-		needs.Met(t, fmt.Errorf("run scripts/install-adapters.sh: %w", err))
-	}
+	needInstalled(t, "adapters/python/lib")
+}
+
+// needInstalled declares a directory that scripts/install-adapters.sh fills.
+func needInstalled(t *testing.T, dir string) {
+	t.Helper()
+	_, err := os.Stat(filepath.Join(root, dir))
+	needs.Met(t, err)
 }
