@@ -70,6 +70,7 @@ func sources(t *testing.T, extensions ...string) map[string]string {
 			return err
 		case d.IsDir() && slices.Contains(installed, d.Name()):
 			return fs.SkipDir
+		case name == "holdfast": // the program that make build writes
 		case !d.IsDir() && slices.Contains(extensions, path.Ext(name)):
 			files[name] = read(t, filepath.Join("..", name))
 		}
