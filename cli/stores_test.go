@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // The scenarios with pauses, crashes and clock faults also apply to non-Redis locks, on their own
@@ -21,9 +20,6 @@ func TestStoresOnRealServers(t *testing.T) {
 		{"kleppmann-gc-pause", "etcd", "exclusion        VIOLATION overrun"},
 		{"node-stall", "zookeeper", "PASS"},
 		{"crash-restart-keep", "postgres", "PASS"},
-	}
-	if !needs.Long() {
-		cases = cases[:3] // one of each store
 	}
 	for _, tt := range cases {
 		t.Run(tt.scenario+" "+tt.lock, func(t *testing.T) {

@@ -85,7 +85,7 @@ func TestParity(t *testing.T) {
 	served := rerun(t, root, all, 12)
 	t.Run("containers", func(t *testing.T) {
 		needs.Docker(t, container.Available)
-		many, alone := inContainers(t, all)
+		many, alone := inContainers(all)
 		for _, r := range append(rerun(t, root, many, 8), rerun(t, root, alone, 1)...) {
 			boxed[r.Scenario+" "+r.Lock] = r
 		}
@@ -124,25 +124,18 @@ type parityCase struct {
 	job store.Job
 }
 
-// inContainers selects the cases for containers, which differ only in how they inject faults: the first
-// scenario for each set of fault kinds, with its first lock. The tag long keeps all scenarios, and the
-// one that must run alone: a container restarts in a second, but takes several beside seven others.
-func inContainers(t *testing.T, all []parityCase) (many, alone []parityCase) {
-	t.Helper()
+// inContainers selects each scenario's first lock, since containers differ only in how they inject
+// faults. One must run alone: a container restarts in a second, but takes several beside seven others.
+func inContainers(all []parityCase) (many, alone []parityCase) {
 	seen := map[string]bool{}
 	for _, a := range all {
-		slow := a.job.Scenario == "crash-restart-amnesia"
-		faults := faultsOf(t, a.job.Scenario)
-		if needs.Long() {
-			faults = a.job.Scenario
-		}
-		if slices.Contains(simOnly, a.job.Scenario) || seen[faults] || slow && !needs.Long() {
+		if slices.Contains(simOnly, a.job.Scenario) || seen[a.job.Scenario] {
 			continue
 		}
-		seen[faults] = true
+		seen[a.job.Scenario] = true
 		a.job.World = "container"
 		switch {
-		case slow:
+		case a.job.Scenario == "crash-restart-amnesia":
 			a.job.TTL = 7 * time.Second // it must be back within a quarter of this
 			alone = append(alone, a)
 			continue
@@ -154,23 +147,7 @@ func inContainers(t *testing.T, all []parityCase) (many, alone []parityCase) {
 	return many, alone
 }
 
-// faultsOf names the kinds of fault in a scenario.
-func faultsOf(t *testing.T, scenario string) string {
-	t.Helper()
-	s, err := scenarios.Load(scenario)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var kinds []string
-	for _, st := range s.Nemesis {
-		kinds = append(kinds, st.Fault.Kind())
-	}
-	slices.Sort(kinds)
-	return strings.Join(slices.Compact(kinds), " ")
-}
-
-// toCompare runs the scenarios in the simulator and returns the cases for real servers. To save time it
-// keeps only the first of a scenario's locks with the same outcome. The tag long keeps all.
+// toCompare runs the scenarios in the simulator and returns the cases for real servers.
 func toCompare(t *testing.T, root string) []parityCase {
 	t.Helper()
 	var simulated []store.Job
@@ -183,17 +160,11 @@ func toCompare(t *testing.T, root string) []parityCase {
 			simulated = append(simulated, store.Job{Scenario: name, Lock: lock, World: "sim", Seed: 1})
 		}
 	}
-	all := needs.Long()
-	seen := map[string]bool{}
 	var parityCases []parityCase
 	for i, run := range (campaign.Runner{Keep: campaign.Keep{Root: root}}).Play(context.Background(), simulated) {
-		sequence := run.Scenario + ": " + outcome(run)
-		if all || !seen[sequence] {
-			j := simulated[i]
-			j.World, j.TTL = "process", ownTTL[j.Scenario]
-			parityCases = append(parityCases, parityCase{sim: run, job: j})
-		}
-		seen[sequence] = true
+		j := simulated[i]
+		j.World, j.TTL = "process", ownTTL[j.Scenario]
+		parityCases = append(parityCases, parityCase{sim: run, job: j})
 	}
 	return parityCases
 }

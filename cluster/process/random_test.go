@@ -13,7 +13,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // TestTraceOfRandomCommands sends the commands of [allWritten] in sequence, on random keys and databases,
@@ -25,10 +24,7 @@ func ofRandomCommands(t *testing.T, on func(*Config)) {
 	conn := as(t, w, "c1", "n1").Conn()
 	defer func() { _ = conn.Close() }() // nothing depends on it
 	const steps, most = 25, 4
-	seeds := uint64(20)
-	if needs.Long() {
-		seeds = 500
-	}
+	const seeds uint64 = 500
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		must(t, conn.FlushAll(t.Context()).Err())

@@ -4,13 +4,11 @@ package subprocess
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
 
@@ -36,10 +34,6 @@ func TestPageFaultsOfNode(t *testing.T) {
 }
 
 func TestRunsOfSpringBootStartNoJVM(t *testing.T) {
-	needs.LongOnly(t, "it installs the libraries of the incidents")
-	if out, err := exec.Command("../../../scripts/install-adapters.sh", "incidents").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
 	classes, _ := filepath.Abs("../testdata/incidents/target")
 	t.Setenv("CLASSPATH", classes+"/classes:"+classes+"/dependency/*")
 	a := build(t, Options{Command: []string{"java", "newsletter_job.Fixed"}})
