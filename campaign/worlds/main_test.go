@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// needServers is what every test here begins with.
+// needServers declares a parallel test that starts real servers.
 func needServers(t *testing.T) {
 	t.Helper()
 	needs.Met(t, process.Available())

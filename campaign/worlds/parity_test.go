@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/container"
+	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -76,9 +77,9 @@ func TestParityOfClusters(t *testing.T) {
 }
 
 // TestParity: one scenario file, three worlds, one verdict, for every scenario that the worlds
-// share.
+// share. It is not parallel: its own runs fill the machine.
 func TestParity(t *testing.T) {
-	needServers(t)
+	needs.Met(t, process.Available())
 	root := t.TempDir()
 	all := toCompare(t, root)
 	boxed := map[string]reports.Run{}
