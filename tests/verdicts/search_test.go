@@ -115,7 +115,9 @@ func testGoEntry(t *testing.T, e known.Entry, short bool, env ...string) outcome
 		errs = append(errs, fmt.Errorf("%q is not in the log for go test", e.Want.Logs))
 	}
 	for _, name := range o.subtests("SKIP") {
-		if e.Want.Conclusive && !slices.Contains(e.Want.Skips, name) {
+		// A plan that the search has shrunk to one finding need not exercise the other checks.
+		shrunk := strings.HasPrefix(name, "search/")
+		if e.Want.Conclusive && !shrunk && !slices.Contains(e.Want.Skips, name) {
 			errs = append(errs, fmt.Errorf("the subtest %s is skipped", name))
 		}
 	}

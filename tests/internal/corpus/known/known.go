@@ -93,7 +93,7 @@ type Want struct {
 	Prints, Omits []string
 	// Logs is a line of the log from which go test learns when a cached result is stale.
 	Logs string
-	// Conclusive forbids skipped subtests, except for those in Skips.
+	// Conclusive forbids skipped scenarios, except for those in Skips.
 	Conclusive bool
 	Skips      []string
 }
