@@ -3,16 +3,20 @@
 # Usage: test-tier.sh TAG PACKAGES [GO TEST FLAG...]
 set -eu
 tag=$1
-patterns=$2
+patterns=${2:?name the packages, such as ./...}
 shift 2
 go=${GO:-go}
+
+# "go list" only warns of a pattern that matches nothing.
+# shellcheck disable=SC2086 # a list of packages
+[ -n "$("$go" list -tags "$tag" $patterns)" ] || exit 1
 
 # shellcheck disable=SC2016,SC2086 # a Go template, and a list of packages
 files=$("$go" list -tags "$tag" -f '{{range .TestGoFiles}}{{$.Dir}}/{{.}}
 {{end}}{{range .XTestGoFiles}}{{$.Dir}}/{{.}}
 {{end}}' $patterns)
 tagged=$(printf '%s\n' "$files" | while IFS= read -r file; do
-	if [ -n "$file" ] && grep -q "^//go:build.* $tag\b" "$file"; then
+	if [ -n "$file" ] && grep -q "^//go:build.*[ (]$tag\b" "$file"; then
 		printf '%s\n' ".${file#"$PWD"}"
 	fi
 done)

@@ -18,7 +18,11 @@ import (
 
 // Logs of real programs give the same totals as the short script testdata/sums.sh.
 func TestAsAScriptCounts(t *testing.T) {
-	out, err := exec.Command("sh", "testdata/sums.sh").Output()
+	const script = "testdata/sums.sh"
+	if _, err := os.Stat(script); err != nil { // the test cache knows only of files that this process uses
+		t.Fatal(err)
+	}
+	out, err := exec.Command("sh", script).Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -118,6 +119,25 @@ func hidesStatement(stmt *ast.IfStmt) bool {
 		}
 	}
 	return true
+}
+
+// A test with a misspelled build tag would run in no tier.
+func TestBuildTagsAreKnown(t *testing.T) {
+	known := strings.Fields("integration realtime long race small js linux unix windows")
+	word := regexp.MustCompile(`[\w.]+`)
+	for _, s := range sources(t) {
+		for _, group := range s.file.Comments {
+			expression, ok := strings.CutPrefix(group.List[0].Text, "//go:build ")
+			if !ok {
+				continue
+			}
+			for _, tag := range word.FindAllString(expression, -1) {
+				if !slices.Contains(known, tag) {
+					t.Errorf("%s: the build tag %q is none of %v", s.path, tag, known)
+				}
+			}
+		}
+	}
 }
 
 func TestEveryPackageHasAComment(t *testing.T) {
