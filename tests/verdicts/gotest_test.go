@@ -29,6 +29,7 @@ func goTest(t *testing.T, e known.Entry, subtests string, env []string, flags ..
 		flags = append(flags, "-test.artifacts", "-test.outputdir="+t.TempDir())
 	}
 	o := outcome{Result: selfexec.Run(t, "", append(env, entryVariable+"="+e.ID()), flags...)}
+	o.hint = fmt.Sprintf("Put %s=%q before a replay command of this report.", entryVariable, e.ID())
 	for _, m := range artifactsLine.FindAllStringSubmatch(o.Stdout, -1) {
 		if strings.Contains(o.Stdout, "--- FAIL: "+m[1]+" (") { // a passing subtest stores the runs of its design limits too
 			o.violations = append(o.violations, violationsOf(storedRuns(t, m[2])...)...)

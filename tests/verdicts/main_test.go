@@ -113,6 +113,12 @@ func TestCorpus(t *testing.T) {
 	all.of(known.GoLock, known.BuiltIn).withWitness().each(t, func(t *testing.T, e known.Entry) { testLockWitness(t, e, all.twin(t, e)) })
 }
 
+// missingWitness returns the message for an entry that needs a witness and has none.
+func missingWitness(e known.Entry) string {
+	pattern := "TestSearch/" + regexp.QuoteMeta(e.ID()) + "$"
+	return fmt.Sprintf("%s has no witness. Record it:\ngo test -tags long ./tests/verdicts -update -run %q", e.ID(), pattern)
+}
+
 func TestTableIsConsistent(t *testing.T) {
 	all, seen, files := load(t), map[string]bool{}, map[string]bool{}
 	for _, e := range all {
@@ -123,8 +129,11 @@ func TestTableIsConsistent(t *testing.T) {
 		if _, err := regexp.Compile(e.Want.Finding); err != nil {
 			t.Errorf("%s: %v", e.ID(), err)
 		}
-		if want := !e.Sound() && e.Missed == "" && e.Kind != known.GoTest; e.Witness.Exists() != want {
-			t.Errorf("%s has a witness: %v, want %v; package corpus describes how to record one", e.ID(), !want, want)
+		switch needed := !e.Sound() && e.Missed == "" && e.Kind != known.GoTest; {
+		case needed && !e.Witness.Exists():
+			t.Error(missingWitness(e))
+		case !needed && e.Witness.Exists():
+			t.Errorf("%s has a witness but expects no finding: set Want, or delete the witness from %s", e.ID(), corpus.Testdata)
 		}
 		switch twin := all.twin(t, e); {
 		case twin != nil && !twin.Sound():

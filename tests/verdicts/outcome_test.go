@@ -34,6 +34,8 @@ type outcome struct {
 	selfexec.Result
 	// violations are those for which it failed, as "check: kind".
 	violations []string
+	// hint is printed if the outcome is wrong.
+	hint string
 }
 
 // checkFinding compares the finding with the known answer. A witness and a search must both meet it.

@@ -77,7 +77,7 @@ func saveBest(t *testing.T, e known.Entry, twin *known.Entry, found []candidate)
 func (o outcome) verify(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
-		t.Errorf("%v\n%.12000s", err, o.Output())
+		t.Errorf("%v\n%.12000s%s", err, o.Output(), o.hint)
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 func testLockWitness(t *testing.T, e known.Entry, twin *known.Entry) {
 	t.Helper()
 	if !e.Witness.Exists() {
-		t.Fatal("no witness is recorded")
+		t.Fatal(missingWitness(e))
 	}
 	var plan []byte
 	if e.Witness.File != "" {
@@ -45,7 +45,7 @@ func tryWitness(t *testing.T, e known.Entry, twin *known.Entry, w known.Witness,
 		o, _ = replayWithRun(t, e, w, plan)
 	}
 	if err := errors.Join(o.checkCode(failure), o.checkFinding(e.Want)); err != nil {
-		return false, fmt.Errorf("%w\n%s", err, o.Output())
+		return false, fmt.Errorf("%w\n%s%s", err, o.Output(), o.hint)
 	}
 	if twin == nil {
 		return false, nil
@@ -62,7 +62,7 @@ func tryWitness(t *testing.T, e known.Entry, twin *known.Entry, w known.Witness,
 		accused = run.Severity == holdfast.SeverityBug || run.Error != ""
 	}
 	if accused {
-		return false, fmt.Errorf("the twin %q does not pass:\n%s", twin.Name, o.Output())
+		return false, fmt.Errorf("the twin %q does not pass:\n%s%s", twin.Name, o.Output(), o.hint)
 	}
 	return twinInconclusive, nil
 }

@@ -35,6 +35,9 @@ func applications(root string) ([]known.Entry, error) {
 		if err := json.Unmarshal(text, &c); err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
+		if len(c.Lines) == 0 {
+			return nil, fmt.Errorf(`%s: "lines" must list the lines that the report may blame`, file)
+		}
 		name := filepath.Base(filepath.Dir(file))
 		broken := known.App{Dir: path.Join(IncidentDir, name), Flags: c.Flags, Command: c.Broken, Server: c.Server}
 		fixed := broken

@@ -1,13 +1,11 @@
 // Package corpus is the table of locks and programs whose verdicts are known. Each entry has its
 // expected finding or none, and for a bug its witness: the single run that shows it.
-// tests/verdicts runs the table.
-//
-// To add a bug, add it and its twin (the same lock without the bug) to a list below, and record its witness:
-//
-//	go test -tags long ./tests/verdicts -run 'TestSearch/lock/NAME' -update
+// tests/verdicts runs the table. CONTRIBUTING.md describes how to add an entry.
 package corpus
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/idioms"
@@ -35,6 +33,10 @@ func Load(root string) ([]known.Entry, error) {
 	all := slices.Concat(GoEntries(), builtIns(), adapters(), apps)
 	for i := range all {
 		all[i].Witness = witnesses[all[i].ID()]
+		delete(witnesses, all[i].ID())
+	}
+	if len(witnesses) > 0 {
+		return nil, fmt.Errorf("%s: no entry has the ID %q: rename or delete the witness", witnessFile, slices.Sorted(maps.Keys(witnesses)))
 	}
 	return append(all, mutants(root)...), nil
 }

@@ -2,11 +2,13 @@ package corpus
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"sync"
 
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
 
@@ -26,8 +28,10 @@ func readWitnesses(root string) (map[string]known.Witness, error) {
 		return nil, err
 	}
 	var all map[string]known.Witness
-	err = json.Unmarshal(text, &all)
-	return all, err
+	if err := json.Unmarshal(text, &all); err != nil {
+		return nil, fmt.Errorf("%s: %w", witnessFile, err)
+	}
+	return all, nil
 }
 
 var (
@@ -49,7 +53,7 @@ func SaveWitness(root string, e known.Entry, w known.Witness, plan []byte) error
 		err = os.RemoveAll(path)
 	} else {
 		w.File = file
-		err = os.WriteFile(path, plan, 0o644)
+		err = outfile.Write(path, plan)
 	}
 	if err != nil {
 		return err
@@ -59,5 +63,5 @@ func SaveWitness(root string, e known.Entry, w known.Witness, plan []byte) error
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(root, witnessFile), append(text, '\n'), 0o644)
+	return outfile.Write(filepath.Join(root, witnessFile), append(text, '\n'))
 }

@@ -4,11 +4,13 @@ package selfexec
 
 import (
 	"bytes"
-	"errors"
 	"os"
 	"os/exec"
 	"slices"
+	"syscall"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // Result is what a child process has left.
@@ -34,10 +36,11 @@ func Run(t *testing.T, dir string, env []string, args ...string) Result {
 	cmd := exec.CommandContext(t.Context(), self, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &stdout, &stderr
 	cmd.Env = slices.Concat(cmd.Environ(), isolated, env)
-	err = cmd.Run()
-	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
+	done, err := child.Start(cmd, syscall.SIGKILL)
+	if err != nil {
 		t.Fatal(err)
 	}
+	<-done
 	state := cmd.ProcessState
 	t.Logf("exit code %d after %.2f CPU seconds", state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds())
 	return Result{Code: state.ExitCode(), Stdout: stdout.String(), Stderr: stderr.String()}
