@@ -28,6 +28,8 @@ func testWebServer(t *testing.T, command string, repeats int) {
 	_, err := os.Stat("lib")
 	needs.Met(t, err)
 	t.Setenv("PYTHONPATH", "lib:../programs")
+	// As in a search, the first run is not compared: it lists the classes that a JVM later preloads.
+	run(t, a, "0s+1s/1m", app.Setting{Seed: 1, Fresh: true})
 	for plan, want := range map[string]string{"0s+1s/1m": "ticket 2", "0s/1m/w1/sigterm/2/0s": "ticket 1"} {
 		fresh := run(t, a, plan, app.Setting{Seed: 1, Fresh: true, Fingerprinted: true})
 		if !hasOutput(fresh, want) {
