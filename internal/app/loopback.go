@@ -45,6 +45,11 @@ func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 	if to != c {
 		observeRequests(c.Worker, near, far)
 	}
+	// What the server sends at once arrives after the dial has returned. At the same instant,
+	// goroutine scheduling would decide whether a close looks like a refusal.
+	established := make(chan struct{})
+	far.previous = established
+	defer time.AfterFunc(time.Nanosecond, func() { close(established) })
 	time.Sleep(time.Until(c.instant(0))) // the actor may still be writing
 	time.Sleep(time.Until(r.nextArrival()))
 	if to != c {

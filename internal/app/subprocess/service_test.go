@@ -138,6 +138,29 @@ release()`, once: "^sent$", code: judge.ExitViolation, has: []string{`"sent" was
 }
 
 // A copy must not keep what its original has read at startup, from a server or from a file.
+// Tomcat stops its acceptor with such a connection, and the JDK takes an early POLLHUP for a failure.
+func TestConnectionThatIsClosedAtOnceIsNotRefused(t *testing.T) {
+	a := build(t, Options{Command: script(`import _thread, select, socket
+server = socket.create_server(('127.0.0.1', 3000))
+def serve():
+ while True: server.accept()[0].close()
+_thread.start_new_thread(serve, ())
+for i in range(50):
+ with socket.socket() as s:
+  s.setblocking(False)
+  s.connect_ex(('127.0.0.1', 3000))
+  poll = select.poll()
+  poll.register(s, select.POLLOUT)
+  print('hung up' if poll.poll()[0][1] & select.POLLHUP else 'connected')
+ time.sleep(0.01)`)})
+	trace := run(t, a, "0s/1m", app.Setting{Seed: 1})
+	for _, e := range trace.Events {
+		if e.Kind == app.Output && e.Text != "connected" {
+			t.Fatalf("at %v: %s", e.At, e.Text)
+		}
+	}
+}
+
 func TestReplicaSeesTheDataOfItsOwnRun(t *testing.T) {
 	for name, c := range map[string]struct{ setup, read string }{
 		"Redis": {`redis-cli -u $REDIS_URL set plan "$PLAN"`, "call('GET', 'plan')"},
