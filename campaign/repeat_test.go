@@ -143,6 +143,18 @@ func TestRandomPlansRepeat(t *testing.T) {
 	}
 }
 
+// In this plan a command and the dial that it waits for time out together, while their client is paused.
+func TestDialThatFailsInAPauseIsDeterministic(t *testing.T) {
+	t.Parallel()
+	const seed = 28
+	_, _, first := random(t, "redlock", cluster.Independent, seed)
+	for range 10 {
+		if _, run, again := random(t, "redlock", cluster.Independent, seed); run.HistorySHA256 != first.SHA256() {
+			t.Fatalf("the histories differ: %s", differ(first, again))
+		}
+	}
+}
+
 // redsync calls its nodes concurrently. If several calls fail at the same instant, their random draws
 // and errors must not depend on the scheduler.
 func TestConcurrentCallsAreDeterministic(t *testing.T) {

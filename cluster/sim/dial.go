@@ -24,7 +24,7 @@ func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, 
 	case <-d.timer.C:
 		c = w.endDial(d)
 	case <-ctx.Done():
-		w.staggerFailure(cl, target) // first, so that the other dials of this instant can still trade with it
+		w.staggerFailedDial(cl, target) // first, so that the other dials of this instant can still trade with it
 		w.endDial(d).shut(net.ErrClosed)
 		return nil, fail(ctx.Err())
 	}
@@ -62,17 +62,26 @@ func (w *World) handshake(ctx context.Context, cl *client, target string) (*conn
 		}
 	}
 	if err != nil {
-		w.staggerFailure(cl, target)
+		w.staggerFailedDial(cl, target)
 	}
 	return c, trip, err
 }
 
 // staggerFailure sleeps after a failure for a short time that is unique to the client and target; see
-// [failureStagger]. A dial also calls it before it reports a timeout: go-redis dials on one goroutine
-// and waits for the dial on another, and a lock may give both the same timeout. If both ended at the
-// same instant, they would race for which error the caller sees.
+// [failureStagger].
 func (w *World) staggerFailure(cl *client, target string) {
 	time.Sleep(w.staggerDelay(cl, target))
+	cl.gate.pass()
+}
+
+// staggerFailedDial is [World.staggerFailure] for a dial. go-redis dials on one goroutine and waits
+// for the dial on another, and a lock may give both the same timeout. If both ended at the same
+// instant, they would race for which error the caller sees.
+func (w *World) staggerFailedDial(cl *client, target string) {
+	time.Sleep(w.staggerDelay(cl, target))
+	if cl.gate.isShut() { // the failed command reaches the gate at this instant, and resumes first
+		time.Sleep(time.Nanosecond)
+	}
 	cl.gate.pass()
 }
 
