@@ -58,24 +58,12 @@ func isCoincidence(text string, s Span) bool {
 
 // occurrences returns where text has one of the passwords, also with the escapes of URLs and of
 // string literals, and with those escaped once more.
-func occurrences(text string, passwords []string) (found []Span) {
+func occurrences(text string, passwords []string) []Span {
 	if len(passwords) == 0 {
 		return nil
 	}
-	const levels = 3
-	form := unescaped{text: text}
-	for range levels {
-		// A form encodes a space as a plus sign.
-		spaced := strings.ReplaceAll(form.text, "+", " ")
-		for _, password := range passwords {
-			found = append(found, form.find(spaced, strings.ReplaceAll(password, "+", " "))...)
-		}
-		if !strings.ContainsAny(form.text, `%\`) {
-			break
-		}
-		form = form.unescape()
-	}
-	return found
+	const maxEscapes = 2
+	return unescaped{text: text}.search(passwords, maxEscapes)
 }
 
 // unescaped is a text whose escapes have been replaced.
@@ -90,6 +78,24 @@ func (u unescaped) origin(i int) int {
 		return i
 	}
 	return u.origins[i]
+}
+
+// search returns the original positions of the passwords, under up to depth more levels of escapes.
+func (u unescaped) search(passwords []string, depth int) (found []Span) {
+	spaced := strings.ReplaceAll(u.text, "+", " ") // a form encodes a space as a plus sign
+	for _, password := range passwords {
+		found = append(found, u.find(spaced, strings.ReplaceAll(password, "+", " "))...)
+	}
+	if depth == 0 {
+		return found
+	}
+	// Each kind is also replaced alone, because a password may contain what looks like the other.
+	for _, markers := range []string{`%`, `\`, `%\`} {
+		if all(markers, func(r rune) bool { return strings.ContainsRune(u.text, r) }) {
+			found = append(found, u.unescape(markers).search(passwords, depth-1)...)
+		}
+	}
+	return found
 }
 
 // find returns the original positions of a password in spaced, which has the length of the text.
@@ -107,11 +113,15 @@ func (u unescaped) find(spaced, password string) (found []Span) {
 	}
 }
 
-func (u unescaped) unescape() unescaped {
+// unescape replaces the escapes that begin with one of the markers.
+func (u unescaped) unescape(markers string) unescaped {
 	var text strings.Builder
 	var origins []int
 	for i := 0; i < len(u.text); {
-		value, size := unescapeFirst(u.text[i:])
+		value, size := u.text[i:i+1], 1
+		if strings.Contains(markers, value) {
+			value, size = unescapeFirst(u.text[i:])
+		}
 		text.WriteString(value)
 		for range len(value) {
 			origins = append(origins, u.origin(i))

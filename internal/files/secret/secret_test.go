@@ -64,6 +64,17 @@ func TestPasswordsOfAllKinds(t *testing.T) {
 	})
 }
 
+func TestPasswordThatLooksEscaped(t *testing.T) {
+	for _, password := range []string{`s3cr"%03t`, `s3cr\n%2541t`} {
+		quoted := fmt.Sprintf("%q", password)
+		for _, text := range []string{quoted, fmt.Sprintf("%q", quoted), url.QueryEscape(quoted)} {
+			if got := Without(text, password); strings.Contains(got, "s3cr") {
+				t.Errorf("%s is not hidden in %s", password, got)
+			}
+		}
+	}
+}
+
 func TestIn(t *testing.T) {
 	for text, want := range map[string]string{
 		`x.yaml:2:5: "redis://:s3cr3t@h" is not right here`: `x.yaml:2:5: "redis://:PASSWORD@h" is not right here`,
