@@ -11,6 +11,10 @@ func TestSearchAnswersAgreeInEveryProgram(t *testing.T) {
 		"redislock":                   {result: passed},
 		"release-without-owner-check": {failed, []string{foreignDelete}},
 	} {
-		t.Run(lock, func(t *testing.T) { verifySearches(t, lock, want, "GOMAXPROCS=4", programsOf(lock)...) })
+		programs := programsOf(lock)
+		if lock == "reference" { // cli.Main refuses a name for which the built-in scenarios have expectations
+			programs = []string{builtInProgram}
+		}
+		t.Run(lock, func(t *testing.T) { verifySearches(t, lock, want, "GOMAXPROCS=4", programs...) })
 	}
 }
