@@ -42,8 +42,8 @@ func coverage(f evidence) Result {
 	if want.FaultOverlapsOp && !f.faultHit() {
 		miss("no fault was active during a client's call or hold")
 	}
-	if took, late := f.lateFailover(); want.FaultOverlapsOp && late {
-		miss("the failover took %s, and the hold that it was meant to interrupt ended first: use a longer TTL", f.At(took))
+	if what, took, late := f.lateDataLoss(); want.FaultOverlapsOp && late {
+		miss("the %s took %s, and the hold that it was meant to interrupt ended first: use a longer TTL", what, f.At(took))
 	}
 	if want.Outlived && !slices.ContainsFunc(f.Acquisitions, f.outlived) {
 		miss("no client held the lock for longer than the TTL")
@@ -139,30 +139,35 @@ func (f evidence) faultHit() bool {
 	})
 }
 
-// slowFailover is the fraction of a TTL from which a failover counts as slow: half of a
+// slowFault is the fraction of a TTL from which a fault counts as slow: half of a
 // holder's usual work.
-const slowFailover = 8
+const slowFault = 8
 
-// lateFailover reports whether a slow failover began during a hold and ended after it, and
-// how long it took. Killing a container can take over a second on a busy machine:
+// lateDataLoss finds a failover, or a restart without data, that outlasted a hold only because it
+// was slow. Killing a container can take over a second on a busy machine:
 //
 //	0.0   c1 acquires
 //	0.1   the failover begins
 //	1.25  c1 finishes its work and releases
 //	1.5   the replica is promoted, with no holder left to conflict with
-func (f evidence) lateFailover() (took int64, late bool) {
+func (f evidence) lateDataLoss() (what string, took int64, late bool) {
+	events := f.History.Events
 	for _, fault := range f.Faults {
-		done := f.History.Events[fault.StartIndex].T
-		if fault.Fault != "failover" || done-fault.Start < int64(f.History.Header.TTL)/slowFailover {
+		done := events[fault.StartIndex].T
+		what, took = fault.Fault, done-fault.Start
+		if stop := fault.StopIndex; stop >= 0 && events[stop].Nemesis.Took > 0 {
+			what, done = "restart", fault.Stop
+			took += events[stop].Nemesis.Took
+		} else if what != "failover" {
 			continue
 		}
-		if slices.ContainsFunc(f.Holds(), func(a *facts.Acquisition) bool {
-			return a.Done <= fault.Start && fault.Start < a.BeliefEnd && a.BeliefEnd < done
+		if took >= int64(f.History.Header.TTL)/slowFault && slices.ContainsFunc(f.Holds(), func(a *facts.Acquisition) bool {
+			return a.Done <= fault.Start && done-took < a.BeliefEnd && a.BeliefEnd < done
 		}) {
-			return done - fault.Start, true
+			return what, took, true
 		}
 	}
-	return 0, false
+	return "", 0, false
 }
 
 // answeredLate reports whether the server granted the lock at least one TTL before the acquire

@@ -31,6 +31,9 @@ func TestCoverage(t *testing.T) {
 		{name: "the fault hit nothing", want: Unknown, reason: "no fault was active", history: asks(basicHistory(join(fault(1, 1, history.Start, ""), fault(2, 1, history.Stop, ""), grant(3, "c1", 1))...), history.Coverage{FaultOverlapsOp: true})},
 		{name: "a failover inside the hold", want: Pass, history: failoverUntil(3.4)},
 		{name: "a failover that outlasts the hold", want: Unknown, reason: "the failover took 2.80s", history: failoverUntil(4)},
+		{name: "a slow restart inside the hold", want: Pass, history: restartBetween(1.4, 3.4)},
+		{name: "a slow restart that outlasts the hold", want: Unknown, reason: "the restart took 2.60s", history: restartBetween(1.4, 4)},
+		{name: "a slow restart that is planned after the hold", want: Pass, history: restartBetween(5, 8)},
 		{name: "a fault that never struck", want: Unknown, reason: "a fault was never triggered: pause (write invoke number 9)",
 			history: basicHistory(append(grant(1, "c1", 1), history.Event{T: 2e9, Nemesis: &history.Nemesis{Fault: "pause (write invoke number 9)", Phase: history.Never}})...)},
 		{name: "refused while held", want: Pass, history: asks(basicHistory(join(grant(1, "c1", 1), invoke(2, "c2", acquire, 2), fail(3, "c2", acquire, 2))...), history.Coverage{Contention: true})},
@@ -60,7 +63,18 @@ func TestCoverage(t *testing.T) {
 func failoverUntil(done float64) *history.History {
 	failover := hit(done, 1, history.Start, "failover", "n1", "n2")
 	failover.Nemesis.Took = ns(done - 1.2)
-	events := join(grant(1, "c1", 1), invoke(3.5, "c1", history.Release, 1), failover)
+	return holdWith(failover)
+}
+
+// restartBetween has the same hold, a kill at 1.2, and a restart without data.
+func restartBetween(begin, done float64) *history.History {
+	restart := hit(done, 1, history.Stop, "kill", "n1")
+	restart.Nemesis.Took = ns(done - begin)
+	return holdWith(hit(1.2, 1, history.Start, "kill", "n1"), restart)
+}
+
+func holdWith(faults ...history.Event) *history.History {
+	events := join(grant(1, "c1", 1), invoke(3.5, "c1", history.Release, 1), faults)
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.T, b.T) })
 	return with(basicHistory(events...), func(h *history.Header) { h.Coverage.FaultOverlapsOp = true })
 }

@@ -259,7 +259,7 @@ type Nemesis struct {
 	Error string `json:"error,omitempty"`
 	// Took is how long the injection took, in nanoseconds. The event is recorded at the end, and
 	// the fault may have taken effect at any time during the injection: killing a container takes
-	// about half a second.
+	// about half a second. On a stop, it is how long a restart without data took.
 	Took int64 `json:"took,omitempty"`
 }
 

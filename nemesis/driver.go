@@ -39,6 +39,8 @@ type active struct {
 	id     int
 	kind   string
 	effect Effect
+	// timed is set if the heal is what exposes the fault, so that its duration is recorded.
+	timed bool
 }
 
 // ErrInject is wrapped by the error for a fault that could not be injected.
@@ -193,7 +195,8 @@ func (d *Driver) inject(number int, ev history.Event) {
 	for _, c := range effect.Died {
 		d.record(history.Event{Op: &history.Op{Process: -1, Client: c, F: history.Crash, Type: history.Note}})
 	}
-	a := &active{id: id, kind: kind, effect: effect}
+	kill, _ := step.Fault.(Kill)
+	a := &active{id: id, kind: kind, effect: effect, timed: kill.Data == cluster.Lose}
 	d.mu.Lock()
 	d.struck[number] = true
 	d.active[id] = a
@@ -216,6 +219,7 @@ func (d *Driver) heal(a *active) {
 		return
 	}
 	stop := &history.Nemesis{ID: a.id, Fault: a.kind, Phase: history.Stop, On: a.effect.On}
+	began := time.Now()
 	if a.effect.Heal != nil {
 		ctx, cancel := context.WithTimeout(d.ctx, healTimeout)
 		defer cancel()
@@ -223,6 +227,9 @@ func (d *Driver) heal(a *active) {
 			stop.Error = err.Error()
 			d.fail(fmt.Errorf("heal %s on %v: %w", a.kind, a.effect.On, err))
 		}
+	}
+	if a.timed {
+		stop.Took = time.Since(began).Nanoseconds()
 	}
 	d.record(history.Event{Nemesis: stop})
 }

@@ -185,6 +185,22 @@ func TestHealAllWaitsForAHealUnderWay(t *testing.T) {
 	})
 }
 
+func TestRestartWithoutDataIsTimed(t *testing.T) {
+	for data, want := range map[cluster.Data]time.Duration{cluster.Lose: time.Second, cluster.Keep: 0} {
+		plan := Plan{{Fault: Kill{Node: []string{"n1"}, Data: data}}}
+		withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
+			d.Start()
+			c.slow(time.Second)
+			if err := d.HealAll(); err != nil {
+				t.Fatal(err)
+			}
+			if got := time.Duration(c.events[1].Nemesis.Took); got != want {
+				t.Errorf("%s: took %v, want %v", data, got, want)
+			}
+		})
+	}
+}
+
 func TestAFailedHealIsReported(t *testing.T) {
 	plan := Plan{{Fault: Stall{}}, {Fault: Pause{Client: "c1"}}}
 	withDriver(t, cluster.Single, 1, plan, func(t *testing.T, c *fake, d *Driver) {
