@@ -27,7 +27,7 @@ func endOfFirstRelease(h *history.History, points []point) (last point) {
 }
 
 // lateRelease delays a release until its sender holds the lock again, if that reuses its token.
-// In other plans a waiter usually gets the lock first.
+// In other plans a waiter usually gets the lock first. Of a quorum, one node is enough to show it.
 //
 //	0.45  c1 sends its release, and later stops waiting for the reply
 //	1.0   its key expires, and it acquires again
@@ -35,7 +35,7 @@ func endOfFirstRelease(h *history.History, points []point) (last point) {
 func lateRelease(base *scenarios.Scenario, lock impl.Spec, h *history.History, points []point) []plan {
 	const delay = 1.4
 	last := endOfFirstRelease(h, points)
-	if lock.Quorum || lock.Kind != impl.KindMutex || last.cmd == "" || !reusesToken(h, last.client) {
+	if lock.Kind != impl.KindMutex || last.cmd == "" || !reusesToken(h, last.client) {
 		return nil
 	}
 	b := strikeAt(last, slowRequest, cluster.DelayRequest, delay)

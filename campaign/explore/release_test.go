@@ -9,7 +9,7 @@ import (
 )
 
 func TestLateReleaseIsPlannedForAReusedToken(t *testing.T) {
-	for lock, reuses := range map[string]bool{"basic": true, "reference": false} {
+	for lock, reuses := range map[string]bool{"basic": true, "redlock": true, "reference": false} {
 		planned := false
 		f := explored(t, Exploration{Lock: lock, keep: func(p plan) bool {
 			late := strings.Contains(p.describe(), "next hold")
