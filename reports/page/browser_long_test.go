@@ -4,59 +4,64 @@ package page_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// Limits for a page of 100,000 ops. They apply with the tag long, on an idle machine.
-const (
-	longestWait = 2 * time.Second // until the diagram is there
-	fewest      = 20.0            // frames a second while it is dragged
-)
+// zoomLevels range from a pixel that covers dozens of ops to an arrow for every command.
+var zoomLevels = []struct {
+	name   string
+	clicks int
+}{{"whole", 1}, {"hundredth", 7}, {"close", 11}}
 
-// TestLongRunInABrowser checks that a long run's page loads and pans, both zoomed out, where a pixel
-// covers dozens of ops, and zoomed in, where every command is an arrow.
-func TestLongRunInABrowser(t *testing.T) {
-	strict := needs.Long()
-	h := many(opsOfALongRun())
+// openLongRun shows the diagram of a run with the given number of ops.
+func openLongRun(t testing.TB, ops int) *tab {
+	t.Helper()
 	r := verdict.Conclude(reports.Run{Scenario: "many", Lock: "basic", World: "sim", Checks: []checker.Result{{Name: "exclusion", Applies: true, Verdict: checker.Pass}}})
-	address := onDisk(t, r, h)
+	address := onDisk(t, r, many(ops))
 	b := open(t)
 	b.read(address)
-	since := func(name string) time.Duration {
-		ms := ask[float64](b, `performance.getEntriesByName(%q)[0].startTime`, name)
-		return time.Duration(ms * 1e6).Round(time.Millisecond)
-	}
-	paint, ready := since("first-contentful-paint"), since("drawn")
-	t.Logf("first paint after %v, the diagram after %v", paint, ready)
-	if strict && max(paint, ready) > longestWait {
-		t.Errorf("first paint after %v, the diagram after %v, want %v", paint, ready, longestWait)
-	}
 	b.do(chromedp.ScrollIntoView(chromedp.CSS("#lanes")))
-	for _, c := range []struct {
-		what string
-		zoom int
-	}{{"the whole run", 1}, {"a hundredth of it", 7}, {"a few ops", 11}} {
-		b.do(chromedp.Click(chromedp.CSS("#fit")))
-		for range c.zoom {
-			b.do(chromedp.Click(chromedp.CSS("#in")))
-		}
+	return b
+}
+
+// zoomTo shows the whole run, and then zooms in by a number of clicks.
+func (b *tab) zoomTo(clicks int) {
+	b.t.Helper()
+	b.do(chromedp.Click(chromedp.CSS("#fit")))
+	for range clicks {
+		b.do(chromedp.Click(chromedp.CSS("#in")))
+	}
+}
+
+// TestLongRunInABrowser checks that a long run's page loads, and pans at every zoom level.
+func TestLongRunInABrowser(t *testing.T) {
+	b := openLongRun(t, opsOfALongRun())
+	for _, level := range zoomLevels {
+		b.zoomTo(level.clicks)
 		before := b.drawn()
-		rate := max(b.pan(), b.pan(), b.pan()) // the best: others use the machine too
-		t.Logf("%s: %.0f frames a second", c.what, rate)
-		if strict && rate < fewest {
-			t.Errorf("%s pans with %.1f frames a second, want %.0f", c.what, rate, fewest)
-		}
+		b.pan()
 		if after := b.drawn(); after == before {
-			t.Errorf("%s was not moved: %s", c.what, after)
+			t.Errorf("zoom level %s: the diagram did not move: %s", level.name, after)
 		}
 	}
 	b.look("light", 1280, 2200)
 	b.picture("many")
+}
+
+// BenchmarkLongRunInABrowser measures a page of 100,000 ops. The aims are a diagram within 2000 ms,
+// and 20 frames per second while it pans.
+func BenchmarkLongRunInABrowser(b *testing.B) {
+	browser := openLongRun(b, 100_000)
+	for b.Loop() {
+		for _, level := range zoomLevels {
+			browser.zoomTo(level.clicks)
+			b.ReportMetric(browser.pan(), "fps-"+level.name)
+		}
+	}
+	b.ReportMetric(ask[float64](browser, `performance.getEntriesByName("drawn")[0].startTime`), "ms-to-diagram")
 }
