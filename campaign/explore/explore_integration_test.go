@@ -183,7 +183,7 @@ func TestPlansReadBackEqual(t *testing.T) {
 	}
 }
 
-// TestMisconductIsAFinding: a lock that panics, spins, deadlocks or never comes
+// TestMisconductIsAFinding: a lock that panics, spins or never comes
 // back, with the place in its code; and the exploration goes on.
 func TestMisconductIsAFinding(t *testing.T) {
 	t.Parallel()
@@ -193,11 +193,10 @@ func TestMisconductIsAFinding(t *testing.T) {
 		{"unruly-exits", verdict.KindExit, "cannot get the lock", "the lock ended the process with exit status 1"},
 		{"unruly-spins", verdict.KindHang, "unruly.(*lock).spin", "without blocking"},
 		{"unruly-spins-in-background", verdict.KindHang, "unruly.(*lock).spin", "without blocking"},
-		{"unruly-deadlocks", verdict.KindHang, "unruly.(*lock).Acquire", "waits for a mutex"},
 		{"unruly-waits-for-ever", verdict.KindHang, "unruly.(*lock).Acquire", "had not returned"},
 	} {
 		t.Run(c.lock, func(t *testing.T) {
-			if c.lock == "unruly-spins-in-background" || c.lock == "unruly-deadlocks" {
+			if c.lock == "unruly-spins-in-background" {
 				needs.LongOnly(t, "seconds for each hang")
 			}
 			t.Parallel() // it mostly waits for what hangs
@@ -217,6 +216,22 @@ func TestMisconductIsAFinding(t *testing.T) {
 				t.Errorf("exit code %d", f.ExitCode())
 			}
 		})
+	}
+}
+
+// TestDeadlockIsAFindingOnlyIfProven: while another client has a lease, its release could still
+// unlock the mutex. Error replies always meet such a client, but a canceled first acquire does not.
+func TestDeadlockIsAFindingOnlyIfProven(t *testing.T) {
+	t.Parallel()
+	const lock, canceled = "unruly-deadlocks", "cancelled context at acquire invoke"
+	f := explored(t, Exploration{Lock: lock, keep: causes(canceled)})
+	g, ok := f.has(verdict.Conduct, verdict.KindHang, canceled)
+	if !ok || !strings.Contains(g.Summary, "waits for a mutex") || !strings.Contains(g.Stack, "unruly.(*lock).Acquire") {
+		t.Errorf("the deadlock was not found:\n%s", titles(f))
+	}
+	f = explored(t, Exploration{Lock: lock, keep: causes("error replies at SET in acquire")})
+	if f.ExitCode() != reports.ExitUnknown {
+		t.Errorf("beside a lease: exit code %d, want %d\n%s", f.ExitCode(), reports.ExitUnknown, titles(f))
 	}
 }
 
