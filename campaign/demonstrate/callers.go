@@ -50,7 +50,10 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 		all = stacks(r.Callers, self().repositoryOf(cmp.Or(lock.Package, PackageOf(lock.New))))
 	}
 	if at := firstDifference(want.Events, r.History.Events); at >= 0 {
-		return matched(want.Events, r.History.Events, all), fmt.Errorf("%w from event %d on: the lock uses randomness that cannot be seeded, such as math/rand/v2, or keeps state between runs", errAnotherRun, at)
+		const reasons = "the lock's goroutines race, it uses randomness that cannot be seeded, " +
+			"such as math/rand/v2, or it keeps state between runs"
+		err := fmt.Errorf("%w from event %d on: %s", errAnotherRun, at, reasons)
+		return matched(want.Events, r.History.Events, all), err
 	}
 	return all, nil
 }

@@ -25,7 +25,12 @@ import (
 // run runs a scenario and gives its history with the callers of its commands.
 func run(t *testing.T, scenario string, build impl.New) (*history.History, map[int]callStack, error) {
 	t.Helper()
-	s, lock, job := load(t, scenario), impl.Spec{Name: "mine", New: build}, store.Job{Seed: 1}
+	return runScenario(t, load(t, scenario), build)
+}
+
+func runScenario(t *testing.T, s *scenarios.Scenario, build impl.New) (*history.History, map[int]callStack, error) {
+	t.Helper()
+	lock, job := impl.Spec{Name: "mine", New: build}, store.Job{Seed: 1}
 	_, h := runs.Kit{}.PlayScenario(t.Context(), s, lock, job)
 	all, err := callersOf(t.Context(), runs.Kit{}, s, lock, job, h)
 	return h, all, err
@@ -37,6 +42,18 @@ func load(t *testing.T, scenario string) *scenarios.Scenario {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+// uncontended loads a scenario with a single client, for rueidislock. The library's goroutines race after
+// every refused attempt, so only its runs without contention are reproducible.
+func uncontended(t *testing.T, scenario string) *scenarios.Scenario {
+	t.Helper()
+	if race.Enabled {
+		needs.NotApplicable(t, "the race detector randomizes the order of a library's goroutines")
+	}
+	s := load(t, scenario)
+	s.Clients = 1
 	return s
 }
 
@@ -81,25 +98,23 @@ func TestCommandsAreNamedAtTheirLines(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		build impl.New
+		load  func(*testing.T, string) *scenarios.Scenario
 		want  map[string][]string
 	}{
-		{"basic", basic.New, map[string][]string{
+		{"basic", basic.New, load, map[string][]string{
 			"SET":           {`(*Lock).set: if err := l.client.Process(ctx, set); err != nil || set.Val() { < (*Lock).Acquire: return l.granted(l.set(ctx))`},
 			"EVALSHA":       {release},
 			history.Expired: {""},
 		}},
-		{"in a pipeline", newPiped, map[string][]string{
+		{"in a pipeline", newPiped, load, map[string][]string{
 			"SET":     {"(*piped).Acquire: _, err := pipe.Exec(ctx)"},
 			"GET":     {"(*piped).Acquire: _, err := pipe.Exec(ctx)"},
 			"EVALSHA": {"pipedLease.Release: return deleteIfMine.Run(ctx, s.client, []string{s.key}, s.id).Err()"},
 		}},
-		{"on a library's own goroutine", rueidislock.New, map[string][]string{"EVALSHA": {""}}},
+		{"on a library's own goroutine", rueidislock.New, uncontended, map[string][]string{"EVALSHA": {""}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if race.Enabled && strings.Contains(c.name, "goroutine") {
-				needs.NotApplicable(t, "the race detector randomizes the order of a library's goroutines")
-			}
-			h, all, err := run(t, "slow-work", c.build)
+			h, all, err := runScenario(t, c.load(t, "slow-work"), c.build)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -156,12 +171,14 @@ func TestTheHistoryStaysAsItIs(t *testing.T) {
 				continue // no two runs are alike: its pause before a retry is drawn from math/rand/v2
 			}
 			t.Run(scenario+"/"+name, func(t *testing.T) {
-				if race.Enabled && name == "rueidislock" {
-					needs.NotApplicable(t, "the race detector randomizes the order of a library's goroutines")
+				loadFor := load
+				if name == "rueidislock" {
+					loadFor = uncontended
 				}
+				s, lock := loadFor(t, scenario), impl.Spec{Name: name, New: build}
 				var sums []string
 				for _, noted := range []bool{false, true} {
-					cfg, err := runs.Kit{}.Configure(load(t, scenario), impl.Spec{Name: name, New: build}, store.Job{Seed: 3}, "")
+					cfg, err := runs.Kit{}.Configure(s, lock, store.Job{Seed: 3}, "")
 					if err != nil {
 						t.Fatal(err)
 					}

@@ -22,7 +22,7 @@ const timelineWidth = 120
 
 const notDeterministic = "This run is not reproducible: the same seed gave a different history. " +
 	"The lock depends on something that cannot be seeded: math/rand/v2 (math/rand is seeded), " +
-	"map iteration order, or a select with several ready cases."
+	"map iteration order, a select with several ready cases, or a race between its goroutines."
 
 // replayDefects runs the case of each failing defect again, to check that it is reproducible
 // and to get its history. With -artifacts it does so for the other defects too. It returns
