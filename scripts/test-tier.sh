@@ -36,4 +36,4 @@ esac
 
 # The test cache does not know of the programs and servers that these tests start.
 # shellcheck disable=SC2086 # a list of packages
-exec "$go" test -tags "$tag" -vet=off -count=1 -timeout=60m -run "^($tests)\$" "$@" $packages
+exec "$(dirname "$0")/go-test.sh" -tags "$tag" -vet=off -count=1 -timeout=60m -run "^($tests)\$" "$@" $packages
