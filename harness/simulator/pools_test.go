@@ -10,7 +10,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/impl/own"
+	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -18,10 +19,7 @@ import (
 // earlier run would crash the process.
 func TestRunsShareNoTimers(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // only the harness's explicit collections run
-	lock, ok := catalogue.Find("redsync+failfast")
-	if !ok {
-		t.Fatal("no such lock")
-	}
+	lock := impl.Spec{Name: "redsync+failfast", New: redsync.NewFailFast, Quorum: true, Retries: true}
 	s, err := scenarios.Load("partition-minority")
 	if err != nil {
 		t.Fatal(err)
@@ -42,8 +40,7 @@ func TestRunsShareNoTimers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	basic, _ := catalogue.Find("basic")
-	play.Play(t.Context(), play.Config{Scenario: calm, Lock: basic, World: World{}, Seed: 1})
+	play.Play(t.Context(), play.Config{Scenario: calm, Lock: own.Basic(), World: World{}, Seed: 1})
 	if pools.used {
 		t.Error("a calm run dials as often as a pool has connections")
 	}

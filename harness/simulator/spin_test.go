@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/harness/play"
-	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/thirdparty/rueidislock"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -17,10 +18,7 @@ func TestALibraryThatSpinsInADeadClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lock, ok := catalogue.Find("rueidislock+nocache")
-	if !ok {
-		t.Fatal("no such lock")
-	}
+	lock := impl.Spec{Name: "rueidislock+nocache", New: rueidislock.NewWithoutCache, SilentRelease: true}
 	for seed := range uint64(8) {
 		r := play.Play(t.Context(), play.Config{Scenario: s, Lock: lock, World: World{}, Seed: seed + 1, WallLimit: 2 * time.Minute})
 		if r.Err != nil {

@@ -12,14 +12,19 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast"
-	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/harness/blame"
+	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/harness/simulator"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
+
+func run(t *testing.T, s *scenarios.Scenario, lock impl.Spec) *play.Result {
+	return play.Play(t.Context(), play.Config{Scenario: s, Lock: lock, World: simulator.World{}, Seed: 1})
+}
 
 // inLine lets the threads of one client queue at a mutex, so that only one of them asks Redis.
 type inLine struct {
@@ -60,7 +65,7 @@ func TestAMutexOverAHoldIsNoHang(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := harness.Run(t.Context(), harness.Config{Scenario: s, Lock: lock, Seed: 1})
+		r := run(t, s, lock)
 		if r.Err != nil || !strings.Contains(r.Skipped, "waits for a mutex (mutex_test.go:") {
 			t.Errorf("%s ended with %v, skipped %q", name, r.Err, r.Skipped)
 		}
@@ -148,12 +153,12 @@ func TestAMutexHeldOverATimerIsNoHang(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := harness.Run(t.Context(), harness.Config{Scenario: s, Seed: 1, Lock: impl.Spec{Name: "throttled", New: func(env impl.Env) (impl.Lock, error) {
+	r := run(t, s, impl.Spec{Name: "throttled", New: func(env impl.Env) (impl.Lock, error) {
 		lock, err := reference.New(env)
 		l := &throttled{Lock: lock}
 		go l.throttle(env.Context)
 		return l, err
-	}}})
+	}})
 	if r.Err != nil || !strings.Contains(r.Skipped, "waits for a mutex (mutex_test.go:") {
 		t.Errorf("it ended with %v, skipped %q", r.Err, r.Skipped)
 	}
@@ -194,10 +199,10 @@ func TestOnlyAPendingCallbackExcusesAMutex(t *testing.T) {
 			context.AfterFunc(ctx, func() { cancel(); mu.Unlock() })
 		}, false},
 	} {
-		r := harness.Run(t.Context(), harness.Config{Scenario: s, Seed: 1, Lock: impl.Spec{Name: "backs-off", New: func(env impl.Env) (impl.Lock, error) {
+		r := run(t, s, impl.Spec{Name: "backs-off", New: func(env impl.Env) (impl.Lock, error) {
 			lock, err := basic.New(env)
 			return &backsOff{Lock: lock, unlock: c.unlock}, err
-		}}})
+		}})
 		if errors.Is(r.Err, blame.ErrLockHangs) != c.hangs || strings.Contains(r.Skipped, "AfterFunc") == c.hangs {
 			t.Errorf("%s: it ended with %v, skipped %q", c.name, r.Err, r.Skipped)
 		}

@@ -2,7 +2,6 @@ package plots_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/xml"
 	"errors"
 	"image/png"
@@ -12,19 +11,17 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
-	"github.com/holdfast-io/holdfast/store"
 )
 
 // plotsOfRun returns the plots of a real run by name.
 func plotsOfRun(t *testing.T, scenario, lock string) map[string]plots.Plot {
 	t.Helper()
-	r, h := campaign.Play(context.Background(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
+	r, h := simulate(t, scenario, lock)
 	return plotsOf(t, r, h)
 }
 
@@ -181,7 +178,7 @@ func TestSameRunSameBytes(t *testing.T) {
 
 func TestHostileNames(t *testing.T) {
 	const bad = "</text><script>alert(1)</script>\" onload=\"x\u202e\x00$1"
-	r, h := campaign.Play(context.Background(), store.Job{Scenario: "kleppmann-gc-pause", Lock: "basic", World: "sim", Seed: 1}, "")
+	r, h := simulate(t, "kleppmann-gc-pause", "basic")
 	for i := range h.Events {
 		switch e := &h.Events[i]; {
 		case e.Op != nil:

@@ -5,11 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/campaign"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
-	"github.com/holdfast-io/holdfast/store"
 )
 
 // heights is a pen that records the y position at which each text first appears.
@@ -25,7 +23,7 @@ func (h heights) Say(t ladder.Text) {
 
 func ladderOf(t *testing.T, scenario, lock string) (reports.Run, heights) {
 	t.Helper()
-	r, h := campaign.Play(t.Context(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, "")
+	r, h := simulate(t, scenario, lock)
 	l, ok := ladder.Of(facts.Gather(h), r.Checks)
 	if !ok {
 		t.Fatal("there is no story")

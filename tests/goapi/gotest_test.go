@@ -12,7 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
-	"github.com/holdfast-io/holdfast/impl/catalogue"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/impl/rwlock"
 	"github.com/holdfast-io/holdfast/impl/semaphore"
@@ -65,15 +64,15 @@ func TestAbilitiesAreFound(t *testing.T) {
 		name      string
 		config    holdfast.Config
 		abilities []string
-		kind      catalogue.Kind
+		kind      impl.Kind
 		permits   int
 	}{
 		{name: "basic", config: holdfast.Config{New: basic.New}},
-		{name: "reference", config: holdfast.Config{New: reference.New}, abilities: []string{catalogue.AbilityFence, catalogue.AbilityExtend, catalogue.AbilityUntil, catalogue.AbilityLost, impl.AbilityRenews}},
-		{name: "redsync", config: holdfast.Config{New: redsync.New, Quorum: true}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityUntil}},
-		{name: "redislock", config: holdfast.Config{New: redislock.New}, abilities: []string{catalogue.AbilityExtend, catalogue.AbilityExtendFor}},
-		{name: "rwlock", config: holdfast.Config{New: rwlock.New}, kind: catalogue.RW},
-		{name: "semaphore", config: holdfast.Config{New: semaphore.New}, kind: catalogue.Semaphore, permits: semaphore.DefaultPermits},
+		{name: "reference", config: holdfast.Config{New: reference.New}, abilities: []string{impl.AbilityFence, impl.AbilityExtend, impl.AbilityUntil, impl.AbilityLost, impl.AbilityRenews}},
+		{name: "redsync", config: holdfast.Config{New: redsync.New, Quorum: true}, abilities: []string{impl.AbilityExtend, impl.AbilityUntil}},
+		{name: "redislock", config: holdfast.Config{New: redislock.New}, abilities: []string{impl.AbilityExtend, impl.AbilityExtendFor}},
+		{name: "rwlock", config: holdfast.Config{New: rwlock.New}, kind: impl.KindRW},
+		{name: "semaphore", config: holdfast.Config{New: semaphore.New}, kind: impl.KindSemaphore, permits: semaphore.DefaultPermits},
 	} {
 		e, _, err := c.config.Look()
 		if err != nil || !slices.Equal(e.Abilities, c.abilities) || e.Kind != c.kind || e.Permits != c.permits {

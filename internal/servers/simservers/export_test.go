@@ -1,3 +1,5 @@
+//go:build integration || long
+
 package simservers
 
 // DropTemplates makes the next run boot its servers again.

@@ -1,0 +1,27 @@
+package plots_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/own"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// simulate runs a scenario with one of the locks of package own, which links no real server.
+func simulate(t *testing.T, scenario, lock string) (reports.Run, *history.History) {
+	t.Helper()
+	locks := own.All()
+	i := slices.IndexFunc(locks, func(s impl.Spec) bool { return s.Name == lock })
+	if i < 0 {
+		t.Fatalf("package own has no lock %q", lock)
+	}
+	kit := runs.Of(locks[i])
+	kit.Settle = demonstrate.Settle
+	return kit.Play(t.Context(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: 1}, runs.Keep{})
+}
