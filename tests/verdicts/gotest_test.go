@@ -38,20 +38,18 @@ func goTest(t *testing.T, e known.Entry, subtests string, env []string, flags ..
 	return o
 }
 
-// subtests returns the names of the subtests whose result is PASS, FAIL or SKIP.
-func (o outcome) subtests(result string) []string {
-	var names []string
-	for _, m := range subtestLine.FindAllStringSubmatch(o.Stdout, -1) {
-		if m[1] == result {
-			names = append(names, m[2])
-		}
-	}
-	return names
-}
+// subtestResult is the result of a witness's subtest. It is empty if the subtest has not run.
+type subtestResult string
+
+const (
+	subtestPassed  subtestResult = "PASS"
+	subtestFailed  subtestResult = "FAIL"
+	subtestSkipped subtestResult = "SKIP"
+)
 
 // replayInGoTest runs a witness, in one process and on one CPU because that is cheapest.
 // plan is the text of its file, if it has one.
-func replayInGoTest(t *testing.T, e known.Entry, w known.Witness, plan []byte) outcome {
+func replayInGoTest(t *testing.T, e known.Entry, w known.Witness, plan []byte) (outcome, subtestResult) {
 	t.Helper()
 	env, subtest := []string{"HOLDFAST_IN_PROCESS=1", "GOMAXPROCS=1", fmt.Sprint("HOLDFAST_SEED=", w.Seed)}, w.Scenario
 	if plan != nil {
@@ -62,5 +60,9 @@ func replayInGoTest(t *testing.T, e known.Entry, w known.Witness, plan []byte) o
 		}
 		env, subtest = append(env, "HOLDFAST_TESTDATA="+dir), "saved-witness"
 	}
-	return goTest(t, e, "^"+subtest+"$", env)
+	o := goTest(t, e, "^"+subtest+"$", env)
+	if m := subtestLine.FindStringSubmatch(o.Stdout); m != nil {
+		return o, subtestResult(m[1])
+	}
+	return o, ""
 }

@@ -110,7 +110,17 @@ func TestCorpus(t *testing.T) {
 		return
 	}
 	all := load(t)
-	all.of(known.GoLock, known.BuiltIn).withWitness().each(t, func(t *testing.T, e known.Entry) { testLockWitness(t, e, all.twin(t, e)) })
+	for _, name := range goTestSample {
+		all.withWitness().find(t, known.Entry{Kind: known.GoLock, Name: name}.ID())
+	}
+	for _, e := range all.of(known.GoLock, known.BuiltIn).withWitness() {
+		t.Run(e.ID(), func(t *testing.T) {
+			if !replaysInProcess(e) {
+				t.Parallel()
+			}
+			testLockWitness(t, e, all.twin(t, e))
+		})
+	}
 }
 
 // missingWitness returns the message for an entry that needs a witness and has none.

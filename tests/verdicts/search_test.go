@@ -114,7 +114,7 @@ func testGoEntry(t *testing.T, e known.Entry, short bool, env ...string) outcome
 	if !strings.Contains(string(readFile(t, log)), e.Want.Logs) {
 		errs = append(errs, fmt.Errorf("%q is not in the log for go test", e.Want.Logs))
 	}
-	for _, name := range o.subtests("SKIP") {
+	for _, name := range o.subtests(subtestSkipped) {
 		// A plan that the search has shrunk to one finding need not exercise the other checks.
 		shrunk := strings.HasPrefix(name, "search/")
 		if e.Want.Conclusive && !shrunk && !slices.Contains(e.Want.Skips, name) {
@@ -193,4 +193,15 @@ func needInstalled(t *testing.T, dir string) {
 	t.Helper()
 	_, err := os.Stat(filepath.Join(root, dir))
 	needs.Met(t, err)
+}
+
+// subtests returns the names of the subtests with a result.
+func (o outcome) subtests(result subtestResult) []string {
+	var names []string
+	for _, m := range subtestLine.FindAllStringSubmatch(o.Stdout, -1) {
+		if subtestResult(m[1]) == result {
+			names = append(names, m[2])
+		}
+	}
+	return names
 }

@@ -39,8 +39,13 @@ func testLockWitness(t *testing.T, e known.Entry, twin *known.Entry) {
 func tryWitness(t *testing.T, e known.Entry, twin *known.Entry, w known.Witness, plan []byte) (twinInconclusive bool, err error) {
 	t.Helper()
 	o, failure := outcome{}, reports.ExitViolation
+	replayLock := replayInGoTest
+	if replaysInProcess(e) {
+		replayLock = replayInProcess
+	}
 	if e.Kind == known.GoLock {
-		o, failure = replayInGoTest(t, e, w, plan), 1
+		o, _ = replayLock(t, e, w, plan)
+		failure = 1
 	} else {
 		o, _ = replayWithRun(t, e, w, plan)
 	}
@@ -52,9 +57,11 @@ func tryWitness(t *testing.T, e known.Entry, twin *known.Entry, w known.Witness,
 	}
 	accused := false
 	if e.Kind == known.GoLock {
-		o = replayInGoTest(t, *twin, w, plan)
-		twinInconclusive = len(o.subtests("SKIP")) > 0
-		accused = o.Code != 0 || !twinInconclusive && len(o.subtests("PASS")) == 0
+		var result subtestResult
+		o, result = replayLock(t, *twin, w, plan)
+		twinInconclusive = result == subtestSkipped
+		cleared := twinInconclusive || result == subtestPassed
+		accused = o.Code != 0 || !cleared
 	} else {
 		var run reports.Run
 		o, run = replayWithRun(t, *twin, w, plan)
