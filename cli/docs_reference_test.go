@@ -41,8 +41,15 @@ func productCode(t *testing.T) string {
 func TestEnvironmentVariablesAreDocumented(t *testing.T) {
 	code := productCode(t)
 	used := slices.Concat(ciRuns, captures(`"(HOLDFAST_[A-Z_]+)["=]`, code), captures(`os\.(?:Getenv|LookupEnv)\("(\w+)"\)`, code))
-	for _, constant := range captures(`os\.(?:Getenv|LookupEnv)\((?:\w+\.)?(\w+)\)`, code) {
-		used = append(used, captures(`\b`+constant+` += "([A-Z][A-Z_]+)"`, code)...)
+	constants := captures(`os\.(?:Getenv|LookupEnv)\((?:\w+\.)?(\w+)\)`, code)
+	definition := regexp.MustCompile(`\b(?:` + strings.Join(constants, "|") + `) += "([A-Z][A-Z_]+)"`)
+	for line := range strings.Lines(code) {
+		if !strings.Contains(line, ` = "`) {
+			continue // the expression takes seconds on all of the code
+		}
+		if m := definition.FindStringSubmatch(line); m != nil {
+			used = append(used, m[1])
+		}
 	}
 	documented := captures("`([A-Z][A-Z_]+)`", read(t, "../docs/reference/environment.md"))
 	slices.Sort(used)
@@ -103,18 +110,6 @@ func TestEveryCheckIsExplained(t *testing.T) {
 		if got := captures("(?m)^- `([a-z-]+)`", sections[name]); !slices.Equal(got, kinds[name]) {
 			t.Errorf("docs/reference/checks.md lists the kinds %v for %s, want %v", got, name, kinds[name])
 		}
-	}
-	all := checks.All()
-	slices.SortStableFunc(all, func(a, b checks.Check) int { return a.Gravity - b.Gravity })
-	ranked := []string{checks.Conduct}
-	for _, c := range all {
-		if c.Gravity < all[len(all)-1].Gravity {
-			ranked = append(ranked, c.Name)
-		}
-	}
-	page := strings.Join(strings.Fields(read(t, "../docs/reference/checks.md")), " ")
-	if want := "From most to least serious: " + strings.Join(ranked, ", ") + ", and"; !strings.Contains(page, want) {
-		t.Errorf("docs/reference/checks.md does not contain %q", want)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"go/types"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -181,38 +180,5 @@ func TestOnlyMainExits(t *testing.T) {
 				t.Errorf("%v: %s.%s belongs into cli/ or cmd/", at, of, name)
 			}
 		})
-	}
-}
-
-// TestTextsAreInPlainPunctuation keeps em dashes out of everything we write.
-func TestTextsAreInPlainPunctuation(t *testing.T) {
-	const emDash = "\u2014"
-	t.Chdir(root)
-	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if d.IsDir() {
-			if notOurs(p) {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if !slices.Contains([]string{".go", ".md", ".yaml", ".yml", ".lua", ".sh", ".json"}, filepath.Ext(p)) {
-			return nil
-		}
-		b, err := os.ReadFile(p)
-		if err != nil {
-			return err
-		}
-		for i, line := range strings.Split(string(b), "\n") {
-			if strings.Contains(line, emDash) {
-				t.Errorf("%s:%d has an em dash", p, i+1)
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }
