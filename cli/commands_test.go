@@ -256,6 +256,6 @@ func TestListIsComplete(t *testing.T) {
 }
 
 func TestSeedsPrintASummary(t *testing.T) {
-	invoke(t, "run", "slow-work", "--lock", "basic,reference", "--seeds", "20", "--out", t.TempDir()).
-		want(t, reports.ExitExpected, "slow-work / basic: 20 of 20 overrun, all as expected", "40 runs: 40 as expected")
+	invoke(t, "run", "slow-work", "--lock", "basic,reference", "--seeds", "4", "--out", t.TempDir()).
+		want(t, reports.ExitExpected, "slow-work / basic: 4 of 4 overrun, all as expected", "8 runs: 8 as expected")
 }

@@ -12,22 +12,17 @@ import (
 )
 
 func TestExploreUsage(t *testing.T) {
-	for _, c := range []struct {
-		args string
-		says string
-	}{
-		{"explore", "takes one lock"},
-		{"explore basik", `did you mean "basic"`},
-		{"explore basic --depth 3", "--faults 3: must be between 1 and 2"},
-		{"explore basic --depth 2 --budget 0s", "must be positive"},
-		{"explore basic --budget 5s", "--faults 2"},
-		{"explore redlock --nodes 0", "--nodes 0: must be between 1 and 9"},
-		{"explore basic --clients 1", "--clients 1: must be between 2 and 5"},
-		{"explore basic --ttl -5s", "must be positive"},
-		{"explore basic --format yaml", `there is no format "yaml"`},
-	} {
-		invoke(t, strings.Fields(c.args)...).want(t, exitUsage, c.says, "Try: ")
-	}
+	checkUsageErrors(t, "explore-usage.txt",
+		"explore",
+		"explore basik",
+		"explore basic --depth 3",
+		"explore basic --depth 2 --budget 0s",
+		"explore basic --budget 5s",
+		"explore redlock --nodes 0",
+		"explore basic --clients 1",
+		"explore basic --ttl -5s",
+		"explore basic --format yaml",
+	)
 	invoke(t, "explore", "basic", "--out", "/proc/nowhere").want(t, reports.ExitError, "--out /proc/nowhere")
 }
 

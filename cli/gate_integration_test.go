@@ -156,3 +156,12 @@ func TestGateReportsACauseOnce(t *testing.T) {
 		t.Errorf("%d cases, want two with a replay command each", len(g.Cases))
 	}
 }
+
+// A broken lock fails the gate, and the replay command uses the program's name. A sound lock passes.
+func TestGateOfUserProgram(t *testing.T) {
+	t.Parallel()
+	runUserProgram(t, "simulator", "gate", "--suite", "quick", "--lock", "ours").
+		want(t, reports.ExitViolation, "LIMIT  ours: no renewal", "VIOLATION exclusion: overrun", "Replay: "+os.Args[0]+" run slow-work --lock ours --seed 1").
+		lacks(t, "holdfast run")
+	runUserProgram(t, "simulator", "gate", "--suite", "quick", "--lock", "careful").want(t, reports.ExitExpected, "PASSED")
+}

@@ -34,6 +34,12 @@ var gateCases = []struct {
 	{"no such lock", failing, []string{"--lock", "none"}, exitUsage},
 }
 
+// oneRun returns the path of a suite that runs one scenario once for each of the comma-separated locks.
+func oneRun(t *testing.T, locks, scenario string) string {
+	t.Helper()
+	return write(t, "suite.yaml", "runs: [{locks: ["+locks+"], scenarios: ["+scenario+"], seeds: 1}]\n")
+}
+
 // chdirToSuite writes a suite to a new directory and changes to it.
 func chdirToSuite(t *testing.T, suite string) {
 	t.Helper()
@@ -170,34 +176,28 @@ func TestGateOnGitHub(t *testing.T) {
 
 func TestGateUsage(t *testing.T) {
 	chdirToSuite(t, failing)
-	for _, c := range []struct{ args, say string }{
-		{"gate calm", `takes no arguments, got "calm"`},
-		{"gate --shard 5/4", "is not a shard"},
-		{"gate --shard 1/9", "too few for 9 shards"},
-		{"gate --shard=", "--shard is empty"},
-		{"gate --suite quikc", `did you mean "quick"?`},
-		{"gate --suite quick --config holdfast.yaml", "cannot be used together"},
-		{"gate --config nothing.yaml", "no such file"},
-		{"gate --format junti", `did you mean "junit"?`},
-		{"gate --on simm", `did you mean "sim"?`},
-		{"gate --seeds 0", "must be at least 1"},
-		{"gate --budget -1s", "must be positive"},
-		{"gate --budget 5", "use a value such as 500ms, 10s or 2m"},
-		{"gate --baseline nothing.json", "no such file"},
-		{"gate --update-baseline", "needs a baseline file"},
-		{"gate --update-baseline --baseline b.json --shard 1/2", "needs the whole suite"},
-		{"gate --lock redlok", `did you mean "redlock"?`},
-		{"gate --lock watchdog", "no run for this choice"},
-		{"gate -o a --junit ./a", "write the same file"},
-		{"merge", "no files given"},
-		{"merge a --format x", "there is no format"},
-	} {
-		r := invoke(t, strings.Fields(c.args)...)
-		r.want(t, exitUsage, c.say)
-		if r.out != "" {
-			t.Errorf("%s: a usage error belongs on stderr, and stdout has %q", c.args, r.out)
-		}
-	}
+	checkUsageErrors(t, "gate-usage.txt",
+		"gate calm",
+		"gate --shard 5/4",
+		"gate --shard 1/9",
+		"gate --shard=",
+		"gate --suite quikc",
+		"gate --suite quick --config holdfast.yaml",
+		"gate --config nothing.yaml",
+		"gate --format junti",
+		"gate --on simm",
+		"gate --seeds 0",
+		"gate --budget -1s",
+		"gate --budget 5",
+		"gate --baseline nothing.json",
+		"gate --update-baseline",
+		"gate --update-baseline --baseline b.json --shard 1/2",
+		"gate --lock redlok",
+		"gate --lock watchdog",
+		"gate -o a --junit ./a",
+		"merge",
+		"merge a --format x",
+	)
 	invoke(t, "gate", "--config", write(t, "s.yaml", "runs:\n  - {locks: basic, scenarios: clam}\n")).
 		want(t, exitUsage, `s.yaml:2:31: "clam" is not a valid value; did you mean "calm"?`)
 	// An unwritable output is reported before any run. One that fails at the end does not hide the findings.

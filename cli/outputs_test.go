@@ -24,7 +24,7 @@ func results(t *testing.T) (dir, document, stored string) {
 	dir = t.TempDir()
 	document = filepath.Join(dir, "g.json")
 	root := filepath.Join(dir, "runs")
-	invoke(t, "gate", "--suite", "quick", "--lock", "basic", "-o", document, "--out", "", "--quiet").want(t, 0)
+	invoke(t, "gate", "--config", oneRun(t, "basic", "calm"), "-o", document, "--out", "", "--quiet").want(t, 0)
 	invoke(t, "run", "calm", "--lock", "basic", "--out", root, "--quiet").want(t, 0)
 	return dir, document, filepath.Join(root, "calm", "basic", "sim-1")
 }
@@ -193,7 +193,7 @@ func TestFullStdout(t *testing.T) {
 		"matrix --scenario calm --lock basic --out= --quiet --html " + page: reports.ExitError,
 		"run calm --lock ttl-zero --out= --quiet":                           reports.ExitViolation,
 		"matrix --scenario calm --lock ttl-zero --out= --quiet":             reports.ExitViolation,
-		"gate --suite quick --lock ttl-zero --out= --quiet":                 reports.ExitViolation,
+		"gate --out= --quiet --config " + oneRun(t, "ttl-zero", "calm"):     reports.ExitViolation,
 	} {
 		var errs bytes.Buffer
 		code := whole.execute(context.Background(), strings.Fields(args), strings.NewReader(""), full{}, &errs)

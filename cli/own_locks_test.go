@@ -63,19 +63,11 @@ func runUserProgram(t *testing.T, kind string, args ...string) result {
 	return result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
 }
 
-// A broken lock fails the gate, and the replay command uses the program's name. A sound lock passes.
-func TestGateOfUserProgram(t *testing.T) {
-	t.Parallel()
-	runUserProgram(t, "simulator", "gate", "--suite", "quick", "--lock", "ours").
-		want(t, reports.ExitViolation, "LIMIT  ours: no renewal", "VIOLATION exclusion: overrun", "Replay: "+os.Args[0]+" run slow-work --lock ours --seed 1").
-		lacks(t, "holdfast run")
-	runUserProgram(t, "simulator", "gate", "--suite", "quick", "--lock", "careful").want(t, reports.ExitExpected, "PASSED")
-}
-
 func TestGateFollowsTheConfig(t *testing.T) {
 	t.Setenv(baselineVariable, filepath.Join(t.TempDir(), "baseline.json"))
+	suite := oneRun(t, "ours, careful", "slow-work")
 	gate := func(kind string, flags ...string) result {
-		return runUserProgram(t, kind, append([]string{"gate", "--suite", "quick", "--seeds", "1", "--lock", "ours"}, flags...)...)
+		return runUserProgram(t, kind, append([]string{"gate", "--config", suite, "--lock", "ours"}, flags...)...)
 	}
 	gate("lenient").want(t, reports.ExitExpected, "LIMIT")
 	gate("lenient", "--fail-on", "limit").want(t, reports.ExitViolation)

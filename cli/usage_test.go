@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,76 +12,85 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-func TestUsageErrors(t *testing.T) {
-	dir := t.TempDir()
-	for _, c := range []struct {
-		args string
-		say  string
-	}{
-		{"run", "no scenario given"},
-		{"run --lock basic", "no scenario given"},
-		{"run kleppman-gc-pause", `did you mean "kleppmann-gc-pause"?`},
-		{"run gc-pause", "there is no scenario \"gc-pause\"; did you mean \"kleppmann-gc-pause\"?\nTry: holdfast list"},
-		{"run calm --on redis", `did you mean "redis://host:port"?`},
-		{"run calm --lock redlok", `did you mean "redlock"?`},
-		{"run calm --lock=", "--lock is empty"},
-		{"matrix --scenario=", "--scenario is empty"},
-		{"run calm --loc x", `did you mean "--lock"?`},
-		{"run calm -q", "there is no flag -q"},
-		{"runn calm", `there is no command "runn"; did you mean "run"?`},
-		{"help runn", `did you mean "run"?`},
-		{"run calm --on simm", `did you mean "sim"?`},
-		{"run calm --topology singel", `did you mean "single"?`},
-		{"run calm --format jsn", `did you mean "json"?`},
-		{"run calm --format xml", "use text, json, markdown\nTry: holdfast run --help"},
-		{"run calm --report sometimes", "use always, failed, never\nTry: holdfast run --help"},
-		{"run calm --topology foo", "use single, replicated, independent, sentinel, cluster, etcd, zookeeper, postgres\nTry: holdfast run --help"},
-		{"matrix --on foo", "use sim, process, container, redis://host:port\nTry: holdfast matrix --help"},
-		{"check " + dir + " --format xml", `there is no format "xml"`},
-		{"gate --config nofile.yaml", "read suite: open nofile.yaml: no such file"},
-		{"run calm --seeds 0", "must be at least 1"},
-		{"run calm --seeds 100000000", "must be at most 1000000"},
-		{"matrix --seeds 900000", "the limit is 1000000"},
-		{"run calm --seeds many", `--seeds "many" is not an integer`},
-		{"run calm --seed -1", `--seed "-1" is not a non-negative integer`},
-		{"run calm --seed 18446744073709551615 --seeds 2", "too large"},
-		{"run calm --ttl -1s", "must be positive"},
-		{"run calm --ttl 0", "--ttl 0: must be greater than zero"},
-		{"matrix --ttl 0s", "--ttl 0: must be greater than zero"},
-		{"explore basic --ttl 0", "--ttl 0: must be greater than zero"},
-		{"explore basic --clients 0", "--clients 0: must be greater than zero"},
-		{"explore basic --nodes 5", "basic uses a single node\nTry: holdfast explore basic"},
-		{"matrix --steps 0", "--steps requires --sweep"},
-		{"run calm --resource postgres://", "use postgres://user"},
-		{"run calm --ttl 1ms", "at least 20ms"},
-		{"run calm --ttl 1000000h", "at most 24h"},
-		{"run calm --ttl 10", "use a value such as 500ms, 10s or 2m"},
-		{"run " + dir, "is a directory"},
-		{"run ./nothing.yaml", "no such file"},
-		{"run calm a/calm.yaml", "no such file"},
-		{"matrix calm", `takes no arguments, got "calm"`},
-		{"check", "takes one path, got 0"},
-		{"check a b", "takes one path, got 2"},
-		{"replay", "takes one path, got 0"},
-		{"list sceanrios", `did you mean "scenarios"?`},
-		{"list --format jsn", `did you mean "json"?`},
-		{"test --fail-on limits", `did you mean "limit"?`},
-		{"explore basic --fail-on bugs", `did you mean "bug"?`},
-		{"completion bsh", `did you mean "bash"?`},
-		{"completion bash now", "takes no argument"},
-		{"--on process", `there is no flag "--on"`},
-	} {
-		t.Run(c.args, func(t *testing.T) {
-			r := invoke(t, strings.Fields(c.args)...)
-			r.want(t, exitUsage, c.say, "\nTry: holdfast ")
-			if r.out != "" {
-				t.Errorf("a usage error belongs on stderr, and stdout has %q", r.out)
-			}
-		})
+// checkUsageErrors verifies that each command line is a usage error with a hint, and compares the
+// messages with a golden file.
+func checkUsageErrors(t *testing.T, goldenFile string, commandLines ...string) {
+	t.Helper()
+	var transcript strings.Builder
+	for _, line := range commandLines {
+		r := invoke(t, strings.Fields(line)...)
+		hasHint := strings.Contains(r.errs, "\nTry: holdfast ")
+		if r.code != exitUsage || r.out != "" || !hasHint {
+			t.Errorf("%s: want a usage error with a hint on stderr only, got %+v", line, r)
+		}
+		fmt.Fprintf(&transcript, "$ holdfast %s\n%s\n", line, r.errs)
 	}
+	golden.Check(t, goldenFile, transcript.String())
+}
+
+func TestUsageErrors(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.Mkdir("directory", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	checkUsageErrors(t, "usage.txt",
+		"run",
+		"run --lock basic",
+		"run kleppman-gc-pause",
+		"run gc-pause",
+		"run calm --on redis",
+		"run calm --lock redlok",
+		"run calm --lock=",
+		"matrix --scenario=",
+		"run calm --loc x",
+		"run calm -q",
+		"runn calm",
+		"help runn",
+		"run calm --on simm",
+		"run calm --topology singel",
+		"run calm --format jsn",
+		"run calm --format xml",
+		"run calm --report sometimes",
+		"run calm --topology foo",
+		"matrix --on foo",
+		"check ./directory --format xml",
+		"gate --config nofile.yaml",
+		"run calm --seeds 0",
+		"run calm --seeds 100000000",
+		"matrix --seeds 900000",
+		"run calm --seeds many",
+		"run calm --seed -1",
+		"run calm --seed 18446744073709551615 --seeds 2",
+		"run calm --ttl -1s",
+		"run calm --ttl 0",
+		"matrix --ttl 0s",
+		"explore basic --ttl 0",
+		"explore basic --clients 0",
+		"explore basic --nodes 5",
+		"matrix --steps 0",
+		"run calm --resource postgres://",
+		"run calm --ttl 1ms",
+		"run calm --ttl 1000000h",
+		"run calm --ttl 10",
+		"run ./directory",
+		"run ./nothing.yaml",
+		"run calm a/calm.yaml",
+		"matrix calm",
+		"check",
+		"check a b",
+		"replay",
+		"list sceanrios",
+		"list --format jsn",
+		"test --fail-on limits",
+		"explore basic --fail-on bugs",
+		"completion bsh",
+		"completion bash now",
+		"--on process",
+	)
 }
 
 func TestInvalidScenarioFiles(t *testing.T) {

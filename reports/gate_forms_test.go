@@ -204,6 +204,6 @@ func TestSummaryIsCutBetweenRows(t *testing.T) {
 }
 
 func TestTextOfAGate(t *testing.T) {
-	golden(t, "gate.txt", func(w io.Writer) error { return gateOf(mixedKnown, 1, 1, mixed()...).Text(w, TextOptions{}) })
-	golden(t, "gate.md", func(w io.Writer) error { return gateOf(mixedKnown, 1, 1, mixed()...).Markdown(w, SummaryLimit) })
+	checkGolden(t, "gate.txt", func(w io.Writer) error { return gateOf(mixedKnown, 1, 1, mixed()...).Text(w, TextOptions{}) })
+	checkGolden(t, "gate.md", func(w io.Writer) error { return gateOf(mixedKnown, 1, 1, mixed()...).Markdown(w, SummaryLimit) })
 }

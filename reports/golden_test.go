@@ -3,10 +3,7 @@ package reports
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -14,9 +11,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 )
-
-var update = flag.Bool("update", false, "write the golden files anew")
 
 var reportFixtures = map[string]func() (Run, *history.History){
 	"kleppmann": withSeverity(kleppmann), "clock-jump": withSeverity(clockJump), "suspected": withSeverity(suspected),
@@ -32,26 +28,14 @@ func withSeverity(fixture func() (Run, *history.History)) func() (Run, *history.
 	}
 }
 
-// golden compares with testdata/name and shows both where they differ.
-func golden(t *testing.T, name string, write func(io.Writer) error) string {
+// checkGolden compares what write writes with testdata/name, and returns it.
+func checkGolden(t *testing.T, name string, write func(io.Writer) error) string {
 	t.Helper()
 	var b bytes.Buffer
 	if err := write(&b); err != nil {
 		t.Fatal(err)
 	}
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, b.Bytes(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := b.String(); got != string(want) {
-		t.Errorf("%s differs (go test -update writes it anew)\n--- got\n%s\n--- want\n%s", path, got, want)
-	}
+	golden.Check(t, name, b.String())
 	return b.String()
 }
 
@@ -62,7 +46,7 @@ func TestTextGolden(t *testing.T) {
 			name string
 			cols int
 		}{{"", 0}, {"-60", 60}} {
-			out := golden(t, name+width.name+".txt", func(w io.Writer) error {
+			out := checkGolden(t, name+width.name+".txt", func(w io.Writer) error {
 				return Text(w, run, h, TextOptions{Width: width.cols})
 			})
 			if strings.Contains(out, "\x1b") {
@@ -117,12 +101,12 @@ func TestManyGolden(t *testing.T) {
 		}
 		return nil
 	}
-	golden(t, "summary.txt", func(w io.Writer) error { return Summary(w, runs, TextOptions{}) })
-	golden(t, "runs.md", func(w io.Writer) error { return Markdown(w, runs, histories) })
-	golden(t, "matrix.txt", func(w io.Writer) error { return m.Text(w, TextOptions{}) })
-	golden(t, "matrix-60.txt", func(w io.Writer) error { return m.Text(w, TextOptions{Width: 60}) })
-	golden(t, "matrix.md", func(w io.Writer) error { return m.Markdown(w) })
-	golden(t, "matrix.json", func(w io.Writer) error { return m.JSON(w) })
+	checkGolden(t, "summary.txt", func(w io.Writer) error { return Summary(w, runs, TextOptions{}) })
+	checkGolden(t, "runs.md", func(w io.Writer) error { return Markdown(w, runs, histories) })
+	checkGolden(t, "matrix.txt", func(w io.Writer) error { return m.Text(w, TextOptions{}) })
+	checkGolden(t, "matrix-60.txt", func(w io.Writer) error { return m.Text(w, TextOptions{Width: 60}) })
+	checkGolden(t, "matrix.md", func(w io.Writer) error { return m.Markdown(w) })
+	checkGolden(t, "matrix.json", func(w io.Writer) error { return m.JSON(w) })
 }
 
 func compileSchema(t *testing.T) *jsonschema.Schema {
@@ -144,7 +128,7 @@ func TestJSONFollowsItsSchema(t *testing.T) {
 		"runs.json":  {Runs: allRuns()},
 		"empty.json": {},
 	} {
-		out := golden(t, name, func(w io.Writer) error { return JSON(w, d) })
+		out := checkGolden(t, name, func(w io.Writer) error { return JSON(w, d) })
 		inst, err := jsonschema.UnmarshalJSON(strings.NewReader(out))
 		if err != nil {
 			t.Fatal(err)

@@ -23,3 +23,13 @@ func TestABoundedSearchFindsTheBug(t *testing.T) {
 		}
 	}
 }
+
+// The most important plans run whatever they cost, and others as far as the cost limit allows.
+func TestCostBoundsTheSearch(t *testing.T) {
+	for _, c := range []struct{ events, least, most int }{{1, sureRuns, sureRuns}, {70_000, sureRuns + 1, 299}, {1e9, 300, 300}} {
+		f := explored(t, Exploration{Lock: "basic", Runs: 300, Cost: c.events})
+		if f.Played < c.least || f.Played > c.most || f.Played+f.Left < 800 {
+			t.Errorf("%d events: %d runs, %d left out", c.events, f.Played, f.Left)
+		}
+	}
+}

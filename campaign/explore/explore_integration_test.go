@@ -4,11 +4,14 @@ package explore
 
 import (
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
@@ -260,5 +263,74 @@ func TestOddParameters(t *testing.T) {
 	f = explored(t, Exploration{Lock: "ttl-in-whole-seconds", Params: true, keep: none})
 	if _, ok := f.has("exclusion", "broken", "a TTL of 1.5s"); !ok {
 		t.Errorf("not found: a TTL of 1.5s in\n%s", titles(f))
+	}
+}
+
+// TestSavedPlansReproduce runs each saved plan as its command does.
+func TestSavedPlansReproduce(t *testing.T) {
+	out := t.TempDir()
+	stale := filepath.Join(out, "explore", "ttl-in-whole-seconds", "99-stale.yaml")
+	if err := os.MkdirAll(filepath.Dir(stale), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(stale, []byte("name: 99-stale\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	f := explored(t, Exploration{Lock: "ttl-in-whole-seconds", Seed: 7, TTL: 4 * time5, Out: out, Params: true, keep: every(4)})
+	if len(f.Groups) < 5 {
+		t.Errorf("only %d groups", len(f.Groups))
+	}
+	for _, g := range f.Groups {
+		job := store.Job{Scenario: g.File, Lock: f.Lock, World: string(cluster.Sim), Seed: 7, TTL: 4 * time5}
+		for _, ttl := range oddTTLs {
+			if g.Cause == "a TTL of "+ttl.String() {
+				job.TTL = ttl
+			}
+		}
+		if g.best.ttl == shortLeaseTTL {
+			job.TTL = shortLeaseTTL
+		}
+		if g.Repeat != runs.Repeat(job) {
+			t.Errorf("repeat %q, want %q", g.Repeat, runs.Repeat(job))
+		}
+		run, _ := kit.Play(t.Context(), job, runs.Keep{})
+		bad := reports.Violated(run.Checks)
+		if len(bad) == 0 || bad[0].Name != g.Check || bad[0].Kind != g.Kind {
+			t.Errorf("%s: %s %s does not come back: %s", g.File, g.Check, g.Kind, run.Outcome)
+			continue
+		}
+		if !slices.ContainsFunc(bad[0].Violations, func(v reportsFound) bool { return v.Summary == g.Summary }) {
+			t.Errorf("%s: another summary than %q", g.File, g.Summary)
+		}
+	}
+	if _, err := os.Stat(stale); err == nil {
+		t.Error("the plan of a former exploration is left")
+	}
+}
+
+// A search passes if, and only if, a baseline lists its findings.
+func TestAcceptedFindingsDoNotCount(t *testing.T) {
+	e := Exploration{Lock: "basic", Runs: 60}
+	f := explored(t, e)
+	if len(f.New()) < 2 || f.ExitCode() != reports.ExitViolation {
+		t.Fatalf("exit code %d, new are %v", f.ExitCode(), f.New())
+	}
+	path := filepath.Join(t.TempDir(), "known.json")
+	if err := (&store.Baseline{Findings: f.New()}).Write(path); err != nil {
+		t.Fatal(err)
+	}
+	known, err := store.ReadBaseline(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Accepted = known.Findings
+	e.Accepted[0].Note = "we live with it"
+	again := explored(t, e)
+	if again.ExitCode() != reports.ExitExpected || len(again.New()) > 0 || len(again.Accepted) < len(known.Findings) {
+		t.Errorf("exit code %d, new are %v, accepted %d of %d", again.ExitCode(), again.New(), len(again.Accepted), len(known.Findings))
+	}
+	e.Accepted = known.Findings[1:]
+	if again = explored(t, e); len(again.New()) != 1 || again.New()[0].Scenario != known.Findings[0].Scenario {
+		t.Errorf("new are %v, want %v", again.New(), known.Findings[0])
 	}
 }

@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"context"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/store"
 )
 
 // every keeps every nth plan, to shorten a search.
@@ -64,48 +61,6 @@ func titles(f *Findings) string {
 		out = append(out, g.Check+" "+g.Kind+": "+g.Plan)
 	}
 	return strings.Join(out, "\n")
-}
-
-// TestSavedPlansReproduce runs each saved plan as its command does.
-func TestSavedPlansReproduce(t *testing.T) {
-	out := t.TempDir()
-	stale := filepath.Join(out, "explore", "ttl-in-whole-seconds", "99-stale.yaml")
-	if err := os.MkdirAll(filepath.Dir(stale), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(stale, []byte("name: 99-stale\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	f := explored(t, Exploration{Lock: "ttl-in-whole-seconds", Seed: 7, TTL: 4 * time5, Out: out, Params: true, keep: every(4)})
-	if len(f.Groups) < 5 {
-		t.Errorf("only %d groups", len(f.Groups))
-	}
-	for _, g := range f.Groups {
-		job := store.Job{Scenario: g.File, Lock: f.Lock, World: string(cluster.Sim), Seed: 7, TTL: 4 * time5}
-		for _, ttl := range oddTTLs {
-			if g.Cause == "a TTL of "+ttl.String() {
-				job.TTL = ttl
-			}
-		}
-		if g.best.ttl == shortLeaseTTL {
-			job.TTL = shortLeaseTTL
-		}
-		if g.Repeat != runs.Repeat(job) {
-			t.Errorf("repeat %q, want %q", g.Repeat, runs.Repeat(job))
-		}
-		run, _ := kit.Play(t.Context(), job, runs.Keep{})
-		bad := reports.Violated(run.Checks)
-		if len(bad) == 0 || bad[0].Name != g.Check || bad[0].Kind != g.Kind {
-			t.Errorf("%s: %s %s does not come back: %s", g.File, g.Check, g.Kind, run.Outcome)
-			continue
-		}
-		if !slices.ContainsFunc(bad[0].Violations, func(v reportsFound) bool { return v.Summary == g.Summary }) {
-			t.Errorf("%s: another summary than %q", g.File, g.Summary)
-		}
-	}
-	if _, err := os.Stat(stale); err == nil {
-		t.Error("the plan of a former exploration is left")
-	}
 }
 
 // TestInterruptedExplorationKeepsWhatItFound is Ctrl-C.

@@ -1,0 +1,71 @@
+//go:build integration
+
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+func TestCheckAgreesWithRun(t *testing.T) {
+	for _, c := range []struct {
+		// args are the scenario, the lock and further flags.
+		args string
+		code int
+	}{
+		{"kleppmann-gc-pause basic", reports.ExitExpected},
+		{"kleppmann-gc-pause basic --auto", reports.ExitViolation},
+		{"slow-work semaphore --auto", reports.ExitViolation},
+		{"calm getset-scheme", reports.ExitExpected},
+		{"calm no-ttl --topology replicated --ttl 2s", reports.ExitViolation},
+		{"calm postgres", reports.ExitUnknown},
+		{"node-refuses unruly-panics", reports.ExitViolation},
+		{"node-refuses unruly-panics-in-background", reports.ExitViolation},
+		{"calm long-key", reports.ExitExpected},
+		{"calm binary-error", reports.ExitExpected},
+		{"calm leaky", reports.ExitViolation},
+	} {
+		t.Run(c.args, func(t *testing.T) {
+			t.Parallel()
+			args, out := strings.Fields(c.args), t.TempDir()
+			builtin := func(words ...string) result { return invoke(t, append(words, "--format", "json")...) }
+			command := builtin
+			if unusualLocks[args[1]] != nil {
+				command = func(words ...string) result { return runUserProgram(t, args[1], append(words, "--format", "json")...) }
+			}
+			want := judgement(t, command(append([]string{"run", args[0], "--out", out, "--lock"}, args[1:]...)...).want(t, c.code))
+			dirs, err := filepath.Glob(filepath.Join(out, args[0], args[1], "*"))
+			if err != nil || len(dirs) != 1 {
+				t.Fatalf("stored runs: %v, %v", dirs, err)
+			}
+			agree := func(how string, r result) {
+				if got := judgement(t, r); got != want {
+					t.Errorf("check %s:\n%s\nrun:\n%s", how, got, want)
+				}
+			}
+			agree("by the same program", command("check", dirs[0]))
+			agree("by holdfast itself", builtin("check", dirs[0]))
+			if args[1] == "binary-error" {
+				runUserProgram(t, args[1], "replay", dirs[0]).want(t, reports.ExitExpected, "the same history, byte by byte")
+			}
+			job, verdict := filepath.Join(dirs[0], store.RunFile), filepath.Join(dirs[0], store.VerdictFile)
+			saved := read(t, job)
+			if err := os.Remove(job); err != nil {
+				t.Fatal(err)
+			}
+			agree("without run.json, as go test stores a run", builtin("check", dirs[0]))
+			put(t, job, saved)
+			if err := os.Remove(verdict); err != nil {
+				t.Fatal(err)
+			}
+			if isFile(filepath.Join(dirs[0], store.HistoryFile)) {
+				agree("without verdict.json", command("check", dirs[0]))
+			}
+		})
+	}
+}
