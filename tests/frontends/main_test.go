@@ -1,6 +1,5 @@
 //go:build integration || long
 
-// Package frontends sends the same locks through go test and the commands, and compares the answers.
 package frontends
 
 import (
