@@ -88,7 +88,7 @@ func TestJSONKeepsHostileTextWhole(t *testing.T) {
 }
 
 func TestMarkdownTakesNoMarkupFromOutside(t *testing.T) {
-	text := forms(t, hostileGate())["markdown"]
+	text := form(t, hostileGate(), "markdown")
 	fence := ""
 	escaped := regexp.MustCompile(`\\.`)
 	for line := range strings.Lines(text) {
@@ -132,7 +132,7 @@ func TestAnnotationsAreEscaped(t *testing.T) {
 	}
 	// Each is one line, and a command of the three levels.
 	command := regexp.MustCompile(`^::(error|warning|notice) (file=[^,:\n]+,)?title=[^,:\n]+::.+$`)
-	for line := range strings.Lines(forms(t, hostileGate())["annotations"]) {
+	for line := range strings.Lines(form(t, hostileGate(), "annotations")) {
 		if !command.MatchString(strings.TrimSuffix(line, "\n")) {
 			t.Errorf("no annotation: %.200q", line)
 		}
@@ -145,11 +145,11 @@ func TestAnnotationsSayHowManyMore(t *testing.T) {
 		r := verdictOf("calm", fmt.Sprintf("lock%02d", i), 1, nil, violates("exclusion", "broken"))
 		runs = append(runs, &r)
 	}
-	lines := strings.Split(strings.TrimSpace(forms(t, gateOf(nil, 1, 1, runs...))["annotations"]), "\n")
+	lines := strings.Split(strings.TrimSpace(form(t, gateOf(nil, 1, 1, runs...), "annotations")), "\n")
 	if len(lines) != maxAnnotations || !strings.Contains(lines[len(lines)-1], "5 more") {
 		t.Errorf("%d lines, the last is %s", len(lines), lines[len(lines)-1])
 	}
-	if lines := strings.Split(strings.TrimSpace(forms(t, gateOf(nil, 1, 1, runs[:10]...))["annotations"]), "\n"); len(lines) != 10 || strings.Contains(lines[9], "more") {
+	if lines := strings.Split(strings.TrimSpace(form(t, gateOf(nil, 1, 1, runs[:10]...), "annotations")), "\n"); len(lines) != 10 || strings.Contains(lines[9], "more") {
 		t.Errorf("ten fit, and there are %d lines: %s", len(lines), lines[len(lines)-1])
 	}
 }

@@ -38,7 +38,7 @@ func TestJUnitFollowsTheSchema(t *testing.T) {
 	for name, g := range map[string]*Gate{
 		"mixed": gateOf(mixedKnown, 1, 1, mixed()...), "a shard": gateOf(mixedKnown, 2, 3, mixed()...), "hostile": hostileGate(), "no case": gateOf(nil, 1, 1),
 	} {
-		if err := ValidateJUnit(t, forms(t, g)["junit"]); err != nil {
+		if err := ValidateJUnit(t, form(t, g, "junit")); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -47,7 +47,7 @@ func TestJUnitFollowsTheSchema(t *testing.T) {
 // The schema rejects broken documents. Each case is a single change to a valid one, so that it can fail
 // for no other reason.
 func TestTheSchemaRefuses(t *testing.T) {
-	whole := forms(t, gateOf(mixedKnown, 1, 1, mixed()...))["junit"]
+	whole := form(t, gateOf(mixedKnown, 1, 1, mixed()...), "junit")
 	if err := ValidateJUnit(t, whole); err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func countElements(text string) (map[string]int, error) {
 }
 
 func TestJUnitOfAGate(t *testing.T) {
-	text := forms(t, gateOf(mixedKnown, 1, 1, mixed()...))["junit"]
+	text := form(t, gateOf(mixedKnown, 1, 1, mixed()...), "junit")
 	counts, err := countElements(text)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -178,20 +179,28 @@ func TestVanishedOnlyAfterEveryRun(t *testing.T) {
 func forms(t *testing.T, g *Gate) map[string]string {
 	t.Helper()
 	out := map[string]string{}
-	for name, write := range map[string]func(*bytes.Buffer) error{
-		"text":        func(b *bytes.Buffer) error { return g.Text(b, TextOptions{}) },
-		"json":        func(b *bytes.Buffer) error { return g.JSON(b) },
-		"markdown":    func(b *bytes.Buffer) error { return g.Markdown(b, SummaryLimit) },
-		"junit":       func(b *bytes.Buffer) error { return g.JUnit(b) },
-		"annotations": func(b *bytes.Buffer) error { return g.Annotations(b) },
-	} {
-		var b bytes.Buffer
-		if err := write(&b); err != nil {
-			t.Fatal(err)
-		}
-		out[name] = b.String()
+	for name := range formWriters {
+		out[name] = form(t, g, name)
 	}
 	return out
+}
+
+var formWriters = map[string]func(*Gate, io.Writer) error{
+	"text":        func(g *Gate, w io.Writer) error { return g.Text(w, TextOptions{}) },
+	"json":        (*Gate).JSON,
+	"markdown":    func(g *Gate, w io.Writer) error { return g.Markdown(w, SummaryLimit) },
+	"junit":       (*Gate).JUnit,
+	"annotations": (*Gate).Annotations,
+}
+
+// form renders a gate in one format.
+func form(t *testing.T, g *Gate, name string) string {
+	t.Helper()
+	var b strings.Builder
+	if err := formWriters[name](g, &b); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
 }
 
 func again(t *testing.T, g *Gate) *Gate {
@@ -374,7 +383,7 @@ func TestAMissingShardIsNoPass(t *testing.T) {
 	if err != nil || joined.ExitCode != ExitUnknown {
 		t.Fatalf("exit code %d, %v, want %d", joined.ExitCode, err, ExitUnknown)
 	}
-	if text := forms(t, joined)["text"]; !strings.Contains(text, "shard 2 of 2 missing") || !strings.Contains(text, "UNKNOWN") {
+	if text := form(t, joined, "text"); !strings.Contains(text, "shard 2 of 2 missing") || !strings.Contains(text, "UNKNOWN") {
 		t.Errorf("the text does not say so:\n%s", text)
 	}
 }
@@ -422,7 +431,7 @@ func gateJSONSchema(t *testing.T) *jsonschema.Schema {
 func TestGateJSONFollowsItsSchema(t *testing.T) {
 	schema := gateJSONSchema(t)
 	for _, g := range []*Gate{gateOf(mixedKnown, 1, 1, mixed()...), gateOf(nil, 2, 3, mixed()...), hostileGate()} {
-		doc, err := jsonschema.UnmarshalJSON(strings.NewReader(forms(t, g)["json"]))
+		doc, err := jsonschema.UnmarshalJSON(strings.NewReader(form(t, g, "json")))
 		if err == nil {
 			err = schema.Validate(doc)
 		}
