@@ -20,7 +20,6 @@ import (
 func TestSweepResumes(t *testing.T) {
 	t.Parallel()
 	args := strings.Fields("matrix --scenario kleppmann-gc-pause --lock basic,reference --seeds 20 --sweep pause=0..2ttl --quiet --format json")
-	undisturbed := programIn(t, t.TempDir(), nil, args...).want(t, reports.ExitExpected)
 	dir := t.TempDir()
 	stored := func(file string) []string {
 		found, _ := filepath.Glob(filepath.Join(dir, "runs/*/*/*", file)) // the pattern is fine
@@ -48,9 +47,6 @@ func TestSweepResumes(t *testing.T) {
 			t.Errorf("it was taken for done: %v", err)
 		}
 	}
-	if again.out != undisturbed.out {
-		t.Errorf("another result than that of an undisturbed sweep\n%.1000s\n%.1000s", again.out, undisturbed.out)
-	}
 	done := regexp.MustCompile(`(\d+) of 200 runs are already done`).FindStringSubmatch(again.errs)
 	if done == nil || len(done[1]) < 2 {
 		t.Errorf("nothing of what was done is left: %s", again.errs)
@@ -58,7 +54,12 @@ func TestSweepResumes(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "runs", unfinishedDir)); err == nil {
 		t.Error("what is finished is still noted as unfinished")
 	}
-	programIn(t, dir, nil, args...).lacks(t, "resuming")
+	// The sweep has finished, so the same command now executes every run again.
+	undisturbed := programIn(t, dir, nil, args...).want(t, reports.ExitExpected)
+	undisturbed.lacks(t, "resuming")
+	if again.out != undisturbed.out {
+		t.Errorf("another result than that of an undisturbed sweep\n%.1000s\n%.1000s", again.out, undisturbed.out)
+	}
 }
 
 // A cell has room for only one word, so the reason for a failure is printed separately.

@@ -114,8 +114,9 @@ func TestTwoGatesKeepTheFindingsOfBoth(t *testing.T) {
 	locks := []string{"no-ttl", "setnx-then-pexpire"}
 	var gates sync.WaitGroup
 	for _, lock := range locks {
+		suite := oneRun(t, lock, "calm")
 		gates.Go(func() {
-			cmd := exec.Command(program, "gate", "--suite", "quick", "--lock", lock, "--baseline", file, "--update-baseline", "--out", t.TempDir())
+			cmd := exec.Command(program, "gate", "--config", suite, "--baseline", file, "--update-baseline", "--out", t.TempDir())
 			out, _ := cmd.CombinedOutput() // 11 where some of the runs prove nothing
 			if code := cmd.ProcessState.ExitCode(); code != reports.ExitExpected && code != reports.ExitUnknown {
 				t.Errorf("%s: exit code %d\n%s", lock, code, out)

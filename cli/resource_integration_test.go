@@ -20,7 +20,7 @@ func TestResourceOfRunMatrixAndGate(t *testing.T) {
 		{"run", "kleppmann-fencing", "--lock", "basic+fence", "--seed", "4", "--out", dir},
 		{"matrix", "--scenario", "kleppmann-fencing", "--lock", "reference", "--out", dir},
 		{"matrix", "--scenario", "kleppmann-gc-pause", "--lock", "basic", "--sweep", "pause=0..2ttl", "--steps", "2", "--out", dir},
-		{"gate", "--suite", "quick", "--lock", "reference", "--out", dir},
+		{"gate", "--config", oneRun(t, "reference", "kleppmann-fencing"), "--out", dir},
 	} {
 		r := program(t, nil, append(args, "--resource", place)...)
 		if r.code != 0 {
