@@ -10,6 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/frontend/gotest"
 )
 
@@ -50,6 +51,11 @@ type App struct {
 	LockKeys []string
 	// ShowLimits also prints the schedule of each design limit.
 	ShowLimits bool
+	// First stops the search at the first finding that fails the test.
+	First bool
+	// Budget is the real time after which no further run starts. A search that it cuts short fails
+	// the test as unknown. With Faults 2, pairs of faults are tried until it is spent.
+	Budget time.Duration
 	// Baseline is as in [Config].
 	Baseline string
 
@@ -76,13 +82,17 @@ type AppEnv struct {
 
 // Check runs an application's workers with a fault at each of their requests, and in different
 // orders. It fails the test with the shortest schedule that breaks the invariant, and also if
-// no lock was taken or contended.
+// no lock was taken or contended. A failing plan is saved under testdata/holdfast, and runs first
+// from then on.
 func Check(t *testing.T, a App) {
 	t.Helper()
 	config := gotest.App{
 		Setup: actor(a.Setup), Worker: actor(a.Worker), Invariant: actor(a.Invariant),
-		Real: a.Real, Workers: a.Workers, For: a.For, Fenced: a.Fenced, Baseline: a.Baseline,
-		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace, LockKeys: a.LockKeys, ShowLimits: a.ShowLimits,
+		Options: options.Options{
+			Real: a.Real, Workers: a.Workers, For: a.For, Fenced: a.Fenced, Baseline: a.Baseline,
+			Orders: a.Orders, Faults: a.Faults, Grace: a.Grace, LockKeys: a.LockKeys, Limits: a.ShowLimits,
+			First: a.First, Budget: a.Budget,
+		},
 	}
 	if a.Handler != nil {
 		config.Handler = func(ctx context.Context, e app.Env) (http.Handler, error) { return a.Handler(ctx, appEnv(e)) }

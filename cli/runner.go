@@ -3,13 +3,13 @@ package cli
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/frontend/packagetest"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/saved"
@@ -95,35 +95,26 @@ func (f *runnerFlags) lockReplay(c *reports.Case) string {
 	return f.replayLine(scenarioRunName(c.Scenario, c.Seed))
 }
 
-// prepareSearch gives the search of an application its saved plans. A plan has the options that
-// it was made for, because it may inject a fault that other options rule out.
+// prepareSearch gives the search of an application its saved plans.
 func (f *runnerFlags) prepareSearch(io streams, s *app.Search) error {
 	if !f.used() {
 		return nil
 	}
-	options := fmt.Sprintf("options: {workers: %d, requests: %d, seed: %d, faults: %d, orders: %v, grace: %v, for: %v, topology: %q, redis: %d}",
-		s.Workers, s.Requests, s.Seed, s.Faults, s.Orders >= 0, s.Grace, s.For, s.Topology, len(s.Redis))
 	s.Replay = func(p *app.Plan) string {
 		if p == nil {
 			return f.replayLine("")
 		}
-		return f.replayLine(f.store.Add("plan", fmt.Appendf(nil, "plan: %s\n%s\n", p, options)).Name)
+		return f.replayLine(appsearch.AddPlan(&f.store, "", s, p).Name)
 	}
 	selection, err := f.plans(io)
 	for _, file := range selection.First {
-		first, rest, _ := strings.Cut(string(file.Text), "\n")
-		plan, err := app.ParsePlan(strings.TrimSpace(strings.TrimPrefix(first, "plan:")))
-		switch {
-		case err != nil:
-			return fmt.Errorf("%s:1: not the plan of an application; restore or delete the file", file.Path)
-		case strings.TrimSpace(rest) != options:
-			fmt.Fprintf(io.err, "holdfast: skipping %s, which was saved with other options and can be deleted\n", file.Path)
+		skipped, err := appsearch.LoadPlan(s, file, selection.Only)
+		if err != nil {
+			return err
+		}
+		if skipped != "" {
+			fmt.Fprintln(io.err, "holdfast:", skipped)
 			f.replay = ""
-		case selection.Only:
-			s.Only = &plan
-			fallthrough
-		default:
-			s.Saved = append(s.Saved, app.SavedPlan{Plan: plan, File: file.Path})
 		}
 	}
 	return err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/system/child"
@@ -92,14 +93,14 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 		return err
 	}
 	if f.update {
-		if err := writable("--baseline", f.baseline); err != nil {
+		if err := writable("--baseline", f.Baseline); err != nil {
 			return err
 		}
 	}
 	if baseline != nil {
 		search.Name = f.nameIn(baseline)
-		search.Accepted = func(found reports.Finding) bool { return f.update || reports.Has(baseline.Findings, found) }
 	}
+	appsearch.UseBaseline(&search, baseline, f.update)
 	result, err := searchApplication(ctx, io, f, search)
 	if result == nil {
 		return err
@@ -108,7 +109,7 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 	result.Suite.Fingerprint = fmt.Sprintf("%x", sha256.Sum256([]byte(f.replay(search.Only))))
 	result.Settle()
 	if f.update && !result.Interrupted {
-		err = errors.Join(err, updateBaseline(io, f.baseline, result))
+		err = errors.Join(err, updateBaseline(io, f.Baseline, result))
 	}
 	if err != nil {
 		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
@@ -124,15 +125,16 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, search app
 		return nil, fmt.Errorf("create a scratch directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	f.Scratch = scratch
+	program := f.program()
+	program.Scratch = scratch
 	if search.Cloned && search.Only == nil {
-		drop, failed := f.CloneDatabases(ctx, runtime.GOMAXPROCS(0))
+		drop, failed := program.CloneDatabases(ctx, runtime.GOMAXPROCS(0))
 		if failed != nil {
 			return nil, fmt.Errorf("%w. Correct that, or run without --clone-databases", failed)
 		}
 		defer func() { err = errors.Join(err, drop()) }()
 	}
-	if search.Options, err = json.Marshal(f.Options); err != nil {
+	if search.BuildOptions, err = json.Marshal(program); err != nil {
 		return nil, err
 	}
 	search.Engine = engine.Engine{Subject: app.Subject{}, Command: testWorker, Workers: &engine.Workers{}}

@@ -23,7 +23,7 @@ func (f *testFlags) nameIn(baseline *reports.GateBaseline) string {
 // nameOr returns the value of --name, or else a program's name without secrets.
 func (f *testFlags) nameOr(name string, isCode bool) string {
 	if !isCode {
-		name = f.Secrets().Redact(name)
+		name = f.program().Secrets().Redact(name)
 	}
-	return cmp.Or(f.name, name)
+	return cmp.Or(f.Name, name)
 }

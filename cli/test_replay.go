@@ -7,12 +7,13 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 // replay returns the command that runs a plan, or with nil the whole search.
 func (f *testFlags) replay(plan *app.Plan) string {
-	secrets := f.Secrets()
+	secrets := f.program().Secrets()
 	words := []string{testVerb}
 	add := func(flag, quoted string, given bool) {
 		if given {
@@ -20,36 +21,36 @@ func (f *testFlags) replay(plan *app.Plan) string {
 		}
 	}
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
-	add("workers", strconv.Itoa(f.workers), f.workers != app.DefaultWorkers)
+	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers)
 	add("setup", hide(f.Setup), f.Setup != "")
 	for _, command := range f.Requests {
 		add("request", hide(command), true)
 	}
 	add("check", hide(f.Check), f.Check != "")
 	add("once", quoteWithout(f.Once, secrets.FindKnown(f.Once), secrets), f.Once != "") // "password: .*" has none
-	add("for", runs.Quote(f.stop.String()), f.stop != 0)
+	add("for", runs.Quote(f.For.String()), f.For != 0)
 	for _, url := range f.Real {
 		add("real", hide(url), true)
 	}
 	for _, address := range f.redisAddresses {
 		add("redis", runs.Quote(address), true)
 	}
-	for _, pattern := range f.lockKeys {
+	for _, pattern := range f.LockKeys {
 		add("lock-key", quoteWithout(pattern, secrets.FindKnown(pattern), secrets), true)
 	}
-	add("topology", runs.Quote(f.topology), f.topology != "")
-	add("server", runs.Quote(f.server), f.server != "")
-	add("seed", strconv.FormatUint(f.seed, 10), f.seed != 1)
-	add("fail-on", "limit", f.fenced)
-	if f.outputs.allInFull {
+	add("topology", runs.Quote(f.Topology), f.Topology != "")
+	add("server", runs.Quote(f.Server), f.Server != "")
+	add("seed", strconv.FormatUint(f.Seed, 10), f.Seed != options.DefaultSeed)
+	add("fail-on", "limit", f.Fenced)
+	if f.Limits {
 		words = append(words, "--show-limits")
 	}
 	if plan != nil {
 		add("plan", runs.Quote(plan.String()), true)
 	} else { // these only choose plans
-		add("orders", strconv.Itoa(f.orders), f.orders != app.DefaultOrders)
-		add("faults", strconv.Itoa(f.faults), f.faults > 1)
-		add("grace", runs.Quote(f.grace.String()), f.grace != 0)
+		add("orders", strconv.Itoa(max(f.Orders, 0)), f.Orders != options.DefaultOrders)
+		add("faults", strconv.Itoa(f.Faults), f.Faults > options.DefaultFaults)
+		add("grace", runs.Quote(f.Grace.String()), f.Grace != 0)
 	}
 	return reports.Program() + " " + strings.Join(slices.Concat(words, []string{"--"}, quoteCommand(f.Command, secrets)), " ")
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -30,71 +31,64 @@ type Application struct {
 	_ struct{} // named fields only
 }
 
-// application is the YAML form of [Application].
-type application struct {
-	Command []string `yaml:"command"`
-	Request []string `yaml:"request"`
-	Workers int      `yaml:"workers"`
-	Setup   string   `yaml:"setup"`
-	Check   string   `yaml:"check"`
-	Once    string   `yaml:"once"`
-	For     duration `yaml:"for"`
-	Real    []string `yaml:"real"`
-	Redis   []string `yaml:"redis"`
-	Fenced  bool     `yaml:"fenced"`
-	Orders  int      `yaml:"orders"`
-	Faults  int      `yaml:"faults"`
-	Grace   duration `yaml:"grace"`
-	LockKey []string `yaml:"lock-key"`
-	Clone   bool     `yaml:"clone-databases"`
-
-	Topology string `yaml:"topology" words:"replicated,sentinel,cluster"`
-	Server   string `yaml:"server"`
-	FailOn   string `yaml:"fail-on" words:"bug,availability,limit"`
-}
-
-// maxTestDuration is also the limit of the flags --for and --grace.
-const maxTestDuration = 24 * time.Hour
+// testSection is the YAML form of [Application].
+type testSection = options.Section[duration]
 
 // ReadApplication reads the options of holdfast test from a suite file. It returns nil if the
 // file has none. A command that is one string is a shell command.
 func ReadApplication(path string) (*Application, error) {
-	data, err := scenarios.ReadText("suite", path)
-	if err != nil {
+	const unset = -1 // the schema allows no negative number
+	o := options.Options{Seed: options.DefaultSeed, Orders: unset}
+	if found, err := ReadOptions(path, &o, func(string) bool { return false }); err != nil || !found {
 		return nil, err
 	}
-	doc := document{Seed: 1}
-	var found, isList, hasOrders bool
-	err = scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) {
-		found, isList, hasOrders = p.Has("/test"), p.Has("/test/command/0"), p.Has("/test/orders")
-		const outOfRange = "test.%s: must be greater than zero and at most %.0fh"
-		if d := time.Duration(doc.Test.Grace); p.Has("/test/grace") && d <= 0 || d > maxTestDuration {
-			p.Fail("/test/grace", outOfRange, "grace", maxTestDuration.Hours())
-		}
-		if d := time.Duration(doc.Test.For); d < 0 || d > maxTestDuration { // 0 selects the default
-			p.Fail("/test/for", outOfRange, "for", maxTestDuration.Hours())
-		}
-	})
-	if err != nil || !found {
-		return nil, err
-	}
-	t := doc.Test
 	a := &Application{
-		Name: doc.Name, Command: t.Command, Real: t.Real, Setup: t.Setup, Check: t.Check, Once: t.Once, Topology: t.Topology, Server: t.Server,
-		CloneDatabases: t.Clone, FailOn: t.FailOn, Requests: t.Request, Redis: t.Redis, LockKeys: t.LockKey, Faults: t.Faults, Grace: time.Duration(t.Grace),
-		Workers: t.Workers, For: time.Duration(t.For), Fenced: t.Fenced, Seed: uint64(doc.Seed), //nolint:gosec // the schema has a minimum
+		Name: o.Name, Baseline: o.Baseline, Command: o.Command, Requests: o.Requests,
+		Setup: o.Setup, Check: o.Check, Once: o.Once,
+		Real: o.Real, CloneDatabases: o.CloneDatabases, Redis: o.Redis, Topology: o.Topology, Server: o.Server,
+		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
+		Fenced: o.Fenced, FailOn: o.FailOn,
 	}
-	if hasOrders {
-		a.Orders = &t.Orders
-	}
-	if len(a.Command) == 1 && !isList {
-		a.Command = []string{"sh", "-c", a.Command[0]}
-	}
-	if strings.Contains(a.Server, "/") { // a bare name is looked up in the search path
-		a.Server = relativeTo(path, a.Server)
-	}
-	if doc.Baseline != "" {
-		a.Baseline = relativeTo(path, doc.Baseline)
+	if o.Orders != unset {
+		a.Orders = &o.Orders
 	}
 	return a, nil
+}
+
+// ReadOptions is [ReadApplication] for holdfast's own command line. It sets the options that the
+// file has and that are not overridden, and reports whether the file has the section "test".
+func ReadOptions(path string, o *options.Options, overridden func(option string) bool) (found bool, _ error) {
+	data, err := scenarios.ReadText("suite", path)
+	if err != nil {
+		return false, err
+	}
+	var doc document
+	var places *scenarios.Places
+	inSection := func(key string) bool { return places.Has("/test/" + key) }
+	err = scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) {
+		places = p
+		for key, err := range doc.Test.Validate(inSection) {
+			p.Fail("/test/"+key, "%v", err)
+		}
+	})
+	if err != nil || !places.Has("/test") {
+		return false, err
+	}
+	if isList := inSection("command/0"); len(doc.Test.Command) == 1 && !isList {
+		doc.Test.Command = []string{"sh", "-c", doc.Test.Command[0]}
+	}
+	if strings.Contains(doc.Test.Server, "/") { // a bare name is looked up in the search path
+		doc.Test.Server = relativeTo(path, doc.Test.Server)
+	}
+	doc.Test.Apply(o, func(key string) bool { return inSection(key) && !overridden(key) })
+	if !overridden("name") {
+		o.Name = doc.Name
+	}
+	if doc.Baseline != "" && !overridden("baseline") {
+		o.Baseline = relativeTo(path, doc.Baseline)
+	}
+	if places.Has("/seed") && !overridden("seed") {
+		o.Seed = uint64(doc.Seed) //nolint:gosec // the schema has a minimum
+	}
+	return true, nil
 }

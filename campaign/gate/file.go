@@ -38,7 +38,7 @@ type document struct {
 	Seeds    int         `yaml:"seeds"`
 	TTL      duration    `yaml:"ttl"`
 	Runs     []item      `yaml:"runs"`
-	Test     application `yaml:"test"`
+	Test     testSection `yaml:"test"`
 }
 
 // item is the YAML form of an [Entry].

@@ -25,7 +25,7 @@ func (s *search) cases() []judge.Case {
 		whole.Omitted = append(whole.Omitted, text.Count(int(n), "run")+" in which a fault kept a worker from doing work that the check demands. "+
 			"Check that the data is never wrong, not that all work is done")
 	}
-	run := judge.Run{World: whole.World, Topology: topologyName(s.Topology), Seed: s.Seed, Expected: map[string]string{}, Checks: []checker.Result{s.assumptions()}}
+	run := judge.Run{World: whole.World, Topology: topologyName(s.Deployment.Topology), Seed: s.Seed, Expected: map[string]string{}, Checks: []checker.Result{s.assumptions()}}
 	if s.problem != nil {
 		run, whole.Repeat = *s.problem, s.problem.Repeat
 		run.Checks = []checker.Result{{Name: checks.Assumptions, Verdict: checker.Unknown, Applies: true, Reason: run.Checks[0].Reason}}

@@ -1,11 +1,9 @@
 package gotest
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,25 +15,24 @@ import (
 
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// App configures [Check].
+// App configures [Check]. It has functions in place of the commands of its options.
 type App struct {
+	options.Options
 	Setup, Worker, Invariant app.Func
 	Handler                  func(context.Context, app.Env) (http.Handler, error)
 	Requests                 []app.Func
-	Real, LockKeys           []string
-	Workers, Orders, Faults  int
-	For, Grace               time.Duration
-	Fenced, ShowLimits       bool
-	Baseline                 string
 }
 
-func (a App) validate() error {
+// checkFunctions validates the fields that are not options.
+func (a App) checkFunctions() error {
 	switch {
 	case (a.Worker == nil) == (a.Handler == nil):
 		return errors.New("either App.Worker or App.Handler must be set")
@@ -43,14 +40,10 @@ func (a App) validate() error {
 		return errors.New("App.Fenced needs App.Invariant")
 	case (a.Handler == nil) != (len(a.Requests) == 0):
 		return errors.New("App.Handler and App.Requests must be set together")
-	case len(a.Requests) >= app.MaxWorkers || slices.ContainsFunc(a.Requests, func(f app.Func) bool { return f == nil }):
-		return fmt.Errorf("App.Requests must have at most %d functions, none of them nil", app.MaxWorkers-1)
-	case a.Workers < 1 || a.Workers > app.MaxWorkers || a.For < 0:
-		return fmt.Errorf("App.Workers must be from 1 to %d, and App.For must not be negative", app.MaxWorkers)
-	case a.Faults < 0 || a.Faults > 2 || a.Grace < 0:
-		return errors.New("App.Faults must be 1 or 2, and App.Grace must not be negative")
+	case slices.ContainsFunc(a.Requests, func(f app.Func) bool { return f == nil }):
+		return errors.New("App.Requests has a function that is nil")
 	}
-	return nil
+	return options.Go.CheckRequests(len(a.Requests))
 }
 
 // subject returns the application without its network, which each run gets anew.
@@ -71,11 +64,29 @@ func (a App) subject(servers *appServers) app.App {
 	return subject
 }
 
+// search returns the search of the application, which runs in this process.
+func (a App) search(servers *appServers) app.Search {
+	subject := a.subject(servers)
+	build := func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
+		run := subject
+		run.Servers = servers.connect(ctx)
+		return &run, nil
+	}
+	return app.Search{
+		Options: a.Options, Requests: len(a.Requests),
+		Engine: engine.Engine{Subject: app.Subject{Build: build, StallLimit: stallLimit}},
+		Replay: func(*app.Plan) string { return replayCommand(a.Name, a.Seed) },
+	}
+}
+
 // fieldNames translates advice for the command line.
-var fieldNames = strings.NewReplacer(
-	"--real", "App.Real", "--for", "App.For", "--request", "App.Requests", "--orders", "App.Orders", "--faults", "App.Faults",
-	"--lock-key", "App.LockKeys", "REDIS_URL", "AppEnv.Redis",
-)
+var fieldNames = func() *strings.Replacer {
+	pairs := []string{"REDIS_URL", "AppEnv.Redis", "without --plan", "without the subtest of the saved plan"}
+	for _, option := range []string{"real", "for", "request", "orders", "faults", "lock-key"} {
+		pairs = append(pairs, options.CommandLine.Name(option), options.Go.Name(option))
+	}
+	return strings.NewReplacer(pairs...)
+}()
 
 // adviseFields rewrites the reasons why a search has no verdict.
 func adviseFields(search *judge.Run) {
@@ -101,38 +112,30 @@ const stallLimit = 30 * time.Second
 // so that the functions can share variables with the test.
 func Check(t *testing.T, a App) {
 	t.Helper()
-	a.Workers = cmp.Or(a.Workers, app.DefaultWorkers)
-	must(t, a.validate())
+	must(t, a.checkFunctions())
+	must(t, a.Resolve(options.Go))
 	if os.Getenv(workerVariable) != "" { // the process serves another call of this test
 		return
 	}
 	seeds, err := Config{Seeds: 1}.seeds()
 	must(t, err)
+	a.Name, a.Seed = t.Name(), seeds[0]
 	servers, err := newAppServers(t.Context(), a.Real)
 	must(t, err)
 	defer func() { must(t, servers.close()) }()
-	subject := a.subject(servers)
-	search := app.Search{
-		Name: t.Name(), Workers: a.Workers, Seed: seeds[0], For: a.For, Fenced: a.Fenced, Requests: len(a.Requests),
-		Orders: a.Orders, Faults: a.Faults, Grace: a.Grace, LockKeys: a.LockKeys, Limits: a.ShowLimits,
-		Engine: engine.Engine{Subject: app.Subject{
-			Build: func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
-				run := subject
-				run.Servers = servers.connect(ctx)
-				return &run, nil
-			},
-			StallLimit: stallLimit,
-		}},
-		Replay: func(*app.Plan) string { return replayCommand(t.Name(), seeds[0]) },
-	}
+	search := a.search(servers)
 	s := &session{Config: Config{Baseline: a.Baseline}, t: t}
 	must(t, s.startReport(judge.ModeAuto))
 	baseline := s.report.Baseline
-	if baseline != nil {
-		search.Accepted = func(f judge.Finding) bool { return enabled(acceptVariable) || judge.Has(baseline.Findings, f) }
+	appsearch.UseBaseline(&search, baseline, enabled(acceptVariable))
+	defer s.finishSubtests()
+	plans := newAppPlans(s, &search)
+	if !plans.load() {
+		return
 	}
 	oneApp.Lock()
 	play.Silence()
+	appsearch.StartBudget(&search) // waiting for parallel tests does not spend it
 	findings, cases := search.Run(t.Context())
 	oneApp.Unlock()
 	for _, f := range findings {
@@ -151,9 +154,10 @@ func Check(t *testing.T, a App) {
 	if enabled(acceptVariable) {
 		must(t, s.accept())
 	}
+	notes := plans.conclude(findings)
 	var text strings.Builder
-	must(t, (*reports.Gate)(&s.report).Text(&text, reports.TextOptions{Width: textWidth, AllInFull: a.ShowLimits}))
-	s.print(strings.TrimSpace(text.String()))
+	must(t, (*reports.Gate)(&s.report).Text(&text, reports.TextOptions{Width: textWidth, AllInFull: a.Limits}))
+	s.print(strings.Join(append([]string{strings.TrimSpace(text.String())}, notes...), "\n"))
 }
 
 // saveTimeline writes a finding's HTML page if go test keeps artifacts.
