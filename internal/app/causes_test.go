@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/view"
 )
@@ -70,7 +71,7 @@ func TestLocksAreJudgedWithoutAnInvariant(t *testing.T) {
 		"foreign-release": releasesAfterRefusal, "foreign-extension": extendsWhileWaiting, "renewal-stops": leads, "never-expires": marksInTwoSteps,
 	} {
 		t.Run(kind, func(t *testing.T) {
-			s := app.Search{Workers: 2, First: true}
+			s := app.Search{Options: options.Options{Workers: 2, First: true}}
 			broken, fixed := nodeApp(work, node.paidOnce, false), nodeApp(work, node.paidOnce, true)
 			for range 2 { // with an invariant that holds, and without one
 				if findings, _ := search(t, broken, s); !slices.Equal(bugs(findings), []string{kind}) {
@@ -97,7 +98,7 @@ func TestDataBesideALockIsNotJudgedAsOne(t *testing.T) {
 			n.unlock("lock")
 		}, node.counted, false)
 		a.Check = nil
-		if _, r := search(t, a, app.Search{Workers: 2, First: true}); r.ExitCode != judge.ExitExpected {
+		if _, r := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true}}); r.ExitCode != judge.ExitExpected {
 			t.Errorf("%v: %+v", set, r.Defects)
 		}
 	}
@@ -180,7 +181,7 @@ func TestCausesAreNamed(t *testing.T) {
 		}, ""},
 	} {
 		t.Run(title, func(t *testing.T) {
-			findings, _ := search(t, nodeApp(c.work, node.paidOnce, false), app.Search{Workers: 2, First: true})
+			findings, _ := search(t, nodeApp(c.work, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2, First: true}})
 			v := findings[len(findings)-1].Violation()
 			marked := slices.ContainsFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit && strings.HasPrefix(s.What, c.marked) })
 			if v.Title != title || marked != (c.marked != "") {
@@ -198,7 +199,7 @@ func TestOnlyALockThatShouldExpireIsBlamedForStaying(t *testing.T) {
 		}
 	}
 	for title, work := range map[string]func(node){"stays taken for ever": marksInTwoSteps, "not determined": marksForEver} {
-		findings, _ := search(t, nodeApp(work, isConsistent, false), app.Search{Workers: 2, First: true})
+		findings, _ := search(t, nodeApp(work, isConsistent, false), app.Search{Options: options.Options{Workers: 2, First: true}})
 		if v := findings[0].Violation(); !strings.HasSuffix(v.Title, title) {
 			t.Errorf("want %q: %+v", title, v)
 		}
@@ -226,7 +227,7 @@ func TestSIGTERMWithinTheGracePeriodOfTheEnd(t *testing.T) {
 		n.unlock("lock")
 	}
 	for fixed, want := range map[bool][]string{false: {"renewal-stops"}, true: nil} {
-		findings, _ := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Workers: 2, First: true, Grace: 3 * time.Second})
+		findings, _ := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Options: options.Options{Workers: 2, First: true, Grace: 3 * time.Second}})
 		if !slices.Equal(bugs(findings), want) {
 			t.Errorf("got %v, want %v", bugs(findings), want)
 		}
@@ -255,7 +256,7 @@ func TestKeysAreClassifiedByTheirUse(t *testing.T) {
 		"c*e mute?": "[cache mutex] []",
 		"ache":      "[] []",
 	} {
-		_, r := search(t, a, app.Search{Workers: 2, Only: &plan, LockKeys: strings.Fields(declared)})
+		_, r := search(t, a, app.Search{Options: options.Options{Workers: 2, LockKeys: strings.Fields(declared)}, Only: &plan})
 		if got := fmt.Sprint(r.Coverage().Locks, r.Coverage().OtherKeys); got != want || declared == "ache" && r.ExitCode != judge.ExitUnknown {
 			t.Errorf("%q: got %s and exit code %d, want %s", declared, got, r.ExitCode, want)
 		}
@@ -271,7 +272,7 @@ func TestScheduleFoldsPollsAndSplitsPipelines(t *testing.T) {
 			return p.Set(context.Background(), "state", "done", 0).Err()
 		})
 		n.unlock("lock")
-	}, node.paidOnce, false), app.Search{Workers: 2})
+	}, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2}})
 	var rows []string
 	for _, s := range findings[0].Violation().Schedule {
 		rows = append(rows, s.What)
@@ -294,7 +295,7 @@ func TestScheduleMarksTheRightCommandOfAPipeline(t *testing.T) {
 		pipeline(n, []any{"APPEND", "paid", "x"}, []any{"EVALSHA", strings.Repeat("0", 40), 1, "stats"}, []any{"EXISTS", "config"})
 		n.do("EVAL", "return 1", 1, "stats")
 		pipeline(n, []any{"DEL", "lock"}, []any{"EXISTS", "lock"})
-	}, node.paidOnce, false), app.Search{Workers: 2})
+	}, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2}})
 	var text string
 	for _, s := range findings[0].Violation().Schedule {
 		text += fmt.Sprintln(s.What, s.Culprit)
@@ -325,7 +326,7 @@ func TestABaselineAcceptsAFindingUnderItsFormerKind(t *testing.T) {
 		{nodeApp(extendsWhileWaiting, node.paidOnce, false), "lose-reply", "interrupted", judge.ExitViolation},
 	} {
 		entry := judge.Finding{Lock: "shop", Scenario: judge.SearchPrefix + c.scenario, Check: judge.InvariantCheck, Kind: c.kind}
-		findings, r := search(t, c.app, app.Search{Workers: 2, Accepted: func(f judge.Finding) bool { return f == entry }})
+		findings, r := search(t, c.app, app.Search{Options: options.Options{Workers: 2}, Accepted: func(f judge.Finding) bool { return f == entry }})
 		r.Baseline = &judge.Baseline{Findings: []judge.Finding{entry}}
 		r.Evaluate()
 		if r.ExitCode != c.want || len(bugs(findings)) != 1 {
@@ -352,7 +353,7 @@ func TestALostReplyWithoutAVerdictHidesNoOtherBug(t *testing.T) {
 		}
 	}
 	for fixed, want := range map[bool]int{false: judge.ExitViolation, true: judge.ExitUnknown} {
-		if _, r := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Workers: 2}); r.ExitCode != want {
+		if _, r := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Options: options.Options{Workers: 2}}); r.ExitCode != want {
 			t.Errorf("got exit code %d, want %d: %+v", r.ExitCode, want, r.Defects)
 		}
 	}
@@ -371,7 +372,7 @@ func TestStaleWriteUnderALaterLeaseIsMarked(t *testing.T) {
 		n.unlock("lock")
 	}
 	isComplete := func(n node) bool { return n.do("GET", "paid") == n.do("GET", "log") }
-	findings, _ := search(t, nodeApp(work, isComplete, false), app.Search{Workers: 2, First: true})
+	findings, _ := search(t, nodeApp(work, isComplete, false), app.Search{Options: options.Options{Workers: 2, First: true}})
 	v := findings[0].Violation()
 	marked := v.Schedule[slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit })].What
 	if v.Kind != "work-outlasts-lease" || !strings.HasPrefix(marked, "SET paid") {
@@ -391,7 +392,7 @@ func TestDiagramShowsTheStaleRead(t *testing.T) {
 		}
 		n.unlock("lock")
 	}
-	findings, _ := search(t, nodeApp(work, node.paidOnce, false), app.Search{Workers: 2, First: true})
+	findings, _ := search(t, nodeApp(work, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2, First: true}})
 	rows := findings[0].Stored().Schedule.Events
 	culprit := rows[slices.IndexFunc(rows, func(e view.Event) bool { return e.Culprit })]
 	if !slices.ContainsFunc(rows, func(e view.Event) bool { return e.Who == culprit.Who && strings.HasPrefix(e.What, "GET paid") }) {

@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -20,7 +21,7 @@ func only(t *testing.T, text string) app.Search {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return app.Search{Workers: 2, Only: &plan}
+	return app.Search{Options: options.Options{Workers: 2}, Only: &plan}
 }
 
 func TestACheckThatNeverPassesAccusesNobody(t *testing.T) {
@@ -85,7 +86,7 @@ func TestASearchWithoutAFaultIsNoPass(t *testing.T) {
 		return shop{guarded: true}.worker(ctx, e)
 	})
 	for _, shards := range []int{1, 2} {
-		_, r := search(t, a, app.Search{For: time.Nanosecond, Shard: 1, Shards: shards})
+		_, r := search(t, a, app.Search{Options: options.Options{For: time.Nanosecond}, Shard: 1, Shards: shards})
 		text := withBaseline(t, r, entry("crash", "never-expires"))
 		if r.ExitCode != judge.ExitUnknown || len(r.Vanished) > 0 {
 			t.Errorf("%d shards:\n%s", shards, text)

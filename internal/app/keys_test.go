@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 )
 
 func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
@@ -22,7 +23,7 @@ func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
 				node{client: e.Redis, id: e.Worker}.unlock(lock)
 				return nil
 			})
-			if findings, report := search(t, a, app.Search{Workers: 2}); report.ExitCode != 0 {
+			if findings, report := search(t, a, app.Search{Options: options.Options{Workers: 2}}); report.ExitCode != 0 {
 				t.Errorf("exit code %d with %q", report.ExitCode, bugs(findings))
 			}
 		})
@@ -38,7 +39,7 @@ func TestBrokerMutexIsTestedIfItIsTheOnlyLock(t *testing.T) {
 		e.Redis.Expire(ctx, "unacked_mutex", ttl)
 		return e.Redis.Del(ctx, "unacked_mutex").Err()
 	})
-	if findings, _ := search(t, a, app.Search{Workers: 2, First: true}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
+	if findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true}}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
 		t.Errorf("got %q", bugs(findings))
 	}
 }
@@ -57,7 +58,7 @@ func TestSeededDataIsNoLock(t *testing.T) {
 		}
 		n.unlock(lock)
 	}
-	findings, _ := search(t, nodeApp(spend, node.paidOnce, false), app.Search{First: true})
+	findings, _ := search(t, nodeApp(spend, node.paidOnce, false), app.Search{Options: options.Options{First: true}})
 	if title := findings[0].Violation().Title; title != "workers change the same data under different locks" {
 		t.Errorf("got %q", title)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
@@ -34,7 +35,7 @@ func TestLocksOnSeveralServers(t *testing.T) {
 		"no lock in an outage":          {redlock{servers: threeServers[:1], failsOpen: true}, "write-without-lock", "a server had gone down"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findings, report := c.lock.search(t, app.Search{First: !needs.Long()})
+			findings, report := c.lock.search(t, app.Search{Options: options.Options{First: !needs.Long()}})
 			if got := strings.Join(bugs(findings), " "); got != c.bug || c.bug == "" && report.ExitCode != judge.ExitExpected {
 				t.Fatalf("bugs %q and exit code %d, want %q\n%+v\n%+v", got, report.ExitCode, c.bug, report.NotTested, report.Defects)
 			}

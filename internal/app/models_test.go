@@ -85,7 +85,7 @@ func (l redlock) search(t *testing.T, s app.Search) ([]*app.Finding, *judge.Repo
 		l.servers = threeServers
 	}
 	a := l.app()
-	a.Worker, s.Redis, s.Workers = app.ConnectingFunc(l.worker), l.servers, 2
+	a.Worker, s.Deployment.Redis, s.Workers = app.ConnectingFunc(l.worker), l.servers, 2
 	return search(t, a, s)
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 )
 
 // processes gives a worker function process IDs: 70000 to the first start, and id to all later ones.
@@ -34,7 +35,7 @@ func TestProcessIDDoesNotReplaceAConstant(t *testing.T) {
 	report := func(id int) string {
 		a := shop{}.app()
 		a.Worker = &processes{id: id, Func: shop{plainDelete: true}.worker}
-		findings, _ := search(t, a, app.Search{First: true})
+		findings, _ := search(t, a, app.Search{Options: options.Options{First: true}})
 		if len(findings) == 0 {
 			t.Fatal("no finding")
 		}

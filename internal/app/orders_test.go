@@ -12,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -239,15 +240,15 @@ func TestBugsThatNeedMoreThanOneOrdinaryFault(t *testing.T) {
 		kind, plan string
 	}{
 		{"a predicted order", takesFreedLock, node.counted, app.Search{}, "race", "/order/"},
-		{"a reversed conflict", readsTornPair, node.paidOnce, app.Search{Workers: 2}, "race", "/order/"},
-		{"a deadlock that a lease ends", locksBoth, node.paidOnce, app.Search{Workers: 2}, "deadlock", ""},
-		{"an order after an expiry", fencesWrites, node.counted, app.Search{Fenced: true, Workers: 2}, "paused-holder", "/order/"},
+		{"a reversed conflict", readsTornPair, node.paidOnce, app.Search{Options: options.Options{Workers: 2}}, "race", "/order/"},
+		{"a deadlock that a lease ends", locksBoth, node.paidOnce, app.Search{Options: options.Options{Workers: 2}}, "deadlock", ""},
+		{"an order after an expiry", fencesWrites, node.counted, app.Search{Options: options.Options{Fenced: true, Workers: 2}}, "paused-holder", "/order/"},
 		{"a crash during recovery", recoversInTwoSteps, node.paidOnce, app.Search{}, "interrupted", "/w2/crash/"},
-		{"a pause before a retry", retriesByLastID, loggedOnce, app.Search{Fenced: true}, "paused-holder", "/lose-reply/2/0s/w1/pause-before/"},
-		{"any two faults", allowsOneCrash, node.paidOnce, app.Search{Faults: 2}, "interrupted", "/w2/crash/"},
-		{"SIGTERM for a waiter", cleansUpOnSIGTERM, node.paidOnce, app.Search{Grace: time.Minute}, "foreign-release", "/sigterm/1/1m0s"},
-		{"a brief pause", writesAfterRelease(0), node.paidOnce, app.Search{Orders: -1}, "write-after-release", "/50ms"},
-		{"a pause below a timeout", writesAfterRelease(200 * time.Millisecond), node.paidOnce, app.Search{Orders: -1}, "write-after-release", "/900ms"},
+		{"a pause before a retry", retriesByLastID, loggedOnce, app.Search{Options: options.Options{Fenced: true}}, "paused-holder", "/lose-reply/2/0s/w1/pause-before/"},
+		{"any two faults", allowsOneCrash, node.paidOnce, app.Search{Options: options.Options{Faults: 2}}, "interrupted", "/w2/crash/"},
+		{"SIGTERM for a waiter", cleansUpOnSIGTERM, node.paidOnce, app.Search{Options: options.Options{Grace: time.Minute}}, "foreign-release", "/sigterm/1/1m0s"},
+		{"a brief pause", writesAfterRelease(0), node.paidOnce, app.Search{Options: options.Options{Orders: -1}}, "write-after-release", "/50ms"},
+		{"a pause below a timeout", writesAfterRelease(200 * time.Millisecond), node.paidOnce, app.Search{Options: options.Options{Orders: -1}}, "write-after-release", "/900ms"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.search.First = true
@@ -283,9 +284,9 @@ func TestAllOrdersAreClaimedOnlyIfCovered(t *testing.T) {
 		gap    string
 	}{
 		{shop{}.app(), app.Search{}, 6, ""},
-		{shop{}.app(), app.Search{Orders: 4}, 0, ""},
-		{shop{renews: true, work: time.Second}.app(), app.Search{Workers: 2}, 0, "a worker makes several requests at once"},
-		{nodeApp(readsTornPair, node.paidOnce, true), app.Search{Workers: 2}, 0, "the program uses SCAN"},
+		{shop{}.app(), app.Search{Options: options.Options{Orders: 4}}, 0, ""},
+		{shop{renews: true, work: time.Second}.app(), app.Search{Options: options.Options{Workers: 2}}, 0, "a worker makes several requests at once"},
+		{nodeApp(readsTornPair, node.paidOnce, true), app.Search{Options: options.Options{Workers: 2}}, 0, "the program uses SCAN"},
 	} {
 		_, report := search(t, c.app, c.search)
 		if got := report.Coverage().Orders; got.All != c.all || got.Gap != c.gap || c.search.Orders > 0 && got.Runs > c.search.Orders {
@@ -302,7 +303,7 @@ func TestAScriptsLockWithoutTTLIsRecognized(t *testing.T) {
 		n.count()
 		n.do("DEL", "lock")
 	}
-	if findings, _ := search(t, nodeApp(work, node.counted, false), app.Search{First: true}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
+	if findings, _ := search(t, nodeApp(work, node.counted, false), app.Search{Options: options.Options{First: true}}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
 		t.Errorf("bugs: %v", bugs(findings))
 	}
 }

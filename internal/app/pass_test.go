@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -41,7 +42,7 @@ func TestAKnownBugWithoutAFaultDoesNotEndTheSearchInSilence(t *testing.T) {
 
 func TestOnlyAWholeSearchRemovesABaselineEntry(t *testing.T) {
 	plan, a := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute}, shop{guarded: true}.app()
-	for want, s := range []app.Search{{Only: &plan, Workers: 2}, {Workers: 2}} {
+	for want, s := range []app.Search{{Only: &plan, Options: options.Options{Workers: 2}}, {Options: options.Options{Workers: 2}}} {
 		_, r := search(t, a, s)
 		if text := withBaseline(t, r, entry("crash", "never-expires")); len(r.Vanished) != want {
 			t.Errorf("want %d vanished entries:\n%s", want, text)
@@ -51,9 +52,9 @@ func TestOnlyAWholeSearchRemovesABaselineEntry(t *testing.T) {
 
 func TestFirstGoesOnAfterAKnownBug(t *testing.T) {
 	a := shop{twoWrites: true, noExpiry: true}.app()
-	_, r := search(t, a, app.Search{First: true, Workers: 2})
+	_, r := search(t, a, app.Search{Options: options.Options{First: true, Workers: 2}})
 	known := r.Acceptable()
-	findings, r := search(t, a, app.Search{First: true, Workers: 2, Accepted: func(f judge.Finding) bool { return judge.Has(known, f) }})
+	findings, r := search(t, a, app.Search{Options: options.Options{First: true, Workers: 2}, Accepted: func(f judge.Finding) bool { return judge.Has(known, f) }})
 	if text := withBaseline(t, r, known...); r.ExitCode != judge.ExitViolation || len(bugs(findings)) != 2 {
 		t.Errorf("the second bug was not found:\n%s", text)
 	}
@@ -71,7 +72,7 @@ func TestNoBaselineAcceptsAnUnknownSearch(t *testing.T) {
 }
 
 func TestALimitThatFailsTheTestIsInTheHeadline(t *testing.T) {
-	_, r := search(t, shop{}.app(), app.Search{Fenced: true, First: true, Workers: 2})
+	_, r := search(t, shop{}.app(), app.Search{Options: options.Options{Fenced: true, First: true, Workers: 2}})
 	if text := withBaseline(t, r); !strings.HasPrefix(text, "FAILED  shop: 1 design limit ") {
 		t.Error(text)
 	}
@@ -100,7 +101,7 @@ func TestAPlanThatEndsBeforeTheWorkIsNoPass(t *testing.T) {
 		n.do("SET", "paid", "x")
 		n.unlock("lock")
 	}
-	if _, r := search(t, nodeApp(work, node.paidOnce, false), app.Search{Workers: 2, Only: &plan}); r.ExitCode != judge.ExitUnknown {
+	if _, r := search(t, nodeApp(work, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2}, Only: &plan}); r.ExitCode != judge.ExitUnknown {
 		t.Errorf("exit code %d", r.ExitCode)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 )
 
 // seller returns a shop whose worker takes the given steps.
@@ -47,7 +48,7 @@ func TestRacesAreDescribedByTheirData(t *testing.T) {
 		"read":                         {"without a common lock", "SET stock"},
 	} {
 		t.Run(steps, func(t *testing.T) {
-			findings, _ := search(t, seller(steps), app.Search{First: true})
+			findings, _ := search(t, seller(steps), app.Search{Options: options.Options{First: true}})
 			v, marked := findings[0].Violation(), ""
 			if i := slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit }); i >= 0 {
 				marked = v.Schedule[i].What

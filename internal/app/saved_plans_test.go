@@ -7,17 +7,18 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 func TestSavedPlansRunFirstAndAccuseNoFixedProgram(t *testing.T) {
 	ran := 0
-	findings, whole := search(t, shop{plainDelete: true}.app(), app.Search{First: true, Ran: func() { ran++ }})
+	findings, whole := search(t, shop{plainDelete: true}.app(), app.Search{Options: options.Options{First: true}, Ran: func() { ran++ }})
 	if whole.Cases[0].Searched != ran {
 		t.Errorf("the report counts %d runs, and the progress %d", whole.Cases[0].Searched, ran)
 	}
 	plan := findings[len(findings)-1].Plan
-	findings, again := search(t, shop{plainDelete: true}.app(), app.Search{First: true, Saved: []app.SavedPlan{{Plan: plan}}})
+	findings, again := search(t, shop{plainDelete: true}.app(), app.Search{Options: options.Options{First: true}, Saved: []app.SavedPlan{{Plan: plan}}})
 	if len(bugs(findings)) != 1 || again.Cases[0].Searched >= ran {
 		t.Errorf("bugs %q after %d runs, want one in fewer than %d", bugs(findings), again.Cases[0].Searched, ran)
 	}

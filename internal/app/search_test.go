@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
@@ -199,21 +200,21 @@ func TestAPausedHoldersWriteIsNotBlamedOnItsRelease(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	findings, _ := search(t, shop{plainDelete: true}.app(), app.Search{Workers: 2, Only: &plan})
+	findings, _ := search(t, shop{plainDelete: true}.app(), app.Search{Options: options.Options{Workers: 2}, Only: &plan})
 	if len(findings) != 1 || findings[0].Violation().Kind != "paused-holder" {
 		t.Errorf("%d findings with the bugs %v, want only the limit paused-holder", len(findings), bugs(findings))
 	}
 }
 
 func TestLimitsCountOnlyWhenFenced(t *testing.T) {
-	findings, report := search(t, shop{}.app(), app.Search{Fenced: true})
+	findings, report := search(t, shop{}.app(), app.Search{Options: options.Options{Fenced: true}})
 	if report.ExitCode != judge.ExitViolation || len(bugs(findings)) > 0 || !slices.ContainsFunc(report.Defects, func(d judge.Defect) bool { return d.Kind == "paused-holder" }) {
 		t.Errorf("an unguarded write: exit code %d with %+v", report.ExitCode, report.Defects)
 	}
 	if slices.ContainsFunc(findings, func(f *app.Finding) bool { return f.Timeline == nil }) {
 		t.Error("a limit that counts was not confirmed on a fresh start")
 	}
-	if _, report := search(t, shop{guarded: true}.app(), app.Search{Fenced: true}); report.ExitCode != judge.ExitExpected {
+	if _, report := search(t, shop{guarded: true}.app(), app.Search{Options: options.Options{Fenced: true}}); report.ExitCode != judge.ExitExpected {
 		t.Errorf("a guarded write: exit code %d with %+v", report.ExitCode, report.Defects)
 	}
 }
@@ -264,7 +265,7 @@ func TestACheckMayDemandAllWork(t *testing.T) {
 
 func TestFindingIsShrunkAndReplays(t *testing.T) {
 	a := shop{plainDelete: true}.app()
-	findings, _ := search(t, a, app.Search{Workers: 5, First: true})
+	findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 5, First: true}})
 	f := findings[len(findings)-1]
 	if n := len(f.Plan.Starts); n > 3 || f.Violation().Kind != "foreign-release" {
 		t.Fatalf("%s with %d workers", f.Violation().Kind, n)
@@ -273,7 +274,7 @@ func TestFindingIsShrunkAndReplays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := search(t, a, app.Search{Workers: 5, Only: &plan}); len(again) != 1 || again[0].Run.HistorySHA256 != f.Run.HistorySHA256 {
+	if again, _ := search(t, a, app.Search{Options: options.Options{Workers: 5}, Only: &plan}); len(again) != 1 || again[0].Run.HistorySHA256 != f.Run.HistorySHA256 {
 		t.Errorf("the plan %v gives %+v", plan, again)
 	}
 }

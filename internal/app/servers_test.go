@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	_ "github.com/holdfast-io/holdfast/internal/servers/simservers"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -24,7 +25,7 @@ func replay(t *testing.T, a *app.App, d app.Deployment, text string) ([]*app.Fin
 	if err != nil {
 		t.Fatal(err)
 	}
-	return search(t, a, app.Search{Workers: 2, Deployment: d, Only: &plan, Fenced: true})
+	return search(t, a, app.Search{Options: options.Options{Workers: 2, Fenced: true}, Deployment: d, Only: &plan})
 }
 
 func TestADeploymentThatCannotRunIsUnknown(t *testing.T) {

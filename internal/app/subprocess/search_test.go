@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -45,7 +46,7 @@ func (c searchCase) run(t *testing.T) {
 	t.Helper()
 	needs.Programs(t, "redis-cli")
 	a := build(t, Options{Command: script(c.worker), Setup: c.setup, Check: c.check, Once: c.once, Requests: c.requests})
-	s := app.Search{Name: "job", Workers: 2, Requests: len(c.requests), Seed: 1, First: true, Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
+	s := app.Search{Options: options.Options{Name: "job", Workers: 2, Seed: 1, First: true}, Requests: len(c.requests), Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
 	s.Engine = engine.Engine{Subject: app.Subject{Build: func(context.Context, json.RawMessage) (*app.App, error) { return a, nil }}}
 	s.For, s.NoCopies = c.stop, c.noCopies
 	s.Exclusive = true // all runs share a
