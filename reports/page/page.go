@@ -22,9 +22,9 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/internal/view"
+	"github.com/holdfast-io/holdfast/internal/view/chart"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
-	"github.com/holdfast-io/holdfast/reports/plots"
 )
 
 var (
@@ -96,7 +96,7 @@ type content struct {
 	JS, Data             template.JS
 }
 
-// figure is a plot with its caption. Package plots has already escaped the SVG.
+// figure is a plot with its caption. Package chart has already escaped the SVG.
 type figure struct {
 	SVG     template.HTML
 	Caption string
@@ -148,10 +148,8 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	} else if l, ok := ladder.Of(gathered, r.Checks); ok {
 		c.Ladder, c.Slim, c.LadderCaption = template.HTML(l.SVG()), template.HTML(l.Slim().SVG()), displayText(l.Caption())
 	}
-	for _, p := range plots.Of(gathered, r.Checks) {
-		if p.Name != plots.Story {
-			c.Plots = append(c.Plots, figure{SVG: template.HTML(p.Inline()), Caption: displayText(p.Caption)})
-		}
+	for _, plot := range chart.Of(gathered) {
+		c.Plots = append(c.Plots, figure{SVG: template.HTML(plot.SVG()), Caption: displayText(plot.Caption)})
 	}
 	var data []byte
 	data, err = encode(tamed, gathered, r.Checks, c.Violations)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/view/chart"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -58,11 +59,8 @@ type Plot struct {
 	inline        func() string // if nil, Inline derives it from draw
 }
 
-// The size of a figure in points.
-const (
-	width  = 480
-	height = 220
-)
+// width is the width of most figures in points.
+const width = chart.Width
 
 // Story is the name of the sequence diagram.
 const Story = "kleppmann"
@@ -73,10 +71,8 @@ func Of(gathered *facts.Facts, results []checker.Result) []Plot {
 	if p, ok := Sequence(gathered, results); ok {
 		out = append(out, p)
 	}
-	for _, make := range []func(*facts.Facts) (Plot, bool){latency, quantiles, rates, timeHeld, clocks, waiting} {
-		if p, ok := make(gathered); ok {
-			out = append(out, p)
-		}
+	for _, c := range chart.Of(gathered) {
+		out = append(out, ofChart(c))
 	}
 	return out
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/view/chart"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
 	"github.com/holdfast-io/holdfast/store"
@@ -118,6 +119,24 @@ func TestFigures(t *testing.T) {
 		}
 		if p.Caption == "" || name != "kleppmann" && !strings.Contains(p.Caption, "Shaded: pause (c1 paused, 2.00s to 17.00s).") {
 			t.Errorf("the caption of %s is %q", name, p.Caption)
+		}
+	}
+}
+
+// The HTML report draws its plots without gonum/plot, and must label them as the image files do.
+func TestReportHasTheSameFigures(t *testing.T) {
+	job := store.Job{Scenario: "kleppmann-clock-jump", Lock: "redlock", World: "sim", Seed: 1}
+	r, h := campaign.Play(context.Background(), job, "")
+	files, charts := plotsOf(t, r, h), chart.Of(facts.Gather(h))
+	if len(charts) != 6 {
+		t.Errorf("%d charts, want 6", len(charts))
+	}
+	for _, c := range charts {
+		got, want := words(t, c.SVG()), words(t, string(files[c.Name].SVG()))
+		slices.Sort(got)
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: the report has the texts %q, and the file %q", c.Name, got, want)
 		}
 	}
 }

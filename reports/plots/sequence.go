@@ -33,10 +33,10 @@ type pen struct {
 }
 
 // inks maps CSS property names to colors.
-var inks = func() map[ladder.Ink]color.Color {
-	all := map[ladder.Ink]color.Color{}
+var inks = func() map[string]color.Color {
+	all := map[string]color.Color{}
 	for c, name := range themed {
-		all[ladder.Ink(name)] = c
+		all[name] = c
 	}
 	return all
 }()
@@ -47,10 +47,7 @@ func (p pen) at(x ladder.Point) vg.Point {
 
 // Line implements [ladder.Pen].
 func (p pen) Line(ink ladder.Ink, width float64, dashes []float64, from, to ladder.Point) {
-	style := draw.LineStyle{Color: inks[ink], Width: vg.Length(width)}
-	for _, d := range dashes {
-		style.Dashes = append(style.Dashes, vg.Length(d))
-	}
+	style := draw.LineStyle{Color: inks[string(ink)], Width: vg.Length(width), Dashes: lengths(dashes)}
 	a, b := p.at(from), p.at(to)
 	p.StrokeLine2(style, a.X, a.Y, b.X, b.Y)
 }
@@ -61,7 +58,7 @@ func (p pen) Fill(ink ladder.Ink, corners ...ladder.Point) {
 	for _, c := range corners {
 		all = append(all, p.at(c))
 	}
-	p.FillPolygon(inks[ink], all)
+	p.FillPolygon(inks[string(ink)], all)
 }
 
 // Say implements [ladder.Pen].
@@ -71,6 +68,6 @@ func (p pen) Say(t ladder.Text) {
 		f.Weight = boldWeight
 	}
 	align := map[ladder.Align]text.XAlignment{ladder.Start: text.XLeft, ladder.Middle: text.XCenter, ladder.End: text.XRight}[t.Align]
-	p.FillText(text.Style{Color: inks[t.Ink], Font: font.From(f, vg.Length(t.Size)), XAlign: align, YAlign: text.YCenter, Handler: text.Plain{Fonts: font.DefaultCache}},
+	p.FillText(text.Style{Color: inks[string(t.Ink)], Font: font.From(f, vg.Length(t.Size)), XAlign: align, YAlign: text.YCenter, Handler: text.Plain{Fonts: font.DefaultCache}},
 		p.at(ladder.Point{X: t.X, Y: t.Y}), t.Says)
 }

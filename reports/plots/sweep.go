@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/holdfast-io/holdfast/internal/view/chart"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -44,7 +45,7 @@ type curve struct {
 	at     []bar
 	colour color.Color
 	dashes []vg.Length
-	shape  shape
+	shape  *chart.Marker
 	// aside shifts the line horizontally, so that the error bars of different lines do not overlap.
 	aside vg.Length
 }
@@ -85,7 +86,7 @@ func (c curve) Thumbnail(dc *draw.Canvas) {
 
 func (c curve) ink(dc draw.Canvas, line, marks vg.Path) {
 	if len(line) > 0 {
-		dc.SetLineStyle(draw.LineStyle{Color: c.colour, Width: 1.3, Dashes: c.dashes})
+		dc.SetLineStyle(draw.LineStyle{Color: c.colour, Width: chart.LineWidth, Dashes: c.dashes})
 		dc.Stroke(line)
 	}
 	dots{colour: c.colour, shape: c.shape}.ink(dc, marks)
@@ -96,6 +97,7 @@ func (c curve) ink(dc draw.Canvas, line, marks vg.Path) {
 func curves(s reports.Sweep, of func(reports.SweepPoint) (reports.Rate, bool)) []curve {
 	type key struct{ lock, rest string }
 	colours := []color.Color{blue, bad, good, purple, warn, ink, muted}
+	shapes := []*chart.Marker{chart.Diamond, chart.Triangle, chart.Cross}
 	var locks, rests []string
 	var order []key
 	lines := map[key]*curve{}
@@ -126,7 +128,8 @@ func curves(s reports.Sweep, of func(reports.SweepPoint) (reports.Rate, bool)) [
 		case len(rests) == 1:
 			dash = lock
 		}
-		c.colour, c.dashes, c.shape = colours[tint%len(colours)], dashes[dash%len(dashes)], []shape{diamond, triangle, cross}[tint%3]
+		c.colour, c.shape = colours[tint%len(colours)], shapes[tint%len(shapes)]
+		c.dashes = lengths(chart.Dashes(dash))
 		c.aside = vg.Length(min(3, 12/float64(len(order)))) * (vg.Length(i) - vg.Length(len(order)-1)/2)
 		out = append(out, *c)
 	}
@@ -193,7 +196,7 @@ type measured []float64
 func (m measured) Ticks(float64, float64) []plot.Tick {
 	var out []plot.Tick
 	for _, x := range m {
-		out = append(out, plot.Tick{Value: x, Label: number(x)})
+		out = append(out, plot.Tick{Value: x, Label: chart.Number(x)})
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/holdfast-io/holdfast/internal/view/chart"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -23,9 +24,9 @@ type (
 // OverTTL plots failure rates by TTL, and below them the cost of a longer TTL: the wait after a crash.
 func OverTTL(c reports.Curve) Plot {
 	var xs, waits []float64
-	two := curve{name: "two holders at once", colour: bad, shape: triangle, aside: -2}
-	lost := curve{name: "lost write", colour: purple, dashes: dashes[1], shape: cross, aside: 2}
-	wait := curve{name: "wait after a crash", colour: blue, shape: diamond}
+	two := curve{name: "two holders at once", colour: bad, shape: chart.Triangle, aside: -2}
+	lost := curve{name: "lost write", colour: purple, dashes: lengths(chart.Dashes(1)), shape: chart.Cross, aside: 2}
+	wait := curve{name: "wait after a crash", colour: blue, shape: chart.Diamond}
 	highest := 10 * minYearlyRate
 	for _, p := range c.Points {
 		xs, waits = append(xs, p.TTL), append(waits, p.TTL)
@@ -46,7 +47,7 @@ func OverTTL(c reports.Curve) Plot {
 	cost.Legend.Left, cost.Legend.XOffs = true, 4
 	caption := "Top: failures per year with 95 % confidence intervals; rates below one in a thousand years are drawn on the axis. Bottom: the longest wait after a holder crashes."
 	if c.Enough > 0 {
-		caption += " Beyond " + duration(c.Enough) + ", the logs and runs show no benefit from a longer TTL."
+		caption += " Beyond " + chart.Duration(c.Enough) + ", the logs and runs show no benefit from a longer TTL."
 	}
 	return Plot{Name: "ttl", Title: title, Caption: caption, width: width, height: 300, draw: func(dc draw.Canvas) {
 		const low = 110
@@ -72,7 +73,7 @@ func powers(low, high float64) []plot.Tick {
 	for e := from; e <= to; e++ {
 		t := plot.Tick{Value: math.Pow(10, e)}
 		if math.Mod(e-from, every) == 0 {
-			t.Label = number(t.Value)
+			t.Label = chart.Number(t.Value)
 		}
 		out = append(out, t)
 	}
