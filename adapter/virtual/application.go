@@ -41,14 +41,14 @@ func (*TooLateError) Error() string { return "the program must be copied at an e
 // Access is a way of using a data file.
 type Access int
 
-// The accesses, in the order of library/files.c.
+// The accesses.
 const (
-	ReadFile  Access = iota // opens it for reading
-	WriteFile               // opens it for writing, or replaces it
-	OpenFile                // opens it for both
-	Begin                   // SQLite begins to read
-	Modify                  // SQLite begins to write
-	Commit                  // SQLite commits
+	ReadFile  Access = useRead   // opens it for reading
+	WriteFile Access = useWrite  // opens it for writing, or replaces it
+	OpenFile  Access = useOpen   // opens it for both
+	Begin     Access = useBegin  // SQLite begins to read
+	Modify    Access = useModify // SQLite begins to write
+	Commit    Access = useCommit // SQLite commits
 )
 
 // Locatable is a connection that receives the source location of each write, where the

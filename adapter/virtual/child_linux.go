@@ -25,8 +25,8 @@ type child struct {
 	untie func()
 }
 
-// socketCount is the number of socket pairs per child, as in library/turns.h.
-const socketCount = 4
+// socketCount is the number of socket pairs per child.
+const socketCount = libraryLines
 
 // startChild creates the socket pairs and calls start with the child's ends.
 func startChild(start func(far [socketCount]int) (pid int, err error)) (child, error) {

@@ -40,30 +40,6 @@ type fileRequest struct {
 	path, location string
 }
 
-// The questions that only applications ask, as in library/turns.h.
-const (
-	touch = unsupported + 1 + iota
-	spawned
-	signal
-	location
-	fileAccess
-	localSocket
-	hostName
-)
-
-// Further questions, as in library/application.h.
-const (
-	exiting = 64 + iota
-	examined
-	listening
-	nextPort
-	usesData
-	borrow
-	lend
-)
-
-const bySharing = 1
-
 // startFamily prepares the first process. A copy has its connection; a new process makes one.
 func (p *Process) startFamily() {
 	_ = syscall.Shutdown(p.in, syscall.SHUT_WR)
@@ -179,7 +155,7 @@ func (p *Process) turn(m *member, w *watchdog) (ran bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		ran = ran || q.what != wait || q.b != 0
+		ran = ran || q.what != questionWait || q.b != 0
 	}
 	return ran, nil
 }
@@ -188,36 +164,36 @@ func (p *Process) turn(m *member, w *watchdog) (ran bool, err error) {
 func (p *Process) serve(m *member, q question, fd int) error {
 	reply := child{control: m.channel}.answer
 	switch q.what {
-	case hello:
+	case questionHello:
 		p.images++
 		return reply(answer{now: p.now(), ahead: p.ahead(), seed: p.Seed<<20 + p.images})
-	case wait:
+	case questionWait:
 		m.waiting, m.until = true, q.a
-	case connect:
+	case questionConnect:
 		p.connect(q, fd)
 		p.nameConnection(q)
-	case option:
+	case questionOption:
 		p.setOption(q)
-	case bufferFull:
+	case questionFull:
 		return p.makeRoom()
-	case unsupported:
+	case questionUnsupported:
 		return unableApplication(features[q.a])
-	case spawned:
+	case questionSpawned:
 		p.mu.Lock()
 		p.members = append(p.members, &member{pid: int(q.a), id: int(q.a), parent: m.id, channel: -1, untie: proc.TieProcess(int(q.a))})
 		p.mu.Unlock()
-	case listening:
+	case questionListens:
 		p.listen(port{fd: fd, port: int(q.a), number: q.b})
-	case usesData:
+	case questionUsesData:
 		p.usesData = true
-	case exiting:
+	case questionExiting:
 		m.exiting = true
-	case examined:
+	case questionExamined:
 		if p.Application.Examined != nil {
 			p.Application.Examined()
 		}
-	case touch:
-		return p.touch(m, q.a == bySharing)
+	case questionTouch:
+		return p.touch(m, q.a == touchBySharing)
 	default:
 		return p.serveText(m, q)
 	}
@@ -234,19 +210,19 @@ func (p *Process) serveText(m *member, q question) error {
 	}
 	text, value := string(buffer), int64(0)
 	switch q.what {
-	case location:
+	case questionLocation:
 		p.setLocation(q.a, text)
 		return nil
-	case fileAccess:
+	case questionFileAccess:
 		p.files = append(p.files, fileRequest{Access(q.a), text, p.fileLocation})
 		p.fileLocation = ""
 		return nil
-	case nextPort:
+	case questionNextPort:
 		p.ephemeralPorts++
 		value = p.ephemeralPorts
-	case signal:
+	case questionSignal:
 		value = p.signalMembers(m, int(q.a>>8), syscall.Signal(q.a&0xff))
-	case localSocket:
+	case questionLocalSocket:
 		if q.a != 0 {
 			p.sockets = append(p.sockets, text)
 		}
@@ -255,7 +231,7 @@ func (p *Process) serveText(m *member, q question) error {
 		} else {
 			p.Application.Refused(text)
 		}
-	case hostName:
+	case questionHostName:
 		if !slices.Contains(p.names, text) {
 			p.names = append(p.names, text)
 		}

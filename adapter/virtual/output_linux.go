@@ -18,9 +18,6 @@ import (
 // asks for it to be drained into memory, so that neither time nor the order of threads depends on
 // the size of the kernel's buffers.
 
-// bufferFull is the question that asks for that, as in library/writes.c.
-const bufferFull = 32
-
 // Limits on a program's standard output and error in one run, and on one line of an adapter.
 const (
 	maxOutput = 16 << 20

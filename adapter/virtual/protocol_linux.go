@@ -10,32 +10,19 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+//go:generate go run ../../internal/cmd/protocolgen
+
 // question is a message from the preload library, and answer the reply; see library/turns.h.
+// The numbers in them are in protocol_numbers.go.
 type question struct{ what, a, b int64 }
 type answer struct{ now, ahead, order, seed, signal int64 }
 
-const (
-	hello = iota + 1
-	wait
-	connect
-	_ // KEPT and COPIED, which only an original sends
-	_
-	option
-	unsupported
-)
-
 // features explains the values of enum feature in library/turns.h.
 var features = []string{
-	"a POSIX timer (timer_create) expired: use timerfd, setitimer or the timeout of a wait",
-	"SIGALRM is due, and it is delivered only to a main thread that does not block it: handle it there, without sigwait or signalfd",
+	featurePosixTimer: "a POSIX timer (timer_create) expired: use timerfd, setitimer or the timeout of a wait",
+	featureBlockedAlarm: "SIGALRM is due, and it is delivered only to a main thread that does not block it: " +
+		"handle it there, without sigwait or signalfd",
 }
-
-// The orders that an answer to wait may carry.
-const (
-	again = iota + 1
-	keep
-	childStatus
-)
 
 const questionSize = int(unsafe.Sizeof(question{}))
 

@@ -125,7 +125,7 @@ func (s *Server) receive() (a int64, records []byte, err error) {
 			}
 		}
 	}
-	if q.what == unsupported {
+	if q.what == questionUnsupported {
 		return 0, nil, errors.New(features[q.a])
 	}
 	return q.a, s.buf[questionSize : questionSize+int(q.b)], nil
@@ -145,7 +145,7 @@ func (s *Server) exitError() error {
 
 // Freeze makes the server a template for [Server.Copy]. It takes no more turns.
 func (s *Server) Freeze() error {
-	if err := s.send(answer{order: keep}, nil); err != nil {
+	if err := s.send(answer{order: orderKeep}, nil); err != nil {
 		return err
 	}
 	obstacle, _, err := s.receive()

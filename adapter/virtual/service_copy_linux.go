@@ -19,9 +19,6 @@ type frozenService struct {
 	group int
 }
 
-// maxServiceProcesses is MAX_SERVICE_PROCESSES of library/application.h.
-const maxServiceProcesses = 256
-
 // freezeService makes each process an original, or sets the obstacle.
 func (o *Original) freezeService() (err error) {
 	members := o.service.members
@@ -112,11 +109,11 @@ func (d *descriptorPool) serve(m *member) (err error) {
 			return errors.New("a descriptor cannot be recreated")
 		}
 		switch q.what {
-		case wait:
+		case questionWait:
 			m.waiting, m.until = true, q.a
-		case lend:
+		case questionLend:
 			d.byKey[q.a], d.owned = fd, append(d.owned, fd)
-		case borrow:
+		case questionBorrow:
 			if known, ok := d.byKey[q.a]; ok {
 				fd = known
 			}
@@ -134,7 +131,7 @@ func (p *Process) notifyParent(m *member, status int) {
 		return
 	}
 	channel := p.members[i].channel
-	if (child{control: channel}).answer(answer{order: childStatus, seed: int64(m.id), signal: int64(status)}) == nil {
+	if (child{control: channel}).answer(answer{order: orderChild, seed: int64(m.id), signal: int64(status)}) == nil {
 		_, _ = receiveNumber(channel) // it waits again; if it has exited, its next turn shows that
 	}
 }

@@ -1,12 +1,12 @@
 // What an application needs beyond an adapter: child processes, pipes, signals and data files
-// in virtual time, and the source line of each request. ../application_linux.go is the other end.
+// in virtual time, and the source line of each request. ../family_linux.go is the other end.
 #ifndef HOLDFAST_APPLICATION_H
 #define HOLDFAST_APPLICATION_H
 #include "turns.h"
 #include <sys/socket.h>
 #pragma GCC visibility push(hidden)
 
-// The questions of this file, in the order of the constants in ../family_linux.go.
+// The questions of this file. "go generate" copies the numbers to ../protocol_numbers.go.
 enum { EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND };
 
 // application reports whether this process belongs to an application in virtual time.
@@ -122,7 +122,7 @@ int borrow_descriptor(int64_t key);
 long receive_descriptor(int from, int flags);
 
 // update_adopted adds a child to a copy, or with a wait status reports its exit. reap_adopted is
-// waitpid with WNOHANG for those children. The limit is also in ../service_copy_linux.go.
+// waitpid with WNOHANG for those children. "go generate" copies the limit to the Go side.
 enum { MAX_SERVICE_PROCESSES = 256 };
 void update_adopted(int id, int status), forget_adopted(void);
 long reap_adopted(int id, int *status, int options);

@@ -11,7 +11,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-// In the order of the constants in ../application.go.
+// "go generate" copies the numbers to ../protocol_numbers.go.
 enum use { READ, WRITE, OPEN, BEGIN, MODIFY, COMMIT };
 
 enum { ACCESS_TIME = 100000 };

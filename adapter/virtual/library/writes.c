@@ -7,7 +7,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-// The question of make_room, as in ../output_linux.go. It has no answer.
+// The question of make_room; see ../output_linux.go. It has no answer.
 enum { FULL = 32 };
 
 static size_t size_of(const struct msghdr *m) {
