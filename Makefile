@@ -13,6 +13,8 @@ export CGO_ENABLED ?= 0
 
 # The packages to test.
 PACKAGES ?= ./...
+# Runs a shell command in the main module and in ./tools, with $packages set to their share of PACKAGES.
+IN_MODULES = ./scripts/in-modules.sh '$(PACKAGES)'
 # The packages with concurrent code of their own. Others show the race detector nothing new.
 RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./harness/simulator ./cluster/sim \
 	./cluster/process/proxies ./internal/app/backend ./serve
@@ -31,36 +33,37 @@ help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
 
 test: ## the quick tests, which need only Go
-	$(GO) test -vet=off $(PACKAGES)
+	@$(IN_MODULES) '$(GO) test -vet=off $$packages'
 
 integration: install-test-tools ## searches, and tests with servers and other languages in virtual time
-	@GO=$(GO) ./scripts/test-tier.sh integration '$(PACKAGES)'
+	@GO=$(GO) $(IN_MODULES) '"$$scripts/test-tier.sh" integration "$$packages"'
 
 race: ## the race detector, on the packages with concurrent code
 	CGO_ENABLED=1 $(GO) test -race -vet=off $(RACED)
 
 realtime: install-test-tools ## tests on real servers in real time, one package at a time
-	@GO=$(GO) $(WITH_DOCKER) ./scripts/test-tier.sh realtime '$(PACKAGES)' -p=1 -parallel=4
+	@GO=$(GO) $(WITH_DOCKER) $(IN_MODULES) '"$$scripts/test-tier.sh" realtime "$$packages" -p=1 -parallel=4'
 
 long: install-test-tools ## every test, with every sweep in full; takes hours, on an idle machine
-	$(WITH_DOCKER) $(GO) test -tags $(ALL_TAGS) -vet=off -count=1 -p=1 -timeout=4h $(PACKAGES)
+	$(WITH_DOCKER) $(IN_MODULES) '$(GO) test -tags $(ALL_TAGS) -vet=off -count=1 -p=1 -timeout=4h $$packages'
 
 compile: ## fill the build cache with the packages and their tests
-	@$(GO) list -export -test -deps $(PACKAGES) >/dev/null
+	@$(IN_MODULES) '$(GO) list -export -test -deps $$packages' >/dev/null
 
 check: vet lint api ## all static checks
 
 vet: ## go vet and staticcheck
 	$(GO) vet -tags $(ALL_TAGS) ./...
+	$(GO) vet -C tools -tags $(ALL_TAGS) ./...
 	$(GO) vet -C examples/orders ./...
 	$(GO) build -tags small -o /dev/null ./cmd/holdfast
-	$(GO) tool staticcheck -tags $(ALL_TAGS) ./...
+	$(GO) tool -C tools staticcheck -tags $(ALL_TAGS) ../... ./...
 
 lint: ## gofmt, and the linters and type checkers of the other languages
 	@./scripts/lint.sh
 
 api: ## fail if the public API is incompatible with the last release
-	@$(GO) run ./internal/cmd/apicheck
+	@$(GO) run -C tools ./internal/cmd/apicheck -C ..
 
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
@@ -72,7 +75,8 @@ mutants: ## every mutant with the scenario and the check that catch it; fails if
 	@$(GO) test -C tests/verdicts -tags long -run 'MutantsWithAllSeeds|EveryMutant' -print-mutants
 
 screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
-	$(GO) test -tags integration -count 1 -v -run 'Browser|Pictures|Playground' -artifacts ./reports/page
+	$(GO) test -C tools -tags integration -count 1 -v -run 'Browser|Pictures|Playground' \
+		-artifacts -outputdir '$(CURDIR)' ./reports/page
 
 docs: ## regenerate the command reference, the lists of scenarios and severities, and the README's image
 	$(GO) test -count 1 ./cli -run TestGeneratedDocs -update-docs

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
-	"github.com/rhysd/actionlint"
 
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/suite"
@@ -38,28 +37,9 @@ func commandLines(t *testing.T, scripts []string) int {
 	return n
 }
 
-// TestWorkflow: actionlint has no complaint, the program has every flag, and
-// the matrix, the artifacts and the conditions fit together.
+// TestWorkflow: the program has every flag, and the matrix, the artifacts and the conditions fit together.
 func TestWorkflow(t *testing.T) {
 	text := read(t, filepath.Join(deployed, "github", "holdfast-gate.yml"))
-	lint := func(text string) []*actionlint.Error {
-		t.Helper()
-		linter, err := actionlint.NewLinter(io.Discard, &actionlint.LinterOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		errs, err := linter.Lint("holdfast-gate.yml", []byte(text), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return errs
-	}
-	for _, e := range lint(text) {
-		t.Error(e)
-	}
-	if len(lint(strings.Replace(text, "needs: shard", "needs: shrad", 1))) == 0 {
-		t.Error("actionlint does not see a job that needs one that is not there")
-	}
 	var flow struct {
 		Jobs map[string]struct {
 			Needs    string

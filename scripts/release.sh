@@ -33,7 +33,7 @@ trap 'exit 130' INT TERM HUP
 rm -rf dist
 
 # The go command derives the version from the tags, and writes it into any program of the module.
-go build -buildvcs=true -o "$work/stamped" ./internal/cmd/apicheck
+go build -buildvcs=true -o "$work/stamped" ./internal/cmd/protocolgen
 VERSION=$(scripts/package-version.sh "$work/stamped")
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 COMMIT_DATE=$(git log -1 --format=%cd --date=format-local:%Y-%m-%dT%H:%M:%SZ)

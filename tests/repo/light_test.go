@@ -1,10 +1,21 @@
 package repo
 
 import (
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
 	"testing"
+)
+
+// The prefixes of modules that a part of holdfast must do without.
+var (
+	plotModules      = []string{"gonum.org/", "golang.org/x/image", "codeberg.org/go-"}
+	containerModules = []string{"github.com/testcontainers/", "github.com/moby/"}
+	toolModules      = []string{
+		"github.com/chromedp/", "github.com/dop251/goja", "github.com/rhysd/actionlint", "honnef.co/go/tools",
+		"golang.org/x/exp", "golang.org/x/tools",
+	}
 )
 
 // TestDependencyBudget counts what a user's test has to compile, and a user's program with
@@ -12,11 +23,11 @@ import (
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
-	light(t, ".", 165, 20)
-	light(t, "./cli", 194, 23)
+	light(t, ".", 121, 11, slices.Concat(plotModules, containerModules))
+	light(t, "./cli", 207, 22, containerModules)
 }
 
-func light(t *testing.T, pkg string, mostPackages, mostModules int) {
+func light(t *testing.T, pkg string, mostPackages, mostModules int, forbidden []string) {
 	t.Helper()
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}} {{.Module.Path}}{{end}}", pkg).Output()
 	if err != nil {
@@ -37,4 +48,30 @@ func light(t *testing.T, pkg string, mostPackages, mostModules int) {
 	if len(modules) < 5 {
 		t.Errorf("only %d modules: the go command was asked for something else", len(modules))
 	}
+	for _, module := range withPrefixes(modules, forbidden) {
+		t.Errorf("%s must not depend on %s", pkg, module)
+	}
+}
+
+// Every requirement in go.mod takes part in the version selection of a user's module.
+func TestDevelopmentToolsAreNotRequired(t *testing.T) {
+	t.Chdir(root)
+	mod, err := os.ReadFile("go.mod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, module := range withPrefixes(strings.Fields(string(mod)), toolModules) {
+		t.Errorf("go.mod requires %s: move the code that imports it to the module in ./tools", module)
+	}
+}
+
+// withPrefixes returns the modules that begin with one of the prefixes.
+func withPrefixes(modules, prefixes []string) []string {
+	var found []string
+	for _, module := range modules {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(module, prefix) }) {
+			found = append(found, module)
+		}
+	}
+	return found
 }

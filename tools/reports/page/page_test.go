@@ -111,8 +111,9 @@ func checkSelfContained(t *testing.T, text string, scripts int) {
 	if n != scripts {
 		t.Errorf("the page has %d scripts, want %d", n, scripts)
 	}
+	code := styles(t) + script(t)
 	for _, bad := range []string{"@import", "url(", "fetch(", "XMLHttpRequest", "WebSocket", "innerHTML", "document.write", "eval("} {
-		if strings.Contains(page.PageCSS+page.Script, bad) {
+		if strings.Contains(code, bad) {
 			t.Errorf("the page's own code has %s", bad)
 		}
 	}
@@ -218,7 +219,7 @@ func TestLabels(t *testing.T) {
 			t.Errorf("there is no element %s, which a label refers to", used[1])
 		}
 	}
-	for _, used := range regexp.MustCompile(`\$\("([a-z]+)"\)`).FindAllStringSubmatch(page.ViewJS, -1) {
+	for _, used := range regexp.MustCompile(`\$\("([a-z]+)"\)`).FindAllStringSubmatch(asset(t, "view.js"), -1) {
 		if !ids[used[1]] {
 			t.Errorf("the script uses an element %s that is not there", used[1])
 		}

@@ -1,9 +1,8 @@
-// Apicheck fails if the public API of the module in the working directory is incompatible
-// with its last release.
+// Apicheck fails if the public API of a module is incompatible with its last release.
 //
 // Usage:
 //
-//	apicheck [REVISION]
+//	apicheck [-C DIRECTORY] [REVISION]
 //
 // The default revision is the latest v* tag before HEAD, or [release.First] if there is none.
 // The exit code is 1 for incompatible changes, and 2 if the comparison could not be made.
@@ -11,6 +10,7 @@ package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"go/types"
 	"os"
@@ -25,11 +25,13 @@ import (
 )
 
 func main() {
-	revision := lastRelease()
-	if len(os.Args) > 1 {
-		revision = os.Args[1]
+	dir := flag.String("C", ".", "the directory of the module")
+	flag.Parse()
+	revision := flag.Arg(0)
+	if revision == "" {
+		revision = lastRelease(*dir)
 	}
-	changes, compared, err := check(".", revision)
+	changes, compared, err := check(*dir, revision)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "apicheck:", err)
 		os.Exit(2)
@@ -43,8 +45,8 @@ func main() {
 	}
 }
 
-func lastRelease() string {
-	tag, err := exec.Command("git", "describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "HEAD^").Output()
+func lastRelease(dir string) string {
+	tag, err := exec.Command("git", "-C", dir, "describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "HEAD^").Output()
 	if err != nil {
 		return release.First
 	}

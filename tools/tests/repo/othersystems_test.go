@@ -17,7 +17,7 @@ import (
 // TestOtherSystems checks the types of what people install and import, for systems on
 // which no test runs. To compile all of it would take minutes for each.
 func TestOtherSystems(t *testing.T) {
-	enterRoot(t)
+	t.Chdir("../../..") // the main module
 	for _, system := range []string{"windows/amd64", "darwin/arm64"} {
 		t.Run(system, func(t *testing.T) {
 			for _, e := range typeErrors(t, system, "./cmd/holdfast", ".") {

@@ -13,14 +13,13 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/reports/page"
 )
 
 // browserless runs logic.js, which needs no browser.
 func browserless(t *testing.T) *goja.Runtime {
 	t.Helper()
 	vm := goja.New()
-	if _, err := vm.RunString(page.LogicJS); err != nil {
+	if _, err := vm.RunString(asset(t, "logic.js")); err != nil {
 		t.Fatal(err)
 	}
 	return vm
@@ -61,7 +60,7 @@ func dataOf(t *testing.T, page string) string {
 }
 
 func TestScriptsParse(t *testing.T) {
-	if _, err := goja.Compile("page", page.Script, true); err != nil {
+	if _, err := goja.Compile("page", script(t), true); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -271,7 +270,7 @@ func TestContrast(t *testing.T) {
 // and for the reader's.
 func themes(t *testing.T) map[string]map[string]string {
 	t.Helper()
-	blocks := regexp.MustCompile(`color-scheme: (light|dark);([^}]*)`).FindAllStringSubmatch(page.PageCSS, -1)
+	blocks := regexp.MustCompile(`color-scheme: (light|dark);([^}]*)`).FindAllStringSubmatch(styles(t), -1)
 	if len(blocks) != 3 {
 		t.Fatalf("the style sheet has %d themes, want light and twice dark", len(blocks))
 	}

@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"io"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/rhysd/actionlint"
+)
+
+func TestWorkflowPassesActionlint(t *testing.T) {
+	// This is a link to the file in deploy/github: the test cache ignores paths outside the module.
+	text, err := os.ReadFile("testdata/holdfast-gate.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range lint(t, string(text)) {
+		t.Error(e)
+	}
+	if len(lint(t, strings.Replace(string(text), "needs: shard", "needs: shrad", 1))) == 0 {
+		t.Error("actionlint does not see a job that needs one that is not there")
+	}
+}
+
+func lint(t *testing.T, workflow string) []*actionlint.Error {
+	t.Helper()
+	linter, err := actionlint.NewLinter(io.Discard, &actionlint.LinterOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	errs, err := linter.Lint("holdfast-gate.yml", []byte(workflow), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return errs
+}
