@@ -17,7 +17,7 @@ PACKAGES ?= ./...
 IN_MODULES = ./scripts/in-modules.sh '$(PACKAGES)'
 # The packages with concurrent code of their own. Others show the race detector nothing new.
 RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./harness/simulator ./cluster/sim \
-	./cluster/process/proxies ./internal/app/backend ./serve
+	./cluster/process/proxies ./internal/app ./internal/app/runner ./internal/app/backend ./serve
 # How often bench-searches runs each search.
 ROUNDS ?= 1
 ALL_TAGS = integration,realtime,long
@@ -33,7 +33,7 @@ help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
 
 test: ## the quick tests, which need only Go
-	@$(IN_MODULES) '$(GO) test -vet=off $$packages'
+	@GO=$(GO) $(IN_MODULES) '"$$scripts/go-test.sh" -vet=off $$packages'
 
 integration: install-test-tools ## searches, and tests with servers and other languages in virtual time
 	@GO=$(GO) $(IN_MODULES) '"$$scripts/test-tier.sh" integration "$$packages"'

@@ -9,8 +9,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/frontend/gotest"
 )
 
@@ -95,7 +95,7 @@ func Check(t *testing.T, a App) {
 		},
 	}
 	if a.Handler != nil {
-		config.Handler = func(ctx context.Context, e app.Env) (http.Handler, error) { return a.Handler(ctx, appEnv(e)) }
+		config.Handler = func(ctx context.Context, e runner.Env) (http.Handler, error) { return a.Handler(ctx, appEnv(e)) }
 	}
 	for _, request := range a.Requests {
 		config.Requests = append(config.Requests, actor(request))
@@ -103,15 +103,15 @@ func Check(t *testing.T, a App) {
 	gotest.Check(t, config)
 }
 
-func actor(f func(context.Context, AppEnv) error) app.Func {
+func actor(f func(context.Context, AppEnv) error) runner.Func {
 	if f == nil {
 		return nil
 	}
-	return func(ctx context.Context, e app.Env) error {
+	return func(ctx context.Context, e runner.Env) error {
 		return f(ctx, appEnv(e))
 	}
 }
 
-func appEnv(e app.Env) AppEnv {
+func appEnv(e runner.Env) AppEnv {
 	return AppEnv{Worker: e.Worker, Redis: e.Redis, Options: e.Options, Dial: e.Dial, HTTP: e.HTTP}
 }

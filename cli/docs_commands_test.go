@@ -136,11 +136,15 @@ func (c commandChecker) checkGo(verb string, args []string) error {
 	if !slices.Contains(strings.Fields("build doc env generate get install list mod run test tool vet"), verb) {
 		return fmt.Errorf("unknown command go %s", verb)
 	}
+	module := ".."
+	if len(args) > 1 && args[0] == "-C" {
+		module = path.Join(module, args[1])
+	}
 	for i, arg := range args {
 		if !strings.HasPrefix(arg, "./") || arg == "./..." || placeholder.MatchString(arg) {
 			continue
 		}
-		dir := path.Join("..", strings.TrimSuffix(arg, "/..."))
+		dir := path.Join(module, strings.TrimSuffix(arg, "/..."))
 		if arg == "./cmd/locks" {
 			dir = "../examples/orders/cmd/locks"
 		}

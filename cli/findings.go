@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -31,7 +31,7 @@ func withExtension(path, extension string) string {
 }
 
 // storeFinding writes the report of a finding, and beside it the data for replay, report and serve.
-func (f *testFlags) storeFinding(found *app.Finding) error {
+func (f *testFlags) storeFinding(found *finding.Finding) error {
 	if f.out == "" || found.Timeline == nil {
 		return nil
 	}
@@ -58,7 +58,7 @@ func (f *testFlags) canRestore(arguments string) bool {
 
 // readFinding reads the finding that a path names: its JSON file, its page, or a directory that has
 // only this one. The finding is nil if the path is something else, such as the run of a lock.
-func readFinding(path string) (string, *app.StoredFinding, error) {
+func readFinding(path string) (string, *finding.Stored, error) {
 	if entries, err := os.ReadDir(path); err == nil {
 		return onlyFinding(path, entries)
 	}
@@ -70,36 +70,36 @@ func readFinding(path string) (string, *app.StoredFinding, error) {
 	case !isFile(path):
 		return "", nil, &usageError{msg: fmt.Sprintf("the page has no data beside it: keep %s with it, or name the directory of a lock's run", path)}
 	}
-	finding, err := app.ReadFinding(os.OpenFile, path)
-	if errors.Is(err, app.ErrNoFinding) {
+	stored, err := finding.Read(os.OpenFile, path)
+	if errors.Is(err, finding.ErrFormat) {
 		return "", nil, nil
 	}
-	return path, finding, err
+	return path, stored, err
 }
 
 func isRunDirectory(dir string) bool {
 	return isFile(filepath.Join(dir, store.RunFile)) || isFile(filepath.Join(dir, store.VerdictFile))
 }
 
-func onlyFinding(dir string, entries []os.DirEntry) (path string, finding *app.StoredFinding, _ error) {
+func onlyFinding(dir string, entries []os.DirEntry) (path string, stored *finding.Stored, _ error) {
 	var paths []string
 	for _, entry := range entries {
 		if entry.IsDir() || filepath.Ext(entry.Name()) != ".json" {
 			continue
 		}
 		if file, f, _ := readFinding(filepath.Join(dir, entry.Name())); f != nil { // other files may be anything
-			path, finding = file, f
+			path, stored = file, f
 			paths = append(paths, file)
 		}
 	}
 	if len(paths) > 1 {
 		return "", nil, &usageError{msg: fmt.Sprintf("%s has several findings; name one of them: %s", dir, strings.Join(paths, ", "))}
 	}
-	return path, finding, nil
+	return path, stored, nil
 }
 
 // reportFinding writes the page of the finding at path to out, or else beside it.
-func reportFinding(cmd *cobra.Command, std streams, path string, finding *app.StoredFinding, out string) error {
+func reportFinding(cmd *cobra.Command, std streams, path string, stored *finding.Stored, out string) error {
 	if cmd.Flags().Changed("png") {
 		return usage("holdfast report --help", "--png draws the plots of a lock's run; a finding in an application has none")
 	}
@@ -107,7 +107,7 @@ func reportFinding(cmd *cobra.Command, std streams, path string, finding *app.St
 	if err := rejectIfInput(cmd, "--output", out, path); err != nil {
 		return err
 	}
-	if err := intoFile("--output", out, finding.WriteHTML); err != nil {
+	if err := intoFile("--output", out, stored.WriteHTML); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintln(std.out, out)
@@ -115,18 +115,18 @@ func reportFinding(cmd *cobra.Command, std streams, path string, finding *app.St
 }
 
 // replayFinding prints the command of the finding at path, and runs it.
-func replayFinding(ctx context.Context, std streams, path string, finding *app.StoredFinding, out string) error {
-	fmt.Fprintf(std.out, "%s\n\n", reports.Inert(reports.Printable(testPrefix()+finding.Arguments)))
-	if finding.Redacted {
+func replayFinding(ctx context.Context, std streams, path string, stored *finding.Stored, out string) error {
+	fmt.Fprintf(std.out, "%s\n\n", reports.Inert(reports.Printable(testPrefix()+stored.Arguments)))
+	if stored.Redacted {
 		return fmt.Errorf("%s: a secret was not stored; put it in place of %s and run the command above", path, secret.Word)
 	}
-	args, err := unquoteWords(finding.Arguments)
+	args, err := unquoteWords(stored.Arguments)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	test := newTest(std)
 	test.SetContext(ctx)
-	if err := test.ParseFlags(append([]string{"--name", finding.Application, "--out", out}, args...)); err != nil {
+	if err := test.ParseFlags(append([]string{"--name", stored.Application, "--out", out}, args...)); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	return test.RunE(test, test.Flags().Args())

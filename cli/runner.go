@@ -8,7 +8,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/frontend/packagetest"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -96,11 +97,11 @@ func (f *runnerFlags) lockReplay(c *reports.Case) string {
 }
 
 // prepareSearch gives the search of an application its saved plans.
-func (f *runnerFlags) prepareSearch(io streams, s *app.Search) error {
+func (f *runnerFlags) prepareSearch(io streams, s *search.Search) error {
 	if !f.used() {
 		return nil
 	}
-	s.Replay = func(p *app.Plan) string {
+	s.Replay = func(p *plan.Plan) string {
 		if p == nil {
 			return f.replayLine("")
 		}

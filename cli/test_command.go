@@ -10,10 +10,15 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
@@ -78,11 +83,11 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 }
 
 func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
-	search, err := f.search()
+	s, err := f.search()
 	if err != nil {
 		return err
 	}
-	if err := f.runner.prepareSearch(io, &search); err != nil {
+	if err := f.runner.prepareSearch(io, &s); err != nil {
 		return err
 	}
 	baseline, err := f.readBaseline()
@@ -98,15 +103,15 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 		}
 	}
 	if baseline != nil {
-		search.Name = f.nameIn(baseline)
+		s.Name = f.nameIn(baseline)
 	}
-	appsearch.UseBaseline(&search, baseline, f.update)
-	result, err := searchApplication(ctx, io, f, search)
+	appsearch.UseBaseline(&s, baseline, f.update)
+	result, err := searchApplication(ctx, io, f, s)
 	if result == nil {
 		return err
 	}
 	result.Baseline, result.RunID, result.Interrupted = baseline, f.outputs.runID, ctx.Err() != nil
-	result.Suite.Fingerprint = fmt.Sprintf("%x", sha256.Sum256([]byte(f.replay(search.Only))))
+	result.Suite.Fingerprint = fmt.Sprintf("%x", sha256.Sum256([]byte(f.replay(s.Only))))
 	result.Settle()
 	if f.update && !result.Interrupted {
 		err = errors.Join(err, updateBaseline(io, f.Baseline, result))
@@ -119,44 +124,50 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 }
 
 // searchApplication returns the report of a search, or nil if it could not start.
-func searchApplication(ctx context.Context, io streams, f *testFlags, search app.Search) (_ *reports.Gate, err error) {
+func searchApplication(ctx context.Context, io streams, f *testFlags, s search.Search) (_ *reports.Gate, err error) {
 	scratch, err := child.TempDir(os.TempDir())
 	if err != nil {
 		return nil, fmt.Errorf("create a scratch directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	program := f.program()
+	program := subprocess.NewOptions(f.Options)
 	program.Scratch = scratch
-	if search.Cloned && search.Only == nil {
+	execution := app.Execution{
+		Engine: engine.Engine{Subject: app.Subject{}, Command: testWorker, Workers: &engine.Workers{}},
+		Copies: copies.Config{
+			Disabled: strings.EqualFold(os.Getenv(adapter.CopiesVariable), "off"),
+			Cloned:   s.CloneDatabases && s.Only == nil,
+		},
+	}
+	if execution.Copies.Cloned {
 		drop, failed := program.CloneDatabases(ctx, runtime.GOMAXPROCS(0))
 		if failed != nil {
 			return nil, fmt.Errorf("%w. Correct that, or run without --clone-databases", failed)
 		}
 		defer func() { err = errors.Join(err, drop()) }()
 	}
-	if search.BuildOptions, err = json.Marshal(program); err != nil {
+	if execution.BuildOptions, err = json.Marshal(program); err != nil {
 		return nil, err
 	}
-	search.Engine = engine.Engine{Subject: app.Subject{}, Command: testWorker, Workers: &engine.Workers{}}
-	defer search.Engine.Workers.Close()
-	bar := &progress{w: io.err, what: "running " + search.Name + " without faults", thing: "finding", things: "findings", openEnded: true}
+	defer execution.Engine.Workers.Close()
+	bar := &progress{w: io.err, what: "running " + s.Name + " without faults", thing: "finding", things: "findings", openEnded: true}
 	bar.style, bar.color = progressStyleFor(io.err, f.quiet)
 	bar.start()
-	search.Planned, search.Ran = bar.planned, bar.step
-	search.Found = func(found *app.Finding) {
+	s.Planned, s.Ran = bar.planned, bar.step
+	s.Found = func(found *finding.Finding) {
 		if v := found.Violation(); !f.quiet {
-			bar.addFinding(foundLine(search.Name, v.Severity, v.Title, v))
+			bar.addFinding(foundLine(s.Name, v.Severity, v.Title, v))
 		}
 	}
 	if !f.quiet {
-		search.Slow = func(reason string) { bar.above("holdfast: " + reason) }
+		execution.Copies.Slow = func(reason string) { bar.above("holdfast: " + reason) }
 	}
-	findings, cases := search.Run(ctx)
+	findings, cases := app.Test(ctx, s, execution)
 	bar.end()
 	for _, found := range findings {
 		err = errors.Join(err, f.storeFinding(found))
 	}
-	return new(reports.Gate(search.Report(cases))), err
+	return new(reports.Gate(s.Report(cases))), err
 }
 
 // testWorkerVerb is the hidden command of the processes that execute an application's runs.

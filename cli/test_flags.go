@@ -12,16 +12,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -158,7 +160,7 @@ func adviseOnProgram(name string) string {
 
 // parseServers checks --real and --redis.
 func (f *testFlags) parseServers() (err error) {
-	if f.redisAddresses, err = app.ParseRedis(f.Redis); err != nil {
+	if f.redisAddresses, err = deployment.ParseRedis(f.Redis); err != nil {
 		return usage(tryTest, "--redis %v", err)
 	}
 	if f.CloneDatabases && len(f.Real) == 0 {
@@ -182,21 +184,15 @@ func (f *testFlags) parseServers() (err error) {
 	return nil
 }
 
-// program returns the options with which a worker process builds the application.
-func (f *testFlags) program() subprocess.Options {
-	return subprocess.Options{
-		Command: f.Command, Requests: f.Requests, Setup: f.Setup, Check: f.Check, Once: f.Once,
-		Real: f.Real, Redis: f.Redis,
-	}
-}
+// secrets returns the secrets in the options and in the environment.
+func (f *testFlags) secrets() secret.Redactor { return subprocess.NewOptions(f.Options).Secrets() }
 
 // search returns the search that the flags describe, without its engine.
-func (f *testFlags) search() (app.Search, error) {
-	s := app.Search{
-		Options: f.Options, Requests: len(f.Requests), Exclusive: len(f.Real) > 0, Cloned: f.CloneDatabases,
-		Deployment: app.Deployment{Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses},
-		NoCopies:   strings.EqualFold(os.Getenv(adapter.CopiesVariable), "off"),
-		Replay:     func(p *app.Plan) string { return importPaths() + f.replay(p) },
+func (f *testFlags) search() (search.Search, error) {
+	s := search.Search{
+		Options: f.Options, Commands: len(f.Requests),
+		Deployment: deployment.Deployment{Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses},
+		Replay:     func(p *plan.Plan) string { return importPaths() + f.replay(p) },
 	}
 	s.Name = f.applicationName()
 	shard, err := gate.ParseShard(f.shard)
@@ -205,11 +201,11 @@ func (f *testFlags) search() (app.Search, error) {
 	}
 	s.Shard, s.Shards = shard.I, shard.Of
 	if f.plan != "" {
-		plan, err := app.ParsePlan(f.plan)
+		only, err := plan.Parse(f.plan)
 		if err != nil {
 			return s, usage(tryTest, "--plan %v", err)
 		}
-		s.Only = &plan
+		s.Only = &only
 	}
 	appsearch.StartBudget(&s)
 	return s, nil

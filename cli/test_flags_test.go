@@ -41,8 +41,8 @@ func TestRequestOption(t *testing.T) {
 			}
 			continue
 		}
-		if search, _ := f.search(); err != nil || !slices.Equal(f.Requests, c.want) || search.Requests != len(c.want) {
-			t.Errorf("%q %q: %d requests %q, %v", c.section, c.args, search.Requests, f.Requests, err)
+		if search, _ := f.search(); err != nil || !slices.Equal(f.Requests, c.want) || search.Commands != len(c.want) {
+			t.Errorf("%q %q: %d requests %q, %v", c.section, c.args, search.Commands, f.Requests, err)
 		}
 	}
 }
@@ -122,8 +122,8 @@ func TestCloneDatabasesOption(t *testing.T) {
 	} {
 		f, err := parseTestFlags(t, "clone-databases: true\n  "+section)
 		search, _ := f.search()
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) || !search.Cloned {
-			t.Errorf("%s: cloned: %v, %v, want %q", section, search.Cloned, err, want)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) || !search.CloneDatabases {
+			t.Errorf("%s: cloned: %v, %v, want %q", section, search.CloneDatabases, err, want)
 		}
 	}
 }

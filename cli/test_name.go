@@ -23,7 +23,7 @@ func (f *testFlags) nameIn(baseline *reports.GateBaseline) string {
 // nameOr returns the value of --name, or else a program's name without secrets.
 func (f *testFlags) nameOr(name string, isCode bool) string {
 	if !isCode {
-		name = f.program().Secrets().Redact(name)
+		name = f.secrets().Redact(name)
 	}
 	return cmp.Or(f.Name, name)
 }

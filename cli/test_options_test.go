@@ -15,8 +15,8 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/campaign/gate"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
 // tagsOf returns a tag of each field of a struct.
@@ -150,7 +150,7 @@ func TestSavedPlansKeepTheirFormat(t *testing.T) {
 	if err := f.runner.prepareSearch(streams{}, &search); err != nil {
 		t.Fatal(err)
 	}
-	got := search.Replay(&app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute})
+	got := search.Replay(&plan.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute})
 	if want := f.runner.replayLine(f.runner.store.Add("plan", []byte(text)).Name); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

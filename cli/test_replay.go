@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 // replay returns the command that runs a plan, or with nil the whole search.
-func (f *testFlags) replay(plan *app.Plan) string {
-	secrets := f.program().Secrets()
+func (f *testFlags) replay(only *plan.Plan) string {
+	secrets := f.secrets()
 	words := []string{testVerb}
 	add := func(flag, quoted string, given bool) {
 		if given {
@@ -45,8 +45,8 @@ func (f *testFlags) replay(plan *app.Plan) string {
 	if f.Limits {
 		words = append(words, "--show-limits")
 	}
-	if plan != nil {
-		add("plan", runs.Quote(plan.String()), true)
+	if only != nil {
+		add("plan", runs.Quote(only.String()), true)
 	} else { // these only choose plans
 		add("orders", strconv.Itoa(max(f.Orders, 0)), f.Orders != options.DefaultOrders)
 		add("faults", strconv.Itoa(f.Faults), f.Faults > options.DefaultFaults)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/view"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -36,7 +36,7 @@ func (s *server) findings() (rows []findingRow) {
 		if info, err := s.root.Stat(file); err == nil {
 			row.When = info.ModTime().UTC().Format(time.DateTime)
 		}
-		if f, err := app.ReadFinding(s.root.OpenFile, file); err != nil {
+		if f, err := finding.Read(s.root.OpenFile, file); err != nil {
 			row.Title = err.Error()
 		} else {
 			row.URL, row.Application = "/finding/"+escapePath(file), f.Application
@@ -55,7 +55,7 @@ func (s *server) finding(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	f, err := app.ReadFinding(s.root.OpenFile, file)
+	f, err := finding.Read(s.root.OpenFile, file)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusNotFound)
 		return

@@ -11,9 +11,13 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/view"
 )
 
@@ -67,19 +71,20 @@ func marksInTwoSteps(n node) {
 }
 
 func TestLocksAreJudgedWithoutAnInvariant(t *testing.T) {
+	race.Never(t, sameCode)
 	for kind, work := range map[string]func(node){
 		"foreign-release": releasesAfterRefusal, "foreign-extension": extendsWhileWaiting, "renewal-stops": leads, "never-expires": marksInTwoSteps,
 	} {
 		t.Run(kind, func(t *testing.T) {
-			s := app.Search{Options: options.Options{Workers: 2, First: true}}
+			s := search.Search{Options: options.Options{Workers: 2, First: true}}
 			broken, fixed := nodeApp(work, node.paidOnce, false), nodeApp(work, node.paidOnce, true)
 			for range 2 { // with an invariant that holds, and without one
-				if findings, _ := search(t, broken, s); !slices.Equal(bugs(findings), []string{kind}) {
+				if findings, _ := runSearch(t, broken, s); !slices.Equal(bugs(findings), []string{kind}) {
 					t.Errorf("bugs: %v", bugs(findings))
 				}
 				broken.Check, fixed.Check = nil, nil
 			}
-			if _, r := search(t, fixed, s); r.ExitCode != judge.ExitExpected || !strings.Contains(fmt.Sprint(r.NotTested), "only the locking was judged") {
+			if _, r := runSearch(t, fixed, s); r.ExitCode != judge.ExitExpected || !strings.Contains(fmt.Sprint(r.NotTested), "only the locking was judged") {
 				t.Errorf("the twin: %+v %+v", r.Defects, r.NotTested)
 			}
 		})
@@ -87,6 +92,7 @@ func TestLocksAreJudgedWithoutAnInvariant(t *testing.T) {
 }
 
 func TestDataBesideALockIsNotJudgedAsOne(t *testing.T) {
+	race.Never(t, sameCode)
 	for _, set := range [][]any{{"INCR", "state"}, {"SETNX", "state", 1}, {"SET", "state", "busy"}} {
 		a := nodeApp(func(n node) {
 			n.do(set...)
@@ -98,7 +104,7 @@ func TestDataBesideALockIsNotJudgedAsOne(t *testing.T) {
 			n.unlock("lock")
 		}, node.counted, false)
 		a.Check = nil
-		if _, r := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true}}); r.ExitCode != judge.ExitExpected {
+		if _, r := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, First: true}}); r.ExitCode != judge.ExitExpected {
 			t.Errorf("%v: %+v", set, r.Defects)
 		}
 	}
@@ -120,12 +126,12 @@ func TestCausesAreNamed(t *testing.T) {
 			}
 		})
 	}
-	for title, c := range map[string]struct {
+	for cause, c := range map[causes.ID]struct {
 		work   func(node)
 		marked string
 	}{
-		"a job runs again after its lock was released": {locked(func(n node) { n.do("APPEND", "paid", "x") }), "APPEND"},
-		"a write is sent again after its reply was lost": {locked(func(n node) {
+		"rerun-after-release": {locked(func(n node) { n.do("APPEND", "paid", "x") }), "APPEND"},
+		"write-resent": {locked(func(n node) {
 			if n.do("GET", "paid") != "" {
 				return
 			}
@@ -133,31 +139,31 @@ func TestCausesAreNamed(t *testing.T) {
 				n.do("APPEND", "paid", "x")
 			}
 		}), "APPEND paid x -> 2"},
-		"the work takes longer than the lease": {payAfter(func(node) { time.Sleep(3 * time.Second) }), "APPEND"},
-		"the lease is no longer renewed while the work goes on": {payAfter(func(n node) {
+		"work-outlasts-lease": {payAfter(func(node) { time.Sleep(3 * time.Second) }), "APPEND"},
+		"renewal-ends-early": {payAfter(func(n node) {
 			time.Sleep(time.Second)
 			_, _ = n.extend("lock")
 			time.Sleep(3 * time.Second)
 		}), "APPEND"},
-		"a renewal takes the lock again after another worker has had it": {payAfter(func(n node) {
+		"lease-revived": {payAfter(func(n node) {
 			time.Sleep(time.Second)
 			if n.do("EVAL", `if (redis.call("get", KEYS[1]) or ARGV[1]) == ARGV[1] then return redis.call("psetex", KEYS[1], 2000, ARGV[1]) end`, 1, "lock", n.id, "renew") == "" {
 				panic("lost")
 			}
 		}), "EVAL lock 1 renew"},
-		"a worker deletes another worker's lock": {func(n node) { // after a pause, and without harm
+		"foreign-release": {func(n node) { // after a pause, and without harm
 			n.lock("lock")
 			time.Sleep(time.Second)
 			n.do("SET", "paid", "x")
 			n.do("DEL", "lock")
 		}, "DEL lock"},
-		"workers change the same data without a common lock": {func(n node) {
+		"no-common-lock": {func(n node) {
 			if n.do("GET", "paid") == "" {
 				time.Sleep(time.Second)
 				n.do("APPEND", "paid", "x")
 			}
 		}, "APPEND paid x -> 2"},
-		"an acquire that is sent again finds its own lock taken": {func(n node) {
+		"retry-meets-own-lock": {func(n node) {
 			reply, err := n.try("SET", "lock", n.id, "NX", "PX", 2000)
 			if err != nil && !n.tryLock("lock") && n.do("GET", "lock") == fmt.Sprint(n.id) {
 				n.do("SET", "paid", "never")
@@ -167,11 +173,11 @@ func TestCausesAreNamed(t *testing.T) {
 				n.unlock("lock")
 			}
 		}, "SET lock"},
-		"a holder shortens its own lease": {payAfter(func(n node) {
+		"lease-shortened": {payAfter(func(n node) {
 			n.do("PEXPIRE", "lock", 2)
 			time.Sleep(time.Second)
 		}), "PEXPIRE"},
-		"the invariant breaks, and the cause was not determined": {func(n node) { // a throttle's expiry is no cause
+		"race": {func(n node) { // a throttle's expiry is no cause
 			for range 3 {
 				n.tryLock("throttle")
 				time.Sleep(3 * time.Second)
@@ -180,12 +186,13 @@ func TestCausesAreNamed(t *testing.T) {
 			n.do("SET", "paid", strings.Repeat("x", len(n.do("GET", "paid"))+n.id))
 		}, ""},
 	} {
-		t.Run(title, func(t *testing.T) {
-			findings, _ := search(t, nodeApp(c.work, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2, First: true}})
-			v := findings[len(findings)-1].Violation()
+		t.Run(string(cause), func(t *testing.T) {
+			findings, _ := runSearch(t, nodeApp(c.work, node.paidOnce, false), search.Search{Options: options.Options{Workers: 2, First: true}})
+			f := findings[len(findings)-1]
+			v := f.Violation()
 			marked := slices.ContainsFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit && strings.HasPrefix(s.What, c.marked) })
-			if v.Title != title || marked != (c.marked != "") {
-				t.Errorf("%+v", v)
+			if f.Cause != cause || marked != (c.marked != "") {
+				t.Errorf("%s: %+v", f.Cause, v)
 			}
 		})
 	}
@@ -198,10 +205,10 @@ func TestOnlyALockThatShouldExpireIsBlamedForStaying(t *testing.T) {
 			n.do("SET", "paid", "x")
 		}
 	}
-	for title, work := range map[string]func(node){"stays taken for ever": marksInTwoSteps, "not determined": marksForEver} {
-		findings, _ := search(t, nodeApp(work, isConsistent, false), app.Search{Options: options.Options{Workers: 2, First: true}})
-		if v := findings[0].Violation(); !strings.HasSuffix(v.Title, title) {
-			t.Errorf("want %q: %+v", title, v)
+	for cause, work := range map[causes.ID]func(node){"never-expires": marksInTwoSteps, "interrupted": marksForEver} {
+		findings, _ := runSearch(t, nodeApp(work, isConsistent, false), search.Search{Options: options.Options{Workers: 2, First: true}})
+		if f := findings[0]; f.Cause != cause {
+			t.Errorf("got %s, want %s: %+v", f.Cause, cause, f.Violation())
 		}
 	}
 }
@@ -227,7 +234,7 @@ func TestSIGTERMWithinTheGracePeriodOfTheEnd(t *testing.T) {
 		n.unlock("lock")
 	}
 	for fixed, want := range map[bool][]string{false: {"renewal-stops"}, true: nil} {
-		findings, _ := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Options: options.Options{Workers: 2, First: true, Grace: 3 * time.Second}})
+		findings, _ := runSearch(t, nodeApp(work, node.paidOnce, fixed), search.Search{Options: options.Options{Workers: 2, First: true, Grace: 3 * time.Second}})
 		if !slices.Equal(bugs(findings), want) {
 			t.Errorf("got %v, want %v", bugs(findings), want)
 		}
@@ -250,13 +257,13 @@ func TestKeysAreClassifiedByTheirUse(t *testing.T) {
 		n.count()
 		n.unlock("cache")
 	}, node.counted, false)
-	plan, _ := app.ParsePlan("0s,0s/1m")
+	plan, _ := plan.Parse("0s,0s/1m")
 	for declared, want := range map[string]string{
 		"":          "[cache] [lease (throttle) lock (cache entry) mutex (housekeeping)]",
 		"c*e mute?": "[cache mutex] []",
 		"ache":      "[] []",
 	} {
-		_, r := search(t, a, app.Search{Options: options.Options{Workers: 2, LockKeys: strings.Fields(declared)}, Only: &plan})
+		_, r := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, LockKeys: strings.Fields(declared)}, Only: &plan})
 		if got := fmt.Sprint(r.Coverage().Locks, r.Coverage().OtherKeys); got != want || declared == "ache" && r.ExitCode != judge.ExitUnknown {
 			t.Errorf("%q: got %s and exit code %d, want %s", declared, got, r.ExitCode, want)
 		}
@@ -264,7 +271,7 @@ func TestKeysAreClassifiedByTheirUse(t *testing.T) {
 }
 
 func TestScheduleFoldsPollsAndSplitsPipelines(t *testing.T) {
-	findings, _ := search(t, nodeApp(func(n node) {
+	findings, _ := runSearch(t, nodeApp(func(n node) {
 		n.lock("lock")
 		time.Sleep(time.Second)
 		_, _ = n.client.Pipelined(context.Background(), func(p redis.Pipeliner) error {
@@ -272,7 +279,7 @@ func TestScheduleFoldsPollsAndSplitsPipelines(t *testing.T) {
 			return p.Set(context.Background(), "state", "done", 0).Err()
 		})
 		n.unlock("lock")
-	}, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2}})
+	}, node.paidOnce, false), search.Search{Options: options.Options{Workers: 2}})
 	var rows []string
 	for _, s := range findings[0].Violation().Schedule {
 		rows = append(rows, s.What)
@@ -290,12 +297,12 @@ func TestScheduleMarksTheRightCommandOfAPipeline(t *testing.T) {
 		}
 		_, _ = p.Exec(context.Background())
 	}
-	findings, _ := search(t, nodeApp(func(n node) {
+	findings, _ := runSearch(t, nodeApp(func(n node) {
 		n.lock("lock")
 		pipeline(n, []any{"APPEND", "paid", "x"}, []any{"EVALSHA", strings.Repeat("0", 40), 1, "stats"}, []any{"EXISTS", "config"})
 		n.do("EVAL", "return 1", 1, "stats")
 		pipeline(n, []any{"DEL", "lock"}, []any{"EXISTS", "lock"})
-	}, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2}})
+	}, node.paidOnce, false), search.Search{Options: options.Options{Workers: 2}})
 	var text string
 	for _, s := range findings[0].Violation().Schedule {
 		text += fmt.Sprintln(s.What, s.Culprit)
@@ -317,7 +324,7 @@ func TestABaselineAcceptsAFindingUnderItsFormerKind(t *testing.T) {
 	}
 	isPaid := func(n node) bool { return n.do("GET", "paid") != "" }
 	for _, c := range []struct {
-		app            *app.App
+		app            *runner.App
 		scenario, kind string
 		want           int
 	}{
@@ -326,7 +333,7 @@ func TestABaselineAcceptsAFindingUnderItsFormerKind(t *testing.T) {
 		{nodeApp(extendsWhileWaiting, node.paidOnce, false), "lose-reply", "interrupted", judge.ExitViolation},
 	} {
 		entry := judge.Finding{Lock: "shop", Scenario: judge.SearchPrefix + c.scenario, Check: judge.InvariantCheck, Kind: c.kind}
-		findings, r := search(t, c.app, app.Search{Options: options.Options{Workers: 2}, Accepted: func(f judge.Finding) bool { return f == entry }})
+		findings, r := runSearch(t, c.app, search.Search{Options: options.Options{Workers: 2}, Accepted: func(f judge.Finding) bool { return f == entry }})
 		r.Baseline = &judge.Baseline{Findings: []judge.Finding{entry}}
 		r.Evaluate()
 		if r.ExitCode != c.want || len(bugs(findings)) != 1 {
@@ -353,7 +360,7 @@ func TestALostReplyWithoutAVerdictHidesNoOtherBug(t *testing.T) {
 		}
 	}
 	for fixed, want := range map[bool]int{false: judge.ExitViolation, true: judge.ExitUnknown} {
-		if _, r := search(t, nodeApp(work, node.paidOnce, fixed), app.Search{Options: options.Options{Workers: 2}}); r.ExitCode != want {
+		if _, r := runSearch(t, nodeApp(work, node.paidOnce, fixed), search.Search{Options: options.Options{Workers: 2}}); r.ExitCode != want {
 			t.Errorf("got exit code %d, want %d: %+v", r.ExitCode, want, r.Defects)
 		}
 	}
@@ -372,7 +379,7 @@ func TestStaleWriteUnderALaterLeaseIsMarked(t *testing.T) {
 		n.unlock("lock")
 	}
 	isComplete := func(n node) bool { return n.do("GET", "paid") == n.do("GET", "log") }
-	findings, _ := search(t, nodeApp(work, isComplete, false), app.Search{Options: options.Options{Workers: 2, First: true}})
+	findings, _ := runSearch(t, nodeApp(work, isComplete, false), search.Search{Options: options.Options{Workers: 2, First: true}})
 	v := findings[0].Violation()
 	marked := v.Schedule[slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit })].What
 	if v.Kind != "work-outlasts-lease" || !strings.HasPrefix(marked, "SET paid") {
@@ -392,7 +399,7 @@ func TestDiagramShowsTheStaleRead(t *testing.T) {
 		}
 		n.unlock("lock")
 	}
-	findings, _ := search(t, nodeApp(work, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2, First: true}})
+	findings, _ := runSearch(t, nodeApp(work, node.paidOnce, false), search.Search{Options: options.Options{Workers: 2, First: true}})
 	rows := findings[0].Stored().Schedule.Events
 	culprit := rows[slices.IndexFunc(rows, func(e view.Event) bool { return e.Culprit })]
 	if !slices.ContainsFunc(rows, func(e view.Event) bool { return e.Who == culprit.Who && strings.HasPrefix(e.What, "GET paid") }) {

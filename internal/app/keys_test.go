@@ -6,15 +6,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 )
 
 func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
 	for lock, data := range map[string]string{"/map/0/0.png-lock": "/map/0/0.png", "lock_7": "page_7", "lock7": "page7"} {
 		t.Run(lock, func(t *testing.T) {
 			a := shop{}.app()
-			a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+			a.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
 				if e.Redis.Exists(ctx, data).Val() == 1 || !e.Redis.SetNX(ctx, lock, e.Worker, ttl).Val() {
 					return nil
 				}
@@ -23,7 +24,7 @@ func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
 				node{client: e.Redis, id: e.Worker}.unlock(lock)
 				return nil
 			})
-			if findings, report := search(t, a, app.Search{Options: options.Options{Workers: 2}}); report.ExitCode != 0 {
+			if findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2}}); report.ExitCode != 0 {
 				t.Errorf("exit code %d with %q", report.ExitCode, bugs(findings))
 			}
 		})
@@ -32,14 +33,14 @@ func TestDataWithANameLikeItsLockIsNoLock(t *testing.T) {
 
 func TestBrokerMutexIsTestedIfItIsTheOnlyLock(t *testing.T) {
 	a := shop{}.app()
-	a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+	a.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
 		if !e.Redis.SetNX(ctx, "unacked_mutex", e.Worker, 0).Val() {
 			return nil
 		}
 		e.Redis.Expire(ctx, "unacked_mutex", ttl)
 		return e.Redis.Del(ctx, "unacked_mutex").Err()
 	})
-	if findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true}}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
+	if findings, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, First: true}}); !slices.Equal(bugs(findings), []string{"never-expires"}) {
 		t.Errorf("got %q", bugs(findings))
 	}
 }
@@ -58,11 +59,11 @@ func TestSeededDataIsNoLock(t *testing.T) {
 		}
 		n.unlock(lock)
 	}
-	findings, _ := search(t, nodeApp(spend, node.paidOnce, false), app.Search{Options: options.Options{First: true}})
-	if title := findings[0].Violation().Title; title != "workers change the same data under different locks" {
-		t.Errorf("got %q", title)
+	findings, _ := runSearch(t, nodeApp(spend, node.paidOnce, false), search.Search{Options: options.Options{First: true}})
+	if cause := findings[0].Cause; cause != "different-locks" {
+		t.Errorf("got %q", cause)
 	}
-	_, report := search(t, nodeApp(spend, node.paidOnce, true), app.Search{})
+	_, report := runSearch(t, nodeApp(spend, node.paidOnce, true), search.Search{})
 	if locks := report.Cases[0].Coverage.Locks; !slices.Equal(locks, []string{"lock:card"}) {
 		t.Errorf("the locks are %q", locks)
 	}
@@ -78,7 +79,7 @@ func TestALockThatSeldomGuardsAWriteIsOne(t *testing.T) {
 		}
 		n.unlock("lock")
 	}
-	_, report := search(t, nodeApp(work, node.paidOnce, true), app.Search{})
+	_, report := runSearch(t, nodeApp(work, node.paidOnce, true), search.Search{})
 	if locks := report.Cases[0].Coverage.Locks; !slices.Contains(locks, "lock") {
 		t.Errorf("the locks are %q", locks)
 	}

@@ -8,8 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
@@ -35,7 +36,7 @@ func TestLocksOnSeveralServers(t *testing.T) {
 		"no lock in an outage":          {redlock{servers: threeServers[:1], failsOpen: true}, "write-without-lock", "a server had gone down"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findings, report := c.lock.search(t, app.Search{Options: options.Options{First: !needs.Long()}})
+			findings, report := c.lock.search(t, search.Search{Options: options.Options{First: !needs.Long()}})
 			if got := strings.Join(bugs(findings), " "); got != c.bug || c.bug == "" && report.ExitCode != judge.ExitExpected {
 				t.Fatalf("bugs %q and exit code %d, want %q\n%+v\n%+v", got, report.ExitCode, c.bug, report.NotTested, report.Defects)
 			}
@@ -53,8 +54,8 @@ func TestLocksOnSeveralServers(t *testing.T) {
 
 func TestANamedServerBesideSentinel(t *testing.T) {
 	needs.Programs(t, "cc", "redis-server")
-	plan, _ := app.ParsePlan("0s,20ms/1m/w1/failover/1/0s")
-	findings, r := redlock{servers: threeServers[:1]}.search(t, app.Search{Only: &plan, Deployment: sentinel})
+	plan, _ := plan.Parse("0s,20ms/1m/w1/failover/1/0s")
+	findings, r := redlock{servers: threeServers[:1]}.search(t, search.Search{Only: &plan, Deployment: sentinel})
 	if len(findings) != 1 || !strings.Contains(fmt.Sprint(findings[0].Timeline), "a:6379 fails over") {
 		t.Errorf("%+v\n%+v", r.Defects, r.NotTested)
 	}

@@ -11,7 +11,13 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -27,7 +33,7 @@ type redlock struct {
 	fallsBack, failsOpen, tokenPerServer bool
 }
 
-func (l redlock) worker(ctx context.Context, e app.Env, connect app.Connect) error {
+func (l redlock) worker(ctx context.Context, e runner.Env, connect connector) error {
 	var nodes []*redis.Client
 	for _, address := range l.servers {
 		node := connect(address)
@@ -74,39 +80,39 @@ func (l redlock) worker(ctx context.Context, e app.Env, connect app.Connect) err
 	if l.renews {
 		defer l.renew(extend)()
 	}
-	data := connect(app.RedisAddress)
+	data := connect(runner.RedisAddress)
 	defer data.Close()
 	return l.sell(ctx, data, fmt.Sprint("order-", e.Worker), release, extend)
 }
 
-func (l redlock) search(t *testing.T, s app.Search) ([]*app.Finding, *judge.Report) {
+func (l redlock) search(t *testing.T, s search.Search) ([]*finding.Finding, *judge.Report) {
 	t.Helper()
 	if l.servers == nil {
 		l.servers = threeServers
 	}
 	a := l.app()
-	a.Worker, s.Deployment.Redis, s.Workers = app.ConnectingFunc(l.worker), l.servers, 2
-	return search(t, a, s)
+	a.Worker, s.Deployment.Redis, s.Workers = connectingFunc(l.worker), l.servers, 2
+	return runSearch(t, a, s)
 }
 
 func TestANamedServerFailsOverAlone(t *testing.T) {
-	plan, _ := app.ParsePlan("0s,20ms/1m/w1/failover/1/0s")
+	plan, _ := plan.Parse("0s,20ms/1m/w1/failover/1/0s")
 	for servers, want := range map[int]int{1: 1, 3: 0} {
-		if findings, r := (redlock{servers: threeServers[:servers]}).search(t, app.Search{Only: &plan}); len(findings) != want || r.ExitCode != judge.ExitExpected {
+		if findings, r := (redlock{servers: threeServers[:servers]}).search(t, search.Search{Only: &plan}); len(findings) != want || r.ExitCode != judge.ExitExpected {
 			t.Errorf("a lock on %d servers: exit code %d with %+v", servers, r.ExitCode, r.Defects)
 		}
 	}
 }
 
-func runOnThreeServers(t *testing.T, worker app.ConnectingFunc) *app.Trace {
-	plan, _ := app.ParsePlan("0s/1m")
-	return (&app.App{Worker: worker}).Run(plan, app.Setting{Context: t.Context(), Deployment: app.Deployment{Redis: threeServers}})
+func runOnThreeServers(t *testing.T, worker connectingFunc) *trace.Trace {
+	plan, _ := plan.Parse("0s/1m")
+	return (&runner.App{Worker: worker}).Run(plan, runner.Setting{Context: t.Context(), Locks: facts.NewWatcher(facts.NewProfile(nil)), Deployment: deployment.Deployment{Redis: threeServers}})
 }
 
 func TestServersShareNeitherDataNorInstants(t *testing.T) {
 	var counts []int64
-	trace := runOnThreeServers(t, func(ctx context.Context, _ app.Env, connect app.Connect) error {
-		for _, address := range []string{"a:6379", "b:6379", "127.0.0.1:6381", app.RedisAddress, "A:6379", "other:6379"} {
+	trace := runOnThreeServers(t, func(ctx context.Context, _ runner.Env, connect connector) error {
+		for _, address := range []string{"a:6379", "b:6379", "127.0.0.1:6381", runner.RedisAddress, "A:6379", "other:6379"} {
 			counts = append(counts, connect(address).Incr(ctx, "n").Val())
 		}
 		return nil
@@ -122,8 +128,8 @@ func TestServersShareNeitherDataNorInstants(t *testing.T) {
 
 func TestPasswordsAndDatabaseNumbers(t *testing.T) {
 	var counts []int64
-	runOnThreeServers(t, func(ctx context.Context, _ app.Env, connect app.Connect) error {
-		for _, address := range []string{app.RedisAddress, "a:6379"} {
+	runOnThreeServers(t, func(ctx context.Context, _ runner.Env, connect connector) error {
+		for _, address := range []string{runner.RedisAddress, "a:6379"} {
 			for _, db := range []int{0, 15, 15} {
 				o := *connect(address).Options()
 				o.Username, o.Password, o.DB = "shop", "hunter2", db

@@ -6,18 +6,19 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 )
 
 // processes gives a worker function process IDs: 70000 to the first start, and id to all later ones.
 type processes struct {
-	app.Func
+	runner.Func
 	id      int
 	started atomic.Bool
 }
 
-func (p *processes) Start(c *app.Client) app.Instance {
+func (p *processes) Start(c *runner.Client) runner.Instance {
 	if !p.started.Swap(true) {
 		return process{p.Func.Start(c), 70000}
 	}
@@ -25,7 +26,7 @@ func (p *processes) Start(c *app.Client) app.Instance {
 }
 
 type process struct {
-	app.Instance
+	runner.Instance
 	id int
 }
 
@@ -35,7 +36,7 @@ func TestProcessIDDoesNotReplaceAConstant(t *testing.T) {
 	report := func(id int) string {
 		a := shop{}.app()
 		a.Worker = &processes{id: id, Func: shop{plainDelete: true}.worker}
-		findings, _ := search(t, a, app.Search{Options: options.Options{First: true}})
+		findings, _ := runSearch(t, a, search.Search{Options: options.Options{First: true}})
 		if len(findings) == 0 {
 			t.Fatal("no finding")
 		}

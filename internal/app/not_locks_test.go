@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // These programs have no lock, but set and delete a key as a lock would.
@@ -42,14 +43,15 @@ var withoutLocks = map[string]func(node){
 }
 
 func TestAKeyThatKeepsNobodyOutIsNotJudged(t *testing.T) {
+	race.Never(t, sameCode)
 	for name, work := range withoutLocks {
 		t.Run(name, func(t *testing.T) {
 			a := nodeApp(work, func(n node) bool { return n.do("DBSIZE") != "" }, false)
-			if findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true}}); len(findings) > 0 {
+			if findings, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, First: true}}); len(findings) > 0 {
 				t.Errorf("with an invariant that holds: %+v", findings[0].Violation())
 			}
 			a.Check = nil
-			if _, r := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true}}); r.ExitCode != judge.ExitUnknown || !strings.Contains(fmt.Sprint(r.NotTested), "--lock-key") {
+			if _, r := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, First: true}}); r.ExitCode != judge.ExitUnknown || !strings.Contains(fmt.Sprint(r.NotTested), "--lock-key") {
 				t.Errorf("without one: %+v %+v", r.Defects, r.NotTested)
 			}
 		})
@@ -59,7 +61,7 @@ func TestAKeyThatKeepsNobodyOutIsNotJudged(t *testing.T) {
 func TestADeclaredLockIsJudgedAlthoughItKeepsNobodyOut(t *testing.T) {
 	a := nodeApp(withoutLocks["a status"], nil, false)
 	a.Check = nil
-	if findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 2, First: true, LockKeys: []string{"typing"}}}); len(bugs(findings)) != 1 {
+	if findings, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, First: true, LockKeys: []string{"typing"}}}); len(bugs(findings)) != 1 {
 		t.Errorf("bugs: %v", bugs(findings))
 	}
 }
@@ -74,7 +76,7 @@ func TestALockThatAScriptReleasesNeedsNoRival(t *testing.T) {
 		n.do("INCR", "visits")
 	}, nil, false)
 	a.Check = nil
-	if _, r := search(t, a, app.Search{Options: options.Options{Workers: 2}}); r.ExitCode != judge.ExitExpected {
+	if _, r := runSearch(t, a, search.Search{Options: options.Options{Workers: 2}}); r.ExitCode != judge.ExitExpected {
 		t.Errorf("%+v %+v", r.Defects, r.NotTested)
 	}
 }
@@ -101,7 +103,7 @@ func TestAQueueThatHandsOutLocksCanPass(t *testing.T) {
 			time.Sleep(400 * time.Millisecond)
 		}
 	}, node.paidOnce, true)
-	if _, r := search(t, a, app.Search{Options: options.Options{Workers: 2, Orders: -1, LockKeys: []string{"job:lock"}, For: 4500 * time.Millisecond}}); r.ExitCode != judge.ExitExpected {
+	if _, r := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1, LockKeys: []string{"job:lock"}, For: 4500 * time.Millisecond}}); r.ExitCode != judge.ExitExpected {
 		t.Errorf("exit code %d: %+v", r.ExitCode, r.NotTested)
 	}
 }

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -30,7 +32,7 @@ func entry(fault, kind string) judge.Finding {
 }
 
 func TestAKnownBugWithoutAFaultDoesNotEndTheSearchInSilence(t *testing.T) {
-	_, r := search(t, shop{noLock: true}.app(), app.Search{})
+	_, r := runSearch(t, shop{noLock: true}.app(), search.Search{})
 	text := withBaseline(t, r, entry("no-fault", "race"), entry("crash", "never-expires"))
 	if r.ExitCode != judge.ExitExpected || !strings.Contains(text, "NOT TESTED    faults: none was injected") {
 		t.Errorf("exit code %d:\n%s", r.ExitCode, text)
@@ -41,9 +43,9 @@ func TestAKnownBugWithoutAFaultDoesNotEndTheSearchInSilence(t *testing.T) {
 }
 
 func TestOnlyAWholeSearchRemovesABaselineEntry(t *testing.T) {
-	plan, a := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute}, shop{guarded: true}.app()
-	for want, s := range []app.Search{{Only: &plan, Options: options.Options{Workers: 2}}, {Options: options.Options{Workers: 2}}} {
-		_, r := search(t, a, s)
+	plan, a := plan.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute}, shop{guarded: true}.app()
+	for want, s := range []search.Search{{Only: &plan, Options: options.Options{Workers: 2}}, {Options: options.Options{Workers: 2}}} {
+		_, r := runSearch(t, a, s)
 		if text := withBaseline(t, r, entry("crash", "never-expires")); len(r.Vanished) != want {
 			t.Errorf("want %d vanished entries:\n%s", want, text)
 		}
@@ -52,16 +54,16 @@ func TestOnlyAWholeSearchRemovesABaselineEntry(t *testing.T) {
 
 func TestFirstGoesOnAfterAKnownBug(t *testing.T) {
 	a := shop{twoWrites: true, noExpiry: true}.app()
-	_, r := search(t, a, app.Search{Options: options.Options{First: true, Workers: 2}})
+	_, r := runSearch(t, a, search.Search{Options: options.Options{First: true, Workers: 2}})
 	known := r.Acceptable()
-	findings, r := search(t, a, app.Search{Options: options.Options{First: true, Workers: 2}, Accepted: func(f judge.Finding) bool { return judge.Has(known, f) }})
+	findings, r := runSearch(t, a, search.Search{Options: options.Options{First: true, Workers: 2}, Accepted: func(f judge.Finding) bool { return judge.Has(known, f) }})
 	if text := withBaseline(t, r, known...); r.ExitCode != judge.ExitViolation || len(bugs(findings)) != 2 {
 		t.Errorf("the second bug was not found:\n%s", text)
 	}
 }
 
 func TestNoBaselineAcceptsAnUnknownSearch(t *testing.T) {
-	_, r := search(t, &app.App{Worker: app.Func(func(context.Context, app.Env) error { return nil })}, app.Search{})
+	_, r := runSearch(t, &runner.App{Worker: runner.Func(func(context.Context, runner.Env) error { return nil })}, search.Search{})
 	if got := r.Acceptable(); len(got) > 0 {
 		t.Errorf("a baseline would get %v", got)
 	}
@@ -71,27 +73,20 @@ func TestNoBaselineAcceptsAnUnknownSearch(t *testing.T) {
 	}
 }
 
-func TestALimitThatFailsTheTestIsInTheHeadline(t *testing.T) {
-	_, r := search(t, shop{}.app(), app.Search{Options: options.Options{Fenced: true, First: true, Workers: 2}})
-	if text := withBaseline(t, r); !strings.HasPrefix(text, "FAILED  shop: 1 design limit ") {
-		t.Error(text)
-	}
-}
-
 // The budget is spent while the first run is under way.
 func TestABudgetKeepsWhatRunsWithoutFaultsHaveShown(t *testing.T) {
 	a := shop{}.app()
-	a.Worker = app.Func(func(ctx context.Context, e app.Env) error { return e.Redis.Decr(ctx, "stock").Err() })
-	s := app.Search{Deadline: time.Now().Add(2 * time.Second)}
+	a.Worker = runner.Func(func(ctx context.Context, e runner.Env) error { return e.Redis.Decr(ctx, "stock").Err() })
+	s := search.Search{Deadline: time.Now().Add(2 * time.Second)}
 	s.Ran = func() { time.Sleep(time.Until(s.Deadline)) }
-	findings, r := search(t, a, s)
+	findings, r := runSearch(t, a, s)
 	if !slices.Equal(bugs(findings), []string{"race"}) {
 		t.Errorf("the race was dropped: %v", r.NotTested)
 	}
 }
 
 func TestAPlanThatEndsBeforeTheWorkIsNoPass(t *testing.T) {
-	plan, err := app.ParsePlan("0s,0s/50ms")
+	plan, err := plan.Parse("0s,0s/50ms")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +96,7 @@ func TestAPlanThatEndsBeforeTheWorkIsNoPass(t *testing.T) {
 		n.do("SET", "paid", "x")
 		n.unlock("lock")
 	}
-	if _, r := search(t, nodeApp(work, node.paidOnce, false), app.Search{Options: options.Options{Workers: 2}, Only: &plan}); r.ExitCode != judge.ExitUnknown {
+	if _, r := runSearch(t, nodeApp(work, node.paidOnce, false), search.Search{Options: options.Options{Workers: 2}, Only: &plan}); r.ExitCode != judge.ExitUnknown {
 		t.Errorf("exit code %d", r.ExitCode)
 	}
 }

@@ -9,14 +9,15 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 )
 
 // seller returns a shop whose worker takes the given steps.
-func seller(steps string) *app.App {
+func seller(steps string) *runner.App {
 	a := shop{}.app()
-	a.Worker = app.Func(func(ctx context.Context, e app.Env) error {
+	a.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
 		key, left := "lock", 0
 		for step := range strings.FieldsSeq(steps) {
 			switch step {
@@ -41,20 +42,20 @@ func seller(steps string) *app.App {
 }
 
 func TestRacesAreDescribedByTheirData(t *testing.T) {
-	for steps, want := range map[string]struct{ title, marked string }{
-		"read acquire":                 {"read before it had the lock", "SET stock"},
-		"own-key acquire read":         {"under different locks", "SET stock"},
-		"read acquire read-and-ignore": {"was not determined", ""},
-		"read":                         {"without a common lock", "SET stock"},
+	for steps, want := range map[string]struct{ cause, marked string }{
+		"read acquire":                 {"stale-read", "SET stock"},
+		"own-key acquire read":         {"different-locks", "SET stock"},
+		"read acquire read-and-ignore": {"race", ""},
+		"read":                         {"no-common-lock", "SET stock"},
 	} {
 		t.Run(steps, func(t *testing.T) {
-			findings, _ := search(t, seller(steps), app.Search{Options: options.Options{First: true}})
+			findings, _ := runSearch(t, seller(steps), search.Search{Options: options.Options{First: true}})
 			v, marked := findings[0].Violation(), ""
 			if i := slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit }); i >= 0 {
 				marked = v.Schedule[i].What
 			}
-			if v.Kind != "race" || !strings.Contains(v.Title, want.title) || !strings.HasPrefix(marked, want.marked) {
-				t.Errorf("got %s (%s) at %q, want %+v", v.Kind, v.Title, marked, want)
+			if v.Kind != "race" || string(findings[0].Cause) != want.cause || !strings.HasPrefix(marked, want.marked) {
+				t.Errorf("got %s (%s) at %q, want %+v", v.Kind, findings[0].Cause, marked, want)
 			}
 		})
 	}

@@ -6,28 +6,30 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 func TestSavedPlansRunFirstAndAccuseNoFixedProgram(t *testing.T) {
 	ran := 0
-	findings, whole := search(t, shop{plainDelete: true}.app(), app.Search{Options: options.Options{First: true}, Ran: func() { ran++ }})
+	findings, whole := runSearch(t, shop{plainDelete: true}.app(), search.Search{Options: options.Options{First: true}, Ran: func() { ran++ }})
 	if whole.Cases[0].Searched != ran {
 		t.Errorf("the report counts %d runs, and the progress %d", whole.Cases[0].Searched, ran)
 	}
-	plan := findings[len(findings)-1].Plan
-	findings, again := search(t, shop{plainDelete: true}.app(), app.Search{Options: options.Options{First: true}, Saved: []app.SavedPlan{{Plan: plan}}})
+	found := findings[len(findings)-1].Plan
+	findings, again := runSearch(t, shop{plainDelete: true}.app(), search.Search{Options: options.Options{First: true}, Saved: []search.SavedPlan{{Plan: found}}})
 	if len(bugs(findings)) != 1 || again.Cases[0].Searched >= ran {
 		t.Errorf("bugs %q after %d runs, want one in fewer than %d", bugs(findings), again.Cases[0].Searched, ran)
 	}
-	unreached, short := plan, app.Plan{Starts: []time.Duration{0, 0, 0}, Stop: 500 * time.Millisecond}
-	unreached.Request = 99
-	if findings, _ := search(t, shop{work: time.Second}.app(), app.Search{Only: &short, Saved: []app.SavedPlan{{Plan: short}}}); len(findings) > 0 {
+	fault := found.Last()
+	fault.Request = 99
+	unreached, short := found.WithFaults(fault), plan.Plan{Starts: []time.Duration{0, 0, 0}, Stop: 500 * time.Millisecond}
+	if findings, _ := runSearch(t, shop{work: time.Second}.app(), search.Search{Only: &short, Saved: []search.SavedPlan{{Plan: short}}}); len(findings) > 0 {
 		t.Errorf("the replay accuses a program that has become slower: %q", bugs(findings))
 	}
-	_, fixed := search(t, shop{work: time.Second}.app(), app.Search{Saved: []app.SavedPlan{{Plan: plan}, {Plan: short}, {Plan: unreached, File: "old.yaml"}}})
+	_, fixed := runSearch(t, shop{work: time.Second}.app(), search.Search{Saved: []search.SavedPlan{{Plan: found}, {Plan: short}, {Plan: unreached, File: "old.yaml"}}})
 	if fixed.ExitCode != judge.ExitExpected || !slices.ContainsFunc(fixed.NotTested, func(g judge.Gap) bool { return strings.Contains(g.Reason, "old.yaml") }) {
 		t.Errorf("exit code %d\n%+v\n%+v", fixed.ExitCode, fixed.Defects, fixed.NotTested)
 	}

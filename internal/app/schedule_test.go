@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 )
 
 // The seed decides whose request reaches Redis first.
@@ -21,7 +21,7 @@ func TestARefusalIsShownAfterTheGrantThatOvertookIt(t *testing.T) {
 		n.unlock("lock")
 	}, node.paidOnce, false)
 	for seed := range uint64(8) {
-		findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 2, Seed: seed + 1}})
+		findings, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Seed: seed + 1}})
 		steps := findings[0].Violation().Schedule
 		first := slices.IndexFunc(steps, func(s checker.Step) bool { return strings.HasPrefix(s.What, "SET lock") })
 		if !strings.HasSuffix(steps[first].What, "(acquires)") {

@@ -18,12 +18,20 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 const ttl = 5 * time.Second
+
+// sameCode is why the race detector skips a test.
+const sameCode = "its many searches run the same concurrent code as the other tests"
 
 // shop sells one of two items under a lock. Each field is one bug, or a variation that is none.
 type shop struct {
@@ -32,7 +40,7 @@ type shop struct {
 	asks, ignoresAnswer, renews, renewerDies, guarded, unloaded                     bool
 }
 
-func (s shop) worker(ctx context.Context, e app.Env) error {
+func (s shop) worker(ctx context.Context, e runner.Env) error {
 	options := e.Options()
 	options.MaxRetries = -1
 	r := redis.NewClient(options)
@@ -119,11 +127,11 @@ func (s shop) sell(ctx context.Context, r *redis.Client, order string, release f
 	return err
 }
 
-func (s shop) app() *app.App {
-	return &app.App{
-		Setup:  app.Func(func(ctx context.Context, e app.Env) error { return e.Redis.Set(ctx, "stock", 3, 0).Err() }),
-		Worker: app.Func(s.worker),
-		Check: app.Func(func(ctx context.Context, e app.Env) error {
+func (s shop) app() *runner.App {
+	return &runner.App{
+		Setup:  runner.Func(func(ctx context.Context, e runner.Env) error { return e.Redis.Set(ctx, "stock", 3, 0).Err() }),
+		Worker: runner.Func(s.worker),
+		Check: runner.Func(func(ctx context.Context, e runner.Env) error {
 			left, _ := e.Redis.Get(ctx, "stock").Int64()
 			if sold := e.Redis.SCard(ctx, "orders").Val(); left+sold != 3 {
 				return fmt.Errorf("%d sold, %d left", sold, left)
@@ -133,19 +141,19 @@ func (s shop) app() *app.App {
 	}
 }
 
-func search(t *testing.T, a *app.App, s app.Search) ([]*app.Finding, *judge.Report) {
+func runSearch(t *testing.T, a *runner.App, s search.Search) ([]*finding.Finding, *judge.Report) {
 	t.Helper()
 	play.Silence()
-	s.Engine = engine.Engine{Subject: app.Subject{Build: func(context.Context, json.RawMessage) (*app.App, error) { return a, nil }}}
+	build := func(context.Context, json.RawMessage) (*runner.App, error) { return a, nil }
 	s.Name, s.Workers, s.Seed = "shop", cmp.Or(s.Workers, 3), max(s.Seed, 1)
-	s.Replay = func(p *app.Plan) string { return fmt.Sprint(p) }
-	findings, cases := s.Run(t.Context())
+	s.Replay = func(p *plan.Plan) string { return fmt.Sprint(p) }
+	findings, cases := app.Test(t.Context(), s, app.Execution{Engine: engine.Engine{Subject: app.Subject{Build: build}}})
 	report := s.Report(cases)
 	report.Evaluate()
 	return findings, &report
 }
 
-func bugs(findings []*app.Finding) (kinds []string) {
+func bugs(findings []*finding.Finding) (kinds []string) {
 	for _, f := range findings {
 		if v := f.Violation(); v.Severity == checks.Bug {
 			kinds = append(kinds, v.Kind)
@@ -177,7 +185,7 @@ func TestEachBugIsNamedAndItsTwinPasses(t *testing.T) {
 		{"a failed extension is ignored", shop{asks: true, ignoresAnswer: true}, "loss-ignored"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			findings, report := search(t, c.shop.app(), app.Search{})
+			findings, report := runSearch(t, c.shop.app(), search.Search{})
 			want := judge.ExitViolation
 			if c.want == "" {
 				want = judge.ExitExpected
@@ -196,52 +204,53 @@ func TestEachBugIsNamedAndItsTwinPasses(t *testing.T) {
 
 // With two workers nobody can use a lock that was wrongly deleted: only the late write does harm.
 func TestAPausedHoldersWriteIsNotBlamedOnItsRelease(t *testing.T) {
-	plan, err := app.ParsePlan("0s,5.9s/1m/w1/pause-after/2/5.8s") // w1 writes and releases while w2 holds the lock
+	plan, err := plan.Parse("0s,5.9s/1m/w1/pause-after/2/5.8s") // w1 writes and releases while w2 holds the lock
 	if err != nil {
 		t.Fatal(err)
 	}
-	findings, _ := search(t, shop{plainDelete: true}.app(), app.Search{Options: options.Options{Workers: 2}, Only: &plan})
+	findings, _ := runSearch(t, shop{plainDelete: true}.app(), search.Search{Options: options.Options{Workers: 2}, Only: &plan})
 	if len(findings) != 1 || findings[0].Violation().Kind != "paused-holder" {
 		t.Errorf("%d findings with the bugs %v, want only the limit paused-holder", len(findings), bugs(findings))
 	}
 }
 
 func TestLimitsCountOnlyWhenFenced(t *testing.T) {
-	findings, report := search(t, shop{}.app(), app.Search{Options: options.Options{Fenced: true}})
+	findings, report := runSearch(t, shop{}.app(), search.Search{Options: options.Options{Fenced: true}})
 	if report.ExitCode != judge.ExitViolation || len(bugs(findings)) > 0 || !slices.ContainsFunc(report.Defects, func(d judge.Defect) bool { return d.Kind == "paused-holder" }) {
 		t.Errorf("an unguarded write: exit code %d with %+v", report.ExitCode, report.Defects)
 	}
-	if slices.ContainsFunc(findings, func(f *app.Finding) bool { return f.Timeline == nil }) {
+	if slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Timeline == nil }) {
 		t.Error("a limit that counts was not confirmed on a fresh start")
 	}
-	if _, report := search(t, shop{guarded: true}.app(), app.Search{Options: options.Options{Fenced: true}}); report.ExitCode != judge.ExitExpected {
+	if _, report := runSearch(t, shop{guarded: true}.app(), search.Search{Options: options.Options{Fenced: true}}); report.ExitCode != judge.ExitExpected {
 		t.Errorf("a guarded write: exit code %d with %+v", report.ExitCode, report.Defects)
 	}
 }
 
 func TestWhatProvesNothingIsNoPass(t *testing.T) {
+	race.Never(t, sameCode)
 	failing := shop{}.app()
-	failing.Setup = app.Func(func(context.Context, app.Env) error { return errors.New("no such table") })
+	failing.Setup = runner.Func(func(context.Context, runner.Env) error { return errors.New("no such table") })
 	panics := shop{}.app()
-	panics.Worker = app.Func(func(context.Context, app.Env) error { panic("a typo") })
+	panics.Worker = runner.Func(func(context.Context, runner.Env) error { panic("a typo") })
 	never, typo := shop{}.app(), shop{}.app()
-	never.Check = app.Func(func(context.Context, app.Env) error { return errors.New("wrong") })
+	never.Check = runner.Func(func(context.Context, runner.Env) error { return errors.New("wrong") })
 	typo.Once = regexp.MustCompile("sold")
 	for _, c := range []struct {
-		app    *app.App
-		search app.Search
+		app    *runner.App
+		search search.Search
 		code   int
 		reason string
 	}{
-		{shop{guarded: true, noLock: true}.app(), app.Search{}, judge.ExitUnknown, "no worker took a lock"},
-		{shop{guarded: true, ownKey: true}.app(), app.Search{}, judge.ExitUnknown, "no worker ever found a lock taken"},
-		{shop{}.app(), app.Search{Deadline: time.Now()}, judge.ExitUnknown, "the budget was spent"},
-		{never, app.Search{}, judge.ExitUnknown, "the check never passes"},
-		{typo, app.Search{}, judge.ExitUnknown, "matches --once"},
-		{failing, app.Search{}, judge.ExitError, "no such table"},
-		{panics, app.Search{}, judge.ExitError, "a typo"},
+		{shop{guarded: true, noLock: true}.app(), search.Search{}, judge.ExitUnknown, "no worker took a lock"},
+		{shop{guarded: true, ownKey: true}.app(), search.Search{}, judge.ExitUnknown, "no worker ever found a lock taken"},
+		{shop{}.app(), search.Search{Deadline: time.Now()}, judge.ExitUnknown, "the budget was spent"},
+		{never, search.Search{}, judge.ExitUnknown, "the check never passes"},
+		{typo, search.Search{}, judge.ExitUnknown, "matches --once"},
+		{failing, search.Search{}, judge.ExitError, "no such table"},
+		{panics, search.Search{}, judge.ExitError, "a typo"},
 	} {
-		if _, r := search(t, c.app, c.search); r.ExitCode != c.code || !strings.Contains(fmt.Sprint(r.NotTested), c.reason) {
+		if _, r := runSearch(t, c.app, c.search); r.ExitCode != c.code || !strings.Contains(fmt.Sprint(r.NotTested), c.reason) {
 			t.Errorf("exit code %d with %+v, want %d with %q", r.ExitCode, r.NotTested, c.code, c.reason)
 		}
 	}
@@ -251,13 +260,13 @@ func TestWhatProvesNothingIsNoPass(t *testing.T) {
 func TestACheckMayDemandAllWork(t *testing.T) {
 	for s, want := range map[shop]string{{}: "", {releasesEarly: true}: "write-after-release"} {
 		a := s.app()
-		a.Check = app.Func(func(ctx context.Context, e app.Env) error {
+		a.Check = runner.Func(func(ctx context.Context, e runner.Env) error {
 			if e.Redis.Get(ctx, "stock").Val() != "0" {
 				return errors.New("items are left")
 			}
 			return nil
 		})
-		if findings, r := search(t, a, app.Search{}); strings.Join(bugs(findings), " ") != want || want == "" && r.ExitCode != judge.ExitExpected {
+		if findings, r := runSearch(t, a, search.Search{}); strings.Join(bugs(findings), " ") != want || want == "" && r.ExitCode != judge.ExitExpected {
 			t.Errorf("%+v: exit code %d with %+v, want %q", s, r.ExitCode, r.Defects, want)
 		}
 	}
@@ -265,68 +274,16 @@ func TestACheckMayDemandAllWork(t *testing.T) {
 
 func TestFindingIsShrunkAndReplays(t *testing.T) {
 	a := shop{plainDelete: true}.app()
-	findings, _ := search(t, a, app.Search{Options: options.Options{Workers: 5, First: true}})
+	findings, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 5, First: true}})
 	f := findings[len(findings)-1]
 	if n := len(f.Plan.Starts); n > 3 || f.Violation().Kind != "foreign-release" {
 		t.Fatalf("%s with %d workers", f.Violation().Kind, n)
 	}
-	plan, err := app.ParsePlan(f.Plan.String())
+	plan, err := plan.Parse(f.Plan.String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := search(t, a, app.Search{Options: options.Options{Workers: 5}, Only: &plan}); len(again) != 1 || again[0].Run.HistorySHA256 != f.Run.HistorySHA256 {
+	if again, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 5}, Only: &plan}); len(again) != 1 || again[0].Run.HistorySHA256 != f.Run.HistorySHA256 {
 		t.Errorf("the plan %v gives %+v", plan, again)
 	}
-}
-
-func TestShardsCoverTheSearch(t *testing.T) {
-	var shards []*judge.Report
-	for i := 1; i <= 3; i++ {
-		_, r := search(t, shop{twoWrites: true}.app(), app.Search{Shard: i, Shards: 3})
-		shards = append(shards, r)
-	}
-	merged, err := judge.Merge(shards)
-	if err != nil || merged.ExitCode != judge.ExitViolation || merged.Defects[0].Kind != "interrupted" {
-		t.Errorf("%v: %+v", err, merged)
-	}
-	runs := func(shard, shards int) int {
-		_, r := search(t, shop{guarded: true}.app(), app.Search{Shard: shard, Shards: shards})
-		return r.Cases[0].Searched
-	}
-	withoutFaults := runs(1000, 1000) // every shard repeats these
-	if got, want := runs(1, 2)+runs(2, 2)-withoutFaults, runs(1, 1); got != want || want == withoutFaults {
-		t.Errorf("two shards make %d runs, and the whole search %d", got, want)
-	}
-}
-
-func TestUsersTextStaysTextInThePage(t *testing.T) {
-	a := shop{noLock: true}.app()
-	check := a.Check.(app.Func)
-	a.Check = app.Func(func(ctx context.Context, e app.Env) error {
-		if check(ctx, e) != nil {
-			return errors.New("<script>alert(1)</script>")
-		}
-		return nil
-	})
-	findings, _ := search(t, a, app.Search{})
-	var page strings.Builder
-	if err := findings[0].WriteHTML(&page); err != nil || strings.Contains(page.String(), "<script>") || !strings.Contains(page.String(), "&lt;script&gt;") {
-		t.Errorf("%v\n%s", err, page.String())
-	}
-}
-
-func FuzzParsePlan(f *testing.F) {
-	for _, seed := range []string{"0s/1m0s", "0s,3ms,13ms/50s/w1/pause-after/1/4.317s", "0s,1us/5s/w2/pause-before/1.5ms/2s", "0s/1s/w2/crash/1/0s", "/",
-		"0s,0s/1m/order/1x3.2.0x11", "0s,1s/9s/w1/crash/2/0s/w2/sigterm/3s/1m", "0s,0s/9s/w2/clock-ahead/0s/6s/w1/pause-after/1/50ms"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		p, err := app.ParsePlan(text)
-		if err != nil {
-			return
-		}
-		if again, err := app.ParsePlan(p.String()); err != nil || again.String() != p.String() || p.Worker > len(p.Starts) {
-			t.Errorf("%q is %v, and then %v: %v", text, p, again, err)
-		}
-	})
 }

@@ -13,19 +13,20 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	_ "github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
 
 // exclusive works for longer than an election takes. Its check needs a primary, and that no two
 // workers were inside at once.
-func exclusive() *app.App {
+func exclusive() *runner.App {
 	const key = "lock{b}" // in the first shard of a cluster
 	var inside, overlaps atomic.Int32
-	return &app.App{
-		Setup: app.Func(func(context.Context, app.Env) error { overlaps.Store(0); return nil }),
-		Worker: app.Func(func(ctx context.Context, e app.Env) error {
+	return &runner.App{
+		Setup: runner.Func(func(context.Context, runner.Env) error { overlaps.Store(0); return nil }),
+		Worker: runner.Func(func(ctx context.Context, e runner.Env) error {
 			if !e.Redis.SetNX(ctx, key, fmt.Sprint("worker-", e.Worker), 2*ttl).Val() {
 				return nil
 			}
@@ -37,7 +38,7 @@ func exclusive() *app.App {
 			inside.Add(-1)
 			return e.Redis.Del(ctx, key).Err()
 		}),
-		Check: app.Func(func(ctx context.Context, e app.Env) error {
+		Check: runner.Func(func(ctx context.Context, e runner.Env) error {
 			if overlaps.Load() > 0 {
 				return errors.New("two were inside")
 			}
@@ -48,7 +49,7 @@ func exclusive() *app.App {
 
 func TestOnlyAFailoverLosesTheLockOnRealServers(t *testing.T) {
 	needServers(t)
-	for name, d := range map[string]app.Deployment{"sentinel": sentinel, "cluster": sharded, "one server": {Server: "redis-server"}} {
+	for name, d := range map[string]deployment.Deployment{"sentinel": sentinel, "cluster": sharded, "one server": {Server: "redis-server"}} {
 		t.Run(name, func(t *testing.T) {
 			const failover = "0s,3.5s/1m/w1/failover/1/0s"
 			findings, report := replay(t, exclusive(), d, failover)

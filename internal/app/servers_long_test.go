@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	_ "github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
@@ -18,7 +18,7 @@ func TestVerdictsOnSentinelAreThoseOfTheModel(t *testing.T) {
 		{}: "", {work: 7 * time.Second, renews: true}: "", {asks: true}: "",
 		{plainDelete: true}: "foreign-release", {releasesEarly: true}: "write-after-release",
 	} {
-		findings, report := search(t, s.app(), app.Search{Deployment: sentinel})
+		findings, report := runSearch(t, s.app(), search.Search{Deployment: sentinel})
 		if got := strings.Join(bugs(findings), " "); got != want || want == "" && report.ExitCode != judge.ExitExpected {
 			t.Errorf("%+v: bugs %q and exit code %d, want %q\n%+v", s, got, report.ExitCode, want, report.Defects)
 		}

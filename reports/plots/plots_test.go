@@ -122,8 +122,7 @@ func TestFigures(t *testing.T) {
 
 // The HTML report draws its plots without gonum/plot, and must label them as the image files do.
 func TestReportHasTheSameFigures(t *testing.T) {
-	job := store.Job{Scenario: "kleppmann-clock-jump", Lock: "redlock", World: "sim", Seed: 1}
-	r, h := campaign.Play(context.Background(), job, "")
+	r, h := simulate(t, "kleppmann-clock-jump", "redlock")
 	files, charts := plotsOf(t, r, h), chart.Of(facts.Gather(h))
 	if len(charts) != 6 {
 		t.Errorf("%d charts, want 6", len(charts))

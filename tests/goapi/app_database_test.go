@@ -19,8 +19,10 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/holdfast-io/holdfast"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/tests/internal/selfexec"
@@ -158,10 +160,10 @@ func testInterruptions(t *testing.T, l ledger) {
 	defer waits.Close()
 	network := backend.NewNetwork(t.Context(), []backend.Server{server}, waits.Waits)
 	defer network.Close()
-	actor := func(f func(context.Context, holdfast.AppEnv, *sql.DB) error) app.Func {
-		return func(ctx context.Context, e app.Env) error { return l.with(f)(ctx, holdfast.AppEnv{Dial: e.Dial}) }
+	actor := func(f func(context.Context, holdfast.AppEnv, *sql.DB) error) runner.Func {
+		return func(ctx context.Context, e runner.Env) error { return l.with(f)(ctx, holdfast.AppEnv{Dial: e.Dial}) }
 	}
-	subject := app.App{Setup: actor(resetStock), Check: actor(auditStock), Servers: network}
+	subject := runner.App{Setup: actor(resetStock), Check: actor(auditStock), Servers: network}
 	subject.Worker = actor(func(ctx context.Context, _ holdfast.AppEnv, db *sql.DB) error {
 		tx, err := db.BeginTx(ctx, nil)
 		if err != nil {
@@ -171,17 +173,18 @@ func testInterruptions(t *testing.T, l ledger) {
 		time.Sleep(time.Second)
 		return errors.Join(err, tx.Commit())
 	})
-	for _, fault := range []app.Fault{app.Terminate, app.Crash, app.PauseAfter} {
-		plan := app.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute, Injection: app.Injection{Fault: fault, Worker: 1, Request: 2, For: time.Second}}
-		setting := app.Setting{Context: t.Context(), Seed: 1}
-		first, second := subject.Run(plan, setting), subject.Run(plan, setting)
-		if problem := first.Unknown + first.Error + first.Broken; problem != "" || first.Struck < 0 {
-			t.Fatalf("%s: struck at %d: %s", fault, first.Struck, problem)
+	for _, fault := range []plan.Kind{plan.Terminate, plan.Crash, plan.PauseAfter} {
+		p := plan.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute}
+		p = p.WithFaults(plan.Fault{Kind: fault, Worker: 1, Request: 2, For: time.Second})
+		setting := runner.Setting{Context: t.Context(), Seed: 1, Locks: facts.NewWatcher(facts.NewProfile(nil))}
+		first, second := subject.Run(p, setting), subject.Run(p, setting)
+		if problem := first.Unknown + first.Error + first.Broken; problem != "" || first.Missed {
+			t.Fatalf("%s: missed: %v: %s", fault, first.Missed, problem)
 		}
 		if exit := first.Exits[1]; exit.Status != 0 || exit.Stopped {
 			t.Errorf("%s: the second worker did not get the row: %+v", fault, exit)
 		}
-		if first.Digest() != second.Digest() {
+		if first.Digest != second.Digest {
 			t.Errorf("%s: the runs differ:\n%v\n%v", fault, first.Events, second.Events)
 		}
 	}

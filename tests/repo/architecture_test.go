@@ -33,11 +33,11 @@ var roles = []role{
 	{"simulation", "cluster/sim/... cluster/process/keyspace harness/simulator adapter/... adapters internal/servers/...", []string{"core"}},
 	{"real servers", "cluster/process/... cluster/container cluster/programs resource", []string{"simulation"}},
 	{"judge", "internal/pipeline/judge", []string{"checks", "core"}},
-	{"reports", "reports/... store internal/view", []string{"judge"}},
+	{"reports", "reports/... store internal/view/...", []string{"judge"}},
 	{"pipeline", "internal/pipeline/... campaign/... internal/app/... internal/servers/realservers risk/...", []string{"simulation", "reports"}},
 	{"front ends", ". cli cli/part internal/frontend/... serve inspect", []string{"pipeline"}},
 	{"assembly", "cmd/... cli/builtin cli/servers/... impl/catalogue harness campaign suite study playground", []string{"front ends", "locks", "real servers"}},
-	{"tests", "tests/... internal/testkit/... internal/cmd/... impl/internal/redistest cluster/programs/programtest", []string{"assembly"}},
+	{"tests", "tests/... tools/... internal/testkit/... internal/cmd/... impl/internal/redistest cluster/programs/programtest", []string{"assembly"}},
 }
 
 // roleOf returns the role of a directory and the entry that assigns it, or "".

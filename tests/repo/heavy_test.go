@@ -10,7 +10,7 @@ import (
 // TestFewQuickTestsAreHeavy limits the untagged test binaries that link package harness, and with it
 // every built-in lock and every real server. Linking one takes ten times as long as linking a small one.
 func TestFewQuickTestsAreHeavy(t *testing.T) {
-	allowed := []string{"campaign", "cli", "harness", "reports/page", "tests/verdicts"}
+	allowed := []string{"campaign", "cli", "harness", "tests/verdicts"}
 	enterRoot(t)
 	const format = `{{if eq .Name "main"}}{{.ImportPath}} {{join .Deps " "}}{{end}}`
 	out, err := exec.Command("go", "list", "-test", "-f", format, "./...").Output()

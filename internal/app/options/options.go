@@ -11,12 +11,9 @@ import (
 // The defaults and limits of the options.
 const (
 	DefaultWorkers = 3
-	MaxWorkers     = 16
 	DefaultOrders  = 60
 	DefaultFaults  = 1
 	DefaultSeed    = 1
-	// DefaultGrace is how long a worker has after SIGTERM, as in Kubernetes.
-	DefaultGrace = 30 * time.Second
 	// MaxDuration limits For and Grace on the command line and in the file.
 	MaxDuration = 24 * time.Hour
 )
@@ -56,7 +53,7 @@ type Options struct {
 	Seed    uint64 `option:"seed"`
 	// For is when workers that never end are stopped. If it is 0, such workers are detected.
 	For time.Duration `option:"for"`
-	// Grace is the time from SIGTERM to the kill. 0 means [DefaultGrace].
+	// Grace is the time from SIGTERM to the kill. 0 means [plan.DefaultGrace].
 	Grace time.Duration `option:"grace"`
 	// LockKeys, if any, are the patterns of the keys that are locks.
 	LockKeys []string `option:"lock-key"`

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
 func TestErrorsNameTheOptionAsTheFrontEndDoes(t *testing.T) {
@@ -22,7 +24,7 @@ func TestErrorsNameTheOptionAsTheFrontEndDoes(t *testing.T) {
 
 func TestResolveRefusesNumbersOutOfRange(t *testing.T) {
 	for want, o := range map[string]Options{
-		"App.Workers 17: must be from 1 to 16": {Workers: MaxWorkers + 1},
+		"App.Workers 17: must be from 1 to 16": {Workers: plan.MaxWorkers + 1},
 		"App.Workers -1: must be from 1 to 16": {Workers: -1},
 		"App.Grace -1ns: must be positive":     {Grace: -1},
 		"App.Faults 3: must be 1 or 2":         {Faults: 3},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
 // FrontEnd is a place where users write options.
@@ -76,17 +77,17 @@ func (o *Options) checkProgram(f FrontEnd) error {
 
 // CheckRequests validates the number of requests. A search needs one worker more than it has requests.
 func (f FrontEnd) CheckRequests(count int) error {
-	if count < MaxWorkers {
+	if count < plan.MaxWorkers {
 		return nil
 	}
 	return fmt.Errorf("%s is given %d times; at most %d are supported, so test the handlers in groups",
-		f.Name("request"), count, MaxWorkers-1)
+		f.Name("request"), count, plan.MaxWorkers-1)
 }
 
 func (o *Options) checkNumbers(f FrontEnd) error {
-	workersInRange := 1 <= o.Workers && o.Workers <= MaxWorkers
+	workersInRange := 1 <= o.Workers && o.Workers <= plan.MaxWorkers
 	return cmp.Or(
-		f.require(workersInRange, "workers", o.Workers, fmt.Sprint("from 1 to ", MaxWorkers)),
+		f.require(workersInRange, "workers", o.Workers, fmt.Sprint("from 1 to ", plan.MaxWorkers)),
 		f.checkDuration("for", o.For),
 		f.checkDuration("grace", o.Grace),
 		f.require(o.Orders >= 0 || f == Go, "orders", o.Orders, "a number of runs, or 0"),

@@ -17,8 +17,8 @@ def job():
   call('SET', 'done', 1)
   print('sent')
 `
-	finds := func(title, plan, worker string) searchCase {
-		return searchCase{worker: job + worker, once: "sent", plan: plan, code: judge.ExitViolation, has: []string{title}}
+	finds := func(title, planned, worker string) searchCase {
+		return searchCase{worker: job + worker, once: "sent", plan: planned, code: judge.ExitViolation, has: []string{title}}
 	}
 	runCases(t, map[string]searchCase{
 		"two threads share a hold": finds("two threads of a worker are inside the lock", "", `

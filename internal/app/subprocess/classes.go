@@ -3,7 +3,7 @@ package subprocess
 import (
 	"os"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // classList is the path of a list of the classes that a JVM loads after the point of its copy.
@@ -13,7 +13,7 @@ type classList string
 
 // variable returns the environment variable that selects whether a program records, preloads or ignores the list.
 // Its length is always the same, because it decides memory addresses.
-func (l classList) variable(worker int, s *app.Setting) string {
+func (l classList) variable(worker int, s *runner.Setting) string {
 	const ignore, record, preload = "-", "R", "P"
 	order := ignore
 	switch {

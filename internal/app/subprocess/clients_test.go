@@ -19,7 +19,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
@@ -76,7 +78,7 @@ func webServer(t testing.TB) string {
 }
 
 // buildClient returns the application of a program in testdata/clients, which becomes the directory.
-func buildClient(t *testing.T, servers []string, command ...string) *app.App {
+func buildClient(t *testing.T, servers []string, command ...string) *runner.App {
 	t.Helper()
 	needs.Programs(t, "cc", command[0])
 	dir, _ := filepath.Abs("../testdata/clients")
@@ -104,24 +106,24 @@ func printedDirectly(t *testing.T, command ...string) []string {
 }
 
 // wantPrinted runs one worker, which must print the given lines and exit.
-func wantPrinted(t *testing.T, a *app.App, want []string) *app.Trace {
+func wantPrinted(t *testing.T, a *runner.App, want []string) *trace.Trace {
 	t.Helper()
-	trace := runAlone(a)
+	recorded := runAlone(a)
 	var got []string
-	for _, e := range trace.Events {
-		if e.Kind == app.Output {
-			got = append(got, e.Text)
+	for _, e := range recorded.Events {
+		if e.Kind == trace.Output {
+			got = append(got, e.Shown)
 		}
 	}
-	if trace.Error+trace.Unknown != "" || trace.Exits[0].Status != 0 || trace.Exits[0].Stopped || !slices.Equal(got, want) {
-		t.Fatalf("%s%s %+v\ngot  %d lines: %.100q\nwant %d lines: %.100q", trace.Error, trace.Unknown, trace.Exits,
+	if recorded.Error+recorded.Unknown != "" || recorded.Exits[0].Status != 0 || recorded.Exits[0].Stopped || !slices.Equal(got, want) {
+		t.Fatalf("%s%s %+v\ngot  %d lines: %.100q\nwant %d lines: %.100q", recorded.Error, recorded.Unknown, recorded.Exits,
 			len(got), got[:min(len(got), 30)], len(want), want[:min(len(want), 30)])
 	}
-	return trace
+	return recorded
 }
 
-func runAlone(a *app.App) *app.Trace {
-	return a.Run(app.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, app.Setting{Context: context.Background(), Seed: 1, Fresh: true})
+func runAlone(a *runner.App) *trace.Trace {
+	return execute(a, plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, runner.Setting{Context: context.Background(), Seed: 1, Fresh: true})
 }
 
 func TestClientsGetWhatTheyGetWithoutHoldfast(t *testing.T) {
@@ -161,9 +163,9 @@ func TestClientsGetWhatTheyGetWithoutHoldfast(t *testing.T) {
 	})
 }
 
-func wantSameTrace(t *testing.T, first, second *app.Trace) {
+func wantSameTrace(t *testing.T, first, second *trace.Trace) {
 	t.Helper()
-	if first.Digest() != second.Digest() {
+	if first.Digest != second.Digest {
 		t.Errorf("one seed gives two traces:\n%s\n%s", events(first), events(second))
 	}
 }
@@ -217,9 +219,9 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 	} {
 		t.Run(c.call, func(t *testing.T) {
 			t.Setenv("LOCAL_METRICS", local.LocalAddr().String()[1:])
-			trace := runAlone(buildClient(t, strings.Fields(c.server), "python3", "unsupported.py", c.call))
-			if !strings.Contains(trace.Unknown, c.reason) || trace.Error != "" {
-				t.Errorf("unknown: %q, error: %q; want %q", trace.Unknown, trace.Error, c.reason)
+			recorded := runAlone(buildClient(t, strings.Fields(c.server), "python3", "unsupported.py", c.call))
+			if !strings.Contains(recorded.Unknown, c.reason) || recorded.Error != "" {
+				t.Errorf("unknown: %q, error: %q; want %q", recorded.Unknown, recorded.Error, c.reason)
 			}
 		})
 	}

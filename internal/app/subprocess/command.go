@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // Command is a shell command for the setup or the check. It runs in virtual time like a worker,
@@ -42,15 +42,15 @@ func NewCommand(text string, hooks *Hooks, servers []backend.Server) *Command {
 	return &Command{Program: New([]string{"/bin/sh", "-c", text}, hooks), guard: newGuard(servers)}
 }
 
-// Prepare implements [app.Actor].
-func (m *Command) Prepare(worker int, origin app.Origin, s *app.Setting) {
+// Prepare implements [runner.Actor].
+func (m *Command) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 	if m.connected && m.mode == virtualTime {
 		m.Program.Prepare(worker, origin, s)
 	}
 }
 
-// Start implements [app.Actor].
-func (m *Command) Start(c *app.Client) app.Instance {
+// Start implements [runner.Actor].
+func (m *Command) Start(c *runner.Client) runner.Instance {
 	if m.mode == virtualTime || m.mode == afterTrial {
 		return m.start(c, func(err error) { m.ended(c, err) })
 	}
@@ -72,7 +72,7 @@ func (m *Command) Start(c *app.Client) app.Instance {
 }
 
 // ended handles the end of the command in virtual time.
-func (m *Command) ended(c *app.Client, err error) {
+func (m *Command) ended(c *runner.Client, err error) {
 	exit, exited := errors.AsType[*virtual.ExitError](err)
 	mayRepeat := m.mode == virtualTime && !c.Inconclusive()
 	m.mode = virtualTime

@@ -11,28 +11,30 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // runOne runs one worker, and returns the lines that it printed and its exit status.
-func runOne(t *testing.T, a *app.App, fresh bool) (lines []string, status int) {
+func runOne(t *testing.T, a *runner.App, fresh bool) (lines []string, status int) {
 	t.Helper()
-	plan := app.Plan{Starts: []time.Duration{0}, Stop: time.Minute}
-	trace := a.Run(plan, app.Setting{Context: t.Context(), Seed: 1, Fresh: fresh})
-	if trace.Error+trace.Unknown != "" {
-		t.Fatalf("fresh=%v: %s%s", fresh, trace.Error, trace.Unknown)
+	planned := plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}
+	recorded := execute(a, planned, runner.Setting{Context: t.Context(), Seed: 1, Fresh: fresh})
+	if recorded.Error+recorded.Unknown != "" {
+		t.Fatalf("fresh=%v: %s%s", fresh, recorded.Error, recorded.Unknown)
 	}
-	for _, e := range trace.Events {
-		if e.Kind == app.Output {
-			lines = append(lines, e.Text)
+	for _, e := range recorded.Events {
+		if e.Kind == trace.Output {
+			lines = append(lines, e.Shown)
 		}
 	}
-	return lines, trace.Exits[0].Status
+	return lines, recorded.Exits[0].Status
 }
 
 // isCopied reports whether the runs of the first worker begin with a copy.
-func isCopied(a *app.App) bool {
-	o := a.Worker.(*Program).originals[slotOf(1, app.Origin{})]
+func isCopied(a *runner.App) bool {
+	o := a.Worker.(*Program).originals[slotOf(1, runner.Origin{})]
 	return o != nil && o.Original != nil
 }
 

@@ -8,17 +8,17 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
 
 // pageFaults returns those of the programs in one run, after their originals have started.
-func pageFaults(t *testing.T, a *app.App, plan string) int {
+func pageFaults(t *testing.T, a *runner.App, planned string) int {
 	t.Helper()
-	run(t, a, plan, app.Setting{Seed: 1, Fresh: true})
-	run(t, a, plan, app.Setting{Seed: 1})
+	run(t, a, planned, runner.Setting{Seed: 1, Fresh: true})
+	run(t, a, planned, runner.Setting{Seed: 1})
 	before := usage.PageFaults()
-	run(t, a, plan, app.Setting{Seed: 1})
+	run(t, a, planned, runner.Setting{Seed: 1})
 	return usage.PageFaults() - before
 }
 
@@ -47,7 +47,7 @@ func TestMemoryIsFlat(t *testing.T) {
 	a := build(t, Options{Command: []string{"python3", "sale.py"}, Setup: "python3 sale.py setup"})
 	after := func(runs int) (heap, programs, descriptors int) {
 		for range runs {
-			run(t, a, "0s,0s/20s/w1/pause-after/2/1s", app.Setting{Seed: 1})
+			run(t, a, "0s,0s/20s/w1/pause-after/2/1s", runner.Setting{Seed: 1})
 		}
 		var m runtime.MemStats
 		runtime.GC()

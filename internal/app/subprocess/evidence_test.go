@@ -94,9 +94,9 @@ func TestARefusalIsReportedAlthoughTheSetupSucceeds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			needs.Programs(t, "redis-cli")
-			trace := runOnce(build(t, Options{Command: []string{"true"}, Setup: setup}))
-			if reached() || !strings.Contains(trace.Unknown, address+", which was refused") {
-				t.Errorf("%+v", trace)
+			recorded := runOnce(build(t, Options{Command: []string{"true"}, Setup: setup}))
+			if reached() || !strings.Contains(recorded.Unknown, address+", which was refused") {
+				t.Errorf("%+v", recorded)
 			}
 		})
 	}

@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 func TestFilesHaveVirtualTimes(t *testing.T) {
@@ -26,8 +28,8 @@ func TestFilesHaveVirtualTimes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			source = "p = DIR + '/marker'" + age + source + "\ntime.sleep(60)\nprint(age(p), round(time.time() - os.path.getctime(p)))"
 			a := build(t, Options{Command: script(source)})
-			trace := a.Run(app.Plan{Starts: make([]time.Duration, 1), Stop: 5 * time.Minute}, app.Setting{Context: t.Context(), Fresh: true, Profile: app.Profile{Files: []string{"marker"}}})
-			if got := trace.Events[len(trace.Events)-1].Text; got != "60 60" {
+			recorded := execute(a, plan.Plan{Starts: make([]time.Duration, 1), Stop: 5 * time.Minute}, runner.Setting{Context: t.Context(), Fresh: true, Calibration: trace.Calibration{Files: []string{"marker"}}})
+			if got := recorded.Events[len(recorded.Events)-1].Shown; got != "60 60" {
 				t.Errorf("the file's ages are %s, want 60 60", got)
 			}
 		})

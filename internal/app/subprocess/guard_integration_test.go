@@ -12,7 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // goProgram returns a command that connects to an address, past the C library.
@@ -42,8 +44,8 @@ func listen(t *testing.T, network, address string) (string, func() bool) {
 }
 
 // runOnce runs one worker, and accepts any result.
-func runOnce(a *app.App) *app.Trace {
-	return a.Run(app.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, app.Setting{Context: context.Background(), Seed: 1, Fresh: true})
+func runOnce(a *runner.App) *trace.Trace {
+	return execute(a, plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, runner.Setting{Context: context.Background(), Seed: 1, Fresh: true})
 }
 
 func TestNoCommandReachesAnUnnamedServer(t *testing.T) {
@@ -60,12 +62,12 @@ func TestNoCommandReachesAnUnnamedServer(t *testing.T) {
 		for role, o := range map[string]Options{"setup": {Setup: c.command}, "check": {Check: c.command}} {
 			t.Run(name+" as the "+role, func(t *testing.T) {
 				o.Command = []string{"python3", "-c", "pass"}
-				trace := runOnce(build(t, o))
+				recorded := runOnce(build(t, o))
 				if reachedTCP() || reachedLocal() {
 					t.Error("the server was reached")
 				}
-				if !strings.Contains(trace.Unknown, c.address+", which was refused") {
-					t.Errorf("the refusal is not reported: %+v", trace)
+				if !strings.Contains(recorded.Unknown, c.address+", which was refused") {
+					t.Errorf("the refusal is not reported: %+v", recorded)
 				}
 			})
 		}
@@ -75,16 +77,16 @@ func TestNoCommandReachesAnUnnamedServer(t *testing.T) {
 func TestGoProgramReachesRedisAndNamedServers(t *testing.T) {
 	address, reached := listen(t, "tcp", "127.0.0.1:0")
 	const incr = `python3 -c "import os, redis; print(redis.from_url(os.environ['REDIS_URL']).incr('n'))"`
-	trace := runOnce(build(t, Options{
+	recorded := runOnce(build(t, Options{
 		Command: []string{"sh", "-c", incr},
 		Setup:   strings.Join([]string{incr, goProgram(t, "$REDIS_URL"), goProgram(t, address)}, " && "),
 		Real:    []string{"http://" + address},
 	}))
-	if !reached() || trace.Unknown+trace.Error != "" {
-		t.Fatalf("the named server was not reached: %+v", trace)
+	if !reached() || recorded.Unknown+recorded.Error != "" {
+		t.Fatalf("the named server was not reached: %+v", recorded)
 	}
 	// The attempt in virtual time has left nothing behind.
-	if got := trace.Events[len(trace.Events)-1].Text; got != "3" {
+	if got := recorded.Events[len(recorded.Events)-1].Shown; got != "3" {
 		t.Errorf("the worker counted to %s, want 3", got)
 	}
 }
@@ -98,8 +100,8 @@ func TestFailingCheckStaysInVirtualTime(t *testing.T) {
 			t.Setenv("TZ", "UTC")
 			a := build(t, Options{Command: []string{"true"}, Check: check})
 			for range 2 {
-				if trace := runOnce(a); trace.Broken != "2026-01-01" {
-					t.Fatalf("the check saw another date: %+v", trace)
+				if recorded := runOnce(a); recorded.Broken != "2026-01-01" {
+					t.Fatalf("the check saw another date: %+v", recorded)
 				}
 			}
 		})

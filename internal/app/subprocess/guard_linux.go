@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // guard decides where a command in real time may connect to.
@@ -46,7 +46,7 @@ const dnsPort = 53
 // answer allows or refuses the connection that a process waits for. redis is the address of the
 // simulated Redis. bypassed is true if the process would lack the preload library in virtual time:
 // it is statically linked, or its environment was cleared.
-func (g *guard) answer(c *app.Client, redis netip.AddrPort) (bypassed bool, err error) {
+func (g *guard) answer(c *runner.Client, redis netip.AddrPort) (bypassed bool, err error) {
 	call, ok := g.thread.receive()
 	if !ok {
 		return false, nil
@@ -77,7 +77,7 @@ func (g *guard) answer(c *app.Client, redis netip.AddrPort) (bypassed bool, err 
 	return cleared || !bytes.Contains(maps, []byte("/libc")), err
 }
 
-func refuse(c *app.Client, address string) {
+func refuse(c *runner.Client, address string) {
 	c.Unknown(fmt.Sprintf("the setup or the check connects to %s, which was refused. If that is a test server, name its TCP address with --real; "+
 		"a command with a Go program finds Redis only at REDIS_URL", address))
 }

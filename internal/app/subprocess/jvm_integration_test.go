@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-func buildStartup(t *testing.T, option string) *app.App {
+func buildStartup(t *testing.T, option string) *runner.App {
 	t.Helper()
 	needs.Programs(t, "javac")
 	classes := t.TempDir()
@@ -37,26 +37,26 @@ func TestJavaIsCompiledWhileOtherThreadsWait(t *testing.T) {
 
 func TestJavaCopiesLoadNoClasses(t *testing.T) {
 	a := buildStartup(t, "-Xcheck:jni") // it prints a warning for any misuse
-	observe := func(s app.Setting) (loaded, hash string) {
+	observe := func(s runner.Setting) (loaded, hash string) {
 		t.Helper()
 		var lines []string
 		for _, e := range run(t, a, "0s/1m", s).Events {
-			lines = append(lines, e.Text)
+			lines = append(lines, e.Shown)
 		}
 		if len(lines) != 6 || lines[2] != "connected" || lines[3] != "initialized" {
 			t.Fatalf("it printed %q", lines)
 		}
 		return lines[4], lines[5]
 	}
-	first, _ := observe(app.Setting{Fresh: true})
-	loaded, hash := observe(app.Setting{})
+	first, _ := observe(runner.Setting{Fresh: true})
+	loaded, hash := observe(runner.Setting{})
 	if first == "0" || loaded != "0" || !isCopied(a) {
 		t.Errorf("the first run loaded %s classes and the next %s; copied: %v", first, loaded, isCopied(a))
 	}
-	if _, compared := observe(app.Setting{Fresh: true, Fingerprinted: true}); compared != hash {
+	if _, compared := observe(runner.Setting{Fresh: true, Fingerprinted: true}); compared != hash {
 		t.Errorf("a copy has the identity hash %s, and the start that it is compared with %s", hash, compared)
 	}
-	if confirmed, _ := observe(app.Setting{Fresh: true}); confirmed != first {
+	if confirmed, _ := observe(runner.Setting{Fresh: true}); confirmed != first {
 		t.Errorf("a fresh start loaded %s classes, want %s", confirmed, first)
 	}
 }
@@ -64,7 +64,7 @@ func TestJavaCopiesLoadNoClasses(t *testing.T) {
 func TestJavaRandomNumbersIgnoreTheTimeOfDay(t *testing.T) {
 	a := buildStartup(t, "-ea")
 	computed := func(seed uint64, shift time.Duration) string {
-		return run(t, a, "0s/1m", app.Setting{Fresh: true, Seed: seed, Shift: shift}).Events[0].Text
+		return run(t, a, "0s/1m", runner.Setting{Fresh: true, Seed: seed, Shift: shift}).Events[0].Shown
 	}
 	if first, late, other := computed(1, 0), computed(1, time.Hour), computed(2, 0); late != first || other == first {
 		t.Errorf("%q, an hour later %q, and with another seed %q", first, late, other)

@@ -10,43 +10,44 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 var namedLine = regexp.MustCompile(`(certain|ambiguous):(\S+:\d+)`)
 
 // commands returns the events of a trace, with one for each command of a pipeline.
-func commands(trace *app.Trace) (all []app.Event) {
-	for _, e := range trace.Events {
+func commands(recorded *trace.Trace) (all []trace.Event) {
+	for _, e := range recorded.Events {
 		if len(e.Parts) == 0 {
 			all = append(all, e)
 		}
 		for _, part := range e.Parts {
-			all = append(all, app.Event{Request: e.Request, Text: part.Shown, Line: cmp.Or(part.Line, e.Line)})
+			all = append(all, trace.Event{Request: e.Request, Shown: part.Shown, Caller: trace.Caller{Line: cmp.Or(part.Line, e.Line)}})
 		}
 	}
 	return all
 }
 
 // wantTrueLines runs a program whose requests name their own lines. Unless located is set, any may lack its line.
-func wantTrueLines(t *testing.T, a *app.App, plan string, located bool) *app.Trace {
+func wantTrueLines(t *testing.T, a *runner.App, planned string, located bool) *trace.Trace {
 	t.Helper()
-	result, trace := judgePlan(t, a, plan, true)
+	result, recorded := judgePlan(t, a, planned, true)
 	named := 0
-	for _, e := range commands(trace) {
-		m := namedLine.FindStringSubmatch(e.Text)
+	for _, e := range commands(recorded) {
+		m := namedLine.FindStringSubmatch(e.Shown)
 		if m == nil || e.Request == 0 {
 			continue
 		}
 		named++
 		if filepath.Base(e.Line) != m[2] && (e.Line != "" || located && m[1] == "certain") {
-			t.Errorf("%s has the line %q", e.Text, e.Line)
+			t.Errorf("%s has the line %q", e.Shown, e.Line)
 		}
 	}
-	if named < 3 || trace.Exits[0].Status != 0 {
-		t.Errorf("%d requests name a line: %+v\n%s", named, result, events(trace))
+	if named < 3 || recorded.Exits[0].Status != 0 {
+		t.Errorf("%d requests name a line: %+v\n%s", named, result, events(recorded))
 	}
-	return trace
+	return recorded
 }
 
 func TestPythonLinesAreRightOrAbsent(t *testing.T) {
@@ -65,7 +66,7 @@ func writeText(t *testing.T, path, text string) {
 }
 
 func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
-	const plan, source = "0s/1m", "newest/lines.ts"
+	const planned, source = "0s/1m", "newest/lines.ts"
 	const tsx = "newest/node_modules/.bin/tsx"
 	for name, command := range map[string]func(t *testing.T) []string{
 		"tsx with its launcher": func(*testing.T) []string { return []string{"node", tsx, source} },
@@ -79,7 +80,7 @@ func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a := buildWithLibraries(t, "newest", Options{Command: command(t)})
 			t.Setenv("TMPDIR", t.TempDir()) // where tsx has its cache
-			if first, cached := wantTrueLines(t, a, plan, true), wantTrueLines(t, a, plan, true); first.Digest() != cached.Digest() {
+			if first, cached := wantTrueLines(t, a, planned, true), wantTrueLines(t, a, planned, true); first.Digest != cached.Digest {
 				t.Errorf("compiling changes the trace:\n%s\n%s", events(first), events(cached))
 			}
 		})
@@ -94,16 +95,16 @@ func TestCompiledNodeLinesAreRightOrAbsent(t *testing.T) {
 		bundle := filepath.Join(t.TempDir(), "bundle.js")
 		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", bundle}})
 		compile(t, "--bundle", "--minify", "--sourcemap", "--outfile="+bundle)
-		wantTrueLines(t, a, plan, true)
+		wantTrueLines(t, a, planned, true)
 		webpacks := regexp.MustCompile(`"[^"]*/`+source).ReplaceAllString(readText(t, bundle+".map"), `"webpack://@shop/app/./`+source)
 		writeText(t, bundle+".map", webpacks)
-		wantTrueLines(t, a, plan, true)
+		wantTrueLines(t, a, planned, true)
 	})
 	t.Run("compiled in memory without a source map", func(t *testing.T) {
 		compiled := filepath.Join(t.TempDir(), "compiled.js")
 		const load = `require.extensions[".ts"] = (m, name) => m._compile(fs.readFileSync(process.argv[1], "utf8"), name); require("./` + source + `")`
 		a := buildWithLibraries(t, "newest", Options{Command: []string{"node", "-e", load, compiled}})
 		compile(t, "--outfile="+compiled)
-		wantTrueLines(t, a, plan, false)
+		wantTrueLines(t, a, planned, false)
 	})
 }

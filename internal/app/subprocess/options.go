@@ -9,8 +9,9 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // Options describe an application that consists of programs.
@@ -30,6 +31,14 @@ type Options struct {
 	Scratch string
 }
 
+// NewOptions returns the part of a test's options that describes the programs.
+func NewOptions(o options.Options) Options {
+	return Options{
+		Command: o.Command, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
+		Real: o.Real, Redis: o.Redis,
+	}
+}
+
 func (o Options) servers() (servers []backend.Server, err error) {
 	for _, text := range o.Real {
 		s, err := backend.Parse(text)
@@ -47,7 +56,7 @@ type Builder struct {
 	Monitor backend.Monitor
 
 	options  json.RawMessage
-	app      *app.App
+	app      *runner.App
 	programs []program
 	// claim reserves this process's clones.
 	claim *os.File
@@ -55,12 +64,12 @@ type Builder struct {
 
 // program is an actor that keeps processes between runs.
 type program interface {
-	app.Actor
+	runner.Actor
 	Close()
 }
 
-// Build is for [app.Subject].
-func (b *Builder) Build(ctx context.Context, options json.RawMessage) (*app.App, error) {
+// Build returns the application that the options describe.
+func (b *Builder) Build(ctx context.Context, options json.RawMessage) (*runner.App, error) {
 	if bytes.Equal(options, b.options) {
 		return b.app, nil
 	}
@@ -76,7 +85,7 @@ func (b *Builder) Build(ctx context.Context, options json.RawMessage) (*app.App,
 	return a, err
 }
 
-func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) {
+func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err error) {
 	// The length of a path in the environment decides memory addresses, so it is always the same.
 	dir := filepath.Join(o.Scratch, fmt.Sprintf("%0*d", 8+max(0, 40-len(o.Scratch)), os.Getpid()))
 	hooks, err := InstallHooks(filepath.Join(dir, "hooks"))
@@ -92,12 +101,12 @@ func (b *Builder) build(ctx context.Context, o Options) (a *app.App, err error) 
 	if len(o.Requests) > 0 {
 		worker = NewService(o.Command, hooks)
 	}
-	a, b.programs = &app.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []program{worker}
+	a, b.programs = &runner.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []program{worker}
 	a.Port = userPort()
 	for _, text := range o.Requests {
 		a.Requests = append(a.Requests, NewRequest(text, hooks))
 	}
-	for actor, text := range map[*app.Actor]string{&a.Setup: o.Setup, &a.Check: o.Check} {
+	for actor, text := range map[*runner.Actor]string{&a.Setup: o.Setup, &a.Check: o.Check} {
 		if text != "" {
 			command := NewCommand(text, hooks, servers)
 			*actor, b.programs = command, append(b.programs, command.Program)

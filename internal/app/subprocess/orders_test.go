@@ -12,23 +12,25 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/orders"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
-// observer is a check that, unlike an [app.Func], is not assumed to share variables with the workers.
-type observer struct{ app.Func }
+// observer is a check that, unlike an [runner.Func], is not assumed to share variables with the workers.
+type observer struct{ runner.Func }
 
 // everyOrder runs all orders that begin with a prefix, and returns their number.
-func everyOrder(prefix orders.Order, run func(orders.Order) *app.Trace) int {
-	trace, count := run(prefix), 1
+func everyOrder(prefix orders.Order, run func(orders.Order) *trace.Trace) int {
+	recorded, count := run(prefix), 1
 	var order orders.Order
-	for _, event := range trace.Turns {
-		order = append(order, trace.Events[event].Worker)
+	for _, event := range recorded.Turns {
+		order = append(order, recorded.Events[event].Worker)
 	}
 	for i := len(prefix); i < len(order); i++ {
-		for worker := 1; worker <= len(trace.Exits); worker++ {
+		for worker := 1; worker <= len(recorded.Exits); worker++ {
 			if worker != order[i] && slices.Contains(order[i:], worker) {
 				count += everyOrder(order[:i].Then(worker, 1), run)
 			}
@@ -55,14 +57,14 @@ func TestPredictionReachesTheOutcomesOfEveryOrder(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("NODE_PATH", modules)
 			a, outcomes, runs := build(t, Options{Command: c.command}), map[string]bool{}, 0
-			a.Check = observer{func(ctx context.Context, e app.Env) error {
+			a.Check = observer{func(ctx context.Context, e runner.Env) error {
 				outcomes[fmt.Sprint(e.Redis.MGet(ctx, "a", "b").Val(), e.Redis.Exists(ctx, "lock").Val())] = true
 				return nil
 			}}
-			run := func(o orders.Order) *app.Trace {
+			run := func(o orders.Order) *trace.Trace {
 				runs++
-				plan := app.Plan{Starts: make([]time.Duration, c.workers), Stop: time.Minute, Injection: app.Injection{Fault: app.Reorder}, Order: o}
-				return a.Run(plan, app.Setting{Context: t.Context(), Seed: 1})
+				planned := plan.Plan{Starts: make([]time.Duration, c.workers), Stop: time.Minute, Ordered: true, Order: o}
+				return execute(a, planned, runner.Setting{Context: t.Context(), Seed: 1})
 			}
 			result := orders.Predict(run(nil).Record, func(o orders.Order) *orders.Record { return run(o).Record })
 			reached := maps.Clone(outcomes)

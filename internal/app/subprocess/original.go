@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster/sim"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // slot is the place of an original. A worker has two, which bounds the memory: one for the usual
@@ -20,13 +20,13 @@ type slot struct {
 	usual  bool
 }
 
-func slotOf(worker int, origin app.Origin) slot { return slot{worker, origin == app.Origin{}} }
+func slotOf(worker int, origin runner.Origin) slot { return slot{worker, origin == runner.Origin{}} }
 
 // original is a program that is suspended, with what it has done so far.
 type original struct {
 	// Original is nil if the program cannot be copied.
 	*virtual.Original
-	origin app.Origin
+	origin runner.Origin
 	took   time.Duration
 	lines  []line
 }
@@ -52,8 +52,8 @@ func (p *Program) Close() {
 	clear(p.originals)
 }
 
-// Prepare implements [app.Actor].
-func (p *Program) Prepare(worker int, origin app.Origin, s *app.Setting) {
+// Prepare implements [runner.Actor].
+func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 	if began := s.FirstStart(); !slices.Equal(p.files, s.Files) || !began.Equal(p.began) {
 		p.Close()
 		p.files, p.began = slices.Clone(s.Files), began
@@ -80,7 +80,7 @@ func (p *Program) Prepare(worker int, origin app.Origin, s *app.Setting) {
 }
 
 // originalFor returns the original of an actor that starts at begin, or nil.
-func (p *Program) originalFor(c *app.Client, begin time.Time) *original {
+func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	origin, ok := c.OriginOf(c.Worker, begin.Add(c.ClockOffset()).Sub(p.began))
 	if o := p.originals[slotOf(c.Worker, origin)]; ok && o != nil && o.Original != nil && o.origin == origin {
 		return o
@@ -91,7 +91,7 @@ func (p *Program) originalFor(c *app.Client, begin time.Time) *original {
 // startupLimit is the virtual time in which a program must reach the point of its copy.
 const startupLimit = 10 * time.Minute
 
-func (p *Program) startOriginal(worker int, s *app.Setting, delay time.Duration, stopAt int) (_ *original, err error) {
+func (p *Program) startOriginal(worker int, s *runner.Setting, delay time.Duration, stopAt int) (_ *original, err error) {
 	o, v := &original{}, p.describe(worker, s, false)
 	v.Env = append(v.Env, originalVariable+"=1")
 	began := p.began.Add(delay)
@@ -99,7 +99,7 @@ func (p *Program) startOriginal(worker int, s *app.Setting, delay time.Duration,
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(began))
 		if worker > 0 {
-			time.Sleep(app.StartOffset(worker))
+			time.Sleep(runner.StartOffset(worker))
 		}
 		setClocks(&v, began, func() time.Duration { return 0 })
 		keep := func(isError bool) func(string) {

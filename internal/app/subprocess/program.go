@@ -14,7 +14,9 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
@@ -75,38 +77,38 @@ echo "holdfast cannot keep programs off the real network: it needs seccomp, and 
 exit 126`
 
 // describe returns the virtual program of a worker, without its connections to a run.
-func (p *Program) describe(worker int, s *app.Setting, locate bool) virtual.Program {
+func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.Program {
 	var names []string
 	for _, file := range s.Files {
 		names = append(names, filepath.Base(file))
 	}
 	env := []string{
-		redisVariable + "=redis://" + app.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
+		redisVariable + "=redis://" + runner.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
 		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1", originalVariable + "=0",
 		"npm_config_update_notifier=false", "npm_config_logs_max=0", // npm would ask its registry, and write a new file in each run
 		p.hooks.classes.variable(worker, s),
 	}
 	if worker > 0 && userPort() == 0 && slices.ContainsFunc(p.args, usesPort.MatchString) { // so that it starts, and is recognized as a server
-		env = append(env, fmt.Sprint(portVariable, "=", app.DefaultPort))
+		env = append(env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
 	}
 	seed := int64(s.Seed%(1<<32))<<8 + int64(worker) + 1
 	if s.Reseeded && worker > 0 {
-		seed += app.MaxWorkers
+		seed += plan.MaxWorkers
 	}
 	return virtual.Program{
 		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
 		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate)),
-		Seed: seed, Slot: app.Slot(worker), Stopped: s.Context.Err,
+		Seed: seed, Slot: runner.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}
 }
 
-// Start implements [app.Actor].
-func (p *Program) Start(c *app.Client) app.Instance {
+// Start implements [runner.Actor].
+func (p *Program) Start(c *runner.Client) runner.Instance {
 	return p.start(c, func(err error) { reportEnd(c, err) })
 }
 
-func reportEnd(c *app.Client, err error) {
+func reportEnd(c *runner.Client, err error) {
 	if exit, ok := errors.AsType[*virtual.ExitError](err); ok {
 		c.Exit(exit.Status)
 	} else {
@@ -115,7 +117,7 @@ func reportEnd(c *app.Client, err error) {
 }
 
 // attach returns the virtual program of an actor in a run, and its instance before the start.
-func (p *Program) attach(c *app.Client, ended func(error)) (virtual.Program, *instance) {
+func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, *instance) {
 	v, i := p.describe(c.Worker, c.Setting, c.Locates()), &instance{}
 	v.Dial, v.Host.Step, v.Ended = c.Dial, c.Step, ended
 	v.Line = func(text string) {
@@ -145,7 +147,7 @@ func (p *Program) attach(c *app.Client, ended func(error)) (virtual.Program, *in
 	return v, i
 }
 
-func (p *Program) start(c *app.Client, ended func(error)) *instance {
+func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 	v, i := p.attach(c, ended)
 	if c.Fingerprinted { // it is compared with a copy
 		v.Env = append(v.Env, originalVariable+"=2")
@@ -184,16 +186,20 @@ func isSystemSocket(path string) bool {
 	return tsxSocket.MatchString(path) || slices.ContainsFunc(systemSockets, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
-var accessNames = map[virtual.Access]string{
-	virtual.ReadFile: "read", virtual.WriteFile: "write", virtual.OpenFile: "open",
-	virtual.Begin: "read from", virtual.Modify: "write to", virtual.Commit: "COMMIT",
+var accessVerbs = map[virtual.Access]trace.Verb{
+	virtual.OpenFile:  0,
+	virtual.ReadFile:  trace.Read,
+	virtual.WriteFile: trace.Overwrite,
+	virtual.Begin:     trace.Read | trace.Embedded,
+	virtual.Modify:    trace.Overwrite | trace.Embedded,
+	virtual.Commit:    trace.Commit | trace.Embedded,
 }
 
-func accessFile(c *app.Client, a virtual.Access, path, location string) {
+func accessFile(c *runner.Client, a virtual.Access, path, location string) {
 	if !strings.HasPrefix(path, c.Dir) && a != virtual.ReadFile && a != virtual.Begin {
 		c.Wrote(filepath.Base(path))
 	}
-	c.File(accessNames[a]+" "+filepath.Base(path), a == virtual.WriteFile || a == virtual.Modify || a == virtual.Commit, location)
+	c.File(accessVerbs[a], filepath.Base(path), location)
 }
 
 // appendOption returns the entry of an environment variable with words after its present value.

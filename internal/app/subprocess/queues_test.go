@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -30,17 +32,24 @@ func TestJobQueuesNeedNoServer(t *testing.T) {
 			_, err := os.Stat(lib)
 			needs.Met(t, err)
 			t.Setenv("PYTHONPATH", lib)
-			trace := run(t, a, "0s,0s/20s", app.Setting{Seed: 1, Fresh: true})
+			recorded := run(t, a, "0s,0s/20s", runner.Setting{Seed: 1, Fresh: true})
 			var drawn []string
-			for _, e := range trace.Events {
-				if number, ok := strings.CutPrefix(e.Text, "drew "); ok {
+			for _, e := range recorded.Events {
+				if number, ok := strings.CutPrefix(e.Shown, "drew "); ok {
 					drawn = append(drawn, number)
 				}
 			}
 			slices.Sort(drawn)
-			sent := slices.ContainsFunc(trace.Accesses, func(a app.Access) bool { return a.Cmd == queue.sends })
+			sent := slices.ContainsFunc(recorded.Accesses, func(a trace.Access) bool {
+				if !a.ByWorker() || a.Verb != wire.RedisVerb(queue.sends) {
+					return false
+				}
+				// RQ's XADD is in the middle of a long pipeline, which a trace does not show.
+				isResultOfRQ := strings.HasPrefix(a.Key.Name, "rq:results:")
+				return isResultOfRQ || strings.Contains(recorded.Events[a.Event].Shown, queue.sends+" ")
+			})
 			if !sent || !slices.Equal(drawn, []string{"1", "2"}) {
-				t.Errorf("drew %q, sent %s: %v\n%s", drawn, queue.sends, sent, events(trace))
+				t.Errorf("drew %q, sent %s: %v\n%s", drawn, queue.sends, sent, events(recorded))
 			}
 		})
 	}

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
@@ -30,7 +30,7 @@ const (
 // runInRealTime runs the command as an ordinary process, whose REDIS_URL is a port that leads
 // to the simulated Redis. Virtual time advances only while Redis answers. bypassed is true if a
 // program that would lack the preload library has tried to connect to anything.
-func (m *Command) runInRealTime(c *app.Client) (status int, bypassed bool, err error) {
+func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, err error) {
 	listener, address, err := listenOnLoopback()
 	if err != nil {
 		return 0, false, err
@@ -66,7 +66,7 @@ func (m *Command) runInRealTime(c *app.Client) (status int, bypassed bool, err e
 	return status, bypassed, errors.Join(err, failed)
 }
 
-func realTimeEnvironment(c *app.Client, redis netip.AddrPort) []string {
+func realTimeEnvironment(c *runner.Client, redis netip.AddrPort) []string {
 	env := []string{fmt.Sprint(redisVariable, "=redis://", redis), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
 	env = append(env, c.Environment()...) // these lead nowhere in real time, but the user's own might
 	for _, entry := range os.Environ() {
@@ -93,7 +93,7 @@ func listenOnLoopback() (fd int, address netip.AddrPort, err error) {
 
 // forward connects what arrives at the listener to Redis until the process exits. It calls answer
 // whenever notifications is readable.
-func forward(c *app.Client, pid, listener, notifications int, answer func() error) (status int, err error) {
+func forward(c *runner.Client, pid, listener, notifications int, answer func() error) (status int, err error) {
 	const firstConn = 2
 	fds := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}, {Fd: int32(notifications), Events: unix.POLLIN}}
 	conns, buffer := make([]net.Conn, firstConn), make([]byte, 64<<10)
@@ -136,7 +136,7 @@ func forward(c *app.Client, pid, listener, notifications int, answer func() erro
 			if err != nil {
 				return 0, err
 			}
-			conn, err := c.Dial(context.Background(), app.RedisAddress) // waiting for a context from outside would stop virtual time
+			conn, err := c.Dial(context.Background(), runner.RedisAddress) // waiting for a context from outside would stop virtual time
 			if err != nil {
 				return 0, errors.Join(err, unix.Close(fd))
 			}

@@ -5,14 +5,14 @@ package subprocess
 import (
 	"errors"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 type guard struct{}
 
 func newGuard([]backend.Server) *guard { return nil }
 
-func (*Command) runInRealTime(*app.Client) (status int, static bool, err error) {
+func (*Command) runInRealTime(*runner.Client) (status int, static bool, err error) {
 	return 0, false, errors.New("holdfast test needs Linux")
 }

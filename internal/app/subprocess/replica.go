@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // Service is a server that gets requests. Each replica starts once, in a run that is then
@@ -30,7 +30,7 @@ type replica struct {
 	stopAt    int
 	original  *virtual.Original
 	temporary snapshot
-	// slow is the reason for [app.Client.Slow], or empty.
+	// slow is the reason for [runner.Client.Slow], or empty.
 	slow string
 }
 
@@ -55,11 +55,11 @@ func (r *replica) discard(stopAt int) {
 	r.original, r.temporary, r.stopAt = nil, nil, stopAt
 }
 
-// Prepare implements [app.Actor].
-func (*Service) Prepare(int, app.Origin, *app.Setting) {}
+// Prepare implements [runner.Actor].
+func (*Service) Prepare(int, runner.Origin, *runner.Setting) {}
 
 // replicaFor returns the kept state that a worker may use.
-func (s *Service) replicaFor(c *app.Client, begin time.Time) *replica {
+func (s *Service) replicaFor(c *runner.Client, begin time.Time) *replica {
 	if c.Late() || !c.MayCopy(c.Worker) {
 		return &replica{}
 	}
@@ -77,8 +77,8 @@ func (s *Service) replicaFor(c *app.Client, begin time.Time) *replica {
 	return r
 }
 
-// Start implements [app.Actor].
-func (s *Service) Start(c *app.Client) app.Instance {
+// Start implements [runner.Actor].
+func (s *Service) Start(c *runner.Client) runner.Instance {
 	begin := time.Now().Truncate(time.Microsecond)
 	r, temp := s.replicaFor(c, begin), filepath.Join(s.program.hooks.dir, fmt.Sprintf("tmp%02d", c.Worker))
 	v, i := s.program.attach(c, func(err error) {

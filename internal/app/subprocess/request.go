@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // Request is a shell command that sends requests to a replica. It starts afresh every time.
@@ -17,11 +18,11 @@ func NewRequest(text string, hooks *Hooks) Request {
 	return Request{&Program{args: []string{"/bin/sh", "-c", text}, hooks: hooks}}
 }
 
-// Prepare implements [app.Actor].
-func (Request) Prepare(int, app.Origin, *app.Setting) {}
+// Prepare implements [runner.Actor].
+func (Request) Prepare(int, runner.Origin, *runner.Setting) {}
 
-// Start implements [app.Actor].
-func (r Request) Start(c *app.Client) app.Instance {
+// Start implements [runner.Actor].
+func (r Request) Start(c *runner.Client) runner.Instance {
 	v, i := r.program.attach(c, func(err error) {
 		if exit, ok := errors.AsType[*virtual.ExitError](err); !ok {
 			err = fmt.Errorf("the request: %w", err)
@@ -32,7 +33,7 @@ func (r Request) Start(c *app.Client) app.Instance {
 	})
 	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()), "no_proxy=*", "NO_PROXY=*")
 	v.Slot = c.Slot()
-	v.Seed += 4 * app.MaxWorkers // other random numbers than its replica's
+	v.Seed += 4 * plan.MaxWorkers // other random numbers than its replica's
 	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
 	return i.start(v)
 }

@@ -14,7 +14,11 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -46,18 +50,19 @@ func (c searchCase) run(t *testing.T) {
 	t.Helper()
 	needs.Programs(t, "redis-cli")
 	a := build(t, Options{Command: script(c.worker), Setup: c.setup, Check: c.check, Once: c.once, Requests: c.requests})
-	s := app.Search{Options: options.Options{Name: "job", Workers: 2, Seed: 1, First: true}, Requests: len(c.requests), Replay: func(p *app.Plan) string { return fmt.Sprint(p) }}
-	s.Engine = engine.Engine{Subject: app.Subject{Build: func(context.Context, json.RawMessage) (*app.App, error) { return a, nil }}}
-	s.For, s.NoCopies = c.stop, c.noCopies
-	s.Exclusive = true // all runs share a
+	s := search.Search{Options: options.Options{Name: "job", Workers: 2, Seed: 1, First: true}, Commands: len(c.requests), Replay: func(p *plan.Plan) string { return fmt.Sprint(p) }}
+	build := func(context.Context, json.RawMessage) (*runner.App, error) { return a, nil }
+	s.For = c.stop
 	if c.plan != "" {
-		plan, err := app.ParsePlan(c.plan)
+		planned, err := plan.Parse(c.plan)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Only = &plan
+		s.Only = &planned
 	}
-	_, cases := s.Run(t.Context())
+	_, cases := app.Test(t.Context(), s, app.Execution{
+		Engine: engine.Engine{Subject: app.Subject{Build: build}}, Copies: copies.Config{Disabled: c.noCopies},
+	})
 	report := s.Report(cases)
 	report.Evaluate()
 	var out strings.Builder
@@ -106,13 +111,13 @@ func TestAPassSaysWhatItCovered(t *testing.T) {
 }
 
 func TestAPassNeedsACheckThatLooks(t *testing.T) {
-	const plan = "0s,0s/1m/w1/pause-after/1/1s"
+	const planned = "0s,0s/1m/w1/pause-after/1/1s"
 	writesFile := "if acquire():\n open(DIR + '/done', 'w')\n release()"
 	runCases(t, map[string]searchCase{
-		"true":       {worker: sendsOnce, check: "true", plan: plan, code: judge.ExitUnknown, has: []string{"the check made no request"}},
-		"a stat":     {worker: writesFile, check: `test ! -e $HOLDFAST_DIR/twice`, plan: plan},
-		"a listing":  {worker: writesFile, check: `test "$(find $HOLDFAST_DIR -name 'done*' | wc -l)" -le 1`, plan: plan},
-		"the output": {worker: sendsOnce, check: `test "$(grep -c sent $HOLDFAST_DIR/output)" -le 1`, plan: plan},
+		"true":       {worker: sendsOnce, check: "true", plan: planned, code: judge.ExitUnknown, has: []string{"the check made no request"}},
+		"a stat":     {worker: writesFile, check: `test ! -e $HOLDFAST_DIR/twice`, plan: planned},
+		"a listing":  {worker: writesFile, check: `test "$(find $HOLDFAST_DIR -name 'done*' | wc -l)" -le 1`, plan: planned},
+		"the output": {worker: sendsOnce, check: `test "$(grep -c sent $HOLDFAST_DIR/output)" -le 1`, plan: planned},
 	})
 }
 
@@ -216,10 +221,10 @@ func TestACrashLosesNoLineThatARuntimeWouldBuffer(t *testing.T) {
 		"ruby":    {"ruby", "-e", `puts "sent"; File.write(ENV["HOLDFAST_DIR"] + "/done", "")`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			plan, _ := app.ParsePlan("0s,1s/1m/w1/crash/1/0s")
-			trace := build(t, Options{Command: command, Once: "sent"}).Run(plan, app.Setting{Context: t.Context(), Fresh: true})
-			if trace.Struck < 0 || trace.Broken == "" {
-				t.Errorf("the first line was lost: %+v", trace)
+			planned, _ := plan.Parse("0s,1s/1m/w1/crash/1/0s")
+			recorded := execute(build(t, Options{Command: command, Once: "sent"}), planned, runner.Setting{Context: t.Context(), Fresh: true})
+			if recorded.Missed || recorded.Broken == "" {
+				t.Errorf("the first line was lost: %+v", recorded)
 			}
 		})
 	}

@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -71,29 +72,29 @@ func TestServiceThatCannotBeJudged(t *testing.T) {
 
 func TestRequestsAtOneReplicaKeepTheirIdentity(t *testing.T) {
 	a := build(t, Options{Command: script(handler(take + "call('SET', 'last', path)\n" + give + "respond('')")), Requests: []string{post + "/$HOLDFAST_WORKER"}})
-	trace := run(t, a, "0s+0s+1ms/1m/w1/slow-call/1/350ms", app.Setting{Seed: 1})
+	recorded := run(t, a, "0s+0s+1ms/1m/w1/slow-call/1/350ms", runner.Setting{Seed: 1})
 	for i, path := range []string{"/1", "/2", "/3"} {
-		if !slices.ContainsFunc(trace.Events, func(e app.Event) bool { return e.Worker == i+1 && e.Text == "SET last "+path }) {
-			t.Errorf("w%d lacks its write: %+v", i+1, trace.Events)
+		if !slices.ContainsFunc(recorded.Events, func(e trace.Event) bool { return e.Worker == i+1 && e.Shown == "SET last "+path }) {
+			t.Errorf("w%d lacks its write: %+v", i+1, recorded.Events)
 		}
-		if !slices.ContainsFunc(trace.Accesses, func(a app.Access) bool { return a.At < 5*time.Millisecond && trace.Events[a.Event].Worker == i+1 }) {
-			t.Errorf("w%d lacks its first attempt on the server: %+v", i+1, trace.Accesses)
+		if !slices.ContainsFunc(recorded.Accesses, func(a trace.Access) bool { return a.At < 5*time.Millisecond && recorded.Events[a.Event].Worker == i+1 }) {
+			t.Errorf("w%d lacks its first attempt on the server: %+v", i+1, recorded.Accesses)
 		}
 	}
 }
 
 func TestRequestsThatAMutexWakesAreNotAttributed(t *testing.T) {
 	a := build(t, Options{Command: script(handler("with mutex: call('INCR', 'n')\ncall('INCR', 'm')\nrespond('')")), Requests: []string{post}})
-	if trace := run(t, a, "0s+0s/1m", app.Setting{Seed: 1}); !trace.Unattributed {
-		t.Errorf("%+v", trace.Events)
+	if recorded := run(t, a, "0s+0s/1m", runner.Setting{Seed: 1}); !recorded.Unattributed {
+		t.Errorf("%+v", recorded.Events)
 	}
 }
 
 func TestDebugPageIsNoDuplicate(t *testing.T) {
 	page := `respond('<html>\n' + 'x' * 200000 + '\nreturn "ticket 1"\n</html>', 500)`
 	a := build(t, Options{Command: script(handler(page)), Requests: []string{`echo "$(` + post + `)"`}, Once: `ticket \d+`})
-	if trace := run(t, a, "0s,0s/1m", app.Setting{Seed: 1}); trace.Broken != "" || !hasOutput(trace, "</html>") {
-		t.Errorf("%q, %+v", trace.Broken, trace.Exits)
+	if recorded := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}); recorded.Broken != "" || !hasOutput(recorded, "</html>") {
+		t.Errorf("%q, %+v", recorded.Broken, recorded.Exits)
 	}
 }
 
@@ -101,25 +102,25 @@ func TestFaultFindsItsRequestDespiteBackgroundWork(t *testing.T) {
 	const heartbeat = "import _thread\ndef beat():\n while not time.sleep(0.7): call('INCR', 'beats')\n_thread.start_new_thread(beat, ())\n"
 	a := build(t, Options{Command: script(heartbeat + handler(take+draw+give+answer)), Requests: []string{post}})
 	for _, starts := range []string{"0s", "0s,1s,2s"} {
-		trace := run(t, a, starts+"/9s/w1/crash/2/0s", app.Setting{Seed: 1})
-		if trace.Struck < 0 || trace.Events[trace.Struck].Text != "GET n" {
-			t.Errorf("%s: struck event %d of %+v", starts, trace.Struck, trace.Events)
+		recorded := run(t, a, starts+"/9s/w1/crash/2/0s", runner.Setting{Seed: 1})
+		if recorded.Missed || recorded.Events[recorded.LastFault().Event].Shown != "GET n" {
+			t.Errorf("%s: struck event %d of %+v", starts, recorded.LastFault().Event, recorded.Events)
 		}
 	}
 }
 
 func TestRunWaitsForARetryAfterAnError(t *testing.T) {
 	a := build(t, Options{Command: script(handler(take + draw + "try: " + give + "except OSError:\n respond('', 202)\n time.sleep(30)\n print('retried')")), Requests: []string{post}})
-	if trace := run(t, a, "0s/9s/w1/lose-reply/4/0s", app.Setting{Seed: 1}); !hasOutput(trace, "retried") {
-		t.Errorf("%+v", trace.Events)
+	if recorded := run(t, a, "0s/9s/w1/lose-reply/4/0s", runner.Setting{Seed: 1}); !hasOutput(recorded, "retried") {
+		t.Errorf("%+v", recorded.Events)
 	}
 }
 
 func TestConnectionKnowsItsPeer(t *testing.T) {
 	source := "call('GET', 'n')\nearly = state.connection\n" + handler(take+draw+give+"respond(early.getpeername())")
 	a := build(t, Options{Command: script(source), Requests: []string{post}})
-	if trace := run(t, a, "0s/1m", app.Setting{Seed: 1}); !hasOutput(trace, "('127.0.0.1', 6379)") {
-		t.Errorf("%+v", trace.Events)
+	if recorded := run(t, a, "0s/1m", runner.Setting{Seed: 1}); !hasOutput(recorded, "('127.0.0.1', 6379)") {
+		t.Errorf("%+v", recorded.Events)
 	}
 }
 
@@ -153,10 +154,10 @@ for i in range(50):
   poll.register(s, select.POLLOUT)
   print('hung up' if poll.poll()[0][1] & select.POLLHUP else 'connected')
  time.sleep(0.01)`)})
-	trace := run(t, a, "0s/1m", app.Setting{Seed: 1})
-	for _, e := range trace.Events {
-		if e.Kind == app.Output && e.Text != "connected" {
-			t.Fatalf("at %v: %s", e.At, e.Text)
+	recorded := run(t, a, "0s/1m", runner.Setting{Seed: 1})
+	for _, e := range recorded.Events {
+		if e.Kind == trace.Output && e.Shown != "connected" {
+			t.Fatalf("at %v: %s", e.At, e.Shown)
 		}
 	}
 }
@@ -169,11 +170,11 @@ func TestReplicaSeesTheDataOfItsOwnRun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			source := "plan = " + c.read + "\n" + handler(take+draw+give+"respond(plan)")
 			a := build(t, Options{Command: script(source), Setup: c.setup, Requests: []string{post}})
-			for _, plan := range []string{"free", "paid", "gold"} {
-				t.Setenv("PLAN", plan)
-				trace := run(t, a, "0s/1m", app.Setting{Seed: 1, Uncopied: app.Uncopied{Commands: true}})
-				if !trace.Copied || !hasOutput(trace, plan) || plan != "free" && trace.Slow == "" {
-					t.Errorf("want a copy that responds %q: %+v", plan, trace)
+			for _, planned := range []string{"free", "paid", "gold"} {
+				t.Setenv("PLAN", planned)
+				recorded := run(t, a, "0s/1m", runner.Setting{Seed: 1, Uncopied: runner.Uncopied{Commands: true}})
+				if !recorded.Copied || !hasOutput(recorded, planned) || planned != "free" && recorded.Slow == "" {
+					t.Errorf("want a copy that responds %q: %+v", planned, recorded)
 				}
 			}
 		})
@@ -183,8 +184,8 @@ func TestReplicaSeesTheDataOfItsOwnRun(t *testing.T) {
 func TestACopyKeepsOutputFromBeforeAChildInRealTime(t *testing.T) {
 	command := "echo banner; env -u LD_PRELOAD sleep 0.1; exec " + shellScript(handler(take+draw+give+answer))
 	a := build(t, Options{Command: []string{"sh", "-c", command}, Requests: []string{post}})
-	if trace := run(t, a, "0s/1m", app.Setting{Seed: 1}); !trace.Copied || !hasOutput(trace, "banner") {
-		t.Errorf("want a copy that prints its banner: %+v", trace)
+	if recorded := run(t, a, "0s/1m", runner.Setting{Seed: 1}); !recorded.Copied || !hasOutput(recorded, "banner") {
+		t.Errorf("want a copy that prints its banner: %+v", recorded)
 	}
 }
 

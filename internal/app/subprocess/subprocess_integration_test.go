@@ -8,26 +8,27 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
 // wantOneTrace runs a plan twenty times, the first two times without copies.
-func wantOneTrace(t *testing.T, a *app.App, plan string) *app.Trace {
+func wantOneTrace(t *testing.T, a *runner.App, planned string) *trace.Trace {
 	t.Helper()
-	first := run(t, a, plan, app.Setting{Seed: 1, Fresh: true})
+	first := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true})
 	for i := 1; i < 20; i++ {
-		if again := run(t, a, plan, app.Setting{Seed: 1, Fresh: i == 1}); again.Digest() != first.Digest() {
+		if again := run(t, a, planned, runner.Setting{Seed: 1, Fresh: i == 1}); again.Digest != first.Digest {
 			t.Fatalf("run %d differs:\n%s\n%s", i, events(first), events(again))
 		}
 	}
 	return first
 }
 
-func events(trace *app.Trace) (text string) {
-	for _, e := range trace.Events {
-		text += fmt.Sprintf("%v w%d %s -> %s %v\n", e.At, e.Worker, e.Text, e.Reply, e.Answered)
+func events(recorded *trace.Trace) (text string) {
+	for _, e := range recorded.Events {
+		text += fmt.Sprintf("%v w%d %s -> %s %v\n", e.At, e.Worker, e.Shown, e.ShownReply, e.Answered)
 	}
 	return text
 }
@@ -36,8 +37,8 @@ func TestOneSeedGivesOneTrace(t *testing.T) {
 	t.Run("forked workers with SQLite", func(t *testing.T) {
 		needs.Programs(t, "sqlite3")
 		a := build(t, Options{Command: []string{"python3", "forked.py"}, Setup: `sqlite3 "$HOLDFAST_DIR/db" 'CREATE TABLE numbers (n)'`})
-		const plan = "0s,0s/1m/w1/pause-after/4/500ms"
-		if wantOneTrace(t, a, plan).Digest() == run(t, a, plan, app.Setting{Seed: 2, Fresh: true}).Digest() {
+		const planned = "0s,0s/1m/w1/pause-after/4/500ms"
+		if wantOneTrace(t, a, planned).Digest == run(t, a, planned, runner.Setting{Seed: 2, Fresh: true}).Digest {
 			t.Error("another seed gives the same trace")
 		}
 	})
@@ -46,8 +47,8 @@ func TestOneSeedGivesOneTrace(t *testing.T) {
 			url := server(t)
 			t.Setenv("DATABASE_URL", url)
 			a := build(t, Options{Command: []string{"python3", "rows.py", "locked"}, Setup: "python3 rows.py setup", Real: []string{url}})
-			if trace := wantOneTrace(t, a, "0s,0s,0s,0s/1m/w1/pause-after/2/3s"); !trace.Blocked || len(trace.Remarks) > 0 {
-				t.Errorf("no query was seen to wait for the row lock: %+v", trace)
+			if recorded := wantOneTrace(t, a, "0s,0s,0s,0s/1m/w1/pause-after/2/3s"); !recorded.Blocked || len(recorded.Remarks) > 0 {
+				t.Errorf("no query was seen to wait for the row lock: %+v", recorded)
 			}
 		})
 	}
@@ -60,9 +61,9 @@ func TestQueuedQueriesBlockNeitherTheHolderNorACancellation(t *testing.T) {
 	t.Setenv("DATABASE_URL", url)
 	a := build(t, Options{Command: []string{"python3", "waiters.py"}, Setup: "python3 rows.py setup", Real: []string{url}})
 	var got []string
-	for _, e := range run(t, a, "0s,0s,0s/1m", app.Setting{Seed: 1, Fresh: true}).Events {
-		if e.Kind == app.Output {
-			got = append(got, fmt.Sprintf("%v w%d %s", e.At.Round(time.Second), e.Worker, e.Text))
+	for _, e := range run(t, a, "0s,0s,0s/1m", runner.Setting{Seed: 1, Fresh: true}).Events {
+		if e.Kind == trace.Output {
+			got = append(got, fmt.Sprintf("%v w%d %s", e.At.Round(time.Second), e.Worker, e.Shown))
 		}
 	}
 	if want := []string{"1s w3 canceled", "4s w1 done", "8s w2 done"}; !slices.Equal(got, want) {

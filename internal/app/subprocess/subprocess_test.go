@@ -15,8 +15,11 @@ import (
 	_ "github.com/go-sql-driver/mysql" // for the lock monitor
 	_ "github.com/jackc/pgx/v5/stdlib" // for the lock monitor
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
@@ -32,7 +35,7 @@ func TestMain(m *testing.M) {
 }
 
 // build returns an application that runs in the directory of the test programs.
-func build(t testing.TB, o Options) *app.App {
+func build(t testing.TB, o Options) *runner.App {
 	t.Helper()
 	needs.Programs(t, "cc", o.Command[0])
 	t.Chdir("../testdata/programs")
@@ -51,18 +54,24 @@ func build(t testing.TB, o Options) *app.App {
 	return a
 }
 
-func run(t testing.TB, a *app.App, plan string, s app.Setting) *app.Trace {
+// execute runs a plan of an application about which nothing is known yet.
+func execute(a *runner.App, p plan.Plan, s runner.Setting) *trace.Trace {
+	s.Locks = facts.NewWatcher(facts.NewProfile(nil))
+	return a.Run(p, s)
+}
+
+func run(t testing.TB, a *runner.App, planned string, s runner.Setting) *trace.Trace {
 	t.Helper()
-	p, err := app.ParsePlan(plan)
+	p, err := plan.Parse(planned)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Context = context.Background()
-	trace := a.Run(p, s)
-	if trace.Error+trace.Unknown != "" || len(trace.Events) < 6 {
-		t.Fatalf("%+v", trace)
+	recorded := execute(a, p, s)
+	if recorded.Error+recorded.Unknown != "" || len(recorded.Events) < 6 {
+		t.Fatalf("%+v", recorded)
 	}
-	return trace
+	return recorded
 }
 
 func TestRedactorKeepsCommandsWhole(t *testing.T) {
@@ -108,7 +117,7 @@ func BenchmarkRuns(b *testing.B) {
 			}
 			b.Setenv("CLASSPATH", classes+":"+jars)
 			b.Setenv("NODE_PATH", adapters+"/node/node_modules")
-			once := func() { run(b, a, c.starts+"/20s/w1/pause-after/2/1s", app.Setting{Seed: 1}) }
+			once := func() { run(b, a, c.starts+"/20s/w1/pause-after/2/1s", runner.Setting{Seed: 1}) }
 			once()
 			once()
 			began := usage.CPU()

@@ -8,14 +8,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 const post = "curl -s -X POST localhost:$PORT"
 
-func hasOutput(trace *app.Trace, line string) bool {
-	return slices.ContainsFunc(trace.Events, func(e app.Event) bool { return e.Kind == app.Output && e.Text == line })
+func hasOutput(recorded *trace.Trace, line string) bool {
+	return slices.ContainsFunc(recorded.Events, func(e trace.Event) bool { return e.Kind == trace.Output && e.Shown == line })
 }
 
 // testWebServer verifies that a server of testdata/services is started once, and that its copies
@@ -29,16 +30,16 @@ func testWebServer(t *testing.T, command string, repeats int) {
 	needs.Met(t, err)
 	t.Setenv("PYTHONPATH", "lib:../programs")
 	// As in a search, the first run is not compared: it lists the classes that a JVM later preloads.
-	run(t, a, "0s+1s/1m", app.Setting{Seed: 1, Fresh: true})
-	for plan, want := range map[string]string{"0s+1s/1m": "ticket 2", "0s/1m/w1/sigterm/2/0s": "ticket 1"} {
-		fresh := run(t, a, plan, app.Setting{Seed: 1, Fresh: true, Fingerprinted: true})
+	run(t, a, "0s+1s/1m", runner.Setting{Seed: 1, Fresh: true})
+	for planned, want := range map[string]string{"0s+1s/1m": "ticket 2", "0s/1m/w1/sigterm/2/0s": "ticket 1"} {
+		fresh := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true, Fingerprinted: true})
 		if !hasOutput(fresh, want) {
-			t.Fatalf("%s: want %q in %+v", plan, want, fresh.Events)
+			t.Fatalf("%s: want %q in %+v", planned, want, fresh.Events)
 		}
 		for range repeats {
-			copied := run(t, a, plan, app.Setting{Seed: 1, Fingerprinted: true})
-			if !copied.Copied || copied.Slow != "" || !slices.Equal(copied.Fingerprint, fresh.Fingerprint) || copied.Digest() != fresh.Digest() {
-				t.Fatalf("%s: want a copy that equals a fresh start:\n%+v\n%+v", plan, copied, fresh)
+			copied := run(t, a, planned, runner.Setting{Seed: 1, Fingerprinted: true})
+			if !copied.Copied || copied.Slow != "" || !slices.Equal(copied.Fingerprint, fresh.Fingerprint) || copied.Digest != fresh.Digest {
+				t.Fatalf("%s: want a copy that equals a fresh start:\n%+v\n%+v", planned, copied, fresh)
 			}
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 type http1 struct {
@@ -41,7 +43,9 @@ func (d *http1) Request(b []byte) (r Request) {
 		var shown Phrase
 		shown.own(printable(method) + " ")
 		shown.data(path)
-		r.add(printable(method+" "+path), shown, effect)
+		text := printable(method + " " + path)
+		r.add(text, shown, effect, trace.Op{Verb: matchVerbs(httpVerbs, text)})
+		r.Op.Verb = matchVerbs(httpVerbs, r.Text)
 		r.Replies++
 		d.methods = append(d.methods, method)
 	}

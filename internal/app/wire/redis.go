@@ -3,6 +3,8 @@ package wire
 import (
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 type redis struct {
@@ -71,14 +73,28 @@ func (d *redis) Request(b []byte) (r Request) {
 		if answered {
 			r.Replies++
 		}
-		effect := Reads
-		if keyless[command.name] {
-			effect = MayWrite
-		}
-		r.Commands = append(r.Commands, words)
-		words = withoutScript(words)
-		r.add(printableWords(words, " "), showCommand(words), effect)
+		r.addCommand(words)
 	}
+}
+
+// maxKeys bounds the objects of a Redis request.
+const maxKeys = 64
+
+// addCommand appends a Redis command, whose name is in upper case.
+func (r *Request) addCommand(words []string) {
+	effect := Reads
+	if keyless[words[0]] {
+		effect = MayWrite
+	}
+	op := redisOp(words)
+	r.Commands = append(r.Commands, words)
+	r.Op.Verb |= op.Verb
+	if len(r.Commands) > 1 {
+		r.Op.Verb &^= trace.Idempotent
+	}
+	r.Op.Objects = addObjects(r.Op.Objects, op.Objects, maxKeys)
+	words = withoutScript(words)
+	r.add(printableWords(words, " "), showCommand(words), effect, op)
 }
 
 // command follows transactions, and returns what is needed to read a command's reply.

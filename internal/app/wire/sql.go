@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
@@ -16,6 +17,8 @@ type query struct {
 	shown    Phrase
 	verdicts []verdict
 	tables   []string
+	// verbs are the verbs that the text shows.
+	verbs trace.Verb
 	// recorded is false if it only sets up or probes the connection.
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
@@ -62,6 +65,7 @@ func (s *session) parse(text string) *query {
 	}
 	s.judge(q, &current)
 	q.text = plain.Render(nil)
+	q.verbs = sqlVerb(q.text)
 	return q
 }
 
@@ -119,16 +123,7 @@ func (s *session) judge(q *query, st *statement) {
 	}
 	q.recorded = q.recorded || readsData(st)
 	q.verdicts = append(q.verdicts, verdicts...)
-	q.tables = addTables(q.tables, st.tables)
-}
-
-func addTables(tables, more []string) []string {
-	for _, name := range more {
-		if len(tables) < maxTables && !slices.Contains(tables, name) {
-			tables = append(tables, name)
-		}
-	}
-	return tables
+	q.tables = addObjects(q.tables, st.tables, maxTables)
 }
 
 // verdictsOf judges the statements in a string literal.
@@ -175,20 +170,34 @@ func (s *session) execute(r *Request, q *query) *result {
 		s.began = false
 	}
 	effect := Reads
+	var verbs trace.Verb
 	for _, v := range q.verdicts {
 		if v.commits { // it writes what the transaction has written
 			v.effect = max(v.effect, s.uncommitted)
-			r.Commits = r.Commits || !s.began
+		}
+		if v.commits && !s.began {
+			verbs |= trace.Commit
+		}
+		if v.locks {
+			verbs |= trace.Lock
 		}
 		effect, s.uncommitted = max(effect, v.effect), max(s.uncommitted, v.effect)
 		if v.begins || v.commits || v.rollsBack {
 			s.uncommitted = Reads
 		}
 		s.began = s.began || v.begins
-		r.Locks, res.tries = r.Locks || v.locks, res.tries || v.tries
+		res.tries = res.tries || v.tries
 	}
-	r.add(q.text, q.shown, effect)
-	r.Tables = addTables(r.Tables, q.tables)
+	before := r.Text
+	r.add(q.text, q.shown, effect, trace.Op{Verb: verbs | q.verbs, Objects: q.tables})
+	switch {
+	case r.Text == q.text:
+		verbs |= q.verbs
+	case r.Text != before: // the text of a long pipeline stops growing
+		verbs |= sqlVerb(r.Text)
+	}
+	r.Op.Verb |= verbs
+	r.Op.Objects = addObjects(r.Op.Objects, q.tables, maxTables)
 	r.Replies++
 	return res
 }

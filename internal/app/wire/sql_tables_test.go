@@ -15,7 +15,7 @@ func TestTablesOfAStatement(t *testing.T) {
 		var r Request
 		s := &newPostgres().session
 		s.execute(&r, s.parse(text))
-		if got := strings.Join(r.Tables, " "); got != want {
+		if got := strings.Join(r.Op.Objects, " "); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}

@@ -3,6 +3,8 @@ package wire
 import (
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // lastRequest sends each query as a request of its own.
@@ -27,10 +29,10 @@ func describe(r Request) string {
 		return "housekeeping"
 	}
 	text := []string{"reads", "may write", "writes"}[r.Effect]
-	if r.Locks {
+	if r.Op.Does(trace.Lock) {
 		text += ", locks"
 	}
-	if r.Commits {
+	if r.Op.Does(trace.Commit) {
 		text += ", commits"
 	}
 	return text

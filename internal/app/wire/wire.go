@@ -8,6 +8,8 @@ package wire
 import (
 	"bytes"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // The protocols.
@@ -36,30 +38,37 @@ type Request struct {
 	Text   string
 	Shown  Phrase
 	Effect Effect
-	// Locks is true if it asks for a lock of a database.
-	Locks bool
-	// Commits is true if it commits a transaction that an earlier request has begun.
-	Commits bool
-	// Tables are the first that its SQL names, in upper case.
-	Tables []string
-	// Parameters is a checksum of those of its prepared statements.
+	// Op is what the request does. Its objects are the first keys that it names, or the first
+	// tables in upper case. It has no outcome.
+	Op trace.Op
+	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
-	// Parts has Shown for each command or statement, up to one more than [MaxParts].
-	Parts []Phrase
-	// Commands are those of a Redis request.
+	// Parts has each command or statement, up to one more than [MaxParts].
+	Parts []Part
+	// Commands are the commands of a Redis request.
 	Commands [][]string
 	// Replies is how many replies [Decoder.Replies] will return for it.
 	Replies int
 }
 
+// Part is one command, statement or HTTP request of a pipeline.
+type Part struct {
+	Op    trace.Op
+	Shown Phrase
+}
+
 // MaxParts is the length of the longest pipeline whose commands are shown one by one.
 const MaxParts = 8
 
-// add appends one command, statement or HTTP request.
-func (r *Request) add(text string, shown Phrase, effect Effect) {
+// add appends one command, statement or HTTP request. The caller adds the verbs and objects to the request.
+func (r *Request) add(text string, shown Phrase, effect Effect, op trace.Op) {
 	if text == "" { // it gets a reply, and so must be recorded
 		text = "(empty)"
 		shown.own(text)
+	}
+	if len(r.Parts) <= MaxParts {
+		op.MayWrite = partMayWrite(text)
+		r.Parts = append(r.Parts, Part{Op: op, Shown: shown})
 	}
 	if r.Text != "" {
 		text = "; " + text
@@ -69,10 +78,8 @@ func (r *Request) add(text string, shown Phrase, effect Effect) {
 		r.Text = truncate(r.Text+text, maxText)
 	}
 	r.Shown.append(shown)
-	if len(r.Parts) <= MaxParts {
-		r.Parts = append(r.Parts, shown)
-	}
 	r.Effect = max(r.Effect, effect)
+	r.Op.Write, r.Op.MayWrite = r.Effect == Writes, r.Effect != Reads
 }
 
 // Reply summarizes the reply to one command, statement or HTTP request.

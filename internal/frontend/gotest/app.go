@@ -15,7 +15,11 @@ import (
 
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
@@ -26,9 +30,9 @@ import (
 // App configures [Check]. It has functions in place of the commands of its options.
 type App struct {
 	options.Options
-	Setup, Worker, Invariant app.Func
-	Handler                  func(context.Context, app.Env) (http.Handler, error)
-	Requests                 []app.Func
+	Setup, Worker, Invariant runner.Func
+	Handler                  func(context.Context, runner.Env) (http.Handler, error)
+	Requests                 []runner.Func
 }
 
 // checkFunctions validates the fields that are not options.
@@ -40,18 +44,18 @@ func (a App) checkFunctions() error {
 		return errors.New("App.Fenced needs App.Invariant")
 	case (a.Handler == nil) != (len(a.Requests) == 0):
 		return errors.New("App.Handler and App.Requests must be set together")
-	case slices.ContainsFunc(a.Requests, func(f app.Func) bool { return f == nil }):
+	case slices.ContainsFunc(a.Requests, func(f runner.Func) bool { return f == nil }):
 		return errors.New("App.Requests has a function that is nil")
 	}
 	return options.Go.CheckRequests(len(a.Requests))
 }
 
 // subject returns the application without its network, which each run gets anew.
-func (a App) subject(servers *appServers) app.App {
+func (a App) subject(servers *appServers) runner.App {
 	if a.Handler != nil {
-		a.Worker = app.Serve(a.Handler)
+		a.Worker = runner.Serve(a.Handler)
 	}
-	subject := app.App{Worker: servers.watch(a.Worker), Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
+	subject := runner.App{Worker: servers.watch(a.Worker), Redact: secret.NewRedactor(a.Real, os.Environ()).Redact}
 	if a.Invariant != nil {
 		subject.Check = a.Invariant
 	}
@@ -64,18 +68,21 @@ func (a App) subject(servers *appServers) app.App {
 	return subject
 }
 
-// search returns the search of the application, which runs in this process.
-func (a App) search(servers *appServers) app.Search {
+// execution runs the application in this process.
+func (a App) execution(servers *appServers) app.Execution {
 	subject := a.subject(servers)
-	build := func(ctx context.Context, _ json.RawMessage) (*app.App, error) {
+	build := func(ctx context.Context, _ json.RawMessage) (*runner.App, error) {
 		run := subject
 		run.Servers = servers.connect(ctx)
 		return &run, nil
 	}
-	return app.Search{
-		Options: a.Options, Requests: len(a.Requests),
-		Engine: engine.Engine{Subject: app.Subject{Build: build, StallLimit: stallLimit}},
-		Replay: func(*app.Plan) string { return replayCommand(a.Name, a.Seed) },
+	return app.Execution{Engine: engine.Engine{Subject: app.Subject{Build: build, StallLimit: stallLimit}}}
+}
+
+func (a App) search() search.Search {
+	return search.Search{
+		Options: a.Options, Commands: len(a.Requests),
+		Replay: func(*plan.Plan) string { return replayCommand(a.Name, a.Seed) },
 	}
 }
 
@@ -123,7 +130,7 @@ func Check(t *testing.T, a App) {
 	servers, err := newAppServers(t.Context(), a.Real)
 	must(t, err)
 	defer func() { must(t, servers.close()) }()
-	search := a.search(servers)
+	search := a.search()
 	s := &session{Config: Config{Baseline: a.Baseline}, t: t}
 	must(t, s.startReport(judge.ModeAuto))
 	baseline := s.report.Baseline
@@ -136,7 +143,7 @@ func Check(t *testing.T, a App) {
 	oneApp.Lock()
 	play.Silence()
 	appsearch.StartBudget(&search) // waiting for parallel tests does not spend it
-	findings, cases := search.Run(t.Context())
+	findings, cases := app.Test(t.Context(), search, a.execution(servers))
 	oneApp.Unlock()
 	for _, f := range findings {
 		must(t, saveTimeline(t, f))
@@ -161,7 +168,7 @@ func Check(t *testing.T, a App) {
 }
 
 // saveTimeline writes a finding's HTML page if go test keeps artifacts.
-func saveTimeline(t *testing.T, f *app.Finding) error {
+func saveTimeline(t *testing.T, f *finding.Finding) error {
 	if f.Timeline == nil || flagValue("test.artifacts") != "true" {
 		return nil
 	}

@@ -11,7 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -34,7 +35,7 @@ var checkCalls sync.Map // *testing.T to *atomic.Int32
 // appPlans are the saved plans of one call of [Check].
 type appPlans struct {
 	*session
-	search *app.Search
+	search *search.Search
 	// prefix begins the names of this call's plans.
 	prefix string
 	loaded []loadedPlan
@@ -48,13 +49,13 @@ type loadedPlan struct {
 	subtest *subtest
 }
 
-func newAppPlans(s *session, search *app.Search) *appPlans {
+func newAppPlans(s *session, of *search.Search) *appPlans {
 	count, known := checkCalls.LoadOrStore(s.t, new(atomic.Int32))
 	if !known {
 		s.t.Cleanup(func() { checkCalls.Delete(s.t) })
 	}
 	prefix := fmt.Sprintf("%s%d-", appPlanMark, count.(*atomic.Int32).Add(1))
-	return &appPlans{session: s, search: search, prefix: prefix}
+	return &appPlans{session: s, search: of, prefix: prefix}
 }
 
 // load starts a subtest for each saved plan, and gives the plans to the search. It reports whether
@@ -107,7 +108,7 @@ func (p *appPlans) pathOf(name string) string { return filepath.Join(p.planDir()
 
 // conclude saves the plan of each failing defect, makes the defect's replay command run that plan,
 // and sets the results of the subtests. It returns lines to print below the report.
-func (p *appPlans) conclude(findings []*app.Finding) (notes []string) {
+func (p *appPlans) conclude(findings []*finding.Finding) (notes []string) {
 	failing := map[string]bool{}
 	for _, d := range p.report.Defects {
 		c := p.report.Case(d)

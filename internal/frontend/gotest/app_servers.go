@@ -9,8 +9,8 @@ import (
 	"runtime"
 	"sync/atomic"
 
-	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // appServers are the real servers of an application.
@@ -55,9 +55,9 @@ func (s *appServers) add(ctx context.Context, url string) error {
 	return err
 }
 
-// watch returns a worker that notes its use of [app.Env.Dial].
-func (s *appServers) watch(worker app.Func) app.Func {
-	return func(ctx context.Context, env app.Env) error {
+// watch returns a worker that notes its use of [runner.Env.Dial].
+func (s *appServers) watch(worker runner.Func) runner.Func {
+	return func(ctx context.Context, env runner.Env) error {
 		dial := env.Dial
 		env.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 			s.dialed.Store(true)

@@ -1,7 +1,7 @@
 // Package engine schedules jobs over one pool of worker processes, and collects their results.
 //
-// It judges nothing. A [Subject] executes each job and returns its verdict: package runs
-// implements the one for locks, and package app the one for applications.
+// It judges nothing. A [Subject] executes each job: package runs implements the subject for locks,
+// which returns a verdict, and package app the subject for applications, which returns a trace.
 package engine
 
 import (

@@ -8,7 +8,7 @@
 //   - the exit code ([Tally.ExitCode])
 //
 // It runs nothing and prints nothing: other packages gather the evidence and pass it in. The runs of
-// an application are classified by package app, and meet the judge only in a [Report].
+// an application are classified by package causes, and meet the judge only in a [Report].
 //
 // Package reports publishes its types under their original names.
 package judge

@@ -1,0 +1,121 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain work that is not done, because a lock keeps everybody out.
+
+// refusesProbe applies if a lock that was left behind has refused a worker an hour later.
+func refusesProbe(f *facts.Facts) *Evidence {
+	h := f.Stuck()
+	if h == nil {
+		return nil
+	}
+	return at(h.Acquire, "w%d left %s without a TTL, and a worker that started an hour later could not get it.",
+		h.Worker, h.Key)
+}
+
+// blocks reports whether work is left undone while a hold keeps other workers out to the end.
+func blocks(f *facts.Facts, h *facts.Hold) bool {
+	isLast := !f.AnyHold(func(next *facts.Hold) bool { return next.SameLock(h) && next.Acquire > h.Acquire })
+	isUnreleased := h.Ending == facts.StillHeld || h.Ending == facts.Expired
+	demandsWork := !f.PrintedTwice() && f.Profile.Needed > 0
+	if !isLast || !isUnreleased || !demandsWork {
+		return false
+	}
+	return slices.ContainsFunc(f.Refused, func(i int) bool {
+		isOrphan := f.Events[i].At > f.Exit(h.Worker).At || !f.IsAcknowledged(h)
+		return f.LockAt(i) == h.Key && i > h.Acquire && isOrphan
+	})
+}
+
+// isOnlyChange reports whether a lock that was left behind is all that the workers have changed,
+// and the invariant holds if they change nothing. A marker may be meant to stay.
+func isOnlyChange(f *facts.Facts, h *facts.Hold) bool {
+	for i := range f.Events {
+		if e := &f.Events[i]; !e.IsStartup() && e.Works() && f.LockAt(i) != h.Key {
+			return false
+		}
+	}
+	return h.Ending == facts.StillHeld && !f.PrintedTwice() && f.Profile.Needed == 0 && !f.LockOf(h).Persists
+}
+
+// leftWithoutTTL applies if a lock that keeps everybody out has no expiry, not even in its value.
+func leftWithoutTTL(f *facts.Facts) *Evidence {
+	for _, h := range f.Holds {
+		hasExpiryInValue := f.LockOf(h).TTL == 0 && len(f.Events[h.Acquire].Times) > 0
+		if !h.Persists || hasExpiryInValue {
+			continue
+		}
+		if blocks(f, h) || isOnlyChange(f, h) {
+			return at(h.Acquire, "w%d left %s without a TTL, so no later worker can get it.", h.Worker, h.Key)
+		}
+	}
+	return nil
+}
+
+// neverReleased applies if the holder of a lock that keeps everybody out has ended without a fault.
+func neverReleased(f *facts.Facts) *Evidence {
+	for _, h := range f.Holds {
+		if f.Calm && blocks(f, h) {
+			return at(h.Acquire, "w%d ended without releasing %s, and no later worker could get it.", h.Worker, h.Key)
+		}
+	}
+	return nil
+}
+
+// refusedByItself returns the first request in which a thread finds its own lock taken, or -1.
+func refusedByItself(f *facts.Facts, h *facts.Hold) int {
+	for _, i := range f.Refused {
+		if f.IsDuring(h, i) && f.LockAt(i) == h.Key && f.Events[i].Thread == f.Events[h.Acquire].Thread {
+			return i
+		}
+	}
+	return -1
+}
+
+// hasGuardedWork reports whether any worker has done work that needs a lock.
+func hasGuardedWork(f *facts.Facts) bool {
+	for i := range f.Events {
+		if f.NeedsLock(i) {
+			return true
+		}
+	}
+	return false
+}
+
+// retryMeetsOwnLock applies if an acquire is sent again after a lost reply, and the worker then does no work.
+func retryMeetsOwnLock(f *facts.Facts) *Evidence {
+	fault := f.LastFault()
+	for _, h := range f.Holds {
+		if !fault.Is(trace.LostReply) || h.Acquire != fault.Event {
+			continue
+		}
+		retry := refusedByItself(f, h)
+		isUnused := h.Ending == facts.StillHeld && !hasGuardedWork(f)
+		if retry >= 0 && (isUnused || blocks(f, h)) {
+			return at(retry, "w%d's first attempt had acquired %s. "+
+				"Its second was refused, and nobody released the lock.", h.Worker, h.Key)
+		}
+	}
+	return nil
+}
+
+// waitsForItself applies if a thread waits for a lock that it holds, until the lease ends.
+func waitsForItself(f *facts.Facts) *Evidence {
+	for _, h := range f.Holds {
+		if !f.Calm || h.Ending != facts.Expired || !f.LockOf(h).Released {
+			continue
+		}
+		i := refusedByItself(f, h)
+		if i >= 0 && f.Events[i].Thread != "" && f.Events[i].Line != f.Events[h.Acquire].Line {
+			return at(i, "w%d asked for %s while it held it%s, and its lease ended at %.3fs.",
+				h.Worker, h.Key, place(f, h.Acquire), h.To.Seconds())
+		}
+	}
+	return nil
+}

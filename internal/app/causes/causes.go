@@ -1,0 +1,158 @@
+// Package causes decides whether a run has failed, and why. All causes are rows of one table, and
+// each row's rules read only the facts of what happened.
+package causes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+)
+
+// ID names a cause. Some IDs are also the kinds of findings in reports and baselines.
+type ID string
+
+// Cause is one way in which a program fails.
+type Cause struct {
+	ID         ID
+	Severity   checks.Severity
+	Title, Fix string
+	// Kind is the kind of a finding with this cause, if that differs from the ID.
+	Kind ID
+	// FormerKinds are the kinds that earlier releases may have given to such a finding.
+	FormerKinds []ID
+	// NeedsOnlyDelay is true for a race, which shows under most faults because they also delay a worker.
+	NeedsOnlyDelay bool
+	// IsSymptom is true if the cause may be the harmless beginning of a bug that has another cause.
+	IsSymptom bool
+
+	rules []rule
+}
+
+func (c *Cause) kind() ID { return cmp.Or(c.Kind, c.ID) }
+
+// situation is a set of the states in which a run leaves the invariant.
+type situation int
+
+const (
+	broken    situation = 1 << iota // the invariant fails
+	intact                          // it holds, or only misses work that a fault has prevented
+	unchecked                       // there is none
+
+	notBroken = intact | unchecked
+	always    = broken | notBroken
+)
+
+// matcher returns the evidence for a cause, or nil if the facts do not prove it.
+type matcher func(*facts.Facts) *Evidence
+
+// rule is one way to prove a cause. It applies either in some situations, or in place of a cause
+// that has been found before.
+type rule struct {
+	match    matcher
+	when     situation
+	replaces func(*Cause) bool
+}
+
+// when returns a rule that explains a run in some situations.
+func when(s situation, match matcher) rule { return rule{match: match, when: s} }
+
+// refines returns a rule that describes a finding of another cause more closely. The finding keeps
+// its kind, so that baselines go on accepting it.
+func refines(id ID, match matcher) rule {
+	return rule{match: match, replaces: func(c *Cause) bool { return c.ID == id }}
+}
+
+// despiteLimit returns a rule for a bug that the program could avoid although it has met a design limit.
+func despiteLimit(match matcher) rule {
+	return rule{match: match, replaces: func(c *Cause) bool { return c.Severity == checks.Limit }}
+}
+
+// inRedis restricts a matcher to the locks in Redis.
+func inRedis(match matcher) matcher {
+	return func(f *facts.Facts) *Evidence { return match(f.InRedis()) }
+}
+
+// Evidence is what a trace proves about a cause.
+type Evidence struct {
+	// Culprit is the index of the event at which the cause shows, or -1.
+	Culprit int
+	// Related are further events that a schedule must show.
+	Related []int
+	// Summary states the facts in whole sentences.
+	Summary string
+}
+
+func at(culprit int, format string, args ...any) *Evidence {
+	return &Evidence{Culprit: culprit, Summary: fmt.Sprintf(format, args...)}
+}
+
+// Diagnosis is why a run has failed.
+type Diagnosis struct {
+	Cause *Cause
+	// Kind identifies the finding in reports and baselines.
+	Kind ID
+	Evidence
+}
+
+// Diagnose returns why a run has failed, or nil if it has not. It takes the first cause of the table
+// that explains the run, and then the first cause that replaces this one, if there is any.
+func Diagnose(f *facts.Facts) *Diagnosis {
+	s := situationOf(f)
+	found := firstMatch(f, func(r rule) bool { return r.when&s != 0 })
+	if found == nil {
+		return nil
+	}
+	closer := firstMatch(f, func(r rule) bool { return r.replaces != nil && r.replaces(found.Cause) })
+	if closer == nil {
+		return found
+	}
+	if closer.Cause.Severity == found.Cause.Severity {
+		closer.Kind = found.Kind
+		closer.Related = overwrittenBy(f, closer.Culprit)
+	}
+	return closer
+}
+
+func situationOf(f *facts.Facts) situation {
+	switch {
+	case f.Unchecked:
+		return unchecked
+	case !f.IsBroken() || f.InRedis().IsOnlyUndone():
+		return intact
+	}
+	return broken
+}
+
+func firstMatch(f *facts.Facts, applies func(rule) bool) *Diagnosis {
+	for i := range table {
+		cause := &table[i]
+		for _, r := range cause.rules {
+			if !applies(r) {
+				continue
+			}
+			if evidence := r.match(f); evidence != nil {
+				return &Diagnosis{Cause: cause, Kind: cause.kind(), Evidence: *evidence}
+			}
+		}
+	}
+	return nil
+}
+
+// Lookup returns the cause with an ID, or the zero value.
+func Lookup(id ID) Cause {
+	if i := slices.IndexFunc(table, func(c Cause) bool { return c.ID == id }); i >= 0 {
+		return table[i]
+	}
+	return Cause{}
+}
+
+// place returns an event's source line in parentheses, or "".
+func place(f *facts.Facts, event int) string {
+	if line := f.Events[event].Line; line != "" {
+		return " (" + line + ")"
+	}
+	return ""
+}

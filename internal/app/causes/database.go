@@ -1,0 +1,129 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain bugs with the locks and transactions of databases.
+
+// endsWithStatement applies if a lock for a transaction is taken outside a transaction, and two
+// workers write as if they had it at the same time.
+func endsWithStatement(f *facts.Facts) *Evidence {
+	for _, h := range f.HoldsIn(facts.DatabaseLock) {
+		if h.End != h.Acquire || f.Events[h.Acquire].Write {
+			continue
+		}
+		write := f.Find(func(e *trace.Event) bool {
+			return e.Worker == h.Worker && e.At >= h.From && e.Write && e.Kind != trace.Redis
+		})
+		if write < 0 {
+			continue
+		}
+		rival := f.FindHold(func(other *facts.Hold) bool {
+			isInBetween := other.From >= h.From && other.From < f.Events[write].At
+			return other.SameLock(h) && other.Worker != h.Worker && isInBetween
+		})
+		if rival != nil {
+			return at(h.Acquire,
+				"w%d took %s outside a transaction, so it ended at once. w%d got it before w%d's write%s.",
+				h.Worker, h.Key, rival.Worker, h.Worker, place(f, write))
+		}
+	}
+	return nil
+}
+
+// databaseDeadlock applies if a database has aborted a transaction to end a deadlock.
+func databaseDeadlock(f *facts.Facts) *Evidence {
+	i := f.Find(func(e *trace.Event) bool { return e.Got(trace.Deadlock) })
+	if i < 0 {
+		return nil
+	}
+	return at(i, "The database found a deadlock, and aborted the transaction of w%d.", f.Events[i].Worker)
+}
+
+// sharedLeaseRow applies if a worker is refused a lease row, and then gets it although its holder
+// has not released it.
+func sharedLeaseRow(f *facts.Facts) *Evidence {
+	if !f.Calm {
+		return nil
+	}
+	holds := f.HoldsIn(facts.LeaseRow)
+	for _, h := range holds {
+		for _, rival := range holds {
+			isLateInHold := rival.From < h.To && rival.From-h.From > trace.BriefPause
+			if !rival.SameLock(h) || rival.Worker == h.Worker || !isLateInHold {
+				continue
+			}
+			wasRefused := slices.ContainsFunc(f.Events[:rival.Acquire], func(e trace.Event) bool {
+				return e.Worker == rival.Worker && e.At > h.From && e.Got(trace.Unchanged)
+			})
+			if wasRefused {
+				return at(rival.Acquire, "w%d took over %s that w%d had held for %s, and had not released.",
+					rival.Worker, h.Key, h.Worker, format.Seconds(rival.From-h.From))
+			}
+		}
+	}
+	return nil
+}
+
+// oldSnapshot applies if a holder reads in a transaction that it began before it had the lock, and
+// gets the same answer as the previous holder, which has changed the table since.
+func oldSnapshot(f *facts.Facts) *Evidence {
+	for _, uses := range f.Data() {
+		for k, use := range uses {
+			read := &f.Events[use.Event]
+			if !use.Reads || !read.InTransaction || !f.IsLocked(use.Event) || !keepsSnapshot(f, use.Event) {
+				continue
+			}
+			h := f.HeldAt(use.Event)[0]
+			snapshot := firstReadInTransaction(f, use.Event)
+			same := slices.IndexFunc(uses[:k], func(other facts.Use) bool {
+				e := &f.Events[other.Event]
+				return e.Worker != read.Worker && e.Equals(read) && e.Reply == read.Reply
+			})
+			changesSince := func(other facts.Use) bool { return other.Writes && other.Event > snapshot }
+			if snapshot < h.Acquire && same >= 0 && slices.ContainsFunc(uses[same:k], changesSince) {
+				return at(use.Event, "w%d's transaction had made a query%s before it acquired %s. "+
+					"This one does not show what w%d has written since.",
+					read.Worker, place(f, snapshot), h.Key, f.Events[uses[same].Event].Worker)
+			}
+		}
+	}
+	return nil
+}
+
+// keepsSnapshot reports whether a query is known to see what the first query of its transaction
+// saw. That is the default in MySQL.
+func keepsSnapshot(f *facts.Facts, query int) bool {
+	e := &f.Events[query]
+	if e.Kind == trace.MySQL && !e.Does(trace.Lock) {
+		return true
+	}
+	return slices.ContainsFunc(f.Events[e.Connection:query], func(earlier trace.Event) bool {
+		return earlier.Connection == e.Connection && earlier.Does(trace.Snapshot)
+	})
+}
+
+// firstReadInTransaction returns the query at which the transaction of a read has taken its snapshot.
+func firstReadInTransaction(f *facts.Facts, read int) (first int) {
+	e := &f.Events[read]
+	for i := read; i >= e.Connection; i-- {
+		earlier := &f.Events[i]
+		if earlier.Kind != e.Kind || earlier.Connection != e.Connection {
+			continue
+		}
+		if !earlier.InTransaction {
+			break
+		}
+		readsTable := len(earlier.Tables()) > 0 && !earlier.Write
+		isAnyQueryInPostgres := earlier.Kind == trace.Postgres && earlier.Does(trace.Select)
+		if readsTable || isAnyQueryInPostgres {
+			first = i
+		}
+	}
+	return first
+}

@@ -1,0 +1,35 @@
+package causes
+
+import (
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain failures of the servers and clocks on which a lock depends.
+
+// lostWrites applies if a failover has promoted a replica that lagged behind.
+func lostWrites(f *facts.Facts) *Evidence {
+	if fault := f.LastFault(); fault.Is(trace.LostWrites) {
+		return at(fault.Event, "Redis lost writes that it had acknowledged.")
+	}
+	return nil
+}
+
+// clockAhead applies if a worker's clock was wrong. It marks that worker's first takeover of a lock.
+func clockAhead(f *facts.Facts) *Evidence {
+	for _, fault := range f.Faults {
+		if !fault.Is(trace.ClockAhead) {
+			continue
+		}
+		evidence := at(-1, "w%d's clock was %s ahead.", fault.Worker, format.Seconds(fault.For))
+		taken := f.FindHold(func(h *facts.Hold) bool {
+			return h.Ending == facts.TakenOver && f.Events[h.End].Worker == fault.Worker
+		})
+		if taken != nil {
+			evidence.Culprit = taken.End
+		}
+		return evidence
+	}
+	return nil
+}

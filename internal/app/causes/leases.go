@@ -1,0 +1,253 @@
+package causes
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain a lease that has ended too early.
+
+// lapse returns a matcher for the runs whose decisive lapse has one of these reasons.
+func lapse(reasons ...facts.Reason) matcher {
+	return inRedis(func(f *facts.Facts) *Evidence {
+		l := decisiveLapse(f)
+		if l == nil || !slices.Contains(reasons, l.Reason) {
+			return nil
+		}
+		return describeLapse(f, l)
+	})
+}
+
+// decisiveLapse returns the lapse by which a run is judged, or nil. If the invariant does not show
+// any damage, a lapse matters only where the invariant could not have seen it.
+func decisiveLapse(f *facts.Facts) *facts.Lapse {
+	switch situationOf(f) {
+	case broken:
+		if l := firstLapse(f); l != nil {
+			return l
+		}
+		return f.LapseOfOtherKey()
+	case unchecked:
+		return firstOverlap(f)
+	}
+	if !f.Unmatched || f.Profile.Fenced {
+		return nil
+	}
+	if l := firstOverlap(f); l != nil && f.FailsUnreported(l.Worker) {
+		return l
+	}
+	return nil
+}
+
+func firstLapse(f *facts.Facts) *facts.Lapse {
+	for _, h := range f.Holds {
+		if l := f.LapseOf(h); l != nil {
+			return l
+		}
+	}
+	return nil
+}
+
+// firstOverlap returns the first lapse of a calm run after which the former holder goes on working.
+func firstOverlap(f *facts.Facts) *facts.Lapse {
+	if !f.Calm {
+		return nil
+	}
+	for _, h := range f.Holds {
+		if l := f.LapseOf(h); l != nil && f.ReliesOn(h) && f.IsWork(l.Event) {
+			return l
+		}
+	}
+	return nil
+}
+
+const (
+	whileWorking    = ", while it was still working."
+	normallyRenewed = " Without the fault it is renewed."
+)
+
+// lapseClauses complete the sentence that states when a lease has ended.
+var lapseClauses = map[facts.Reason]string{
+	facts.MarkerExpired:  ", and the key was set again.",
+	facts.HolderPaused:   " because it was paused.",
+	facts.ReplyDelayed:   " because it waited for a reply.",
+	facts.PrimaryMissing: ", after Redis had no primary.",
+	facts.ServerMissing:  ", after a server had gone down.",
+	facts.HolderDelayed:  whileWorking,
+	facts.RenewalStopped: whileWorking + normallyRenewed,
+	facts.WorkTooLong:    whileWorking,
+}
+
+func describeLapse(f *facts.Facts, l *facts.Lapse) *Evidence {
+	end := leaseEnd(l.Hold)
+	if isLock := slices.Contains(f.Holds, l.Hold); !isLock {
+		end = fmt.Sprintf("w%d's %s expired at %.3fs", l.Worker, l.Key, l.To.Seconds())
+	}
+	if l.Reason == facts.RenewalRejected {
+		return at(l.Event, "%s, after Redis had answered %s.", end, f.Rejection(l.Hold))
+	}
+	return at(l.Event, "%s%s", end, lapseClauses[l.Reason])
+}
+
+func leaseEnd(h *facts.Hold) string {
+	return fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.Worker, h.Key, h.To.Seconds())
+}
+
+// leaseShortened applies if a lease would have lasted longer without a request of its holder.
+func leaseShortened(f *facts.Facts) *Evidence {
+	for _, h := range f.Holds {
+		endedEarly := h.Ending == facts.Expired && h.LeaseEndAt(h.To) >= h.To+trace.BriefPause
+		if h.Store != facts.RedisKey || !endedEarly || f.LapseOf(h) == nil {
+			continue
+		}
+		for _, a := range f.Accesses {
+			isHolders := a.Key == h.Key && a.ByWorker() && f.IsDuring(h, a.Event)
+			if isHolders && a.PTTL >= 0 && a.Deadline() < h.To+trace.ReplyTime {
+				return at(a.Event, "This request left a TTL of %d ms. %s%s", a.PTTL, leaseEnd(h), whileWorking)
+			}
+		}
+	}
+	return nil
+}
+
+// renewalEndsEarly applies if the work has outlasted the lease of a lock that gets renewals.
+func renewalEndsEarly(f *facts.Facts) *Evidence {
+	l := firstLapse(f)
+	if l == nil {
+		return nil
+	}
+	evidence := describeLapse(f, l)
+	switch {
+	case l.IsRenewed():
+		evidence.Summary += fmt.Sprintf(" It was last renewed at %.3fs.", l.LastLease().From.Seconds())
+	case f.LockOf(l.Hold).Renewed:
+		evidence.Summary += " It was not renewed, although other leases of this lock are."
+	default:
+		return nil
+	}
+	return evidence
+}
+
+// renewalAbandoned applies if a holder makes no further attempt to renew after one lost request or
+// SIGTERM, and goes on working when its lease has ended. Fencing is a way to allow that.
+func renewalAbandoned(f *facts.Facts) *Evidence {
+	fault := f.LastFault()
+	isFencedOff := f.Profile.Fenced && !f.IsBroken()
+	if isFencedOff || f.HadPair() || !fault.Is(trace.LostRequest|trace.LostReply|trace.Terminated) {
+		return nil
+	}
+	for _, h := range f.Holds {
+		wasHit := h.Worker == fault.Worker && h.Acquire <= fault.Event
+		ranOut := h.Ending == facts.Expired && len(h.Leases) > 0
+		if !wasHit || !ranOut || !f.LockOf(h).Renewed || !f.IsAcknowledged(h) {
+			continue
+		}
+		work := f.AfterEnd(h, func(i int) bool { return f.NeedsLock(i) && !f.IsLocked(i) })
+		if work >= 0 && !triesToRenew(f, h, fault.Event, work) {
+			return at(work, "%s%s%s", leaseEnd(h), whileWorking, normallyRenewed)
+		}
+	}
+	return nil
+}
+
+// triesToRenew reports whether a holder makes a request about its lock between a fault and some
+// later work. An immediate retry of the client library does not count.
+func triesToRenew(f *facts.Facts, h *facts.Hold, fault, work int) bool {
+	since := max(f.Events[fault].At+trace.BriefPause, h.LastLease().From)
+	for i := fault; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		if e.Worker == h.Worker && e.At > since && e.At < f.Events[work].At && f.Mentions(i, h.Key) {
+			return true
+		}
+	}
+	return false
+}
+
+// lossIgnored applies if a thread asks about its lock after the loss, and then makes a write that
+// needs the lock. What a background renewer learns need not reach the thread that writes. In a run
+// without threads and source lines this is a suspicion, which the confirming run decides.
+func lossIgnored(f *facts.Facts) *Evidence {
+	isLocated := f.Any(func(e *trace.Event) bool { return e.Thread != "" })
+	for _, h := range f.Holds {
+		if h.Ending != facts.Expired {
+			continue
+		}
+		write := -1
+		f.AfterEnd(h, func(i int) bool {
+			question := &f.Events[i]
+			isInBackground := isLocated && question.Line == ""
+			if f.AsksAbout(h, i) && question.Answered != 0 && !isInBackground && f.ProvesLoss(h, i) {
+				write = writeAfterAnswer(f, h, i)
+			}
+			return write >= 0
+		})
+		if write >= 0 {
+			return at(write, "w%d asked about %s after it had expired, and then wrote all the same.", h.Worker, h.Key)
+		}
+	}
+	return nil
+}
+
+// writeAfterAnswer returns the first write that needs the lock, and that the thread of a question
+// makes after the answer and without a new lock. It returns -1 if there is none.
+func writeAfterAnswer(f *facts.Facts, h *facts.Hold, question int) int {
+	asked := &f.Events[question]
+	isNew := func(other *facts.Hold) bool { return other.Acquire > question }
+	return f.AfterEnd(h, func(i int) bool {
+		e := &f.Events[i]
+		knowsAnswer := e.At >= asked.Answered && e.Thread == asked.Thread
+		return knowsAnswer && e.Write && f.NeedsLock(i) && !slices.ContainsFunc(f.HeldAt(i), isNew)
+	})
+}
+
+// splitUpdate is a lost update whose read and write come under two holds of one lock.
+type splitUpdate struct {
+	facts.Interleaving
+	atRead, atWrite *facts.Hold
+}
+
+func splitUpdates(f *facts.Facts) (all []splitUpdate) {
+	for _, x := range f.Interleavings() {
+		before, after := f.HeldAt(x.Read.Event), f.HeldAt(x.Write.Event)
+		if len(before) != 1 || len(after) != 1 || !x.Write.Writes {
+			continue
+		}
+		if before[0] != after[0] && before[0].SameLock(after[0]) {
+			all = append(all, splitUpdate{x, before[0], after[0]})
+		}
+	}
+	return all
+}
+
+// writeUnderLaterLease applies if a worker whose lease has ended acquires the lock again, and then
+// overwrites what another holder has written since it read the data.
+func writeUnderLaterLease(f *facts.Facts) *Evidence {
+	for _, u := range splitUpdates(f) {
+		if f.LapseOf(u.atRead) != nil {
+			return at(u.Write.Event,
+				"%s. It acquired the lock again, and overwrote what w%d had written since its read%s.",
+				leaseEnd(u.atRead), f.Events[u.Between.Event].Worker, place(f, u.Read.Event))
+		}
+	}
+	return nil
+}
+
+// leaseRevived applies if a holder gets its lost lock back by a request that is no acquire, and
+// then overwrites what another holder has written in between.
+func leaseRevived(f *facts.Facts) *Evidence {
+	if holdersAreUncertain(f) {
+		return nil
+	}
+	for _, u := range splitUpdates(f) {
+		lost, revived := u.atRead, u.atWrite
+		if lost.Ending == facts.Expired && lost.Token == revived.Token && !f.SameShape(lost.Acquire, revived.Acquire) {
+			return at(revived.Acquire,
+				"%s. This request set the key again, and w%d then overwrote%s what w%d had written.",
+				leaseEnd(lost), lost.Worker, place(f, u.Write.Event), f.Events[u.Between.Event].Worker)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,173 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain races that a lock does not prevent, although every worker takes one.
+
+// staleRead applies if a holder has last read some data without a lock, the previous holder has
+// changed the data since, and the holder now writes it or repeats the other's work.
+//
+//	w1   acquire  write  release
+//	w2      read                  acquire  write
+func staleRead(f *facts.Facts) *Evidence {
+	_, duplicate := f.Duplicate()
+	for _, uses := range f.Data() {
+		for _, h := range f.Holds {
+			action := firstAction(f, h, uses, duplicate)
+			before := slices.DeleteFunc(slices.Clone(uses), func(u facts.Use) bool { return u.Event >= action })
+			if read, writer := outdatedRead(f, h, before); writer != 0 {
+				return at(action, "w%d read the data at %.3fs%s, before it acquired %s. "+
+					"w%d changed it in between, and w%d went on without reading it again.",
+					h.Worker, f.Events[read].At.Seconds(), place(f, read), h.Key, writer, h.Worker)
+			}
+		}
+	}
+	return nil
+}
+
+// firstAction returns the event at which a holder writes some data or does duplicate work, if it
+// has not read that data during its hold. Otherwise it returns -1.
+func firstAction(f *facts.Facts, h *facts.Hold, uses facts.Data, duplicate int) int {
+	first := slices.IndexFunc(uses, func(u facts.Use) bool { return f.IsDuring(h, u.Event) })
+	duplicateIsHolders := duplicate >= 0 && f.IsDuring(h, duplicate)
+	switch {
+	case duplicateIsHolders && (first < 0 || duplicate < uses[first].Event):
+		return duplicate
+	case first >= 0 && uses[first].Writes:
+		return uses[first].Event
+	}
+	return -1
+}
+
+// outdatedRead returns a holder's last use of some data before its hold, and the holder that has
+// changed the data since. The writer is 0 if there is none, or if that use is no read without a lock.
+func outdatedRead(f *facts.Facts, h *facts.Hold, before facts.Data) (read, writer int) {
+	for _, use := range slices.Backward(before) {
+		worker := f.Events[use.Event].Worker
+		held := f.HeldAt(use.Event)
+		hasSameLock := slices.ContainsFunc(held, h.SameLock)
+		writesOtherItem := use.Writes && len(held) > 0 && !hasSameLock
+		switch {
+		case worker != h.Worker:
+			if use.Writes && hasSameLock {
+				writer = worker
+			}
+		case use.Reads && len(held) == 0:
+			return use.Event, writer
+		case !writesOtherItem:
+			return 0, 0
+		}
+	}
+	return 0, 0
+}
+
+// lockName returns the key of a hold with its server.
+func lockName(h *facts.Hold) string { return format.OnServer(h.Server, h.Key.String()) }
+
+// updateUnderDifferentLocks applies if a holder reads and then writes some data, and the holder of
+// another lock writes it in between.
+func updateUnderDifferentLocks(f *facts.Facts) *Evidence {
+	for _, uses := range f.Data() {
+		for _, h := range f.Holds {
+			if write, other := lostUpdate(f, h, uses); other != nil && useSameData(f, h, other, uses) {
+				return at(write,
+					"w%d read and wrote the data while it held %s. In between, w%d wrote it while it held %s.",
+					h.Worker, lockName(h), other.Worker, lockName(other))
+			}
+		}
+	}
+	return nil
+}
+
+// lostUpdate returns a holder's write that overwrites the write of another lock's holder, and that
+// other hold. The hold is nil if there is no such write.
+func lostUpdate(f *facts.Facts, h *facts.Hold, uses facts.Data) (write int, other *facts.Hold) {
+	var heldAtRead []*facts.Hold
+	for _, use := range uses {
+		e := &f.Events[use.Event]
+		isOwn := f.IsDuring(h, use.Event)
+		isRivalWrite := use.Writes && e.Worker != h.Worker && e.At <= h.To
+		switch {
+		case isOwn && use.Reads:
+			heldAtRead, other = f.HeldAt(use.Event), nil
+		case isOwn && use.Writes && other != nil:
+			return use.Event, other
+		case isRivalWrite && heldAtRead != nil:
+			if held := f.HeldAt(use.Event); len(held) > 0 && !facts.ShareALock(held, heldAtRead) {
+				other = held[0]
+			}
+		}
+	}
+	return 0, nil
+}
+
+// useSameData reports whether two holders have certainly used the same data. For a table, they must
+// have made the same query. SQLite's steps do not show which rows they use.
+func useSameData(f *facts.Facts, a, b *facts.Hold, uses facts.Data) bool {
+	if e := &f.Events[uses[0].Event]; len(e.Tables()) == 0 {
+		return !e.Does(trace.Embedded)
+	}
+	return slices.ContainsFunc(uses, func(x facts.Use) bool {
+		return x.Reads && f.IsDuring(a, x.Event) && slices.ContainsFunc(uses, func(y facts.Use) bool {
+			return f.IsDuring(b, y.Event) && f.Events[x.Event].Equals(&f.Events[y.Event])
+		})
+	})
+}
+
+// duplicateUnderDifferentLocks applies if the holders of different locks do the same work at the same time.
+func duplicateUnderDifferentLocks(f *facts.Facts) *Evidence {
+	first, second := f.Duplicate()
+	if first < 0 || f.Profile.Workload == trace.Endless {
+		return nil
+	}
+	a, b := f.HeldAt(first), f.HeldAt(second)
+	if len(a) == 0 || len(b) == 0 || facts.ShareALock(a, b) || b[0].From > a[0].To {
+		return nil
+	}
+	return at(second, "w%d did the work while it held %s, and w%d while it held %s.",
+		a[0].Worker, lockName(a[0]), b[0].Worker, lockName(b[0]))
+}
+
+// sharedHold applies if two threads of a worker make the same read during one hold, and then the
+// same write, and the work is done twice.
+func sharedHold(f *facts.Facts) *Evidence {
+	if first, _ := f.Duplicate(); first >= 0 || !f.PrintedTwice() {
+		return nil
+	}
+	worker := f.Events[f.Repeated].Worker
+	areTwins := func(x, y facts.Use) bool {
+		a, b := &f.Events[x.Event], &f.Events[y.Event]
+		return a.Worker == worker && b.Worker == worker && a.Thread != b.Thread && a.Equals(b)
+	}
+	for _, uses := range f.Data() {
+		for ; len(uses) >= 4; uses = uses[1:] {
+			bothRead := uses[0].Reads && areTwins(uses[0], uses[1])
+			bothWrite := uses[2].Writes && areTwins(uses[2], uses[3])
+			if !bothRead || !bothWrite {
+				continue
+			}
+			if held := f.HeldAt(uses[1].Event); len(held) == 1 && f.IsDuring(held[0], uses[0].Event) {
+				return at(uses[3].Event,
+					"Two threads of w%d read the data%s during one hold of %s, before either wrote it.",
+					worker, place(f, uses[1].Event), held[0].Key)
+			}
+		}
+	}
+	return nil
+}
+
+// overwrittenBy returns the read on which a write rests and another worker's write in between, or nil.
+func overwrittenBy(f *facts.Facts, write int) []int {
+	for _, x := range f.Interleavings() {
+		if x.Write.Event == write {
+			return []int{x.Read.Event, x.Between.Event}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,96 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain work that a holder does after it has released its lock.
+
+// afterRelease returns a holder's first event that matches, after it has released its lock and
+// another worker has acquired that lock. noun names the event in the summary.
+func afterRelease(f *facts.Facts, noun string, match func(h, next *facts.Hold, event int) bool) *Evidence {
+	for _, h := range f.Holds {
+		if h.Ending != facts.Released {
+			continue
+		}
+		next := f.Successor(h)
+		if next == nil {
+			continue
+		}
+		if i := f.AfterEnd(h, func(i int) bool { return match(h, next, i) }); i >= 0 {
+			return at(i, "w%d released %s%s before this %s, and w%d acquired it in between.",
+				h.Worker, h.Key, place(f, h.End), noun, next.Worker)
+		}
+	}
+	return nil
+}
+
+// writeAfterRelease applies if the event completes a write that was begun under the lock.
+func writeAfterRelease(f *facts.Facts) *Evidence {
+	return afterRelease(f, "write", func(h, next *facts.Hold, i int) bool {
+		e := &f.Events[i]
+		if e.At <= next.From || !e.Write || f.TouchesLock(i) {
+			return false
+		}
+		if e.Does(trace.Commit) {
+			return commitsWriteOf(f, h, i)
+		}
+		return writesKeyReadIn(f, h, i)
+	})
+}
+
+// commitAfterRelease is the case of writeAfterRelease that is wrong whatever the data means.
+func commitAfterRelease(f *facts.Facts) *Evidence {
+	if evidence := writeAfterRelease(f); evidence != nil && f.Events[evidence.Culprit].Does(trace.Commit) {
+		return evidence
+	}
+	return nil
+}
+
+// workAfterRelease applies if a fault makes a worker release its lock before the end of its work.
+func workAfterRelease(f *facts.Facts) *Evidence {
+	return afterRelease(f, "work", func(h, next *facts.Hold, i int) bool {
+		return h.End > f.LastFault().Event && i > next.Acquire && f.NeedsLock(i)
+	})
+}
+
+// commitsWriteOf reports whether a commit's transaction has a write from within a hold.
+func commitsWriteOf(f *facts.Facts, h *facts.Hold, commit int) bool {
+	for i := commit - 1; i > h.Acquire; i-- {
+		switch e := &f.Events[i]; {
+		case e.Worker != h.Worker || e.Kind != f.Events[commit].Kind:
+		case e.Does(trace.Commit):
+			return false
+		case e.Write && e.At < h.To:
+			return true
+		}
+	}
+	return false
+}
+
+// writesKeyReadIn reports whether a request uses a key that its worker has read during a hold.
+func writesKeyReadIn(f *facts.Facts, h *facts.Hold, write int) bool {
+	return slices.ContainsFunc(f.Accesses, func(written trace.Access) bool {
+		return written.Event == write && slices.ContainsFunc(f.Accesses, func(read trace.Access) bool {
+			inHold := read.Event > h.Acquire && read.Event <= h.End+1 && f.Events[read.Event].Worker == h.Worker
+			return inHold && read.Location == written.Location && read.Verb.Has(trace.Read)
+		})
+	})
+}
+
+// overwriteAfterRelease applies if a worker reads under a lock, releases it, and then overwrites
+// what another worker has written. The other worker need not have taken the lock.
+func overwriteAfterRelease(f *facts.Facts) *Evidence {
+	for _, x := range f.Interleavings() {
+		held := f.HeldAt(x.Read.Event)
+		if x.Write.Writes && len(held) > 0 && held[0].Ending == facts.Released && !f.IsLocked(x.Write.Event) {
+			return at(x.Write.Event,
+				"w%d read the data%s while it held %s, and wrote it after the release. w%d wrote it in between.",
+				held[0].Worker, place(f, x.Read.Event), held[0].Key, f.Events[x.Between.Event].Worker)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,100 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain work that is done twice, or only in part.
+
+// rerunAfterRelease applies if two holders do the same job one after the other, and the second has
+// no way to know: it reads nothing that the first has written.
+func rerunAfterRelease(f *facts.Facts) *Evidence {
+	first, second := f.Duplicate()
+	if first < 0 || f.Profile.Needed > 1 {
+		return nil
+	}
+	for _, a := range f.HeldAt(first) {
+		for _, b := range f.HeldAt(second) {
+			if a.Ending == facts.Released && b.Follows(a) && !mayHaveChecked(f, a.Worker, second) {
+				return at(second, "w%d did the work and released %s. "+
+					"w%d then acquired it and did the same, without reading anything that w%d had written.",
+					a.Worker, a.Key, b.Worker, a.Worker)
+			}
+		}
+	}
+	return nil
+}
+
+// rerunAfterExpiry applies if a marker is all that keeps a job from running twice, and has expired in between.
+func rerunAfterExpiry(f *facts.Facts) *Evidence {
+	first, second := f.Duplicate()
+	if first < 0 || len(f.Profile.Locks) > 1 {
+		return nil
+	}
+	before, after := f.HeldAt(first), f.HeldAt(second)
+	if len(before) != 1 || len(after) != 1 {
+		return nil
+	}
+	a, b := before[0], after[0]
+	isExpiredMarker := a.Ending == facts.Expired && !f.LockOf(a).Released
+	if !a.SameLock(b) || !isExpiredMarker || mayHaveChecked(f, a.Worker, second) {
+		return nil
+	}
+	return at(second, "w%d did the work, and %s expired at %.3fs. w%d then set it and did the same.",
+		a.Worker, a.Key, a.To.Seconds(), b.Worker)
+}
+
+// mayHaveChecked reports whether a worker may have read, before one of its events, any data that
+// another worker writes at any time.
+func mayHaveChecked(f *facts.Facts, other, event int) bool {
+	worker := f.Events[event].Worker
+	otherWrites := func(u facts.Use) bool { return f.Events[u.Event].Worker == other && !u.Reads }
+	workerReads := func(u facts.Use) bool { return f.Events[u.Event].Worker == worker && u.Event < event && !u.Writes }
+	return slices.ContainsFunc(f.Data(), func(uses facts.Data) bool {
+		return slices.ContainsFunc(uses, otherWrites) && slices.ContainsFunc(uses, workerReads)
+	})
+}
+
+// writeResent applies if the write whose reply was lost is executed a second time for the same worker.
+func writeResent(f *facts.Facts) *Evidence {
+	fault := f.LastFault()
+	if !fault.Is(trace.LostReply) || f.TouchesLock(fault.Event) {
+		return nil
+	}
+	lost := &f.Events[fault.Event]
+	if !lost.Write || lost.InTransaction || lost.Does(trace.Idempotent) { // a transaction ends with its connection
+		return nil
+	}
+	for i := fault.Event + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		isBackground := f.IsBrokerTraffic(i) && !f.IsBrokerTraffic(fault.Event)
+		if e.Worker != lost.Worker || !e.Write || isBackground {
+			continue
+		}
+		if e.Equals(lost) {
+			return at(i, "w%d sent this write twice, and it was executed both times.", e.Worker)
+		}
+		// A commit is repeated with its whole transaction, so other writes come first.
+		goesOnToOtherWork := !f.TouchesLock(i) && e.Kind == lost.Kind && !lost.Does(trace.Commit)
+		if goesOnToOtherWork {
+			break
+		}
+	}
+	return nil
+}
+
+// workInterrupted applies if a worker had begun its work when a fault struck that is more than a delay.
+func workInterrupted(f *facts.Facts) *Evidence {
+	fault := f.LastFault()
+	for i := 0; i <= fault.Event; i++ {
+		e := &f.Events[i]
+		isWork := (e.IsRequest() && f.IsWork(i)) || f.NeedsLock(i)
+		if isWork && !e.IsStartup() && f.Suffered(e.Worker, ^trace.Delayed) {
+			return at(fault.Event, "w%d had begun its work before the fault.", e.Worker)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,268 @@
+package causes
+
+import (
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+)
+
+// The causes that are named outside their own row.
+const (
+	WaitsForever      ID = "waits-forever"
+	Failover          ID = "failover"
+	ClockAhead        ID = "clock-ahead"
+	LossIgnored       ID = "loss-ignored"
+	PausedHolder      ID = "paused-holder"
+	DelayedHolder     ID = "delayed-holder"
+	MarkerExpired     ID = "marker-expired"
+	WorkOutlastsLease ID = "work-outlasts-lease"
+	WriteWithoutLock  ID = "write-without-lock"
+	Interrupted       ID = "interrupted"
+	Race              ID = "race"
+)
+
+const (
+	fence        = "Make the data refuse a stale write: a conditional update, a unique key or a fencing token."
+	renewalTitle = "the lease is no longer renewed while the work goes on"
+)
+
+// table has all causes. If several match a run, the first wins, so a cause comes before those that
+// would also match its consequences.
+var table = []Cause{
+	{
+		ID: "never-expires", Severity: checks.Bug,
+		Title: "a lock without an expiry stays taken for ever",
+		Fix:   "Set the TTL in the command that takes the lock.",
+		rules: []rule{when(always, inRedis(refusesProbe)), refines(Interrupted, leftWithoutTTL)},
+	},
+	{
+		ID: WaitsForever, Severity: checks.Bug,
+		Title: "workers wait for ever",
+		Fix:   "Take locks in one order, release them on every path, and give each wait a timeout.",
+		rules: []rule{when(always, inRedis(waitsForever))},
+	},
+	{
+		ID: Failover, Severity: checks.Limit,
+		Title: "a failover that loses writes breaks the invariant",
+		Fix:   "Keep the data in a store that does not lose writes. " + fence,
+		rules: []rule{when(broken, lostWrites)},
+	},
+	{
+		ID: ClockAhead, Severity: checks.Limit,
+		Title: "a worker whose clock is ahead breaks the invariant",
+		Fix:   "Let the server decide when a lease ends: use a TTL, or its own time.",
+		rules: []rule{when(broken, inRedis(clockAhead))},
+	},
+	{
+		ID: "deadlock", Severity: checks.Bug, FormerKinds: []ID{WorkOutlastsLease, Race}, IsSymptom: true,
+		Title: "workers wait for each other's locks",
+		Fix:   "Take the locks in one order, or release the first when the second is taken.",
+		rules: []rule{
+			when(always, inRedis(deadlock)), refines(WaitsForever, deadlock), refines(Race, databaseDeadlock),
+		},
+	},
+	{
+		ID: "foreign-release", Severity: checks.Bug, IsSymptom: true,
+		Title: "a worker deletes another worker's lock",
+		Fix:   "Release only a lock that was acquired, by comparing a unique token and deleting in one script.",
+		rules: []rule{when(broken, inRedis(foreignRelease)), when(notBroken, inRedis(deletedInUse))},
+	},
+	{
+		ID: "foreign-extension", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired}, IsSymptom: true,
+		Title: "a worker extends another worker's lock",
+		Fix:   "Extend only a lock that is still your own, by comparing a unique token and extending in one script.",
+		rules: []rule{
+			when(notBroken, foreignExtension), despiteLimit(foreignExtension),
+			refines(LossIgnored, foreignExtension), refines(Interrupted, foreignExtension),
+		},
+	},
+	{
+		ID: LossIgnored, Severity: checks.Bug,
+		Title: "a worker goes on writing after Redis has answered that its lock is gone",
+		Fix:   "Stop the work when an extension or an ownership check fails.",
+		rules: []rule{when(broken, inRedis(lossIgnored))},
+	},
+	{
+		ID: "renewal-stops", Severity: checks.Bug, FormerKinds: []ID{MarkerExpired, DelayedHolder}, IsSymptom: true,
+		Title: renewalTitle,
+		Fix: "Keep renewing after an error and during shutdown, or stop the work when renewal ends. " +
+			"If your library cannot, make the TTL longer than the work.",
+		rules: []rule{
+			when(broken, lapse(facts.RenewalStopped)),
+			when(notBroken, inRedis(renewalAbandoned)), despiteLimit(inRedis(renewalAbandoned)),
+		},
+	},
+	{
+		ID: "lease-revived", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired},
+		Title: "a renewal takes the lock again after another worker has had it",
+		Fix:   "Let the renewal fail if the key is gone, and stop the work.",
+		rules: []rule{despiteLimit(inRedis(leaseRevived))},
+	},
+	{
+		ID: MarkerExpired, Severity: checks.Limit,
+		Title: "a worker that comes after the key has expired breaks the invariant",
+		Fix:   "Record in the data that the work is done.",
+		rules: []rule{when(broken, lapse(facts.MarkerExpired))},
+	},
+	{
+		ID: PausedHolder, Severity: checks.Limit,
+		Title: "a holder that is paused beyond its lease breaks the invariant",
+		Fix:   fence,
+		rules: []rule{when(broken, lapse(facts.HolderPaused))},
+	},
+	{
+		ID: "slow-call", Severity: checks.Limit,
+		Title: "a call that takes longer than the lease breaks the invariant",
+		Fix:   "Renew the lease while waiting. " + fence,
+		rules: []rule{when(broken, lapse(facts.ReplyDelayed))},
+	},
+	{
+		ID: DelayedHolder, Severity: checks.Limit,
+		Title: "a holder that a fault delays beyond its lease breaks the invariant",
+		Fix:   fence,
+		rules: []rule{when(broken, lapse(facts.HolderDelayed, facts.PrimaryMissing, facts.ServerMissing))},
+	},
+	{
+		ID: "renewal-fails", Severity: checks.Bug,
+		Title: "Redis rejects the renewal, and the work outlasts the lease",
+		Fix: "Correct the renewal, and stop the work when it fails. " +
+			"After NOSCRIPT, send the script itself with EVAL.",
+		rules: []rule{when(always, lapse(facts.RenewalRejected))},
+	},
+	{
+		ID: "lease-shortened", Severity: checks.Bug,
+		Title: "a holder shortens its own lease",
+		Fix:   "Check the time that this request sets, and its unit.",
+		rules: []rule{refines(WorkOutlastsLease, leaseShortened)},
+	},
+	{
+		ID: "renewal-ends-early", Severity: checks.Bug,
+		Title: renewalTitle,
+		Fix: "The lock has a renewal, but it did not run for as long as the lock was held. " +
+			"Find out what stops or blocks it.",
+		rules: []rule{refines(WorkOutlastsLease, renewalEndsEarly)},
+	},
+	{
+		ID: WorkOutlastsLease, Severity: checks.Bug,
+		Title: "the work takes longer than the lease",
+		Fix:   "Renew the lease while working, or make the TTL longer than the work.",
+		rules: []rule{
+			when(always, lapse(facts.WorkTooLong)),
+			refines(WorkOutlastsLease, writeUnderLaterLease), refines(Race, sharedLeaseRow),
+		},
+	},
+	{
+		ID: "lock-overwritten", Kind: Race, Severity: checks.Bug,
+		Title: "a worker takes a lock that another worker holds",
+		Fix:   "Take the lock in one atomic step that fails if it is held, such as SET with NX.",
+		rules: []rule{when(unchecked, inRedis(overwritten)), refines(Race, overwritten)},
+	},
+	{
+		ID: "lock-ends-with-statement", Kind: Race, Severity: checks.Bug,
+		Title: "a lock of the database ends with the statement that takes it",
+		Fix:   "Take the lock and do the work in one transaction, on one connection.",
+		rules: []rule{when(unchecked, endsWithStatement), refines(Race, endsWithStatement)},
+	},
+	{
+		ID: "waits-for-itself", Severity: checks.Bug,
+		Title: "a worker waits for a lock that it holds",
+		Fix:   "Take the lock once, or use a reentrant one.",
+		rules: []rule{refines(Race, waitsForItself)},
+	},
+	{
+		ID: "write-after-release", Severity: checks.Bug, NeedsOnlyDelay: true,
+		Title: "a write is completed after the lock was released",
+		Fix:   "Commit or await the write before releasing the lock.",
+		rules: []rule{
+			when(broken, inRedis(writeAfterRelease)), when(unchecked, inRedis(commitAfterRelease)),
+			refines(Race, writeAfterRelease), refines(Race, overwriteAfterRelease),
+			refines(Interrupted, workAfterRelease),
+		},
+	},
+	{
+		ID: WriteWithoutLock, Severity: checks.Bug, NeedsOnlyDelay: true,
+		Title: "a worker writes although it did not get the lock",
+		Fix:   "Do the work only if the acquire succeeded.",
+		rules: []rule{
+			when(broken, inRedis(writeWithoutLock)), refines(Race, writeWithoutLock),
+			refines(Race, duplicateWithoutLock), refines(Interrupted, duplicateWithoutLock),
+		},
+	},
+	{
+		ID: "shared-hold", Severity: checks.Bug,
+		Title: "two threads of a worker are inside the lock at once",
+		Fix:   "Let each thread or request acquire the lock, with an owner ID of its own.",
+		rules: []rule{refines(Race, sharedHold)},
+	},
+	{
+		ID: "different-locks", Severity: checks.Bug,
+		Title: "workers change the same data under different locks",
+		Fix:   "Derive the lock's key from the data that it protects, and from nothing else.",
+		rules: []rule{refines(Race, updateUnderDifferentLocks), refines(Race, duplicateUnderDifferentLocks)},
+	},
+	{
+		ID: "stale-read", Severity: checks.Bug,
+		Title: "a worker acts on data that it read before it had the lock",
+		Fix:   "Read the data, or check the condition again, after acquiring the lock.",
+		rules: []rule{refines(Race, staleRead)},
+	},
+	{
+		ID: "old-snapshot", Severity: checks.Bug,
+		Title: "a worker reads from a snapshot that is older than its lock",
+		Fix:   "Begin the transaction after acquiring the lock.",
+		rules: []rule{refines(Race, oldSnapshot)},
+	},
+	{
+		ID: "rerun-after-release", Severity: checks.Bug,
+		Title: "a job runs again after its lock was released",
+		Fix: "A lock does not remember that the job has run. " +
+			"Record that under the lock and check it there, or keep the key until it expires.",
+		rules: []rule{refines(Race, rerunAfterRelease)},
+	},
+	{
+		ID: "rerun-after-expiry", Severity: checks.Bug,
+		Title: "a job runs again after its key has expired",
+		Fix:   "Make the key outlast the time in which the job must run once, or record in the data that it has run.",
+		rules: []rule{refines(Race, rerunAfterExpiry)},
+	},
+	{
+		ID: "never-released", Severity: checks.Bug,
+		Title: "a lock that is not released keeps the other workers out",
+		Fix:   "Release the lock on every path, also after an error.",
+		rules: []rule{refines(Race, neverReleased)},
+	},
+	{
+		ID: "no-common-lock", Severity: checks.Bug,
+		Title: "workers change the same data without a common lock",
+		Fix: "Make sure that this path takes the lock, and that the lock is in Redis. " +
+			"One in memory keeps out only the threads of its own process.",
+		rules: []rule{refines(Race, updateWithoutLock)},
+	},
+	{
+		ID: "retry-meets-own-lock", Severity: checks.Bug,
+		Title: "an acquire that is sent again finds its own lock taken",
+		Fix:   "After an error, compare the lock's token with your own before giving up.",
+		rules: []rule{refines(Interrupted, retryMeetsOwnLock)},
+	},
+	{
+		ID: "write-resent", Severity: checks.Bug,
+		Title: "a write is sent again after its reply was lost",
+		Fix:   "The first attempt had succeeded. Give the write a unique key, or turn off the client's retries for it.",
+		rules: []rule{refines(Interrupted, writeResent)},
+	},
+	{
+		ID: "work-interrupted", Severity: checks.Bug,
+		Title: "the invariant breaks when the work is interrupted or repeated",
+		Fix:   "A lock does not undo or deduplicate work: make the change atomic, and safe to repeat.",
+		rules: []rule{refines(Interrupted, workInterrupted)},
+	},
+	{
+		ID: Interrupted, Severity: checks.Bug, FormerKinds: []ID{WriteWithoutLock},
+		Title: "the invariant breaks after a fault, and the cause was not determined",
+		rules: []rule{when(broken, unexplainedAfterFault)},
+	},
+	{
+		ID: Race, Severity: checks.Bug, NeedsOnlyDelay: true,
+		Title: "the invariant breaks, and the cause was not determined",
+		rules: []rule{when(broken, unexplained)},
+	},
+}

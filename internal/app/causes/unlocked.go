@@ -1,0 +1,126 @@
+package causes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain work that is done without the lock.
+
+// writeWithoutLock applies if a worker that was refused, or that found no server, makes a write
+// that needs the lock.
+func writeWithoutLock(f *facts.Facts) *Evidence {
+	const madeWrite = "and made a write that it otherwise makes under the lock."
+	// A write that also comes without the lock in a passing run proves nothing if it may be
+	// background work, or if a retry explains the damage.
+	mayBeHarmless := f.Profile.Workload == trace.Endless || writeResent(f) != nil
+	fault := f.LastFault()
+	for i := range f.Events {
+		e := &f.Events[i]
+		isExcused := mayBeHarmless && f.Profile.Unguarded[e.Site]
+		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || f.HasAcquired(e.Worker, i) {
+			continue
+		}
+		if refusal := cmp.Or(minorityBefore(f, i), refusalBefore(f, i)); refusal != "" {
+			return at(i, "w%d %s, never acquired it, %s", e.Worker, refusal, madeWrite)
+		}
+		switch {
+		case i <= fault.Event:
+		case fault.Is(trace.NoPrimary):
+			return at(i, "w%d acquired no lock after the primary had crashed, %s", e.Worker, madeWrite)
+		case fault.Is(trace.ServerDown):
+			return at(i, "w%d acquired no lock after a server had gone down, %s", e.Worker, madeWrite)
+		}
+	}
+	return nil
+}
+
+// minorityBefore describes a grant without a majority that a worker had got before one of its
+// events, or returns "".
+func minorityBefore(f *facts.Facts, event int) string {
+	for _, grant := range f.Minority {
+		if grant.Worker == f.Events[event].Worker && grant.Acquire < event {
+			quorum := f.Profile.QuorumOf(grant.Key)
+			return fmt.Sprintf("had %s on fewer than %d of %d servers",
+				grant.Key, quorum.Majority(), len(quorum.Servers))
+		}
+	}
+	return ""
+}
+
+// refusalBefore describes how a worker had failed to get a lock before one of its events, or returns "".
+func refusalBefore(f *facts.Facts, event int) (text string) {
+	e := &f.Events[event]
+	for _, i := range f.Refused {
+		request := &f.Events[i]
+		if i >= event || request.Worker != e.Worker {
+			continue
+		}
+		// The requests at one replica may have one owner ID, and the lock then admits them all.
+		sharesOwner := func(h *facts.Hold) bool { return f.Events[h.Acquire].Content == request.Content }
+		if f.Shared && f.AnyHold(sharesOwner) {
+			return ""
+		}
+		if request.Answered != 0 && request.Answered <= e.At { // the time is negative during a service's startup
+			return fmt.Sprintf("found %s taken%s", f.LockAt(i), place(f, i))
+		}
+		text = fmt.Sprintf("had no reply to its request for %s", f.LockAt(i))
+	}
+	return text
+}
+
+// duplicateWithoutLock is writeWithoutLock for work that shows only as a duplicate.
+func duplicateWithoutLock(f *facts.Facts) *Evidence {
+	const didWork = "and did work that it otherwise does under the lock."
+	first, second := f.Duplicate()
+	for _, i := range []int{first, second} {
+		if i < 0 || !f.NeedsLock(i) {
+			continue
+		}
+		worker := f.Events[i].Worker
+		if refusal := refusalBefore(f, i); refusal != "" && !f.HasAcquired(worker, i) {
+			return at(i, "w%d %s, never acquired it, %s", worker, refusal, didWork)
+		}
+		if h := unacknowledgedHold(f, i); h != nil {
+			return at(i, "w%d had no reply to its request for %s, did not ask again, %s", worker, h.Key, didWork)
+		}
+	}
+	return nil
+}
+
+// unacknowledgedHold returns the hold that a worker's last request about any lock before an event
+// has begun, if the reply was lost and the hold has ended. Otherwise it returns nil.
+func unacknowledgedHold(f *facts.Facts, event int) *facts.Hold {
+	e := &f.Events[event]
+	for i := event - 1; i >= 0; i-- {
+		if f.Events[i].Worker == e.Worker && f.TouchesLock(i) {
+			wasLost := f.Events[i].Answered == 0
+			return f.FindHold(func(h *facts.Hold) bool { return wasLost && h.Acquire == i && h.To < e.At })
+		}
+	}
+	return nil
+}
+
+// updateWithoutLock applies if workers update some data at the same time, and none has made a
+// request that could have taken a lock.
+func updateWithoutLock(f *facts.Facts) *Evidence {
+	if len(f.Holds) > 0 {
+		return nil
+	}
+	mayLock := func(e trace.Event) bool {
+		mayWriteToRedis := e.Kind == trace.Redis && (e.Write || e.MayWrite)
+		return mayWriteToRedis || e.Does(trace.Lock)
+	}
+	for _, x := range f.Interleavings() {
+		if x.Write.Writes && !slices.ContainsFunc(f.Events[:x.Between.Event], mayLock) {
+			return at(x.Write.Event, "w%d read the data%s and wrote it, and w%d wrote it in between. "+
+				"Neither had asked Redis or a database for a lock.",
+				f.Events[x.Write.Event].Worker, place(f, x.Read.Event), f.Events[x.Between.Event].Worker)
+		}
+	}
+	return nil
+}

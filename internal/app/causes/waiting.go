@@ -1,0 +1,105 @@
+package causes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain workers that wait without end.
+
+// mustEnd reports whether a worker that is still running at the end of a run is stuck.
+func mustEnd(f *facts.Facts) bool { return f.Profile.Workload != trace.Endless }
+
+// waitsForever applies if, without a fault, a worker that ends when it is alone is still waiting
+// for a lock after everybody could have had a turn.
+func waitsForever(f *facts.Facts) *Evidence {
+	hadNoFault := f.Calm || f.Ordered
+	if !hadNoFault || !mustEnd(f) || f.Workers < 2 {
+		return nil
+	}
+	for i := range slices.Backward(f.Events) {
+		e := &f.Events[i]
+		if !e.IsRequest() || !f.Exit(e.Worker).Stopped || e.End() != f.LastActive(e.Worker) {
+			continue
+		}
+		waitsInDatabase := e.Answered == 0 && f.Blocked && e.Kind != trace.Redis
+		isStillPolling := f.IsRefused(i) && e.At > f.Stop-f.Profile.Lease()
+		if waitsInDatabase || isStillPolling {
+			return at(i, "w%d is still waiting after %s; alone it ends after %s.",
+				e.Worker, format.Seconds(f.Stop), format.Seconds(f.Profile.Duration))
+		}
+	}
+	return nil
+}
+
+// deadlock applies if holders wait for each other's locks until a lease or the run ends. Workers
+// that give up in time, and release what they have, are not deadlocked.
+func deadlock(f *facts.Facts) *Evidence {
+	for _, h := range f.Holds {
+		var evidence *Evidence
+		switch {
+		case h.Ending == facts.Expired:
+			evidence = waitCycle(f, h, h.To, "a lease ended")
+		case h.Ending == facts.StillHeld && mustEnd(f) && f.Exit(h.Worker).Stopped:
+			evidence = waitCycle(f, h, f.Stop, "the run ended")
+		}
+		if evidence != nil {
+			return evidence
+		}
+	}
+	return nil
+}
+
+// waitCycle follows the waits from a hold, and returns evidence if they lead back to that hold.
+func waitCycle(f *facts.Facts, first *facts.Hold, end time.Duration, until string) *Evidence {
+	var waits []string
+	for waiter := first; len(waits) < f.Workers; {
+		request, wanted := waitsFor(f, waiter, end)
+		if wanted == nil {
+			break
+		}
+		waits = append(waits, fmt.Sprintf("w%d held %s and waited for %s", waiter.Worker, waiter.Key, wanted.Key))
+		if wanted == first {
+			return at(request, "%s, until %s at %.3fs.", strings.Join(waits, ", while "), until, end.Seconds())
+		}
+		waiter = wanted
+	}
+	return nil
+}
+
+// waitsFor returns the hold for which a holder is waiting at a time, and its first request for it.
+// The hold is nil unless the holder was free to run, and has done nothing else since that request.
+func waitsFor(f *facts.Facts, h *facts.Hold, end time.Duration) (request int, wanted *facts.Hold) {
+	held := end - h.From
+	wasFreeToRun := f.Exit(h.Worker).At >= end && f.DelayOf(h.Worker, h.From, end) <= held/10
+	if !f.LockOf(h).Released || !wasFreeToRun || !f.IsAcknowledged(h) {
+		return 0, nil
+	}
+	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At < end; i++ {
+		e := &f.Events[i]
+		isPrompt := e.Answered > 0 && e.Answered < e.At+trace.ReplyTime // a blocking pop is a wait, and no work
+		switch {
+		case e.Worker != h.Worker:
+		case e.Write && !f.TouchesLock(i) && isPrompt:
+			wanted = nil
+		case wanted == nil && e.Thread == f.Events[h.Acquire].Thread && f.IsRefused(i):
+			request, wanted = i, f.HolderThroughout(i, end)
+		}
+	}
+	if wanted == nil || end-f.Events[request].At < held/2 {
+		return 0, nil
+	}
+	for i := request + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		if stillWants := e.Worker == h.Worker && e.At > end-held/10 && f.LockAt(i) == wanted.Key; stillWants {
+			return request, wanted
+		}
+	}
+	return 0, nil
+}

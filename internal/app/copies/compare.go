@@ -1,0 +1,137 @@
+package copies
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// comparison compares the runs of one plan with and without copies. The search never sees these runs.
+type comparison struct {
+	runner  *Runner
+	profile *facts.Profile
+	plan    plan.Plan
+	// shift and commandShift are as in [runner.Setting].
+	shift, commandShift time.Duration
+	// copyPoint is from the trace of the latest run with copies.
+	copyPoint int
+	// fresh has the fingerprints of up to two runs without copies.
+	fresh [][]string
+}
+
+// restrict gives up as few copies as it takes for a run to equal a fresh run.
+func (r *Runner) restrict(ctx context.Context, c *comparison) error {
+	if r.uncopied == runner.NoCopies {
+		return nil
+	}
+	if equal, err := c.equalsFresh(ctx, r.uncopied); equal || err != nil {
+		return err
+	}
+	candidates := c.restrictions(r.uncopied)
+	last := candidates[len(candidates)-1]
+	tried := []runner.Uncopied{r.uncopied, last} // the last candidate has no copy to compare
+	for _, candidate := range candidates {
+		if slices.Contains(tried, candidate) {
+			continue
+		}
+		tried = append(tried, candidate)
+		if equal, err := c.equalsFresh(ctx, candidate); equal || err != nil {
+			r.restrictTo(candidate)
+			return err
+		}
+	}
+	r.restrictTo(last)
+	return nil
+}
+
+func (r *Runner) restrictTo(u runner.Uncopied) {
+	if u.Databases && !r.uncopied.Databases {
+		r.slow("runs are sequential, because they differ in a clone of the database; " +
+			"see docs/how-to/applications.md#use-all-cores")
+	}
+	r.uncopied = u
+}
+
+// restrictions returns the ways to copy less than u allows, the cheapest first.
+func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
+	noClones, noCommands := u, u
+	noClones.Databases = true
+	noCommands.Commands = true
+	all := []runner.Uncopied{noClones, noCommands}
+	for _, back := range []int{1, 2, 4} { // further back, a copy saves little
+		u.LatePoint = c.copyPoint - back
+		if c.shift != 0 && u.LatePoint > 0 {
+			all = append(all, u)
+		}
+	}
+	u.LatePoint = 0
+	u.LateWorkers = true
+	u.Workers = u.Workers || c.shift == 0
+	all = append(all, u)
+	u.Commands = true
+	all = append(all, u)
+	u.Databases = true
+	return append(all, u)
+}
+
+// task returns the comparison's run, given what may not be copied.
+func (c *comparison) task(fresh bool, u runner.Uncopied) Task {
+	t := c.runner.task(search.Job{Plan: c.plan, Fresh: fresh}, u)
+	t.Setting.Shift, t.Setting.CommandShift = c.shift, c.commandShift
+	return t
+}
+
+// run returns the trace of a task with its fingerprint.
+func (c *comparison) run(ctx context.Context, t Task) (*trace.Trace, error) {
+	t.Setting.Fingerprinted = true
+	traces := c.runner.execute(ctx, Batch{Tasks: []Task{t}, Profile: c.profile})
+	if traces[0] == nil || ctx.Err() != nil {
+		return nil, search.ErrAbandoned
+	}
+	return traces[0], nil
+}
+
+// equalsFresh reports whether a run with copies does what a fresh run does. What differs between
+// two fresh runs, such as the values of a database's sequence, is not compared.
+func (c *comparison) equalsFresh(ctx context.Context, u runner.Uncopied) (bool, error) {
+	copied, err := c.run(ctx, c.task(false, u))
+	if err != nil {
+		return false, err
+	}
+	if ranWithoutCopies := !copied.Copied && copied.Fingerprint != nil; ranWithoutCopies {
+		return true, nil
+	}
+	c.copyPoint = copied.CopyPoint
+	for i := range 2 {
+		if i == len(c.fresh) {
+			fresh, err := c.run(ctx, c.task(true, c.runner.uncopied))
+			if err != nil {
+				return false, err
+			}
+			c.fresh = append(c.fresh, fresh.Fingerprint)
+		}
+		if len(copied.Fingerprint) != len(c.fresh[i]) {
+			break
+		}
+		if agree(copied.Fingerprint, c.fresh[0], c.fresh[i]) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// agree reports whether a fingerprint equals two others of its length wherever these two are equal.
+func agree(got, first, second []string) bool {
+	for i := range got {
+		if got[i] != first[i] && first[i] == second[i] {
+			return false
+		}
+	}
+	return true
+}

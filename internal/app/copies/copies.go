@@ -1,0 +1,107 @@
+// Package copies saves the startup of most runs. A program starts once, and a run gets a copy of
+// that original. The package decides which programs and databases may be copied, by comparing runs
+// with fresh starts, and gives up the copies that would change a run.
+package copies
+
+import (
+	"context"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Task is a plan with the setting in which it runs.
+type Task struct {
+	Plan    plan.Plan
+	Setting runner.Setting
+}
+
+// Batch is like [search.Batch], with tasks in place of jobs.
+type Batch struct {
+	Tasks    []Task
+	Profile  *facts.Profile
+	Deadline time.Time
+	Done     func()
+}
+
+// Executor runs tasks as they are.
+type Executor interface {
+	// Execute returns the trace of each task. A trace is nil if the deadline or ctx has prevented its run.
+	Execute(ctx context.Context, b Batch) []*trace.Trace
+}
+
+// Runner runs the jobs of a search with the copies that have proven faithful.
+type Runner struct {
+	executor Executor
+	// uncopied grows when copies are seen to differ from fresh starts.
+	uncopied runner.Uncopied
+	// disabled is true if the user has turned all copies off.
+	disabled bool
+	stale    staleRuns
+	slow     func(reason string)
+	// reportedSlowStart is true once the slow start of a service has been reported.
+	reportedSlowStart bool
+}
+
+var _ search.Shortcuts = (*Runner)(nil)
+
+// Config configures a [Runner].
+type Config struct {
+	// Disabled makes every program start afresh in every run.
+	Disabled bool
+	// Cloned is true if each worker process has clones of the real databases.
+	Cloned bool
+	// Slow, if set, is called with each reason why the runs are slower than they could be.
+	Slow func(reason string)
+}
+
+// New returns a runner that copies as much as the configuration allows.
+func New(executor Executor, c Config) *Runner {
+	r := &Runner{executor: executor, disabled: c.Disabled, slow: c.Slow}
+	r.uncopied.Databases = !c.Cloned
+	if c.Disabled {
+		r.uncopied = runner.NoCopies
+	}
+	if r.slow == nil {
+		r.slow = func(string) {}
+	}
+	return r
+}
+
+// Run implements [search.Runner].
+func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
+	batch := Batch{Profile: b.Profile, Deadline: b.Deadline, Done: b.Done}
+	for _, j := range b.Jobs {
+		batch.Tasks = append(batch.Tasks, r.task(j, r.uncopied))
+	}
+	traces := r.execute(ctx, batch)
+	for i, t := range traces {
+		if t != nil && t.Unknown == "" && t.Error == "" {
+			r.stale.collect(b.Jobs[i].Plan, t)
+		}
+	}
+	return traces
+}
+
+// task returns the task for a job, given what may not be copied. A fresh run uses the user's own databases.
+func (r *Runner) task(j search.Job, u runner.Uncopied) Task {
+	u.Databases = u.Databases || j.Fresh
+	return Task{j.Plan, runner.Setting{
+		Fresh: j.Fresh || r.disabled, Locate: j.Locate, Reseeded: j.Reseeded, Uncopied: u, Cloned: !u.Databases,
+	}}
+}
+
+func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {
+	traces := r.executor.Execute(ctx, b)
+	for _, t := range traces {
+		if t != nil && t.Slow != "" && !r.reportedSlowStart {
+			r.reportedSlowStart = true
+			r.slow(t.Slow + "; see docs/explanation/virtual-time.md#copies-of-a-service")
+		}
+	}
+	return traces
+}

@@ -1,0 +1,133 @@
+package copies
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A copy that starts after its original is stale: it keeps any time of day that the original has
+// read. That may matter only after a fault, as when a worker takes over a job that was claimed long
+// ago. Such runs are repeated with originals whose time is far too late instead of a little too
+// early. If both runs take the same course, so does a run with the right time, which lies in between.
+
+// staleRuns has one run for each situation that a stale copy has met.
+type staleRuns struct {
+	seen map[situation]bool
+	runs []staleRun
+}
+
+type staleRun struct {
+	plan   plan.Plan
+	course [sha256.Size]byte
+}
+
+// situation is something that a stale copy has found: a reply to a request, or the progress of a worker.
+type situation struct {
+	site, reply trace.Hash
+	// progress stands for the contents of files and for the check's replies, which a trace lacks.
+	progress trace.Hash
+	byCheck  bool
+}
+
+func (s *staleRuns) collect(p plan.Plan, t *trace.Trace) {
+	if !t.StaleCheck && len(t.StaleWorkers) == 0 {
+		return
+	}
+	if s.seen == nil {
+		s.seen = map[situation]bool{}
+	}
+	known := len(s.seen)
+	for _, met := range situations(t) {
+		s.seen[met] = true
+	}
+	if len(s.seen) > known {
+		s.runs = append(s.runs, staleRun{p, courseOf(t)})
+	}
+}
+
+// situations returns what the stale copies of a run have found.
+func situations(t *trace.Trace) (all []situation) {
+	// maxWrites bounds the number of situations if all writes differ.
+	const maxWrites = 64
+	writes := map[int][]string{} // the different writes of each worker
+	addProgress := func(byCheck bool) {
+		for _, made := range writes {
+			all = append(all, situation{progress: trace.HashOf(fmt.Sprint(made)), byCheck: byCheck})
+		}
+	}
+	hasUsedFile := false
+	for i := range t.Events {
+		e := &t.Events[i]
+		if e.IsRequest() && slices.Contains(t.StaleWorkers, e.Worker) {
+			all = append(all, situation{site: e.Site, reply: e.ReplyShape})
+			if e.Kind == trace.File && !hasUsedFile {
+				hasUsedFile = true
+				addProgress(false)
+			}
+		}
+		if !e.Write || len(writes[e.Worker]) == maxWrites {
+			continue
+		}
+		if write := fmt.Sprint(e.Shape, e.Line); !slices.Contains(writes[e.Worker], write) {
+			writes[e.Worker] = append(writes[e.Worker], write)
+		}
+	}
+	if t.StaleCheck {
+		addProgress(true)
+	}
+	return all
+}
+
+// courseOf identifies the course of a run, without its times and values.
+func courseOf(t *trace.Trace) [sha256.Size]byte {
+	course := fmt.Appendln(nil, t.IsBroken(), t.Unknown != "", t.Error != "")
+	for i := range t.Events {
+		if e := &t.Events[i]; e.IsRequest() {
+			course = fmt.Appendln(course, e.Worker, e.Site, e.Write)
+		}
+	}
+	return sha256.Sum256(course)
+}
+
+// verifyStaleRuns returns [search.ErrRestart] if an old clock may have decided a run.
+func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline time.Time) error {
+	runs := r.stale.runs
+	batch := Batch{Profile: p, Deadline: deadline}
+	for _, run := range runs {
+		batch.Tasks = append(batch.Tasks, r.clockProbe(p, run.plan, -clockShift).task(false, r.uncopied))
+	}
+	for i, t := range r.executor.Execute(ctx, batch) {
+		if t == nil {
+			return search.ErrAbandoned
+		}
+		if courseOf(t) == runs[i].course {
+			continue
+		}
+		// The other date may be the cause. If it is not, a fresh start differs from one of the two extremes.
+		for _, shift := range clockShifts {
+			if err := r.verify(ctx, r.clockProbe(p, runs[i].plan, shift)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// clockProbe returns a comparison in which a run is ahead of the originals of its stale copies by shift.
+func (r *Runner) clockProbe(p *facts.Profile, probed plan.Plan, shift time.Duration) *comparison {
+	c := &comparison{runner: r, profile: p, plan: probed}
+	if r.uncopied.LateWorkers { // only the check can be stale
+		c.commandShift = -shift
+	} else {
+		c.shift = shift
+	}
+	return c
+}

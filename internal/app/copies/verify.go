@@ -1,0 +1,94 @@
+package copies
+
+import (
+	"context"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// clockShift changes every field of a date and a time of day.
+const clockShift = 397*24*time.Hour + time.Hour + time.Minute + time.Second
+
+// clockShifts go back first. Otherwise the copy of a scheduler would work through a year of missed times.
+var clockShifts = []time.Duration{-clockShift, clockShift}
+
+// Calibrate implements [search.Shortcuts]. It finds the programs that use what the clock showed
+// before they were copied, by running a plan long before and long after the originals started.
+func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan, deadline time.Time) error {
+	if p.Workload == trace.Service {
+		calm.Starts = calm.Starts[:1]
+	}
+	// Services and programs that never end start at so few different times that an original for
+	// each time costs less than the probes.
+	if p.Workload != trace.Job {
+		r.uncopied.LateWorkers = true
+	}
+	probe := func(c *comparison) error {
+		if !deadline.IsZero() && !time.Now().Before(deadline) {
+			return search.ErrAbandoned
+		}
+		return r.restrict(ctx, c)
+	}
+	for _, shift := range clockShifts {
+		if r.uncopied.LateWorkers {
+			break
+		}
+		if err := probe(r.clockProbe(p, calm, shift)); err != nil {
+			return err
+		}
+	}
+	if !r.uncopied.LateWorkers && r.uncopied.LatePoint == 0 { // all runs use the originals that were probed
+		return nil
+	}
+	onTime := &comparison{runner: r, profile: p, plan: calm}
+	for _, shift := range clockShifts {
+		onTime.commandShift = shift
+		if err := probe(onTime); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Verify implements [search.Shortcuts].
+func (r *Runner) Verify(ctx context.Context, p *facts.Profile, suspect plan.Plan) error {
+	return r.verify(ctx, &comparison{runner: r, profile: p, plan: suspect})
+}
+
+// verify returns [search.ErrRestart] if a comparison shows that fewer copies must be used.
+func (r *Runner) verify(ctx context.Context, c *comparison) error {
+	before := r.uncopied
+	if err := r.restrict(ctx, c); err != nil || r.uncopied == before {
+		return err
+	}
+	r.stale = staleRuns{}
+	return search.ErrRestart
+}
+
+// VerifyPass implements [search.Shortcuts]. It compares the plan with the longest pause, a plan with
+// a signal, and the runs in which a copy's old clock may have mattered.
+func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.Plan, deadline time.Time) error {
+	isSignal := func(k plan.Kind) bool { return k == plan.Terminate }
+	for _, match := range []func(plan.Kind) bool{plan.Kind.Pauses, isSignal} {
+		if sample := longest(plans, match); sample != nil {
+			if err := r.Verify(ctx, p, *sample); err != nil {
+				return err
+			}
+		}
+	}
+	return r.verifyStaleRuns(ctx, p, deadline)
+}
+
+// longest returns the first plan with the longest fault that matches, or nil.
+func longest(plans []plan.Plan, match func(plan.Kind) bool) (found *plan.Plan) {
+	for i, p := range plans {
+		if isLonger := found == nil || p.Last().For > found.Last().For; isLonger && match(p.Last().Kind) {
+			found = &plans[i]
+		}
+	}
+	return found
+}

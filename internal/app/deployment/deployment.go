@@ -1,0 +1,162 @@
+// Package deployment describes the Redis servers that an application runs against, and explains
+// to the author of a program how to reach them.
+package deployment
+
+import (
+	"cmp"
+	"net"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
+)
+
+// Deployment is the Redis that an application runs against. The zero value is one node of the
+// built-in model.
+type Deployment struct {
+	Topology cluster.Topology `json:",omitempty"`
+	// Server is a redis-server or valkey-server that replaces the model. If it is empty, the
+	// topologies that the model lacks use the one in the search path.
+	Server string `json:",omitempty"`
+	// Redis has the addresses of further servers of the built-in model, from [ParseRedis].
+	Redis []string `json:",omitempty"`
+}
+
+// The environment variables that lead a program to Sentinel or Redis Cluster.
+const (
+	sentinelsVariable = "REDIS_SENTINELS"
+	masterVariable    = "REDIS_SENTINEL_MASTER"
+	nodesVariable     = "REDIS_CLUSTER_NODES"
+)
+
+// The usual ports of a sentinel, and of the first node of a cluster on one machine.
+const sentinelPort, clusterPort = "26379", "7000"
+
+// Elects reports whether the servers choose a new primary themselves.
+func (d Deployment) Elects() bool {
+	return d.Topology == cluster.Sentinel || d.Topology == cluster.RedisCluster
+}
+
+// UsesServers reports whether real servers in virtual time replace the built-in model.
+func (d Deployment) UsesServers() bool { return d.Server != "" || d.Elects() }
+
+// MayStop reports whether a server gets outages: it is a single node of the model, beside other
+// servers. The default server is "".
+func (d Deployment) MayStop(server string) bool {
+	topology, _ := d.Layout(false)
+	defaultMayStop := len(d.Redis) > 0 && topology == cluster.Single && !d.UsesServers()
+	return server != "" || defaultMayStop
+}
+
+// Layout returns the topology and the number of nodes for a run. A run with a failover needs a replica.
+func (d Deployment) Layout(failsOver bool) (cluster.Topology, int) {
+	switch {
+	case d.Topology == cluster.Sentinel:
+		return d.Topology, 3
+	case d.Topology == cluster.RedisCluster:
+		return d.Topology, 6
+	case d.Topology == cluster.Replicated, failsOver:
+		return cluster.Replicated, 2
+	}
+	return cluster.Single, 1
+}
+
+// TopologyName returns the name of a topology in reports.
+func TopologyName(t cluster.Topology) string { return string(cmp.Or(t, cluster.Single)) }
+
+// Environment returns the variables that lead a program to the sentinels or the cluster's nodes.
+func (d Deployment) Environment() []string {
+	list := func(n int, address func(int) string) string {
+		all := make([]string, n)
+		for i := range all {
+			all[i] = address(i)
+		}
+		return strings.Join(all, ",")
+	}
+	switch t, nodes := d.Layout(false); t {
+	case cluster.Sentinel:
+		return []string{
+			sentinelsVariable + "=" + list(t.Witnesses(), simbackend.SentinelAddress),
+			masterVariable + "=" + cluster.MasterName,
+		}
+	case cluster.RedisCluster:
+		return []string{nodesVariable + "=" + list(nodes, simbackend.NodeAddress)}
+	}
+	return nil
+}
+
+// Announced translates an address at which a program expects a sentinel or a cluster node into
+// the address that this server announces. Other addresses are returned unchanged.
+func (d Deployment) Announced(address string) string {
+	host, port, _ := net.SplitHostPort(address)
+	local, same := net.ParseIP(host).IsLoopback(), net.JoinHostPort(cluster.SimHost, port)
+	switch {
+	case d.Topology == cluster.RedisCluster && local && port == clusterPort:
+		return simbackend.NodeAddress(0)
+	case d.Topology == cluster.RedisCluster && local:
+		return same
+	}
+	for i := range d.Topology.Witnesses() {
+		if same == simbackend.SentinelAddress(i) {
+			return same
+		}
+	}
+	return address
+}
+
+// directions explains to the author of a program where its Redis is.
+func (d Deployment) directions() string {
+	switch d.Topology {
+	case cluster.Sentinel:
+		return "the sentinels are at " + sentinelsVariable + " or at port " + sentinelPort +
+			", and the master's name is " + cluster.MasterName + ", as in " + masterVariable
+	case cluster.RedisCluster:
+		return "the cluster's nodes are at " + nodesVariable +
+			", and every client, also of the setup and the check, must follow redirects"
+	}
+	if len(d.Redis) > 0 {
+		return "Redis is at REDIS_URL and at " + strings.Join(d.Redis, ", ")
+	}
+	return "Redis is at REDIS_URL, or on one host at port 6379"
+}
+
+// WithDirections adds where Redis is to a failure that a client for the wrong deployment would cause.
+func (d Deployment) WithDirections(failure string) string {
+	if !d.Elects() {
+		return failure
+	}
+	return failure + " (" + d.directions() + ")"
+}
+
+// AdviceFor returns what to do about a connection that was refused.
+func (d Deployment) AdviceFor(address string) string {
+	_, port, err := net.SplitHostPort(address)
+	switch {
+	case err != nil:
+		return "Unix sockets are not supported: connect by TCP, and name a database with --real; " + d.directions()
+	case port == sentinelPort && d.Topology != cluster.Sentinel:
+		return "If that is a sentinel, use --topology sentinel"
+	case port == clusterPort && d.Topology != cluster.RedisCluster:
+		return "If that is a node of a Redis Cluster, use --topology cluster"
+	case looksLikeRedis(port):
+		return "If that is a further Redis server, simulate it with --redis " + address + "; " + d.directions()
+	case port == "443":
+		return "TLS is not supported: point the program to a test server with plain HTTP, and name that with --real"
+	}
+	return "If that is a PostgreSQL, MySQL or HTTP server for tests, name it with --real; " + d.directions()
+}
+
+// looksLikeRedis reports whether a port is near the default port of Redis, or is in a Redis URL of the environment.
+func looksLikeRedis(port string) bool {
+	n, _ := strconv.Atoi(port)
+	isNearDefault := n >= 6379 && n < 6400
+	return isNearDefault || slices.ContainsFunc(os.Environ(), func(entry string) bool {
+		_, value, _ := strings.Cut(entry, "=")
+		u, err := url.Parse(value)
+		return err == nil && strings.HasPrefix(u.Scheme, "redis") && u.Port() == port
+	})
+}

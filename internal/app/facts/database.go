@@ -1,0 +1,126 @@
+package facts
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// withDatabaseLocks adds the locks of databases to the facts about Redis.
+func (f *Facts) withDatabaseLocks() *Facts {
+	holds := slices.Concat(f.databaseLocks(), f.leaseRows())
+	if len(holds) == 0 && !f.Any(isDenied) {
+		return f
+	}
+	all := &Facts{
+		Trace: f.Trace, Profile: f.Profile, inRedis: f,
+		Holds: slices.Concat(f.Holds, holds), Minority: f.Minority,
+		Refused: slices.Clone(f.Refused), locks: maps.Clone(f.locks),
+	}
+	for i := range f.Events {
+		if e := &f.Events[i]; isDenied(e) {
+			all.locks[i] = databaseKey(e)
+			all.Refused = append(all.Refused, i)
+		}
+	}
+	for _, h := range holds {
+		if h.Store == LeaseRow { // the row is a lock, and no data
+			all.locks[h.Acquire] = h.Key
+			all.locks[h.End] = h.Key
+		}
+	}
+	return all
+}
+
+func isDenied(e *trace.Event) bool { return e.Got(trace.Denied) }
+
+// HoldsIn returns the holds in some stores.
+func (f *Facts) HoldsIn(stores ...Store) []*Hold {
+	return slices.DeleteFunc(slices.Clone(f.Holds), func(h *Hold) bool { return !slices.Contains(stores, h.Store) })
+}
+
+// databaseLocks returns the holds of advisory locks and row locks.
+func (f *Facts) databaseLocks() (holds []*Hold) {
+	for i := range f.Events {
+		e := &f.Events[i]
+		isGranted := e.Does(trace.Lock) && e.Answered != 0 && !e.Got(trace.Denied|trace.Failed|trace.Unchanged)
+		if !isGranted || databaseKey(e).IsZero() {
+			continue
+		}
+		holds = append(holds, f.holdUntil(i, DatabaseLock, databaseKey(e), func(later *trace.Event) bool {
+			if later.Connection != e.Connection {
+				return false
+			}
+			if e.Does(trace.LockSession) {
+				return later.Does(trace.Unlock)
+			}
+			return !later.InTransaction
+		}))
+	}
+	return holds
+}
+
+// databaseKey identifies the exclusive lock that a request asks for, or returns the zero key.
+func databaseKey(e *trace.Event) trace.Key {
+	switch {
+	case e.Does(trace.LockSession | trace.LockTransaction):
+		return namedKey("an advisory lock", e.Advisory, e.Parameters)
+	case e.Does(trace.LockRows):
+		return namedKey("a row lock", e.Objects)
+	}
+	return trace.Key{}
+}
+
+// namedKey returns the key of a lock in a database. No key of Redis has its name or its pattern.
+func namedKey(shown string, identity ...any) trace.Key {
+	pattern := "\x00" + shown
+	return trace.Key{Name: pattern + fmt.Sprintln(identity...), Pattern: pattern, Shown: shown}
+}
+
+// holdUntil returns the hold that a request begins. The worker's first request that matches ends
+// the hold, and may be the same request.
+func (f *Facts) holdUntil(acquire int, store Store, key trace.Key, ends func(*trace.Event) bool) *Hold {
+	e := &f.Events[acquire]
+	h := &Hold{
+		Store: store, Location: trace.Location{Key: key}, Worker: e.Worker,
+		Acquire: acquire, End: -1, From: e.Answered, To: f.Exit(e.Worker).At,
+	}
+	for i := acquire; i < len(f.Events); i++ {
+		if later := &f.Events[i]; later.Worker == e.Worker && later.Kind == e.Kind && ends(later) {
+			h.End, h.To, h.Ending = i, later.At, Released
+			break
+		}
+	}
+	return h
+}
+
+// leaseRows returns the holds of rows that are used as locks: a statement succeeds for one worker
+// and changes nothing for another, and the first worker later writes the table again.
+func (f *Facts) leaseRows() (holds []*Hold) {
+	contended := map[trace.Hash]bool{}
+	for i := range f.Events {
+		if e := &f.Events[i]; writesOneTable(e) && e.Got(trace.Unchanged) {
+			contended[e.Site] = true
+		}
+	}
+	for i := range f.Events {
+		claim := &f.Events[i]
+		if !contended[claim.Site] || !writesOneTable(claim) || claim.Got(trace.Unchanged|trace.Failed) {
+			continue
+		}
+		table := claim.Objects[0]
+		h := f.holdUntil(i, LeaseRow, namedKey("a lease row", table), func(later *trace.Event) bool {
+			return writesOneTable(later) && later.Objects[0] == table && later.Site != claim.Site
+		})
+		if h.Ending == Released {
+			holds = append(holds, h)
+		}
+	}
+	return holds
+}
+
+func writesOneTable(e *trace.Event) bool {
+	return e.Write && !e.Does(trace.Commit) && len(e.Tables()) == 1 && e.Answered > 0
+}

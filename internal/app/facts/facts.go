@@ -1,0 +1,180 @@
+// Package facts derives what the rules and the search need from a trace: who held which lock when,
+// why a lease ended, and which requests used the same data. It accuses nobody.
+//
+// A [Learner] builds a [Profile] from the runs without faults. [Examine] then reads any trace with
+// that profile.
+package facts
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Facts is a trace with what follows from it. It is not safe for concurrent use.
+type Facts struct {
+	*trace.Trace
+	Profile *Profile
+
+	// Holds has the holds of all locks.
+	Holds []*Hold
+	// Minority has the grants of quorum locks that were never part of a majority.
+	Minority []*Hold
+	// Refused has the requests that found a lock held by somebody else.
+	Refused []int
+	// locks has the key of each request that touches a lock.
+	locks map[int]trace.Key
+
+	// inRedis is nil if the facts have no lock of a database.
+	inRedis *Facts
+
+	// These are computed when they are first needed.
+	refusedSet map[int]bool
+	lineSites  map[string]map[trace.Hash]bool
+	data       []Data
+}
+
+// Examine returns the facts of a trace.
+func Examine(t *trace.Trace, p *Profile) *Facts { return findRedisLocks(t, p).withDatabaseLocks() }
+
+// InRedis returns the same facts without the locks of databases. Only locks in Redis have a lease
+// that a fault can outlast.
+func (f *Facts) InRedis() *Facts {
+	if f.inRedis == nil {
+		return f
+	}
+	return f.inRedis
+}
+
+// findRedisLocks returns the facts about the locks in Redis.
+func findRedisLocks(t *trace.Trace, p *Profile) *Facts {
+	keys := lockKeys(t, p)
+	maps.DeleteFunc(keys, func(l trace.Location, _ bool) bool { return p.isOther(l.Key) })
+	f := findGrants(t, p, keys)
+	f.joinQuorums()
+	return f
+}
+
+// OtherHolds returns the holds of the keys that are set like locks, but are none.
+func (f *Facts) OtherHolds() []*Hold {
+	keys := map[trace.Location]bool{}
+	for _, a := range f.Accesses {
+		keys[a.Location] = f.Profile.isOther(a.Key)
+	}
+	return findGrants(f.Trace, f.Profile, keys).Holds
+}
+
+// LockAt returns the lock that a request touches, or the zero key.
+func (f *Facts) LockAt(event int) trace.Key { return f.locks[event] }
+
+// TouchesLock reports whether a request touches any lock.
+func (f *Facts) TouchesLock(event int) bool { return !f.locks[event].IsZero() }
+
+// Mentions reports whether a request names a lock or touches it.
+func (f *Facts) Mentions(event int, key trace.Key) bool {
+	return f.locks[event] == key || slices.Contains(f.Events[event].Objects, key.Name)
+}
+
+// IsRefused reports whether a request found a lock held by somebody else.
+func (f *Facts) IsRefused(event int) bool {
+	if f.refusedSet == nil {
+		f.refusedSet = map[int]bool{}
+		for _, i := range f.Refused {
+			f.refusedSet[i] = true
+		}
+	}
+	return f.refusedSet[event]
+}
+
+// SameShape reports whether two requests differ at most in their tokens, IDs, times and counts.
+func (f *Facts) SameShape(a, b int) bool { return f.Events[a].Shape == f.Events[b].Shape }
+
+// AnyHold reports whether any hold matches.
+func (f *Facts) AnyHold(match func(*Hold) bool) bool { return slices.ContainsFunc(f.Holds, match) }
+
+// FindHold returns the first hold that matches, or nil.
+func (f *Facts) FindHold(match func(*Hold) bool) *Hold {
+	if i := slices.IndexFunc(f.Holds, match); i >= 0 {
+		return f.Holds[i]
+	}
+	return nil
+}
+
+// HeldAt returns the holds that a worker has at one of its events. They include a hold that the
+// event begins or ends.
+func (f *Facts) HeldAt(event int) (holds []*Hold) {
+	e := &f.Events[event]
+	for _, h := range f.Holds {
+		lasts := e.At <= h.To || h.End == event
+		if h.Worker == e.Worker && h.Acquire <= event && lasts {
+			holds = append(holds, h)
+		}
+	}
+	return holds
+}
+
+// IsLocked reports whether a worker holds any lock at one of its events.
+func (f *Facts) IsLocked(event int) bool { return len(f.HeldAt(event)) > 0 }
+
+// IsDuring reports whether an event is the holder's, and comes within its hold.
+func (f *Facts) IsDuring(h *Hold, event int) bool {
+	e := &f.Events[event]
+	return e.Worker == h.Worker && event > h.Acquire && e.At <= h.To
+}
+
+// HasAcquired reports whether a worker has had any lock before an event.
+func (f *Facts) HasAcquired(worker, event int) bool {
+	return f.AnyHold(func(h *Hold) bool { return h.Worker == worker && h.Acquire < event })
+}
+
+// Outlives reports whether a holder was still running when its hold ended.
+func (f *Facts) Outlives(h *Hold) bool { return f.Exit(h.Worker).At > h.To }
+
+// NextAcquire returns when a holder next acquires a lock of the same kind, or [trace.Forever].
+func (f *Facts) NextAcquire(h *Hold) time.Duration {
+	for _, next := range f.Holds {
+		if next.Worker == h.Worker && next.From >= h.To && next.Key.Pattern == h.Key.Pattern {
+			return next.From
+		}
+	}
+	return trace.Forever
+}
+
+// Successor returns the first hold of the same lock that another worker has after h, or nil.
+func (f *Facts) Successor(h *Hold) *Hold {
+	return f.FindHold(func(next *Hold) bool { return next.Follows(h) && next.Worker != h.Worker })
+}
+
+// HolderThroughout returns another worker's hold of the lock that a request asks for, if that hold
+// lasts from the request until a time. Otherwise it returns nil.
+func (f *Facts) HolderThroughout(request int, until time.Duration) *Hold {
+	return f.FindHold(func(h *Hold) bool {
+		isRival := h.Key == f.LockAt(request) && h.Worker != f.Events[request].Worker
+		return isRival && h.Acquire < request && h.To >= until
+	})
+}
+
+// AfterEnd returns the holder's first event that matches, between the end of its hold and its next
+// hold. It returns -1 if there is none.
+func (f *Facts) AfterEnd(h *Hold, match func(event int) bool) int {
+	until := f.NextAcquire(h)
+	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At < until; i++ {
+		e := &f.Events[i]
+		if e.Worker == h.Worker && e.Kind != trace.Note && e.At > h.To && match(i) {
+			return i
+		}
+	}
+	return -1
+}
+
+// PreviousRequest returns the request that a worker made before one of its events, or nil.
+func (f *Facts) PreviousRequest(event int) *trace.Event {
+	for i := event - 1; i >= 0; i-- {
+		if e := &f.Events[i]; e.Worker == f.Events[event].Worker && e.IsRequest() {
+			return e
+		}
+	}
+	return nil
+}

@@ -1,0 +1,45 @@
+package facts
+
+import "github.com/holdfast-io/holdfast/internal/app/trace"
+
+// frameworkSites is how many kinds of request show that a source line only starts a framework.
+const frameworkSites = 6
+
+// IsFromFramework reports whether a request to Redis concerns no lock and is not the user's own.
+// A task queue makes such requests to its broker.
+func (f *Facts) IsFromFramework(event int) bool {
+	e := &f.Events[event]
+	if e.Kind != trace.Redis || f.TouchesLock(event) {
+		return false
+	}
+	if e.Line == "" {
+		userCodeHasLines := len(f.Holds) > 0 && f.Events[f.Holds[0].Acquire].Line != ""
+		return userCodeHasLines
+	}
+	return len(f.sitesByLine()[e.Line]) >= frameworkSites
+}
+
+// IsBrokerTraffic is [Facts.IsFromFramework] for a program that never ends. In any other program,
+// many requests from one line are more likely to come from the user's own helper function.
+func (f *Facts) IsBrokerTraffic(event int) bool {
+	return f.Profile.Workload == trace.Endless && f.IsFromFramework(event)
+}
+
+// sitesByLine returns the sites of the requests for data in Redis that each source line makes.
+func (f *Facts) sitesByLine() map[string]map[trace.Hash]bool {
+	if f.lineSites != nil {
+		return f.lineSites
+	}
+	f.lineSites = map[string]map[trace.Hash]bool{}
+	for i := range f.Events {
+		e := &f.Events[i]
+		if e.Kind != trace.Redis || f.TouchesLock(i) {
+			continue
+		}
+		if f.lineSites[e.Line] == nil {
+			f.lineSites[e.Line] = map[trace.Hash]bool{}
+		}
+		f.lineSites[e.Line][e.Site] = true
+	}
+	return f.lineSites
+}

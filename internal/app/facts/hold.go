@@ -1,0 +1,162 @@
+package facts
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Store is where a lock is kept.
+type Store int
+
+// The stores.
+const (
+	RedisKey     Store = iota // a key on one Redis server
+	RedisQuorum               // a key on a majority of several Redis servers
+	DatabaseLock              // an advisory lock or a row lock
+	LeaseRow                  // a row of a table that workers claim with a conditional write
+)
+
+// Ending is how a hold ended.
+type Ending int
+
+// The endings.
+const (
+	StillHeld Ending = iota
+	Released         // by its holder
+	Expired          // by the key's TTL
+	TakenOver        // by another worker, as with locks that keep their expiry in the value
+	Deleted          // by another worker, although the key had a TTL
+	Lost             // in a failover
+)
+
+// Hold is one worker's possession of a lock, according to the lock's store.
+type Hold struct {
+	Store Store
+	// The location's server is empty unless the store is [RedisKey].
+	trace.Location
+	Worker int
+	// Acquire and End are indices of events. End is -1 unless a request ended the hold.
+	Acquire, End int
+	From, To     time.Duration
+	Ending       Ending
+
+	// Token is the alias of the holder's latest value in the key, or "".
+	Token string
+	// TTL is the length of the first lease, or 0 without an expiry.
+	TTL time.Duration
+	// Leases has the grant and each renewal.
+	Leases []Lease
+	// Persists is true if the key had no TTL when it was last seen.
+	Persists bool
+	// ExtendedBy has the requests of other workers that have prolonged the hold.
+	ExtendedBy []int
+
+	// firstToken is the token with which the hold was granted.
+	firstToken string
+	// expires is when the key ends, according to the latest access of any worker.
+	expires time.Duration
+	// shared is true if the key had another holder at the same time.
+	shared bool
+	// grants are the holds on single servers that add up to the hold of a quorum.
+	grants []*Hold
+}
+
+// Lease is a grant or a renewal.
+type Lease struct{ From, To time.Duration }
+
+// SameLock reports whether two holds are of the same lock.
+func (h *Hold) SameLock(other *Hold) bool { return h.Location == other.Location }
+
+// Follows reports whether h is a hold of the same lock that begins after another has ended.
+func (h *Hold) Follows(other *Hold) bool { return h.SameLock(other) && h.From >= other.To }
+
+// IsFollowed reports whether any of the holds follows h.
+func (h *Hold) IsFollowed(holds []*Hold) bool {
+	return slices.ContainsFunc(holds, func(next *Hold) bool { return next.Follows(h) })
+}
+
+// ShareALock reports whether two lists of holds have a lock in common.
+func ShareALock(a, b []*Hold) bool {
+	return slices.ContainsFunc(a, func(h *Hold) bool { return slices.ContainsFunc(b, h.SameLock) })
+}
+
+// LastLease returns the grant or the latest renewal. The hold must have a lease.
+func (h *Hold) LastLease() Lease { return h.Leases[len(h.Leases)-1] }
+
+// IsRenewed reports whether the holder has extended its lease, other than as a part of acquiring it.
+func (h *Hold) IsRenewed() bool { return len(h.Leases) > 1 && h.LastLease().From-h.From > h.TTL/10 }
+
+// LeaseEndAt returns the end of the last lease that was granted before a time, or 0.
+func (h *Hold) LeaseEndAt(at time.Duration) (end time.Duration) {
+	for _, lease := range h.Leases {
+		if lease.From >= at {
+			break
+		}
+		end = lease.To
+	}
+	return end
+}
+
+// Slack returns how long the holder could be suspended at a time without losing its lease.
+func (h *Hold) Slack(at time.Duration) time.Duration {
+	slack := h.TTL
+	for i, lease := range h.Leases {
+		next := h.To
+		if i+1 < len(h.Leases) {
+			next = h.Leases[i+1].From
+		}
+		if next >= at && next != trace.Forever {
+			slack = min(slack, lease.To-next)
+		}
+	}
+	return slack
+}
+
+// lastsUntil reports whether the hold has neither ended nor run out before a time.
+func (h *Hold) lastsUntil(at time.Duration) bool {
+	return h.To > at && cmp.Or(h.LeaseEndAt(at), trace.Forever) > at
+}
+
+// isQuick reports whether the holder has released the lock at once.
+func (h *Hold) isQuick() bool { return h.Ending == Released && h.To-h.From <= trace.NoticeableDelay }
+
+// Action is what a request does to a hold.
+type Action int
+
+// The actions.
+const (
+	NoAction Action = iota
+	Acquires
+	AcquiresAndReleases
+	Releases
+	Removes        // ends another worker's hold
+	GainsAMinority // gets a grant that never becomes part of a majority
+)
+
+// ActionAt returns what a request does to the first hold that it begins or ends, and that hold.
+// The hold is nil for [NoAction] and [GainsAMinority].
+func (f *Facts) ActionAt(event int) (Action, *Hold) {
+	h := f.FindHold(func(h *Hold) bool { return h.Acquire == event || h.End == event })
+	switch {
+	case h == nil && slices.ContainsFunc(f.Minority, func(g *Hold) bool { return g.Acquire == event }):
+		return GainsAMinority, nil
+	case h == nil:
+		return NoAction, nil
+	case h.Acquire == h.End:
+		return AcquiresAndReleases, h
+	case h.Acquire == event:
+		return Acquires, h
+	case h.Ending == Released:
+		return Releases, h
+	}
+	return Removes, h
+}
+
+// ChangesHold reports whether a request has any action on a hold.
+func (f *Facts) ChangesHold(event int) bool {
+	action, _ := f.ActionAt(event)
+	return action != NoAction
+}

@@ -1,0 +1,192 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Reason is why a lease has ended while somebody relied on it.
+type Reason int
+
+// The reasons.
+const (
+	MarkerExpired   Reason = iota + 1 // nobody renews or releases the key, and a late worker set it again
+	HolderPaused                      // the holder was suspended
+	ReplyDelayed                      // the holder waited for a slow reply
+	PrimaryMissing                    // Redis had no primary when a renewal was due
+	ServerMissing                     // a server was down when a renewal was due
+	HolderDelayed                     // another fault has held the holder up
+	RenewalStopped                    // a fault has ended the renewals, although the work went on
+	RenewalRejected                   // Redis has rejected the renewal, without any fault
+	WorkTooLong                       // the work took longer than the lease, without any fault
+)
+
+// Lapse is the end of a lease on which somebody relied.
+type Lapse struct {
+	*Hold
+	Reason Reason
+	// Event shows that reliance: it is what the holder did afterwards, or the acquire of a marker.
+	// It is -1 if the holder did nothing more.
+	Event int
+}
+
+// LapseOf returns the lapse with which a hold has ended, or nil.
+func (f *Facts) LapseOf(h *Hold) *Lapse {
+	leaseEnded := h.Ending == Expired || (h.Ending == TakenOver && !f.WasTakenEarly(h))
+	if !leaseEnded || f.isMeantToExpire(h) {
+		return nil
+	}
+	isFollowed := h.IsFollowed(f.Holds)
+	if !f.LockOf(h).IsLease() && !f.Calm && isFollowed {
+		return &Lapse{h, MarkerExpired, h.Acquire}
+	}
+	if !f.Outlives(h) || !f.IsAcknowledged(h) {
+		return nil
+	}
+	active, certain := f.workAfterEnd(h)
+	switch {
+	case f.WasPaused(h):
+		return &Lapse{h, HolderPaused, active}
+	case f.Suffered(h.Worker, trace.SlowReply):
+		return &Lapse{h, ReplyDelayed, active}
+	case active < 0 || !isFollowed:
+		return nil
+	case f.Calm:
+		return f.lapseWithoutFault(h, active)
+	}
+	return f.lapseAfterFault(h, active, certain)
+}
+
+// isMeantToExpire reports whether a hold has ended as the holds of its key do in normal operation.
+func (f *Facts) isMeantToExpire(h *Hold) bool {
+	lock := f.LockOf(h)
+	if lock.IsThrottle() && (f.Calm || f.LastFault().IsBrief()) {
+		return true
+	}
+	return f.Calm && lock.Recurrences > 0 && !h.IsRenewed() && !f.AsksAfterLoss(h)
+}
+
+// workAfterEnd returns the event that best shows a holder to be active after its hold, and its
+// first event there that certainly needed the lock. Each is -1 if there is none.
+func (f *Facts) workAfterEnd(h *Hold) (active, certain int) {
+	if guarded := f.AfterEnd(h, f.NeedsLock); guarded >= 0 {
+		return guarded, guarded
+	}
+	certain = -1
+	if f.LockOf(h).Released { // a leader that has stepped down does other things
+		certain = f.AfterEnd(h, f.IsCertainWork)
+	}
+	if active = f.AfterEnd(h, f.IsWork); active < 0 {
+		active = f.AfterEnd(h, func(i int) bool { return !f.SameShape(i, h.Acquire) })
+	}
+	return active, certain
+}
+
+func (f *Facts) lapseWithoutFault(h *Hold, active int) *Lapse {
+	switch {
+	case h.Ending == TakenOver:
+		return nil
+	case f.Rejection(h) != "":
+		return &Lapse{h, RenewalRejected, active}
+	}
+	return &Lapse{h, WorkTooLong, active}
+}
+
+func (f *Facts) lapseAfterFault(h *Hold, active, certain int) *Lapse {
+	fault := f.LastFault()
+	hadNoTimeToRenew := f.Restored > h.To-h.TTL/2
+	wasHitOnce := fault.Worker == h.Worker && !fault.Is(trace.Delayed) && !f.HadPair()
+	switch {
+	case fault.Is(trace.NoPrimary) && hadNoTimeToRenew:
+		return &Lapse{h, PrimaryMissing, active}
+	case fault.Is(trace.ServerDown) && hadNoTimeToRenew:
+		return &Lapse{h, ServerMissing, active}
+	case wasHitOnce && f.LockOf(h).Renewed && certain >= 0:
+		return &Lapse{h, RenewalStopped, certain}
+	}
+	return &Lapse{h, HolderDelayed, active}
+}
+
+// LapseOfOtherKey returns the lapse of a key that is no lock, but on which the program may rely.
+// It returns nil unless a fault has outlasted such a key.
+func (f *Facts) LapseOfOtherKey() *Lapse {
+	if f.Calm || f.LastFault().IsBrief() || len(f.Profile.Others) == 0 {
+		return nil
+	}
+	wasDelayed := f.Ordered || f.LastFault().Is(trace.Delayed)
+	holds := f.OtherHolds()
+	for _, h := range holds {
+		key := f.Profile.Others[h.Key.Pattern]
+		showsLiveness := key.Role == RoleHeartbeat || key.Role == RoleStatus || (key.Role == RoleIdle && key.Exclusive)
+		preventsRerun := key.Role == RoleMarker || (key.Role == RoleThrottle && key.Exclusive && wasDelayed)
+		switch {
+		case h.Ending != Expired:
+		case showsLiveness && f.WasPaused(h):
+			return &Lapse{h, HolderPaused, h.Acquire}
+		case preventsRerun && h.IsFollowed(holds):
+			return &Lapse{h, MarkerExpired, h.Acquire}
+		}
+	}
+	return nil
+}
+
+// WasPaused reports whether a holder was paused, or had to wait for its turn during its hold.
+func (f *Facts) WasPaused(h *Hold) bool {
+	return f.Suffered(h.Worker, trace.Paused) || (f.Ordered && f.DelayOf(h.Worker, h.From, h.To) > 0)
+}
+
+// WasTakenEarly reports whether another worker took a lock over although its lease cannot have
+// ended: the deadline in its value lay ahead, or nothing had held its holder up.
+func (f *Facts) WasTakenEarly(h *Hold) bool {
+	wasOnlyReordered := f.Ordered || f.LastFault().IsBrief()
+	if h.Ending != TakenOver || !wasOnlyReordered {
+		return false
+	}
+	deadlines := f.Events[h.Acquire].Times
+	deadlineLayAhead := len(deadlines) > 0 && time.UnixMilli(slices.Min(deadlines)).After(f.TimeOfDay(h.To))
+	return deadlineLayAhead || f.DelayOf(h.Worker, 0, h.To) == 0
+}
+
+// Rejection returns the error code of the holder's last request about its lock before the hold
+// ended, or "" if Redis accepted that request.
+func (f *Facts) Rejection(h *Hold) (code string) {
+	for i := h.Acquire + 1; i < len(f.Events); i++ {
+		if e := &f.Events[i]; e.At < h.To && e.Worker == h.Worker && f.Mentions(i, h.Key) {
+			code = e.Rejection
+		}
+	}
+	return code
+}
+
+// AsksAbout reports whether a request touches the lock of a hold, and is no attempt to acquire it.
+func (f *Facts) AsksAbout(h *Hold, event int) bool {
+	return f.LockAt(event) == h.Key && !f.SameShape(event, h.Acquire)
+}
+
+// AsksAfterLoss reports whether a worker tries to renew or release a hold that has ended. If
+// another of its threads has the lock by then, only the token shows which hold a request means.
+func (f *Facts) AsksAfterLoss(h *Hold) bool {
+	tokens := f.Events[h.Acquire].Tokens
+	until := f.NextAcquire(h)
+	for i := h.Acquire + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		if e.At >= until && len(tokens) == 0 {
+			break
+		}
+		meansThisHold := e.At < until || slices.Contains(e.Tokens, tokens[0])
+		if e.Worker == h.Worker && e.At > h.To && f.AsksAbout(h, i) && meansThisHold {
+			// Two acquires with binary arguments do not have the same shape.
+			isAcquire := f.AnyHold(func(next *Hold) bool { return next.Acquire == i && next.Token != h.Token })
+			return !isAcquire
+		}
+	}
+	return false
+}
+
+// ReliesOn reports whether a worker goes on as if it still had a lease that it has lost.
+func (f *Facts) ReliesOn(h *Hold) bool {
+	isLease := f.IsKnownLock(h) && f.LockOf(h).IsLease()
+	return isLease && f.Outlives(h) && f.IsAcknowledged(h) && f.AsksAfterLoss(h)
+}

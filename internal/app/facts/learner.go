@@ -1,0 +1,136 @@
+package facts
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Learner adds runs without faults to a profile.
+type Learner struct {
+	profile *Profile
+	// candidates takes every key that is set like a lock for a lock.
+	candidates *Profile
+	// usage has the uses of the candidates by their pattern.
+	usage map[string]*keyUsage
+	// inDatabase is true if the program takes a lock of a database.
+	inDatabase bool
+	runs       []*trace.Trace
+}
+
+// NewLearner returns a learner that changes p.
+func NewLearner(p *Profile) *Learner {
+	return &Learner{profile: p, candidates: NewProfile(p.Declared), usage: map[string]*keyUsage{}}
+}
+
+// UsesDatabaseLock reports whether the program takes a lock of a database.
+func (l *Learner) UsesDatabaseLock() bool { return l.inDatabase }
+
+// Learn adds a run without faults.
+func (l *Learner) Learn(t *trace.Trace) {
+	p := l.profile
+	p.Began = t.Began
+	if p.Workload == trace.Service && worksAfterResponse(t) {
+		p.WorksAfterResponse = true
+	}
+	if t.Unattributed {
+		return
+	}
+	for _, file := range t.Files {
+		if !slices.Contains(p.Files, file) {
+			p.Files = append(p.Files, file)
+		}
+	}
+	l.runs = append(l.runs, t)
+	known := len(l.candidates.Locks)
+	l.candidates.Workload = p.Workload
+	l.candidates.learnLocks(t)
+	l.count(Examine(t, l.candidates))
+
+	others := l.others()
+	sameRole := func(a, b Other) bool { return a.Role == b.Role }
+	locksChanged := known != len(l.candidates.Locks) || !maps.EqualFunc(others, p.Others, sameRole)
+	p.Others = others
+	p.Locks = maps.Clone(l.candidates.Locks)
+	maps.DeleteFunc(p.Locks, func(pattern string, _ Lock) bool { return others[pattern].Role != "" })
+	if !locksChanged {
+		p.learnGuarded(t)
+		return
+	}
+	clear(p.Guarded)
+	clear(p.Unguarded)
+	for _, run := range l.runs {
+		p.learnGuarded(run)
+	}
+}
+
+// learnLocks adds how a run without faults uses each lock.
+func (p *Profile) learnLocks(t *trace.Trace) {
+	if slices.ContainsFunc(t.Accesses, func(a trace.Access) bool { return a.Server != "" }) {
+		p.learnServers(t)
+	}
+	f := findRedisLocks(t, p)
+	for _, h := range f.Holds {
+		lock := f.LockOf(h)
+		lock.learn(f, h)
+		p.Locks[h.Key.Pattern] = lock
+	}
+}
+
+func (l *Lock) learn(f *Facts, h *Hold) {
+	isDeclared := len(f.Profile.Declared) > 0
+	isOverdue := (h.Ending == Expired || h.Ending == Deleted) && f.AsksAfterLoss(h)
+	l.TTL = max(l.TTL, h.TTL)
+	l.Shared = l.Shared || h.shared
+	l.Released = l.Released || h.Ending == Released || isOverdue || isDeclared
+	l.Proven = l.Proven || f.isReleasedByScript(h) || f.keepsOut(h)
+	l.Exclusive = l.Exclusive || slices.ContainsFunc(f.Refused, func(i int) bool {
+		return f.LockAt(i) == h.Key && f.Events[i].Write
+	})
+	if h.IsRenewed() && h.Ending != Expired {
+		l.Renewed = true
+	}
+	switch h.Ending {
+	case Released:
+		l.Releases++
+	case Expired:
+		if !isOverdue && !isDeclared && !h.IsRenewed() && f.recurs(h) {
+			l.Recurrences++
+		}
+	case Deleted:
+		if !f.IsBroken() && f.Exit(h.Worker).At < h.To {
+			l.HandedOver = true
+		}
+	case StillHeld:
+		l.Persists = l.Persists || h.Persists
+	}
+}
+
+// recurs reports whether a key is set again after a hold, by the same worker or without harm.
+func (f *Facts) recurs(h *Hold) bool {
+	isHarmless := f.Profile.Workload == trace.Endless && !f.IsBroken()
+	return f.AnyHold(func(next *Hold) bool { return next.Follows(h) && (next.Worker == h.Worker || isHarmless) })
+}
+
+// learnGuarded adds which work a run without faults does under a lock.
+func (p *Profile) learnGuarded(t *trace.Trace) {
+	f := Examine(t, p)
+	lastWorker := map[trace.Hash]int{}
+	for i := range t.Events {
+		e := &t.Events[i]
+		if !f.IsCertainWork(i) {
+			continue
+		}
+		if f.IsLocked(i) {
+			p.Guarded[e.Site] = true
+		} else if !t.IsBroken() {
+			p.Unguarded[e.Site] = true
+		}
+		other := lastWorker[e.Site]
+		if e.Write && !t.IsBroken() && other != 0 && other != e.Worker {
+			p.Repeatable[e.Site] = true
+		}
+		lastWorker[e.Site] = e.Worker
+	}
+}

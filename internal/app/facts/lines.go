@@ -1,0 +1,57 @@
+package facts
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// AnyWorker stands for any of the requests at a shared replica.
+const AnyWorker = "w*"
+
+// Who returns the name of an event's worker in reports.
+func (f *Facts) Who(event int) string {
+	e := &f.Events[event]
+	if f.Unattributed && e.Kind != trace.Received && e.Kind != trace.Response {
+		return AnyWorker
+	}
+	return fmt.Sprint("w", e.Worker)
+}
+
+// LineOf returns the source line of an event. A library makes some requests by itself, to renew or
+// release a lock or to commit. Such a request has the line of the call that it completes.
+func (f *Facts) LineOf(event int) string {
+	e := &f.Events[event]
+	completesCall := f.TouchesLock(event) || e.Does(trace.Commit)
+	if e.Line != "" || !completesCall || f.IsRefused(event) {
+		return e.Line
+	}
+	for _, h := range slices.Backward(f.Holds) {
+		if h.Worker == e.Worker && h.Key == f.LockAt(event) && h.Acquire <= event {
+			return f.Events[h.Acquire].Line
+		}
+	}
+	if !e.Does(trace.Commit) {
+		return ""
+	}
+	for i := event - 1; i >= 0; i-- {
+		earlier := &f.Events[i]
+		sameConnection := earlier.Worker == e.Worker && earlier.Kind == e.Kind && earlier.Connection == e.Connection
+		if sameConnection && earlier.Write {
+			return earlier.Line
+		}
+	}
+	return ""
+}
+
+// NearestLine returns the source line of an event, or else the line of its worker's latest acquire.
+func (f *Facts) NearestLine(event int) string {
+	for _, h := range slices.Backward(f.Holds) {
+		if h.Worker == f.Events[event].Worker && h.Acquire < event {
+			return cmp.Or(f.LineOf(event), f.Events[h.Acquire].Line)
+		}
+	}
+	return f.LineOf(event)
+}

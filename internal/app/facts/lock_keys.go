@@ -1,0 +1,96 @@
+package facts
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// lockKeys returns the keys that are set like locks. A worker creates such a key with NX, or with a
+// TTL in a script, or as a string that it deletes again, or under the pattern of a known lock.
+func lockKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
+	if len(p.Declared) > 0 {
+		return declaredKeys(t, p.Declared)
+	}
+	keys := map[trace.Location]bool{}
+	exists := map[trace.Location]bool{}
+	creator := map[trace.Location]int{}
+	for i := range t.Accesses {
+		a := &t.Accesses[i]
+		created := !exists[a.Location] && a.Exists()
+		removed := exists[a.Location] && !a.Exists()
+		exists[a.Location] = a.Exists()
+		if !a.ByWorker() || keys[a.Location] {
+			continue
+		}
+		worker := t.Events[a.Event].Worker
+		isLeasedByScript := a.Verb.Has(trace.Script) && a.PTTL > 0 && len(a.Tokens) > 0
+		switch {
+		case created && (a.Exclusive || isLeasedByScript || p.isLockAt(a.Location)):
+			keys[a.Location] = true
+		case created && a.Verb.Has(trace.Set|trace.Increment):
+			creator[a.Location] = worker
+		case removed && creator[a.Location] == worker:
+			keys[a.Location] = true
+		}
+	}
+	addScriptedLocks(t, keys)
+	return keys
+}
+
+// isLockAt reports whether a key has the pattern of a known lock, on a server of that lock. A cache
+// on another server may use the same names.
+func (p *Profile) isLockAt(l trace.Location) bool {
+	lock, known := p.Locks[l.Key.Pattern]
+	return known && (lock.Servers == nil || slices.Contains(lock.Servers, l.Server))
+}
+
+// declaredKeys returns the keys that match any of the user's patterns, in which * stands for any
+// text and ? for one character.
+func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
+	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".")
+	var expressions []string
+	for _, pattern := range patterns {
+		expressions = append(expressions, wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(pattern, "?"))))
+	}
+	declared := regexp.MustCompile("(?s)^(?:" + strings.Join(expressions, "|") + ")$")
+	keys := map[trace.Location]bool{}
+	for _, a := range t.Accesses {
+		keys[a.Location] = declared.MatchString(a.Key.Name)
+	}
+	return keys
+}
+
+// addScriptedLocks adds the keys that a script creates without a TTL. Queues create such keys too,
+// so the script must answer yes to one worker and no to another, and the first must delete the key.
+func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
+	exists := map[trace.Location]bool{}
+	grants := map[trace.Location]*trace.Event{}
+	refused := map[trace.Location]bool{}
+	for i := range t.Accesses {
+		a := &t.Accesses[i]
+		key := a.Location
+		created := !exists[key] && a.Exists()
+		exists[key] = a.Exists()
+		if !a.ByWorker() {
+			continue
+		}
+		e, grant := &t.Events[a.Event], grants[key]
+		storesToken := a.Verb.Has(trace.Script) && a.PTTL == trace.Persistent && len(a.Tokens) == 1
+		switch {
+		case created && storesToken && e.Got(trace.OK|trace.True):
+			grants[key] = e
+			refused[key] = false
+		case grant == nil:
+		case !a.Exists():
+			if refused[key] && e.Worker == grant.Worker {
+				keys[key] = true
+			}
+			grants[key] = nil
+		case e.Worker != grant.Worker && e.Got(trace.False) && e.Shape == grant.Shape:
+			refused[key] = true
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package facts
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Profile is what the user has declared about an application, and what its runs without faults have shown.
+type Profile struct {
+	trace.Calibration
+
+	// Declared has the user's patterns of all locks. If it is empty, locks are inferred from their use.
+	Declared []string `json:",omitempty"`
+	// Fenced is true if the data is meant to refuse the writes of a former holder.
+	Fenced bool `json:",omitempty"`
+	// Commands is the number of a service's request commands.
+	Commands int `json:",omitempty"`
+
+	// Locks has the locks in Redis by the pattern of their key.
+	Locks map[string]Lock
+	// Others has the keys that are set like locks but are none, by their pattern.
+	Others map[string]Other `json:",omitempty"`
+
+	// Guarded has the sites of the writes and lines that come while a lock is held.
+	Guarded map[trace.Hash]bool
+	// Unguarded has the sites that come without a lock in a run that passes.
+	Unguarded map[trace.Hash]bool
+	// Repeatable has the sites at which several workers write in a run that passes.
+	Repeatable map[trace.Hash]bool
+
+	// Work is [Facts.WorkOf] for one worker alone.
+	Work int
+	// Needed is the number of workers that must do their work for the invariant to hold.
+	Needed int
+	// Undone is the invariant's message if no worker does any work.
+	Undone trace.Message
+}
+
+// NewProfile returns the profile of an application that has not run yet.
+func NewProfile(declared []string) *Profile {
+	return &Profile{
+		Declared: declared, Locks: map[string]Lock{},
+		Guarded: map[trace.Hash]bool{}, Unguarded: map[trace.Hash]bool{}, Repeatable: map[trace.Hash]bool{},
+	}
+}
+
+// Lock describes how a lock is used.
+type Lock struct {
+	// TTL is 0 without an expiry.
+	TTL time.Duration
+	// Released is false for a key that is left to expire, such as the marker of a job that has run.
+	Released bool
+	Renewed  bool
+	// HandedOver is true if one worker releases what another has acquired.
+	HandedOver bool
+	// Releases counts the holds that were released.
+	Releases int
+	// Recurrences counts the holds that were left to expire, after which the key was set again by
+	// the same worker or without harm.
+	Recurrences int
+	// Exclusive is true if the lock has refused a worker.
+	Exclusive bool
+	// Shared is true if the lock has had several holders at once.
+	Shared bool
+	// Proven is true if the key has been used as only a lock is.
+	Proven bool
+	// Persists is true if the key is left behind without a TTL.
+	Persists bool
+	// Servers have granted the lock. They are named as in [trace.Event].
+	Servers []string `json:",omitempty"`
+	Quorum  Quorum
+}
+
+// IsLease reports whether holders rely on the lock until they give it up.
+func (l Lock) IsLease() bool { return l.Renewed || (l.Released && !l.IsThrottle()) }
+
+// IsThrottle reports whether the key is mostly left to expire, and then set again.
+func (l Lock) IsThrottle() bool {
+	return !l.Renewed && l.Recurrences > 0 && l.Releases <= 3*l.Recurrences
+}
+
+// Other describes a key that is no lock.
+type Other struct {
+	Role Role
+	// Exclusive is true if the key is set with NX.
+	Exclusive bool
+}
+
+func (p *Profile) isOther(key trace.Key) bool { return p.Others[key.Pattern].Role != "" }
+
+// LockOf returns how the lock of a hold is used.
+func (f *Facts) LockOf(h *Hold) Lock { return f.Profile.Locks[h.Key.Pattern] }
+
+// HasProvenLock reports whether any key has been used as only a lock is.
+func (p *Profile) HasProvenLock() bool {
+	for _, lock := range p.Locks {
+		if lock.Proven {
+			return true
+		}
+	}
+	return false
+}
+
+// defaultLease is assumed of a lock that has no expiry on the server.
+const defaultLease = 10 * time.Second
+
+// Lease returns the longest TTL of the locks that are released, or else of any lock.
+func (p *Profile) Lease() time.Duration {
+	var released, longest time.Duration
+	for _, lock := range p.Locks {
+		longest = max(longest, lock.TTL)
+		if lock.Released {
+			released = max(released, lock.TTL)
+		}
+	}
+	return cmp.Or(released, longest, defaultLease)
+}

@@ -1,0 +1,238 @@
+package facts
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Role is what a key is used for. It follows from the key's use, and never from its name.
+type Role string
+
+// The roles of keys that are set like a lock.
+const (
+	RoleLease     Role = "lease"        // its holder releases or renews it
+	RoleMarker    Role = "marker"       // it is left to expire
+	RoleThrottle  Role = "throttle"     // it is left to expire, and then set again
+	RoleCache     Role = "cache entry"  // it is set after a miss and a read of something else
+	RoleHeartbeat Role = "heartbeat"    // one worker keeps it alive, and no other worker asks for it
+	RoleIdle      Role = "housekeeping" // it is released at once, and guards no work
+	RoleStatus    Role = "status"       // it is set without a condition and deleted, beside a real lock
+	RoleData      Role = "data"         // it is created with NX and no TTL, and then changed but never deleted
+)
+
+// keyUsage counts how the runs without faults use the keys of one pattern.
+type keyUsage struct {
+	// example is one of the keys.
+	example trace.Key
+	// holds counts all holds. The other counts are the holds that were released, that were released
+	// at once, that guarded nothing, and that filled a cache.
+	holds, released, quick, idle, filled int
+	// exclusive is true if a key was set with NX, and conditional also if it was set in a script.
+	exclusive, conditional bool
+	// wanted is true if a second worker tried to set a key.
+	wanted bool
+	// changed is true if a plain command has changed a key that had no TTL.
+	changed bool
+	// removed is true if a key has ceased to exist.
+	removed bool
+}
+
+// count adds the uses of keys in a run.
+func (l *Learner) count(all *Facts) {
+	l.inDatabase = l.inDatabase || len(all.HoldsIn(DatabaseLock, LeaseRow)) > 0
+	f := all.InRedis()
+	setWithNX := map[int][]trace.Key{}
+	for _, a := range f.Accesses {
+		if a.Exclusive {
+			setWithNX[a.Event] = append(setWithNX[a.Event], a.Key)
+		}
+	}
+	for _, h := range f.Holds {
+		if l.usage[h.Key.Pattern] == nil {
+			l.usage[h.Key.Pattern] = &keyUsage{example: h.Key}
+		}
+		l.usage[h.Key.Pattern].add(f, h, slices.Contains(setWithNX[h.Acquire], h.Key))
+	}
+	for _, i := range f.Refused {
+		if u := l.usage[f.LockAt(i).Pattern]; u != nil && f.Events[i].Write {
+			u.wanted = true
+		}
+	}
+	l.countChanges(f)
+}
+
+func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
+	u.holds++
+	if h.Ending == Released {
+		u.released++
+	}
+	if h.isQuick() {
+		u.quick++
+	}
+	if f.guardsNothing(h) {
+		u.idle++
+	}
+	if f.fillsCache(h) {
+		u.filled++
+	}
+	u.exclusive = u.exclusive || withNX
+	u.conditional = u.conditional || withNX || f.Events[h.Acquire].Does(trace.Script)
+}
+
+func (l *Learner) countChanges(f *Facts) {
+	exists := map[trace.Location]bool{}
+	for i := range f.Accesses {
+		a := &f.Accesses[i]
+		existed := exists[a.Location]
+		exists[a.Location] = a.Exists()
+		u := l.usage[a.Key.Pattern]
+		if u == nil || !existed {
+			continue
+		}
+		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script)
+		u.changed = u.changed || (isPlainWrite && a.PTTL == trace.Persistent)
+		u.removed = u.removed || !a.Exists()
+	}
+}
+
+// guardsNothing reports whether a holder releases at once, and meanwhile at most reads from Redis.
+func (f *Facts) guardsNothing(h *Hold) bool {
+	if !h.isQuick() {
+		return false
+	}
+	for i := h.Acquire + 1; i < h.End; i++ {
+		e := &f.Events[i]
+		onlyReadsRedis := e.Kind == trace.Redis && !e.Write
+		if e.Worker == h.Worker && f.LockAt(i) != h.Key && !onlyReadsRedis {
+			return false
+		}
+	}
+	return true
+}
+
+// fillsCache reports whether a worker has missed the key, and has since only read other data.
+func (f *Facts) fillsCache(h *Hold) bool {
+	reads := 0
+	for i := h.Acquire - 1; i >= max(0, h.Acquire-trace.MaxLookback); i-- {
+		switch e := &f.Events[i]; {
+		case e.Worker != h.Worker, e.Kind == trace.Note:
+		case e.Write || e.Kind == trace.Output:
+			return false
+		case f.LockAt(i) == h.Key:
+			return reads > 0 && e.Does(trace.Get)
+		default:
+			reads++
+		}
+	}
+	return false
+}
+
+// role returns the role of the keys with a pattern.
+func (l *Learner) role(pattern string) Role {
+	role := l.roleAlone(pattern)
+	if role != RoleLease || len(l.profile.Declared) > 0 || l.usage[pattern].conditional {
+		return role
+	}
+	for other, u := range l.usage {
+		if u.conditional && l.roleAlone(other) == RoleLease {
+			return RoleStatus
+		}
+	}
+	return role
+}
+
+// roleAlone returns the role that a pattern has if the other keys are ignored.
+func (l *Learner) roleAlone(pattern string) Role {
+	lock, u := l.candidates.Locks[pattern], l.usage[pattern]
+	alwaysFillsCache := u.filled > 0 && u.filled == u.holds
+	isAlwaysLockedAndReleased := u.exclusive && u.released == u.holds
+	switch {
+	case len(l.profile.Declared) > 0:
+		return RoleLease
+	case u.exclusive && u.changed && !u.removed && lock.TTL == 0:
+		return RoleData
+	case alwaysFillsCache && !isAlwaysLockedAndReleased:
+		return RoleCache
+	case u.isIdle(l.candidates.Workload):
+		return RoleIdle
+	case lock.Renewed && !u.wanted && !u.exclusive && u.released == 0:
+		return RoleHeartbeat
+	case lock.IsLease():
+		return RoleLease
+	case lock.IsThrottle():
+		return RoleThrottle
+	}
+	return RoleMarker
+}
+
+// isIdle reports whether the keys guard no work. In a program that ends, it is usual that all
+// holders but the first find nothing to do, so a majority of idle holds proves nothing there.
+func (u *keyUsage) isIdle(workload trace.Workload) bool {
+	isMostlyIdle := u.idle*2 > u.holds && workload == trace.Endless
+	isUncontended := u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted
+	return u.idle == u.holds || isMostlyIdle || isUncontended
+}
+
+// others returns the keys that are not taken for locks. A program that has no better lock is
+// tested with the keys that it has.
+func (l *Learner) others() map[string]Other {
+	hasLease := l.inDatabase || l.hasRole(RoleLease)
+	hasMarker := l.hasRole(RoleMarker, RoleThrottle)
+	others := map[string]Other{}
+	for pattern, u := range l.usage {
+		role := l.role(pattern)
+		var isOther bool
+		switch role {
+		case RoleThrottle, RoleHeartbeat, RoleStatus:
+			isOther = hasLease
+		case RoleMarker:
+			isOther = hasLease && !u.exclusive
+		case RoleIdle, RoleCache, RoleData:
+			isOther = hasLease || hasMarker
+		}
+		if isOther {
+			others[pattern] = Other{role, u.exclusive}
+		}
+	}
+	return others
+}
+
+func (l *Learner) hasRole(roles ...Role) bool {
+	for pattern := range l.usage {
+		if slices.Contains(roles, l.role(pattern)) {
+			return true
+		}
+	}
+	return false
+}
+
+// HasExpiringKeys reports whether any key that is set like a lock is meant to expire.
+func (l *Learner) HasExpiringKeys() bool {
+	return l.hasRole(RoleMarker, RoleThrottle, RoleCache, RoleHeartbeat, RoleStatus)
+}
+
+// DescribeKeys lists the keys that are taken for locks, and the other keys, each with its role.
+func (l *Learner) DescribeKeys() (locks, others []string) {
+	for _, pattern := range slices.Sorted(maps.Keys(l.usage)) {
+		name := format.Shorten(l.usage[pattern].example.Shown, format.RequestLength)
+		role := l.role(pattern)
+		_, isLock := l.profile.Locks[pattern]
+		showsRole := role == RoleMarker || role == RoleThrottle || (!isLock && role != RoleLease)
+		if showsRole {
+			name = fmt.Sprintf("%s (%s)", name, role)
+		}
+		if isLock {
+			locks = append(locks, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	if l.inDatabase {
+		locks = append(locks, "a lock in the database")
+	}
+	return locks, others
+}

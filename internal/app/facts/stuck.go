@@ -1,0 +1,28 @@
+package facts
+
+import "slices"
+
+// LeftBehind returns a hold that will never expire and that its worker has left behind, although
+// its lock is normally released or has a TTL. It returns nil if there is none.
+func (f *Facts) LeftBehind() *Hold {
+	return f.FindHold(func(h *Hold) bool {
+		lock := f.LockOf(h)
+		isUnreleased := h.TTL == 0 && lock.Released
+		lacksUsualTTL := h.Persists && lock.TTL > 0 && !lock.Persists && !f.Calm
+		return h.Ending == StillHeld && !f.Exit(h.Worker).Stopped && (isUnreleased || lacksUsualTTL)
+	})
+}
+
+// Stuck returns the hold that was left behind, if it has also refused the run's probe. Some locks
+// keep their expiry in the value, so only that refusal proves that the lock stays taken.
+func (f *Facts) Stuck() *Hold {
+	if f.Probe.Worker == 0 {
+		return nil
+	}
+	h := f.LeftBehind()
+	refusedProbe := slices.ContainsFunc(f.Refused, func(i int) bool { return f.Events[i].Worker == f.Probe.Worker })
+	if h == nil || h.Acquire != f.Probe.Acquire || !refusedProbe {
+		return nil
+	}
+	return h
+}

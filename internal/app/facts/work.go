@@ -1,0 +1,147 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// IsWork reports whether an event prints a line, or may change anything but a lock.
+func (f *Facts) IsWork(event int) bool {
+	e := &f.Events[event]
+	return e.Kind == trace.Output || (e.Works() && !f.TouchesLock(event))
+}
+
+// IsCertainWork reports whether an event prints a line, or is known to change anything but a lock.
+func (f *Facts) IsCertainWork(event int) bool {
+	e := &f.Events[event]
+	return e.Kind == trace.Output || (e.Write && !f.TouchesLock(event))
+}
+
+// NeedsLock reports whether an event is work that the runs without faults do only under a lock.
+func (f *Facts) NeedsLock(event int) bool {
+	site := f.Events[event].Site
+	return f.IsCertainWork(event) && f.Profile.Guarded[site] && !f.Profile.Unguarded[site]
+}
+
+// WorkOf counts a worker's writes. If the program only prints, it counts one line for each hold.
+func (f *Facts) WorkOf(worker int) int {
+	var writes, lines, holds int
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case e.Worker != worker || e.IsStartup():
+		case e.Kind == trace.Output:
+			lines++
+		case f.IsWork(i):
+			writes++
+		}
+	}
+	writesOutsideRedis := f.Any(func(e *trace.Event) bool { return e.Write && e.Kind != trace.Redis })
+	if writes > 0 || writesOutsideRedis || f.Exit(worker).Status != 0 {
+		return writes
+	}
+	for _, h := range f.Holds {
+		if h.Worker == worker {
+			holds++
+		}
+	}
+	return min(lines, holds)
+}
+
+// DidWork reports whether the workers of a calm run did anything, apart from locking, that the
+// invariant could see.
+func (f *Facts) DidWork() bool {
+	for i := range f.Events {
+		e := &f.Events[i]
+		changesData := e.Kind == trace.HTTP || (e.IsRequest() && f.IsWork(i))
+		if changesData && !e.IsStartup() && e.Worker <= f.Workers {
+			return true
+		}
+	}
+	return f.Visible
+}
+
+// IsOnlyUndone reports whether the invariant fails because it demands work that a fault kept the
+// workers from doing. That is no damage, unless another worker was still trying after a lease had
+// passed, and did not do the work either.
+func (f *Facts) IsOnlyUndone() bool {
+	p := f.Profile
+	if !f.IsBroken() || f.PrintedTwice() || p.Needed == 0 || f.Calm {
+		return false
+	}
+	finished, hadChance := 0, false
+	for i, exit := range f.Exits {
+		worker := i + 1
+		wasEnded := exit.Killed || f.Suffered(worker, trace.Terminated)
+		if !wasEnded && f.WorkOf(worker) >= p.Work {
+			finished++
+		}
+		hadChance = hadChance || f.outlastsFault(worker)
+	}
+	if p.Needed > 1 {
+		return finished < p.Needed || slices.ContainsFunc(f.Exits, func(e trace.Exit) bool { return e.Status != 0 })
+	}
+	lacksWork := finished == 0 || p.Commands > 1
+	return lacksWork && !hadChance && f.Message.Shape == p.Undone.Shape
+}
+
+// outlastsFault reports whether a worker that no fault has hit is still active a lease after the
+// last fault is over.
+func (f *Facts) outlastsFault(worker int) bool {
+	if len(f.Faults) == 0 || f.Suffered(worker, trace.AnyEffect) {
+		return false
+	}
+	fault := f.LastFault()
+	over := max(f.Events[fault.Event].At+fault.For, f.Restored)
+	return f.LastActive(worker) > over+f.Profile.Lease()
+}
+
+// MayBeBuffered reports whether all output that the invariant has seen was printed after its
+// worker's last request, although the worker made writes at which it could crash.
+func (f *Facts) MayBeBuffered() bool {
+	// exitTime is longer than a runtime takes to exit once it has flushed its output.
+	const exitTime = 500 * time.Millisecond
+	writes, lastRequest := map[int]int{}, map[int]int{}
+	for i := range f.Events {
+		e := &f.Events[i]
+		if e.IsRequest() {
+			lastRequest[e.Worker] = i
+		}
+		if e.Write {
+			writes[e.Worker]++
+		}
+	}
+	couldCrash := false
+	for _, line := range f.FirstSeen {
+		last, ok := lastRequest[line.Worker]
+		if !ok {
+			continue
+		}
+		// A line that follows a write at once, long before the exit, has waited in no buffer.
+		followsWrite := f.IsWork(last) && line.At == f.Events[last].Answered
+		isPrompt := followsWrite && f.Exit(line.Worker).At > line.At+exitTime
+		if line.At <= f.Events[last].At || isPrompt {
+			return false
+		}
+		couldCrash = couldCrash || writes[line.Worker] > 1 // one write takes the lock
+	}
+	return couldCrash
+}
+
+// Many libraries raise an error when a holder releases a lease that has ended. The holder has then
+// done its work, but never prints the line that --once looks for.
+
+// FailsUnreported reports whether a worker fails before the invariant can learn of its work.
+func (f *Facts) FailsUnreported(worker int) bool {
+	return slices.Contains(f.Unreported, worker) && !f.Exit(worker).Killed && !Succeeds(f.Trace, worker)
+}
+
+// HasUnreportedWrite reports whether such a worker has written after its lease had passed to another.
+func (f *Facts) HasUnreportedWrite() bool {
+	isGuardedWrite := func(i int) bool { return f.Events[i].Write && f.NeedsLock(i) }
+	return f.AnyHold(func(h *Hold) bool {
+		hasPassedOn := h.Ending == Expired && h.IsFollowed(f.Holds)
+		return hasPassedOn && f.FailsUnreported(h.Worker) && f.AfterEnd(h, isGuardedWrite) >= 0
+	})
+}

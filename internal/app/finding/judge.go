@@ -1,0 +1,91 @@
+// Package finding turns the diagnosis of a run into the results that reports print and store.
+package finding
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/schedule"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// The figures of a run's result. Each is 1 or absent.
+const (
+	FigureTaken     = "lock_taken"
+	FigureContended = "lock_contended"
+	FigureUndone    = "work_undone"
+	FigureMatched   = "once_matched"
+	FigureStruck    = "fault_struck"
+)
+
+// Judge returns the verdict of a run. It completes run, which names the application, the scenario
+// and the world.
+func Judge(run judge.Run, f *facts.Facts) judge.Run {
+	result := checker.Result{
+		Name: judge.InvariantCheck, Verdict: checker.Pass, Applies: true,
+		Reason: strings.Join(f.Remarks, "\n"), Figures: figures(f),
+	}
+	if reason := cmp.Or(f.Unknown, f.Error); reason != "" {
+		result.Verdict, result.Reason = checker.Unknown, reason
+	} else if d := causes.Diagnose(f); d != nil {
+		result.Verdict, result.Kind, result.Reason = checker.Violation, string(d.Kind), f.Broken
+		result.Violations = []checker.Found{violation(f, d)}
+	}
+	run.Checks = []checker.Result{result}
+	run.Expected = map[string]string{}
+	run.TTLNanos = int64(f.Profile.Lease())
+	run.HistorySHA256, run.Ops = f.Digest, len(f.Events)
+	if f.Unknown == "" {
+		run.Error = f.Error
+	}
+	if n := len(f.Events); n > 0 {
+		run.VirtualSeconds = f.Events[n-1].At.Seconds()
+	}
+	run = judge.Conclude(run)
+	run.WallSeconds = f.WallTime.Seconds()
+	return run
+}
+
+func figures(f *facts.Facts) map[string]float64 {
+	taken, contended := f.Contention()
+	// After any other fault, a refusal may only be a retry that meets its own key.
+	wasAtMostPaused := !f.Had(^trace.Paused) && !f.HadPair()
+	all := map[string]float64{}
+	for name, holds := range map[string]bool{
+		FigureTaken:     taken,
+		FigureContended: contended && wasAtMostPaused,
+		FigureUndone:    f.Error == "" && f.InRedis().IsOnlyUndone(),
+		FigureMatched:   !f.Unmatched,
+		FigureStruck:    len(f.Faults) > 0 && !f.Missed,
+	} {
+		if holds {
+			all[name] = 1
+		}
+	}
+	return all
+}
+
+func violation(f *facts.Facts, d *causes.Diagnosis) checker.Found {
+	v := checker.Found{
+		Kind: string(d.Kind), Severity: d.Cause.Severity, Title: d.Cause.Title, Fix: d.Cause.Fix,
+		Summary: d.Summary, Ops: []int{}, Schedule: schedule.Run{Facts: f, Evidence: d.Evidence}.Schedule(),
+	}
+	if f.Shared {
+		v.Summary = strings.TrimSpace(v.Summary + " All requests went to one replica.")
+	}
+	if f.Unattributed {
+		v.Summary = strings.ReplaceAll(v.Summary, "w1", facts.AnyWorker) +
+			" Its steps could not be told apart by request, and are shown as " + facts.AnyWorker + "."
+	}
+	if d.Culprit >= 0 {
+		v.Ops = []int{d.Culprit}
+		if line := f.NearestLine(d.Culprit); line != "" {
+			v.Calls = []string{line}
+		}
+	}
+	return v
+}

@@ -1,0 +1,91 @@
+package finding
+
+import (
+	_ "embed" // the template
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/app/schedule"
+	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/view"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+//go:embed page.html
+var pageText string
+
+const (
+	schemaFamily = "holdfast/finding/v"
+	schema       = "holdfast/finding/v1"
+	maxBytes     = 64 << 20
+)
+
+// Stored has what it takes to show and to replay a finding. It has the same texts as the report,
+// and so no secrets.
+type Stored struct {
+	Schema      string        `json:"schema"`
+	Application string        `json:"application"`
+	Violation   checker.Found `json:"violation"`
+	// Message is what the invariant has reported.
+	Message string `json:"message,omitempty"`
+	// Replay is the command that the report prints. Arguments are its arguments, quoted for a shell.
+	Replay    string `json:"replay"`
+	Arguments string `json:"arguments"`
+	// Redacted is true if the arguments lack a secret that was in no environment variable.
+	Redacted bool `json:"redacted,omitempty"`
+	schedule.Diagrams
+}
+
+// Stored returns the finding as it is saved, without its arguments.
+func (f *Finding) Stored() *Stored {
+	return &Stored{
+		Schema: schema, Application: f.Run.Lock, Violation: f.Violation(), Message: f.Message(),
+		Replay: f.Run.Repeat, Diagrams: f.diagrams,
+	}
+}
+
+// ErrFormat is the error for a JSON file of another format.
+var ErrFormat = errors.New("it does not have the format " + schema)
+
+// Read reads a stored finding with open, which is [os.OpenFile] or the method of an [os.Root].
+func Read(open func(string, int, os.FileMode) (*os.File, error), path string) (*Stored, error) {
+	text, err := infile.ReadFile(open, path, maxBytes)
+	if err != nil {
+		return nil, err
+	}
+	var f Stored
+	if err := infile.JSON(text, &f, false); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	switch {
+	case f.Schema == schema:
+		return &f, nil
+	case strings.HasPrefix(f.Schema, schemaFamily):
+		return nil, fmt.Errorf("%s has the format %q, and this version reads only %q: use a newer holdfast",
+			path, f.Schema, schema)
+	}
+	return nil, fmt.Errorf("%s: %w", path, ErrFormat)
+}
+
+// WriteHTML writes the finding's report.
+func (f *Finding) WriteHTML(w io.Writer) error { return f.Stored().WriteHTML(w) }
+
+// WriteHTML writes the finding's report.
+func (f *Stored) WriteHTML(w io.Writer) error {
+	v := f.Violation
+	summary := view.Summary{
+		Label: strings.ToUpper(string(v.Severity)), Class: string(v.Severity), Title: v.Title,
+		Subject: f.Application, Invariant: strings.Join(reports.Indented(f.Message, ""), "\n"),
+		Calls: v.Calls, Fix: v.Fix, Diagram: &f.Schedule,
+	}
+	if v.Summary != "" {
+		summary.Facts = []string{v.Summary}
+	}
+	return view.Template(pageText).Execute(w, map[string]any{
+		"Policy": view.Policy, "Summary": summary, "Replay": f.Replay, "Timeline": &f.Timeline,
+	})
+}

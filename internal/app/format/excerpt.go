@@ -1,0 +1,30 @@
+package format
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	errorMessage = regexp.MustCompile(
+		`^\s*(E\s+|Exception in thread "[^"]*" |Caused by: )?[\w.$]*(Error|Exception)\b|^E\s`)
+	stackFrame = regexp.MustCompile(`^\s+at |^\s*[~^]+$|^Picked up |^Node\.js v|^\s*$`)
+)
+
+// IsErrorMessage reports whether a line has the message of a stack trace or of a failed test.
+func IsErrorMessage(line string) bool { return errorMessage.MatchString(line) }
+
+// IsStackFrame reports whether a line is a part of a stack trace that has nothing about the data.
+func IsStackFrame(line string) bool { return stackFrame.MatchString(line) }
+
+// Excerpt returns the lines of an output that explain a failure: the last error messages, or the
+// last lines if there is no error message.
+func Excerpt(lines []string) string {
+	const maxLines = 8
+	lines = slices.DeleteFunc(slices.Clone(lines), IsStackFrame)
+	if slices.ContainsFunc(lines, IsErrorMessage) {
+		lines = slices.DeleteFunc(lines, func(line string) bool { return !IsErrorMessage(line) })
+	}
+	return strings.Join(lines[max(0, len(lines)-maxLines):], "\n")
+}

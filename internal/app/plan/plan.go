@@ -1,0 +1,140 @@
+// Package plan describes one run of an application: when its workers start, which faults are
+// injected, and in which order the requests are sent. It also has the syntax of --plan.
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/orders"
+)
+
+const (
+	// MaxWorkers is the greatest number of workers in a run.
+	MaxWorkers = 16
+	// MaxTime bounds all times in a plan.
+	MaxTime = 30 * 24 * time.Hour
+	// MaxDelay bounds the delays that a lease survives, and all delays in a program that never ends.
+	MaxDelay = 5 * time.Minute
+	// StopGrace is how long a worker may go on after [Plan.Stop] to finish its critical section.
+	StopGrace = 30 * time.Second
+	// DefaultGrace is how long a worker lives after SIGTERM, as in Kubernetes.
+	DefaultGrace = 30 * time.Second
+)
+
+// Plan describes one run. Copies of a plan share its slices, so its methods never change them.
+type Plan struct {
+	// Starts has the start time of each worker.
+	Starts []time.Duration
+	// Stop is when workers that are still running are stopped.
+	Stop time.Duration
+	// Shared sends all requests of a service to the replica of the first worker.
+	Shared bool `json:",omitempty"`
+	// Commands has the request commands of the first workers, counted from 0. The other workers
+	// take the following commands in turn.
+	Commands []int `json:",omitempty"`
+	// Faults strike in this order.
+	Faults []Fault `json:",omitempty"`
+	// Ordered makes the workers send one request at a time, beginning with the workers in Order.
+	Ordered bool         `json:",omitempty"`
+	Order   orders.Order `json:",omitempty"`
+}
+
+// Staggered returns the start times of n workers: 0, first, first+gap, and so on.
+func Staggered(n int, first, gap time.Duration) []time.Duration {
+	starts := make([]time.Duration, n)
+	for i := 1; i < n; i++ {
+		starts[i] = max(first+time.Duration(i-1)*gap, 0).Round(time.Microsecond)
+	}
+	return starts
+}
+
+// WithFaults returns the plan with these faults instead of its own.
+func (p Plan) WithFaults(faults ...Fault) Plan {
+	p.Faults = faults
+	return p
+}
+
+// IsCalm reports whether the plan has neither a fault nor an order.
+func (p Plan) IsCalm() bool { return len(p.Faults) == 0 && !p.Ordered }
+
+// Last returns the last fault, or the zero value if there is none.
+func (p Plan) Last() Fault {
+	if len(p.Faults) == 0 {
+		return Fault{}
+	}
+	return p.Faults[len(p.Faults)-1]
+}
+
+// Has reports whether the plan has a fault of a kind.
+func (p Plan) Has(kind Kind) bool {
+	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Kind == kind })
+}
+
+// Hits reports whether any fault is planned for a worker.
+func (p Plan) Hits(worker int) bool {
+	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Worker == worker })
+}
+
+// IsPair reports whether the plan combines two faults. The pause that comes with a wrong clock
+// only makes the workers meet, so it does not count.
+func (p Plan) IsPair() bool { return len(p.Faults) > 1 && !p.Has(ClockAhead) }
+
+// Disconnects reports whether a worker loses a connection.
+func (p Plan) Disconnects() bool {
+	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return kinds[f.Kind].disconnects })
+}
+
+// FaultTime returns the sum of [Fault.For] over all faults.
+func (p Plan) FaultTime() (total time.Duration) {
+	for _, f := range p.Faults {
+		total += f.For
+	}
+	return total
+}
+
+// Command returns the request command of a worker. Both are counted from 0, and the result may
+// exceed the number of commands.
+func (p Plan) Command(worker int) int {
+	if len(p.Commands) == 0 {
+		return worker
+	}
+	last := min(worker, len(p.Commands)-1)
+	return p.Commands[last] + worker - last
+}
+
+// Without returns the plan without one worker, which is counted from 1. The other workers keep
+// their request commands, of which the service has the given number.
+func (p Plan) Without(worker, commands int) Plan {
+	var kept []int
+	for i := range p.Starts {
+		if commands > 1 && i != worker-1 {
+			kept = append(kept, p.Command(i)%commands)
+		}
+	}
+	p.Commands = kept
+	p.Starts = slices.Delete(slices.Clone(p.Starts), worker-1, worker)
+	p.Shared = p.Shared && len(p.Starts) > 1
+	p.Order = p.Order.Without(worker)
+	p.Faults = slices.Clone(p.Faults)
+	for i := range p.Faults {
+		if p.Faults[i].Worker > worker {
+			p.Faults[i].Worker--
+		}
+	}
+	return p
+}
+
+// Scenario returns the name of the plan's fault in reports and baselines. Pauses and orders have
+// one name, because the same bug shows under both.
+func (p Plan) Scenario() string {
+	switch {
+	case p.IsCalm():
+		return "no-fault"
+	case p.Has(ClockAhead):
+		return string(ClockAhead)
+	case p.Ordered, p.Last().Kind.Pauses():
+		return "pause"
+	}
+	return string(p.Last().Kind)
+}

@@ -1,0 +1,134 @@
+package plan
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/orders"
+)
+
+// String returns the plan in the form that [Parse] reads, such as "0s,20ms/1m0s/w1/pause-after/3/4s"
+// or "0s,0s/1m0s/order/1x3.2". Requests to one replica are joined by "+", and "0s@2" uses the
+// second command.
+func (p Plan) String() string {
+	var starts []string
+	for _, s := range p.Starts {
+		starts = append(starts, s.String())
+	}
+	for i, command := range p.Commands {
+		starts[i] += fmt.Sprint("@", command+1)
+	}
+	text := strings.Join(starts, p.separator()) + "/" + p.Stop.String()
+	if p.Ordered {
+		text += "/order/" + p.Order.String()
+	}
+	for _, f := range p.Faults {
+		where := strconv.Itoa(f.Request)
+		if f.Request == 0 {
+			where = f.At.String()
+		}
+		text += fmt.Sprintf("/w%d/%s/%s/%v", f.Worker, f.Kind, where, f.For)
+	}
+	return strings.ReplaceAll(text, "µ", "u")
+}
+
+func (p Plan) separator() string {
+	if p.Shared {
+		return "+"
+	}
+	return ","
+}
+
+// syntax has the groups starts, stop, order and faults.
+var syntax = regexp.MustCompile(`^([^/]+)/([^/]+)(?:/order/([^/]+)|((?:/w\d{1,2}/[a-z-]+/[^/]+/[^/]+){0,2}))$`)
+
+// Parse reads what [Plan.String] writes.
+func Parse(text string) (Plan, error) {
+	var p parser
+	if !p.parse(text) || !p.isPossible() {
+		return Plan{}, fmt.Errorf("%q is not a plan: copy it from the Replay line of a finding", text)
+	}
+	return p.Plan, nil
+}
+
+// parser fills in a plan, and remembers whether any part was invalid.
+type parser struct {
+	Plan
+	invalid bool
+}
+
+func (p *parser) require(ok bool) { p.invalid = p.invalid || !ok }
+
+func (p *parser) parse(text string) bool {
+	m := syntax.FindStringSubmatch(text)
+	if m == nil {
+		return false
+	}
+	starts, stop, order, faults := m[1], m[2], m[3], m[4]
+	p.Shared = strings.LastIndex(starts, "+") > 0 && !strings.Contains(starts, ",")
+	for start := range strings.SplitSeq(starts, p.separator()) {
+		p.addStart(start)
+	}
+	p.Stop = p.duration(stop)
+	for fields := range slices.Chunk(strings.Split(faults, "/")[1:], 4) {
+		p.addFault(fields[0], Kind(fields[1]), fields[2], fields[3])
+	}
+	if order != "" {
+		p.Order, p.Ordered = orders.Parse(order, len(p.Starts))
+		p.require(p.Ordered)
+	}
+	return !p.invalid
+}
+
+func (p *parser) duration(text string) time.Duration {
+	d, err := time.ParseDuration(text)
+	p.require(err == nil && d >= 0 && d <= MaxTime)
+	return d
+}
+
+func (p *parser) addStart(text string) {
+	start, commandText, hasCommand := strings.Cut(text, "@")
+	p.Starts = append(p.Starts, p.duration(start))
+	if !hasCommand {
+		return
+	}
+	command, _ := strconv.Atoi(commandText) // an error leaves 0, which is out of range
+	p.Commands = append(p.Commands, command-1)
+	p.require(command >= 1 && command <= MaxWorkers)
+	p.require(len(p.Commands) == len(p.Starts))
+}
+
+func (p *parser) addFault(worker string, kind Kind, where, length string) {
+	traits, known := kinds[kind]
+	p.require(known)
+	f := Fault{Kind: kind, For: p.duration(length)}
+	f.Worker, _ = strconv.Atoi(worker[1:]) // the syntax allows only digits
+	p.require(f.Worker >= 1 && f.Worker <= len(p.Starts))
+	f.Request, _ = strconv.Atoi(where) // an error leaves 0, which means a time
+	if f.Request == 0 && traits.timed {
+		f.At = p.duration(where)
+	} else {
+		p.require(f.Request >= 1)
+	}
+	p.Faults = append(p.Faults, f)
+}
+
+// isPossible reports whether the runner can execute this combination of faults.
+func (p Plan) isPossible() bool {
+	last := p.Last().Kind
+	switch {
+	case len(p.Starts) > MaxWorkers, last == ClockAhead:
+		return false
+	case p.Ordered:
+		return !p.Shared && slices.Max(p.Starts) < p.Stop
+	case len(p.Faults) > 1:
+		first := p.Faults[0].Kind
+		mayComeFirst := first.HitsWorker() || first == ClockAhead
+		return mayComeFirst && last.HitsWorker() && !p.Shared
+	}
+	return !p.Shared || p.IsCalm() || last == SlowCall
+}

@@ -1,0 +1,110 @@
+// Package runner executes one plan. It starts the actors of an application against simulated
+// servers, injects the plan's faults, checks the invariant, and returns what happened as a trace.
+//
+// A worker is an [Actor]: a program (package subprocess) or a Go function. The runner decodes each
+// event once, and keeps the application's raw text to itself. It does not know what a lock is, and
+// asks [Locks] where a run depends on that.
+package runner
+
+import (
+	"context"
+	"net"
+	"regexp"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+)
+
+// App is an application under test.
+type App struct {
+	// Setup and Check may be nil.
+	Setup, Worker, Check Actor
+	// Requests, if any, make the worker a [Server] that should listen on Port, or on [DefaultPort].
+	Requests []Actor
+	Port     int
+	// Once, if not nil, matches text that the workers must not print twice.
+	Once *regexp.Regexp
+	// Servers, if not nil, leads to real servers, and Clones to this process's clones of their databases.
+	Servers, Clones Servers
+	// Dir, if not empty, is emptied before each run.
+	Dir string
+	// Redact, if not nil, removes secrets from a text.
+	Redact func(string) string
+}
+
+// redact removes secrets from a text of the application.
+func (a *App) redact(text string) string {
+	if a.Redact == nil {
+		return secret.Redact(text)
+	}
+	return a.Redact(text)
+}
+
+// Actor is a worker, the setup or the check.
+type Actor interface {
+	// Prepare is called outside the simulation, before a run in which the actor may be a copy. The
+	// worker is 0 for the setup and the check.
+	Prepare(worker int, origin Origin, run *Setting)
+	// Start starts the actor, which calls [Client.Exit] when it ends by itself.
+	Start(c *Client) Instance
+}
+
+// Instance is an actor that has started.
+type Instance interface {
+	// Kill ends the actor, and waits until it has ended.
+	Kill()
+	// Terminate asks the actor to shut down.
+	Terminate()
+	// HandlesTermination reports whether Terminate may differ from Kill.
+	HandlesTermination() bool
+	// IDs returns the actor's process IDs, which differ between runs and are therefore not recorded.
+	IDs() []int
+}
+
+// Servers connects runs to real servers. Package backend implements it.
+type Servers interface {
+	Dial(address string) (c net.Conn, protocol string, err error)
+	Finish() (blocked bool, assumed, err error)
+}
+
+// Locks answers the questions about locks on which a run depends. A method that gets the trace is
+// called with the run's mutex held. The trace is then incomplete, and must not be changed.
+type Locks interface {
+	// CanStop reports whether a worker can be stopped without interrupting a critical section.
+	CanStop(t *trace.Trace, worker int, now time.Duration) bool
+	// LeftBehind returns the request that has acquired a lock which may never be free again.
+	LeftBehind(t *trace.Trace) (acquire int, ok bool)
+	// IsLock reports whether a key is known to be a lock.
+	IsLock(key trace.Key) bool
+	// Lease returns the longest time for which a worker may have to wait for a lock.
+	Lease() time.Duration
+}
+
+// Setting is what actors know about a run.
+type Setting struct {
+	Context context.Context `json:"-"`
+	Dir     string          `json:"-"`
+	// Locks must not be nil.
+	Locks Locks `json:"-"`
+	Seed  uint64
+	deployment.Deployment
+	// Fresh forbids shortcuts such as copies of a started program, and Locate asks for source
+	// lines even where they are costly.
+	Fresh, Locate bool
+	Uncopied      Uncopied
+	// Cloned is true if the run uses [App.Clones].
+	Cloned bool `json:",omitempty"`
+	// Shift moves the run in time, but not the originals of its copies.
+	Shift time.Duration
+	// CommandShift moves only the originals of the setup and the check.
+	CommandShift time.Duration `json:",omitempty"`
+	// Reseeded gives the workers other random numbers, but not the setup.
+	Reseeded bool `json:",omitempty"`
+	// Fingerprinted asks for [trace.Copies.Fingerprint].
+	Fingerprinted bool
+	// Calibration is what runs without faults have shown. An application with [App.Requests] is a
+	// service from its first run on, whatever the calibration's workload is.
+	trace.Calibration
+}

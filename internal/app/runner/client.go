@@ -1,0 +1,228 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Client is an actor's connection to a run.
+type Client struct {
+	// Worker is counted from 1. It is 0 for the setup and the check, which suffer no faults.
+	Worker int
+	// Name is the actor's name in the simulated world.
+	Name string
+	*Setting
+
+	run *run
+	// replica is where a request command sends its requests. It is nil for other actors.
+	replica *Client
+	// When the actor ends, killed is closed and exit gets one value.
+	exit   chan trace.Exit
+	killed chan struct{}
+	// resume is the Unix time in nanoseconds at which a pause ends.
+	resume atomic.Int64
+	// stopping is set when the run's time is over.
+	stopping atomic.Bool
+	requests atomic.Int64
+
+	// The run's mutex guards the remaining fields.
+
+	instance Instance
+	// processes counts the actor's process IDs that have a name.
+	processes int
+	log       commandLog
+	quotation quotation
+	// unfinishedOut and unfinishedErr follow the last newline of the standard output and error.
+	unfinishedOut, unfinishedErr []byte
+	// errorPages has the responses with a server error that a request command has got.
+	errorPages []byte
+	// ports are the ports on which the actor has listened, the latest since listenedAt.
+	ports      []int
+	listenedAt time.Time
+}
+
+// commandLog is what the setup or the check has printed and has looked at.
+type commandLog struct {
+	// output has the lines without secrets, and verbatim has them with secrets.
+	output, verbatim []string
+	// examined is true if the actor may have looked at data without making a request.
+	examined bool
+	// readOutput is true if the actor may have read what the workers printed.
+	readOutput bool
+	usedRedis  bool
+}
+
+// commandNumber is the number in the simulated world of every actor that is no worker. It follows
+// the numbers of the workers and of a probe.
+const commandNumber = plan.MaxWorkers + 2
+
+func (r *run) newClient(worker, number int) *Client {
+	return &Client{
+		Worker: worker, Name: cluster.ClientName(number), Setting: r.setting,
+		run: r, exit: make(chan trace.Exit, 1), killed: make(chan struct{}),
+	}
+}
+
+// isWorker reports whether the actor's requests are recorded, and suffer faults.
+func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil }
+
+// Locates reports whether the source lines of the actor's requests are wanted at any cost.
+func (c *Client) Locates() bool { return c.Locate && c.isWorker() }
+
+func (c *Client) start(actor Actor) Instance {
+	instance := actor.Start(c)
+	c.run.locked(func() { c.instance = instance })
+	return instance
+}
+
+// running returns the actor's instance, or nil while the actor is starting.
+func (c *Client) running() Instance {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	return c.instance
+}
+
+func (c *Client) kill(instance Instance) {
+	time.Sleep(untilSlot(c.slot(), 0)) // the actor may be in the middle of a write
+	instance.Kill()
+}
+
+func (c *Client) noteExit(exit trace.Exit) {
+	if exit.Killed || exit.Stopped {
+		c.printUnfinished()
+	}
+	if exit.Status == 0 {
+		return
+	}
+	text := fmt.Sprintf("exits with status %d", exit.Status)
+	if c.replica != nil {
+		text = "its request " + text
+	}
+	c.run.record(note(c.Worker, 0, text))
+}
+
+// Done is closed when the actor has ended.
+func (c *Client) Done() <-chan struct{} { return c.killed }
+
+// Exit reports that the actor has ended by itself.
+func (c *Client) Exit(status int) { c.end(trace.Exit{Status: status}) }
+
+// end ends the actor, unless it has ended before.
+func (c *Client) end(exit trace.Exit) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if !c.Ended() {
+		exit.At = c.run.now()
+		close(c.killed)
+		c.exit <- exit
+		c.run.scheduler.Load().notify()
+	}
+}
+
+// Ended reports whether the actor has exited or was killed.
+func (c *Client) Ended() bool {
+	select {
+	case <-c.killed:
+		return true
+	default:
+		return false
+	}
+}
+
+// Unable reports that the actor cannot be run, and ends it.
+func (c *Client) Unable(reason string) {
+	c.Unknown(reason)
+	c.end(trace.Exit{Killed: true})
+}
+
+// Unknown reports that the run proves nothing. The first reason is kept.
+func (c *Client) Unknown(reason string) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if c.run.Unknown == "" {
+		c.run.Unknown = c.run.app.redact(reason)
+	}
+}
+
+// Inconclusive reports whether the run is known to prove nothing, or was canceled.
+func (c *Client) Inconclusive() bool { return c.run.isUnknown() || c.Context.Err() != nil }
+
+// Restart ends an actor that wants to run in another way. The run is discarded
+// and begins again, so that nothing of the first attempt is left.
+func (c *Client) Restart() {
+	c.run.restart.Store(true)
+	c.Unable("the run is restarted")
+}
+
+// Requests returns how many requests the actor has made.
+func (c *Client) Requests() int { return int(c.requests.Load()) }
+
+// Step is called whenever the actor is about to run, and blocks while it is paused. A pause
+// before a request begins here: once the request is sent, its timeout is running.
+func (c *Client) Step() {
+	r := c.run
+	c.pauseIfDue(func(f plan.Fault) bool {
+		return f.Request == 0 && f.Worker == c.Worker && c.isWorker() && r.now() >= f.At
+	})
+	c.sleep(c.pausedFor())
+	if c.Context.Err() != nil {
+		c.end(trace.Exit{Killed: true})
+	}
+	if c.stopping.Load() && r.canStop(c.Worker) {
+		c.end(trace.Exit{Stopped: true})
+	}
+}
+
+// Examined notes that the actor may have looked at data in a way that is no request: it has asked
+// about a file, or has run outside the simulation's view. sawOutput is true if that data may include
+// what the workers printed.
+func (c *Client) Examined(sawOutput bool) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.log.examined = true
+	c.log.readOutput = c.log.readOutput || sawOutput
+}
+
+// Copied notes that the actor is a copy from the given [Origin.Point].
+func (c *Client) Copied(point int) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.Copied = true
+	if c.isWorker() {
+		c.run.CopyPoint = min(point, cmp.Or(c.run.CopyPoint, point))
+	}
+}
+
+// Stale notes that the actor is a copy that starts later than its original.
+func (c *Client) Stale() {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if c.isWorker() {
+		c.run.StaleWorkers = append(c.run.StaleWorkers, c.Worker)
+	} else {
+		c.run.StaleCheck = true
+	}
+}
+
+// Slow notes why a replica repeats its startup, or a part of it, in every run.
+func (c *Client) Slow(reason string) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.Slow = cmp.Or(c.run.Slow, reason)
+}
+
+// Wrote notes that a file outside the run's directory has been written.
+func (c *Client) Wrote(path string) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	if !slices.Contains(c.run.Files, path) {
+		c.run.Files = append(c.run.Files, path)
+	}
+}

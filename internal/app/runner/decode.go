@@ -1,0 +1,168 @@
+package runner
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// decoder derives the fields of events and keys from their raw text. It remembers its results,
+// because regular expressions are slow and polls repeat their requests. The run's mutex guards it.
+type decoder struct {
+	redact, pattern, withoutLiterals func(string) string
+
+	redisVerb   func(command string) trace.Verb
+	lineOutcome func(line string) trace.Outcome
+	times       func(request string) []int64
+	tokens      func(request string) []trace.Hash
+	advisory    func(request string) string
+	// key takes a key as a server reports it.
+	key func(reported string) trace.Key
+}
+
+func newDecoder(redact func(string) string) *decoder {
+	return &decoder{
+		redact:          memoize(redact),
+		pattern:         memoize(pattern),
+		withoutLiterals: memoize(withoutLiterals),
+		redisVerb:       memoize(wire.RedisVerb),
+		lineOutcome:     memoize(lineOutcome),
+		times:           memoize(timesIn),
+		tokens:          memoize(tokensIn),
+		advisory:        memoize(wire.AdvisoryArguments),
+		key:             memoize(func(reported string) trace.Key { return decodeKey(reported, redact) }),
+	}
+}
+
+// memoize returns a function that calls f only once for each text.
+func memoize[V any](f func(string) V) func(string) V {
+	results := map[string]V{}
+	return func(text string) V {
+		result, ok := results[text]
+		if !ok {
+			result = f(text)
+			results[text] = result
+		}
+		return result
+	}
+}
+
+// decodeEvent fills in what follows from the text of a new event.
+func (d *decoder) decodeEvent(e *trace.Event, raw *rawEvent) {
+	switch e.Kind {
+	case trace.Output:
+		e.Shown = d.redact(raw.text)
+		e.Outcome = d.lineOutcome(e.Shown)
+	case trace.File:
+		access, rest, _ := strings.Cut(raw.text, " ")
+		e.Shown = access + " " + d.redact(rest)
+	case trace.Redis:
+		e.Tokens = d.tokens(withoutFirstKey(raw.text, e.Objects))
+	case trace.Postgres, trace.MySQL:
+		e.Advisory = trace.HashOf(d.advisory(raw.text))
+	}
+	if e.IsRequest() {
+		e.Times = d.times(raw.text)
+	}
+	text := hashedText(e, raw)
+	e.Site = trace.HashOf(d.site(e, text))
+	e.Shape = trace.HashOf(d.pattern(asEval(text)))
+	e.Content = trace.HashOf(asEval(text))
+	d.decodeReply(e, raw)
+}
+
+// decodeReply fills in what follows from the replies that an event has got so far.
+func (d *decoder) decodeReply(e *trace.Event, raw *rawEvent) {
+	e.Reply = trace.HashOf(raw.reply)
+	e.ReplyShape = trace.HashOf(d.pattern(raw.reply))
+	round := d.requestText(e, raw) + d.withoutLiterals(raw.reply)
+	e.Repeat = trace.HashOf(round)
+	e.LockRepeat = e.Repeat
+	if len(raw.reply) > 1 { // it may be the time that is left
+		e.LockRepeat = trace.HashOf(d.pattern(round))
+	}
+	switch e.Kind {
+	case trace.Redis:
+		e.Outcome, e.Rejection = wire.RedisOutcome(raw.reply)
+	case trace.Postgres, trace.MySQL:
+		e.Outcome = (e.Outcome & trace.Denied) | wire.SQLOutcome(raw.reply)
+	}
+	const nearlyCut = 380 // package wire cuts texts at 400 bytes
+	isComplete := e.Kind == trace.Redis && len(raw.text) <= nearlyCut && len(raw.reply) <= nearlyCut
+	e.Opaque = e.IsRequest() && !isComplete
+}
+
+// site returns the text that [trace.Hashes.Site] covers.
+func (d *decoder) site(e *trace.Event, text string) string {
+	words := strings.Fields(d.pattern(text))
+	if e.Kind == trace.Redis { // the command and its key
+		words = words[:min(len(words), 2)]
+	}
+	return strings.TrimSpace(strings.Join(words, " ") + " " + e.Server)
+}
+
+// requestText returns a text that is equal for the repetitions of a request.
+func (d *decoder) requestText(e *trace.Event, raw *rawEvent) string {
+	return e.Server + " " + e.Line + " " + d.withoutLiterals(asEval(hashedText(e, raw)))
+}
+
+func withoutFirstKey(request string, keys []string) string {
+	if len(keys) == 0 {
+		return request
+	}
+	return strings.Replace(request, keys[0], "", 1)
+}
+
+func tokensIn(request string) (tokens []trace.Hash) {
+	for _, token := range format.Tokens(request) {
+		tokens = append(tokens, trace.HashOf(token))
+	}
+	return tokens
+}
+
+func timesIn(request string) (times []int64) {
+	for _, stamp := range timestamp.FindAllString(request, -1) {
+		times = append(times, unixMilli(stamp))
+	}
+	return times
+}
+
+// exception matches the line of a stack trace that names the exception, in Python, node, Java and Ruby.
+var exception = regexp.MustCompile(
+	`^(Exception in thread |Uncaught |[\w.$]*(Error|Exception)( \[\w+\])?(:|$))|^\S+:\d+:in .*\(\S*Error\)$`)
+
+// lineOutcome returns the properties of a line of output.
+func lineOutcome(line string) (outcome trace.Outcome) {
+	if exception.MatchString(line) {
+		outcome |= trace.Exception
+	}
+	if format.IsErrorMessage(line) {
+		outcome |= trace.ErrorMessage
+	}
+	if strings.HasPrefix(line, " ") || format.IsStackFrame(line) {
+		outcome |= trace.Detail
+	}
+	if strings.HasPrefix(line, "<") {
+		outcome |= trace.Markup
+	}
+	return outcome
+}
+
+// databaseSuffix matches what a server adds to a key whose name was first used in another
+// database. Its group is the database.
+var databaseSuffix = regexp.MustCompile(` \(database (\d+)\)$`)
+
+// decodeKey returns the key that a server has reported.
+func decodeKey(reported string, redact func(string) string) trace.Key {
+	key := trace.Key{Name: reported, Pattern: keyPattern(reported), Shown: redact(reported)}
+	key.Dated = strings.Contains(reported, trace.Epoch.Format("2006")) || timestamp.MatchString(reported)
+	if m := databaseSuffix.FindStringSubmatch(reported); m != nil {
+		key.Name = strings.TrimSuffix(reported, m[0])
+		key.Database, _ = strconv.Atoi(m[1]) // the pattern allows only digits
+	}
+	return key
+}

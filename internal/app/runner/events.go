@@ -1,0 +1,86 @@
+package runner
+
+import (
+	"fmt"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// rawEvent has an event's data with its secrets, which the trace must not have.
+type rawEvent struct {
+	// text and reply are normalized. The replies of a pipeline are joined by spaces.
+	text, reply string
+	// commands are the commands of a Redis request that the server may yet report.
+	commands [][]string
+}
+
+// observation is an event that has not been recorded yet.
+type observation struct {
+	trace.Event
+	raw rawEvent
+}
+
+// message returns an event that is no request, and whose text has no secrets.
+func message(worker int, kind trace.Kind, text string) observation {
+	event := trace.Event{Kind: kind, Caller: trace.Caller{Worker: worker}, Shown: text}
+	return observation{Event: event, raw: rawEvent{text: text}}
+}
+
+// note returns a note about a worker, or with 0 about a server.
+func note(worker int, verb trace.Verb, text string) observation {
+	o := message(worker, trace.Note, text)
+	o.Verb = verb
+	return o
+}
+
+// faultNote returns the note of a fault. The prefix of its raw text is a part of stored digests.
+func faultNote(worker int, text string) observation {
+	o := note(worker, trace.Inject, text)
+	o.raw.text = "FAULT: " + text
+	return o
+}
+
+// noteFault records the note of a fault.
+func (r *run) noteFault(worker int, format string, args ...any) {
+	r.record(faultNote(worker, fmt.Sprintf(format, args...)))
+}
+
+// record adds an event at the present time, and returns its index.
+func (r *run) record(o observation) (index int) {
+	r.locked(func() {
+		o.At = r.now()
+		index = r.appendEvent(o)
+	})
+	if index+1 == trace.MaxEvents {
+		reason := fmt.Sprintf("the workers made more than %d requests or printed as many lines in one run; "+
+			"give them less work, or a shorter --for", trace.MaxEvents)
+		for _, c := range r.workers() {
+			c.Unable(reason)
+		}
+	}
+	return index
+}
+
+// appendEvent decodes an event and adds it to the trace. The caller holds the mutex.
+func (r *run) appendEvent(o observation) (index int) {
+	r.Events, r.rawEvents = append(r.Events, o.Event), append(r.rawEvents, o.raw)
+	index = len(r.Events) - 1
+	r.decoder.decodeEvent(&r.Events[index], &r.rawEvents[index])
+	return index
+}
+
+// update changes a recorded event.
+func (r *run) update(index int, change func(*trace.Event, *rawEvent)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.Events[index], &r.rawEvents[index])
+}
+
+// hashedText returns the text that an event's hashes cover. A line of output counts without its
+// secrets, and any other event with them.
+func hashedText(e *trace.Event, raw *rawEvent) string {
+	if e.Kind == trace.Output {
+		return e.Shown
+	}
+	return raw.text
+}

@@ -1,0 +1,95 @@
+package runner
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// mark is one effect of an actor, for [run.takeFingerprint].
+type mark struct {
+	at     time.Duration
+	worker int
+	hash   string
+}
+
+// timeBasedUUID matches a UUID of version 1 or 7. Its group is the part without the time. An old
+// time does not make it any less unique.
+var timeBasedUUID = regexp.MustCompile(
+	`\b[0-9a-f]{8}-?[0-9a-f]{4}-?[17][0-9a-f]{3}(-?[89ab][0-9a-f]{3}-?[0-9a-f]{12})\b`)
+
+// hashEffect identifies a normalized text.
+func hashEffect(text string) string {
+	sum := sha256.Sum256([]byte(timeBasedUUID.ReplaceAllString(text, "$1")))
+	return fmt.Sprintf("%x", sum[:8])
+}
+
+// mark adds an effect to the fingerprint, if the run has one.
+func (c *Client) mark(text string) {
+	if !c.Fingerprinted {
+		return
+	}
+	m := mark{c.run.now(), c.Worker, hashEffect(c.normalize(text))}
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.marks = append(c.run.marks, m)
+}
+
+// markedConn adds all that is sent to the fingerprint. The trace has only a part of each request.
+type markedConn struct {
+	net.Conn
+	client   *Client
+	protocol string
+}
+
+func (m markedConn) Write(b []byte) (int, error) {
+	if !wire.IsSessionControl(m.protocol, b) {
+		m.client.mark(string(wire.WithoutStatementIDs(m.protocol, b)))
+	}
+	return m.Conn.Write(b)
+}
+
+// takeFingerprint adds all effects of the run to the trace: what was sent and when, what the invariant
+// saw of the output, and how everything ended.
+func (r *run) takeFingerprint() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	marks := slices.Clone(r.marks)
+	for _, l := range r.printed {
+		if r.isJudged(l) {
+			marks = append(marks, mark{l.at, l.client.Worker, hashEffect(l.client.normalizeLocked(l.text))})
+		}
+	}
+	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Or(cmp.Compare(a.at, b.at), a.worker-b.worker) })
+	var all []string
+	for _, m := range marks {
+		all = append(all, fmt.Sprint(m))
+	}
+	verdict := fmt.Sprint(r.IsBroken(), r.Unknown != "", r.Error != "")
+	r.Fingerprint = append(all, r.data, fmt.Sprint(r.Exits), verdict)
+}
+
+// hashDir identifies the names and contents of the files in the run's directory.
+func (r *run) hashDir() string {
+	if r.app.Dir == "" {
+		return ""
+	}
+	h, dir, c := sha256.New(), os.DirFS(r.app.Dir), r.newClient(0, commandNumber)
+	_ = fs.WalkDir(dir, ".", func(path string, entry fs.DirEntry, err error) error {
+		var content []byte
+		if err == nil && entry.Type().IsRegular() {
+			content, _ = fs.ReadFile(dir, path) // a file that cannot be read is equal in all runs
+		}
+		fmt.Fprintln(h, hashEffect(c.normalize(path)), hashEffect(c.normalize(string(content))))
+		return nil
+	})
+	return fmt.Sprintf("%x", h.Sum(nil))
+}

@@ -1,0 +1,126 @@
+package runner
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// finish fills in what only the whole run shows, and returns the trace without the raw texts.
+func (r *run) finish() *trace.Trace {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	verbatim := cmp.Or(r.verbatim, r.Broken)
+	r.Message = trace.Message{Content: trace.HashOf(verbatim), Shape: trace.HashOf(pattern(verbatim))}
+	r.Broken, r.Match = r.app.redact(r.Broken), r.app.redact(r.Match)
+	r.markDuplicates()
+	r.markRetries()
+	r.describeMatches()
+	if r.Calm && r.setting.Fresh {
+		r.Constants = r.constants()
+	}
+	r.Digest = r.digest()
+	t := r.Trace
+	return &t
+}
+
+// digest identifies everything that happened, with its times. Stored results contain it, so its
+// input must not change.
+func (r *run) digest() string {
+	h := sha256.New()
+	for i := range r.Events {
+		e, raw := &r.Events[i], &r.rawEvents[i]
+		fmt.Fprintf(h, "%d %d %s %q %q %d\n", e.At, e.Worker, e.Kind, hashedText(e, raw), raw.reply, e.Answered)
+	}
+	fmt.Fprintln(h, r.Broken)
+	return fmt.Sprintf("%x", h.Sum(nil))
+}
+
+// markDuplicates marks the lines that contain the text which was printed twice.
+func (r *run) markDuplicates() {
+	if !r.PrintedTwice() {
+		return
+	}
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Kind == trace.Output && strings.Contains(e.Shown, r.Match) {
+			e.Outcome |= trace.Duplicate
+		}
+	}
+}
+
+// markRetries marks the requests and commands whose script was missing, and was then sent again.
+func (r *run) markRetries() {
+	for i := range r.Events {
+		e := &r.Events[i]
+		if e.Got(trace.NoScript) && r.isRetried(i, e.Shown) {
+			e.Outcome |= trace.Retried
+		}
+		for k := range e.Parts {
+			if part := &e.Parts[k]; part.Got(trace.NoScript) && r.isRetried(i, part.Shown) {
+				part.Outcome |= trace.Retried
+			}
+		}
+	}
+}
+
+// isRetried reports whether the worker of an event went on to run a script with the same arguments.
+func (r *run) isRetried(event int, shown string) bool {
+	first := &r.Events[event]
+	_, arguments, _ := strings.Cut(shown, " ")
+	for i := event + 1; i < min(len(r.Events), event+trace.MaxLookback); i++ {
+		e := &r.Events[i]
+		followsSoon := e.IsRequest() && e.Worker == first.Worker && e.At-first.At < time.Second
+		if followsSoon && !e.Got(trace.NoScript) && strings.Contains(e.Shown, arguments) {
+			return true
+		}
+	}
+	return false
+}
+
+// accidental matches what seldom names work: a time of day with seconds, a Unix time, a random ID,
+// a process ID, and the name of a worker.
+var accidental = regexp.MustCompile(`(?i)\d\d:\d\d:\d\d([.,]\d+)?|\d{10,}\.\d+|\b[0-9a-f]{8,}(-[0-9a-f]{4,})*\b|` +
+	`<pid [\d.]+>|\b(w|worker|instance|replica|pod)[-_ =#:]?\d+\b`)
+
+// describeMatches compares the matches of --once with the data that the workers were given.
+func (r *run) describeMatches() {
+	if len(r.Matches) == 0 {
+		return
+	}
+	given, givenWords := r.given(), map[string]bool{}
+	for _, word := range alphanumeric.FindAllString(given, -1) {
+		givenWords[word] = true
+	}
+	isInvented := func(word string) bool { return variable.MatchString(word) && !givenWords[word] }
+	keepIfGiven := func(part string) string {
+		if strings.Contains(given, part) {
+			return part
+		}
+		return "#"
+	}
+	for i, text := range r.matchTexts {
+		m := &r.Matches[i]
+		m.Content = trace.HashOf(text)
+		m.Work = trace.HashOf(accidental.ReplaceAllStringFunc(text, keepIfGiven))
+		m.Invented = slices.ContainsFunc(alphanumeric.FindAllString(text, -1), isInvented)
+		m.Shown = r.app.redact(text)
+	}
+}
+
+// given returns the keys and replies of the run, in which the names of its work are likely to be.
+func (r *run) given() string {
+	var parts []string
+	for _, access := range r.rawAccesses {
+		parts = append(parts, access.key)
+	}
+	for _, event := range r.rawEvents {
+		parts = append(parts, event.reply)
+	}
+	return strings.Join(parts, "\n")
+}

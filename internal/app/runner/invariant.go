@@ -1,0 +1,147 @@
+package runner
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// outputFile is the file in the run's directory in which the check finds what the workers printed.
+// responsesFile has only what the request commands of a service printed.
+const outputFile, responsesFile = "output", "responses"
+
+// checkInvariant sets Broken, and what the run shows about the invariant itself.
+func (r *run) checkInvariant() error {
+	r.checkOnce()
+	if r.IsBroken() || r.app.Check == nil || r.isUnknown() {
+		return nil
+	}
+	if err := r.writeOutput(); err != nil || r.isUnknown() {
+		return err
+	}
+	var firstAccess int
+	r.locked(func() { firstAccess = len(r.Accesses) })
+	check := r.command(r.app.Check)
+	if err := r.judgeCheck(check, firstAccess); err != nil {
+		return err
+	}
+	check.client.mark(strings.Join(check.output, "\n"))
+	return nil
+}
+
+// judgeCheck records the verdict of the check, whose accesses begin at an index.
+func (r *run) judgeCheck(check commandResult, firstAccess int) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, readsVariables := r.app.Check.(Func)
+	r.Blind = !readsVariables && check.client.Requests() == 0 && !check.examined
+	readKeys := check.usedRedis && r.concernsWork(firstAccess)
+	r.readOutput, r.checkedWork = check.readOutput, check.readOutput || readKeys
+
+	status, message, verbatim := check.status, format.Excerpt(check.output), format.Excerpt(check.verbatim)
+	switch {
+	case r.Unknown != "" || status == 0:
+	case couldNotRun(status, verbatim):
+		return fmt.Errorf("the check could not run (exit status %d): %s", status, format.OneLine(message))
+	case wasKilled(status, verbatim):
+		reason := fmt.Sprintf("the check was killed by signal %d (exit status %d), so it judged nothing",
+			status-signalStatus, status)
+		r.Unknown = strings.TrimSuffix(reason+": "+format.OneLine(message), ": ")
+	case message == "":
+		r.Broken = fmt.Sprintf("the check exits with status %d", status)
+	default:
+		r.Broken, r.verbatim = message, verbatim
+	}
+	return nil
+}
+
+// brokenCheck matches the output of a check that failed before it could judge anything.
+var brokenCheck = regexp.MustCompile(
+	`(?m)^[\w.]*(ModuleNotFound|Import|Syntax|Indentation|Name|Reference|NoClassDefFound)Error\b|` +
+		`Cannot find module|can't open file|Could not find or load main class`)
+
+func couldNotRun(status int, output string) bool {
+	const notExecutable, notFound = 126, 127
+	return status == notExecutable || status == notFound || brokenCheck.MatchString(output)
+}
+
+// signalStatus is what a shell adds to the number of the signal that has ended a command.
+const signalStatus = 128
+
+// wasKilled reports whether a signal has ended a check before its verdict. An assertion in C
+// gives its verdict with SIGABRT.
+func wasKilled(status int, output string) bool {
+	const sigabrt, lastSignal = 6, 31
+	signal := status - signalStatus
+	isAssertion := signal == sigabrt && strings.Contains(output, "Assertion")
+	return signal >= 1 && signal <= lastSignal && !isAssertion
+}
+
+// writeOutput writes the files in which the check finds what the workers printed.
+func (r *run) writeOutput() error {
+	if r.app.Dir == "" {
+		return nil
+	}
+	lines := r.printedLines()
+	if err := r.writeLines(outputFile, lines); err != nil || !r.isService() {
+		return err
+	}
+	isOfReplica := func(l printedLine) bool { return l.client.isWorker() }
+	return r.writeLines(responsesFile, slices.DeleteFunc(slices.Clone(lines), isOfReplica))
+}
+
+func (r *run) writeLines(name string, lines []printedLine) error {
+	path := filepath.Join(r.app.Dir, name)
+	if _, err := os.Lstat(path); err == nil {
+		r.setUnknown("the setup or the program has created $HOLDFAST_DIR/" + name +
+			", where the check finds what the workers printed. Use another name")
+		return nil
+	}
+	var output strings.Builder
+	for _, l := range lines {
+		output.WriteString(l.text + "\n")
+	}
+	return os.WriteFile(path, []byte(output.String()), 0o600)
+}
+
+// concernsWork reports whether the check's accesses, which begin at an index, include a key that a
+// worker has written. A check without any access may have listed the keys. The caller holds the mutex.
+func (r *run) concernsWork(first int) bool {
+	written := map[trace.Location]bool{}
+	for _, a := range r.Accesses[:first] {
+		if a.ByWorker() && !a.Verb.Has(trace.Read) {
+			written[a.Location] = true
+		}
+	}
+	wasWritten := func(a trace.Access) bool { return written[a.Location] }
+	return first == len(r.Accesses) || slices.ContainsFunc(r.Accesses[first:], wasWritten)
+}
+
+// noteVisibility records what the invariant can see of the workers' work. setupData identifies the
+// files that the setup left.
+func (r *run) noteVisibility(setupData string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	matched := r.app.Once != nil && !r.Unmatched
+	mayChangeVariables := r.InProcess
+	r.Visible = mayChangeVariables || r.checkedWork || r.data != setupData || matched
+	if r.isService() {
+		return
+	}
+	seen := map[int]bool{}
+	for _, l := range r.printed {
+		if worker := l.client.Worker; !seen[worker] && r.isJudged(l) {
+			seen[worker] = true
+			r.FirstSeen = append(r.FirstSeen, trace.SeenLine{Worker: worker, At: l.at})
+		}
+	}
+}
+
+// isJudged reports whether the invariant sees a line.
+func (r *run) isJudged(l printedLine) bool { return r.readOutput || len(r.matchesIn(l)) > 0 }

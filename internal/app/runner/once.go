@@ -1,0 +1,78 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// maxMatches bounds [trace.Invariant.Matches].
+const maxMatches = 200
+
+// matchesIn returns all matches of --once in a line. The line's color codes count only if nothing
+// matches without them, because their digits would pass for a part of the text.
+func (r *run) matchesIn(l printedLine) []string {
+	if r.app.Once == nil {
+		return nil
+	}
+	find := func(text string) []string {
+		return slices.DeleteFunc(r.app.Once.FindAllString(text, -1), func(match string) bool { return match == "" })
+	}
+	text := withoutEscapes(l.text)
+	found := find(text)
+	if len(found) == 0 && text != l.text {
+		return find(l.text)
+	}
+	return found
+}
+
+// mirrors reports whether two lines may be one record of a logger that writes to both streams.
+func (l printedLine) mirrors(other printedLine) bool {
+	return l.client == other.client && l.at == other.at && l.isError != other.isError
+}
+
+// checkOnce sets Broken if a match of --once was printed twice. Servers and request commands are
+// counted apart, because an access log repeats the response.
+func (r *run) checkOnce() {
+	if r.app.Once == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	type source struct {
+		match    string
+		isWorker bool
+	}
+	seen, reported := map[source][]printedLine{}, map[int]bool{}
+	for _, l := range r.printed {
+		for _, match := range r.matchesIn(l) {
+			key := source{match, l.client.isWorker()}
+			reported[r.Events[l.event].Worker] = true
+			before := seen[key]
+			seen[key] = append(before, l)
+			switch {
+			case len(before) == 0:
+				r.noteMatch(l.client, match)
+			case len(before) > 1 || !l.mirrors(before[0]):
+				r.Repeated, r.Match = l.event, l.client.normalizeLocked(withoutEscapes(match))
+				r.Broken = fmt.Sprintf("%q was printed twice", r.hideDir(match))
+				return
+			}
+		}
+	}
+	r.Unmatched = len(seen) == 0
+	for _, c := range r.clients {
+		if r.app.Check == nil && !reported[c.Worker] {
+			r.Unreported = append(r.Unreported, c.Worker)
+		}
+	}
+}
+
+// noteMatch adds a match, which [run.describeMatches] completes. The caller holds the mutex.
+func (r *run) noteMatch(c *Client, text string) {
+	if r.Calm && len(r.Matches) < maxMatches {
+		r.Matches = append(r.Matches, trace.Match{Worker: c.Worker})
+		r.matchTexts = append(r.matchTexts, c.normalizeLocked(text))
+	}
+}

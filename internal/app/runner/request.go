@@ -1,0 +1,68 @@
+package runner
+
+import (
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// request returns the event of the worker's next request. A location has the form "thread\tfile:line".
+func (c *Client) request(kind trace.Kind, op trace.Op, text, location string) observation {
+	r := c.run
+	o := observation{Event: trace.Event{Kind: kind, Op: op}, raw: rawEvent{text: c.normalize(text)}}
+	o.Thread, o.Line, _ = strings.Cut(location, "\t")
+	caller := c.caller(&o)
+	o.Worker, o.Request = caller.Worker, int(caller.requests.Add(1))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.Calm && !r.HandlesSIGTERM && c.instance != nil {
+		r.HandlesSIGTERM = c.instance.HandlesTermination()
+	}
+	return o
+}
+
+// locate returns the location that came with a request, or else the location that the instance knows.
+func (c *Client) locate(location string) string {
+	if l, ok := c.running().(interface{ Location() string }); ok && location == "" {
+		return l.Location()
+	}
+	return location
+}
+
+// show returns a phrase as a report has it.
+func (c *Client) show(p wire.Phrase) string { return c.normalize(p.Render(c.run.app.redact)) }
+
+// fileAccesses has the words for each kind of access to a file.
+var fileAccesses = map[trace.Verb]string{
+	0:                                "open",
+	trace.Read:                       "read",
+	trace.Overwrite:                  "write",
+	trace.Read | trace.Embedded:      "read from",
+	trace.Overwrite | trace.Embedded: "write to",
+	trace.Commit | trace.Embedded:    "COMMIT",
+}
+
+// File records an access to a data file, and applies the fault that is planned for it. The verb is
+// [trace.Read], [trace.Overwrite], or 0 for a file that is opened for both. SQLite's reads, writes
+// and commits also have [trace.Embedded].
+func (c *Client) File(verb trace.Verb, name, location string) {
+	r, prefix := c.run, fileAccesses[verb]+" "
+	c.mark(prefix + name)
+	if !c.isWorker() || c.Ended() {
+		c.noteUnordered()
+		isOutput := name == outputFile || name == responsesFile
+		if verb == trace.Read && isOutput {
+			r.locked(func() { c.log.readOutput = true })
+		}
+		return
+	}
+	op := trace.Op{Verb: verb, Write: verb.Has(trace.Overwrite | trace.Commit)}
+	o := c.request(trace.File, op, prefix+name, c.locate(location))
+	o.Objects = []string{strings.TrimPrefix(o.raw.text, prefix)}
+	c.pauseIfDue(o.isTarget) // the access is made after the pause
+	if event, _ := c.admit(o); event >= 0 {
+		r.update(event, func(e *trace.Event, _ *rawEvent) { e.Answered = e.At })
+		c.injectAt(afterSending, r.strike(event, o.isTarget), target{})
+	}
+}

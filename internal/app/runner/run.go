@@ -1,0 +1,307 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster/sim"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
+	"github.com/holdfast-io/holdfast/internal/system/globalrand"
+)
+
+// run is a run in progress.
+type run struct {
+	// These fields do not change once the first actor has started.
+	app     *App
+	plan    plan.Plan
+	setting *Setting
+	world   world
+	// servers is nil if the world is the built-in model.
+	servers *realRedis
+	models  []*model
+	// over is closed at the end of the run.
+	over chan struct{}
+
+	// zero is the time of day at which the run's time begins.
+	zero atomic.Pointer[time.Time]
+	// starting is true until the replicas of a service are ready.
+	starting atomic.Bool
+	// restart is true if the run is to be discarded and repeated.
+	restart     atomic.Bool
+	attribution attribution
+	sequencer   sequencer
+	// scheduler is nil unless the plan has an order.
+	scheduler atomic.Pointer[scheduler]
+	// background has the goroutines that end when the run is over, if not before.
+	background sync.WaitGroup
+
+	// Only the goroutine that drives the run uses the following fields.
+
+	// data identifies the files that the workers left.
+	data string
+	// readOutput is true if the check read what the workers printed, and checkedWork if it read
+	// that output or a key that they wrote.
+	readOutput, checkedWork bool
+	// verbatim is the message of the broken invariant with its secrets, and matchTexts are the
+	// texts of [trace.Invariant.Matches] with their secrets.
+	verbatim   string
+	matchTexts []string
+
+	// mu guards the remaining fields. The parts of the trace that come from the plan and the
+	// application never change, and are read without it.
+	mu sync.Mutex
+	trace.Trace
+	// rawEvents and rawAccesses have one element for each event and each access of the trace.
+	rawEvents   []rawEvent
+	rawAccesses []rawAccess
+	decoder     *decoder
+	// clients are the workers.
+	clients []*Client
+	printed []printedLine
+	marks   []mark
+	// pending are the faults that have yet to strike.
+	pending []plan.Fault
+	// arrival is the time of the latest arrival on a loopback connection.
+	arrival time.Time
+	// redisHost is the host name of the default server, once a program has used one.
+	redisHost string
+	// pids has the name of each process ID.
+	pids map[string]string
+	// down is the server that is in an outage, or nil.
+	down *model
+	// deadlines has the time at which each key expires.
+	deadlines map[trace.Location]time.Duration
+}
+
+// Run executes one plan.
+func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
+	r := a.newRun(p, &s)
+	if r.Unknown = r.findServer(); r.Unknown != "" {
+		return r.finish()
+	}
+	a.prepare(p, &s)
+	_ = globalrand.Seed(s.Seed) // the front ends warn if this has no effect
+	err := r.finishRealServers(r.execute())
+	if r.restart.Load() {
+		return a.Run(p, s)
+	}
+	if err != nil {
+		r.locked(func() { r.Error = a.redact(err.Error()) })
+	}
+	if s.Fingerprinted {
+		r.takeFingerprint()
+	}
+	return r.finish()
+}
+
+func (a *App) newRun(p plan.Plan, s *Setting) *run {
+	s.Dir = a.Dir
+	if len(a.Requests) > 0 {
+		s.Workload = trace.Service
+	} else if s.Workload == trace.Service {
+		s.Workload = trace.Job
+	}
+	r := &run{
+		app: a, plan: p, setting: s, pending: p.Faults, decoder: newDecoder(a.redact),
+		pids: map[string]string{}, deadlines: map[trace.Location]time.Duration{},
+	}
+	r.zero.Store(&time.Time{})
+	r.Conditions = trace.Conditions{Workers: len(p.Starts), Stop: p.Stop, Calm: p.IsCalm(), Shared: p.Shared}
+	r.Disturbances = trace.Disturbances{Missed: len(p.Faults) > 0, Ordered: p.Ordered}
+	r.Invariant = trace.Invariant{Unchecked: a.Check == nil && a.Once == nil, Repeated: -1}
+	r.Copied = s.Cloned
+	_, r.InProcess = a.Worker.(Func)
+	return r
+}
+
+// locked calls f with the mutex held.
+func (r *run) locked(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+}
+
+// now returns the run's time.
+func (r *run) now() time.Duration { return time.Since(*r.zero.Load()) }
+
+func (r *run) setZero(zero time.Time) { r.zero.Store(&zero) }
+
+func (r *run) isService() bool { return r.setting.Workload == trace.Service }
+
+// isUnknown reports whether the run is known to prove nothing.
+func (r *run) isUnknown() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.Unknown != ""
+}
+
+// setUnknown replaces the reason why the run proves nothing.
+func (r *run) setUnknown(reason string) { r.locked(func() { r.Unknown = reason }) }
+
+// workers returns the clients of all workers so far.
+func (r *run) workers() []*Client {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clip(r.clients)
+}
+
+// findServer resolves the server of a run that needs one. It returns why the run is impossible, or "".
+func (r *run) findServer() string {
+	d := &r.setting.Deployment
+	if r.plan.Has(plan.Election) && !d.Elects() {
+		return "an election needs --topology sentinel or cluster"
+	}
+	sendsRequests := r.plan.Shared || r.plan.Commands != nil
+	if sendsRequests && !r.isService() {
+		return "this plan sends requests to a server, so it needs --request"
+	}
+	if !d.UsesServers() {
+		return ""
+	}
+	var err error
+	if d.Server, err = simbackend.Linked.Find(d.Server); err != nil {
+		return fmt.Sprintf("the topology %s runs on real servers, but %v", deployment.TopologyName(d.Topology), err)
+	}
+	return ""
+}
+
+// execute empties the run's directory, and simulates the run in virtual time.
+func (r *run) execute() error {
+	if dir := r.app.Dir; dir != "" {
+		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
+			return err
+		}
+	}
+	result := make(chan error, 1)
+	err := sim.Bubble(func() { result <- r.simulate() })
+	select {
+	case err = <-result: // a Go function may leave goroutines behind, as a process does that exits
+	default:
+	}
+	return err
+}
+
+// realServers returns the way to the servers that the user has named, or nil.
+func (r *run) realServers() Servers {
+	if r.setting.Cloned {
+		return r.app.Clones
+	}
+	return r.app.Servers
+}
+
+// finishRealServers ends the run's use of the servers that the user has named. It gets the error of
+// the simulation, and returns the error of the run.
+func (r *run) finishRealServers(err error) error {
+	servers := r.realServers()
+	if servers == nil {
+		return err
+	}
+	blocked, assumed, failed := servers.Finish()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.Blocked = blocked
+	if assumed != nil {
+		const remark = "reproducibility: a query was assumed to wait for a lock, " +
+			"because the server could not be asked: "
+		r.Remarks = append(r.Remarks, r.app.redact(remark+assumed.Error()))
+	}
+	switch {
+	case errors.Is(failed, errors.ErrUnsupported): // whatever else went wrong may follow from it
+		r.Unknown = r.app.redact(failed.Error())
+		return nil
+	case failed != nil:
+		return failed
+	}
+	return err
+}
+
+// simulate starts the simulated servers, runs all actors, and stops the servers.
+func (r *run) simulate() (err error) {
+	time.Sleep(time.Until(trace.Epoch.Add(r.setting.Shift)))
+	if err := r.startWorld(); err != nil {
+		return err
+	}
+	defer r.background.Wait()
+	defer time.Sleep(time.Hour) // for timers of the actors' libraries
+	defer func() { err = errors.Join(r.servers.err(), err, r.stopWorld()) }()
+	r.setZero(time.Now())
+	r.over = make(chan struct{})
+	defer close(r.over)
+	defer r.noteUnsimulated() // a missing command explains any failure
+	return r.runActors()
+}
+
+// runActors runs the setup, the workers, the check, and a probe if one is needed.
+func (r *run) runActors() error {
+	if err := r.runSetup(); err != nil {
+		return err
+	}
+	setupData := ""
+	if r.Calm {
+		setupData = r.hashDir()
+	}
+	if err := r.runWorkers(); err != nil {
+		return err
+	}
+	if r.Calm || r.setting.Fingerprinted {
+		r.data = r.hashDir()
+	}
+	err := r.checkInvariant()
+	if s := r.scheduler.Load(); s != nil {
+		s.recorder.finish()
+	}
+	if r.Calm {
+		r.noteVisibility(setupData)
+	}
+	if !r.IsBroken() {
+		r.probeLeftBehind()
+	}
+	return errors.Join(err, r.setting.Context.Err())
+}
+
+func (r *run) runSetup() error {
+	if r.app.Setup == nil {
+		return nil
+	}
+	result := r.command(r.app.Setup)
+	if result.status == 0 || r.isUnknown() {
+		return nil
+	}
+	message := r.setting.WithDirections(format.OneLine(format.Excerpt(result.output)))
+	return fmt.Errorf("the setup failed with exit status %d: %s", result.status, message)
+}
+
+// commandTimeout is the virtual time that the setup and the check may take.
+const commandTimeout = 10 * time.Minute
+
+// commandResult is what the setup or the check has done.
+type commandResult struct {
+	commandLog
+	client *Client
+	status int
+}
+
+// command runs the setup or the check.
+func (r *run) command(actor Actor) commandResult {
+	c := r.newClient(0, commandNumber)
+	instance := c.start(actor)
+	c.sleep(commandTimeout)
+	if !c.Ended() {
+		c.Unable("the setup or the check has not ended after 10 minutes of virtual time; " +
+			"it must close its connections and exit")
+	}
+	instance.Kill()
+	exit := <-c.exit
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return commandResult{commandLog: c.log, client: c, status: exit.Status}
+}

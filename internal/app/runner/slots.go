@@ -1,0 +1,60 @@
+package runner
+
+import (
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+)
+
+// Two goroutines that wake at the same instant of virtual time race. So each part of a run has a
+// slot, which is a nanosecond of every microsecond at which only that part wakes. A worker's slot
+// has the worker's number.
+const (
+	// serverSlot is for what happens to the servers, and for the setup and the check.
+	serverSlot = 0
+	// requestSlot and arrivalSlot are the first slots of request commands and of loopback connections.
+	requestSlot   = 4 * plan.MaxWorkers
+	arrivalSlot   = 6 * plan.MaxWorkers
+	sequencerSlot = 8 * plan.MaxWorkers
+	schedulerSlot = sequencerSlot + 1
+)
+
+// Slot returns the nanosecond of each microsecond at which a worker wakes from its own sleeps.
+func Slot(worker int) int64 { return 800 + int64(worker) }
+
+// StartOffset returns how far into a microsecond a worker is started or resumed.
+func StartOffset(worker int) time.Duration { return time.Duration(Slot(worker) + 2*plan.MaxWorkers) }
+
+// instant returns the time of a slot in the first microsecond that begins after a delay.
+func instant(slot int, delay time.Duration) time.Time {
+	return time.Now().Add(delay).Truncate(time.Microsecond).Add(time.Microsecond + StartOffset(slot))
+}
+
+// untilSlot returns how far away that instant is.
+func untilSlot(slot int, delay time.Duration) time.Duration { return time.Until(instant(slot, delay)) }
+
+func (c *Client) slot() int {
+	if c.replica != nil {
+		return requestSlot + c.Worker
+	}
+	return c.Worker
+}
+
+// Slot is [Slot] for any actor.
+func (c *Client) Slot() int64 { return Slot(c.slot()) }
+
+// sleep returns early if the actor ends.
+func (c *Client) sleep(d time.Duration) {
+	if d <= 0 {
+		return
+	}
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-c.killed:
+	}
+}
+
+// sleepToSlot sleeps until the actor's first slot after a delay, or until the actor ends.
+func (c *Client) sleepToSlot(delay time.Duration) { c.sleep(untilSlot(c.slot(), delay)) }

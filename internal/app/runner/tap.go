@@ -1,0 +1,242 @@
+package runner
+
+import (
+	"cmp"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// tap is a connection that records requests and injects faults. What a worker writes between
+// two waits is one request.
+type tap struct {
+	net.Conn
+	client *Client
+	kind   trace.Kind
+	// server is the name of a real Redis server or the address of a model, and address is [trace.Event.Server].
+	server, address string
+	// stalled is true during a slow call, and wasSlow from then until the next read.
+	stalled, wasSlow atomic.Bool
+
+	mu      sync.Mutex
+	decoder wire.Decoder
+	// location has a line for each of the program's writes that the next write combines.
+	location string
+	// first is the index of the connection's first request, or nil.
+	first   *int
+	pending []pendingRequest
+	// awaiting is the worker that waits for a handshake's next message, or 0.
+	awaiting int
+}
+
+// pendingRequest is a request that waits for replies.
+type pendingRequest struct {
+	event, worker int
+	// replies counts the replies that are still to come.
+	replies int
+	// fault has struck at the request. Only the first reply suffers it.
+	fault plan.Fault
+}
+
+// answer is one reply to a request.
+type answer struct {
+	pendingRequest
+	wire.Reply
+}
+
+// SetLocation sets the source location of the next write.
+func (t *tap) SetLocation(location string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.location = location
+}
+
+func (t *tap) Write(b []byte) (int, error) {
+	c := t.client
+	if c.Ended() {
+		return 0, net.ErrClosed
+	}
+	if !c.isWorker() {
+		c.noteUnordered()
+		return t.Conn.Write(b)
+	}
+	request, location := t.decodeRequest(b)
+	if request.Text == "" {
+		return t.forward(0, b)
+	}
+	o := t.observe(request, location)
+	paused := c.pauseIfDue(func(f plan.Fault) bool { return f.Kind == plan.PauseBefore && o.isTarget(f) })
+	if c.Ended() {
+		return 0, net.ErrClosed
+	}
+	event, delayed := c.admit(o)
+	if event < 0 {
+		return 0, net.ErrClosed
+	}
+	if paused || delayed {
+		defer c.sleep(trace.ReplyTime) // so that the worker finds the reply, and not its timeout
+		t.clearWriteDeadline()
+	}
+	t.noteConnection(event)
+	fault := c.run.strike(event, o.isTarget)
+	at := target{tap: t, worker: o.Worker, event: event}
+	if broken := c.injectAt(beforeSending, fault, at); broken {
+		return len(b), t.Conn.Close()
+	}
+	t.expect(pendingRequest{event: event, worker: o.Worker, replies: request.Replies, fault: fault})
+	n, err := t.forward(o.Worker, b)
+	c.injectAt(afterSending, fault, at)
+	return n, err
+}
+
+func (t *tap) decodeRequest(b []byte) (request wire.Request, location string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.awaiting, _ = t.client.run.attribution.woken(sameWake)
+	return t.decoder.Request(b), t.location
+}
+
+// observe returns the event of the worker's next request.
+func (t *tap) observe(request wire.Request, location string) observation {
+	c := t.client
+	locations := strings.Split(location, "\n")
+	o := c.request(t.kind, request.Op, request.Text, c.locate(locations[len(locations)-1]))
+	o.Shown, o.Server = c.show(request.Shown), t.address
+	o.Parameters, o.raw.commands = trace.Hash(request.Parameters), request.Commands
+	n := len(request.Parts)
+	if isShortPipeline := n > 1 && n <= wire.MaxParts && n == request.Replies; !isShortPipeline {
+		return o
+	}
+	for i, part := range request.Parts {
+		o.Parts = append(o.Parts, trace.Part{Op: part.Op, Shown: c.show(part.Shown)})
+		if len(locations) == n {
+			_, o.Parts[i].Line, _ = strings.Cut(locations[i], "\t")
+		}
+	}
+	return o
+}
+
+// clearWriteDeadline removes the deadline that a worker had set before it was held up. Only
+// connections to Redis have deadlines.
+func (t *tap) clearWriteDeadline() {
+	if t.kind == trace.Redis {
+		_ = t.SetWriteDeadline(time.Time{}) // the write reports a closed connection
+	}
+}
+
+// noteConnection sets [trace.Event.Connection].
+func (t *tap) noteConnection(event int) {
+	t.mu.Lock()
+	t.first = cmp.Or(t.first, &event)
+	first := *t.first
+	t.mu.Unlock()
+	t.client.run.update(event, func(e *trace.Event, _ *rawEvent) { e.Connection = first })
+}
+
+// expect notes that a request waits for replies, if it gets any.
+func (t *tap) expect(p pendingRequest) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if p.replies > 0 {
+		t.pending = append(t.pending, p)
+	}
+}
+
+func (t *tap) Read(b []byte) (int, error) {
+	c := t.client
+	if t.wasSlow.Swap(false) && c.run.Shared { // the replies for other workers have queued up behind the slow one
+		c.sleepToSlot(2 * sameWake)
+	}
+	n, err := t.Conn.Read(b)
+	if n == 0 || !c.isWorker() {
+		return n, err
+	}
+	if t.isAwaited() {
+		c.noteReply(b[:n])
+	}
+	answers, awaiting := t.match(b[:n])
+	if len(answers) == 0 {
+		c.run.attribution.wake(awaiting)
+	}
+	for _, a := range answers {
+		at := target{tap: t, worker: a.worker, event: a.event, inTransaction: a.InTransaction}
+		if broken := c.injectAt(beforeReply, a.fault, at); broken { // all replies in these bytes are lost
+			_ = t.Conn.Close() // the reader gets an error anyway
+			return 0, io.EOF
+		}
+	}
+	for i, a := range answers {
+		c.run.attribution.wake(a.worker)
+		isLast := i == len(answers)-1 || answers[i+1].event != a.event
+		t.recordAnswer(a, isLast)
+	}
+	return n, err
+}
+
+// isAwaited reports whether a request waits for its reply.
+func (t *tap) isAwaited() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.pending) > 0
+}
+
+// match pairs the replies that b completes with their requests.
+func (t *tap) match(b []byte) (answers []answer, awaiting int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	awaiting, t.awaiting = t.awaiting, 0
+	for _, reply := range t.decoder.Replies(b) {
+		if len(t.pending) == 0 {
+			break
+		}
+		p := &t.pending[0]
+		answers = append(answers, answer{*p, reply})
+		p.fault = plan.Fault{}
+		p.replies--
+		if p.replies == 0 {
+			t.pending = t.pending[1:]
+		}
+	}
+	return answers, awaiting
+}
+
+// recordAnswer adds a reply to its request. Decoding after every reply of a long pipeline would take
+// quadratic time, so it waits for the request's last reply in this read.
+func (t *tap) recordAnswer(a answer, isLast bool) {
+	c, r := t.client, t.client.run
+	text, shown := c.normalize(a.Text), c.show(a.Shown)
+	r.update(a.event, func(e *trace.Event, raw *rawEvent) {
+		raw.reply, e.ShownReply = appendReply(raw.reply, text), appendReply(e.ShownReply, shown)
+		e.Answered, e.InTransaction = r.now(), a.InTransaction
+		if a.Denied {
+			e.Outcome |= trace.Denied
+		}
+		if len(e.Parts) > 0 {
+			part := &e.Parts[len(e.Parts)-a.replies]
+			part.ShownReply = shown
+			if e.Kind == trace.Redis {
+				part.Outcome, _ = wire.RedisOutcome(text)
+			}
+		}
+		if isLast {
+			r.decoder.decodeReply(e, raw)
+		}
+	})
+}
+
+// maxReplies is the length after which the further replies of a pipeline are not recorded.
+const maxReplies = 2000
+
+func appendReply(replies, next string) string {
+	if len(replies) > maxReplies {
+		return replies
+	}
+	return strings.TrimSpace(replies + " " + next)
+}

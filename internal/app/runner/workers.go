@@ -1,0 +1,122 @@
+package runner
+
+import (
+	"sync"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// stopInterval is how often the run asks whether a worker can be stopped.
+const stopInterval = 10 * time.Millisecond
+
+// runWorkers runs the plan's workers from the next full second that is at least half a second away.
+func (r *run) runWorkers() (err error) {
+	zero := time.Now().Add(time.Second / 2).Truncate(time.Second).Add(time.Second)
+	r.setZero(zero)
+	r.locked(func() { r.Began = zero.Sub(trace.Epoch) })
+	for range r.plan.Starts {
+		r.addWorker()
+	}
+	if r.isService() {
+		time.Sleep(time.Until(zero))
+		r.starting.Store(true)
+		err = r.serve(r.workers(), r.plan)
+	} else {
+		r.startFaults()
+		r.workAll()
+	}
+	r.scheduler.Load().stop()
+	time.Sleep(time.Second) // for what is still on its way
+	r.servers.awaitElection()
+	r.endOutage()
+	return err
+}
+
+func (r *run) addWorker() *Client {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	worker := len(r.clients) + 1
+	c := r.newClient(worker, worker)
+	r.clients = append(r.clients, c)
+	return c
+}
+
+// workAll runs the workers of a program that is no service.
+func (r *run) workAll() {
+	r.locked(func() { r.Exits = make([]trace.Exit, len(r.clients)) })
+	var workers sync.WaitGroup
+	for i, c := range r.workers() {
+		workers.Go(func() {
+			exit := r.work(c, r.plan.Starts[i], r.plan.Stop)
+			r.locked(func() { r.Exits[i] = exit })
+		})
+	}
+	workers.Wait()
+}
+
+// work runs a worker from its start to its end.
+func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
+	c.sleepToSlot(start - r.now())
+	if r.isUnknown() || c.Ended() {
+		return trace.Exit{Killed: true}
+	}
+	if start > 0 {
+		r.record(note(c.Worker, trace.Start, "starts"))
+	}
+	instance := c.start(r.app.Worker)
+	c.sleepToSlot(stop - r.now())
+	if late := c.pausedFor(); late > 0 {
+		c.sleepToSlot(late + time.Second)
+	}
+	c.stopping.Store(true)
+	for end := r.now() + plan.StopGrace; !c.Ended() && !r.canStop(c.Worker) && r.now() < end; {
+		c.sleepToSlot(stopInterval)
+	}
+	c.end(trace.Exit{Stopped: true})
+	exit := <-c.exit
+	c.kill(instance)
+	c.noteExit(exit)
+	return exit
+}
+
+// canStop reports whether a worker neither waits for its turn nor is in a critical section.
+func (r *run) canStop(worker int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return !r.scheduler.Load().isHolding(worker) && r.setting.Locks.CanStop(&r.Trace, worker, r.now())
+}
+
+// probeLeftBehind starts one more worker an hour later if a lock without an expiry was left behind.
+// Some locks keep their expiry in the value, so only a refusal proves that the lock is stuck.
+func (r *run) probeLeftBehind() {
+	holder, needed := r.planProbe()
+	if !needed {
+		return
+	}
+	c, start, duration := r.addWorker(), r.now()+time.Hour, r.setting.Duration+10*time.Second
+	if !r.isService() {
+		exit := r.work(c, start, start+duration)
+		r.locked(func() { r.Exits = append(r.Exits, exit) })
+		return
+	}
+	time.Sleep(start - r.now())
+	probe := plan.Plan{Starts: []time.Duration{0}, Stop: duration, Commands: []int{r.plan.Command(holder - 1)}}
+	_ = r.serve([]*Client{c}, probe) // a replica that does not start proves nothing
+}
+
+// planProbe sets [trace.Trace.Probe] if a probe is needed, and returns the worker that left the lock behind.
+func (r *run) planProbe() (holder int, needed bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.Unknown != "" {
+		return 0, false
+	}
+	acquire, ok := r.setting.Locks.LeftBehind(&r.Trace)
+	if !ok {
+		return 0, false
+	}
+	r.Probe = trace.Probe{Worker: len(r.clients) + 1, Acquire: acquire}
+	return r.Events[acquire].Worker, true
+}

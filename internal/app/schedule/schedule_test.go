@@ -1,0 +1,43 @@
+package schedule
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/view"
+)
+
+var w1, w2 = trace.Caller{Worker: 1}, trace.Caller{Worker: 2}
+
+func TestTimelineOfAServiceBeginsWithARequest(t *testing.T) {
+	recorded := &trace.Trace{Exits: []trace.Exit{{}}, Events: []trace.Event{
+		{At: -time.Second, Caller: w1, Kind: trace.Output, Shown: "Starting the server"},
+		{Caller: w1, Kind: trace.Output, Shown: "Listening"},
+		{Caller: w1, Kind: trace.Received, Shown: "receives POST /"},
+		{Caller: w1, Kind: trace.Output, Shown: "done"},
+	}}
+	steps := Run{facts.Examine(recorded, &facts.Profile{}), causes.Evidence{Culprit: -1}}.Timeline()
+	if len(steps) != 2 || steps[0].What != "receives POST /" {
+		t.Errorf("the timeline is %+v", steps)
+	}
+}
+
+func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
+	// w2 sends its acquire before w1 sends its release, but the acquire arrives later.
+	recorded := &trace.Trace{Events: []trace.Event{{At: 10, Caller: w1}, {At: 20, Caller: w2}, {At: 21, Caller: w1}}}
+	run := Run{Facts: &facts.Facts{Trace: recorded, Holds: []*facts.Hold{
+		{Worker: 1, Acquire: 0, End: 2, From: 12, To: 23, Ending: facts.Released},
+		{Worker: 2, Acquire: 1, End: -1, From: 24, To: trace.Forever},
+	}}}
+	want := []view.Span{
+		{Who: "w1", State: view.Holding, From: 10, To: 21},
+		{Who: "w2", State: view.Holding, From: 21, To: int64(trace.Forever)},
+	}
+	if got := run.holdSpans(); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

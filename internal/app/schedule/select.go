@@ -1,0 +1,78 @@
+package schedule
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// maxSteps is the length of a schedule in the text report.
+const maxSteps = 26
+
+// Schedule returns the steps of the text report.
+func (r Run) Schedule() []checker.Step {
+	steps, omitted := r.mainSteps(maxSteps)
+	rows := plain(steps)
+	if omitted > 0 {
+		note := fmt.Sprintf("(%d more steps are in the timeline)", omitted)
+		rows = append(rows, checker.Step{T: rows[len(rows)-1].T, What: note})
+	}
+	return rows
+}
+
+// Timeline returns all steps, except for a service's startup and the loading of scripts.
+func (r Run) Timeline() []checker.Step { return plain(r.timeline()) }
+
+func (r Run) timeline() []step {
+	firstReceived := r.Find(func(e *trace.Event) bool { return e.Kind == trace.Received })
+	steps := slices.DeleteFunc(r.steps(whole), func(s step) bool {
+		if s.weight != incidental {
+			return false
+		}
+		return s.T < 0 || s.event < firstReceived || r.Events[s.event].Got(trace.NoScript)
+	})
+	return r.splitAll(steps, whole)
+}
+
+func plain(steps []step) (rows []checker.Step) {
+	for _, s := range steps {
+		rows = append(rows, s.Step)
+	}
+	return rows
+}
+
+// mainSteps returns about limit rows. It prefers heavy steps, and then steps near essential ones.
+func (r Run) mainSteps(limit int) (rows []step, omitted int) {
+	all := r.fold(r.steps(shortened))
+	var anchors, ranking []int
+	for i, s := range all {
+		ranking = append(ranking, i)
+		if s.weight == essential {
+			anchors = append(anchors, i)
+		}
+	}
+	distance := func(i int) int {
+		if all[i].Culprit { // the culprit stays even if essential steps must go
+			return -1
+		}
+		least := len(all) + i
+		for _, anchor := range anchors {
+			least = min(least, max(anchor-i, i-anchor))
+		}
+		return least
+	}
+	slices.SortStableFunc(ranking, func(a, b int) int {
+		return cmp.Or(cmp.Compare(all[b].weight, all[a].weight), distance(a)-distance(b))
+	})
+	kept := 0
+	for length := 0; kept < len(ranking) && length < limit; kept++ {
+		length += len(r.split(all[ranking[kept]], shortened))
+	}
+	for _, i := range slices.Sorted(slices.Values(ranking[:kept])) {
+		rows = append(rows, r.split(all[i], shortened)...)
+	}
+	return rows, len(all) - kept
+}

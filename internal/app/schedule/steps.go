@@ -1,0 +1,158 @@
+// Package schedule presents a failing run as the steps that lead to its cause: in the text report,
+// as a full timeline, and in diagrams.
+package schedule
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+const (
+	// replyLength is the length to which a schedule shortens a reply.
+	replyLength = 24
+	// redisLane has the steps that are no worker's.
+	redisLane = "redis"
+	// faultPrefix begins the step of a fault.
+	faultPrefix = "FAULT: "
+)
+
+// Run is a failing run with the evidence for its cause.
+type Run struct {
+	*facts.Facts
+	Evidence causes.Evidence
+}
+
+// step is a line of a schedule.
+type step struct {
+	checker.Step
+	weight weight
+	// event is the index of its event, or -1.
+	event int
+	// folded is true if it stands for several events.
+	folded bool
+}
+
+// detail is how much of each text a step has.
+type detail int
+
+const (
+	shortened detail = iota
+	whole
+)
+
+// steps returns all events and the ends of leases, in order.
+func (r Run) steps(d detail) []step {
+	var all []step
+	overtaken := r.overtaken()
+	for i := range r.Events {
+		e := &r.Events[i]
+		s := step{weight: r.weigh(i), event: i, Step: checker.Step{
+			T: int64(cmp.Or(overtaken[i], e.At)), Who: r.Who(i), What: r.describe(i, d),
+			Line: r.LineOf(i), Culprit: i == r.Evidence.Culprit,
+		}}
+		if e.Worker == 0 {
+			s.Who = redisLane
+		}
+		if s.Culprit || slices.Contains(r.Evidence.Related, i) {
+			s.weight = essential
+		}
+		all = append(all, s)
+	}
+	for _, h := range r.Holds {
+		if s, ok := r.leaseEnd(h); ok {
+			all = append(all, s)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.T, b.T) })
+	return all
+}
+
+func (r Run) describe(event int, d detail) string {
+	e := &r.Events[event]
+	switch {
+	case e.Does(trace.Inject):
+		return faultPrefix + e.Shown
+	case e.IsRequest():
+		return exchange(e.Server, e.Shown, e.ShownReply, d) + r.action(event)
+	case e.Kind != trace.Output:
+		return e.Shown
+	}
+	line := e.Shown
+	match := strings.Index(line, r.Match)
+	wouldCutMatch := d == shortened && match > 0 && match+len(r.Match) > format.RequestLength-2
+	if wouldCutMatch {
+		line = ".." + line[match:]
+	}
+	return "prints " + exchange("", line, "", d)
+}
+
+// exchange describes a request with its reply.
+func exchange(server, request, reply string, d detail) string {
+	if d == shortened {
+		request = format.Shorten(request, format.RequestLength)
+		reply = format.Shorten(reply, replyLength)
+	}
+	return strings.TrimSuffix(format.OnServer(server, request)+" -> "+reply, " -> ")
+}
+
+// action describes what a request did to a lock.
+func (r Run) action(event int) string {
+	switch action, h := r.ActionAt(event); action {
+	case facts.Acquires:
+		return " (acquires)"
+	case facts.AcquiresAndReleases:
+		return " (acquires and releases)"
+	case facts.Releases:
+		return " (releases)"
+	case facts.Removes:
+		return fmt.Sprintf(" (removes w%d's lock)", h.Worker)
+	case facts.GainsAMinority:
+		return " (no majority)"
+	}
+	return ""
+}
+
+// leaseEnd returns the step at which Redis ends a hold, if that is before the last event.
+func (r Run) leaseEnd(h *facts.Hold) (step, bool) {
+	verb, byRedis := map[facts.Ending]string{facts.Expired: "expires", facts.Lost: "is lost"}[h.Ending]
+	if !byRedis || h.To >= r.Events[len(r.Events)-1].At {
+		return step{}, false
+	}
+	what := fmt.Sprintf("%s's %s %s", r.Who(h.Acquire), h.Key, verb)
+	s := step{Step: checker.Step{T: int64(h.To), Who: redisLane, What: what}, weight: essential, event: -1}
+	if r.LockOf(h).IsThrottle() && h.Acquire != r.Evidence.Culprit {
+		s.weight = relevant
+	}
+	return s, true
+}
+
+// overtaken returns the times at which to show the requests that were refused because a later
+// request reached the server first. In the order of sending, a free lock would seem to be refused.
+func (r Run) overtaken() map[int]time.Duration {
+	isAcquire := map[int]bool{}
+	for _, h := range r.Holds {
+		isAcquire[h.Acquire] = true
+	}
+	times := map[int]time.Duration{}
+	latestAcquire := map[trace.Location]int{}
+	for _, a := range r.Accesses {
+		if isAcquire[a.Event] {
+			latestAcquire[a.Location] = a.Event
+			continue
+		}
+		acquire, isHeld := latestAcquire[a.Location]
+		if isHeld && a.Event < acquire && a.Event != r.LastFault().Event && r.IsRefused(a.Event) {
+			times[a.Event] = r.Events[acquire].At + 1
+		}
+	}
+	return times
+}

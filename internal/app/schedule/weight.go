@@ -1,0 +1,70 @@
+package schedule
+
+import "github.com/holdfast-io/holdfast/internal/app/trace"
+
+// weight is how much a step matters. A schedule that is too long drops the lightest steps first.
+type weight int
+
+const (
+	incidental weight = iota
+	background
+	relevant
+	essential
+)
+
+func (r Run) weigh(event int) weight {
+	e := &r.Events[event]
+	switch {
+	case event == r.LastFault().Event, e.Does(trace.Inject | trace.Elect):
+		return essential
+	case e.Does(trace.Wait):
+		return r.weighWait(event)
+	case e.IsStartup() && !r.ChangesHold(event), e.Does(trace.Start):
+		return incidental
+	case e.Kind == trace.Output:
+		return r.weighOutput(event)
+	case e.Kind == trace.Note:
+		return background
+	case e.IsRequest():
+		return r.weighRequest(event)
+	}
+	return relevant
+}
+
+// weighWait leaves out the waits of workers that have yet to begin, or that only poll.
+func (r Run) weighWait(note int) weight {
+	request := note + 1
+	onlyPolls := r.IsRefused(request) && !r.IsLocked(request)
+	if r.Events[request].Request == 1 || onlyPolls {
+		return incidental
+	}
+	return relevant
+}
+
+func (r Run) weighOutput(event int) weight {
+	e := &r.Events[event]
+	isCrashDump := r.Exit(e.Worker).Status != 0 && !e.Got(trace.ErrorMessage)
+	isErrorPage := r.Profile.Workload == trace.Service && e.Got(trace.Markup)
+	isBanner := !r.HasAcquired(e.Worker, event)
+	switch {
+	case e.Got(trace.Duplicate):
+		return essential
+	case e.Got(trace.Detail), isCrashDump, isErrorPage, isBanner:
+		return incidental
+	}
+	return background
+}
+
+func (r Run) weighRequest(event int) weight {
+	switch {
+	case r.Events[event].Got(trace.Retried):
+		return incidental
+	case r.ChangesHold(event):
+		return relevant
+	case r.IsFromFramework(event) && !r.IsLocked(event):
+		return incidental
+	case r.IsFromFramework(event), r.IsVote(event):
+		return background
+	}
+	return relevant
+}

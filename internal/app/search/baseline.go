@@ -1,0 +1,77 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+)
+
+// A baseline may be older than the rule that names a finding, and must keep accepting the finding.
+
+// formerKinds returns the kinds that earlier releases may have given to a finding.
+func (s *state) formerKinds(f *finding.Finding) []causes.ID {
+	switch {
+	case f.Message() == "": // earlier releases reported only broken invariants
+		return nil
+	case f.Kind() == causes.Race && s.learner.HasExpiringKeys(): // they took such keys for leases
+		return []causes.ID{causes.WorkOutlastsLease}
+	}
+	return causes.Lookup(f.Kind()).FormerKinds
+}
+
+// acceptedKind returns the kind under which the baseline has a finding, or "". An entry that
+// another finding has for itself does not count.
+func (s *state) acceptedKind(f *finding.Finding) causes.ID {
+	if s.Accepted == nil {
+		return ""
+	}
+	entry := f.Entry()
+	if s.Accepted(entry) {
+		return f.Kind()
+	}
+	for _, kind := range s.formerKinds(f) {
+		entry.Kind = string(kind)
+		if s.Accepted(entry) && !s.has(kind) {
+			return kind
+		}
+	}
+	return ""
+}
+
+// adoptAcceptedKinds gives the findings the kinds that they have in the baseline.
+func (s *state) adoptAcceptedKinds() {
+	for _, f := range s.findings {
+		if kind := s.acceptedKind(f); kind != "" {
+			f.SetKind(kind)
+		}
+	}
+}
+
+// postpone puts off a new finding in whose run the invariant holds. It may be the harmless
+// beginning of a bug that the baseline has under another fault.
+func (s *state) postpone(f *finding.Finding) (postponed bool) {
+	isHarmlessSymptom := causes.Lookup(f.Kind()).IsSymptom && f.Message() == ""
+	if s.Accepted == nil || s.resumed || !isHarmlessSymptom || s.acceptedKind(f) != "" {
+		return false
+	}
+	if !slices.ContainsFunc(s.postponed, func(other *finding.Finding) bool { return other.Kind() == f.Kind() }) {
+		s.postponed = append(s.postponed, f)
+	}
+	return true
+}
+
+// resume considers the findings that were put off, unless a known finding has turned out to be the same bug.
+func (s *state) resume() error {
+	s.resumed = true
+	for _, f := range s.postponed {
+		isSameBug := func(known *finding.Finding) bool { return known.Violation().Title == f.Violation().Title }
+		if slices.ContainsFunc(s.findings, isSameBug) {
+			continue
+		}
+		if err := s.consider(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}

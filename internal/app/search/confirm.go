@@ -1,0 +1,190 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// has reports whether the search has a finding of a kind.
+func (s *state) has(kind causes.ID) bool {
+	return slices.ContainsFunc(s.findings, func(f *finding.Finding) bool { return f.Kind() == kind })
+}
+
+func isRace(f *finding.Finding) bool { return causes.Lookup(f.Kind()).NeedsOnlyDelay }
+
+// hasRace reports whether the search has found a bug that needs nothing but a delay.
+func (s *state) hasRace() bool { return slices.ContainsFunc(s.findings, isRace) }
+
+// covers reports whether a kind of finding is known, or is likely to be a known bug seen less
+// clearly. A race shows under most faults, because most faults also delay a worker.
+func (s *state) covers(kind causes.ID) bool {
+	isGeneric := kind == causes.Race || kind == causes.Interrupted
+	return s.has(kind) || (isGeneric && s.hasRace())
+}
+
+// counts reports whether a finding is severe enough to fail the test.
+func (s *state) counts(f *finding.Finding) bool { return s.Fenced || f.IsBug() }
+
+// fails reports whether a finding counts, and no baseline accepts it.
+func (s *state) fails(f *finding.Finding) bool { return s.counts(f) && s.acceptedKind(f) == "" }
+
+func (s *state) hasFailed() bool { return slices.ContainsFunc(s.findings, s.fails) }
+
+// isOver reports whether the search has the one finding that the user has asked for.
+func (s *state) isOver() bool { return s.First && s.hasFailed() }
+
+// attempt is a kind of finding under a kind of plan.
+type attempt struct {
+	kind     causes.ID
+	scenario string
+	ordered  bool
+	// firstOfTwo is the first fault of a plan with two.
+	firstOfTwo plan.Kind
+}
+
+// maxAttempts bounds the confirmations of each attempt.
+const maxAttempts = 2
+
+func attemptOf(f *finding.Finding) attempt {
+	a := attempt{kind: f.Kind(), scenario: f.Plan.Scenario(), ordered: f.Plan.Ordered}
+	if len(f.Plan.Faults) > 1 {
+		a.firstOfTwo = f.Plan.Faults[0].Kind
+	}
+	return a
+}
+
+// consider confirms a finding and adds it, unless it is nil or its kind is known.
+func (s *state) consider(f *finding.Finding) error {
+	if f == nil {
+		return nil
+	}
+	if !judge.Has(s.coverage.Unreported, f.Entry()) {
+		s.coverage.Unreported = append(s.coverage.Unreported, f.Entry())
+	}
+	if s.covers(f.Kind()) || s.attempts[attemptOf(f)] == maxAttempts || s.postpone(f) {
+		return nil
+	}
+	s.attempts[attemptOf(f)]++
+	confirmed, err := s.confirm(f)
+	if confirmed != nil && !s.covers(confirmed.Kind()) {
+		s.add(confirmed)
+	}
+	return err
+}
+
+func (s *state) add(f *finding.Finding) {
+	f.Run.Repeat = s.Replay(&f.Plan)
+	if isRace(f) {
+		isGeneric := func(known *finding.Finding) bool { return known.Kind() == causes.Race }
+		s.findings = slices.DeleteFunc(s.findings, isGeneric)
+	}
+	s.findings = append(s.findings, f)
+	if s.Found != nil && s.fails(f) {
+		s.Found(f)
+	}
+}
+
+// confirm repeats a failure without shortcuts. It returns nil if the failure does not occur again.
+// A finding that will be shown in full is shrunk first, and gets source lines.
+func (s *state) confirm(f *finding.Finding) (*finding.Finding, error) {
+	var jobs []Job
+	if s.counts(f) || s.Limits {
+		smallest, err := s.shrink(f)
+		if err != nil {
+			return s.unconfirmed(f), err
+		}
+		if smallest.String() != f.Plan.String() {
+			jobs = append(jobs, Job{Plan: smallest, Fresh: true, Locate: true})
+		}
+		jobs = append(jobs, Job{Plan: f.Plan, Fresh: true, Locate: true})
+	}
+	// Looking for source lines may itself change the order of threads.
+	jobs = append(jobs, Job{Plan: f.Plan, Fresh: true})
+	for _, j := range jobs {
+		confirmed, o, err := s.runForReport(j)
+		if err != nil {
+			return s.unconfirmed(f), err
+		}
+		if confirmed == nil {
+			continue
+		}
+		if ok, err := s.checkIsSteady(confirmed, o); !ok && s.ctx.Err() == nil {
+			return nil, err
+		}
+		return confirmed, nil
+	}
+	if err := s.verifyShortcuts(f.Plan); err != nil {
+		return nil, err
+	}
+	s.notRepeated(f, "a failure did not occur again")
+	return nil, nil
+}
+
+// unconfirmed returns a finding whose confirmation the user has interrupted, and otherwise nil.
+func (s *state) unconfirmed(f *finding.Finding) *finding.Finding {
+	if s.ctx.Err() == nil {
+		return nil
+	}
+	f.Run.Checks[0].Violations[0].Summary += " The search was interrupted before a fresh start could confirm this."
+	return f
+}
+
+// runForReport runs a job, and returns its finding as a report shows it, or nil.
+func (s *state) runForReport(j Job) (*finding.Finding, *outcome, error) {
+	o, err := s.observe(j)
+	if err != nil {
+		return nil, nil, err
+	}
+	f := o.finding()
+	if f != nil && (j.Locate || s.counts(f)) {
+		f.Illustrate(o.facts)
+	}
+	return f, o, nil
+}
+
+// checkIsSteady reports whether the check's failure depends on the plan: the check fails once more,
+// and then passes where it has passed before. Otherwise it fails by chance, or data is left over
+// from other runs.
+func (s *state) checkIsSteady(f *finding.Finding, o *outcome) (bool, error) {
+	checkHasFailed := o.IsBroken() && !o.PrintedTwice()
+	if !checkHasFailed || !s.counts(f) {
+		return true, nil
+	}
+	again, err := s.observe(Job{Plan: f.Plan})
+	if err != nil {
+		return false, err
+	}
+	if holds(again) {
+		if err = s.verifyShortcuts(f.Plan); err == nil {
+			s.notRepeated(f, "the check both failed and passed")
+		}
+		return false, err
+	}
+	if s.control == nil {
+		return true, nil
+	}
+	control, err := s.observe(Job{Plan: *s.control})
+	if err == nil && control.IsBroken() {
+		s.unproven = unrepeatable + "the check has passed without a fault, and now fails in the same run: " +
+			format.OneLine(control.Broken)
+		return false, errStop
+	}
+	return err == nil, err
+}
+
+const unrepeatable = "equal runs have different results, perhaps because the setup does not reset all data: "
+
+// notRepeated records that a failure occurs only sometimes.
+func (s *state) notRepeated(f *finding.Finding, what string) {
+	text := what + " in " + s.Replay(&f.Plan)
+	if s.counts(f) {
+		s.unproven = unrepeatable + text
+	} else {
+		s.omit("a design limit that was not confirmed: " + text)
+	}
+}

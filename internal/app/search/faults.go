@@ -1,0 +1,200 @@
+package search
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// nearPoints is how many requests get their faults first.
+const nearPoints = 30
+
+// injectFaults runs the phases of the search. The phases that are likeliest to show a bug come first.
+func (s *state) injectFaults(points []point) error {
+	s.coverage.Requests = len(points)
+	if len(points) == 0 {
+		return nil
+	}
+	split := min(len(points), nearPoints)
+	near := s.shard(s.planner.singleFaults(points[:split]))
+	far := s.shard(s.planner.singleFaults(points[split:]))
+	showsOnlyLimit := func(p plan.Plan) bool { return p.Has(plan.Failover) && !s.Fenced }
+	mayShowBug := func(p plan.Plan) bool { return !showsOnlyLimit(p) }
+	err := inSequence(
+		func() error { return s.runPlans(filter(near, mayShowBug)) },
+		func() error { return s.runPlans(s.planner.timeoutPlans(points, s.timeouts)) },
+		s.searchOrders,
+		s.searchExpiries,
+		func() error { return s.runPlans(filter(far, mayShowBug)) },
+		s.injectInRecovery,
+		func() error { return s.runPlans(filter(slices.Concat(near, far), showsOnlyLimit)) },
+		func() error { return s.runPlans(s.shard(s.planner.clockPlans(points))) },
+		func() error { return s.verifyPass(near) },
+	)
+	if err != nil {
+		return err
+	}
+	s.coverage.Complete = s.problem == nil
+	return s.injectPairs()
+}
+
+func filter(plans []plan.Plan, keep func(plan.Plan) bool) []plan.Plan {
+	return slices.DeleteFunc(slices.Clone(plans), func(p plan.Plan) bool { return !keep(p) })
+}
+
+// shard returns the plans that are this search's to run.
+func (s *state) shard(all []plan.Plan) (plans []plan.Plan) {
+	for i, p := range all {
+		if s.Shards <= 1 || i%s.Shards == s.Shard-1 {
+			plans = append(plans, p)
+		}
+	}
+	return plans
+}
+
+// verifyPass makes sure that a pass does not rest on shortcuts that change runs with faults.
+func (s *state) verifyPass(plans []plan.Plan) error {
+	if s.problem != nil || s.hasFailed() {
+		return nil
+	}
+	return s.noteAbandoned(s.shortcuts.VerifyPass(s.ctx, s.profile, plans, s.Deadline))
+}
+
+// A batch is judged together. Findings are taken in the order of their plans, so that they do not
+// depend on which process finishes first. The first batches are small, so that a finding comes early.
+const firstBatchSize, maxBatchSize = 4, 12
+
+func (s *state) runPlans(plans []plan.Plan) error {
+	for size := firstBatchSize; ; size = min(size+2, maxBatchSize) {
+		plans = filter(plans, s.isWorthRunning)
+		if len(plans) == 0 {
+			return nil
+		}
+		s.announce(len(plans))
+		batch := plans[:min(len(plans), size)]
+		// Some old clients spin on a closed connection, which takes long to detect. One run shows that.
+		if i := slices.IndexFunc(batch, plan.Plan.Disconnects); i >= 0 && !s.disconnected {
+			batch, s.disconnected = batch[:i+1], true
+		}
+		if err := s.runBatch(batch); err != nil {
+			return err
+		}
+		plans = plans[len(batch):]
+	}
+}
+
+// isWorthRunning reports whether a plan can show something that is new, and that would be noticed.
+func (s *state) isWorthRunning(p plan.Plan) bool {
+	switch {
+	case p.Disconnects():
+		return s.problem == nil
+	case p.Has(plan.Failover):
+		return !s.alone.Unchecked && !s.has(causes.Failover)
+	case p.Has(plan.ClockAhead): // the clock would be blamed for a bug that needs only the plan's pause
+		needsOnlyBriefPause := func(f *finding.Finding) bool {
+			return f.Plan.Last().For == trace.BriefPause || (f.Plan.Ordered && f.IsBug())
+		}
+		return !s.alone.Unchecked && !s.has(causes.ClockAhead) && !slices.ContainsFunc(s.findings, needsOnlyBriefPause)
+	}
+	return true
+}
+
+func (s *state) runBatch(plans []plan.Plan) error {
+	if s.outOfTime() {
+		return errStop
+	}
+	batch := Batch{Profile: s.profile, Deadline: s.Deadline, Done: s.countRun}
+	for _, p := range plans {
+		batch.Jobs = append(batch.Jobs, Job{Plan: p})
+	}
+	var stop error
+	for i, t := range s.runner.Run(s.ctx, batch) {
+		wasCutShort := t == nil || (s.ctx.Err() != nil && cmp.Or(t.Unknown, t.Error) != "")
+		if wasCutShort {
+			s.abandoned, stop = true, errStop
+			continue
+		}
+		err := s.addFaultRun(s.judge(plans[i], t))
+		if errors.Is(err, ErrRestart) {
+			return err
+		}
+		if s.isOver() {
+			return errStop
+		}
+		stop = cmp.Or(stop, err) // the rest of the batch may still have findings
+	}
+	return stop
+}
+
+func (s *state) addFaultRun(o *outcome) error {
+	s.addEvidence(o)
+	s.addCoverage(o)
+	switch {
+	case !o.provesNothing():
+		s.followUp(o)
+		return s.consider(o.finding())
+	case s.problem == nil:
+		if err := s.giveUp(o, Job{Plan: o.plan}); s.problem == nil || !o.plan.Disconnects() {
+			return err
+		}
+		// The search cannot pass any more, but other faults may still show a bug.
+		s.omit("further lost requests and replies, after one that had no verdict")
+	case !o.plan.Disconnects():
+		return errStop
+	}
+	return nil
+}
+
+// addCoverage counts a run with a fault.
+func (s *state) addCoverage(o *outcome) {
+	switch {
+	case o.result().Figures[finding.FigureStruck] == 0:
+		s.coverage.Missed++
+	case o.plan.IsPair():
+		s.coverage.Pairs++
+	default:
+		s.coverage.Faults[o.plan.Scenario()]++
+	}
+}
+
+// followUp notes what a run with a fault suggests for later phases.
+func (s *state) followUp(o *outcome) {
+	if timeout := timeoutOf(o.Trace); timeout > 0 {
+		kind := o.Events[o.LastFault().Event].Kind
+		s.timeouts[kind] = min(timeout, cmp.Or(s.timeouts[kind], trace.Forever))
+	}
+	if o.IsBroken() || o.kind() != "" {
+		return
+	}
+	s.second.collect(o)
+	if o.facts.InRedis().HasUnreportedWrite() {
+		s.omit("the writes of a holder whose lease has ended: it fails before it prints what --once looks for. " +
+			"Judge the data with --check")
+	}
+}
+
+// timeoutOf returns after how long a worker stopped waiting for a slow reply, or 0.
+func timeoutOf(t *trace.Trace) time.Duration {
+	fault := t.LastFault()
+	if !fault.Is(trace.SlowReply) || t.Shared {
+		return 0
+	}
+	call := &t.Events[fault.Event]
+	end := min(t.Exit(call.Worker).At, cmp.Or(t.HungUp, trace.Forever))
+	for i := fault.Event + 1; i < len(t.Events); i++ {
+		e := &t.Events[i]
+		if givesUp := e.Kind == trace.Response || e.Got(trace.Exception); givesUp && e.Worker == call.Worker {
+			end = min(end, e.At)
+		}
+	}
+	if waited := end - call.At; waited > 2*trace.BriefPause && waited < fault.For {
+		return waited
+	}
+	return 0
+}

@@ -1,0 +1,123 @@
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+const matchAdvice = "let --once match only the words that name the work, " +
+	"without a time, a random ID or the worker's name"
+
+// weighMatches finds out whether --once would see work that is done twice. It would not if the
+// matches include something that differs each time. The first run has one worker.
+func (s *state) weighMatches(runs []*outcome) error {
+	if len(s.findings) > 0 || s.unproven != "" {
+		return nil
+	}
+	alone := runs[0]
+	again, err := s.repeatWork(alone)
+	if err != nil {
+		return err
+	}
+	if again != nil && !shareAMatch(alone.Matches, again.Matches) {
+		pair := quotePair(alone.Matches[0], again.Matches[0])
+		if exchangeTheSame(s.examine(alone), s.examine(again)) {
+			s.doubt = cmp.Or(s.doubt, "--once cannot see a duplicate, because the same work is printed "+
+				"differently each time: "+pair+". To fix that, "+matchAdvice)
+		} else {
+			s.omitLookalikes(pair)
+		}
+		return nil
+	}
+	for _, o := range runs {
+		if pair := lookalikes(o.Matches); pair != "" {
+			s.omitLookalikes(pair)
+			break
+		}
+	}
+	return nil
+}
+
+func (s *state) omitLookalikes(pair string) {
+	s.omit("duplicates that are printed differently: --once takes " + pair + " for different work. " +
+		"If it is the same, " + matchAdvice)
+}
+
+func quotePair(a, b trace.Match) string {
+	const maxLength = 200
+	return fmt.Sprintf("%.*q and %.*q", maxLength, a.Shown, maxLength, b.Shown)
+}
+
+// repeatWork runs one worker again on the same data, a moment later and with other random numbers.
+// It returns nil if the matches give no reason for that, or if the run cannot be compared.
+func (s *state) repeatWork(alone *outcome) (*outcome, error) {
+	// nudge changes a precise timestamp, but hardly the second or the slot of a schedule.
+	const nudge = 3 * time.Millisecond
+	if len(alone.Matches) == 0 || !alone.Matches[0].Invented {
+		return nil, nil
+	}
+	later := plan.Plan{Starts: []time.Duration{nudge}, Stop: alone.Stop + nudge}
+	again, err := s.execute(Job{Plan: later, Fresh: true, Reseeded: true})
+	if err != nil || len(again.Matches) == 0 {
+		return nil, err
+	}
+	return again, nil
+}
+
+func shareAMatch(a, b []trace.Match) bool {
+	return slices.ContainsFunc(a, func(m trace.Match) bool {
+		return slices.ContainsFunc(b, func(other trace.Match) bool { return other.Content == m.Content })
+	})
+}
+
+// lookalikes quotes two matches of different workers that seem to name the same work, or returns "".
+func lookalikes(matches []trace.Match) string {
+	first := map[trace.Hash]trace.Match{}
+	for _, m := range matches {
+		other, ok := first[m.Work]
+		if !ok {
+			first[m.Work] = m
+		} else if other.Worker != m.Worker && other.Content != m.Content { // a response may repeat a server's line
+			return quotePair(other, m)
+		}
+	}
+	return ""
+}
+
+// exchange is a request with its reply.
+type exchange struct {
+	content, reply trace.Hash
+	// lock replaces both for a lock that is released, because its random token is no data.
+	lock   trace.Key
+	opaque bool
+}
+
+// exchangeTheSame reports whether two runs are known to have the same requests and replies. What
+// differs between them has then stayed in the worker, so no other worker can print it.
+func exchangeTheSame(a, b *facts.Facts) bool {
+	return slices.EqualFunc(exchanges(a), exchanges(b), func(x, y exchange) bool { return x == y && !x.opaque })
+}
+
+// exchanges returns the requests of a run, without the loading of scripts.
+func exchanges(f *facts.Facts) (all []exchange) {
+	for i := range f.Events {
+		switch e, lock := &f.Events[i], f.LockAt(i); {
+		case !e.IsRequest(), e.Got(trace.NoScript):
+		case f.TouchesLock(i) && f.Profile.Locks[lock.Pattern].Released && touchesOnly(f, i, lock):
+			all = append(all, exchange{lock: lock})
+		default:
+			all = append(all, exchange{content: e.Content, reply: e.Reply, opaque: e.Opaque})
+		}
+	}
+	return all
+}
+
+func touchesOnly(f *facts.Facts, event int, key trace.Key) bool {
+	return !slices.ContainsFunc(f.Accesses, func(a trace.Access) bool { return a.Event == event && a.Key != key })
+}

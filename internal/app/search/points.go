@@ -1,0 +1,184 @@
+package search
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// point is a request at which faults are injected.
+type point struct {
+	// The facts are about the locks in Redis of a run that has made the request, and plan is its plan.
+	*facts.Facts
+	plan  plan.Plan
+	event int
+	// repeated is true if an equal request of another run gets all faults.
+	repeated bool
+}
+
+// at returns another point of the same run.
+func (p point) at(event int) point { return point{Facts: p.Facts, plan: p.plan, event: event} }
+
+func (p point) request() *trace.Event { return &p.Events[p.event] }
+
+// isAlone reports whether the point is from a run of one worker, so that a plan can choose when
+// the other workers come.
+func (p point) isAlone() bool { return p.Workers == 1 }
+
+// pointsOf returns one request of each class in some runs, and also the last of a worker's repeated
+// writes. The requests around locks come first.
+func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
+	seen := map[class]bool{}
+	for _, o := range runs {
+		run := point{Facts: facts.Examine(o.Trace, n.profile).InRedis(), plan: o.plan}
+		first, last := map[class]int{}, map[class]int{}
+		for i := range run.Events {
+			p := run.at(i)
+			if !p.isTarget() {
+				continue
+			}
+			c, e := p.class(), p.request()
+			if !seen[c] {
+				seen[c] = true
+				first[c] = i
+			} else if k, ok := first[c]; ok && run.Events[k].Worker == e.Worker && e.Works() && !run.IsRefused(i) {
+				last[c] = i
+			}
+		}
+		events := slices.AppendSeq(slices.Collect(maps.Values(first)), maps.Values(last))
+		slices.Sort(events)
+		for _, i := range events {
+			kept = append(kept, run.at(i))
+		}
+	}
+	slices.SortStableFunc(kept, func(a, b point) int { return a.remoteness() - b.remoteness() })
+	return kept
+}
+
+// isTurn reports whether an event is a request that a plan can count on. Only the first worker has
+// to load a script.
+func isTurn(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() && !e.Got(trace.NoScript) }
+
+// isTarget reports whether the event is a request of the user's code, or a write under a lock.
+func (p point) isTarget() bool {
+	if !isTurn(p.request()) {
+		return false
+	}
+	return !p.IsFromFramework(p.event) || (p.request().Write && p.IsLocked(p.event))
+}
+
+// class is equal for requests at which a fault is likely to have the same effect.
+type class struct {
+	line string
+	site trace.Hash
+	// shape tells the requests about one lock apart.
+	shape   trace.Hash
+	refused bool
+	action  facts.Action
+	// victim is the worker whose lock the request removes.
+	victim int
+}
+
+func (p point) class() class {
+	e := p.request()
+	action, h := p.ActionAt(p.event)
+	c := class{line: e.Line, site: e.Site, refused: p.IsRefused(p.event), action: action}
+	if p.TouchesLock(p.event) {
+		c.shape = e.Shape
+	}
+	if action == facts.Removes {
+		c.victim = h.Worker
+	}
+	return c
+}
+
+// remoteness is 0 for a request around a lock, 1 for other user code, and 2 for the rest.
+func (p point) remoteness() int {
+	switch {
+	case p.TouchesLock(p.event) || p.IsLocked(p.event):
+		return 0
+	case p.request().Line != "":
+		return 1
+	}
+	return 2
+}
+
+// hold returns the hold whose lease a pause at the point would end first, or nil.
+func (p point) hold() *facts.Hold {
+	holds := p.HeldAt(p.event)
+	if len(holds) == 0 {
+		return nil
+	}
+	return slices.MinFunc(holds, func(a, b *facts.Hold) int {
+		return cmp.Compare(cmp.Or(a.TTL, trace.Forever), cmp.Or(b.TTL, trace.Forever))
+	})
+}
+
+// lease returns the TTL of the point's hold, or else the application's usual lease.
+func (p point) lease() time.Duration {
+	if h := p.hold(); h != nil && h.TTL > 0 {
+		return h.TTL
+	}
+	return p.Profile.Lease()
+}
+
+// afterLease returns a time that is safely longer than a lease.
+func afterLease(lease time.Duration) time.Duration { return lease * 21 / 20 }
+
+// hasFinished reports whether a holder makes no further write before its release.
+func (p point) hasFinished(h *facts.Hold) bool {
+	for i := p.event + 1; i < h.End; i++ {
+		if p.Events[i].Write && p.IsWork(i) {
+			return false
+		}
+	}
+	return p.event < h.End || !p.followsReply()
+}
+
+// renews reports whether the request extends a lease.
+func (p point) renews() bool {
+	e, h := p.request(), p.hold()
+	if h == nil || e.At <= h.From+trace.BriefPause {
+		return false
+	}
+	return slices.ContainsFunc(h.Leases, func(l facts.Lease) bool { return l.From > e.At && l.From <= e.Answered })
+}
+
+// renewalWithin returns the time of the holder's first renewal, from the point on, after which it
+// finishes within a grace period. An earlier SIGTERM would only get it killed, which does no harm.
+func (p point) renewalWithin(grace time.Duration) time.Duration {
+	h := p.hold()
+	for i := p.event; i < h.End; i++ {
+		if e := &p.Events[i]; e.Worker == h.Worker && e.At+grace > h.To && p.at(i).renews() {
+			return e.At
+		}
+	}
+	return p.request().At
+}
+
+// followsReply reports whether the worker sends the request as soon as it has the previous reply.
+// A pause before this request is then a pause after the previous request.
+func (p point) followsReply() bool {
+	previous := p.PreviousRequest(p.event)
+	return previous != nil && previous.Kind != trace.File && previous.Answered == p.request().At
+}
+
+// lead returns how long a worker takes from its start to its first request.
+func (p point) lead() time.Duration {
+	return p.Events[p.Find(func(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() })].At
+}
+
+// storedLease returns how far ahead the deadline lies that the holder has sent with its acquire, or 0.
+func (p point) storedLease() (lease time.Duration) {
+	if h := p.hold(); h != nil {
+		for _, deadline := range p.Events[h.Acquire].Times {
+			lease = max(lease, time.UnixMilli(deadline).Sub(p.TimeOfDay(h.From)))
+		}
+	}
+	return lease
+}

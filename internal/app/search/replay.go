@@ -1,0 +1,90 @@
+package search
+
+import (
+	"fmt"
+
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// replay runs the one plan that the user has asked for.
+func (s *state) replay(p plan.Plan) error {
+	const advice = "If the program has changed, search again without --plan"
+	if s.planner.ends() && p.Stop < s.profile.Duration {
+		s.unproven = fmt.Sprintf("the plan stops the workers after %s, and one alone needs %s. "+
+			"Search again without --plan", format.Seconds(p.Stop), format.Seconds(s.profile.Duration))
+		return nil
+	}
+	f, o, err := s.runForReport(Job{Plan: p, Fresh: true, Locate: true})
+	if err != nil {
+		return err
+	}
+	s.coverage.Workers = len(p.Starts)
+	switch {
+	case f != nil:
+		if ok, err := s.checkIsSteady(f, o); !ok {
+			return err
+		}
+		s.add(f)
+	case p.Ordered:
+		s.coverage.Orders = &judge.Orders{Runs: 1, Gap: "the plan names one"}
+	case o.Missed && p.IsPair():
+		s.unproven = "one of the plan's faults was never injected. " + advice
+	case o.Missed:
+		s.unproven = fmt.Sprintf("the plan's fault was never injected, because w%d did not get that far. %s",
+			p.Last().Worker, advice)
+	}
+	if len(p.Faults) > 0 && !o.Missed {
+		s.addCoverage(o)
+		if !p.IsPair() {
+			s.coverage.Requests = 1
+		}
+	}
+	return nil
+}
+
+// SavedPlan is a plan with which an earlier version of the program has failed.
+type SavedPlan struct {
+	plan.Plan
+	File string
+}
+
+// injectWithSaved runs the saved plans first. With a baseline they run last: a baseline accepts a
+// bug under the fault at which the search meets it, and a saved plan may show it under another.
+func (s *state) injectWithSaved(points []point) error {
+	inject := func() error { return s.injectFaults(points) }
+	if s.Accepted != nil {
+		return inSequence(inject, s.runSaved)
+	}
+	return inSequence(s.runSaved, inject)
+}
+
+// runSaved runs the saved plans. A plan that no longer fits the program is reported, and does not
+// make the result unknown.
+func (s *state) runSaved() error {
+	for _, saved := range s.Saved {
+		stale := "the saved plan " + saved.File + ": it no longer fits the program, so it can be deleted"
+		if len(saved.Starts) < s.profile.Needed {
+			s.omit(stale)
+			continue
+		}
+		o, err := s.execute(Job{Plan: s.planner.refit(saved.Plan)})
+		if err != nil {
+			return err
+		}
+		s.countRun()
+		if o.provesNothing() || o.Missed {
+			s.omit(stale)
+			continue
+		}
+		s.addEvidence(o)
+		if err := s.consider(o.finding()); err != nil {
+			return err
+		}
+		if s.isOver() {
+			return errStop
+		}
+	}
+	return nil
+}

@@ -1,0 +1,146 @@
+package search
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// length is how long a delay is. For any other fault, it is when the other workers come.
+type length int
+
+const (
+	brief length = iota // shorter than any timeout
+	short               // shorter than the lease
+	long                // longer than the lease
+)
+
+// round is one fault, which is tried at all points.
+type round struct {
+	kind   plan.Kind
+	length length
+}
+
+// The rounds in the order in which they are tried. The rounds that leave leases alone come first,
+// so that a bug is shown with the mildest fault.
+var (
+	pauseRounds = []round{
+		{plan.PauseAfter, brief}, {plan.PauseBefore, brief}, {plan.PauseAfter, short}, {plan.PauseBefore, short},
+	}
+	laterRounds = []round{
+		{plan.LoseReply, short}, {plan.LoseRequest, short}, {plan.Terminate, short}, {plan.SlowCall, short},
+		{plan.Crash, short}, {plan.Crash, long}, {plan.LoseReply, long}, {plan.LoseRequest, long},
+		{plan.Terminate, long}, {plan.PauseAfter, long}, {plan.PauseBefore, long}, {plan.SlowCall, long},
+		{plan.Outage, short}, {plan.Election, short}, {plan.Failover, short},
+	}
+)
+
+// handOvers are the rounds in which a lock changes hands. A repeated point gets only these.
+var handOvers = []round{{plan.Terminate, short}, {plan.Crash, long}, {plan.PauseAfter, long}}
+
+// applies reports whether a round's fault is worth a run at a point.
+func (n *planner) applies(r round, p point) bool {
+	if p.repeated && !slices.Contains(handOvers, r) {
+		return false
+	}
+	if r.kind.Delays() && !n.delayApplies(r, p) {
+		return false
+	}
+	e, isHeld, isLong := p.request(), p.IsLocked(p.event), r.length == long
+	concernsRedis := e.Kind == trace.Redis && (isHeld || e.Write)
+	switch r.kind {
+	case plan.PauseBefore: // a file is accessed after its request is recorded, so it has PauseAfter
+		return e.Kind != trace.File && !p.followsReply()
+	case plan.SlowCall:
+		wouldOnlyTimeOut := e.Kind == trace.Redis && isLong
+		return e.Kind != trace.File && isHeld && !wouldOnlyTimeOut
+	case plan.LoseRequest, plan.LoseReply:
+		return lossApplies(r, p)
+	case plan.Crash:
+		waitersMustTakeOver := n.profile.Needed == 1 && p.isAlone()
+		return (e.Works() || isHeld) && (isLong || waitersMustTakeOver)
+	case plan.Terminate:
+		return n.handlesSIGTERM && terminationApplies(r, p)
+	case plan.Failover:
+		return e.Kind == trace.Redis && isHeld && e.Write
+	case plan.Election:
+		return concernsRedis && e.Server == "" && n.deployment.Elects()
+	case plan.Outage:
+		return concernsRedis && n.deployment.MayStop(e.Server)
+	}
+	return true
+}
+
+func (n *planner) delayApplies(r round, p point) bool {
+	delay := n.delay(p, r.length)
+	switch {
+	case delay <= 0:
+		return false
+	case r.length == long:
+		fitsRun := n.ends() || delay <= plan.MaxDelay
+		return p.IsLocked(p.event) && fitsRun
+	case r.length == brief:
+		onlyDelaysStart := r.kind == plan.PauseBefore && p.PreviousRequest(p.event) == nil
+		return !p.IsRefused(p.event) && !p.IsFromFramework(p.event) && !onlyDelaysStart
+	}
+	return true
+}
+
+// lossApplies tries only one loss for a read, because a lost read and a lost reply to it look the
+// same to everybody.
+func lossApplies(r round, p point) bool {
+	e := p.request()
+	switch {
+	case e.Kind == trace.File, r.length == long && !p.isAlone():
+		return false
+	case r.kind == plan.LoseReply:
+		return e.Write || e.MayWrite
+	}
+	return e.Works() || r.length != long
+}
+
+func terminationApplies(r round, p point) bool {
+	h := p.hold()
+	switch {
+	case h == nil: // a waiter may clean up a lock that is not its own
+		return r.length != long && p.IsRefused(p.event)
+	case r.length == long:
+		return len(h.Leases) > 1 && p.isAlone()
+	}
+	return true
+}
+
+// delay returns the time of a length at a point, or 0 if there is none.
+func (n *planner) delay(p point, l length) time.Duration {
+	// slack is the longest delay that the lease survives, and beyond is a delay that it does not.
+	slack, beyond := p.lease()*3/10, p.lease()*12/10
+	if h := p.hold(); h != nil && h.TTL > 0 {
+		slack = min(h.Slack(p.request().At)*9/10, max(time.Minute, h.TTL/10))
+	}
+	if n.ends() {
+		beyond += n.profile.Duration
+	}
+	if len(n.profile.Locks) == 0 {
+		slack, beyond = time.Second/2, 0
+	}
+	switch {
+	case l == long:
+		return min(beyond, plan.MaxTime/4).Round(time.Millisecond)
+	case l == short:
+		return min(slack, plan.MaxDelay).Round(time.Millisecond)
+	case slack > 2*trace.BriefPause:
+		return trace.BriefPause
+	}
+	return 0
+}
+
+// outage returns how long a server is down. That is beyond the lease if the lock is meant to do
+// without the server.
+func (n *planner) outage(p point) time.Duration {
+	if p.IsVote(p.event) {
+		return min(n.delay(p, long), plan.MaxDelay)
+	}
+	return max(n.delay(p, short), 10*time.Millisecond)
+}

@@ -1,0 +1,69 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Job is one run that the search asks for.
+type Job struct {
+	Plan plan.Plan
+	// Fresh forbids all shortcuts.
+	Fresh bool `json:",omitempty"`
+	// Locate asks for source lines even where they are costly.
+	Locate bool `json:",omitempty"`
+	// Reseeded gives the workers other random numbers, but not the setup.
+	Reseeded bool `json:",omitempty"`
+}
+
+// Batch is a list of jobs that may run in parallel.
+type Batch struct {
+	Jobs []Job
+	// Profile is what the search knows about the application so far.
+	Profile *facts.Profile
+	// Deadline, if set, is when no further job starts.
+	Deadline time.Time
+	// Done, if set, is called after each run, one at a time.
+	Done func()
+}
+
+// Runner executes runs.
+type Runner interface {
+	// Run returns the trace of each job. A trace is nil if the deadline or ctx has prevented its run.
+	Run(ctx context.Context, b Batch) []*trace.Trace
+}
+
+// Shortcuts is implemented by a runner whose runs may differ from fresh runs. A shortcut must never
+// change a verdict, so the search has the runner test its shortcuts wherever a verdict rests on them.
+// Each method returns nil, [ErrRestart] or [ErrAbandoned].
+type Shortcuts interface {
+	// Calibrate chooses the shortcuts that the application allows, with a plan without faults.
+	Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan, deadline time.Time) error
+	// Verify compares the run of a plan with a fresh run.
+	Verify(ctx context.Context, p *facts.Profile, suspect plan.Plan) error
+	// VerifyPass tests the shortcuts on which a pass would rest, with a sample of the plans.
+	VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.Plan, deadline time.Time) error
+}
+
+var (
+	// ErrRestart means that a shortcut has been given up, so that the runs so far prove nothing.
+	ErrRestart = errors.New("a shortcut has changed a run")
+	// ErrAbandoned means that the deadline or the context has prevented a run.
+	ErrAbandoned = errors.New("a run was prevented")
+)
+
+// noShortcuts stands in for a runner that takes none.
+type noShortcuts struct{}
+
+func (noShortcuts) Calibrate(context.Context, *facts.Profile, plan.Plan, time.Time) error { return nil }
+
+func (noShortcuts) Verify(context.Context, *facts.Profile, plan.Plan) error { return nil }
+
+func (noShortcuts) VerifyPass(context.Context, *facts.Profile, []plan.Plan, time.Time) error {
+	return nil
+}

@@ -1,0 +1,202 @@
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+const (
+	// maxRecoveryRuns bounds the runs with a second fault in code that only a fault reaches.
+	maxRecoveryRuns = 30
+	// maxPairRuns bounds the other runs with two faults, unless the search has a deadline.
+	maxPairRuns = 300
+)
+
+// secondFaults collects the plans that add a fault to a run with one fault.
+type secondFaults struct {
+	planner *planner
+	// anywhere is true if all requests get second faults.
+	anywhere bool
+	// knownSites and knownCode have the requests of the runs without faults.
+	knownSites map[trace.Hash]bool
+	knownCode  map[code]bool
+	// tried has the purposes of the plans that have been collected, and planned has the plans.
+	tried   map[purpose]bool
+	planned map[string]bool
+	// recovery has the second faults in code that only a fault reaches. pairs has all others.
+	recovery, pairs []plan.Plan
+}
+
+// code identifies a request by the place in the program that makes it.
+type code struct {
+	line string
+	site trace.Hash
+}
+
+// purpose is equal for plans that are likely to show the same.
+type purpose struct {
+	// target is a [code], a [retry] or a [pair].
+	target any
+	round  round
+	// hasNewcomer is true if a worker starts after the second fault. Such a plan can show more
+	// than a plan in which all workers have started.
+	hasNewcomer bool
+}
+
+// retry is the repetition of a request whose reply was lost.
+type retry code
+
+// pair is any request after a first fault.
+type pair struct {
+	firstKind                 plan.Kind
+	firstSite                 trace.Hash
+	outlastsLease, sameWorker bool
+	second                    class
+}
+
+func newSecondFaults(n *planner, anywhere bool) secondFaults {
+	return secondFaults{
+		planner: n, anywhere: anywhere,
+		knownSites: map[trace.Hash]bool{}, knownCode: map[code]bool{},
+		tried: map[purpose]bool{}, planned: map[string]bool{},
+	}
+}
+
+func (c *secondFaults) learn(calm *trace.Trace) {
+	for i := range calm.Events {
+		if e := &calm.Events[i]; e.IsRequest() {
+			c.knownSites[e.Site] = true
+			c.knownCode[code{e.Line, e.Site}] = true
+		}
+	}
+}
+
+// collect adds the plans that follow from a run which has passed.
+func (c *secondFaults) collect(o *outcome) {
+	fault := o.plan.Last()
+	if len(o.plan.Faults) != 1 || !fault.Kind.HitsWorker() || o.Missed || o.Shared {
+		return
+	}
+	run := point{Facts: o.facts.InRedis(), plan: o.plan}
+	struck := o.LastFault().Event
+	first, wasRetried := &o.Events[struck], false
+	for i := struck + 1; i < len(o.Events); i++ {
+		p, e := run.at(i), &o.Events[i]
+		isUsersRequest := isTurn(e) && e.Worker <= o.Workers && !run.IsBrokerTraffic(i)
+		if !isUsersRequest || !(e.Write || c.anywhere) {
+			continue
+		}
+		sameWorker := e.Worker == first.Worker
+		isRetry := !wasRetried && fault.Kind == plan.LoseReply && sameWorker && e.Content == first.Content
+		wasRetried = wasRetried || isRetry
+		switch place := (code{e.Line, e.Site}); {
+		case !e.Write:
+		case c.isRecovery(p):
+			c.add(&c.recovery, place, p, c.rounds())
+		case isRetry && run.Profile.Fenced && !run.TouchesLock(i):
+			c.add(&c.recovery, retry(place), p, []round{{plan.PauseBefore, long}})
+		}
+		if c.anywhere && (e.Works() || run.IsLocked(i)) {
+			target := pair{fault.Kind, first.Site, fault.For > run.Profile.Lease(), sameWorker, p.class()}
+			c.add(&c.pairs, target, p, c.rounds())
+		}
+	}
+}
+
+// isRecovery reports whether only a fault leads to a request. A usual request about a lock does not
+// count, from whichever line it comes.
+func (c *secondFaults) isRecovery(p point) bool {
+	e := p.request()
+	isUsualLocking := p.TouchesLock(p.event) && c.knownSites[e.Site]
+	return !c.knownCode[code{e.Line, e.Site}] && !isUsualLocking
+}
+
+// rounds returns the second faults. The end of a lease is worth a run only if the data is fenced.
+func (c *secondFaults) rounds() []round {
+	all := []round{{plan.Crash, long}, {plan.LoseReply, long}, {plan.PauseBefore, short}}
+	if c.planner.profile.Fenced {
+		all = append(all, round{plan.PauseBefore, long})
+	}
+	return all
+}
+
+func (c *secondFaults) add(to *[]plan.Plan, target any, p point, rounds []round) {
+	for _, r := range rounds {
+		second, ok := c.planner.secondPlan(r, p)
+		if !ok {
+			continue
+		}
+		this := purpose{target, r, slices.Max(second.Starts) > p.request().At-p.lead()}
+		if c.tried[this] || c.tried[purpose{target, r, true}] || c.planned[second.String()] {
+			continue
+		}
+		c.tried[this] = true
+		c.planned[second.String()] = true
+		*to = append(*to, second)
+	}
+}
+
+// secondPlan adds a fault to the plan of a point. The workers that have not started by then come
+// when that matters. It returns false if the fault is impossible, or nobody is left to recover.
+func (n *planner) secondPlan(r round, p point) (_ plan.Plan, ok bool) {
+	e := p.request()
+	fault := plan.Fault{Kind: r.kind, Worker: e.Worker, Request: e.Request}
+	if r.kind.Delays() {
+		fault.For = n.delay(p, r.length)
+		outlastsNothing := r.length == long && !p.IsLocked(p.event)
+		if fault.For <= 0 || outlastsNothing {
+			return plan.Plan{}, false
+		}
+	}
+	if r.kind == plan.LoseReply && e.Kind == trace.File {
+		return plan.Plan{}, false
+	}
+	second := p.plan.WithFaults(p.plan.Last(), fault)
+	if !n.ends() {
+		return second, n.workers > 2 && e.At+n.recoveryTime() < second.Stop
+	}
+	started := 0
+	for started < len(p.plan.Starts) && p.plan.Starts[started] <= e.At {
+		started++
+	}
+	arrival := max(e.At+trace.ReplyTime-p.lead(), p.plan.Starts[started-1])
+	if r.length == long {
+		arrival = e.At + afterLease(n.profile.Lease())
+	}
+	newcomers := plan.Staggered(n.workers-started+1, arrival, arrivalGap)[1:]
+	second.Starts = slices.Concat(p.plan.Starts[:started], newcomers)
+	second = n.withStop(second)
+	canRecover := len(newcomers) > 0 || r.kind.Delays()
+	return second, canRecover && second.Stop <= plan.MaxTime
+}
+
+// injectInRecovery runs the second faults in code that only a fault reaches.
+func (s *state) injectInRecovery() error {
+	plans := s.second.recovery
+	if excess := len(plans) - maxRecoveryRuns; excess > 0 && !s.second.anywhere {
+		s.omit(fmt.Sprintf("%d further faults in code that only a fault reaches: --faults 2 tries them", excess))
+		plans = plans[:maxRecoveryRuns]
+	}
+	return s.runPlans(plans)
+}
+
+// injectPairs tries any two faults. The report claims nothing about them, so a pass does not need
+// this phase to end.
+func (s *state) injectPairs() error {
+	plans := s.second.pairs
+	// Few programs behave differently after a delay, so delays come last.
+	promise := func(p plan.Plan) int {
+		return slices.Index([]plan.Kind{plan.Terminate, plan.LoseRequest, plan.LoseReply, plan.Crash}, p.Faults[0].Kind)
+	}
+	slices.SortStableFunc(plans, func(a, b plan.Plan) int { return cmp.Compare(promise(b), promise(a)) })
+	if s.Deadline.IsZero() {
+		plans = plans[:min(len(plans), maxPairRuns)]
+	}
+	err := s.runPlans(plans)
+	s.abandoned = s.ctx.Err() != nil
+	return err
+}

@@ -1,0 +1,134 @@
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// requireNoIdleServer ends the search of a server that waits for requests, but has no request command.
+func (s *state) requireNoIdleServer(alone *outcome) error {
+	waits := alone.Port != 0 && alone.Exit(1).Stopped && alone.LastRequest() <= time.Second
+	if taken, _ := facts.Examine(alone.Trace, s.profile).Contention(); taken || !waits {
+		return nil
+	}
+	s.unproven = fmt.Sprintf("the program listens on port %d and waits for requests, but gets none. "+
+		"Send some, as in --request 'curl -s -X POST localhost:$PORT/orders'. "+
+		"If its work begins after %s, set a longer --for", alone.Port, format.Seconds(alone.Stop))
+	return errStop
+}
+
+// requireResponse ends the search if one request command alone does not end.
+func (s *state) requireResponse(alone *outcome) error {
+	if !alone.Exit(1).Stopped {
+		return nil
+	}
+	s.unproven = fmt.Sprintf("one request alone has not finished after %s of virtual time (%s). "+
+		"The command must exit; if the work takes longer, set --for",
+		format.Seconds(alone.Stop), describeResponses(alone.Trace, 1))
+	return errStop
+}
+
+// runOtherCommands runs each request command but the first alone.
+func (s *state) runOtherCommands(c *calmRuns) error {
+	for command := 1; command < s.Commands; command++ {
+		p := c.alone.plan
+		p.Commands = []int{command}
+		o, err := s.learn(Job{Plan: p})
+		if err != nil {
+			return err
+		}
+		if err := s.requireResponse(o); err != nil {
+			return err
+		}
+		s.profile.Duration = max(s.profile.Duration, facts.HandlingTime(o.Trace))
+		c.otherCommands = append(c.otherCommands, o)
+	}
+	return nil
+}
+
+// commandOf returns the request command of a worker in a run. Workers are counted from 1, and commands from 0.
+func (s *state) commandOf(o *outcome, worker int) int { return o.plan.Command(worker-1) % s.Commands }
+
+// weighRequests finds the commands that make the server neither lock nor write, as when they are
+// redirected to a login. The server's startup and background work must not pass for evidence.
+func (s *state) weighRequests(c *calmRuns) error {
+	// offBeat keeps the request apart from timers, which have round periods.
+	const offBeat = 137 * time.Millisecond
+	if s.Commands == 0 || s.unproven != "" || len(s.findings) > 0 {
+		return nil
+	}
+	arrival := c.alone.LastRequest().Truncate(time.Second) + time.Second + offBeat
+	stop := arrival + s.profile.Duration + time.Second
+	late, err := s.execute(Job{Plan: plan.Plan{Starts: []time.Duration{arrival}, Stop: stop}})
+	if err != nil {
+		return err
+	}
+	background := facts.BackgroundSites(late.Trace, arrival)
+	isEffective := map[int]bool{}
+	for _, o := range c.all() {
+		for i := range o.Events {
+			e := &o.Events[i]
+			mayChange := e.Write || e.MayWrite || e.Does(trace.Lock)
+			if mayChange && !e.IsStartup() && !background[e.Site] && !o.Shared {
+				isEffective[s.commandOf(o, e.Worker)] = true
+			}
+		}
+	}
+	if len(isEffective) == 0 {
+		s.unproven = cmp.Or(s.doubt, "no request made the server take a lock or change data: "+
+			describeResponses(c.alone.Trace, 1)+". Check that it reaches the handler")
+		return nil
+	}
+	for command := range s.Commands {
+		if !isEffective[command] {
+			s.omit(fmt.Sprintf("the handler of request %d: it neither took a lock nor changed data (%s)",
+				command+1, describeResponses(c.together[0].Trace, command+1)))
+		}
+	}
+	return nil
+}
+
+// requestsFail returns what is wrong if some request command never succeeds. Otherwise it returns "".
+func (s *state) requestsFail(runs []*outcome) string {
+	for command := range s.Commands {
+		failure, succeeded := "", false
+		for _, o := range runs {
+			for worker := 1; worker <= o.Workers; worker++ {
+				if s.commandOf(o, worker) != command {
+					continue
+				}
+				succeeded = succeeded || facts.Succeeds(o.Trace, worker)
+				if failure == "" {
+					failure = s.failureOf(o, worker)
+				}
+			}
+		}
+		if !succeeded {
+			return failure
+		}
+	}
+	return ""
+}
+
+// describeResponses describes a worker's last exchanges with its replica.
+func describeResponses(t *trace.Trace, worker int) string {
+	const maxParts = 6
+	var parts []string
+	for i := range t.Events {
+		e := &t.Events[i]
+		if isHTTP := e.Kind == trace.Received || e.Kind == trace.Response; isHTTP && e.Worker == worker {
+			parts = append(parts, format.Shorten(e.Shown, format.RequestLength))
+		}
+	}
+	if len(parts) == 0 {
+		return "the server receives no HTTP request"
+	}
+	return "the server " + strings.Join(parts[max(0, len(parts)-maxParts):], ", ")
+}

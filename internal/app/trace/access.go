@@ -1,0 +1,64 @@
+package trace
+
+import (
+	"cmp"
+	"time"
+)
+
+// Key names a key of Redis, or a lock in a database. The zero value stands for no key.
+type Key struct {
+	// Name may contain secrets, and must not be reported.
+	Name     string
+	Database int `json:",omitempty"`
+	// Pattern is equal for keys that differ only in an ID. It must not be reported either.
+	Pattern string `json:",omitempty"`
+	// Dated is true if the name contains the time of day or the date.
+	Dated bool `json:",omitempty"`
+	// Shown is the key without secrets.
+	Shown string
+}
+
+// IsZero reports whether k stands for no key.
+func (k Key) IsZero() bool { return k == Key{} }
+
+// String returns the key for a report.
+func (k Key) String() string { return cmp.Or(k.Shown, "the lock") }
+
+// Location identifies a key among the keys of all servers.
+type Location struct {
+	// Server is as in [Event].
+	Server string `json:",omitempty"`
+	Key    Key
+}
+
+// The special values of [Access.PTTL].
+const (
+	Persistent = -1 // the key has no expiry
+	Missing    = -2 // the key does not exist
+)
+
+// Access is one command of Redis on one key, or the key's expiry or loss.
+type Access struct {
+	At time.Duration
+	// Event is the index of the worker's request, or -1.
+	Event int
+	Verb  Verb `json:",omitempty"`
+	Location
+	// Tokens are aliases for the values or members that the key has afterwards.
+	Tokens []string `json:",omitempty"`
+	// PTTL is the key's remaining time in milliseconds afterwards, or [Persistent] or [Missing].
+	PTTL int64
+	// Exclusive is true if the command sets a key only if it does not exist.
+	Exclusive bool `json:",omitempty"`
+	// Zero is true if the key is a counter that is 0 afterwards.
+	Zero bool `json:",omitempty"`
+}
+
+// ByWorker reports whether a worker's request has caused the access.
+func (a *Access) ByWorker() bool { return a.Event >= 0 }
+
+// Exists reports whether the key exists afterwards.
+func (a *Access) Exists() bool { return a.PTTL != Missing }
+
+// Deadline returns when the key will expire. It is valid only if the key has a TTL.
+func (a *Access) Deadline() time.Duration { return a.At + time.Duration(a.PTTL)*time.Millisecond }

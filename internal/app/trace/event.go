@@ -1,0 +1,148 @@
+package trace
+
+import (
+	"hash/fnv"
+	"time"
+)
+
+// Kind is the kind of an event.
+type Kind string
+
+// The kinds of requests.
+const (
+	Redis    Kind = "redis"
+	Postgres Kind = "postgres"
+	MySQL    Kind = "mysql"
+	HTTP     Kind = "http"
+	File     Kind = "file"
+)
+
+// The kinds of other events.
+const (
+	Output   Kind = "output"   // a line that a worker printed
+	Note     Kind = "note"     // a fault, or the start or end of a worker
+	Received Kind = "received" // an HTTP request that reaches a replica
+	Response Kind = "response" // the replica's response
+)
+
+// Caller is who caused an event.
+type Caller struct {
+	// Worker is counted from 1, and is 0 for what happens to a server. In a service, each incoming
+	// request is a worker.
+	Worker int
+	// Thread identifies the thread or task, and Line the source line. Both are empty if unknown.
+	Thread string `json:",omitempty"`
+	Line   string `json:",omitempty"`
+}
+
+// Event is one thing that happened in a run. It has no text of the application for analysis:
+// later stages read its [Op], and compare its [Hashes].
+type Event struct {
+	At   time.Duration
+	Kind Kind
+	Caller
+	Op
+	Hashes
+
+	// Request counts the worker's requests from 1, and again after a replica's startup. It is 0
+	// for other events.
+	Request int `json:",omitempty"`
+	// Server is the address of the Redis server that gets the request, or "" for the default server.
+	Server string `json:",omitempty"`
+	// Connection is the index of the first request on the same connection.
+	Connection int `json:",omitempty"`
+	// Answered is when the reply arrived, or 0.
+	Answered time.Duration `json:",omitempty"`
+	// InTransaction is true if an SQL transaction is open after the reply.
+	InTransaction bool `json:",omitempty"`
+	// Rejection is the error code with which a healthy Redis has refused a faulty request, or "".
+	Rejection string `json:",omitempty"`
+	// Status is the HTTP status of a response.
+	Status int `json:",omitempty"`
+	// Pause is the length of the pause that begins at a note.
+	Pause time.Duration `json:",omitempty"`
+	// Times are the times of day that the request carries, as Unix times in milliseconds.
+	Times []int64 `json:",omitempty"`
+	// Opaque is true if the request or its reply may carry data that the hashes do not cover.
+	Opaque bool `json:",omitempty"`
+
+	// Shown and ShownReply describe the event for reports. They have no secrets.
+	Shown      string `json:",omitempty"`
+	ShownReply string `json:",omitempty"`
+	// Parts has the commands of a short pipeline.
+	Parts []Part `json:",omitempty"`
+}
+
+// Part is one command of a pipeline.
+type Part struct {
+	Op
+	Shown, ShownReply string
+	// Line is set if the program wrote each command by itself.
+	Line string `json:",omitempty"`
+}
+
+// Hash identifies a text. Only its equality with another hash has a meaning.
+type Hash uint64
+
+// HashOf returns the hash of a text. The hash of the empty text is 0.
+func HashOf(text string) Hash {
+	if text == "" {
+		return 0
+	}
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(text)) // a hash never fails
+	return Hash(h.Sum64())
+}
+
+// Hashes identify an event's text at several levels of detail. They cover the data as it was sent,
+// so that hiding a secret cannot change a verdict. Except in Site, a script that is sent in full
+// equals the same script sent by its digest.
+type Hashes struct {
+	// Site is equal for the events that the same code causes for the same purpose. For Redis it
+	// covers the server, the command, and the key without its variable parts.
+	Site Hash `json:",omitempty"`
+	// Shape covers the text without its variable parts: tokens, IDs, times and counts.
+	Shape Hash `json:",omitempty"`
+	// Content covers the whole text, and Parameters the values of its prepared statements.
+	Content    Hash `json:",omitempty"`
+	Parameters Hash `json:",omitempty"`
+	// Reply covers the whole reply, and ReplyShape the reply without its variable parts.
+	Reply      Hash `json:",omitempty"`
+	ReplyShape Hash `json:",omitempty"`
+	// Repeat is equal for the rounds of a poll, which differ only in times and tokens. LockRepeat
+	// also ignores numbers, because the reply to a poll for a lock may be the time that is left.
+	Repeat     Hash `json:",omitempty"`
+	LockRepeat Hash `json:",omitempty"`
+	// Advisory covers the arguments that name an advisory lock.
+	Advisory Hash `json:",omitempty"`
+	// Tokens are the random tokens in a Redis request, apart from those in its first key.
+	Tokens []Hash `json:",omitempty"`
+}
+
+// IsRequest reports whether a worker has sent a request to a server, or accessed a data file.
+func (e *Event) IsRequest() bool { return e.Request > 0 }
+
+// IsStartup reports whether the event belongs to the startup of a service, before the run's time begins.
+func (e *Event) IsStartup() bool { return e.At < 0 }
+
+// End returns when the event was over, as far as its worker knows.
+func (e *Event) End() time.Duration { return max(e.At, e.Answered) }
+
+// Works reports whether a request writes, or is an SQL statement that may write. An HTTP GET may
+// write too, but hardly ever does.
+func (e *Event) Works() bool { return e.Write || (e.MayWrite && e.isSQL()) }
+
+func (e *Event) isSQL() bool { return e.Kind == Postgres || e.Kind == MySQL }
+
+// Tables returns the objects of an SQL request, and nil for any other event.
+func (e *Event) Tables() []string {
+	if !e.isSQL() {
+		return nil
+	}
+	return e.Objects
+}
+
+// Equals reports whether two requests have the same text and the same parameters.
+func (e *Event) Equals(other *Event) bool {
+	return e.Content == other.Content && e.Parameters == other.Parameters
+}

@@ -1,0 +1,95 @@
+package trace
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Effect is a set of the things that faults do to a run.
+type Effect uint16
+
+// The effects.
+const (
+	Paused      Effect = 1 << iota // a worker was suspended
+	SlowReply                      // a reply was late while its worker kept running
+	LostRequest                    // a connection broke before the request arrived
+	LostReply                      // a connection broke after the request had arrived
+	Crashed                        // a worker was killed
+	Terminated                     // a worker received SIGTERM
+	LostWrites                     // a replica that lacked the last writes became the primary
+	NoPrimary                      // the servers had to elect a primary, and lost no data
+	ServerDown                     // one of several servers was down, and lost no data
+	ClockAhead                     // a worker's time of day was ahead
+)
+
+// Groups of effects.
+const (
+	// Delayed are the effects that only cost a worker time.
+	Delayed = Paused | SlowReply
+	// Unavailable are the effects that take a server away for a while.
+	Unavailable = NoPrimary | ServerDown
+	// AnyEffect has all effects.
+	AnyEffect = ^Effect(0)
+)
+
+// Fault is a fault that has struck.
+type Fault struct {
+	Effect Effect
+	// Worker is the worker that was hit, or at whose request a server failed.
+	Worker int
+	// Event is the index of the request or the note at which the fault struck.
+	Event int
+	// For is the length of a delay or an outage, a clock's offset, or a grace period.
+	For time.Duration `json:",omitempty"`
+}
+
+// Is reports whether the fault has one of these effects.
+func (f Fault) Is(effects Effect) bool { return f.Effect&effects != 0 }
+
+// IsBrief reports whether the fault is a pause that is too short for any timeout or lease to end.
+func (f Fault) IsBrief() bool { return f.Is(Paused) && f.For <= BriefPause }
+
+// Delay is a time for which a worker waited for its turn in an order.
+type Delay struct {
+	Worker   int
+	From, To time.Duration
+}
+
+// LastFault returns the last fault that has struck. Without one, the effect is 0 and the event -1.
+func (t *Trace) LastFault() Fault {
+	if len(t.Faults) == 0 {
+		return Fault{Event: -1}
+	}
+	return t.Faults[len(t.Faults)-1]
+}
+
+// Had reports whether any fault has had one of these effects.
+func (t *Trace) Had(effects Effect) bool {
+	return slices.ContainsFunc(t.Faults, func(f Fault) bool { return f.Is(effects) })
+}
+
+// Suffered reports whether a fault at a worker has had one of these effects.
+func (t *Trace) Suffered(worker int, effects Effect) bool {
+	return slices.ContainsFunc(t.Faults, func(f Fault) bool { return f.Worker == worker && f.Is(effects) })
+}
+
+// HadPair reports whether two faults have struck. A wrong clock does not count.
+func (t *Trace) HadPair() bool { return len(t.Faults) > 1 && !t.Had(ClockAhead) }
+
+// DelayOf returns how long a worker was held up on purpose between two times. A fault's delay
+// counts in full, whenever it struck.
+func (t *Trace) DelayOf(worker int, from, to time.Duration) (total time.Duration) {
+	for _, d := range t.Delays {
+		if d.Worker == worker {
+			total += max(min(d.To, to)-max(d.From, from), 0)
+		}
+	}
+	for _, f := range t.Faults {
+		delaysWorker := f.Worker == worker && f.Is(Delayed)
+		if delaysWorker || f.Is(Unavailable) {
+			total += cmp.Or(f.For, ElectionTime)
+		}
+	}
+	return total
+}

@@ -1,0 +1,58 @@
+package trace
+
+import "time"
+
+// Invariant is the result of the user's check and of --once, with the evidence for it.
+type Invariant struct {
+	// Unchecked is true if the user has stated no invariant.
+	Unchecked bool `json:",omitempty"`
+	// Broken is the invariant's message without secrets, or "" if the invariant holds.
+	Broken string `json:",omitempty"`
+	// Message identifies that message with its secrets.
+	Message Message `json:",omitzero"`
+	// Blind is true if the check made no request and looked at no data file.
+	Blind bool `json:",omitempty"`
+	// Visible is true if the workers have left something for the invariant to see: a changed file,
+	// a match of --once, data that the check has read, or Go variables. Only calm runs set it.
+	Visible bool `json:",omitempty"`
+	// FirstSeen has the first line of each worker that the invariant has seen. Only calm runs set it.
+	FirstSeen []SeenLine `json:",omitempty"`
+
+	// Repeated is the index of the line that printed a match of --once again, or -1.
+	Repeated int
+	// Match is the text that was printed twice, without secrets.
+	Match string `json:",omitempty"`
+	// Matches are the first matches of --once. Only calm runs have them.
+	Matches []Match `json:",omitempty"`
+	// Unmatched is true if --once is set and matched nothing.
+	Unmatched bool `json:",omitempty"`
+	// Unreported are the workers that printed no match, if --once is the only invariant.
+	Unreported []int `json:",omitempty"`
+}
+
+// IsBroken reports whether the invariant has failed.
+func (v *Invariant) IsBroken() bool { return v.Broken != "" }
+
+// PrintedTwice reports whether the invariant has failed because of --once.
+func (v *Invariant) PrintedTwice() bool { return v.Repeated >= 0 }
+
+// Message identifies the message of a broken invariant. Content and Shape are as in [Hashes].
+type Message struct{ Content, Shape Hash }
+
+// SeenLine is a line of output that the invariant has seen.
+type SeenLine struct {
+	Worker int
+	At     time.Duration
+}
+
+// Match is a match of --once.
+type Match struct {
+	Worker int
+	// Content covers the whole text. Work leaves out what seldom names the work: times, random IDs
+	// and the names of workers, unless the run's keys or replies contain them.
+	Content, Work Hash
+	// Invented is true if the text has a number or a token that occurs in no key and no reply.
+	Invented bool `json:",omitempty"`
+	// Shown is the text without secrets.
+	Shown string
+}

@@ -1,0 +1,180 @@
+// Package trace is the record of one run of an application. It has only what happened: the runner
+// writes it, and the later stages read it. It knows neither the run's plan nor what a lock is.
+package trace
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/orders"
+)
+
+const (
+	// MaxEvents bounds the requests and lines of one run.
+	MaxEvents = 50_000
+	// MaxLookback is how many events apart two related events are looked for.
+	MaxLookback = 1000
+)
+
+// Trace is the record of a run.
+type Trace struct {
+	Conditions
+	Events []Event
+	// Accesses are in the order in which the servers have executed them.
+	Accesses []Access
+	// Exits has one entry for each worker, including the worker of a probe.
+	Exits []Exit
+	Disturbances
+	Invariant
+	Program
+	Copies
+	// Probe is the worker that was started after the others, to test a lock that they left behind.
+	Probe Probe `json:",omitzero"`
+	// Digest identifies everything that happened, with its times.
+	Digest string
+	// Unknown is why the run proves nothing, and Error is why it could not be run.
+	Unknown string `json:",omitempty"`
+	Error   string `json:",omitempty"`
+	// Remarks qualify the result.
+	Remarks []string `json:",omitempty"`
+	// WallTime is the real time that the run took. It is the only field that differs between equal runs.
+	WallTime time.Duration `json:",omitempty"`
+}
+
+// Failure returns the trace of a run that could not be made.
+func Failure(reason string) *Trace { return &Trace{Error: reason, Invariant: Invariant{Repeated: -1}} }
+
+// Conditions are the circumstances of a run.
+type Conditions struct {
+	// Workers is the number of workers, without the worker of a probe.
+	Workers int
+	// Stop is when the workers that were still running were stopped.
+	Stop time.Duration
+	// Began is the time from [Epoch] to the first worker's start. Startup is how long the replicas
+	// of a service then took to get ready.
+	Began   time.Duration
+	Startup time.Duration `json:",omitempty"`
+	// Calm is true for a run in normal operation. Any other run has start times that were chosen
+	// to provoke a failure, even if no fault has struck.
+	Calm bool `json:",omitempty"`
+	// Shared is true if all requests went to one replica. Unattributed is true if the work of that
+	// replica could not be told apart by request, and has all been given to the first worker.
+	Shared       bool `json:",omitempty"`
+	Unattributed bool `json:",omitempty"`
+}
+
+// Disturbances are what was done to a run on purpose.
+type Disturbances struct {
+	// Faults have struck, in this order. Missed is true if a further fault never got its chance.
+	Faults []Fault `json:",omitempty"`
+	Missed bool    `json:",omitempty"`
+	// Restored is when the servers had a new primary or an outage was over, or 0.
+	Restored time.Duration `json:",omitempty"`
+	// HungUp is when a worker closed its connection while it waited for a slow reply, or 0.
+	HungUp time.Duration `json:",omitempty"`
+	// Ordered is true if the workers sent one request at a time. Turns are the indices of these
+	// requests, Delays are the waits that the order caused, and Record has the requests' effects.
+	Ordered bool           `json:",omitempty"`
+	Turns   []int          `json:",omitempty"`
+	Delays  []Delay        `json:",omitempty"`
+	Record  *orders.Record `json:",omitempty"`
+}
+
+// Program is what a run shows about the program as a whole.
+type Program struct {
+	// InProcess is true if the workers are Go functions.
+	InProcess bool `json:",omitempty"`
+	// HandlesSIGTERM is true if a worker had a handler for that signal.
+	HandlesSIGTERM bool `json:",omitempty"`
+	// Port is the first port on which a worker listened, or 0.
+	Port int `json:",omitempty"`
+	// Blocked is true if a request waited for a lock of a database.
+	Blocked bool `json:",omitempty"`
+	// Files are the data files that were written outside the run's directory.
+	Files []string `json:",omitempty"`
+	// Constants are the numbers in requests, replies and output that could be mistaken for a
+	// process ID. Only a calm run of fresh processes has them, because a copy's ID recurs.
+	Constants []int `json:",omitempty"`
+}
+
+// Copies describes the shortcuts that a run has taken.
+type Copies struct {
+	// Copied is true if a program or a database was a copy.
+	Copied bool `json:",omitempty"`
+	// CopyPoint is the earliest point of its startup at which a worker was copied, or 0.
+	CopyPoint int `json:",omitempty"`
+	// StaleWorkers and StaleCheck are the copies that started later than their originals.
+	StaleWorkers []int `json:",omitempty"`
+	StaleCheck   bool  `json:",omitempty"`
+	// Slow is why a replica repeats a part of its startup in every run, or "".
+	Slow string `json:",omitempty"`
+	// Fingerprint has all effects of the run, if they were asked for.
+	Fingerprint []string `json:",omitempty"`
+}
+
+// Probe is a worker that tries to get a lock which the other workers have left behind.
+type Probe struct {
+	// Worker is 0 if there was no probe.
+	Worker int
+	// Acquire is the index of the request that had acquired the lock.
+	Acquire int
+}
+
+// Exit is how a worker ended.
+type Exit struct {
+	At time.Duration
+	// Status is the exit status. A worker that was killed or stopped has none.
+	Status  int  `json:",omitempty"`
+	Killed  bool `json:",omitempty"`
+	Stopped bool `json:",omitempty"`
+	// OfServer is true if this is the exit of a replica, and not of its request command.
+	OfServer bool `json:",omitempty"`
+}
+
+// Exit returns how a worker ended. Workers are counted from 1.
+func (t *Trace) Exit(worker int) Exit { return t.Exits[worker-1] }
+
+// LastActive returns the time of a worker's last request, reply or output.
+func (t *Trace) LastActive(worker int) time.Duration {
+	for i := range slices.Backward(t.Events) {
+		if e := &t.Events[i]; e.Worker == worker && e.Kind != Note {
+			return e.End()
+		}
+	}
+	return 0
+}
+
+// LastRequest returns when any worker last made a request or got a reply.
+func (t *Trace) LastRequest() (last time.Duration) {
+	for i := range t.Events {
+		if e := &t.Events[i]; e.IsRequest() {
+			last = max(last, e.End())
+		}
+	}
+	return last
+}
+
+// LastLines returns the end of a worker's output.
+func (t *Trace) LastLines(worker int) string {
+	var lines []string
+	for i := range t.Events {
+		if e := &t.Events[i]; e.Worker == worker && e.Kind == Output && !e.IsStartup() {
+			lines = append(lines, e.Shown)
+		}
+	}
+	return format.Excerpt(lines)
+}
+
+// Find returns the index of the first event that matches, or -1.
+func (t *Trace) Find(match func(*Event) bool) int {
+	for i := range t.Events {
+		if match(&t.Events[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+// Any reports whether any event matches.
+func (t *Trace) Any(match func(*Event) bool) bool { return t.Find(match) >= 0 }

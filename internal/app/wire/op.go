@@ -1,0 +1,175 @@
+package wire
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// verbPattern gives a verb to the commands or statements that match.
+type verbPattern struct {
+	verb    trace.Verb
+	pattern *regexp.Regexp
+}
+
+func matchVerbs(patterns []verbPattern, text string) (verbs trace.Verb) {
+	for _, p := range patterns {
+		if p.pattern.MatchString(text) {
+			verbs |= p.verb
+		}
+	}
+	return verbs
+}
+
+// redisRead matches the names of the commands that change no key.
+var redisRead = regexp.MustCompile(`^(.?GET(ALL|RANGE|BIT)?|HMGET|.?EXISTS|P?TTL|TYPE|WATCH|STRLEN|[HLX]LEN|` +
+	`[SZ]CARD|SM?ISMEMBER|SMEMBERS|H(KEYS|VALS)|XREAD|XINFO|XPENDING|LINDEX|LPOS|[LXZ](REV)?RANGE.*|` +
+	`ZM?SCORE|Z(REV)?RANK|ZCOUNT|.?SCAN|.*_RO)$`)
+
+// redisVerbs match the name of a command.
+var redisVerbs = []verbPattern{
+	{trace.Read, redisRead},
+	{trace.Get, regexp.MustCompile(`^GET$`)},
+	{trace.Exists, regexp.MustCompile(`^EXISTS$`)},
+	{trace.TTL, regexp.MustCompile(`TTL$`)},
+	{trace.Set, regexp.MustCompile(`^(SET|P?SETEX|GETSET)$`)},
+	{trace.Increment, regexp.MustCompile(`^INCR(BY)?$`)},
+	{trace.Add, regexp.MustCompile(`^([LR]PUSH|[HZ]?(INCR|DECR)\w*|APPEND|XADD)$`)},
+	{trace.Delete, regexp.MustCompile(`^(DEL|UNLINK)$`)},
+	{trace.Expire, regexp.MustCompile(`EXPIRE`)},
+	{trace.Script, regexp.MustCompile(`^EVAL`)},
+	{trace.SortedSet, regexp.MustCompile(`^Z`)},
+	{trace.Expired, regexp.MustCompile(`^` + history.Expired + `$`)},
+	{trace.Lost, regexp.MustCompile(`^` + history.Lostkeys + `$`)},
+}
+
+// RedisVerb returns the verbs of a command in upper case, or of a pseudo command of the server's trace.
+func RedisVerb(command string) trace.Verb { return matchVerbs(redisVerbs, command) }
+
+// redisOp returns what one command does.
+func redisOp(words []string) trace.Op {
+	op := trace.Op{Verb: RedisVerb(words[0]), Objects: addObjects(nil, redisKeys(words), maxKeys)}
+	if isIdempotent(words) {
+		op.Verb |= trace.Idempotent
+	}
+	return op
+}
+
+// addObjects appends the new names, until there are as many objects as the limit allows.
+func addObjects(objects, names []string, limit int) []string {
+	for _, name := range names {
+		if len(objects) < limit && !slices.Contains(objects, name) {
+			objects = append(objects, name)
+		}
+	}
+	return objects
+}
+
+// neverWrite are the first words of further commands and statements that a report never marks as a write.
+var neverWrite = set("MULTI EXEC BEGIN SELECT")
+
+// partMayWrite reports whether a part of a pipeline may be its write. The first word decides that in
+// every protocol, so an HTTP GET counts as a read.
+func partMayWrite(text string) bool {
+	name, _, _ := strings.Cut(text, " ")
+	name = strings.ToUpper(name)
+	return !neverWrite[name] && !redisRead.MatchString(name)
+}
+
+// redisKeys returns the keys of a script, and the first argument of any other command.
+func redisKeys(words []string) []string {
+	if !strings.HasPrefix(words[0], "EVAL") {
+		return words[1:min(len(words), 2)]
+	}
+	if len(words) < 3 {
+		return nil
+	}
+	n, _ := strconv.Atoi(words[2]) // Redis rejects the command if this is no number
+	return words[3:][:min(max(n, 0), len(words)-3)]
+}
+
+// isIdempotent reports whether a repetition of a Redis command has no effect, and the same reply.
+func isIdempotent(words []string) bool {
+	if words[0] != "SET" {
+		return slices.Contains([]string{"SETEX", "PSETEX", "MSET", "HMSET", "EXPIRE", "PEXPIRE"}, words[0])
+	}
+	hasOnlyTTL := len(words) == 5 && slices.Contains([]string{"EX", "PX"}, strings.ToUpper(words[3]))
+	return len(words) == 3 || hasOnlyTTL
+}
+
+// advisoryCall matches the call that takes an exclusive advisory lock. Its groups are "xact_" and the arguments.
+var advisoryCall = regexp.MustCompile(`(?i)\b(?:pg_(?:try_)?advisory_(xact_)?lock|get_lock)\s*\(([^)]*)`)
+
+// sqlVerbs match the text of a request.
+var sqlVerbs = []verbPattern{
+	{trace.Add, regexp.MustCompile(`(?i)(^|; )INSERT `)},
+	{trace.Select, regexp.MustCompile(`(?i)^\s*SELECT\b`)},
+	{trace.Snapshot, regexp.MustCompile(`(?i)REPEATABLE READ|SERIALIZABLE`)},
+	{trace.LockRows, regexp.MustCompile(`(?i)\bFOR (NO KEY )?UPDATE\b`)},
+	{trace.Unlock, regexp.MustCompile(`(?i)\b(pg_advisory_unlock\w*|release_lock|release_all_locks)\s*\(`)},
+}
+
+// sqlVerb returns the verbs that the text of a request shows. Only its first advisory lock counts.
+func sqlVerb(text string) trace.Verb {
+	verbs := matchVerbs(sqlVerbs, text)
+	switch call := advisoryCall.FindStringSubmatch(text); {
+	case call == nil:
+		return verbs
+	case call[1] == "":
+		return verbs | trace.LockSession
+	}
+	return verbs | trace.LockTransaction
+}
+
+// AdvisoryArguments returns the arguments of the first call that takes an exclusive advisory lock, or "".
+func AdvisoryArguments(text string) string {
+	if call := advisoryCall.FindStringSubmatch(text); call != nil {
+		return call[2]
+	}
+	return ""
+}
+
+// httpVerbs match the text of a request.
+var httpVerbs = []verbPattern{
+	{trace.Add, regexp.MustCompile(`(^|; )POST `)},
+	{trace.Idempotent, regexp.MustCompile(`^PUT `)},
+}
+
+var (
+	changedRows   = regexp.MustCompile(`^(UPDATE|DELETE|INSERT 0|OK,) [1-9]`)
+	unchangedRows = regexp.MustCompile(`(?i)^(UPDATE|INSERT 0|SELECT|OK,) 0\b|^ERROR: duplicate`)
+	// rejection matches the errors with which a healthy Redis answers a faulty call.
+	rejection = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|ERR)\b`)
+)
+
+// redisOutcomes has the outcomes of whole replies.
+var redisOutcomes = map[string]trace.Outcome{"OK": trace.OK, "1": trace.True, "0": trace.False, "nil": trace.False}
+
+// RedisOutcome returns the outcome of the replies to a request, which are joined by spaces, and
+// the code with which Redis has rejected the request, or "".
+func RedisOutcome(replies string) (outcome trace.Outcome, code string) {
+	code = rejection.FindString(replies)
+	if code == "NOSCRIPT" {
+		return trace.NoScript, code
+	}
+	return redisOutcomes[replies], code
+}
+
+// SQLOutcome returns the outcome of the replies to a request, which are joined by spaces.
+func SQLOutcome(replies string) (outcome trace.Outcome) {
+	for property, applies := range map[trace.Outcome]bool{
+		trace.Changed:   changedRows.MatchString(replies),
+		trace.Unchanged: unchangedRows.MatchString(replies),
+		trace.Failed:    strings.HasPrefix(replies, "ERROR"),
+		trace.Deadlock:  strings.HasPrefix(strings.ToLower(replies), "error: deadlock"),
+	} {
+		if applies {
+			outcome |= property
+		}
+	}
+	return outcome
+}
