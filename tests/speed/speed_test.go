@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
 var base = flag.String("base", release.First, "revision to compare with")
@@ -72,9 +73,9 @@ func install(b *testing.B) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
-	incidents := filepath.Join(root, corpus.IncidentDir)
-	b.Setenv("PYTHONPATH", incidents+"/lib")
-	b.Setenv("CLASSPATH", incidents+"/target/classes:"+incidents+"/target/dependency/*")
+	pairs := filepath.Join(root, incidents.Dir)
+	b.Setenv("PYTHONPATH", pairs+"/lib")
+	b.Setenv("CLASSPATH", pairs+"/target/classes:"+pairs+"/target/dependency/*")
 	b.Setenv("NODE_PATH", filepath.Join(root, "internal/app/testdata/queues/node_modules"))
 }
 

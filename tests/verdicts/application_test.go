@@ -7,54 +7,26 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
-var (
-	planFlag           = regexp.MustCompile(`(?m)^ +Replay: .* --plan '?([^' ]+)'? -- `)
-	invariantViolation = regexp.MustCompile(`VIOLATION ([a-z-]+: [a-z-]+)`)
-)
+var planFlag = regexp.MustCompile(`(?m)^ +Replay: .* --plan '?([^' ]+)'? -- `)
 
 // runApplication runs holdfast test with additional flags.
 func runApplication(t *testing.T, app known.App, flags ...string) outcome {
 	t.Helper()
-	needs.Programs(t, "cc", "python3", "node", "java", "mvn", "redis-cli", "sqlite3", "psql", "curl", "jq")
-	needInstalled(t, corpus.IncidentDir+"/target/classes")
-	shared, dir := filepath.Join(root, corpus.IncidentDir), filepath.Join(root, app.Dir)
-	dependOn(t, shared, dir)
-	env := []string{"PYTHONPATH=" + shared + "/lib", "CLASSPATH=" + shared + "/target/classes:" + shared + "/target/dependency/*"}
-	if variable, url := startServer(t, app.Server, dir); url != "" {
-		env, flags = append(env, variable+"="+url), append(flags, "--real", url)
+	env, real := incidents.Prepare(t, root, app.Dir, app.Server)
+	dir := filepath.Join(root, app.Dir)
+	dependOn(t, filepath.Dir(dir), dir)
+	for _, url := range real {
+		flags = append(flags, "--real", url)
 	}
-	return command(t, dir, env, slices.Concat([]string{"test", "--quiet", "--out", ""}, app.Flags, flags, []string{"--"}, app.Command)...)
-}
-
-// startServer returns the URL of an application's real server, and the environment variable for it.
-func startServer(t *testing.T, kind, dir string) (variable, url string) {
-	t.Helper()
-	switch kind {
-	case "postgres":
-		return "DATABASE_URL", strings.Replace(storetest.Postgres(t), "postgres:", "postgresql:", 1)
-	case "mysql":
-		return "DATABASE_URL", storetest.MariaDB(t)
-	case "http":
-		return "SERVICE_URL", storetest.PythonService(t, dir, "service.py")
-	}
-	return "", ""
-}
-
-// testApplicationWitness verifies that an application's plan shows its bug.
-func testApplicationWitness(t *testing.T, e known.Entry) {
-	o := runApplication(t, e.App, "--plan", e.Witness.Plan)
-	printed := known.Want{Prints: []string{"VIOLATION " + e.Witness.Finding + "\n"}}
-	o.verify(t, errors.Join(o.checkCode(reports.ExitViolation), o.checkFinding(e.Want), o.checkText(printed)))
+	args := slices.Concat([]string{"test", "--quiet", "--out", ""}, app.Flags, flags, []string{"--"}, app.Command)
+	return command(t, dir, env, args...)
 }
 
 // searchApplication runs the whole search, or for a bug up to its first finding.
@@ -76,11 +48,12 @@ func searchApplication(t *testing.T, e known.Entry) {
 	if !*update || t.Failed() {
 		return
 	}
-	plan, violation := planFlag.FindStringSubmatch(o.Stdout), invariantViolation.FindStringSubmatch(o.Stdout)
-	if plan == nil || violation == nil {
-		t.Fatalf("the report has no violation with a plan:\n%s", o.Output())
+	plan := planFlag.FindStringSubmatch(o.Stdout)
+	if plan == nil {
+		t.Fatalf("the report has no plan:\n%s", o.Output())
 	}
-	if err := corpus.SaveWitness(root, e, known.Witness{Plan: plan[1], Finding: violation[1]}, nil); err != nil {
+	// Recording the pair in tests/applications completes the answer.
+	if err := incidents.SaveAnswer(root, e.Name, incidents.Answer{Plan: plan[1]}); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -14,10 +14,6 @@ func TestGoIdioms(t *testing.T) {
 	load(t).of(known.GoTest).each(t, func(t *testing.T, e known.Entry) { testGoEntry(t, e, true) })
 }
 
-func TestApplicationWitnesses(t *testing.T) {
-	load(t).of(known.Application).withWitness().each(t, testApplicationWitness)
-}
-
 func TestAdapterWitnesses(t *testing.T) {
 	all := load(t)
 	all.of(known.Adapter).withWitness().each(t, func(t *testing.T, e known.Entry) {
@@ -49,7 +45,7 @@ func TestSoundSample(t *testing.T) {
 	searchSample(t,
 		"lock/fixed lease", "lock/renewed lease", "lock/reference", "lock/redislock", "lock/declared key and minimum hold",
 		"lock/declared fixed TTL", "lock/re-entrant", "lock/woken by a message", "lock/permits that are swept", "lock/a session",
-		"lock/waiter on a PubSub channel", "builtin/redislock")
+		"lock/waiter on a PubSub channel", "builtin/redislock", "application/raffle_draw-fixed")
 }
 
 // TestBugsFromScratch verifies that the search still reaches bugs of different kinds.

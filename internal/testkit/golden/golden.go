@@ -12,6 +12,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
+// Updating reports whether the test was asked to rewrite what it expects.
+func Updating() bool { return *update }
+
 // dir is resolved at startup, because tests change the working directory.
 var dir, dirErr = filepath.Abs("testdata")
 

@@ -30,7 +30,7 @@ func Load(root string) ([]known.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := slices.Concat(GoEntries(), builtIns(), adapters(), apps)
+	all := slices.Concat(GoEntries(), builtIns(), adapters())
 	for i := range all {
 		all[i].Witness = witnesses[all[i].ID()]
 		delete(witnesses, all[i].ID())
@@ -38,5 +38,5 @@ func Load(root string) ([]known.Entry, error) {
 	if len(witnesses) > 0 {
 		return nil, fmt.Errorf("%s: no entry has the ID %q: rename or delete the witness", witnessFile, slices.Sorted(maps.Keys(witnesses)))
 	}
-	return append(all, mutants(root)...), nil
+	return slices.Concat(all, apps, mutants(root)), nil
 }

@@ -109,9 +109,8 @@ type Witness struct {
 	TTL time.Duration `json:"-"`
 	// Flags are those of holdfast run, for a BuiltIn or an Adapter.
 	Flags []string `json:"flags,omitempty"`
-	// Plan is an Application's --plan, and Finding the violation that it shows.
-	Plan    string `json:"plan,omitempty"`
-	Finding string `json:"finding,omitempty"`
+	// Plan is an Application's --plan, from package incidents.
+	Plan string `json:"-"`
 	// TwinInconclusive records that the run proves nothing about the twin, for example
 	// because the twin never sends the request at which the fault is injected.
 	TwinInconclusive bool `json:"twin_inconclusive,omitempty"`

@@ -4,7 +4,7 @@
 //
 //	apicheck [-C DIRECTORY] [REVISION]
 //
-// The default revision is the latest v* tag before HEAD, or [release.First] if there is none.
+// The default revision is the latest v* tag before HEAD, or [release.Latest] if there is none.
 // The exit code is 1 for incompatible changes, and 2 if the comparison could not be made.
 package main
 
@@ -48,7 +48,7 @@ func main() {
 func lastRelease(dir string) string {
 	tag, err := exec.Command("git", "-C", dir, "describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "HEAD^").Output()
 	if err != nil {
-		return release.First
+		return release.Latest
 	}
 	return strings.TrimSpace(string(tag))
 }

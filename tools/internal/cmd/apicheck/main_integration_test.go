@@ -21,7 +21,7 @@ func TestCheck(t *testing.T) {
 	if out, err := git.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if _, _, err := check(dir, release.First); err == nil || !strings.Contains(err.Error(), "--unshallow") {
+	if _, _, err := check(dir, release.Latest); err == nil || !strings.Contains(err.Error(), "--unshallow") {
 		t.Errorf("a revision that is missing: %v", err)
 	}
 	edit := func(text string) {

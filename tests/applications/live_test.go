@@ -1,0 +1,88 @@
+//go:build linux && (integration || long)
+
+package applications
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	_ "github.com/go-sql-driver/mysql" // for the lock monitor
+	_ "github.com/jackc/pgx/v5/stdlib" // for the lock monitor
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
+)
+
+// workerVariable makes the test binary a worker process, which executes the runs of one program.
+const workerVariable = "APPLICATIONS_WORKER"
+
+func TestMain(m *testing.M) {
+	code := 0
+	var err error
+	if os.Getenv(workerVariable) != "" {
+		builder := subprocess.Builder{Monitor: backend.NewMonitor()}
+		err = engine.Serve(context.Background(), app.Subject{Build: builder.Build}, os.Stdin, os.Stdout)
+		builder.Close()
+	} else {
+		code = m.Run()
+		err = storetest.Stop()
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+// live returns a runner that starts one of a pair's programs afresh for every job.
+func live(t *testing.T, p incidents.Pair, command []string) runnerFunc {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSearch(t, p, command, "")
+	env, real := incidents.Prepare(t, root, p.Dir(), p.Server)
+	s.Real = real
+	program := subprocess.NewOptions(s.Options)
+	program.Scratch = t.TempDir()
+	execution := app.Execution{Copies: copies.Config{Disabled: true}}
+	if execution.BuildOptions, err = json.Marshal(program); err != nil {
+		t.Fatal(err)
+	}
+	execution.Engine = engine.Engine{Subject: app.Subject{}, Workers: &engine.Workers{}, Command: func() *exec.Cmd {
+		cmd := exec.Command(self)
+		cmd.Dir = filepath.Join(root, p.Dir())
+		cmd.Env = slices.Concat(cmd.Environ(), env, []string{workerVariable + "=1"})
+		return cmd
+	}}
+	t.Cleanup(execution.Engine.Workers.Close)
+	runner := execution.Runner(&s)
+	return func(ctx context.Context, j search.Job, b search.Batch) *trace.Trace {
+		b.Jobs = []search.Job{j}
+		return runner.Run(ctx, b)[0]
+	}
+}
+
+// wantSameVerdict compares an answer with the known answer, apart from the texts that quote a run.
+// Tokens and times may differ with the versions of runtimes and servers.
+func wantSameVerdict(t *testing.T, p incidents.Pair, got incidents.Answer) {
+	t.Helper()
+	got.Step, got.Summary = p.Answer.Step, p.Answer.Summary
+	if got != p.Answer {
+		t.Errorf("the live runs have another answer.\ngot  %+v\nwant %+v", got, p.Answer)
+	}
+}
