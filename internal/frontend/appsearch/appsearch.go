@@ -51,7 +51,9 @@ func LoadPlan(s *search.Search, file saved.Plan, only bool) (skipped string, _ e
 		return "", fmt.Errorf("%s:1: not the plan of an application; restore or delete the file", file.Path)
 	}
 	if strings.TrimSpace(rest) != optionsLine(s) {
-		return fmt.Sprintf("skipping %s, which was saved with other options and can be deleted", file.Path), nil
+		const note = "skipping %s, which was saved with other options or another seed. " +
+			"Delete it if they are no longer used"
+		return fmt.Sprintf(note, file.Path), nil
 	}
 	s.Saved = append(s.Saved, search.SavedPlan{Plan: p, File: file.Path})
 	if only {
