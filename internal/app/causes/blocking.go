@@ -19,7 +19,8 @@ func refusesProbe(f *facts.Facts) *Evidence {
 		h.Worker, h.Key)
 }
 
-// blocks reports whether work is left undone while a hold keeps other workers out to the end.
+// blocks reports whether a hold may explain missing work: it is the lock's last hold, was never released,
+// and refused a request after its holder had exited or had missed the reply that granted the lock.
 func blocks(f *facts.Facts, h *facts.Hold) bool {
 	isLast := !f.AnyHold(func(next *facts.Hold) bool { return next.SameLock(h) && next.Acquire > h.Acquire })
 	isUnreleased := h.Ending == facts.StillHeld || h.Ending == facts.Expired
@@ -33,8 +34,8 @@ func blocks(f *facts.Facts, h *facts.Hold) bool {
 	})
 }
 
-// isOnlyChange reports whether a lock that was left behind is all that the workers have changed,
-// and the invariant holds if they change nothing. A marker may be meant to stay.
+// isOnlyChange reports whether a lock that was left held is all that the workers have changed, so that the
+// lock itself must be what breaks the invariant. Keys that normally stay without a TTL do not count.
 func isOnlyChange(f *facts.Facts, h *facts.Hold) bool {
 	for i := range f.Events {
 		if e := &f.Events[i]; !e.IsStartup() && e.Works() && f.LockAt(i) != h.Key {

@@ -25,7 +25,8 @@ type Cause struct {
 	FormerKinds []ID
 	// NeedsOnlyDelay is true for a race, which shows under most faults because they also delay a worker.
 	NeedsOnlyDelay bool
-	// IsSymptom is true if the cause may be the harmless beginning of a bug that has another cause.
+	// IsSymptom is true if a finding with this cause may be an early, still harmless sign of a bug that
+	// other runs report under another cause.
 	IsSymptom bool
 
 	rules []rule
@@ -48,8 +49,8 @@ const (
 // matcher returns the evidence for a cause, or nil if the facts do not prove it.
 type matcher func(*facts.Facts) *Evidence
 
-// rule is one way to prove a cause. It applies either in some situations, or in place of a cause
-// that has been found before.
+// rule is one way to prove a cause. It sets either when, to explain a run in those situations, or replaces,
+// to replace a cause that another rule has found.
 type rule struct {
 	match    matcher
 	when     situation

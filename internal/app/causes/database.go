@@ -45,8 +45,8 @@ func databaseDeadlock(f *facts.Facts) *Evidence {
 	return at(i, "The database found a deadlock, and aborted the transaction of w%d.", f.Events[i].Worker)
 }
 
-// sharedLeaseRow applies if a worker is refused a lease row, and then gets it although its holder
-// has not released it.
+// sharedLeaseRow applies if a worker is refused a [facts.LeaseRow], and later claims the row although its
+// holder has not released it.
 func sharedLeaseRow(f *facts.Facts) *Evidence {
 	if !f.Calm {
 		return nil

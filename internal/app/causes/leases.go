@@ -10,7 +10,8 @@ import (
 
 // These rules explain a lease that has ended too early.
 
-// lapse returns a matcher for the runs whose decisive lapse has one of these reasons.
+// lapse returns a matcher for the runs in which a lease ended too early (a [facts.Lapse]) for one of these
+// reasons. Only the lapse that [decisiveLapse] selects counts.
 func lapse(reasons ...facts.Reason) matcher {
 	return inRedis(func(f *facts.Facts) *Evidence {
 		l := decisiveLapse(f)
@@ -21,8 +22,8 @@ func lapse(reasons ...facts.Reason) matcher {
 	})
 }
 
-// decisiveLapse returns the lapse by which a run is judged, or nil. If the invariant does not show
-// any damage, a lapse matters only where the invariant could not have seen it.
+// decisiveLapse returns the lapse by which a run is judged, or nil. If the invariant holds, a lapse counts
+// only if the invariant could not have detected the resulting damage.
 func decisiveLapse(f *facts.Facts) *facts.Lapse {
 	switch situationOf(f) {
 	case broken:
@@ -96,7 +97,7 @@ func leaseEnd(h *facts.Hold) string {
 	return fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.Worker, h.Key, h.To.Seconds())
 }
 
-// leaseShortened applies if a lease would have lasted longer without a request of its holder.
+// leaseShortened applies if a holder's own request has reduced the TTL, so that its lease ended early.
 func leaseShortened(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		endedEarly := h.Ending == facts.Expired && h.LeaseEndAt(h.To) >= h.To+trace.BriefPause
@@ -131,8 +132,8 @@ func renewalEndsEarly(f *facts.Facts) *Evidence {
 	return evidence
 }
 
-// renewalAbandoned applies if a holder makes no further attempt to renew after one lost request or
-// SIGTERM, and goes on working when its lease has ended. Fencing is a way to allow that.
+// renewalAbandoned applies if a holder stops renewing after one lost request, lost reply or SIGTERM, and
+// goes on working when its lease has ended. A program with fencing may do so if the invariant holds.
 func renewalAbandoned(f *facts.Facts) *Evidence {
 	fault := f.LastFault()
 	isFencedOff := f.Profile.Fenced && !f.IsBroken()
@@ -166,9 +167,10 @@ func triesToRenew(f *facts.Facts, h *facts.Hold, fault, work int) bool {
 	return false
 }
 
-// lossIgnored applies if a thread asks about its lock after the loss, and then makes a write that
-// needs the lock. What a background renewer learns need not reach the thread that writes. In a run
-// without threads and source lines this is a suspicion, which the confirming run decides.
+// lossIgnored applies if a thread learns from Redis that its lock has expired, and then makes a write that
+// needs the lock. A background renewer's requests do not count, because the writing thread may never see
+// their result. A run without thread IDs and source lines cannot make that distinction, so the match is
+// tentative until the confirming run, which has them.
 func lossIgnored(f *facts.Facts) *Evidence {
 	isLocated := f.Any(func(e *trace.Event) bool { return e.Thread != "" })
 	for _, h := range f.Holds {
@@ -191,8 +193,8 @@ func lossIgnored(f *facts.Facts) *Evidence {
 	return nil
 }
 
-// writeAfterAnswer returns the first write that needs the lock, and that the thread of a question
-// makes after the answer and without a new lock. It returns -1 if there is none.
+// writeAfterAnswer returns the first write that needs the lock and that the thread which sent the request
+// question makes after the reply, without acquiring a lock again. It returns -1 if there is none.
 func writeAfterAnswer(f *facts.Facts, h *facts.Hold, question int) int {
 	asked := &f.Events[question]
 	isNew := func(other *facts.Hold) bool { return other.Acquire > question }

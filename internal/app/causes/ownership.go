@@ -11,8 +11,8 @@ import (
 
 // These rules explain what a worker does to another worker's lock.
 
-// holdersAreUncertain reports whether no lock could tell its holders apart in this run, or the
-// trace cannot.
+// holdersAreUncertain reports whether ownership cannot be judged in this run: lost writes or a wrong clock
+// can confuse even a correct lock, and an unattributed trace does not show which worker acted.
 func holdersAreUncertain(f *facts.Facts) bool {
 	return f.Had(trace.LostWrites|trace.ClockAhead) || f.Unattributed
 }
@@ -75,8 +75,8 @@ func triedToAcquire(f *facts.Facts, worker int, h *facts.Hold) bool {
 	})
 }
 
-// isFlag reports whether a key was removed by a worker that had another lock meanwhile, as happens
-// to a flag such as "dirty".
+// isFlag reports whether the worker that removed a key held a different lock during the key's hold. The key
+// is then probably a flag such as "dirty", which any worker may clear.
 func isFlag(f *facts.Facts, h *facts.Hold) bool {
 	return f.AnyHold(func(other *facts.Hold) bool {
 		isOtherLock := other.Worker == f.Events[h.End].Worker && other.Key.Pattern != h.Key.Pattern
@@ -84,8 +84,8 @@ func isFlag(f *facts.Facts, h *facts.Hold) bool {
 	})
 }
 
-// isReleasedLate reports whether a lock without a TTL is deleted by the paused worker from which it
-// was taken over.
+// isReleasedLate reports whether a lock without a TTL is deleted by its previous holder, which lost the lock
+// to a takeover while paused and releases it on resuming.
 func isReleasedLate(f *facts.Facts, h *facts.Hold) bool {
 	if h.Ending != facts.TakenOver || !f.Events[h.End].Does(trace.Delete) || f.DelayOf(h.Worker, 0, h.To) > 0 {
 		return false
@@ -131,7 +131,7 @@ func overwritten(f *facts.Facts) *Evidence {
 	if !f.Calm {
 		return nil
 	}
-	for _, i := range f.Refused { // if all workers store one value, the key shows no new holder
+	for _, i := range f.Refused { // an overwrite with the same value looks like a refusal
 		e := &f.Events[i]
 		h := f.HolderThroughout(i, e.At)
 		if h == nil || !f.IsKnownLock(h) || !f.LockOf(h).Released {

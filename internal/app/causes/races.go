@@ -45,8 +45,9 @@ func firstAction(f *facts.Facts, h *facts.Hold, uses facts.Data, duplicate int) 
 	return -1
 }
 
-// outdatedRead returns a holder's last use of some data before its hold, and the holder that has
-// changed the data since. The writer is 0 if there is none, or if that use is no read without a lock.
+// outdatedRead returns the holder's last read of the data before its hold, and another worker that has since
+// written the data under the same lock. writer is 0 if there is no such worker, or if the holder's last use
+// was not a read without a lock.
 func outdatedRead(f *facts.Facts, h *facts.Hold, before facts.Data) (read, writer int) {
 	for _, use := range slices.Backward(before) {
 		worker := f.Events[use.Event].Worker
@@ -107,8 +108,10 @@ func lostUpdate(f *facts.Facts, h *facts.Hold, uses facts.Data) (write int, othe
 	return 0, nil
 }
 
-// useSameData reports whether two holders have certainly used the same data. For a table, they must
-// have made the same query. SQLite's steps do not show which rows they use.
+// useSameData reports whether the holders of a and b have certainly used the same item. uses is about one
+// key, file or table. A key or a plain file is a single item, but a table has many rows, so both holders
+// must have sent the same query with the same parameters. For an SQLite file the result is false, because
+// file accesses do not reveal the rows.
 func useSameData(f *facts.Facts, a, b *facts.Hold, uses facts.Data) bool {
 	if e := &f.Events[uses[0].Event]; len(e.Tables()) == 0 {
 		return !e.Does(trace.Embedded)
@@ -162,7 +165,8 @@ func sharedHold(f *facts.Facts) *Evidence {
 	return nil
 }
 
-// overwrittenBy returns the read on which a write rests and another worker's write in between, or nil.
+// overwrittenBy returns the two other events of the lost update that ends in write: the same worker's
+// earlier read, and another worker's write in between. It returns nil if there is no such update.
 func overwrittenBy(f *facts.Facts, write int) []int {
 	for _, x := range f.Interleavings() {
 		if x.Write.Event == write {

@@ -28,7 +28,8 @@ func afterRelease(f *facts.Facts, noun string, match func(h, next *facts.Hold, e
 	return nil
 }
 
-// writeAfterRelease applies if the event completes a write that was begun under the lock.
+// writeAfterRelease applies if a worker releases its lock, another worker acquires it, and the first worker
+// then commits a write from its hold or writes a key that it read during its hold.
 func writeAfterRelease(f *facts.Facts) *Evidence {
 	return afterRelease(f, "write", func(h, next *facts.Hold, i int) bool {
 		e := &f.Events[i]
@@ -42,7 +43,7 @@ func writeAfterRelease(f *facts.Facts) *Evidence {
 	})
 }
 
-// commitAfterRelease is the case of writeAfterRelease that is wrong whatever the data means.
+// commitAfterRelease is writeAfterRelease restricted to commits, which are a bug even without an invariant.
 func commitAfterRelease(f *facts.Facts) *Evidence {
 	if evidence := writeAfterRelease(f); evidence != nil && f.Events[evidence.Culprit].Does(trace.Commit) {
 		return evidence

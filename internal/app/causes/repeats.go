@@ -28,7 +28,8 @@ func rerunAfterRelease(f *facts.Facts) *Evidence {
 	return nil
 }
 
-// rerunAfterExpiry applies if a marker is all that keeps a job from running twice, and has expired in between.
+// rerunAfterExpiry applies if only a key that is left to expire keeps a job from running twice, and that key
+// has expired between two runs of the job.
 func rerunAfterExpiry(f *facts.Facts) *Evidence {
 	first, second := f.Duplicate()
 	if first < 0 || len(f.Profile.Locks) > 1 {

@@ -25,8 +25,8 @@ const (
 	renewalTitle = "the lease is no longer renewed while the work goes on"
 )
 
-// table has all causes. If several match a run, the first wins, so a cause comes before those that
-// would also match its consequences.
+// table has all causes. If several match a run, the first wins, so a root cause must come before the causes
+// that match its consequences.
 var table = []Cause{
 	{
 		ID: "never-expires", Severity: checks.Bug,

@@ -10,8 +10,8 @@ import (
 
 // These rules name no cause. They state what is known about the locks and the data.
 
-// unexplainedAfterFault applies if a fault was more than a delay. A lock that workers hold on
-// different servers at once, as after a fallback to another server, is a race all the same.
+// unexplainedAfterFault applies if a fault did more than delay a worker. It leaves one case to be reported
+// as a race: two workers hold the same key on different servers, as after a fallback to another server.
 func unexplainedAfterFault(f *facts.Facts) *Evidence {
 	if a, _ := overlappingHolds(f, true); a != nil || !f.Had(^trace.Delayed) {
 		return nil

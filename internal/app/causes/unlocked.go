@@ -15,8 +15,8 @@ import (
 // that needs the lock.
 func writeWithoutLock(f *facts.Facts) *Evidence {
 	const madeWrite = "and made a write that it otherwise makes under the lock."
-	// A write that also comes without the lock in a passing run proves nothing if it may be
-	// background work, or if a retry explains the damage.
+	// A write that passing runs also make without the lock proves nothing if it may be background work, or
+	// if a retry explains the damage.
 	mayBeHarmless := f.Profile.Workload == trace.Endless || writeResent(f) != nil
 	fault := f.LastFault()
 	for i := range f.Events {
@@ -73,7 +73,8 @@ func refusalBefore(f *facts.Facts, event int) (text string) {
 	return text
 }
 
-// duplicateWithoutLock is writeWithoutLock for work that shows only as a duplicate.
+// duplicateWithoutLock is like writeWithoutLock, but examines the two events of [facts.Facts.Duplicate],
+// which may be printed lines.
 func duplicateWithoutLock(f *facts.Facts) *Evidence {
 	const didWork = "and did work that it otherwise does under the lock."
 	first, second := f.Duplicate()
@@ -92,8 +93,8 @@ func duplicateWithoutLock(f *facts.Facts) *Evidence {
 	return nil
 }
 
-// unacknowledgedHold returns the hold that a worker's last request about any lock before an event
-// has begun, if the reply was lost and the hold has ended. Otherwise it returns nil.
+// unacknowledgedHold returns the hold that a worker never learned of: its last lock request before the event
+// acquired the lock, the reply was lost, and the hold has ended since. Otherwise it returns nil.
 func unacknowledgedHold(f *facts.Facts, event int) *facts.Hold {
 	e := &f.Events[event]
 	for i := event - 1; i >= 0; i-- {

@@ -13,11 +13,11 @@ import (
 
 // These rules explain workers that wait without end.
 
-// mustEnd reports whether a worker that is still running at the end of a run is stuck.
+// mustEnd reports whether workers are expected to exit, so that a worker which keeps running is stuck.
 func mustEnd(f *facts.Facts) bool { return f.Profile.Workload != trace.Endless }
 
-// waitsForever applies if, without a fault, a worker that ends when it is alone is still waiting
-// for a lock after everybody could have had a turn.
+// waitsForever applies if, without a fault, a worker is still waiting for a lock at the end of a run,
+// although it exits when run alone and the run was long enough for every worker to get the lock.
 func waitsForever(f *facts.Facts) *Evidence {
 	hadNoFault := f.Calm || f.Ordered
 	if !hadNoFault || !mustEnd(f) || f.Workers < 2 {

@@ -25,7 +25,7 @@ type comparison struct {
 	fresh [][]string
 }
 
-// restrict gives up as few copies as it takes for a run to equal a fresh run.
+// restrict disables as few kinds of copies as it takes for the comparison's run to equal a fresh run.
 func (r *Runner) restrict(ctx context.Context, c *comparison) error {
 	if r.uncopied == runner.NoCopies {
 		return nil
@@ -64,7 +64,7 @@ func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
 	noClones.Databases = true
 	noCommands.Commands = true
 	all := []runner.Uncopied{noClones, noCommands}
-	for _, back := range []int{1, 2, 4} { // further back, a copy saves little
+	for _, back := range []int{1, 2, 4} { // copying at an even earlier checkpoint saves little time
 		u.LatePoint = c.copyPoint - back
 		if c.shift != 0 && u.LatePoint > 0 {
 			all = append(all, u)
@@ -126,7 +126,8 @@ func (c *comparison) equalsFresh(ctx context.Context, u runner.Uncopied) (bool, 
 	return false, nil
 }
 
-// agree reports whether a fingerprint equals two others of its length wherever these two are equal.
+// agree reports whether got matches the fingerprints first and second at every index at which those two are
+// equal. All three have the same length.
 func agree(got, first, second []string) bool {
 	for i := range got {
 		if got[i] != first[i] && first[i] == second[i] {

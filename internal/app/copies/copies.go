@@ -1,6 +1,7 @@
-// Package copies saves the startup of most runs. A program starts once, and a run gets a copy of
-// that original. The package decides which programs and databases may be copied, by comparing runs
-// with fresh starts, and gives up the copies that would change a run.
+// Package copies avoids repeating a program's startup in most runs. The program is started once, and each
+// run continues a copy of that process, which is called the original. The package compares such runs with
+// fresh runs, in which every program starts from scratch, and stops copying the programs and databases whose
+// copies change a run.
 package copies
 
 import (

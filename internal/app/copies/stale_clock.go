@@ -13,10 +13,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// A copy that starts after its original is stale: it keeps any time of day that the original has
-// read. That may matter only after a fault, as when a worker takes over a job that was claimed long
-// ago. Such runs are repeated with originals whose time is far too late instead of a little too
-// early. If both runs take the same course, so does a run with the right time, which lies in between.
+// A copy that starts later than its original is stale: it remembers any time of day that the original read
+// during startup. The outdated time may matter only after a fault, as when a worker takes over a job that
+// seems to have been claimed long ago. So such runs are repeated with originals whose clock is far ahead
+// instead of slightly behind. If both runs make the same requests with the same verdict, so would a run with
+// the correct time, which lies in between.
 
 // staleRuns has one run for each situation that a stale copy has met.
 type staleRuns struct {
@@ -29,10 +30,11 @@ type staleRun struct {
 	course [sha256.Size]byte
 }
 
-// situation is something that a stale copy has found: a reply to a request, or the progress of a worker.
+// situation is a state that a stale copy has observed: a reply to a request, or a worker's writes so far.
 type situation struct {
 	site, reply trace.Hash
-	// progress stands for the contents of files and for the check's replies, which a trace lacks.
+	// progress is a hash of a worker's writes. It substitutes for the contents of files and for the check's
+	// replies, which a trace does not record.
 	progress trace.Hash
 	byCheck  bool
 }
@@ -86,7 +88,7 @@ func situations(t *trace.Trace) (all []situation) {
 	return all
 }
 
-// courseOf identifies the course of a run, without its times and values.
+// courseOf hashes a run's verdict and its sequence of requests, without their times and values.
 func courseOf(t *trace.Trace) [sha256.Size]byte {
 	course := fmt.Appendln(nil, t.IsBroken(), t.Unknown != "", t.Error != "")
 	for i := range t.Events {
@@ -111,7 +113,8 @@ func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline
 		if courseOf(t) == runs[i].course {
 			continue
 		}
-		// The other date may be the cause. If it is not, a fresh start differs from one of the two extremes.
+		// The shifted date alone may explain the difference, so compare with fresh runs at the same dates.
+		// If the stale clock is the cause, one of the two shifts differs from its fresh run.
 		for _, shift := range clockShifts {
 			if err := r.verify(ctx, r.clockProbe(p, runs[i].plan, shift)); err != nil {
 				return err

@@ -13,7 +13,8 @@ import (
 // clockShift changes every field of a date and a time of day.
 const clockShift = 397*24*time.Hour + time.Hour + time.Minute + time.Second
 
-// clockShifts go back first. Otherwise the copy of a scheduler would work through a year of missed times.
+// clockShifts has the backward shift first, to detect a remembered time cheaply. Shifted forward, the copy
+// of a scheduler would catch up on a year of missed jobs.
 var clockShifts = []time.Duration{-clockShift, clockShift}
 
 // Calibrate implements [search.Shortcuts]. It finds the programs that use what the clock showed

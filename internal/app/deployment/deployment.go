@@ -44,8 +44,8 @@ func (d Deployment) Elects() bool {
 // UsesServers reports whether real servers in virtual time replace the built-in model.
 func (d Deployment) UsesServers() bool { return d.Server != "" || d.Elects() }
 
-// MayStop reports whether a server gets outages: it is a single node of the model, beside other
-// servers. The default server is "".
+// MayStop reports whether an outage may be injected at a server. The server must be a single node of the
+// built-in model, and must not be the only server. The default server is "".
 func (d Deployment) MayStop(server string) bool {
 	topology, _ := d.Layout(false)
 	defaultMayStop := len(d.Redis) > 0 && topology == cluster.Single && !d.UsesServers()
@@ -124,7 +124,8 @@ func (d Deployment) directions() string {
 	return "Redis is at REDIS_URL, or on one host at port 6379"
 }
 
-// WithDirections adds where Redis is to a failure that a client for the wrong deployment would cause.
+// WithDirections appends the location of Redis to a failure message if the deployment is Sentinel or Redis
+// Cluster, because a client that expects a single server may have caused the failure.
 func (d Deployment) WithDirections(failure string) string {
 	if !d.Elects() {
 		return failure

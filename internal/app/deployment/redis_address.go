@@ -18,7 +18,8 @@ const (
 	RedisPort = "6379"
 	// LocalRedis always leads to the default server.
 	LocalRedis = "127.0.0.1:" + RedisPort
-	// maxNamedServers keeps the slots of all links below the slots of the workers; see runner.Slot.
+	// maxNamedServers is limited because each simulated network link needs its own wake-up offset within a
+	// microsecond, below the workers' offsets; see runner.Slot.
 	maxNamedServers = 7
 )
 

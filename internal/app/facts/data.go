@@ -13,7 +13,7 @@ type Use struct {
 	Reads, Writes bool
 }
 
-// Data has the uses of one key that is no lock, of one table or of one file, in their order.
+// Data lists, in order, the uses of one table, one file, or one Redis key that is not a lock.
 type Data []Use
 
 // dataID identifies a piece of data. All HTTP servers count as one.
@@ -60,7 +60,7 @@ func (f *Facts) Data() []Data {
 	return f.data
 }
 
-// beginsWrite reports whether a step of SQLite is only the read with which each write begins.
+// beginsWrite reports whether an event is only the file read that SQLite makes at the start of a write.
 func (f *Facts) beginsWrite(event int) bool {
 	read := &f.Events[event]
 	if read.Verb != trace.Read|trace.Embedded || read.Line == "" {
@@ -97,8 +97,9 @@ func (f *Facts) Interleavings() (all []Interleaving) {
 	return all
 }
 
-// Conflict returns the uses of some data by two workers that best explain a race, or nil. It
-// prefers an interleaving to a pair, and a pair that no lock has ordered to an ordered pair.
+// Conflict returns the uses of the same data by two workers that best explain a race, or nil. It prefers an
+// [Interleaving] to two consecutive uses, and among those pairs it prefers one in which a worker held no
+// lock.
 func (f *Facts) Conflict() []Use {
 	isLocked := func(u Use) bool { return f.IsLocked(u.Event) }
 	var unlocked, orderedPair []Use

@@ -79,8 +79,8 @@ func namedKey(shown string, identity ...any) trace.Key {
 	return trace.Key{Name: pattern + fmt.Sprintln(identity...), Pattern: pattern, Shown: shown}
 }
 
-// holdUntil returns the hold that a request begins. The worker's first request that matches ends
-// the hold, and may be the same request.
+// holdUntil returns the hold that begins with the request acquire. The hold ends at the worker's first
+// request for which ends is true, which may be acquire itself.
 func (f *Facts) holdUntil(acquire int, store Store, key trace.Key, ends func(*trace.Event) bool) *Hold {
 	e := &f.Events[acquire]
 	h := &Hold{

@@ -2,8 +2,8 @@ package facts
 
 import "github.com/holdfast-io/holdfast/internal/app/trace"
 
-// Caches, counters and status keys are also set with NX, and deleted by whoever comes by. A key is
-// known to be a lock only if a script releases it, or if it keeps a worker from doing something.
+// Caches, counters and status keys are also set with NX, and any worker may delete them. So a key is known
+// to be a lock only if a script releases it, or if it keeps a worker from doing something.
 
 // IsKnownLock reports whether a hold's key may be judged as a lock: the user has declared it, its
 // use has proven it, or the broken invariant shows that something is wrong.
@@ -15,9 +15,10 @@ func (f *Facts) isReleasedByScript(h *Hold) bool {
 	return h.Ending == Released && h.Token != "" && h.End >= 0 && f.Events[h.End].Does(trace.Script)
 }
 
-// keepsOut reports whether a rival finds a hold's key taken, and then leaves out something that
-// the holder does. Their steps cannot be compared if the holder's work is invisible, or if the
-// rival is one of its threads. The rival must then have brought a token of its own.
+// keepsOut reports whether a hold excludes a rival: the rival finds the key taken, and then skips an
+// operation that the holder performs. The operations cannot be compared if the holder has none, or if the
+// rival is another thread of the holder. It is then enough that the rival tried to acquire the key with a
+// different token.
 func (f *Facts) keepsOut(h *Hold) bool {
 	if h.Ending == TakenOver || f.fillsCache(h) { // a cache hit also saves some work
 		return false
@@ -72,7 +73,7 @@ func (f *Facts) sitesAfter(event int, key trace.Key) map[trace.Hash]bool {
 // Contention reports whether any lock was taken, and whether one was wanted while it was held.
 func (f *Facts) Contention() (taken, contended bool) {
 	redis := f.InRedis()
-	if len(redis.Holds) == 0 && len(f.HoldsIn(LeaseRow)) > 0 { // such a row is recognized by a refusal
+	if len(redis.Holds) == 0 && len(f.HoldsIn(LeaseRow)) > 0 { // a lease row is only detected if contended
 		return true, true
 	}
 	taken = len(redis.Holds) > 0
@@ -86,8 +87,9 @@ func (f *Facts) Contention() (taken, contended bool) {
 	return taken, contended
 }
 
-// isHandedOutByQueue reports whether a worker's script gets no lock during a hold, and gets the
-// lock when that lease has ended. A job queue refuses a worker without looking at the job's lock.
+// isHandedOutByQueue reports whether another worker ran a script in vain during a hold, and got the lock
+// from the same script after the hold expired. This is how contention looks in a job queue, which turns a
+// worker away without touching the job's lock.
 func (f *Facts) isHandedOutByQueue(h *Hold) bool {
 	if h.Ending != Expired {
 		return false

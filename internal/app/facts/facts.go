@@ -1,5 +1,5 @@
-// Package facts derives what the rules and the search need from a trace: who held which lock when,
-// why a lease ended, and which requests used the same data. It accuses nobody.
+// Package facts derives what the rules and the search need from a trace: who held which lock when, why a
+// lease ended, and which requests used the same data. It does not decide whether a run has failed.
 //
 // A [Learner] builds a [Profile] from the runs without faults. [Examine] then reads any trace with
 // that profile.
@@ -57,7 +57,7 @@ func findRedisLocks(t *trace.Trace, p *Profile) *Facts {
 	return f
 }
 
-// OtherHolds returns the holds of the keys that are set like locks, but are none.
+// OtherHolds returns the holds of the keys in [Profile.Others], which look like locks but are not.
 func (f *Facts) OtherHolds() []*Hold {
 	keys := map[trace.Location]bool{}
 	for _, a := range f.Accesses {
@@ -118,7 +118,7 @@ func (f *Facts) HeldAt(event int) (holds []*Hold) {
 // IsLocked reports whether a worker holds any lock at one of its events.
 func (f *Facts) IsLocked(event int) bool { return len(f.HeldAt(event)) > 0 }
 
-// IsDuring reports whether an event is the holder's, and comes within its hold.
+// IsDuring reports whether an event belongs to the hold's worker and occurs during the hold.
 func (f *Facts) IsDuring(h *Hold, event int) bool {
 	e := &f.Events[event]
 	return e.Worker == h.Worker && event > h.Acquire && e.At <= h.To

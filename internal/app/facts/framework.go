@@ -2,11 +2,12 @@ package facts
 
 import "github.com/holdfast-io/holdfast/internal/app/trace"
 
-// frameworkSites is how many kinds of request show that a source line only starts a framework.
+// frameworkSites is the number of distinct Redis operations from one source line at which that line is
+// assumed to be a call into a framework, such as a task queue's main loop.
 const frameworkSites = 6
 
-// IsFromFramework reports whether a request to Redis concerns no lock and is not the user's own.
-// A task queue makes such requests to its broker.
+// IsFromFramework reports whether a Redis request touches no lock and seems to come from a framework rather
+// than from the user's code, as a task queue's requests to its broker do.
 func (f *Facts) IsFromFramework(event int) bool {
 	e := &f.Events[event]
 	if e.Kind != trace.Redis || f.TouchesLock(event) {

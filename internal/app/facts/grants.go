@@ -16,7 +16,8 @@ type keyState struct {
 	unowned []string
 }
 
-// findGrants follows the tokens in some keys, on each server alone.
+// findGrants derives holds from the tokens that appear in the given keys and disappear from them. It treats
+// each server separately; [Facts.joinQuorums] combines the servers.
 func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts {
 	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}}
 	states := map[trace.Location]*keyState{}
@@ -109,8 +110,8 @@ func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []stri
 	return after
 }
 
-// repeatsInVain reports whether a holder repeats its acquire and gets another reply, as a second
-// thread does that is refused.
+// repeatsInVain reports whether a holder repeats its acquire and gets a different reply, as happens when a
+// second thread of the holder is refused.
 func (f *Facts) repeatsInVain(event int, h *Hold) bool {
 	again, first := &f.Events[event], &f.Events[h.Acquire]
 	isRepeat := event != h.Acquire && again.Site == first.Site && again.Shape == first.Shape
@@ -147,15 +148,16 @@ func (h *Hold) extend(a *trace.Access) {
 	}
 }
 
-// extends reports whether a lease ends later than the previous lease. Redis rounds a TTL to
-// milliseconds, so a gain of a few milliseconds counts only if the previous lease is as young.
+// extends reports whether a lease ends later than the previous lease. Redis rounds a TTL to milliseconds, so
+// small gains are ignored. The tolerance grows from 2 to 10 ms with the time between the leases.
 func (l Lease) extends(previous Lease) bool {
 	tolerance := min(max((l.From-previous.From)/2, 2*time.Millisecond), 10*time.Millisecond)
 	return l.To >= previous.To+tolerance
 }
 
-// observeExpiry records the expiry that an access of any worker has left. A script that prolongs a
-// lock may be a waiter's way to queue up, so only a plain command counts as a foreign extension.
+// observeExpiry records the key's expiry after an access by any worker, and whether a worker other than the
+// holder has extended it. Only a plain command counts as such an extension, because a waiter's script may
+// extend the key when it joins the lock's queue.
 func (h *Hold) observeExpiry(a *trace.Access, worker int) {
 	hasLease := h.TTL > 0 && !h.Persists && h.Token != ""
 	prolongs := a.Verb.Has(trace.Expire) && a.Deadline() > h.expires+trace.BriefPause/2

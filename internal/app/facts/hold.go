@@ -60,7 +60,7 @@ type Hold struct {
 	expires time.Duration
 	// shared is true if the key had another holder at the same time.
 	shared bool
-	// grants are the holds on single servers that add up to the hold of a quorum.
+	// grants are the holds on individual servers that make up a hold of a quorum lock.
 	grants []*Hold
 }
 

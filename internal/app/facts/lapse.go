@@ -23,12 +23,13 @@ const (
 	WorkTooLong                       // the work took longer than the lease, without any fault
 )
 
-// Lapse is the end of a lease on which somebody relied.
+// Lapse is the end of a lease that the program still relied on: the holder was still running, or the key was
+// a marker ([RoleMarker]) that should have kept a later worker from repeating the work.
 type Lapse struct {
 	*Hold
 	Reason Reason
-	// Event shows that reliance: it is what the holder did afterwards, or the acquire of a marker.
-	// It is -1 if the holder did nothing more.
+	// Event is the index of the event that shows the reliance: the holder's action after the lease ended, or
+	// the request that set the marker. It is -1 if the holder did nothing more.
 	Event int
 }
 
@@ -59,7 +60,7 @@ func (f *Facts) LapseOf(h *Hold) *Lapse {
 	return f.lapseAfterFault(h, active, certain)
 }
 
-// isMeantToExpire reports whether a hold has ended as the holds of its key do in normal operation.
+// isMeantToExpire reports whether a hold's expiry is normal for its key, as it is for a throttle.
 func (f *Facts) isMeantToExpire(h *Hold) bool {
 	lock := f.LockOf(h)
 	if lock.IsThrottle() && (f.Calm || f.LastFault().IsBrief()) {
@@ -68,14 +69,15 @@ func (f *Facts) isMeantToExpire(h *Hold) bool {
 	return f.Calm && lock.Recurrences > 0 && !h.IsRenewed() && !f.AsksAfterLoss(h)
 }
 
-// workAfterEnd returns the event that best shows a holder to be active after its hold, and its
-// first event there that certainly needed the lock. Each is -1 if there is none.
+// workAfterEnd returns two events of a holder after its hold has ended. active best shows that the holder
+// was still working, and certain is the first event that certainly needed the lock. Each is -1 if there is
+// none.
 func (f *Facts) workAfterEnd(h *Hold) (active, certain int) {
 	if guarded := f.AfterEnd(h, f.NeedsLock); guarded >= 0 {
 		return guarded, guarded
 	}
 	certain = -1
-	if f.LockOf(h).Released { // a leader that has stepped down does other things
+	if f.LockOf(h).Released { // otherwise the holder may be a former leader doing unrelated work
 		certain = f.AfterEnd(h, f.IsCertainWork)
 	}
 	if active = f.AfterEnd(h, f.IsWork); active < 0 {
@@ -109,8 +111,8 @@ func (f *Facts) lapseAfterFault(h *Hold, active, certain int) *Lapse {
 	return &Lapse{h, HolderDelayed, active}
 }
 
-// LapseOfOtherKey returns the lapse of a key that is no lock, but on which the program may rely.
-// It returns nil unless a fault has outlasted such a key.
+// LapseOfOtherKey returns the lapse of a key that is not a lock but that the program may rely on, such as a
+// heartbeat. It returns nil unless such a key expired in a run with a fault or a forced order.
 func (f *Facts) LapseOfOtherKey() *Lapse {
 	if f.Calm || f.LastFault().IsBrief() || len(f.Profile.Others) == 0 {
 		return nil
@@ -160,7 +162,8 @@ func (f *Facts) Rejection(h *Hold) (code string) {
 	return code
 }
 
-// AsksAbout reports whether a request touches the lock of a hold, and is no attempt to acquire it.
+// AsksAbout reports whether a request touches the lock of a hold without trying to acquire it, as a renewal,
+// a release or an ownership check does.
 func (f *Facts) AsksAbout(h *Hold, event int) bool {
 	return f.LockAt(event) == h.Key && !f.SameShape(event, h.Acquire)
 }

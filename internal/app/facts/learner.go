@@ -7,10 +7,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// Learner adds runs without faults to a profile.
+// Learner builds a [Profile] from runs without faults.
 type Learner struct {
 	profile *Profile
-	// candidates takes every key that is set like a lock for a lock.
+	// candidates is a profile that treats every key that is set like a lock as a lock.
 	candidates *Profile
 	// usage has the uses of the candidates by their pattern.
 	usage map[string]*keyUsage
@@ -107,7 +107,8 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	}
 }
 
-// recurs reports whether a key is set again after a hold, by the same worker or without harm.
+// recurs reports whether a key is set again after a hold: by the same worker, or by any worker of an endless
+// program whose invariant holds.
 func (f *Facts) recurs(h *Hold) bool {
 	isHarmless := f.Profile.Workload == trace.Endless && !f.IsBroken()
 	return f.AnyHold(func(next *Hold) bool { return next.Follows(h) && (next.Worker == h.Worker || isHarmless) })

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// AnyWorker stands for any of the requests at a shared replica.
+// AnyWorker is the name in reports for a worker of a shared replica that could not be identified.
 const AnyWorker = "w*"
 
 // Who returns the name of an event's worker in reports.
@@ -20,8 +20,9 @@ func (f *Facts) Who(event int) string {
 	return fmt.Sprint("w", e.Worker)
 }
 
-// LineOf returns the source line of an event. A library makes some requests by itself, to renew or
-// release a lock or to commit. Such a request has the line of the call that it completes.
+// LineOf returns the source line of an event. A library makes some requests by itself, without a line of
+// user code. A renewal or a release then gets the line of the acquire, and a commit gets the line of the
+// last write.
 func (f *Facts) LineOf(event int) string {
 	e := &f.Events[event]
 	completesCall := f.TouchesLock(event) || e.Does(trace.Commit)

@@ -8,8 +8,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// lockKeys returns the keys that are set like locks. A worker creates such a key with NX, or with a
-// TTL in a script, or as a string that it deletes again, or under the pattern of a known lock.
+// lockKeys returns the keys that are set like locks. A key qualifies if a worker creates it with NX, creates
+// it with a TTL in a script, or creates it as a string and later deletes it. So does a key with the pattern
+// of a known lock.
 func lockKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 	if len(p.Declared) > 0 {
 		return declaredKeys(t, p.Declared)
@@ -63,8 +64,8 @@ func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
 	return keys
 }
 
-// addScriptedLocks adds the keys that a script creates without a TTL. Queues create such keys too,
-// so the script must answer yes to one worker and no to another, and the first must delete the key.
+// addScriptedLocks adds the locks that a script creates without a TTL. Queues create such keys too, so the
+// script must succeed for one worker and fail for another, and the first worker must delete the key.
 func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 	exists := map[trace.Location]bool{}
 	grants := map[trace.Location]*trace.Event{}

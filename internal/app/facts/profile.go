@@ -20,12 +20,12 @@ type Profile struct {
 
 	// Locks has the locks in Redis by the pattern of their key.
 	Locks map[string]Lock
-	// Others has the keys that are set like locks but are none, by their pattern.
+	// Others has the keys that are set like locks but serve another purpose, by their pattern.
 	Others map[string]Other `json:",omitempty"`
 
-	// Guarded has the sites of the writes and lines that come while a lock is held.
+	// Guarded has the [trace.Hashes.Site] of each write and printed line that occurs while a lock is held.
 	Guarded map[trace.Hash]bool
-	// Unguarded has the sites that come without a lock in a run that passes.
+	// Unguarded has the sites of the writes and lines that occur without a lock in a passing run.
 	Unguarded map[trace.Hash]bool
 	// Repeatable has the sites at which several workers write in a run that passes.
 	Repeatable map[trace.Hash]bool
@@ -64,7 +64,7 @@ type Lock struct {
 	Exclusive bool
 	// Shared is true if the lock has had several holders at once.
 	Shared bool
-	// Proven is true if the key has been used as only a lock is.
+	// Proven is true if a script has released the key, or the key has made a worker skip some work.
 	Proven bool
 	// Persists is true if the key is left behind without a TTL.
 	Persists bool

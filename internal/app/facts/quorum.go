@@ -156,7 +156,7 @@ func (q Quorum) holds(grants []*Hold) (holds []*Hold) {
 	return holds
 }
 
-// decisive returns the grant with whose end the majority is lost, or nil if there is no majority.
+// decisive returns the grant whose end leaves fewer than a majority, or nil if there is no majority.
 func (q Quorum) decisive(grants []*Hold, end func(*Hold) time.Duration) *Hold {
 	latestFirst := func(a, b *Hold) int { return cmp.Compare(end(b), end(a)) }
 	servers := map[string]bool{}
@@ -208,8 +208,9 @@ func (f *Facts) IsAcknowledged(h *Hold) bool {
 	return len(slices.DeleteFunc(slices.Clone(h.grants), unanswered)) >= f.Profile.QuorumOf(h.Key).Majority()
 }
 
-// ProvesLoss reports whether the reply to a question about an ended hold shows that it has ended.
-// For a quorum lock, so many servers must have denied the hold that the rest are no majority.
+// ProvesLoss reports whether the reply to question, a request about the lock of an ended hold, lets the
+// holder know that the lock is lost. For a quorum lock, so many servers must have denied the hold that the
+// rest cannot form a majority.
 func (f *Facts) ProvesLoss(h *Hold, question int) bool {
 	if h.Store != RedisQuorum {
 		return true

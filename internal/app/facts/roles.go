@@ -15,8 +15,8 @@ type Role string
 // The roles of keys that are set like a lock.
 const (
 	RoleLease     Role = "lease"        // its holder releases or renews it
-	RoleMarker    Role = "marker"       // it is left to expire
-	RoleThrottle  Role = "throttle"     // it is left to expire, and then set again
+	RoleMarker    Role = "marker"       // it records that work is done, and is left to expire
+	RoleThrottle  Role = "throttle"     // it is left to expire and then set again, to limit a rate
 	RoleCache     Role = "cache entry"  // it is set after a miss and a read of something else
 	RoleHeartbeat Role = "heartbeat"    // one worker keeps it alive, and no other worker asks for it
 	RoleIdle      Role = "housekeeping" // it is released at once, and guards no work
@@ -145,7 +145,7 @@ func (l *Learner) role(pattern string) Role {
 	return role
 }
 
-// roleAlone returns the role that a pattern has if the other keys are ignored.
+// roleAlone returns the role of the keys with a pattern, judged without regard to other keys.
 func (l *Learner) roleAlone(pattern string) Role {
 	lock, u := l.candidates.Locks[pattern], l.usage[pattern]
 	alwaysFillsCache := u.filled > 0 && u.filled == u.holds
@@ -177,8 +177,8 @@ func (u *keyUsage) isIdle(workload trace.Workload) bool {
 	return u.idle == u.holds || isMostlyIdle || isUncontended
 }
 
-// others returns the keys that are not taken for locks. A program that has no better lock is
-// tested with the keys that it has.
+// others returns the keys that are not treated as locks. A key with a weaker role, such as a throttle, is
+// excluded only if the program has a better candidate, so that there is always a lock to test.
 func (l *Learner) others() map[string]Other {
 	hasLease := l.inDatabase || l.hasRole(RoleLease)
 	hasMarker := l.hasRole(RoleMarker, RoleThrottle)

@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// HandlingTime returns when a service's work on its requests ends. If the replicas never fall
-// silent, the requests that they only repeat are taken for background work.
+// HandlingTime returns when a service finishes working on its requests. If the replicas never stop making
+// requests, repeated operations are treated as background work and ignored.
 func HandlingTime(t *trace.Trace) (end time.Duration) {
 	neverSilent := t.LastRequest() > max(t.Stop-trace.DefaultSilence, t.Stop/2)
 	seen := map[trace.Hash]bool{}

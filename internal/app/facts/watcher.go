@@ -9,7 +9,8 @@ import (
 // Watcher answers the runner's questions about locks while a run is in progress.
 type Watcher struct {
 	*Profile
-	// facts are from when the trace had size events and accesses. The runner asks every 10 ms.
+	// facts caches the last result, because the runner asks every 10 ms. size is the number of events and
+	// accesses that the trace had then.
 	facts *Facts
 	size  int
 }

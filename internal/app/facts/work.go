@@ -62,9 +62,9 @@ func (f *Facts) DidWork() bool {
 	return f.Visible
 }
 
-// IsOnlyUndone reports whether the invariant fails because it demands work that a fault kept the
-// workers from doing. That is no damage, unless another worker was still trying after a lease had
-// passed, and did not do the work either.
+// IsOnlyUndone reports whether the invariant fails only because a fault kept the workers from doing work
+// that it demands. Missing work is not a bug, unless an unaffected worker was still active a full lease
+// after the fault and did not do the work either.
 func (f *Facts) IsOnlyUndone() bool {
 	p := f.Profile
 	if !f.IsBroken() || f.PrintedTwice() || p.Needed == 0 || f.Calm {
@@ -97,8 +97,9 @@ func (f *Facts) outlastsFault(worker int) bool {
 	return f.LastActive(worker) > over+f.Profile.Lease()
 }
 
-// MayBeBuffered reports whether all output that the invariant has seen was printed after its
-// worker's last request, although the worker made writes at which it could crash.
+// MayBeBuffered reports whether the workers may buffer their output until they exit, so that a crash would
+// lose it. The sign is that all output which the invariant has seen was printed after its worker's last
+// request, although the worker made writes at which a crash could be injected.
 func (f *Facts) MayBeBuffered() bool {
 	// exitTime is longer than a runtime takes to exit once it has flushed its output.
 	const exitTime = 500 * time.Millisecond
@@ -118,7 +119,7 @@ func (f *Facts) MayBeBuffered() bool {
 		if !ok {
 			continue
 		}
-		// A line that follows a write at once, long before the exit, has waited in no buffer.
+		// A line that is printed right after a write and long before the exit was not buffered.
 		followsWrite := f.IsWork(last) && line.At == f.Events[last].Answered
 		isPrompt := followsWrite && f.Exit(line.Worker).At > line.At+exitTime
 		if line.At <= f.Events[last].At || isPrompt {
@@ -137,7 +138,8 @@ func (f *Facts) FailsUnreported(worker int) bool {
 	return slices.Contains(f.Unreported, worker) && !f.Exit(worker).Killed && !Succeeds(f.Trace, worker)
 }
 
-// HasUnreportedWrite reports whether such a worker has written after its lease had passed to another.
+// HasUnreportedWrite reports whether a worker for which [Facts.FailsUnreported] is true has made a write
+// that needs the lock after its lease expired, and the lock was acquired again.
 func (f *Facts) HasUnreportedWrite() bool {
 	isGuardedWrite := func(i int) bool { return f.Events[i].Write && f.NeedsLock(i) }
 	return f.AnyHold(func(h *Hold) bool {

@@ -14,7 +14,8 @@ import (
 type Finding struct {
 	Run  judge.Run
 	Plan plan.Plan
-	// Cause and Timeline are set by [Finding.Illustrate], which a limit that fails nothing does not get.
+	// Cause and Timeline are set by [Finding.Illustrate]. They may be empty for a design limit that does not
+	// fail the test.
 	Cause    causes.ID
 	Timeline []checker.Step
 	diagrams schedule.Diagrams

@@ -66,10 +66,10 @@ func (k Kind) Pauses() bool { return kinds[k].pauses }
 // Delays reports whether the fault only costs time.
 func (k Kind) Delays() bool { return kinds[k].delays }
 
-// Fault is a fault with its place in a run.
+// Fault is a fault to inject, with the request or the time at which to inject it.
 type Fault struct {
 	Kind Kind
-	// Worker and Request, both counted from 1, are where the fault strikes.
+	// Worker and Request, both counted from 1, identify the request at which the fault is injected.
 	Worker, Request int
 	// At is used if Request is 0. A pause then begins as soon as the worker runs at or after this
 	// time, and SIGTERM is sent at this time.

@@ -30,8 +30,8 @@ type Plan struct {
 	Stop time.Duration
 	// Shared sends all requests of a service to the replica of the first worker.
 	Shared bool `json:",omitempty"`
-	// Commands has the request commands of the first workers, counted from 0. The other workers
-	// take the following commands in turn.
+	// Commands has the index of the request command that each of the first workers runs. Each further worker
+	// runs the command after its predecessor's.
 	Commands []int `json:",omitempty"`
 	// Faults strike in this order.
 	Faults []Fault `json:",omitempty"`
@@ -55,7 +55,7 @@ func (p Plan) WithFaults(faults ...Fault) Plan {
 	return p
 }
 
-// IsCalm reports whether the plan has neither a fault nor an order.
+// IsCalm reports whether the plan is calm: it injects no fault and forces no order of requests.
 func (p Plan) IsCalm() bool { return len(p.Faults) == 0 && !p.Ordered }
 
 // Last returns the last fault, or the zero value if there is none.
@@ -76,8 +76,8 @@ func (p Plan) Hits(worker int) bool {
 	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Worker == worker })
 }
 
-// IsPair reports whether the plan combines two faults. The pause that comes with a wrong clock
-// only makes the workers meet, so it does not count.
+// IsPair reports whether the plan combines two faults. A [ClockAhead] fault always comes with a pause that
+// only makes the workers contend for the lock, so that combination is no pair.
 func (p Plan) IsPair() bool { return len(p.Faults) > 1 && !p.Has(ClockAhead) }
 
 // Disconnects reports whether a worker loses a connection.
@@ -103,8 +103,8 @@ func (p Plan) Command(worker int) int {
 	return p.Commands[last] + worker - last
 }
 
-// Without returns the plan without one worker, which is counted from 1. The other workers keep
-// their request commands, of which the service has the given number.
+// Without returns the plan without one worker, which is counted from 1. The other workers keep their request
+// commands. commands is the number of request commands that the service has.
 func (p Plan) Without(worker, commands int) Plan {
 	var kept []int
 	for i := range p.Starts {
@@ -125,8 +125,8 @@ func (p Plan) Without(worker, commands int) Plan {
 	return p
 }
 
-// Scenario returns the name of the plan's fault in reports and baselines. Pauses and orders have
-// one name, because the same bug shows under both.
+// Scenario returns the name of the plan's fault in reports and baselines. A forced order is also named
+// "pause", because it exposes the same bugs as a pause.
 func (p Plan) Scenario() string {
 	switch {
 	case p.IsCalm():

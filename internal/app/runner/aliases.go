@@ -6,11 +6,13 @@ import (
 	"strings"
 )
 
-// aliases names times and random tokens by where they come from, so that equal states of different
-// runs look equal. Each worker has its own names, because two workers can send the same time.
+// aliases replaces literals (timestamps and random tokens) with names that encode which worker sent the
+// literal at which step, so that equivalent states of different runs compare equal. Each worker has its own
+// names, because two workers can send the same timestamp.
 type aliases map[aliasKey]string
 
-// aliasKey has worker 0 for the name under which a literal was last stored or read.
+// aliasKey is a literal as one worker uses it. The entry for worker 0 has the name under which any worker
+// last stored or read the literal.
 type aliasKey struct {
 	worker  int
 	literal string
@@ -23,8 +25,9 @@ func (a aliases) keep(content string) {
 	}
 }
 
-// define names the new literals in a worker's commands. The rounds of a poll write nothing, and so
-// have equal names. What looks like a token may be a constant, unless it goes to a lock.
+// define names the new literals in a worker's commands. A name includes the number of the worker's writes so
+// far, so all iterations of a polling loop get the same names. Tokens are named only in commands on a lock,
+// because elsewhere a string that looks random may be a constant.
 func (a aliases) define(worker, writes int, commands [][]string, onLock bool) {
 	n, varying := 0, timestamp
 	if onLock {

@@ -26,7 +26,8 @@ type App struct {
 	Port     int
 	// Once, if not nil, matches text that the workers must not print twice.
 	Once *regexp.Regexp
-	// Servers, if not nil, leads to real servers, and Clones to this process's clones of their databases.
+	// Servers, if not nil, connects to the real servers that the user has named. Clones connects to this
+	// process's private clones of their databases.
 	Servers, Clones Servers
 	// Dir, if not empty, is emptied before each run.
 	Dir string
@@ -74,7 +75,7 @@ type Servers interface {
 type Locks interface {
 	// CanStop reports whether a worker can be stopped without interrupting a critical section.
 	CanStop(t *trace.Trace, worker int, now time.Duration) bool
-	// LeftBehind returns the request that has acquired a lock which may never be free again.
+	// LeftBehind returns the index of the request that acquired a lock which may stay held forever.
 	LeftBehind(t *trace.Trace) (acquire int, ok bool)
 	// IsLock reports whether a key is known to be a lock.
 	IsLock(key trace.Key) bool
@@ -90,17 +91,18 @@ type Setting struct {
 	Locks Locks `json:"-"`
 	Seed  uint64
 	deployment.Deployment
-	// Fresh forbids shortcuts such as copies of a started program, and Locate asks for source
-	// lines even where they are costly.
+	// Fresh makes every program start from scratch instead of being copied; see [Origin]. Locate asks for
+	// the source line of each request even where finding it is slow.
 	Fresh, Locate bool
 	Uncopied      Uncopied
 	// Cloned is true if the run uses [App.Clones].
 	Cloned bool `json:",omitempty"`
-	// Shift moves the run in time, but not the originals of its copies.
+	// Shift offsets the run's time of day, while the originals of copied programs keep their start time.
+	// Comparing such runs reveals a program that remembers a time from its startup.
 	Shift time.Duration
-	// CommandShift moves only the originals of the setup and the check.
+	// CommandShift offsets only the start time of the originals of the setup and the check.
 	CommandShift time.Duration `json:",omitempty"`
-	// Reseeded gives the workers other random numbers, but not the setup.
+	// Reseeded changes the workers' random numbers. The setup's random numbers stay the same.
 	Reseeded bool `json:",omitempty"`
 	// Fingerprinted asks for [trace.Copies.Fingerprint].
 	Fingerprinted bool

@@ -10,14 +10,15 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// attribution finds out for which worker a shared replica acts, in any language. Computation takes
-// no virtual time, so what the replica sends belongs to the worker whose input has just woken it.
-// Where a timer or a mutex comes in between, that is a guess. The response tests it, because its
-// connection shows whose it is.
+// attribution determines which worker (incoming request) a shared replica is working for, whatever the
+// replica's language. Computation takes no virtual time, so anything that the replica sends right after an
+// input, such as a request or a reply, belongs to that input's worker. The input is said to wake the
+// replica. If a timer or a mutex wakes the replica instead, the worker is guessed. The HTTP response
+// verifies the guess, because the response's connection identifies its worker.
 type attribution struct {
 	mu      sync.Mutex
 	enabled bool
-	// worker is the worker whose input has last woken the replica, and at is when that was.
+	// worker owns the replica's latest input, and at is when that input arrived.
 	worker int
 	at     time.Time
 	// doubtful is true if a guess was wrong, or cannot be tested.
@@ -25,8 +26,8 @@ type attribution struct {
 }
 
 const (
-	// sameWake is how long after an input the replica may write because of it, and sameDial how long
-	// after it a connection may be dialed.
+	// sameWake and sameDial are the longest delays after an input at which a write or a dial, respectively,
+	// is still attributed to that input.
 	sameWake, sameDial = 2 * time.Microsecond, 100 * time.Microsecond
 )
 
@@ -36,7 +37,7 @@ func (a *attribution) enable() {
 	a.enabled = true
 }
 
-// wake notes an input for a worker, or with 0 for nobody in particular.
+// wake records that the replica has received an input for a worker, or for an unknown worker if 0.
 func (a *attribution) wake(worker int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -45,8 +46,8 @@ func (a *attribution) wake(worker int) {
 	a.worker, a.at = worker, time.Now()
 }
 
-// woken returns the worker whose input has arrived within the given time, or 0. It also reports
-// whether the replica is shared and its workers are running.
+// woken returns the worker that owns the replica's latest input, or 0 if that input is older than within.
+// enabled reports whether attribution is on, which is while a shared replica serves requests.
 func (a *attribution) woken(within time.Duration) (worker int, enabled bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -62,7 +63,8 @@ func (a *attribution) doubt() {
 	a.doubtful = true
 }
 
-// responds notes a response to a worker, which tests the latest guess.
+// responds records that the replica responds to a worker. If the replica was believed to be working for
+// another worker, the attribution becomes doubtful.
 func (a *attribution) responds(worker int) {
 	if woken, enabled := a.woken(sameWake); enabled && woken != 0 && woken != worker {
 		a.doubt()
@@ -92,12 +94,12 @@ func (c *Client) caller(o *observation) *Client {
 	return r.clients[worker-1]
 }
 
-// candidate is a worker that a timer may have woken.
+// candidate is a worker that may own an event which no recent input explains.
 type candidate struct {
 	worker int
 	// responded is true after the response, and blocked while a request waits for its reply.
 	responded, blocked bool
-	// likeness counts what its earlier requests share with the new one.
+	// likeness is the best [run.likeness] between the worker's earlier events and the new event.
 	likeness int
 	// last is when its latest event was over.
 	last time.Duration
@@ -114,8 +116,10 @@ func (c *candidate) score() int {
 	return score
 }
 
-// guessCaller prefers the worker with the same token or thread, and then the worker that has slept
-// longest. The caller holds the mutex.
+// guessCaller guesses which worker owns the next event. It prefers a worker that has used the same token or
+// thread, then a worker that is neither blocked nor finished, and then the longest idle time. testable is
+// true if the choice is unambiguous, or if a response is still to come that will verify it. The caller holds
+// the mutex.
 func (r *run) guessCaller(next *observation) (worker int, testable bool) {
 	tokens := variable.FindAllString(next.raw.text, -1)
 	var all []*candidate
@@ -144,7 +148,8 @@ func (r *run) guessCaller(next *observation) (worker int, testable bool) {
 	return all[0].worker, len(all) == 1 || all[0].likeness > all[1].likeness || !all[0].responded
 }
 
-// likeness counts the thread and the long tokens that an event has too.
+// likeness scores how much a recorded event resembles a new event: 1 for the same thread, and 1 for each
+// long token that both contain.
 func (r *run) likeness(event int, thread string, tokens []string) (n int) {
 	const minToken = 16
 	if thread != "" && thread != "-" && r.Events[event].Thread == thread {
@@ -158,12 +163,12 @@ func (r *run) likeness(event int, thread string, tokens []string) (n int) {
 	return n
 }
 
-// isOnLoopback reports whether an event is a request to a replica or its response. Its connection
-// shows whose it is.
+// isOnLoopback reports whether an event is an HTTP request to a replica or the response. The worker of such
+// an event is certain, because each worker has its own connections.
 func isOnLoopback(e *trace.Event) bool { return e.Kind == trace.Received || e.Kind == trace.Response }
 
-// finishAttribution gives all requests of a shared replica to its first worker, as if threads
-// had made them, if they could not be told apart.
+// finishAttribution turns attribution off. If any guess was doubtful, it assigns all of the replica's events
+// to worker 1, as if threads of that worker had caused them.
 func (r *run) finishAttribution() {
 	a := &r.attribution
 	a.mu.Lock()

@@ -35,11 +35,11 @@ type Client struct {
 	// The run's mutex guards the remaining fields.
 
 	instance Instance
-	// processes counts the actor's process IDs that have a name.
+	// processes counts the actor's process IDs that [Client.normalize] has given a placeholder.
 	processes int
 	log       commandLog
 	quotation quotation
-	// unfinishedOut and unfinishedErr follow the last newline of the standard output and error.
+	// unfinishedOut and unfinishedErr are the text after the last newline of standard output and error.
 	unfinishedOut, unfinishedErr []byte
 	// errorPages has the responses with a server error that a request command has got.
 	errorPages []byte
@@ -59,8 +59,8 @@ type commandLog struct {
 	usedRedis  bool
 }
 
-// commandNumber is the number in the simulated world of every actor that is no worker. It follows
-// the numbers of the workers and of a probe.
+// commandNumber is the client number in the simulated world of the setup, the check and the request
+// commands. It is higher than the number of any worker or probe.
 const commandNumber = plan.MaxWorkers + 2
 
 func (r *run) newClient(worker, number int) *Client {
@@ -73,7 +73,7 @@ func (r *run) newClient(worker, number int) *Client {
 // isWorker reports whether the actor's requests are recorded, and suffer faults.
 func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil }
 
-// Locates reports whether the source lines of the actor's requests are wanted at any cost.
+// Locates reports whether the actor must find the source line of each request, even if that is slow.
 func (c *Client) Locates() bool { return c.Locate && c.isWorker() }
 
 func (c *Client) start(actor Actor) Instance {
@@ -164,8 +164,8 @@ func (c *Client) Restart() {
 // Requests returns how many requests the actor has made.
 func (c *Client) Requests() int { return int(c.requests.Load()) }
 
-// Step is called whenever the actor is about to run, and blocks while it is paused. A pause
-// before a request begins here: once the request is sent, its timeout is running.
+// Step is called whenever the actor is about to run, and blocks while the actor is paused. A pause that is
+// planned for a time begins here, before the actor sends a request and so starts its timeout.
 func (c *Client) Step() {
 	r := c.run
 	c.pauseIfDue(func(f plan.Fault) bool {
@@ -200,7 +200,8 @@ func (c *Client) Copied(point int) {
 	}
 }
 
-// Stale notes that the actor is a copy that starts later than its original.
+// Stale notes that the actor is a copy that starts later than its original did, and so may remember an
+// outdated time of day.
 func (c *Client) Stale() {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()

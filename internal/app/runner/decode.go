@@ -20,7 +20,7 @@ type decoder struct {
 	times       func(request string) []int64
 	tokens      func(request string) []trace.Hash
 	advisory    func(request string) string
-	// key takes a key as a server reports it.
+	// key decodes a key name in the form in which a server reports it.
 	key func(reported string) trace.Key
 }
 
@@ -82,7 +82,7 @@ func (d *decoder) decodeReply(e *trace.Event, raw *rawEvent) {
 	round := d.requestText(e, raw) + d.withoutLiterals(raw.reply)
 	e.Repeat = trace.HashOf(round)
 	e.LockRepeat = e.Repeat
-	if len(raw.reply) > 1 { // it may be the time that is left
+	if len(raw.reply) > 1 { // the reply may be a remaining TTL
 		e.LockRepeat = trace.HashOf(d.pattern(round))
 	}
 	switch e.Kind {

@@ -10,7 +10,8 @@ import (
 type rawEvent struct {
 	// text and reply are normalized. The replies of a pipeline are joined by spaces.
 	text, reply string
-	// commands are the commands of a Redis request that the server may yet report.
+	// commands are the parsed commands of a Redis request. They link the accesses that the server reports to
+	// this request, and are cleared when a fault drops the request or its reply.
 	commands [][]string
 }
 
@@ -33,7 +34,7 @@ func note(worker int, verb trace.Verb, text string) observation {
 	return o
 }
 
-// faultNote returns the note of a fault. The prefix of its raw text is a part of stored digests.
+// faultNote returns the note of a fault. Stored digests cover the "FAULT: " prefix, so it must not change.
 func faultNote(worker int, text string) observation {
 	o := note(worker, trace.Inject, text)
 	o.raw.text = "FAULT: " + text

@@ -21,8 +21,8 @@ type mark struct {
 	hash   string
 }
 
-// timeBasedUUID matches a UUID of version 1 or 7. Its group is the part without the time. An old
-// time does not make it any less unique.
+// timeBasedUUID matches a UUID of version 1 or 7, and captures the part without the timestamp. Fingerprints
+// ignore the timestamp, because a UUID with an outdated time is still unique.
 var timeBasedUUID = regexp.MustCompile(
 	`\b[0-9a-f]{8}-?[0-9a-f]{4}-?[17][0-9a-f]{3}(-?[89ab][0-9a-f]{3}-?[0-9a-f]{12})\b`)
 
@@ -43,7 +43,7 @@ func (c *Client) mark(text string) {
 	c.run.marks = append(c.run.marks, m)
 }
 
-// markedConn adds all that is sent to the fingerprint. The trace has only a part of each request.
+// markedConn adds the bytes written to it to the fingerprint, because the trace truncates requests.
 type markedConn struct {
 	net.Conn
 	client   *Client

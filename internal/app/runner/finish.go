@@ -83,8 +83,8 @@ func (r *run) isRetried(event int, shown string) bool {
 	return false
 }
 
-// accidental matches what seldom names work: a time of day with seconds, a Unix time, a random ID,
-// a process ID, and the name of a worker.
+// accidental matches the parts of a line that seldom identify a unit of work: a time of day with seconds, a
+// Unix time, a random ID, a process ID, and the name of a worker.
 var accidental = regexp.MustCompile(`(?i)\d\d:\d\d:\d\d([.,]\d+)?|\d{10,}\.\d+|\b[0-9a-f]{8,}(-[0-9a-f]{4,})*\b|` +
 	`<pid [\d.]+>|\b(w|worker|instance|replica|pod)[-_ =#:]?\d+\b`)
 
@@ -113,7 +113,7 @@ func (r *run) describeMatches() {
 	}
 }
 
-// given returns the keys and replies of the run, in which the names of its work are likely to be.
+// given returns the run's keys and replies as one text. An ID of a unit of work is likely to occur there.
 func (r *run) given() string {
 	var parts []string
 	for _, access := range r.rawAccesses {

@@ -123,8 +123,9 @@ func (g *goroutine) Kill() {
 	}
 }
 
-// Terminate lets the statements of transactions finish first. database/sql would wait for them
-// under a mutex, which stops virtual time unless the driver abandons them.
+// Terminate cancels the function's context once no transaction has a statement in flight. On an earlier
+// cancellation, database/sql would wait for the statement on a mutex, and virtual time cannot advance during
+// that wait unless the driver abandons the statement.
 func (g *goroutine) Terminate() {
 	if c := g.client; g.statements.Load() == 0 {
 		g.cancel()
@@ -166,8 +167,8 @@ func callers(yield func(runtime.Frame) bool) {
 	}
 }
 
-// shortPath is the same with and without -trimpath: the name of a file of the tested package,
-// or else the file with its directory.
+// shortPath returns the base name of a file of the tested package, and directory/name for any other file.
+// The result is the same with and without -trimpath.
 func shortPath(file string) string {
 	if _, err := os.Stat(filepath.Base(file)); err == nil {
 		return filepath.Base(file)
@@ -175,7 +176,8 @@ func shortPath(file string) string {
 	return filepath.Join(filepath.Base(filepath.Dir(file)), filepath.Base(file))
 }
 
-// goroutineConn is where a goroutine is suspended while its worker is paused or dead.
+// goroutineConn is a Go function's connection to Redis. A goroutine cannot be suspended from outside, so
+// Read and Write block while its worker is paused or killed.
 type goroutineConn struct {
 	*tap
 	owner *goroutine

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// In a shared Go replica, a handler's goroutine and the goroutines that it starts work for its request.
-// That is exact where [attribution] would guess, which is left for other goroutines.
+// In a shared Go replica, a handler's goroutine and the goroutines that it starts are attributed to the
+// handler's request. This is exact, so [attribution] has to guess only for other goroutines.
 
 var (
 	goroutineID = regexp.MustCompile(`^goroutine (\d+)`)
@@ -48,7 +48,7 @@ func (g *goroutine) caller() int {
 	return cmp.Or(g.workers[id], woken)
 }
 
-// assign notes that the replica is known to act for a worker now, unless that is 0.
+// assign records that the replica is now known to work for a worker. It ignores worker 0.
 func (a *attribution) assign(worker int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -49,7 +49,8 @@ func (*goroutine) Ready() {}
 // Accept implements [Server].
 func (g *goroutine) Accept(_ int, conn net.Conn) bool {
 	worker, _ := g.client.run.attribution.woken(0)
-	// Only the peer learns of a crash. A canceled request would make the dead handler go on.
+	// A crash closes only the direction toward the client. Closing the other direction would cancel the
+	// request's context, and so wake a handler that is supposed to be dead.
 	g.closeOnKill(conn.(*loopback).out)
 	g.accepted <- &servedConn{conn, g, worker}
 	return true

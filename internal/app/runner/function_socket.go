@@ -13,16 +13,17 @@ import (
 
 // socket is a Go function's connection to a real server.
 //
-// database/sql holds a mutex during a query, and another goroutine waits for that mutex when the
-// context ends. Such a wait stops virtual time. So the caller never sleeps in a pause or a slow
-// call itself: two relays do, and a deadline or Close interrupts the caller at once.
+// database/sql holds a mutex during a query, and another goroutine waits for that mutex when the context
+// ends. Virtual time cannot advance during such a wait. So the caller never sleeps through a pause or a slow
+// call itself. Two relay goroutines, for requests and for replies, sleep instead, and a deadline or Close
+// interrupts the caller at once.
 type socket struct {
 	net.Conn // the caller's end of a pipe
 	far      net.Conn
 	tap      *tap
 	owner    *goroutine
 	address  socketAddress
-	// turn delays the relays, so that two relays of one worker never run at the same instant.
+	// turn is a delay unique to this socket, so that two relays of one worker never run at the same instant.
 	turn time.Duration
 
 	mu     sync.Mutex
@@ -120,8 +121,8 @@ func (s *socket) notify() {
 	}
 }
 
-// awaitTurn waits for an instant of the relay's own at which the worker runs. It reports false if
-// the worker has ended.
+// awaitTurn sleeps until an instant that is reserved for this relay and at which the worker is not paused.
+// It reports false if the worker has ended.
 func (s *socket) awaitTurn(turn time.Duration) bool {
 	c := s.owner.client
 	for {

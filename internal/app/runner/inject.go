@@ -38,7 +38,8 @@ var faultKinds = map[plan.Kind]struct {
 	plan.SlowCall:    {trace.SlowReply, beforeReply},
 }
 
-// target is the request on a connection that a fault hits. It is zero for a file, and without a request.
+// target is the request at which a fault is injected. It is the zero value for a file access, and for a
+// fault that is not tied to a request.
 type target struct {
 	tap           *tap
 	worker, event int
@@ -54,7 +55,7 @@ func (t target) server() string {
 	return t.tap.server
 }
 
-// injectAt injects a fault that has struck, if this is its moment. The fault may be the zero value.
+// injectAt injects f if its kind takes effect at this moment of a request. f may be the zero value.
 func (c *Client) injectAt(now moment, f plan.Fault, at target) (broken bool) {
 	return faultKinds[f.Kind].moment == now && c.inject(f, at)
 }
@@ -105,11 +106,11 @@ func (c *Client) inject(f plan.Fault, at target) (broken bool) {
 	return false
 }
 
-// nextNote stands for the index of the note that a fault is about to add.
+// nextNote, as the event of [run.strike], means the note that the fault is about to add to the trace.
 const nextNote = -1
 
-// strike takes the plan's next fault if it is due, and adds it to the trace with the event at which
-// it strikes. Otherwise it returns the zero value.
+// strike removes and returns the plan's next fault if it is due, and records in the trace that the fault is
+// injected at the event. Otherwise it returns the zero value. The caller injects the fault.
 func (r *run) strike(event int, isDue func(plan.Fault) bool) plan.Fault {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -132,7 +133,8 @@ func (o *observation) isTarget(f plan.Fault) bool {
 	return f.Worker == o.Worker && f.Request == o.Request
 }
 
-// startFaults arms the order and the faults that do not wait for a request. The run's time must have been set.
+// startFaults starts the scheduler, and the faults that are not tied to a request. [run.setZero] must have
+// been called.
 func (r *run) startFaults() {
 	r.startScheduler()
 	workers := r.workers()

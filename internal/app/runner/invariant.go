@@ -35,7 +35,7 @@ func (r *run) checkInvariant() error {
 	return nil
 }
 
-// judgeCheck records the verdict of the check, whose accesses begin at an index.
+// judgeCheck records the verdict of the check. firstAccess is the index of the check's first access.
 func (r *run) judgeCheck(check commandResult, firstAccess int) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -110,8 +110,9 @@ func (r *run) writeLines(name string, lines []printedLine) error {
 	return os.WriteFile(path, []byte(output.String()), 0o600)
 }
 
-// concernsWork reports whether the check's accesses, which begin at an index, include a key that a
-// worker has written. A check without any access may have listed the keys. The caller holds the mutex.
+// concernsWork reports whether the check has accessed a key that a worker has written. The check's accesses
+// begin at index first. A check without any access counts too, because it may have listed the keys. The
+// caller holds the mutex.
 func (r *run) concernsWork(first int) bool {
 	written := map[trace.Location]bool{}
 	for _, a := range r.Accesses[:first] {

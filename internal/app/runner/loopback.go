@@ -50,8 +50,8 @@ func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 	if to != c {
 		observeRequests(c.Worker, near, far)
 	}
-	// What the server sends at once arrives after the dial has returned. At the same instant,
-	// goroutine scheduling would decide whether a close looks like a refusal.
+	// Delay the server's first write or close until the dial has returned. If both happened at the same
+	// instant, goroutine scheduling would decide whether a close looks like a refused connection.
 	established := make(chan struct{})
 	far.previous = established
 	defer time.AfterFunc(time.Nanosecond, func() { close(established) })

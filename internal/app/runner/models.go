@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// The nodes of a model. It has a replica only in a run that needs one.
+// The node names of a model. The replica exists only in a run that needs replication.
 const primaryNode, replicaNode = "n1", "n2"
 
 // model is a server of the built-in model of Redis. Each has a world of its own, so that it can
@@ -59,7 +59,7 @@ func (r *run) startNamedModels(config sim.Config) error {
 		if address == deployment.LocalRedis || address == RedisAddress {
 			continue
 		}
-		config.Seed++ // for latencies of its own
+		config.Seed++ // so that each server has different latencies
 		if _, err := r.startModel(address, config); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (r *run) modelAt(address string) *model {
 	return nil
 }
 
-// observe passes on what happens on the primary.
+// observe records the current primary's accesses in the trace, and notes which keys survive a failover.
 func (m *model) observe(s *history.Server) {
 	m.run.mu.Lock()
 	defer m.run.mu.Unlock()

@@ -67,9 +67,9 @@ func replaceNumbers(text string, names map[string]string) string {
 	return text
 }
 
-// constants returns the numbers in the run that could be mistaken for a process ID, such as a TTL
-// of 5000. The run must be of fresh processes, because a copy's ID returns in later runs. The caller
-// holds the mutex.
+// constants returns the numbers in the run that could be mistaken for a process ID, such as a TTL of 5000.
+// The run must not use copies, because a copied process's ID recurs in later runs and would be taken for a
+// constant. The caller holds the mutex.
 func (r *run) constants() []int {
 	var found []int
 	for i := 0; i < len(r.Events) && len(found) < maxConstants; i++ {

@@ -8,12 +8,13 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// Uncopied names the programs that start afresh in every run. The others may be copies of a
-// program that has started once, which saves most of a run's time.
+// Uncopied selects the programs that start from scratch in every run. The others may be copied, which saves
+// most of a run's time; see [Origin].
 type Uncopied struct {
 	// LateWorkers are the workers that start at another time of day than their original did.
 	LateWorkers, Workers bool
-	// LatePoint, if not 0, is the [Origin.Point] from which late workers repeat their startup.
+	// LatePoint, if not 0, is the [Origin.Point] at which late workers are copied. They repeat the rest of
+	// their startup, and so read the right time of day.
 	LatePoint int `json:",omitempty"`
 	// Commands are the setup and the check.
 	Commands bool
@@ -24,21 +25,22 @@ type Uncopied struct {
 // NoCopies makes every program start afresh, and clones no database.
 var NoCopies = Uncopied{LateWorkers: true, Workers: true, Commands: true, Databases: true}
 
-// Origin describes the original that a program is copied from.
+// Origin describes an original: a process that is started once and stopped during its startup, so that each
+// run can continue a copy of it instead of starting the program again.
 type Origin struct {
-	// Delay is how long after [Setting.FirstStart] it starts.
+	// Delay is how long after [Setting.FirstStart] the original starts.
 	Delay time.Duration
-	// Point is where it stops. Points are counted from 1, and precede forks and reads of the time
-	// of day. 0 is the last possible one.
+	// Point is the checkpoint at which the original stops. There is a checkpoint before each fork and each
+	// read of the time of day. They are counted from 1, and 0 means the last possible checkpoint.
 	Point int
 }
 
-// FirstStart returns when a worker starts that is not late.
+// FirstStart returns the time of day at which a worker with the start time 0 starts.
 func (s *Setting) FirstStart() time.Time {
 	return trace.Epoch.Add(cmp.Or(s.Began, time.Second) + time.Microsecond)
 }
 
-// MayCopy reports whether a worker, or with 0 a command, may be a copy at all.
+// MayCopy reports whether a worker may be a copy at all. Worker 0 means the setup and the check.
 func (s *Setting) MayCopy(worker int) bool {
 	if worker == 0 {
 		return !s.Fresh && !s.Uncopied.Commands
@@ -56,7 +58,9 @@ func (s *Setting) OriginOf(worker int, delay time.Duration) (Origin, bool) {
 		return Origin{Delay: s.CommandShift}, true
 	case delay == 0:
 		return Origin{}, true
-	case s.Uncopied.LateWorkers: // only the plans of a program that never ends repeat their starts
+	case s.Uncopied.LateWorkers:
+		// An original for each start time pays off only for an endless program, whose plans reuse start
+		// times.
 		return Origin{Delay: delay}, s.Workload == trace.Endless
 	}
 	return Origin{Point: s.Uncopied.LatePoint}, true

@@ -64,8 +64,8 @@ func (c *Client) addErrorPage(part []byte) {
 	c.errorPages = append(c.errorPages, part[:min(len(part), maxSize-len(c.errorPages))]...)
 }
 
-// isErrorPage reports whether a request command prints a line of a server's debug page. Such a page
-// quotes the source, and so matches whatever the handler's response matches.
+// isErrorPage reports whether a line that a request command prints is part of a server's debug page. Such a
+// page quotes the handler's source code, which --once would mistake for the handler's output.
 func (c *Client) isErrorPage(line string) bool {
 	const minSize = 2000 // more than a plain message with its headers
 	c.run.mu.Lock()
@@ -73,8 +73,8 @@ func (c *Client) isErrorPage(line string) bool {
 	return len(c.errorPages) > minSize && bytes.Contains(c.errorPages, []byte("\n"+line+"\n"))
 }
 
-// PrintError records a line of the standard error. Lines in which a runtime quotes the program's
-// source are left out, because a print statement matches whatever its output matches.
+// PrintError records a line of the standard error. Lines in which a runtime quotes the program's source are
+// left out, because --once would mistake a quoted print statement for its output.
 func (c *Client) PrintError(line string) {
 	switch {
 	case c.Worker == 0:
@@ -101,7 +101,8 @@ var beforeSource = regexp.MustCompile(
 
 // quotation finds the lines of the standard error in which a runtime quotes the source.
 type quotation struct {
-	// continues is true if the next line is source if it is indented, and certain if it is source anyway.
+	// continues is true if the next line is source code provided that it is indented. certain is true if the
+	// next line is source code even without indentation.
 	continues, certain bool
 }
 
@@ -122,7 +123,7 @@ func (c *Client) print(l printedLine, show bool) {
 	l.text = strings.TrimRight(l.text, "\r")
 	if show || len(r.matchesIn(l)) > 0 {
 		o := observation{Event: trace.Event{Kind: trace.Output}}
-		o.Worker = c.caller(&o).Worker // the text has no part in a guess
+		o.Worker = c.caller(&o).Worker // the text is set afterwards, so that it cannot affect a guess
 		o.raw.text = c.normalize(withoutEscapes(l.text))
 		l.event = r.record(o)
 	}

@@ -22,8 +22,9 @@ const (
 	obstacleStream     = "the program uses streams"
 )
 
-// recorder notes the effect of each turn of a [scheduler] as a step of an [orders.Record], from which
-// other orders are predicted. The run's mutex guards it.
+// recorder records the effect of each request that the [scheduler] releases as a step of an [orders.Record].
+// Package orders uses the record to predict other orders without running them. The run's mutex guards the
+// recorder.
 type recorder struct {
 	orders.Record
 	run     *run
@@ -53,11 +54,12 @@ type workerRecord struct {
 type keyRecord struct {
 	initial, content string
 	hash             orders.Hash
-	// watchers has what may have happened to the key since a worker's WATCH.
+	// watchers has an entry for each worker that WATCHes the key: "dirty" if the key has changed since the
+	// WATCH, and otherwise the writes that have left the key unchanged.
 	watchers map[int]string
 }
 
-// value identifies the content of the key, and what its watchers have missed.
+// value returns a hash of the key's content and of the state of its watchers.
 func (k *keyRecord) value() orders.Hash {
 	if len(k.watchers) == 0 {
 		return k.hash
@@ -117,7 +119,7 @@ func (rec *recorder) arrive(h *heldRequest, overlaps bool) {
 		rec.First[e.Worker-1] = request
 		return
 	}
-	if strings.HasPrefix(strings.TrimPrefix(string(w.reply), "-"), "NOSCRIPT") { // the step goes on
+	if strings.HasPrefix(strings.TrimPrefix(string(w.reply), "-"), "NOSCRIPT") { // the retry belongs to the same step
 		w.reply = nil
 	} else {
 		rec.Steps[w.step].Next = request
@@ -158,7 +160,7 @@ func (rec *recorder) begin(worker int) {
 	rec.lines = append(rec.lines, len(rec.run.printed))
 }
 
-// end completes the step of a turn, unless a key has expired before.
+// end completes the step for a request, unless a key has expired or the run has become unpredictable.
 func (rec *recorder) end(event int) {
 	r := rec.run
 	r.mu.Lock()
@@ -212,7 +214,8 @@ func obstacleOf(e *observation) string {
 	return ""
 }
 
-// completeStep gets the commands on each key, and the contents that they have left.
+// completeStep records the reply and the key changes of the worker's current step. commands has the commands
+// that were executed on each key, and contents has each key's content afterwards.
 func (rec *recorder) completeStep(e *observation, commands map[string][]string, contents map[string]string) {
 	w := &rec.workers[e.Worker-1]
 	step := &rec.Steps[w.step]
@@ -267,7 +270,8 @@ func (rec *recorder) update(e *observation, name string, commands []string, cont
 	mayWrite := slices.ContainsFunc(commands, func(c string) bool { return !d.redisVerb(c).Has(trace.Read) })
 	write := d.pattern(d.requestText(&e.Event, &e.raw))
 	for watcher, seen := range k.watchers {
-		// Whether a write without a change aborts a transaction is left to a run.
+		// A write that changes nothing may or may not abort the watcher's transaction. Recording the write
+		// makes this a distinct state, so that a real run decides.
 		if mayWrite && seen != dirty && !strings.Contains(seen, write) {
 			k.watchers[watcher] += write
 		}

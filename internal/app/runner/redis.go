@@ -64,7 +64,8 @@ func (r *run) addAccess(server string, s *history.Server) {
 	r.appendAccess(a, raw)
 }
 
-// linkToRequest finds the worker's request that has caused an access, and lets each complete the other.
+// linkToRequest finds the worker's request that has caused an access. It marks the request as a write if the
+// access is one, and fills in the access's fields that depend on the command's arguments.
 func (r *run) linkToRequest(a *trace.Access, worker int, s *history.Server) {
 	var command []string
 	a.Event, command = r.requestOf(worker, a, s)
@@ -83,7 +84,7 @@ func (r *run) linkToRequest(a *trace.Access, worker int, s *history.Server) {
 // latest such request, or else its latest request. A script may use keys that its request does not
 // name. The event is -1 if the worker has made no request, and the command is nil if it is not known.
 func (r *run) requestOf(worker int, a *trace.Access, s *history.Server) (event int, command []string) {
-	const maxTransit = 50 * time.Millisecond // an older request blocks, or has been lost
+	const maxTransit = 50 * time.Millisecond // an older unanswered request is blocking or was lost
 	hasName := func(words []string) bool { return words[0] == s.Cmd }
 	isKey := func(word string) bool { return word == a.Key.Name || word == s.Key }
 	usesKey := func(words []string) bool { return hasName(words) && slices.ContainsFunc(words[1:], isKey) }

@@ -46,7 +46,7 @@ type run struct {
 
 	// Only the goroutine that drives the run uses the following fields.
 
-	// data identifies the files that the workers left.
+	// data is the hash of the files that the workers left in the run's directory.
 	data string
 	// readOutput is true if the check read what the workers printed, and checkedWork if it read
 	// that output or a key that they wrote.
@@ -74,7 +74,7 @@ type run struct {
 	arrival time.Time
 	// redisHost is the host name of the default server, once a program has used one.
 	redisHost string
-	// pids has the name of each process ID.
+	// pids maps each process ID to the placeholder that replaces it in the trace.
 	pids map[string]string
 	// down is the server that is in an outage, or nil.
 	down *model
@@ -184,13 +184,15 @@ func (r *run) execute() error {
 	result := make(chan error, 1)
 	err := sim.Bubble(func() { result <- r.simulate() })
 	select {
-	case err = <-result: // a Go function may leave goroutines behind, as a process does that exits
+	case err = <-result:
+		// The simulation has finished, so its result replaces Bubble's error about goroutines that are still
+		// blocked. A Go actor may leave goroutines behind, just as an exiting process does.
 	default:
 	}
 	return err
 }
 
-// realServers returns the way to the servers that the user has named, or nil.
+// realServers returns the connector for the real servers that the user has named, or nil.
 func (r *run) realServers() Servers {
 	if r.setting.Cloned {
 		return r.app.Clones
@@ -231,7 +233,7 @@ func (r *run) simulate() (err error) {
 		return err
 	}
 	defer r.background.Wait()
-	defer time.Sleep(time.Hour) // for timers of the actors' libraries
+	defer time.Sleep(time.Hour) // lets the timers of the actors' libraries fire
 	defer func() { err = errors.Join(r.servers.err(), err, r.stopWorld()) }()
 	r.setZero(time.Now())
 	r.over = make(chan struct{})

@@ -17,7 +17,7 @@ type scheduler struct {
 	recorder      *recorder
 	changed       chan struct{}
 	stopped, done chan struct{}
-	// streak has the requests that the last worker has made in a row.
+	// streak has the texts of the requests that the most recent worker has made without interruption.
 	streak map[string]bool
 
 	// These are guarded by the run's mutex.
@@ -153,7 +153,7 @@ func (s *scheduler) awaitRequest(worker int, until time.Duration) (h *heldReques
 	return h
 }
 
-// loop gives the turns, first by the order and then to any worker.
+// loop releases one request at a time: first as the plan's order prescribes, and then from any worker.
 func (s *scheduler) loop() {
 	defer close(s.done)
 	order, last := s.run.plan.Order, orders.Any
@@ -201,8 +201,8 @@ func (s *scheduler) choose(worker, last int) *heldRequest {
 	return oldest
 }
 
-// turn sends a request, and waits for its worker to react. Loading a script is part of the same
-// turn, because only the first worker has to.
+// turn releases a request, and waits until its worker makes the next request or ends. A retry after NOSCRIPT
+// belongs to the same turn, because only the first worker to run a script has to load it.
 func (s *scheduler) turn(h *heldRequest) {
 	const maxTries = 3
 	r, c := s.run, h.client

@@ -8,21 +8,24 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// sequencer keeps the Redis commands of a shared replica's workers from being under way together.
-// A server's trace names only the replica, so this is what shows whose command it executes.
+// sequencer spaces out the Redis commands of a shared replica, so that commands of different workers are
+// never in flight together. A server reports only which replica sent a command, so the worker is identified
+// as the only one with a command in flight.
 type sequencer struct {
 	mu sync.Mutex
-	// last is when the latest write leaves, and queued is its worker.
+	// last is when the most recently queued write will be sent, and queued is the worker that owns it.
 	last   time.Time
 	queued int
-	// sending is the worker of the latest write that has left, or 0.
+	// sending is the worker whose write was most recently sent to a server, or 0 before the first write. Any
+	// command that a server executes now is attributed to this worker.
 	sending int
 }
 
 // transitTime is more than a command takes to reach its server; see maxLatency in package sim.
 const transitTime = 510 * time.Microsecond
 
-// enqueue calls send in its turn. The worker is 0 for what is no command on a key.
+// enqueue schedules send after all earlier writes, and transitTime later if the worker differs from the
+// previous write's. worker is 0 for traffic that needs no attribution, such as a handshake or a close.
 func (s *sequencer) enqueue(worker int, send func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,7 +42,8 @@ func (s *sequencer) enqueue(worker int, send func()) {
 	})
 }
 
-// sender returns the worker whose command a server has received from a replica.
+// sender returns the worker that owns the command which a server has just received from a replica. Only
+// replica 1 can be shared. Any other replica has the number of its only worker.
 func (s *sequencer) sender(replica int) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

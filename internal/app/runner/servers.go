@@ -75,7 +75,7 @@ func (s *realRedis) shard(server string) []string {
 	if s.Topology() != cluster.RedisCluster {
 		return nodes
 	}
-	primaries := len(nodes) / 2 // the others replicate them in turn
+	primaries := len(nodes) / 2 // the second half has their replicas, in the same order
 	first := max(slices.Index(nodes, server), 0) % primaries
 	return []string{nodes[first], nodes[first+primaries]}
 }
@@ -112,8 +112,8 @@ func (s *realRedis) isDiscovery(server, command string) bool {
 	return command == "CLUSTER" || command == "ASKING" || slices.Contains(s.Witnesses(), server)
 }
 
-// observe passes on what happens on primaries. A node of a cluster that is down refuses every key,
-// including the keys of other nodes, so its refusal says nothing about the key.
+// observe records the primaries' accesses in the trace, and tracks which keys the replicas have. It ignores
+// CLUSTERDOWN, because a node returns that error for every key, even for other nodes' keys.
 func (s *realRedis) observe(e *history.Server) {
 	if e.Cmd == history.Promoted || strings.HasPrefix(e.Reply, "CLUSTERDOWN") {
 		return

@@ -31,8 +31,9 @@ const (
 	DefaultPort = 8765
 	// listenTimeout is the virtual time in which a replica must listen.
 	listenTimeout = 5 * time.Minute
-	// A replica gets warmUp after it listens on $PORT, for example to fork its workers. Another port
-	// may serve metrics, and be followed by the real port.
+	// A replica counts as ready warmUp after it listens on $PORT, which lets it fork its workers. After it
+	// listens on another port, the wait is longer: that port may only serve metrics, and the real port may
+	// open later.
 	warmUp, otherPortWarmUp = time.Second, 5 * time.Second
 )
 
@@ -193,7 +194,8 @@ func (r *run) endStartup() {
 	for key := range r.deadlines {
 		r.deadlines[key] -= took
 	}
-	for _, c := range r.clients { // background work goes on while the other replicas start, so its amount varies
+	for _, c := range r.clients {
+		// Restart the count, because the number of background requests during the startup varies.
 		c.requests.Store(0)
 	}
 	r.printed = nil // every replica prints the same banner
@@ -216,8 +218,8 @@ func (r *run) send(request Actor, worker, replica *Client, start, stop time.Dura
 	return exit
 }
 
-// silence returns how long the replicas must make no request for the run to end. That includes the
-// time for which a fault may keep a handler waiting after its response.
+// silence returns how long the replicas must make no request for the run to end. If handlers work on after
+// responding, this includes the time for which a fault or a lease may keep them waiting.
 func (r *run) silence() time.Duration {
 	silence := cmp.Or(r.setting.Silence, trace.DefaultSilence)
 	if r.Calm || !r.setting.WorksAfterResponse {
@@ -226,8 +228,8 @@ func (r *run) silence() time.Duration {
 	return max(silence, min(r.setting.Locks.Lease(), plan.MaxDelay)+r.plan.FaultTime()+time.Second)
 }
 
-// awaitSilence lets the replicas finish what they do after their responses. Replicas that never
-// fall silent are stopped outside a critical section; it reports whether that has failed.
+// awaitSilence lets the replicas finish the work that follows their responses. If they never stop making
+// requests, it waits until none is in a critical section. It reports whether that wait timed out.
 func (r *run) awaitSilence(workers []*Client, stop time.Duration) (interrupted bool) {
 	sleep := func(d time.Duration) { time.Sleep(untilSlot(serverSlot, d)) }
 	runs := func(c *Client) bool { return !c.Ended() && !c.Inconclusive() }
@@ -262,7 +264,9 @@ func (r *run) awaitSilence(workers []*Client, stop time.Duration) (interrupted b
 	return false
 }
 
-// serviceExit returns how a worker ended: with its replica, or else with its last activity.
+// serviceExit returns how a worker of a service ended. That is the replica's exit if the replica ended by
+// itself or was killed, or if the work was cut short. Otherwise it is the request command's exit, at the
+// time of the worker's last activity.
 func (c *Client) serviceExit(request trace.Exit, interrupted bool) trace.Exit {
 	replica := <-c.exit
 	if replica.Killed || replica.Stopped {

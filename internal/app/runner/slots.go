@@ -6,9 +6,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
-// Two goroutines that wake at the same instant of virtual time race. So each part of a run has a
-// slot, which is a nanosecond of every microsecond at which only that part wakes. A worker's slot
-// has the worker's number.
+// Two goroutines that wake at the same instant of virtual time race. To keep runs deterministic, each part
+// of a run has a slot: a nanosecond offset within every microsecond at which only that part wakes. A
+// worker's slot number is its worker number.
 const (
 	// serverSlot is for what happens to the servers, and for the setup and the check.
 	serverSlot = 0
@@ -30,7 +30,7 @@ func instant(slot int, delay time.Duration) time.Time {
 	return time.Now().Add(delay).Truncate(time.Microsecond).Add(time.Microsecond + StartOffset(slot))
 }
 
-// untilSlot returns how far away that instant is.
+// untilSlot returns the time that remains until instant(slot, delay).
 func untilSlot(slot int, delay time.Duration) time.Duration { return time.Until(instant(slot, delay)) }
 
 func (c *Client) slot() int {

@@ -14,8 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
-// tap is a connection that records requests and injects faults. What a worker writes between
-// two waits is one request.
+// tap is a connection that records requests and injects faults. All that a worker writes before it next
+// blocks counts as one request.
 type tap struct {
 	net.Conn
 	client *Client
@@ -27,7 +27,8 @@ type tap struct {
 
 	mu      sync.Mutex
 	decoder wire.Decoder
-	// location has a line for each of the program's writes that the next write combines.
+	// location has the source location of the next Write. If that Write combines several writes of the
+	// program, there is one line for each.
 	location string
 	// first is the index of the connection's first request, or nil.
 	first   *int
@@ -41,7 +42,7 @@ type pendingRequest struct {
 	event, worker int
 	// replies counts the replies that are still to come.
 	replies int
-	// fault has struck at the request. Only the first reply suffers it.
+	// fault is the fault to inject at this request, if any. It affects only the first reply.
 	fault plan.Fault
 }
 
@@ -81,7 +82,8 @@ func (t *tap) Write(b []byte) (int, error) {
 		return 0, net.ErrClosed
 	}
 	if paused || delayed {
-		defer c.sleep(trace.ReplyTime) // so that the worker finds the reply, and not its timeout
+		// Let the reply arrive before the worker resumes, or its timeout would fire first.
+		defer c.sleep(trace.ReplyTime)
 		t.clearWriteDeadline()
 	}
 	t.noteConnection(event)

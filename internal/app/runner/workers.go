@@ -28,7 +28,7 @@ func (r *run) runWorkers() (err error) {
 		r.workAll()
 	}
 	r.scheduler.Load().stop()
-	time.Sleep(time.Second) // for what is still on its way
+	time.Sleep(time.Second) // lets messages in flight arrive
 	r.servers.awaitElection()
 	r.endOutage()
 	return err
@@ -88,8 +88,8 @@ func (r *run) canStop(worker int) bool {
 	return !r.scheduler.Load().isHolding(worker) && r.setting.Locks.CanStop(&r.Trace, worker, r.now())
 }
 
-// probeLeftBehind starts one more worker an hour later if a lock without an expiry was left behind.
-// Some locks keep their expiry in the value, so only a refusal proves that the lock is stuck.
+// probeLeftBehind starts one more worker, the probe, an hour later if a lock without a TTL was left held.
+// Some locks store their expiry in the value, so a lock is proven stuck only if it refuses the probe.
 func (r *run) probeLeftBehind() {
 	holder, needed := r.planProbe()
 	if !needed {

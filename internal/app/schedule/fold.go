@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// fold replaces the polls, renewals and heartbeats of a worker by the first one, with their number.
-// It also drops the incidental steps.
+// fold collapses a worker's repeated polls, renewals and heartbeats into their first step, with a count. It
+// also drops the incidental steps.
 func (r Run) fold(all []step) []step {
 	for _, group := range r.repeats(all) {
 		first, last := &all[group[0]], all[group[len(group)-1]]

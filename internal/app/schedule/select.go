@@ -44,7 +44,7 @@ func plain(steps []step) (rows []checker.Step) {
 	return rows
 }
 
-// mainSteps returns about limit rows. It prefers heavy steps, and then steps near essential ones.
+// mainSteps returns about limit rows. It prefers steps of high weight, and then steps near essential steps.
 func (r Run) mainSteps(limit int) (rows []step, omitted int) {
 	all := r.fold(r.steps(shortened))
 	var anchors, ranking []int

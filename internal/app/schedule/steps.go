@@ -19,7 +19,7 @@ import (
 const (
 	// replyLength is the length to which a schedule shortens a reply.
 	replyLength = 24
-	// redisLane has the steps that are no worker's.
+	// redisLane is the name shown for steps that belong to no worker.
 	redisLane = "redis"
 	// faultPrefix begins the step of a fault.
 	faultPrefix = "FAULT: "
@@ -135,8 +135,9 @@ func (r Run) leaseEnd(h *facts.Hold) (step, bool) {
 	return s, true
 }
 
-// overtaken returns the times at which to show the requests that were refused because a later
-// request reached the server first. In the order of sending, a free lock would seem to be refused.
+// overtaken returns adjusted display times, by event, for the requests that were refused because an acquire
+// that was sent later reached the server first. Shown in the order of sending, such a request would seem to
+// be refused by a free lock.
 func (r Run) overtaken() map[int]time.Duration {
 	isAcquire := map[int]bool{}
 	for _, h := range r.Holds {

@@ -31,7 +31,8 @@ func (r Run) weigh(event int) weight {
 	return relevant
 }
 
-// weighWait leaves out the waits of workers that have yet to begin, or that only poll.
+// weighWait weighs the note that a request was held back to enforce an order. The wait is incidental before
+// a worker's first request, and before a mere poll for a lock.
 func (r Run) weighWait(note int) weight {
 	request := note + 1
 	onlyPolls := r.IsRefused(request) && !r.IsLocked(request)

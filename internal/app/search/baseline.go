@@ -14,14 +14,14 @@ func (s *state) formerKinds(f *finding.Finding) []causes.ID {
 	switch {
 	case f.Message() == "": // earlier releases reported only broken invariants
 		return nil
-	case f.Kind() == causes.Race && s.learner.HasExpiringKeys(): // they took such keys for leases
+	case f.Kind() == causes.Race && s.learner.HasExpiringKeys(): // those releases mistook such keys for leases
 		return []causes.ID{causes.WorkOutlastsLease}
 	}
 	return causes.Lookup(f.Kind()).FormerKinds
 }
 
-// acceptedKind returns the kind under which the baseline has a finding, or "". An entry that
-// another finding has for itself does not count.
+// acceptedKind returns the kind under which the baseline accepts a finding, or "". A former kind does not
+// count if another finding of this search has that kind.
 func (s *state) acceptedKind(f *finding.Finding) causes.ID {
 	if s.Accepted == nil {
 		return ""
@@ -48,8 +48,8 @@ func (s *state) adoptAcceptedKinds() {
 	}
 }
 
-// postpone puts off a new finding in whose run the invariant holds. It may be the harmless
-// beginning of a bug that the baseline has under another fault.
+// postpone defers a finding that the baseline lacks and whose run keeps the invariant. The finding may be an
+// early symptom of a bug that the baseline lists under another fault.
 func (s *state) postpone(f *finding.Finding) (postponed bool) {
 	isHarmlessSymptom := causes.Lookup(f.Kind()).IsSymptom && f.Message() == ""
 	if s.Accepted == nil || s.resumed || !isHarmlessSymptom || s.acceptedKind(f) != "" {

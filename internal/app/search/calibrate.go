@@ -21,14 +21,14 @@ const (
 	defaultFor = 2 * time.Minute
 )
 
-// calmRuns are the runs without faults.
+// calmRuns are the runs without faults and without a forced order.
 type calmRuns struct {
 	// alone has one worker.
 	alone *outcome
 	// otherCommands has one run for each further request command of a service, alone. The invariant
 	// may need the work of another command, so these runs are not judged.
 	otherCommands []*outcome
-	// together has the runs in which workers meet. In the first, all start at once.
+	// together has the runs with several workers. In the first run, all workers start at once.
 	together []*outcome
 }
 
@@ -159,8 +159,9 @@ func (s *state) detectEndless(o *outcome) (_ *outcome, err error) {
 	return o, nil
 }
 
-// calibrateShortcuts lets the runner choose its shortcuts, with a plan in which a worker gets the
-// lock. Workers that start together may split the servers of a quorum, so that none gets it.
+// calibrateShortcuts lets the runner choose its [Shortcuts], using a plan in which some worker gets the
+// lock. For a quorum lock that is a staggered plan, because workers that start together may each get only a
+// minority of the servers.
 func (s *state) calibrateShortcuts(alone *outcome) error {
 	plans := s.planner.meetings(s.examine(alone))
 	chosen := plans[0]
@@ -260,8 +261,8 @@ func (s *state) checkNeverPasses(runs []*outcome) bool {
 	return causes.Diagnose(alone).Kind == causes.Race && !takesLockForData(alone.InRedis())
 }
 
-// takesLockForData reports whether a holder asks whether its own lock's key exists, which is no
-// test of ownership, and then does no work.
+// takesLockForData reports whether the program seems to mistake its lock's key for data: a holder calls
+// EXISTS on its own lock, which cannot verify ownership, and no work is done.
 func takesLockForData(f *facts.Facts) bool {
 	return !f.DidWork() && slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
 		isOwnLock := func(h *facts.Hold) bool { return h.Key == a.Key }
@@ -269,8 +270,9 @@ func takesLockForData(f *facts.Facts) bool {
 	})
 }
 
-// tryExtension finds out whether a program that never ends may run longer, to recover from a
-// fault. It may not if the check counts the runs of a scheduled job.
+// tryExtension finds out whether the runs of an endless program may be extended, to give it time to recover
+// from a fault. They may not if the longer run fails the check, as when the check counts how often a
+// scheduled job ran.
 func (s *state) tryExtension() error {
 	if s.planner.ends() || len(s.findings) > 0 {
 		return nil

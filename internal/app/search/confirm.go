@@ -147,8 +147,8 @@ func (s *state) runForReport(j Job) (*finding.Finding, *outcome, error) {
 	return f, o, nil
 }
 
-// checkIsSteady reports whether the check's failure depends on the plan: the check fails once more,
-// and then passes where it has passed before. Otherwise it fails by chance, or data is left over
+// checkIsSteady reports whether the check's failure is caused by the plan: the check must fail again with
+// this plan, and then still pass with the control plan. Otherwise the check is flaky, or data is left over
 // from other runs.
 func (s *state) checkIsSteady(f *finding.Finding, o *outcome) (bool, error) {
 	checkHasFailed := o.IsBroken() && !o.PrintedTwice()

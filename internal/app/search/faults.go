@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// nearPoints is how many requests get their faults first.
+// nearPoints is how many points get their faults in the first phase. Points near locks are sorted first.
 const nearPoints = 30
 
 // injectFaults runs the phases of the search. The phases that are likeliest to show a bug come first.
@@ -78,7 +78,8 @@ func (s *state) runPlans(plans []plan.Plan) error {
 		}
 		s.announce(len(plans))
 		batch := plans[:min(len(plans), size)]
-		// Some old clients spin on a closed connection, which takes long to detect. One run shows that.
+		// Some old clients spin on a closed connection, which takes long to detect. So end the batch after
+		// the first plan that breaks a connection, to pay that cost only once.
 		if i := slices.IndexFunc(batch, plan.Plan.Disconnects); i >= 0 && !s.disconnected {
 			batch, s.disconnected = batch[:i+1], true
 		}

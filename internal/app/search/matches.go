@@ -57,7 +57,7 @@ func quotePair(a, b trace.Match) string {
 // repeatWork runs one worker again on the same data, a moment later and with other random numbers.
 // It returns nil if the matches give no reason for that, or if the run cannot be compared.
 func (s *state) repeatWork(alone *outcome) (*outcome, error) {
-	// nudge changes a precise timestamp, but hardly the second or the slot of a schedule.
+	// nudge is enough to change a precise timestamp, but rarely the second or a scheduler's period.
 	const nudge = 3 * time.Millisecond
 	if len(alone.Matches) == 0 || !alone.Matches[0].Invented {
 		return nil, nil
@@ -93,13 +93,15 @@ func lookalikes(matches []trace.Match) string {
 // exchange is a request with its reply.
 type exchange struct {
 	content, reply trace.Hash
-	// lock replaces both for a lock that is released, because its random token is no data.
+	// lock is set instead of content and reply for a request about a lock that gets released, because the
+	// lock's random token differs in every run.
 	lock   trace.Key
 	opaque bool
 }
 
-// exchangeTheSame reports whether two runs are known to have the same requests and replies. What
-// differs between them has then stayed in the worker, so no other worker can print it.
+// exchangeTheSame reports whether two runs are known to have the same requests and replies. Any difference
+// in their output then comes from within the worker, so a second worker that does the same work would print
+// a different text.
 func exchangeTheSame(a, b *facts.Facts) bool {
 	return slices.EqualFunc(exchanges(a), exchanges(b), func(x, y exchange) bool { return x == y && !x.opaque })
 }

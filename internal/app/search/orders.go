@@ -50,7 +50,7 @@ func (r *orderRuns) run(p plan.Plan, order orders.Order) *outcome {
 	return o
 }
 
-// reverse tries the other orders of the conflicting requests in some runs. Each root has its plan.
+// reverse tries other orders of the conflicting requests in the runs roots. plans has each root's plan.
 func (r *orderRuns) reverse(roots []orders.Run, plans []plan.Plan, window time.Duration) (complete bool) {
 	return orders.Reverse(roots, min(window, plan.MaxDelay), func(root int, order orders.Order) ([]orders.Turn, bool) {
 		o := r.run(plans[root], order)
@@ -61,7 +61,7 @@ func (r *orderRuns) reverse(roots []orders.Run, plans []plan.Plan, window time.D
 	})
 }
 
-// orderedPlan returns a plan whose order is still open.
+// orderedPlan returns an ordered plan whose Order the caller has yet to set.
 func (n *planner) orderedPlan(starts []time.Duration) plan.Plan {
 	return n.withStop(plan.Plan{Starts: starts, Ordered: true})
 }

@@ -104,7 +104,7 @@ func (s *state) verifyShortcuts(p plan.Plan) error {
 	return s.noteAbandoned(s.shortcuts.Verify(s.ctx, s.profile, p))
 }
 
-// noteAbandoned passes on the error of a method of [Shortcuts].
+// noteAbandoned returns err, and marks the search as abandoned if err is [ErrAbandoned].
 func (s *state) noteAbandoned(err error) error {
 	s.abandoned = s.abandoned || errors.Is(err, ErrAbandoned)
 	return err

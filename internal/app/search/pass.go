@@ -17,7 +17,8 @@ import (
 // assumptions returns whether the search has the evidence that a pass needs.
 func (s *state) assumptions() checker.Result {
 	r := checker.Result{Name: checks.Assumptions, Verdict: checker.Pass, Applies: true}
-	// A finding that a baseline accepts excuses nothing, unless it has ended the search.
+	// A failing search needs no such evidence. A finding that the baseline accepts still leaves a pass to be
+	// justified, unless it occurred without a fault and so ended the search.
 	hasEndedSearch := func(f *finding.Finding) bool { return s.counts(f) && f.Plan.IsCalm() }
 	if s.hasFailed() || slices.ContainsFunc(s.findings, hasEndedSearch) {
 		return r

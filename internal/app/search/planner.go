@@ -17,7 +17,7 @@ type planner struct {
 	deployment deployment.Deployment
 	workers    int
 	grace      time.Duration
-	// handlesSIGTERM is false if that signal is only a crash.
+	// handlesSIGTERM is false if the program has no handler, so that SIGTERM is the same as a crash.
 	handlesSIGTERM bool
 	// stop is the end of a run of a program that never ends. extends is true if a run with a fault
 	// may last longer.
@@ -30,8 +30,8 @@ func (n *planner) recoveryTime() time.Duration {
 	return (min(n.profile.Lease(), time.Minute) * 5 / 2).Round(time.Second)
 }
 
-// refit gives the workers of an old plan the time that they need now. Stopping them sooner would
-// look like a bug.
+// refit adjusts the stop time of a saved plan to what the program needs now. Stopping the workers too early
+// would look like a bug.
 func (n *planner) refit(p plan.Plan) plan.Plan {
 	if needed := n.withStop(p); !n.ends() || p.Stop < needed.Stop {
 		return needed
@@ -61,7 +61,7 @@ func (n *planner) inRounds(rounds []round, points []point) (plans []plan.Plan) {
 	return plans
 }
 
-// withDelay returns the first plan of a round at a point, with another length of its delay.
+// withDelay returns the first plan for a round at a point, with the fault's duration set to delay.
 func (n *planner) withDelay(r round, p point, delay time.Duration) plan.Plan {
 	first := n.plansAt(r, p)[0]
 	fault := first.Last()
@@ -69,8 +69,8 @@ func (n *planner) withDelay(r round, p point, delay time.Duration) plan.Plan {
 	return first.WithFaults(fault)
 }
 
-// sharedPlans lets the other requests of a service overtake one at the same replica. A pause would
-// stop all of them, so one reply is delayed instead.
+// sharedPlans returns plans in which a service's other requests overtake the first request at the same
+// replica. A pause would stop the whole replica, so one reply is delayed instead.
 func (n *planner) sharedPlans(points []point) (plans []plan.Plan) {
 	// maxDelay is below the usual timeouts of clients.
 	const maxDelay = 500 * time.Millisecond
@@ -87,7 +87,7 @@ func (n *planner) sharedPlans(points []point) (plans []plan.Plan) {
 	return plans
 }
 
-// timeoutPlans returns the longest pauses that clients with these timeouts do not notice.
+// timeoutPlans returns plans with pauses that end just before the client's timeout for the request.
 func (n *planner) timeoutPlans(points []point, timeouts map[trace.Kind]time.Duration) (plans []plan.Plan) {
 	r := round{plan.PauseAfter, short}
 	for _, p := range points {
@@ -98,8 +98,9 @@ func (n *planner) timeoutPlans(points []point, timeouts map[trace.Kind]time.Dura
 	return plans
 }
 
-// clockPlans lets a worker whose clock is ahead by more than a lease meet a holder. That can matter
-// only if a worker sends its time of day to the lock. A Go function has no clock of its own.
+// clockPlans returns plans in which a worker whose clock is ahead by more than a lease contends with a
+// holder. The clock can matter only if a worker sends its time of day to the lock. Go functions get no such
+// plans, because they share one clock.
 func (n *planner) clockPlans(points []point) (plans []plan.Plan) {
 	const maxPlans = 4
 	r, lockIsInRedis := round{plan.PauseAfter, brief}, len(n.profile.Locks) > 0
@@ -136,7 +137,7 @@ func (n *planner) plansAt(r round, p point) (plans []plan.Plan) {
 	if r.kind != plan.Terminate || !hasRivalsInTime || !p.renews() {
 		return plans
 	}
-	// Just before a renewal, the least of the lease is left.
+	// Also send SIGTERM just before a renewal, when the lease has the least time left.
 	const signalLead = 10 * time.Millisecond
 	last := plans[len(plans)-1]
 	grace := cmp.Or(n.grace, plan.DefaultGrace)
@@ -167,8 +168,8 @@ func (n *planner) faultAt(r round, p point) plan.Fault {
 	return fault
 }
 
-// arrivalsFor returns the start times to try with a fault. If the point is from a run of one worker,
-// the other workers start when that matters: at the fault, or when the lease has ended.
+// arrivalsFor returns the sets of worker start times to try with a fault. If the point is from a run of one
+// worker, the other workers are timed to arrive at the fault, or when the lease has ended.
 func (n *planner) arrivalsFor(r round, p point, fault plan.Fault) [][]time.Duration {
 	switch {
 	case !p.isAlone():

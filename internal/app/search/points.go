@@ -11,13 +11,14 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// point is a request at which faults are injected.
+// point is an injection point: a request of a recorded run at which later runs inject faults.
 type point struct {
-	// The facts are about the locks in Redis of a run that has made the request, and plan is its plan.
+	// Facts, limited to the locks in Redis, and plan describe the recorded run. event is the request's
+	// index.
 	*facts.Facts
 	plan  plan.Plan
 	event int
-	// repeated is true if an equal request of another run gets all faults.
+	// repeated is true if a point of the same class from another run already gets all faults.
 	repeated bool
 }
 
@@ -30,8 +31,8 @@ func (p point) request() *trace.Event { return &p.Events[p.event] }
 // the other workers come.
 func (p point) isAlone() bool { return p.Workers == 1 }
 
-// pointsOf returns one request of each class in some runs, and also the last of a worker's repeated
-// writes. The requests around locks come first.
+// pointsOf returns the injection points of some runs: the first request of each class, and also the last if
+// the same worker repeats a write. Requests that touch a lock or are made under a lock come first.
 func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 	seen := map[class]bool{}
 	for _, o := range runs {
@@ -60,8 +61,8 @@ func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 	return kept
 }
 
-// isTurn reports whether an event is a request that a plan can count on. Only the first worker has
-// to load a script.
+// isTurn reports whether an event is a request that recurs reliably, so that a plan can refer to it.
+// Requests during startup do not, nor do NOSCRIPT attempts, which only the first worker makes.
 func isTurn(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() && !e.Got(trace.NoScript) }
 
 // isTarget reports whether the event is a request of the user's code, or a write under a lock.
@@ -76,7 +77,8 @@ func (p point) isTarget() bool {
 type class struct {
 	line string
 	site trace.Hash
-	// shape tells the requests about one lock apart.
+	// shape is set only for requests that touch a lock. It separates an acquire, a renewal and a release
+	// that have the same site, as when all three are scripts on the same key.
 	shape   trace.Hash
 	refused bool
 	action  facts.Action
@@ -149,8 +151,9 @@ func (p point) renews() bool {
 	return slices.ContainsFunc(h.Leases, func(l facts.Lease) bool { return l.From > e.At && l.From <= e.Answered })
 }
 
-// renewalWithin returns the time of the holder's first renewal, from the point on, after which it
-// finishes within a grace period. An earlier SIGTERM would only get it killed, which does no harm.
+// renewalWithin returns the time of the holder's first renewal, at or after the point, that is less than
+// grace before the end of the hold. After an earlier SIGTERM, the holder would be killed before it finishes,
+// which is only a crash.
 func (p point) renewalWithin(grace time.Duration) time.Duration {
 	h := p.hold()
 	for i := p.event; i < h.End; i++ {
@@ -173,7 +176,7 @@ func (p point) lead() time.Duration {
 	return p.Events[p.Find(func(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() })].At
 }
 
-// storedLease returns how far ahead the deadline lies that the holder has sent with its acquire, or 0.
+// storedLease returns the length of the lease that a holder has sent as a deadline in its acquire, or 0.
 func (p point) storedLease() (lease time.Duration) {
 	if h := p.hold(); h != nil {
 		for _, deadline := range p.Events[h.Acquire].Times {

@@ -50,8 +50,9 @@ type SavedPlan struct {
 	File string
 }
 
-// injectWithSaved runs the saved plans first. With a baseline they run last: a baseline accepts a
-// bug under the fault at which the search meets it, and a saved plan may show it under another.
+// injectWithSaved runs the saved plans, and then injects the search's own faults. With a baseline the saved
+// plans run last: a baseline lists a bug under the fault with which the search first finds it, and a saved
+// plan could expose the same bug under another fault.
 func (s *state) injectWithSaved(points []point) error {
 	inject := func() error { return s.injectFaults(points) }
 	if s.Accepted != nil {

@@ -85,8 +85,9 @@ func annotatedFile(f *finding.Finding) (file string) {
 	return file
 }
 
-// noteUnreported leaves in the coverage only the findings that the report lacks. If they were taken
-// for repetitions of a finding that a baseline accepts, the pass reports that.
+// noteUnreported removes the reported findings from the coverage's list of unreported findings. If a
+// remaining finding was dropped as a probable duplicate of an accepted finding, the report of a pass
+// mentions that a second bug may be hidden.
 func (s *state) noteUnreported() {
 	s.coverage.Unreported = slices.DeleteFunc(s.coverage.Unreported, func(entry judge.Finding) bool {
 		return slices.ContainsFunc(s.findings, func(f *finding.Finding) bool { return f.Entry() == entry })

@@ -8,7 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// length is how long a delay is. For any other fault, it is when the other workers come.
+// length is the duration of a pause or a slow call. For other faults it selects when the other workers
+// arrive: right at the fault (short), or after the lease has ended (long).
 type length int
 
 const (
@@ -17,14 +18,14 @@ const (
 	long                // longer than the lease
 )
 
-// round is one fault, which is tried at all points.
+// round is one pass of the search: a kind of fault with a length, tried at every injection point.
 type round struct {
 	kind   plan.Kind
 	length length
 }
 
-// The rounds in the order in which they are tried. The rounds that leave leases alone come first,
-// so that a bug is shown with the mildest fault.
+// The rounds, in the order in which they are tried. Rounds that let no lease expire come first, so that a
+// bug is reported with the mildest fault that exposes it.
 var (
 	pauseRounds = []round{
 		{plan.PauseAfter, brief}, {plan.PauseBefore, brief}, {plan.PauseAfter, short}, {plan.PauseBefore, short},
@@ -37,7 +38,8 @@ var (
 	}
 )
 
-// handOvers are the rounds in which a lock changes hands. A repeated point gets only these.
+// handOvers are the rounds in which a lock passes to another worker. A point with repeated set gets only
+// these rounds.
 var handOvers = []round{{plan.Terminate, short}, {plan.Crash, long}, {plan.PauseAfter, long}}
 
 // applies reports whether a round's fault is worth a run at a point.
@@ -51,7 +53,8 @@ func (n *planner) applies(r round, p point) bool {
 	e, isHeld, isLong := p.request(), p.IsLocked(p.event), r.length == long
 	concernsRedis := e.Kind == trace.Redis && (isHeld || e.Write)
 	switch r.kind {
-	case plan.PauseBefore: // a file is accessed after its request is recorded, so it has PauseAfter
+	case plan.PauseBefore:
+		// A file is accessed after its request is recorded, so PauseAfter already pauses before the access.
 		return e.Kind != trace.File && !p.followsReply()
 	case plan.SlowCall:
 		wouldOnlyTimeOut := e.Kind == trace.Redis && isLong
@@ -88,8 +91,8 @@ func (n *planner) delayApplies(r round, p point) bool {
 	return true
 }
 
-// lossApplies tries only one loss for a read, because a lost read and a lost reply to it look the
-// same to everybody.
+// lossApplies reports whether losing the request or its reply is worth a run at a point. For a read only the
+// request is lost, because losing the reply would have the same effect.
 func lossApplies(r round, p point) bool {
 	e := p.request()
 	switch {
@@ -112,7 +115,7 @@ func terminationApplies(r round, p point) bool {
 	return true
 }
 
-// delay returns the time of a length at a point, or 0 if there is none.
+// delay returns the duration that l stands for at a point, or 0 if no such delay is possible there.
 func (n *planner) delay(p point, l length) time.Duration {
 	// slack is the longest delay that the lease survives, and beyond is a delay that it does not.
 	slack, beyond := p.lease()*3/10, p.lease()*12/10
@@ -136,8 +139,8 @@ func (n *planner) delay(p point, l length) time.Duration {
 	return 0
 }
 
-// outage returns how long a server is down. That is beyond the lease if the lock is meant to do
-// without the server.
+// outage returns how long a server is down. For a server of a quorum lock that is longer than the lease,
+// because such a lock must tolerate the loss of a server.
 func (n *planner) outage(p point) time.Duration {
 	if p.IsVote(p.event) {
 		return min(n.delay(p, long), plan.MaxDelay)

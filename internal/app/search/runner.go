@@ -17,7 +17,7 @@ type Job struct {
 	Fresh bool `json:",omitempty"`
 	// Locate asks for source lines even where they are costly.
 	Locate bool `json:",omitempty"`
-	// Reseeded gives the workers other random numbers, but not the setup.
+	// Reseeded changes the workers' random numbers. The setup's random numbers stay the same.
 	Reseeded bool `json:",omitempty"`
 }
 
@@ -38,9 +38,10 @@ type Runner interface {
 	Run(ctx context.Context, b Batch) []*trace.Trace
 }
 
-// Shortcuts is implemented by a runner whose runs may differ from fresh runs. A shortcut must never
-// change a verdict, so the search has the runner test its shortcuts wherever a verdict rests on them.
-// Each method returns nil, [ErrRestart] or [ErrAbandoned].
+// Shortcuts is implemented by a runner that speeds up runs in ways that could change them, such as copying a
+// started process. A fresh run takes no shortcut. A shortcut must never change a verdict, so the search has
+// the runner test its shortcuts wherever a verdict depends on them. Each method returns nil, [ErrRestart] or
+// [ErrAbandoned].
 type Shortcuts interface {
 	// Calibrate chooses the shortcuts that the application allows, with a plan without faults.
 	Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan, deadline time.Time) error

@@ -84,7 +84,8 @@ type evidence struct {
 	omitted []string
 	// problem is the first run that has failed or proves nothing, or nil.
 	problem *judge.Run
-	// unproven is why the search cannot pass. doubt is such a reason too, but lets the search go on.
+	// unproven and doubt are reasons why the search cannot pass. unproven also prevents fault injection,
+	// whereas with a doubt the search goes on looking for bugs.
 	unproven, doubt string
 	// wroteKeys is true if a worker has changed a key in a run without faults.
 	wroteKeys bool
@@ -123,7 +124,7 @@ func (s Search) start(ctx context.Context, runner Runner) *state {
 	if s.Commands > 0 {
 		profile.Workload, profile.Commands, profile.Silence = trace.Service, s.Commands, s.For
 	}
-	if s.Commands > 1 { // each command must also meet itself
+	if s.Commands > 1 { // two workers must also run the same command
 		s.Workers = min(max(s.Workers, s.Commands+1), plan.MaxWorkers)
 	}
 	st := &state{

@@ -37,7 +37,7 @@ type code struct {
 	site trace.Hash
 }
 
-// purpose is equal for plans that are likely to show the same.
+// purpose is a key for deduplication: plans with the same purpose are likely to expose the same bug.
 type purpose struct {
 	// target is a [code], a [retry] or a [pair].
 	target any
@@ -50,7 +50,7 @@ type purpose struct {
 // retry is the repetition of a request whose reply was lost.
 type retry code
 
-// pair is any request after a first fault.
+// pair identifies a first fault together with the class of the request that gets the second fault.
 type pair struct {
 	firstKind                 plan.Kind
 	firstSite                 trace.Hash
@@ -107,8 +107,8 @@ func (c *secondFaults) collect(o *outcome) {
 	}
 }
 
-// isRecovery reports whether only a fault leads to a request. A usual request about a lock does not
-// count, from whichever line it comes.
+// isRecovery reports whether a request is part of recovery code, which no run without faults reaches. A lock
+// operation that those runs also make does not count, even if it comes from a new source line.
 func (c *secondFaults) isRecovery(p point) bool {
 	e := p.request()
 	isUsualLocking := p.TouchesLock(p.event) && c.knownSites[e.Site]
@@ -140,8 +140,9 @@ func (c *secondFaults) add(to *[]plan.Plan, target any, p point, rounds []round)
 	}
 }
 
-// secondPlan adds a fault to the plan of a point. The workers that have not started by then come
-// when that matters. It returns false if the fault is impossible, or nobody is left to recover.
+// secondPlan adds a second fault to the plan of a point. Workers that have not started by then are timed to
+// arrive at that fault, or after the lease. It returns false if the fault is impossible, or if no worker is
+// left to recover.
 func (n *planner) secondPlan(r round, p point) (_ plan.Plan, ok bool) {
 	e := p.request()
 	fault := plan.Fault{Kind: r.kind, Worker: e.Worker, Request: e.Request}

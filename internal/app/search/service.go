@@ -59,7 +59,7 @@ func (s *state) commandOf(o *outcome, worker int) int { return o.plan.Command(wo
 // weighRequests finds the commands that make the server neither lock nor write, as when they are
 // redirected to a login. The server's startup and background work must not pass for evidence.
 func (s *state) weighRequests(c *calmRuns) error {
-	// offBeat keeps the request apart from timers, which have round periods.
+	// offBeat keeps the request from coinciding with the server's timers, whose periods are round numbers.
 	const offBeat = 137 * time.Millisecond
 	if s.Commands == 0 || s.unproven != "" || len(s.findings) > 0 {
 		return nil

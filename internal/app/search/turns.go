@@ -9,7 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// turnsOf describes the requests that the runner has ordered in the first half of a run.
+// turnsOf describes, for package orders, the requests that the runner released one at a time. It covers only
+// the first half of the run, because the second half is left for the workers to finish.
 func turnsOf(f *facts.Facts) (turns []orders.Turn) {
 	type workerSite struct {
 		worker int
@@ -32,7 +33,9 @@ func turnsOf(f *facts.Facts) (turns []orders.Turn) {
 			Writes: (e.Works() || e.Does(trace.Lock)) && !f.IsRefused(i),
 		}
 		id := workerSite{e.Worker, t.Site}
-		if seen[id] && !t.OnLock { // the first round of a loop differs from the later rounds
+		if seen[id] && !t.OnLock {
+			// Derive a different hash for the later iterations of a loop. orders.Reverse tries each pair of
+			// sites only once, and a later iteration may race where the first does not.
 			t.Site++
 		}
 		seen[id] = true

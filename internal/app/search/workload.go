@@ -41,7 +41,8 @@ const arrivalGap = 10 * time.Millisecond
 
 func startTogether(workers int) []time.Duration { return plan.Staggered(workers, 0, 0) }
 
-// meetings returns the plans without faults that every workload has.
+// meetings returns the plans without faults that every workload has: all workers start at once, or at the
+// workload's arrivals.
 func (n *planner) meetings(alone *facts.Facts) (plans []plan.Plan) {
 	arrivals := [][]time.Duration{startTogether(n.workers)}
 	if n.workers > 1 {
@@ -76,7 +77,7 @@ type job struct{ *planner }
 
 // arrivals lets the workers come one after the other, during the first worker's work, and after its lease.
 func (w job) arrivals(alone *facts.Facts) [][]time.Duration {
-	// nextSecond is by how much machines easily differ when they start the same scheduled job.
+	// nextSecond is a typical skew between machines that start the same scheduled job.
 	const nextSecond = 1100 * time.Millisecond
 	turn := w.profile.Duration + arrivalGap
 	all := [][]time.Duration{plan.Staggered(w.workers, turn, turn), plan.Staggered(w.workers, turn/2, turn/2)}
@@ -132,9 +133,9 @@ func (w endless) arrivals(alone *facts.Facts) (all [][]time.Duration) {
 
 func (w endless) calmPlans(alone *facts.Facts) []plan.Plan { return w.meetings(alone) }
 
-// faultPoints leaves out the run of one worker, because a scheduler or a consumer has its rivals
-// from the start. It adds the requests about locks of a run whose workers start one after the
-// other, because the workers then have other roles and other timers.
+// faultPoints ignores the run of one worker, because a scheduler or a consumer competes with other workers
+// from the start. To the points of the simultaneous start it adds the lock requests and new user code of a
+// staggered start, in which the workers have other roles and timers.
 func (w endless) faultPoints(c *calmRuns) []point {
 	all := w.pointsOf(c.together[0])
 	if len(c.together) == 1 {

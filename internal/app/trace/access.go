@@ -44,7 +44,7 @@ type Access struct {
 	Event int
 	Verb  Verb `json:",omitempty"`
 	Location
-	// Tokens are aliases for the values or members that the key has afterwards.
+	// Tokens identify the key's value or members after the access. They are aliases, not the real data.
 	Tokens []string `json:",omitempty"`
 	// PTTL is the key's remaining time in milliseconds afterwards, or [Persistent] or [Missing].
 	PTTL int64

@@ -44,8 +44,8 @@ type Event struct {
 	Op
 	Hashes
 
-	// Request counts the worker's requests from 1, and again after a replica's startup. It is 0
-	// for other events.
+	// Request numbers the worker's requests from 1. In a service, the count restarts when the startup is
+	// over. It is 0 for events that are not requests.
 	Request int `json:",omitempty"`
 	// Server is the address of the Redis server that gets the request, or "" for the default server.
 	Server string `json:",omitempty"`
@@ -55,7 +55,7 @@ type Event struct {
 	Answered time.Duration `json:",omitempty"`
 	// InTransaction is true if an SQL transaction is open after the reply.
 	InTransaction bool `json:",omitempty"`
-	// Rejection is the error code with which a healthy Redis has refused a faulty request, or "".
+	// Rejection is the error code with which a healthy Redis has refused an invalid request, or "".
 	Rejection string `json:",omitempty"`
 	// Status is the HTTP status of a response.
 	Status int `json:",omitempty"`
@@ -77,7 +77,7 @@ type Event struct {
 type Part struct {
 	Op
 	Shown, ShownReply string
-	// Line is set if the program wrote each command by itself.
+	// Line is the command's source line. It is set only if the program wrote each command separately.
 	Line string `json:",omitempty"`
 }
 
@@ -94,12 +94,13 @@ func HashOf(text string) Hash {
 	return Hash(h.Sum64())
 }
 
-// Hashes identify an event's text at several levels of detail. They cover the data as it was sent,
-// so that hiding a secret cannot change a verdict. Except in Site, a script that is sent in full
-// equals the same script sent by its digest.
+// Hashes identify an event's text at several levels of detail. They cover a request as it was sent, so that
+// hiding a secret cannot change a verdict, but a line of output without its secrets. Except in Site, a
+// script that is sent in full equals the same script sent by its digest.
 type Hashes struct {
-	// Site is equal for the events that the same code causes for the same purpose. For Redis it
-	// covers the server, the command, and the key without its variable parts.
+	// Site identifies the kind of operation, and approximates a call site: it is equal for the events that
+	// the same code causes for the same purpose. For Redis it covers the server, the command, and the key
+	// without its variable parts. For other events it covers the text without variable parts.
 	Site Hash `json:",omitempty"`
 	// Shape covers the text without its variable parts: tokens, IDs, times and counts.
 	Shape Hash `json:",omitempty"`
@@ -109,8 +110,8 @@ type Hashes struct {
 	// Reply covers the whole reply, and ReplyShape the reply without its variable parts.
 	Reply      Hash `json:",omitempty"`
 	ReplyShape Hash `json:",omitempty"`
-	// Repeat is equal for the rounds of a poll, which differ only in times and tokens. LockRepeat
-	// also ignores numbers, because the reply to a poll for a lock may be the time that is left.
+	// Repeat is equal for the iterations of a polling loop, which differ only in times and tokens.
+	// LockRepeat also ignores numbers, because the reply to a poll for a lock may be the remaining TTL.
 	Repeat     Hash `json:",omitempty"`
 	LockRepeat Hash `json:",omitempty"`
 	// Advisory covers the arguments that name an advisory lock.

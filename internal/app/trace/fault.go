@@ -33,7 +33,7 @@ const (
 	AnyEffect = ^Effect(0)
 )
 
-// Fault is a fault that has struck.
+// Fault is a fault that has struck, which means that it was actually injected.
 type Fault struct {
 	Effect Effect
 	// Worker is the worker that was hit, or at whose request a server failed.
@@ -50,7 +50,7 @@ func (f Fault) Is(effects Effect) bool { return f.Effect&effects != 0 }
 // IsBrief reports whether the fault is a pause that is too short for any timeout or lease to end.
 func (f Fault) IsBrief() bool { return f.Is(Paused) && f.For <= BriefPause }
 
-// Delay is a time for which a worker waited for its turn in an order.
+// Delay is an interval in which a worker's request was held back to enforce an order of requests.
 type Delay struct {
 	Worker   int
 	From, To time.Duration

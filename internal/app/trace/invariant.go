@@ -8,14 +8,14 @@ type Invariant struct {
 	Unchecked bool `json:",omitempty"`
 	// Broken is the invariant's message without secrets, or "" if the invariant holds.
 	Broken string `json:",omitempty"`
-	// Message identifies that message with its secrets.
+	// Message has the hashes of the same message before its secrets were removed.
 	Message Message `json:",omitzero"`
 	// Blind is true if the check made no request and looked at no data file.
 	Blind bool `json:",omitempty"`
 	// Visible is true if the workers have left something for the invariant to see: a changed file,
 	// a match of --once, data that the check has read, or Go variables. Only calm runs set it.
 	Visible bool `json:",omitempty"`
-	// FirstSeen has the first line of each worker that the invariant has seen. Only calm runs set it.
+	// FirstSeen has each worker's first line of output that the invariant has seen. Only calm runs set it.
 	FirstSeen []SeenLine `json:",omitempty"`
 
 	// Repeated is the index of the line that printed a match of --once again, or -1.
@@ -48,10 +48,12 @@ type SeenLine struct {
 // Match is a match of --once.
 type Match struct {
 	Worker int
-	// Content covers the whole text. Work leaves out what seldom names the work: times, random IDs
-	// and the names of workers, unless the run's keys or replies contain them.
+	// Content is the hash of the whole match. Work is the hash without the parts that seldom identify a unit
+	// of work: times, random IDs and the names of workers. Work keeps such a part if the run's keys or
+	// replies contain it.
 	Content, Work Hash
-	// Invented is true if the text has a number or a token that occurs in no key and no reply.
+	// Invented is true if the match has a number or a token that occurs in no key and no reply, so that the
+	// worker has probably generated the value itself.
 	Invented bool `json:",omitempty"`
 	// Shown is the text without secrets.
 	Shown string

@@ -9,8 +9,8 @@ type Op struct {
 	Outcome Outcome  `json:",omitempty"`
 	// Write is true if the request changes data or a lock.
 	Write bool `json:",omitempty"`
-	// MayWrite is true if the request is not known to be a read. That is a reason to inject a
-	// fault, but no evidence for a cause.
+	// MayWrite is true if the request is not known to be a read. That is enough to inject a fault at the
+	// request, but not enough to blame the request for a failure.
 	MayWrite bool `json:",omitempty"`
 }
 

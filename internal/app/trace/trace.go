@@ -13,7 +13,7 @@ import (
 const (
 	// MaxEvents bounds the requests and lines of one run.
 	MaxEvents = 50_000
-	// MaxLookback is how many events apart two related events are looked for.
+	// MaxLookback bounds the number of events that are scanned to find a related event.
 	MaxLookback = 1000
 )
 
@@ -55,26 +55,26 @@ type Conditions struct {
 	// of a service then took to get ready.
 	Began   time.Duration
 	Startup time.Duration `json:",omitempty"`
-	// Calm is true for a run in normal operation. Any other run has start times that were chosen
-	// to provoke a failure, even if no fault has struck.
+	// Calm is true if the run's plan has no fault and no forced order of requests. Any other run has start
+	// times that were chosen to provoke a failure, even if its fault was never injected.
 	Calm bool `json:",omitempty"`
-	// Shared is true if all requests went to one replica. Unattributed is true if the work of that
-	// replica could not be told apart by request, and has all been given to the first worker.
+	// Shared is true if all requests of a service went to one replica. Unattributed is true if that
+	// replica's events could not be attributed to individual requests, and were all assigned to worker 1.
 	Shared       bool `json:",omitempty"`
 	Unattributed bool `json:",omitempty"`
 }
 
 // Disturbances are what was done to a run on purpose.
 type Disturbances struct {
-	// Faults have struck, in this order. Missed is true if a further fault never got its chance.
+	// Faults are the injected faults, in order. Missed is true if a planned fault was never injected.
 	Faults []Fault `json:",omitempty"`
 	Missed bool    `json:",omitempty"`
 	// Restored is when the servers had a new primary or an outage was over, or 0.
 	Restored time.Duration `json:",omitempty"`
 	// HungUp is when a worker closed its connection while it waited for a slow reply, or 0.
 	HungUp time.Duration `json:",omitempty"`
-	// Ordered is true if the workers sent one request at a time. Turns are the indices of these
-	// requests, Delays are the waits that the order caused, and Record has the requests' effects.
+	// Ordered is true if the workers sent one request at a time. Each such request is a turn, and Turns has
+	// their event indices. Delays are the waits that the order caused, and Record has the requests' effects.
 	Ordered bool           `json:",omitempty"`
 	Turns   []int          `json:",omitempty"`
 	Delays  []Delay        `json:",omitempty"`
@@ -93,23 +93,25 @@ type Program struct {
 	Blocked bool `json:",omitempty"`
 	// Files are the data files that were written outside the run's directory.
 	Files []string `json:",omitempty"`
-	// Constants are the numbers in requests, replies and output that could be mistaken for a
-	// process ID. Only a calm run of fresh processes has them, because a copy's ID recurs.
+	// Constants are the numbers in requests, replies and output that could be mistaken for a process ID.
+	// Only a calm run without copies has them, because a copied process's ID recurs in later runs.
 	Constants []int `json:",omitempty"`
 }
 
-// Copies describes the shortcuts that a run has taken.
+// Copies describes how a run has used copies. To save startup time, a program is started once and stopped
+// partway. That process is the original, and a run continues a copy of it.
 type Copies struct {
 	// Copied is true if a program or a database was a copy.
 	Copied bool `json:",omitempty"`
-	// CopyPoint is the earliest point of its startup at which a worker was copied, or 0.
+	// CopyPoint is the earliest checkpoint from which any worker was copied, or 0; see runner.Origin.
 	CopyPoint int `json:",omitempty"`
-	// StaleWorkers and StaleCheck are the copies that started later than their originals.
+	// StaleWorkers lists the workers that were stale copies, and StaleCheck is true if the check was one. A
+	// stale copy starts later than its original did, so it may remember an outdated time of day.
 	StaleWorkers []int `json:",omitempty"`
 	StaleCheck   bool  `json:",omitempty"`
 	// Slow is why a replica repeats a part of its startup in every run, or "".
 	Slow string `json:",omitempty"`
-	// Fingerprint has all effects of the run, if they were asked for.
+	// Fingerprint lists the run's observable effects, for comparison with another run. It is set on request.
 	Fingerprint []string `json:",omitempty"`
 }
 

@@ -28,6 +28,6 @@ type Calibration struct {
 	Duration time.Duration
 	// WorksAfterResponse is true if a service's handler goes on working after it has responded.
 	WorksAfterResponse bool `json:",omitempty"`
-	// Silence replaces [DefaultSilence], unless it is 0.
+	// Silence is how long a service must make no request for a run to end. 0 means [DefaultSilence].
 	Silence time.Duration `json:",omitempty"`
 }
