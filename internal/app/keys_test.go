@@ -84,3 +84,27 @@ func TestALockThatSeldomGuardsAWriteIsOne(t *testing.T) {
 		t.Errorf("the locks are %q", locks)
 	}
 }
+
+// A trace reaches the search as JSON, which has no place for bytes that are not UTF-8.
+func TestBinaryKeysStayApart(t *testing.T) {
+	work := func(n node) {
+		key := "lock:\xc8"
+		if !n.fixed {
+			key += string([]byte{0xf0 + byte(n.id)})
+		}
+		n.lock(key)
+		if n.do("GET", "paid") == "" {
+			time.Sleep(time.Second)
+			n.do("APPEND", "paid", "x")
+		}
+		n.unlock(key)
+	}
+	s := search.Search{Options: options.Options{Workers: 2, First: true}}
+	findings, _ := runSearch(t, nodeApp(work, node.paidOnce, false), s)
+	if len(findings) != 1 || findings[0].Cause != "different-locks" {
+		t.Errorf("with a key for each worker, the findings are %q", bugs(findings))
+	}
+	if findings, report := runSearch(t, nodeApp(work, node.paidOnce, true), s); report.ExitCode != 0 {
+		t.Errorf("with one key, the exit code is %d with %q", report.ExitCode, bugs(findings))
+	}
+}

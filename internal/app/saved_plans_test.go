@@ -34,3 +34,10 @@ func TestSavedPlansRunFirstAndAccuseNoFixedProgram(t *testing.T) {
 		t.Errorf("exit code %d\n%+v\n%+v", fixed.ExitCode, fixed.Defects, fixed.NotTested)
 	}
 }
+
+func TestAPlanThatStopsBeforeAWorkerStartsIsNoPass(t *testing.T) {
+	late := plan.Plan{Starts: []time.Duration{0, 2 * time.Minute}, Stop: time.Minute}
+	if _, report := runSearch(t, shop{}.app(), search.Search{Only: &late}); report.ExitCode != judge.ExitUnknown {
+		t.Errorf("exit code %d", report.ExitCode)
+	}
+}

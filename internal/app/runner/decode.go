@@ -2,6 +2,7 @@ package runner
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -65,6 +66,10 @@ func (d *decoder) decodeEvent(e *trace.Event, raw *rawEvent) {
 	case trace.Postgres, trace.MySQL:
 		e.Advisory = trace.HashOf(d.advisory(raw.text))
 	}
+	escapeObjects(&e.Op)
+	for i := range e.Parts {
+		escapeObjects(&e.Parts[i].Op)
+	}
 	if e.IsRequest() {
 		e.Times = d.times(raw.text)
 	}
@@ -108,6 +113,14 @@ func (d *decoder) site(e *trace.Event, text string) string {
 // requestText returns a text that is equal for the repetitions of a request.
 func (d *decoder) requestText(e *trace.Event, raw *rawEvent) string {
 	return e.Server + " " + e.Line + " " + d.withoutLiterals(asEval(hashedText(e, raw)))
+}
+
+// escapeObjects does not change the old slice, which may be a part of the request's raw commands.
+func escapeObjects(op *trace.Op) {
+	op.Objects = slices.Clone(op.Objects)
+	for i, name := range op.Objects {
+		op.Objects[i] = trace.Escape(name)
+	}
 }
 
 func withoutFirstKey(request string, keys []string) string {
@@ -156,12 +169,16 @@ func lineOutcome(line string) (outcome trace.Outcome) {
 // database. Its group is the database.
 var databaseSuffix = regexp.MustCompile(` \(database (\d+)\)$`)
 
+// nameOf returns the name by which a program knows a key that a server has reported.
+func nameOf(reported string) string { return databaseSuffix.ReplaceAllString(reported, "") }
+
 // decodeKey returns the key that a server has reported.
 func decodeKey(reported string, redact func(string) string) trace.Key {
-	key := trace.Key{Name: reported, Pattern: keyPattern(reported), Shown: redact(reported)}
+	key := trace.Key{
+		Name: trace.Escape(nameOf(reported)), Pattern: trace.Escape(keyPattern(reported)), Shown: redact(reported),
+	}
 	key.Dated = strings.Contains(reported, trace.Epoch.Format("2006")) || timestamp.MatchString(reported)
 	if m := databaseSuffix.FindStringSubmatch(reported); m != nil {
-		key.Name = strings.TrimSuffix(reported, m[0])
 		key.Database, _ = strconv.Atoi(m[1]) // the pattern allows only digits
 	}
 	return key

@@ -187,7 +187,8 @@ func (rec *recorder) examineAccesses() map[string][]string {
 	for ; rec.accesses < len(r.Accesses); rec.accesses++ {
 		a := &r.Accesses[rec.accesses]
 		rec.Expired = rec.Expired || a.Verb.Has(trace.Expired)
-		commands[a.Key.Name] = append(commands[a.Key.Name], r.rawAccesses[rec.accesses].command)
+		raw := r.rawAccesses[rec.accesses]
+		commands[nameOf(raw.key)] = append(commands[nameOf(raw.key)], raw.command)
 	}
 	return commands
 }

@@ -86,7 +86,8 @@ func (r *run) linkToRequest(a *trace.Access, worker int, s *history.Server) {
 func (r *run) requestOf(worker int, a *trace.Access, s *history.Server) (event int, command []string) {
 	const maxTransit = 50 * time.Millisecond // an older unanswered request is blocking or was lost
 	hasName := func(words []string) bool { return words[0] == s.Cmd }
-	isKey := func(word string) bool { return word == a.Key.Name || word == s.Key }
+	name := nameOf(s.Key)
+	isKey := func(word string) bool { return word == name || word == s.Key }
 	usesKey := func(words []string) bool { return hasName(words) && slices.ContainsFunc(words[1:], isKey) }
 	event, script := -1, -1
 	for i := len(r.Events) - 1; i >= max(0, len(r.Events)-trace.MaxLookback); i-- {

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -27,6 +28,8 @@ func (s *state) replay(p plan.Plan) error {
 			return err
 		}
 		s.add(f)
+	case slices.Max(p.Starts) >= p.Stop:
+		s.unproven = "the plan stops the workers before the last one starts. Copy it from the Replay line of a finding"
 	case p.Ordered:
 		s.coverage.Orders = &judge.Orders{Runs: 1, Gap: "the plan names one"}
 	case o.Missed && p.IsPair():

@@ -2,7 +2,9 @@ package trace
 
 import (
 	"cmp"
+	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // Key names a key of Redis, or a lock in a database. The zero value stands for no key.
@@ -16,6 +18,25 @@ type Key struct {
 	Dated bool `json:",omitempty"`
 	// Shown is the key without secrets.
 	Shown string
+}
+
+// Escape returns a name as a trace has it. A trace is sent and stored as JSON, which would make all
+// bytes that are not UTF-8 equal, so each such byte becomes a character of Unicode's private use area.
+func Escape(name string) string {
+	const privateUse = 0xF700
+	if utf8.ValidString(name) {
+		return name
+	}
+	var escaped strings.Builder
+	for name != "" {
+		r, size := utf8.DecodeRuneInString(name)
+		if r == utf8.RuneError && size == 1 {
+			r = privateUse + rune(name[0])
+		}
+		escaped.WriteRune(r)
+		name = name[size:]
+	}
+	return escaped.String()
 }
 
 // IsZero reports whether k stands for no key.
