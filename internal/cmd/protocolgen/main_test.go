@@ -2,21 +2,24 @@ package main
 
 import (
 	"bytes"
-	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
 )
 
 func TestGeneratedFileIsCurrent(t *testing.T) {
-	dir := os.DirFS("../../../adapter/virtual")
-	want, err := generate(dir, protocol)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, err := fs.ReadFile(dir, output); err != nil || !bytes.Equal(got, want) {
-		t.Errorf("%s is stale (%v): run go generate ./adapter/virtual", output, err)
+	t.Chdir("../../../adapter/virtual")
+	for _, target := range targets {
+		want, err := generate(os.DirFS("."), target.name, target.enums)
+		if err != nil {
+			t.Fatal(err)
+		}
+		file := filepath.Join(target.dir, output)
+		if got, err := os.ReadFile(file); err != nil || !bytes.Equal(got, want) {
+			t.Errorf("%s is stale (%v): run go generate ./adapter/virtual", file, err)
+		}
 	}
 }
 
@@ -29,7 +32,7 @@ func TestGenerate(t *testing.T) {
 		"enum { A = 1 << 4 };":                              "neither an integer nor an earlier constant",
 		"enum { A = 1, B = 0, C };":                         "A and C are both 1",
 	} {
-		code, err := generate(fstest.MapFS{"a.h": {Data: []byte(source)}}, []enum{{"a.h", "A", "p"}})
+		code, err := generate(fstest.MapFS{"a.h": {Data: []byte(source)}}, "p", []enum{{"a.h", "A", "p"}})
 		got := strings.Join(strings.Fields(string(code)), " ")
 		if err != nil {
 			got = err.Error()

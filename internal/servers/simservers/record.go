@@ -8,20 +8,6 @@ type record struct {
 	data                     []byte
 }
 
-const (
-	recordListen = iota + 1
-	recordDial
-	recordData
-	recordClose
-	recordShutdown
-	recordAccept
-	recordOpened
-	recordRefused
-	recordEnd
-	recordReset
-	recordLogged
-)
-
 func (r record) appendTo(b []byte) []byte {
 	for _, field := range [...]uint32{r.kind, r.id, r.port, r.peerPort, uint32(len(r.data))} {
 		b = binary.NativeEndian.AppendUint32(b, field)
