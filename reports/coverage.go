@@ -22,6 +22,7 @@ var faultNouns = map[string][2]string{
 	"lose-request": {"lost request", "lost requests"},
 	"outage":       {"Redis outage", "Redis outages"},
 	"pause":        {"pause", "pauses"},
+	"restart":      {"Redis restart", "Redis restarts"},
 	"sigterm":      {"SIGTERM", "SIGTERMs"},
 	"slow-call":    {"slow reply", "slow replies"},
 }

@@ -55,6 +55,10 @@ const (
 	Begin     Access = useBegin  // SQLite begins to read
 	Modify    Access = useModify // SQLite begins to write
 	Commit    Access = useCommit // SQLite commits
+
+	ListDirectory Access = useList   // lists the directory that has it
+	RemoveFile    Access = useRemove // removes it
+	RenameFile    Access = useRename // renames it with renameat; a plain rename is a [WriteFile] of the new name
 )
 
 // Locatable is a connection that receives the source location of each write, where the

@@ -96,6 +96,9 @@ const (
 	useBegin  = 3 // BEGIN
 	useModify = 4 // MODIFY
 	useCommit = 5 // COMMIT
+	useList   = 6 // LIST
+	useRemove = 7 // REMOVE
+	useRename = 8 // RENAME
 )
 
 // From library/guest_parts.h.

@@ -1,6 +1,10 @@
 package app_test
 
-import "time"
+import (
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
 
 // These workers of adviceTable keep later workers out after a fault.
 
@@ -30,4 +34,43 @@ func stopsAfterCleanup(n node) {
 	n.do("SADD", "flags", "running")
 	n.store(n.readFor(time.Millisecond))
 	n.do("SREM", "flags", "running")
+}
+
+// loadsScriptOnce logs an error, and goes on with its next round.
+func loadsScriptOnce(n node) {
+	n.do("SCRIPT", "LOAD", takeScript)
+	for range 3 {
+		reply, err := n.try("EVALSHA", redis.NewScript(takeScript).Hash(), 1, "lock", n.id)
+		if n.fixed && redis.HasErrorPrefix(err, "NOSCRIPT") {
+			reply, _ = n.try("EVAL", takeScript, 1, "lock", n.id)
+		}
+		if reply == "OK" {
+			_, _ = n.try("EVAL", storeScript+` redis.call("del", KEYS[3])`, 3, "count", "log", "lock", n.readFor(shortWork))
+		}
+		time.Sleep(time.Second)
+	}
+}
+
+const takeScript = `return redis.call("set", KEYS[1], ARGV[1], "NX", "PX", 2000)`
+
+// consumes is a queue worker. It loses the only permit if it crashes during a job.
+func consumes(n node) {
+	for {
+		if n.do("LPOP", "jobs") == "" {
+			time.Sleep(20 * time.Second)
+			continue
+		}
+		if n.fixed {
+			n.lockFor("permit", 5*time.Second)
+		}
+		for !n.fixed && n.do("LPOP", "permits") == "" {
+			time.Sleep(20 * time.Second)
+		}
+		n.store(n.readFor(shortWork))
+		if n.fixed {
+			n.unlock("permit")
+		} else {
+			n.do("RPUSH", "permits", 1)
+		}
+	}
 }

@@ -67,6 +67,7 @@ var adviceTable = []advice{
 	{cause: "slow-call", httpWork: callsWithoutRenewal},
 	{cause: "delayed-holder", work: backsOffBeyondLease, costly: true},
 	{cause: "renewal-fails", work: renewsWithUnloadedScript, costly: true},
+	{cause: "script-not-reloaded", work: loadsScriptOnce, costly: true},
 	{cause: "lease-shortened", work: extendsInWrongUnit},
 	{cause: "renewal-ends-early", work: limitsRenewals, costly: true},
 	{cause: "work-outlasts-lease", way: "renew", work: worksWithoutRenewal, costly: true},

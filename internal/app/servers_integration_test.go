@@ -6,11 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
@@ -111,5 +114,39 @@ func TestExperimentsWorkOnRealServers(t *testing.T) {
 				t.Errorf("got %v, want the bug behind the paused holder\n%+v", got, report.NotTested)
 			}
 		})
+	}
+}
+
+// The model must lose what a real server loses, and keep what a real server keeps.
+func TestARestartAndAFailoverAreAsOnRealServers(t *testing.T) {
+	needServers(t)
+	observe := func(d deployment.Deployment, fault string) (seen string) {
+		a := nodeApp(func(n node) {
+			ctx := context.Background()
+			digest := n.do("SCRIPT", "LOAD", "return 1")
+			subscription := n.client.Subscribe(ctx, "news")
+			defer subscription.Close()
+			_, _ = subscription.Receive(ctx)
+			n.do("SET", "lock", "token", "EX", 60)
+			time.Sleep(2 * time.Second)
+			n.do("GET", "lock")
+			time.Sleep(2 * time.Second)
+			_, _ = n.try("PING") // it may meet the old connection
+			_, missing := n.try("EVALSHA", digest, 0)
+			seen = fmt.Sprintf("lock %s for %s s, %s subscribers, NOSCRIPT %v", n.do("GET", "lock"), n.do("TTL", "lock"),
+				n.do("PUBLISH", "news", 1), redis.HasErrorPrefix(missing, "NOSCRIPT"))
+			_, err := subscription.ReceiveTimeout(ctx, time.Second)
+			seen += fmt.Sprint(", disconnected ", err != nil && !os.IsTimeout(err))
+		}, func(node) bool { return true }, false)
+		replay(t, a, d, "0s/1m/w1/"+fault+"/3/0s")
+		return seen
+	}
+	const want = "lock token for 56 s, 0 subscribers, NOSCRIPT true, disconnected true"
+	for _, fault := range []string{"restart", "failover"} {
+		for name, d := range map[string]deployment.Deployment{"the model": {}, "redis-server": {Server: "redis-server"}} {
+			if got := observe(d, fault); got != want {
+				t.Errorf("a %s on %s: %s", fault, name, got)
+			}
+		}
 	}
 }

@@ -404,3 +404,34 @@ func TestAFailureToRecoverNeedsNoInvariantAndReplays(t *testing.T) {
 		t.Errorf("the plan %v gives %s", replayed, describeSearch(again, report))
 	}
 }
+
+// The setup must run again to give the probes a job, but it must not replace the permit.
+func TestAQueueWorkerMustRecover(t *testing.T) {
+	race.Never(t, sameCode)
+	for fixed, want := range map[bool][]string{false: {"never-recovers"}, true: nil} {
+		a := nodeApp(consumes, node.counted, fixed)
+		a.Setup = nodeApp(func(n node) {
+			n.do("RPUSH", "jobs", "a", "b")
+			n.do("RPUSH", "permits", 1)
+		}, nil, fixed).Worker
+		findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}})
+		if !slices.Equal(bugs(findings), want) || (fixed && report.ExitCode != judge.ExitExpected) {
+			t.Errorf("fixed is %v: %s", fixed, describeSearch(findings, report))
+		}
+	}
+}
+
+func TestASavedTakeoverKeepsItsLength(t *testing.T) {
+	race.Never(t, sameCode)
+	a := nodeApp(paysAtEveryElection, node.paidOnce, false)
+	s := search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}}
+	findings, report := runSearch(t, a, s)
+	bug := slices.IndexFunc(findings, (*finding.Finding).IsBug)
+	if bug < 0 {
+		t.Fatal(describeSearch(findings, report))
+	}
+	s.Only, s.Saved = &findings[bug].Plan, []search.SavedPlan{{Plan: findings[bug].Plan}}
+	if again, report := runSearch(t, a, s); len(bugs(again)) != 1 {
+		t.Errorf("the saved plan %v gives %s", s.Only, describeSearch(again, report))
+	}
+}

@@ -92,6 +92,11 @@ int examine(int dir, const char *path);
 // examine_directory is called before a process lists a directory.
 void examine_directory(const char *path);
 
+// These make the request for an operation on a directory that holds data. A path is relative to the descriptor dir.
+void before_listing(int dir, const char *path);
+void before_removing(int dir, const char *path);
+void before_renaming(int dir, const char *path);
+
 // stat_extended is the system call statx.
 struct statx;
 long stat_extended(int dir, const char *path, int flags, unsigned mask, struct statx *s);

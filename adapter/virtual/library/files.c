@@ -1,5 +1,5 @@
-// The data files of an application. Opening one, and beginning or committing a transaction of
-// SQLite, is a request: other workers may run before it, and faults may strike there.
+// The data files of an application. Opening, renaming or removing one, listing their directory, and beginning or
+// committing a transaction of SQLite, is a request: other workers may run before it, and faults may strike there.
 #include "application.h"
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -12,9 +12,10 @@
 #include <unistd.h>
 
 // "go generate" copies the numbers to ../protocol_numbers.go.
-enum use { READ, WRITE, OPEN, BEGIN, MODIFY, COMMIT };
+enum use { READ, WRITE, OPEN, BEGIN, MODIFY, COMMIT, LIST, REMOVE, RENAME };
 
-enum { ACCESS_TIME = 100000 };
+// An operation on a directory takes next to no time, so that it does not move the times in saved plans.
+enum { ACCESS_TIME = 100000, DIRECTORY_TIME = 1000 };
 
 static int has_prefix(const char *text, const char *prefix) { return prefix && !strncmp(text, prefix, strlen(prefix)); }
 
@@ -51,8 +52,41 @@ static void request(enum use use, const char *path) {
 	touch(BY_SHARING);
 	locate(-1);
 	tell_text(FILE_ACCESS, use, path);
-	for (int64_t until = now + ACCESS_TIME; now < until;) await(until, ready_never, 0);
+	int64_t until = now + (use >= LIST ? DIRECTORY_TIME : ACCESS_TIME);
+	while (now < until) await(until, ready_never, 0);
 }
+
+// resolve returns a path that is relative to a directory's descriptor as an absolute path.
+static const char *resolve(int dir, const char *path, char resolved[PATH_MAX]) {
+	if (path[0] == '/') return path;
+	char link[32] = "/proc/self/cwd";
+	if (dir != AT_FDCWD) snprintf(link, sizeof link, "/proc/self/fd/%d", dir);
+	long n = KERNEL(SYS_readlinkat, AT_FDCWD, link, resolved, PATH_MAX - 1);
+	if (n < 0) return path;
+	snprintf(resolved + n, PATH_MAX - n, "/%s", path);
+	return resolved;
+}
+
+void before_listing(int dir, const char *path) {
+	char resolved[PATH_MAX];
+	if (!controlled() || !path) return;
+	examine_directory(path);
+	path = resolve(dir, path, resolved);
+	if (has_prefix(path, getenv("HOLDFAST_DIR"))) request(LIST, path);
+}
+
+// before_changing makes a request if an entry of a directory is a data file.
+static void before_changing(enum use use, int dir, const char *path) {
+	char resolved[PATH_MAX];
+	if (!controlled() || !path) return;
+	examine(dir, path);
+	path = resolve(dir, path, resolved);
+	if (is_data(path, O_RDONLY)) request(use, path);
+}
+
+void before_removing(int dir, const char *path) { before_changing(REMOVE, dir, path); }
+
+void before_renaming(int dir, const char *path) { before_changing(RENAME, dir, path); }
 
 long open_file(int dir, const char *path, int flags, int mode) {
 	if (!controlled()) return KERNEL(SYS_openat, dir, path, flags, mode);

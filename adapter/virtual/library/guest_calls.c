@@ -118,13 +118,21 @@ long forward_call(long number, const long a[6]) {
 		return read_link(a[0], (char *)a[1], (char *)a[2], a[3]);
 	case SYS_renameat:
 		if ((int)a[0] == AT_FDCWD && (int)a[2] == AT_FDCWD) return kernel_result(rename((char *)a[1], (char *)a[3]));
+		// fall through
+	case SYS_renameat2:
+		before_renaming(a[0], (char *)a[1]);
+		break;
+	case SYS_unlinkat:
+		before_removing(a[0], (char *)a[1]);
+		break;
+	case SYS_getdents64: // a listing takes several calls
+		if (KERNEL(SYS_lseek, a[0], 0, SEEK_CUR) == 0) before_listing(a[0], ".");
 		break;
 	case SYS_mkdirat:
 		if ((int)a[0] == AT_FDCWD) return kernel_result(mkdir((char *)a[1], a[2]));
 		break;
 	case SYS_faccessat:
 	case FACCESSAT2:
-	case SYS_unlinkat:
 		examine(a[0], (char *)a[1]);
 		break;
 	case SYS_socket: // Go listens with Multipath TCP where the kernel has it

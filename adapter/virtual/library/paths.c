@@ -1,6 +1,6 @@
-// Calls that look at a path or change it without opening it. They are no requests, but a copy
-// must not begin with what its original has seen of a data file, and they show that a check
-// looks at the data.
+// Calls that look at a path or change it without opening it. Only listing, renaming and removing are
+// requests. But a copy must not begin with what its original has seen of a data file, and all of these
+// calls show that a check looks at the data.
 #include "application.h"
 #include <dirent.h>
 #include <dlfcn.h>
@@ -45,15 +45,23 @@ WRAP(int, access, (const char *path, int mode), examine(AT_FDCWD, path), path, m
 WRAP(int, faccessat, (int dir, const char *path, int mode, int flags), examine(dir, path), dir, path, mode, flags)
 WRAP(int, euidaccess, (const char *path, int mode), examine(AT_FDCWD, path), path, mode)
 WRAP(int, chdir, (const char *path), examine(AT_FDCWD, path), path)
-WRAP(int, unlink, (const char *path), examine(AT_FDCWD, path), path)
+WRAP(int, unlink, (const char *path), before_removing(AT_FDCWD, path), path)
+WRAP(int, unlinkat, (int dir, const char *path, int flags), before_removing(dir, path), dir, path, flags)
+WRAP(int, remove, (const char *path), before_removing(AT_FDCWD, path), path)
+WRAP(int, rmdir, (const char *path), before_removing(AT_FDCWD, path), path)
+WRAP(int, renameat, (int dir, const char *path, int to_dir, const char *to), before_renaming(dir, path),
+     dir, path, to_dir, to)
+WRAP(int, renameat2, (int dir, const char *path, int to_dir, const char *to, unsigned flags),
+     before_renaming(dir, path), dir, path, to_dir, to, flags)
 WRAP(ssize_t, readlink, (const char *path, char *to, size_t n), examine(AT_FDCWD, path), path, to, n)
 WRAP(FILE *, fopen, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
 WRAP(FILE *, fopen64, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
-WRAP(DIR *, opendir, (const char *path), examine_directory(path), path)
+WRAP(DIR *, opendir, (const char *path), before_listing(AT_FDCWD, path), path)
+WRAP(DIR *, fdopendir, (int dir), before_listing(dir, "."), dir)
 
 #define SCANDIR(name, entry) \
 	WRAP(int, name, (const char *path, struct entry ***list, int (*filter)(const struct entry *), int (*compare)(const struct entry **, const struct entry **)), \
-	     examine_directory(path), path, list, filter, compare)
+	     before_listing(AT_FDCWD, path), path, list, filter, compare)
 SCANDIR(scandir, dirent)
 SCANDIR(scandir64, dirent64)
 

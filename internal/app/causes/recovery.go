@@ -3,11 +3,14 @@ package causes
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// These rules compare the probes of a run with the probes of the same run without its fault.
+// These rules find work that does not go on after a fault. Most compare the probes of a run with the probes of
+// the same run without its fault.
 
 func neverRecovers(f *facts.Facts) *Evidence {
 	first, second := f.Shortfalls()
@@ -45,4 +48,25 @@ func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
 		}
 	}
 	return evidence
+}
+
+// scriptsKeepFailing applies if a worker goes on although Redis lacks its scripts, and never sends them. A fresh
+// worker would load the scripts, so no probe shows this. A worker that fails is left to its supervisor.
+func scriptsKeepFailing(f *facts.Facts) *Evidence {
+	for worker := 1; worker <= f.Workers && f.Had(trace.Restarted); worker++ {
+		first, last := f.MissingScripts(worker)
+		if first < 0 || f.Events[last].At < f.Events[first].Answered {
+			continue
+		}
+		exit := f.Exit(worker)
+		hadTimeToReload := !exit.Stopped || exit.At-f.Events[first].Answered > time.Second
+		serves := f.Profile.Workload == trace.Service && !exit.OfServer
+		if hadTimeToReload && (exit.Status == 0 || serves) {
+			evidence := at(first, "Redis answered NOSCRIPT. w%d went on without repeating the call, "+
+				"and still got that answer at %.3fs.", worker, f.Events[last].At.Seconds())
+			evidence.Related = []int{last}
+			return evidence
+		}
+	}
+	return nil
 }

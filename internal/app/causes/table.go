@@ -146,6 +146,12 @@ var table = []Cause{
 		rules: []rule{when(always, lapse(facts.RenewalRejected))},
 	},
 	{
+		ID: "script-not-reloaded", Severity: checks.Bug,
+		Title: "a worker's scripts keep failing after Redis has restarted",
+		Fix:   "After NOSCRIPT, send the script itself with EVAL, or load it again.",
+		rules: []rule{when(notBroken, scriptsKeepFailing), refines(Interrupted, scriptsKeepFailing)},
+	},
+	{
 		ID: "waits-for-itself", Severity: checks.Bug,
 		Title: "a worker waits for a lock that it holds",
 		Fix:   "Take the lock once, or use a reentrant one.",

@@ -152,7 +152,8 @@ func mayHaveLocked(f *facts.Facts, write int) bool {
 	}
 	for i := range write {
 		e := &f.Events[i]
-		if e.Worker == worker && (e.Does(trace.Lock) || (e.Kind == trace.Redis && !hasKey[i])) {
+		isKeyless := e.Kind == trace.Redis && !hasKey[i] && !e.Got(trace.NoScript)
+		if e.Worker == worker && (e.Does(trace.Lock) || isKeyless) {
 			return true
 		}
 	}

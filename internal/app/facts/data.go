@@ -64,7 +64,9 @@ func (f *Facts) Data() []Data {
 			add(dataID{kind: e.Kind}, Use{Event: i, Reads: !e.Write})
 		case e.Kind == trace.File && e.Does(trace.Read|trace.Overwrite) && !f.beginsWrite(i):
 			use := Use{Event: i, Reads: e.Does(trace.Read), Writes: e.Does(trace.Overwrite)}
-			add(dataID{kind: e.Kind, name: e.Objects[0]}, use)
+			for _, name := range f.FilesOf(i) {
+				add(dataID{kind: e.Kind, name: name}, use)
+			}
 		default:
 			for k, table := range e.Tables() {
 				isTarget := k == 0 && e.Write && e.Got(trace.Changed)
@@ -76,6 +78,23 @@ func (f *Facts) Data() []Data {
 	f.data = slices.DeleteFunc(f.data, func(uses Data) bool { return !f.isCheckedData(uses) })
 	f.data = append(f.data, unchecked...)
 	return f.data
+}
+
+// FilesOf returns the files that a request uses. A listing reads every file that the run renames or removes.
+func (f *Facts) FilesOf(event int) []string {
+	const maxFiles = 64 // bounds the cost of listings
+	if e := &f.Events[event]; e.Verb != trace.Read|trace.Directory {
+		return e.Objects
+	}
+	if f.moved == nil {
+		f.moved = []string{}
+		for i := 0; i < len(f.Events) && len(f.moved) < maxFiles; i++ {
+			if e := &f.Events[i]; e.Does(trace.Directory) && e.Write && !slices.Contains(f.moved, e.Objects[0]) {
+				f.moved = append(f.moved, e.Objects[0])
+			}
+		}
+	}
+	return f.moved
 }
 
 // eachUseOfKeys calls add for each use of a key or of a field. A hash that any worker reads as a whole is one piece

@@ -39,6 +39,7 @@ type Facts struct {
 	refusedSet map[int]bool
 	lineSites  map[string]map[trace.Hash]bool
 	data       []Data
+	moved      []string
 	damaged    *bool
 }
 

@@ -26,6 +26,16 @@ func (f *Facts) IsBrokerTraffic(event int) bool {
 	return f.Profile.Workload == trace.Endless && f.IsFromFramework(event)
 }
 
+// IsBrokersOwn reports whether a request of a queue worker is broker traffic, or uses a lock of the broker while the
+// user's code has locks of its own.
+func (f *Facts) IsBrokersOwn(event int) bool {
+	isUsers := func(e *trace.Event) bool { return e.Line != "" && len(f.sitesByLine()[e.Line]) < frameworkSites }
+	if e := &f.Events[event]; f.Profile.Workload != trace.Endless || e.Kind != trace.Redis || isUsers(e) {
+		return false
+	}
+	return f.AnyHold(func(h *Hold) bool { return isUsers(&f.Events[h.Acquire]) })
+}
+
 // sitesByLine returns the sites of the requests for data in Redis that each source line makes.
 func (f *Facts) sitesByLine() map[string]map[trace.Hash]bool {
 	if f.lineSites != nil {

@@ -167,8 +167,11 @@ func (f *Facts) lapseWithoutDelay(h *Hold, active int) *Lapse {
 func (f *Facts) lapseAfterFault(h *Hold, active, certain int) *Lapse {
 	fault := f.LastFault()
 	hadNoTimeToRenew := f.Restored > h.To-h.TTL/2
-	wasHitOnce := fault.Worker == h.Worker && !fault.Is(trace.Delayed) && !f.HadPair()
+	wasHit := fault.Worker == h.Worker || fault.Is(trace.Restarted)
+	wasHitOnce := wasHit && !fault.Is(trace.Delayed) && !f.HadPair()
 	switch {
+	case fault.Is(trace.Restarted) && f.Rejection(h) != "":
+		return &Lapse{h, RenewalRejected, active}
 	case fault.Is(trace.NoPrimary) && hadNoTimeToRenew:
 		return &Lapse{h, PrimaryMissing, active}
 	case fault.Is(trace.ServerDown) && hadNoTimeToRenew:

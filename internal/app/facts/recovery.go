@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
@@ -38,15 +39,39 @@ func ProgressOf(t *trace.Trace, worker int, from time.Duration) Progress {
 	}
 	isReceived := func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Received }
 	for i := max(t.Find(isReceived), 0); i < len(t.Events); i++ { // a replica's startup is no progress
-		switch e := &t.Events[i]; {
-		case e.Worker != worker || e.At < from:
-		case e.Kind == trace.Output:
-			p.Lines[stepOf(e)] = true
-		case e.Works():
-			p.Writes[stepOf(e)] = true
+		if e := &t.Events[i]; e.Worker == worker && e.At >= from {
+			p.add(e)
 		}
 	}
 	return p
+}
+
+// JointProgress returns what the workers of a program that never ends have done together since a time. It includes
+// the steps that each of them had made before, as at its start.
+func JointProgress(t *trace.Trace, from time.Duration) Progress {
+	joint := Progress{Writes: map[trace.Hash]bool{}, Lines: map[trace.Hash]bool{}}
+	makers := map[trace.Hash]map[int]bool{}
+	for i := range t.Events {
+		e, step := &t.Events[i], stepOf(&t.Events[i])
+		if makers[step] == nil {
+			makers[step] = map[int]bool{}
+		}
+		makers[step][e.Worker] = true
+		isCommon := t.Workers > 1 && len(makers[step]) == t.Workers
+		if e.At > from || isCommon {
+			joint.add(e)
+		}
+	}
+	return joint
+}
+
+func (p *Progress) add(e *trace.Event) {
+	switch {
+	case e.Kind == trace.Output:
+		p.Lines[stepOf(e)] = true
+	case e.Works():
+		p.Writes[stepOf(e)] = true
+	}
 }
 
 // Goal is the progress that both probes of a run without faults make. Work that only the first probe finds, such as
@@ -151,4 +176,51 @@ func LongestLease(t *trace.Trace) (longest time.Duration) {
 		}
 	}
 	return longest
+}
+
+// MissingScripts returns the first and the last request of a series in which Redis lacks a worker's scripts. Both are
+// -1 unless the series lasts until the worker's end, and the worker makes no attempt to send a script.
+func (f *Facts) MissingScripts(worker int) (first, last int) {
+	first, last = -1, -1
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case e.Worker != worker || e.Kind != trace.Redis:
+		case e.Got(trace.NoScript) && !e.Got(trace.Retried):
+			if first < 0 {
+				first = i
+			}
+			last = i
+		case e.Does(trace.Script) && e.Answered > 0:
+			first, last = -1, -1
+		}
+	}
+	return first, last
+}
+
+// Pools returns the keys from which workers take something and give it back, as with permits: the setup has filled
+// them, a worker writes them in two ways, and they outlast the run.
+func Pools(t *trace.Trace) (names []string) {
+	isSeeded, exists := map[string]bool{}, map[string]bool{}
+	writes := map[string]map[trace.Hash]bool{}
+	inSetup := true
+	for _, a := range t.Accesses {
+		name := a.Key.Name
+		exists[name], inSetup = a.Exists(), inSetup && !a.ByWorker()
+		switch {
+		case inSetup:
+			isSeeded[name] = a.Exists()
+		case !a.ByWorker():
+		case isSeeded[name] && !a.Verb.Has(trace.Read) && len(t.Events[a.Event].Objects) == 1:
+			if writes[name] == nil {
+				writes[name] = map[trace.Hash]bool{}
+			}
+			writes[name][t.Events[a.Event].Shape] = true
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(writes)) {
+		if len(writes[name]) > 1 && exists[name] {
+			names = append(names, name)
+		}
+	}
+	return names
 }

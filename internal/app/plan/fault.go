@@ -27,6 +27,8 @@ const (
 	Election Kind = "election"
 	// Outage stops one of several servers before the request arrives. The server comes back with its data.
 	Outage Kind = "outage"
+	// Restart restarts Redis when it has answered the request. It keeps its data, but no connection and no script.
+	Restart Kind = "restart"
 	// ClockAhead sets the worker's time of day ahead from its start.
 	ClockAhead Kind = "clock-ahead"
 )
@@ -54,6 +56,7 @@ var kinds = map[Kind]traits{
 	Failover:    {},
 	Election:    {},
 	Outage:      {},
+	Restart:     {disconnects: true},
 	ClockAhead:  {timed: true},
 }
 

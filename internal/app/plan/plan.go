@@ -37,6 +37,9 @@ type Plan struct {
 	// ColdStart starts the replicas of a service at the times in Starts, so that they can meet and suffer faults
 	// during their startup. Each gets its request when it is ready.
 	ColdStart bool `json:",omitempty"`
+	// Directories counts listing, renaming and removing files as requests. Plans from releases that did not see
+	// these operations lack it, and so keep their meaning.
+	Directories bool `json:",omitempty"`
 	// Commands has the index of the request command that each of the first workers runs. Each further worker
 	// runs the command after its predecessor's.
 	Commands []int `json:",omitempty"`

@@ -10,6 +10,7 @@ func TestServicePlans(t *testing.T) {
 		"0s,1s,2s=1/9s":                       "0s@1,2s@1=1/9s",
 		"0s,1s/9s/cold/w1/crash/2/0s":         "0s@1/9s/cold/w1/crash/2/0s",
 		"0s,1s=1/9s":                          "0s@1/9s",
+		"0s,1s/9s/dirs/w1/restart/2/0s":       "0s@1/9s/dirs/w1/restart/2/0s",
 		"0s,1s/9s/w1/crash/2/0s/probe/1h0m0s": "0s@1/9s/w1/crash/2/0s/probe/1h0m0s",
 		"0s@2+1ms@2/1s":                       "0s@2/1s",
 	} {

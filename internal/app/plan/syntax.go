@@ -29,6 +29,9 @@ func (p Plan) String() string {
 	if p.ColdStart {
 		text += "/cold"
 	}
+	if p.Directories {
+		text += "/dirs"
+	}
 	if p.Ordered {
 		text += "/order/" + p.Order.String()
 	}
@@ -54,9 +57,9 @@ func (p Plan) separator() string {
 	return ","
 }
 
-// syntax has the groups starts, stop, cold, order, faults and probe.
-var syntax = regexp.MustCompile(
-	`^([^/]+)/([^/]+)(/cold)?(?:/order/([^/]+)|((?:/w\d{1,2}/[a-z-]+/[^/]+/[^/]+){0,2})(?:/probe/([^/]+))?)$`)
+// syntax has the groups starts, stop, cold, dirs, order, faults and probe.
+var syntax = regexp.MustCompile(`^([^/]+)/([^/]+)(/cold)?(/dirs)?` +
+	`(?:/order/([^/]+)|((?:/w\d{1,2}/[a-z-]+/[^/]+/[^/]+){0,2})(?:/probe/([^/]+))?)$`)
 
 // Parse reads what [Plan.String] writes.
 func Parse(text string) (Plan, error) {
@@ -80,8 +83,8 @@ func (p *parser) parse(text string) bool {
 	if m == nil {
 		return false
 	}
-	starts, stop, order, faults, probe := m[1], m[2], m[4], m[5], m[6]
-	p.ColdStart = m[3] != ""
+	starts, stop, order, faults, probe := m[1], m[2], m[5], m[6], m[7]
+	p.ColdStart, p.Directories = m[3] != "", m[4] != ""
 	starts, p.Revisits = strings.CutSuffix(starts, revisit)
 	p.Shared = strings.LastIndex(starts, "+") > 0 && !strings.Contains(starts, ",")
 	for start := range strings.SplitSeq(starts, p.separator()) {

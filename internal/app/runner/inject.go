@@ -36,6 +36,7 @@ var faultKinds = map[plan.Kind]struct {
 	plan.Outage:      {trace.ServerDown, afterSending},
 	plan.LoseReply:   {trace.LostReply, beforeReply},
 	plan.SlowCall:    {trace.SlowReply, beforeReply},
+	plan.Restart:     {trace.Restarted, beforeReply},
 }
 
 // target is the request at which a fault is injected. It is the zero value for a file access, and for a
@@ -102,6 +103,8 @@ func (c *Client) inject(f plan.Fault, at target) (broken bool) {
 		c.inBackgroundAfter(0, func() { r.failover(at.server()) })
 	case plan.Outage:
 		c.inBackgroundAfter(0, func() { r.outage(at.server(), f.For) })
+	case plan.Restart: // the reply has already left the server
+		r.restartRedis(at.tap)
 	}
 	return false
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"bytes"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -26,8 +27,37 @@ func (r *run) probe(start, duration time.Duration, like int) {
 // a program may watch a lock before it takes it for abandoned.
 func (r *run) probeRecovery() {
 	duration := r.setting.Duration + min(r.setting.Locks.Lease(), plan.MaxDelay) + plan.MaxDelay
-	r.probe(r.plan.Probe, duration, 1)
-	r.probe(r.plan.Probe+duration+plan.ProbeInterval, duration, 1)
+	for _, start := range []time.Duration{r.plan.Probe, r.plan.Probe + duration + plan.ProbeInterval} {
+		if r.setting.Workload == trace.Endless {
+			r.refill(start - commandTimeout)
+		}
+		r.probe(start, duration, 1)
+	}
+}
+
+// refill repeats the setup at a time, because the earlier workers may have emptied a queue. If the setup fails, it
+// does so in the run that sets the goal too.
+func (r *run) refill(at time.Duration) {
+	if r.app.Setup == nil {
+		return
+	}
+	time.Sleep(at - r.now())
+	r.record(note(0, 0, "the setup runs again"))
+	r.refills.Store(true)
+	defer r.refills.Store(false)
+	r.command(r.app.Setup)
+}
+
+// sparePools returns the bytes of a command's request for the server. A repeated setup fills decoys in place of the
+// pools, because it would otherwise replace a permit that a fault has lost.
+func (r *run) sparePools(request []byte) []byte {
+	if !r.refills.Load() {
+		return request
+	}
+	for _, name := range r.setting.Pools {
+		request = bytes.ReplaceAll(request, bulkString(name), bulkString(decoyOf(name)))
+	}
+	return request
 }
 
 // probeLeftBehind runs a probe an hour later if a lock without a TTL was left held. Some locks store their

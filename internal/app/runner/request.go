@@ -13,13 +13,22 @@ func (c *Client) request(kind trace.Kind, op trace.Op, text, location string) ob
 	o := observation{Event: trace.Event{Kind: kind, Op: op}, raw: rawEvent{text: c.normalize(text)}}
 	o.Thread, o.Line, _ = strings.Cut(location, "\t")
 	caller := c.caller(&o)
-	o.Worker, o.Request = caller.Worker, int(caller.requests.Add(1))
+	o.Worker, o.Request = caller.Worker, max(caller.Requests(), 1)
+	if r.isNumbered(op.Verb) {
+		o.Request = int(caller.requests.Add(1))
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.Calm && !r.HandlesSIGTERM && c.instance != nil {
 		r.HandlesSIGTERM = c.instance.HandlesTermination()
 	}
 	return o
+}
+
+// isNumbered reports whether the plan counts a request. If it does not, the request shares the number of its
+// predecessor, suffers no fault, and takes no turn in an order.
+func (r *run) isNumbered(verb trace.Verb) bool {
+	return !verb.Has(trace.Directory) || r.plan.Directories || r.plan.IsCalm()
 }
 
 // locate returns the location that came with a request, or else the location that the instance knows.
@@ -41,11 +50,15 @@ var fileAccesses = map[trace.Verb]string{
 	trace.Read | trace.Embedded:      "read from",
 	trace.Overwrite | trace.Embedded: "write to",
 	trace.Commit | trace.Embedded:    "COMMIT",
+
+	trace.Read | trace.Directory:                     "list",
+	trace.Overwrite | trace.Directory:                "rename",
+	trace.Overwrite | trace.Directory | trace.Delete: "remove",
 }
 
 // File records an access to a data file, and applies the fault that is planned for it. The verb is
 // [trace.Read], [trace.Overwrite], or 0 for a file that is opened for both. SQLite's reads, writes
-// and commits also have [trace.Embedded].
+// and commits also have [trace.Embedded], and the operations on a directory have [trace.Directory].
 func (c *Client) File(verb trace.Verb, name, location string) {
 	r, prefix := c.run, fileAccesses[verb]+" "
 	c.mark(prefix + name)
@@ -61,9 +74,14 @@ func (c *Client) File(verb trace.Verb, name, location string) {
 	op := trace.Op{Verb: verb, Write: verb.Has(trace.Overwrite | trace.Commit)}
 	o := c.request(trace.File, op, prefix+name, c.locate(location))
 	o.Objects = []string{strings.TrimPrefix(o.raw.text, prefix)}
+	complete := func(e *trace.Event, _ *rawEvent) { e.Answered = e.At }
+	if !r.isNumbered(verb) {
+		r.update(r.record(o), complete)
+		return
+	}
 	c.pauseIfDue(o.isTarget) // the access is made after the pause
 	if event, _ := c.admit(o); event >= 0 {
-		r.update(event, func(e *trace.Event, _ *rawEvent) { e.Answered = e.At })
+		r.update(event, complete)
 		c.injectAt(afterSending, r.strike(event, o.isTarget), target{})
 	}
 }

@@ -69,7 +69,8 @@ func (t *tap) Write(b []byte) (int, error) {
 	if !c.isWorker() {
 		c.noteUnordered()
 		t.noteRead(b)
-		return t.Conn.Write(b)
+		_, err := t.Conn.Write(c.run.sparePools(b))
+		return len(b), err
 	}
 	request, location := t.decodeRequest(b)
 	if request.Text == "" {

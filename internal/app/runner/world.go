@@ -2,15 +2,18 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // replicationLag is how much of the latest writes a failover loses.
@@ -77,6 +80,25 @@ func (r *run) failover(server string) {
 		m.failover()
 	} else {
 		r.servers.crashPrimary(server)
+	}
+}
+
+// restartRedis stops the server of a connection and starts it again at once, with its data.
+func (r *run) restartRedis(t *tap) {
+	if t.kind != trace.Redis || r.setting.Elects() {
+		r.setUnknown("the plan's restart is not at a request to a Redis without sentinels or a cluster. " +
+			"If the program has changed, search again without --plan")
+		return
+	}
+	r.noteFault(0, "%s restarts with its data, but without connections and scripts", serverName(t.address))
+	restart := func(s cluster.Servers) error {
+		ctx := context.Background()
+		return errors.Join(s.Kill(ctx, primaryNode), s.Restart(ctx, primaryNode, cluster.Keep))
+	}
+	if m := r.modelAt(t.server); m != nil {
+		m.fail(restart(m))
+	} else {
+		r.servers.fail(restart(r.servers))
 	}
 }
 

@@ -63,6 +63,8 @@ func (s *state) calibrate() ([]point, error) {
 	s.planner.handlesSIGTERM = slices.ContainsFunc(c.judged(), func(o *outcome) bool { return o.HandlesSIGTERM })
 	for _, o := range c.all() {
 		s.second.learn(o.Trace)
+		usesDirectory := o.Any(func(e *trace.Event) bool { return e.Does(trace.Directory) })
+		s.planner.usesDirectories = s.planner.usesDirectories || usesDirectory
 	}
 	return s.planner.workload().faultPoints(c), nil
 }
@@ -120,6 +122,7 @@ func (s *state) runAlone() (*outcome, error) {
 		}
 	}
 	s.profile.Constants = o.Constants
+	s.profile.Pools = facts.Pools(o.Trace)
 	s.profile.Work = s.examine(o).WorkOf(1)
 	s.profile.Duration = o.LastActive(1)
 	if s.profile.Workload == trace.Service {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
@@ -12,27 +11,24 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// nearPoints is how many points get their faults in the first phase. Points near locks are sorted first.
-const nearPoints = 30
-
 // injectFaults runs the phases of the search. The phases that are likeliest to show a bug come first.
 func (s *state) injectFaults(points []point) error {
 	s.coverage.Requests = len(points)
 	if len(points) == 0 {
 		return nil
 	}
-	split := min(len(points), nearPoints)
-	near := s.shard(s.planner.singleFaults(points[:split]))
-	far := s.shard(s.planner.singleFaults(points[split:]))
+	nearPoints, farPoints := splitPoints(points)
+	near := s.shard(s.planner.singleFaults(nearPoints))
+	far := s.shard(s.planner.singleFaults(farPoints))
 	showsOnlyLimit := func(p plan.Plan) bool { return p.Has(plan.Failover) && !s.Fenced }
 	mayShowBug := func(p plan.Plan) bool { return !showsOnlyLimit(p) }
 	err := inSequence(
 		func() error { return s.runPlans(filter(near, mayShowBug)) },
-		func() error { return s.runPlans(s.planner.timeoutPlans(points, s.timeouts)) },
+		func() error { return s.searchTimeouts(points) },
 		s.revisitReplica,
+		func() error { return s.searchTakeovers(points) },
 		s.checkRecovery,
 		func() error { return s.outlastWaiters(points) },
-		func() error { return s.searchTakeovers(points) },
 		s.searchOrders,
 		s.searchExpiries,
 		s.searchStartup,
@@ -191,10 +187,7 @@ func (s *state) addCoverage(o *outcome) {
 
 // followUp notes what a run with a fault suggests for later phases.
 func (s *state) followUp(o *outcome) {
-	if timeout := timeoutOf(o.Trace); timeout > 0 {
-		kind := o.Events[o.LastFault().Event].Kind
-		s.timeouts[kind] = min(timeout, cmp.Or(s.timeouts[kind], trace.Forever))
-	}
+	s.timeouts.learn(o.Trace)
 	s.noteSetback(o)
 	s.noteWaiters(o)
 	if o.IsBroken() || o.kind() != "" {
@@ -204,24 +197,4 @@ func (s *state) followUp(o *outcome) {
 	if o.facts.InRedis().HasUnreportedWrite() {
 		s.omit(UnreportedWrite)
 	}
-}
-
-// timeoutOf returns after how long a worker stopped waiting for a slow reply, or 0.
-func timeoutOf(t *trace.Trace) time.Duration {
-	fault := t.LastFault()
-	if !fault.Is(trace.SlowReply) || t.Shared {
-		return 0
-	}
-	call := &t.Events[fault.Event]
-	end := min(t.Exit(call.Worker).At, cmp.Or(t.HungUp, trace.Forever))
-	for i := fault.Event + 1; i < len(t.Events); i++ {
-		e := &t.Events[i]
-		if givesUp := e.Kind == trace.Response || e.Got(trace.Exception); givesUp && e.Worker == call.Worker {
-			end = min(end, e.At)
-		}
-	}
-	if waited := end - call.At; waited > 2*trace.BriefPause && waited < fault.For {
-		return waited
-	}
-	return 0
 }

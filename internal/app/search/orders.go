@@ -63,12 +63,12 @@ func (r *orderRuns) reverse(roots []orders.Run, plans []plan.Plan, window time.D
 
 // orderedPlan returns an ordered plan whose Order the caller has yet to set.
 func (n *planner) orderedPlan(starts []time.Duration) plan.Plan {
-	return n.withStop(plan.Plan{Starts: starts, Ordered: true})
+	return n.withStop(plan.Plan{Starts: starts, Ordered: true, Directories: n.usesDirectories})
 }
 
 // orderLimit is 0 if this search leaves the orders out.
 func (s *state) orderLimit() int {
-	if s.Workers == 1 || s.Shard > 1 {
+	if s.Workers == 1 {
 		return 0
 	}
 	return max(cmp.Or(s.Orders, options.DefaultOrders), 0)
@@ -81,7 +81,7 @@ func (s *state) searchOrders() error {
 	case s.Orders < 0:
 		s.omit(OrdersOff)
 		return nil
-	case limit == 0:
+	case limit == 0, s.Shard > 1: // each predicted order follows from the runs before it, so shards cannot divide them
 		return nil
 	case s.hasRace():
 		s.coverage.Orders = &judge.Orders{Gap: "a race is known"}
@@ -122,7 +122,7 @@ func (s *state) searchExpiries() error {
 	r := &orderRuns{state: s, limit: s.orderLimit()}
 	var roots []orders.Run
 	var plans []plan.Plan
-	for _, p := range s.expiryPlans() {
+	for _, p := range s.shard(s.expiryPlans()) {
 		if o := r.run(p, p.Order); o != nil {
 			roots = append(roots, orders.Run{
 				Root: len(plans), Order: p.Order, Turns: turnsOf(o.facts.InRedis()),

@@ -19,6 +19,8 @@ type planner struct {
 	grace      time.Duration
 	// handlesSIGTERM is false if the program has no handler, so that SIGTERM is the same as a crash.
 	handlesSIGTERM bool
+	// usesDirectories is true if the program lists, renames or removes data files.
+	usesDirectories bool
 	// stop is the end of a run of a program that never ends. extends is true if a run with a fault
 	// may last longer.
 	stop    time.Duration
@@ -30,15 +32,6 @@ type planner struct {
 // recoveryTime is the time that a program needs to recover from any fault.
 func (n *planner) recoveryTime() time.Duration {
 	return (min(n.profile.Lease(), time.Minute) * 5 / 2).Round(time.Second)
-}
-
-// refit adjusts the stop time of a saved plan to what the program needs now. Stopping the workers too early
-// would look like a bug.
-func (n *planner) refit(p plan.Plan) plan.Plan {
-	if needed := n.withStop(p); !n.ends() || p.Stop < needed.Stop {
-		return needed
-	}
-	return p
 }
 
 // singleFaults returns the plans with one fault at some points.
@@ -84,17 +77,6 @@ func (n *planner) sharedPlans(points []point) (plans []plan.Plan) {
 			shared := n.withDelay(round{plan.SlowCall, short}, p, min(delay, maxDelay))
 			shared.Shared = true
 			plans = append(plans, shared)
-		}
-	}
-	return plans
-}
-
-// timeoutPlans returns plans with pauses that end just before the client's timeout for the request.
-func (n *planner) timeoutPlans(points []point, timeouts map[trace.Kind]time.Duration) (plans []plan.Plan) {
-	r := round{plan.PauseAfter, short}
-	for _, p := range points {
-		if timeout := timeouts[p.request().Kind]; timeout > 0 && timeout < n.delay(p, short) && n.applies(r, p) {
-			plans = append(plans, n.withDelay(r, p, (timeout*9/10).Round(time.Millisecond)))
 		}
 	}
 	return plans
@@ -159,6 +141,7 @@ func (n *planner) plansAt(r round, p point) (plans []plan.Plan) {
 // planAt returns the plan of a point's run, with other start times and a fault.
 func (n *planner) planAt(p point, starts []time.Duration, fault plan.Fault) plan.Plan {
 	like := plan.Plan{Starts: starts, Commands: p.plan.Commands, ColdStart: p.plan.ColdStart}
+	like.Directories = n.usesDirectories
 	return n.withStop(like.WithFaults(fault))
 }
 
@@ -227,7 +210,7 @@ func (n *planner) arrivalsFor(r round, p point, fault plan.Fault) [][]time.Durat
 func (n *planner) arrivalsAfterLease(p point, fault plan.Fault) [][]time.Duration {
 	e, h := p.request(), p.hold()
 	arrival := e.At + afterLease(p.lease())
-	mayEndRenewals := fault.Kind == plan.LoseRequest || fault.Kind == plan.Terminate
+	mayEndRenewals := slices.Contains([]plan.Kind{plan.LoseRequest, plan.Terminate, plan.Restart}, fault.Kind)
 	if mayEndRenewals && h != nil && h.LeaseEndAt(e.At) > 0 {
 		arrival = max(h.LeaseEndAt(e.At)-p.lead(), e.At) + 5*time.Millisecond
 	}

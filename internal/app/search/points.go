@@ -32,7 +32,7 @@ func (p point) request() *trace.Event { return &p.Events[p.event] }
 func (p point) isAlone() bool { return p.Workers == 1 }
 
 // pointsOf returns the injection points of some runs: the first request of each class, and also the last if
-// the same worker repeats a write. Requests that touch a lock or are made under a lock come first.
+// the same worker repeats a write.
 func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 	seen := map[class]bool{}
 	for _, o := range runs {
@@ -57,7 +57,6 @@ func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 			kept = append(kept, run.at(i))
 		}
 	}
-	slices.SortStableFunc(kept, func(a, b point) int { return a.remoteness() - b.remoteness() })
 	return kept
 }
 
@@ -99,15 +98,37 @@ func (p point) class() class {
 	return c
 }
 
-// remoteness is 0 for a request around a lock, 1 for other user code, and 2 for the rest.
-func (p point) remoteness() int {
+// remoteness is how far a request is from the user's locks.
+type remoteness int
+
+const (
+	aroundLock remoteness = iota
+	inUserCode
+	elsewhere
+	inBroker
+)
+
+func (p point) remoteness() remoteness {
 	switch {
+	case p.IsBrokersOwn(p.event):
+		return inBroker
 	case p.TouchesLock(p.event) || p.IsLocked(p.event):
-		return 0
+		return aroundLock
 	case p.request().Line != "":
-		return 1
+		return inUserCode
 	}
-	return 2
+	return elsewhere
+}
+
+// splitPoints returns the points that get their faults in the first phase, and the others.
+func splitPoints(points []point) (near, far []point) {
+	const maxNear = 30
+	slices.SortStableFunc(points, func(a, b point) int { return cmp.Compare(a.remoteness(), b.remoteness()) })
+	n := min(len(points), maxNear)
+	if i := slices.IndexFunc(points, func(p point) bool { return p.remoteness() == inBroker }); i > 0 {
+		n = min(n, i)
+	}
+	return points[:n], points[n:]
 }
 
 // hold returns the hold whose lease a pause at the point would end first, or nil. The short TTL of an
@@ -215,6 +236,23 @@ func (p point) renewalWithin(grace time.Duration) time.Duration {
 func (p point) followsReply() bool {
 	previous := p.PreviousRequest(p.event)
 	return previous != nil && previous.Kind != trace.File && previous.Answered == p.request().At
+}
+
+// nextInRedis returns the worker's next request to Redis, or nil.
+func (p point) nextInRedis() *trace.Event {
+	for i := p.event + 1; i < len(p.Events); i++ {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && e.Kind == trace.Redis {
+			return e
+		}
+	}
+	return nil
+}
+
+// isWaiting reports whether the request is refused a lock, or is a request without a lock that follows a refusal.
+func (p point) isWaiting() bool {
+	previous := p.PreviousRequest(p.event)
+	followsRefusal := slices.ContainsFunc(p.Refused, func(i int) bool { return &p.Events[i] == previous })
+	return p.IsRefused(p.event) || (followsRefusal && !p.TouchesLock(p.event))
 }
 
 // lead returns how long a worker takes from its start to its first request.

@@ -13,10 +13,11 @@ import (
 // Most runs with a fault have a later worker that gets as far as usual, which shows that the program recovers. Only
 // the other faults cost a further run, in which fresh workers come when all leases have ended.
 
-// setback is a fault that has ended or disconnected the first worker.
+// setback is a fault that has ended or disconnected a worker.
 type setback struct {
-	// plan has that worker alone, with the fault and with probes.
-	plan plan.Plan
+	// plan has the fault and the probes.
+	plan      plan.Plan
+	isChecked bool
 	// sequels are what the other workers of any run have done after this fault.
 	sequels []facts.Progress
 }
@@ -24,11 +25,11 @@ type setback struct {
 // noteSetback adds a run's fault to the setbacks, if it may have left something behind.
 func (s *state) noteSetback(o *outcome) {
 	fault := o.plan.Last()
-	mayLeaveState := fault.Kind.HitsWorker() && !fault.Kind.Delays()
+	mayLeaveState := (fault.Kind.HitsWorker() && !fault.Kind.Delays()) || fault.Kind == plan.Restart
 	// The requests of a worker that has met rivals have other numbers when it runs alone.
 	ranAlone := fault.Worker == 1 && (fault.Request == 1 || !slices.Contains(o.plan.Starts[1:], 0))
 	hasOneFault := len(o.plan.Faults) == 1 && !o.Missed
-	if !s.planner.ends() || o.plan.ColdStart || !hasOneFault || !mayLeaveState || !ranAlone {
+	if o.plan.ColdStart || !hasOneFault || !mayLeaveState || (s.planner.ends() && !ranAlone) {
 		return
 	}
 	probed := s.probePlan(o.plan)
@@ -36,26 +37,34 @@ func (s *state) noteSetback(o *outcome) {
 	if i < 0 {
 		i, s.setbacks = len(s.setbacks), append(s.setbacks, setback{plan: probed})
 	}
-	struck := o.Events[o.LastFault().Event].At
+	b, struck := &s.setbacks[i], o.Events[o.LastFault().Event].At
+	if !s.planner.ends() {
+		b.sequels = append(b.sequels, facts.JointProgress(o.Trace, struck))
+		return
+	}
 	for worker := 2; worker <= o.Workers; worker++ {
 		if s.Commands <= 1 || s.commandOf(o, worker) == s.commandOf(o, 1) {
-			s.setbacks[i].sequels = append(s.setbacks[i].sequels, facts.ProgressOf(o.Trace, worker, struck))
+			b.sequels = append(b.sequels, facts.ProgressOf(o.Trace, worker, struck))
 		}
 	}
 }
 
-// probePlan returns the plan with the first worker and the fault of another plan, and with probes. Its times do
-// not depend on the fault, so that one run without a fault sets the goal for all.
+// probePlan returns the plan with the fault of another plan, and with probes. It keeps only the first worker, unless
+// the program never ends. Its times do not depend on the fault, so that one run without a fault sets the goal for all.
 func (s *state) probePlan(p plan.Plan) plan.Plan {
 	const minWait, maxWait = time.Hour, 7 * 24 * time.Hour
-	alone := s.planner.withStop(plan.Plan{Starts: startTogether(1)})
-	if command := p.Command(0); command > 0 {
-		alone.Commands = []int{command}
+	starts := startTogether(1)
+	if !s.planner.ends() {
+		starts = p.Starts[:min(len(p.Starts), s.Workers)]
 	}
-	alone.Stop += cmp.Or(s.Grace, plan.DefaultGrace)
+	probed := s.planner.withStop(plan.Plan{Starts: starts, Directories: p.Directories})
+	if command := p.Command(0); command > 0 {
+		probed.Commands = []int{command}
+	}
+	probed.Stop += cmp.Or(s.Grace, plan.DefaultGrace)
 	wait := min(max(facts.LongestLease(s.alone.Trace), minWait), maxWait)
-	alone.Probe = (alone.Stop + plan.StopGrace + wait).Truncate(time.Minute) + time.Minute
-	return alone.WithFaults(p.Faults...)
+	probed.Probe = (probed.Stop + plan.StopGrace + wait).Truncate(time.Minute) + time.Minute
+	return probed.WithFaults(p.Faults...)
 }
 
 // learnGoal runs a plan with probes without its faults, unless that was done before. It returns nil if the run has
@@ -83,9 +92,16 @@ func (s *state) checkRecovery() error {
 		s.omit(RecoveryOnServers)
 		return nil
 	}
-	setbacks := s.setbacks
-	s.setbacks = nil
-	for _, b := range setbacks {
+	if len(s.setbacks) > 0 && !s.probesFit() {
+		s.omit(RecoveryUnjudged)
+		return nil
+	}
+	for i := range s.setbacks {
+		b := &s.setbacks[i]
+		if b.isChecked {
+			continue
+		}
+		b.isChecked = true
 		if s.has(causes.NeverExpires) || s.has(causes.NeverRecovers) {
 			return nil
 		}
@@ -102,7 +118,14 @@ func (s *state) checkRecovery() error {
 	return nil
 }
 
-func (s *state) probe(b setback) error {
+// probesFit reports whether a run has room for the requests of two probes that never end.
+func (s *state) probesFit() bool {
+	usual := s.alone.Trace
+	length := 2*(usual.Stop+2*plan.MaxDelay) + time.Duration(s.Workers)*usual.Stop
+	return s.planner.ends() || fits(usual, length)
+}
+
+func (s *state) probe(b *setback) error {
 	goal, err := s.learnGoal(b.plan)
 	if err != nil {
 		return err

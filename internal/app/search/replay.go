@@ -49,6 +49,33 @@ type SavedPlan struct {
 	File string
 }
 
+// refit adjusts the stop time of a saved plan to what the program needs now. Stopping the workers too early would
+// look like a bug, and so would a longer run than the check of a program that never ends allows for.
+func (s *state) refit(p plan.Plan) (plan.Plan, error) {
+	needed := s.planner.withStop(p)
+	switch {
+	case p.Probe > 0: // its probes are compared with those of the same plan without the fault
+		return p, nil
+	case p.Stop <= needed.Stop:
+		return needed, nil
+	case s.planner.ends():
+		return p, nil
+	}
+	if allowed, err := s.allows(p, s.alone.Trace); allowed || err != nil {
+		return p, err
+	}
+	return needed, nil
+}
+
+// replaySaved runs the one saved plan that the user has asked for.
+func (s *state) replaySaved(saved plan.Plan) error {
+	p, err := s.refit(saved)
+	if err != nil {
+		return err
+	}
+	return s.replay(p)
+}
+
 // injectWithSaved runs the saved plans, and then injects the search's own faults. With a baseline the saved
 // plans run last: a baseline lists a bug under the fault with which the search first finds it, and a saved
 // plan could expose the same bug under another fault.
@@ -68,7 +95,11 @@ func (s *state) runSaved() error {
 			s.omit(StalePlan, saved.File)
 			continue
 		}
-		o, err := s.execute(Job{Plan: s.planner.refit(saved.Plan)})
+		p, err := s.refit(saved.Plan)
+		if err != nil {
+			return err
+		}
+		o, err := s.execute(Job{Plan: p})
 		if err != nil {
 			return err
 		}

@@ -35,6 +35,7 @@ var (
 		{plan.LoseReply, short}, {plan.LoseRequest, short}, {plan.Terminate, short}, {plan.SlowCall, short},
 		{plan.Crash, short}, {plan.Crash, long}, {plan.LoseReply, long}, {plan.LoseRequest, long},
 		{plan.Terminate, long}, {plan.PauseAfter, long}, {plan.PauseBefore, long}, {plan.SlowCall, long},
+		{plan.Restart, long}, {plan.Restart, short},
 		{plan.Outage, short}, {plan.Election, short}, {plan.Failover, short},
 	}
 )
@@ -74,6 +75,8 @@ func (n *planner) applies(r round, p point) bool {
 		return e.Kind == trace.Redis && e.Write && (isHeld || len(n.profile.Locks) == 0)
 	case plan.Election:
 		return concernsRedis && e.Server == "" && n.deployment.Elects()
+	case plan.Restart:
+		return e.Kind == trace.Redis && !n.deployment.Elects() && restartApplies(r, p)
 	case plan.Outage:
 		return concernsRedis && n.deployment.MayStop(e.Server)
 	}
@@ -106,6 +109,20 @@ func lossApplies(r round, p point) bool {
 		return e.Write || e.MayWrite
 	}
 	return e.Works() || r.length != long
+}
+
+// restartApplies reports whether a restart of Redis can do more at a point than a lost request does. It can if the
+// worker next runs a script; the others then come late, because their startup would load that script again. It also
+// can if the worker may rely on a subscription: as a waiter, or for a lock that is not recognized.
+func restartApplies(r round, p point) bool {
+	next := p.nextInRedis()
+	switch {
+	case next == nil:
+		return false
+	case r.length == long:
+		return next.Does(trace.Script)
+	}
+	return p.isWaiting() || len(p.Profile.Locks) == 0
 }
 
 func terminationApplies(r round, p point) bool {

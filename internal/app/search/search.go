@@ -59,8 +59,7 @@ type state struct {
 	// control is a plan without faults in which the invariant holds, or nil.
 	control *plan.Plan
 
-	// timeouts has, for each kind of request, the shortest timeout that a slow call has shown.
-	timeouts map[trace.Kind]time.Duration
+	timeouts timeouts
 	second   secondFaults
 	// disconnected is true once a run has lost a request or a reply.
 	disconnected bool
@@ -139,7 +138,7 @@ func (s Search) start(ctx context.Context, runner Runner) *state {
 		Search: s, ctx: ctx, runner: runner, shortcuts: noShortcuts{},
 		profile: profile, learner: facts.NewLearner(profile),
 		planner:  planner{profile: profile, deployment: s.Deployment, workers: s.Workers, grace: s.Grace},
-		timeouts: map[trace.Kind]time.Duration{}, attempts: map[attempt]int{}, goals: map[string]*facts.Goal{},
+		timeouts: timeouts{}, attempts: map[attempt]int{}, goals: map[string]*facts.Goal{},
 	}
 	if shortcuts, ok := runner.(Shortcuts); ok {
 		st.shortcuts = shortcuts
@@ -156,7 +155,7 @@ func (s *state) explore() error {
 	case err != nil, s.unproven.isSet():
 		return err
 	case s.Only != nil && len(s.Saved) > 0:
-		return s.replay(s.planner.refit(*s.Only))
+		return s.replaySaved(*s.Only)
 	case s.Only != nil:
 		return s.replay(*s.Only)
 	case len(s.findings) > 0:

@@ -31,7 +31,7 @@ func (s *state) searchStartup() error {
 	}
 	last := lastStartupWrite(alone.Trace)
 	points := slices.DeleteFunc(s.planner.pointsOf(alone), func(p point) bool { return p.event > last })
-	plans := s.planner.inRounds(startupRounds, points)
+	plans := s.planner.inRounds(startupRounds, slices.Concat(splitPoints(points)))
 	if excess := len(plans) - maxStartupRuns; excess > 0 && s.Faults < 2 {
 		s.omit(MoreStartupFaults, excess)
 		plans = plans[:maxStartupRuns]

@@ -39,7 +39,7 @@ func (n *planner) takeoverPlans(points []point) (plans []plan.Plan) {
 	add := func(p point, at time.Duration, fault plan.Fault) {
 		arrival = max(arrival, (at + afterLease(p.takeoverLease())).Round(time.Millisecond))
 		stop = max(stop, at+p.takeoverTime(), arrival+n.stop)
-		plans = append(plans, plan.Plan{Starts: p.plan.Starts}.WithFaults(fault))
+		plans = append(plans, n.planAt(p, p.plan.Starts, fault))
 	}
 	for _, p := range points {
 		h, at := p.hold(), p.request().At
@@ -111,8 +111,7 @@ func (s *state) searchTakeovers(points []point) error {
 // allows reports whether a plan passes without its faults. It does not if the check counts workers or rounds, or
 // if the run would be too large, judging by a usual run.
 func (s *state) allows(p plan.Plan, usual *trace.Trace) (bool, error) {
-	events := float64(len(usual.Events)) * p.Stop.Seconds() / usual.Stop.Seconds()
-	if events > trace.MaxEvents/2 || len(p.Starts) > plan.MaxWorkers {
+	if !fits(usual, p.Stop) || len(p.Starts) > plan.MaxWorkers {
 		return false, nil
 	}
 	if s.outOfTime() {
@@ -120,4 +119,9 @@ func (s *state) allows(p plan.Plan, usual *trace.Trace) (bool, error) {
 	}
 	o, err := s.runExperiment(Job{Plan: p.WithFaults()})
 	return err == nil && !o.provesNothing() && holds(o) && o.diagnosis == nil, err
+}
+
+// fits reports whether a trace has room for a run like a usual one, but of another length.
+func fits(usual *trace.Trace, length time.Duration) bool {
+	return float64(len(usual.Events))*length.Seconds()/usual.Stop.Seconds() <= trace.MaxEvents/2
 }

@@ -44,7 +44,7 @@ func turnsOf(f *facts.Facts) (turns []orders.Turn) {
 		case e.Kind == trace.Redis:
 			t.Data = keys[i]
 		case e.Kind == trace.File:
-			t.Data = e.Objects
+			t.Data = f.FilesOf(i)
 		case e.Does(trace.Commit): // the writes of a transaction show when it commits
 			t.Data, t.Writes = slices.Concat(e.Tables(), uncommitted[e.Worker]), true
 			delete(uncommitted, e.Worker)

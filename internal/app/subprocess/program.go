@@ -194,13 +194,21 @@ var accessVerbs = map[virtual.Access]trace.Verb{
 	virtual.Begin:     trace.Read | trace.Embedded,
 	virtual.Modify:    trace.Overwrite | trace.Embedded,
 	virtual.Commit:    trace.Commit | trace.Embedded,
+
+	virtual.ListDirectory: trace.Read | trace.Directory,
+	virtual.RemoveFile:    trace.Overwrite | trace.Directory | trace.Delete,
+	virtual.RenameFile:    trace.Overwrite | trace.Directory,
 }
 
 func accessFile(c *runner.Client, a virtual.Access, path, location string) {
-	if !strings.HasPrefix(path, c.Dir) && a != virtual.ReadFile && a != virtual.Begin {
-		c.Wrote(filepath.Base(path))
+	verb, name := accessVerbs[a], filepath.Base(filepath.Clean(path))
+	if !strings.HasPrefix(path, c.Dir) && !verb.Has(trace.Read|trace.Directory) {
+		c.Wrote(name)
 	}
-	c.File(accessVerbs[a], filepath.Base(path), location)
+	if filepath.Clean(path) == c.Dir { // its name is random
+		name = "$HOLDFAST_DIR"
+	}
+	c.File(verb, name, location)
 }
 
 // appendOption returns the entry of an environment variable with words after its present value.

@@ -21,6 +21,7 @@ const (
 	NoPrimary                      // the servers had to elect a primary, and lost no data
 	ServerDown                     // one of several servers was down, and lost no data
 	ClockAhead                     // a worker's time of day was ahead
+	Restarted                      // a server lost its connections and its scripts, but no data
 )
 
 // Groups of effects.

@@ -29,7 +29,7 @@ const (
 	Increment       // INCR or INCRBY
 	Add             // has twice the effect if it is repeated, as RPUSH, INSERT and POST do
 	Idempotent      // is a single command whose repetition has no effect, and the same reply
-	Delete          // deletes a key
+	Delete          // deletes a key or a file
 	Expire          // sets a key's expiry
 	Script          // runs a script
 	SortedSet       // uses a sorted set
@@ -54,6 +54,8 @@ const (
 	Wait      // notes that a worker has waited for its turn in an order
 	Elect     // notes that the servers have a new primary
 	Intervene // notes what an experiment has changed
+
+	Directory // lists a directory, or renames or removes a file
 )
 
 // Has reports whether the set has any of these verbs.

@@ -22,6 +22,8 @@ type Calibration struct {
 	Files []string `json:",omitempty"`
 	// Constants are numbers that the program uses. They are not mistaken for an equal process ID.
 	Constants []int `json:",omitempty"`
+	// Pools are the keys that a repeated setup must leave alone. They may contain secrets.
+	Pools []string `json:",omitempty"`
 	// Began is the time from [Epoch] to the start of the first worker.
 	Began time.Duration
 	// Duration is how long one worker alone is active.

@@ -1,0 +1,95 @@
+package search
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A client with a timeout gives up during a long pause, so the pause that does most harm ends just before that.
+
+// timeouts has, for each kind of request, the shortest timeout that a slow call has shown.
+type timeouts map[trace.Kind]time.Duration
+
+func (known timeouts) learn(t *trace.Trace) {
+	if timeout := timeoutOf(t); timeout > 0 {
+		kind := t.Events[t.LastFault().Event].Kind
+		known[kind] = min(timeout, cmp.Or(known[kind], trace.Forever))
+	}
+}
+
+// timeoutOf returns after how long a worker stopped waiting for a slow reply, or 0.
+func timeoutOf(t *trace.Trace) time.Duration {
+	fault := t.LastFault()
+	if !fault.Is(trace.SlowReply) || t.Shared {
+		return 0
+	}
+	call := &t.Events[fault.Event]
+	end := min(t.Exit(call.Worker).At, cmp.Or(t.HungUp, trace.Forever))
+	for i := fault.Event + 1; i < len(t.Events); i++ {
+		e := &t.Events[i]
+		if givesUp := e.Kind == trace.Response || e.Got(trace.Exception); givesUp && e.Worker == call.Worker {
+			end = min(end, e.At)
+		}
+	}
+	if waited := end - call.At; waited > 2*trace.BriefPause && waited < fault.For {
+		return waited
+	}
+	return 0
+}
+
+// timeoutPlans returns plans with pauses that end just before the client's timeout for the request.
+func (n *planner) timeoutPlans(points []point, known timeouts) (plans []plan.Plan) {
+	r := round{plan.PauseAfter, short}
+	for _, p := range points {
+		if timeout := known[p.request().Kind]; timeout > 0 && timeout < n.delay(p, short) && n.applies(r, p) {
+			plans = append(plans, n.withDelay(r, p, (timeout*9/10).Round(time.Millisecond)))
+		}
+	}
+	return plans
+}
+
+// searchTimeouts runs the pauses that end just before a timeout. Shards divide the plans for the timeouts that they
+// all know. A shard that has seen a shorter timeout runs the plans for it alone.
+func (s *state) searchTimeouts(points []point) error {
+	own := s.planner.timeoutPlans(points, s.timeouts)
+	if s.Shards <= 1 {
+		return s.runPlans(own)
+	}
+	known, err := s.commonTimeouts(points)
+	if err != nil {
+		return err
+	}
+	common := s.planner.timeoutPlans(points, known)
+	own = filter(own, func(p plan.Plan) bool {
+		return !slices.ContainsFunc(common, func(other plan.Plan) bool { return other.String() == p.String() })
+	})
+	return s.runPlans(append(s.shard(common), own...))
+}
+
+// commonTimeouts returns the timeouts that the longest slow call of each kind of request shows.
+func (s *state) commonTimeouts(points []point) (timeouts, error) {
+	r, longest := round{plan.SlowCall, short}, map[trace.Kind]plan.Plan{}
+	for _, p := range points {
+		kind := p.request().Kind
+		if s.planner.applies(r, p) && s.planner.delay(p, short) > longest[kind].Last().For {
+			longest[kind] = s.planner.plansAt(r, p)[0]
+		}
+	}
+	known := timeouts{}
+	for _, kind := range slices.Sorted(maps.Keys(longest)) {
+		if s.outOfTime() {
+			return nil, errStop
+		}
+		o, err := s.runExperiment(Job{Plan: longest[kind]})
+		if err != nil {
+			return nil, err
+		}
+		known.learn(o.Trace)
+	}
+	return known, nil
+}
