@@ -47,12 +47,29 @@ func (f *Facts) LineOf(event int) string {
 	return ""
 }
 
-// NearestLine returns the source line of an event, or else the line of its worker's latest acquire.
+// NearestLine returns the source line of an event. Without one, it returns the line from which the same request
+// is made at other times, or else the line of the worker's latest acquire.
 func (f *Facts) NearestLine(event int) string {
+	line := cmp.Or(f.LineOf(event), f.lineOfEqualRequests(event))
 	for _, h := range slices.Backward(f.Holds) {
 		if h.Worker == f.Events[event].Worker && h.Acquire < event {
-			return cmp.Or(f.LineOf(event), f.Events[h.Acquire].Line)
+			return cmp.Or(line, f.Events[h.Acquire].Line)
 		}
 	}
-	return f.LineOf(event)
+	return line
+}
+
+// lineOfEqualRequests returns the line of the requests that equal an event, or "" if they have several lines.
+func (f *Facts) lineOfEqualRequests(event int) (line string) {
+	for i := range f.Events {
+		e := &f.Events[i]
+		if e.Line == "" || !e.IsRequest() || !e.Equals(&f.Events[event]) {
+			continue
+		}
+		if line != "" && line != e.Line {
+			return ""
+		}
+		line = e.Line
+	}
+	return line
 }
