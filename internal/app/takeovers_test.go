@@ -435,3 +435,38 @@ func TestASavedTakeoverKeepsItsLength(t *testing.T) {
 		t.Errorf("the saved plan %v gives %s", s.Only, describeSearch(again, report))
 	}
 }
+
+// A baseline names the fault under which some release has first found a bug, and the order of plans may change.
+func TestABaselineAcceptsABugUnderAnyFaultThatShowsIt(t *testing.T) {
+	race.Never(t, sameCode)
+	for scenario, want := range map[string]int{
+		"lose-reply": judge.ExitExpected, "crash": judge.ExitExpected, "failover": judge.ExitViolation,
+	} {
+		entry := judge.Finding{
+			Lock: "shop", Scenario: judge.SearchPrefix + scenario, Check: judge.InvariantCheck, Kind: "never-expires",
+		}
+		baseline := &judge.Baseline{Findings: []judge.Finding{entry}}
+		s := search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}}
+		s.Accepted = func(f judge.Finding) bool { return judge.Accepts(baseline.Findings, f) }
+		findings, report := runSearch(t, nodeApp(marksInTwoSteps, node.paidOnce, false), s)
+		report.Baseline = baseline
+		if report.Evaluate(); report.ExitCode != want {
+			t.Errorf("with an entry under %s: %s", scenario, describeSearch(findings, report))
+		}
+	}
+}
+
+func TestALockWithoutATTLIsFoundEarly(t *testing.T) {
+	a := nodeApp(func(n node) {
+		if n.do("SET", "lock", n.id, "NX") == "OK" {
+			for i := range 12 {
+				n.do("HSET", fmt.Sprintf("table-%c", 'a'+i), "done", 1)
+			}
+			n.do("DEL", "lock")
+		}
+	}, node.paidOnce, false)
+	findings, report := runSearch(t, a, search.Search{Options: options.Options{First: true}})
+	if runs := report.Cases[0].Searched; !slices.Equal(bugs(findings), []string{"never-expires"}) || runs > 20 {
+		t.Errorf("after %d runs: %s", runs, describeSearch(findings, report))
+	}
+}

@@ -152,3 +152,12 @@ func (p Plan) Scenario() string {
 	}
 	return string(p.Last().Kind)
 }
+
+// Scenarios returns the values of [Plan.Scenario] for the plans with faults.
+func Scenarios() (names []string) {
+	for kind := range kinds {
+		names = append(names, Plan{}.WithFaults(Fault{Kind: kind}).Scenario())
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

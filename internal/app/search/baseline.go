@@ -62,31 +62,3 @@ func (s *state) adoptAcceptedKinds() {
 		}
 	}
 }
-
-// postpone defers a finding that the baseline lacks and whose run keeps the invariant. The finding may be an
-// early symptom of a bug that the baseline lists under another fault.
-func (s *state) postpone(f *finding.Finding) (postponed bool) {
-	isHarmlessSymptom := causes.Lookup(f.Kind()).IsSymptom && f.Message() == ""
-	if s.Accepted == nil || s.resumed || !isHarmlessSymptom || s.acceptedKind(f) != "" {
-		return false
-	}
-	if !slices.ContainsFunc(s.postponed, func(other *finding.Finding) bool { return other.Cause() == f.Cause() }) {
-		s.postponed = append(s.postponed, f)
-	}
-	return true
-}
-
-// resume considers the findings that were put off, unless a known finding has turned out to be the same bug.
-func (s *state) resume() error {
-	s.resumed = true
-	for _, f := range s.postponed {
-		isSameBug := func(known *finding.Finding) bool { return known.Violation().Title == f.Violation().Title }
-		if slices.ContainsFunc(s.findings, isSameBug) {
-			continue
-		}
-		if err := s.report(f); err != nil {
-			return err
-		}
-	}
-	return nil
-}

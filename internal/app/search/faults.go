@@ -18,12 +18,18 @@ func (s *state) injectFaults(points []point) error {
 		return nil
 	}
 	nearPoints, farPoints := splitPoints(points)
-	near := s.shard(s.planner.singleFaults(nearPoints))
-	far := s.shard(s.planner.singleFaults(farPoints))
+	likely, near := s.planner.singleFaults(nearPoints)
+	likely, near = s.shard(likely), s.shard(near)
+	far := s.shard(slices.Concat(s.planner.singleFaults(farPoints)))
 	showsOnlyLimit := func(p plan.Plan) bool { return p.Has(plan.Failover) && !s.Fenced }
 	mayShowBug := func(p plan.Plan) bool { return !showsOnlyLimit(p) }
+	isDelay := func(p plan.Plan) bool { return p.Last().Kind.Delays() && p.Last().For < s.profile.Lease() }
+	isOtherFault := func(p plan.Plan) bool { return mayShowBug(p) && !isDelay(p) }
 	err := inSequence(
-		func() error { return s.runPlans(filter(near, mayShowBug)) },
+		func() error { return s.runLikely(likely) },
+		func() error { return s.runPlans(filter(near, isDelay)) },
+		s.resume,
+		func() error { return s.runPlans(filter(near, isOtherFault)) },
 		func() error { return s.searchTimeouts(points) },
 		s.revisitReplica,
 		func() error { return s.searchTakeovers(points) },
@@ -37,13 +43,24 @@ func (s *state) injectFaults(points []point) error {
 		s.injectInRecovery,
 		func() error { return s.runPlans(filter(slices.Concat(near, far), showsOnlyLimit)) },
 		func() error { return s.runPlans(s.shard(s.planner.clockPlans(points))) },
-		func() error { return s.verifyPass(near) },
+		func() error { return s.verifyPass(slices.Concat(likely, near)) },
 	)
 	if err != nil {
 		return err
 	}
 	s.coverage.Complete = s.problem == nil
 	return s.injectPairs()
+}
+
+// runLikely runs the plans that are likeliest to show a bug, and probes the recovery from their faults. A program
+// that never ends gets its probes after the takeovers, which may show the recovery without a further run.
+func (s *state) runLikely(plans []plan.Plan) error {
+	s.isEarly = true
+	defer func() { s.isEarly = false }()
+	if err := s.runPlans(plans); err != nil || !s.planner.ends() {
+		return err
+	}
+	return s.checkRecovery()
 }
 
 func filter(plans []plan.Plan, keep func(plan.Plan) bool) []plan.Plan {

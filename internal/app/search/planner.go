@@ -34,15 +34,18 @@ func (n *planner) recoveryTime() time.Duration {
 	return (min(n.profile.Lease(), time.Minute) * 5 / 2).Round(time.Second)
 }
 
-// singleFaults returns the plans with one fault at some points.
-func (n *planner) singleFaults(points []point) []plan.Plan {
-	all := slices.Concat(n.inRounds(delayRounds, points), n.sharedPlans(points), n.inRounds(laterRounds, points))
+// singleFaults returns the plans with one fault at some points: those that are likeliest to show a bug, and the rest.
+func (n *planner) singleFaults(points []point) (likely, rest []plan.Plan) {
 	seen := map[string]bool{}
-	return slices.DeleteFunc(all, func(p plan.Plan) bool {
+	isNew := func(p plan.Plan) bool {
 		isDuplicate := seen[p.String()]
 		seen[p.String()] = true
-		return isDuplicate
-	})
+		return !isDuplicate
+	}
+	atLocks := slices.DeleteFunc(slices.Clone(points), func(p point) bool { return !p.mayTouchLock() })
+	likely = filter(slices.Concat(n.inRounds(lockRounds, atLocks), n.inRounds(holderRounds, points)), isNew)
+	rest = slices.Concat(n.inRounds(delayRounds, points), n.sharedPlans(points), n.inRounds(laterRounds, points))
+	return likely, filter(rest, isNew)
 }
 
 func (n *planner) inRounds(rounds []round, points []point) (plans []plan.Plan) {

@@ -131,6 +131,11 @@ func splitPoints(points []point) (near, far []point) {
 	return points[:n], points[n:]
 }
 
+// mayTouchLock reports whether the request touches a lock. If no lock is recognized, any write may do so.
+func (p point) mayTouchLock() bool {
+	return p.TouchesLock(p.event) || (len(p.Profile.Locks) == 0 && p.request().Works())
+}
+
 // hold returns the hold whose lease a pause at the point would end first, or nil. The short TTL of an
 // unrelated key, such as a throttle, must not set the length of the pauses.
 func (p point) hold() *facts.Hold {

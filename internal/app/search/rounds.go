@@ -24,18 +24,24 @@ type round struct {
 	length length
 }
 
-// The rounds, in the order in which they are tried. Rounds that let no lease expire come first, so that a
-// bug is reported with the mildest fault that exposes it.
+// The rounds, in the order in which they are tried.
 var (
+	// These have found the most bugs for each run in the corpus: lockRounds at the requests that touch a lock, and
+	// holderRounds at any request. The brief pause leads although it finds fewer, because it shows a race most clearly.
+	lockRounds = []round{
+		{plan.PauseAfter, brief}, {plan.LoseReply, short}, {plan.Crash, long}, {plan.LoseRequest, long},
+	}
+	holderRounds = []round{{plan.Terminate, short}, {plan.PauseAfter, long}}
+	// Among the others, the rounds that let no lease expire come first, so that a bug is reported with the mildest
+	// fault that exposes it.
 	delayRounds = []round{
 		{plan.PauseAfter, brief}, {plan.PauseBefore, brief}, {plan.PauseAfter, short}, {plan.PauseBefore, short},
 		{plan.SlowCall, brief},
 	}
 	laterRounds = []round{
-		{plan.LoseReply, short}, {plan.LoseRequest, short}, {plan.Terminate, short}, {plan.SlowCall, short},
-		{plan.Crash, short}, {plan.Crash, long}, {plan.LoseReply, long}, {plan.LoseRequest, long},
-		{plan.Terminate, long}, {plan.PauseAfter, long}, {plan.PauseBefore, long}, {plan.SlowCall, long},
-		{plan.Restart, long}, {plan.Restart, short},
+		{plan.LoseReply, short}, {plan.LoseRequest, short}, {plan.SlowCall, short}, {plan.Restart, long},
+		{plan.Restart, short}, {plan.Crash, short}, {plan.Crash, long}, {plan.LoseReply, long},
+		{plan.LoseRequest, long}, {plan.Terminate, long}, {plan.PauseBefore, long}, {plan.SlowCall, long},
 		{plan.Outage, short}, {plan.Election, short}, {plan.Failover, short},
 	}
 )

@@ -71,9 +71,10 @@ type state struct {
 	findings []*finding.Finding
 	// attempts counts the confirmations of each kind of finding under each kind of plan.
 	attempts map[attempt]int
-	// postponed are findings that are not considered until resumed is set.
-	postponed []*finding.Finding
-	resumed   bool
+	// postponed are findings that wait for later runs. isEarly is true during the likeliest plans, and isFinishing
+	// when no run is left.
+	postponed            []*finding.Finding
+	isEarly, isFinishing bool
 
 	evidence
 }
@@ -116,6 +117,7 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 		st.runs = runs
 		err := st.explore()
 		if !errors.Is(err, ErrRestart) {
+			st.isFinishing = true
 			err = st.resume()
 		}
 		if !errors.Is(err, ErrRestart) {
