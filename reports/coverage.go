@@ -65,6 +65,9 @@ func (g *Gate) coverage() string {
 	if c.Pairs > 0 {
 		parts = append(parts, text.Count(c.Pairs, "run")+" with two faults")
 	}
+	if c.Takeovers > 0 {
+		parts = append(parts, text.Count(c.Takeovers, "takeover")+" from a holder that had crashed or was paused")
+	}
 	if c.Missed > 0 {
 		parts = append(parts, text.Count(c.Missed, "planned fault")+" could not be injected")
 	}

@@ -306,6 +306,15 @@ func TestPlansFollowTheProgram(t *testing.T) {
 	}
 }
 
+func TestAPassCountsItsTakeovers(t *testing.T) {
+	race.Never(t, sameCode)
+	s := search.Search{Options: options.Options{Workers: 2, Orders: -1}}
+	findings, report := runSearch(t, nodeApp(paysAtEveryElection, node.paidOnce, true), s)
+	if c := report.Coverage(); c.Takeovers == 0 || c.Takeovers >= c.Struck() {
+		t.Errorf("%d takeovers after %d faults: %s", c.Takeovers, c.Struck(), describeSearch(findings, report))
+	}
+}
+
 // The check allows only one round, so no run can last for a lease.
 func TestAPassNeedsATakeover(t *testing.T) {
 	ticks := func(n node) {

@@ -14,6 +14,7 @@ type Takeover int
 const (
 	NoTakeoverNeeded Takeover = iota // the fault cost no holder its lease
 	TakeoverPossible                 // a rival had its chance
+	TakeoverMade                     // a rival got the lock
 	TakeoverCutShort                 // the run ended before that
 )
 
@@ -37,7 +38,10 @@ func (f *Facts) Takeover() Takeover {
 		if !f.rivalHadChance(h, free) {
 			return TakeoverCutShort
 		}
-		result = TakeoverPossible
+		result = max(result, TakeoverPossible)
+		if f.Successor(h) != nil {
+			result = TakeoverMade
+		}
 	}
 	return result
 }

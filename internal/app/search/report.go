@@ -57,6 +57,7 @@ func (s *state) nameFindings() {
 
 // searchCase returns the case that has the search's coverage, and the reason if it has no verdict.
 func (s *state) searchCase() judge.Case {
+	s.coverage.Takeovers = s.takeovers.made
 	s.coverage.Locks, s.coverage.OtherKeys = s.learner.DescribeKeys()
 	if n := s.figures[finding.FigureUndone]; n > 0 {
 		s.omit(WorkUndone, text.Count(int(n), "run"))

@@ -15,7 +15,8 @@ import (
 
 // takeovers counts the runs in which a holder has lost its lease.
 type takeovers struct {
-	possible, cutShort int
+	// possible includes made.
+	possible, made, cutShort int
 	// refused is true if the longer runs were needed, but were not possible.
 	refused bool
 }
@@ -26,6 +27,9 @@ func (t *takeovers) count(f *facts.Facts) bool {
 	case facts.TakeoverCutShort:
 		t.cutShort++
 		return false
+	case facts.TakeoverMade:
+		t.made++
+		t.possible++
 	case facts.TakeoverPossible:
 		t.possible++
 	}

@@ -11,7 +11,9 @@ import (
 // names a Redis key. These patterns match a name's [words].
 var (
 	// credentialName holds a secret, whatever its value looks like.
-	credentialName = regexp.MustCompile(`(?:crypto?|cipher|aes|hmac|jwt|licen[cs]e|webhook)_?keys?$`)
+	credentialName = regexp.MustCompile(`(?:crypto?|cipher|aes|hmac|jwt|licen[cs]e|webhook|` +
+		`(?:^|_)(?:master|auth|admin|deploy|ssh|stripe|paypal|braintree|twilio|sendgrid|mailgun|slack|github|gitlab|` +
+		`openai|anthropic|aws|azure|gcp|google|firebase|algolia|datadog))_?keys?$`)
 	// keyName holds a secret if its value looks generated.
 	keyName = regexp.MustCompile(
 		`(?:keys?|secrets?|tokens?|passw(?:or)?ds?|credentials?|creds|cookie|salt|pepper|(?:^|_)pat)(?:_|$)`)

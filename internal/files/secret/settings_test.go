@@ -8,6 +8,7 @@ import (
 func TestCredentialsInTheEnvironment(t *testing.T) {
 	for entry, secret := range map[string]string{
 		"STRIPE_KEY=Zq7stripe":                                  "Zq7stripe",
+		"STRIPE_KEY=swordfish":                                  "swordfish",
 		"STRIPE_KEY=sk_test_abc":                                "sk_test_abc",
 		"stripeKey=my-secret":                                   "my-secret",
 		"JWT_SIGNING_KEY=swordfish":                             "swordfish",

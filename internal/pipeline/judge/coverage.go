@@ -19,6 +19,8 @@ type Coverage struct {
 	Missed int            `json:"missed,omitempty"`
 	// Pairs counts the runs with two faults, which are not among Faults.
 	Pairs int `json:"pairs,omitempty"`
+	// Takeovers counts the runs of a program that never ends in which a rival got the lock of a failed holder.
+	Takeovers int `json:"takeovers,omitempty"`
 	// Orders is nil if the orders of requests were not searched. Expiries counts the runs with
 	// orders of two holders, after the lease of one has ended.
 	Orders   *Orders `json:"orders,omitempty"`
@@ -77,6 +79,7 @@ func (r *Report) Coverage() *Coverage {
 		}
 		sum.Missed += c.Missed
 		sum.Pairs += c.Pairs
+		sum.Takeovers += c.Takeovers
 		sum.Expiries += c.Expiries
 		sum.Orders = cmp.Or(sum.Orders, c.Orders)
 		for name, runs := range c.Faults {
