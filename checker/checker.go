@@ -188,6 +188,11 @@ func Judge(h *history.History) []Result {
 	return judge(h, All())
 }
 
+// JudgeLoad runs only the load check. The history may be that of a run in progress.
+func JudgeLoad(h *history.History) Result {
+	return judge(h, slices.DeleteFunc(All(), func(c Check) bool { return c.Name != checks.Load }))[0]
+}
+
 func judge(h *history.History, all []Check) []Result {
 	f, failed := gather(h)
 	results := slices.Grow([]Result(nil), len(all))
@@ -227,6 +232,9 @@ func run(c Check, f *facts.Facts) (r Result) {
 	r.Name = c.Name
 	if r.Verdict == Unknown && r.Applies && traceNeeds[c.Name].tokens && f.Nameless() {
 		r.Applies, r.Reason = false, r.Reason+": the lock is handed over, or stored as a list, set, record or counter, so only client-side checks apply"
+	}
+	if r.Verdict == Unknown && f.History.Header.Stopped != "" && c.Name != checks.Coverage {
+		r.Applies = false // coverage keeps the run from passing, and has the reason
 	}
 	e := evidence{f}
 	r = e.countStalls(r)

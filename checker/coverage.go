@@ -60,6 +60,9 @@ func coverage(f evidence) Result {
 	for _, fault := range f.Never {
 		miss("a fault was never triggered: %s", fault)
 	}
+	if why := f.History.Header.Stopped; why != "" { // it explains whatever else is unmet
+		unmet = []string{"it was stopped early, because " + why}
+	}
 	if len(unmet) > 0 {
 		r.Verdict, r.Reason = Unknown, "the run is inconclusive: "+strings.Join(unmet, "; ")
 	}

@@ -273,7 +273,8 @@ func (l *loadChecker) holderStorm(a *facts.Acquisition) (Found, bool) {
 	if int64(len(sent)) <= allowed {
 		return Found{}, false
 	}
-	return Found{Kind: Storm, Ops: []int{a.DoneIndex, sent[0].Index, sent[len(sent)-1].Index}, Roles: Roles{RoleHolder: a.DoneIndex},
+	return Found{Kind: Storm, Ops: []int{a.DoneIndex, sent[0].Index, sent[len(sent)-1].Index},
+		Roles:    Roles{RoleHolder: a.DoneIndex, RoleCommand: sent[len(sent)/2].Index},
 		suspects: f.Active(a.Done, to),
 		Summary: fmt.Sprintf("%s sent %d commands for the lock's key while it held %s for %s: at most %d are what renewals need.",
 			a.Client, len(sent), f.TheLock(a.Lock), f.Long(to-a.Done), allowed)}, true

@@ -88,6 +88,8 @@ type Header struct {
 	// min-replicas-max-lag in seconds.
 	MinReplicas int `json:"min_replicas,omitempty"`
 	MaxLag      int `json:"max_lag_s,omitempty"`
+	// Stopped is why the run was stopped before its scenario ended. The events up to there are complete.
+	Stopped string `json:"stopped,omitempty"`
 	// Void is the reason why no verdict can be drawn from the history: something failed that was
 	// not under test. It is normally empty.
 	Void string `json:"void,omitempty"`

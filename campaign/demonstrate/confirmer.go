@@ -163,6 +163,9 @@ func (b *confirmer) run(s *scenarios.Scenario) *history.History {
 	if err != nil {
 		return nil
 	}
+	if b.h.Header.Stopped == "" { // half an experiment would dismiss a suspicion of a run that can pass
+		cfg.StopEarly = nil
+	}
 	res := b.kit.Run(b.ctx, cfg)
 	if errors.Is(res.Err, cluster.ErrLost) {
 		b.failure = cmp.Or(b.failure, res.Err)

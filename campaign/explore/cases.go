@@ -49,8 +49,12 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 	search.Run, search.Searched = new(judge.Conclude(run)), f.Played
 	if left := f.Classes - f.ClassesRun; left > 0 {
 		search.Omitted = []string{fmt.Sprintf("%d of the fault search's %d classes of plans%s", left, f.Classes, f.whyIncomplete())}
-	} else {
+	} else if f.stoppedEarly == "" {
 		search.Classes = f.Classes
+	}
+	if f.stoppedEarly != "" {
+		search.Omitted = append(search.Omitted,
+			"some or all of the fault search: a run without faults was stopped early, because "+f.stoppedEarly)
 	}
 	if f.untraced != "" {
 		search.Omitted = append(search.Omitted, fmt.Sprintf("the lock's commands, and faults at them: its keys, such as %q, do not contain its name. "+

@@ -99,6 +99,10 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		if h == nil {
 			continue // the run crashed, which take has recorded
 		}
+		if h.Header.Stopped != "" { // each command of the loop would be an injection point
+			x.findings.stoppedEarly = h.Header.Stopped
+			continue
+		}
 		if m == calm {
 			x.benign = demonstrate.Habits(run, h)
 			x.findings.untraced = untracedKey(h)

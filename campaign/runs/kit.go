@@ -71,7 +71,14 @@ func (k Kit) names() []string {
 
 // Configure returns the run configuration for a job, whose world writes its files to dir.
 func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
-	s = fit(s, lock, j)
+	cfg, err := k.configure(fit(s, lock, j), lock, j, dir)
+	if j.Auto {
+		cfg.StopEarly = stopAtStorm
+	}
+	return cfg, err
+}
+
+func (k Kit) configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
 	if k.Config != nil {
 		return k.Config(s, lock, j, dir)
 	}

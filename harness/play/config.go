@@ -41,6 +41,9 @@ type Config struct {
 	WallLimit time.Duration
 	// MostEvents limits the size of the history. Zero means [MostEvents].
 	MostEvents int
+	// StopEarly, if set, gets the history of a long simulated run from time to time. It stops the run
+	// by returning a reason, which becomes [history.Header.Stopped].
+	StopEarly func(*history.History) (why string)
 	// Callers enables [Result.Callers], in the simulator only. It does not change the history.
 	Callers bool
 

@@ -13,31 +13,46 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 )
 
-// behindPubSub reports whether go-redis waits for a mutex while a PubSub reconnects.
+// behindPubSub reports whether go-redis waits for a mutex while a PubSub connects or closes.
 func (s stall) behindPubSub() bool {
-	return slices.ContainsFunc(s.blocked, blame.InLibrary) && slices.ContainsFunc(s.idle, reconnects)
+	return slices.ContainsFunc(s.blocked, blame.InLibrary) && slices.ContainsFunc(s.idle, holdsMutex.MatchString)
 }
 
-// repeatWithBackgroundReconnects repeats a run that stalled behind a PubSub after these events.
-// Other runs do not use [deferringDialer], because it shifts the times of go-redis's attempts.
-func repeatWithBackgroundReconnects(ctx context.Context, c play.Config, stalled *play.Result, events []history.Event) *play.Result {
+// repeatWithBackgroundDials repeats a run that stalled behind a PubSub after these events, with as little
+// deferred as lets it finish. Other runs do not use [deferringDialer], because it shifts the times of
+// go-redis's attempts.
+func repeatWithBackgroundDials(
+	ctx context.Context, c play.Config, stalled *play.Result, events []history.Event,
+) *play.Result {
+	var v watchdog
+	r := runWithStore(ctx, withDeferral(c, deferReconnects), &v)
+	if v.behindPubSub {
+		r = runWithStore(ctx, withDeferral(c, deferEverything), new(watchdog))
+		if errors.Is(r.Err, blame.ErrLockHangs) { // a loop may spin only because its calls no longer wait
+			return stalled
+		}
+	}
+	if ctx.Err() == nil && mayBeBlocked(r, events) {
+		return stalled
+	}
+	return r
+}
+
+// withDeferral returns c with a lock whose go-redis clients use [deferringDialer].
+func withDeferral(c play.Config, d deferral) play.Config {
 	build := c.Lock.New
 	c.Lock.New = func(env impl.Env) (impl.Lock, error) {
 		env.Nodes = slices.Clone(env.Nodes)
 		for i, node := range env.Nodes {
 			env.Nodes[i].Options = func() *redis.Options {
 				o := node.Options()
-				o.Dialer = deferringDialer(o.Dialer)
+				o.Dialer = deferringDialer(o.Dialer, d)
 				return o
 			}
 		}
 		return build(env)
 	}
-	r := runWithStore(ctx, c, new(watchdog))
-	if ctx.Err() == nil && mayBeBlocked(r, events) {
-		return stalled
-	}
-	return r
+	return c
 }
 
 // mayBeBlocked reports whether a repeated run may have suffered from the abandoned one, whose

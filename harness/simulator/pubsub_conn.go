@@ -15,6 +15,8 @@ type deferredConn struct {
 	addr address
 	dial func(context.Context) (net.Conn, error)
 	done chan struct{} // closed when the attempt to connect has ended
+	// closesAtOnce keeps Close from waiting for the attempt.
+	closesAtOnce bool
 
 	// mu is never held while waiting.
 	mu        sync.Mutex
@@ -84,7 +86,7 @@ func (c *deferredConn) Read(b []byte) (int, error) {
 // is possible only while the PubSub's reader waits too, and so cannot ask for the mutex.
 func (c *deferredConn) Close() error {
 	c.mu.Lock()
-	if c.awaited {
+	if c.awaited && !c.closesAtOnce {
 		c.mu.Unlock()
 		<-c.done
 		c.mu.Lock()
@@ -96,7 +98,7 @@ func (c *deferredConn) Close() error {
 	if c.err == nil {
 		c.err = net.ErrClosed
 	}
-	if c.cancel != nil {
+	if c.cancel != nil && !c.awaited { // Close does not interrupt a real PubSub's handshake either
 		c.cancel()
 	}
 	return nil

@@ -103,3 +103,24 @@ func TestCloseWaitsForAStalledHandshake(t *testing.T) {
 		}
 	})
 }
+
+func TestCloseAtOnceLeavesTheReaderWaiting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		client, server := subscribe(t, "hello", 3)
+		client.(*deferredConn).closesAtOnce = true
+		failed := make(chan error)
+		go func() {
+			_, err := client.Read(make([]byte, 1))
+			failed <- err
+		}()
+		answer(t, server, "", "hello", 3)
+		must(t, client.Close())
+		if took := time.Since(start); took != dialTime {
+			t.Errorf("Close returned after %v of virtual time", took)
+		}
+		if err := <-failed; err == nil || time.Since(start) != dialTime+readTimeout {
+			t.Errorf("Read returned %v after %v of virtual time", err, time.Since(start))
+		}
+	})
+}

@@ -19,24 +19,48 @@ import (
 // dialFunc is the type of go-redis's Options.Dialer.
 type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
 
+// deferral is how much of a PubSub's waiting leaves its mutex.
+type deferral int
+
+const (
+	// deferReconnects keeps the waits that a caller can notice: Subscribe returns the result of its
+	// dial, and Close waits for a reconnect.
+	deferReconnects deferral = iota
+	// deferEverything is for a PubSub that another goroutine uses during those waits, as when
+	// context.AfterFunc closes it. To the lock, a failed dial is then a connection that
+	// breaks just after its handshake.
+	deferEverything
+)
+
 // Calls in a goroutine's stack.
 var (
 	connects   = regexp.MustCompile(`go-redis\S*\.\(\*PubSub\)\.conn\(`)
 	subscribes = regexp.MustCompile(`go-redis\S*\.\(\*PubSub\)\.subscribe\(`)
+	holdsMutex = regexp.MustCompile(`go-redis\S*\.\(\*PubSub\)\.(conn|closeTheCn)\(`)
+	// creates matches while no other goroutine can have the PubSub.
+	creates = regexp.MustCompile(`go-redis\S*\.\(\*Client\)\.[PS]?Subscribe\(`)
 )
 
-// reconnects reports whether a goroutine's stack shows a PubSub that replaces its connection.
-// A call of Subscribe does not count, because its caller relies on the result of the dial.
-func reconnects(stack string) bool {
+// covers reports whether the dial with this stack is deferred.
+func (d deferral) covers(stack string) bool {
+	if d == deferEverything {
+		return connects.MatchString(stack) && !creates.MatchString(stack)
+	}
 	return connects.MatchString(stack) && !subscribes.MatchString(stack)
 }
 
-// deferringDialer returns a dialer with which a PubSub reconnects in the background. Other dials are unchanged.
-func deferringDialer(dial dialFunc) dialFunc {
+// deferringDialer returns a dialer with which a PubSub connects in the background. Other dials are unchanged.
+func deferringDialer(dial dialFunc, d deferral) dialFunc {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		if ctx.Err() != nil || !reconnects(string(debug.Stack())) {
-			return dial(ctx, network, addr)
+		switch deferred := d.covers(string(debug.Stack())); {
+		case deferred && ctx.Err() == nil:
+			later := func(ctx context.Context) (net.Conn, error) { return dial(ctx, network, addr) }
+			c := newDeferredConn(ctx, addr, later)
+			c.closesAtOnce = d == deferEverything
+			return c, nil
+		case deferred && d == deferEverything: // even a simulated dial that fails takes time
+			return nil, &net.OpError{Op: "dial", Net: network, Addr: address(addr), Err: ctx.Err()}
 		}
-		return newDeferredConn(ctx, addr, func(ctx context.Context) (net.Conn, error) { return dial(ctx, network, addr) }), nil
+		return dial(ctx, network, addr)
 	}
 }

@@ -45,7 +45,8 @@ func TestSoundSample(t *testing.T) {
 	searchSample(t,
 		"lock/fixed lease", "lock/renewed lease", "lock/reference", "lock/redislock", "lock/declared key and minimum hold",
 		"lock/declared fixed TTL", "lock/re-entrant", "lock/woken by a message", "lock/permits that are swept", "lock/a session",
-		"lock/waiter on a PubSub channel", "builtin/redislock", "application/raffle_draw-fixed")
+		"lock/waiter on a PubSub channel", "lock/waiter closed by AfterFunc in Subscribe",
+		"builtin/redislock", "application/raffle_draw-fixed")
 }
 
 // TestBugsFromScratch verifies that the search still reaches bugs of different kinds.

@@ -151,6 +151,7 @@ func (s *session) probe() bool {
 func (s *session) adopt(found probe.Result, err error) bool {
 	s.t.Helper()
 	s.lock, s.job = found.Lock, store.Job{Lock: s.lock.Name, World: string(s.world()), TTL: s.TTL, Traits: found.Traits, Server: s.ServerPath}
+	s.job.Auto = s.Suite == auto.Name
 	if errors.Is(err, probe.ErrCrashed) {
 		s.add(origin{}, reports.Case{Run: &found.Calm.Run, Omitted: []string{"everything else: " + probe.ErrCrashed.Error()}})
 		return false

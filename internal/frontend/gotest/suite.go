@@ -84,7 +84,9 @@ func load(names []string) ([]*scenarios.Scenario, error) {
 func probeLock(ctx context.Context, lock impl.Spec, suite, server string, ttl time.Duration, r runs.Runner) (probe.Result, error) {
 	return probe.Prober{
 		Lock: lock, DetectQuorum: suite == auto.Name,
-		Job: store.Job{Lock: lock.Name, World: string(cluster.Sim), Seed: 1, TTL: ttl, Server: server},
+		Job: store.Job{
+			Lock: lock.Name, World: string(cluster.Sim), Seed: 1, TTL: ttl, Server: server, Auto: suite == auto.Name,
+		},
 		Run: func(j store.Job) (runs.Result, error) { return r.Run(ctx, j, true) },
 	}.Probe()
 }

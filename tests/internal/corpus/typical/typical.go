@@ -31,6 +31,7 @@ const (
 	slotClearedByName
 	extensionCountedFromReply
 	timeoutTakenForGrant
+	renewedOnOwnEvent
 )
 
 // The names of the sound locks.
@@ -41,6 +42,8 @@ const (
 	slotTwin     = "renewal slot"
 	extendedTwin = "extended lease"
 	waiterTwin   = "waiter on a PubSub channel"
+	closedTwin   = "waiter closed by AfterFunc"
+	watchedTwin  = "holder watches its key"
 )
 
 const (
@@ -86,6 +89,18 @@ func slotConfig(b bug) holdfast.Config {
 func subscribedConfig(b bug) holdfast.Config {
 	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return subscribedLock{newFixedLock(env, b)}, nil
+	}}
+}
+
+func interruptedConfig(b bug, waits waiting) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+		return interruptedLock{subscribedLock{newFixedLock(env, b)}, waits}, nil
+	}}
+}
+
+func watchedConfig(b bug) holdfast.Config {
+	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+		return watchedLock{newFixedLock(env, b)}, nil
 	}}
 }
 
@@ -143,5 +158,20 @@ func locks() []known.Entry {
 
 		{Name: waiterTwin, Config: subscribedConfig(none), Want: known.Want{Conclusive: true}},
 		{Name: "waiter takes a timeout for a grant", Config: subscribedConfig(timeoutTakenForGrant), Twin: waiterTwin, Want: known.Want{Finding: "exclusion: broken"}},
+
+		{Name: closedTwin, Config: interruptedConfig(none, onChannel), Want: known.Want{Conclusive: true}},
+		{Name: closedTwin + " in Receive", Config: interruptedConfig(none, inReceive),
+			Want: known.Want{Conclusive: true}},
+		{Name: closedTwin + " in Subscribe", Config: interruptedConfig(none, afterSubscribe),
+			Want: known.Want{Conclusive: true}},
+		{Name: "closed waiter takes a timeout for a grant", Config: interruptedConfig(timeoutTakenForGrant, inReceive),
+			Short: true, Subtests: "(short-patience|node-stall)",
+			Twin: closedTwin + " in Receive", Want: known.Want{Finding: "exclusion: broken"}},
+
+		{Name: watchedTwin, Config: watchedConfig(none), Want: known.Want{Conclusive: true}},
+		{Name: "holder renews on its own keyspace events", Config: watchedConfig(renewedOnOwnEvent), Twin: watchedTwin,
+			Want: known.Want{
+				Finding: "^load: storm", First: true, Code: "renewIfMine.Run", Prints: []string{"stopped early"},
+			}},
 	})
 }
