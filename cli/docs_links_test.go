@@ -110,8 +110,13 @@ func TestLinksLeadSomewhere(t *testing.T) {
 			checkLink(t, pages, name, to, anchor)
 		}
 		page, inDocs := strings.CutPrefix(name, "docs/")
-		if inDocs && page != "README.md" && !strings.HasPrefix(text, "This page has moved") && !strings.Contains(pages["docs/README.md"], "]("+page+")") {
-			t.Errorf("docs/README.md does not list %s", page)
+		index := "docs/README.md"
+		if cause, ok := strings.CutPrefix(page, "causes/"); ok && cause != "README.md" {
+			index, page = "docs/causes/README.md", cause
+		}
+		needsEntry := inDocs && name != index && !strings.HasPrefix(text, "This page has moved")
+		if needsEntry && !strings.Contains(pages[index], "]("+page+")") {
+			t.Errorf("%s does not list %s", index, page)
 		}
 	}
 	if links < 200 {

@@ -22,10 +22,6 @@ func TestWording(t *testing.T) {
 
 // Baselines store kinds, so each kind must be a cause that the manual describes.
 func TestKindsAreDocumentedCauses(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/reference/application-findings.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	seen := map[ID]bool{}
 	for _, c := range table {
 		if seen[c.ID] || len(c.rules) == 0 {
@@ -39,9 +35,8 @@ func TestKindsAreDocumentedCauses(t *testing.T) {
 			}
 		}
 		for _, kind := range kinds {
-			row := fmt.Sprintf("| `%s` | %s |", kind, Lookup(kind).Severity)
-			if !strings.Contains(string(manual), row) {
-				t.Errorf("%s has the kind %s, but the manual has no row %q", c.ID, kind, row)
+			if _, err := os.Stat(fmt.Sprintf("../../../docs/causes/%s.md", kind)); err != nil {
+				t.Errorf("%s has the kind %s, which has no page in the manual: run make docs", c.ID, kind)
 			}
 		}
 	}
