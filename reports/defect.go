@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // maxCalls is how many frames of the call stack above a command are printed.
@@ -58,6 +59,9 @@ func (p *page) defect(d judge.Defect) {
 	p.stack(stackLines(clip(d.Stack)))
 	if d.Fix != "" {
 		p.addWrapped("  Fix:    ", clip(d.Fix))
+	}
+	if page := text.CausePage(d.Violation.Cause); page != "" {
+		p.add("  Help:   " + page)
 	}
 	p.add("  Replay: " + Printable(clip(d.Repeat)))
 	if d.Timeline != "" {

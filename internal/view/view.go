@@ -35,9 +35,10 @@ type Summary struct {
 	Facts     []string
 	Invariant string
 	// Calls are the source line and its callers.
-	Calls   []string
-	Fix     string
-	Diagram *Diagram
+	Calls []string
+	// Fix is advice, and Help the URL of the manual's page on the cause.
+	Fix, Help string
+	Diagram   *Diagram
 }
 
 // Template returns the template of a page. Its data needs the fields Policy and Summary. The text

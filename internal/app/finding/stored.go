@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/app/schedule"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/internal/view"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -53,12 +54,12 @@ var ErrFormat = errors.New("it does not have the format " + schema)
 
 // Read reads a stored finding with open, which is [os.OpenFile] or the method of an [os.Root].
 func Read(open func(string, int, os.FileMode) (*os.File, error), path string) (*Stored, error) {
-	text, err := infile.ReadFile(open, path, maxBytes)
+	data, err := infile.ReadFile(open, path, maxBytes)
 	if err != nil {
 		return nil, err
 	}
 	var f Stored
-	if err := infile.JSON(text, &f, false); err != nil {
+	if err := infile.JSON(data, &f, false); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	switch {
@@ -80,7 +81,7 @@ func (f *Stored) WriteHTML(w io.Writer) error {
 	summary := view.Summary{
 		Label: strings.ToUpper(string(v.Severity)), Class: string(v.Severity), Title: v.Title,
 		Subject: f.Application, Invariant: strings.Join(reports.Indented(f.Message, ""), "\n"),
-		Calls: v.Calls, Fix: v.Fix, Diagram: &f.Schedule,
+		Calls: v.Calls, Fix: v.Fix, Help: text.CausePage(v.Cause), Diagram: &f.Schedule,
 	}
 	if v.Summary != "" {
 		summary.Facts = []string{v.Summary}
