@@ -92,6 +92,9 @@ type Evidence struct {
 	Culprit int
 	// Related are further events that a schedule must show.
 	Related []int
+	// Conflicting are the events with which the culprit conflicts, such as the read before a write. A schedule
+	// shows and marks them.
+	Conflicting []int
 	// Summary states the facts in whole sentences.
 	Summary string
 	// Needs is the least disturbance at which a design limit shows, such as "a pause of over 30s", or "".

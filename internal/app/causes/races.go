@@ -28,7 +28,7 @@ func staleRead(f *facts.Facts) *Evidence {
 			evidence := at(action, "w%d read the data at %.3fs%s, before it acquired %s. "+
 				"w%d changed it in between, and w%d went on without reading it again.",
 				h.Worker, f.Events[read].At.Seconds(), place(f, read), h.Key, f.Events[write].Worker, h.Worker)
-			evidence.Related = []int{read, write}
+			evidence.Related, evidence.Conflicting = []int{read, write}, []int{read}
 			return evidence.testedBy(reversing(f, read, write))
 		}
 	}
@@ -92,6 +92,7 @@ func updateUnderDifferentLocks(f *facts.Facts) *Evidence {
 				evidence := at(x.Write.Event,
 					"w%d read and wrote the data while it held %s. In between, w%d wrote it while it held %s.",
 					h.Worker, lockName(h), other.Worker, lockName(other))
+				evidence.Conflicting = []int{x.Between.Event}
 				return evidence.testedBy(reversing(f, x.Read.Event, x.Between.Event))
 			}
 		}
