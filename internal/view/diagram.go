@@ -37,6 +37,10 @@ type Mark string
 const (
 	Fault    Mark = "fault"
 	LeaseEnd Mark = "lease-end"
+	// Culprit is on the line at which the cause shows. An event has a field for that.
+	Culprit Mark = "culprit"
+	// Conflict is on the other step of a conflict, such as the read before the marked write.
+	Conflict Mark = "conflict"
 )
 
 // Span is a time during which a worker is in some state.
@@ -60,10 +64,9 @@ const (
 // legend explains the styles of a diagram.
 var legend = []key{
 	{string(Holding), "holds the lock"}, {string(Lapsed), "has lost it"}, {string(Paused), "paused"},
-	{string(Fault), "injected fault"}, {culprit, "where it goes wrong"},
+	{string(Fault), "injected fault"}, {string(Culprit), "where it goes wrong"},
+	{string(Conflict), "the conflicting step"},
 }
-
-const culprit = "culprit"
 
 type (
 	// Table is a diagram as the template draws it.
@@ -90,7 +93,7 @@ func (d *Diagram) Table() Table {
 	for _, e := range slices.Concat(d.Events, d.Variation) {
 		c := cell{Text: strings.ReplaceAll(e.What, " -> ", " → "), Line: e.Line, Class: string(e.Mark)}
 		if e.Culprit {
-			c.Class = culprit
+			c.Class = string(Culprit)
 		}
 		used[c.Class] = true
 		r := row{Time: fmt.Sprintf("%.3f s", float64(e.T)/1e9), Cells: make([]cell, len(t.Lanes))}

@@ -39,6 +39,8 @@ type Summary struct {
 	// Fix is advice, and Help the URL of the manual's page on the cause.
 	Fix, Help string
 	Diagram   *Diagram
+	// Code has the source lines of the marked steps.
+	Code []Excerpt
 }
 
 // Template returns the template of a page. Its data needs the fields Policy and Summary. The text

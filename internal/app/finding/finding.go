@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/schedule"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/view"
 )
 
 // Finding is a failing run.
@@ -23,6 +24,7 @@ type Finding struct {
 	// Timeline is set by [Finding.Illustrate]. It may be empty for a design limit that does not fail the test.
 	Timeline []checker.Step
 	diagrams schedule.Diagrams
+	code     []view.Excerpt
 }
 
 // Violation returns what the finding shows.

@@ -39,13 +39,15 @@ type Stored struct {
 	// Redacted is true if the arguments lack a secret that was in no environment variable.
 	Redacted bool `json:"redacted,omitempty"`
 	schedule.Diagrams
+	// Code has the source lines around the marked steps, as they were when the finding was made.
+	Code []view.Excerpt `json:"code,omitempty"`
 }
 
 // Stored returns the finding as it is saved, without its arguments.
 func (f *Finding) Stored() *Stored {
 	return &Stored{
 		Schema: schema, Application: f.Run.Lock, Violation: f.Violation(), Message: f.Message(),
-		Replay: f.Run.Repeat, Diagrams: f.diagrams,
+		Replay: f.Run.Repeat, Diagrams: f.diagrams, Code: f.code,
 	}
 }
 
@@ -81,7 +83,7 @@ func (f *Stored) WriteHTML(w io.Writer) error {
 	summary := view.Summary{
 		Label: strings.ToUpper(string(v.Severity)), Class: string(v.Severity), Title: v.Title,
 		Subject: f.Application, Invariant: strings.Join(reports.Indented(f.Message, ""), "\n"),
-		Calls: v.Calls, Fix: v.Fix, Help: text.CausePage(v.Cause), Diagram: &f.Schedule,
+		Calls: v.Calls, Fix: v.Fix, Help: text.CausePage(v.Cause), Diagram: &f.Schedule, Code: f.Code,
 	}
 	if v.Summary != "" {
 		summary.Facts = []string{v.Summary}

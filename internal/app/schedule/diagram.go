@@ -41,6 +41,8 @@ func (r Run) diagram(steps []step, omitted int) view.Diagram {
 			e.Mark = view.LeaseEnd
 		case r.Events[s.event].Does(trace.Inject):
 			e.What, e.Mark = r.Events[s.event].Shown, view.Fault
+		case s.conflicts:
+			e.Mark = view.Conflict
 		}
 		if s.Who == redisLane {
 			e.Who = view.Servers

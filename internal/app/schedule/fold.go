@@ -38,7 +38,7 @@ func (r Run) repeats(all []step) (groups [][]int) {
 			continue
 		}
 		e := &r.Events[s.event]
-		if s.weight == essential || r.ChangesHold(s.event) {
+		if s.weight >= essential || r.ChangesHold(s.event) {
 			delete(open, e.Worker)
 			continue
 		}

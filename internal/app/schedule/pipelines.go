@@ -25,6 +25,7 @@ func (r Run) split(s step, d detail) (rows []step) {
 		row := s
 		row.What = exchange(e.Server, part.Shown, part.ShownReply, d)
 		row.Culprit = s.Culprit && i == damaging
+		row.conflicts = s.conflicts && i == r.conflictingPart(s.event, damaging)
 		row.Line = cmp.Or(part.Line, row.Line)
 		if i == locking {
 			row.What += r.action(s.event)
@@ -36,8 +37,30 @@ func (r Run) split(s step, d detail) (rows []step) {
 	return rows
 }
 
+// conflictingPart returns the first command of a pipeline that uses a key of the marked step, or else a default.
+func (r Run) conflictingPart(event, otherwise int) int {
+	for i, part := range r.Events[event].Parts {
+		if r.Evidence.Culprit >= 0 && shareObject(part.Op, r.Events[r.Evidence.Culprit].Op) {
+			return i
+		}
+	}
+	return otherwise
+}
+
+func shareObject(a, b trace.Op) bool {
+	return slices.ContainsFunc(a.Objects, func(name string) bool { return slices.Contains(b.Objects, name) })
+}
+
+// wasRead reports whether the worker of an event has read a key of one of its commands before.
+func (r Run) wasRead(event int, part trace.Part) bool {
+	return slices.ContainsFunc(r.Events[:event], func(e trace.Event) bool {
+		return e.Worker == r.Events[event].Worker && !e.MayWrite && shareObject(e.Op, part.Op)
+	})
+}
+
 // mainParts returns the command of a pipeline that acquires or ends a hold, and the command to mark
-// if the pipeline does damage: the removal of another worker's lock, or else the last write.
+// if the pipeline does damage: the removal of another worker's lock, or else the last write, preferably of
+// a key that the worker has read.
 func (r Run) mainParts(event int) (locking, damaging int) {
 	e := &r.Events[event]
 	_, h := r.ActionAt(event)
@@ -47,7 +70,7 @@ func (r Run) mainParts(event int) (locking, damaging int) {
 		case !part.MayWrite || part.Got(trace.NoScript):
 		case h != nil && locking < 0 && slices.Contains(part.Objects, h.Key.Name):
 			locking = i
-		default:
+		case damaging < 0, r.wasRead(event, part), !r.wasRead(event, e.Parts[damaging]):
 			damaging = i
 		}
 	}

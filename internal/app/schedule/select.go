@@ -44,20 +44,18 @@ func plain(steps []step) (rows []checker.Step) {
 	return rows
 }
 
-// mainSteps returns about limit rows. It prefers steps of high weight, and then steps near essential steps.
+// mainSteps returns about limit rows, or more if more are named. It prefers steps of high weight, and then steps
+// near essential steps.
 func (r Run) mainSteps(limit int) (rows []step, omitted int) {
 	all := r.fold(r.withoutUnrelated(r.steps(shortened)))
 	var anchors, ranking []int
 	for i, s := range all {
 		ranking = append(ranking, i)
-		if s.weight == essential {
+		if s.weight >= essential {
 			anchors = append(anchors, i)
 		}
 	}
 	distance := func(i int) int {
-		if all[i].Culprit { // the culprit stays even if essential steps must go
-			return -1
-		}
 		least := len(all) + i
 		for _, anchor := range anchors {
 			least = min(least, max(anchor-i, i-anchor))
@@ -68,7 +66,7 @@ func (r Run) mainSteps(limit int) (rows []step, omitted int) {
 		return cmp.Or(cmp.Compare(all[b].weight, all[a].weight), distance(a)-distance(b))
 	})
 	kept := 0
-	for length := 0; kept < len(ranking) && length < limit; kept++ {
+	for length := 0; kept < len(ranking) && (length < limit || all[ranking[kept]].weight == named); kept++ {
 		length += len(r.split(all[ranking[kept]], shortened))
 	}
 	for _, i := range slices.Sorted(slices.Values(ranking[:kept])) {
@@ -92,8 +90,9 @@ func (r Run) withoutUnrelated(steps []step) []step {
 	}
 	return slices.DeleteFunc(steps, func(s step) bool {
 		if s.ends != nil {
-			return unrelated[s.ends.Acquire]
+			return unrelated[s.ends.Acquire] && s.weight != named
 		}
-		return unrelated[s.event] && s.weight != essential
+		showsWrongClock := r.Had(trace.ClockAhead) && len(r.Events[s.event].Times) > 0
+		return unrelated[s.event] && s.weight < essential && !showsWrongClock
 	})
 }

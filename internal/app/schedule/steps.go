@@ -41,6 +41,8 @@ type step struct {
 	ends *facts.Hold
 	// folded is true if it stands for several events.
 	folded bool
+	// conflicts is true if the marked step conflicts with it.
+	conflicts bool
 }
 
 // detail is how much of each text a step has.
@@ -55,6 +57,7 @@ const (
 func (r Run) steps(d detail) []step {
 	var all []step
 	overtaken := r.overtaken()
+	namedEvents, conflicting := r.namedEvents()
 	for i := range r.Events {
 		e := &r.Events[i]
 		s := step{weight: r.weigh(i), event: i, Step: checker.Step{
@@ -64,13 +67,17 @@ func (r Run) steps(d detail) []step {
 		if e.Worker == 0 {
 			s.Who = redisLane
 		}
-		if s.Culprit || slices.Contains(r.Evidence.Related, i) {
-			s.weight = essential
+		s.conflicts = slices.Contains(conflicting, i)
+		if slices.Contains(namedEvents, i) {
+			s.weight = named
 		}
 		all = append(all, s)
 	}
 	for _, h := range r.Holds {
 		if s, ok := r.leaseEnd(h); ok {
+			if s.weight == essential && slices.Contains(namedEvents, h.Acquire) {
+				s.weight = named
+			}
 			all = append(all, s)
 		}
 	}

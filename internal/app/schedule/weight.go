@@ -1,6 +1,10 @@
 package schedule
 
-import "github.com/holdfast-io/holdfast/internal/app/trace"
+import (
+	"regexp"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
 
 // weight is how much a step matters. A schedule that is too long drops the lightest steps first.
 type weight int
@@ -10,6 +14,8 @@ const (
 	background
 	relevant
 	essential
+	// named steps are part of the explanation, and are never dropped.
+	named
 )
 
 func (r Run) weigh(event int) weight {
@@ -42,6 +48,10 @@ func (r Run) weighWait(note int) weight {
 	return relevant
 }
 
+// accessLog matches a web server's line about a request: in the Common Log Format, or as morgan or Gin print it.
+var accessLog = regexp.MustCompile(
+	`"\S*[A-Z]{3,7} /\S* HTTP/\d|^[A-Z]{3,7} /\S* \d{3} .*\d ?ms\b|^\[GIN\] .*\| \d{3} \|`)
+
 func (r Run) weighOutput(event int) weight {
 	e := &r.Events[event]
 	isCrashDump := r.Exit(e.Worker).Status != 0 && !e.Got(trace.ErrorMessage)
@@ -50,7 +60,7 @@ func (r Run) weighOutput(event int) weight {
 	switch {
 	case e.Got(trace.Duplicate):
 		return essential
-	case e.Got(trace.Detail), isCrashDump, isErrorPage, isBanner:
+	case e.Got(trace.Detail), isCrashDump, isErrorPage, isBanner, accessLog.MatchString(e.Shown):
 		return incidental
 	}
 	return background
