@@ -92,6 +92,8 @@ type Evidence struct {
 	Culprit int
 	// Related are further events that a schedule must show.
 	Related []int
+	// Cited are the other events whose source lines the summary quotes.
+	Cited []int
 	// Conflicting are the events with which the culprit conflicts, such as the read before a write. A schedule
 	// shows and marks them.
 	Conflicting []int
@@ -117,7 +119,13 @@ func (e *Evidence) testedBy(x trace.Experiment) *Evidence {
 }
 
 func at(culprit int, format string, args ...any) *Evidence {
-	return &Evidence{Culprit: culprit, Summary: fmt.Sprintf(format, args...)}
+	e := &Evidence{Culprit: culprit, Summary: fmt.Sprintf(format, args...)}
+	for _, arg := range args {
+		if c, ok := arg.(citation); ok && c.line != "" && c.event != culprit {
+			e.Cited = append(e.Cited, c.event)
+		}
+	}
+	return e
 }
 
 // Diagnosis is why a run has failed.
@@ -199,10 +207,18 @@ func Lookup(id ID) Cause {
 	return Cause{}
 }
 
-// place returns an event's source line in parentheses, or "".
-func place(f *facts.Facts, event int) string {
-	if line := f.Events[event].Line; line != "" {
-		return " (" + line + ")"
-	}
-	return ""
+// citation is an event whose source line a summary quotes.
+type citation struct {
+	event int
+	line  string
 }
+
+// String returns the line in parentheses, or "".
+func (c citation) String() string {
+	if c.line == "" {
+		return ""
+	}
+	return " (" + c.line + ")"
+}
+
+func place(f *facts.Facts, event int) citation { return citation{event, f.Events[event].Line} }

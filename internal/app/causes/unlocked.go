@@ -1,7 +1,6 @@
 package causes
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -27,8 +26,11 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || onlyAsksForLock || f.HasAcquired(e.Worker, i) {
 			continue
 		}
-		if refusal := cmp.Or(minorityBefore(f, i), refusalBefore(f, i)); refusal != "" {
-			return at(i, "w%d %s, never acquired it, %s", e.Worker, refusal, madeWrite)
+		if minority := minorityBefore(f, i); minority != "" {
+			return at(i, neverAcquired, e.Worker, minority, "", madeWrite)
+		}
+		if refusal, where := refusalBefore(f, i); refusal != "" {
+			return at(i, neverAcquired, e.Worker, refusal, where, madeWrite)
 		}
 		switch {
 		case i <= fault.Event:
@@ -40,6 +42,9 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 	}
 	return nil
 }
+
+// neverAcquired has the worker, how it has failed to get a lock and at which line, and what it did then.
+const neverAcquired = "w%d %s%s, never acquired it, %s"
 
 // minorityBefore describes a grant without a majority that a worker had got before one of its
 // events, or returns "".
@@ -55,7 +60,7 @@ func minorityBefore(f *facts.Facts, event int) string {
 }
 
 // refusalBefore describes how a worker had last failed to get a lock before one of its events, or returns "".
-func refusalBefore(f *facts.Facts, event int) (text string) {
+func refusalBefore(f *facts.Facts, event int) (text string, _ citation) {
 	e := &f.Events[event]
 	for _, i := range slices.Backward(f.Refused) {
 		request := &f.Events[i]
@@ -65,14 +70,14 @@ func refusalBefore(f *facts.Facts, event int) (text string) {
 		// The requests at one replica may have one owner ID, and the lock then admits them all.
 		sharesOwner := func(h *facts.Hold) bool { return f.Events[h.Acquire].Content == request.Content }
 		if f.Shared && f.AnyHold(sharesOwner) {
-			return ""
+			return "", citation{}
 		}
 		if request.Answered != 0 && request.Answered <= e.At { // the time is negative during a service's startup
-			return fmt.Sprintf("found %s taken%s", f.LockAt(i), place(f, i))
+			return fmt.Sprintf("found %s taken", f.LockAt(i)), place(f, i)
 		}
 		text = fmt.Sprintf("had no reply to its request for %s", f.LockAt(i))
 	}
-	return text
+	return text, citation{}
 }
 
 // duplicateWithoutLock is like writeWithoutLock, but examines the two events of [facts.Facts.Duplicate],
@@ -85,8 +90,8 @@ func duplicateWithoutLock(f *facts.Facts) *Evidence {
 			continue
 		}
 		worker := f.Events[i].Worker
-		if refusal := refusalBefore(f, i); refusal != "" && !f.HasAcquired(worker, i) {
-			return at(i, "w%d %s, never acquired it, %s", worker, refusal, didWork)
+		if refusal, where := refusalBefore(f, i); refusal != "" && !f.HasAcquired(worker, i) {
+			return at(i, neverAcquired, worker, refusal, where, didWork)
 		}
 		if h := unacknowledgedHold(f, i); h != nil {
 			return at(i, "w%d had no reply to its request for %s, did not ask again, %s", worker, h.Key, didWork)

@@ -148,6 +148,10 @@ func timesIn(request string) (times []int64) {
 var exception = regexp.MustCompile(
 	`^(Exception in thread |Uncaught |[\w.$]*(Error|Exception)( \[\w+\])?(:|$))|^\S+:\d+:in .*\(\S*Error\)$`)
 
+// accessLog matches a web server's line about a request: in the Common Log Format, or as morgan or Gin print it.
+var accessLog = regexp.MustCompile(
+	`"\S*[A-Z]{3,7} /\S* HTTP/\d|^[A-Z]{3,7} /\S* \d{3} .*\d ?ms\b|^\[GIN\] .*\| \d{3} \|`)
+
 // lineOutcome returns the properties of a line of output.
 func lineOutcome(line string) (outcome trace.Outcome) {
 	if exception.MatchString(line) {
@@ -158,6 +162,9 @@ func lineOutcome(line string) (outcome trace.Outcome) {
 	}
 	if strings.HasPrefix(line, " ") || format.IsStackFrame(line) {
 		outcome |= trace.Detail
+	}
+	if accessLog.MatchString(line) {
+		outcome |= trace.AccessLog
 	}
 	if strings.HasPrefix(line, "<") {
 		outcome |= trace.Markup

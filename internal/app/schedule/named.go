@@ -1,7 +1,6 @@
 package schedule
 
 import (
-	"regexp"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -10,7 +9,8 @@ import (
 // namedEvents returns the events that the explanation of a finding is about, and among them the events with which
 // the marked step conflicts.
 func (r Run) namedEvents() (all, conflicting []int) {
-	cited := r.citedEvents()
+	isRelated := func(event int) bool { return slices.Contains(r.Evidence.Related, event) }
+	cited := slices.DeleteFunc(slices.Clone(r.Evidence.Cited), isRelated)
 	conflicting = r.conflicting(cited)
 	all = slices.Concat(r.Evidence.Related, cited, conflicting)
 	if culprit := r.Evidence.Culprit; culprit >= 0 {
@@ -28,35 +28,6 @@ func (r Run) namedEvents() (all, conflicting []int) {
 		}
 	}
 	return all, conflicting
-}
-
-// citation matches a source line in an explanation.
-var citation = regexp.MustCompile(`\(([^()]+:\d+)\)`)
-
-// citedEvents returns an event for each source line that the explanation cites and no related event has. That
-// is the marked worker's last event with this line before the marked step, or else its next one.
-func (r Run) citedEvents() (events []int) {
-	culprit := r.Evidence.Culprit
-	if culprit < 0 {
-		return nil
-	}
-	for _, m := range citation.FindAllStringSubmatch(r.Evidence.Summary, -1) {
-		hasLine := func(event int) bool { return r.Events[event].Line == m[1] }
-		if slices.ContainsFunc(r.Evidence.Related, hasLine) {
-			continue
-		}
-		found := -1
-		for i := range r.Events {
-			isCandidate := i != culprit && r.Events[i].Worker == r.Events[culprit].Worker && hasLine(i)
-			if isCandidate && (i < culprit || found < 0) {
-				found = i
-			}
-		}
-		if found >= 0 {
-			events = append(events, found)
-		}
-	}
-	return events
 }
 
 // conflicting returns the events with which the marked step conflicts. Unless the evidence has them, they are the

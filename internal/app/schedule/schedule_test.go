@@ -43,16 +43,10 @@ func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
 }
 
 func TestScheduleHasNoAccessLog(t *testing.T) {
-	for line, isShown := range map[string]bool{
-		`127.0.0.1 - - [01/Jan/2026 00:00:01] "POST /seats/7 HTTP/1.1" 200 -`:      false,
-		`INFO:     127.0.0.1:40000 - "POST /seats/7 HTTP/1.1" 200 OK`:              false,
-		`POST /seats/7 200 3.120 ms - 8`:                                           false,
-		`[GIN] 2026/01/01 - 00:00:01 | 200 | 1.2ms | 127.0.0.1 | POST  "/seats/7"`: false,
-		`POST /seats/7 has booked the seat`:                                        true,
-	} {
+	for outcome, isShown := range map[trace.Outcome]bool{trace.AccessLog: false, 0: true} {
 		recorded := &trace.Trace{Exits: []trace.Exit{{}}, Events: []trace.Event{
 			{Caller: w1, Kind: trace.Redis, Request: 1, Shown: "SET lock"},
-			{Caller: w1, Kind: trace.Output, Shown: line},
+			{Caller: w1, Kind: trace.Output, Op: trace.Op{Outcome: outcome}, Shown: "POST /seats/7"},
 		}}
 		run := Run{facts.Examine(recorded, &facts.Profile{}), causes.Evidence{Culprit: -1}}
 		run.Holds = []*facts.Hold{{Worker: 1, End: -1, To: trace.Forever}}

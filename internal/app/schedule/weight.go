@@ -1,10 +1,6 @@
 package schedule
 
-import (
-	"regexp"
-
-	"github.com/holdfast-io/holdfast/internal/app/trace"
-)
+import "github.com/holdfast-io/holdfast/internal/app/trace"
 
 // weight is how much a step matters. A schedule that is too long drops the lightest steps first.
 type weight int
@@ -48,10 +44,6 @@ func (r Run) weighWait(note int) weight {
 	return relevant
 }
 
-// accessLog matches a web server's line about a request: in the Common Log Format, or as morgan or Gin print it.
-var accessLog = regexp.MustCompile(
-	`"\S*[A-Z]{3,7} /\S* HTTP/\d|^[A-Z]{3,7} /\S* \d{3} .*\d ?ms\b|^\[GIN\] .*\| \d{3} \|`)
-
 func (r Run) weighOutput(event int) weight {
 	e := &r.Events[event]
 	isCrashDump := r.Exit(e.Worker).Status != 0 && !e.Got(trace.ErrorMessage)
@@ -60,7 +52,7 @@ func (r Run) weighOutput(event int) weight {
 	switch {
 	case e.Got(trace.Duplicate):
 		return essential
-	case e.Got(trace.Detail), isCrashDump, isErrorPage, isBanner, accessLog.MatchString(e.Shown):
+	case e.Got(trace.Detail | trace.AccessLog), isCrashDump, isErrorPage, isBanner:
 		return incidental
 	}
 	return background

@@ -84,6 +84,7 @@ const (
 	Detail       // the line is indented, or is a frame of a stack trace
 	Markup       // the line is HTML
 	Duplicate    // the line contains the text that was printed twice
+	AccessLog    // the line is a web server's record of a request
 )
 
 // Does reports whether the operation has any of these verbs.
