@@ -107,3 +107,18 @@ func TestAQueueThatHandsOutLocksCanPass(t *testing.T) {
 		t.Errorf("exit code %d: %+v", r.ExitCode, r.NotTested)
 	}
 }
+
+// A worker that empties the whole cache does not release its throttle, and so does not show that it relies on it.
+func TestAFlushIsNoRelease(t *testing.T) {
+	race.Never(t, sameCode)
+	a := nodeApp(func(n node) {
+		if n.do("SET", "throttle", 1, "NX", "EX", 30) == "OK" {
+			n.do("RPUSH", "lines", "started")
+		}
+		time.Sleep(3 * time.Second)
+		n.do("FLUSHDB")
+	}, func(n node) bool { return n.do("DBSIZE") != "" }, false)
+	if findings, report := runSearch(t, a, search.Search{Options: options.Options{First: true}}); len(findings) > 0 {
+		t.Error(describeSearch(findings, report))
+	}
+}

@@ -241,9 +241,11 @@ func (f *Facts) Rejection(h *Hold) (code string) {
 }
 
 // AsksAbout reports whether a request touches the lock of a hold without trying to acquire it, as a renewal,
-// a release or an ownership check does.
+// a release or an ownership check does. FLUSHDB touches the lock without being about it.
 func (f *Facts) AsksAbout(h *Hold, event int) bool {
-	return f.LockAt(event) == h.Key && !f.SameShape(event, h.Acquire)
+	e := &f.Events[event]
+	isAimed := len(e.Objects) > 0 || e.Does(trace.Script) || e.Kind != trace.Redis
+	return isAimed && f.LockAt(event) == h.Key && !f.SameShape(event, h.Acquire)
 }
 
 // AsksAfterLoss reports whether a worker tries to renew or release a hold that has ended. If

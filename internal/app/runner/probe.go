@@ -27,7 +27,11 @@ func (r *run) probe(start, duration time.Duration, like int) {
 // a program may watch a lock before it takes it for abandoned.
 func (r *run) probeRecovery() {
 	duration := r.setting.Duration + min(r.setting.Locks.Lease(), plan.MaxDelay) + plan.MaxDelay
-	for _, start := range []time.Duration{r.plan.Probe, r.plan.Probe + duration + plan.ProbeInterval} {
+	starts := []time.Duration{r.plan.Probe, r.plan.Probe + duration + plan.ProbeInterval}
+	if r.Experiment.BriefProbe {
+		starts, duration = starts[:1], r.setting.Duration
+	}
+	for _, start := range starts {
 		if r.setting.Workload == trace.Endless {
 			r.refill(start - commandTimeout)
 		}

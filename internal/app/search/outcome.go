@@ -62,7 +62,7 @@ func (s *state) newRun(scenario string) judge.Run {
 // judge returns a run's verdict and diagnosis, using what has been learned about the program so far.
 func (s *state) judge(p plan.Plan, t *trace.Trace) *outcome {
 	o := &outcome{Trace: t, plan: p, facts: facts.Examine(t, s.profile)}
-	if t.Probed {
+	if t.Probed && !t.Experiment.BriefProbe {
 		o.facts = o.facts.WithGoal(s.goals[p.WithFaults().String()])
 	}
 	o.run, o.diagnosis = finding.Judge(s.newRun(judge.SearchPrefix+p.Scenario()), o.facts)

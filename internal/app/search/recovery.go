@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // Most runs with a fault have a later worker that gets as far as usual, which shows that the program recovers. Only
@@ -136,6 +137,12 @@ func (s *state) probe(b *setback) error {
 	}
 	if slices.ContainsFunc(b.sequels, func(p facts.Progress) bool { return goal.Shortfall(p) == nil }) {
 		return nil
+	}
+	if !s.planner.ends() { // a probe that never ends is costly, and most reach the goal at once
+		o, err := s.runExperiment(Job{Plan: b.plan, Experiment: trace.Experiment{BriefProbe: true}})
+		if err != nil || (!o.provesNothing() && goal.Shortfall(facts.ProgressOf(o.Trace, o.Workers+1, 0)) == nil) {
+			return err
+		}
 	}
 	o, err := s.runExperiment(Job{Plan: b.plan})
 	if err != nil {

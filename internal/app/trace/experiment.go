@@ -21,6 +21,8 @@ type Experiment struct {
 	Deletes []Hash `json:",omitempty"`
 	// Omitted are the effects of the planned faults that are not injected.
 	Omitted Effect `json:",omitempty"`
+	// BriefProbe runs only the first probe of a plan, and only for as long as a worker is usually active.
+	BriefProbe bool `json:",omitempty"`
 	// Reversal changes the order of two requests.
 	Reversal Reversal `json:",omitzero"`
 }
