@@ -58,7 +58,7 @@ const (
 
 	ListDirectory Access = useList   // lists the directory that has it
 	RemoveFile    Access = useRemove // removes it
-	RenameFile    Access = useRename // renames it with renameat; a plain rename is a [WriteFile] of the new name
+	RenameFile    Access = useRename // renames it; the new name may then get a [WriteFile]
 )
 
 // Locatable is a connection that receives the source location of each write, where the

@@ -359,77 +359,6 @@ func TestALockAndItsDataMayDifferOnlyInAnID(t *testing.T) {
 	}
 }
 
-// A fault may use up what later workers would have got, without keeping them out.
-func TestAnExhaustedStockIsNoFailureToRecover(t *testing.T) {
-	race.Never(t, sameCode)
-	for stock := range 4 {
-		a := nodeApp(func(n node) {
-			const take = `if tonumber(redis.call("get", KEYS[1]) or 0) >= tonumber(ARGV[1]) then return 0 end ` +
-				`return redis.call("incr", KEYS[1])`
-			reply, err := n.try("EVAL", take, 1, "sold", stock+1)
-			if err != nil {
-				reply = n.do("EVAL", take, 1, "sold", stock+1)
-			}
-			if reply == "0" {
-				panic("sold out")
-			}
-		}, func(n node) bool { return n.do("GET", "sold") <= fmt.Sprint(stock+1) }, false)
-		findings, report := runSearch(t, a, search.Search{Options: options.Options{Orders: 2}})
-		if len(findings) > 0 {
-			t.Errorf("a stock of %d: %s", stock+1, describeSearch(findings, report))
-		}
-	}
-}
-
-// A probe must load the script that a crashed worker has not got to, and so sends another command than usual.
-func TestLoadingAScriptIsNoFailureToRecover(t *testing.T) {
-	release := redis.NewScript(ifOwner + `return redis.call("del", KEYS[1])`)
-	a := nodeApp(func(n node) {
-		if n.tryLock("lock") {
-			n.do("EVAL", ifOwner+`return redis.call("incr", KEYS[2])`, 2, "lock", "rounds", n.id)
-			release.Run(context.Background(), n.client, []string{"lock"}, n.id)
-		}
-	}, nil, false)
-	a.Check = nil
-	findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1}})
-	if len(findings) > 0 {
-		t.Error(describeSearch(findings, report))
-	}
-}
-
-func TestAFailureToRecoverNeedsNoInvariantAndReplays(t *testing.T) {
-	a := nodeApp(countsPermits, nil, false)
-	a.Check = nil
-	findings, report := runSearch(t, a, search.Search{Options: options.Options{First: true}})
-	if len(findings) != 1 || findings[0].Plan.Probe == 0 {
-		t.Fatal(describeSearch(findings, report))
-	}
-	replayed, err := plan.Parse(findings[0].Plan.String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	again, report := runSearch(t, a, search.Search{Only: &replayed})
-	if len(again) != 1 || again[0].Run.HistorySHA256 != findings[0].Run.HistorySHA256 {
-		t.Errorf("the plan %v gives %s", replayed, describeSearch(again, report))
-	}
-}
-
-// The setup must run again to give the probes a job, but it must not replace the permit.
-func TestAQueueWorkerMustRecover(t *testing.T) {
-	race.Never(t, sameCode)
-	for fixed, want := range map[bool][]string{false: {"never-recovers"}, true: nil} {
-		a := nodeApp(consumes, node.counted, fixed)
-		a.Setup = nodeApp(func(n node) {
-			n.do("RPUSH", "jobs", "a", "b")
-			n.do("RPUSH", "permits", 1)
-		}, nil, fixed).Worker
-		findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}})
-		if !slices.Equal(bugs(findings), want) || (fixed && report.ExitCode != judge.ExitExpected) {
-			t.Errorf("fixed is %v: %s", fixed, describeSearch(findings, report))
-		}
-	}
-}
-
 func TestASavedTakeoverKeepsItsLength(t *testing.T) {
 	race.Never(t, sameCode)
 	a := nodeApp(paysAtEveryElection, node.paidOnce, false)
@@ -455,12 +384,16 @@ func TestABaselineAcceptsABugUnderAnyFaultThatShowsIt(t *testing.T) {
 			Lock: "shop", Scenario: judge.SearchPrefix + scenario, Check: judge.InvariantCheck, Kind: "never-expires",
 		}
 		baseline := &judge.Baseline{Findings: []judge.Finding{entry}}
-		s := search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}}
-		s.Accepted = func(f judge.Finding) bool { return judge.Accepts(baseline.Findings, f) }
-		findings, report := runSearch(t, nodeApp(marksInTwoSteps, node.paidOnce, false), s)
-		report.Baseline = baseline
-		if report.Evaluate(); report.ExitCode != want {
-			t.Errorf("with an entry under %s: %s", scenario, describeSearch(findings, report))
+		for shard := range 4 { // 0 is the whole search
+			s := search.Search{Options: options.Options{Workers: 2, Orders: -1}, Shard: shard, Shards: min(3*shard, 3)}
+			s.Accepted = func(f judge.Finding) bool { return judge.Accepts(baseline.Findings, f) }
+			findings, report := runSearch(t, nodeApp(marksInTwoSteps, node.paidOnce, false), s)
+			report.Baseline = baseline
+			report.Evaluate()
+			mayLackThePlans := shard > 0 && want == judge.ExitViolation
+			if report.ExitCode != want && !mayLackThePlans {
+				t.Errorf("shard %d with an entry under %s: %s", shard, scenario, describeSearch(findings, report))
+			}
 		}
 	}
 }

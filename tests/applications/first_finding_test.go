@@ -17,8 +17,8 @@ func TestRunsToTheFirstFinding(t *testing.T) {
 	var mu sync.Mutex
 	var runs []int
 	t.Cleanup(func() {
-		if slices.Sort(runs); len(runs) > 0 {
-			n := len(runs)
+		slices.Sort(runs)
+		if n := len(runs); n > 0 {
 			t.Logf("%d bugs: median %d runs, nine in ten within %d, worst %d", n, runs[n/2], runs[(9*n-1)/10], runs[n-1])
 		}
 	})

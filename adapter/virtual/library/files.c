@@ -88,6 +88,9 @@ void before_removing(int dir, const char *path) { before_changing(REMOVE, dir, p
 
 void before_renaming(int dir, const char *path) { before_changing(RENAME, dir, path); }
 
+// The file that this process has last opened for writing. To rename it only completes that write.
+static char last_written[PATH_MAX];
+
 long open_file(int dir, const char *path, int flags, int mode) {
 	if (!controlled()) return KERNEL(SYS_openat, dir, path, flags, mode);
 	// The standard streams are sockets here, which cannot be opened by name.
@@ -97,6 +100,7 @@ long open_file(int dir, const char *path, int flags, int mode) {
 	int writes = (flags & O_ACCMODE) == O_WRONLY || flags & (O_TRUNC | O_APPEND | O_EXCL);
 	int data = is_data(path, flags);
 	if (data) request(writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ, path);
+	if (data && writes) snprintf(last_written, sizeof last_written, "%s", path);
 	long fd = KERNEL(SYS_openat, dir, path, flags, mode);
 	if (fd >= 0) file_opened = 1;
 	if (fd >= 0 && flags & O_EXCL) note_created(path);
@@ -106,6 +110,7 @@ long open_file(int dir, const char *path, int flags, int mode) {
 
 int rename(const char *from, const char *to) {
 	NEXT(rename);
+	if (from && strcmp(from, last_written)) before_renaming(AT_FDCWD, from);
 	if (controlled() && is_data(to, O_WRONLY)) {
 		stamp(AT_FDCWD, from);
 		request(WRITE, to);

@@ -14,16 +14,27 @@ import (
 
 func neverRecovers(f *facts.Facts) *Evidence {
 	first, second := f.Shortfalls()
-	if first == nil || second == nil || f.ProbesUseRealClock() {
+	if first == nil || second == nil || f.ProbesAreEarly() {
 		return nil
 	}
 	return blockedProbe(f, first, "Neither did w%d, over a day later.")
 }
 
+// keepsProbesOut names the lock that is to blame if the program never recovers.
+func keepsProbesOut(f *facts.Facts) *Evidence {
+	h := f.LeftBehind()
+	refusesProbe := func(i int) bool { return f.Events[i].Worker > f.Workers && f.LockAt(i) == h.Key }
+	if h == nil || neverRecovers(f) == nil || !slices.ContainsFunc(f.Refused, refusesProbe) {
+		return nil
+	}
+	return at(h.Acquire, "w%d left %s without a TTL, and workers that started days later could not get it.",
+		h.Worker, h.Key)
+}
+
 // recoversLate ignores a missing line, because the first probe may report other figures than usual.
 func recoversLate(f *facts.Facts) *Evidence {
 	first, second := f.Shortfalls()
-	if first == nil || second != nil || f.ProbesUseRealClock() {
+	if first == nil || second != nil || f.ProbesAreEarly() {
 		return nil
 	}
 	if !first.Fails && !first.LacksWrite {
@@ -50,12 +61,12 @@ func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
 	return evidence
 }
 
-// scriptsKeepFailing applies if a worker goes on although Redis lacks its scripts, and never sends them. A fresh
-// worker would load the scripts, so no probe shows this. A worker that fails is left to its supervisor.
+// scriptsKeepFailing applies if a worker goes on although Redis lacks its script, and never sends it. A fresh
+// worker would load the script, so no probe shows this. A worker that fails is left to its supervisor.
 func scriptsKeepFailing(f *facts.Facts) *Evidence {
 	for worker := 1; worker <= f.Workers && f.Had(trace.Restarted); worker++ {
-		first, last := f.MissingScripts(worker)
-		if first < 0 || f.Events[last].At < f.Events[first].Answered {
+		first, last := f.MissingScript(worker)
+		if first < 0 {
 			continue
 		}
 		exit := f.Exit(worker)
@@ -63,7 +74,7 @@ func scriptsKeepFailing(f *facts.Facts) *Evidence {
 		serves := f.Profile.Workload == trace.Service && !exit.OfServer
 		if hadTimeToReload && (exit.Status == 0 || serves) {
 			evidence := at(first, "Redis answered NOSCRIPT. w%d went on without repeating the call, "+
-				"and still got that answer at %.3fs.", worker, f.Events[last].At.Seconds())
+				"and got that answer for the same script at %.3fs.", worker, f.Events[last].At.Seconds())
 			evidence.Related = []int{last}
 			return evidence
 		}

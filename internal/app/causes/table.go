@@ -36,7 +36,10 @@ var table = []Cause{
 		ID: NeverExpires, Severity: checks.Bug,
 		Title: "a lock without an expiry stays taken for ever",
 		Fix:   "Set the TTL in the command that takes the lock.",
-		rules: []rule{when(always, withAllLocks(refusesProbe)), refines(Interrupted, leftWithoutTTL)},
+		rules: []rule{
+			when(always, withAllLocks(refusesProbe)), when(probed, inRedis(keepsProbesOut)),
+			refines(Interrupted, leftWithoutTTL),
+		},
 	},
 	{
 		ID: NeverRecovers, Severity: checks.Bug,

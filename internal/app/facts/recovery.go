@@ -3,7 +3,6 @@ package facts
 import (
 	"cmp"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
@@ -19,6 +18,29 @@ type Progress struct {
 	Succeeds bool
 	// Writes and Lines have its writes and the lines that it has printed, as [stepOf] identifies them.
 	Writes, Lines map[trace.Hash]bool
+}
+
+// effort is how much a worker has done, whatever that was.
+type effort struct {
+	requests map[trace.Hash]bool
+	duration time.Duration
+}
+
+func effortOf(t *trace.Trace, worker int) effort {
+	x := effort{requests: map[trace.Hash]bool{}}
+	first := t.Find(func(e *trace.Event) bool { return e.Worker == worker && e.IsRequest() })
+	for i := range t.Events {
+		if e := &t.Events[i]; e.Worker == worker && e.IsRequest() && !e.Got(trace.NoScript) {
+			x.requests[stepOf(e)] = true
+			x.duration = t.LastActive(worker) - t.Events[first].At
+		}
+	}
+	return x
+}
+
+// skips reports whether a worker has left out a part of another's effort.
+func (x effort) skips(usual effort) bool {
+	return len(x.requests) < len(usual.requests) || usual.duration-x.duration > max(x.duration, trace.BriefPause)
 }
 
 // stepOf identifies an event in other runs. A script's site depends on whether the server has cached the script,
@@ -82,12 +104,16 @@ type Goal struct {
 	known map[trace.Hash]bool
 	// steps are the events of the first probe.
 	steps []trace.Event
+	// effort is the first probe's, and pending has the keys that have yet to expire when that probe starts.
+	effort  effort
+	pending map[trace.Location]time.Duration
 }
 
 // GoalOf returns the goal that a run with probes and without faults sets.
 func GoalOf(t *trace.Trace) *Goal {
 	first, second := ProgressOf(t, t.Workers+1, 0), ProgressOf(t, t.Workers+2, 0)
 	g := &Goal{Progress: first, known: maps.Clone(first.Writes)}
+	g.effort, g.pending = effortOf(t, t.Workers+1), pendingAtProbe(t)
 	maps.Copy(g.known, second.Writes)
 	g.Succeeds = first.Succeeds && second.Succeeds
 	maps.DeleteFunc(g.Writes, func(site trace.Hash, _ bool) bool { return !second.Writes[site] })
@@ -108,6 +134,7 @@ type Shortfall struct {
 	LacksWrite bool
 	// Step describes the first write that the worker lacks, or else the first line. It may be empty.
 	Step string
+	site trace.Hash
 }
 
 // Shortfall returns nil if a worker reaches the goal. A worker with a write that the goal's workers never make may
@@ -117,7 +144,7 @@ func (g *Goal) Shortfall(p Progress) *Shortfall {
 	s := Shortfall{Fails: g.Succeeds && !p.Succeeds, LacksWrite: write != nil}
 	step := cmp.Or(write, g.firstMissing(g.Lines, p.Lines))
 	if step != nil {
-		s.Step = format.Shorten(step.Shown, format.RequestLength)
+		s.Step, s.site = format.Shorten(step.Shown, format.RequestLength), step.Site
 	}
 	takesOtherPath := false
 	for site := range p.Writes {
@@ -148,79 +175,15 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 	}
 	of := func(worker int) *Shortfall {
 		s := f.goal.Shortfall(ProgressOf(f.Trace, worker, 0))
-		// A holder that only prints something else was not kept out. It may report that work was given up on purpose.
-		if s != nil && !s.Fails && !s.LacksWrite && f.HasAcquired(worker, len(f.Events)) {
+		if s == nil || s.Fails || s.LacksWrite {
+			return s
+		}
+		// A worker that only prints something else may report a statistic, or that work was given up on purpose.
+		skipsWork := f.Profile.Checked[s.site] || effortOf(f.Trace, worker).skips(f.goal.effort)
+		if !skipsWork || f.HasAcquired(worker, len(f.Events)) {
 			return nil
 		}
 		return s
 	}
 	return of(f.Workers + 1), of(f.Workers + 2)
-}
-
-// ProbesUseRealClock reports whether a probe has asked a real server. Hardly any time has passed there, so a lease
-// that the server keeps has not ended.
-func (f *Facts) ProbesUseRealClock() bool {
-	return f.Any(func(e *trace.Event) bool {
-		return e.Worker > f.Workers && e.IsRequest() && e.Kind != trace.Redis && e.Kind != trace.File
-	})
-}
-
-// LongestLease returns the longest time for which a run has set any key, or has sent a deadline.
-func LongestLease(t *trace.Trace) (longest time.Duration) {
-	for _, a := range t.Accesses {
-		longest = max(longest, time.Duration(a.PTTL)*time.Millisecond)
-	}
-	for i := range t.Events {
-		for _, deadline := range t.Events[i].Times {
-			longest = max(longest, time.UnixMilli(deadline).Sub(t.TimeOfDay(t.Events[i].At)))
-		}
-	}
-	return longest
-}
-
-// MissingScripts returns the first and the last request of a series in which Redis lacks a worker's scripts. Both are
-// -1 unless the series lasts until the worker's end, and the worker makes no attempt to send a script.
-func (f *Facts) MissingScripts(worker int) (first, last int) {
-	first, last = -1, -1
-	for i := range f.Events {
-		switch e := &f.Events[i]; {
-		case e.Worker != worker || e.Kind != trace.Redis:
-		case e.Got(trace.NoScript) && !e.Got(trace.Retried):
-			if first < 0 {
-				first = i
-			}
-			last = i
-		case e.Does(trace.Script) && e.Answered > 0:
-			first, last = -1, -1
-		}
-	}
-	return first, last
-}
-
-// Pools returns the keys from which workers take something and give it back, as with permits: the setup has filled
-// them, a worker writes them in two ways, and they outlast the run.
-func Pools(t *trace.Trace) (names []string) {
-	isSeeded, exists := map[string]bool{}, map[string]bool{}
-	writes := map[string]map[trace.Hash]bool{}
-	inSetup := true
-	for _, a := range t.Accesses {
-		name := a.Key.Name
-		exists[name], inSetup = a.Exists(), inSetup && !a.ByWorker()
-		switch {
-		case inSetup:
-			isSeeded[name] = a.Exists()
-		case !a.ByWorker():
-		case isSeeded[name] && !a.Verb.Has(trace.Read) && len(t.Events[a.Event].Objects) == 1:
-			if writes[name] == nil {
-				writes[name] = map[trace.Hash]bool{}
-			}
-			writes[name][t.Events[a.Event].Shape] = true
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(writes)) {
-		if len(writes[name]) > 1 && exists[name] {
-			names = append(names, name)
-		}
-	}
-	return names
 }

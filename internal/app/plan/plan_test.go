@@ -25,7 +25,7 @@ func TestServicePlans(t *testing.T) {
 	for _, text := range []string{
 		"0s+1s,2s/1s", "0s,1s@2/1s", "0s@0/1s", "0s@x/1s", "0s+0s/1s/w2/crash/1/0s",
 		"0s=1/1s", "0s+1s=1/9s", "0s,1s=2/9s", "0s,1s=1/9s/w1/crash/1/0s", "0s/9s/probe/1s", "0s/9s/order/1/probe/1h",
-		"0s+0s/9s/cold",
+		"0s+0s/9s/cold", "0s/1m/w1/pause-after/1/100h/probe/2m",
 	} {
 		if p, err := Parse(text); err == nil {
 			t.Errorf("%s is accepted as %s", text, p)

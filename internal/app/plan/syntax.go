@@ -100,7 +100,7 @@ func (p *parser) parse(text string) bool {
 	}
 	if probe != "" {
 		p.Probe = p.duration(probe)
-		p.require(p.Probe > p.Stop && len(p.Starts) < MaxWorkers)
+		p.require(p.Probe > p.Stop+p.FaultTime() && len(p.Starts) < MaxWorkers)
 	}
 	return !p.invalid
 }

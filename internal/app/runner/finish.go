@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"crypto/sha1"
 	"crypto/sha256"
 	"fmt"
 	"regexp"
@@ -26,6 +27,7 @@ func (r *run) finish() *trace.Trace {
 	r.noteMergedServers()
 	r.relinkByReply()
 	r.markRetries()
+	r.identifyScripts()
 	r.normalizeKeys()
 	r.describeMatches()
 	if r.Calm && r.setting.Fresh {
@@ -72,6 +74,25 @@ func (r *run) markRetries() {
 				part.Outcome |= trace.Retried
 			}
 		}
+	}
+}
+
+// identifyScripts sets [trace.Hashes.Script].
+func (r *run) identifyScripts() {
+	if !r.Had(trace.Restarted) {
+		return
+	}
+	isScript := func(words []string) bool { return len(words) > 1 && r.decoder.redisVerb(words[0]).Has(trace.Script) }
+	for i, raw := range r.rawEvents {
+		k := slices.IndexFunc(raw.commands, isScript)
+		if k < 0 {
+			continue
+		}
+		digest := strings.ToLower(raw.commands[k][1])
+		if !strings.HasPrefix(raw.commands[k][0], "EVALSHA") {
+			digest = fmt.Sprintf("%x", sha1.Sum([]byte(raw.commands[k][1])))
+		}
+		r.Events[i].Script = trace.HashOf(digest)
 	}
 }
 

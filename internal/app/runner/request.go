@@ -3,6 +3,7 @@ package runner
 import (
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
@@ -82,6 +83,9 @@ func (c *Client) File(verb trace.Verb, name, location string) {
 	c.pauseIfDue(o.isTarget) // the access is made after the pause
 	if event, _ := c.admit(o); event >= 0 {
 		r.update(event, complete)
-		c.injectAt(afterSending, r.strike(event, o.isTarget), target{})
+		needsNoConnection := func(f plan.Fault) bool {
+			return o.isTarget(f) && faultKinds[f.Kind].moment == afterSending
+		}
+		c.injectAt(afterSending, r.strike(event, needsNoConnection), target{})
 	}
 }

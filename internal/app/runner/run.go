@@ -182,6 +182,9 @@ func (r *run) findServer() string {
 	if !d.UsesServers() {
 		return ""
 	}
+	if r.Probed {
+		return "this plan has probes, which need the simulated Redis: days take too long on a real server"
+	}
 	var err error
 	if d.Server, err = simbackend.Linked.Find(d.Server); err != nil {
 		return fmt.Sprintf("the topology %s runs on real servers, but %v", deployment.TopologyName(d.Topology), err)

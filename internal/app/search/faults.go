@@ -19,8 +19,9 @@ func (s *state) injectFaults(points []point) error {
 	}
 	nearPoints, farPoints := splitPoints(points)
 	likely, near := s.planner.singleFaults(nearPoints)
-	likely, near = s.shard(likely), s.shard(near)
-	far := s.shard(slices.Concat(s.planner.singleFaults(farPoints)))
+	far := slices.Concat(s.planner.singleFaults(farPoints))
+	all := slices.Concat(likely, near, far)
+	likely, near, far = s.shard(likely), s.shard(near), s.shard(far)
 	showsOnlyLimit := func(p plan.Plan) bool { return p.Has(plan.Failover) && !s.Fenced }
 	mayShowBug := func(p plan.Plan) bool { return !showsOnlyLimit(p) }
 	isDelay := func(p plan.Plan) bool { return p.Last().Kind.Delays() && p.Last().For < s.profile.Lease() }
@@ -43,6 +44,7 @@ func (s *state) injectFaults(points []point) error {
 		s.injectInRecovery,
 		func() error { return s.runPlans(filter(slices.Concat(near, far), showsOnlyLimit)) },
 		func() error { return s.runPlans(s.shard(s.planner.clockPlans(points))) },
+		func() error { return s.searchOtherShards(all) },
 		func() error { return s.verifyPass(slices.Concat(likely, near)) },
 	)
 	if err != nil {

@@ -38,18 +38,40 @@ func (s *state) mayBeInBaseline(f *finding.Finding) bool {
 	if isHarmlessSymptom := causes.Lookup(f.Kind()).IsSymptom && f.Message() == ""; isHarmlessSymptom {
 		return true
 	}
-	// Under another fault, the same cause may also have another kind.
+	return !f.Plan.IsCalm() && slices.ContainsFunc(plan.Scenarios(), func(name string) bool { return s.lists(f, name) })
+}
+
+// lists reports whether the baseline may have a finding's bug under a fault, where its kind may be another one.
+func (s *state) lists(f *finding.Finding, scenario string) bool {
 	kinds := append(s.formerKinds(f), f.Kind(), f.Cause(), causes.Race, causes.Interrupted)
-	for _, scenario := range plan.Scenarios() {
+	return slices.ContainsFunc(kinds, func(kind causes.ID) bool {
 		entry := f.Entry()
-		entry.Scenario = judge.SearchPrefix + scenario
-		for _, kind := range kinds {
-			if entry.Kind = string(kind); s.Accepted(entry) {
-				return !f.Plan.IsCalm()
+		entry.Scenario, entry.Kind = judge.SearchPrefix+scenario, string(kind)
+		return s.Accepted(entry)
+	})
+}
+
+// searchOtherShards looks for the postponed findings under the faults that the baseline names, because those plans
+// may belong to other shards. A shard then accepts what the whole search accepts.
+func (s *state) searchOtherShards(all []plan.Plan) error {
+	if s.Shards <= 1 || s.Accepted == nil {
+		return nil
+	}
+	for _, f := range slices.Clone(s.postponed) {
+		for _, p := range filter(all, func(p plan.Plan) bool { return s.lists(f, p.Scenario()) }) {
+			if s.has(f.Cause()) || s.outOfTime() {
+				break
+			}
+			o, err := s.runExperiment(Job{Plan: p})
+			if err == nil && o.cause() == f.Cause() {
+				err = s.consider(o)
+			}
+			if err != nil {
+				return err
 			}
 		}
 	}
-	return false
+	return nil
 }
 
 // resume considers the findings that were put off, unless a known finding has turned out to be the same bug.

@@ -41,34 +41,35 @@ const (
 
 // The reasons why a search has left something untested.
 const (
-	FailsWithoutFault  judge.Reason = "fails-without-fault"
-	NoInvariant        judge.Reason = "no-invariant"
-	PossibleLock       judge.Reason = "possible-lock"
-	RunRemark          judge.Reason = "run-remark"
-	EndlessProgram     judge.Reason = "endless-program"
-	PostponedWork      judge.Reason = "postponed-work"
-	IdleHandler        judge.Reason = "idle-handler"
-	BufferedOutput     judge.Reason = "buffered-output"
-	Lookalikes         judge.Reason = "lookalikes"
-	UnreportedWrite    judge.Reason = "unreported-write"
-	WorkUndone         judge.Reason = "work-undone"
-	OrdersOff          judge.Reason = "orders-off"
-	MoreExpiryOrders   judge.Reason = "more-expiry-orders"
-	NoExpiryOrders     judge.Reason = "no-expiry-orders"
-	MoreDisconnects    judge.Reason = "more-disconnects"
-	MoreSecondFaults   judge.Reason = "more-second-faults"
-	UnconfirmedLimit   judge.Reason = "unconfirmed-limit"
-	BehindLimit        judge.Reason = "behind-limit"
-	BehindKnownBug     judge.Reason = "behind-known-bug"
-	StalePlan          judge.Reason = "stale-plan"
-	TakeoversCutShort  judge.Reason = "takeovers-cut-short"
-	NoNewcomer         judge.Reason = "no-newcomer"
-	PatientWaiters     judge.Reason = "patient-waiters"
-	MoreStartupFaults  judge.Reason = "more-startup-faults"
-	NoRevisit          judge.Reason = "no-revisit"
-	RecoveryOnServers  judge.Reason = "recovery-on-servers"
-	RecoveryInRealTime judge.Reason = "recovery-in-real-time"
-	RecoveryUnjudged   judge.Reason = "recovery-unjudged"
+	FailsWithoutFault   judge.Reason = "fails-without-fault"
+	NoInvariant         judge.Reason = "no-invariant"
+	PossibleLock        judge.Reason = "possible-lock"
+	RunRemark           judge.Reason = "run-remark"
+	EndlessProgram      judge.Reason = "endless-program"
+	PostponedWork       judge.Reason = "postponed-work"
+	IdleHandler         judge.Reason = "idle-handler"
+	BufferedOutput      judge.Reason = "buffered-output"
+	Lookalikes          judge.Reason = "lookalikes"
+	UnreportedWrite     judge.Reason = "unreported-write"
+	WorkUndone          judge.Reason = "work-undone"
+	OrdersOff           judge.Reason = "orders-off"
+	MoreExpiryOrders    judge.Reason = "more-expiry-orders"
+	NoExpiryOrders      judge.Reason = "no-expiry-orders"
+	MoreDisconnects     judge.Reason = "more-disconnects"
+	MoreSecondFaults    judge.Reason = "more-second-faults"
+	UnconfirmedLimit    judge.Reason = "unconfirmed-limit"
+	BehindLimit         judge.Reason = "behind-limit"
+	BehindKnownBug      judge.Reason = "behind-known-bug"
+	StalePlan           judge.Reason = "stale-plan"
+	TakeoversCutShort   judge.Reason = "takeovers-cut-short"
+	NoNewcomer          judge.Reason = "no-newcomer"
+	PatientWaiters      judge.Reason = "patient-waiters"
+	MoreStartupFaults   judge.Reason = "more-startup-faults"
+	NoRevisit           judge.Reason = "no-revisit"
+	RecoveryOnServers   judge.Reason = "recovery-on-servers"
+	RecoveryInRealTime  judge.Reason = "recovery-in-real-time"
+	RecoveryAfterExpiry judge.Reason = "recovery-after-expiry"
+	RecoveryUnjudged    judge.Reason = "recovery-unjudged"
 )
 
 const (
@@ -171,6 +172,8 @@ var wording = map[judge.Reason]string{
 	RecoveryOnServers: "whether a fresh worker gets through a day after a fault: that needs the simulated Redis",
 	RecoveryInRealTime: "why a fresh worker does not get through a day after a fault. That is a bug, " +
 		"unless a real server, where no time has passed, keeps a lease. The run is %s",
+	RecoveryAfterExpiry: "whether a fresh worker gets through when a key has expired that a fault leaves for %s. " +
+		"None does until then. The run is %s",
 	RecoveryUnjudged: "whether a fresh worker gets through a day after a fault: a run with that worker had no verdict",
 }
 

@@ -7,6 +7,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -53,7 +55,7 @@ func (s *state) noteSetback(o *outcome) {
 // probePlan returns the plan with the fault of another plan, and with probes. It keeps only the first worker, unless
 // the program never ends. Its times do not depend on the fault, so that one run without a fault sets the goal for all.
 func (s *state) probePlan(p plan.Plan) plan.Plan {
-	const minWait, maxWait = time.Hour, 7 * 24 * time.Hour
+	const minWait, maxWait = 24 * time.Hour, 7 * 24 * time.Hour // a daily job must have work again
 	starts := startTogether(1)
 	if !s.planner.ends() {
 		starts = p.Starts[:min(len(p.Starts), s.Workers)]
@@ -103,7 +105,7 @@ func (s *state) checkRecovery() error {
 			continue
 		}
 		b.isChecked = true
-		if s.has(causes.NeverExpires) || s.has(causes.NeverRecovers) {
+		if slices.ContainsFunc(slices.Concat(s.findings, s.postponed), keepsWorkersOut) {
 			return nil
 		}
 		if s.outOfTime() {
@@ -117,6 +119,10 @@ func (s *state) checkRecovery() error {
 		}
 	}
 	return nil
+}
+
+func keepsWorkersOut(f *finding.Finding) bool {
+	return f.Cause() == causes.NeverExpires || f.Cause() == causes.NeverRecovers
 }
 
 // probesFit reports whether a run has room for the requests of two probes that never end.
@@ -144,7 +150,13 @@ func (s *state) probe(b *setback) error {
 			return err
 		}
 	}
-	o, err := s.runExperiment(Job{Plan: b.plan})
+	return s.runProbes(b.plan)
+}
+
+// runProbes runs and judges a plan with probes. If the fault has left a key that outlives their start, they come
+// again when it has expired.
+func (s *state) runProbes(p plan.Plan) error {
+	o, err := s.runExperiment(Job{Plan: p})
 	if err != nil {
 		return err
 	}
@@ -152,8 +164,19 @@ func (s *state) probe(b *setback) error {
 		s.omit(RecoveryUnjudged)
 		return nil
 	}
-	if first, _ := o.facts.Shortfalls(); first != nil && o.facts.ProbesUseRealClock() {
-		s.omit(RecoveryInRealTime, s.Replay(&b.plan))
+	if first, _ := o.facts.Shortfalls(); first == nil {
+		return s.consider(o)
+	}
+	expiry := o.facts.LateExpiry()
+	later := expiry.Truncate(time.Minute) + 2*time.Minute
+	switch {
+	case o.facts.ProbesUseRealClock():
+		s.omit(RecoveryInRealTime, s.Replay(&p))
+	case later > plan.MaxTime:
+		s.omit(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), s.Replay(&p))
+	case expiry > 0:
+		p.Probe = later
+		return s.runProbes(p)
 	}
 	return s.consider(o)
 }

@@ -42,8 +42,11 @@ func TestOperationsOnADirectoryAreRequests(t *testing.T) {
 	const inNode = `const d = process.env.HOLDFAST_DIR; fs.promises.unlink(d + "/" + fs.readdirSync(d)[0])`
 	for name, c := range map[string]struct{ command, want []string }{
 		"python": {script(emptyInbox), []string{list, remove}},
-		"node":   {[]string{"node", "-e", inNode}, []string{list, remove}},
-		"go":     {[]string{compile(t, dir, buildStatic+"main.go")}, []string{list, remove}},
+		"rename": {
+			script("os.rename(DIR + '/a.eml', DIR + '/b.eml')"), []string{"rename a.eml", "write b.eml"},
+		},
+		"node": {[]string{"node", "-e", inNode}, []string{list, remove}},
+		"go":   {[]string{compile(t, dir, buildStatic+"main.go")}, []string{list, remove}},
 		"shell": {
 			[]string{"sh", "-c", `cd $HOLDFAST_DIR; ls /usr .; mv a.eml b.eml; rm b.eml`},
 			[]string{list, "rename a.eml", "remove b.eml"},

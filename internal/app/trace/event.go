@@ -116,6 +116,8 @@ type Hashes struct {
 	// LockRepeat also ignores numbers, because the reply to a poll for a lock may be the remaining TTL.
 	Repeat     Hash `json:",omitempty"`
 	LockRepeat Hash `json:",omitempty"`
+	// Script covers the first script that a request runs. It is set only in a run in which Redis has restarted.
+	Script Hash `json:",omitempty"`
 	// Advisory covers the arguments that name an advisory lock.
 	Advisory Hash `json:",omitempty"`
 	// Tokens are the random tokens in a Redis request, apart from those in its first key.

@@ -1,0 +1,26 @@
+package facts
+
+import "github.com/holdfast-io/holdfast/internal/app/trace"
+
+// MissingScript returns the first and the last of a worker's successive calls of one script that Redis lacks. Both
+// are -1 unless the worker has never run that script again.
+func (f *Facts) MissingScript(worker int) (first, last int) {
+	failures := map[trace.Hash][]int{}
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case e.Worker != worker || e.Script == 0 || e.Answered == 0:
+		case e.Got(trace.NoScript):
+			failures[e.Script] = append(failures[e.Script], i)
+		default:
+			delete(failures, e.Script)
+		}
+	}
+	first, last = -1, -1
+	for _, calls := range failures {
+		from, to := calls[0], calls[len(calls)-1]
+		if f.Events[to].At >= f.Events[from].Answered && (first < 0 || from < first) {
+			first, last = from, to
+		}
+	}
+	return first, last
+}
