@@ -22,6 +22,15 @@ const connecting = new Set()
 const unsent = new WeakMap()
 let unknownFlows = 0
 
+// A stack costs as much as a hundred promises, and loading a large program makes millions of them. So
+// after this many promises in a row, the rest get no line until the program does something else. A
+// call of a client is nearly always something else: it writes, connects, or schedules a callback.
+const MAX_PROMISES_IN_A_ROW = 1000
+const PART_OF_LOADING = /^(PROMISE|FSREQ|FILEHANDLE|DIRHANDLE)/
+/** @type {WeakSet<object>} the resources whose callbacks end a row of promises */
+const endsRow = new WeakSet()
+let promisesInARow = 0
+
 /**
  * Returns the innermost line of the user's code, and the packages that it has called. The line is
  * undefined if there is no such code on the stack, and empty if its place in the source is not known.
@@ -47,9 +56,24 @@ function inherited () {
   return origins.get(executionAsyncResource()) ?? { flow: 0, line: '' }
 }
 
+/**
+ * Notes a promise without looking at the stack. Its line may be any, so it does not inherit one.
+ * @param {object} promise
+ * @param {Origin} parent
+ */
+function skip (promise, { flow }) {
+  if (flow !== 0) origins.set(promise, { flow, line: '' })
+  if (pending.size > 0) pending.clear() // none of them is known to be the only call that waits
+}
+
 createHook({
   init (id, type, _, resource) {
     const parent = inherited()
+    if (type === 'PROMISE' && ++promisesInARow > MAX_PROMISES_IN_A_ROW) return skip(resource, parent)
+    if (!PART_OF_LOADING.test(type)) {
+      promisesInARow = 0
+      endsRow.add(resource)
+    }
     const { line: own, packages } = caller()
     const line = own ?? parent.line
     if (type === 'PROMISE' && own !== undefined && packages.length > 0) pending.set(id, { line, packages })
@@ -57,6 +81,9 @@ createHook({
     const connection = /^(TCP|GETADDRINFO)/.test(type)
     if (connection) connecting.add(line)
     origins.set(resource, { flow: type === 'Timeout' ? id : parent.flow, line: connection ? '' : line })
+  },
+  before () {
+    if (promisesInARow > 0 && endsRow.has(executionAsyncResource())) promisesInARow = 0
   },
   promiseResolve (id) {
     pending.delete(id)
@@ -78,6 +105,7 @@ function waitingLine (packages) {
 
 /** @returns {string} the flow, a tab and the line of the write that is being made */
 function locate () {
+  promisesInARow = 0
   const origin = inherited()
   const { line: own, packages } = caller()
   if (own === undefined && !origin.line) return `${++unknownFlows}?\t${waitingLine(packages)}`
