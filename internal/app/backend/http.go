@@ -14,6 +14,8 @@ type httpFramer struct {
 	// waiting is set while the client has asked for 100 Continue, and has neither got it nor sent its body.
 	waiting bool
 	closing bool
+	// websocket takes over after an upgrade.
+	websocket *websocketFramer
 }
 
 var (
@@ -24,6 +26,9 @@ var (
 const errNotHTTP = unsupported("a protocol other than HTTP/1.0 and HTTP/1.1")
 
 func (f *httpFramer) request(b []byte, out *output) (err error) {
+	if f.websocket != nil {
+		return f.websocket.request(b, out)
+	}
 	out.toServer = append(out.toServer, b...)
 	for s := &f.sent; len(b) > 0; {
 		const tlsHandshake = 0x16
@@ -50,6 +55,9 @@ func (f *httpFramer) request(b []byte, out *output) (err error) {
 }
 
 func (f *httpFramer) reply(b []byte, out *output) (rest []byte, err error) {
+	if f.websocket != nil {
+		return f.websocket.reply(b, out)
+	}
 	s := &f.received
 	if len(f.unanswered) == 0 { // the client has gone in the middle of a request
 		return nil, nil
@@ -76,8 +84,11 @@ func (f *httpFramer) beginReply() (final bool, err error) {
 	}
 	s.head.close, s.stage = s.head.closes(m[1]), atStart
 	switch code := m[2]; {
+	case code == "101" && s.head.websocket:
+		f.websocket = &websocketFramer{listening: true} // the server may speak first
+		return false, nil
 	case code == "101", method == "CONNECT" && code[0] == '2':
-		return false, unsupported("a change of protocol, as for a WebSocket or a tunnel,")
+		return false, unsupported("a change of protocol other than to WebSocket, as for a tunnel,")
 	case code[0] == '1':
 		f.waiting = f.waiting && (code != "100" || len(f.unanswered) > 1)
 		return false, nil
@@ -87,10 +98,13 @@ func (f *httpFramer) beginReply() (final bool, err error) {
 	return true, nil
 }
 
-// idle reports whether the connection is between two exchanges.
+// idle reports whether the connection is between two exchanges. The request of an upgrade stays unanswered.
 func (f *httpFramer) idle() bool { return len(f.unanswered) == 0 && !f.sent.begun() }
 
 func (f *httpFramer) status() status {
+	if f.websocket != nil {
+		return f.websocket.status()
+	}
 	due := len(f.unanswered)
 	if f.sent.inBody() {
 		due--
@@ -128,6 +142,7 @@ type httpHead struct {
 	length                    uint64
 	sized, chunked            bool
 	close, keepAlive, expects bool
+	websocket                 bool
 }
 
 // closes reports whether a message with a minor version of HTTP is the last of its connection.
@@ -217,6 +232,8 @@ func (h *httpHead) addField(line string) {
 			h.chunked = value == "chunked" // the last one counts
 		case "connection":
 			h.close, h.keepAlive = h.close || value == "close", h.keepAlive || value == "keep-alive"
+		case "upgrade":
+			h.websocket = value == "websocket"
 		case "expect":
 			h.expects = value == "100-continue"
 		}
