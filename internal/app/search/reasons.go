@@ -33,6 +33,7 @@ const (
 	NoFaults         judge.Reason = "no-faults"
 	FaultsMissed     judge.Reason = "faults-missed"
 	NoTakeover       judge.Reason = "no-takeover"
+	UnnamedServer    judge.Reason = "unnamed-server"
 	PlanStopsEarly   judge.Reason = "plan-stops-early"
 	PlanStartsLate   judge.Reason = "plan-starts-late"
 	PlanFaultMissed  judge.Reason = "plan-fault-missed"
@@ -60,6 +61,7 @@ const (
 	UnconfirmedLimit   judge.Reason = "unconfirmed-limit"
 	BehindLimit        judge.Reason = "behind-limit"
 	BehindKnownBug     judge.Reason = "behind-known-bug"
+	SideConnection     judge.Reason = "side-connection"
 	StalePlan          judge.Reason = "stale-plan"
 	TakeoversCutShort  judge.Reason = "takeovers-cut-short"
 	NoNewcomer         judge.Reason = "no-newcomer"
@@ -125,6 +127,8 @@ var wording = map[judge.Reason]string{
 		"that they had made before. Check that the setup resets all data",
 	NoTakeover: "no other worker had the chance to take over from a failed holder, whose lease is %s. " +
 		"Use at least two workers. " + extensionAdvice,
+	UnnamedServer: "%s. The program connects to %s, which was refused and may have its lock or its data. " +
+		"If it does not need that server, turn the connection off. %s",
 	PlanStopsEarly: "the plan stops the workers after %s, and one alone needs %s. Search again without --plan",
 	PlanStartsLate: "the plan stops the workers before the last one starts. " +
 		"Copy it from the Replay line of a finding",
@@ -159,7 +163,8 @@ var wording = map[judge.Reason]string{
 		"a run that was to rule the limit out had no verdict",
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause",
-	StalePlan: "the saved plan %s: it no longer fits the program, so it can be deleted",
+	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused",
+	StalePlan:      "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
 		"and a longer run is too large or fails without a fault. " + extensionAdvice,
 	NoNewcomer: "a worker that starts after a crash: a longer run with one more worker is too large, " +

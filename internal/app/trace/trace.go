@@ -36,6 +36,8 @@ type Trace struct {
 	// Unknown is why the run proves nothing, and Error is why it could not be run.
 	Unknown string `json:",omitempty"`
 	Error   string `json:",omitempty"`
+	// Refusals are the workers' connections to servers that the user has not named.
+	Refusals []Refusal `json:",omitempty"`
 	// Remarks qualify the result.
 	Remarks []string `json:",omitempty"`
 	// WallTime is the real time that the run took. It is the only field that differs between equal runs.

@@ -1,0 +1,45 @@
+package runner
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// maxRefusals bounds the trace of a program that scans ports.
+const maxRefusals = 100
+
+// tolerate records a refused connection if the run may still have a verdict, and reports whether it may.
+// It may not if the setup or the check has missed its server, or a worker its store.
+func (c *Client) tolerate(address string) bool {
+	if !c.isWorker() {
+		return false
+	}
+	r, refusal := c.run, trace.Refusal{Worker: c.Worker, Address: address}
+	if filepath.IsAbs(address) {
+		_, err := os.Stat(address)
+		refusal.Address, refusal.Absent = c.normalize(address), errors.Is(err, fs.ErrNotExist)
+	}
+	if deployment.LooksLikeStore(refusal.Address) {
+		return false
+	}
+	refusal.Address = r.app.redact(refusal.Address)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	refusal.First, refusal.Last = r.now(), r.now()
+	isSame := func(old trace.Refusal) bool { return old.Worker == c.Worker && old.Address == refusal.Address }
+	switch i := slices.IndexFunc(r.Refusals, isSame); {
+	case i >= 0:
+		r.Refusals[i].Last, r.Refusals[i].Absent = refusal.Last, r.Refusals[i].Absent && refusal.Absent
+	case len(r.Refusals) == maxRefusals:
+		return false
+	default:
+		r.Refusals = append(r.Refusals, refusal)
+	}
+	return true
+}
