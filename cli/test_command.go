@@ -162,7 +162,11 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 	if !f.quiet {
 		execution.Copies.Slow = func(reason string) { bar.above("holdfast: " + reason) }
 	}
-	findings, cases := app.Test(ctx, s, execution)
+	findings, cases := appsearch.Test(ctx, s, execution, func(explanation string) {
+		if !f.quiet {
+			bar.above("holdfast: " + explanation)
+		}
+	})
 	bar.end()
 	for _, found := range findings {
 		err = errors.Join(err, f.storeFinding(found))

@@ -143,7 +143,9 @@ func Check(t *testing.T, a App) {
 	oneApp.Lock()
 	play.Silence()
 	appsearch.StartBudget(&search) // waiting for parallel tests does not spend it
-	findings, cases := app.Test(t.Context(), search, a.execution(servers))
+	findings, cases := appsearch.Test(t.Context(), search, a.execution(servers), func(explanation string) {
+		t.Logf("holdfast: %s", explanation)
+	})
 	oneApp.Unlock()
 	for _, f := range findings {
 		must(t, saveTimeline(t, f))

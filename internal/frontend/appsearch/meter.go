@@ -1,0 +1,143 @@
+package appsearch
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// A search that still runs after slowAfter explains itself. If it has not planned its faults by then, it
+// does so again when it has, because only then is its length known.
+const slowAfter = 40 * time.Second
+
+// Test is [app.Test] for a user who waits. It explains a search that is slow or has spent its budget, one
+// call of explain at a time. The explanation has real times, so it is no part of the result.
+func Test(
+	ctx context.Context, s search.Search, e app.Execution, explain func(string),
+) ([]*finding.Finding, []judge.Case) {
+	m := &meter{explain: explain, began: time.Now()}
+	m.options, m.copiesOff = s.Options, e.Copies.Disabled
+	m.shards = s.Shards
+	m.observe(&s, &e)
+	timer := time.AfterFunc(slowAfter, m.explainSlow)
+	findings, cases := s.Run(ctx, m.wrap(e.Runner(&s)))
+	timer.Stop()
+	m.end(cases[0].Coverage.Unknown == search.BudgetSpent)
+	return findings, cases
+}
+
+// meter measures a search in progress.
+type meter struct {
+	explain func(string)
+	began   time.Time
+
+	mu sync.Mutex
+	pace
+	// explained is true once the search has been slow, and ended once it is over.
+	explained, ended bool
+}
+
+func (m *meter) locked(f func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	f()
+}
+
+// observe adds the meter to the callbacks of a search.
+func (m *meter) observe(s *search.Search, e *app.Execution) {
+	ran, planned, slow := s.Ran, s.Planned, e.Copies.Slow
+	s.Ran = func() {
+		m.locked(func() { m.runs++ })
+		if ran != nil {
+			ran()
+		}
+	}
+	s.Planned = func(runs int) {
+		m.locked(func() { m.expected = max(m.expected, runs) })
+		if planned != nil {
+			planned(runs)
+		}
+	}
+	e.Copies.Slow = func(reason string) {
+		m.locked(func() { m.obstacles = append(m.obstacles, reason) })
+		if slow != nil {
+			slow(reason)
+		}
+	}
+}
+
+// listed notes how many plans with one fault the search is about to run.
+func (m *meter) listed(plans int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	isNews := m.explained && m.expected == 0
+	m.expected = m.runs + plans
+	if isNews {
+		m.explain(m.describe(isSlow, time.Since(m.began)))
+	}
+}
+
+func (m *meter) explainSlow() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !m.ended {
+		m.explained = true
+		m.explain(m.describe(isSlow, time.Since(m.began)))
+	}
+}
+
+func (m *meter) end(budgetSpent bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.ended = true
+	if budgetSpent {
+		m.explain(m.describe(isOverBudget, time.Since(m.began)))
+	}
+}
+
+// shortcutRunner is what [app.Execution.Runner] returns.
+type shortcutRunner interface {
+	search.Runner
+	search.Shortcuts
+}
+
+// wrap returns a runner that shows its runs to the meter. It must keep the methods of [search.Shortcuts].
+func (m *meter) wrap(r search.Runner) search.Runner {
+	if full, ok := r.(shortcutRunner); ok {
+		return meteredRunner{full, m}
+	}
+	return r
+}
+
+type meteredRunner struct {
+	shortcutRunner
+	meter *meter
+}
+
+// Run implements [search.Runner].
+func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
+	traces := r.shortcutRunner.Run(ctx, b)
+	m := r.meter
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.endless = b.Profile.Workload == trace.Endless
+	for i, t := range traces {
+		if t == nil {
+			continue
+		}
+		m.inProcess = t.InProcess
+		if t.Copied {
+			m.copied.add(t.WallTime)
+			continue
+		}
+		m.fresh.add(t.WallTime)
+		m.uncopied = m.uncopied || (!b.Jobs[i].Fresh && t.Workers > 0)
+	}
+	return traces
+}

@@ -1,0 +1,141 @@
+package appsearch
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/text"
+)
+
+// pace is what is known about the speed of a search.
+type pace struct {
+	options   options.Options
+	shards    int
+	copiesOff bool
+
+	// runs have ended. expected includes them, and is 0 until the search has planned its faults.
+	runs, expected int
+	// fresh has the runs in which all programs have started afresh, and copied has the others.
+	fresh, copied cost
+	// uncopied is true if a run has started afresh although it was allowed to use copies.
+	uncopied bool
+	// obstacles are the reasons for slow runs that the runner has reported.
+	obstacles []string
+	// inProcess is true if the workers are Go functions, and endless if they never end.
+	inProcess, endless bool
+}
+
+// cost is the real time of some runs.
+type cost struct {
+	runs  int
+	total time.Duration
+}
+
+func (c *cost) add(d time.Duration) { c.runs, c.total = c.runs+1, c.total+d }
+
+func (c cost) mean() time.Duration { return c.total / time.Duration(c.runs) }
+
+// The occasions for an explanation.
+const (
+	isSlow       = "this search is slow"
+	isOverBudget = "the budget is spent"
+)
+
+// describe explains the pace of a search that has run for some time, with a line for each topic.
+func (p *pace) describe(occasion string, spent time.Duration) string {
+	lines := []string{
+		fmt.Sprintf("%s: %s in %s", occasion, text.Count(p.runs, "run"), round(spent)),
+		"cost:   " + p.describeCost(),
+		"left:   " + p.describeRest(spent),
+	}
+	for _, line := range p.describeCopies() {
+		lines = append(lines, "copies: "+line)
+	}
+	for _, line := range p.remedies(occasion) {
+		lines = append(lines, "try:    "+line)
+	}
+	return strings.Join(lines, "\n  ")
+}
+
+// round keeps two or three digits of a duration.
+func round(d time.Duration) time.Duration {
+	switch {
+	case d >= 10*time.Second:
+		return d.Round(time.Second)
+	case d >= time.Second:
+		return d.Round(100 * time.Millisecond)
+	}
+	return d.Round(time.Millisecond)
+}
+
+func (p *pace) describeCost() string {
+	switch {
+	case p.fresh.runs == 0:
+		return "unknown, because no run has ended"
+	case p.copied.runs == 0:
+		return fmt.Sprintf("a run takes %s", round(p.fresh.mean()))
+	}
+	return fmt.Sprintf("a run takes %s with copies, and %s from a fresh start",
+		round(p.copied.mean()), round(p.fresh.mean()))
+}
+
+// describeRest estimates from the rate so far, which includes parallel runs and the comparisons of copies.
+func (p *pace) describeRest(spent time.Duration) string {
+	const further = "the runs that follow from their results, such as takeovers and orders"
+	left := p.expected - p.runs
+	switch {
+	case p.expected == 0 || p.runs == 0:
+		return "unknown until the runs without faults have ended; a pass usually takes 100 runs or more"
+	case left <= 0:
+		return "the planned faults have run, but not all of " + further
+	}
+	rest := spent / time.Duration(p.runs) * time.Duration(left)
+	return fmt.Sprintf("about %s, or %s at this rate, and then %s", text.Count(left, "run"), round(rest), further)
+}
+
+// describeCopies returns why runs repeat the startup of the workers.
+func (p *pace) describeCopies() []string {
+	switch {
+	case p.inProcess:
+		return nil
+	case p.copiesOff:
+		return []string{"HOLDFAST_COPIES=off makes every run repeat the program's startup"}
+	case len(p.obstacles) > 0:
+		return p.obstacles
+	case p.uncopied && p.copied.runs == 0:
+		return []string{"the workers start afresh in every run, because they cannot be copied or their copies " +
+			"behave differently; see docs/explanation/virtual-time.md#copies-of-an-application"}
+	case p.copied.runs > 0 && p.copied.mean() > p.fresh.mean()/2:
+		return []string{"they save little. A program is copied before it first connects or uses a data file, " +
+			"so let it load its code before that"}
+	}
+	return nil
+}
+
+// remedies returns the options that would shorten this search.
+func (p *pace) remedies(occasion string) (all []string) {
+	o, name := p.options, options.CommandLine.Name
+	if p.inProcess {
+		name = options.Go.Name
+	}
+	add := func(applies bool, option, effect string) {
+		if applies {
+			all = append(all, name(option)+" "+effect)
+		}
+	}
+	isOther := func(url string) bool { return !strings.HasPrefix(url, "postgres") }
+	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess
+	add(occasion == isOverBudget, "budget", "with more time lets the search finish")
+	add(canClone && !o.CloneDatabases, "clone-databases", "uses all cores, whereas runs on one database are sequential")
+	add(p.endless, "for", "with a shorter time shortens every run")
+	add(o.Faults > 1, "faults", "1 leaves out the pairs of faults")
+	add(o.Workers > 2, "workers", "2 starts fewer workers in each run, but misses bugs that need three")
+	add(!o.First, "first", "stops at the first bug")
+	if p.shards <= 1 && !p.inProcess {
+		all = append(all, "--shard divides the search among machines")
+	}
+	return all
+}
