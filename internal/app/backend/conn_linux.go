@@ -210,6 +210,7 @@ func (c *conn) submit() {
 	if f, ok := c.framer.(*httpFramer); ok && f.idle() && c.spokeUnasked() {
 		c.reconnect()
 	}
+	c.takeUnasked()
 	c.gaveUp = false
 	c.fail(c.framer.request(c.request, &c.out))
 	c.await()
@@ -256,6 +257,7 @@ func (c *conn) Close() error {
 	if c.framer.status().withheld && time.Now().Equal(c.deliveredAt) {
 		c.network.refusals = append(c.network.refusals, refusal{c.server, time.Now()})
 	}
+	c.takeUnasked()
 	c.await()
 	c.network.settle()
 	return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"syscall"
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -40,7 +41,7 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 		return c.dialLocal(c, port)
 	case t == nil:
 		c.Refused(address)
-		return nil, net.ErrClosed
+		return nil, fmt.Errorf("connect to %s: %w", address, syscall.ECONNREFUSED)
 	case err != nil:
 		return nil, err
 	}
@@ -96,6 +97,9 @@ func (r *run) isDefaultRedis(address string) bool {
 // Refused reports that the actor wanted a server that the user has not named. The address is a host
 // and a port, or the path of a Unix socket.
 func (c *Client) Refused(address string) {
+	if c.tolerate(address) {
+		return
+	}
 	if c.replica != nil {
 		c.Unknown(fmt.Sprintf("the request connects to %s, but the server listens on port %d. "+
 			"Send it to localhost:$PORT, in single quotes so that your shell leaves $PORT alone; "+

@@ -209,6 +209,7 @@ func (s *state) measureDemands(c *calmRuns) error {
 // judgeCalmRuns judges the runs without faults by the complete profile.
 func (s *state) judgeCalmRuns(runs []*outcome) error {
 	s.weighEvidence(runs)
+	s.weighRefusals(runs)
 	for _, o := range runs {
 		onlyReplays := s.Only != nil && !s.unproven.isSet()
 		if o.Workers < s.profile.Needed || onlyReplays || s.isOver() {

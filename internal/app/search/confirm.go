@@ -178,6 +178,9 @@ func (s *state) runForReport(j Job, tested *finding.Finding) (*finding.Finding, 
 		}
 	}
 	f := o.finding()
+	if err := s.excuseByRefusal(f, o); err != nil {
+		return nil, nil, err
+	}
 	if f != nil && (j.Locate || s.counts(f)) {
 		f.Illustrate(o.facts)
 	}

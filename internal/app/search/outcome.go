@@ -114,6 +114,7 @@ func (s *state) giveUp(o *outcome, j Job) error {
 
 func (s *state) setProblem(o *outcome, why reason) {
 	s.problem, s.problemReason = &o.run, why
+	s.excuseError()
 	s.problem.Repeat = s.Replay(nil)
 	if !o.plan.IsCalm() {
 		s.problem.Repeat = s.Replay(&o.plan)
@@ -148,6 +149,7 @@ func (s *state) addEvidence(o *outcome) {
 	for _, remark := range o.Remarks {
 		s.omit(RunRemark, remark)
 	}
+	s.noteRefusals(o)
 }
 
 // announce reports how many runs the present phase has left.

@@ -42,6 +42,8 @@ type Search struct {
 	Planned func(runs int)
 	Ran     func()
 	Found   func(*finding.Finding)
+	// Listed, if set, gets the number of plans with one fault before the first of them runs.
+	Listed func(plans int)
 }
 
 // state is a search in progress.
@@ -93,6 +95,8 @@ type evidence struct {
 	// unproven and doubt are reasons why the search cannot pass. unproven also prevents fault injection,
 	// whereas with a doubt the search goes on looking for bugs.
 	unproven, doubt reason
+	// refused is the first connection of a worker that was refused, or nil.
+	refused *trace.Refusal
 	// unchecked is true if the user has stated no invariant.
 	unchecked bool
 	// wroteKeys is true if a worker has changed a key in a run without faults.

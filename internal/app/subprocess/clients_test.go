@@ -215,15 +215,18 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 		{"load_data", "MYSQL", "LOAD DATA LOCAL is not supported"},
 		{"flood", "", "more than 256 MiB"},
 		{"output", "", "16 MiB in a run"},
-		{"local_datagram", "", "which was refused"},
 	} {
 		t.Run(c.call, func(t *testing.T) {
-			t.Setenv("LOCAL_METRICS", local.LocalAddr().String()[1:])
 			recorded := runAlone(buildClient(t, strings.Fields(c.server), "python3", "unsupported.py", c.call))
 			if !strings.Contains(recorded.Unknown, c.reason) || recorded.Error != "" {
 				t.Errorf("unknown: %q, error: %q; want %q", recorded.Unknown, recorded.Error, c.reason)
 			}
 		})
+	}
+	t.Setenv("LOCAL_METRICS", local.LocalAddr().String()[1:])
+	recorded := runAlone(buildClient(t, nil, "python3", "unsupported.py", "local_datagram"))
+	if len(recorded.Refusals) != 1 || recorded.Refusals[0].Address != local.LocalAddr().String() {
+		t.Errorf("the refusal of a datagram is not recorded: %+v", recorded)
 	}
 	wantNoDatagram(t, local)
 }
