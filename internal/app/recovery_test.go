@@ -77,6 +77,7 @@ func TestAQueueWorkerMustRecover(t *testing.T) {
 	for fixed, want := range map[bool][]string{false: {"never-recovers"}, true: nil} {
 		a := nodeApp(consumes, node.counted, fixed)
 		a.Setup = nodeApp(func(n node) {
+			n.do("FLUSHALL")
 			n.do("RPUSH", "jobs", "a", "b")
 			n.do("RPUSH", "permits", 1)
 		}, nil, fixed).Worker
@@ -108,6 +109,18 @@ func flagsItsDay(n node) {
 	}
 	n.do("SET", today, 1)
 	n.do("SREM", "flags", "running")
+}
+
+// postponesWhenBusy does its work under a lock, and leaves it for later while a flag is set.
+func postponesWhenBusy(n node) {
+	if n.do("SADD", "flags", "busy") == "0" {
+		n.do("RPUSH", "later", "job")
+		return
+	}
+	n.acquire("lock")
+	n.do("RPUSH", "reports", n.id)
+	n.unlock("lock")
+	n.do("SREM", "flags", "busy")
 }
 
 // callsScripts loads two scripts at its start. It either loads a missing script before its next call, or sends
@@ -143,6 +156,7 @@ func TestOnlyAFailureToRecoverIsReported(t *testing.T) {
 		"a breaker for two days":         {work: opensBreaker(2 * day)},
 		"a breaker for two months":       {work: opensBreaker(60 * day), omitted: search.RecoveryAfterExpiry},
 		"a daily job with a stuck flag":  {work: flagsItsDay, bugs: []string{"never-recovers"}},
+		"work that is always postponed":  {work: postponesWhenBusy, bugs: []string{"never-recovers"}},
 		"scripts that are loaded lazily": {work: callsScripts(true)},
 		"one of two scripts is lost":     {work: callsScripts(false), bugs: []string{"script-not-reloaded"}},
 	} {
@@ -154,5 +168,28 @@ func TestOnlyAFailureToRecoverIsReported(t *testing.T) {
 				t.Error(describeSearch(findings, report))
 			}
 		})
+	}
+}
+
+func TestAReplicaMustStartAfterACrashDuringAnotherStartup(t *testing.T) {
+	race.Never(t, sameCode)
+	migrates := func(n node) handler {
+		if n.fixed {
+			n.acquire("migration")
+			n.unlock("migration")
+			return n.countUnderLock
+		}
+		for n.do("SADD", "flags", "migrating") == "0" {
+			time.Sleep(10 * time.Second)
+		}
+		n.do("SREM", "flags", "migrating")
+		return n.countUnderLock
+	}
+	for fixed, want := range map[bool][]string{false: {"never-recovers"}, true: nil} {
+		a := nodeService(migrates, node.counted, fixed, "/count")
+		s := search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}, Commands: 1}
+		if findings, report := runSearch(t, a, s); !slices.Equal(bugs(findings), want) {
+			t.Errorf("fixed is %v: %s", fixed, describeSearch(findings, report))
+		}
 	}
 }

@@ -1,8 +1,8 @@
 package facts
 
 import (
-	"cmp"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
@@ -134,35 +134,39 @@ type Shortfall struct {
 	LacksWrite bool
 	// Step describes the first write that the worker lacks, or else the first line. It may be empty.
 	Step string
-	site trace.Hash
+	// missing has the sites of all steps that the worker lacks.
+	missing []trace.Hash
+	// diverts is true if the worker makes a write that the goal's workers never make.
+	diverts bool
 }
 
-// Shortfall returns nil if a worker reaches the goal. A worker with a write that the goal's workers never make may
-// have taken another path to the same end, so only a failure counts against it.
+// Shortfall returns nil if a worker reaches the goal.
 func (g *Goal) Shortfall(p Progress) *Shortfall {
-	write := g.firstMissing(g.Writes, p.Writes)
-	s := Shortfall{Fails: g.Succeeds && !p.Succeeds, LacksWrite: write != nil}
-	step := cmp.Or(write, g.firstMissing(g.Lines, p.Lines))
-	if step != nil {
-		s.Step, s.site = format.Shorten(step.Shown, format.RequestLength), step.Site
-	}
-	takesOtherPath := false
-	for site := range p.Writes {
-		takesOtherPath = takesOtherPath || !g.known[site]
-	}
-	if !s.Fails && (step == nil || takesOtherPath) {
+	writes := g.missing(g.Writes, p.Writes)
+	steps := append(writes, g.missing(g.Lines, p.Lines)...)
+	s := Shortfall{Fails: g.Succeeds && !p.Succeeds, LacksWrite: len(writes) > 0}
+	if !s.Fails && len(steps) == 0 {
 		return nil
+	}
+	for _, e := range steps {
+		s.missing = append(s.missing, e.Site)
+	}
+	if len(steps) > 0 {
+		s.Step = format.Shorten(steps[0].Shown, format.RequestLength)
+	}
+	for site := range p.Writes {
+		s.diverts = s.diverts || !g.known[site]
 	}
 	return &s
 }
 
-func (g *Goal) firstMissing(wanted, got map[trace.Hash]bool) *trace.Event {
+func (g *Goal) missing(wanted, got map[trace.Hash]bool) (steps []*trace.Event) {
 	for i := range g.steps {
 		if step := stepOf(&g.steps[i]); wanted[step] && !got[step] {
-			return &g.steps[i]
+			steps = append(steps, &g.steps[i])
 		}
 	}
-	return nil
+	return steps
 }
 
 // WithGoal returns the facts of a run with probes, together with the goal for the probes.
@@ -173,17 +177,35 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 	if f.goal == nil || len(f.Faults) == 0 {
 		return nil, nil
 	}
-	of := func(worker int) *Shortfall {
-		s := f.goal.Shortfall(ProgressOf(f.Trace, worker, 0))
-		if s == nil || s.Fails || s.LacksWrite {
-			return s
-		}
-		// A worker that only prints something else may report a statistic, or that work was given up on purpose.
-		skipsWork := f.Profile.Checked[s.site] || effortOf(f.Trace, worker).skips(f.goal.effort)
-		if !skipsWork || f.HasAcquired(worker, len(f.Events)) {
-			return nil
-		}
-		return s
+	first = f.goal.Shortfall(ProgressOf(f.Trace, f.Workers+1, 0))
+	second = f.goal.Shortfall(ProgressOf(f.Trace, f.Workers+2, 0))
+	isLostWork := func(site trace.Hash) bool {
+		isWork := f.Profile.Checked[site] || (f.Profile.Guarded[site] && !f.Profile.Unguarded[site])
+		return isWork && slices.Contains(second.missing, site)
 	}
-	return of(f.Workers + 1), of(f.Workers + 2)
+	bothLoseWork := first != nil && second != nil && slices.ContainsFunc(first.missing, isLostWork)
+	if f.excuses(first, f.Workers+1, bothLoseWork) {
+		first = nil
+	}
+	if f.excuses(second, f.Workers+2, bothLoseWork) {
+		second = nil
+	}
+	return first, second
+}
+
+// excuses reports whether a probe that does not fail may have recovered in its own way. With another write it may
+// have taken another path to the same end, unless neither probe does the work. With another line it may report a
+// statistic, or that work was given up on purpose.
+func (f *Facts) excuses(s *Shortfall, probe int, bothLoseWork bool) bool {
+	switch {
+	case s == nil, s.Fails:
+		return false
+	case s.diverts && !bothLoseWork:
+		return true
+	case s.LacksWrite:
+		return false
+	}
+	isChecked := func(site trace.Hash) bool { return f.Profile.Checked[site] }
+	skipsWork := slices.ContainsFunc(s.missing, isChecked) || effortOf(f.Trace, probe).skips(f.goal.effort)
+	return !skipsWork || f.HasAcquired(probe, len(f.Events))
 }

@@ -37,8 +37,8 @@ type run struct {
 	zero atomic.Pointer[time.Time]
 	// starting is true until the replicas of a service are ready.
 	starting atomic.Bool
-	// refills is true while the setup is repeated for a probe.
-	refills atomic.Bool
+	// spared is nil unless the setup is being repeated for a probe. It has the keys to leave alone.
+	spared atomic.Pointer[[]string]
 	// restart is true if the run is to be discarded and repeated.
 	restart     atomic.Bool
 	attribution attribution

@@ -69,7 +69,6 @@ func (r *run) serve(workers []*Client, p plan.Plan) error {
 	defer r.locked(func() { r.Exits = append(r.Exits, exits...) })
 	if p.ColdStart {
 		servers.clients = workers
-		r.startFaults()
 	} else if err := r.startReplicas(&servers, workers, p); err != nil || len(servers.clients) == 0 {
 		return err
 	}

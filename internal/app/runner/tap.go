@@ -69,7 +69,7 @@ func (t *tap) Write(b []byte) (int, error) {
 	if !c.isWorker() {
 		c.noteUnordered()
 		t.noteRead(b)
-		_, err := t.Conn.Write(c.run.sparePools(b))
+		_, err := t.Conn.Write(c.run.spareState(b))
 		return len(b), err
 	}
 	request, location := t.decodeRequest(b)

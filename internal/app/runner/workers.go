@@ -23,6 +23,9 @@ func (r *run) runWorkers() (err error) {
 	if r.isService() {
 		time.Sleep(time.Until(zero))
 		r.starting.Store(!r.plan.ColdStart)
+		if r.plan.ColdStart {
+			r.startFaults()
+		}
 		err = r.serve(r.workers(), r.plan)
 	} else {
 		r.startFaults()

@@ -32,7 +32,7 @@ func (s *state) noteSetback(o *outcome) {
 	// The requests of a worker that has met rivals have other numbers when it runs alone.
 	ranAlone := fault.Worker == 1 && (fault.Request == 1 || !slices.Contains(o.plan.Starts[1:], 0))
 	hasOneFault := len(o.plan.Faults) == 1 && !o.Missed
-	if o.plan.ColdStart || !hasOneFault || !mayLeaveState || (s.planner.ends() && !ranAlone) {
+	if !hasOneFault || !mayLeaveState || (s.planner.ends() && !ranAlone) {
 		return
 	}
 	probed := s.probePlan(o.plan)
@@ -60,7 +60,7 @@ func (s *state) probePlan(p plan.Plan) plan.Plan {
 	if !s.planner.ends() {
 		starts = p.Starts[:min(len(p.Starts), s.Workers)]
 	}
-	probed := s.planner.withStop(plan.Plan{Starts: starts, Directories: p.Directories})
+	probed := s.planner.withStop(plan.Plan{Starts: starts, ColdStart: p.ColdStart, Directories: p.Directories})
 	if command := p.Command(0); command > 0 {
 		probed.Commands = []int{command}
 	}
