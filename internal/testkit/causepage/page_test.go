@@ -16,12 +16,12 @@ const root = "../../.."
 const introduction = `# Causes
 
 Every [finding in an application](../reference/application-findings.md) has one of these causes, and links to its page.
-If several fit a run, the first is reported. Each page has a schedule from a real run, and a fix that a test has verified.
+If several fit a run, the first is reported. The schedules are from real runs, and tests verify the fixes.
 
 In the Go examples, ~do~ sends a Redis command and ends the worker after an error, and ~try~ returns the error.
-~tryLock~ is ~SET NX~ with a TTL of 2 s, ~acquire~ repeats that until it succeeds, and ~unlock~ compares the token and deletes.
-~readFor~ reads a counter and works for some time, and ~store~ writes the counter back. ~shortWork~ fits into the lease,
-and ~longWork~ does not. ~pay~ must happen only once, and ~isPaid~ reads whether it has.
+~tryLock~ is ~SET NX~ with a TTL of 2 s, ~acquire~ repeats that until it succeeds, and ~unlock~ compares the token and
+deletes. ~readFor~ reads a counter and works for some time, and ~store~ writes the counter back. ~shortWork~ fits into
+the lease, and ~longWork~ does not. ~pay~ must happen only once, and ~isPaid~ reads whether it has.
 
 | Cause | Severity | Title |
 |---|---|---|

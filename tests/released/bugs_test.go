@@ -1,0 +1,137 @@
+// Package released guards the track record: the bugs in released software that holdfast finds, and those that it
+// misses. The quick test compares the manual's table with [bugs], and the long test shows each bug.
+package released
+
+import "github.com/holdfast-io/holdfast/internal/app/causes"
+
+// bug is a row of the track record. To add one, write its driver in testdata/NAME, copy the plan from the Replay
+// line of a search, and run make docs.
+type bug struct {
+	// name is that of the subtest, and of an application's directory in testdata.
+	name string
+	// software has the version, and what is one sentence in Markdown.
+	software, what string
+	// report is the URL of an upstream report that is older than the driver, or "" if none was found.
+	report string
+	// onRealServer is true if the bug also shows on a real redis-server.
+	onRealServer bool
+	// missed is why holdfast does not report the bug. The test then requires that it does not.
+	missed string
+
+	// An application has the packages to install, the arguments of holdfast test, and a plan that shows the cause.
+	pip, npm string
+	args     []string
+	plan     string
+	cause    causes.ID
+	// isPlannedByHand is true if no search has been seen to find the plan.
+	isPlannedByHand bool
+
+	// A lock has a scenario and a lock file, relative to the directory adapters, and the violation that they show.
+	scenario, lock, violation string
+}
+
+const github = "https://github.com/"
+
+var bugs = []bug{
+	{
+		name: "rq", software: "RQ 1.14.1", report: github + "rq/rq/pull/1914", onRealServer: true,
+		what: "A scheduler that stops deletes the locks of all its queues, including those of other schedulers",
+		pip:  "rq==1.14.1 redis==4.5.5 click==8.5.1",
+		args: []string{"--workers", "2", "--for", "20s", "--", "python3", "worker.py"},
+		plan: "0s,2s/20s/w2/sigterm/5s/0s", isPlannedByHand: true, cause: "foreign-release",
+	},
+	{
+		name: "saq", software: "SAQ 0.12.7", report: github + "tobymao/saq/issues/124", onRealServer: true,
+		what: "The sweeper aborts a job that a worker has just taken from the queue",
+		pip:  "saq==0.12.7 redis==4.6.0 croniter==8.0.1 python_dateutil==4.0.0 tzdata==2026.6",
+		args: []string{
+			"--workers", "2", "--for", "10s", "--check", "python3 worker.py check", "--", "python3", "worker.py",
+		},
+		plan: "0s,5.00085s/10s", cause: causes.Race,
+	},
+	{
+		name: "portalocker", software: "portalocker 4.1.0", report: github + "wolph/portalocker/issues/137",
+		what: "A holder whose connection a rival has killed reconnects, and goes on beside the new holder",
+		pip:  "portalocker==4.1.0 redis==8.0.1", onRealServer: true,
+		args: []string{"--once", `gave out locker \d+`, "--", "python3", "job.py"},
+		plan: "0s,0s,0s/1m8s/w1/pause-before/3.50831s/500ms", cause: causes.Race,
+	},
+	{
+		name: "limiters", software: "redis-rate-limiters 0.2.0", report: github + "otovo/redis-rate-limiters/pull/7",
+		what: "The semaphore's keys get their expiry only at the release, so a failed holder's permit never returns",
+		pip:  "redis-rate-limiters==0.2.0 redis==4.6.0 pydantic==1.10.27 typing-extensions==4.16.0",
+		args: []string{"--workers", "2", "--once", `printed label \d+`, "--", "python3", "job.py"},
+		plan: "0s/1m11s/w1/lose-reply/3/0s/probe/1h2m0s", cause: causes.NeverRecovers,
+	},
+	{
+		name: "powertools", software: "Powertools for AWS Lambda (TypeScript) 2.35.0", onRealServer: true,
+		report: github + "aws-powertools/powertools-lambda-typescript/issues/5714",
+		what:   "A slow invocation takes a completed idempotency record for an orphan, and runs the handler again",
+		npm:    "@aws-lambda-powertools/idempotency@2.35.0 @redis/client@6.2.1",
+		args:   []string{"--workers", "2", "--once", `shipped parcel \d+`, "--", "node", "handler.js"},
+		plan:   "0s,0s/15m31s/w1/pause-after/2/5m0s", cause: causes.Race,
+	},
+	{
+		name: "bull", software: "Bull 1.0.0", report: github + "OptimalBits/bull/issues/356", onRealServer: true,
+		what: "The check for stalled jobs runs a job again that was completed and removed after it was read",
+		npm:  "bull@1.0.0",
+		args: []string{
+			"--workers", "2", "--for", "5s", "--setup", "node worker.js setup", "--once", `refunded order \d+`,
+			"--", "node", "worker.js",
+		},
+		plan: "0s,100ms/5s/w2/pause-after/3/1.5s", isPlannedByHand: true, cause: "stale-read",
+	},
+	{
+		name: "bullmq-close", software: "BullMQ 4.12.7", report: github + "taskforcesh/bullmq/issues/2258",
+		what: "A worker that is closing stops renewing the lock of its job, which then runs twice",
+		npm:  "bullmq@4.12.7 ioredis@5.11.1", onRealServer: true,
+		args: []string{
+			"--workers", "2", "--for", "3m", "--setup", "node worker.js setup",
+			"--once", `backed up \w+`, "--", "node", "worker.js",
+		},
+		plan: "0s,1s/3m/w1/sigterm/5s/2m0s", isPlannedByHand: true, cause: "renewal-stops",
+	},
+	{
+		name: "bullmq-dedup", software: "BullMQ 5.49.2", report: github + "taskforcesh/bullmq/pull/3236",
+		what: "Removing an old job deletes the deduplication key of a newer one",
+		npm:  "bullmq@5.49.2 ioredis@5.11.1", onRealServer: true,
+		args: []string{"--workers", "2", "--check", "node producer.js check", "--", "node", "producer.js"},
+		plan: "0s/5m0s", cause: causes.Race,
+	},
+	{
+		name: "node-redlock", software: "node-redlock 5.0.0-beta.2", onRealServer: true,
+		report:   github + "mike-marcacci/node-redlock/issues/296",
+		what:     "After many retries, `acquire` returns a lock whose `expiration` has passed",
+		scenario: "findings/long-wait.yaml", lock: "node/node-redlock-5.yaml", violation: "validity: over-at-grant",
+	},
+	{
+		name: "redlock-py", software: "redlock-py 1.0.8", report: github + "SPSCommerce/redlock-py/pull/27",
+		what:     "With one of five nodes down, `lock` raises an error although it has a quorum",
+		scenario: "findings/one-node-down.yaml", lock: "python/redlock-py.yaml", violation: "liveness: no-grant",
+		onRealServer: true,
+	},
+	{
+		name: "redis-py", software: "redis-py 8.2.1", report: github + "aio-libs-abandoned/aioredis-py/issues/1040",
+		what:     "Tasks that share an asyncio `Lock` share its token, so a late release frees another task's lock",
+		scenario: "findings/task-outlives-lease.yaml", lock: "python/redis-py-shared.yaml",
+		violation: "exclusion: broken", onRealServer: true,
+	},
+	{
+		name: "python-redis-lock", software: "python-redis-lock 4.0.1", onRealServer: true,
+		what:     "A waiter whose `timeout` exceeds `expire` sleeps on after a dead holder's key has expired",
+		scenario: "holder-dies", lock: "python/python-redis-lock.yaml", violation: "liveness: no-grant",
+	},
+	{
+		name: "shedlock", software: "ShedLock 7.10.1", report: github + "lukas-krecan/ShedLock/pull/2584",
+		what:     "The default release is a plain `DEL`. Resent after a lost reply, it deletes the next holder's key",
+		scenario: "findings/delete-sent-twice.yaml", lock: "java/shedlock.yaml", violation: "exclusion: broken",
+	},
+	{
+		name: "limiters-capacity", software: "redis-rate-limiters 0.3.0",
+		report: github + "otovo/redis-rate-limiters/pull/7",
+		what:   "A semaphore with several permits lacks a killed holder's permit for as long as it stays in use",
+		pip:    "redis-rate-limiters==0.3.0 redis==4.6.0 pydantic==1.10.27 typing-extensions==4.16.0",
+		args:   []string{"--once", `printed label \d+`, "--", "python3", "job.py"},
+		missed: "the recovery check only asks whether one later worker gets through",
+	},
+}
