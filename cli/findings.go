@@ -40,6 +40,7 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 		return err
 	}
 	found.Run.Report = path
+	found.Quote(".", f.secrets())
 	stored := found.Stored()
 	stored.Arguments = strings.TrimPrefix(f.replay(&found.Plan), testPrefix())
 	stored.Redacted = !f.canRestore(stored.Arguments)

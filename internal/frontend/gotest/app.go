@@ -148,7 +148,7 @@ func Check(t *testing.T, a App) {
 	})
 	oneApp.Unlock()
 	for _, f := range findings {
-		must(t, saveTimeline(t, f))
+		must(t, saveTimeline(t, f, secret.NewRedactor(a.Real, os.Environ())))
 	}
 	adviseFields(cases[0].Run)
 	for i, omitted := range cases[0].Omitted {
@@ -170,11 +170,12 @@ func Check(t *testing.T, a App) {
 }
 
 // saveTimeline writes a finding's HTML page if go test keeps artifacts.
-func saveTimeline(t *testing.T, f *finding.Finding) error {
+func saveTimeline(t *testing.T, f *finding.Finding, secrets secret.Redactor) error {
 	if f.Timeline == nil || flagValue("test.artifacts") != "true" {
 		return nil
 	}
 	f.Run.Report = filepath.Join(t.ArtifactDir(), f.Name+".html")
+	f.Quote(".", secrets)
 	file, err := os.Create(f.Run.Report)
 	if err != nil {
 		return err
