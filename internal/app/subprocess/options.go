@@ -102,7 +102,8 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 	if len(o.Requests) > 0 {
 		worker = NewService(o.Command, hooks)
 	}
-	a, b.programs = &runner.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: o.Redactor()}, []program{worker}
+	a = &runner.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: cached(o.Redactor())}
+	b.programs = []program{worker}
 	a.Port = userPort()
 	for _, text := range o.Requests {
 		a.Requests = append(a.Requests, NewRequest(text, hooks))

@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
@@ -16,3 +17,29 @@ func (o Options) Secrets() secret.Redactor {
 
 // Redactor returns a function that removes those secrets from a text.
 func (o Options) Redactor() func(string) string { return o.Secrets().Redact }
+
+// maxCached bounds the bytes that [cached] keeps.
+const maxCached = 8 << 20
+
+// cached returns a function that remembers the results of redact. Looking for secrets is slow, and the runs of a
+// search send the same texts again and again.
+func cached(redact func(string) string) func(string) string {
+	const entrySize = 64
+	var mu sync.Mutex
+	results, size := map[string]string{}, 0
+	return func(text string) string {
+		mu.Lock()
+		defer mu.Unlock()
+		if result, ok := results[text]; ok {
+			return result
+		}
+		text = strings.Clone(text) // it may be a slice of a large message
+		result := redact(text)
+		if size += entrySize + len(text) + len(result); size > maxCached {
+			results, size = map[string]string{}, 0
+		} else {
+			results[text] = result
+		}
+		return result
+	}
+}
