@@ -121,6 +121,9 @@ func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
 			return 0, err
 		}
 		env, inherited = append(env, "HOLDFAST_APPLICATION="+l.name), inherited[:3]
+		if files := userFiles(); files != "" {
+			env = append(env, "HOLDFAST_INHERITED="+files)
+		}
 		if p.Application.Service {
 			env = append(env, "HOLDFAST_SERVICE=1")
 		}

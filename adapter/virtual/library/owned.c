@@ -69,6 +69,7 @@ static int has_duplicate(int fd, ino_t inode) {
 static int is_owned(int fd) {
 	struct stat s = {0};
 	if (KERNEL(SYS_fstat, fd, &s) || !(S_ISREG(s.st_mode) || S_ISDIR(s.st_mode)) || is_random(fd)) return 0;
+	if (is_inherited(fd)) return 0;
 	if (service() && !s.st_nlink) return is_locked(fd); // each copy gets a new one
 	return (KERNEL(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY || is_locked(fd) || has_duplicate(fd, s.st_ino);
 }

@@ -3,11 +3,13 @@
 package subprocess
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -114,6 +116,21 @@ func TestStateFromBeforeTheCopyWorksOrPreventsCopies(t *testing.T) {
 				t.Errorf("copied: %v, want %v", isCopied(a), c.copied)
 			}
 		})
+	}
+}
+
+func TestAnInheritedDescriptorDoesNotPreventCopies(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "log")
+	fd, err := syscall.Open(log, syscall.O_WRONLY|syscall.O_CREAT, 0o600) // without O_CLOEXEC
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Close(fd)
+	a := build(t, Options{Command: script(fmt.Sprintf("call('PING')\nos.write(%d, b'.')", fd))})
+	runOne(t, a, false)
+	runOne(t, a, false)
+	if written, _ := os.ReadFile(log); string(written) != ".." || !isCopied(a) {
+		t.Errorf("the log has %q; copied: %v", written, isCopied(a))
 	}
 }
 
