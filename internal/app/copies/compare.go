@@ -23,6 +23,9 @@ type comparison struct {
 	copyPoint int
 	// fresh has the fingerprints of up to two runs without copies.
 	fresh [][]string
+	// similar, if not nil, is the fingerprint of an earlier fresh run of the plan in another setting. A copy
+	// that equals it needs no further fresh run, and a difference proves nothing.
+	similar []string
 }
 
 // restrict disables as few kinds of copies as it takes for the comparison's run to equal a fresh run.
@@ -87,34 +90,43 @@ func (c *comparison) task(fresh bool, u runner.Uncopied) Task {
 	return t
 }
 
-// run returns the trace of a task with its fingerprint.
-func (c *comparison) run(ctx context.Context, t Task) (*trace.Trace, error) {
-	t.Setting.Fingerprinted = true
-	traces := c.runner.execute(ctx, Batch{Tasks: []Task{t}, Profile: c.profile})
-	if traces[0] == nil || ctx.Err() != nil {
+// run executes tasks in parallel, and returns their traces with fingerprints.
+func (c *comparison) run(ctx context.Context, tasks ...Task) ([]*trace.Trace, error) {
+	for i := range tasks {
+		tasks[i].Setting.Fingerprinted, tasks[i].Setting.Compared = true, true
+	}
+	traces := c.runner.execute(ctx, Batch{Tasks: tasks, Profile: c.profile})
+	if slices.Contains(traces, nil) || ctx.Err() != nil {
 		return nil, search.ErrAbandoned
 	}
-	return traces[0], nil
+	return traces, nil
 }
 
 // equalsFresh reports whether a run with copies does what a fresh run does. What differs between
 // two fresh runs, such as the values of a database's sequence, is not compared.
 func (c *comparison) equalsFresh(ctx context.Context, u runner.Uncopied) (bool, error) {
-	copied, err := c.run(ctx, c.task(false, u))
+	freshTask, tasks := c.task(true, c.runner.uncopied), []Task{c.task(false, u)}
+	if needsFresh := c.fresh == nil && c.similar == nil; needsFresh {
+		tasks = append(tasks, freshTask)
+	}
+	traces, err := c.run(ctx, tasks...)
 	if err != nil {
 		return false, err
 	}
-	if ranWithoutCopies := !copied.Copied && copied.Fingerprint != nil; ranWithoutCopies {
+	copied := traces[0]
+	for _, fresh := range traces[1:] {
+		c.fresh = append(c.fresh, fresh.Fingerprint)
+	}
+	if copied.Fingerprint != nil && (!copied.Copied || slices.Equal(copied.Fingerprint, c.similar)) {
 		return true, nil
 	}
 	c.copyPoint = copied.CopyPoint
 	for i := range 2 {
 		if i == len(c.fresh) {
-			fresh, err := c.run(ctx, c.task(true, c.runner.uncopied))
-			if err != nil {
+			if traces, err = c.run(ctx, freshTask); err != nil {
 				return false, err
 			}
-			c.fresh = append(c.fresh, fresh.Fingerprint)
+			c.fresh = append(c.fresh, traces[0].Fingerprint)
 		}
 		if len(copied.Fingerprint) != len(c.fresh[i]) {
 			break

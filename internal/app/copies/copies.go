@@ -44,6 +44,13 @@ type Runner struct {
 	disabled bool
 	stale    staleRuns
 	slow     func(reason string)
+	// first is the first run of a service, which is fresh, and so can stand in for a run of a comparison.
+	first struct {
+		plan        plan.Plan
+		fingerprint []string
+	}
+	// hasRun is true after the first run, and hasCopied after the first run with a copy.
+	hasRun, hasCopied bool
 	// reportedSlowStart is true once the slow start of a service has been reported.
 	reportedSlowStart bool
 }
@@ -79,7 +86,14 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	for _, j := range b.Jobs {
 		batch.Tasks = append(batch.Tasks, r.task(j, r.uncopied))
 	}
+	keepsFirst := !r.hasRun && !r.disabled && b.Profile.Workload == trace.Service && b.Jobs[0].Fresh
+	if keepsFirst {
+		batch.Tasks[0].Setting.Fingerprinted = true
+	}
 	traces := r.execute(ctx, batch)
+	if keepsFirst && traces[0] != nil {
+		r.first.plan, r.first.fingerprint = b.Jobs[0].Plan, traces[0].Fingerprint
+	}
 	for i, t := range traces {
 		if t != nil && t.Unknown == "" && t.Error == "" && t.Experiment.IsZero() {
 			r.stale.collect(b.Jobs[i].Plan, t)
@@ -99,7 +113,9 @@ func (r *Runner) task(j search.Job, u runner.Uncopied) Task {
 
 func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {
 	traces := r.executor.Execute(ctx, b)
+	r.hasRun = true
 	for _, t := range traces {
+		r.hasCopied = r.hasCopied || (t != nil && t.Copied)
 		if t != nil && t.Slow != "" && !r.reportedSlowStart {
 			r.reportedSlowStart = true
 			r.slow(t.Slow + "; see docs/explanation/virtual-time.md#copies-of-a-service")

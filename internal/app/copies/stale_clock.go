@@ -23,6 +23,8 @@ import (
 type staleRuns struct {
 	seen map[situation]bool
 	runs []staleRun
+	// hasWorker is true once a worker has been stale.
+	hasWorker bool
 }
 
 type staleRun struct {
@@ -46,6 +48,7 @@ func (s *staleRuns) collect(p plan.Plan, t *trace.Trace) {
 	if s.seen == nil {
 		s.seen = map[situation]bool{}
 	}
+	s.hasWorker = s.hasWorker || len(t.StaleWorkers) > 0
 	known := len(s.seen)
 	for _, met := range situations(t) {
 		s.seen[met] = true

@@ -20,8 +20,9 @@ var clockShifts = []time.Duration{-clockShift, clockShift}
 // Calibrate implements [search.Shortcuts]. It finds the programs that use what the clock showed
 // before they were copied, by running a plan long before and long after the originals started.
 func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan, deadline time.Time) error {
-	if p.Workload == trace.Service {
-		calm.Starts = calm.Starts[:1]
+	onTime := &comparison{runner: r, profile: p, plan: calm}
+	if r.first.fingerprint != nil {
+		onTime.plan, onTime.similar = r.first.plan, r.first.fingerprint
 	}
 	// Services and programs that never end start at so few different times that an original for
 	// each time costs less than the probes.
@@ -38,14 +39,18 @@ func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan
 		if r.uncopied.LateWorkers {
 			break
 		}
-		if err := probe(r.clockProbe(p, calm, shift)); err != nil {
+		shifted := r.clockProbe(p, calm, shift)
+		shifted.similar = onTime.similar // most programs do the same on any date
+		if err := probe(shifted); err != nil {
 			return err
+		}
+		if len(shifted.fresh) > 0 {
+			onTime.similar = shifted.fresh[0]
 		}
 	}
 	if !r.uncopied.LateWorkers && r.uncopied.LatePoint == 0 { // all runs use the originals that were probed
 		return nil
 	}
-	onTime := &comparison{runner: r, profile: p, plan: calm}
 	for _, shift := range clockShifts {
 		onTime.commandShift = shift
 		if err := probe(onTime); err != nil {
@@ -62,6 +67,9 @@ func (r *Runner) Verify(ctx context.Context, p *facts.Profile, suspect plan.Plan
 
 // verify returns [search.ErrRestart] if a comparison shows that fewer copies must be used.
 func (r *Runner) verify(ctx context.Context, c *comparison) error {
+	if !r.hasCopied {
+		return nil
+	}
 	before := r.uncopied
 	if err := r.restrict(ctx, c); err != nil || r.uncopied == before {
 		return err
@@ -70,15 +78,20 @@ func (r *Runner) verify(ctx context.Context, c *comparison) error {
 	return search.ErrRestart
 }
 
-// VerifyPass implements [search.Shortcuts]. It compares the plan with the longest pause, a plan with
-// a signal, and the runs in which a copy's old clock may have mattered.
+// VerifyPass implements [search.Shortcuts]. It compares one run with a fault, and repeats the runs in which a
+// copy's old clock may have mattered. A signal tests the most of a copy: its handlers, its children and its exit.
+// The longest pause makes a worker start the latest, so it is compared too if a worker was stale.
 func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.Plan, deadline time.Time) error {
-	isSignal := func(k plan.Kind) bool { return k == plan.Terminate }
-	for _, match := range []func(plan.Kind) bool{plan.Kind.Pauses, isSignal} {
-		if sample := longest(plans, match); sample != nil {
-			if err := r.Verify(ctx, p, *sample); err != nil {
-				return err
-			}
+	samples := []*plan.Plan{longest(plans, func(k plan.Kind) bool { return k == plan.Terminate })}
+	if samples[0] == nil || r.stale.hasWorker {
+		samples = append(samples, longest(plans, plan.Kind.Pauses))
+	}
+	for _, sample := range samples {
+		if sample == nil {
+			continue
+		}
+		if err := r.Verify(ctx, p, *sample); err != nil {
+			return err
 		}
 	}
 	return r.verifyStaleRuns(ctx, p, deadline)

@@ -128,6 +128,8 @@ type Setting struct {
 	Experiment trace.Experiment `json:",omitzero"`
 	// Fingerprinted asks for [trace.Copies.Fingerprint].
 	Fingerprinted bool
+	// Compared is true for the runs of a comparison. A fresh start then lays out its memory as a copy does.
+	Compared bool `json:",omitempty"`
 	// Calibration is what runs without faults have shown. An application with [App.Requests] is a
 	// service from its first run on, whatever the calibration's workload is.
 	trace.Calibration

@@ -20,7 +20,7 @@ func (l classList) variable(worker int, s *runner.Setting) string {
 	case worker == 0:
 	case l.create() && s.Fresh: // otherwise it stays empty, so that no later run differs from this one
 		order = record
-	case !s.Fresh || s.Fingerprinted: // preloading changes identity hashes, which must not count against copies
+	case !s.Fresh || s.Compared: // preloading changes identity hashes, which must not count against copies
 		order = preload
 	}
 	return "HOLDFAST_CLASSES=" + order + string(l)

@@ -53,7 +53,7 @@ func TestJavaCopiesLoadNoClasses(t *testing.T) {
 	if first == "0" || loaded != "0" || !isCopied(a) {
 		t.Errorf("the first run loaded %s classes and the next %s; copied: %v", first, loaded, isCopied(a))
 	}
-	if _, compared := observe(runner.Setting{Fresh: true, Fingerprinted: true}); compared != hash {
+	if _, compared := observe(runner.Setting{Fresh: true, Compared: true}); compared != hash {
 		t.Errorf("a copy has the identity hash %s, and the start that it is compared with %s", hash, compared)
 	}
 	if confirmed, _ := observe(runner.Setting{Fresh: true}); confirmed != first {

@@ -150,7 +150,7 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 
 func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 	v, i := p.attach(c, ended)
-	if c.Fingerprinted { // it is compared with a copy
+	if c.Compared {
 		v.Env = append(v.Env, originalVariable+"=2")
 	}
 	begin := time.Now().Truncate(time.Microsecond)

@@ -32,12 +32,12 @@ func testWebServer(t *testing.T, command string, repeats int) {
 	// As in a search, the first run is not compared: it lists the classes that a JVM later preloads.
 	run(t, a, "0s+1s/1m", runner.Setting{Seed: 1, Fresh: true})
 	for planned, want := range map[string]string{"0s+1s/1m": "ticket 2", "0s/1m/w1/sigterm/2/0s": "ticket 1"} {
-		fresh := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true, Fingerprinted: true})
+		fresh := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true, Fingerprinted: true, Compared: true})
 		if !hasOutput(fresh, want) {
 			t.Fatalf("%s: want %q in %+v", planned, want, fresh.Events)
 		}
 		for range repeats {
-			copied := run(t, a, planned, runner.Setting{Seed: 1, Fingerprinted: true})
+			copied := run(t, a, planned, runner.Setting{Seed: 1, Fingerprinted: true, Compared: true})
 			if !copied.Copied || copied.Slow != "" || !slices.Equal(copied.Fingerprint, fresh.Fingerprint) || copied.Digest != fresh.Digest {
 				t.Fatalf("%s: want a copy that equals a fresh start:\n%+v\n%+v", planned, copied, fresh)
 			}

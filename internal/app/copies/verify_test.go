@@ -1,0 +1,84 @@
+package copies
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// program is an executor whose copies differ from fresh starts wherever differs is true.
+type program struct {
+	differs func(Task) bool
+	// fresh has the size of the batch of each fresh run.
+	fresh []int
+}
+
+func (p *program) Execute(_ context.Context, b Batch) (traces []*trace.Trace) {
+	for _, task := range b.Tasks {
+		t := &trace.Trace{}
+		t.Copied = task.Setting.MayCopy(1)
+		if task.Setting.Fresh {
+			p.fresh = append(p.fresh, len(b.Tasks))
+		}
+		if task.Setting.Fingerprinted {
+			t.Fingerprint = []string{task.Plan.String(), fmt.Sprint(t.Copied && p.differs(task))}
+		}
+		traces = append(traces, t)
+	}
+	return traces
+}
+
+// pass makes the calls of a search that finds nothing.
+func pass(t *testing.T, p *program, workload trace.Workload) (*Runner, error) {
+	t.Helper()
+	var plans []plan.Plan
+	for _, text := range []string{"0s/1m", "0s,0s/1m", "0s,1s/1m/w1/pause-after/1/9s", "0s,1s/1m/w1/sigterm/1/0s"} {
+		parsed, err := plan.Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		plans = append(plans, parsed)
+	}
+	r, profile := New(p, Config{}), facts.NewProfile(nil, nil)
+	profile.Workload = workload
+	r.Run(t.Context(), search.Batch{Jobs: []search.Job{{Plan: plans[0], Fresh: true}}, Profile: profile})
+	if err := r.Calibrate(t.Context(), profile, plans[1], time.Time{}); err != nil {
+		t.Fatal(err)
+	}
+	return r, r.VerifyPass(t.Context(), profile, plans[2:], time.Time{})
+}
+
+func TestAPassHasFewFreshRunsAndNoneAlone(t *testing.T) {
+	for workload, want := range map[trace.Workload][]int{
+		trace.Job: {1, 2, 2}, trace.Endless: {1, 2, 2}, trace.Service: {1, 2},
+	} {
+		p := &program{differs: func(Task) bool { return false }}
+		if _, err := pass(t, p, workload); err != nil || !slices.Equal(p.fresh, want) {
+			t.Errorf("%v: %v; the fresh runs are in batches of %v, want %v", workload, err, p.fresh, want)
+		}
+	}
+}
+
+func TestCopiesThatDifferAreGivenUp(t *testing.T) {
+	isAhead := func(task Task) bool { return task.Setting.Shift > 0 && !task.Setting.Uncopied.LateWorkers }
+	if r, err := pass(t, &program{differs: isAhead}, trace.Job); err != nil || !r.uncopied.LateWorkers {
+		t.Errorf("on a later date: %v, %+v", err, r.uncopied)
+	}
+	always := func(Task) bool { return true }
+	if r, err := pass(t, &program{differs: always}, trace.Service); err != nil || !r.uncopied.Workers {
+		t.Errorf("in every run: %v, %+v", err, r.uncopied)
+	}
+	hasFault := func(task Task) bool { return !task.Plan.IsCalm() }
+	r, err := pass(t, &program{differs: hasFault}, trace.Service)
+	if !errors.Is(err, search.ErrRestart) || !r.uncopied.Workers {
+		t.Errorf("under a fault: %v, %+v", err, r.uncopied)
+	}
+}
