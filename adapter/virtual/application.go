@@ -61,6 +61,16 @@ const (
 // program's runtime reports it. A write that combines several of the program's has a line for each.
 type Locatable interface{ SetLocation(string) }
 
+// Resumable is a connection whose replies differ between runs in ways that need not keep a program from being copied.
+type Resumable interface {
+	// Login returns what Resume needs in a later run.
+	Login() any
+	// Resume makes a new connection repeat the random parts of an earlier connection's login.
+	Resume(login any)
+	// Comparable returns a reply without the other differences.
+	Comparable(reply []byte) []byte
+}
+
 // ExitError is what [Program.Ended] receives when all processes of an application have exited.
 type ExitError struct {
 	// Status is the exit status of the first process, as a shell reports it.

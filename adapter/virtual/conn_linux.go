@@ -30,6 +30,10 @@ type conn struct {
 	// endAt is when a connection ends that the program has shut down for writing, or 0.
 	endAt int64
 
+	// earlier is the record of this connection in the startup that is replayed, or nil.
+	earlier *connRecord
+	record  connRecord
+
 	// Guarded by the mutex of the Process.
 	far net.Conn // nil until the connection is established
 	in  []byte
@@ -38,6 +42,9 @@ type conn struct {
 	eof      bool // no more data will arrive
 	dropped  bool
 }
+
+// connRecord has the login of a [Resumable] connection, once that has been dialed.
+type connRecord struct{ login any }
 
 // connect records a connection that the program requests. It is dialed when the program next waits.
 func (p *Process) connect(q question, fd int) {
@@ -53,6 +60,12 @@ func (p *Process) connect(q question, fd int) {
 func (c *conn) dial(p *Process, delay time.Duration) {
 	time.Sleep(delay)
 	far, err := p.Dial(p.ctx, c.addr)
+	if r, ok := far.(Resumable); ok && err == nil {
+		if c.earlier != nil {
+			r.Resume(c.earlier.login)
+		}
+		c.record.login = r.Login()
+	}
 	p.mu.Lock()
 	c.eof = err != nil
 	if err == nil && c.dropped {

@@ -31,6 +31,7 @@ type connState struct {
 	out            []byte
 	// shutDown is true if it writes no more, and closed if it reads no more either.
 	shutDown, closed bool
+	record           *connRecord
 }
 
 // startup is the state of a recording or a replay.
@@ -68,7 +69,7 @@ func (p *Process) recordWait(until int64) error {
 		if err != nil {
 			return err
 		}
-		step.conns = append(step.conns, connState{c.number, c.addr, c.location, c.keepalive.options, slices.Clone(c.out), shutDown, isHungUp(c.fd)})
+		step.conns = append(step.conns, connState{c.number, c.addr, c.location, c.keepalive.options, slices.Clone(c.out), shutDown, isHungUp(c.fd), &c.record})
 	}
 	p.mu.Lock()
 	step.ports = slices.Clone(p.ports)
@@ -97,7 +98,11 @@ func (p *Process) noteInput() {
 	fmt.Fprintln(h, p.now(), p.ahead(), len(p.incoming), len(p.signals))
 	for _, c := range p.conns {
 		fmt.Fprintln(h, c.far != nil, c.eof, len(c.in))
-		h.Write(c.in)
+		if r, ok := c.far.(Resumable); ok {
+			h.Write(r.Comparable(c.in))
+		} else {
+			h.Write(c.in)
+		}
 	}
 	h.Sum(p.delivered[:0])
 }
@@ -180,7 +185,7 @@ func (p *Process) replayOutput(step startupStep) {
 	for _, state := range step.conns {
 		s := p.replayed[state.number]
 		if s.conn == nil {
-			s.conn = &conn{fd: s.near, addr: state.addr, filler: fill(s.far), number: socketNumber(s.far)}
+			s.conn = &conn{fd: s.near, addr: state.addr, filler: fill(s.far), number: socketNumber(s.far), earlier: state.record}
 			s.near = -1
 			p.conns = append(p.conns, s.conn)
 		}

@@ -22,6 +22,7 @@ type conn struct {
 	server   Server
 	fd       int
 	framer   framer
+	login    *login
 
 	request  []byte   // the latest
 	blockers []uint32 // the sessions that it may be waiting for
@@ -156,6 +157,7 @@ func (c *conn) deliver(b []byte, end bool) {
 	time.AfterFunc(time.Until(at), func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
+		c.translateReply(b)
 		c.inbox, c.over, c.deliveredAt = append(c.inbox, b...), c.over || end, time.Now()
 		c.notify()
 	})
@@ -179,11 +181,15 @@ func (c *conn) Write(b []byte) (int, error) {
 		n.failure = cmp.Or(n.failure, fmt.Errorf("%s closed a connection before the login, while virtual time waited for other workers; "+
 			"raise the server's limit: SET GLOBAL connect_timeout = 600", c.server.Address))
 	}
+	request, ok := c.translateRequest(b)
+	if !ok {
+		return 0, syscall.EPIPE
+	}
 	for isCancellation(c.server.Protocol, b) && len(n.queue) > 0 {
 		n.queue[0].dequeue()
 	}
 	c.dequeue()
-	c.request = slices.Clone(b)
+	c.request = slices.Clone(request)
 	if !c.busy() && n.mustQueue(c) {
 		n.queue = append(n.queue, c)
 		return len(b), nil

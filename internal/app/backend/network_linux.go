@@ -48,11 +48,19 @@ type Network struct {
 	guessed  error
 	failure  error
 	fallback map[string]error // by address: why the monitor does not work
+
+	keys scramKeys
+	// resumed are the logins of this run whose clients know an old session ID. needsRealIDs is true once that has
+	// failed in any run.
+	resumed      []*login
+	needsRealIDs bool
+	restart      func()
 }
 
 // NewNetwork returns a network that lasts until ctx is canceled. It must be called outside a simulation.
 func NewNetwork(ctx context.Context, servers []Server, monitor Monitor) *Network {
 	n := &Network{servers: servers, monitor: monitor, ctx: ctx, outside: make(chan func()), done: make(chan struct{}), fallback: map[string]error{}}
+	n.keys = scramKeys{}
 	go func() { // lives until Close: a canceled run may still need it to end
 		for work := range n.outside {
 			work()
@@ -80,6 +88,7 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	}
 	n.noteRedial(n.servers[i])
 	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i]), arrived: make(chan struct{}, 1)}
+	c.login = newLogin(c.server, n.keys)
 	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
 	}
@@ -146,7 +155,7 @@ func (n *Network) disconnect() {
 		_ = unix.Close(c.fd)
 		c.ended = true
 	}
-	n.conns, n.queue = nil, nil
+	n.conns, n.queue, n.resumed, n.restart = nil, nil, nil, nil
 }
 
 // settle waits until every connection is idle or blocked. Each reply may unblock others.

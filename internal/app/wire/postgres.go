@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	"encoding/binary"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +21,19 @@ func PostgresMessage(b []byte) (kind byte, body, rest []byte) {
 		return 0, nil, b
 	}
 	return b[0], b[5:size], b[size:]
+}
+
+// PostgresMessages returns the complete messages at the start of b, each with its header, as slices of b.
+func PostgresMessages(b []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for {
+			_, _, rest := PostgresMessage(b)
+			if len(rest) == len(b) || !yield(b[:len(b)-len(rest)]) {
+				return
+			}
+			b = rest
+		}
+	}
 }
 
 // IsPostgresNegotiation reports whether a connection's first message asks for TLS or GSSAPI.

@@ -30,3 +30,27 @@ func WithoutStatementIDs(protocol string, b []byte) []byte {
 	}
 	return b
 }
+
+// WithoutTableIDs returns a server's reply without the IDs of the tables that PostgreSQL's results come from. They
+// change whenever a setup creates its tables again.
+func WithoutTableIDs(protocol string, b []byte) []byte {
+	if protocol != Postgres {
+		return b
+	}
+	const firstColumn, idSize, attributes = 7, 4, 18
+	var result []byte
+	for message := range PostgresMessages(b) {
+		result = append(result, message...)
+		if message[0] != 'T' || len(message) < firstColumn {
+			continue
+		}
+		_, column := cString(result[len(result)-len(message)+firstColumn:])
+		for ; len(column) >= attributes; _, column = cString(column[attributes:]) {
+			clear(column[:idSize])
+		}
+	}
+	if len(result) != len(b) { // b begins or ends inside a message
+		return b
+	}
+	return result
+}
