@@ -65,8 +65,8 @@ var dialogs = []dialog{
 	{"COPY that is refused", wire.Postgres, postgres(pg("Qd"), pg("EZ"), pg("dc"), "", pg("Q"), pg("CZ")), ""},
 	{"COPY ignores Sync", wire.Postgres, postgres(pg("PBES"), pg("12G"), pg("dcS"), pg("CZ")), ""},
 	{"COPY TO", wire.Postgres, postgres(pg("Q"), pg("HddcCZ")), ""},
-	{"LISTEN", wire.Postgres, postgres(pg("Q"), pgMessage('C', "LISTEN\x00")), "LISTEN"},
-	{"notification", wire.Postgres, postgres(pg("Q"), pg("A")), "LISTEN"},
+	{"LISTEN", wire.Postgres, postgres(pg("Q"), pgMessage('C', "LISTEN\x00")+pg("Z"), pg("Q"), pg("CAZ")), ""},
+	{"notification without LISTEN", wire.Postgres, postgres(pg("Q"), pg("A")), "LISTEN"},
 	{"replication", wire.Postgres, postgres(pg("Q"), pg("W")), "replication"},
 	{"TLS at once", wire.Postgres, []string{"\x16\x03\x01", ""}, "TLS"},
 

@@ -169,6 +169,18 @@ func (n *Network) settle() {
 		}
 		again = again || n.dequeueNext()
 	}
+	n.deliverNotifications()
+}
+
+// deliverNotifications passes on what PostgreSQL has for the sessions that listen. The server would send it unasked,
+// but at a moment of real time.
+func (n *Network) deliverNotifications() {
+	for _, c := range slices.Clone(n.conns) {
+		f, ok := c.framer.(*postgresFramer)
+		if ok && !c.busy() && n.failure == nil && f.fetchNotifications(&c.out) {
+			c.await()
+		}
+	}
 }
 
 // waitsForLock reports whether a request that has been silent for some time is blocked.

@@ -22,6 +22,11 @@ type postgresFramer struct {
 	// clientsTurn is set while the answer to current waits for a password or the end of COPY's data.
 	clientsTurn bool
 	failed      bool // the server ignores messages up to the next Sync
+
+	// listens is set once the client has sent LISTEN.
+	listens bool
+	// idle is set between transactions, where a Sync has no effect. ownSync is set while one of holdfast's is answered.
+	idle, ownSync bool
 }
 
 // maxStartup is the length of the longest first message that PostgreSQL accepts.
@@ -107,7 +112,7 @@ func withDatabase(message []byte, name string) []byte {
 func (f *postgresFramer) advance() {
 	for len(f.queue) > 0 && (f.current == 0 || f.clientsTurn) {
 		kind := f.queue[0]
-		f.queue = f.queue[1:]
+		f.queue, f.idle = f.queue[1:], false
 		if flushes(kind) {
 			f.flushes--
 		}
@@ -123,14 +128,20 @@ func (f *postgresFramer) advance() {
 
 func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 	message, rest := f.received.scan(b, postgresMessage)
-	out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
+	if answersOwnSync := f.ownSync && f.received.start[0] == 'Z'; !answersOwnSync {
+		out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
+	}
 	if message == nil {
 		return rest, nil
 	}
+	if message[0] == 'Z' {
+		f.idle, f.ownSync = string(message[5:]) == "I", false
+	}
 	const authenticated, finalSASL = 0, 12
+	f.listens = f.listens || message[0] == 'C' && bytes.Equal(message[5:], []byte("LISTEN\x00"))
 	switch kind, body := message[0], message[5:]; {
-	case kind == 'A', kind == 'C' && bytes.Equal(body, []byte("LISTEN\x00")):
-		return rest, unsupported("LISTEN")
+	case kind == 'A' && !f.listens:
+		return rest, unsupported("LISTEN inside a function")
 	case kind == 'W':
 		return rest, unsupported("streaming replication")
 	case kind == 'K' && len(body) >= 4:
@@ -144,6 +155,17 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 	}
 	f.advance()
 	return rest, nil
+}
+
+// fetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
+// notifications of all committed transactions before it answers that.
+func (f *postgresFramer) fetchNotifications(out *output) bool {
+	if !f.listens || !f.idle || f.sent.length > 0 {
+		return false
+	}
+	out.toServer = append(out.toServer, "S\x00\x00\x00\x04"...)
+	f.current, f.idle, f.ownSync = 'S', false, true
+	return true
 }
 
 func (f *postgresFramer) status() status {

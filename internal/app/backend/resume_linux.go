@@ -38,12 +38,29 @@ func (c *conn) translateRequest(b []byte) (_ []byte, ok bool) {
 	return b, true
 }
 
-// translateReply puts old challenges into a complete reply.
+// translateReply puts old challenges and session IDs into a complete reply.
 func (c *conn) translateReply(b []byte) {
 	wasOver := c.login.isOver
 	c.login.reply(b)
 	if !wasOver && c.login.isOver && c.login.isResumed() {
 		c.network.resumed = append(c.network.resumed, c.login)
+	}
+	if f, ok := c.framer.(*postgresFramer); ok && f.listens {
+		for message := range wire.PostgresMessages(b) {
+			c.network.translateNotification(message)
+		}
+	}
+}
+
+// translateNotification gives a notification the process ID by which its sender knows itself.
+func (n *Network) translateNotification(message []byte) {
+	const idSize = 4
+	for _, l := range n.resumed {
+		shown, real := l.sessionKeys()
+		if message[0] == 'A' && len(real) >= idSize && bytes.HasPrefix(message[postgresHeader:], real[:idSize]) {
+			copy(message[postgresHeader:], shown[:idSize])
+			return
+		}
 	}
 }
 

@@ -209,7 +209,7 @@ func TestSocketCallsWorkAsWithoutHoldfast(t *testing.T) {
 func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 	local := listenPacket(t, "unixgram", "@holdfast-test-metrics-"+strconv.Itoa(os.Getpid()))
 	for _, c := range []struct{ call, server, reason string }{
-		{"listen", "POSTGRES", "LISTEN is not supported"},
+		{"listen", "POSTGRES", "LISTEN inside a function is not supported"},
 		{"postgres_tls", "POSTGRES", "TLS is not supported"},
 		{"redis_tls", "", "it uses TLS"},
 		{"load_data", "MYSQL", "LOAD DATA LOCAL is not supported"},

@@ -86,3 +86,34 @@ holder.execute('SELECT pg_advisory_lock(7)')`
 		})
 	}
 }
+
+func TestNotificationsArriveAtTheirCommit(t *testing.T) {
+	const source = withPsycopg + `
+def receive(seconds):
+ for n in db.notifies(timeout=seconds): print(n.payload, round(time.monotonic() - began), n.pid == db.info.backend_pid)
+began = time.monotonic()
+if WORKER == '1':
+ query('LISTEN jobs')
+ receive(5)
+ query('BEGIN')
+ receive(2)
+ query('COMMIT')
+ query("NOTIFY jobs, 'own'")
+ receive(1)
+else:
+ for text in ['BEGIN', "NOTIFY jobs, 'committed'", 'COMMIT', "NOTIFY jobs, 'plain'", 'SELECT 1', "NOTIFY jobs, 'held'"]:
+  time.sleep(1)
+  query(text)`
+	database := storetest.Postgres(t)
+	t.Setenv("DATABASE", database)
+	a := build(t, Options{Command: script(source), Real: []string{database}})
+	fresh := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1, Fresh: true})
+	for _, line := range []string{"committed 3 False", "plain 4 False", "held 7 False", "own 7 True"} {
+		if !hasOutput(fresh, line) {
+			t.Errorf("want %q:\n%s", line, events(fresh))
+		}
+	}
+	for range 3 {
+		wantSameTrace(t, fresh, run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}))
+	}
+}

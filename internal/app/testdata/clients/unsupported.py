@@ -10,7 +10,7 @@ from report import login, server
 def listen() -> None:
     import psycopg
     db = psycopg.connect(os.environ["POSTGRES"], autocommit=True)
-    db.execute("LISTEN jobs")
+    db.execute("DO $$BEGIN LISTEN jobs; NOTIFY jobs; END$$")
     next(db.notifies())
 
 

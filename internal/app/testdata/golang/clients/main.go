@@ -79,7 +79,7 @@ func query() {
 
 func listen() {
 	conn := must(pgx.Connect(ctx, os.ExpandEnv("$POSTGRES")))
-	must(conn.Exec(ctx, "LISTEN changes"))
+	must(conn.Exec(ctx, "DO $$BEGIN LISTEN changes; NOTIFY changes; END$$"))
 	must(conn.Exec(ctx, "SELECT 1"))
 }
 
