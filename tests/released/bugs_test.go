@@ -99,6 +99,13 @@ var bugs = []bug{
 		plan: "0s/5m0s", cause: causes.Race,
 	},
 	{
+		name: "bottleneck", software: "Bottleneck 2.19.5", report: github + "SGrondin/bottleneck/issues/118",
+		what: "A limiter loads its scripts only once, so all its calls fail after Redis has restarted",
+		npm:  "bottleneck@2.19.5 redis@2.8.0", onRealServer: true,
+		args: []string{"--workers", "2", "--once", `sent invoice \S+`, "--", "node", "job.js"},
+		plan: "0s/57s/w1/restart/8/0s", cause: "script-not-reloaded",
+	},
+	{
 		name: "node-redlock", software: "node-redlock 5.0.0-beta.2", onRealServer: true,
 		report:   github + "mike-marcacci/node-redlock/issues/296",
 		what:     "After many retries, `acquire` returns a lock whose `expiration` has passed",

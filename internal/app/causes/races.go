@@ -88,7 +88,8 @@ func lockName(h *facts.Hold) string { return format.OnServer(h.Server, h.Key.Str
 func updateUnderDifferentLocks(f *facts.Facts) *Evidence {
 	for _, uses := range f.Data() {
 		for _, h := range f.Holds {
-			if x, other := lostUpdate(f, h, uses); other != nil && useSameData(f, h, other, uses) {
+			x, other := lostUpdate(f, h, uses)
+			if other != nil && useSameData(f, h, other, uses) && mayRepeatWork(f, h.Worker, other.Worker) {
 				evidence := at(x.Write.Event,
 					"w%d read and wrote the data while it held %s. In between, w%d wrote it while it held %s.",
 					h.Worker, lockName(h), other.Worker, lockName(other))
@@ -98,6 +99,15 @@ func updateUnderDifferentLocks(f *facts.Facts) *Evidence {
 		}
 	}
 	return nil
+}
+
+// mayRepeatWork reports whether a race of two workers can explain the text that was printed twice, if there is any.
+// It cannot if one of them has printed neither line.
+func mayRepeatWork(f *facts.Facts, a, b int) bool {
+	prints := func(worker int) bool {
+		return f.Any(func(e *trace.Event) bool { return e.Worker == worker && e.Got(trace.Duplicate) })
+	}
+	return !f.PrintedTwice() || (prints(a) && prints(b))
 }
 
 // lostUpdate returns a holder's read and write with the write of another lock's holder in between, and that other
