@@ -2,7 +2,7 @@ package backend
 
 import "encoding/binary"
 
-// websocketFramer follows a WebSocket (RFC 6455). Nothing in that protocol says whether a message has a
+// websocketFramer follows a WebSocket (RFC 6455). That protocol does not specify whether a message has a
 // reply, so every reply is optional, and takes as long as [optionalTimeout] to rule out. A client
 // that only reports events would make each run slow, so the framer stops waiting for such a client.
 type websocketFramer struct {
