@@ -96,7 +96,7 @@ func workInterrupted(f *facts.Facts) *Evidence {
 	for i := 0; i <= fault.Event; i++ {
 		e := &f.Events[i]
 		isWork := (e.IsRequest() && f.IsWork(i) && !unrelated[i]) || f.NeedsLock(i)
-		if isWork && !e.IsStartup() && f.Suffered(e.Worker, ^trace.Delayed) {
+		if isWork && !e.IsStartup() && f.WasInterrupted(e.Worker) {
 			return at(fault.Event, "w%d had begun its work before the fault.", e.Worker)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // unexplainedAfterFault applies if a fault did more than delay a worker. It leaves one case to be reported
 // as a race: two workers hold the same key on different servers, as after a fallback to another server.
 func unexplainedAfterFault(f *facts.Facts) *Evidence {
-	if a, _ := overlappingHolds(f, true); a != nil || !f.Had(^trace.Delayed) {
+	onlyDelayed := !f.Had(^trace.Delayed) && f.Timeout() == 0
+	if a, _ := overlappingHolds(f, true); a != nil || onlyDelayed {
 		return nil
 	}
 	return withConflict(f, f.LastFault().Event, describeExclusion(f))

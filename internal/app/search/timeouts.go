@@ -16,30 +16,10 @@ import (
 type timeouts map[trace.Kind]time.Duration
 
 func (known timeouts) learn(t *trace.Trace) {
-	if timeout := timeoutOf(t); timeout > 0 {
+	if timeout := t.Timeout(); timeout > 0 {
 		kind := t.Events[t.LastFault().Event].Kind
 		known[kind] = min(timeout, cmp.Or(known[kind], trace.Forever))
 	}
-}
-
-// timeoutOf returns after how long a worker stopped waiting for a slow reply, or 0.
-func timeoutOf(t *trace.Trace) time.Duration {
-	fault := t.LastFault()
-	if !fault.Is(trace.SlowReply) || t.Shared {
-		return 0
-	}
-	call := &t.Events[fault.Event]
-	end := min(t.Exit(call.Worker).At, cmp.Or(t.HungUp, trace.Forever))
-	for i := fault.Event + 1; i < len(t.Events); i++ {
-		e := &t.Events[i]
-		if givesUp := e.Kind == trace.Response || e.Got(trace.Exception); givesUp && e.Worker == call.Worker {
-			end = min(end, e.At)
-		}
-	}
-	if waited := end - call.At; waited > 2*trace.BriefPause && waited < fault.For {
-		return waited
-	}
-	return 0
 }
 
 // timeoutPlans returns plans with pauses that end just before the client's timeout for the request.

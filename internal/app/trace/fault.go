@@ -75,6 +75,32 @@ func (t *Trace) Suffered(worker int, effects Effect) bool {
 	return slices.ContainsFunc(t.Faults, func(f Fault) bool { return f.Worker == worker && f.Is(effects) })
 }
 
+// Timeout returns after how long a worker stopped waiting for a slow reply, or 0.
+func (t *Trace) Timeout() time.Duration {
+	fault := t.LastFault()
+	if !fault.Is(SlowReply) || t.Shared {
+		return 0
+	}
+	call := &t.Events[fault.Event]
+	end := min(t.Exit(call.Worker).At, cmp.Or(t.HungUp, Forever))
+	for i := fault.Event + 1; i < len(t.Events); i++ {
+		e := &t.Events[i]
+		if givesUp := e.Kind == Response || e.Got(Exception); givesUp && e.Worker == call.Worker {
+			end = min(end, e.At)
+		}
+	}
+	if waited := end - call.At; waited > 2*BriefPause && waited < fault.For {
+		return waited
+	}
+	return 0
+}
+
+// WasInterrupted reports whether a fault has cost a worker more than time. A slow reply that the worker stops waiting
+// for is as good as lost.
+func (t *Trace) WasInterrupted(worker int) bool {
+	return t.Suffered(worker, ^Delayed) || (t.LastFault().Worker == worker && t.Timeout() > 0)
+}
+
 // HadPair reports whether two faults have struck. A wrong clock does not count.
 func (t *Trace) HadPair() bool { return len(t.Faults) > 1 && !t.Had(ClockAhead) }
 
