@@ -41,6 +41,8 @@ type purpose struct {
 	// target is a [code], a [retry] or a [pair].
 	target any
 	round  round
+	// firstReturns is true if the first fault is a delay. That worker comes back, and may repair the damage.
+	firstReturns bool
 	// hasNewcomer is true if a worker starts after the second fault. Such a plan can show more
 	// than a plan in which all workers have started.
 	hasNewcomer bool
@@ -129,8 +131,10 @@ func (c *secondFaults) add(to *[]plan.Plan, target any, p point, rounds []round)
 		if !ok {
 			continue
 		}
-		this := purpose{target, r, slices.Max(second.Starts) > p.request().At-p.lead()}
-		if c.tried[this] || c.tried[purpose{target, r, true}] || c.planned[second.String()] {
+		best := purpose{target: target, round: r, firstReturns: firstReturns(second), hasNewcomer: true}
+		this := best
+		this.hasNewcomer = slices.Max(second.Starts) > p.request().At-p.lead()
+		if c.tried[this] || c.tried[best] || c.planned[second.String()] {
 			continue
 		}
 		c.tried[this] = true
@@ -138,6 +142,8 @@ func (c *secondFaults) add(to *[]plan.Plan, target any, p point, rounds []round)
 		*to = append(*to, second)
 	}
 }
+
+func firstReturns(p plan.Plan) bool { return p.Faults[0].Kind.Delays() }
 
 // secondPlan adds a second fault to the plan of a point. Workers that have not started by then are timed to
 // arrive at that fault, or after the lease. It returns false if the fault is impossible, or if no worker is
@@ -176,7 +182,8 @@ func (n *planner) secondPlan(r round, p point) (_ plan.Plan, ok bool) {
 
 // injectInRecovery runs the second faults in code that only a fault reaches.
 func (s *state) injectInRecovery() error {
-	plans := s.second.recovery
+	firstIsGone := func(p plan.Plan) bool { return !firstReturns(p) }
+	plans := slices.Concat(filter(s.second.recovery, firstIsGone), filter(s.second.recovery, firstReturns))
 	if excess := len(plans) - maxRecoveryRuns; excess > 0 && !s.second.anywhere {
 		s.omit(MoreSecondFaults, excess)
 		plans = plans[:maxRecoveryRuns]
