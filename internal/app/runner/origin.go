@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -75,7 +76,8 @@ func (a *App) prepare(p plan.Plan, s *Setting) {
 	}
 	prepare(a.Setup, 0, 0)
 	prepare(a.Check, 0, 0)
-	for i, start := range p.Starts {
+	probes, _ := probeTimes(p, s)
+	for i, start := range slices.Concat(p.Starts, probes) {
 		prepare(a.Worker, i+1, s.Shift+start.Truncate(time.Microsecond))
 	}
 }

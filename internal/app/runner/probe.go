@@ -23,14 +23,21 @@ func (r *run) probe(start, duration time.Duration, like int) {
 	_ = r.serve([]*Client{c}, alone)               // the trace shows that a replica did not get to its request
 }
 
-// probeRecovery runs the probes of [plan.Plan.Probe]. Each has the time to wait for a lease, and then for as long as
-// a program may watch a lock before it takes it for abandoned.
-func (r *run) probeRecovery() {
-	duration := r.setting.Duration + min(r.setting.Locks.Lease(), plan.MaxDelay) + plan.MaxDelay
-	starts := []time.Duration{r.plan.Probe, r.plan.Probe + duration + plan.ProbeInterval}
-	if r.Experiment.BriefProbe {
-		starts, duration = starts[:1], r.setting.Duration
+// probeTimes returns when the probes of [plan.Plan.Probe] start, and how long they run. Each has the time to wait for
+// a lease, and then for as long as a program may watch a lock before it takes it for abandoned.
+func probeTimes(p plan.Plan, s *Setting) (starts []time.Duration, duration time.Duration) {
+	switch {
+	case p.Probe == 0:
+		return nil, 0
+	case s.Experiment.BriefProbe:
+		return []time.Duration{p.Probe}, s.Duration
 	}
+	duration = s.Duration + min(s.Locks.Lease(), plan.MaxDelay) + plan.MaxDelay
+	return []time.Duration{p.Probe, p.Probe + duration + plan.ProbeInterval}, duration
+}
+
+func (r *run) probeRecovery() {
+	starts, duration := probeTimes(r.plan, r.setting)
 	for _, start := range starts {
 		r.refill(start - commandTimeout)
 		r.probe(start, duration, 1)
