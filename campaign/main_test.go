@@ -36,12 +36,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	code := m.Run()
-	if err := storetest.Stop(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		code = 1
-	}
-	os.Exit(code)
+	storetest.Main(m)
 }
 
 // serveBadly passes jobs on to Serve, and misbehaves at the job with badSeed.

@@ -198,7 +198,7 @@ func TestWhatCannotBeTestedIsNoPass(t *testing.T) {
 		"no such check":     {python("pass", "--check", "./missing"), failed, inconclusive, notRun},
 		"the check fails":   {python("pass", "--check", "python3 -c '"+imports+"'"), failed, inconclusive, noModule},
 		"the setup fails":   {[]string{"--setup", "exit 3", "--check", "true", "--", "true"}, failed, inconclusive, ""},
-		"an unnamed server": {python(connects, "--check", "true"), unknown, inconclusive, "127.0.0.1:9"},
+		"an unnamed server": {python(connects, "--check", "true"), unknown, search.NoLock, "127.0.0.1:9"},
 		"no invariant":      {[]string{"--fenced", "--", "true"}, exitUsage, "", "--check"},
 		"a bad expression":  {[]string{"--once", "(", "--", "true"}, exitUsage, "", "--once"},
 		"a quoted command":  {[]string{"--once", "x", "--", "python3 worker.py"}, exitUsage, "", ""},

@@ -114,7 +114,7 @@ func TestSecretsOfAnApplicationReachNoOutput(t *testing.T) {
 import base64, urllib.parse
 token = os.environ["API_TOKEN"]
 if r.set("lock:" + token, os.environ["HOLDFAST_WORKER"], nx=True, px=5000):
-    connect().execute("SELECT 'Zq7literal', 'Zq7' || 'row'")
+    connect().execute("SELECT 'Zq" "7literal', 'Zq' || '7row'")  # the page shows this line, but not its values
     r.hset("user", "password", "Zq7field")
     r.hgetall("user")
     r.set("json", '{"token": "Zq7json"}')

@@ -25,11 +25,6 @@ import (
 )
 
 func TestTheFixFixesCostlyPrograms(t *testing.T) {
-	t.Cleanup(func() {
-		if err := storetest.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
 	for _, a := range adviceTable {
 		if a.isQuick() || a.incident != "" {
 			continue

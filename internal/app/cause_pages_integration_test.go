@@ -2,19 +2,10 @@
 
 package app_test
 
-import (
-	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
-)
+import "testing"
 
 // TestCausePagesWithServers checks the manual's pages whose example needs a server or Python.
 func TestCausePagesWithServers(t *testing.T) {
-	t.Cleanup(func() {
-		if err := storetest.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
 	for _, a := range pageExamples() {
 		if a.work != nil {
 			continue

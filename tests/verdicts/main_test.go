@@ -37,12 +37,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(commandVariable) != "" {
 		cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main()
 	}
-	code := m.Run()
-	if err := storetest.Stop(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		code = 1
-	}
-	os.Exit(code)
+	storetest.Main(m)
 }
 
 // table is the corpus.

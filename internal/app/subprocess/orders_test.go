@@ -108,17 +108,18 @@ func TestSIGTERMJustBeforeARenewal(t *testing.T) {
 	const worker = `
 import signal
 stopping = []
+extend = "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('pexpire', KEYS[1], 5000)"
 signal.signal(signal.SIGTERM, lambda *_: stopping.append(time.time()))
 if acquire() and not call('GET', 'done'):
  began = time.time()
  time.sleep(3)
  if stopping and stopping[0] < began + 1: raise SystemExit
- if not stopping: call('PEXPIRE', 'lock', 5000)
+ if not stopping and call('EVAL', extend, 1, 'lock', WORKER) != '1': raise SystemExit
  time.sleep(3)
  call('SET', 'done', 1)
  print('sent')
 release()`
-	keepsRenewing := strings.Replace(worker, "if not stopping: ", "", 1)
+	keepsRenewing := strings.Replace(worker, "not stopping and ", "", 1)
 	runCases(t, map[string]searchCase{
 		"broken": {
 			worker: worker, once: "sent", code: judge.ExitViolation,

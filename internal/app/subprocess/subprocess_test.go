@@ -5,7 +5,6 @@ package subprocess
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,14 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
 
-func TestMain(m *testing.M) {
-	code := m.Run()
-	if err := storetest.Stop(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		code = 1
-	}
-	os.Exit(code)
-}
+func TestMain(m *testing.M) { storetest.Main(m) }
 
 // testPrograms is absolute, because tests change the directory.
 var testPrograms, _ = filepath.Abs("../testdata/programs")

@@ -5,6 +5,7 @@ package storetest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"os"
@@ -61,6 +62,16 @@ func Stop() error {
 	}
 	stops = nil
 	return errors.Join(errs...)
+}
+
+// Main runs the tests, stops the servers, and exits.
+func Main(m *testing.M) {
+	code := m.Run()
+	if err := Stop(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
 }
 
 // Postgres returns the URL of the PostgreSQL server.
