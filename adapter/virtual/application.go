@@ -11,9 +11,11 @@ type Application struct {
 	// StopAt, if not 0, stops the program where it can become an original: at [FirstSharing], or
 	// at an earlier point, such as the one that a [TooLateError] names. See [Process.Original].
 	StopAt int
-	// Service is true for a server that is copied with all of its processes and connections. For it,
-	// [FirstSharing] is where it first uses a data file or shared memory, or [Process.EndStartup].
+	// Service is true for a server, whose startup lasts until [Process.EndStartup]. For it, [FirstSharing] is
+	// there, or where it first uses a data file or shared memory.
 	Service bool
+	// Checkpoints, if not nil, lets the run add checkpoints to [Program.From], and use those of earlier runs.
+	Checkpoints *Checkpoints
 	// Stopped, if not nil, is called when the program has stopped at StopAt.
 	Stopped func()
 	// Listening, if not nil, is called when the program begins to listen on a TCP port.
@@ -35,11 +37,52 @@ type Application struct {
 	_ struct{} // named fields only
 }
 
+// Checkpoints connects a run to the checkpoints that follow an [Original]. Each function may be nil. If the run gets
+// other input than the checkpoint that it heads for, it ends with a [TooLateError], and must be repeated.
+type Checkpoints struct {
+	// Run is a comparable value that only a run and its repetitions have. It must not be nil.
+	Run any
+	// Disturbed reports whether the run has left the course that other runs share, as after a fault.
+	Disturbed func() bool
+	// Save returns the state of the program's own files, and Restore puts it back. Restore gets nil for a new start.
+	Save    func() (any, error)
+	Restore func(saved any) error
+	// Copied is called if the run uses a checkpoint.
+	Copied func()
+	// Repeats receives the reason why runs repeat a part of the startup.
+	Repeats func(reason string)
+
+	_ struct{} // named fields only
+}
+
+// withDefaults returns a copy in which no function is nil. The receiver may be nil.
+func (c *Checkpoints) withDefaults() (filled Checkpoints) {
+	if c != nil {
+		filled = *c
+	}
+	if filled.Disturbed == nil {
+		filled.Disturbed = func() bool { return false }
+	}
+	if filled.Save == nil {
+		filled.Save = func() (any, error) { return nil, nil }
+	}
+	if filled.Restore == nil {
+		filled.Restore = func(any) error { return nil }
+	}
+	if filled.Copied == nil {
+		filled.Copied = func() {}
+	}
+	if filled.Repeats == nil {
+		filled.Repeats = func(string) {}
+	}
+	return filled
+}
+
 // FirstSharing is where a program first uses a connection, a data file or shared memory.
 const FirstSharing = -1
 
-// TooLateError means that a copy has to be made at an earlier Point: a program that is no service
-// had several processes at [FirstSharing], or a service got other replies than its original.
+// TooLateError means that a copy has to be made at an earlier Point: a program that is no service had
+// processes at [FirstSharing] that cannot be copied, or a run got other replies than its original.
 type TooLateError struct{ Point int }
 
 func (*TooLateError) Error() string { return "the program must be copied at an earlier point" }

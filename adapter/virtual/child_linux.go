@@ -25,6 +25,9 @@ type child struct {
 	untie func()
 }
 
+// noChild stands for the process of an application that is being replayed.
+var noChild = child{control: -1, in: -1, out: -1, errs: -1}
+
 // socketCount is the number of socket pairs per child.
 const socketCount = libraryLines
 

@@ -15,6 +15,8 @@ const maxRequest = 256 << 20
 
 // conn joins a socket of the program to a simulated connection.
 type conn struct {
+	// id is the same in each replay of a startup.
+	id   int
 	fd   int
 	addr string
 	// filler is the number of bytes that keep the socket unwritable until the connection is established.
@@ -32,7 +34,7 @@ type conn struct {
 
 	// earlier is the record of this connection in the startup that is replayed, or nil.
 	earlier *connRecord
-	record  connRecord
+	record  *connRecord
 
 	// Guarded by the mutex of the Process.
 	far net.Conn // nil until the connection is established
@@ -52,7 +54,10 @@ func (p *Process) connect(q question, fd int) {
 	addr := fmt.Sprintf("%d.%d.%d.%d:%d", host>>24&255, host>>16&255, host>>8&255, host&255, q.a&0xffff)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.conns = append(p.conns, &conn{fd: fd, addr: addr, filler: int(int32(q.b)), number: q.b >> 32})
+	p.lastID++
+	p.conns = append(p.conns, &conn{
+		id: p.lastID, fd: fd, addr: addr, filler: int(int32(q.b)), number: q.b >> 32, record: &connRecord{},
+	})
 }
 
 // dial connects after a delay, and then reads until the connection ends. Distinct delays fix the

@@ -18,11 +18,12 @@ type family struct {
 	signals []syscall.Signal // for the first process; guarded by the mutex of the Process
 	inherited
 	// touches counts the points at which a copy could start.
-	touches      int
+	touches int
+	// lastAlone is the latest of those at which the application had one process.
+	lastAlone    int
 	fileLocation string
 	files        []fileRequest
 	partialErr   []byte
-	bypassed     bool
 }
 
 // inherited is the state that a copy takes over from its original.
@@ -31,6 +32,18 @@ type inherited struct {
 	images         int64
 	ephemeralPorts int64
 	names, sockets []string
+	// lastID is that of the newest connection or port.
+	lastID int
+	// turns counts the turns since all processes last waited.
+	turns int
+	// formerPIDs are the process IDs of the first process's originals.
+	formerPIDs          []int
+	bypassed, readClock bool
+}
+
+func (i inherited) clone() inherited {
+	i.names, i.sockets, i.formerPIDs = slices.Clone(i.names), slices.Clone(i.sockets), slices.Clone(i.formerPIDs)
+	return i
 }
 
 // fileRequest has the arguments of [Application.File].
@@ -39,66 +52,90 @@ type fileRequest struct {
 	path, location string
 }
 
-// startFamily prepares the first process. A copy has its connection; a new process makes one.
-func (p *Process) startFamily() {
-	_ = syscall.Shutdown(p.in, syscall.SHUT_WR)
-	first := &member{pid: p.pid, id: p.pid, channel: p.control, untie: func() {}}
-	if p.members == nil { // the copy of a service has them
-		p.members, p.control = []*member{first}, -1
+// startFamily starts an application, unless that is to be replayed.
+func (p *Process) startFamily() error {
+	p.options = p.Application.Checkpoints.withDefaults()
+	from := p.From
+	switch {
+	case from == nil:
+		return p.spawnFamily()
+	case from.spent:
+		return errGone
+	case from.unfrozen != nil:
+		from.spent, p.inherited = true, from.unfrozen.inherited
+		p.attachTree(from.unfrozen.child, from.unfrozen.members)
+	default:
+		p.child, p.standIn = noChild, &from.start
 	}
-	if p.From == nil {
-		first.disconnect()
-		return
+	p.partialOut, p.partialErr = slices.Clone(from.partialOut), slices.Clone(from.partialErr)
+	return nil
+}
+
+// spawnFamily starts the first process, which connects by itself.
+func (p *Process) spawnFamily() error {
+	files, err := library()
+	if err != nil {
+		return err
 	}
-	first.id = p.From.child.pid
-	p.inherited = p.From.inherited
-	p.names, p.sockets = slices.Clone(p.names), slices.Clone(p.sockets)
-	p.partialOut, p.partialErr = slices.Clone(p.From.partialOut), slices.Clone(p.From.partialErr)
+	first, err := startChild(func(far [socketCount]int) (int, error) { return p.spawn(files, far) })
+	if err != nil {
+		return err
+	}
+	_ = syscall.Close(first.control)
+	first.control = -1
+	p.attachTree(first, []*member{{pid: first.pid, id: first.pid, channel: -1, untie: func() {}}})
+	return nil
 }
 
 // supervise runs an application until all of its processes have exited, or it is closed or kept.
 func (p *Process) supervise() error {
-	w := watchdog{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
 	if p.Application.Service { // a replay begins at once, and its callbacks may need what Start returns
 		time.Sleep(time.Nanosecond)
 	}
-	await := p.await
-	if p.isRecording() {
-		await = p.recordWait
-	}
-	if p.replayed != nil {
-		until, err := p.replayStartup()
-		if err == nil {
-			err = await(until)
-		}
-		if err != nil || p.ctx.Err() != nil {
+	if p.standIn != nil {
+		if err := p.replay(); err != nil || p.ctx.Err() != nil {
 			return err
 		}
+	} else if p.stopsWhenReady() {
+		p.recording = &recording{base: &checkpoint{}, next: step{input: p.inputDigest()}}
 	}
+	w := watchdog{stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
 	for {
-		// One process may unblock any other, so repeat until all are idle.
-		for i, idle := 0, 0; idle < len(p.members); i++ {
-			m := p.members[i%len(p.members)]
-			ran, err := p.turn(m, &w)
-			if err != nil || p.kept || p.ctx.Err() != nil {
-				return err
-			}
-			idle++
-			if ran {
-				idle = 0
-			}
-			if ran && m.waiting && len(m.signals) == 0 {
-				idle = 1
-			}
+		if err := p.settle(&w); err != nil || p.kept || p.ctx.Err() != nil {
+			return err
 		}
 		if len(p.members) == 0 {
 			return p.exited()
+		}
+		await := p.await
+		if p.recording != nil {
+			await = p.awaitRecorded
 		}
 		first := slices.MinFunc(p.members, func(a, b *member) int { return cmp.Compare(a.until, b.until) })
 		if err := await(first.until); err != nil || p.kept || p.ctx.Err() != nil {
 			return err
 		}
 	}
+}
+
+// settle gives turns until all processes are idle, because one may unblock any other.
+func (p *Process) settle(w *watchdog) error {
+	for idle := 0; idle < len(p.members); p.turns++ {
+		m := p.members[p.turns%len(p.members)]
+		ran, err := p.turn(m, w)
+		if err != nil || p.kept || p.ctx.Err() != nil {
+			return err
+		}
+		idle++
+		if ran {
+			idle = 0
+		}
+		if ran && m.waiting && len(m.signals) == 0 {
+			idle = 1
+		}
+	}
+	p.turns = 0
+	return nil
 }
 
 func (p *Process) exited() error {
@@ -185,14 +222,20 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.members = append(p.members, &member{pid: int(q.a), id: int(q.a), parent: m.id, channel: -1, untie: proc.TieProcess(int(q.a))})
 		p.mu.Unlock()
 	case questionListens:
-		p.listen(port{fd: fd, port: int(q.a), number: q.b})
+		p.lastID++
+		p.listen(port{id: p.lastID, fd: fd, port: int(q.a), number: q.b})
+	case questionWillShare:
+		p.record(func(r *recording) { r.willShare = true })
 	case questionUsesData:
-		p.usesData = true
+		p.record(func(r *recording) { r.usesData = true })
+	case questionReadsClock:
+		p.readClock = true
 	case questionExiting:
 		m.exiting = true
 	case questionGoRun:
 		return p.goRun(m)
 	case questionExamined:
+		p.record(func(r *recording) { r.next.examined = true })
 		if p.Application.Examined != nil {
 			p.Application.Examined()
 		}
@@ -227,6 +270,7 @@ func (p *Process) serveText(m *member, q question) error {
 		if slices.Contains(p.sockets, text) {
 			value = 1
 		} else {
+			p.record(func(r *recording) { r.next.refused = append(r.next.refused, text) })
 			p.Application.Refused(text)
 		}
 	case questionHostName:
@@ -263,47 +307,6 @@ func (p *Process) setLocation(number int64, text string) {
 			return
 		}
 	}
-}
-
-// touch counts the points at which a copy could start, and stops the program at the one wanted.
-func (p *Process) touch(m *member, sharing bool) error {
-	alone, wanted := len(p.members) == 1 && m.pid == p.pid, p.Application.StopAt
-	if alone {
-		p.touches++
-	}
-	switch {
-	case alone && (p.touches == wanted || sharing && wanted == FirstSharing):
-		p.kept = true
-		_, err := p.flush()
-		return err
-	case sharing && wanted != 0:
-		return &TooLateError{p.touches}
-	}
-	return child{control: m.channel}.answer(answer{now: p.now(), ahead: p.ahead()})
-}
-
-// Original returns a program with [Application.StopAt] as an original, once it has stopped.
-func (p *Process) Original() (*Original, error) {
-	<-p.done
-	if !p.kept {
-		return nil, cmp.Or(p.failure, errGone)
-	}
-	o := &Original{child: p.child, inherited: p.inherited}
-	var err error
-	if p.Application.Service {
-		o.service = &frozenService{members: p.members, steps: p.steps}
-		err = o.freezeService()
-	} else {
-		o.Point = p.touches
-		o.partialOut, o.partialErr = p.partialOut, p.partialErr
-		o.child.control = p.members[0].channel
-		o.Obstacle, err = freeze(o.child.control)
-	}
-	if err != nil {
-		o.Close()
-		return nil, err
-	}
-	return o, nil
 }
 
 // reportFiles passes on the accesses to data files since the last wait.

@@ -96,6 +96,11 @@ func state(pid int) byte {
 	return stat.State
 }
 
+func hasExited(pid int) bool {
+	s := state(pid)
+	return s == 'Z' || s == 0
+}
+
 // exitedNormally reports whether an unreaped process exited rather than being killed by a signal.
 func exitedNormally(pid int) bool {
 	stat, err := proc.TaskOf(pid).Stat()

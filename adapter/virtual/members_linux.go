@@ -39,22 +39,30 @@ func (p *Process) Signal(s syscall.Signal) {
 }
 
 // Catches reports whether an application's first process has a handler for a signal.
-func (p *Process) Catches(s syscall.Signal) bool { return catches(p.pid, s) }
+func (p *Process) Catches(s syscall.Signal) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.standIn != nil {
+		return p.standIn.caught>>(s-1)&1 != 0
+	}
+	return catches(p.pid, s)
+}
 
-func catches(pid int, s syscall.Signal) bool {
+func catches(pid int, s syscall.Signal) bool { return caughtSignals(pid)>>(s-1)&1 != 0 }
+
+func caughtSignals(pid int) (caught uint64) {
 	status, _ := proc.TaskOf(pid).Read("status") // empty if it has exited
 	_, rest, _ := strings.Cut(string(status), "SigCgt:")
-	var caught uint64
 	_, _ = fmt.Sscanf(rest, "%x", &caught)
-	return caught>>(s-1)&1 != 0
+	return caught
 }
 
 // ProcessIDs returns the IDs by which an application's running processes know themselves.
 func (p *Process) ProcessIDs() (ids []int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.replayedIDs != nil {
-		return p.replayedIDs
+	if p.standIn != nil {
+		return p.standIn.ids
 	}
 	for _, m := range p.members {
 		ids = append(ids, m.id)
@@ -64,8 +72,8 @@ func (p *Process) ProcessIDs() (ids []int) {
 
 // signalMembers implements kill(2) within the application, and returns the number of receivers.
 func (p *Process) signalMembers(sender *member, to int, s syscall.Signal) (n int64) {
-	if p.From != nil && max(to, -to) == p.From.child.pid {
-		to = to / p.From.child.pid * p.pid
+	if id := max(to, -to); slices.Contains(p.formerPIDs, id) {
+		to = to / id * p.pid
 	}
 	if to == 0 {
 		group, _ := syscall.Getpgid(sender.pid)
@@ -179,5 +187,9 @@ func releaseMembers(members []*member) {
 	for _, m := range members {
 		m.disconnect()
 		reapOrphan(m.pid)
+		// A copy is the child of its original. Until it has exited, it may hold the lock of a file.
+		for m.id != m.pid && !hasExited(m.pid) {
+			_ = syscall.Nanosleep(&syscall.Timespec{Nsec: int64(200 * time.Microsecond)}, nil)
+		}
 	}
 }

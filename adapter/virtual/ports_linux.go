@@ -12,7 +12,9 @@ import (
 // port is a TCP socket on which an application listens; see library/listen.c.
 type port struct {
 	fd, port int
-	number   int64 // as that of a conn
+	// id and number are like those of a conn.
+	id     int
+	number int64
 }
 
 // incoming is a connection that the application has not been offered yet.

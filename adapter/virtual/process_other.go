@@ -45,9 +45,13 @@ func (*Process) ProcessIDs() []int { return nil }
 
 // Original is a started program that is suspended. There is none on this platform.
 type Original struct {
-	Obstacle string
-	Point    int
+	Obstacle  string
+	Point     int
+	ReadClock bool
 }
+
+// Unstarted returns an original that no run can use.
+func Unstarted() *Original { return &Original{} }
 
 // Spent reports true.
 func (*Original) Spent() bool { return true }

@@ -31,15 +31,17 @@ const (
 
 // From library/application.h.
 const (
-	questionExiting  = 64 // EXITING
-	questionExamined = 65 // EXAMINED
-	questionListens  = 66 // LISTENS
-	questionNextPort = 67 // NEXT_PORT
-	questionUsesData = 68 // USES_DATA
-	questionBorrow   = 69 // BORROW
-	questionLend     = 70 // LEND
-	questionGoRun    = 71 // GO_RUN
-	questionBusyAt   = 72 // BUSY_AT
+	questionExiting    = 64 // EXITING
+	questionExamined   = 65 // EXAMINED
+	questionListens    = 66 // LISTENS
+	questionNextPort   = 67 // NEXT_PORT
+	questionUsesData   = 68 // USES_DATA
+	questionBorrow     = 69 // BORROW
+	questionLend       = 70 // LEND
+	questionGoRun      = 71 // GO_RUN
+	questionBusyAt     = 72 // BUSY_AT
+	questionReadsClock = 73 // READS_CLOCK
+	questionWillShare  = 74 // WILL_SHARE
 )
 
 // From library/turns.h.
@@ -47,6 +49,7 @@ const (
 	orderAgain = 1 // AGAIN
 	orderKeep  = 2 // KEEP
 	orderChild = 3 // CHILD
+	orderProbe = 4 // PROBE
 )
 
 // From library/turns.h.
@@ -81,6 +84,7 @@ const (
 	touchByFork    = 0 // BY_FORK
 	touchBySharing = 1 // BY_SHARING
 	touchByNetwork = 2 // BY_NETWORK
+	touchByMemory  = 3 // BY_MEMORY
 )
 
 // From library/application.h.

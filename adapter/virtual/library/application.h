@@ -7,7 +7,7 @@
 #pragma GCC visibility push(hidden)
 
 // The questions of this file. "go generate" copies the numbers to ../protocol_numbers.go.
-enum { EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT };
+enum { EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT, READS_CLOCK, WILL_SHARE };
 
 // application reports whether this process belongs to an application in virtual time.
 // service reports whether that application is a server that gets requests.
@@ -32,8 +32,12 @@ int64_t ask_text(int64_t what, int64_t a, const char *text);
 
 // touch is called before the process first uses something that it shares with others. Up to
 // there, all runs are the same, and can start from a copy.
-enum touch { BY_FORK, BY_SHARING, BY_NETWORK };
+enum touch { BY_FORK, BY_SHARING, BY_NETWORK, BY_MEMORY };
 void touch(enum touch);
+
+// ask_touch lets the simulator copy the process. Like any question it restarts the count of spins, unless
+// keeps_spins is set.
+void ask_touch(int is_sharing, int keeps_spins);
 
 // touch_clock is called before the process reads the time of day. A worker that starts late can be
 // a copy from there. Only the first read after file_opened was set counts, because loading files is
@@ -44,6 +48,9 @@ static inline void touch_clock(void) {}
 void touch_clock(void);
 #endif
 extern int file_opened;
+
+// note_clock tells the simulator that this process may remember the time of day.
+void note_clock(void);
 
 // locate has the runtime report the source line of a request on a connection (see connection_number),
 // or with -1 on a file.
@@ -113,13 +120,20 @@ int is_simulator(int fd);
 int original_id(void);
 void forget_original(void);
 
-// fork_service_copies returns in each copy of a service's process, which start_copy has
+// fork_tree_copies returns in each copy of an application's process, which start_copy has
 // connected to the simulator.
-void fork_service_copies(void), start_copy(int parent);
+void fork_tree_copies(void), start_copy(int parent);
 
 // borrow_descriptor returns what the simulator or an earlier process of the copy has made in the
 // place of a descriptor of the original, or a negative number.
 int borrow_descriptor(int64_t key);
+
+// unlinked_key is the key of a file without a name.
+int64_t unlinked_key(uint64_t inode);
+
+// list_memory reports whether renew_memory can give a copy shared memory of its own.
+int list_memory(void);
+void renew_memory(void);
 
 // receive_descriptor receives one that is sent with a single byte.
 long receive_descriptor(int from, int flags);

@@ -183,13 +183,13 @@ sem_t *sem_open(const char *name, int flags, ...) {
 	va_start(l, flags);
 	unsigned mode = va_arg(l, unsigned), value = va_arg(l, unsigned);
 	va_end(l);
-	touch(BY_SHARING);
+	touch(BY_MEMORY);
 	return real(name, flags, mode, value);
 }
 
 #define MMAP(name) \
 	void *name(void *at, size_t size, int access, int flags, int fd, off_t offset) { \
-		if (access & PROT_WRITE && flags & MAP_SHARED) touch(BY_SHARING); \
+		if (access & PROT_WRITE && flags & MAP_SHARED) touch(BY_MEMORY); \
 		return (void *)told(KERNEL(SYS_mmap, at, size, access, flags, fd, offset)); \
 	}
 MMAP(mmap)

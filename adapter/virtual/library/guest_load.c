@@ -172,6 +172,7 @@ void start_guest(char **argv) {
 	if (path) load_program(path);
 	else if (!find_go_program()) return;
 	if (!trap_calls()) unsupported(UNTRAPPED_CALLS);
+	note_clock(); // its vDSO reports no read
 	for (Elf64_auxv_t *entry = auxiliary_vector(argv); entry->a_type != AT_NULL; entry++) {
 		hide_machine(entry);
 		if (path) hide_host(entry);

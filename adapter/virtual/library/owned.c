@@ -18,7 +18,7 @@ static int exists(const char *path) { return !KERNEL(SYS_faccessat, AT_FDCWD, pa
 
 // Libraries create and remove a few on their way, so the entries of those are reused.
 void note_created(const char *path) {
-	if (!controlled() || overflowed || original_id() || strstr(path, "__pycache__")) return;
+	if (!controlled() || overflowed || strstr(path, "__pycache__")) return;
 	if (service() && is_private(path)) return; // the simulator restores those for each copy
 	for (int i = 0; i < MAX_CREATED; i++) {
 		if (exists(created[i])) continue;
@@ -70,7 +70,7 @@ static int is_owned(int fd) {
 	struct stat s = {0};
 	if (KERNEL(SYS_fstat, fd, &s) || !(S_ISREG(s.st_mode) || S_ISDIR(s.st_mode)) || is_random(fd)) return 0;
 	if (is_inherited(fd)) return 0;
-	if (service() && !s.st_nlink) return is_locked(fd); // each copy gets a new one
+	if (!s.st_nlink) return is_locked(fd); // each copy gets a new one
 	return (KERNEL(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY || is_locked(fd) || has_duplicate(fd, s.st_ino);
 }
 

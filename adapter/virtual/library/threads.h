@@ -6,7 +6,7 @@
 #pragma GCC visibility push(hidden)
 
 // What a thread that is parked is woken for.
-enum { PARKED, RUN, FREEZE, THAWING, SCHEDULE };
+enum { PARKED, RUN, FREEZE, THAWING, SCHEDULE, KEEP_FOR_OTHER };
 
 struct thread {
 	_Atomic int turn;  // a futex
@@ -45,8 +45,11 @@ void lend_turn(struct thread *);
 // freeze stops the calling thread for good. It returns in each copy that calls thaw.
 void freeze(void), thaw(struct thread *);
 
+// report_obstacle tells the simulator what stands in the way of copies, and reports whether anything does.
+int report_obstacle(int has_children);
+
 // keep makes this process an original. It returns in each of its copies, or here if none can
-// be made.
-void keep(void);
+// be made. keep_for_other is the main thread's part if another thread has called keep.
+void keep(int has_children), keep_for_other(void);
 
 #pragma GCC visibility pop

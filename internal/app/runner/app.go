@@ -133,4 +133,7 @@ type Setting struct {
 	// Calibration is what runs without faults have shown. An application with [App.Requests] is a
 	// service from its first run on, whatever the calibration's workload is.
 	trace.Calibration
+
+	// identity is set by [Client.RunID]. A run that is restarted keeps its setting.
+	identity *byte
 }

@@ -28,7 +28,7 @@ func (t *tap) Login() any {
 // Resume makes the connection's login look like an earlier login, which the copy of a program remembers.
 func (t *tap) Resume(login any) {
 	if r, ok := t.resumable(); ok {
-		r.Resume(login, t.client.Restart)
+		r.Resume(login, t.client.RestartAtOnce)
 	}
 }
 

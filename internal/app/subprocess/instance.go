@@ -11,7 +11,6 @@ import (
 type instance struct {
 	process *virtual.Process
 	dumps   *threadDumps
-	ready   func() // may be nil
 }
 
 func (i *instance) start(v virtual.Program) *instance {
@@ -25,8 +24,8 @@ func (i *instance) start(v virtual.Program) *instance {
 func (i *instance) Accept(port int, conn net.Conn) bool { return i.process.Accept(port, conn) }
 
 func (i *instance) Ready() {
-	if i.ready != nil && i.process != nil {
-		i.ready()
+	if i.process != nil {
+		i.process.EndStartup()
 	}
 }
 

@@ -31,6 +31,8 @@ type original struct {
 	lines  []line
 }
 
+func (o *original) isUsable() bool { return o.Original != nil && o.Obstacle == "" }
+
 func (o *original) close() {
 	if o.Original != nil {
 		o.Close()
@@ -82,7 +84,7 @@ func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 // originalFor returns the original of an actor that starts at begin, or nil.
 func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	origin, ok := c.OriginOf(c.Worker, begin.Add(c.ClockOffset()).Sub(p.began))
-	if o := p.originals[slotOf(c.Worker, origin)]; ok && o != nil && o.Original != nil && o.origin == origin {
+	if o := p.originals[slotOf(c.Worker, origin)]; ok && o != nil && o.isUsable() && o.origin == origin {
 		return o
 	}
 	return nil

@@ -20,7 +20,7 @@ import (
 )
 
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
-// gets a copy of it from just before it first uses a connection or a data file.
+// gets a copy of it from just before it first uses a connection or a data file, or from a later checkpoint.
 type Program struct {
 	args      []string
 	hooks     *Hooks
@@ -33,7 +33,7 @@ type Program struct {
 // New returns the actor of a command. It must be closed.
 func New(args []string, hooks *Hooks) *Program {
 	if len(args) == 3 && filepath.Base(args[0]) == "sh" && args[1] == "-c" && isSimple(args[2]) {
-		args = []string{args[0], "-c", "exec " + args[2]} // a copy is one process
+		args = []string{args[0], "-c", "exec " + args[2]} // so that signals reach the program
 	}
 	return &Program{args: withoutTsxLauncher(args), hooks: hooks, originals: map[slot]*original{}}
 }
@@ -119,7 +119,14 @@ func reportEnd(c *runner.Client, err error) {
 // attach returns the virtual program of an actor in a run, and its instance before the start.
 func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, *instance) {
 	v, i := p.describe(c.Worker, c.Setting, c.Locates()), &instance{}
-	v.Dial, v.Host.Step, v.Ended = c.Dial, c.Step, ended
+	v.Dial, v.Host.Step = c.Dial, c.Step
+	v.Ended = func(err error) {
+		if _, missesCheckpoint := errors.AsType[*virtual.TooLateError](err); missesCheckpoint {
+			c.RestartAtOnce()
+		} else {
+			ended(err)
+		}
+	}
 	v.Line = func(text string) {
 		if !isRuntimeNotice(text) {
 			c.Print(text)
@@ -156,8 +163,12 @@ func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 	begin := time.Now().Truncate(time.Microsecond)
 	if o := p.originalFor(c, begin); o != nil {
 		c.Copied(o.Point)
-		if begin.Add(c.ClockOffset()).After(p.began.Add(o.origin.Delay)) {
+		isLate := begin.Add(c.ClockOffset()).After(p.began.Add(o.origin.Delay))
+		if isLate && o.ReadClock {
 			c.Stale()
+		}
+		if !isLate && !c.IsOrdered() { // the steps to a later checkpoint must happen at their recorded times
+			v.Application.Checkpoints = &virtual.Checkpoints{Run: c.RunID(), Disturbed: c.Disturbed}
 		}
 		for _, l := range o.lines {
 			time.Sleep(time.Until(begin.Add(l.at)))

@@ -80,7 +80,7 @@ int exchange(int64_t what, int64_t deadline) {
 		send_question(what, deadline);
 		read_answer();
 		if (in.head.answer.order == KEEP) {
-			keep();
+			keep(0);
 			activity++;
 		}
 	} while (in.head.answer.order);

@@ -1,6 +1,6 @@
-// Copies of a service, which may have several processes. Each process is copied by its own
+// Copies of an application, which may have several processes. Each process is copied by its own
 // original, so the kernel knows neither that they share descriptors nor that one is the child of
-// another. The simulator restores both; ../service_copy_linux.go is the other end.
+// another. The simulator restores both; ../tree_linux.go is the other end.
 #include "sockets.h"
 #include <sched.h>
 #include <signal.h>
@@ -28,14 +28,14 @@ int borrow_descriptor(int64_t key) {
 	return receive_descriptor(simulator, 0);
 }
 
-void fork_service_copies(void) {
+void fork_tree_copies(void) {
 	uint64_t blocked = ~UINT64_C(0), before;
 	KERNEL(SYS_rt_sigprocmask, SIG_SETMASK, &blocked, &before, sizeof before);
 	int parent = getppid();
 	int64_t group; // of the copy's first process, or 0 if that is wanted
 	for (long copy = -1; copy;) {
 		if (KERNEL(SYS_recvfrom, simulator, &group, sizeof group, MSG_WAITALL) != sizeof group) KERNEL(SYS_exit_group, 0);
-		if (group && copy > 0) KERNEL(SYS_wait4, copy, 0, __WALL); // that of the previous run
+		while (KERNEL(SYS_wait4, -1, 0, __WCLONE | WNOHANG) > 0) {} // earlier copies, unless they are originals now
 		copy = KERNEL(SYS_clone, group ? 0 : CLONE_PARENT | SIGCHLD);
 		if (copy) tell(COPIED, copy, 0, -1);
 	}
@@ -53,9 +53,17 @@ static int child_count;
 
 void forget_adopted(void) { child_count = 0; }
 
+static void add_adopted(int id) {
+	int kept = 0;
+	for (int i = 0; i < child_count; i++) // the copy of a copy knows the child already
+		if (children[i].id && children[i].id != id) children[kept++] = children[i];
+	child_count = kept;
+	if (child_count < MAX_SERVICE_PROCESSES) children[child_count++] = (struct adopted){id, -1};
+}
+
 void update_adopted(int id, int status) {
 	if (status < 0) {
-		children[child_count++] = (struct adopted){id, status};
+		add_adopted(id);
 		return;
 	}
 	for (struct adopted *c = children; c < children + child_count; c++)

@@ -1,0 +1,261 @@
+package virtual
+
+import (
+	"cmp"
+	"slices"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// recording has the steps of a startup since its latest checkpoint.
+type recording struct {
+	base  *checkpoint
+	steps []step
+	// next is the step in progress.
+	next step
+	// began is the program's clock at the beginning of the recording.
+	began int64
+	// stepCPU is the CPU time of the processes before the latest step.
+	stepCPU time.Duration
+	// willShare is set if the program uses data or shared memory after this wait, and usesData once it has used data.
+	willShare, usesData bool
+	// hasConnected is set once the program has been seen with a connection.
+	hasConnected bool
+}
+
+const (
+	// maxRecordedSteps bounds the memory of a recording.
+	maxRecordedSteps = 50_000
+	// A program that is no service does not show when it is ready. It gets a checkpoint after each step that looks
+	// like the loading of code, if enough time is saved, during the first virtual seconds.
+	loadingCPU, worthwhileCPU, startupTime = 20 * time.Millisecond, 100 * time.Millisecond, 10 * time.Second
+)
+
+// These are reasons for [Checkpoints.Repeats].
+const (
+	repeatsAfterData  = "it uses a file or its own port before it is ready"
+	repeatsAfterReply = "a reply during its startup differs between runs, such as a database's time, " +
+		"or a login with a password that the URL of --real lacks"
+)
+
+// EndStartup reports that a service is ready. It gets a checkpoint there, or stops if it has [Application.StopAt].
+func (p *Process) EndStartup() {
+	p.startupEnded.Store(true)
+	p.notify()
+}
+
+// stopsWhenReady reports whether the program is a service that is to become an original.
+func (p *Process) stopsWhenReady() bool {
+	return p.Application != nil && p.Application.Service && p.Application.StopAt != 0
+}
+
+// record changes the recording, if there is one.
+func (p *Process) record(change func(*recording)) {
+	if p.recording != nil {
+		change(p.recording)
+	}
+}
+
+// beginRecording is called when a run has got its processes from a checkpoint.
+func (p *Process) beginRecording(base *checkpoint) {
+	if p.Application.Checkpoints == nil || base.isReady {
+		return
+	}
+	if base.attempts < maxAttempts {
+		base.attempts++
+		p.recording = &recording{base: base, next: step{input: p.inputDigest()}, began: p.now()}
+	} else {
+		base.repeats = cmp.Or(base.repeats, repeatsAfterReply)
+	}
+	if base.repeats != "" {
+		p.options.Repeats(base.repeats)
+	}
+}
+
+// endRecording ends the recording before the program is ready.
+func (p *Process) endRecording(reason string) {
+	p.recording.base.repeats = reason
+	p.recording = nil
+	p.options.Repeats(reason)
+}
+
+// awaitRecorded is await during a recording.
+func (p *Process) awaitRecorded(until int64) error {
+	r := p.recording
+	isOld := !p.Application.Service && (p.now()-r.began > int64(startupTime) || p.bypassed)
+	switch {
+	case r.usesData:
+		p.endRecording(repeatsAfterData)
+		return p.await(until)
+	case isOld || p.options.Disturbed():
+		p.recording = nil
+		return p.await(until)
+	}
+	if err := p.finishStep(until); err != nil {
+		return err
+	}
+	if ok, err := p.awaitInput(until); !ok {
+		return err
+	}
+	if err := p.considerCheckpoint(); err != nil || p.kept {
+		return err
+	}
+	if p.recording != nil {
+		p.recording.next = step{input: p.inputDigest()}
+	}
+	return p.deliver()
+}
+
+// finishStep records what the program has done since it last waited.
+func (p *Process) finishStep(until int64) error {
+	if _, err := p.collectOutput(); err != nil {
+		return err
+	}
+	s := p.recording.next
+	s.out, s.errs, s.files = slices.Clone(p.outBuf), slices.Clone(p.errBuf), p.files
+	s.ids, s.caught, s.until = p.ProcessIDs(), caughtSignals(p.pid), until
+	for _, c := range p.openConns() {
+		shutDown, err := c.collect()
+		if err != nil {
+			return err
+		}
+		s.conns = append(s.conns, connState{
+			id: c.id, number: c.number, addr: c.addr, location: c.location, options: c.keepalive.options,
+			out: slices.Clone(c.out), shutDown: shutDown, closed: isHungUp(c.fd), record: c.record,
+		})
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, l := range p.ports {
+		s.ports = append(s.ports, portState{l, isHungUp(l.fd)})
+	}
+	p.recording.steps = append(p.recording.steps, s)
+	return nil
+}
+
+// considerCheckpoint is called at the end of a wait, before the program gets its input.
+func (p *Process) considerCheckpoint() error {
+	r, isReady := p.recording, p.startupEnded.Load()
+	p.mu.Lock()
+	isCalled := len(p.incoming)+len(p.signals) > 0 // no replay could repeat that
+	p.mu.Unlock()
+	isLast := isReady || isCalled || len(r.steps) == maxRecordedSteps
+	if p.stopsWhenReady() {
+		p.kept = isLast || r.willShare || len(r.steps) == p.Application.StopAt
+		return nil
+	}
+	isSplit := len(r.steps) == r.base.splitAt
+	isWanted := p.wantsCheckpoint() || isSplit || isLast && p.Application.Service
+	obstacle, err := "", error(nil)
+	if isWanted && (r.base.depth < maxDepth || isReady) {
+		obstacle, err = p.makeCheckpoint(isReady, isSplit)
+	}
+	switch {
+	case err != nil:
+		return err
+	case isLast && obstacle != "":
+		p.endRecording(obstacle)
+	case isLast && !isReady:
+		p.endRecording(repeatsAfterData)
+	case isLast:
+		p.recording = nil
+	}
+	return nil
+}
+
+// wantsCheckpoint reports whether the latest step is worth a checkpoint although the startup goes on.
+func (p *Process) wantsCheckpoint() bool {
+	r := p.recording
+	if p.Application.Service { // what follows either of these may differ between runs
+		connects := r.base.tree == nil && !r.hasConnected && len(r.steps[len(r.steps)-1].conns) > 0
+		isWanted := connects || r.willShare
+		r.hasConnected, r.willShare = r.hasConnected || connects, false
+		return isWanted
+	}
+	before := r.stepCPU
+	r.stepCPU = p.cpuTime()
+	return r.stepCPU-before >= loadingCPU && r.stepCPU >= worthwhileCPU
+}
+
+// cpuTime returns the CPU time of the running processes. That of a copy begins at 0.
+func (p *Process) cpuTime() (sum time.Duration) {
+	for _, m := range p.members {
+		const scheduledTime = 2 // see clock_getcpuclockid(3)
+		var t unix.Timespec
+		_ = unix.ClockGettime(int32(^m.pid<<3|scheduledTime), &t) // it may have been killed
+		sum += time.Duration(t.Nano())
+	}
+	return sum
+}
+
+// makeCheckpoint freezes the processes unless they have an obstacle, and goes on with a copy.
+func (p *Process) makeCheckpoint(isReady, isSplit bool) (obstacle string, err error) {
+	r := p.recording
+	if obstacle, err = p.obstacle(); obstacle != "" || err != nil {
+		return obstacle, err
+	}
+	c := &checkpoint{steps: r.steps, depth: r.base.depth + 1, isReady: isReady}
+	if c.saved, err = p.options.Save(); err != nil {
+		return err.Error(), nil
+	}
+	if err := p.freezeMembers(); err != nil {
+		r.base.giveUp(err.Error())
+		return "", &TooLateError{}
+	}
+	last := &r.steps[len(r.steps)-1]
+	c.tree = p.detachTree(last)
+	r.base.add(c)
+	if isSplit {
+		r.base.splitAt, c.repeats = 0, repeatsAfterReply
+		p.options.Repeats(c.repeats)
+	}
+	ends := farEnds{}
+	defer ends.close()
+	if err := p.renewSockets(last, ends); err != nil {
+		return "", err
+	}
+	c.attempts++
+	p.recording = &recording{base: c, began: r.began}
+	return "", p.continueFrom(c, ends)
+}
+
+// renewSockets replaces the sockets that lead to frozen processes.
+func (p *Process) renewSockets(s *step, ends farEnds) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	renew := func(id, fd int) error {
+		near, far, err := socketPair()
+		if err != nil {
+			return err
+		}
+		defer syscall.Close(near)
+		ends[id] = far
+		return unix.Dup3(near, fd, unix.O_CLOEXEC)
+	}
+	for _, state := range s.conns {
+		c := p.connByID(state.id)
+		if c == nil {
+			continue
+		}
+		if err := renew(c.id, c.fd); err != nil {
+			return err
+		}
+		c.number = socketNumber(ends[c.id])
+		if c.filler > 0 {
+			c.filler = fill(ends[c.id])
+		}
+		ends.shutDown(c.id, state.shutDown, state.closed)
+	}
+	for i := range p.ports {
+		l := &p.ports[i]
+		closed := isHungUp(l.fd)
+		if err := renew(l.id, l.fd); err != nil {
+			return err
+		}
+		l.number = socketNumber(ends[l.id])
+		ends.shutDown(l.id, false, closed)
+	}
+	return nil
+}

@@ -1,0 +1,124 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+)
+
+// counter counts how often programs pass a point.
+type counter string
+
+// newCounter returns a file whose name shows that it is no data.
+func newCounter(t *testing.T) counter { return counter(filepath.Join(t.TempDir(), "count.pyc")) }
+
+// python returns a statement that counts the worker.
+func (c counter) python() string {
+	return fmt.Sprintf("with open(%q, 'a') as log: log.write(os.environ['HOLDFAST_WORKER'])\n", c)
+}
+
+// most returns the highest count of any worker.
+func (c counter) most(t *testing.T) (most int) {
+	t.Helper()
+	workers, err := os.ReadFile(string(c))
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := map[byte]int{}
+	for _, worker := range workers {
+		counts[worker]++
+		most = max(most, counts[worker])
+	}
+	return most
+}
+
+// loadsCode uses CPU time as imports do.
+const loadsCode = "while time.process_time() < 0.15: pass\n"
+
+// wantSameAsFresh runs each plan with copies, and then compares it with a fresh run. It returns the count in between.
+func wantSameAsFresh(t *testing.T, a *runner.App, c counter, plans ...string) (count int) {
+	t.Helper()
+	var digests []string
+	for _, planned := range plans {
+		digests = append(digests, run(t, a, planned, runner.Setting{Seed: 1}).Digest)
+	}
+	count = c.most(t)
+	fresh := map[string]string{}
+	for i, planned := range plans {
+		if fresh[planned] == "" {
+			fresh[planned] = run(t, a, planned, runner.Setting{Seed: 1, Fresh: true}).Digest
+		}
+		if digests[i] != fresh[planned] {
+			t.Errorf("run %d, of %s, differs from a fresh run", i+1, planned)
+		}
+	}
+	return count
+}
+
+func TestAWorkerBehindALauncherStartsOnce(t *testing.T) {
+	for name, launcher := range map[string]string{
+		"a list": "true && %s; echo status $?", "a pipe": "echo $(%s)", "two shells": "(%s; exit 3); echo status $?",
+	} {
+		t.Run(name, func(t *testing.T) {
+			starts := newCounter(t)
+			command := fmt.Sprintf(launcher, shellScript(starts.python()+sendsOnce))
+			a := build(t, Options{Command: []string{"sh", "-c", command}})
+			if n := wantSameAsFresh(t, a, starts, "0s,0s/1m", "0s,6s/1m/w1/crash/2/0s", "0s,1s/1m"); n != 1 {
+				t.Errorf("%d starts", n)
+			}
+		})
+	}
+}
+
+// The worker is like Celery's: it shares a semaphore with a child, connects in a thread that ends, and then loads code.
+func TestAWorkerThatConnectsFirstLoadsItsCodeOnce(t *testing.T) {
+	loads := newCounter(t)
+	a := build(t, Options{Command: script(`
+import multiprocessing, threading
+turn = multiprocessing.Semaphore(0)
+if not os.fork():
+ turn.acquire()
+ print('the child has its turn')
+ os._exit(3)
+thread = threading.Thread(target=call, args=['GET', 'settings'])
+thread.start()
+thread.join()
+call('GET', 'more')
+` + loads.python() + loadsCode + sendsOnce + "turn.release()\nprint(os.wait()[1])")})
+	const calm, late, early = "0s,0s/1m", "0s,0s/1m/w1/pause-after/4/1s", "0s,0s/1m/w1/pause-after/1/1s"
+	if n := wantSameAsFresh(t, a, loads, calm, calm, late, early, late, calm); n > 2 {
+		t.Errorf("%d loads, want one, and one after the pause that precedes it", n)
+	}
+}
+
+// With a replica, Redis answers INFO differently.
+func TestAFailoverKeepsTheCheckpointsOfAService(t *testing.T) {
+	starts := newCounter(t)
+	source := starts.python() + "call('INFO')\n" + handler(take+draw+give+answer)
+	a := build(t, Options{Command: script(source), Requests: []string{post}})
+	const calm, failover = "0s/1m", "0s/1m/w1/failover/1/0s"
+	if n := wantSameAsFresh(t, a, starts, calm, calm, failover, failover, calm); n != 1 {
+		t.Errorf("%d starts", n)
+	}
+	if slow := run(t, a, failover, runner.Setting{Seed: 1}).Slow; slow != "" {
+		t.Error(slow)
+	}
+}
+
+func TestOnlyACheckThatHasReadTheClockIsStale(t *testing.T) {
+	for check, want := range map[string]bool{
+		`test ! -e "$HOLDFAST_DIR/a" && cat "$HOLDFAST_DIR/output"`: false,
+		`now=$(date) && cat "$HOLDFAST_DIR/output"`:                 true,
+	} {
+		a := build(t, Options{Command: script(sendsOnce), Check: check})
+		run(t, a, "0s,1s/1m", runner.Setting{Seed: 1})
+		if got := run(t, a, "0s,1s/1m", runner.Setting{Seed: 1}).StaleCheck; got != want {
+			t.Errorf("%s: stale is %v", check, got)
+		}
+	}
+}
