@@ -53,7 +53,9 @@ func (h *postgresHandshake) challenges(reply []byte) (parts [][]byte, isOver boo
 func (h *postgresHandshake) fits(old, current []byte) bool {
 	if authenticationOf(old) == postgresSASLContinue { // it begins with the client's nonce
 		_, nonce, _ := strings.Cut(h.first, ",")
-		return authenticationOf(current) == postgresSASLContinue && bytes.HasPrefix(old[authenticationHeader:], []byte(nonce))
+		if !bytes.HasPrefix(old[authenticationHeader:], []byte(nonce)) {
+			return false
+		}
 	}
 	return old[0] == current[0] && authenticationOf(old) == authenticationOf(current)
 }
