@@ -135,6 +135,9 @@ int64_t unlinked_key(uint64_t inode);
 int list_memory(void);
 void renew_memory(void);
 
+// renew_scratch gives a copy the empty directory that owns_files has excused.
+void renew_scratch(void);
+
 // receive_descriptor receives one that is sent with a single byte.
 long receive_descriptor(int from, int flags);
 

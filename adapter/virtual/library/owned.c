@@ -2,6 +2,7 @@
 // one would read what another has written to a temporary file, or miss the directory that
 // another has removed, and a file lock would stay with the original for good.
 #include "application.h"
+#include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -74,9 +75,33 @@ static int is_owned(int fd) {
 	return (KERNEL(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY || is_locked(fd) || has_duplicate(fd, s.st_ino);
 }
 
+// Python's multiprocessing, and so Celery, makes a directory for files that it unlinks at once.
+// While that is empty, each copy can get it back.
+static char scratch[PATH_MAX];
+
+static int is_scratch(const char *path) {
+	const char *name = strrchr(path, '/');
+	if (*scratch || !name || strncmp(name, "/pymp-", strlen("/pymp-"))) return 0;
+	if (KERNEL(SYS_unlinkat, AT_FDCWD, path, AT_REMOVEDIR)) return 0; // it is not empty
+	KERNEL(SYS_mkdirat, AT_FDCWD, path, 0700);
+	strcpy(scratch, path);
+	return 1;
+}
+
+void renew_scratch(void) {
+	if (!*scratch || !KERNEL(SYS_mkdirat, AT_FDCWD, scratch, 0700)) return;
+	_Alignas(struct dirent64) char entries[4096];
+	int dir = KERNEL(SYS_openat, AT_FDCWD, scratch, O_RDONLY | O_DIRECTORY);
+	for (long size; (size = KERNEL(SYS_getdents64, dir, entries, sizeof entries)) > 0;)
+		for (char *at = entries; at < entries + size; at += ((struct dirent64 *)at)->d_reclen)
+			KERNEL(SYS_unlinkat, dir, ((struct dirent64 *)at)->d_name, 0); // an earlier copy has left it
+	KERNEL(SYS_close, dir);
+}
+
 int owns_files(void) {
+	*scratch = 0;
 	for (int i = 0; i < MAX_CREATED; i++)
-		if (exists(created[i])) return 1;
+		if (exists(created[i]) && !is_scratch(created[i])) return 1;
 	const char *line = strstr(slurp("/proc/self/status"), "FDSize:");
 	for (int fd = 0, size = line ? parse_number(line + strlen("FDSize:"), 10) : 0; fd < size; fd++)
 		if (is_owned(fd)) return 1;

@@ -75,21 +75,23 @@ func TestAWorkerBehindALauncherStartsOnce(t *testing.T) {
 	}
 }
 
-// The worker is like Celery's: it shares a semaphore with a child, connects in a thread that ends, and then loads code.
+// The worker is like Celery's: it shares memory with a child, connects in a thread that ends, and then loads code.
 func TestAWorkerThatConnectsFirstLoadsItsCodeOnce(t *testing.T) {
 	loads := newCounter(t)
 	a := build(t, Options{Command: script(`
 import multiprocessing, threading
+status = multiprocessing.RawValue('i', 1)
 turn = multiprocessing.Semaphore(0)
 if not os.fork():
  turn.acquire()
  print('the child has its turn')
+ status.value += 2
  os._exit(3)
 thread = threading.Thread(target=call, args=['GET', 'settings'])
 thread.start()
 thread.join()
 call('GET', 'more')
-` + loads.python() + loadsCode + sendsOnce + "turn.release()\nprint(os.wait()[1])")})
+` + loads.python() + loadsCode + sendsOnce + "turn.release()\nprint(os.wait()[1], status.value)")})
 	const calm, late, early = "0s,0s/1m", "0s,0s/1m/w1/pause-after/4/1s", "0s,0s/1m/w1/pause-after/1/1s"
 	if n := wantSameAsFresh(t, a, loads, calm, calm, late, early, late, calm); n > 2 {
 		t.Errorf("%d loads, want one, and one after the pause that precedes it", n)
