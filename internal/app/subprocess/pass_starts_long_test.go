@@ -1,0 +1,60 @@
+//go:build integration && linux && long
+
+package subprocess
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// ticketServer connects to Redis before it listens. It gets the file that counts its starts.
+const ticketServer = `
+require('fs').appendFileSync(%q, process.env.HOLDFAST_WORKER)
+const redis = new (require('ioredis'))(process.env.REDIS_URL)
+const release = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end"
+require('express')().post('/', async (_, res) => {
+  const token = crypto.randomUUID()
+  if (!(await redis.set('lock', token, 'PX', 5000, 'NX'))) return res.sendStatus(423)
+  res.send('ticket ' + (await redis.incr('n')))
+  await redis.eval(release, 1, 'lock', token)
+}).listen(process.env.PORT)`
+
+func TestAServiceUnderNpmStartsThreeTimes(t *testing.T) {
+	needs.Programs(t, "curl")
+	starts := newCounter(t)
+	a := build(t, Options{Command: []string{"npm", "start"}, Requests: []string{post}, Once: `ticket \d+`})
+	modules, _ := filepath.Abs("../services/node_modules")
+	t.Setenv("NODE_PATH", modules)
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{
+		"package.json": `{"scripts": {"start": "node app.js"}}`, "app.js": fmt.Sprintf(ticketServer, starts),
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantPassWithFewStarts(t, a, search.Search{Commands: 1}, starts, 3)
+}
+
+// A worker that never ends has an original for each of its two start times, and two comparisons. Each of those needs
+// two fresh starts, because Celery sends a hash of its process ID.
+func TestCeleryStartsSixTimes(t *testing.T) {
+	starts := newCounter(t)
+	a := build(t, Options{
+		Command: []string{"python3", "-c", "import os\n" + starts.python() + celeryWorker},
+		Setup:   "python3 with_celery.py", Once: `drew \d+`,
+	})
+	t.Chdir("../queues")
+	t.Setenv("PYTHONPATH", "lib")
+	s := search.Search{Options: options.Options{For: 5 * time.Second}, Shard: 1, Shards: 8}
+	wantPassWithFewStarts(t, a, s, starts, 6)
+}
+
+const celeryWorker = "from with_celery import app\napp.worker_main(['worker', '--concurrency', '1'])"
