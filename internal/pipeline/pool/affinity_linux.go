@@ -23,7 +23,8 @@ var load struct {
 	workers [8 * len(cpuSet{})]int
 }
 
-// pinned calls start so that the process it starts is pinned to the least loaded CPU.
+// pinned calls start so that the process it starts is pinned to the least loaded CPU. If another program keeps that
+// busy, the process is not pinned, so that the kernel can move it to whichever CPU becomes free.
 func pinned(start func()) (unpin func()) {
 	runtime.LockOSThread() // a process inherits the affinity of the thread that starts it
 	defer runtime.UnlockOSThread()
@@ -32,7 +33,11 @@ func pinned(start func()) (unpin func()) {
 		start()
 		return func() {}
 	}
-	cpu := reserveCPU(&allowed)
+	cpu := reserveCPU(&allowed, busyCPUs())
+	if cpu < 0 {
+		start()
+		return func() {}
+	}
 	one[cpu/8] = 1 << (cpu % 8)
 	affinity(syscall.SYS_SCHED_SETAFFINITY, &one) // if this fails, runs are only slower
 	start()
@@ -44,7 +49,8 @@ func pinned(start func()) (unpin func()) {
 	}
 }
 
-func reserveCPU(allowed *cpuSet) int {
+// reserveCPU returns -1 if other programs use all CPUs that have no worker.
+func reserveCPU(allowed *cpuSet, busy map[int]bool) int {
 	load.Lock()
 	defer load.Unlock()
 	var all []int
@@ -56,9 +62,13 @@ func reserveCPU(allowed *cpuSet) int {
 	best := -1
 	for i := range all {
 		cpu := all[(os.Getpid()+i)%len(all)] // spread different holdfast processes over the CPUs
-		if best < 0 || load.workers[cpu] < load.workers[best] {
+		isIdler := best >= 0 && load.workers[cpu] == load.workers[best] && busy[best] && !busy[cpu]
+		if best < 0 || load.workers[cpu] < load.workers[best] || isIdler {
 			best = cpu
 		}
+	}
+	if busy[best] && load.workers[best] == 0 {
+		return -1
 	}
 	load.workers[best]++
 	return best
