@@ -115,19 +115,21 @@ func (s *state) add(f *finding.Finding) {
 }
 
 // confirm repeats a failure without shortcuts. It returns nil if the failure does not occur again.
-// A finding that will be shown in full is shrunk first, and gets source lines.
+// The failure is shrunk first, and gets source lines. A limit that fails nothing and is not shown in full is
+// returned as it is.
 func (s *state) confirm(f *finding.Finding) (*finding.Finding, error) {
-	var jobs []Job
-	if s.counts(f) || s.Limits {
-		smallest, err := s.shrink(f)
-		if err != nil {
-			return s.unconfirmed(f), err
-		}
-		if smallest.String() != f.Plan.String() {
-			jobs = append(jobs, Job{Plan: smallest, Fresh: true, Locate: true})
-		}
-		jobs = append(jobs, Job{Plan: f.Plan, Fresh: true, Locate: true})
+	if !s.counts(f) && !s.Limits {
+		return f, nil
 	}
+	smallest, err := s.shrink(f)
+	if err != nil {
+		return s.unconfirmed(f), err
+	}
+	var jobs []Job
+	if smallest.String() != f.Plan.String() {
+		jobs = append(jobs, Job{Plan: smallest, Fresh: true, Locate: true})
+	}
+	jobs = append(jobs, Job{Plan: f.Plan, Fresh: true, Locate: true})
 	// Looking for source lines may itself change the order of threads.
 	jobs = append(jobs, Job{Plan: f.Plan, Fresh: true})
 	for _, j := range jobs {
