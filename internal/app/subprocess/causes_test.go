@@ -63,3 +63,23 @@ func TestAHolderThatFailsAtItsReleaseHidesNothing(t *testing.T) {
 		"after a pause": {worker: worker("0.1"), once: `ticket \d+`, omits: search.UnreportedWrite},
 	})
 }
+
+// Each worker has a lock of its own, and w2 overwrites what w1 has read. But w1 alone prints both lines, and the
+// experiment prevents that only because it costs time.
+func TestDifferentLocksAreNotBlamedForOneWorkersRepetition(t *testing.T) {
+	const worker = `
+began = time.time()
+acquire('lock' + WORKER)
+if WORKER == '2':
+ call('MSET', 'n', 2, 'rival', 1)
+else:
+ call('GET', 'n')
+ time.sleep(0.2)
+ call('SET', 'n', 1)
+ print('sent')
+ if call('GET', 'rival') and time.time() - began < 0.25: print('sent')
+release('lock' + WORKER)`
+	c := searchCase{worker: worker, once: "sent", plan: "0s,100ms/1m"}
+	c.code, c.notCause = judge.ExitViolation, "different-locks"
+	c.run(t)
+}
