@@ -68,7 +68,7 @@ api: ## fail if the public API is incompatible with the last release
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
-bench-searches: ## whole searches beside those of the first release; a round takes an hour
+bench-searches: ## whole searches beside those of the latest release; a round takes half an hour
 	$(GO) test -tags long -run '^$$' -bench Searches -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/release"
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
@@ -20,7 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
-var base = flag.String("base", release.First, "revision to compare with")
+var base = flag.String("base", release.Latest, "revision to compare with")
 
 var root, _ = filepath.Abs("../..")
 
@@ -28,12 +29,8 @@ var root, _ = filepath.Abs("../..")
 type search struct {
 	name, dir string
 	args      []string
-	// baseFlags are flags that the earlier commit needs in addition.
-	baseFlags []string
 	// codes are the exit codes of a search that has done its work.
 	codes []int
-	// passes is true for the pass of an application, for which this commit makes more plans.
-	passes bool
 }
 
 // BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
@@ -44,26 +41,17 @@ func BenchmarkSearches(b *testing.B) {
 	if err := release.Extract(root, *base, sources); err != nil {
 		b.Fatal(err)
 	}
-	addPlanLog(b, sources)
 	before, now := build(b, sources), build(b, root)
-	b.Setenv("GOMAXPROCS", "1") // saved plans run one at a time, and each further process starts its own originals
 	for _, s := range searches(b) {
 		b.Run(s.name, func(b *testing.B) {
-			var earlier, current, samePlans totals
+			var earlier, current totals
 			for b.Loop() {
-				log := startPlanLog(b)
-				earlier.add(b, s, before, s.baseFlags...)
+				earlier.add(b, s, before)
 				current.add(b, s, now)
-				if s.passes {
-					samePlans.add(b, s, now, s.flagsForPlans(b, log)...)
-				}
 			}
 			b.ReportMetric(0, "ns/op")
 			earlier.report(b, "base-")
 			current.report(b, "")
-			if s.passes {
-				samePlans.report(b, "same-plans-")
-			}
 		})
 	}
 }
@@ -107,8 +95,7 @@ func searches(b *testing.B) (all []search) {
 	for _, pair := range [][2]string{{"python", "catalog_sync"}, {"node", "price_list"}, {"celery", "feed_import"}, {"spring-boot", "newsletter_job"}} {
 		all = append(all, application(pair[0], incident(pair[1]), incident(pair[1]+"-fixed"))...)
 	}
-	// The first release does not simulate streams.
-	all = append(all, application("bullmq", invoices("broken", "--fenced"), invoices("fixed"), "--server", "redis-server")...)
+	all = append(all, application("bullmq", invoices("broken", "--fenced"), invoices("fixed"))...)
 	return append(all, lock("redis-py", "python"), lock("redisson", "java"))
 }
 
@@ -120,13 +107,13 @@ func invoices(mode string, flags ...string) known.App {
 }
 
 // application returns the searches to the first finding and to a pass.
-func application(name string, broken, fixed known.App, baseFlags ...string) []search {
+func application(name string, broken, fixed known.App) []search {
 	args := func(a known.App, flags ...string) []string {
 		return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
 	}
 	return []search{
-		{name + "/finding", broken.Dir, args(broken, "--first"), baseFlags, []int{reports.ExitViolation}, false},
-		{name + "/pass", fixed.Dir, args(fixed), baseFlags, []int{reports.ExitExpected}, true},
+		{name + "/finding", broken.Dir, args(broken, "--first"), []int{reports.ExitViolation}},
+		{name + "/pass", fixed.Dir, args(fixed), []int{reports.ExitExpected}},
 	}
 }
 
@@ -140,22 +127,21 @@ func lock(name, language string) search {
 
 // totals are the sums over the rounds of one commit.
 type totals struct {
-	cpuSeconds, runs, peakMegabytes float64
+	cpuSeconds, wallSeconds, runs, peakMegabytes float64
 }
 
 var runCount = regexp.MustCompile(`([\d,]+) runs\b`)
 
-func (t *totals) add(b *testing.B, s search, program string, flags ...string) {
+func (t *totals) add(b *testing.B, s search, program string) {
 	var out strings.Builder
-	cmd := exec.Command(program, slices.Concat(s.args[:1], flags, s.args[1:])...)
+	cmd := exec.Command(program, s.args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(root, s.dir), &out, &out
+	began := time.Now()
 	cost, err := usage.Run(cmd)
+	t.wallSeconds += time.Since(began).Seconds()
 	count := runCount.FindStringSubmatch(out.String())
 	if !slices.Contains(s.codes, cmd.ProcessState.ExitCode()) || count == nil {
 		b.Fatalf("%q: %v, want an exit code of %v and a number of runs\n%s", cmd.Args, err, s.codes, &out)
-	}
-	if strings.Contains(out.String(), "saved with other options") {
-		b.Fatalf("the plans of the earlier commit were skipped:\n%s", &out)
 	}
 	runs, _ := strconv.Atoi(strings.ReplaceAll(count[1], ",", ""))
 	t.cpuSeconds += cost.CPU.Seconds()
@@ -166,6 +152,7 @@ func (t *totals) add(b *testing.B, s search, program string, flags ...string) {
 func (t totals) report(b *testing.B, prefix string) {
 	rounds := float64(b.N)
 	b.ReportMetric(t.cpuSeconds/rounds, prefix+"cpu-s")
+	b.ReportMetric(t.wallSeconds/rounds, prefix+"wall-s")
 	b.ReportMetric(t.runs/rounds, prefix+"runs")
 	b.ReportMetric(t.cpuSeconds/t.runs, prefix+"cpu-s/run")
 	b.ReportMetric(t.peakMegabytes/rounds, prefix+"peak-MB")

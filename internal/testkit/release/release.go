@@ -9,11 +9,8 @@ import (
 	"os/exec"
 )
 
-// First and Latest are the first and the latest commit that users had before the first tag.
-const (
-	First  = "f0ffa895b665d96c52537a986fb36611f4a4a237"
-	Latest = "f008573299b5217bb2297d222410aa9cb359b053"
-)
+// Latest is the latest commit that users had before the first tag.
+const Latest = "f008573299b5217bb2297d222410aa9cb359b053"
 
 // Extract copies a revision of the repository in dir into a directory.
 func Extract(dir, revision, into string) error {
