@@ -18,6 +18,8 @@ import (
 type checkpoint struct {
 	// steps are empty for the root. The last step ends where the processes are frozen.
 	steps []step
+	// skipped are the data files that the steps have used. A replay does not use them.
+	skipped []string
 	// tree is nil for a root that is the program's start.
 	tree *frozenTree
 	// saved is the result of [Checkpoints.Save].
@@ -70,9 +72,11 @@ func (c *checkpoint) remove(next *checkpoint) {
 }
 
 // choose returns the checkpoint that a run should head for after an input, or nil.
-func (c *checkpoint) choose(input digest, run any) *checkpoint {
+func (c *checkpoint) choose(input digest, o *Checkpoints) *checkpoint {
+	isNeeded := func(path string) bool { return !o.SkipsFile(path) }
 	for _, next := range c.next {
-		if next.steps[0].input == input && (run == nil || next.missedBy != run) {
+		wasMissed := o.Run != nil && next.missedBy == o.Run
+		if next.steps[0].input == input && !wasMissed && !slices.ContainsFunc(next.skipped, isNeeded) {
 			return next
 		}
 	}

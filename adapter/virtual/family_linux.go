@@ -226,8 +226,6 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.listen(port{id: p.lastID, fd: fd, port: int(q.a), number: q.b})
 	case questionWillShare:
 		p.record(func(r *recording) { r.willShare = true })
-	case questionUsesData:
-		p.record(func(r *recording) { r.usesData = true })
 	case questionReadsClock:
 		p.readClock = true
 	case questionExiting:
@@ -253,6 +251,10 @@ func (p *Process) serveText(m *member, q question) error {
 	switch q.what {
 	case questionLocation:
 		p.setLocation(q.a, text)
+		return nil
+	case questionUsesData:
+		p.options.UsesFile(text)
+		p.record(func(r *recording) { r.noteFile(text, p.options.SkipsFile) })
 		return nil
 	case questionFileAccess:
 		p.files = append(p.files, fileRequest{Access(q.a), text, p.fileLocation})

@@ -19,15 +19,18 @@ type recording struct {
 	began int64
 	// stepCPU is the CPU time of the processes before the latest step.
 	stepCPU time.Duration
-	// willShare is set if the program uses data or shared memory after this wait, and usesData once it has used data.
-	willShare, usesData bool
+	// willShare is set if the program uses data or shared memory after this wait.
+	willShare bool
+	// skipped are the data files that a replay need not use, and neededFile is the first other data file, or "".
+	skipped    []string
+	neededFile string
 	// hasConnected is set once the program has been seen with a connection.
 	hasConnected bool
 }
 
 const (
-	// maxRecordedSteps bounds the memory of a recording.
-	maxRecordedSteps = 50_000
+	// These bound the memory of a recording.
+	maxRecordedSteps, maxSkippedFiles = 50_000, 1000
 	// A program that is no service does not show when it is ready. It gets a checkpoint after each step that looks
 	// like the loading of code, if enough time is saved, during the first virtual seconds.
 	loadingCPU, worthwhileCPU, startupTime = 20 * time.Millisecond, 100 * time.Millisecond, 10 * time.Second
@@ -35,10 +38,21 @@ const (
 
 // These are reasons for [Checkpoints.Repeats].
 const (
-	repeatsAfterData  = "it uses a file or its own port before it is ready"
+	repeatsAfterCall  = "it connects to its own port, or signals itself, before it is ready"
+	repeatsAfterLimit = "its startup waits too often to be recorded"
 	repeatsAfterReply = "a reply during its startup differs between runs, such as a database's time, " +
 		"or a login with a password that the URL of --real lacks"
 )
+
+func (r *recording) noteFile(path string, maySkip func(string) bool) {
+	switch {
+	case slices.Contains(r.skipped, path):
+	case len(r.skipped) < maxSkippedFiles && maySkip(path):
+		r.skipped = append(r.skipped, path)
+	default:
+		r.neededFile = cmp.Or(r.neededFile, path)
+	}
+}
 
 // EndStartup reports that a service is ready. It gets a checkpoint there, or stops if it has [Application.StopAt].
 func (p *Process) EndStartup() {
@@ -86,8 +100,8 @@ func (p *Process) awaitRecorded(until int64) error {
 	r := p.recording
 	isOld := !p.Application.Service && (p.now()-r.began > int64(startupTime) || p.bypassed)
 	switch {
-	case r.usesData:
-		p.endRecording(repeatsAfterData)
+	case r.neededFile != "":
+		p.endRecording("it uses " + r.neededFile + " before it is ready")
 		return p.await(until)
 	case isOld || p.options.Disturbed():
 		p.recording = nil
@@ -157,10 +171,12 @@ func (p *Process) considerCheckpoint() error {
 		return err
 	case isLast && obstacle != "":
 		p.endRecording(obstacle)
-	case isLast && !isReady:
-		p.endRecording(repeatsAfterData)
-	case isLast:
+	case isReady:
 		p.recording = nil
+	case isCalled:
+		p.endRecording(repeatsAfterCall)
+	case isLast:
+		p.endRecording(repeatsAfterLimit)
 	}
 	return nil
 }
@@ -196,7 +212,7 @@ func (p *Process) makeCheckpoint(isReady, isSplit bool) (obstacle string, err er
 	if obstacle, err = p.obstacle(); obstacle != "" || err != nil {
 		return obstacle, err
 	}
-	c := &checkpoint{steps: r.steps, depth: r.base.depth + 1, isReady: isReady}
+	c := &checkpoint{steps: r.steps, skipped: r.skipped, depth: r.base.depth + 1, isReady: isReady}
 	if c.saved, err = p.options.Save(); err != nil {
 		return err.Error(), nil
 	}

@@ -102,7 +102,7 @@ func (p *Process) replay() error {
 	at, replayed := p.From.root, 0
 	for {
 		input := p.inputDigest()
-		next := at.choose(input, p.options.Run)
+		next := at.choose(input, &p.options)
 		if next == nil || p.Application.Checkpoints == nil && !p.Application.Service {
 			break
 		}

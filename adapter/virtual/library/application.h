@@ -35,6 +35,9 @@ int64_t ask_text(int64_t what, int64_t a, const char *text);
 enum touch { BY_FORK, BY_SHARING, BY_NETWORK, BY_MEMORY };
 void touch(enum touch);
 
+// touch_data is touch for a data file. A service reports each such file, because a checkpoint may follow some.
+void touch_data(const char *path);
+
 // ask_touch lets the simulator copy the process. Like any question it restarts the count of spins, unless
 // keeps_spins is set.
 void ask_touch(int is_sharing, int keeps_spins);

@@ -49,7 +49,7 @@ static int is_data(const char *path, int flags) {
 
 // request lets time pass before an access. The simulator sees it when the process waits.
 static void request(enum use use, const char *path) {
-	touch(BY_SHARING);
+	touch_data(path);
 	locate(-1);
 	tell_text(FILE_ACCESS, use, path);
 	int64_t until = now + (use >= LIST ? DIRECTORY_TIME : ACCESS_TIME);

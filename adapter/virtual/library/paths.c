@@ -21,7 +21,7 @@ int examine(int dir, const char *path) {
 	if (!controlled() || !path) return 0;
 	stamp_open_files();
 	if (!is_shared(path)) return 0;
-	touch(BY_SHARING);
+	touch_data(path);
 	note_examined();
 	stamp(dir, path);
 	return 1;

@@ -25,11 +25,14 @@ void touch(enum touch kind) {
 		if (!service()) ask_touch(shared, 0);
 	}
 	if (service() && (kind == BY_SHARING || kind == BY_MEMORY)) wait_before_data();
+}
+
+void touch_data(const char *path) {
+	touch(BY_SHARING);
 	static int reported_by;
-	if (kind == BY_SHARING && reported_by != process) {
-		reported_by = process;
-		tell(USES_DATA, 0, 0, -1);
-	}
+	if (reported_by == process && !service()) return;
+	reported_by = process;
+	tell_text(USES_DATA, 0, path);
 }
 
 void note_clock(void) {

@@ -218,7 +218,7 @@ func (c *Client) Stale() {
 func (c *Client) Slow(reason string) {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
-	c.run.Slow = cmp.Or(c.run.Slow, reason)
+	c.run.Slow = cmp.Or(c.run.Slow, c.run.app.redact(reason))
 }
 
 // Wrote notes that a file outside the run's directory has been written.

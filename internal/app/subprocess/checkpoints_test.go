@@ -124,3 +124,31 @@ func TestOnlyACheckThatHasReadTheClockIsStale(t *testing.T) {
 		}
 	}
 }
+
+func TestACheckpointFollowsAFileThatOnlyTheStartupUses(t *testing.T) {
+	const calm, cold = "0s,0s/1m", "0s,0s/1m/cold"
+	const handles = take + draw + give + answer
+	for name, c := range map[string]struct {
+		handler, check string
+		loads          int
+	}{
+		"nothing else uses it": {handler: handles, loads: 2}, // the cold start needs the file
+		"the handler reads it": {handler: "open(settings).read()\n" + handles, loads: 5},
+		"the check reads it":   {handler: handles, check: `cat "$SETTINGS"`, loads: 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("SETTINGS", filepath.Join(t.TempDir(), "settings"))
+			loads := newCounter(t)
+			source := "settings = os.environ['SETTINGS']\nopen(settings, 'w').close()\n" + loads.python()
+			a := build(t, Options{Command: script(source + handler(c.handler)), Requests: []string{post}, Check: c.check})
+			setting := runner.Setting{Seed: 1}
+			setting.Files = []string{"settings"}
+			for _, planned := range []string{calm, calm, cold, calm} {
+				run(t, a, planned, setting)
+			}
+			if n := loads.most(t); n != c.loads {
+				t.Errorf("%d loads, want %d", n, c.loads)
+			}
+		})
+	}
+}

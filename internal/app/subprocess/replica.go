@@ -60,6 +60,7 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 	v, i := s.program.attach(c, func(err error) { reportEnd(c, err) })
 	v.Env = replicaEnvironment(v.Env, c.Port(), temp)
 	v.Application.Service = true
+	i.isStarting.Store(true)
 	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
 	restore := func(saved any) error {
 		files, _ := saved.(snapshot)
@@ -73,10 +74,17 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 		return i.start(v)
 	}
 	v.From = s.originalFor(c)
+	files := s.program.hooks.startupFiles
 	v.Application.Checkpoints = &virtual.Checkpoints{
 		Run: c.RunID(), Disturbed: c.Disturbed,
 		Save: func() (any, error) { return takeSnapshot(temp) }, Restore: restore,
-		Copied: func() { c.Copied(0) },
+		Copied:    func() { c.Copied(0) },
+		SkipsFile: func(path string) bool { return files.skip(c, path) },
+		UsesFile: func(path string) {
+			if !i.isStarting.Load() {
+				files.need(c, path)
+			}
+		},
 	}
 	if !c.Late() { // few runs start a replica at that time
 		v.Application.Checkpoints.Repeats = func(reason string) {
