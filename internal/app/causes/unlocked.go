@@ -123,7 +123,10 @@ func updateWithoutLock(f *facts.Facts) *Evidence {
 	all := slices.Concat(f.Interleavings(), f.ThreadInterleavings())
 	for _, x := range all[:min(len(all), maxCandidates)] {
 		mayOverwrite := x.Write.Writes && !x.Write.Conditional
-		if !mayOverwrite || mayHaveLocked(f, x.Write.Event) || mayHaveLocked(f, x.Between.Event) {
+		if !mayOverwrite || f.IsLocked(x.Read.Event) {
+			continue
+		}
+		if mayHaveLocked(f, x.Write.Event) || mayHaveLocked(f, x.Between.Event) {
 			continue
 		}
 		worker, rival := f.Who(x.Write.Event), f.Who(x.Between.Event)

@@ -225,3 +225,12 @@ func TestWebServers(t *testing.T) {
 		t.Run(command, func(t *testing.T) { testWebServer(t, command, 2) })
 	}
 }
+
+// The mutex keeps the two requests from being told apart.
+func TestAReadUnderTheLockIsNotBlamedForLackingIt(t *testing.T) {
+	const checks = take + "with mutex: free = call('EXISTS', 'used') == '0'\n" + give
+	const uses = "time.sleep(0.2)\nif free: call('SET', 'used', 1)\nrespond('ticket 1' if free else 'used')"
+	c := serviceCase(handler("with mutex: call('PING')\n"+checks+uses), judge.ExitViolation)
+	c.plan, c.notCause = "0s+0s/1m", "no-common-lock"
+	c.run(t)
+}
