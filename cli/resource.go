@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/system/small"
 	"github.com/holdfast-io/holdfast/resource/value"
 )
 
@@ -86,6 +87,8 @@ func (d *dependencies) reach(ctx context.Context, p value.Place) error {
 		code = refused.SQLState()
 	}
 	switch {
+	case errors.Is(err, small.Err):
+		what = "go install ./cmd/holdfast"
 	case code == pgInsufficientPrivilege:
 		what = "allow the user to create tables in the schema (GRANT USAGE, CREATE ON SCHEMA), or connect as another user"
 	case code == pgNoColumn:

@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cli/part"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
+	"github.com/holdfast-io/holdfast/internal/system/small"
 )
 
 // mostSeeds limits --seeds for a study, which runs more than a hundred cases per seed.
@@ -71,6 +72,9 @@ Studies:
 func writeStudy(ctx context.Context, io streams, s part.Study, seeds int, file string, quiet bool) error {
 	if err := writableIn("--out", file); err != nil {
 		return err
+	}
+	if small.Built {
+		return fmt.Errorf("study %s needs the third-party locks: %w", s.Name, small.Err)
 	}
 	bar := newStudyProgress(io.err, s.Name, quiet)
 	var text bytes.Buffer

@@ -156,7 +156,7 @@ func defectLines(d judge.Defect) []string {
 
 // upper capitalizes a sentence, unless it begins with the name of a client or a node.
 func upper(s string) string {
-	if word, _, _ := strings.Cut(s, " "); word == "" || word[0] >= 0x80 || strings.ContainsAny(word, "0123456789") {
+	if word, _, _ := strings.Cut(s, " "); word == "" || word[0] >= 0x80 || strings.ContainsAny(word, "0123456789*") {
 		return s
 	}
 	return strings.ToUpper(s[:1]) + s[1:]

@@ -24,7 +24,7 @@ var leaseHazards = map[string]string{
 
 // showLimits explains why an application passes with limits, and how to see more of them.
 const showLimits = "A design limit remains even if the lock is used correctly, so it does not fail the test. " +
-	"To see the steps and a fix, add --show-limits, or that option of your test."
+	"To see the steps and a fix, add --show-limits (in a test, show_limits or showLimits)."
 
 func isToleratedLimit(d judge.Defect) bool {
 	return d.Severity == checks.Limit && d.State == judge.Tolerated

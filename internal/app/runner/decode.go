@@ -148,9 +148,9 @@ func timesIn(request string) (times []int64) {
 var exception = regexp.MustCompile(
 	`^(Exception in thread |Uncaught |[\w.$]*(Error|Exception)( \[\w+\])?(:|$))|^\S+:\d+:in .*\(\S*Error\)$`)
 
-// accessLog matches a web server's line about a request: in the Common Log Format, or as morgan or Gin print it.
+// accessLog matches a web server's line about a request: in the Common Log Format, or as chi, morgan or Gin print it.
 var accessLog = regexp.MustCompile(
-	`"\S*[A-Z]{3,7} /\S* HTTP/\d|^[A-Z]{3,7} /\S* \d{3} .*\d ?ms\b|^\[GIN\] .*\| \d{3} \|`)
+	`"\S*[A-Z]{3,7} (/|http)\S* HTTP/\d|^[A-Z]{3,7} /\S* \d{3} .*\d ?ms\b|^\[GIN\] .*\| \d{3} \|`)
 
 // lineOutcome returns the properties of a line of output.
 func lineOutcome(line string) (outcome trace.Outcome) {

@@ -59,7 +59,8 @@ func (r *run) spareKeys(event int, request []byte) []byte {
 	}
 	for _, k := range slices.SortedFunc(slices.Values(spared), compareKeys) {
 		request = bytes.Replace(request, bulkString(k.name), bulkString(decoyOf(k.name)), 1)
-		o := note(0, trace.Intervene, fmt.Sprintf("holdfast keeps %s from being deleted, to rule that out", k.Key))
+		text := fmt.Sprintf("holdfast keeps %s from being deleted, to rule out a foreign release", k.Key)
+		o := note(0, trace.Intervene, text)
 		o.At = r.now()
 		r.appendEvent(o)
 	}

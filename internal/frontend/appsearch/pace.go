@@ -51,6 +51,9 @@ func (p *pace) describe(occasion string, spent time.Duration) string {
 		"cost:   " + p.describeCost(),
 		"left:   " + p.describeRest(spent),
 	}
+	if p.runs == 0 && occasion == isSlow { // no option shortens the first run
+		return strings.Join(lines, "\n  ")
+	}
 	for _, line := range p.describeCopies() {
 		lines = append(lines, "copies: "+line)
 	}
@@ -74,7 +77,7 @@ func round(d time.Duration) time.Duration {
 func (p *pace) describeCost() string {
 	switch {
 	case p.fresh.runs == 0:
-		return "unknown, because no run has ended"
+		return "unknown, because no run has ended; the first one includes any build, as by go run"
 	case p.copied.runs == 0:
 		return fmt.Sprintf("a run takes %s", round(p.fresh.mean()))
 	}
