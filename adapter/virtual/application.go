@@ -47,9 +47,7 @@ type Checkpoints struct {
 	// Save returns the state of the program's own files, and Restore puts it back. Restore gets nil for a new start.
 	Save    func() (any, error)
 	Restore func(saved any) error
-	// UsesFile is called whenever a service uses or looks at a data file. SkipsFile reports whether a checkpoint may
-	// follow that, so that the run leaves the file as it is.
-	UsesFile  func(path string)
+	// SkipsFile reports whether a checkpoint of a service may follow the use of a data file that stays unchanged.
 	SkipsFile func(path string) bool
 	// Copied is called if the run uses a checkpoint.
 	Copied func()
@@ -72,9 +70,6 @@ func (c *Checkpoints) withDefaults() (filled Checkpoints) {
 	}
 	if filled.Restore == nil {
 		filled.Restore = func(any) error { return nil }
-	}
-	if filled.UsesFile == nil {
-		filled.UsesFile = func(string) {}
 	}
 	if filled.SkipsFile == nil {
 		filled.SkipsFile = func(string) bool { return false }

@@ -19,7 +19,7 @@ type checkpoint struct {
 	// steps are empty for the root. The last step ends where the processes are frozen.
 	steps []step
 	// skipped are the data files that the steps have used. A replay does not use them.
-	skipped []string
+	skipped skippedFiles
 	// tree is nil for a root that is the program's start.
 	tree *frozenTree
 	// saved is the result of [Checkpoints.Save].
@@ -73,10 +73,9 @@ func (c *checkpoint) remove(next *checkpoint) {
 
 // choose returns the checkpoint that a run should head for after an input, or nil.
 func (c *checkpoint) choose(input digest, o *Checkpoints) *checkpoint {
-	isNeeded := func(path string) bool { return !o.SkipsFile(path) }
 	for _, next := range c.next {
 		wasMissed := o.Run != nil && next.missedBy == o.Run
-		if next.steps[0].input == input && !wasMissed && !slices.ContainsFunc(next.skipped, isNeeded) {
+		if next.steps[0].input == input && !wasMissed && next.skipped.fit(o.SkipsFile) {
 			return next
 		}
 	}

@@ -253,7 +253,6 @@ func (p *Process) serveText(m *member, q question) error {
 		p.setLocation(q.a, text)
 		return nil
 	case questionUsesData:
-		p.options.UsesFile(text)
 		p.record(func(r *recording) { r.noteFile(text, p.options.SkipsFile) })
 		return nil
 	case questionFileAccess:

@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
@@ -22,15 +23,15 @@ type recording struct {
 	// willShare is set if the program uses data or shared memory after this wait.
 	willShare bool
 	// skipped are the data files that a replay need not use, and neededFile is the first other data file, or "".
-	skipped    []string
+	skipped    skippedFiles
 	neededFile string
 	// hasConnected is set once the program has been seen with a connection.
 	hasConnected bool
 }
 
 const (
-	// These bound the memory of a recording.
-	maxRecordedSteps, maxSkippedFiles = 50_000, 1000
+	// maxRecordedSteps bounds the memory of a recording.
+	maxRecordedSteps = 50_000
 	// A program that is no service does not show when it is ready. It gets a checkpoint after each step that looks
 	// like the loading of code, if enough time is saved, during the first virtual seconds.
 	loadingCPU, worthwhileCPU, startupTime = 20 * time.Millisecond, 100 * time.Millisecond, 10 * time.Second
@@ -45,11 +46,10 @@ const (
 )
 
 func (r *recording) noteFile(path string, maySkip func(string) bool) {
-	switch {
-	case slices.Contains(r.skipped, path):
-	case len(r.skipped) < maxSkippedFiles && maySkip(path):
-		r.skipped = append(r.skipped, path)
-	default:
+	if r.skipped == nil {
+		r.skipped = skippedFiles{}
+	}
+	if !filepath.IsAbs(path) || !maySkip(path) || !r.skipped.add(path) {
 		r.neededFile = cmp.Or(r.neededFile, path)
 	}
 }
@@ -209,6 +209,9 @@ func (p *Process) cpuTime() (sum time.Duration) {
 // makeCheckpoint freezes the processes unless they have an obstacle, and goes on with a copy.
 func (p *Process) makeCheckpoint(isReady, isSplit bool) (obstacle string, err error) {
 	r := p.recording
+	if path := r.skipped.changed(); path != "" {
+		return "it changes " + path + " before it is ready", nil
+	}
 	if obstacle, err = p.obstacle(); obstacle != "" || err != nil {
 		return obstacle, err
 	}

@@ -125,26 +125,26 @@ func TestOnlyACheckThatHasReadTheClockIsStale(t *testing.T) {
 	}
 }
 
-func TestACheckpointFollowsAFileThatOnlyTheStartupUses(t *testing.T) {
+func TestACheckpointFollowsAFileThatTheStartupLeavesUnchanged(t *testing.T) {
 	const calm, cold = "0s,0s/1m", "0s,0s/1m/cold"
-	const handles = take + draw + give + answer
 	for name, c := range map[string]struct {
-		handler, check string
-		loads          int
+		mode, setup string
+		loads       int
 	}{
-		"nothing else uses it": {handler: handles, loads: 2}, // the cold start needs the file
-		"the handler reads it": {handler: "open(settings).read()\n" + handles, loads: 5},
-		"the check reads it":   {handler: handles, check: `cat "$SETTINGS"`, loads: 5},
+		"the same content":     {mode: "w", loads: 2}, // the cold start needs the file
+		"it grows":             {mode: "a", loads: 4},
+		"the setup changes it": {mode: "w", setup: `echo other >"$SETTINGS"`, loads: 4},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Setenv("SETTINGS", filepath.Join(t.TempDir(), "settings"))
-			loads := newCounter(t)
-			source := "settings = os.environ['SETTINGS']\nopen(settings, 'w').close()\n" + loads.python()
-			a := build(t, Options{Command: script(source + handler(c.handler)), Requests: []string{post}, Check: c.check})
-			setting := runner.Setting{Seed: 1}
-			setting.Files = []string{"settings"}
+			settings, loads := filepath.Join(t.TempDir(), "settings"), newCounter(t)
+			t.Setenv("SETTINGS", settings)
+			if err := os.WriteFile(settings, []byte("x"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			source := fmt.Sprintf("with open(%q, %q) as file: file.write('x')\n", settings, c.mode) + loads.python()
+			a := build(t, Options{Command: script(source + handler("respond('')")), Requests: []string{post}, Setup: c.setup})
 			for _, planned := range []string{calm, calm, cold, calm} {
-				run(t, a, planned, setting)
+				run(t, a, planned, runner.Setting{Seed: 1})
 			}
 			if n := loads.most(t); n != c.loads {
 				t.Errorf("%d loads, want %d", n, c.loads)

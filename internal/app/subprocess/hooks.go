@@ -17,8 +17,6 @@ type Hooks struct {
 	dir      string
 	classes  classList
 	goBuilds goBuilds
-	// startupFiles is here because all actors of an application share it.
-	startupFiles *startupFiles
 }
 
 // InstallHooks writes them into a new directory.
@@ -27,7 +25,7 @@ func InstallHooks(dir string) (*Hooks, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Hooks{dir: dir, startupFiles: newStartupFiles()}, os.CopyFS(dir, files)
+	return &Hooks{dir: dir}, os.CopyFS(dir, files)
 }
 
 // jvmOptions suit a JVM that lives for a moment. By default ThreadLocalRandom is seeded from the

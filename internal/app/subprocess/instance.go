@@ -2,7 +2,6 @@ package subprocess
 
 import (
 	"net"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
@@ -12,8 +11,6 @@ import (
 type instance struct {
 	process *virtual.Process
 	dumps   *threadDumps
-	// isStarting is true for a replica that is not yet ready.
-	isStarting atomic.Bool
 }
 
 func (i *instance) start(v virtual.Program) *instance {
@@ -27,7 +24,6 @@ func (i *instance) start(v virtual.Program) *instance {
 func (i *instance) Accept(port int, conn net.Conn) bool { return i.process.Accept(port, conn) }
 
 func (i *instance) Ready() {
-	i.isStarting.Store(false)
 	if i.process != nil {
 		i.process.EndStartup()
 	}

@@ -142,12 +142,7 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 		Listening:  c.Listening,
 		Examined:   func() { c.Examined(false) },
 		GoRun:      p.hooks.goBuilds.runner(c.Context),
-		File: func(a virtual.Access, path, location string) {
-			if !i.isStarting.Load() {
-				p.hooks.startupFiles.need(c, path)
-			}
-			accessFile(c, a, path, location)
-		},
+		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
 		Refused: func(path string) {
 			if !isSystemSocket(path) {
 				c.Refused(path)

@@ -60,7 +60,6 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 	v, i := s.program.attach(c, func(err error) { reportEnd(c, err) })
 	v.Env = replicaEnvironment(v.Env, c.Port(), temp)
 	v.Application.Service = true
-	i.isStarting.Store(true)
 	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
 	restore := func(saved any) error {
 		files, _ := saved.(snapshot)
@@ -74,17 +73,12 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 		return i.start(v)
 	}
 	v.From = s.originalFor(c)
-	files := s.program.hooks.startupFiles
 	v.Application.Checkpoints = &virtual.Checkpoints{
 		Run: c.RunID(), Disturbed: c.Disturbed,
 		Save: func() (any, error) { return takeSnapshot(temp) }, Restore: restore,
-		Copied:    func() { c.Copied(0) },
-		SkipsFile: func(path string) bool { return files.skip(c, path) },
-		UsesFile: func(path string) {
-			if !i.isStarting.Load() {
-				files.need(c, path)
-			}
-		},
+		Copied: func() { c.Copied(0) },
+		// A replica that starts late may meet another at a file.
+		SkipsFile: func(path string) bool { return !c.Late() && !strings.HasPrefix(path, c.Dir) },
 	}
 	if !c.Late() { // few runs start a replica at that time
 		v.Application.Checkpoints.Repeats = func(reason string) {
