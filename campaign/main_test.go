@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	storetest.Main(m)
+	os.Exit(storetest.Run(m))
 }
 
 // serveBadly passes jobs on to Serve, and misbehaves at the job with badSeed.

@@ -242,7 +242,7 @@ func (f *gateFlags) readBaseline(g *gate.Gate) error {
 	case errors.Is(err, os.ErrNotExist) && f.update: // the baseline is being created
 		b = &gate.Baseline{}
 	case errors.Is(err, os.ErrNotExist):
-		return usage("check the path, or add --update-baseline to create the file from today's findings", "%v", err)
+		return usage(tryGate, "%v: check the path, or add --update-baseline to create the file", err)
 	case err != nil:
 		return &usageError{msg: err.Error()}
 	}

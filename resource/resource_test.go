@@ -3,11 +3,12 @@
 package resource
 
 import (
+	"os"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
 func TestMain(m *testing.M) {
-	storetest.Main(m)
+	os.Exit(storetest.Run(m))
 }

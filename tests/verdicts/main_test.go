@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(commandVariable) != "" {
 		cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main()
 	}
-	storetest.Main(m)
+	os.Exit(storetest.Run(m))
 }
 
 // table is the corpus.

@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
 
-func TestMain(m *testing.M) { storetest.Main(m) }
+func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
 
 // testPrograms is absolute, because tests change the directory.
 var testPrograms, _ = filepath.Abs("../testdata/programs")

@@ -64,14 +64,14 @@ func Stop() error {
 	return errors.Join(errs...)
 }
 
-// Main runs the tests, stops the servers, and exits.
-func Main(m *testing.M) {
+// Run runs the tests, stops the servers, and returns the exit code.
+func Run(m *testing.M) int {
 	code := m.Run()
 	if err := Stop(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
-		code = 1
+		return 1
 	}
-	os.Exit(code)
+	return code
 }
 
 // Postgres returns the URL of the PostgreSQL server.
