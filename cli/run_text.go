@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -68,7 +69,11 @@ func printHints(w io.Writer, sel selection, names []string, runs []reports.Run) 
 		lines = append(lines, "Add --verbose to see every run in full.")
 	}
 	if next, ok := followUps[names[0]]; ok && len(names) == 1 {
-		lines = append(lines, "Next, "+next.about+":", "  "+reports.Program()+" run "+next.scenario)
+		command := reports.Program() + " run " + next.scenario
+		if sel.on.String() == string(cluster.Process) {
+			command += " --on process"
+		}
+		lines = append(lines, "Next, "+next.about+":", "  "+command)
 	}
 	if len(lines) == 0 {
 		return nil

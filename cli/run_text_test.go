@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -60,5 +62,17 @@ func TestFollowUpsExist(t *testing.T) {
 		if !slices.Contains(scenarios.Names(), name) || !slices.Contains(scenarios.Names(), next.scenario) {
 			t.Errorf("%s or its follow-up %s is not a built-in scenario", name, next.scenario)
 		}
+	}
+}
+
+func TestTheNextScenarioStaysOnRealServers(t *testing.T) {
+	var out strings.Builder
+	sel := selection{format: "text", on: secret.Of("process")}
+	passed := []reports.Run{{Verdict: checker.Pass, Matched: true}}
+	if err := printHints(&out, sel, []string{"kleppmann-gc-pause"}, passed); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(out.String(), "run kleppmann-fencing --on process") {
+		t.Errorf("it printed %q", &out)
 	}
 }

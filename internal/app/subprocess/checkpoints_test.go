@@ -142,7 +142,8 @@ func TestACheckpointFollowsAFileThatTheStartupLeavesUnchanged(t *testing.T) {
 				t.Fatal(err)
 			}
 			source := fmt.Sprintf("with open(%q, %q) as file: file.write('x')\n", settings, c.mode) + loads.python()
-			a := build(t, Options{Command: script(source + handler("respond('')")), Requests: []string{post}, Setup: c.setup})
+			server := script(source + handler("respond('')"))
+			a := build(t, Options{Command: server, Requests: []string{post}, Setup: c.setup})
 			for _, planned := range []string{calm, calm, cold, calm} {
 				run(t, a, planned, runner.Setting{Seed: 1})
 			}
