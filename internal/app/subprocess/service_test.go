@@ -226,7 +226,7 @@ func TestWebServers(t *testing.T) {
 	}
 }
 
-// The mutex keeps the two requests from being told apart.
+// Because of the mutex, the steps cannot be attributed to the two requests.
 func TestAReadUnderTheLockIsNotBlamedForLackingIt(t *testing.T) {
 	const checks = take + "with mutex: free = call('EXISTS', 'used') == '0'\n" + give
 	const uses = "time.sleep(0.2)\nif free: call('SET', 'used', 1)\nrespond('ticket 1' if free else 'used')"
