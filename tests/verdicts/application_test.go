@@ -4,6 +4,7 @@ package verdicts
 
 import (
 	"errors"
+	"flag"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
+
+var twinShard = flag.String("shard", "1/1", "the shard of its search that each fixed application gets")
 
 var planFlag = regexp.MustCompile(`(?m)^ +Replay: .* --plan '?([^' ]+)'? -- `)
 
@@ -33,7 +36,7 @@ func runApplication(t *testing.T, app known.App, flags ...string) outcome {
 func searchApplication(t *testing.T, e known.Entry) {
 	t.Helper()
 	if e.Sound() {
-		o := runApplication(t, e.App)
+		o := runApplication(t, e.App, "--shard", *twinShard)
 		o.verify(t, o.checkCode(reports.ExitExpected))
 		return
 	}

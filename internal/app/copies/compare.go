@@ -17,15 +17,15 @@ type comparison struct {
 	runner  *Runner
 	profile *facts.Profile
 	plan    plan.Plan
-	// shift and commandShift are as in [runner.Setting].
-	shift, commandShift time.Duration
+	// shift and checkShift are as in [runner.Setting].
+	shift, checkShift time.Duration
 	// copyPoint is from the trace of the latest run with copies.
 	copyPoint int
-	// fresh has the fingerprints of up to two runs without copies.
-	fresh [][]string
-	// similar, if not nil, is the fingerprint of an earlier fresh run of the plan in another setting. A copy
-	// that equals it needs no further fresh run, and a difference proves nothing.
-	similar []string
+	// fresh has up to two runs without copies.
+	fresh []*trace.Trace
+	// similar, if not nil, is an earlier fresh run of the plan in another setting. A copy that equals it needs no
+	// further fresh run, and a difference proves nothing.
+	similar *trace.Trace
 }
 
 // restrict disables as few kinds of copies as it takes for the comparison's run to equal a fresh run.
@@ -63,10 +63,12 @@ func (r *Runner) restrictTo(u runner.Uncopied) {
 
 // restrictions returns the ways to copy less than u allows, the cheapest first.
 func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
-	noClones, noCommands := u, u
+	noClones, noCheck := u, u
 	noClones.Databases = true
+	noCheck.Check = true
+	noCommands := noCheck
 	noCommands.Commands = true
-	all := []runner.Uncopied{noClones, noCommands}
+	all := []runner.Uncopied{noClones, noCheck, noCommands}
 	for _, back := range []int{1, 2, 4} { // copying at an even earlier checkpoint saves little time
 		u.LatePoint = c.copyPoint - back
 		if c.shift != 0 && u.LatePoint > 0 {
@@ -77,7 +79,7 @@ func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
 	u.LateWorkers = true
 	u.Workers = u.Workers || c.shift == 0
 	all = append(all, u)
-	u.Commands = true
+	u.Commands, u.Check = true, true
 	all = append(all, u)
 	u.Databases = true
 	return append(all, u)
@@ -86,7 +88,7 @@ func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
 // task returns the comparison's run, given what may not be copied.
 func (c *comparison) task(fresh bool, u runner.Uncopied) Task {
 	t := c.runner.task(search.Job{Plan: c.plan, Fresh: fresh}, u)
-	t.Setting.Shift, t.Setting.CommandShift = c.shift, c.commandShift
+	t.Setting.Shift, t.Setting.CheckShift = c.shift, c.checkShift
 	return t
 }
 
@@ -114,10 +116,8 @@ func (c *comparison) equalsFresh(ctx context.Context, u runner.Uncopied) (bool, 
 		return false, err
 	}
 	copied := traces[0]
-	for _, fresh := range traces[1:] {
-		c.fresh = append(c.fresh, fresh.Fingerprint)
-	}
-	if copied.Fingerprint != nil && (!copied.Copied || slices.Equal(copied.Fingerprint, c.similar)) {
+	c.fresh = append(c.fresh, traces[1:]...)
+	if copied.Fingerprint != nil && (!copied.Copied || c.matches(copied, c.similar)) {
 		return true, nil
 	}
 	c.copyPoint = copied.CopyPoint
@@ -126,16 +126,29 @@ func (c *comparison) equalsFresh(ctx context.Context, u runner.Uncopied) (bool, 
 			if traces, err = c.run(ctx, freshTask); err != nil {
 				return false, err
 			}
-			c.fresh = append(c.fresh, traces[0].Fingerprint)
+			c.fresh = append(c.fresh, traces[0])
 		}
-		if len(copied.Fingerprint) != len(c.fresh[i]) {
+		if len(copied.Fingerprint) != len(c.fresh[i].Fingerprint) {
 			break
 		}
-		if agree(copied.Fingerprint, c.fresh[0], c.fresh[i]) {
+		if c.matches(copied, c.fresh[i]) || agree(copied.Fingerprint, c.fresh[0].Fingerprint, c.fresh[i].Fingerprint) {
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// matches reports whether a run with copies equals a fresh run, which may be nil. Celery derives its IDs from its
+// process ID, so they differ after every start. Such an ID matters only if it may come from an outdated clock.
+func (c *comparison) matches(copied, fresh *trace.Trace) bool {
+	if fresh == nil {
+		return false
+	}
+	hasRightClock := c.shift == 0 && len(copied.StaleWorkers) == 0
+	if hasRightClock && copied.Outline != nil {
+		return slices.Equal(copied.Outline, fresh.Outline)
+	}
+	return slices.Equal(copied.Fingerprint, fresh.Fingerprint)
 }
 
 // agree reports whether got matches the fingerprints first and second at every index at which those two are

@@ -44,14 +44,14 @@ type Runner struct {
 	disabled bool
 	stale    staleRuns
 	slow     func(reason string)
-	// first is the first run of a service, which is fresh, and so can stand in for a run of a comparison.
-	first struct {
-		plan        plan.Plan
-		fingerprint []string
+	// alone is the latest fresh run before the calibration, which can stand in for a run of a comparison.
+	alone struct {
+		plan  plan.Plan
+		trace *trace.Trace
 	}
-	// hasRun is true after the first run, and hasCopied after the first run with a copy.
-	hasRun, hasCopied bool
-	// reportedSlowStart is true once the slow start of a service has been reported.
+	// hasCopied is true after the first run with a copy.
+	isCalibrated, hasCopied bool
+	// reportedSlowStart is true once the slow start of a worker has been reported.
 	reportedSlowStart bool
 }
 
@@ -86,13 +86,13 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	for _, j := range b.Jobs {
 		batch.Tasks = append(batch.Tasks, r.task(j, r.uncopied))
 	}
-	keepsFirst := !r.hasRun && !r.disabled && b.Profile.Workload == trace.Service && b.Jobs[0].Fresh
-	if keepsFirst {
-		batch.Tasks[0].Setting.Fingerprinted = true
+	isKept := !r.isCalibrated && !r.disabled && b.Jobs[0].Fresh
+	if isKept {
+		batch.Tasks[0].Setting.Fingerprinted, batch.Tasks[0].Setting.Compared = true, true
 	}
 	traces := r.execute(ctx, batch)
-	if keepsFirst && traces[0] != nil {
-		r.first.plan, r.first.fingerprint = b.Jobs[0].Plan, traces[0].Fingerprint
+	if isKept {
+		r.alone.plan, r.alone.trace = b.Jobs[0].Plan, traces[0]
 	}
 	for i, t := range traces {
 		if t != nil && t.Unknown == "" && t.Error == "" && t.Experiment.IsZero() {
@@ -113,13 +113,19 @@ func (r *Runner) task(j search.Job, u runner.Uncopied) Task {
 
 func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {
 	traces := r.executor.Execute(ctx, b)
-	r.hasRun = true
 	for _, t := range traces {
 		r.hasCopied = r.hasCopied || (t != nil && t.Copied)
 		if t != nil && t.Slow != "" && !r.reportedSlowStart {
 			r.reportedSlowStart = true
-			r.slow(t.Slow + "; see docs/explanation/virtual-time.md#copies-of-a-service")
+			r.slow(t.Slow + "; see " + manualFor(b.Profile.Workload))
 		}
 	}
 	return traces
+}
+
+func manualFor(w trace.Workload) string {
+	if w == trace.Service {
+		return "docs/explanation/virtual-time.md#copies-of-a-service"
+	}
+	return "docs/explanation/virtual-time.md#copies-of-an-application"
 }

@@ -131,7 +131,7 @@ func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline
 func (r *Runner) clockProbe(p *facts.Profile, probed plan.Plan, shift time.Duration) *comparison {
 	c := &comparison{runner: r, profile: p, plan: probed}
 	if r.uncopied.LateWorkers { // only the check can be stale
-		c.commandShift = -shift
+		c.checkShift = -shift
 	} else {
 		c.shift = shift
 	}

@@ -21,13 +21,14 @@ var clockShifts = []time.Duration{-clockShift, clockShift}
 // before they were copied, by running a plan long before and long after the originals started.
 func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan, deadline time.Time) error {
 	onTime := &comparison{runner: r, profile: p, plan: calm}
-	if r.first.fingerprint != nil {
-		onTime.plan, onTime.similar = r.first.plan, r.first.fingerprint
-	}
+	r.isCalibrated = true
 	// Services and programs that never end start at so few different times that an original for
 	// each time costs less than the probes.
 	if p.Workload != trace.Job {
 		r.uncopied.LateWorkers = true
+		if r.alone.trace != nil {
+			onTime.plan, onTime.similar = r.alone.plan, r.alone.trace
+		}
 	}
 	probe := func(c *comparison) error {
 		if !deadline.IsZero() && !time.Now().Before(deadline) {
@@ -52,7 +53,7 @@ func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan
 		return nil
 	}
 	for _, shift := range clockShifts {
-		onTime.commandShift = shift
+		onTime.checkShift = shift
 		if err := probe(onTime); err != nil {
 			return err
 		}

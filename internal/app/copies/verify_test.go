@@ -58,7 +58,7 @@ func pass(t *testing.T, p *program, workload trace.Workload) (*Runner, error) {
 
 func TestAPassHasFewFreshRunsAndNoneAlone(t *testing.T) {
 	for workload, want := range map[trace.Workload][]int{
-		trace.Job: {1, 2, 2}, trace.Endless: {1, 2, 2}, trace.Service: {1, 2},
+		trace.Job: {1, 2, 2}, trace.Endless: {1, 2}, trace.Service: {1, 2},
 	} {
 		p := &program{differs: func(Task) bool { return false }}
 		if _, err := pass(t, p, workload); err != nil || !slices.Equal(p.fresh, want) {

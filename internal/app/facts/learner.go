@@ -34,7 +34,7 @@ func (l *Learner) UsesDatabaseLock() bool { return l.inDatabase }
 // Learn adds a run without faults.
 func (l *Learner) Learn(t *trace.Trace) {
 	p := l.profile
-	p.Began = t.Began
+	p.Began, p.SetupBegan = t.Began, t.SetupBegan
 	if p.Workload == trace.Service && worksAfterResponse(t) {
 		p.WorksAfterResponse = true
 	}

@@ -126,6 +126,20 @@ func GoalOf(t *trace.Trace) *Goal {
 	return g
 }
 
+// Within returns the part of a goal that a brief probe can reach: the steps of the probe's first stretch of time,
+// and those of a usual run. It leaves out a poll that changes its form when a counter grows.
+func (g *Goal) Within(length time.Duration, usual *trace.Trace) *Goal {
+	isDue := map[trace.Hash]bool{}
+	for i := range usual.Events {
+		isDue[stepOf(&usual.Events[i])] = true
+	}
+	brief := *g
+	brief.steps = slices.DeleteFunc(slices.Clone(g.steps), func(e trace.Event) bool {
+		return e.At-g.steps[0].At > length && !isDue[stepOf(&e)]
+	})
+	return &brief
+}
+
 // Shortfall is how a worker misses a goal.
 type Shortfall struct {
 	// Fails is true if the worker does not succeed, although the goal's workers do.

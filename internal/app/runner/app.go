@@ -120,8 +120,8 @@ type Setting struct {
 	// Shift offsets the run's time of day, while the originals of copied programs keep their start time.
 	// Comparing such runs reveals a program that remembers a time from its startup.
 	Shift time.Duration
-	// CommandShift offsets only the start time of the originals of the setup and the check.
-	CommandShift time.Duration `json:",omitempty"`
+	// CheckShift offsets only the start time of the check's original.
+	CheckShift time.Duration `json:",omitempty"`
 	// Reseeded changes the workers' random numbers. The setup's random numbers stay the same.
 	Reseeded bool `json:",omitempty"`
 	// Experiment changes the run of the plan.

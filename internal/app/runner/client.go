@@ -3,7 +3,6 @@ package runner
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +22,7 @@ type Client struct {
 	run *run
 	// replica is where a request command sends its requests. It is nil for other actors.
 	replica *Client
+	isSetup bool
 	// When the actor ends, killed is closed and exit gets one value.
 	exit   chan trace.Exit
 	killed chan struct{}
@@ -214,18 +214,9 @@ func (c *Client) Stale() {
 	}
 }
 
-// Slow notes why a replica repeats its startup, or a part of it, in every run.
+// Slow notes why a worker repeats its startup, or a part of it, in every run.
 func (c *Client) Slow(reason string) {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	c.run.Slow = cmp.Or(c.run.Slow, c.run.app.redact(reason))
-}
-
-// Wrote notes that a file outside the run's directory has been written.
-func (c *Client) Wrote(path string) {
-	c.run.mu.Lock()
-	defer c.run.mu.Unlock()
-	if !slices.Contains(c.run.Files, path) {
-		c.run.Files = append(c.run.Files, path)
-	}
 }

@@ -18,7 +18,8 @@ import (
 type mark struct {
 	at     time.Duration
 	worker int
-	hash   string
+	// hash identifies the effect, and outline the effect without its opaque IDs.
+	hash, outline string
 }
 
 // timeBasedUUID matches a UUID of version 1 or 7, and captures the part without the timestamp. Fingerprints
@@ -32,12 +33,26 @@ func hashEffect(text string) string {
 	return fmt.Sprintf("%x", sum[:8])
 }
 
+// opaqueID matches what may be derived from a process ID: a UUID, a hash, a message in Base64, a name such as
+// gen123, and the length that precedes such a value in a request to Redis.
+var opaqueID = regexp.MustCompile(`[0-9A-Za-z+/-]{32,}={0,2}|[a-z]\d+@|\$\d+\r\n`)
+
+// newMark returns the mark of a normalized text. The check's outline keeps everything, because its copy is stale.
+func (c *Client) newMark(at time.Duration, text string) mark {
+	m := mark{at: at, worker: c.Worker, hash: hashEffect(text)}
+	m.outline = m.hash
+	if c.Worker > 0 || c.isSetup {
+		m.outline = hashEffect(opaqueID.ReplaceAllLiteralString(text, ""))
+	}
+	return m
+}
+
 // mark adds an effect to the fingerprint, if the run has one.
 func (c *Client) mark(text string) {
 	if !c.Fingerprinted {
 		return
 	}
-	m := mark{c.run.now(), c.Worker, hashEffect(c.normalize(text))}
+	m := c.newMark(c.run.now(), c.normalize(text))
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	c.run.marks = append(c.run.marks, m)
@@ -65,16 +80,16 @@ func (r *run) takeFingerprint() {
 	marks := slices.Clone(r.marks)
 	for _, l := range r.printed {
 		if r.isJudged(l) {
-			marks = append(marks, mark{l.at, l.client.Worker, hashEffect(l.client.normalizeLocked(l.text))})
+			marks = append(marks, l.client.newMark(l.at, l.client.normalizeLocked(l.text)))
 		}
 	}
 	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Or(cmp.Compare(a.at, b.at), a.worker-b.worker) })
-	var all []string
 	for _, m := range marks {
-		all = append(all, fmt.Sprint(m))
+		r.Fingerprint = append(r.Fingerprint, fmt.Sprint(m.at, m.worker, " ", m.hash))
+		r.Outline = append(r.Outline, fmt.Sprint(m.at, m.worker, " ", m.outline))
 	}
-	verdict := fmt.Sprint(r.IsBroken(), r.Unknown != "", r.Error != "")
-	r.Fingerprint = append(all, r.data, fmt.Sprint(r.Exits), verdict)
+	end := []string{r.data, fmt.Sprint(r.Exits), fmt.Sprint(r.IsBroken(), r.Unknown != "", r.Error != "")}
+	r.Fingerprint, r.Outline = append(r.Fingerprint, end...), append(r.Outline, end...)
 }
 
 // hashDir identifies the names and contents of the files in the run's directory.

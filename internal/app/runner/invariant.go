@@ -27,7 +27,7 @@ func (r *run) checkInvariant() error {
 	}
 	var firstAccess int
 	r.locked(func() { firstAccess = len(r.Accesses) })
-	check := r.command(r.app.Check)
+	check := r.command(r.app.Check, false)
 	if err := r.judgeCheck(check, firstAccess); err != nil {
 		return err
 	}

@@ -17,20 +17,22 @@ type Uncopied struct {
 	// LatePoint, if not 0, is the [Origin.Point] at which late workers are copied. They repeat the rest of
 	// their startup, and so read the right time of day.
 	LatePoint int `json:",omitempty"`
-	// Commands are the setup and the check.
+	// Commands are the setup and the check. Check is only the check, which alone may remember a wrong time of day.
 	Commands bool
+	Check    bool `json:",omitempty"`
 	// Databases are the databases of real servers, which are then not cloned.
 	Databases bool
 }
 
 // NoCopies makes every program start afresh, and clones no database.
-var NoCopies = Uncopied{LateWorkers: true, Workers: true, Commands: true, Databases: true}
+var NoCopies = Uncopied{LateWorkers: true, Workers: true, Commands: true, Check: true, Databases: true}
 
 // Origin describes an original: a process that is started once and stopped during its startup, so that each
 // run can continue a copy of it instead of starting the program again.
 type Origin struct {
-	// Delay is how long after [Setting.FirstStart] the original starts.
-	Delay time.Duration
+	// Delay is how long after [Setting.FirstStart] the original starts, or that of the setup after the setup's start.
+	Delay   time.Duration
+	IsSetup bool
 	// Point is the checkpoint at which the original stops. There is a checkpoint before each fork and each
 	// read of the time of day. They are counted from 1, and 0 means the last possible checkpoint.
 	Point int
@@ -41,6 +43,17 @@ func (s *Setting) FirstStart() time.Time {
 	return trace.Epoch.Add(cmp.Or(s.Began, time.Second) + time.Microsecond)
 }
 
+// IsUsual reports whether most runs use the origin.
+func (o Origin) IsUsual() bool { return o.Delay == 0 && o.Point == 0 }
+
+// StartOf returns the time of day at which an original starts.
+func (s *Setting) StartOf(o Origin) time.Time {
+	if o.IsSetup {
+		return trace.Epoch.Add(s.SetupBegan + o.Delay)
+	}
+	return s.FirstStart().Add(o.Delay)
+}
+
 // MayCopy reports whether a worker may be a copy at all. Worker 0 means the setup and the check.
 func (s *Setting) MayCopy(worker int) bool {
 	if worker == 0 {
@@ -49,14 +62,33 @@ func (s *Setting) MayCopy(worker int) bool {
 	return !s.Fresh && !s.Uncopied.Workers
 }
 
-// OriginOf returns the origin of a program that starts with a delay after [Setting.FirstStart],
-// or false if it must start afresh.
-func (s *Setting) OriginOf(worker int, delay time.Duration) (Origin, bool) {
+// Origin returns the origin of the actor if it starts at a time of day, or false if it must start afresh.
+func (c *Client) Origin(begin time.Time) (Origin, bool) {
+	switch {
+	case c.isSetup:
+		return c.setupOrigin(begin)
+	case c.Worker == 0:
+		return c.checkOrigin()
+	}
+	return c.workerOrigin(c.Worker, begin.Sub(c.FirstStart()))
+}
+
+// setupOrigin returns an origin with the right time of day, because a setup often stores that time in a job.
+func (s *Setting) setupOrigin(begin time.Time) (Origin, bool) {
+	o := Origin{IsSetup: true}
+	o.Delay = begin.Truncate(time.Microsecond).Sub(s.StartOf(o))
+	return o, s.MayCopy(0) && s.Shift == 0
+}
+
+func (s *Setting) checkOrigin() (Origin, bool) {
+	return Origin{Delay: s.CheckShift}, s.MayCopy(0) && !s.Uncopied.Check
+}
+
+// workerOrigin is for a worker that starts with a delay after [Setting.FirstStart].
+func (s *Setting) workerOrigin(worker int, delay time.Duration) (Origin, bool) {
 	switch {
 	case !s.MayCopy(worker):
 		return Origin{}, false
-	case worker == 0:
-		return Origin{Delay: s.CommandShift}, true
 	case delay == 0:
 		return Origin{}, true
 	case s.Uncopied.LateWorkers:
@@ -69,15 +101,22 @@ func (s *Setting) OriginOf(worker int, delay time.Duration) (Origin, bool) {
 
 // prepare lets the actors start the originals that a plan needs.
 func (a *App) prepare(p plan.Plan, s *Setting) {
-	prepare := func(actor Actor, worker int, delay time.Duration) {
-		if origin, ok := s.OriginOf(worker, delay); ok && actor != nil {
-			actor.Prepare(worker, origin, s)
+	probes, _ := probeTimes(p, s)
+	setups := []time.Time{s.StartOf(Origin{IsSetup: true})}
+	if len(probes) > 0 && s.Workload == trace.Endless { // few runs have a second probe
+		setups = append(setups, s.FirstStart().Add(probes[0]-commandTimeout-time.Microsecond))
+	}
+	for _, begin := range setups {
+		if origin, ok := s.setupOrigin(begin); ok && a.Setup != nil {
+			a.Setup.Prepare(0, origin, s)
 		}
 	}
-	prepare(a.Setup, 0, 0)
-	prepare(a.Check, 0, 0)
-	probes, _ := probeTimes(p, s)
+	if origin, ok := s.checkOrigin(); ok && a.Check != nil {
+		a.Check.Prepare(0, origin, s)
+	}
 	for i, start := range slices.Concat(p.Starts, probes) {
-		prepare(a.Worker, i+1, s.Shift+start.Truncate(time.Microsecond))
+		if origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond)); ok && a.Worker != nil {
+			a.Worker.Prepare(i+1, origin, s)
+		}
 	}
 }

@@ -300,7 +300,8 @@ func (r *run) runSetup() error {
 	if r.app.Setup == nil {
 		return nil
 	}
-	result := r.command(r.app.Setup)
+	r.locked(func() { r.SetupBegan = time.Since(trace.Epoch).Truncate(time.Microsecond) })
+	result := r.command(r.app.Setup, true)
 	if result.status == 0 || r.isUnknown() {
 		return nil
 	}
@@ -319,8 +320,9 @@ type commandResult struct {
 }
 
 // command runs the setup or the check.
-func (r *run) command(actor Actor) commandResult {
+func (r *run) command(actor Actor, isSetup bool) commandResult {
 	c := r.newClient(0, commandNumber)
+	c.isSetup = isSetup
 	instance := c.start(actor)
 	c.sleep(commandTimeout)
 	if !c.Ended() {

@@ -62,6 +62,12 @@ func (c *Client) Port() int {
 // Late reports whether a replica starts at another time than in most runs.
 func (c *Client) Late() bool { return !c.run.starting.Load() }
 
+// StartsAlone reports whether no other replica is at work while this one starts, so that they cannot meet at a file.
+func (c *Client) StartsAlone() bool {
+	isProbe := c.Worker > len(c.run.plan.Starts)
+	return !c.Late() || isProbe
+}
+
 // serve runs the given workers of a service, and adds their exits to the trace.
 func (r *run) serve(workers []*Client, p plan.Plan) error {
 	var servers replicas

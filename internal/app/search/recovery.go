@@ -146,8 +146,12 @@ func (s *state) probe(b *setback) error {
 	}
 	if !s.planner.ends() { // a probe that never ends is costly, and most reach the goal at once
 		o, err := s.runExperiment(Job{Plan: b.plan, Experiment: trace.Experiment{BriefProbe: true}})
-		if err != nil || (!o.provesNothing() && goal.Shortfall(facts.ProgressOf(o.Trace, o.Workers+1, 0)) == nil) {
+		if err != nil {
 			return err
+		}
+		brief := goal.Within(s.profile.Duration, s.alone.Trace)
+		if !o.provesNothing() && brief.Shortfall(facts.ProgressOf(o.Trace, o.Workers+1, 0)) == nil {
+			return nil
 		}
 	}
 	return s.runProbes(b.plan)

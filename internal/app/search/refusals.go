@@ -81,7 +81,6 @@ var missingGuards = []causes.ID{
 }
 
 // excuseByRefusal ends the search without a verdict if a refused connection may be the cause of a failure.
-// The run must be fresh, because a copy does not repeat the connections of its startup.
 func (s *state) excuseByRefusal(f *finding.Finding, o *outcome) error {
 	if f == nil || !s.counts(f) {
 		return nil

@@ -20,18 +20,17 @@ type slot struct {
 	usual  bool
 }
 
-func slotOf(worker int, origin runner.Origin) slot { return slot{worker, origin == runner.Origin{}} }
+func slotOf(worker int, origin runner.Origin) slot { return slot{worker, origin.IsUsual()} }
 
 // original is a program that is suspended, with what it has done so far.
 type original struct {
-	// Original is nil if the program cannot be copied.
+	// Original is nil if the program cannot be copied. obstacle is the reason, if it is known.
 	*virtual.Original
-	origin runner.Origin
-	took   time.Duration
-	lines  []line
+	obstacle string
+	origin   runner.Origin
+	took     time.Duration
+	effects  []effect
 }
-
-func (o *original) isUsable() bool { return o.Original != nil && o.Obstacle == "" }
 
 func (o *original) close() {
 	if o.Original != nil {
@@ -39,11 +38,10 @@ func (o *original) close() {
 	}
 }
 
-type line struct {
-	at   time.Duration
-	text string
-	// isError is true for a line of the standard error.
-	isError bool
+// effect is a line that an original has printed, or a Unix socket that it was refused. Each run repeats it.
+type effect struct {
+	at     time.Duration
+	repeat func(*virtual.Program)
 }
 
 // Close ends the program's originals.
@@ -70,9 +68,9 @@ func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 		}
 		o.close()
 	}
-	o, err := p.startOriginal(worker, s, origin.Delay, cmp.Or(origin.Point, virtual.FirstSharing))
+	o, err := p.startOriginal(worker, s, s.StartOf(origin), cmp.Or(origin.Point, virtual.FirstSharing))
 	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
-		o, err = p.startOriginal(worker, s, origin.Delay, late.Point)
+		o, err = p.startOriginal(worker, s, s.StartOf(origin), late.Point)
 	}
 	if err != nil { // a run that starts the program anew reports any error
 		o = &original{}
@@ -83,36 +81,43 @@ func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 
 // originalFor returns the original of an actor that starts at begin, or nil.
 func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
-	origin, ok := c.OriginOf(c.Worker, begin.Add(c.ClockOffset()).Sub(p.began))
-	if o := p.originals[slotOf(c.Worker, origin)]; ok && o != nil && o.isUsable() && o.origin == origin {
-		return o
+	origin, ok := c.Origin(begin.Add(c.ClockOffset()))
+	o := p.originals[slotOf(c.Worker, origin)]
+	if !ok || o == nil || o.origin != origin {
+		return nil
 	}
-	return nil
+	if o.obstacle != "" && c.Worker > 0 {
+		c.Slow("each run repeats the program's startup, because " + o.obstacle)
+	}
+	if o.Original == nil || o.Obstacle != "" {
+		return nil
+	}
+	return o
 }
 
 // startupLimit is the virtual time in which a program must reach the point of its copy.
 const startupLimit = 10 * time.Minute
 
-func (p *Program) startOriginal(worker int, s *runner.Setting, delay time.Duration, stopAt int) (_ *original, err error) {
+func (p *Program) startOriginal(worker int, s *runner.Setting, began time.Time, stopAt int) (_ *original, err error) {
 	o, v := &original{}, p.describe(worker, s, false)
 	v.Env = append(v.Env, originalVariable+"=1")
-	began := p.began.Add(delay)
-	refused := false // a copy would not repeat that
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(began))
 		if worker > 0 {
 			time.Sleep(runner.StartOffset(worker))
 		}
 		setClocks(&v, began, func() time.Duration { return 0 })
-		keep := func(isError bool) func(string) {
-			return func(text string) { o.lines = append(o.lines, line{time.Since(began), text, isError}) }
+		keep := func(repeat func(*virtual.Program)) {
+			o.effects = append(o.effects, effect{time.Since(began), repeat})
 		}
-		v.Line = keep(false)
+		v.Line = func(text string) { keep(func(run *virtual.Program) { run.Line(text) }) }
 		v.Dial = func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
 		v.Ended = func(error) {}
-		v.Application = &virtual.Application{StopAt: stopAt, ErrorLine: keep(true), File: func(virtual.Access, string, string) {}}
-		v.Application.Refused = func(path string) { refused = refused || !isSystemSocket(path) }
-		v.Application.GoRun = p.hooks.goBuilds.runner(s.Context)
+		v.Application = &virtual.Application{
+			StopAt: stopAt, File: func(virtual.Access, string, string) {}, GoRun: p.hooks.goBuilds.runner(s.Context),
+			ErrorLine: func(text string) { keep(func(run *virtual.Program) { run.Application.ErrorLine(text) }) },
+			Refused:   func(path string) { keep(func(run *virtual.Program) { run.Application.Refused(path) }) },
+		}
 		var process *virtual.Process
 		if process, err = v.Start(); err != nil {
 			return
@@ -124,9 +129,9 @@ func (p *Program) startOriginal(worker int, s *runner.Setting, delay time.Durati
 	if err = errors.Join(err, bubble); err != nil {
 		return nil, err
 	}
-	if o.Obstacle != "" || refused {
+	if o.Obstacle != "" {
 		o.Close()
-		return nil, errors.New("the program cannot be copied")
+		return &original{obstacle: o.Obstacle}, nil
 	}
 	return o, nil
 }

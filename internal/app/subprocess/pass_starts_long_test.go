@@ -43,9 +43,9 @@ func TestAServiceUnderNpmStartsThreeTimes(t *testing.T) {
 	wantPassWithFewStarts(t, a, search.Search{Commands: 1}, starts, 3)
 }
 
-// A worker that never ends has an original for each of its two start times, and two comparisons. Each of those needs
-// two fresh starts, because Celery sends a hash of its process ID.
-func TestCeleryStartsSixTimes(t *testing.T) {
+// The first worker has the search's first run, an original and the comparison of the pass. The second has an original
+// for each of its two start times, and that comparison.
+func TestCeleryStartsThreeTimes(t *testing.T) {
 	starts := newCounter(t)
 	a := build(t, Options{
 		Command: []string{"python3", "-c", "import os\n" + starts.python() + celeryWorker},
@@ -54,7 +54,7 @@ func TestCeleryStartsSixTimes(t *testing.T) {
 	t.Chdir("../queues")
 	t.Setenv("PYTHONPATH", "lib")
 	s := search.Search{Options: options.Options{For: 5 * time.Second}, Shard: 1, Shards: 8}
-	wantPassWithFewStarts(t, a, s, starts, 6)
+	wantPassWithFewStarts(t, a, s, starts, 3)
 }
 
 const celeryWorker = "from with_celery import app\napp.worker_main(['worker', '--concurrency', '1'])"

@@ -163,20 +163,16 @@ func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 	begin := time.Now().Truncate(time.Microsecond)
 	if o := p.originalFor(c, begin); o != nil {
 		c.Copied(o.Point)
-		isLate := begin.Add(c.ClockOffset()).After(p.began.Add(o.origin.Delay))
+		isLate := begin.Add(c.ClockOffset()).After(c.StartOf(o.origin))
 		if isLate && o.ReadClock {
 			c.Stale()
 		}
 		if !isLate && !c.IsOrdered() { // the steps to a later checkpoint must happen at their recorded times
 			v.Application.Checkpoints = &virtual.Checkpoints{Run: c.RunID(), Disturbed: c.Disturbed}
 		}
-		for _, l := range o.lines {
-			time.Sleep(time.Until(begin.Add(l.at)))
-			if l.isError {
-				v.Application.ErrorLine(l.text)
-			} else {
-				v.Line(l.text)
-			}
+		for _, e := range o.effects {
+			time.Sleep(time.Until(begin.Add(e.at)))
+			e.repeat(&v)
 		}
 		time.Sleep(time.Until(begin.Add(o.took)))
 		v.From = o.Original

@@ -76,9 +76,8 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 	v.Application.Checkpoints = &virtual.Checkpoints{
 		Run: c.RunID(), Disturbed: c.Disturbed,
 		Save: func() (any, error) { return takeSnapshot(temp) }, Restore: restore,
-		Copied: func() { c.Copied(0) },
-		// A replica that starts late may meet another at a file.
-		SkipsFile: func(path string) bool { return !c.Late() && !strings.HasPrefix(path, c.Dir) },
+		Copied:    func() { c.Copied(0) },
+		SkipsFile: func(path string) bool { return c.StartsAlone() && !strings.HasPrefix(path, c.Dir) },
 	}
 	if !c.Late() { // few runs start a replica at that time
 		v.Application.Checkpoints.Repeats = func(reason string) {

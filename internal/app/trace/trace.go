@@ -57,6 +57,8 @@ type Conditions struct {
 	// of a service then took to get ready.
 	Began   time.Duration
 	Startup time.Duration `json:",omitempty"`
+	// SetupBegan is the time from [Epoch] to the setup's start.
+	SetupBegan time.Duration `json:",omitempty"`
 	// Calm is true if the run's plan has no fault and no forced order of requests. Any other run has start
 	// times that were chosen to provoke a failure, even if its fault was never injected.
 	Calm bool `json:",omitempty"`
@@ -120,10 +122,12 @@ type Copies struct {
 	// stale copy starts later than its original did, so it may remember an outdated time of day.
 	StaleWorkers []int `json:",omitempty"`
 	StaleCheck   bool  `json:",omitempty"`
-	// Slow is why a replica repeats a part of its startup in every run, or "".
+	// Slow is why a worker repeats a part of its startup in every run, or "".
 	Slow string `json:",omitempty"`
 	// Fingerprint lists the run's observable effects, for comparison with another run. It is set on request.
 	Fingerprint []string `json:",omitempty"`
+	// Outline is the fingerprint without the opaque IDs that the workers and the setup send.
+	Outline []string `json:",omitempty"`
 }
 
 // Probe is a worker that tries to get a lock which the other workers have left behind.

@@ -26,6 +26,8 @@ type Calibration struct {
 	Pools []string `json:",omitempty"`
 	// Began is the time from [Epoch] to the start of the first worker.
 	Began time.Duration
+	// SetupBegan is the same for the setup, which waits for real Redis servers.
+	SetupBegan time.Duration `json:",omitempty"`
 	// Duration is how long one worker alone is active.
 	Duration time.Duration
 	// WorksAfterResponse is true if a service's handler goes on working after it has responded.

@@ -127,17 +127,17 @@ func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	m := r.meter
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.endless = b.Profile.Workload == trace.Endless
+	m.endless, m.sharesFiles = b.Profile.Workload == trace.Endless, len(b.Profile.Files) > 0
 	for i, t := range traces {
 		if t == nil {
 			continue
 		}
 		m.inProcess = t.InProcess
 		if t.Copied {
-			m.copied.add(t.WallTime)
+			m.copied = append(m.copied, t.WallTime)
 			continue
 		}
-		m.fresh.add(t.WallTime)
+		m.fresh = append(m.fresh, t.WallTime)
 		m.uncopied = m.uncopied || (!b.Jobs[i].Fresh && t.Workers > 0)
 	}
 	return traces

@@ -26,17 +26,15 @@ type pace struct {
 	obstacles []string
 	// inProcess is true if the workers are Go functions, and endless if they never end.
 	inProcess, endless bool
+	// sharesFiles is true if runs are sequential in any case, because they write the same files.
+	sharesFiles bool
 }
 
-// cost is the real time of some runs.
-type cost struct {
-	runs  int
-	total time.Duration
-}
+// cost has the real times of some runs.
+type cost []time.Duration
 
-func (c *cost) add(d time.Duration) { c.runs, c.total = c.runs+1, c.total+d }
-
-func (c cost) mean() time.Duration { return c.total / time.Duration(c.runs) }
+// median ignores the few runs that also start an original.
+func (c cost) median() time.Duration { return slices.Sorted(slices.Values(c))[(len(c)-1)/2] }
 
 // The occasions for an explanation.
 const (
@@ -76,13 +74,13 @@ func round(d time.Duration) time.Duration {
 
 func (p *pace) describeCost() string {
 	switch {
-	case p.fresh.runs == 0:
+	case len(p.fresh) == 0:
 		return "unknown, because no run has ended; the first one includes any build, as by go run"
-	case p.copied.runs == 0:
-		return fmt.Sprintf("a run takes %s", round(p.fresh.mean()))
+	case len(p.copied) == 0:
+		return fmt.Sprintf("a run takes %s", round(p.fresh.median()))
 	}
 	return fmt.Sprintf("a run takes %s with copies, and %s from a fresh start",
-		round(p.copied.mean()), round(p.fresh.mean()))
+		round(p.copied.median()), round(p.fresh.median()))
 }
 
 // describeRest estimates from the rate so far, which includes parallel runs and the comparisons of copies.
@@ -95,12 +93,17 @@ func (p *pace) describeRest(spent time.Duration) string {
 	case left <= 0:
 		return "the planned faults have run, but not all of " + further
 	}
-	rest := spent / time.Duration(p.runs) * time.Duration(left)
+	each := spent / time.Duration(p.runs)
+	if len(p.copied) > 0 { // the fresh starts of the calibration do not recur
+		each = min(each, p.copied.median())
+	}
+	rest := each * time.Duration(left)
 	return fmt.Sprintf("about %s, or %s at this rate, and then %s", text.Count(left, "run"), round(rest), further)
 }
 
 // describeCopies returns why runs repeat the startup of the workers.
 func (p *pace) describeCopies() []string {
+	const minSample = 8 // the first runs start the originals
 	switch {
 	case p.inProcess:
 		return nil
@@ -108,10 +111,10 @@ func (p *pace) describeCopies() []string {
 		return []string{"HOLDFAST_COPIES=off makes every run repeat the program's startup"}
 	case len(p.obstacles) > 0:
 		return p.obstacles
-	case p.uncopied && p.copied.runs == 0:
+	case p.uncopied && len(p.copied) == 0:
 		return []string{"the workers start afresh in every run, because they cannot be copied or their copies " +
 			"behave differently; see docs/explanation/virtual-time.md#copies-of-an-application"}
-	case p.copied.runs > 0 && p.copied.mean() > p.fresh.mean()/2:
+	case len(p.copied) >= minSample && p.copied.median() > p.fresh.median()/2:
 		return []string{"they save little. A program is copied before it first connects or uses a data file, " +
 			"so let it load its code before that"}
 	}
@@ -130,7 +133,7 @@ func (p *pace) remedies(occasion string) (all []string) {
 		}
 	}
 	isOther := func(url string) bool { return !strings.HasPrefix(url, "postgres") }
-	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess
+	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess && !p.sharesFiles
 	add(occasion == isOverBudget, "budget", "with more time lets the search finish")
 	add(canClone && !o.CloneDatabases, "clone-databases", "uses all cores, whereas runs on one database are sequential")
 	add(p.endless, "for", "with a shorter time shortens every run")

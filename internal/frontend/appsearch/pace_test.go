@@ -1,6 +1,7 @@
 package appsearch
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,7 +12,7 @@ import (
 )
 
 func TestWordingOfThePace(t *testing.T) {
-	fresh, database := cost{4, 52 * time.Second}, []string{"postgres://db/shop"}
+	fresh, database := slices.Repeat(cost{13 * time.Second}, 8), []string{"postgres://db/shop"}
 	var all strings.Builder
 	for _, c := range []struct {
 		occasion string
@@ -21,6 +22,10 @@ func TestWordingOfThePace(t *testing.T) {
 		{isSlow, pace{options: options.Options{Real: database}, runs: 4, expected: 100, fresh: fresh, uncopied: true}},
 		{isSlow, pace{runs: 8, expected: 8, fresh: fresh, copied: fresh, endless: true, shards: 2}},
 		{isSlow, pace{runs: 4, fresh: fresh, obstacles: []string{"the server cannot be copied"}}},
+		{isSlow, pace{
+			options: options.Options{Real: database}, runs: 4, expected: 34, sharesFiles: true,
+			fresh: fresh, copied: cost{26 * time.Second, 2 * time.Second, 2 * time.Second},
+		}},
 		{isOverBudget, pace{runs: 4, expected: 5, fresh: fresh, copiesOff: true}},
 		{isOverBudget, pace{options: options.Options{Faults: 2}, runs: 4, expected: 9, fresh: fresh, inProcess: true}},
 	} {

@@ -1,0 +1,29 @@
+package runner
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Wrote notes that a file outside the run's directory has been written. It ignores the temporary versions of a file,
+// as in an atomic write: each run has others, and a new data file makes all originals start again.
+func (c *Client) Wrote(name string) {
+	r := c.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if slices.ContainsFunc(r.Files, func(file string) bool { return file == name || isTemporaryOf(name, file) }) {
+		return
+	}
+	r.Files = slices.DeleteFunc(r.Files, func(file string) bool { return isTemporaryOf(file, name) })
+	r.Files = append(r.Files, name)
+}
+
+// generatedPart is longer than a date, which may tell one data file from another.
+var generatedPart = regexp.MustCompile(`[0-9a-f]{12}`)
+
+// isTemporaryOf reports whether a name is that of another file with a time or a random number added.
+func isTemporaryOf(temporary, name string) bool {
+	before, after, ok := strings.Cut(temporary, name)
+	return ok && generatedPart.MatchString(before+after)
+}
