@@ -57,7 +57,7 @@ func BenchmarkSearches(b *testing.B) {
 }
 
 func install(b *testing.B) {
-	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "python", "java", "queues", "incidents")
+	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "java", "queues", "incidents")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
@@ -73,6 +73,7 @@ func build(b *testing.B, dir string) string {
 	program := filepath.Join(b.TempDir(), "holdfast")
 	for _, args := range [][]string{
 		{"go", "build", "-tags", "small", "-o", program, "./cmd/holdfast"},
+		{filepath.Join(root, "scripts/install-adapters.sh"), "python"},
 		{program, "check-adapter", filepath.Join(root, "adapters/python/redis-py.yaml")},
 	} {
 		cmd := exec.Command(args[0], args[1:]...)

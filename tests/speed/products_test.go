@@ -1,0 +1,35 @@
+//go:build linux && long
+
+package speed
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// BenchmarkProducts searches published products up to their first finding, or to a pass. The first round includes
+// their installation. Directus and Medusa need Node.js 22, and a disposable PostgreSQL server in PGHOST, PGPORT and
+// PGUSER.
+func BenchmarkProducts(b *testing.B) {
+	b.Setenv("HOLDFAST", build(b, root))
+	for _, product := range []struct {
+		name string
+		code int
+	}{
+		{"huey", reports.ExitViolation}, {"redbeat", reports.ExitExpected}, {"prefect", reports.ExitViolation},
+		{"directus", reports.ExitViolation}, {"medusa", reports.ExitExpected},
+	} {
+		b.Run(product.name, func(b *testing.B) {
+			s := search{dir: filepath.Join("tests/speed/testdata/products", product.name), codes: []int{product.code}}
+			s.args = []string{"--quiet", "--out", ""}
+			var sum totals
+			for b.Loop() {
+				sum.add(b, s, "./run.sh")
+			}
+			b.ReportMetric(0, "ns/op")
+			sum.report(b, "")
+		})
+	}
+}
