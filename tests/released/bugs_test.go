@@ -25,6 +25,8 @@ type bug struct {
 	cause    causes.ID
 	// isPlannedByHand is true if no search has been seen to find the plan.
 	isPlannedByHand bool
+	// needsPostgres is true if the application has its lock in the server of $DATABASE_URL, and none in Redis.
+	needsPostgres bool
 
 	// A lock has a scenario and a lock file, relative to the directory adapters, and the violation that they show.
 	scenario, lock, violation string
@@ -104,6 +106,20 @@ var bugs = []bug{
 		npm:  "bottleneck@2.19.5 redis@2.8.0", onRealServer: true,
 		args: []string{"--workers", "2", "--once", `sent invoice \S+`, "--", "node", "job.js"},
 		plan: "0s/57s/w1/restart/8/0s", cause: "script-not-reloaded",
+	},
+	{
+		name: "pgqueuer", software: "PgQueuer 0.26.0", report: github + "janbjorge/pgqueuer/issues/536",
+		what: "A scheduler picks a due task without renewing its heartbeat, so a rival takes the task for abandoned",
+		pip: "annotated-doc==0.0.7 annotated-types==0.8.0 anyio==4.16.0 async-timeout==5.0.1 asyncpg==0.32.0 " +
+			"croniter==8.0.1 idna==3.22 markdown-it-py==4.4.0 mdurl==0.1.2 pgqueuer==0.26.0 " +
+			"pydantic-core==2.50.5 pydantic-settings==2.16.4 pydantic==2.14.4 pygments==2.21.1 " +
+			"python-dateutil==4.0.0 python-dotenv==1.2.5 rich==15.0.0 shellingham==1.5.4 tabulate==0.10.0 " +
+			"typer==0.30.1 typing-extensions==4.16.0 typing-inspection==0.4.5 tzdata==2026.6 uvloop==0.24.0",
+		args: []string{
+			"--workers", "2", "--for", "5s", "--setup", "python3 scheduler.py setup", "--once", "sent the digest",
+			"--", "python3", "scheduler.py",
+		},
+		plan: "0s,0s/5s", cause: causes.Race, needsPostgres: true,
 	},
 	{
 		name: "node-redlock", software: "node-redlock 5.0.0-beta.2", onRealServer: true,

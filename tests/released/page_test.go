@@ -64,7 +64,7 @@ func table() string {
 		if b.report != "" {
 			report = fmt.Sprintf("[#%s](%s)", path.Base(b.report), b.report)
 		}
-		confirmed := map[bool]string{true: "confirmed", false: "not tested"}[b.onRealServer]
+		confirmed := map[bool]string{true: "confirmed", false: "not tested"}[b.onRealServer || b.needsPostgres]
 		cells := []string{b.software, b.what, report, b.result(), confirmed, b.link()}
 		text += "| " + strings.Join(cells, " | ") + " |\n"
 	}

@@ -15,8 +15,11 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/internal/text"
 )
+
+func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
 
 // TestReleasedBugs shows each bug with the holdfast command, and logs the command with its report.
 func TestReleasedBugs(t *testing.T) {
@@ -61,10 +64,15 @@ func (b bug) command(t *testing.T, program string, flags []string) (cmd *exec.Cm
 	if b.plan != "" {
 		flags = append(flags, "--plan", b.plan)
 	}
+	libraries := b.install(t)
+	env := []string{"PYTHONPATH=" + libraries, "NODE_PATH=" + filepath.Join(libraries, "node_modules")}
+	if b.needsPostgres {
+		url := storetest.Postgres(t)
+		flags, env = append(flags, "--real", url), append(env, "DATABASE_URL="+url)
+	}
 	cmd = exec.CommandContext(t.Context(), program, slices.Concat([]string{"test"}, flags, b.args)...)
 	cmd.Dir = filepath.Join("testdata", b.name)
-	libraries := b.install(t)
-	cmd.Env = append(os.Environ(), "PYTHONPATH="+libraries, "NODE_PATH="+filepath.Join(libraries, "node_modules"))
+	cmd.Env = append(os.Environ(), env...)
 	return cmd, text.CausePage(string(b.cause))
 }
 
