@@ -342,12 +342,17 @@ func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, job
 	bar.planned(len(list) + searched)
 	bar.label("finding", "findings")
 	g.Searched = bar.progress.step
+	announced := 0
 	if !f.quiet {
-		g.Found = func(d judge.Defect) { bar.addFinding(foundLine(d.Lock, d.Severity, d.Title, d.Violation)) }
+		g.Found = func(d judge.Defect) {
+			announced++
+			bar.addFinding(foundLine(d.Lock, d.Severity, d.Title, d.Violation))
+		}
 	}
 	g.Runner = runs.Runner{Kit: io.deps.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.deps.child, Apart: io.deps.sessionChild, Done: bar.finish}
 	result := g.Play(ctx, jobs, id)
 	bar.end()
+	noteMerged(io.err, announced, result.Defects)
 	if paths := importPaths(); paths != "" || f.runner.used() {
 		for i := range result.Cases {
 			c := &result.Cases[i]

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -292,6 +293,15 @@ func foundLine(subject string, severity checks.Severity, title string, v checker
 		line += " (" + v.Schedule[i].Line + ")"
 	}
 	return reports.Inert(reports.Printable(line))
+}
+
+// noteMerged explains why a report has fewer new defects than were announced during the test.
+func noteMerged(w io.Writer, announced int, defects []judge.Defect) {
+	isOld := func(d judge.Defect) bool { return d.State != judge.New }
+	if kept := len(slices.DeleteFunc(slices.Clone(defects), isOld)); kept < announced {
+		fmt.Fprintf(w, "holdfast: the report merges these %d findings into %d, because they seem to have a common cause\n",
+			announced, kept)
+	}
 }
 
 // addFinding counts a finding and prints it above the bar.

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -200,6 +201,17 @@ func fits(t *testing.T, name, out string, columns int) {
 	for line := range strings.SplitSeq(plain, "\r") {
 		if n := len([]rune(strings.TrimRight(line, "\n"))); n >= columns && strings.HasPrefix(line, "[") {
 			t.Errorf("%s: a line of %d columns on %d: %q", name, n, columns, line)
+		}
+	}
+}
+
+func TestProgressSaysWhenTheReportHasFewerFindings(t *testing.T) {
+	defects := []judge.Defect{{State: judge.New}, {State: judge.Known}}
+	for announced, want := range map[int]bool{0: false, 1: false, 2: true} {
+		var w bytes.Buffer
+		noteMerged(&w, announced, defects)
+		if got := strings.Contains(w.String(), "2 findings into 1"); got != want || (!want && w.Len() > 0) {
+			t.Errorf("%d were announced: %q", announced, &w)
 		}
 	}
 }
