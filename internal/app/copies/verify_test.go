@@ -82,3 +82,18 @@ func TestCopiesThatDifferAreGivenUp(t *testing.T) {
 		t.Errorf("under a fault: %v, %+v", err, r.uncopied)
 	}
 }
+
+func TestOpaqueIDsCountOnlyIfAClockMayBeOutdated(t *testing.T) {
+	withID := func(id string, stale ...int) *trace.Trace {
+		return &trace.Trace{Copies: trace.Copies{
+			Fingerprint: []string{"SET " + id}, Outline: []string{"SET "}, StaleWorkers: stale,
+		}}
+	}
+	onTime, shifted, fresh := &comparison{}, &comparison{shift: clockShift}, withID("a")
+	if !onTime.matches(withID("b"), fresh) {
+		t.Error("an ID tells a copy with the right time from a fresh start")
+	}
+	if shifted.matches(withID("b"), fresh) || onTime.matches(withID("b", 2), fresh) {
+		t.Error("an ID of a stale copy is ignored")
+	}
+}

@@ -77,7 +77,7 @@ func (c *Client) Origin(begin time.Time) (Origin, bool) {
 func (s *Setting) setupOrigin(begin time.Time) (Origin, bool) {
 	o := Origin{IsSetup: true}
 	o.Delay = begin.Truncate(time.Microsecond).Sub(s.StartOf(o))
-	return o, s.MayCopy(0) && s.Shift == 0
+	return o, s.MayCopy(0)
 }
 
 func (s *Setting) checkOrigin() (Origin, bool) {
@@ -102,7 +102,7 @@ func (s *Setting) workerOrigin(worker int, delay time.Duration) (Origin, bool) {
 // prepare lets the actors start the originals that a plan needs.
 func (a *App) prepare(p plan.Plan, s *Setting) {
 	probes, _ := probeTimes(p, s)
-	setups := []time.Time{s.StartOf(Origin{IsSetup: true})}
+	setups := []time.Time{s.StartOf(Origin{IsSetup: true, Delay: s.Shift})}
 	if len(probes) > 0 && s.Workload == trace.Endless { // few runs have a second probe
 		setups = append(setups, s.FirstStart().Add(probes[0]-commandTimeout-time.Microsecond))
 	}

@@ -162,6 +162,15 @@ func (r *run) isUnknown() bool {
 // setUnknown replaces the reason why the run proves nothing.
 func (r *run) setUnknown(reason string) { r.locked(func() { r.Unknown = reason }) }
 
+// remark qualifies the run's result, unless the same text does so already.
+func (r *run) remark(text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !slices.Contains(r.Remarks, text) {
+		r.Remarks = append(r.Remarks, text)
+	}
+}
+
 // workers returns the clients of all workers so far.
 func (r *run) workers() []*Client {
 	r.mu.Lock()

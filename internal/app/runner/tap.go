@@ -120,6 +120,9 @@ func (t *tap) decodeRequest(b []byte) (request wire.Request, location string) {
 	return t.decoder.Request(b), t.location
 }
 
+const databaseClock = "what depends on the database's clock: a query compares a time with it, " +
+	"and it does not advance with virtual time. Let the setup make the work due, or the lease old"
+
 // observe returns the event of the worker's next request.
 func (t *tap) observe(request wire.Request, location string) observation {
 	c := t.client
@@ -128,6 +131,9 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	o.Shown, o.Server = c.show(request.Shown), t.address
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
+	if isSQL := t.kind == trace.Postgres || t.kind == trace.MySQL; isSQL && wire.ComparesClock(request.Text) {
+		c.run.remark(databaseClock)
+	}
 	n := len(request.Parts)
 	if isShortPipeline := n > 1 && n <= wire.MaxParts && n == request.Replies; !isShortPipeline {
 		return o

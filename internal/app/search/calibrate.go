@@ -23,8 +23,8 @@ const (
 
 // calmRuns are the runs without faults and without a forced order.
 type calmRuns struct {
-	// alone has one worker.
-	alone *outcome
+	// first is the first run of all, and alone is its last repetition. They have one worker.
+	first, alone *outcome
 	// otherCommands has one run for each further request command of a service, alone. The invariant
 	// may need the work of another command, so these runs are not judged.
 	otherCommands []*outcome
@@ -43,12 +43,13 @@ func (s *state) calibrate() ([]point, error) {
 	c := &calmRuns{}
 	err := inSequence(
 		func() (err error) {
-			c.alone, err = s.runAlone()
+			c.alone, err = s.runAlone(c)
 			return err
 		},
 		func() error { return s.calibrateShortcuts(c.alone) },
 		func() error { return s.runOtherCommands(c) },
 		func() error { return s.runTogether(c) },
+		func() error { return s.requireReset(c) },
 		func() error { return s.measureDemands(c) },
 		func() error { return s.requireWorkingProgram(c.judged()) },
 		func() error { return s.judgeCalmRuns(c.judged()) },
@@ -90,7 +91,7 @@ func (s *state) learn(j Job) (*outcome, error) {
 }
 
 // runAlone runs one worker until its run is the same every time, and finds out whether it ends.
-func (s *state) runAlone() (*outcome, error) {
+func (s *state) runAlone(c *calmRuns) (*outcome, error) {
 	first := plan.Plan{Starts: startTogether(1), Stop: cmp.Or(s.For, firstStop)}
 	require := s.requireNoIdleServer
 	if s.profile.Workload == trace.Service {
@@ -100,6 +101,7 @@ func (s *state) runAlone() (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.first = o
 	if err := require(o); err != nil {
 		return nil, err
 	}
@@ -191,6 +193,17 @@ func (s *state) runTogether(c *calmRuns) error {
 }
 
 func holds(o *outcome) bool { return !o.IsBroken() }
+
+// requireReset ends the search if only its first run has found work to do, as when a real server remembers that run.
+func (s *state) requireReset(c *calmRuns) error {
+	works := func(o *outcome) bool { return len(o.Matches) > 0 || s.examine(o).TakesLock() }
+	hadMoreTime := !s.planner.ends() && c.first.Stop > c.alone.Stop
+	if hadMoreTime || !works(c.first) || slices.ContainsFunc(c.together, works) {
+		return nil
+	}
+	s.unproven = because(WorkUsedUp)
+	return errStop
+}
 
 // measureDemands finds out how many workers must do their work for the invariant to hold.
 func (s *state) measureDemands(c *calmRuns) error {

@@ -20,6 +20,7 @@ const (
 	BlindCheck       judge.Reason = "blind-check"
 	FlakyCheck       judge.Reason = "flaky-check"
 	LeftoverData     judge.Reason = "leftover-data"
+	WorkUsedUp       judge.Reason = "work-used-up"
 	FlakyFailure     judge.Reason = "flaky-failure"
 	DataUnchanged    judge.Reason = "data-unchanged"
 	OnceUnmatched    judge.Reason = "once-unmatched"
@@ -61,6 +62,7 @@ const (
 	UnconfirmedLimit    judge.Reason = "unconfirmed-limit"
 	BehindLimit         judge.Reason = "behind-limit"
 	BehindKnownBug      judge.Reason = "behind-known-bug"
+	OtherPlans          judge.Reason = "other-plans"
 	StalePlan           judge.Reason = "stale-plan"
 	TakeoversCutShort   judge.Reason = "takeovers-cut-short"
 	NoNewcomer          judge.Reason = "no-newcomer"
@@ -101,6 +103,8 @@ var wording = map[judge.Reason]string{
 		"so it cannot tell right from wrong. Let it read the data that the lock protects",
 	FlakyCheck:   unrepeatable + "the check both failed and passed in %s",
 	LeftoverData: unrepeatable + "the check has passed without a fault, and now fails in the same run: %s",
+	WorkUsedUp: unrepeatable + "only the first run took a lock or printed what --once looks for. " +
+		"Let --setup reset the servers of --real, and the files outside $HOLDFAST_DIR",
 	FlakyFailure: unrepeatable + "a failure did not occur again in %s",
 	DataUnchanged: "no worker ever changed what the check reads, so the check had nothing to judge. " +
 		"Let it read data that the workers write, and give them work to do in the setup; %s",
@@ -165,6 +169,7 @@ var wording = map[judge.Reason]string{
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause",
 	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused",
+	OtherPlans:     "any other fault or order: --plan runs only this one. Leave it out for a search",
 	StalePlan:      "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
 		"and a longer run is too large or fails without a fault. " + extensionAdvice,

@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 )
 
 // counter counts how often programs pass a point.
@@ -151,5 +154,59 @@ func TestACheckpointFollowsAFileThatTheStartupLeavesUnchanged(t *testing.T) {
 				t.Errorf("%d loads, want %d", n, c.loads)
 			}
 		})
+	}
+}
+
+// A queue's library gives a job the time of day before it connects.
+func TestASetupThatStoresTheTimeIsCopied(t *testing.T) {
+	starts := newCounter(t)
+	setup := starts.python() + "now = time.time()\ncall('SET', 'queued', now)"
+	a := build(t, Options{Command: script(sendsOnce), Setup: shellScript(setup), Once: "sent"})
+	wantPassWithFewStarts(t, a, search.Search{}, starts, 8) // the fresh runs, and an original for each date
+}
+
+func TestAWorkerThatProbesAUnixSocketIsCopied(t *testing.T) {
+	const probe = "import socket\nsocket.socket(socket.AF_UNIX).connect_ex('/nowhere/agent.sock')\n"
+	starts := newCounter(t)
+	a := build(t, Options{Command: script(starts.python() + probe + sendsOnce)})
+	if n := wantSameAsFresh(t, a, starts, "0s,1s/1m", "0s,1s/1m"); n != 1 {
+		t.Errorf("%d starts", n)
+	}
+	if refusals := run(t, a, "0s,1s/1m", runner.Setting{Seed: 1}).Refusals; len(refusals) != 2 {
+		t.Errorf("the copies have the refusals %+v", refusals)
+	}
+}
+
+func TestAWorkerThatCannotBeCopiedSaysWhy(t *testing.T) {
+	const timer = "import signal\nsignal.setitimer(signal.ITIMER_PROF, 1000)\n"
+	a := build(t, Options{Command: script(timer + sendsOnce)})
+	if slow := run(t, a, "0s,1s/1m", runner.Setting{Seed: 1}).Slow; !strings.Contains(slow, "a timer that counts CPU") {
+		t.Errorf("the reason is %q", slow)
+	}
+}
+
+func TestTheTemporaryVersionsOfAFileAreNoDataFiles(t *testing.T) {
+	source := fmt.Sprintf(`
+path = %q
+open(path + '.' + os.urandom(8).hex(), 'w').close()
+open(path, 'w').close()
+os.rename(path, path + '-%%d' %% time.time_ns())
+open(path + '-20260101', 'w').close()`, filepath.Join(t.TempDir(), "settings"))
+	files := run(t, build(t, Options{Command: script(source)}), "0s,1s/1m", runner.Setting{Seed: 1}).Files
+	if want := []string{"settings", "settings-20260101"}; !slices.Equal(files, want) {
+		t.Errorf("the data files are %q, want %q", files, want)
+	}
+}
+
+func TestTheProbesOfAServiceSkipAnUnchangedFile(t *testing.T) {
+	settings, loads := filepath.Join(t.TempDir(), "settings"), newCounter(t)
+	if err := os.WriteFile(settings, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	source := fmt.Sprintf("open(%q, 'w').close()\n", settings) + loads.python() + handler("respond('')")
+	a := build(t, Options{Command: script(source), Requests: []string{post}})
+	const probed = "0s/1m/probe/24h0m0s"
+	if n := wantSameAsFresh(t, a, loads, probed, probed, probed); n != 1 {
+		t.Errorf("%d loads", n)
 	}
 }

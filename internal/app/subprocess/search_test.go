@@ -330,3 +330,17 @@ func TestALockThatIsNotRecognizedGetsItsOwnAdvice(t *testing.T) {
 	}.run)
 	t.Run("with one", searchCase{worker: worker, once: "sent", code: judge.ExitExpected}.run)
 }
+
+func TestWorkThatOnlyTheFirstRunFindsIsNoEvidence(t *testing.T) {
+	done := fmt.Sprintf("done = %q\n", filepath.Join(t.TempDir(), "done"))
+	searchCase{
+		worker: done + "if not os.path.exists(done) and acquire():\n os.mkdir(done)\n print('sent')\n release()",
+		once:   "sent", code: judge.ExitUnknown, unknown: search.WorkUsedUp,
+	}.run(t)
+}
+
+func TestAPassUnderOnePlanSaysSo(t *testing.T) {
+	searchCase{
+		worker: sendsOnce, once: "sent", plan: "0s,0s/1m", code: judge.ExitExpected, omits: search.OtherPlans,
+	}.run(t)
+}
