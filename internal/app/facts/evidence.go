@@ -114,7 +114,23 @@ func (f *Facts) contendsForLock() bool {
 	}
 	isContendedRow := len(f.HoldsIn(LeaseRow)) > 0 // a lease row is only detected if it is contended
 	waitsInDatabase := func(e *trace.Event) bool { return e.Does(trace.Lock) && (f.Blocked || isDenied(e)) }
-	return isContendedRow || f.Any(waitsInDatabase)
+	return isContendedRow || f.Any(waitsInDatabase) || f.skipsClaimedRow()
+}
+
+// skipsClaimedRow reports whether a statement that has locked and changed a row then finds none for another worker.
+// This is how contention looks with SKIP LOCKED, which makes nobody wait.
+func (f *Facts) skipsClaimedRow() bool {
+	claimers := map[trace.Hash]int{}
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case !e.Does(trace.Lock) || !e.Write || e.Answered == 0 || e.Got(trace.Failed):
+		case !e.Got(trace.Unchanged):
+			claimers[e.Site] = e.Worker
+		case claimers[e.Site] != 0 && claimers[e.Site] != e.Worker:
+			return true
+		}
+	}
+	return false
 }
 
 // isHandedOutByQueue reports whether another worker ran a script in vain during a hold, and got the lock

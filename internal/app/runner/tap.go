@@ -131,7 +131,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	o.Shown, o.Server = c.show(request.Shown), t.address
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
-	if isSQL := t.kind == trace.Postgres || t.kind == trace.MySQL; isSQL && wire.ComparesClock(request.Text) {
+	if request.ComparesClock {
 		c.run.remark(databaseClock)
 	}
 	n := len(request.Parts)

@@ -119,7 +119,8 @@ else:
 }
 
 func TestAQueryThatDependsOnTheClockOfTheDatabaseIsRemarked(t *testing.T) {
-	for sql, want := range map[string]int{"SELECT now() > 'epoch'": 1, "SELECT now() IS NULL": 0} {
+	long := "SELECT " + strings.Repeat("true AND ", 200)
+	for sql, want := range map[string]int{long + "now() > 'epoch'": 1, "SELECT now() IS NULL": 0} {
 		a := buildWithDatabase(t, storetest.Postgres(t), withPsycopg, `str(query("`+sql+`"))`)
 		if remarks := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}).Remarks; len(remarks) != want {
 			t.Errorf("%s has the remarks %q", sql, remarks)

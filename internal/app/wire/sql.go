@@ -23,6 +23,8 @@ type query struct {
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
 	secret bool
+	// comparesClock is as in [Request].
+	comparesClock bool
 }
 
 // session is the state of a database connection, as far as it decides what a statement does.
@@ -44,7 +46,7 @@ var sqlHousekeeping = regexp.MustCompile(`(?i)^(/\*.*?\*/\s*)?(SET\s|SHOW\s|DEAL
 
 // parse describes and judges a string of statements.
 func (s *session) parse(text string) *query {
-	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text))}
+	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text)), comparesClock: comparesClock(text)}
 	for t := range s.tokens(text) {
 		q.secret = q.secret || t.isName() && secret.IsName(t.key)
 	}
@@ -197,6 +199,7 @@ func (s *session) execute(r *Request, q *query) *result {
 		verbs |= sqlVerb(r.Text)
 	}
 	r.Op.Verb |= verbs
+	r.ComparesClock = r.ComparesClock || q.comparesClock
 	r.Op.Objects = addObjects(r.Op.Objects, q.tables, maxTables)
 	r.Replies++
 	return res

@@ -9,5 +9,7 @@ const sqlClock = `\b(?:(?:now|(?:clock|statement|transaction|unix)_timestamp|sys
 var clockComparison = regexp.MustCompile(
 	`(?i)[<>]=?\s*(?:\w*\(\s*)?` + sqlClock + `|` + sqlClock + `(?:\(\d?\))?\s*(?:[-+][^,;=<>]{1,60})?[<>]`)
 
-// ComparesClock reports whether SQL compares a time with the server's clock. To only store that clock is harmless.
-func ComparesClock(sql string) bool { return clockComparison.MatchString(sql) }
+func comparesClock(sql string) bool {
+	const maxExamined = 16 << 10 // the rest of a longer query is data
+	return clockComparison.MatchString(sql[:min(len(sql), maxExamined)])
+}

@@ -13,7 +13,7 @@ func TestComparesClock(t *testing.T) {
 		"INSERT INTO orders (at, known) VALUES (now(), 1 < 2)":                    false,
 		"SELECT 1 FROM weather WHERE depth > snow()":                              false,
 	} {
-		if got := ComparesClock(sql); got != want {
+		if got := comparesClock(sql); got != want {
 			t.Errorf("%s: %v", sql, got)
 		}
 	}

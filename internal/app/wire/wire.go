@@ -41,6 +41,8 @@ type Request struct {
 	// Op is what the request does. Its objects are the first keys that it names, or the first
 	// tables in upper case. It has no outcome.
 	Op trace.Op
+	// ComparesClock is true if a query compares a time with the database's clock. To only store that is harmless.
+	ComparesClock bool
 	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
 	// Parts has each command or statement, up to one more than [MaxParts].
