@@ -45,29 +45,38 @@ func databaseDeadlock(f *facts.Facts) *Evidence {
 	return at(i, "The database found a deadlock, and aborted the transaction of w%d.", f.Events[i].Worker)
 }
 
-// sharedLeaseRow applies if a worker is refused a [facts.LeaseRow], and later claims the row although its
-// holder has not released it.
+// sharedLeaseRow applies if a [facts.LeaseRow] is taken over without any fault. If the invariant holds, that counts
+// only if the former holder writes, and then fails before the invariant can learn of its work.
 func sharedLeaseRow(f *facts.Facts) *Evidence {
-	if !f.Calm {
+	former, next := f.LeaseRowTakeover()
+	if !f.Calm || former == nil {
 		return nil
 	}
-	holds := f.HoldsIn(facts.LeaseRow)
-	for _, h := range holds {
-		for _, rival := range holds {
-			isLateInHold := rival.From < h.To && rival.From-h.From > trace.BriefPause
-			if !rival.SameLock(h) || rival.Worker == h.Worker || !isLateInHold {
-				continue
-			}
-			wasRefused := slices.ContainsFunc(f.Events[:rival.Acquire], func(e trace.Event) bool {
-				return e.Worker == rival.Worker && e.At > h.From && e.Got(trace.Unchanged)
-			})
-			if wasRefused {
-				return at(rival.Acquire, "w%d took over %s that w%d had held for %s, and had not released.",
-					rival.Worker, h.Key, h.Worker, format.Seconds(rival.From-h.From))
-			}
-		}
+	isUnseen := !f.Profile.Fenced && f.FailsUnreported(former.Worker) && f.WritesAfterTakeover(former, next)
+	if situationOf(f) != broken && !isUnseen {
+		return nil
 	}
-	return nil
+	return describeTakeover(former, next)
+}
+
+// leaseRowLostBy returns a matcher for the runs in which a [facts.LeaseRow] is taken over after a delay of its holder.
+func leaseRowLostBy(delay trace.Effect) matcher {
+	return func(f *facts.Facts) *Evidence {
+		former, next := f.LeaseRowTakeover()
+		fault := f.LastFault()
+		if former == nil || !fault.Is(delay) || fault.Worker != former.Worker || fault.For <= trace.BriefPause {
+			return nil
+		}
+		if fault.Event < former.Acquire || fault.Event > next.Acquire {
+			return nil
+		}
+		return describeTakeover(former, next)
+	}
+}
+
+func describeTakeover(former, next *facts.Hold) *Evidence {
+	return at(next.Acquire, "w%d took over %s that w%d had held for %s, and had not released.",
+		next.Worker, former.Key, former.Worker, format.Seconds(next.From-former.From))
 }
 
 // oldSnapshot applies if a holder reads in a transaction that it began before it had the lock, and

@@ -3,6 +3,7 @@ package causes
 import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // The causes that are named outside their own row.
@@ -127,13 +128,13 @@ var table = []Cause{
 		ID: PausedHolder, Severity: checks.Limit,
 		Title: "a holder that is paused beyond its lease breaks the invariant",
 		Fix:   fence,
-		rules: []rule{when(broken, lapse(facts.HolderPaused))},
+		rules: []rule{when(broken, lapse(facts.HolderPaused)), when(broken, leaseRowLostBy(trace.Paused))},
 	},
 	{
 		ID: "slow-call", Severity: checks.Limit,
 		Title: "a call that takes longer than the lease breaks the invariant",
 		Fix:   "Renew the lease while waiting. " + fence,
-		rules: []rule{when(broken, lapse(facts.ReplyDelayed))},
+		rules: []rule{when(broken, lapse(facts.ReplyDelayed)), when(broken, leaseRowLostBy(trace.SlowReply))},
 	},
 	{
 		ID: DelayedHolder, Severity: checks.Limit,
@@ -178,7 +179,7 @@ var table = []Cause{
 		Title: "the work takes longer than the lease",
 		Fix:   "Renew the lease while working, or make the TTL longer than the work.",
 		rules: []rule{
-			when(always, lapse(facts.WorkTooLong)),
+			when(always, lapse(facts.WorkTooLong)), when(intact, sharedLeaseRow),
 			refines(WorkOutlastsLease, writeUnderLaterLease), refines(Race, sharedLeaseRow),
 		},
 	},

@@ -95,32 +95,3 @@ func (f *Facts) holdUntil(acquire int, store Store, key trace.Key, ends func(*tr
 	}
 	return h
 }
-
-// leaseRows returns the holds of rows that are used as locks: a statement succeeds for one worker
-// and changes nothing for another, and the first worker later writes the table again.
-func (f *Facts) leaseRows() (holds []*Hold) {
-	contended := map[trace.Hash]bool{}
-	for i := range f.Events {
-		if e := &f.Events[i]; writesOneTable(e) && e.Got(trace.Unchanged) {
-			contended[e.Site] = true
-		}
-	}
-	for i := range f.Events {
-		claim := &f.Events[i]
-		if !contended[claim.Site] || !writesOneTable(claim) || claim.Got(trace.Unchanged|trace.Failed) {
-			continue
-		}
-		table := claim.Objects[0]
-		h := f.holdUntil(i, LeaseRow, namedKey("a lease row", table), func(later *trace.Event) bool {
-			return writesOneTable(later) && later.Objects[0] == table && later.Site != claim.Site
-		})
-		if h.Ending == Released {
-			holds = append(holds, h)
-		}
-	}
-	return holds
-}
-
-func writesOneTable(e *trace.Event) bool {
-	return e.Write && !e.Does(trace.Commit) && len(e.Tables()) == 1 && e.Answered > 0
-}

@@ -22,9 +22,11 @@ func (s *state) injectFaults(points []point) error {
 	far := slices.Concat(s.planner.singleFaults(farPoints))
 	all := slices.Concat(likely, near, far)
 	likely, near, far = s.shard(likely), s.shard(near), s.shard(far)
+	listed := len(filter(slices.Concat(likely, near, far), s.isWorthRunning))
 	if s.Listed != nil {
-		s.Listed(len(filter(slices.Concat(likely, near, far), s.isWorthRunning)))
+		s.Listed(listed)
 	}
+	s.announce(listed)
 	showsOnlyLimit := func(p plan.Plan) bool { return p.Has(plan.Failover) && !s.Fenced }
 	mayShowBug := func(p plan.Plan) bool { return !showsOnlyLimit(p) }
 	isDelay := func(p plan.Plan) bool { return p.Last().Kind.Delays() && p.Last().For < s.profile.Lease() }

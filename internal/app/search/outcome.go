@@ -152,9 +152,10 @@ func (s *state) addEvidence(o *outcome) {
 	s.noteRefusals(o)
 }
 
-// announce reports how many runs the present phase has left.
+// announce reports that at least some more runs will follow.
 func (s *state) announce(runs int) {
+	s.planned = max(s.planned, s.runs+runs)
 	if s.Planned != nil {
-		s.Planned(s.runs + runs)
+		s.Planned(s.planned)
 	}
 }

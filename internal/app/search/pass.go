@@ -96,10 +96,17 @@ func (s *state) weighEvidence(runs []*outcome) {
 	case alone.Unchecked:
 		s.omit(NoInvariant)
 	}
+	if slices.ContainsFunc(runs, s.hasLeaseRow) {
+		s.omit(LeaseRowExpiry)
+	}
 	s.sample = sampleOutput(runs)
 	if s.examine(alone).MayBeBuffered() {
 		s.omit(BufferedOutput)
 	}
+}
+
+func (s *state) hasLeaseRow(o *outcome) bool {
+	return len(facts.Examine(o.Trace, s.profile).HoldsIn(facts.LeaseRow)) > 0
 }
 
 // sampleOutput describes what the workers print, by the last lines of the first run that has any.

@@ -62,6 +62,7 @@ const (
 	UnconfirmedLimit    judge.Reason = "unconfirmed-limit"
 	BehindLimit         judge.Reason = "behind-limit"
 	BehindKnownBug      judge.Reason = "behind-known-bug"
+	LeaseRowExpiry      judge.Reason = "lease-row-expiry"
 	OtherPlans          judge.Reason = "other-plans"
 	StalePlan           judge.Reason = "stale-plan"
 	TakeoversCutShort   judge.Reason = "takeovers-cut-short"
@@ -169,8 +170,10 @@ var wording = map[judge.Reason]string{
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause",
 	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused",
-	OtherPlans:     "any other fault or order: --plan runs only this one. Leave it out for a search",
-	StalePlan:      "the saved plan %s: it no longer fits the program, so it can be deleted",
+	LeaseRowExpiry: "a holder that outlasts the lease in a row of a table: " +
+		"the length of that lease is not known, so the pauses may be shorter",
+	OtherPlans: "any other fault or order: --plan runs only this one. Leave it out for a search",
+	StalePlan:  "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
 		"and a longer run is too large or fails without a fault. " + extensionAdvice,
 	NoNewcomer: "a worker that starts after a crash: a longer run with one more worker is too large, " +

@@ -61,6 +61,8 @@ type state struct {
 	// control is a plan without faults in which the invariant holds, or nil.
 	control *plan.Plan
 
+	// planned is the highest number of runs that has been announced.
+	planned  int
 	timeouts timeouts
 	second   secondFaults
 	// disconnected is true once a run has lost a request or a reply.

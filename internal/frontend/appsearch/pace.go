@@ -115,8 +115,8 @@ func (p *pace) describeCopies() []string {
 		return []string{"the workers start afresh in every run, because they cannot be copied or their copies " +
 			"behave differently; see docs/explanation/virtual-time.md#copies-of-an-application"}
 	case len(p.copied) >= minSample && p.copied.median() > p.fresh.median()/2:
-		return []string{"they save little. A program is copied before it first connects or uses a data file, " +
-			"so let it load its code before that"}
+		return []string{"they save little, because most of a run's work follows the program's first connection, " +
+			"as when it polls or loads more code"}
 	}
 	return nil
 }
