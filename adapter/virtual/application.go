@@ -26,6 +26,9 @@ type Application struct {
 	File func(access Access, path, location string)
 	// Examined, if not nil, is called when a process first looks at a data file without a call of File.
 	Examined func()
+	// Seeks, if not nil, is called when a process asks whether the process with an ID exists. A copy has the ID of its
+	// original, which outlives it. If the answer may therefore be wrong, Seeks returns true, and no checkpoint follows.
+	Seeks func(id int) bool
 	// Unfinished, if not nil, receives what follows the last newline of its standard output and error.
 	Unfinished func(out, errs []byte)
 	// Refused is called when the program tries to connect to the Unix socket of another program.

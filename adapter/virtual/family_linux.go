@@ -228,6 +228,10 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		p.record(func(r *recording) { r.willShare = true })
 	case questionReadsClock:
 		p.readClock = true
+	case questionSeeksProcess:
+		if p.Application.Seeks != nil && p.Application.Seeks(int(q.a)) {
+			p.recording = nil
+		}
 	case questionExiting:
 		m.exiting = true
 	case questionGoRun:

@@ -7,7 +7,10 @@
 #pragma GCC visibility push(hidden)
 
 // The questions of this file. "go generate" copies the numbers to ../protocol_numbers.go.
-enum { EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT, READS_CLOCK, WILL_SHARE };
+enum {
+	EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT, READS_CLOCK, WILL_SHARE,
+	SEEKS_PROCESS,
+};
 
 // application reports whether this process belongs to an application in virtual time.
 // service reports whether that application is a server that gets requests.
@@ -94,6 +97,9 @@ int is_shared(const char *path);
 
 // is_private reports whether a path is in the directory of the hooks and of a service's temporary files.
 int is_private(const char *path);
+
+// seek_process is called before a process finds out whether another exists, and seek_in_proc before it uses any path.
+void seek_process(int id), seek_in_proc(const char *path);
 
 // examine is called before a process looks at a path or changes it, without opening it. It reports
 // whether the path is shared.

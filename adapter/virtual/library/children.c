@@ -79,6 +79,25 @@ pid_t getppid(void) {
 	return real_parent && parent == real_parent ? visible_parent : parent;
 }
 
+void seek_process(int id) {
+	if (controlled() && id > 0 && id != getpid()) tell(SEEKS_PROCESS, id, 0, -1);
+}
+
+void seek_in_proc(const char *path) {
+	static const char proc[] = "/proc/";
+	if (!strncmp(path, proc, sizeof proc - 1)) seek_process(atoi(path + sizeof proc - 1));
+}
+
+pid_t getpgid(pid_t id) {
+	seek_process(id);
+	return told(KERNEL(SYS_getpgid, id));
+}
+
+pid_t getsid(pid_t id) {
+	seek_process(id);
+	return told(KERNEL(SYS_getsid, id));
+}
+
 pid_t fork(void) {
 	NEXT(fork);
 	if (!controlled()) return real();

@@ -93,6 +93,7 @@ static char last_written[PATH_MAX];
 
 long open_file(int dir, const char *path, int flags, int mode) {
 	if (!controlled()) return KERNEL(SYS_openat, dir, path, flags, mode);
+	seek_in_proc(path);
 	// The standard streams are sockets here, which cannot be opened by name.
 	int stream = !strcmp(path, "/dev/stdout") ? 1 : !strcmp(path, "/dev/stderr") ? 2 : 0;
 	if (stream) return KERNEL(SYS_fcntl, stream, flags & O_CLOEXEC ? F_DUPFD_CLOEXEC : F_DUPFD, 0);

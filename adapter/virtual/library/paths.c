@@ -19,6 +19,7 @@ static void note_examined(void) {
 
 int examine(int dir, const char *path) {
 	if (!controlled() || !path) return 0;
+	seek_in_proc(path);
 	stamp_open_files();
 	if (!is_shared(path)) return 0;
 	touch_data(path);

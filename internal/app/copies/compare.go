@@ -77,6 +77,7 @@ func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
 	}
 	u.LatePoint = 0
 	u.LateWorkers = true
+	all = append(all, u)
 	u.Workers = u.Workers || c.shift == 0
 	all = append(all, u)
 	u.Commands, u.Check = true, true

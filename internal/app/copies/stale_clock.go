@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -17,12 +18,16 @@ import (
 // during startup. The outdated time may matter only after a fault, as when a worker takes over a job that
 // seems to have been claimed long ago. So such runs are repeated with originals whose clock is far ahead
 // instead of slightly behind. If both runs make the same requests with the same verdict, so would a run with
-// the correct time, which lies in between.
+// the correct time, which lies in between, unless the program looks for a window of time. So one run for each order
+// of magnitude by which a worker is late is also repeated with fresh late workers.
 
 // staleRuns has one run for each situation that a stale copy has met.
 type staleRuns struct {
 	seen map[situation]bool
 	runs []staleRun
+	// late has one run for each situation and each lateness of a worker.
+	seenLate map[lateSituation]bool
+	late     []staleRun
 	// hasWorker is true once a worker has been stale.
 	hasWorker bool
 }
@@ -41,20 +46,42 @@ type situation struct {
 	byCheck  bool
 }
 
+// lateSituation is a situation of a worker that has started about 4 to the power of magnitude seconds late.
+type lateSituation struct {
+	situation
+	magnitude int
+}
+
+// latenessOf returns the magnitude of the latest stale worker's start, or 0 if that is less than a second.
+func latenessOf(t *trace.Trace) (magnitude int) {
+	for i := range t.Events {
+		if e := &t.Events[i]; e.Does(trace.Start) && slices.Contains(t.StaleWorkers, e.Worker) {
+			magnitude = (bits.Len64(uint64(e.At/time.Second)) + 1) / 2
+		}
+	}
+	return magnitude
+}
+
 func (s *staleRuns) collect(p plan.Plan, t *trace.Trace) {
 	if !t.StaleCheck && len(t.StaleWorkers) == 0 {
 		return
 	}
 	if s.seen == nil {
-		s.seen = map[situation]bool{}
+		s.seen, s.seenLate = map[situation]bool{}, map[lateSituation]bool{}
 	}
 	s.hasWorker = s.hasWorker || len(t.StaleWorkers) > 0
-	known := len(s.seen)
+	known, knownLate, magnitude := len(s.seen), len(s.seenLate), latenessOf(t)
 	for _, met := range situations(t) {
 		s.seen[met] = true
+		if magnitude > 0 && !met.byCheck {
+			s.seenLate[lateSituation{met, magnitude}] = true
+		}
 	}
 	if len(s.seen) > known {
 		s.runs = append(s.runs, staleRun{p, courseOf(t)})
+	}
+	if len(s.seenLate) > knownLate {
+		s.late = append(s.late, staleRun{p, courseOf(t)})
 	}
 }
 
@@ -104,27 +131,51 @@ func courseOf(t *trace.Trace) [sha256.Size]byte {
 
 // verifyStaleRuns returns [search.ErrRestart] if an old clock may have decided a run.
 func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline time.Time) error {
-	runs := r.stale.runs
 	batch := Batch{Profile: p, Deadline: deadline}
-	for _, run := range runs {
-		batch.Tasks = append(batch.Tasks, r.clockProbe(p, run.plan, -clockShift).task(false, r.uncopied))
+	differing, err := r.repeat(ctx, batch, r.stale.runs, func(stale plan.Plan) Task {
+		return r.clockProbe(p, stale, -clockShift).task(false, r.uncopied)
+	})
+	if err != nil {
+		return err
 	}
-	for i, t := range r.executor.Execute(ctx, batch) {
-		if t == nil {
-			return search.ErrAbandoned
-		}
-		if courseOf(t) == runs[i].course {
-			continue
-		}
-		// The shifted date alone may explain the difference, so compare with fresh runs at the same dates.
-		// If the stale clock is the cause, one of the two shifts differs from its fresh run.
+	// The shifted date alone may explain the difference, so compare with fresh runs at the same dates.
+	// If the stale clock is the cause, one of the two shifts differs from its fresh run.
+	for _, suspect := range differing {
 		for _, shift := range clockShifts {
-			if err := r.verify(ctx, r.clockProbe(p, runs[i].plan, shift)); err != nil {
+			if err := r.verify(ctx, r.clockProbe(p, suspect, shift)); err != nil {
 				return err
 			}
 		}
 	}
-	return nil
+	onTime := r.uncopied
+	onTime.LateWorkers = true
+	differing, err = r.repeat(ctx, batch, r.stale.late, func(stale plan.Plan) Task {
+		return r.task(search.Job{Plan: stale}, onTime)
+	})
+	for _, suspect := range differing {
+		if err := r.Verify(ctx, p, suspect); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// repeat runs a task for the plan of each run, and returns the plans that then take another course.
+func (r *Runner) repeat(
+	ctx context.Context, b Batch, runs []staleRun, taskFor func(plan.Plan) Task,
+) (differing []plan.Plan, _ error) {
+	for _, run := range runs {
+		b.Tasks = append(b.Tasks, taskFor(run.plan))
+	}
+	for i, t := range r.executor.Execute(ctx, b) {
+		if t == nil {
+			return nil, search.ErrAbandoned
+		}
+		if courseOf(t) != runs[i].course {
+			differing = append(differing, runs[i].plan)
+		}
+	}
+	return differing, nil
 }
 
 // clockProbe returns a comparison in which a run is ahead of the originals of its stale copies by shift.

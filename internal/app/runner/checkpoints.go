@@ -29,3 +29,18 @@ func (c *Client) RestartAtOnce() {
 		worker.end(trace.Exit{Killed: true})
 	}
 }
+
+// SeeksProcess is called when the actor asks whether a process exists. A copy of a worker would seem to exist after
+// its end, because its original does. Such a run is therefore repeated with fresh workers, and the result is true.
+func (c *Client) SeeksProcess(id int) bool {
+	r := c.run
+	r.mu.Lock()
+	owner, usesCopies := r.owners[id], r.Copied
+	r.mu.Unlock()
+	if owner == 0 || owner == c.Worker || !usesCopies || !c.MayCopy(owner) {
+		return false
+	}
+	r.needsFreshWorkers.Store(true)
+	c.Restart()
+	return true
+}

@@ -29,6 +29,7 @@ func (c *Client) normalizeLocked(text string) string {
 	r := c.run
 	if c.instance != nil && c.Worker > 0 {
 		for _, id := range c.instance.IDs() {
+			r.owners[id] = c.Worker
 			if digits := strconv.Itoa(id); r.pids[digits] == "" && !slices.Contains(c.Constants, id) {
 				c.processes++
 				r.pids[digits] = fmt.Sprintf("<pid %d.%d>", c.Worker, c.processes)

@@ -40,9 +40,11 @@ type run struct {
 	// spared is nil unless the setup is being repeated for a probe. It has the keys to leave alone.
 	spared atomic.Pointer[[]string]
 	// restart is true if the run is to be discarded and repeated.
-	restart     atomic.Bool
-	attribution attribution
-	sequencer   sequencer
+	restart atomic.Bool
+	// needsFreshWorkers is true if the repetition must not copy any worker.
+	needsFreshWorkers atomic.Bool
+	attribution       attribution
+	sequencer         sequencer
 	// scheduler is nil unless the plan has an order.
 	scheduler atomic.Pointer[scheduler]
 	// background has the goroutines that end when the run is over, if not before.
@@ -82,6 +84,8 @@ type run struct {
 	redisHost string
 	// pids maps each process ID to the placeholder that replaces it in the trace.
 	pids map[string]string
+	// owners has the worker of each process ID.
+	owners map[int]int
 	// down is the server that is in an outage, or nil.
 	down *model
 	// deadlines has the time at which each key expires.
@@ -98,6 +102,9 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 	a.prepare(p, &s)
 	_ = globalrand.Seed(s.Seed) // the front ends warn if this has no effect
 	err := r.finishRealServers(r.execute())
+	if r.needsFreshWorkers.Load() {
+		s.Uncopied.Workers = true
+	}
 	if r.restart.Load() {
 		return a.Run(p, s)
 	}
@@ -120,7 +127,7 @@ func (a *App) newRun(p plan.Plan, s *Setting) *run {
 	injected := withoutFaults(p, s.Experiment.Omitted)
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
-		pids: map[string]string{}, deadlines: map[trace.Location]time.Duration{},
+		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
 		expiring: map[trace.Location]*expiringKey{},
 	}
 	r.zero.Store(&time.Time{})

@@ -141,6 +141,7 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 		Unfinished: c.SetUnfinished,
 		Listening:  c.Listening,
 		Examined:   func() { c.Examined(false) },
+		Seeks:      c.SeeksProcess,
 		GoRun:      p.hooks.goBuilds.runner(c.Context),
 		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
 		Refused: func(path string) {

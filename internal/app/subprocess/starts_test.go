@@ -41,7 +41,7 @@ func TestASearchStartsFewPrograms(t *testing.T) {
 		most int
 	}{
 		"a job":                       {searchCase{worker: sendsOnce, once: "sent"}, 12},
-		"it reads the clock at first": {searchCase{worker: hasDeadline + sendsOnce, once: "sent"}, 18},
+		"it reads the clock at first": {searchCase{worker: hasDeadline + sendsOnce, once: "sent"}, 19},
 		"a scheduler":                 {searchCase{worker: scheduler, once: `sent \d+`, stop: 8 * time.Second}, 12},
 		"a replay of a service": {
 			searchCase{worker: handler(take + draw + give + answer), requests: []string{post}, once: `ticket \d+`, plan: "0s,0s/1m"}, 6,
@@ -82,5 +82,39 @@ if acquire(tries=3):
 	} {
 		c.code = judge.ExitViolation
 		t.Run(name, c.run)
+	}
+}
+
+// A shift of the clock jumps over the window in which this worker takes a live lock for a stale one.
+func TestAnOldClockHidesNoBugInAWindowOfTime(t *testing.T) {
+	searchCase{once: "sent", code: judge.ExitViolation, worker: `
+began = time.time()
+if not call('SET', 'lock', 1, 'NX', 'EX', 600) and not 20 < began - float(call('GET', 'since') or began) < 100:
+ raise SystemExit
+call('SET', 'since', round(time.time()))
+if not call('GET', 'done'):
+ time.sleep(150)
+ call('SET', 'done', 1)
+ print('sent')
+call('DEL', 'since', 'lock')`}.run(t)
+}
+
+func TestAWorkerThatHasEndedDoesNotSeemToExist(t *testing.T) {
+	const asks = `
+def succeeds(ask, *arguments):
+ try: ask(*arguments)
+ except OSError: return False
+ return True
+pid = int(call('GETSET', 'pid', os.getpid()) or 0)
+for _ in range(3): call('INCR', 'n')
+if pid: call('SET', 'exists', succeeds(%s))`
+	for _, ask := range []string{
+		"os.kill, pid, 0", "os.stat, f'/proc/{pid}'", "open, f'/proc/{pid}/stat'", "os.getpgid, pid",
+	} {
+		t.Run(ask, func(t *testing.T) {
+			starts := newCounter(t)
+			a := build(t, Options{Command: script(starts.python() + fmt.Sprintf(asks, ask))})
+			wantSameAsFresh(t, a, starts, "0s,1s/1m", "0s,1s/1m")
+		})
 	}
 }
