@@ -19,7 +19,7 @@ func BenchmarkProducts(b *testing.B) {
 		code int
 	}{
 		{"huey", reports.ExitViolation}, {"redbeat", reports.ExitExpected}, {"prefect", reports.ExitViolation},
-		{"directus", reports.ExitViolation}, {"medusa", reports.ExitExpected},
+		{"directus", reports.ExitViolation}, {"medusa", reports.ExitViolation},
 	} {
 		b.Run(product.name, func(b *testing.B) {
 			s := search{dir: filepath.Join("tests/speed/testdata/products", product.name), codes: []int{product.code}}

@@ -78,7 +78,7 @@ func writeResent(f *facts.Facts) *Evidence {
 		if e.Worker != lost.Worker || !e.Write || isBackground {
 			continue
 		}
-		if e.Equals(lost) {
+		if e.Equals(lost) && repeatsTransaction(f, fault.Event, i) {
 			return at(i, "w%d sent this write twice, and it was executed both times.", e.Worker)
 		}
 		// A commit is repeated with its whole transaction, so other writes come first.
@@ -88,6 +88,31 @@ func writeResent(f *facts.Facts) *Evidence {
 		}
 	}
 	return nil
+}
+
+// repeatsTransaction reports whether two equal requests commit a common write, if they commit any. All commits look
+// alike, also that of a transaction which compensates for the first.
+func repeatsTransaction(f *facts.Facts, first, second int) bool {
+	earlier := committedBy(f, first)
+	isRepeated := func(site trace.Hash) bool { return slices.Contains(earlier, site) }
+	return len(earlier) == 0 || slices.ContainsFunc(committedBy(f, second), isRepeated)
+}
+
+// committedBy returns the sites of the writes that precede a request in its transaction.
+func committedBy(f *facts.Facts, commit int) (sites []trace.Hash) {
+	last := &f.Events[commit]
+	for _, e := range slices.Backward(f.Events[last.Connection:commit]) {
+		if e.Kind != last.Kind || e.Connection != last.Connection {
+			continue
+		}
+		if !e.InTransaction {
+			break
+		}
+		if e.Write {
+			sites = append(sites, e.Site)
+		}
+	}
+	return sites
 }
 
 // workInterrupted applies if a worker had begun its work when a fault struck that is more than a delay.
