@@ -299,7 +299,7 @@ func foundLine(subject string, severity checks.Severity, title string, v checker
 func noteMerged(w io.Writer, announced int, defects []judge.Defect) {
 	isOld := func(d judge.Defect) bool { return d.State != judge.New }
 	if kept := len(slices.DeleteFunc(slices.Clone(defects), isOld)); kept < announced {
-		fmt.Fprintf(w, "holdfast: the report merges these %d findings into %d, because they seem to have a common cause\n",
+		fmt.Fprintf(w, "holdfast: the report merges these %d findings into %d, by their likely cause\n",
 			announced, kept)
 	}
 }

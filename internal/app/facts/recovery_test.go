@@ -18,7 +18,8 @@ func TestABriefProbeNeedNotMakeALateStepThatNoUsualRunMakes(t *testing.T) {
 	if goal.Shortfall(made) == nil || brief.Shortfall(made) != nil {
 		t.Error("only the whole goal should have the late poll")
 	}
-	if delete(made.Writes, usualJob); brief.Shortfall(made) == nil {
+	delete(made.Writes, usualJob)
+	if brief.Shortfall(made) == nil {
 		t.Error("the brief goal lacks a late step of a usual run")
 	}
 }
