@@ -85,7 +85,7 @@ void seek_process(int id) {
 
 void seek_in_proc(const char *path) {
 	static const char proc[] = "/proc/";
-	if (!strncmp(path, proc, sizeof proc - 1)) seek_process(atoi(path + sizeof proc - 1));
+	if (!strncmp(path, proc, sizeof proc - 1)) seek_process(parse_number(path + sizeof proc - 1, 10));
 }
 
 pid_t getpgid(pid_t id) {

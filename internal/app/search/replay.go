@@ -34,7 +34,7 @@ func (s *state) replay(p plan.Plan) error {
 	case o.Missed:
 		s.unproven = because(PlanFaultMissed, p.Last().Worker)
 	}
-	if f == nil && !s.unproven.isSet() && len(s.Saved) == 0 {
+	if !s.hasFailed() && !s.unproven.isSet() && len(s.Saved) == 0 {
 		s.omit(OtherPlans)
 	}
 	if len(o.Faults) > 0 && !o.Missed {
