@@ -49,7 +49,7 @@ type Runner struct {
 		plan  plan.Plan
 		trace *trace.Trace
 	}
-	// hasCopied is true after the first run with a copy.
+	// isCalibrated is true once [Runner.Calibrate] has begun, and hasCopied after the first run with a copy.
 	isCalibrated, hasCopied bool
 	// reportedSlowStart is true once the slow start of a worker has been reported.
 	reportedSlowStart bool
