@@ -91,7 +91,7 @@ func TestOpaqueIDsCountOnlyIfAClockMayBeOutdated(t *testing.T) {
 	}
 	onTime, shifted, fresh := &comparison{}, &comparison{shift: clockShift}, withID("a")
 	if !onTime.matches(withID("b"), fresh) {
-		t.Error("an ID tells a copy with the right time from a fresh start")
+		t.Error("a copy with the right time is rejected because its ID differs")
 	}
 	if shifted.matches(withID("b"), fresh) || onTime.matches(withID("b", 2), fresh) {
 		t.Error("an ID of a stale copy is ignored")
