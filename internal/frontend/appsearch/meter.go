@@ -134,10 +134,10 @@ func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 		}
 		m.inProcess = t.InProcess
 		if t.Copied {
-			m.copied = append(m.copied, t.WallTime)
+			m.copied = append(m.copied, timing{t.WallTime, t.Workers})
 			continue
 		}
-		m.fresh = append(m.fresh, t.WallTime)
+		m.fresh = append(m.fresh, timing{t.WallTime, t.Workers})
 		m.uncopied = m.uncopied || (!b.Jobs[i].Fresh && t.Workers > 0)
 	}
 	return traces

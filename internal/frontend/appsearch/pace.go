@@ -1,6 +1,7 @@
 package appsearch
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,11 +31,23 @@ type pace struct {
 	sharesFiles bool
 }
 
-// cost has the real times of some runs.
-type cost []time.Duration
+// timing is the real time of a run with some workers.
+type timing struct {
+	elapsed time.Duration
+	workers int
+}
+
+// perWorker makes runs comparable. The only fresh run of a search may have a single worker.
+func (t timing) perWorker() time.Duration { return t.elapsed / time.Duration(max(t.workers, 1)) }
+
+// cost has the timings of some runs.
+type cost []timing
 
 // median ignores the few runs that also start an original.
-func (c cost) median() time.Duration { return slices.Sorted(slices.Values(c))[(len(c)-1)/2] }
+func (c cost) median() timing {
+	byTime := func(a, b timing) int { return cmp.Compare(a.elapsed, b.elapsed) }
+	return slices.SortedFunc(slices.Values(c), byTime)[(len(c)-1)/2]
+}
 
 // The occasions for an explanation.
 const (
@@ -77,10 +90,15 @@ func (p *pace) describeCost() string {
 	case len(p.fresh) == 0:
 		return "unknown, because no run has ended; the first one includes any build, as by go run"
 	case len(p.copied) == 0:
-		return fmt.Sprintf("a run takes %s", round(p.fresh.median()))
+		return fmt.Sprintf("a run takes %s", round(p.fresh.median().elapsed))
 	}
-	return fmt.Sprintf("a run takes %s with copies, and %s from a fresh start",
-		round(p.copied.median()), round(p.fresh.median()))
+	copied, fresh := p.copied.median(), p.fresh.median()
+	both := fmt.Sprintf("a run takes %s with copies, and %s from a fresh start",
+		round(copied.elapsed), round(fresh.elapsed))
+	if fresh.workers < copied.workers {
+		return fmt.Sprintf("%s with only %d of its %d workers", both, fresh.workers, copied.workers)
+	}
+	return both
 }
 
 // describeRest estimates from the rate so far, which includes parallel runs and the comparisons of copies.
@@ -95,7 +113,7 @@ func (p *pace) describeRest(spent time.Duration) string {
 	}
 	each := spent / time.Duration(p.runs)
 	if len(p.copied) > 0 { // the fresh starts of the calibration do not recur
-		each = min(each, p.copied.median())
+		each = min(each, p.copied.median().elapsed)
 	}
 	rest := each * time.Duration(left)
 	return fmt.Sprintf("about %s, or %s at this rate, and then %s", text.Count(left, "run"), round(rest), further)
@@ -114,7 +132,7 @@ func (p *pace) describeCopies() []string {
 	case p.uncopied && len(p.copied) == 0:
 		return []string{"the workers start afresh in every run, because they cannot be copied or their copies " +
 			"behave differently; see docs/explanation/virtual-time.md#copies-of-an-application"}
-	case len(p.copied) >= minSample && p.copied.median() > p.fresh.median()/2:
+	case len(p.copied) >= minSample && p.copied.median().perWorker() > p.fresh.median().perWorker()/2:
 		return []string{"they save little, because most of a run's work follows the program's first connection, " +
 			"as when it polls or loads more code"}
 	}

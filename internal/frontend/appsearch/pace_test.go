@@ -12,7 +12,7 @@ import (
 )
 
 func TestWordingOfThePace(t *testing.T) {
-	fresh, database := slices.Repeat(cost{13 * time.Second}, 8), []string{"postgres://db/shop"}
+	fresh, database := slices.Repeat(cost{{13 * time.Second, 3}}, 8), []string{"postgres://db/shop"}
 	var all strings.Builder
 	for _, c := range []struct {
 		occasion string
@@ -24,8 +24,9 @@ func TestWordingOfThePace(t *testing.T) {
 		{isSlow, pace{runs: 4, fresh: fresh, obstacles: []string{"the server cannot be copied"}}},
 		{isSlow, pace{
 			options: options.Options{Real: database}, runs: 4, expected: 34, sharesFiles: true,
-			fresh: fresh, copied: cost{26 * time.Second, 2 * time.Second, 2 * time.Second},
+			fresh: fresh, copied: cost{{26 * time.Second, 3}, {2 * time.Second, 3}, {2 * time.Second, 3}},
 		}},
+		{isSlow, pace{runs: 8, expected: 9, fresh: cost{{10 * time.Second, 1}}, copied: fresh}},
 		{isOverBudget, pace{runs: 4, expected: 5, fresh: fresh, copiesOff: true}},
 		{isOverBudget, pace{options: options.Options{Faults: 2}, runs: 4, expected: 9, fresh: fresh, inProcess: true}},
 	} {
