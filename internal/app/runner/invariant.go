@@ -27,7 +27,7 @@ func (r *run) checkInvariant() error {
 	}
 	var firstAccess int
 	r.locked(func() { firstAccess = len(r.Accesses) })
-	check := r.command(r.app.Check, false)
+	check := r.command(checkCommand)
 	if err := r.judgeCheck(check, firstAccess); err != nil {
 		return err
 	}

@@ -37,5 +37,5 @@ func (r *run) noteMergedServers() {
 	if flushes && r.IsBroken() && r.Unknown == "" {
 		r.Unknown = "the invariant breaks after a flush, and it is not known " + text + "; otherwise use one address"
 	}
-	r.Remarks = append(r.Remarks, text)
+	r.remark(text)
 }

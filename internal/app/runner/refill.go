@@ -22,7 +22,7 @@ func (r *run) refill(at time.Duration, spared ...string) {
 	r.record(note(0, 0, "the setup runs again"))
 	r.spared.Store(new(slices.Concat(r.setting.Pools, spared)))
 	defer r.spared.Store(nil)
-	r.command(r.app.Setup, true)
+	r.command(setupCommand)
 }
 
 // flush matches a command that deletes all keys.

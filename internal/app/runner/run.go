@@ -169,10 +169,8 @@ func (r *run) isUnknown() bool {
 // setUnknown replaces the reason why the run proves nothing.
 func (r *run) setUnknown(reason string) { r.locked(func() { r.Unknown = reason }) }
 
-// remark qualifies the run's result, unless the same text does so already.
+// remark qualifies the run's result, unless the same text does so already. The caller holds the mutex.
 func (r *run) remark(text string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	if !slices.Contains(r.Remarks, text) {
 		r.Remarks = append(r.Remarks, text)
 	}
@@ -248,7 +246,7 @@ func (r *run) finishRealServers(err error) error {
 	if assumed != nil {
 		const remark = "reproducibility: a query was assumed to wait for a lock, " +
 			"because the server could not be asked: "
-		r.Remarks = append(r.Remarks, r.app.redact(remark+assumed.Error()))
+		r.remark(r.app.redact(remark + assumed.Error()))
 	}
 	switch {
 	case errors.Is(failed, errors.ErrUnsupported): // whatever else went wrong may follow from it
@@ -317,7 +315,7 @@ func (r *run) runSetup() error {
 		return nil
 	}
 	r.locked(func() { r.SetupBegan = time.Since(trace.Epoch).Truncate(time.Microsecond) })
-	result := r.command(r.app.Setup, true)
+	result := r.command(setupCommand)
 	if result.status == 0 || r.isUnknown() {
 		return nil
 	}
@@ -335,10 +333,20 @@ type commandResult struct {
 	status int
 }
 
+// commandKind tells the setup from the check.
+type commandKind int
+
+const (
+	checkCommand commandKind = iota
+	setupCommand
+)
+
 // command runs the setup or the check.
-func (r *run) command(actor Actor, isSetup bool) commandResult {
-	c := r.newClient(0, commandNumber)
-	c.isSetup = isSetup
+func (r *run) command(kind commandKind) commandResult {
+	c, actor := r.newClient(0, commandNumber), r.app.Check
+	if kind == setupCommand {
+		c.isSetup, actor = true, r.app.Setup
+	}
 	instance := c.start(actor)
 	c.sleep(commandTimeout)
 	if !c.Ended() {

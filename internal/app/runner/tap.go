@@ -132,7 +132,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
 	if request.ComparesClock {
-		c.run.remark(databaseClock)
+		c.run.locked(func() { c.run.remark(databaseClock) })
 	}
 	n := len(request.Parts)
 	if isShortPipeline := n > 1 && n <= wire.MaxParts && n == request.Replies; !isShortPipeline {
