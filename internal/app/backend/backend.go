@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -50,9 +51,13 @@ func Parse(text string) (Server, error) {
 	case !ok:
 		return Server{}, fmt.Errorf("%q: use postgres://, mysql:// or http:// (TLS is not supported)", secret.Hide(text))
 	}
+	port := cmp.Or(u.Port(), scheme.port)
+	if number, err := strconv.ParseUint(port, 10, 16); err != nil || number == 0 {
+		return Server{}, fmt.Errorf("%q: the port must be between 1 and 65535", secret.Hide(text))
+	}
 	password, _ := u.User.Password()
 	return Server{
-		Protocol: scheme.protocol, Address: net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), scheme.port)),
+		Protocol: scheme.protocol, Address: net.JoinHostPort(u.Hostname(), port),
 		User: cmp.Or(u.User.Username(), u.Query().Get("user")), Password: cmp.Or(password, u.Query().Get("password")),
 		Database: strings.TrimPrefix(u.Path, "/"),
 	}, nil

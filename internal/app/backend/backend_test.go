@@ -17,7 +17,10 @@ func TestParse(t *testing.T) {
 			t.Errorf("%s: %+v, %v", text, got, err)
 		}
 	}
-	for _, text := range []string{"https://u:hunter2@h", "redis://:hunter2@h", "h:5432", "host=h password=hunter2", "postgres://u:hunter2@/db", "postgres://u:hunter2@h:x", "postgres://u:hunter2%@h"} {
+	for _, text := range []string{
+		"https://u:hunter2@h", "redis://:hunter2@h", "h:5432", "host=h password=hunter2", "postgres://u:hunter2@/db",
+		"postgres://u:hunter2@h:x", "postgres://u:hunter2%@h", "postgres://u:hunter2@h:65536", "http://h:0",
+	} {
 		if _, err := Parse(text); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: %v", text, err)
 		}
