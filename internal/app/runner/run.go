@@ -333,7 +333,7 @@ type commandResult struct {
 	status int
 }
 
-// commandKind tells the setup from the check.
+// commandKind specifies whether a command is the setup or the check.
 type commandKind int
 
 const (
