@@ -63,11 +63,7 @@ func sharedLeaseRow(f *facts.Facts) *Evidence {
 func leaseRowLostBy(delay trace.Effect) matcher {
 	return func(f *facts.Facts) *Evidence {
 		former, next := f.LeaseRowTakeover()
-		fault := f.LastFault()
-		if former == nil || !fault.Is(delay) || fault.Worker != former.Worker || fault.For <= trace.BriefPause {
-			return nil
-		}
-		if fault.Event < former.Acquire || fault.Event > next.Acquire {
+		if former == nil || f.DelayOf(former.Worker, delay, former.From, next.From) <= trace.BriefPause {
 			return nil
 		}
 		return describeTakeover(former, next)

@@ -21,14 +21,38 @@ func (f *Facts) leaseRows() (holds []*Hold) {
 		if !contended[claim.Site] || !writesOneTable(claim) || claim.Got(trace.Unchanged|trace.Failed) {
 			continue
 		}
-		table := claim.Objects[0]
-		h := f.holdUntil(i, LeaseRow, namedKey("a lease row", table), func(later *trace.Event) bool {
-			return writesOneTable(later) && later.Objects[0] == table && later.Site != claim.Site
-		})
+		release := f.releaseOfRow(i)
+		key := namedKey("a lease row", claim.Objects[0])
+		h := f.holdUntil(i, LeaseRow, key, func(later *trace.Event) bool { return later == release })
 		holds = append(holds, h)
 		isReleased[h.Key] = isReleased[h.Key] || h.Ending == Released
 	}
 	return slices.DeleteFunc(holds, func(h *Hold) bool { return !isReleased[h.Key] })
+}
+
+// releaseOfRow returns the write that ends the hold of a claim, or nil. That is the holder's next write to the table.
+// But if a rival is still refused after it and the holder writes again, it was only a renewal.
+func (f *Facts) releaseOfRow(index int) (release *trace.Event) {
+	claim := &f.Events[index]
+	isStillHeld, isTaken := true, false
+	for i := index + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		if e.Kind != claim.Kind || !writesOneTable(e) || e.Objects[0] != claim.Objects[0] {
+			continue
+		}
+		isClaim, isHolder := e.Site == claim.Site, e.Worker == claim.Worker
+		switch {
+		case isHolder && isClaim && release != nil:
+			return release
+		case isHolder && !isClaim && isStillHeld:
+			release, isStillHeld = e, false
+		case !isHolder && isClaim && e.Got(trace.Unchanged):
+			isStillHeld = isStillHeld || !isTaken
+		case !isHolder && isClaim:
+			isTaken = true
+		}
+	}
+	return release
 }
 
 func writesOneTable(e *trace.Event) bool {
