@@ -20,7 +20,6 @@ import (
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -54,7 +53,9 @@ func (l ledger) open(env holdfast.AppEnv) (*sql.DB, error) {
 	return stdlib.OpenDB(*config), nil
 }
 
-func (l ledger) with(f func(context.Context, holdfast.AppEnv, *sql.DB) error) func(context.Context, holdfast.AppEnv) error {
+type databaseFunc = func(context.Context, holdfast.AppEnv, *sql.DB) error
+
+func (l ledger) with(f databaseFunc) func(context.Context, holdfast.AppEnv) error {
 	return func(ctx context.Context, env holdfast.AppEnv) error {
 		db, err := l.open(env)
 		if err != nil {
@@ -63,6 +64,26 @@ func (l ledger) with(f func(context.Context, holdfast.AppEnv, *sql.DB) error) fu
 		defer db.Close()
 		return f(ctx, env, db)
 	}
+}
+
+func (l ledger) actor(f databaseFunc) runner.Func {
+	return func(ctx context.Context, e runner.Env) error { return l.with(f)(ctx, holdfast.AppEnv{Dial: e.Dial}) }
+}
+
+// network connects runs to the database until the test ends.
+func (l ledger) network(t *testing.T) *backend.Network {
+	t.Helper()
+	server, err := backend.Parse(string(l))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var waits backend.SQLMonitor
+	network := backend.NewNetwork(t.Context(), []backend.Server{server}, waits.Waits)
+	t.Cleanup(func() {
+		network.Close()
+		_ = waits.Close()
+	})
+	return network
 }
 
 func resetStock(_ context.Context, _ holdfast.AppEnv, db *sql.DB) error {
@@ -147,24 +168,14 @@ func TestCheckWithADatabase(t *testing.T) {
 		})
 	}
 	t.Run("causes", testCausesInDatabaseLocks)
+	t.Run("clock", testDatabaseClock)
 }
 
 // testInterruptions verifies that runs end, and repeat, if a transaction is interrupted while
 // another waits for its row.
 func testInterruptions(t *testing.T, l ledger) {
-	server, err := backend.Parse(string(l))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var waits backend.SQLMonitor
-	defer waits.Close()
-	network := backend.NewNetwork(t.Context(), []backend.Server{server}, waits.Waits)
-	defer network.Close()
-	actor := func(f func(context.Context, holdfast.AppEnv, *sql.DB) error) runner.Func {
-		return func(ctx context.Context, e runner.Env) error { return l.with(f)(ctx, holdfast.AppEnv{Dial: e.Dial}) }
-	}
-	subject := runner.App{Setup: actor(resetStock), Check: actor(auditStock), Servers: network}
-	subject.Worker = actor(func(ctx context.Context, _ holdfast.AppEnv, db *sql.DB) error {
+	subject := runner.App{Setup: l.actor(resetStock), Check: l.actor(auditStock), Servers: l.network(t)}
+	subject.Worker = l.actor(func(ctx context.Context, _ holdfast.AppEnv, db *sql.DB) error {
 		tx, err := db.BeginTx(ctx, nil)
 		if err != nil {
 			return err
@@ -176,7 +187,7 @@ func testInterruptions(t *testing.T, l ledger) {
 	for _, fault := range []plan.Kind{plan.Terminate, plan.Crash, plan.PauseAfter} {
 		p := plan.Plan{Starts: make([]time.Duration, 2), Stop: time.Minute}
 		p = p.WithFaults(plan.Fault{Kind: fault, Worker: 1, Request: 2, For: time.Second})
-		setting := runner.Setting{Context: t.Context(), Seed: 1, Locks: facts.NewWatcher(facts.NewProfile(nil, nil))}
+		setting := settingOf(t)
 		first, second := subject.Run(p, setting), subject.Run(p, setting)
 		if problem := first.Unknown + first.Error + first.Broken; problem != "" || first.Missed {
 			t.Fatalf("%s: missed: %v: %s", fault, first.Missed, problem)

@@ -52,6 +52,13 @@ func runSteps(steps string) func(context.Context, holdfast.AppEnv, *sql.DB) erro
 				for conn.QueryRowContext(ctx, "UPDATE leases SET until = $1::bigint + 1000 WHERE until < $1 RETURNING 1", time.Now().UnixMilli()).Scan(new(int)) == sql.ErrNoRows {
 					time.Sleep(200 * time.Millisecond)
 				}
+			case step == claimLease:
+				const claim = "UPDATE leases SET until = now() + interval '3 s' WHERE until < now() RETURNING 1"
+				for conn.QueryRowContext(ctx, claim).Scan(new(int)) == sql.ErrNoRows {
+					time.Sleep(500 * time.Millisecond)
+				}
+			case step == "tick":
+				time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 			case step == "sleep":
 				time.Sleep(time.Second)
 			default:

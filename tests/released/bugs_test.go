@@ -116,10 +116,10 @@ var bugs = []bug{
 			"python-dateutil==4.0.0 python-dotenv==1.2.5 rich==15.0.0 shellingham==1.5.4 tabulate==0.10.0 " +
 			"typer==0.30.1 typing-extensions==4.16.0 typing-inspection==0.4.5 tzdata==2026.6 uvloop==0.24.0",
 		args: []string{
-			"--workers", "2", "--for", "5s", "--setup", "python3 scheduler.py setup", "--once", "sent the digest",
+			"--workers", "2", "--for", "65s", "--setup", "python3 scheduler.py setup", "--once", "sent the digest",
 			"--", "python3", "scheduler.py",
 		},
-		plan: "0s,0s/5s", cause: causes.Race, needsPostgres: true,
+		plan: "0s,0s/1m5s", cause: causes.Race, needsPostgres: true,
 	},
 	{
 		name: "node-redlock", software: "node-redlock 5.0.0-beta.2", onRealServer: true,

@@ -23,6 +23,7 @@ type conn struct {
 	fd       int
 	framer   framer
 	login    *login
+	clock    *sessionClock // nil if the server's clock is real
 
 	request  []byte   // the latest
 	blockers []uint32 // the sessions that it may be waiting for
@@ -190,6 +191,9 @@ func (c *conn) Write(b []byte) (int, error) {
 	}
 	c.dequeue()
 	c.request = slices.Clone(request)
+	if c.clock != nil {
+		c.clock.arrive(time.Now())
+	}
 	if !c.busy() && n.mustQueue(c) {
 		n.queue = append(n.queue, c)
 		return len(b), nil

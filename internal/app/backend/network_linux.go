@@ -49,6 +49,8 @@ type Network struct {
 	failure  error
 	fallback map[string]error // by address: why the monitor does not work
 
+	clock virtualClock
+
 	keys scramKeys
 	// resumed are the logins of this run whose clients know an old session ID. needsRealIDs is true once that has
 	// failed in any run.
@@ -89,6 +91,7 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	n.noteRedial(n.servers[i])
 	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i]), arrived: make(chan struct{}, 1)}
 	c.login = newLogin(c.server, n.keys)
+	c.clock = n.clock.attach(c.framer)
 	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
 	}
@@ -139,6 +142,16 @@ func (n *Network) Finish() (blocked bool, assumed, err error) {
 	blocked, assumed, err = n.blocked, n.guessed, n.failure
 	n.last, n.blocked, n.guessed, n.failure = time.Time{}, false, nil, nil
 	return blocked, assumed, err
+}
+
+// ReviewClock chooses PostgreSQL's clock for the next run, and must follow [Network.Finish]. isCompared says whether a
+// worker has compared a time with that clock. If the choice has changed, the run must be repeated. Otherwise obstacle
+// says why the clock cannot be virtual, or is nil.
+func (n *Network) ReviewClock(isCompared bool) (hasChanged bool, obstacle error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	hasChanged = n.clock.review(n.ctx, isCompared, findRealTime)
+	return hasChanged, n.clock.obstacle
 }
 
 // Close ends the network, and the connections of a run that has not finished.

@@ -19,5 +19,8 @@ func (*Network) Dial(string) (net.Conn, string, error) { return nil, "", nil }
 // Finish does nothing.
 func (*Network) Finish() (blocked bool, assumed, err error) { return false, nil, nil }
 
+// ReviewClock does nothing.
+func (*Network) ReviewClock(bool) (hasChanged bool, obstacle error) { return false, nil }
+
 // Close does nothing.
 func (*Network) Close() {}

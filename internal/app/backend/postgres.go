@@ -25,16 +25,27 @@ type postgresFramer struct {
 
 	// listens is set once the client has sent LISTEN.
 	listens bool
-	// idle is set between transactions, where a Sync has no effect. ownSync is set while one of holdfast's is answered.
-	idle, ownSync bool
+	// ready is the server's latest transaction status, or 0 if it has got a message since.
+	ready byte
+	// own is set while the server answers holdfast's own messages.
+	own bool
+	// clock is nil if the session has the server's clock.
+	clock *sessionClock
 }
+
+// These are the transaction statuses in which a session accepts any statement.
+const outsideTransaction, insideTransaction = 'I', 'T'
+
+// ownAnswers are the kinds of message that answer holdfast's own messages. A notification or an error that comes
+// in between is for the client.
+const ownAnswers = "123CZ"
 
 // maxStartup is the length of the longest first message that PostgreSQL accepts.
 const maxStartup = 10_004
 
 var (
 	postgresStartup = format{header: 4, kept: maxStartup, size: func(h []byte) int { return min(postgresLength(h), maxStartup+1) }}
-	postgresMessage = format{header: 5, kept: 16, size: func(h []byte) int { return 1 + postgresLength(h[1:]) }}
+	postgresMessage = format{header: 5, kept: 40, size: func(h []byte) int { return 1 + postgresLength(h[1:]) }}
 )
 
 func postgresLength(b []byte) int { return int(binary.BigEndian.Uint32(b) & (1<<30 - 1)) }
@@ -57,6 +68,9 @@ func (f *postgresFramer) request(b []byte, out *output) error {
 		if err := f.start(message, out); err != nil {
 			return err
 		}
+	}
+	if f.clock != nil {
+		b = f.withClock(b)
 	}
 	out.toServer = append(out.toServer, b...)
 	for len(b) > 0 {
@@ -112,7 +126,7 @@ func withDatabase(message []byte, name string) []byte {
 func (f *postgresFramer) advance() {
 	for len(f.queue) > 0 && (f.current == 0 || f.clientsTurn) {
 		kind := f.queue[0]
-		f.queue, f.idle = f.queue[1:], false
+		f.queue, f.ready = f.queue[1:], 0
 		if flushes(kind) {
 			f.flushes--
 		}
@@ -128,14 +142,17 @@ func (f *postgresFramer) advance() {
 
 func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 	message, rest := f.received.scan(b, postgresMessage)
-	if answersOwnSync := f.ownSync && f.received.start[0] == 'Z'; !answersOwnSync {
+	if isOwn := f.own && strings.IndexByte(ownAnswers, f.received.start[0]) >= 0; !isOwn {
 		out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
 	}
 	if message == nil {
 		return rest, nil
 	}
 	if message[0] == 'Z' {
-		f.idle, f.ownSync = string(message[5:]) == "I", false
+		f.ready, f.own = message[len(message)-1], false
+	}
+	if f.clock != nil {
+		f.clock.observe(message)
 	}
 	const authenticated, finalSASL = 0, 12
 	f.listens = f.listens || message[0] == 'C' && bytes.Equal(message[5:], []byte("LISTEN\x00"))
@@ -160,11 +177,11 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 // fetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
 // notifications of all committed transactions before it answers that.
 func (f *postgresFramer) fetchNotifications(out *output) bool {
-	if !f.listens || !f.idle || f.sent.length > 0 {
+	if !f.listens || f.ready != outsideTransaction || f.sent.length > 0 {
 		return false
 	}
 	out.toServer = append(out.toServer, "S\x00\x00\x00\x04"...)
-	f.current, f.idle, f.ownSync = 'S', false, true
+	f.current, f.ready, f.own = 'S', 0, true
 	return true
 }
 

@@ -86,6 +86,8 @@ type run struct {
 	pids map[string]string
 	// owners has the worker of each process ID.
 	owners map[int]int
+	// comparesClock is true if a worker has compared a time with PostgreSQL's clock.
+	comparesClock bool
 	// down is the server that is in an outage, or nil.
 	down *model
 	// deadlines has the time at which each key expires.
@@ -240,6 +242,7 @@ func (r *run) finishRealServers(err error) error {
 		return err
 	}
 	blocked, assumed, failed := servers.Finish()
+	r.reviewClock(servers)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.Blocked = blocked

@@ -120,9 +120,6 @@ func (t *tap) decodeRequest(b []byte) (request wire.Request, location string) {
 	return t.decoder.Request(b), t.location
 }
 
-const databaseClock = "what depends on the database's clock: a query compares a time with it, " +
-	"and it does not advance with virtual time. Let the setup make the work due, or the lease old"
-
 // observe returns the event of the worker's next request.
 func (t *tap) observe(request wire.Request, location string) observation {
 	c := t.client
@@ -132,7 +129,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
 	if request.ComparesClock {
-		c.run.locked(func() { c.run.remark(databaseClock) })
+		c.run.noteClockComparison(t.kind)
 	}
 	n := len(request.Parts)
 	if isShortPipeline := n > 1 && n <= wire.MaxParts && n == request.Replies; !isShortPipeline {

@@ -118,12 +118,21 @@ else:
 	}
 }
 
-func TestAQueryThatDependsOnTheClockOfTheDatabaseIsRemarked(t *testing.T) {
+func TestAQueryThatDependsOnTheRealClockOfTheDatabaseIsRemarked(t *testing.T) {
 	long := "SELECT " + strings.Repeat("true AND ", 200)
-	for sql, want := range map[string]int{long + "now() > 'epoch'": 1, "SELECT now() IS NULL": 0} {
-		a := buildWithDatabase(t, storetest.Postgres(t), withPsycopg, `str(query("`+sql+`"))`)
-		if remarks := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}).Remarks; len(remarks) != want {
-			t.Errorf("%s has the remarks %q", sql, remarks)
+	for name, c := range map[string]struct {
+		server       func(testing.TB) string
+		startup, sql string
+		want         int
+	}{
+		"virtual":       {storetest.Postgres, withPsycopg, "SELECT now() > 'epoch'", 0},
+		"real":          {storetest.Postgres, withPsycopg, long + "clock_timestamp() > 'epoch'", 1},
+		"no comparison": {storetest.Postgres, withPsycopg, "SELECT clock_timestamp() IS NULL", 0},
+		"MariaDB":       {storetest.MariaDB, withPyMySQL, "SELECT now() > 0", 1},
+	} {
+		a := buildWithDatabase(t, c.server(t), c.startup, `str(query("`+c.sql+`"))`)
+		if remarks := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}).Remarks; len(remarks) != c.want {
+			t.Errorf("%s: got the remarks %q", name, remarks)
 		}
 	}
 }

@@ -41,6 +41,14 @@ func IsPostgresNegotiation(b []byte) bool {
 	return len(b) == 8 && binary.BigEndian.Uint16(b[4:]) == 1234
 }
 
+// PostgresBackslashes reports whether a backslash is an escape in ordinary strings after a ParameterStatus message.
+func PostgresBackslashes(body []byte, before bool) bool {
+	if value, ok := bytes.CutPrefix(body, []byte("standard_conforming_strings\x00")); ok {
+		return bytes.HasPrefix(value, []byte("off"))
+	}
+	return before
+}
+
 // postgres counts a query as sent with its Query or Bind message, and as answered when the server
 // is ready for the next one. An error of the implicit commit comes after the command tag.
 type postgres struct {
@@ -175,9 +183,7 @@ func (d *postgres) Replies(b []byte) (replies []Reply) {
 // receive reads a message of the server, and reports whether the results are complete.
 func (d *postgres) receive(kind byte, body []byte) (complete bool) {
 	if kind == 'S' {
-		if value, ok := bytes.CutPrefix(body, []byte("standard_conforming_strings\x00")); ok {
-			d.backslashes = bytes.HasPrefix(value, []byte("off"))
-		}
+		d.backslashes = PostgresBackslashes(body, d.backslashes)
 		return false
 	}
 	d.skip()

@@ -30,7 +30,11 @@ type token struct {
 	key string
 	// spaced is true if white space or a comment precedes it.
 	spaced bool
+	// offset is where it begins in the text.
+	offset int
 }
+
+func (t token) end() int { return t.offset + len(t.text) }
 
 // is reports whether the token is a keyword or a symbol.
 func (t token) is(key string) bool { return t.key == key && t.kind != quotedName }
@@ -47,7 +51,7 @@ func (d dialect) tokens(text string) iter.Seq[token] {
 				continue
 			}
 			kind, n := d.scan(rest)
-			t := token{kind: kind, text: rest[:n], spaced: spaced}
+			t := token{kind: kind, text: rest[:n], spaced: spaced, offset: len(text) - len(rest)}
 			switch kind {
 			case symbol, word:
 				t.key = strings.ToUpper(t.text)
@@ -152,7 +156,7 @@ func quotedLength(s string, backslashes bool) int {
 func unquote(s string) string {
 	quote := s[:1]
 	if quote == "$" {
-		quote = s[:strings.IndexByte(s[1:], '$')+2]
+		quote = dollarTag(s)
 	}
 	content := strings.TrimSuffix(s[len(quote):], quote)
 	if quote[0] == '$' || !strings.ContainsAny(content, quote+`\`) {
@@ -160,6 +164,9 @@ func unquote(s string) string {
 	}
 	return strings.NewReplacer(quote+quote, quote, `\`+quote, quote, `\\`, `\`, `\n`, "\n", `\r`, "\r", `\t`, "\t").Replace(content)
 }
+
+// dollarTag returns the opening quote of a string such as $tag$text$tag$.
+func dollarTag(s string) string { return s[:strings.IndexByte(s[1:], '$')+2] }
 
 func lengthWhile(s string, match func(byte) bool) int {
 	n := 0

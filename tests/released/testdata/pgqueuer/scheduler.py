@@ -8,17 +8,12 @@ from pgqueuer import PgQueuer
 from pgqueuer.db import AsyncpgDriver
 from pgqueuer.queries import Queries
 
-# The database's clock is not virtual, so the setup lets a minute pass since the latest digest.
-DUE = """INSERT INTO pgqueuer_schedules (expression, entrypoint, next_run, heartbeat)
-VALUES ('* * * * *', 'digest', now(), now() - interval '1 minute')"""
-
 
 async def main():
     connection = await asyncpg.connect(os.environ["DATABASE_URL"])
     if sys.argv[1:] == ["setup"]:
         await connection.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
         await Queries(AsyncpgDriver(connection)).install()
-        await connection.execute(DUE)
         return
     queue = PgQueuer(AsyncpgDriver(connection))
 

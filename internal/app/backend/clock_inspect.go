@@ -1,0 +1,117 @@
+package backend
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
+)
+
+// storedExpressions lists the name and the definition of every object that evaluates an expression. The objects of
+// PostgreSQL itself have OIDs below 16384.
+const storedExpressions = `
+SELECT pg_describe_object(tableoid, oid, 0), definition FROM (
+	SELECT tableoid, oid, pg_get_expr(adbin, adrelid) AS definition FROM pg_attrdef
+	UNION ALL SELECT tableoid, oid, pg_get_functiondef(oid) FROM pg_proc WHERE prokind IN ('f', 'p')
+	UNION ALL SELECT tableoid, oid, pg_get_ruledef(oid) FROM pg_rewrite
+	UNION ALL SELECT tableoid, oid, pg_get_constraintdef(oid) FROM pg_constraint
+	UNION ALL SELECT tableoid, oid, pg_get_triggerdef(oid) FROM pg_trigger
+	UNION ALL SELECT tableoid, oid, typdefault FROM pg_type
+	UNION ALL SELECT tableoid, oid, concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid))
+		FROM pg_policy
+) objects WHERE oid >= 16384 AND definition IS NOT NULL ORDER BY 1`
+
+// timeColumns lists the quoted names of each table and column that has dates.
+const timeColumns = `
+SELECT c.oid::regclass::text, quote_ident(attname) FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+WHERE c.oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'
+	AND atttypid = ANY ('{date,timestamp,timestamptz}'::regtype[])
+ORDER BY 1, 2`
+
+const (
+	// plannedAhead is how far a date may be after the virtual time, as the next run of a monthly job is. A later one
+	// is taken to come from the real clock.
+	plannedAhead = 32 * 24 * time.Hour
+	// never is the date from which on a value stands for "never" with either clock.
+	never = "2100-01-01"
+)
+
+// findRealTime is an [inspector] for PostgreSQL.
+func findRealTime(ctx context.Context, s Server, now time.Time) (err error) {
+	defer func() { err = secret.Error(err, s.Password) }()
+	db, err := openDatabase(s)
+	if err != nil {
+		return inspectionFailed(err)
+	}
+	defer db.Close()
+	ctx, cancel := context.WithTimeout(ctx, monitorTimeout)
+	defer cancel()
+	if err := findRealClock(ctx, db); err != nil {
+		return err
+	}
+	return findLaterDate(ctx, db, now.Add(plannedAhead))
+}
+
+func inspectionFailed(err error) error {
+	return fmt.Errorf("the database could not be inspected: %w", err)
+}
+
+// findRealClock returns an error if an object reads the server's clock.
+func findRealClock(ctx context.Context, db *sql.DB) error {
+	objects, err := queryPairs(ctx, db, storedExpressions)
+	if err != nil {
+		return inspectionFailed(err)
+	}
+	for _, object := range objects {
+		name, definition := object[0], object[1]
+		if use := wire.IrreplaceableClock(definition); use != "" {
+			return fmt.Errorf("the %s uses %s", name, use)
+		}
+		if wire.ReadsRealClock(definition) {
+			return fmt.Errorf("the %s reads the real time, as it does unless the setup creates it in every run", name)
+		}
+	}
+	return nil
+}
+
+// findLaterDate returns an error if a table has a date after the limit.
+func findLaterDate(ctx context.Context, db *sql.DB, limit time.Time) error {
+	columns, err := queryPairs(ctx, db, timeColumns)
+	if err != nil {
+		return inspectionFailed(err)
+	}
+	after := limit.UTC().Format(time.DateOnly)
+	for _, pair := range columns {
+		table, column := pair[0], pair[1]
+		query := fmt.Sprintf("SELECT EXISTS (SELECT FROM %[1]s WHERE %[2]s > '%[3]s' AND %[2]s < '%[4]s')",
+			table, column, after, never)
+		var exists bool
+		if err := db.QueryRowContext(ctx, query).Scan(&exists); err != nil {
+			return inspectionFailed(err)
+		}
+		if exists {
+			return fmt.Errorf("%s.%s has a date after %s, which may be the real time", table, column, after)
+		}
+	}
+	return nil
+}
+
+// queryPairs returns the rows of a query with two columns of text.
+func queryPairs(ctx context.Context, db *sql.DB, query string) (pairs [][2]string, err error) {
+	rows, err := db.QueryContext(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var pair [2]string
+		if err := rows.Scan(&pair[0], &pair[1]); err != nil {
+			return nil, err
+		}
+		pairs = append(pairs, pair)
+	}
+	return pairs, rows.Err()
+}

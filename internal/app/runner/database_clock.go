@@ -1,0 +1,40 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+var errMySQLClock = errors.New("the database is not PostgreSQL")
+
+// noteClockComparison notes that a worker's query compares a time with the clock of a database.
+func (r *run) noteClockComparison(database trace.Kind) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if database == trace.Postgres {
+		r.comparesClock = true
+	} else {
+		r.remarkRealClock(errMySQLClock)
+	}
+}
+
+// reviewClock repeats a finished run if PostgreSQL should have had another clock.
+func (r *run) reviewClock(servers Servers) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	hasChanged, obstacle := servers.ReviewClock(r.comparesClock)
+	if hasChanged {
+		r.restart.Store(true)
+	} else if r.comparesClock && obstacle != nil {
+		r.remarkRealClock(obstacle)
+	}
+}
+
+// remarkRealClock says why a comparison has used the real time. The caller holds the mutex.
+func (r *run) remarkRealClock(obstacle error) {
+	const remark = "what depends on the database's clock: a query compares a time with it, and it does not advance " +
+		"with virtual time, because %v. Let the setup make the work due, or the lease old"
+	r.remark(r.app.redact(fmt.Sprintf(remark, obstacle)))
+}

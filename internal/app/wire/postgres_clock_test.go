@@ -1,0 +1,68 @@
+package wire
+
+import (
+	"regexp"
+	"testing"
+)
+
+var replacement = regexp.MustCompile(
+	`(?s)CAST\(CASE WHEN current_setting\('holdfast.clock', true\) <> '' ` +
+		`THEN \(current_setting\('holdfast.clock', true\)::timestamptz\[\]\)\[\d\]::\w+(?:\([^)]*\))? ` +
+		`ELSE (.*?) END AS \w+(?:\([^)]*\))?\)`)
+
+// clockStatements have each part that must be replaced in braces.
+var clockStatements = []string{
+	"SELECT {now()}, {NOW ( )}, {pg_catalog.now()}, {\"now\"()}, {CURRENT_TIMESTAMP(3)} - {localtime}",
+	"SELECT extract(epoch FROM {statement_timestamp()}) WHERE day = {current_date}",
+	"SELECT 'now()', \"current_date\", $$now()$$, t.current_date, 1 AS current_time, my.now(), now, now(1) -- now()",
+	"CREATE TABLE t (at timestamptz DEFAULT {now()} NOT NULL)",
+	"CREATE FUNCTION f() RETURNS void AS $body$ SELECT {now()}, 'now()' $body$ LANGUAGE sql",
+	"DO $$ BEGIN PERFORM {now()}; END $$; DO LANGUAGE plpgsql $$ BEGIN PERFORM {now()}; END $$",
+	`SELECT '\', {now()}, E'\', now()'`,
+	"DO $$ now()",
+}
+
+var braces = regexp.MustCompile(`[{}]`)
+
+func TestReplaceClock(t *testing.T) {
+	for _, want := range clockStatements {
+		replaced := ReplaceClock(braces.ReplaceAllString(want, ""), false)
+		if got := replacement.ReplaceAllString(replaced, "{$1}"); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+	const escaped = `SELECT 'it\'s now()'`
+	if got := ReplaceClock(escaped, true); got != escaped {
+		t.Errorf("a string was changed: %s", got)
+	}
+}
+
+func TestReadsRealClock(t *testing.T) {
+	replaced := ReplaceClock("SELECT now()", false)
+	for definition, want := range map[string]bool{
+		"now()":                             true,
+		"CURRENT_DATE":                      true,
+		"age(born)":                         true,
+		"'today'::date":                     true,
+		replaced + "; EXECUTE 'CALL now()'": true,
+		replaced:                            false,
+		"snow() + average(1)":               false,
+	} {
+		if got := ReadsRealClock(definition); got != want {
+			t.Errorf("%s: got %v", definition, got)
+		}
+	}
+}
+
+// FuzzReplaceClock verifies that a statement only gets additions around its uses of the clock.
+func FuzzReplaceClock(f *testing.F) {
+	for _, sql := range clockStatements {
+		f.Add(braces.ReplaceAllString(sql, ""), false)
+	}
+	f.Fuzz(func(t *testing.T, sql string, backslashes bool) {
+		got := replacement.ReplaceAllString(ReplaceClock(sql, backslashes), "$1")
+		if got != sql && !replacement.MatchString(sql) {
+			t.Errorf("got %q without the additions", got)
+		}
+	})
+}
