@@ -67,6 +67,7 @@ func testDatabaseClock(t *testing.T) {
 	t.Run("columns", func(t *testing.T) { testClockKeepsColumns(t, l) })
 	t.Run("unique", func(t *testing.T) { testClockIsUnique(t, l) })
 	t.Run("real", func(t *testing.T) { testRealClock(t, l) })
+	t.Run("shifted", func(t *testing.T) { testClockInAShiftedRun(t, l) })
 	t.Run("leases", func(t *testing.T) { testLeasesByTheDatabaseClock(t, l) })
 }
 
@@ -166,23 +167,29 @@ func testClockIsUnique(t *testing.T, l ledger) {
 }
 
 func testRealClock(t *testing.T, l ledger) {
-	for name, c := range map[string]struct{ before, query, want string }{
+	for name, c := range map[string]struct {
+		before, query, want string
+		args                []any
+	}{
 		"default": {before: "CREATE TABLE t (at timestamptz DEFAULT now())", want: "column at of table t reads"},
 		"view":    {before: "CREATE VIEW v AS SELECT CURRENT_DATE AS day", want: "view v reads"},
 		"function": {
 			before: "CREATE FUNCTION f() RETURNS timestamptz LANGUAGE sql AS 'SELECT clock_timestamp()'",
 			want:   "function f() uses clock_timestamp()",
 		},
-		"row":   {before: `CREATE TABLE "T" AS SELECT now() AS "At"`, want: `"T"."At" has a date after`},
-		"query": {query: "SELECT 'now'::timestamptz", want: "a query uses 'now'"},
+		"row":       {before: `CREATE TABLE "T" AS SELECT now() AS "At"`, want: `"T"."At" has a date after`},
+		"range":     {before: "CREATE MATERIALIZED VIEW m AS SELECT tstzrange('2027-01-01', NULL) AS r", want: "m.r has"},
+		"query":     {query: "SELECT 'now'::timestamptz", want: "a query uses a string such as 'now'"},
+		"parameter": {query: "SELECT $1::text::timestamptz", args: []any{"NOW()"}, want: "a parameter such as 'now'"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			execute(t, openDirectly(t, l), c.before)
 			began := time.Now()
 			var got time.Time
 			result := runWorkers(t, l, 1, "SELECT 1", func(_ context.Context, _ holdfast.AppEnv, db *sql.DB) error {
-				_, err := db.Exec(comparison + ";" + c.query)
-				return errors.Join(err, db.QueryRow("SELECT now()").Scan(&got))
+				_, compared := db.Exec(comparison)
+				_, err := db.Exec(c.query, c.args...)
+				return errors.Join(compared, err, db.QueryRow("SELECT now()").Scan(&got))
 			})
 			if got.Sub(began).Abs() > time.Hour {
 				t.Errorf("now() is %v, want the real time", got)
@@ -191,6 +198,18 @@ func testRealClock(t *testing.T, l ledger) {
 				t.Errorf("got the remarks %q, want %q", remarks, c.want)
 			}
 		})
+	}
+}
+
+// testClockInAShiftedRun verifies that a date of the past is no obstacle in a run that is set further back.
+func testClockInAShiftedRun(t *testing.T, l ledger) {
+	execute(t, openDirectly(t, l), "CREATE TABLE customers AS SELECT date '2025-06-01' AS since")
+	subject := runner.App{Worker: l.actor(runSteps(comparison)), Servers: l.network(t)}
+	setting := settingOf(t)
+	setting.Shift = -400 * 24 * time.Hour
+	result := subject.Run(plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, setting)
+	if len(result.Events) == 0 || len(result.Remarks) > 0 {
+		t.Errorf("got %d events and the remarks %q", len(result.Events), result.Remarks)
 	}
 }
 

@@ -3,6 +3,7 @@ package backend
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 )
 
@@ -41,6 +42,14 @@ func (v *virtualClock) tick(now time.Time) time.Time {
 	v.latest = now
 	return now
 }
+
+// noteRealClock notes a part of a query that reads the real clock.
+func (v *virtualClock) noteRealClock(use string) {
+	v.obstacle = cmp.Or(v.obstacle, fmt.Errorf("a query uses %s. %s", use, makeWorkDue))
+}
+
+// makeWorkDue is the advice where the clock cannot be virtual.
+const makeWorkDue = "Let the setup make the work due, or the lease old"
 
 // inspector returns an error if a database has the real time anywhere. It gets the virtual time.
 type inspector func(ctx context.Context, database Server, now time.Time) error

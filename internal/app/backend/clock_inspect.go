@@ -24,12 +24,19 @@ SELECT pg_describe_object(tableoid, oid, 0), definition FROM (
 		FROM pg_policy
 ) objects WHERE oid >= 16384 AND definition IS NOT NULL ORDER BY 1`
 
-// timeColumns lists the quoted names of each table and column that has dates.
+// timeColumns lists the quoted names of each table and column that may have dates: by itself, or in a range, an array,
+// a record or JSON.
 const timeColumns = `
-SELECT c.oid::regclass::text, quote_ident(attname) FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-WHERE c.oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'
-	AND atttypid = ANY ('{date,timestamp,timestamptz}'::regtype[])
+SELECT c.oid::regclass::text, quote_ident(attname)
+FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_type t ON t.oid = atttypid
+WHERE c.oid >= 16384 AND relkind IN ('r', 'm') AND relispopulated AND relpersistence <> 't'
+	AND (typcategory IN ('D', 'R', 'A', 'C') OR typname IN ('json', 'jsonb'))
 ORDER BY 1, 2`
+
+// hasLaterDate needs a table and a column.
+const hasLaterDate = `
+SELECT EXISTS (SELECT FROM %s t, regexp_matches(t.%s::text, '\d{4}-\d\d-\d\d', 'g') AS found(dates)
+	WHERE found.dates[1] COLLATE "C" > $1 AND found.dates[1] COLLATE "C" < $2)`
 
 const (
 	// plannedAhead is how far a date may be after the virtual time, as the next run of a monthly job is. A later one
@@ -56,7 +63,7 @@ func findRealTime(ctx context.Context, s Server, now time.Time) (err error) {
 }
 
 func inspectionFailed(err error) error {
-	return fmt.Errorf("the database could not be inspected: %w", err)
+	return fmt.Errorf("the database could not be inspected (%w). Give --real a user that can read all tables", err)
 }
 
 // findRealClock returns an error if an object reads the server's clock.
@@ -67,11 +74,12 @@ func findRealClock(ctx context.Context, db *sql.DB) error {
 	}
 	for _, object := range objects {
 		name, definition := object[0], object[1]
-		if use := wire.IrreplaceableClock(definition); use != "" {
-			return fmt.Errorf("the %s uses %s", name, use)
+		isReplaceable, remaining := wire.RealClockIn(definition)
+		if remaining != "" {
+			return fmt.Errorf("the %s uses %s. %s", name, remaining, makeWorkDue)
 		}
-		if wire.ReadsRealClock(definition) {
-			return fmt.Errorf("the %s reads the real time, as it does unless the setup creates it in every run", name)
+		if isReplaceable {
+			return fmt.Errorf("the %s reads the real time. Let the setup drop it and create it again", name)
 		}
 	}
 	return nil
@@ -86,14 +94,14 @@ func findLaterDate(ctx context.Context, db *sql.DB, limit time.Time) error {
 	after := limit.UTC().Format(time.DateOnly)
 	for _, pair := range columns {
 		table, column := pair[0], pair[1]
-		query := fmt.Sprintf("SELECT EXISTS (SELECT FROM %[1]s WHERE %[2]s > '%[3]s' AND %[2]s < '%[4]s')",
-			table, column, after, never)
+		query := fmt.Sprintf(hasLaterDate, table, column)
 		var exists bool
-		if err := db.QueryRowContext(ctx, query).Scan(&exists); err != nil {
+		if err := db.QueryRowContext(ctx, query, after, never).Scan(&exists); err != nil {
 			return inspectionFailed(err)
 		}
 		if exists {
-			return fmt.Errorf("%s.%s has a date after %s, which may be the real time", table, column, after)
+			return fmt.Errorf("%s.%s has a date after %s, which may be the real time. Let the setup delete old rows",
+				table, column, after)
 		}
 	}
 	return nil

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
-	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -16,14 +16,18 @@ type sessionClock struct {
 	shared *virtualClock
 	// transaction and statement are when the latest of each has begun.
 	transaction, statement time.Time
-	// incomplete is the start of the client's next message.
-	incomplete []byte
+	// arrival is the time of the client's latest request, until a batch has used it.
+	arrival time.Time
+	// held are the client's bytes that the server has yet to get. isInBatch is true if a batch has begun: that is a
+	// Query, or the messages up to a Sync.
+	held      []byte
+	isInBatch bool
 	// backslashes is as for [wire.ReplaceClock].
 	backslashes bool
 }
 
 // arrive notes the time of a request, which may be queued before it is sent.
-func (c *sessionClock) arrive(now time.Time) { c.statement = c.shared.tick(now) }
+func (c *sessionClock) arrive(now time.Time) { c.arrival = now }
 
 // observe follows a message of the server.
 func (c *sessionClock) observe(message []byte) {
@@ -37,34 +41,47 @@ func (c *sessionClock) observe(message []byte) {
 	}
 }
 
-// withClock returns what the server gets for the client's bytes: its complete messages with the clock replaced, and
-// before them the current time, if the session is between two requests.
-func (f *postgresFramer) withClock(b []byte) []byte {
+// sendWithClock sends the client's complete messages with the clock replaced, and the time before each batch. A batch
+// waits until the previous one is answered, because only then is it known whether it continues a transaction.
+func (f *postgresFramer) sendWithClock(out *output) {
+	const batchStarts, batchEnds = "PBDECQF", "QSF"
 	c := f.clock
-	messages := c.translate(b)
-	acceptsStatements := f.ready == outsideTransaction || f.ready == insideTransaction
-	if len(messages) == 0 || !acceptsStatements {
-		return messages
+	for message := range wire.PostgresMessages(c.held) {
+		kind := message[0]
+		if !c.isInBatch && strings.IndexByte(batchStarts, kind) >= 0 {
+			if f.current != 0 || len(f.queue) > 0 {
+				c.arrival = time.Time{}
+				return
+			}
+			f.setClock(out)
+			c.isInBatch = true
+		}
+		c.isInBatch = c.isInBatch && strings.IndexByte(batchEnds, kind) < 0
+		c.held = c.held[len(message):]
+		f.send(c.translate(message), out)
 	}
-	if f.ready == outsideTransaction {
+}
+
+// setClock sends the time at which a batch begins.
+func (f *postgresFramer) setClock(out *output) {
+	c := f.clock
+	c.statement = c.shared.tick(cmp.Or(c.arrival, time.Now()))
+	c.arrival = time.Time{}
+	if f.transaction == outsideTransaction {
 		c.transaction = c.statement
 	}
-	f.own = true
-	return append(ownStatement(wire.SetClock(c.transaction, c.statement)), messages...)
-}
-
-// translate returns the messages that b completes, with the clock replaced.
-func (c *sessionClock) translate(b []byte) (messages []byte) {
-	c.incomplete = append(c.incomplete, b...)
-	for message := range wire.PostgresMessages(c.incomplete) {
-		c.incomplete = c.incomplete[len(message):]
-		messages = append(messages, c.translateMessage(message)...)
+	if f.transaction == outsideTransaction || f.transaction == insideTransaction {
+		f.own = true
+		f.send(ownStatement(wire.SetClock(c.transaction, c.statement)), out)
 	}
-	return messages
 }
 
-func (c *sessionClock) translateMessage(message []byte) []byte {
+// translate returns a message with the clock replaced.
+func (c *sessionClock) translate(message []byte) []byte {
 	kind, body := message[0], message[postgresHeader:]
+	if kind == 'B' && hasRelativeDate(body) {
+		c.shared.noteRealClock("a parameter such as 'now'")
+	}
 	start := 0
 	if kind == 'P' { // the statement's name comes first
 		start = bytes.IndexByte(body, 0) + 1
@@ -73,18 +90,33 @@ func (c *sessionClock) translateMessage(message []byte) []byte {
 	if hasQuery := kind == 'Q' || kind == 'P'; !hasQuery || length < 0 {
 		return message
 	}
-	query := string(body[start : start+length])
-	if use := wire.IrreplaceableClock(query); use != "" {
-		c.shared.obstacle = cmp.Or(c.shared.obstacle, fmt.Errorf("a query uses %s", use))
+	replaced := wire.ReplaceClock(string(body[start:start+length]), c.backslashes)
+	if replaced.Remaining != "" {
+		c.shared.noteRealClock(replaced.Remaining)
 	}
-	replaced := wire.ReplaceClock(query, c.backslashes)
-	return postgresMessageOf(kind, string(body[:start])+replaced+string(body[start+length:]))
+	return postgresMessageOf(kind, string(body[:start])+replaced.SQL+string(body[start+length:]))
+}
+
+// hasRelativeDate reports whether a Bind message has a parameter such as "now". A short value follows a zero byte and
+// the last byte of its length.
+func hasRelativeDate(bind []byte) bool {
+	const longest = len("yesterday")
+	for part := range bytes.SplitSeq(bind, []byte{0}) {
+		if len(part) == 0 {
+			continue
+		}
+		length, rest := int(part[0]), part[1:]
+		if length <= min(longest, len(rest)) && wire.IsRelativeDate(string(rest[:length])) {
+			return true
+		}
+	}
+	return false
 }
 
 // ownStatement returns the messages that execute a statement. It has a name, because a Query or an unnamed statement
 // would discard the unnamed statement and portal of the client.
 func ownStatement(sql string) []byte {
-	const name, noItems, noLimit = "holdfast\x00", "\x00\x00", "\x00\x00\x00\x00"
+	const name, noItems, noLimit = "holdfast.clock\x00", "\x00\x00", "\x00\x00\x00\x00"
 	return slices.Concat(
 		postgresMessageOf('P', name+sql+"\x00"+noItems),
 		postgresMessageOf('B', name+name+noItems+noItems+noItems),

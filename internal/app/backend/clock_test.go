@@ -24,8 +24,8 @@ func loggedIn(t *testing.T, clock *virtualClock) *postgresFramer {
 	return f
 }
 
-// answer returns what the client gets of a reply.
-func answer(t *testing.T, f framer, reply string) string {
+// answer returns what a reply makes the framer send.
+func answer(t *testing.T, f framer, reply string) output {
 	t.Helper()
 	var out output
 	for rest := []byte(reply); len(rest) > 0; {
@@ -34,14 +34,14 @@ func answer(t *testing.T, f framer, reply string) string {
 			t.Fatal(err)
 		}
 	}
-	return string(out.toClient)
+	return out
 }
 
 func TestClockIsSetUnseenByTheClient(t *testing.T) {
 	const sql = "SELECT now()"
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	request := []byte(pgMessage('Q', sql+"\x00"))
-	want := string(ownStatement(wire.SetClock(now, now))) + pgMessage('Q', wire.ReplaceClock(sql, false)+"\x00")
+	want := string(ownStatement(wire.SetClock(now, now))) + pgMessage('Q', wire.ReplaceClock(sql, false).SQL+"\x00")
 	for _, size := range []int{1, 7, len(request)} {
 		f := loggedIn(t, &virtualClock{isOn: true})
 		f.listens = true
@@ -55,12 +55,33 @@ func TestClockIsSetUnseenByTheClient(t *testing.T) {
 		if string(out.toServer) != want {
 			t.Errorf("in pieces of %d, the server gets %q", size, out.toServer)
 		}
-		if got := answer(t, f, pg("12C33AZ")); got != pg("A") || !f.status().expecting {
+		if got := answer(t, f, pg("12C33AZ")).toClient; string(got) != pg("A") || !f.status().expecting {
 			t.Errorf("the client gets %q, want only the notification", got)
 		}
-		if got := answer(t, f, pg("TDCZ")); got != pg("TDCZ") || f.status().expecting {
+		if got := answer(t, f, pg("TDCZ")).toClient; string(got) != pg("TDCZ") || f.status().expecting {
 			t.Errorf("the client gets %q, want the whole answer", got)
 		}
+	}
+}
+
+func TestEachBatchOfAPipelineGetsItsOwnTime(t *testing.T) {
+	f := loggedIn(t, &virtualClock{isOn: true})
+	var out output
+	batch, ready := pg("BES"), pgMessage('Z', "I")
+	if err := f.request([]byte(batch+batch), &out); err != nil {
+		t.Fatal(err)
+	}
+	first := f.clock.transaction
+	if want := string(ownStatement(wire.SetClock(first, first))) + batch; string(out.toServer) != want {
+		t.Fatalf("the server gets %q, want only the first batch", out.toServer)
+	}
+	out = answer(t, f, pg("12C33")+ready+pg("2C")+ready)
+	second := f.clock.transaction
+	if want := string(ownStatement(wire.SetClock(second, second))) + batch; string(out.toServer) != want {
+		t.Errorf("the server gets %q, want the second batch", out.toServer)
+	}
+	if !second.After(first) || !f.status().expecting {
+		t.Errorf("the times are %v and %v; more is expected: %v", first, second, f.status().expecting)
 	}
 }
 

@@ -25,8 +25,9 @@ type postgresFramer struct {
 
 	// listens is set once the client has sent LISTEN.
 	listens bool
-	// ready is the server's latest transaction status, or 0 if it has got a message since.
-	ready byte
+	// transaction is the server's latest transaction status, and isIdle is true if it has got no message since.
+	transaction byte
+	isIdle      bool
 	// own is set while the server answers holdfast's own messages.
 	own bool
 	// clock is nil if the session has the server's clock.
@@ -69,9 +70,18 @@ func (f *postgresFramer) request(b []byte, out *output) error {
 			return err
 		}
 	}
-	if f.clock != nil {
-		b = f.withClock(b)
+	if f.clock == nil {
+		f.send(b, out)
+		return nil
 	}
+	f.clock.held = append(f.clock.held, b...)
+	f.sendWithClock(out)
+	return nil
+}
+
+// send passes bytes to the server, and notes the answers that they call for.
+func (f *postgresFramer) send(b []byte, out *output) {
+	var message []byte
 	out.toServer = append(out.toServer, b...)
 	for len(b) > 0 {
 		if message, b = f.sent.scan(b, postgresMessage); message != nil && message[0] != 'd' { // CopyData has no answer
@@ -82,7 +92,6 @@ func (f *postgresFramer) request(b []byte, out *output) error {
 			f.advance()
 		}
 	}
-	return nil
 }
 
 // startupHeader is the length of a first message up to its parameters.
@@ -126,7 +135,7 @@ func withDatabase(message []byte, name string) []byte {
 func (f *postgresFramer) advance() {
 	for len(f.queue) > 0 && (f.current == 0 || f.clientsTurn) {
 		kind := f.queue[0]
-		f.queue, f.ready = f.queue[1:], 0
+		f.queue, f.isIdle = f.queue[1:], false
 		if flushes(kind) {
 			f.flushes--
 		}
@@ -149,7 +158,7 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 		return rest, nil
 	}
 	if message[0] == 'Z' {
-		f.ready, f.own = message[len(message)-1], false
+		f.transaction, f.isIdle, f.own = message[len(message)-1], true, false
 	}
 	if f.clock != nil {
 		f.clock.observe(message)
@@ -171,17 +180,20 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 		f.current = 0
 	}
 	f.advance()
+	if f.clock != nil && message[0] == 'Z' {
+		f.sendWithClock(out)
+	}
 	return rest, nil
 }
 
 // fetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
 // notifications of all committed transactions before it answers that.
 func (f *postgresFramer) fetchNotifications(out *output) bool {
-	if !f.listens || f.ready != outsideTransaction || f.sent.length > 0 {
+	if !f.listens || !f.isIdle || f.transaction != outsideTransaction || f.sent.length > 0 {
 		return false
 	}
 	out.toServer = append(out.toServer, "S\x00\x00\x00\x04"...)
-	f.current, f.ready, f.own = 'S', 0, true
+	f.current, f.isIdle, f.own = 'S', false, true
 	return true
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-var errMySQLClock = errors.New("the database is not PostgreSQL")
+var errMySQLClock = errors.New("the database is not PostgreSQL. Let the setup make the work due, or the lease old")
 
 // noteClockComparison notes that a worker's query compares a time with the clock of a database.
 func (r *run) noteClockComparison(database trace.Kind) {
@@ -27,6 +27,7 @@ func (r *run) reviewClock(servers Servers) {
 	hasChanged, obstacle := servers.ReviewClock(r.comparesClock)
 	if hasChanged {
 		r.restart.Store(true)
+		r.changedClock = true
 	} else if r.comparesClock && obstacle != nil {
 		r.remarkRealClock(obstacle)
 	}
@@ -35,6 +36,6 @@ func (r *run) reviewClock(servers Servers) {
 // remarkRealClock says why a comparison has used the real time. The caller holds the mutex.
 func (r *run) remarkRealClock(obstacle error) {
 	const remark = "what depends on the database's clock: a query compares a time with it, and it does not advance " +
-		"with virtual time, because %v. Let the setup make the work due, or the lease old"
+		"with virtual time, because %v"
 	r.remark(r.app.redact(fmt.Sprintf(remark, obstacle)))
 }

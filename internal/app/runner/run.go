@@ -54,6 +54,8 @@ type run struct {
 
 	// failedCommand is the setup or the check, if it has failed.
 	failedCommand Actor
+	// changedClock is true if the next run has another clock in PostgreSQL.
+	changedClock bool
 	// data is the hash of the files that the workers left in the run's directory.
 	data string
 	// readOutput is true if the check read what the workers printed, and read is what else it read.
@@ -106,6 +108,12 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 	err := r.finishRealServers(r.execute())
 	if r.needsFreshWorkers.Load() {
 		s.Uncopied.Workers = true
+	}
+	if r.changedClock && s.Shift != 0 {
+		// The next run decides whether the clock stays virtual, by dates that must be the same in all processes.
+		unshifted := s
+		unshifted.Shift = 0
+		a.Run(p, unshifted)
 	}
 	if r.restart.Load() {
 		return a.Run(p, s)

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -41,12 +42,10 @@ var clockUses = map[string]clockUse{
 }
 
 var (
-	// irreplaceableClock matches the uses of the clock that have no replacement. Some advance during a statement.
-	irreplaceableClock = regexp.MustCompile(
-		`(?i)\b(?:clock_timestamp|timeofday|age)\s*\(|'(?:now|today|tomorrow|yesterday)'`)
-	// replaceableClock matches the entries of [clockUses], also in a string that a function executes.
-	replaceableClock = regexp.MustCompile(`(?i)\b(?:(?:now|(?:transaction|statement)_timestamp)"?\s*\(|` +
-		`(?:current_(?:timestamp|date|time)|localtime(?:stamp)?)\b)`)
+	// realClockFunctions have no replacement. Some advance during a statement.
+	realClockFunctions = set("CLOCK_TIMESTAMP TIMEOFDAY AGE PG_POSTMASTER_START_TIME")
+	// relativeDate matches a value that the server converts with its clock.
+	relativeDate = regexp.MustCompile(`(?i)^\s*(now(\(\))?|today|tomorrow|yesterday)(\s+[\d:]+)?\s*$`)
 )
 
 // SetClock returns the statement that gives a PostgreSQL session the times for [ReplaceClock].
@@ -56,63 +55,139 @@ func SetClock(transaction, statement time.Time) string {
 		statement.UTC().Format(layout))
 }
 
-// IrreplaceableClock returns the first use of PostgreSQL's clock that [ReplaceClock] cannot replace, or "".
-func IrreplaceableClock(sql string) string {
-	use := strings.ToLower(irreplaceableClock.FindString(sql))
-	if name, isCall := strings.CutSuffix(use, "("); isCall {
-		return strings.TrimSpace(name) + "()"
-	}
-	return use
-}
-
-// ReadsRealClock reports whether a definition in PostgreSQL's catalog may read the clock in another way than through
-// an expression of [ReplaceClock].
-func ReadsRealClock(definition string) bool {
-	const mentionsPerReplacement = 2
-	replaced := strings.Count(definition, "'"+clockParameter+"'") / mentionsPerReplacement
-	return IrreplaceableClock(definition) != "" || len(replaceableClock.FindAllString(definition, -1)) > replaced
+// ClockReplacement is the result of [ReplaceClock].
+type ClockReplacement struct {
+	SQL string
+	// Remaining names the first use of the real clock that has no replacement, or is empty.
+	Remaining string
+	// count is the number of replaced uses.
+	count int
 }
 
 // ReplaceClock returns PostgreSQL statements that read the times of [SetClock] instead of the server's clock.
 // backslashes is true if standard_conforming_strings is off.
-func ReplaceClock(sql string, backslashes bool) string {
-	if !replaceableClock.MatchString(sql) {
-		return sql
-	}
-	tokens := slices.Collect(dialect{backslashes: backslashes}.tokens(sql))
+func ReplaceClock(sql string, backslashes bool) ClockReplacement {
+	r := clockReplacer{dialect: dialect{backslashes: backslashes}}
+	r.SQL = r.replace(sql)
+	return r.ClockReplacement
+}
+
+// RealClockIn examines a definition in PostgreSQL's catalog. isReplaceable is true if it has a use of the clock that
+// [ReplaceClock] has not seen, and remaining is as in [ClockReplacement].
+func RealClockIn(definition string) (isReplaceable bool, remaining string) {
+	const mentionsPerReplacement = 2
+	r := ReplaceClock(definition, false)
+	return r.count > strings.Count(definition, "'"+clockParameter+"'")/mentionsPerReplacement, r.Remaining
+}
+
+// IsRelativeDate reports whether a string or a parameter is a value such as "now".
+func IsRelativeDate(value string) bool { return relativeDate.MatchString(value) }
+
+type clockReplacer struct {
+	ClockReplacement
+	dialect
+	// depth counts the bodies around the current text.
+	depth int
+	// isReset is true after RESET ALL, which also resets [clockParameter].
+	isReset bool
+}
+
+// maxBodyDepth keeps the cost of nested bodies linear.
+const maxBodyDepth = 4
+
+func (r *clockReplacer) replace(sql string) string {
+	tokens := slices.Collect(r.tokens(sql))
 	var out strings.Builder
 	copied := 0
-	replace := func(first, last token, text string) {
-		out.WriteString(sql[copied:first.offset])
+	put := func(from, to int, text string) {
+		out.WriteString(sql[copied:from])
 		out.WriteString(text)
-		copied = last.end()
+		copied = to
 	}
 	for i, t := range tokens {
 		if t.offset < copied {
 			continue
 		}
-		if tag, code, ok := codeBlock(tokens, i); ok {
-			replace(t, t, tag+ReplaceClock(code, backslashes)+tag)
-		} else if call, ok := clockCallAt(tokens, i); ok {
-			first, last := tokens[i], tokens[i+call.length-1]
-			replace(first, last, call.replacement(sql[first.offset:last.end()]))
+		if call, ok := clockCallAt(tokens, i); ok {
+			end := tokens[i+call.length-1].end()
+			put(t.offset, end, call.replacement(sql[t.offset:end]))
+			r.count++
+			if r.isReset {
+				r.remains("the clock after RESET ALL")
+			}
+		} else if quote, code, ok := r.body(tokens, i); ok {
+			put(t.offset, t.end(), quote+r.replaceInBody(quote, code)+quote)
+		} else {
+			r.examine(tokens, i)
 		}
 	}
 	return out.String() + sql[copied:]
 }
 
-// codeBlock returns the parts of the token at i, if that is the body of a function or of DO in dollar quotes.
-// Any other string is data.
-func codeBlock(tokens []token, i int) (tag, code string, ok bool) {
-	t := tokens[i]
-	followsLanguage := tokenAt(tokens, i-3).is("DO") && tokenAt(tokens, i-2).is("LANGUAGE")
-	isBody := tokenAt(tokens, i-1).is("AS") || tokenAt(tokens, i-1).is("DO") || followsLanguage
-	if !isBody || t.kind != literal || t.text[0] != '$' {
+func (r *clockReplacer) remains(use string) { r.Remaining = cmp.Or(r.Remaining, use) }
+
+// examine notes whether the token at i, which stays as it is, reads the real clock.
+func (r *clockReplacer) examine(tokens []token, i int) {
+	switch t := tokens[i]; {
+	case t.kind == literal:
+		content := unquote(strings.TrimLeft(t.text, "Ee"))
+		if IsRelativeDate(content) && !tokenAt(tokens, i-1).is("AS") {
+			r.remains("a string such as 'now'")
+		}
+		if mayBeExecuted := r.depth > 0 || isBody(tokens, i); mayBeExecuted && r.hasClock(content) {
+			r.remains("the clock in a string")
+		}
+	case realClockFunctions[t.key] && tokenAt(tokens, i+1).is("("):
+		r.remains(strings.ToLower(t.key) + "()")
+	case t.key == "PG_STAT_ACTIVITY":
+		r.remains("pg_stat_activity")
+	case t.is("RESET") && tokenAt(tokens, i+1).is("ALL"):
+		r.isReset = true
+	}
+}
+
+func (r *clockReplacer) hasClock(code string) bool {
+	for t := range r.tokens(code) {
+		if readsClock(t, code) {
+			return true
+		}
+	}
+	return false
+}
+
+// isBody reports whether the token at i is the body of a function or of DO. Any other string is data.
+func isBody(tokens []token, i int) bool {
+	back := func(n int, key string) bool { return tokenAt(tokens, i-n).is(key) }
+	isFunction := back(1, "AS") && !back(2, "NULL") // COPY has the option NULL AS
+	isBlock := back(1, "DO") || back(3, "DO") && back(2, "LANGUAGE")
+	return tokens[i].kind == literal && (isFunction || isBlock)
+}
+
+// body returns the parts of the token at i, if that is a body in which backslashes are no escapes.
+func (r *clockReplacer) body(tokens []token, i int) (quote, code string, ok bool) {
+	text := tokens[i].text
+	switch {
+	case !isBody(tokens, i) || r.depth == maxBodyDepth:
+		return "", "", false
+	case text[0] == '$':
+		quote = dollarTag(text)
+	case text[0] == '\'' && !r.backslashes:
+		quote = "'"
+	default:
 		return "", "", false
 	}
-	tag = dollarTag(t.text)
-	code, ok = strings.CutSuffix(t.text[len(tag):], tag)
-	return tag, code, ok
+	code, ok = strings.CutSuffix(text[len(quote):], quote)
+	isOpen := quote == "'" && strings.Count(code, quote)%2 == 1
+	return quote, code, ok && !isOpen
+}
+
+func (r *clockReplacer) replaceInBody(quote, code string) string {
+	r.depth++
+	defer func() { r.depth-- }()
+	if quote != "'" {
+		return r.replace(code)
+	}
+	return strings.ReplaceAll(r.replace(strings.ReplaceAll(code, "''", "'")), "'", "''")
 }
 
 // tokenAt returns the zero token for an index that is out of range.
@@ -130,9 +205,12 @@ type clockCall struct {
 	length int
 }
 
+// precedeNames are the tokens after which a word names something of the user.
+var precedeNames = set(". AS FUNCTION TABLE")
+
 // clockCallAt returns the use of the clock that begins with the token at i.
 func clockCallAt(tokens []token, i int) (_ clockCall, ok bool) {
-	if before := tokenAt(tokens, i-1); before.is(".") || before.is("AS") { // a column, or a function of the user
+	if before := tokenAt(tokens, i-1); before.kind != quotedName && precedeNames[before.key] {
 		return clockCall{}, false
 	}
 	name := i

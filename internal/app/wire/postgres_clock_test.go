@@ -2,12 +2,13 @@ package wire
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 )
 
 var replacement = regexp.MustCompile(
-	`(?s)CAST\(CASE WHEN current_setting\('holdfast.clock', true\) <> '' ` +
-		`THEN \(current_setting\('holdfast.clock', true\)::timestamptz\[\]\)\[\d\]::\w+(?:\([^)]*\))? ` +
+	`(?s)CAST\(CASE WHEN current_setting\('+holdfast.clock'+, true\) <> '+ ` +
+		`THEN \(current_setting\('+holdfast.clock'+, true\)::timestamptz\[\]\)\[\d\]::\w+(?:\([^)]*\))? ` +
 		`ELSE (.*?) END AS \w+(?:\([^)]*\))?\)`)
 
 // clockStatements have each part that must be replaced in braces.
@@ -20,35 +21,56 @@ var clockStatements = []string{
 	"DO $$ BEGIN PERFORM {now()}; END $$; DO LANGUAGE plpgsql $$ BEGIN PERFORM {now()}; END $$",
 	`SELECT '\', {now()}, E'\', now()'`,
 	"DO $$ now()",
+	"CREATE FUNCTION now() RETURNS int AS 'SELECT ''1'''; COPY t TO STDOUT NULL AS $$now()$$",
 }
 
 var braces = regexp.MustCompile(`[{}]`)
 
 func TestReplaceClock(t *testing.T) {
 	for _, want := range clockStatements {
-		replaced := ReplaceClock(braces.ReplaceAllString(want, ""), false)
+		replaced := ReplaceClock(braces.ReplaceAllString(want, ""), false).SQL
 		if got := replacement.ReplaceAllString(replaced, "{$1}"); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 	const escaped = `SELECT 'it\'s now()'`
-	if got := ReplaceClock(escaped, true); got != escaped {
+	if got := ReplaceClock(escaped, true).SQL; got != escaped {
 		t.Errorf("a string was changed: %s", got)
 	}
 }
 
-func TestReadsRealClock(t *testing.T) {
-	replaced := ReplaceClock("SELECT now()", false)
-	for definition, want := range map[string]bool{
-		"now()":                             true,
-		"CURRENT_DATE":                      true,
-		"age(born)":                         true,
-		"'today'::date":                     true,
-		replaced + "; EXECUTE 'CALL now()'": true,
-		replaced:                            false,
-		"snow() + average(1)":               false,
+func TestReplaceClockInSingleQuotes(t *testing.T) {
+	want := "DO '" + strings.ReplaceAll(ReplaceClock("SELECT now(), 'a'", false).SQL, "'", "''") + "'"
+	if got := ReplaceClock("DO 'SELECT now(), ''a'''", false).SQL; got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestReplaceClockNamesWhatRemains(t *testing.T) {
+	for sql, want := range map[string]string{
+		"SELECT age(born)":                                                 "age()",
+		"SELECT ' Today 10:00'::timestamp":                                 "a string such as 'now'",
+		"DO $$ BEGIN EXECUTE 'SELECT now()'; END $$":                       "the clock in a string",
+		"DO E'SELECT now()'":                                               "the clock in a string",
+		"RESET ALL; SELECT now()":                                          "the clock after RESET ALL",
+		"SELECT xact_start FROM pg_stat_activity":                          "pg_stat_activity",
+		"SELECT now(), 'call now() or never', age /* age(s) */; RESET ALL": "",
 	} {
-		if got := ReadsRealClock(definition); got != want {
+		if got := ReplaceClock(sql, false).Remaining; got != want {
+			t.Errorf("%s: got %q, want %q", sql, got, want)
+		}
+	}
+}
+
+func TestRealClockIn(t *testing.T) {
+	replaced := ReplaceClock("SELECT now()", false).SQL
+	for definition, want := range map[string]bool{
+		"now()":                     true,
+		replaced + ", CURRENT_DATE": true,
+		replaced:                    false,
+		"snow()":                    false,
+	} {
+		if got, _ := RealClockIn(definition); got != want {
 			t.Errorf("%s: got %v", definition, got)
 		}
 	}
@@ -60,7 +82,7 @@ func FuzzReplaceClock(f *testing.F) {
 		f.Add(braces.ReplaceAllString(sql, ""), false)
 	}
 	f.Fuzz(func(t *testing.T, sql string, backslashes bool) {
-		got := replacement.ReplaceAllString(ReplaceClock(sql, backslashes), "$1")
+		got := replacement.ReplaceAllString(ReplaceClock(sql, backslashes).SQL, "$1")
 		if got != sql && !replacement.MatchString(sql) {
 			t.Errorf("got %q without the additions", got)
 		}

@@ -46,7 +46,7 @@ var sqlHousekeeping = regexp.MustCompile(`(?i)^(/\*.*?\*/\s*)?(SET\s|SHOW\s|DEAL
 
 // parse describes and judges a string of statements.
 func (s *session) parse(text string) *query {
-	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text)), comparesClock: comparesClock(text)}
+	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text)), comparesClock: s.comparesClock(text)}
 	for t := range s.tokens(text) {
 		q.secret = q.secret || t.isName() && secret.IsName(t.key)
 	}

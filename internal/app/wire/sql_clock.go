@@ -1,16 +1,58 @@
 package wire
 
-import "regexp"
+import "strings"
 
-const sqlClock = `\b(?:(?:now|(?:clock|statement|transaction|unix)_timestamp|sysdate)\(\d?\)|` +
-	`(?:current_|local|utc_)timestamp\b)`
+var (
+	// clockFunctions and clockKeywords read the clock in PostgreSQL or MySQL.
+	clockFunctions = set("NOW CLOCK_TIMESTAMP STATEMENT_TIMESTAMP TRANSACTION_TIMESTAMP SYSDATE CURDATE CURTIME")
+	clockKeywords  = set("CURRENT_TIMESTAMP CURRENT_DATE CURRENT_TIME LOCALTIMESTAMP LOCALTIME UTC_TIMESTAMP UTC_DATE")
 
-// clockComparison matches the clock on either side of < or >, also in a sum, or in functions as the first argument
-// that is not a string.
-var clockComparison = regexp.MustCompile(`(?i)[<>]=?\s*(?:\w*\(\s*(?:'\w*'\s*,\s*)?)*` + sqlClock + `|` +
-	sqlClock + `(?:\(\d?\))?\)*\s*(?:[-+][^,;=<>]{1,60})?[<>]`)
+	// conditionStarts precede a condition, and valueStarts any other expression.
+	conditionStarts = set("WHERE AND OR ON WHEN HAVING")
+	valueStarts     = set(", ; SELECT SET VALUES RETURNING THEN ELSE ORDER AS")
+)
 
-func comparesClock(sql string) bool {
-	const maxExamined = 16 << 10 // the rest of a longer query is data
-	return clockComparison.MatchString(sql[:min(len(sql), maxExamined)])
+// readsClock reports whether a token of a text reads the database's clock.
+func readsClock(t token, text string) bool {
+	if t.kind != word {
+		return false
+	}
+	if t.key == "UNIX_TIMESTAMP" { // with an argument it only converts
+		return strings.HasPrefix(text[t.end():], "()")
+	}
+	return clockKeywords[t.key] || clockFunctions[t.key] && isCalled(t, text)
+}
+
+func isCalled(t token, text string) bool {
+	return strings.HasPrefix(strings.TrimLeft(text[t.end():], " \t\r\n"), "(")
+}
+
+// comparesClock reports whether the clock is part of a condition or a comparison. To only store it is harmless.
+func (d dialect) comparesClock(text string) bool {
+	// expression is the current one at a level of parentheses. hadClock also covers the earlier ones at that level.
+	type expression struct{ compares, hasClock, hadClock bool }
+	levels := []expression{{}}
+	for t := range d.tokens(text) {
+		e := &levels[len(levels)-1]
+		switch {
+		case t.is("("):
+			levels = append(levels, expression{})
+		case t.is(")") && len(levels) > 1:
+			levels = levels[:len(levels)-1]
+			inner := e.hadClock
+			e = &levels[len(levels)-1]
+			e.hasClock = e.hasClock || inner
+		case t.is("<"), t.is(">"), t.is("BETWEEN"):
+			e.compares = true
+		case t.kind != quotedName && (conditionStarts[t.key] || valueStarts[t.key]):
+			e.compares, e.hasClock = conditionStarts[t.key], false
+		case readsClock(t, text):
+			e.hasClock = true
+		}
+		e.hadClock = e.hadClock || e.hasClock
+		if e.compares && e.hasClock {
+			return true
+		}
+	}
+	return false
 }
