@@ -3,6 +3,7 @@
 package goapi
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -170,6 +171,8 @@ func testRealClock(t *testing.T, l ledger) {
 	for name, c := range map[string]struct {
 		before, query, want string
 		args                []any
+		// isHidden is true if the worker sends no comparison.
+		isHidden bool
 	}{
 		"default": {before: "CREATE TABLE t (at timestamptz DEFAULT now())", want: "column at of table t reads"},
 		"view":    {before: "CREATE VIEW v AS SELECT CURRENT_DATE AS day", want: "view v reads"},
@@ -177,8 +180,12 @@ func testRealClock(t *testing.T, l ledger) {
 			before: "CREATE FUNCTION f() RETURNS timestamptz LANGUAGE sql AS 'SELECT clock_timestamp()'",
 			want:   "function f() uses clock_timestamp()",
 		},
-		"row":       {before: `CREATE TABLE "T" AS SELECT now() AS "At"`, want: `"T"."At" has a date after`},
-		"range":     {before: "CREATE MATERIALIZED VIEW m AS SELECT tstzrange('2027-01-01', NULL) AS r", want: "m.r has"},
+		"row":   {before: `CREATE TABLE "T" AS SELECT now() AS "At"`, want: `"T"."At" has a date after`},
+		"range": {before: "CREATE MATERIALIZED VIEW m AS SELECT tstzrange('2027-01-01', NULL) AS r", want: "m.r has"},
+		"comparison in a function": {
+			before: "CREATE FUNCTION due(t date) RETURNS bool LANGUAGE sql AS $$SELECT t < now()$$",
+			want:   "function due(date) reads", isHidden: true,
+		},
 		"query":     {query: "SELECT 'now'::timestamptz", want: "a query uses a string such as 'now'"},
 		"parameter": {query: "SELECT $1::text::timestamptz", args: []any{"NOW()"}, want: "a parameter such as 'now'"},
 	} {
@@ -187,7 +194,10 @@ func testRealClock(t *testing.T, l ledger) {
 			began := time.Now()
 			var got time.Time
 			result := runWorkers(t, l, 1, "SELECT 1", func(_ context.Context, _ holdfast.AppEnv, db *sql.DB) error {
-				_, compared := db.Exec(comparison)
+				var compared error
+				if !c.isHidden {
+					_, compared = db.Exec(comparison)
+				}
 				_, err := db.Exec(c.query, c.args...)
 				return errors.Join(compared, err, db.QueryRow("SELECT now()").Scan(&got))
 			})
@@ -229,15 +239,18 @@ func testLeasesByTheDatabaseClock(t *testing.T, l ledger) {
 	}
 	ordered := calm
 	ordered.Ordered, ordered.Order = true, orders.Order{}.Then(1, 2).Then(2, 10)
+	late := pauseAfter(2)
+	late.Starts = []time.Duration{0, 4 * time.Second} // the rival is never refused, so the row is not known as a lock
 	for name, c := range map[string]struct {
 		steps string
 		plan  plan.Plan
 		want  causes.ID
 	}{
-		"long work": {"read; sleep; sleep; sleep; sleep; write; " + release, calm, causes.WorkOutlastsLease},
-		"pause":     {"read; write; " + release, pauseAfter(2), causes.PausedHolder},
-		"order":     {"read; write; " + release, ordered, causes.PausedHolder},
-		"renewal":   {renew + "; read; write; " + release, pauseAfter(3), causes.PausedHolder},
+		"long work":  {"read; sleep; sleep; sleep; sleep; write; " + release, calm, causes.WorkOutlastsLease},
+		"pause":      {"read; write; " + release, pauseAfter(2), causes.PausedHolder},
+		"order":      {"read; write; " + release, ordered, causes.PausedHolder},
+		"renewal":    {renew + "; read; write; " + release, pauseAfter(3), causes.PausedHolder},
+		"late rival": {"read; write; " + release, late, causes.PausedHolder},
 		"early release": {
 			"read; " + release + "; write; UPDATE leases SET until = until", pauseAfter(3), "write-after-release",
 		},
@@ -248,13 +261,17 @@ func testLeasesByTheDatabaseClock(t *testing.T, l ledger) {
 				Setup: l.actor(runSteps(setup)), Worker: l.actor(runSteps(claimLease + "; " + c.steps)),
 				Check: l.actor(auditStock), Servers: l.network(t),
 			}
-			result := subject.Run(c.plan, settingOf(t))
-			diagnosis := causes.Diagnose(facts.Examine(result, facts.NewProfile(nil, nil)))
-			if diagnosis == nil {
-				t.Fatalf("the run has not failed: %v", result.Events)
+			diagnose := func(x trace.Experiment) *causes.Diagnosis {
+				setting := settingOf(t)
+				setting.Experiment = x
+				return causes.Diagnose(facts.Examine(subject.Run(c.plan, setting), facts.NewProfile(nil, nil)))
 			}
-			if diagnosis.Cause.ID != c.want {
-				t.Errorf("got %s, want %s: %s", diagnosis.Cause.ID, c.want, diagnosis.Summary)
+			got := diagnose(trace.Experiment{})
+			if got != nil && got.Experiment.StopsDatabaseClock {
+				got = cmp.Or(diagnose(got.Experiment), got)
+			}
+			if got == nil || got.Cause.ID != c.want {
+				t.Errorf("got %+v, want %s", got, c.want)
 			}
 		})
 	}

@@ -2,8 +2,8 @@ package backend
 
 import (
 	"cmp"
-	"context"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -14,28 +14,56 @@ type virtualClock struct {
 	isOn bool
 	// isInspected is true once the databases are known to have no real time in their schema and their data.
 	isInspected bool
+	// hasReadSchema is true once it is known whether the schema itself compares a time with the clock.
+	hasReadSchema, schemaCompares bool
 	// obstacle is why the clock must be real, or nil.
 	obstacle error
 
-	// sessions are those of the current run, and latest is the latest time that one of them has got.
-	sessions []*postgresFramer
-	latest   time.Time
+	clockRun
 }
+
+// clockRun is the state of the clock in one run.
+type clockRun struct {
+	sessions []*postgresFramer
+	// latest is the latest time that a session has got.
+	latest time.Time
+	// stops are the intervals in which the clock stands still, in order and without overlap.
+	stops []interval
+}
+
+type interval struct{ from, to time.Time }
 
 // attach gives a new connection the virtual clock. It returns nil if the connection keeps the real one.
 func (v *virtualClock) attach(f framer) *sessionClock {
 	session, ok := f.(*postgresFramer)
-	if !ok || !v.isOn {
+	if !ok {
 		return nil
 	}
-	session.clock = &sessionClock{shared: v}
 	v.sessions = append(v.sessions, session)
+	if v.isOn {
+		session.clock = &sessionClock{shared: v}
+	}
 	return session.clock
+}
+
+// stop lets the clock stand still for a while. It stays behind virtual time afterwards.
+func (v *virtualClock) stop(from time.Time, length time.Duration) {
+	next := interval{from, from.Add(length)}
+	if n := len(v.stops); n > 0 && v.stops[n-1].to.After(from) {
+		next.from = v.stops[n-1].to
+	}
+	if next.to.After(next.from) {
+		v.stops = append(v.stops, next)
+	}
 }
 
 // tick returns the time of a request. No two are equal, as on a real server, because a program may use one as a token.
 func (v *virtualClock) tick(now time.Time) time.Time {
-	now = now.Truncate(time.Microsecond)
+	var lag time.Duration
+	for _, s := range v.stops {
+		lag += min(max(now.Sub(s.from), 0), s.to.Sub(s.from))
+	}
+	now = now.Add(-lag).Truncate(time.Microsecond)
 	if !now.After(v.latest) {
 		now = v.latest.Add(time.Microsecond)
 	}
@@ -51,21 +79,34 @@ func (v *virtualClock) noteRealClock(use string) {
 // makeWorkDue is the advice where the clock cannot be virtual.
 const makeWorkDue = "Let the setup make the work due, or the lease old"
 
-// inspector returns an error if a database has the real time anywhere. It gets the virtual time.
-type inspector func(ctx context.Context, database Server, now time.Time) error
+// inspector looks into a database.
+type inspector interface {
+	// findRealTime returns an error if the database has the real time anywhere. It gets the virtual time.
+	findRealTime(database Server, now time.Time) error
+	// comparesClock reports whether a function, a view or the like compares a time with the clock.
+	comparesClock(database Server) bool
+}
 
-// review ends a run, and reports whether the next one has another clock.
-func (v *virtualClock) review(ctx context.Context, isCompared bool, inspect inspector) (hasChanged bool) {
-	if !v.isInspected && v.obstacle == nil {
-		for _, database := range v.databases() {
+// review ends a run, and chooses the clock of the next one.
+func (v *virtualClock) review(isCompared bool, in inspector) (isVirtual, hasChanged bool, obstacle error) {
+	databases := v.databases()
+	if len(databases) > 0 && !v.hasReadSchema {
+		v.hasReadSchema = true
+		v.schemaCompares = slices.ContainsFunc(databases, in.comparesClock)
+	}
+	if v.isOn && !v.isInspected && v.obstacle == nil {
+		for _, database := range databases {
 			v.isInspected = true
-			v.obstacle = cmp.Or(v.obstacle, inspect(ctx, database, v.latest))
+			v.obstacle = cmp.Or(v.obstacle, in.findRealTime(database, v.latest))
 		}
 	}
-	wasOn := v.isOn
-	v.isOn = (wasOn || isCompared) && v.obstacle == nil
-	v.sessions, v.latest = nil, time.Time{}
-	return v.isOn != wasOn
+	isNeeded := isCompared || v.schemaCompares
+	isVirtual, v.isOn = v.isOn, (v.isOn || isNeeded) && v.obstacle == nil
+	v.clockRun = clockRun{}
+	if isNeeded {
+		obstacle = v.obstacle
+	}
+	return isVirtual, v.isOn != isVirtual, obstacle
 }
 
 // databases returns the databases that the run's sessions have logged in to.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -46,15 +47,30 @@ const (
 	never = "2100-01-01"
 )
 
-// findRealTime is an [inspector] for PostgreSQL.
-func findRealTime(ctx context.Context, s Server, now time.Time) (err error) {
+// postgresInspector is the [inspector] of real servers.
+type postgresInspector struct{ ctx context.Context }
+
+// comparesClock reports false if the database cannot be asked, because most programs never need the answer.
+func (in postgresInspector) comparesClock(s Server) bool {
+	db, err := openDatabase(s)
+	if err != nil {
+		return false
+	}
+	defer db.Close()
+	ctx, cancel := context.WithTimeout(in.ctx, monitorTimeout)
+	defer cancel()
+	objects, _ := queryPairs(ctx, db, storedExpressions)
+	return slices.ContainsFunc(objects, func(object [2]string) bool { return wire.DefinitionComparesClock(object[1]) })
+}
+
+func (in postgresInspector) findRealTime(s Server, now time.Time) (err error) {
 	defer func() { err = secret.Error(err, s.Password) }()
 	db, err := openDatabase(s)
 	if err != nil {
 		return inspectionFailed(err)
 	}
 	defer db.Close()
-	ctx, cancel := context.WithTimeout(ctx, monitorTimeout)
+	ctx, cancel := context.WithTimeout(in.ctx, monitorTimeout)
 	defer cancel()
 	if err := findRealClock(ctx, db); err != nil {
 		return err

@@ -1,10 +1,8 @@
 package backend
 
 import (
-	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -85,31 +83,54 @@ func TestEachBatchOfAPipelineGetsItsOwnTime(t *testing.T) {
 	}
 }
 
+// fakeInspector counts how often it looks for the real time.
+type fakeInspector struct {
+	obstacle       error
+	schemaCompares bool
+	count          int
+}
+
+func (f *fakeInspector) comparesClock(Server) bool { return f.schemaCompares }
+
+func (f *fakeInspector) findRealTime(Server, time.Time) error {
+	f.count++
+	return f.obstacle
+}
+
 func TestClockIsVirtualFromAComparisonToAnObstacle(t *testing.T) {
 	for name, c := range map[string]struct {
-		obstacle error
-		// want has the clock of each run. Only the second run has a comparison.
-		want string
+		inspector fakeInspector
+		// want says for each run whether its clock is virtual. Only the second run's queries have a comparison.
+		want []bool
 	}{
-		"clean":    {nil, "real real virtual virtual virtual"},
-		"obstacle": {errors.New("a default"), "real real virtual real real"},
+		"clean":    {fakeInspector{}, []bool{false, false, true, true}},
+		"obstacle": {fakeInspector{obstacle: errors.New("a default")}, []bool{false, false, true, false}},
+		"function": {fakeInspector{schemaCompares: true}, []bool{false, true, true, true}},
 	} {
 		var clock virtualClock
-		var got []string
-		inspections := 0
-		inspect := func(context.Context, Server, time.Time) error {
-			inspections++
-			return c.obstacle
-		}
-		for run := range 5 {
-			isVirtual := loggedIn(t, &clock).clock != nil
-			got = append(got, map[bool]string{true: "virtual", false: "real"}[isVirtual])
-			if hasChanged := clock.review(t.Context(), run == 1, inspect); hasChanged != (clock.isOn != isVirtual) {
-				t.Errorf("%s: run %d reports a change: %v", name, run, hasChanged)
+		var got []bool
+		for run := range c.want {
+			hasClock := loggedIn(t, &clock).clock != nil
+			got = append(got, hasClock)
+			isVirtual, hasChanged, _ := clock.review(run == 1, &c.inspector)
+			if isVirtual != hasClock || hasChanged != (clock.isOn != hasClock) {
+				t.Errorf("%s, run %d: virtual: %v, changed: %v", name, run, isVirtual, hasChanged)
 			}
 		}
-		if strings.Join(got, " ") != c.want || inspections != 1 {
-			t.Errorf("%s: got %v with %d inspections, want %s with one", name, got, inspections, c.want)
+		if !slices.Equal(got, c.want) || c.inspector.count != 1 {
+			t.Errorf("%s: got %v with %d inspections, want %v with one", name, got, c.inspector.count, c.want)
+		}
+	}
+}
+
+func TestClockStandsStillDuringStops(t *testing.T) {
+	zero := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	var clock virtualClock
+	clock.stop(zero.Add(10*time.Second), 10*time.Second)
+	clock.stop(zero.Add(15*time.Second), 10*time.Second)
+	for _, c := range [][2]time.Duration{{5, 5}, {12, 10}, {24, 10}, {30, 15}} {
+		if got := clock.tick(zero.Add(c[0] * time.Second)).Sub(zero).Round(time.Second); got != c[1]*time.Second {
+			t.Errorf("after %d s the clock shows %v, want %d s", c[0], got, c[1])
 		}
 	}
 }

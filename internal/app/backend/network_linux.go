@@ -144,14 +144,20 @@ func (n *Network) Finish() (blocked bool, assumed, err error) {
 	return blocked, assumed, err
 }
 
-// ReviewClock chooses PostgreSQL's clock for the next run, and must follow [Network.Finish]. isCompared says whether a
-// worker has compared a time with that clock. If the choice has changed, the run must be repeated. Otherwise obstacle
-// says why the clock cannot be virtual, or is nil.
-func (n *Network) ReviewClock(isCompared bool) (hasChanged bool, obstacle error) {
+// ReviewClock reports whether PostgreSQL's clock was virtual in a finished run, and chooses it for the next one.
+// isCompared says whether a worker has compared a time with that clock. If the choice has changed, the run must be
+// repeated. obstacle is why a clock that matters cannot be virtual, or nil.
+func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	hasChanged = n.clock.review(n.ctx, isCompared, findRealTime)
-	return hasChanged, n.clock.obstacle
+	return n.clock.review(isCompared, postgresInspector{n.ctx})
+}
+
+// StopClock lets PostgreSQL's virtual clock stand still for a while.
+func (n *Network) StopClock(length time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.clock.stop(time.Now(), length)
 }
 
 // Close ends the network, and the connections of a run that has not finished.

@@ -5,6 +5,7 @@ package backend
 import (
 	"context"
 	"net"
+	"time"
 )
 
 // Network reaches no server on this platform, where no program runs in virtual time.
@@ -20,7 +21,12 @@ func (*Network) Dial(string) (net.Conn, string, error) { return nil, "", nil }
 func (*Network) Finish() (blocked bool, assumed, err error) { return false, nil, nil }
 
 // ReviewClock does nothing.
-func (*Network) ReviewClock(bool) (hasChanged bool, obstacle error) { return false, nil }
+func (*Network) ReviewClock(bool) (isVirtual, hasChanged bool, obstacle error) {
+	return false, false, nil
+}
+
+// StopClock does nothing.
+func (*Network) StopClock(time.Duration) {}
 
 // Close does nothing.
 func (*Network) Close() {}

@@ -65,8 +65,8 @@ type rule struct {
 // when returns a rule that explains a run in some situations.
 func when(s situation, match matcher) rule { return rule{match: match, when: s} }
 
-// refines returns a rule that describes a finding of another cause more closely. The finding keeps
-// its kind, so that baselines go on accepting it.
+// refines returns a rule that describes a finding of another cause more closely. Unless the severity
+// changes, the finding keeps its kind, so that baselines go on accepting it.
 func refines(id ID, match matcher) rule {
 	return rule{match: match, replaces: func(c *Cause) bool { return c.ID == id }}
 }

@@ -70,6 +70,29 @@ func leaseRowLostBy(delay trace.Effect) matcher {
 	}
 }
 
+// databaseTimePasses returns a matcher for the runs in which another worker uses PostgreSQL while a fault delays one,
+// and the database's clock goes on. A lease by that clock has too many forms to recognize, so the experiment decides.
+func databaseTimePasses(delay trace.Effect) matcher {
+	return func(f *facts.Facts) *Evidence {
+		fault := f.LastFault()
+		isLong := fault.Is(delay) && fault.For > trace.BriefPause
+		if !isLong || !f.VirtualDatabaseClock || f.Experiment.StopsDatabaseClock {
+			return nil
+		}
+		from := f.Events[fault.Event].At
+		rival := f.Find(func(e *trace.Event) bool {
+			return e.Kind == trace.Postgres && e.Worker != fault.Worker && e.At > from && e.At < from+fault.For
+		})
+		if rival < 0 {
+			return nil
+		}
+		const summary = "While w%d was delayed for %s, the database's clock went on, and w%d used the database."
+		evidence := at(fault.Event, summary, fault.Worker, format.Seconds(fault.For), f.Events[rival].Worker)
+		evidence.Related = []int{rival}
+		return evidence.testedBy(trace.Experiment{StopsDatabaseClock: true})
+	}
+}
+
 func describeTakeover(former, next *facts.Hold) *Evidence {
 	return at(next.Acquire, "w%d took over %s that w%d had held for %s, and had not released.",
 		next.Worker, former.Key, former.Worker, format.Seconds(next.From-former.From))

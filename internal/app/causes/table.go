@@ -128,13 +128,19 @@ var table = []Cause{
 		ID: PausedHolder, Severity: checks.Limit,
 		Title: "a holder that is paused beyond its lease breaks the invariant",
 		Fix:   fence,
-		rules: []rule{when(broken, lapse(facts.HolderPaused)), when(broken, leaseRowLostBy(trace.Paused))},
+		rules: []rule{
+			when(broken, lapse(facts.HolderPaused)), when(broken, leaseRowLostBy(trace.Paused)),
+			refines(Race, databaseTimePasses(trace.Paused)),
+		},
 	},
 	{
 		ID: "slow-call", Severity: checks.Limit,
 		Title: "a call that takes longer than the lease breaks the invariant",
 		Fix:   "Renew the lease while waiting. " + fence,
-		rules: []rule{when(broken, lapse(facts.ReplyDelayed)), when(broken, leaseRowLostBy(trace.SlowReply))},
+		rules: []rule{
+			when(broken, lapse(facts.ReplyDelayed)), when(broken, leaseRowLostBy(trace.SlowReply)),
+			refines(Race, databaseTimePasses(trace.SlowReply)),
+		},
 	},
 	{
 		ID: DelayedHolder, Severity: checks.Limit,

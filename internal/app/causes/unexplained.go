@@ -54,7 +54,7 @@ func overlappingHolds(f *facts.Facts, onlySplit bool) (a, b *facts.Hold) {
 func describeExclusion(f *facts.Facts) string {
 	switch {
 	case len(f.Holds) == 0 && len(f.Minority) == 0:
-		return "No lock in Redis was recognized."
+		return "No lock was recognized."
 	case f.Shared:
 		return "" // the threads of one replica may have been inside one hold
 	}

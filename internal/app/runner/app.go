@@ -88,7 +88,8 @@ type Instance interface {
 type Servers interface {
 	Dial(address string) (c net.Conn, protocol string, err error)
 	Finish() (blocked bool, assumed, err error)
-	ReviewClock(isCompared bool) (hasChanged bool, obstacle error)
+	ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error)
+	StopClock(length time.Duration)
 }
 
 // Locks answers the questions about locks on which a run depends. A method that gets the trace is

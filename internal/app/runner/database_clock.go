@@ -3,6 +3,7 @@ package runner
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -24,12 +25,20 @@ func (r *run) noteClockComparison(database trace.Kind) {
 func (r *run) reviewClock(servers Servers) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	hasChanged, obstacle := servers.ReviewClock(r.comparesClock)
-	if hasChanged {
+	var obstacle error
+	r.VirtualDatabaseClock, r.changedClock, obstacle = servers.ReviewClock(r.comparesClock)
+	if r.changedClock {
 		r.restart.Store(true)
-		r.changedClock = true
-	} else if r.comparesClock && obstacle != nil {
+	} else if obstacle != nil {
 		r.remarkRealClock(obstacle)
+	}
+}
+
+// stopDatabaseClock keeps a delay from ending a lease in PostgreSQL, if that is the run's experiment.
+func (r *run) stopDatabaseClock(delay time.Duration) {
+	if r.Experiment.StopsDatabaseClock {
+		r.realServers().StopClock(delay)
+		r.record(note(0, trace.Intervene, "holdfast stops the database's clock meanwhile, so that no lease ends"))
 	}
 }
 

@@ -72,6 +72,7 @@ func (c *Client) inject(f plan.Fault, at target) (broken bool) {
 		o := faultNote(c.Worker, "is paused for "+format.Seconds(f.For))
 		o.Pause = f.For
 		r.record(o)
+		r.stopDatabaseClock(f.For)
 	case plan.LoseRequest:
 		r.noteFault(c.Worker, "loses its connection before this request arrives")
 		r.update(at.event, func(e *trace.Event, raw *rawEvent) {
@@ -88,6 +89,7 @@ func (c *Client) inject(f plan.Fault, at target) (broken bool) {
 		return true
 	case plan.SlowCall:
 		r.noteFault(at.worker, "waits %s for this reply", format.Seconds(f.For))
+		r.stopDatabaseClock(f.For)
 		at.tap.wasSlow.Store(true)
 		at.tap.stalled.Store(true)
 		c.sleepToSlot(f.For)

@@ -21,6 +21,8 @@ type Experiment struct {
 	Deletes []Hash `json:",omitempty"`
 	// Omitted are the effects of the planned faults that are not injected.
 	Omitted Effect `json:",omitempty"`
+	// StopsDatabaseClock lets PostgreSQL's virtual clock stand still while a fault delays a worker.
+	StopsDatabaseClock bool `json:",omitempty"`
 	// BriefProbe runs only the first probe of a plan, and only for as long as a worker is usually active.
 	BriefProbe bool `json:",omitempty"`
 	// Reversal changes the order of two requests.
@@ -49,6 +51,8 @@ func (x Experiment) With(more Experiment) (both Experiment, isNew bool) {
 		Deletes:  union(x.Deletes, more.Deletes),
 		Omitted:  x.Omitted | more.Omitted,
 		Reversal: x.Reversal,
+
+		StopsDatabaseClock: x.StopsDatabaseClock || more.StopsDatabaseClock,
 	}
 	if !x.Reverses() {
 		both.Reversal = more.Reversal

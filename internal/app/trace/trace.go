@@ -73,6 +73,8 @@ type Conditions struct {
 	// Revisited is true if the last worker's request went to the first replica. The replica's events are all
 	// assigned to worker 1.
 	Revisited bool `json:",omitempty"`
+	// VirtualDatabaseClock is true if PostgreSQL's clock followed virtual time.
+	VirtualDatabaseClock bool `json:",omitempty"`
 	// Probed is true if two fresh workers ran after the others, in place of the check.
 	Probed bool `json:",omitempty"`
 }

@@ -27,8 +27,18 @@ func isCalled(t token, text string) bool {
 	return strings.HasPrefix(strings.TrimLeft(text[t.end():], " \t\r\n"), "(")
 }
 
+// DefinitionComparesClock is like [Request.ComparesClock], for a definition in PostgreSQL's catalog.
+func DefinitionComparesClock(definition string) bool { return dialect{}.comparesClock(definition) }
+
 // comparesClock reports whether the clock is part of a condition or a comparison. To only store it is harmless.
 func (d dialect) comparesClock(text string) bool {
+	return d.hasClockComparison(text, func(body string) bool {
+		return d.hasClockComparison(body, func(string) bool { return false })
+	})
+}
+
+// hasClockComparison passes each string in dollar quotes to inBody, because it may be the body of a function.
+func (d dialect) hasClockComparison(text string, inBody func(string) bool) bool {
 	// expression is the current one at a level of parentheses. hadClock also covers the earlier ones at that level.
 	type expression struct{ compares, hasClock, hadClock bool }
 	levels := []expression{{}}
@@ -48,6 +58,8 @@ func (d dialect) comparesClock(text string) bool {
 			e.compares, e.hasClock = conditionStarts[t.key], false
 		case readsClock(t, text):
 			e.hasClock = true
+		case t.kind == literal && t.text[0] == '$' && inBody(unquote(t.text)):
+			return true
 		}
 		e.hadClock = e.hadClock || e.hasClock
 		if e.compares && e.hasClock {

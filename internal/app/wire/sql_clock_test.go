@@ -17,6 +17,7 @@ func TestComparesClock(t *testing.T) {
 		"SELECT 1 FROM jobs WHERE day = current_date":                                        true,
 		"INSERT INTO t VALUES (now()) ON CONFLICT (id) DO UPDATE SET at = now() WHERE n < 2": false,
 		"SELECT now() FROM t WHERE unix_timestamp(at) > 1 AND name = 'now()'":                false,
+		"DO $$ BEGIN DELETE FROM leases WHERE until < now(); END $$":                         true,
 		"UPDATE stock SET n = n - 1, updated = now() WHERE n > 0":                            false,
 		"INSERT INTO orders (at, known) VALUES (now(), 1 < 2)":                               false,
 		"SELECT 1 FROM weather WHERE depth > snow()":                                         false,
