@@ -96,7 +96,7 @@ func (s *state) weighEvidence(runs []*outcome) {
 	case alone.Unchecked:
 		s.omit(NoInvariant)
 	}
-	if slices.ContainsFunc(runs, s.hasLeaseRow) {
+	if slices.ContainsFunc(runs, s.mayHaveLeaseRow) {
 		s.omit(LeaseRowExpiry)
 	}
 	s.sample = sampleOutput(runs)
@@ -105,8 +105,9 @@ func (s *state) weighEvidence(runs []*outcome) {
 	}
 }
 
-func (s *state) hasLeaseRow(o *outcome) bool {
-	return len(facts.Examine(o.Trace, s.profile).HoldsIn(facts.LeaseRow)) > 0
+// mayHaveLeaseRow also counts a run that compares times with the database's clock, as such a lease does.
+func (s *state) mayHaveLeaseRow(o *outcome) bool {
+	return o.VirtualDatabaseClock || len(facts.Examine(o.Trace, s.profile).HoldsIn(facts.LeaseRow)) > 0
 }
 
 // sampleOutput describes what the workers print, by the last lines of the first run that has any.

@@ -170,8 +170,8 @@ var wording = map[judge.Reason]string{
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause",
 	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused",
-	LeaseRowExpiry: "a holder that outlasts the lease in a row of a table: " +
-		"the length of that lease is not known, so the pauses may be shorter",
+	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
+		"the length of such a lease is not known, so the pauses may be shorter",
 	OtherPlans: "any other fault or order: --plan runs only this one. Leave it out for a search",
 	StalePlan:  "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
