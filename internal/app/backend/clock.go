@@ -8,8 +8,8 @@ import (
 )
 
 // virtualClock decides whether PostgreSQL's clock shows virtual time. That changes the text of queries, so it begins
-// only when a worker compares a time with the clock. It ends for good when anything still has the real time, because a
-// lease that one clock starts and another ends would give a wrong verdict.
+// only when a worker or the schema compares a time with the clock. It ends for good when anything still has the real
+// time, because a lease that one clock starts and another ends would give a wrong verdict.
 type virtualClock struct {
 	isOn bool
 	// isInspected is true once the databases are known to have no real time in their schema and their data.
@@ -101,7 +101,8 @@ func (v *virtualClock) review(isCompared bool, in inspector) (isVirtual, hasChan
 		}
 	}
 	isNeeded := isCompared || v.schemaCompares
-	isVirtual, v.isOn = v.isOn, (v.isOn || isNeeded) && v.obstacle == nil
+	isVirtual = v.isOn
+	v.isOn = (isVirtual || isNeeded) && v.obstacle == nil
 	v.clockRun = clockRun{}
 	if isNeeded {
 		obstacle = v.obstacle

@@ -50,32 +50,35 @@ const (
 // postgresInspector is the [inspector] of real servers.
 type postgresInspector struct{ ctx context.Context }
 
-// comparesClock reports false if the database cannot be asked, because most programs never need the answer.
-func (in postgresInspector) comparesClock(s Server) bool {
+// inspect calls f with a connection to a database.
+func (in postgresInspector) inspect(s Server, f func(context.Context, *sql.DB) error) error {
 	db, err := openDatabase(s)
 	if err != nil {
-		return false
+		return inspectionFailed(secret.Error(err, s.Password))
 	}
 	defer db.Close()
 	ctx, cancel := context.WithTimeout(in.ctx, monitorTimeout)
 	defer cancel()
-	objects, _ := queryPairs(ctx, db, storedExpressions)
+	return secret.Error(f(ctx, db), s.Password)
+}
+
+// comparesClock reports false if the database cannot be asked, because most programs never need the answer.
+func (in postgresInspector) comparesClock(s Server) bool {
+	var objects [][2]string
+	_ = in.inspect(s, func(ctx context.Context, db *sql.DB) (err error) {
+		objects, err = queryPairs(ctx, db, storedExpressions)
+		return err
+	})
 	return slices.ContainsFunc(objects, func(object [2]string) bool { return wire.DefinitionComparesClock(object[1]) })
 }
 
-func (in postgresInspector) findRealTime(s Server, now time.Time) (err error) {
-	defer func() { err = secret.Error(err, s.Password) }()
-	db, err := openDatabase(s)
-	if err != nil {
-		return inspectionFailed(err)
-	}
-	defer db.Close()
-	ctx, cancel := context.WithTimeout(in.ctx, monitorTimeout)
-	defer cancel()
-	if err := findRealClock(ctx, db); err != nil {
-		return err
-	}
-	return findLaterDate(ctx, db, now.Add(plannedAhead))
+func (in postgresInspector) findRealTime(s Server, now time.Time) error {
+	return in.inspect(s, func(ctx context.Context, db *sql.DB) error {
+		if err := findRealClock(ctx, db); err != nil {
+			return err
+		}
+		return findLaterDate(ctx, db, now.Add(plannedAhead))
+	})
 }
 
 func inspectionFailed(err error) error {
