@@ -27,7 +27,7 @@ type clockRun struct {
 	sessions []*postgresFramer
 	// latest is the latest time that a session has got.
 	latest time.Time
-	// stops are the intervals in which the clock stands still, in order and without overlap.
+	// stops are the intervals in which the clock is frozen, in order and without overlap.
 	stops []interval
 }
 
@@ -46,7 +46,7 @@ func (v *virtualClock) attach(f framer) *sessionClock {
 	return session.clock
 }
 
-// stop lets the clock stand still for a while. It stays behind virtual time afterwards.
+// stop freezes the clock for a duration. It stays behind virtual time afterwards.
 func (v *virtualClock) stop(from time.Time, length time.Duration) {
 	next := interval{from, from.Add(length)}
 	if n := len(v.stops); n > 0 && v.stops[n-1].to.After(from) {

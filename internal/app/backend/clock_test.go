@@ -100,7 +100,7 @@ func (f *fakeInspector) findRealTime(Server, time.Time) error {
 func TestClockIsVirtualFromAComparisonToAnObstacle(t *testing.T) {
 	for name, c := range map[string]struct {
 		inspector fakeInspector
-		// want says for each run whether its clock is virtual. Only the second run's queries have a comparison.
+		// want is true for each run whose clock is virtual. Only the second run's queries have a comparison.
 		want []bool
 	}{
 		"clean":    {fakeInspector{}, []bool{false, false, true, true}},
@@ -123,7 +123,7 @@ func TestClockIsVirtualFromAComparisonToAnObstacle(t *testing.T) {
 	}
 }
 
-func TestClockStandsStillDuringStops(t *testing.T) {
+func TestClockIsFrozenDuringStops(t *testing.T) {
 	zero := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	var clock virtualClock
 	clock.stop(zero.Add(10*time.Second), 10*time.Second)

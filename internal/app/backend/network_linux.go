@@ -145,7 +145,7 @@ func (n *Network) Finish() (blocked bool, assumed, err error) {
 }
 
 // ReviewClock reports whether PostgreSQL's clock was virtual in a finished run, and chooses it for the next one.
-// isCompared says whether a worker has compared a time with that clock. If the choice has changed, the run must be
+// isCompared is true if a worker has compared a time with that clock. If the choice has changed, the run must be
 // repeated. obstacle is why a clock that matters cannot be virtual, or nil.
 func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error) {
 	n.mu.Lock()
@@ -153,7 +153,7 @@ func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obst
 	return n.clock.review(isCompared, postgresInspector{n.ctx})
 }
 
-// StopClock lets PostgreSQL's virtual clock stand still for a while.
+// StopClock freezes PostgreSQL's virtual clock for a duration.
 func (n *Network) StopClock(length time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

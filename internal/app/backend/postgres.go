@@ -189,10 +189,11 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 // fetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
 // notifications of all committed transactions before it answers that.
 func (f *postgresFramer) fetchNotifications(out *output) bool {
-	if !f.listens || !f.isIdle || f.transaction != outsideTransaction || f.sent.length > 0 {
+	isBetweenTransactions := f.isIdle && f.transaction == outsideTransaction
+	if !f.listens || !isBetweenTransactions || f.sent.length > 0 {
 		return false
 	}
-	out.toServer = append(out.toServer, "S\x00\x00\x00\x04"...)
+	out.toServer = append(out.toServer, postgresMessageOf('S', "")...)
 	f.current, f.isIdle, f.own = 'S', false, true
 	return true
 }

@@ -42,7 +42,7 @@ func (r *run) stopDatabaseClock(delay time.Duration) {
 	}
 }
 
-// remarkRealClock says why a comparison has used the real time. The caller holds the mutex.
+// remarkRealClock records why a comparison has used the real time. The caller holds the mutex.
 func (r *run) remarkRealClock(obstacle error) {
 	const remark = "what depends on the database's clock: a query compares a time with it, and it does not advance " +
 		"with virtual time, because %v"
