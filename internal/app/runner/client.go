@@ -118,6 +118,11 @@ func (c *Client) Exit(status int) { c.end(trace.Exit{Status: status}) }
 func (c *Client) end(exit trace.Exit) {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
+	c.endLocked(exit)
+}
+
+// endLocked is [Client.end] for a caller that holds the run's mutex.
+func (c *Client) endLocked(exit trace.Exit) {
 	if !c.Ended() {
 		exit.At = c.run.now()
 		close(c.killed)

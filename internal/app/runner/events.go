@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -51,26 +52,33 @@ func (r *run) noteFault(worker int, format string, args ...any) {
 
 // record adds an event at the present time, and returns its index.
 func (r *run) record(o observation) (index int) {
-	r.locked(func() {
-		o.At = r.now()
-		index = r.appendEvent(o)
-	})
-	if index+1 == trace.MaxEvents {
-		reason := fmt.Sprintf("the workers made more than %d requests or printed as many lines in one run; "+
-			"give them less work, or a shorter --for", trace.MaxEvents)
-		for _, c := range r.workers() {
-			c.Unable(reason)
-		}
-	}
-	return index
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	o.At = r.now()
+	return r.appendEvent(o)
 }
 
-// appendEvent decodes an event and adds it to the trace. The caller holds the mutex.
+var tooManyEvents = fmt.Sprintf("the workers made more than %d requests or printed as many lines in one run; "+
+	"give them less work, or a shorter --for", trace.MaxEvents)
+
+// appendEvent decodes an event and adds it to the trace. It is the only way to add one, so it enforces the limit.
+// The caller holds the mutex.
 func (r *run) appendEvent(o observation) (index int) {
 	r.Events, r.rawEvents = append(r.Events, o.Event), append(r.rawEvents, o.raw)
 	index = len(r.Events) - 1
 	r.decoder.decodeEvent(&r.Events[index], &r.rawEvents[index])
+	if len(r.Events) >= trace.MaxEvents {
+		r.abort(tooManyEvents)
+	}
 	return index
+}
+
+// abort ends all workers, and leaves the run without a verdict. The caller holds the mutex.
+func (r *run) abort(reason string) {
+	r.Unknown = cmp.Or(r.Unknown, reason)
+	for _, c := range r.clients {
+		c.endLocked(trace.Exit{Killed: true})
+	}
 }
 
 // update changes a recorded event.

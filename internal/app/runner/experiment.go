@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -64,7 +65,24 @@ func (r *run) spareKeys(event int, request []byte) []byte {
 		o.At = r.now()
 		r.appendEvent(o)
 	}
+	if len(spared) > 0 && r.isSpinning() {
+		r.abort("a worker keeps deleting a key that the experiment protects")
+	}
 	return request
+}
+
+// isSpinning reports whether the experiment has lately intervened as often as only a loop without a sleep makes it.
+// A worker that deletes a lock until it gets it would go on like that for the rest of the run. The caller holds the
+// mutex.
+func (r *run) isSpinning() bool {
+	const window, maxInterventions = 5 * time.Second, 500
+	since, interventions := r.now()-window, 0
+	for i := len(r.Events) - 1; i >= 0 && r.Events[i].At > since; i-- {
+		if r.Events[i].Does(trace.Intervene) {
+			interventions++
+		}
+	}
+	return interventions >= maxInterventions
 }
 
 // decoyOf returns the decoy for a key. It has the same hash tag, so that a cluster accepts it at the same node.

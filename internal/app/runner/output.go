@@ -127,8 +127,16 @@ func (c *Client) print(l printedLine, show bool) {
 		o.raw.text = c.normalize(withoutEscapes(l.text))
 		l.event = r.record(o)
 	}
-	r.locked(func() { r.printed = append(r.printed, l) })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.printed = append(r.printed, l)
+	if len(r.printed) >= maxLines {
+		r.abort(tooManyEvents)
+	}
 }
+
+// maxLines also counts the lines that are no events. It leaves room for the frames of many stack traces.
+const maxLines = 10 * trace.MaxEvents
 
 // SetUnfinished notes what follows the last newline of the standard output and error. That text
 // counts as a line if the worker is killed or stopped.
