@@ -17,14 +17,14 @@ type bug struct {
 	onRealServer bool
 	// missed is why holdfast does not report the bug. The test then requires that it does not.
 	missed string
+	// needsHelp is true if the plan or scenario was written for this bug, and no search has been seen to find it.
+	needsHelp bool
 
 	// An application has the packages to install, the arguments of holdfast test, and a plan that shows the cause.
 	pip, npm string
 	args     []string
 	plan     string
 	cause    causes.ID
-	// isPlannedByHand is true if no search has been seen to find the plan.
-	isPlannedByHand bool
 	// needsPostgres is true if the application has its lock in the server of $DATABASE_URL, and none in Redis.
 	needsPostgres bool
 
@@ -40,7 +40,7 @@ var bugs = []bug{
 		what: "A scheduler that stops deletes the locks of all its queues, including those of other schedulers",
 		pip:  "rq==1.14.1 redis==4.5.5 click==8.5.1",
 		args: []string{"--workers", "2", "--for", "20s", "--", "python3", "worker.py"},
-		plan: "0s,2s/20s/w2/sigterm/5s/0s", isPlannedByHand: true, cause: "foreign-release",
+		plan: "0s,2s/20s/w2/sigterm/5s/0s", needsHelp: true, cause: "foreign-release",
 	},
 	{
 		name: "saq", software: "SAQ 0.12.7", report: github + "tobymao/saq/issues/124", onRealServer: true,
@@ -81,7 +81,7 @@ var bugs = []bug{
 			"--workers", "2", "--for", "5s", "--setup", "node worker.js setup", "--once", `refunded order \d+`,
 			"--", "node", "worker.js",
 		},
-		plan: "0s,100ms/5s/w2/pause-after/3/1.5s", isPlannedByHand: true, cause: "stale-read",
+		plan: "0s,100ms/5s/w2/pause-after/3/1.5s", needsHelp: true, cause: "stale-read",
 	},
 	{
 		name: "bullmq-close", software: "BullMQ 4.12.7", report: github + "taskforcesh/bullmq/issues/2258",
@@ -91,7 +91,7 @@ var bugs = []bug{
 			"--workers", "2", "--for", "3m", "--setup", "node worker.js setup",
 			"--once", `backed up \w+`, "--", "node", "worker.js",
 		},
-		plan: "0s,1s/3m/w1/sigterm/5s/2m0s", isPlannedByHand: true, cause: "renewal-stops",
+		plan: "0s,1s/3m/w1/sigterm/5s/2m0s", needsHelp: true, cause: "renewal-stops",
 	},
 	{
 		name: "bullmq-dedup", software: "BullMQ 5.49.2", report: github + "taskforcesh/bullmq/pull/3236",
@@ -126,18 +126,19 @@ var bugs = []bug{
 		report:   github + "mike-marcacci/node-redlock/issues/296",
 		what:     "After many retries, `acquire` returns a lock whose `expiration` has passed",
 		scenario: "findings/long-wait.yaml", lock: "node/node-redlock-5.yaml", violation: "validity: over-at-grant",
+		needsHelp: true,
 	},
 	{
 		name: "redlock-py", software: "redlock-py 1.0.8", report: github + "SPSCommerce/redlock-py/pull/27",
 		what:     "With one of five nodes down, `lock` raises an error although it has a quorum",
 		scenario: "findings/one-node-down.yaml", lock: "python/redlock-py.yaml", violation: "liveness: no-grant",
-		onRealServer: true,
+		onRealServer: true, needsHelp: true,
 	},
 	{
 		name: "redis-py", software: "redis-py 8.2.1", report: github + "aio-libs-abandoned/aioredis-py/issues/1040",
 		what:     "Tasks that share an asyncio `Lock` share its token, so a late release frees another task's lock",
 		scenario: "findings/task-outlives-lease.yaml", lock: "python/redis-py-shared.yaml",
-		violation: "exclusion: broken", onRealServer: true,
+		violation: "exclusion: broken", onRealServer: true, needsHelp: true,
 	},
 	{
 		name: "python-redis-lock", software: "python-redis-lock 4.0.1", onRealServer: true,
@@ -148,6 +149,7 @@ var bugs = []bug{
 		name: "shedlock", software: "ShedLock 7.10.1", report: github + "lukas-krecan/ShedLock/pull/2584",
 		what:     "The default release is a plain `DEL`. Resent after a lost reply, it deletes the next holder's key",
 		scenario: "findings/delete-sent-twice.yaml", lock: "java/shedlock.yaml", violation: "exclusion: broken",
+		needsHelp: true,
 	},
 	{
 		name: "limiters-capacity", software: "redis-rate-limiters 0.3.0",

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,7 +26,7 @@ func TestTrackRecordPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	introduction, got, _ := strings.Cut(string(text), marker)
-	want := fmt.Sprintf("\nholdfast finds %s.\n\n%s", count(), table())
+	want := sections()
 	if golden.Updating() {
 		got = want
 		if err := os.WriteFile(filepath.Join(root, page), []byte(introduction+marker+want), 0o644); err != nil {
@@ -41,25 +42,46 @@ func TestTrackRecordPage(t *testing.T) {
 	}
 }
 
-// count summarizes the table.
-func count() string {
-	var found, known int
-	for _, b := range bugs {
-		if b.missed != "" {
-			continue
-		}
-		found++
-		if b.report != "" {
-			known++
-		}
-	}
-	return fmt.Sprintf("%d of %d bugs; %d of those were known beforehand", found, len(bugs), known)
+func (b bug) isFound() bool { return b.missed == "" && !b.needsHelp }
+
+// where returns the bugs that meet a condition.
+func where(meets func(bug) bool) []bug {
+	return slices.DeleteFunc(slices.Clone(bugs), func(b bug) bool { return !meets(b) })
 }
 
-func table() string {
+// count summarizes what a search finds.
+func count() string {
+	found := where(bug.isFound)
+	known := where(func(b bug) bool { return b.isFound() && b.report != "" })
+	return fmt.Sprintf("%d of %d bugs; %d of those were known beforehand", len(found), len(bugs), len(known))
+}
+
+// sections returns the generated part of the page.
+func sections() string {
+	return fmt.Sprintf(`
+## Found by a search
+
+holdfast finds %s.
+
+%s
+## Shown only with a plan or scenario written for the bug
+
+holdfast can run and judge these, but no search has been seen to reach them. They do not count as found.
+
+%s
+## Missed
+
+%s`,
+		count(),
+		table(where(bug.isFound)),
+		table(where(func(b bug) bool { return b.needsHelp })),
+		table(where(func(b bug) bool { return b.missed != "" })))
+}
+
+func table(rows []bug) string {
 	text := "| Software | Bug | Known beforehand | holdfast reports | On a real server | NAME |\n" +
 		"|---|---|---|---|---|---|\n"
-	for _, b := range bugs {
+	for _, b := range rows {
 		report := "no report found"
 		if b.report != "" {
 			report = fmt.Sprintf("[#%s](%s)", path.Base(b.report), b.report)
@@ -73,16 +95,12 @@ func table() string {
 
 func (b bug) result() string {
 	if b.missed != "" {
-		return "**missed:** " + b.missed
+		return "nothing: " + b.missed
 	}
 	if check, _, isOfLock := strings.Cut(b.violation, ":"); isOfLock {
 		return fmt.Sprintf("[%s](../reference/checks.md#%s)", b.violation, check)
 	}
-	cause := fmt.Sprintf("[%s](../causes/%[1]s.md)", b.cause)
-	if b.isPlannedByHand {
-		return cause + ", with a plan chosen by hand"
-	}
-	return cause
+	return fmt.Sprintf("[%s](../causes/%[1]s.md)", b.cause)
 }
 
 // link returns the bug's name with a link to its driver.
