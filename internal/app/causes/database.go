@@ -81,7 +81,7 @@ func databaseTimePasses(delay trace.Effect) matcher {
 		}
 		from := f.Events[fault.Event].At
 		rival := f.Find(func(e *trace.Event) bool {
-			return e.Kind == trace.Postgres && e.Worker != fault.Worker && e.At > from && e.At < from+fault.For
+			return e.Kind.HasVirtualClock() && e.Worker != fault.Worker && e.At > from && e.At < from+fault.For
 		})
 		if rival < 0 {
 			return nil
@@ -128,7 +128,7 @@ func oldSnapshot(f *facts.Facts) *Evidence {
 // saw. That is the default in MySQL.
 func keepsSnapshot(f *facts.Facts, query int) bool {
 	e := &f.Events[query]
-	if e.Kind == trace.MySQL && !e.Does(trace.Lock) {
+	if e.Kind.KeepsSnapshot() && !e.Does(trace.Lock) {
 		return true
 	}
 	return slices.ContainsFunc(f.Events[e.Connection:query], func(earlier trace.Event) bool {
@@ -148,8 +148,8 @@ func firstReadInTransaction(f *facts.Facts, read int) (first int) {
 			break
 		}
 		readsTable := len(earlier.Tables()) > 0 && !earlier.Write
-		isAnyQueryInPostgres := earlier.Kind == trace.Postgres && earlier.Does(trace.Select)
-		if readsTable || isAnyQueryInPostgres {
+		anyQuerySuffices := earlier.Kind.TakesSnapshotAtAnyQuery() && earlier.Does(trace.Select)
+		if readsTable || anyQuerySuffices {
 			first = i
 		}
 	}

@@ -151,7 +151,7 @@ func useSameData(f *facts.Facts, a, b *facts.Hold, uses facts.Data) bool {
 // duplicateUnderDifferentLocks applies if the holders of different locks do the same work at the same time.
 func duplicateUnderDifferentLocks(f *facts.Facts) *Evidence {
 	first, second := f.Duplicate()
-	if first < 0 || f.Profile.Workload == trace.Endless {
+	if first < 0 || f.Profile.Workload.Loops() {
 		return nil
 	}
 	a, b := f.HeldAt(first), f.HeldAt(second)

@@ -71,7 +71,7 @@ func scriptsKeepFailing(f *facts.Facts) *Evidence {
 		}
 		exit := f.Exit(worker)
 		hadTimeToReload := !exit.Stopped || exit.At-f.Events[first].Answered > time.Second
-		serves := f.Profile.Workload == trace.Service && !exit.OfServer
+		serves := f.Profile.Workload.Serves() && !exit.OfServer
 		if hadTimeToReload && (exit.Status == 0 || serves) {
 			evidence := at(first, "Redis answered NOSCRIPT. w%d went on without repeating the call, "+
 				"and got that answer for the same script at %.3fs.", worker, f.Events[last].At.Seconds())

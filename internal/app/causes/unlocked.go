@@ -16,7 +16,7 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 	const madeWrite = "and made a write that it otherwise makes under the lock."
 	// A write that passing runs also make without the lock proves nothing if it may be background work, or
 	// if a retry explains the damage.
-	mayBeHarmless := f.Profile.Workload == trace.Endless || writeResent(f) != nil
+	mayBeHarmless := f.Profile.Workload.Loops() || writeResent(f) != nil
 	fault, unrelated := f.LastFault(), f.UnrelatedRequests()
 	for i := range f.Events {
 		e := &f.Events[i]

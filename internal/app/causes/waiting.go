@@ -14,7 +14,7 @@ import (
 // These rules explain workers that wait without end.
 
 // mustEnd reports whether workers are expected to exit, so that a worker which keeps running is stuck.
-func mustEnd(f *facts.Facts) bool { return f.Profile.Workload != trace.Endless }
+func mustEnd(f *facts.Facts) bool { return f.Profile.Workload.Ends() }
 
 // waitsForever applies if, without a fault, a worker is still waiting for a lock at the end of a run,
 // although it exits when run alone and the run was long enough for every worker to get the lock.

@@ -60,7 +60,7 @@ func (f *Facts) Data() []Data {
 		e := &f.Events[i]
 		switch {
 		case f.TouchesLock(i):
-		case e.Kind == trace.HTTP:
+		case e.Kind.IsCall():
 			add(dataID{kind: e.Kind}, Use{Event: i, Reads: !e.Write})
 		case e.Kind == trace.File && e.Does(trace.Read|trace.Overwrite) && !f.beginsWrite(i):
 			use := Use{Event: i, Reads: e.Does(trace.Read), Writes: e.Does(trace.Overwrite)}

@@ -13,7 +13,7 @@ import (
 func (f *Facts) ChangesChecked() bool {
 	for i := range f.Events {
 		e := &f.Events[i]
-		changes := e.Kind == trace.Output || e.Kind == trace.HTTP || e.Works()
+		changes := e.Kind == trace.Output || e.Kind.IsCall() || e.Works()
 		if e.Checked && changes && !e.IsStartup() && e.Worker <= f.Workers {
 			return true
 		}

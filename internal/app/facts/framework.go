@@ -23,14 +23,14 @@ func (f *Facts) IsFromFramework(event int) bool {
 // IsBrokerTraffic is [Facts.IsFromFramework] for a program that never ends. In any other program,
 // many requests from one line are more likely to come from the user's own helper function.
 func (f *Facts) IsBrokerTraffic(event int) bool {
-	return f.Profile.Workload == trace.Endless && f.IsFromFramework(event)
+	return f.Profile.Workload.Loops() && f.IsFromFramework(event)
 }
 
 // IsBrokersOwn reports whether a request of a queue worker is broker traffic, or uses a lock of the broker while the
 // user's code has locks of its own.
 func (f *Facts) IsBrokersOwn(event int) bool {
 	isUsers := func(e *trace.Event) bool { return e.Line != "" && len(f.sitesByLine()[e.Line]) < frameworkSites }
-	if e := &f.Events[event]; f.Profile.Workload != trace.Endless || e.Kind != trace.Redis || isUsers(e) {
+	if e := &f.Events[event]; !f.Profile.Workload.Loops() || e.Kind != trace.Redis || isUsers(e) {
 		return false
 	}
 	return f.AnyHold(func(h *Hold) bool { return isUsers(&f.Events[h.Acquire]) })

@@ -35,7 +35,7 @@ func (l *Learner) UsesDatabaseLock() bool { return l.inDatabase }
 func (l *Learner) Learn(t *trace.Trace) {
 	p := l.profile
 	p.Began, p.SetupBegan = t.Began, t.SetupBegan
-	if p.Workload == trace.Service && worksAfterResponse(t) {
+	if p.Workload.Serves() && worksAfterResponse(t) {
 		p.WorksAfterResponse = true
 	}
 	if t.Unattributed {
@@ -121,7 +121,7 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 // recurs reports whether a key is set again after a hold: by the same worker, or by any worker of an endless
 // program whose invariant holds.
 func (f *Facts) recurs(h *Hold) bool {
-	isHarmless := f.Profile.Workload == trace.Endless && !f.IsBroken()
+	isHarmless := f.Profile.Workload.Loops() && !f.IsBroken()
 	return f.AnyHold(func(next *Hold) bool { return next.Follows(h) && (next.Worker == h.Worker || isHarmless) })
 }
 

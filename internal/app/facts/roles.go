@@ -176,7 +176,7 @@ func (l *Learner) roleAlone(pattern string) Role {
 // isIdle reports whether the keys guard no work. In a program that ends, it is usual that all
 // holders but the first find nothing to do, so a majority of idle holds proves nothing there.
 func (u *keyUsage) isIdle(workload trace.Workload) bool {
-	isMostlyIdle := u.idle*2 > u.holds && workload == trace.Endless
+	isMostlyIdle := u.idle*2 > u.holds && workload.Loops()
 	isUncontended := u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted
 	return u.idle == u.holds || isMostlyIdle || isUncontended
 }

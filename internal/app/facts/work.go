@@ -55,7 +55,7 @@ func (f *Facts) WorkOf(worker int) int {
 func (f *Facts) DidWork() bool {
 	for i := range f.Events {
 		e := &f.Events[i]
-		changesData := e.Kind == trace.HTTP || (e.IsRequest() && f.IsWork(i))
+		changesData := e.Kind.IsCall() || (e.IsRequest() && f.IsWork(i))
 		if changesData && !e.IsStartup() && e.Worker <= f.Workers {
 			return true
 		}

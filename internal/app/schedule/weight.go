@@ -47,7 +47,7 @@ func (r Run) weighWait(note int) weight {
 func (r Run) weighOutput(event int) weight {
 	e := &r.Events[event]
 	isCrashDump := r.Exit(e.Worker).Status != 0 && !e.Got(trace.ErrorMessage)
-	isErrorPage := r.Profile.Workload == trace.Service && e.Got(trace.Markup)
+	isErrorPage := r.Profile.Workload.Serves() && e.Got(trace.Markup)
 	isBanner := !r.HasAcquired(e.Worker, event)
 	switch {
 	case e.Got(trace.Duplicate):

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Kind is the kind of an event.
+// Kind is the kind of an event. The kind of a request to a server is the name of its protocol.
 type Kind string
 
 // The kinds of requests.
@@ -24,6 +24,46 @@ const (
 	Received Kind = "received" // an HTTP request that reaches a replica
 	Response Kind = "response" // the replica's response
 )
+
+// trait is a set of properties of a real server. The methods of [Kind] define them.
+type trait uint8
+
+const (
+	sql trait = 1 << iota
+	call
+	keepsSnapshot
+	snapshotAtAnyQuery
+	virtualClock
+)
+
+// traits is what the stages know about each real server. They ask for these traits, and not for a protocol's name.
+func (k Kind) traits() trait {
+	switch k {
+	case Postgres:
+		return sql | snapshotAtAnyQuery | virtualClock
+	case MySQL:
+		return sql | keepsSnapshot
+	case HTTP:
+		return call
+	}
+	return 0
+}
+
+// IsSQL reports whether the requests are SQL statements, whose objects are tables.
+func (k Kind) IsSQL() bool { return k.traits()&sql != 0 }
+
+// IsCall reports whether the requests are calls that do not show which data they use. Any of them may have an
+// effect, and all of them count as uses of the same data.
+func (k Kind) IsCall() bool { return k.traits()&call != 0 }
+
+// KeepsSnapshot reports whether, by default, all queries of a transaction read the same snapshot.
+func (k Kind) KeepsSnapshot() bool { return k.traits()&keepsSnapshot != 0 }
+
+// TakesSnapshotAtAnyQuery reports whether even a query that reads no table takes the snapshot of its transaction.
+func (k Kind) TakesSnapshotAtAnyQuery() bool { return k.traits()&snapshotAtAnyQuery != 0 }
+
+// HasVirtualClock reports whether holdfast can make the server's clock follow virtual time.
+func (k Kind) HasVirtualClock() bool { return k.traits()&virtualClock != 0 }
 
 // Caller is who caused an event.
 type Caller struct {
@@ -137,13 +177,11 @@ func (e *Event) End() time.Duration { return max(e.At, e.Answered) }
 
 // Works reports whether a request writes, or is an SQL statement that may write. An HTTP GET may
 // write too, but hardly ever does.
-func (e *Event) Works() bool { return e.Write || (e.MayWrite && e.isSQL()) }
-
-func (e *Event) isSQL() bool { return e.Kind == Postgres || e.Kind == MySQL }
+func (e *Event) Works() bool { return e.Write || (e.MayWrite && e.Kind.IsSQL()) }
 
 // Tables returns the objects of an SQL request, and nil for any other event.
 func (e *Event) Tables() []string {
-	if !e.isSQL() {
+	if !e.Kind.IsSQL() {
 		return nil
 	}
 	return e.Objects

@@ -2,7 +2,7 @@ package trace
 
 import "time"
 
-// Workload is the kind of program under test.
+// Workload is the kind of program under test. The stages ask for its traits, and do not compare it with a name.
 type Workload int
 
 // The workloads.
@@ -14,6 +14,23 @@ const (
 	// Service listens on a port, and works when a request command calls it.
 	Service
 )
+
+// workloads has the traits of each workload. The methods of the same names define them.
+var workloads = [...]struct{ ends, loops, serves bool }{
+	Job:     {ends: true},
+	Endless: {loops: true},
+	Service: {ends: true, serves: true},
+}
+
+// Ends reports whether a worker ends by itself, so that a worker which keeps running is stuck.
+func (w Workload) Ends() bool { return workloads[w].ends }
+
+// Loops reports whether a worker looks for work again and again. Equal requests then recur, many of them find
+// nothing to do or come from a framework, and the workers use up the work that the setup has provided.
+func (w Workload) Loops() bool { return workloads[w].loops }
+
+// Serves reports whether a worker is a request command together with a replica's work on that request.
+func (w Workload) Serves() bool { return workloads[w].serves }
 
 // Calibration is what the runner needs to know about a program from its runs without faults.
 type Calibration struct {

@@ -127,7 +127,7 @@ func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	m := r.meter
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.endless, m.sharesFiles = b.Profile.Workload == trace.Endless, len(b.Profile.Files) > 0
+	m.endless, m.sharesFiles = !b.Profile.Workload.Ends(), len(b.Profile.Files) > 0
 	for i, t := range traces {
 		if t == nil {
 			continue
