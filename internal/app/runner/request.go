@@ -43,8 +43,8 @@ func (c *Client) locate(location string) string {
 // show returns a phrase as a report has it.
 func (c *Client) show(p wire.Phrase) string { return c.normalize(p.Render(c.run.app.redact)) }
 
-// fileAccesses has the words for each kind of access to a file.
-var fileAccesses = map[trace.Verb]string{
+// FileAccesses has the words for each kind of access to a file.
+var FileAccesses = map[trace.Verb]string{
 	0:                                "open",
 	trace.Read:                       "read",
 	trace.Overwrite:                  "write",
@@ -61,7 +61,7 @@ var fileAccesses = map[trace.Verb]string{
 // [trace.Read], [trace.Overwrite], or 0 for a file that is opened for both. SQLite's reads, writes
 // and commits also have [trace.Embedded], and the operations on a directory have [trace.Directory].
 func (c *Client) File(verb trace.Verb, name, location string) {
-	r, prefix := c.run, fileAccesses[verb]+" "
+	r, prefix := c.run, FileAccesses[verb]+" "
 	c.mark(prefix + name)
 	if !c.isWorker() || c.Ended() {
 		c.noteUnordered()

@@ -137,6 +137,11 @@ func (r *run) endStartup() {
 	for key := range r.deadlines {
 		r.deadlines[key] -= took
 	}
+	r.forgetStartup()
+}
+
+// forgetStartup discards what the invariant and the plan must not see of a startup. The caller holds the mutex.
+func (r *run) forgetStartup() {
 	for _, c := range r.clients {
 		// Restart the count, because the number of background requests during the startup varies.
 		c.requests.Store(0)

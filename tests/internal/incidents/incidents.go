@@ -78,6 +78,12 @@ func readJSON(file string, value any) error {
 // Dir returns the directory in which the programs run, relative to the module's root.
 func (p Pair) Dir() string { return cmp.Or(p.dir, path.Join(Dir, p.Name)) }
 
+// In returns the pair with its programs in another directory, which is relative to the module's.
+func (p Pair) In(dir string) Pair {
+	p.dir = dir
+	return p
+}
+
 // Options returns the options for one of the pair's commands. It knows only the flags that pairs
 // use, so that a test does not have to link the command line.
 func (p Pair) Options(command []string) (options.Options, error) {
