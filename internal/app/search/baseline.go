@@ -10,44 +10,39 @@ import (
 // A baseline may be older than the rule that names a finding, and must keep accepting the finding.
 
 // formerKinds returns the kinds that earlier releases may have given to a finding.
-func (s *state) formerKinds(f *finding.Finding) []causes.ID {
+func (k *findings) formerKinds(f *finding.Finding) []causes.ID {
 	if f.Message() == "" { // earlier releases reported only broken invariants
 		return nil
 	}
-	return slices.Concat(f.Refuted, causes.Lookup(f.Kind()).FormerKinds, s.kindsOfUnrelatedKeys(f))
-}
-
-// kindsOfUnrelatedKeys returns the kind that earlier releases gave to a race in a program with expiring keys, which
-// they mistook for leases.
-func (s *state) kindsOfUnrelatedKeys(f *finding.Finding) []causes.ID {
-	if f.Kind() == causes.Race && s.learner.HasExpiringKeys() {
-		return []causes.ID{causes.WorkOutlastsLease}
+	kinds := slices.Concat(f.Refuted, causes.Lookup(f.Kind()).FormerKinds)
+	if f.Kind() == causes.Race && k.learner.HasExpiringKeys() { // earlier releases mistook such keys for leases
+		kinds = append(kinds, causes.WorkOutlastsLease)
 	}
-	return nil
+	return kinds
 }
 
 // isAcceptedByKind reports whether the baseline accepts a finding with an entry that names no cause. Such an entry
 // stands for all causes of its kind.
-func (s *state) isAcceptedByKind(f *finding.Finding) bool {
+func (k *findings) isAcceptedByKind(f *finding.Finding) bool {
 	entry := f.Entry()
-	entry.Kind, entry.Cause = string(s.acceptedKind(f)), ""
-	return entry.Kind != "" && s.Accepted(entry)
+	entry.Kind, entry.Cause = string(k.acceptedKind(f)), ""
+	return entry.Kind != "" && k.accepted(entry)
 }
 
 // acceptedKind returns the kind under which the baseline accepts a finding, or "". A former kind does not
 // count if another finding of this search has that kind.
-func (s *state) acceptedKind(f *finding.Finding) causes.ID {
-	if s.Accepted == nil {
+func (k *findings) acceptedKind(f *finding.Finding) causes.ID {
+	if k.accepted == nil {
 		return ""
 	}
 	entry := f.Entry()
-	if s.Accepted(entry) {
+	if k.accepted(entry) {
 		return f.Kind()
 	}
-	for _, kind := range s.formerKinds(f) {
+	for _, kind := range k.formerKinds(f) {
 		entry.Kind = string(kind)
-		isTaken := slices.ContainsFunc(s.findings, func(other *finding.Finding) bool { return other.Kind() == kind })
-		if s.Accepted(entry) && !isTaken {
+		isTaken := slices.ContainsFunc(k.list, func(other *finding.Finding) bool { return other.Kind() == kind })
+		if k.accepted(entry) && !isTaken {
 			return kind
 		}
 	}
@@ -55,9 +50,9 @@ func (s *state) acceptedKind(f *finding.Finding) causes.ID {
 }
 
 // adoptAcceptedKinds gives the findings the kinds that they have in the baseline.
-func (s *state) adoptAcceptedKinds() {
-	for _, f := range s.findings {
-		if kind := s.acceptedKind(f); kind != "" {
+func (k *findings) adoptAcceptedKinds() {
+	for _, f := range k.list {
+		if kind := k.acceptedKind(f); kind != "" {
 			f.SetKind(kind)
 		}
 	}

@@ -1,25 +1,45 @@
 package search
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
-	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-const (
-	// firstStop is how long one worker runs at first.
-	firstStop = 5 * time.Minute
-	// longestStop is how long a worker may run before it is taken for a program that never ends.
-	longestStop = 70 * time.Minute
-	// defaultFor is how long such a program then runs.
-	defaultFor = 2 * time.Minute
-)
+// program is the application under test: what the user has stated, and what the calibration has learned. Only the
+// calibration changes it.
+type program struct {
+	Search
+	profile *facts.Profile
+	learner *facts.Learner
+	planner *planner
+	calmRuns
+	points []point
+	// control is a calm plan in which the invariant holds, or nil.
+	control *plan.Plan
+	// unchecked is true if the user has stated no invariant, and wroteKeys if a worker has changed a key.
+	unchecked, wroteKeys bool
+	// sample describes what the workers print.
+	sample string
+}
+
+func newProgram(s Search) *program {
+	profile := facts.NewProfile(s.LockKeys, s.DataKeys)
+	profile.Fenced = s.Fenced
+	s.Workers = declareWorkload(s, profile)
+	return &program{
+		Search: s, profile: profile, learner: facts.NewLearner(profile),
+		planner: &planner{profile: profile, deployment: s.Deployment, workers: s.Workers, grace: s.Grace},
+	}
+}
+
+// examine returns the facts about a run's locks in Redis by the present profile.
+func (p *program) examine(o *outcome) *facts.Facts {
+	return facts.Examine(o.Trace, p.profile).InRedis()
+}
 
 // calmRuns are the runs without faults and without a forced order.
 type calmRuns struct {
@@ -37,265 +57,205 @@ func (c *calmRuns) judged() []*outcome { return slices.Concat([]*outcome{c.alone
 
 func (c *calmRuns) all() []*outcome { return slices.Concat(c.judged(), c.otherCommands) }
 
-// calibrate runs the application without faults. It fills in the profile, adds any finding, and
-// returns the requests at which faults are to be injected.
-func (s *state) calibrate() ([]point, error) {
-	c := &calmRuns{}
-	err := inSequence(
-		func() (err error) {
-			c.alone, err = s.runAlone(c)
-			return err
-		},
-		func() error { return s.calibrateShortcuts(c.alone) },
-		func() error { return s.runOtherCommands(c) },
-		func() error { return s.runTogether(c) },
-		func() error { return s.requireReset(c) },
-		func() error { return s.measureDemands(c) },
-		func() error { return s.requireWorkingProgram(c.judged()) },
-		func() error { return s.judgeCalmRuns(c.judged()) },
-		func() error { return s.weighRequests(c) },
-		func() error { return s.weighMatches(c.judged()) },
-		s.tryExtension,
-	)
-	if err != nil {
-		return nil, err
+// calibration makes the calm runs, fills in the program, and reports any failure that needs no fault.
+type calibration struct {
+	*program
+	executor  *executor
+	confirmer *confirmer
+	found     *findings
+	evidence  *evidence
+	// suspicious is true once a run has gone wrong. The budget does not cut short the few runs that show why.
+	suspicious bool
+}
+
+func (c *calibration) steps() (table []row) {
+	for _, step := range []phaseFunc{
+		c.runFirst, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.requireReset,
+		c.measureDemands, c.requireWorkingProgram, c.weighWork, c.weighRefusals, c.judgeCalmRuns, c.weighRequests,
+		c.weighMatches, c.tryExtension, c.findPoints,
+	} {
+		table = append(table, row{phase: step})
 	}
-	s.alone, s.planner.startup = c.alone, c.alone.Startup
-	s.planner.handlesSIGTERM = slices.ContainsFunc(c.judged(), func(o *outcome) bool { return o.HandlesSIGTERM })
-	for _, o := range c.all() {
-		s.second.learn(o.Trace)
-		usesDirectory := o.Any(func(e *trace.Event) bool { return e.Does(trace.Directory) })
-		s.planner.usesDirectories = s.planner.usesDirectories || usesDirectory
-	}
-	return s.planner.workload().faultPoints(c), nil
+	return table
+}
+
+// mayPass reports whether the calibration has neither found a bug nor ruled out a pass.
+func (c *calibration) mayPass() bool {
+	return len(c.found.list) == 0 && !c.evidence.whyUnproven().isSet()
 }
 
 // learn runs a job without faults and adds it to the profile.
-func (s *state) learn(j Job) (*outcome, error) {
-	if s.outOfTime() && !s.suspicious {
+func (c *calibration) learn(j Job) (*outcome, error) {
+	if c.executor.budget.isSpent() && !c.suspicious {
 		return nil, errStop
 	}
-	o, err := s.observe(j)
+	o, err := c.executor.observe(j)
 	if err != nil {
 		return nil, err
 	}
-	s.learner.Learn(o.Trace)
-	s.unchecked = o.Unchecked
-	s.wroteKeys = s.wroteKeys || o.Any(func(e *trace.Event) bool { return e.Kind == trace.Redis && e.Write })
+	c.learner.Learn(o.Trace)
+	c.unchecked = o.Unchecked
+	c.wroteKeys = c.wroteKeys || o.Any(func(e *trace.Event) bool { return e.Kind == trace.Redis && e.Write })
 	failsAlone := o.Workers == 1 && o.Exit(1).Status != 0
-	s.suspicious = s.suspicious || failsAlone || o.kind() != ""
-	if !o.IsBroken() && s.control == nil {
-		s.control = &o.plan
+	c.suspicious = c.suspicious || failsAlone || o.kind() != ""
+	if !o.IsBroken() && c.control == nil {
+		c.control = &o.plan
 	}
 	return o, nil
 }
 
-// runAlone runs one worker until its run is the same every time, and finds out whether it ends.
-func (s *state) runAlone(c *calmRuns) (*outcome, error) {
-	first := plan.Plan{Starts: startTogether(1), Stop: cmp.Or(s.For, firstStop)}
-	require := s.requireNoIdleServer
-	if s.profile.Workload == trace.Service {
-		first.Stop, require = max(s.For, firstStop), s.requireResponse
+// learnAlone learns from a job with one worker, and ends the search if the workload objects to its run.
+func (c *calibration) learnAlone(j Job) (o *outcome, r result, err error) {
+	if o, err = c.learn(j); err != nil {
+		return nil, r, err
 	}
-	o, err := s.learn(Job{Plan: first, Fresh: true})
-	if err != nil {
-		return nil, err
+	if r.unproven = c.planner.workload().objection(o); r.unproven.isSet() {
+		return nil, r, errStop
 	}
-	c.first = o
-	if err := require(o); err != nil {
-		return nil, err
+	return o, r, nil
+}
+
+// runFirst runs one worker, and finds out whether it ends.
+func (c *calibration) runFirst() (r result, err error) {
+	p := plan.Plan{Starts: startTogether(1), Stop: c.planner.workload().firstStop(c.For)}
+	if c.first, r, err = c.learnAlone(Job{Plan: p, Fresh: true}); err != nil {
+		return r, err
 	}
-	if o, err = s.detectEndless(o); err != nil {
-		return nil, err
+	c.alone = c.first
+	mayRunLonger := c.For == 0 && len(c.first.Events)*int(longestStop/firstStop) < trace.MaxEvents/2
+	if c.first.Exit(1).Stopped && mayRunLonger {
+		p.Stop = longestStop
+		if c.alone, err = c.learn(Job{Plan: p, Fresh: true}); err != nil {
+			return r, err
+		}
 	}
-	first.Stop = s.planner.stop
+	return c.planner.detectWorkload(c.alone, c.For), nil
+}
+
+// runAlone runs one worker until its run is the same every time.
+func (c *calibration) runAlone() (r result, err error) {
+	again := Job{Plan: plan.Plan{Starts: startTogether(1), Stop: c.planner.stop}, Fresh: true}
 	// Reads of the files that the worker has written are now recorded too.
-	if first.Stop != o.Stop || len(s.profile.Files) > 0 {
-		if o, err = s.learn(Job{Plan: first, Fresh: true}); err != nil {
-			return nil, err
+	if c.planner.stop != c.alone.Stop || len(c.profile.Files) > 0 {
+		if c.alone, err = c.learn(again); err != nil {
+			return r, err
 		}
 	}
 	// Only the first start fills a cache. If reads of the cache counted as requests, a plan would
 	// mean something else on a new machine.
-	if len(o.Files) < len(s.profile.Files) {
-		s.profile.Files = o.Files
-		if o, err = s.learn(Job{Plan: first, Fresh: true}); err != nil {
-			return nil, err
+	if len(c.alone.Files) < len(c.profile.Files) {
+		c.profile.Files = c.alone.Files
+		if c.alone, err = c.learn(again); err != nil {
+			return r, err
 		}
 	}
-	s.profile.Constants = o.Constants
-	s.profile.Pools = facts.Pools(o.Trace)
-	s.profile.Work = s.examine(o).WorkOf(1)
-	s.profile.Duration = o.LastActive(1)
-	if s.profile.Workload == trace.Service {
-		s.profile.Duration = facts.HandlingTime(o.Trace)
-		if s.For == 0 {
-			s.omit(PostponedWork)
-		}
+	c.profile.Constants = c.alone.Constants
+	c.profile.Pools = facts.Pools(c.alone.Trace)
+	c.profile.Work = c.examine(c.alone).WorkOf(1)
+	c.profile.Duration = c.planner.workload().activeTime(c.alone)
+	if c.planner.workload().worksOnRequest && c.For == 0 {
+		r.omit(PostponedWork)
 	}
-	return o, nil
+	return r, nil
 }
 
-// detectEndless finds out whether a worker that was still running at the end of its run ever ends.
-// It sets the time for which a worker runs, and returns the latest run.
-func (s *state) detectEndless(o *outcome) (_ *outcome, err error) {
-	mayRunLonger := s.For == 0 && len(o.Events)*int(longestStop/firstStop) < trace.MaxEvents/2
-	if o.Exit(1).Stopped && mayRunLonger {
-		longer := o.plan
-		longer.Stop = longestStop
-		if o, err = s.learn(Job{Plan: longer, Fresh: true}); err != nil {
-			return nil, err
-		}
-	}
-	s.planner.stop = o.Stop
-	if !o.Exit(1).Stopped {
-		return o, nil
-	}
-	if s.For > 0 {
-		s.profile.Workload = trace.Endless
-		return o, nil
-	}
-	// A program that only forgets to close its connections is not waiting for more work.
-	tested := format.Seconds(o.LastActive(1))
-	if o.LastActive(1) > o.Stop/2 {
-		s.profile.Workload = trace.Endless
-		s.planner.stop, tested = defaultFor, "2 minutes"
-	}
-	s.omit(EndlessProgram, tested)
-	return o, nil
-}
-
-// calibrateShortcuts lets the runner choose its [Shortcuts], using a plan in which some worker gets the
-// lock. For a quorum lock that is a staggered plan, because workers that start together may each get only a
-// minority of the servers.
-func (s *state) calibrateShortcuts(alone *outcome) error {
-	plans := s.planner.meetings(s.examine(alone))
-	chosen := plans[0]
-	if s.profile.HasQuorum() {
+// chooseShortcuts lets the runner try its [Shortcuts] on a plan in which some worker gets the lock. For a quorum
+// lock that is a staggered plan, because workers that start together may each get only a minority of the servers.
+func (c *calibration) chooseShortcuts() (result, error) {
+	plans := c.planner.meetings(c.examine(c.alone))
+	chosen, deadline := plans[0], c.Deadline
+	if c.profile.HasQuorum() {
 		chosen = plans[len(plans)-1]
 	}
-	deadline := s.Deadline
-	if s.suspicious {
+	if c.suspicious {
 		deadline = time.Time{}
 	}
-	return s.noteAbandoned(s.shortcuts.Calibrate(s.ctx, s.profile, chosen, deadline))
+	return result{}, c.executor.calibrateShortcuts(chosen, deadline)
 }
 
-func (s *state) runTogether(c *calmRuns) error {
-	for _, p := range s.planner.workload().calmPlans(s.examine(c.alone)) {
-		o, err := s.learn(Job{Plan: p})
+// runOtherCommands runs each request command but the first alone.
+func (c *calibration) runOtherCommands() (result, error) {
+	for command := 1; command < c.profile.Commands; command++ {
+		p := c.alone.plan
+		p.Commands = []int{command}
+		o, r, err := c.learnAlone(Job{Plan: p})
 		if err != nil {
-			return err
+			return r, err
+		}
+		c.profile.Duration = max(c.profile.Duration, c.planner.workload().activeTime(o))
+		c.otherCommands = append(c.otherCommands, o)
+	}
+	return result{}, nil
+}
+
+func (c *calibration) runTogether() (result, error) {
+	for _, p := range c.planner.workload().calmPlans(c.examine(c.alone)) {
+		o, err := c.learn(Job{Plan: p})
+		if err != nil {
+			return result{}, err
 		}
 		c.together = append(c.together, o)
 	}
-	return nil
+	return result{}, nil
 }
 
-func holds(o *outcome) bool { return !o.IsBroken() }
-
 // requireReset ends the search if only its first run has found work to do, as when a real server remembers that run.
-func (s *state) requireReset(c *calmRuns) error {
-	works := func(o *outcome) bool { return len(o.Matches) > 0 || s.examine(o).TakesLock() }
-	hadMoreTime := !s.planner.ends() && c.first.Stop > c.alone.Stop
+func (c *calibration) requireReset() (result, error) {
+	works := func(o *outcome) bool { return len(o.Matches) > 0 || c.examine(o).TakesLock() }
+	hadMoreTime := c.first.Stop > c.alone.Stop
 	if hadMoreTime || !works(c.first) || slices.ContainsFunc(c.together, works) {
-		return nil
+		return result{}, nil
 	}
-	s.unproven = because(WorkUsedUp)
-	return errStop
+	return result{unproven: because(WorkUsedUp)}, errStop
 }
 
 // measureDemands finds out how many workers must do their work for the invariant to hold.
-func (s *state) measureDemands(c *calmRuns) error {
+func (c *calibration) measureDemands() (result, error) {
 	checkFailsAlone := c.alone.IsBroken() && !c.alone.PrintedTwice()
 	if checkFailsAlone && slices.ContainsFunc(c.together, holds) {
-		s.profile.Needed = s.Workers
-		return nil
+		c.profile.Needed = c.Workers
+		return result{}, nil
 	}
-	none, err := s.learn(Job{})
+	none, err := c.learn(Job{})
 	if err == nil && none.IsBroken() {
-		s.profile.Needed, s.profile.Undone = 1, none.Message
+		c.profile.Needed, c.profile.Undone = 1, none.Message
 	}
-	return err
+	return result{}, err
 }
 
-// judgeCalmRuns judges the runs without faults by the complete profile.
-func (s *state) judgeCalmRuns(runs []*outcome) error {
-	s.weighEvidence(runs)
-	s.weighRefusals(runs)
-	for _, o := range runs {
-		onlyReplays := s.Only != nil && !s.unproven.isSet()
-		if o.Workers < s.profile.Needed || onlyReplays || s.isOver() {
+// judgeCalmRuns judges the calm runs by the complete profile.
+func (c *calibration) judgeCalmRuns() (result, error) {
+	onlyReplays := c.Only != nil && !c.evidence.whyUnproven().isSet()
+	for _, o := range c.judged() {
+		if o.Workers < c.profile.Needed || onlyReplays || c.found.isOver() {
 			continue
 		}
-		if err := s.consider(s.judge(o.plan, o.Trace)); err != nil {
-			return err
+		if err := c.confirmer.consider(c.executor.judge(o.plan, o.Trace)); err != nil {
+			return result{}, err
 		}
 	}
-	return nil
+	return result{}, nil
 }
 
-// requireWorkingProgram ends the search if the program or the check does not work at all.
-func (s *state) requireWorkingProgram(runs []*outcome) error {
-	alone := runs[0]
-	alwaysFails := !slices.ContainsFunc(runs, func(o *outcome) bool {
-		return slices.ContainsFunc(o.Exits, func(e trace.Exit) bool { return e.Status == 0 })
-	})
-	neverPasses := s.checkNeverPasses(runs)
-	breaksOtherwise := slices.ContainsFunc(runs, func(o *outcome) bool {
-		return o.IsBroken() && o.Message != s.profile.Undone
-	})
-	doesDamage := breaksOtherwise && !neverPasses && alone.Any((*trace.Event).IsRequest)
-	hasNothingToJudge := len(s.profile.Locks) == 0 || alone.IsBroken()
-	failure := s.withDirections(s.failureOf(alone, 1))
-	switch {
-	case alwaysFails && !doesDamage && hasNothingToJudge:
-		s.setProblem(s.judge(plan.Plan{}, trace.Failure(failure.text)), failure)
-		return errStop
-	case alwaysFails:
-		s.unproven = failure // the runs may still show a bug
-	case neverPasses:
-		s.unproven = because(CheckNeverPasses, s.Deployment.WithDirections(format.OneLine(alone.Broken)))
-		for _, o := range runs {
-			if o.PrintedTwice() { // --once needs no check
-				return cmp.Or(s.consider(s.judge(o.plan, o.Trace)), errStop)
-			}
-		}
-		return errStop
+// tryExtension finds out whether runs with a fixed stop may be extended, to give the program time to recover from a
+// fault. They may not if the longer run fails the check, as when the check counts how often a scheduled job ran.
+func (c *calibration) tryExtension() (result, error) {
+	if !c.planner.workload().hasFixedStop || len(c.found.list) > 0 {
+		return result{}, nil
 	}
-	return nil
+	longer := plan.Plan{Starts: startTogether(c.Workers), Stop: c.planner.stop + c.planner.recoveryTime()}
+	o, err := c.learn(Job{Plan: longer})
+	c.planner.extends = err == nil && holds(o) && c.profile.Needed > 0
+	return result{}, err
 }
 
-// checkNeverPasses reports whether the check fails whatever the workers do, and the run of one
-// worker shows no reason for that. A check with a typo behaves in the same way.
-func (s *state) checkNeverPasses(runs []*outcome) bool {
-	failsWithoutWorkers := s.profile.Undone != trace.Message{}
-	if !failsWithoutWorkers || runs[0].PrintedTwice() || slices.ContainsFunc(runs, holds) {
-		return false
-	}
-	alone := facts.Examine(runs[0].Trace, s.profile)
-	return causes.Diagnose(alone).Kind == causes.Race && !takesLockForData(alone.InRedis())
-}
-
-// takesLockForData reports whether the program seems to mistake its lock's key for data: a holder calls
-// EXISTS on its own lock, which cannot verify ownership, and nothing that the check reads is changed.
-func takesLockForData(f *facts.Facts) bool {
-	holds := slices.Concat(f.Holds, f.OtherHolds())
-	return !f.ChangesChecked() && slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
-		isOwnLock := func(h *facts.Hold) bool { return h.Key == a.Key && f.IsDuring(h, a.Event) }
-		return a.Verb.Has(trace.Exists) && a.ByWorker() && slices.ContainsFunc(holds, isOwnLock)
+// findPoints completes the planner, and chooses the requests at which faults are injected.
+func (c *calibration) findPoints() (result, error) {
+	c.planner.startup = c.alone.Startup
+	c.planner.handlesSIGTERM = slices.ContainsFunc(c.judged(), func(o *outcome) bool { return o.HandlesSIGTERM })
+	c.planner.usesDirectories = slices.ContainsFunc(c.all(), func(o *outcome) bool {
+		return o.Any(func(e *trace.Event) bool { return e.Does(trace.Directory) })
 	})
-}
-
-// tryExtension finds out whether the runs of an endless program may be extended, to give it time to recover
-// from a fault. They may not if the longer run fails the check, as when the check counts how often a
-// scheduled job ran.
-func (s *state) tryExtension() error {
-	if s.planner.ends() || len(s.findings) > 0 {
-		return nil
-	}
-	longer := plan.Plan{Starts: startTogether(s.Workers), Stop: s.planner.stop + s.planner.recoveryTime()}
-	o, err := s.learn(Job{Plan: longer})
-	s.planner.extends = err == nil && holds(o) && s.profile.Needed > 0
-	return err
+	c.points = c.planner.workload().faultPoints(&c.calmRuns)
+	return result{}, nil
 }

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -12,32 +11,28 @@ import (
 )
 
 // weighMatches finds out whether --once would see work that is done twice. It would not if the
-// matches include something that differs each time. The first run has one worker.
-func (s *state) weighMatches(runs []*outcome) error {
-	if len(s.findings) > 0 || s.unproven.isSet() {
-		return nil
+// matches include something that differs each time.
+func (c *calibration) weighMatches() (result, error) {
+	if !c.mayPass() {
+		return result{}, nil
 	}
-	alone := runs[0]
-	again, err := s.repeatWork(alone)
+	again, err := c.repeatWork(c.alone)
 	if err != nil {
-		return err
+		return result{}, err
 	}
-	if again != nil && !shareAMatch(alone.Matches, again.Matches) {
-		pair := quotePair(alone.Matches[0], again.Matches[0])
-		if exchangeTheSame(s.examine(alone), s.examine(again)) {
-			s.doubt = cmp.Or(s.doubt, because(BlindOnce, pair))
-		} else {
-			s.omit(Lookalikes, pair)
+	if again != nil && !shareAMatch(c.alone.Matches, again.Matches) {
+		pair := quotePair(c.alone.Matches[0], again.Matches[0])
+		if exchangeTheSame(c.examine(c.alone), c.examine(again)) {
+			return result{doubt: because(BlindOnce, pair)}, nil
 		}
-		return nil
+		return untested(Lookalikes, pair), nil
 	}
-	for _, o := range runs {
+	for _, o := range c.judged() {
 		if pair := lookalikes(o.Matches); pair != "" {
-			s.omit(Lookalikes, pair)
-			break
+			return untested(Lookalikes, pair), nil
 		}
 	}
-	return nil
+	return result{}, nil
 }
 
 func quotePair(a, b trace.Match) string {
@@ -47,14 +42,14 @@ func quotePair(a, b trace.Match) string {
 
 // repeatWork runs one worker again on the same data, a moment later and with other random numbers.
 // It returns nil if the matches give no reason for that, or if the run cannot be compared.
-func (s *state) repeatWork(alone *outcome) (*outcome, error) {
+func (c *calibration) repeatWork(alone *outcome) (*outcome, error) {
 	// nudge is enough to change a precise timestamp, but rarely the second or a scheduler's period.
 	const nudge = 3 * time.Millisecond
 	if len(alone.Matches) == 0 || !alone.Matches[0].Invented {
 		return nil, nil
 	}
 	later := plan.Plan{Starts: []time.Duration{nudge}, Stop: alone.Stop + nudge}
-	again, err := s.execute(Job{Plan: later, Fresh: true, Reseeded: true})
+	again, err := c.executor.execute(Job{Plan: later, Fresh: true, Reseeded: true})
 	if err != nil || len(again.Matches) == 0 {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
@@ -15,36 +16,40 @@ import (
 
 // orderRuns runs plans with an order, up to a limit.
 type orderRuns struct {
-	*state
+	*program
+	lab    lab
+	budget *budget
+	found  *findings
+	// limit is 0 if the search leaves the orders out.
 	used, limit int
-	// found is true once an order has shown a finding that counts. Most other orders would repeat it.
-	found bool
-	err   error
+	// hasFinding is true once an order has shown a finding that counts. Most other orders would repeat it.
+	hasFinding bool
+	err        error
+}
+
+func newOrderRuns(p *program, l lab, b *budget, found *findings) *orderRuns {
+	r := &orderRuns{program: p, lab: l, budget: b, found: found}
+	if p.Workers > 1 {
+		r.limit = max(cmp.Or(p.Orders, options.DefaultOrders), 0)
+	}
+	return r
 }
 
 // run returns nil if the search of orders is over.
-func (r *orderRuns) run(p plan.Plan, order orders.Order) *outcome {
-	if r.err != nil || r.found || r.used >= r.limit || len(order) > orders.MaxLength {
+func (r *orderRuns) run(p plan.Plan, order orders.Order) (o *outcome) {
+	if r.err != nil || r.hasFinding || r.used >= r.limit || len(order) > orders.MaxLength {
 		return nil
 	}
-	if r.outOfTime() {
+	if r.budget.isSpent() {
 		r.err = errStop
 		return nil
 	}
-	r.announce(r.limit - r.used)
+	r.budget.announce(r.limit - r.used)
 	r.used++
 	p.Order = order
-	o, err := r.observe(Job{Plan: p})
-	if err == nil {
-		f := o.finding()
-		r.found = f != nil && r.counts(f)
-		err = r.consider(o)
-	}
-	if err == nil && r.isOver() {
-		err = errStop
-	}
-	r.err = err
-	if err != nil || r.found {
+	o, r.err = r.lab.try(p)
+	r.hasFinding = o != nil && o.kind() != "" && r.found.counts(o.finding())
+	if r.err != nil || r.hasFinding {
 		return nil
 	}
 	return o
@@ -66,31 +71,24 @@ func (n *planner) orderedPlan(starts []time.Duration) plan.Plan {
 	return n.withStop(plan.Plan{Starts: starts, Ordered: true, Directories: n.usesDirectories})
 }
 
-// orderLimit is 0 if this search leaves the orders out.
-func (s *state) orderLimit() int {
-	if s.Workers == 1 {
-		return 0
-	}
-	return max(cmp.Or(s.Orders, options.DefaultOrders), 0)
-}
+// calmOrders is the phase that runs the orders of requests without a fault.
+type calmOrders struct{ *orderRuns }
 
-// searchOrders runs the orders of requests without a fault.
-func (s *state) searchOrders() error {
-	limit := s.orderLimit()
-	switch {
-	case s.Orders < 0:
-		s.omit(OrdersOff)
-		return nil
-	case limit == 0, s.Shard > 1: // each predicted order follows from the runs before it, so shards cannot divide them
-		return nil
-	case s.hasRace():
-		s.coverage.Orders = &judge.Orders{Gap: "a race is known"}
-		return nil
-	}
-	reversals := limit / 4
-	r := &orderRuns{state: s, limit: limit - reversals}
-	together := s.planner.orderedPlan(startTogether(s.Workers))
+func (r calmOrders) next() (result, error) {
 	coverage := &judge.Orders{}
+	searched := result{covered: judge.Coverage{Orders: coverage}}
+	switch {
+	case r.Orders < 0:
+		return untested(OrdersOff), nil
+	case r.limit == 0, r.Shard > 1: // each predicted order follows from earlier runs, so shards cannot divide them
+		return result{}, nil
+	case slices.ContainsFunc(r.found.list, isRace):
+		coverage.Gap = "a race is known"
+		return searched, nil
+	}
+	reversals := r.limit / 4
+	r.limit -= reversals
+	together := r.planner.orderedPlan(startTogether(r.Workers))
 	if first := r.run(together, nil); first != nil {
 		predicted := orders.Predict(first.Record, func(order orders.Order) *orders.Record {
 			if o := r.run(together, order); o != nil {
@@ -102,27 +100,36 @@ func (s *state) searchOrders() error {
 		if predicted.Orders == 0 {
 			r.limit = r.used + reversals
 			root := orders.Run{Turns: turnsOf(first.facts.InRedis())}
-			coverage.Conflicts = r.reverse([]orders.Run{root}, []plan.Plan{together}, s.profile.Lease()/2)
+			coverage.Conflicts = r.reverse([]orders.Run{root}, []plan.Plan{together}, r.profile.Lease()/2)
 		}
 	}
-	if r.found {
+	if r.hasFinding {
 		coverage.Gap = "one shows a known finding"
 	}
 	coverage.Runs = r.used
-	s.coverage.Orders = coverage
-	return r.err
+	return searched, r.err
 }
 
-// searchExpiries holds a worker at each request of its critical section until a second worker has
+// expiryOrders is the phase that holds a worker at each request of its critical section until a second worker has
 // the lock, and then tries the orders of the two.
-func (s *state) searchExpiries() error {
-	if !s.Fenced || s.orderLimit() == 0 || len(s.profile.Locks) == 0 || s.has(causes.PausedHolder) {
-		return nil
+type expiryOrders struct {
+	*orderRuns
+	takeovers []plan.Plan
+}
+
+// next plans the takeovers at its first call, and runs their orders at its second.
+func (r *expiryOrders) next() (searched result, _ error) {
+	if r.limit == 0 || r.found.has(causes.PausedHolder) {
+		return searched, nil
 	}
-	r := &orderRuns{state: s, limit: s.orderLimit()}
+	if r.takeovers == nil {
+		r.takeovers, searched = r.expiryPlans()
+		searched.hasMore = len(r.takeovers) > 0
+		return searched, nil
+	}
 	var roots []orders.Run
 	var plans []plan.Plan
-	for _, p := range s.shard(s.expiryPlans()) {
+	for _, p := range r.shard(r.takeovers) {
 		if o := r.run(p, p.Order); o != nil {
 			roots = append(roots, orders.Run{
 				Root: len(plans), Order: p.Order, Turns: turnsOf(o.facts.InRedis()),
@@ -131,17 +138,17 @@ func (s *state) searchExpiries() error {
 			plans = append(plans, p)
 		}
 	}
-	complete := r.reverse(roots, plans, s.profile.Lease()) && r.used < r.limit
-	s.coverage.Expiries = r.used
-	if !complete && !r.found && r.err == nil {
-		s.omit(MoreExpiryOrders, text.Count(r.limit, "run"))
+	complete := r.reverse(roots, plans, r.profile.Lease()) && r.used < r.limit
+	searched.covered.Expiries = r.used
+	if !complete && !r.hasFinding && r.err == nil {
+		searched.omit(MoreExpiryOrders, text.Count(r.limit, "run"))
 	}
-	return r.err
+	return searched, r.err
 }
 
-// expiryPlans returns the plans in which a second worker takes over from the first.
-func (s *state) expiryPlans() (plans []plan.Plan) {
-	run := point{Facts: s.examine(s.alone), plan: s.alone.plan}
+// expiryPlans returns the plans in which a second worker takes over from the first, and what they leave out.
+func (r *expiryOrders) expiryPlans() (plans []plan.Plan, left result) {
+	run := point{Facts: r.examine(r.alone), plan: r.alone.plan}
 	seen := map[class]bool{}
 	turn := -1
 	turnsToLock := 0
@@ -161,13 +168,13 @@ func (s *state) expiryPlans() (plans []plan.Plan) {
 		}
 		seen[p.class()] = true
 		arrival := p.request().At + time.Duration(turn)*trace.ReplyTime + afterLease(p.lease())
-		takeover := s.planner.orderedPlan(plan.Staggered(s.planner.takeoverWorkers(), arrival, s.profile.Duration))
+		takeover := r.planner.orderedPlan(plan.Staggered(r.planner.takeoverWorkers(), arrival, r.profile.Duration))
 		takeover.Order = orders.Order{}.Then(1, turn).Then(2, turnsToLock)
 		if arrival < takeover.Stop/2 && takeover.Stop <= plan.MaxTime {
 			plans = append(plans, takeover)
 		} else {
-			s.omit(NoExpiryOrders)
+			left.omit(NoExpiryOrders)
 		}
 	}
-	return plans
+	return plans, left
 }

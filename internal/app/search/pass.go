@@ -6,108 +6,103 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
-	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
-	"github.com/holdfast-io/holdfast/internal/text"
 )
 
-// whyUnknown returns why the search has no verdict, if it has none.
-func (s *state) whyUnknown() reason {
-	// A failing search needs no evidence for a pass. A finding that the baseline accepts still leaves a pass to be
-	// justified, unless it occurred without a fault and so ended the search.
-	hasEndedSearch := func(f *finding.Finding) bool { return s.counts(f) && f.Plan.IsCalm() }
+// The calm runs show whether a pass would mean anything: the program must do its work, and the invariant must look
+// at that work.
+
+// requireWorkingProgram ends the search if the program or the check does not work at all.
+func (c *calibration) requireWorkingProgram() (r result, err error) {
+	alone, runs := c.alone, c.judged()
+	alwaysFails := !slices.ContainsFunc(runs, func(o *outcome) bool {
+		return slices.ContainsFunc(o.Exits, func(e trace.Exit) bool { return e.Status == 0 })
+	})
+	neverPasses := c.checkNeverPasses()
+	breaksOtherwise := slices.ContainsFunc(runs, func(o *outcome) bool {
+		return o.IsBroken() && o.Message != c.profile.Undone
+	})
+	doesDamage := breaksOtherwise && !neverPasses && alone.Any((*trace.Event).IsRequest)
+	hasNothingToJudge := len(c.profile.Locks) == 0 || alone.IsBroken()
+	failure := c.planner.withDirections(c.planner.workload().failureOf(alone, 1))
 	switch {
-	case s.problem != nil:
-		return s.problemReason
-	case s.abandoned && s.ctx.Err() != nil:
-		return because(Interrupted)
-	case s.abandoned:
-		return because(BudgetSpent, text.Count(s.runs, "run"))
-	case s.hasFailed(), slices.ContainsFunc(s.findings, hasEndedSearch):
-		return reason{}
+	case alwaysFails && !doesDamage && hasNothingToJudge:
+		c.executor.setProblem(c.executor.judge(plan.Plan{}, trace.Failure(failure.text)), failure)
+		return r, errStop
+	case alwaysFails:
+		r.unproven = failure // the runs may still show a bug
+	case neverPasses:
+		r.unproven = because(CheckNeverPasses, c.Deployment.WithDirections(format.OneLine(alone.Broken)))
+		if i := slices.IndexFunc(runs, (*outcome).PrintedTwice); i >= 0 { // --once needs no check
+			err = c.confirmer.consider(c.executor.judge(runs[i].plan, runs[i].Trace))
+		}
+		return r, cmp.Or(err, errStop)
 	}
-	return s.missingEvidence()
+	return r, nil
 }
 
-// missingEvidence returns why a search without findings has shown nothing, if that is so.
-func (s *state) missingEvidence() reason {
-	planned := s.coverage.Struck() + s.coverage.Missed
-	mayBeEmptyShard := s.Shards > 1 && s.coverage.Requests > 0
-	mayExtendElsewhere := s.Shards > 1 && !s.takeovers.refused
-	switch {
-	case s.unproven.isSet():
-		return s.unproven
-	case len(s.LockKeys) > 0 && len(s.profile.Locks) == 0:
-		return because(LockKeyUnmatched)
-	case s.figures[finding.FigureTaken] == 0 && (s.unchecked || s.figures[finding.FigureContended] == 0):
-		return s.whyNoLock()
-	case s.doubt.isSet():
-		return s.doubt
-	case s.figures[finding.FigureMatched] == 0:
-		return because(OnceUnmatched, s.sample)
-	case s.figures[finding.FigureChanged] == 0 && !s.unchecked:
-		return because(DataUnchanged, s.sample)
-	case s.figures[finding.FigureContended] == 0:
-		return because(NoContention)
-	case s.Only == nil && planned == 0 && !mayBeEmptyShard:
-		return because(NoFaults)
-	case s.Only == nil && s.takeovers.cutShort > 0 && s.takeovers.possible == 0 && !mayExtendElsewhere:
-		return because(NoTakeover, format.Seconds(s.profile.Lease()))
-	case s.coverage.Missed > s.coverage.Struck():
-		return because(FaultsMissed, s.coverage.Missed, planned)
+// checkNeverPasses reports whether the check fails whatever the workers do, and the run of one
+// worker shows no reason for that. A check with a typo behaves in the same way.
+func (c *calibration) checkNeverPasses() bool {
+	failsWithoutWorkers := c.profile.Undone != trace.Message{}
+	if !failsWithoutWorkers || c.alone.PrintedTwice() || slices.ContainsFunc(c.judged(), holds) {
+		return false
 	}
-	return reason{}
+	alone := facts.Examine(c.alone.Trace, c.profile)
+	return causes.Diagnose(alone).Kind == causes.Race && !takesLockForData(alone.InRedis())
 }
 
-func (s *state) whyNoLock() reason {
-	switch {
-	case s.wroteKeys:
-		return because(UnrecognizedLock)
-	case s.profile.Workload == trace.Service:
-		return cmp.Or(s.doubt, s.withDirections(because(NoLockInHandler, s.sample)))
-	}
-	return s.withDirections(because(NoLock))
+// takesLockForData reports whether the program seems to mistake its lock's key for data: a holder calls
+// EXISTS on its own lock, which cannot verify ownership, and nothing that the check reads is changed.
+func takesLockForData(f *facts.Facts) bool {
+	holds := slices.Concat(f.Holds, f.OtherHolds())
+	return !f.ChangesChecked() && slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
+		isOwnLock := func(h *facts.Hold) bool { return h.Key == a.Key && f.IsDuring(h, a.Event) }
+		return a.Verb.Has(trace.Exists) && a.ByWorker() && slices.ContainsFunc(holds, isOwnLock)
+	})
 }
 
 // withDirections adds to a reason how the program finds the servers of the deployment.
-func (s *state) withDirections(r reason) reason {
-	r.text = s.Deployment.WithDirections(r.text)
+func (n *planner) withDirections(r reason) reason {
+	r.text = n.deployment.WithDirections(r.text)
 	return r
 }
 
-// weighEvidence finds out from the runs without faults whether a holder does its work, and whether
-// the invariant looks at that work. The first run has one worker.
-func (s *state) weighEvidence(runs []*outcome) {
-	alone := runs[0]
-	worked := slices.ContainsFunc(runs, func(o *outcome) bool { return s.examine(o).DidWork() })
+// weighWork finds out whether a holder does its work, and whether the invariant looks at that work.
+func (c *calibration) weighWork() (r result, _ error) {
+	alone, runs := c.alone, c.judged()
+	worked := slices.ContainsFunc(runs, func(o *outcome) bool { return c.examine(o).DidWork() })
 	isBlind := !slices.ContainsFunc(runs, func(o *outcome) bool { return !o.Blind })
-	hasKnownLock := s.profile.HasLikelyLock() || len(s.LockKeys) > 0 || s.learner.UsesDatabaseLock()
-	switch failure := cmp.Or(s.requestsFail(runs), s.holdersFail(runs)); {
+	hasKnownLock := c.profile.HasLikelyLock() || len(c.LockKeys) > 0 || c.learner.UsesDatabaseLock()
+	switch failure := cmp.Or(c.requestsFail(), c.holdersFail()); {
 	case failure.isSet() && !worked:
-		s.unproven = cmp.Or(s.unproven, failure)
+		r.unproven = failure
 	case failure.isSet(): // faults may still damage the work that is done
-		s.doubt = failure
+		r.doubt = failure
 	case isBlind:
-		s.doubt = because(BlindCheck)
-	case alone.Unchecked && s.Workers > 1 && !hasKnownLock:
-		s.doubt = because(IgnoredLock)
+		r.doubt = because(BlindCheck)
+	case alone.Unchecked && c.Workers > 1 && !hasKnownLock:
+		r.doubt = because(IgnoredLock)
 	case alone.Unchecked:
-		s.omit(NoInvariant)
+		r.omit(NoInvariant)
 	}
-	if slices.ContainsFunc(runs, s.mayHaveLeaseRow) {
-		s.omit(LeaseRowExpiry)
+	if slices.ContainsFunc(runs, c.mayHaveLeaseRow) {
+		r.omit(LeaseRowExpiry)
 	}
-	s.sample = sampleOutput(runs)
-	if s.examine(alone).MayBeBuffered() {
-		s.omit(BufferedOutput)
+	c.sample = sampleOutput(runs)
+	if c.examine(alone).MayBeBuffered() {
+		r.omit(BufferedOutput)
 	}
+	return r, nil
 }
 
 // mayHaveLeaseRow also counts a run that compares times with the database's clock, as such a lease does.
-func (s *state) mayHaveLeaseRow(o *outcome) bool {
-	return o.VirtualDatabaseClock || len(facts.Examine(o.Trace, s.profile).HoldsIn(facts.LeaseRow)) > 0
+func (c *calibration) mayHaveLeaseRow(o *outcome) bool {
+	return o.VirtualDatabaseClock || len(facts.Examine(o.Trace, c.profile).HoldsIn(facts.LeaseRow)) > 0
 }
 
 // sampleOutput describes what the workers print, by the last lines of the first run that has any.
@@ -129,17 +124,17 @@ func sampleOutput(runs []*outcome) string {
 
 // holdersFail returns the program's error if one worker alone fails, or if no holder of a lock
 // ever gets through its work.
-func (s *state) holdersFail(runs []*outcome) (failure reason) {
-	if alone := runs[0]; alone.Exit(1).Status != 0 {
-		return s.failureOf(alone, 1)
+func (c *calibration) holdersFail() (failure reason) {
+	if c.alone.Exit(1).Status != 0 {
+		return c.planner.workload().failureOf(c.alone, 1)
 	}
-	for _, o := range runs {
-		f := s.examine(o)
+	for _, o := range c.judged() {
+		f := c.examine(o)
 		for _, h := range f.Holds {
 			if o.Exit(h.Worker).Status == 0 && !printsException(f, h) {
 				return reason{}
 			}
-			failure = cmp.Or(failure, s.failureOf(o, h.Worker))
+			failure = cmp.Or(failure, c.planner.workload().failureOf(o, h.Worker))
 		}
 	}
 	return failure
@@ -155,14 +150,6 @@ func printsException(f *facts.Facts, h *facts.Hold) bool {
 		}
 	}
 	return false
-}
-
-// failureOf describes how a worker fails in a run without faults.
-func (s *state) failureOf(o *outcome, worker int) reason {
-	if s.profile.Workload == trace.Service {
-		return because(RequestFails, describeResponses(o.Trace, worker), describeExit(o.Trace, worker))
-	}
-	return because(ProgramFails, describeExit(o.Trace, worker))
 }
 
 // describeExit returns the end of a sentence about a failing worker: its exit status and its last output.

@@ -72,7 +72,7 @@ func (n *planner) withDelay(r round, p point, delay time.Duration) plan.Plan {
 func (n *planner) sharedPlans(points []point) (plans []plan.Plan) {
 	// maxDelay is below the usual timeouts of clients.
 	const maxDelay = 500 * time.Millisecond
-	if n.profile.Workload != trace.Service || n.workers == 1 {
+	if !n.workload().hasReplicas || n.workers == 1 {
 		return nil
 	}
 	for _, p := range points {

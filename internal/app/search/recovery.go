@@ -13,174 +13,132 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// Most runs with a fault have a later worker that gets as far as usual, which shows that the program recovers. Only
-// the other faults cost a further run, in which fresh workers come when all leases have ended.
+// recovery is the phase that finds out whether fresh workers get through after a fault. Most runs with a fault have
+// a later worker that gets as far as usual, which shows that. Only the other faults cost a further run, in which
+// probes come when all leases have ended.
+type recovery struct {
+	*program
+	lab   lab
+	found *findings
+	// checked counts the setbacks that need no further look.
+	setbacks []setback
+	checked  int
+}
 
 // setback is a fault that has ended or disconnected a worker.
 type setback struct {
 	// plan has the fault and the probes.
-	plan      plan.Plan
-	isChecked bool
+	plan plan.Plan
 	// sequels are what the other workers of any run have done after this fault.
 	sequels []facts.Progress
 }
 
-// noteSetback adds a run's fault to the setbacks, if it may have left something behind.
-func (s *state) noteSetback(o *outcome) {
+// observe adds a run's fault to the setbacks, if it may have left something behind.
+func (r *recovery) observe(o *outcome) {
 	fault := o.plan.Last()
 	mayLeaveState := (fault.Kind.HitsWorker() && !fault.Kind.Delays()) || fault.Kind == plan.Restart
-	// The requests of a worker that has met rivals have other numbers when it runs alone.
-	ranAlone := fault.Worker == 1 && (fault.Request == 1 || !slices.Contains(o.plan.Starts[1:], 0))
-	hasOneFault := len(o.plan.Faults) == 1 && !o.Missed
-	if !hasOneFault || !mayLeaveState || (s.planner.ends() && !ranAlone) {
+	if len(o.plan.Faults) != 1 || o.Missed || !mayLeaveState {
 		return
 	}
-	probed := s.probePlan(o.plan)
-	i := slices.IndexFunc(s.setbacks, func(b setback) bool { return b.plan.String() == probed.String() })
+	sequels, canProbe := r.planner.workload().sequels(o, o.Events[o.LastFault().Event].At)
+	if !canProbe {
+		return
+	}
+	probed := r.probePlan(o.plan)
+	i := slices.IndexFunc(r.setbacks, func(b setback) bool { return b.plan.String() == probed.String() })
 	if i < 0 {
-		i, s.setbacks = len(s.setbacks), append(s.setbacks, setback{plan: probed})
+		i, r.setbacks = len(r.setbacks), append(r.setbacks, setback{plan: probed})
 	}
-	b, struck := &s.setbacks[i], o.Events[o.LastFault().Event].At
-	if !s.planner.ends() {
-		b.sequels = append(b.sequels, facts.JointProgress(o.Trace, struck))
-		return
-	}
-	for worker := 2; worker <= o.Workers; worker++ {
-		if s.Commands <= 1 || s.commandOf(o, worker) == s.commandOf(o, 1) {
-			b.sequels = append(b.sequels, facts.ProgressOf(o.Trace, worker, struck))
-		}
-	}
+	r.setbacks[i].sequels = append(r.setbacks[i].sequels, sequels...)
 }
 
-// probePlan returns the plan with the fault of another plan, and with probes. It keeps only the first worker, unless
-// the program never ends. Its times do not depend on the fault, so that one run without a fault sets the goal for all.
-func (s *state) probePlan(p plan.Plan) plan.Plan {
+// probePlan returns the plan with the fault of another plan, and with probes. Its times do not depend on the
+// fault, so that one run without a fault sets the goal for all.
+func (r *recovery) probePlan(p plan.Plan) plan.Plan {
 	const minWait, maxWait = 24 * time.Hour, 7 * 24 * time.Hour // a daily job must have work again
-	starts := startTogether(1)
-	if !s.planner.ends() {
-		starts = p.Starts[:min(len(p.Starts), s.Workers)]
-	}
-	probed := s.planner.withStop(plan.Plan{Starts: starts, ColdStart: p.ColdStart, Directories: p.Directories})
+	starts := r.planner.workload().probedStarts(p)
+	probed := r.planner.withStop(plan.Plan{Starts: starts, ColdStart: p.ColdStart, Directories: p.Directories})
 	if command := p.Command(0); command > 0 {
 		probed.Commands = []int{command}
 	}
-	probed.Stop += cmp.Or(s.Grace, plan.DefaultGrace)
-	wait := min(max(facts.LongestLease(s.alone.Trace), minWait), maxWait)
+	probed.Stop += cmp.Or(r.Grace, plan.DefaultGrace)
+	wait := min(max(facts.LongestLease(r.alone.Trace), minWait), maxWait)
 	probed.Probe = (probed.Stop + plan.StopGrace + wait).Truncate(time.Minute) + time.Minute
 	return probed.WithFaults(p.Faults...)
 }
 
-// learnGoal runs a plan with probes without its faults, unless that was done before. It returns nil if the run has
-// no verdict.
-func (s *state) learnGoal(p plan.Plan) (*facts.Goal, error) {
-	control := p.WithFaults()
-	if goal, isKnown := s.goals[control.String()]; isKnown {
-		return goal, nil
+// next checks one setback.
+func (r *recovery) next() (result, error) {
+	usual := r.alone.Trace
+	timeOfProbes := 2*(usual.Stop+2*plan.MaxDelay) + time.Duration(r.Workers)*usual.Stop
+	switch {
+	case r.checked == len(r.setbacks):
+		return result{}, nil
+	case r.Deployment.UsesServers():
+		return untested(RecoveryOnServers), nil
+	case r.planner.workload().hasCostlyProbes && !fits(usual, timeOfProbes):
+		return untested(RecoveryUnjudged), nil
 	}
-	o, err := s.runExperiment(Job{Plan: control})
-	if err != nil {
-		return nil, err
+	r.checked++
+	if slices.ContainsFunc(slices.Concat(r.found.list, r.found.postponed), keepsWorkersOut) {
+		return result{}, nil
 	}
-	var goal *facts.Goal
-	if !o.provesNothing() {
-		goal = facts.GoalOf(o.Trace)
-	}
-	s.goals[control.String()] = goal
-	return goal, nil
-}
-
-// checkRecovery runs the probes after each setback from which no worker has been seen to recover.
-func (s *state) checkRecovery() error {
-	if len(s.setbacks) > 0 && s.Deployment.UsesServers() {
-		s.omit(RecoveryOnServers)
-		return nil
-	}
-	if len(s.setbacks) > 0 && !s.probesFit() {
-		s.omit(RecoveryUnjudged)
-		return nil
-	}
-	for i := range s.setbacks {
-		b := &s.setbacks[i]
-		if b.isChecked {
-			continue
-		}
-		b.isChecked = true
-		if slices.ContainsFunc(slices.Concat(s.findings, s.postponed), keepsWorkersOut) {
-			return nil
-		}
-		if s.outOfTime() {
-			return errStop
-		}
-		if err := s.probe(b); err != nil {
-			return err
-		}
-		if s.isOver() {
-			return errStop
-		}
-	}
-	return nil
+	probed, err := r.probe(r.setbacks[r.checked-1])
+	probed.hasMore = true
+	return probed, err
 }
 
 func keepsWorkersOut(f *finding.Finding) bool {
 	return f.Cause() == causes.NeverExpires || f.Cause() == causes.NeverRecovers
 }
 
-// probesFit reports whether a run has room for the requests of two probes that never end.
-func (s *state) probesFit() bool {
-	usual := s.alone.Trace
-	length := 2*(usual.Stop+2*plan.MaxDelay) + time.Duration(s.Workers)*usual.Stop
-	return s.planner.ends() || fits(usual, length)
-}
-
-func (s *state) probe(b *setback) error {
-	goal, err := s.learnGoal(b.plan)
-	if err != nil {
-		return err
-	}
-	if goal == nil {
-		s.omit(RecoveryUnjudged)
-		return nil
-	}
-	if slices.ContainsFunc(b.sequels, func(p facts.Progress) bool { return goal.Shortfall(p) == nil }) {
-		return nil
-	}
-	if !s.planner.ends() { // a probe that never ends is costly, and most reach the goal at once
-		o, err := s.runExperiment(Job{Plan: b.plan, Experiment: trace.Experiment{BriefProbe: true}})
+// probe runs the probes after a setback, unless a worker has been seen to recover from it.
+func (r *recovery) probe(b setback) (result, error) {
+	goal, err := r.lab.goal(b.plan)
+	switch {
+	case err != nil:
+		return result{}, err
+	case goal == nil:
+		return untested(RecoveryUnjudged), nil
+	case slices.ContainsFunc(b.sequels, func(p facts.Progress) bool { return goal.Shortfall(p) == nil }):
+		return result{}, nil
+	case r.planner.workload().hasCostlyProbes: // most probes reach the goal at once
+		o, err := r.lab.experiment(Job{Plan: b.plan, Experiment: trace.Experiment{BriefProbe: true}})
 		if err != nil {
-			return err
+			return result{}, err
 		}
-		brief := goal.Within(s.profile.Duration, s.alone.Trace)
+		brief := goal.Within(r.profile.Duration, r.alone.Trace)
 		if !o.provesNothing() && brief.Shortfall(facts.ProgressOf(o.Trace, o.Workers+1, 0)) == nil {
-			return nil
+			return result{}, nil
 		}
 	}
-	return s.runProbes(b.plan)
+	return r.runProbes(b.plan)
 }
 
-// runProbes runs and judges a plan with probes. If the fault has left a key that outlives their start, they come
-// again when it has expired.
-func (s *state) runProbes(p plan.Plan) error {
-	o, err := s.runExperiment(Job{Plan: p})
+// runProbes runs a plan with probes. If the fault has left a key that outlives their start, they come again when it
+// has expired.
+func (r *recovery) runProbes(p plan.Plan) (result, error) {
+	o, err := r.lab.experiment(Job{Plan: p})
 	if err != nil {
-		return err
+		return result{}, err
 	}
 	if o.provesNothing() {
-		s.omit(RecoveryUnjudged)
-		return nil
+		return untested(RecoveryUnjudged), nil
 	}
+	probed := result{suspect: o}
 	if first, _ := o.facts.Shortfalls(); first == nil {
-		return s.consider(o)
+		return probed, nil
 	}
 	expiry := o.facts.LateExpiry()
 	later := expiry.Truncate(time.Minute) + 2*time.Minute
 	switch {
 	case o.facts.ProbesUseRealClock():
-		s.omit(RecoveryInRealTime, s.Replay(&p))
+		probed.omit(RecoveryInRealTime, r.Replay(&p))
 	case later > plan.MaxTime:
-		s.omit(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), s.Replay(&p))
+		probed.omit(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), r.Replay(&p))
 	case expiry > 0:
 		p.Probe = later
-		return s.runProbes(p)
+		return r.runProbes(p)
 	}
-	return s.consider(o)
+	return probed, nil
 }

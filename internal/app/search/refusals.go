@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
@@ -13,22 +12,6 @@ import (
 // A worker's connection to a server that the user has not named is refused, and the run goes on. Most such
 // servers take metrics or logs. But one may have the lock or the data, and a program that carries on without
 // it must neither pass nor be accused.
-
-// noteRefusals lists the refused connections of a run as not tested.
-func (s *state) noteRefusals(o *outcome) {
-	for _, r := range o.Refusals {
-		s.omit(SideConnection, r.Address)
-		s.refused = cmp.Or(s.refused, &r)
-	}
-}
-
-// excuseError makes the search's problem unknown instead of an error if a connection was refused, because
-// most programs that need a server fail without it.
-func (s *state) excuseError() {
-	if s.problem.Error != "" && s.refused != nil {
-		s.problem.Error, s.problemReason = "", s.becauseRefused(s.problemReason.text, *s.refused)
-	}
-}
 
 // firstRefusal returns the first refusal of a server that may exist for which keep is true.
 func firstRefusal(t *trace.Trace, keep func(trace.Refusal) bool) (_ trace.Refusal, ok bool) {
@@ -48,18 +31,19 @@ func isUnderLock(f *facts.Facts, r trace.Refusal) bool {
 }
 
 // becauseRefused returns a reason that names a refused connection after what it casts doubt on.
-func (s *state) becauseRefused(what string, r trace.Refusal) reason {
+func (s Search) becauseRefused(what string, r trace.Refusal) reason {
 	return because(UnnamedServer, what, r.Address, s.Deployment.AdviceFor(r.Address))
 }
 
-// weighRefusals finds out from the runs without faults whether a pass would ignore the lock or the data.
-func (s *state) weighRefusals(runs []*outcome) {
+// weighRefusals finds out whether a pass would ignore the lock or the data.
+func (c *calibration) weighRefusals() (result, error) {
+	runs := c.judged()
 	if !slices.ContainsFunc(runs, func(o *outcome) bool { return len(o.Refusals) > 0 }) {
-		return
+		return result{}, nil
 	}
 	var all []*facts.Facts
 	for _, o := range runs {
-		all = append(all, facts.Examine(o.Trace, s.profile))
+		all = append(all, facts.Examine(o.Trace, c.profile))
 	}
 	takesLock := slices.ContainsFunc(all, (*facts.Facts).TakesLock)
 	worked := slices.ContainsFunc(all, (*facts.Facts).DidWork)
@@ -70,9 +54,10 @@ func (s *state) weighRefusals(runs []*outcome) {
 			keep = func(r trace.Refusal) bool { return f.Unchecked && (!worked || isUnderLock(f, r)) }
 		}
 		if r, ok := firstRefusal(f.Trace, keep); ok {
-			s.doubt = cmp.Or(s.doubt, s.becauseRefused(what, r))
+			return result{doubt: c.becauseRefused(what, r)}, nil
 		}
 	}
+	return result{}, nil
 }
 
 // missingGuards are the causes which say that nothing has kept two workers from the same work.
@@ -81,8 +66,8 @@ var missingGuards = []causes.ID{
 }
 
 // excuseByRefusal ends the search without a verdict if a refused connection may be the cause of a failure.
-func (s *state) excuseByRefusal(f *finding.Finding, o *outcome) error {
-	if f == nil || !s.counts(f) {
+func (c *confirmer) excuseByRefusal(f *finding.Finding, o *outcome) error {
+	if f == nil || !c.found.counts(f) {
 		return nil
 	}
 	lacksGuard := !o.facts.TakesLock() || causes.Lookup(f.Cause()).IsVague || slices.Contains(missingGuards, f.Cause())
@@ -90,6 +75,6 @@ func (s *state) excuseByRefusal(f *finding.Finding, o *outcome) error {
 	if !ok {
 		return nil
 	}
-	s.setProblem(o, s.becauseRefused("a run fails ("+f.Violation().Title+")", r))
+	c.executor.setProblem(o, c.program.becauseRefused("a run fails ("+f.Violation().Title+")", r))
 	return errStop
 }

@@ -8,42 +8,54 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
-// replay runs the one plan that the user has asked for.
-func (s *state) replay(p plan.Plan) error {
-	if s.planner.ends() && p.Stop < s.profile.Duration {
-		s.unproven = because(PlanStopsEarly, format.Seconds(p.Stop), format.Seconds(s.profile.Duration))
-		return nil
+// replay is the phase that runs the one plan that the user has asked for.
+type replay struct {
+	*program
+	lab       lab
+	confirmer *confirmer
+	evidence  *evidence
+}
+
+func (y replay) next() (r result, err error) {
+	p, isSaved, w := *y.Only, len(y.Saved) > 0, y.planner.workload()
+	if isSaved {
+		if p, err = y.refit(y.lab, p); err != nil {
+			return r, err
+		}
 	}
-	f, o, err := s.runForReport(Job{Plan: p, Fresh: true, Locate: true}, nil)
+	if p.Stop < w.workTime {
+		return result{unproven: because(PlanStopsEarly, format.Seconds(p.Stop), format.Seconds(w.workTime))}, nil
+	}
+	f, o, err := y.confirmer.runForReport(Job{Plan: p, Fresh: true, Locate: true}, nil)
 	if err != nil {
-		return err
+		return r, err
 	}
-	s.coverage.Workers = len(p.Starts)
+	r.covered.Workers = len(p.Starts)
 	switch {
 	case f != nil:
-		if ok, err := s.checkIsSteady(f, o); !ok {
-			return err
+		if ok, err := y.confirmer.checkIsSteady(f, o); !ok {
+			return r, err
 		}
-		s.add(f)
+		y.confirmer.add(f)
 	case slices.Max(p.Starts) >= p.Stop:
-		s.unproven = because(PlanStartsLate)
+		r.unproven = because(PlanStartsLate)
 	case p.Ordered:
-		s.coverage.Orders = &judge.Orders{Runs: 1, Gap: "the plan names one"}
+		r.covered.Orders = &judge.Orders{Runs: 1, Gap: "the plan names one"}
 	case o.Missed && p.IsPair():
-		s.unproven = because(PlanPairMissed)
+		r.unproven = because(PlanPairMissed)
 	case o.Missed:
-		s.unproven = because(PlanFaultMissed, p.Last().Worker)
+		r.unproven = because(PlanFaultMissed, p.Last().Worker)
 	}
-	if !s.hasFailed() && !s.unproven.isSet() && len(s.Saved) == 0 {
-		s.omit(OtherPlans)
+	if !y.confirmer.found.hasFailed() && !r.unproven.isSet() && !isSaved {
+		r.omit(OtherPlans)
 	}
 	if len(o.Faults) > 0 && !o.Missed {
-		s.addCoverage(o)
+		y.evidence.addFault(o, w)
 		if !p.IsPair() {
-			s.coverage.Requests = 1
+			r.covered.Requests = 1
 		}
 	}
-	return nil
+	return r, nil
 }
 
 // SavedPlan is a plan with which an earlier version of the program has failed.
@@ -54,70 +66,54 @@ type SavedPlan struct {
 
 // refit adjusts the stop time of a saved plan to what the program needs now. Stopping the workers too early would
 // look like a bug, and so would a longer run than the check of a program that never ends allows for.
-func (s *state) refit(p plan.Plan) (plan.Plan, error) {
-	needed := s.planner.withStop(p)
+func (g *program) refit(l lab, p plan.Plan) (plan.Plan, error) {
+	needed := g.planner.withStop(p)
 	switch {
 	case p.Probe > 0: // its probes are compared with those of the same plan without the fault
 		return p, nil
 	case p.Stop <= needed.Stop:
 		return needed, nil
-	case s.planner.ends():
+	case !g.planner.workload().hasFixedStop:
 		return p, nil
 	}
-	if allowed, err := s.allows(p, s.alone.Trace); allowed || err != nil {
+	if allowed, err := allows(l, p, g.alone.Trace); allowed || err != nil {
 		return p, err
 	}
 	return needed, nil
 }
 
-// replaySaved runs the one saved plan that the user has asked for.
-func (s *state) replaySaved(saved plan.Plan) error {
-	p, err := s.refit(saved)
-	if err != nil {
-		return err
-	}
-	return s.replay(p)
-}
-
-// injectWithSaved runs the saved plans, and then injects the search's own faults. With a baseline the saved
-// plans run last: a baseline lists a bug under the fault with which the search first finds it, and a saved
-// plan could expose the same bug under another fault.
-func (s *state) injectWithSaved(points []point) error {
-	inject := func() error { return s.injectFaults(points) }
-	if s.Accepted != nil {
-		return inSequence(inject, s.runSaved)
-	}
-	return inSequence(s.runSaved, inject)
-}
-
-// runSaved runs the saved plans. A plan that no longer fits the program is reported, and does not
+// savedPlans is the phase that runs the saved plans. A plan that no longer fits the program is reported, and does not
 // make the result unknown.
-func (s *state) runSaved() error {
-	for _, saved := range s.Saved {
-		if len(saved.Starts) < s.profile.Needed {
-			s.omit(StalePlan, saved.File)
-			continue
-		}
-		p, err := s.refit(saved.Plan)
-		if err != nil {
-			return err
-		}
-		o, err := s.execute(Job{Plan: p})
-		if err != nil {
-			return err
-		}
-		s.countRun()
-		if o.provesNothing() || o.Missed {
-			s.omit(StalePlan, saved.File)
-			continue
-		}
-		s.addEvidence(o)
-		if err := s.consider(o); err != nil {
-			return err
-		}
-		if s.isOver() {
-			return errStop
-		}
+type savedPlans struct {
+	*program
+	lab      lab
+	executor *executor
+	evidence *evidence
+	done     int
+}
+
+// next runs one saved plan, even if the budget is spent.
+func (s *savedPlans) next() (result, error) {
+	if s.done == len(s.Saved) {
+		return result{}, nil
 	}
-	return nil
+	saved := s.Saved[s.done]
+	s.done++
+	stale := result{untested: []reason{because(StalePlan, saved.File)}, hasMore: true}
+	if len(saved.Starts) < s.profile.Needed {
+		return stale, nil
+	}
+	p, err := s.refit(s.lab, saved.Plan)
+	if err != nil {
+		return result{}, err
+	}
+	o, err := s.executor.experiment(Job{Plan: p})
+	if err != nil {
+		return result{}, err
+	}
+	if o.provesNothing() || o.Missed {
+		return stale, nil
+	}
+	s.evidence.addRun(o)
+	return result{suspect: o, hasMore: true}, nil
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
@@ -27,59 +27,57 @@ func (s Search) Report(cases []judge.Case) judge.Report {
 	return r
 }
 
+// newRun returns a result that names the application and its world.
+func (s Search) newRun(scenario string) judge.Run {
+	return judge.Run{
+		Scenario: scenario, Lock: s.Name, Seed: s.Seed,
+		World: string(cluster.Sim), Topology: deployment.TopologyName(s.Deployment.Topology),
+	}
+}
+
 // cases returns the cases of a report: the search itself, and then each finding.
-func (s *state) cases() []judge.Case {
-	s.noteUnreported()
-	s.adoptAcceptedKinds()
-	s.nameFindings()
-	whole := s.searchCase()
+func (d *driver) cases() []judge.Case {
+	d.evidence.coverage.Unreported = d.found.unreported()
+	if d.found.mayHideBug() {
+		d.evidence.omit(BehindKnownBug)
+	}
+	d.found.adoptAcceptedKinds()
+	d.found.name()
+	whole := searchCase(d.program, d.evidence, d.budget, whyUnknown(d.program, d.evidence, d.budget, d.found))
 	cases := []judge.Case{whole}
-	for i, f := range s.findings {
+	for i, f := range d.found.list {
 		cases = append(cases, judge.Case{
-			Index: whole.Index, Part: i + 1, Scenario: f.Run.Scenario, Lock: s.Name, World: whole.World, Seed: s.Seed,
-			Repeat: f.Run.Repeat, Run: &f.Run, File: annotatedFile(f),
+			Index: whole.Index, Part: i + 1, Scenario: f.Run.Scenario, Lock: whole.Lock, World: whole.World,
+			Seed: whole.Seed, Repeat: f.Run.Repeat, Run: &f.Run, File: annotatedFile(f),
 		})
 	}
 	return cases
 }
 
-// nameFindings names each finding after its kind, and adds the cause if that name is taken.
-func (s *state) nameFindings() {
-	isTaken := map[causes.ID]bool{}
-	for _, f := range s.findings {
-		f.Name = string(f.Kind())
-		if isTaken[f.Kind()] {
-			f.Name += "-" + string(f.Cause())
-		}
-		isTaken[f.Kind()] = true
-	}
-}
-
 // searchCase returns the case that has the search's coverage, and the reason if it has no verdict.
-func (s *state) searchCase() judge.Case {
-	s.coverage.Takeovers = s.takeovers.made
-	s.coverage.Locks, s.coverage.OtherKeys = s.learner.DescribeKeys()
-	if n := s.figures[finding.FigureUndone]; n > 0 {
-		s.omit(WorkUndone, text.Count(int(n), "run"))
+func searchCase(p *program, e *evidence, b *budget, unknown reason) judge.Case {
+	e.coverage.Takeovers = e.takeovers.made
+	e.coverage.Locks, e.coverage.OtherKeys = p.learner.DescribeKeys()
+	if n := e.figures[finding.FigureUndone]; n > 0 {
+		e.omit(WorkUndone, text.Count(int(n), "run"))
 	}
 	c := judge.Case{
-		Index: max(s.Shard-1, 0), Scenario: judge.SearchName, Lock: s.Name, World: string(cluster.Sim), Seed: s.Seed,
-		Searched: s.runs, Coverage: &s.coverage, Repeat: s.Replay(nil),
+		Index: max(p.Shard-1, 0), Scenario: judge.SearchName, Lock: p.Name, World: string(cluster.Sim), Seed: p.Seed,
+		Searched: b.runs, Coverage: &e.coverage, Repeat: p.Replay(nil),
 	}
-	for _, omitted := range s.omitted {
+	for _, omitted := range e.untested {
 		c.Omitted = append(c.Omitted, omitted.text)
-		if !slices.Contains(s.coverage.Omitted, omitted.code) {
-			s.coverage.Omitted = append(s.coverage.Omitted, omitted.code)
+		if !slices.Contains(e.coverage.Omitted, omitted.code) {
+			e.coverage.Omitted = append(e.coverage.Omitted, omitted.code)
 		}
 	}
-	unknown := s.whyUnknown()
-	s.coverage.Unknown = unknown.code
-	run := s.newRun(judge.SearchName)
+	e.coverage.Unknown = unknown.code
+	run := p.newRun(judge.SearchName)
 	run.Expected = map[string]string{}
 	switch {
-	case s.problem != nil:
-		run, c.Repeat = *s.problem, s.problem.Repeat
-	case s.abandoned:
+	case e.problem != nil:
+		run, c.Repeat = e.problem.run, e.problem.run.Repeat
+	case b.abandoned:
 		c.Reason = unknown.text
 		return c
 	}
@@ -102,21 +100,4 @@ func annotatedFile(f *finding.Finding) (file string) {
 		}
 	}
 	return file
-}
-
-// noteUnreported removes the reported findings from the coverage's list of unreported findings. If a
-// remaining finding was dropped as a probable duplicate of an accepted finding, the report of a pass
-// mentions that a second bug may be hidden.
-func (s *state) noteUnreported() {
-	s.coverage.Unreported = slices.DeleteFunc(s.coverage.Unreported, func(entry judge.Finding) bool {
-		return slices.ContainsFunc(s.findings, func(f *finding.Finding) bool { return f.Entry() == entry })
-	})
-	if s.hasFailed() {
-		return
-	}
-	for _, entry := range s.coverage.Unreported {
-		if !s.has(causes.ID(entry.Cause)) && s.covers(entry) {
-			s.omit(BehindKnownBug)
-		}
-	}
 }

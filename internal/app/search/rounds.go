@@ -95,7 +95,7 @@ func (n *planner) delayApplies(r round, p point) bool {
 	case delay <= 0:
 		return false
 	case r.length == long:
-		fitsRun := n.ends() || delay <= plan.MaxDelay
+		fitsRun := delay <= n.workload().longestPause
 		return p.IsLocked(p.event) && fitsRun
 	case r.length == brief:
 		onlyDelaysStart := r.kind == plan.PauseBefore && p.PreviousRequest(p.event) == nil
@@ -152,9 +152,7 @@ func (n *planner) delay(p point, l length) time.Duration {
 	if h := p.hold(); h != nil && h.TTL > 0 {
 		slack = min(p.slack()*9/10, max(minLongPause, h.TTL/10))
 	}
-	if n.ends() {
-		beyond += n.profile.Duration
-	}
+	beyond += n.workload().workTime
 	if len(n.profile.Locks) == 0 {
 		slack, beyond = time.Second/2, 0
 	}

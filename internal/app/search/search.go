@@ -1,6 +1,13 @@
-// Package search decides which runs to make: first without faults, then with each fault at each
-// request, and then with the orders of requests. It confirms and shrinks the runs that fail, and
-// weighs the evidence for a pass. How a run is executed is up to its [Runner].
+// Package search decides which runs to make, confirms and shrinks the runs that fail, and weighs the evidence for
+// a pass. How a run is executed is up to its [Runner].
+//
+// A run is calm if it has no fault and no forced order of requests. The calibration makes calm runs, and learns the
+// program from them. A point is a request of a calm run at which later runs inject a fault. A round is one kind of
+// fault with one length, tried at every point. A phase is a part of the search with one purpose, such as the pauses
+// that end just before a timeout. It returns its plans, and what it has left untested.
+//
+// The driver runs the table of phases in phases.go. It passes their plans to the executor, each failing run to the
+// confirmer, and everything else to the evidence, from which whyUnknown makes the verdict.
 package search
 
 import (
@@ -10,11 +17,9 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
-	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -46,156 +51,37 @@ type Search struct {
 	Listed func(plans int)
 }
 
-// state is a search in progress.
-type state struct {
-	Search
-	ctx       context.Context
-	runner    Runner
-	shortcuts Shortcuts
-
-	profile *facts.Profile
-	learner *facts.Learner
-	planner planner
-	// alone is the run of one worker without faults.
-	alone *outcome
-	// control is a plan without faults in which the invariant holds, or nil.
-	control *plan.Plan
-
-	// planned is the highest number of runs that has been announced.
-	planned  int
-	timeouts timeouts
-	second   secondFaults
-	// disconnected is true once a run has lost a request or a reply.
-	disconnected bool
-	// setbacks await the check for recovery, and goals has the goal of each plan with probes and without faults.
-	setbacks []setback
-	goals    map[string]*facts.Goal
-	patience patience
-
-	findings []*finding.Finding
-	// attempts counts the confirmations of each kind of finding under each kind of plan.
-	attempts map[attempt]int
-	// postponed are findings that wait for later runs. isEarly is true during the likeliest plans, and isFinishing
-	// when no run is left.
-	postponed            []*finding.Finding
-	isEarly, isFinishing bool
-
-	evidence
-}
-
-// evidence is what decides the result of a search without findings.
-type evidence struct {
-	runs      int
-	figures   map[string]float64
-	coverage  judge.Coverage
-	takeovers takeovers
-	// omitted lists what has not been tested.
-	omitted []reason
-	// problem is the first run that has failed or proves nothing, or nil. problemReason describes it.
-	problem       *judge.Run
-	problemReason reason
-	// unproven and doubt are reasons why the search cannot pass. unproven also prevents fault injection,
-	// whereas with a doubt the search goes on looking for bugs.
-	unproven, doubt reason
-	// refused is the first connection of a worker that was refused, or nil.
-	refused *trace.Refusal
-	// unchecked is true if the user has stated no invariant.
-	unchecked bool
-	// wroteKeys is true if a worker has changed a key in a run without faults.
-	wroteKeys bool
-	// sample describes what the workers print.
-	sample string
-	// suspicious is true once a run without faults has gone wrong. The budget does not cut short
-	// the few runs that show why.
-	suspicious bool
-	// abandoned is true if the search was interrupted or has spent its budget.
-	abandoned bool
-}
-
-// errStop ends a search early. The search's state has the reason.
+// errStop ends a search early. The evidence or the budget has the reason.
 var errStop = errors.New("stop")
 
 // Run returns the findings, and the cases of a report. If the runner takes shortcuts, it must
 // implement [Shortcuts].
 func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []judge.Case) {
 	for runs := 0; ; {
-		st := s.start(ctx, runner)
-		st.runs = runs
-		err := st.explore()
+		d := newDriver(ctx, s, runner)
+		d.budget.runs = runs
+		err := d.explore()
 		if !errors.Is(err, ErrRestart) {
-			st.isFinishing = true
-			err = st.resume()
+			d.found.isFinishing = true
+			err = d.confirmer.resume()
 		}
 		if !errors.Is(err, ErrRestart) {
-			return st.findings, st.cases()
+			return d.found.list, d.cases()
 		}
-		runs = st.runs
+		runs = d.budget.runs
 	}
 }
 
-func (s Search) start(ctx context.Context, runner Runner) *state {
-	profile := facts.NewProfile(s.LockKeys, s.DataKeys)
-	profile.Fenced = s.Fenced
-	if s.Commands > 0 {
-		profile.Workload, profile.Commands, profile.Silence = trace.Service, s.Commands, s.For
-	}
-	if s.Commands > 1 { // two workers must also run the same command
-		s.Workers = min(max(s.Workers, s.Commands+1), plan.MaxWorkers)
-	}
-	st := &state{
-		Search: s, ctx: ctx, runner: runner, shortcuts: noShortcuts{},
-		profile: profile, learner: facts.NewLearner(profile),
-		planner:  planner{profile: profile, deployment: s.Deployment, workers: s.Workers, grace: s.Grace},
-		timeouts: timeouts{}, attempts: map[attempt]int{}, goals: map[string]*facts.Goal{},
-	}
-	if shortcuts, ok := runner.(Shortcuts); ok {
-		st.shortcuts = shortcuts
-	}
-	st.second = newSecondFaults(&st.planner, s.Faults > 1)
-	st.figures = map[string]float64{}
-	st.coverage = judge.Coverage{Workers: s.Workers, Faults: map[string]int{}}
-	return st
-}
-
-func (s *state) explore() error {
-	points, err := s.calibrate()
-	switch {
-	case err != nil, s.unproven.isSet():
-		return err
-	case s.Only != nil && len(s.Saved) > 0:
-		return s.replaySaved(*s.Only)
-	case s.Only != nil:
-		return s.replay(*s.Only)
-	case len(s.findings) > 0:
-		what := "invariant"
-		if s.findings[0].Message() == "" {
-			what = "lock"
-		}
-		s.omit(FailsWithoutFault, what)
-		return nil
-	}
-	return s.injectWithSaved(points)
-}
-
-// omit notes something that the search has not tested.
-func (s *state) omit(code judge.Reason, args ...any) {
-	if r := because(code, args...); !slices.Contains(s.omitted, r) {
-		s.omitted = append(s.omitted, r)
-	}
-}
-
-func (s *state) outOfTime() bool {
-	isLate := !s.Deadline.IsZero() && !time.Now().Before(s.Deadline)
-	s.abandoned = s.abandoned || isLate || s.ctx.Err() != nil
-	return s.abandoned
-}
-
-// inSequence calls the steps until one returns an error.
-func inSequence(steps ...func() error) error {
-	for _, step := range steps {
-		if err := step(); err != nil {
-			return err
+// shard returns the plans that are this search's to run.
+func (s Search) shard(all []plan.Plan) (plans []plan.Plan) {
+	for i, p := range all {
+		if s.Shards <= 1 || i%s.Shards == s.Shard-1 {
+			plans = append(plans, p)
 		}
 	}
-	return nil
+	return plans
+}
+
+func filter(plans []plan.Plan, keep func(plan.Plan) bool) []plan.Plan {
+	return slices.DeleteFunc(slices.Clone(plans), func(p plan.Plan) bool { return !keep(p) })
 }

@@ -15,11 +15,11 @@ const (
 	maxPairRuns = 300
 )
 
-// secondFaults collects the plans that add a fault to a run with one fault.
+// secondFaults is the phase that adds a fault to the runs with one fault.
 type secondFaults struct {
 	planner *planner
-	// anywhere is true if all requests get second faults.
-	anywhere bool
+	// anywhere is true if all requests get second faults, and hasDeadline if a budget of time limits their number.
+	anywhere, hasDeadline bool
 	// knownSites and knownCode have the requests of the runs without faults.
 	knownSites map[trace.Hash]bool
 	knownCode  map[code]bool
@@ -59,27 +59,28 @@ type pair struct {
 	second                    class
 }
 
-func newSecondFaults(n *planner, anywhere bool) secondFaults {
-	return secondFaults{
-		planner: n, anywhere: anywhere,
+func newSecondFaults(p *program) *secondFaults {
+	c := &secondFaults{
+		planner: p.planner, anywhere: p.Faults > 1, hasDeadline: !p.Deadline.IsZero(),
 		knownSites: map[trace.Hash]bool{}, knownCode: map[code]bool{},
 		tried: map[purpose]bool{}, planned: map[string]bool{},
 	}
-}
-
-func (c *secondFaults) learn(calm *trace.Trace) {
-	for i := range calm.Events {
-		if e := &calm.Events[i]; e.IsRequest() {
-			c.knownSites[e.Site] = true
-			c.knownCode[code{e.Line, e.Site}] = true
+	for _, calm := range p.all() {
+		for i := range calm.Events {
+			if e := &calm.Events[i]; e.IsRequest() {
+				c.knownSites[e.Site] = true
+				c.knownCode[code{e.Line, e.Site}] = true
+			}
 		}
 	}
+	return c
 }
 
-// collect adds the plans that follow from a run which has passed.
-func (c *secondFaults) collect(o *outcome) {
+// observe adds the plans that follow from a run, if it has passed.
+func (c *secondFaults) observe(o *outcome) {
 	fault := o.plan.Last()
-	if len(o.plan.Faults) != 1 || !fault.Kind.HitsWorker() || o.Missed || o.Shared || o.plan.ColdStart {
+	hasOneFault := len(o.plan.Faults) == 1 && fault.Kind.HitsWorker() && !o.Missed
+	if !o.passes() || !hasOneFault || o.Shared || o.plan.ColdStart {
 		return
 	}
 	run := point{Facts: o.facts.InRedis(), plan: o.plan}
@@ -145,9 +146,8 @@ func (c *secondFaults) add(to *[]plan.Plan, target any, p point, rounds []round)
 
 func firstReturns(p plan.Plan) bool { return p.Faults[0].Kind.Delays() }
 
-// secondPlan adds a second fault to the plan of a point. Workers that have not started by then are timed to
-// arrive at that fault, or after the lease. It returns false if the fault is impossible, or if no worker is
-// left to recover.
+// secondPlan adds a second fault to the plan of a point. It returns false if the fault is impossible, or if no
+// worker is left to recover.
 func (n *planner) secondPlan(r round, p point) (_ plan.Plan, ok bool) {
 	e := p.request()
 	fault := plan.Fault{Kind: r.kind, Worker: e.Worker, Request: e.Request}
@@ -161,49 +161,29 @@ func (n *planner) secondPlan(r round, p point) (_ plan.Plan, ok bool) {
 	if r.kind == plan.LoseReply && e.Kind == trace.File {
 		return plan.Plan{}, false
 	}
-	second := p.plan.WithFaults(p.plan.Last(), fault)
-	if !n.ends() {
-		return second, n.workers > 2 && e.At+n.recoveryTime() < second.Stop
-	}
-	started := 0
-	for started < len(p.plan.Starts) && p.plan.Starts[started] <= e.At {
-		started++
-	}
-	arrival := max(e.At+trace.ReplyTime-p.lead(), p.plan.Starts[started-1])
-	if r.length == long {
-		arrival = e.At + afterLease(n.profile.Lease())
-	}
-	newcomers := plan.Staggered(n.workers-started+1, arrival, arrivalGap)[1:]
-	second.Starts = slices.Concat(p.plan.Starts[:started], newcomers)
-	second = n.withStop(second)
-	canRecover := len(newcomers) > 0 || r.kind.Delays()
-	return second, canRecover && second.Stop <= plan.MaxTime
+	return n.workload().withRivals(p.plan.WithFaults(p.plan.Last(), fault), r, p)
 }
 
-// injectInRecovery runs the second faults in code that only a fault reaches.
-func (s *state) injectInRecovery() error {
-	firstIsGone := func(p plan.Plan) bool { return !firstReturns(p) }
-	plans := slices.Concat(filter(s.second.recovery, firstIsGone), filter(s.second.recovery, firstReturns))
-	if excess := len(plans) - maxRecoveryRuns; excess > 0 && !s.second.anywhere {
-		s.omit(MoreSecondFaults, excess)
-		plans = plans[:maxRecoveryRuns]
+// next returns the second faults in code that only a fault reaches.
+func (c *secondFaults) next() (r result, _ error) {
+	r.plans = append(slices.DeleteFunc(slices.Clone(c.recovery), firstReturns), filter(c.recovery, firstReturns)...)
+	if excess := len(r.plans) - maxRecoveryRuns; excess > 0 && !c.anywhere {
+		r.omit(MoreSecondFaults, excess)
+		r.plans = r.plans[:maxRecoveryRuns]
 	}
-	return s.runPlans(plans)
+	return r, nil
 }
 
-// injectPairs tries any two faults. The report claims nothing about them, so a pass does not need
-// this phase to end.
-func (s *state) injectPairs() error {
-	plans := s.second.pairs
+// pairPlans returns any two faults. The report claims nothing about them.
+func (c *secondFaults) pairPlans() (result, error) {
+	plans := c.pairs
 	// Few programs behave differently after a delay, so delays come last.
 	promise := func(p plan.Plan) int {
 		return slices.Index([]plan.Kind{plan.Terminate, plan.LoseRequest, plan.LoseReply, plan.Crash}, p.Faults[0].Kind)
 	}
 	slices.SortStableFunc(plans, func(a, b plan.Plan) int { return cmp.Compare(promise(b), promise(a)) })
-	if s.Deadline.IsZero() {
+	if !c.hasDeadline {
 		plans = plans[:min(len(plans), maxPairRuns)]
 	}
-	err := s.runPlans(plans)
-	s.abandoned = s.ctx.Err() != nil
-	return err
+	return result{plans: plans}, nil
 }

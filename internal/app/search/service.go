@@ -11,74 +11,87 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// requireNoIdleServer ends the search of a server that waits for requests, but has no request command.
-func (s *state) requireNoIdleServer(alone *outcome) error {
-	waits := alone.Port != 0 && alone.Exit(1).Stopped && alone.LastRequest() <= time.Second
-	if !waits || facts.Examine(alone.Trace, s.profile).TakesLock() {
-		return nil
-	}
-	s.unproven = because(IdleServer, alone.Port, format.Seconds(alone.Stop))
-	return errStop
-}
+// service is a server whose workers are requests. Each request is a job.
+type service struct{ job }
 
-// requireResponse ends the search if one request command alone does not end.
-func (s *state) requireResponse(alone *outcome) error {
+func (service) firstStop(limit time.Duration) time.Duration { return max(limit, firstStop) }
+
+// objection objects to a request command that does not end.
+func (service) objection(alone *outcome) reason {
 	if !alone.Exit(1).Stopped {
-		return nil
+		return reason{}
 	}
-	s.unproven = because(RequestHangs, format.Seconds(alone.Stop), describeResponses(alone.Trace, 1))
-	return errStop
+	return because(RequestHangs, format.Seconds(alone.Stop), describeResponses(alone.Trace, 1))
 }
 
-// runOtherCommands runs each request command but the first alone.
-func (s *state) runOtherCommands(c *calmRuns) error {
-	for command := 1; command < s.Commands; command++ {
-		p := c.alone.plan
-		p.Commands = []int{command}
-		o, err := s.learn(Job{Plan: p})
-		if err != nil {
-			return err
-		}
-		if err := s.requireResponse(o); err != nil {
-			return err
-		}
-		s.profile.Duration = max(s.profile.Duration, facts.HandlingTime(o.Trace))
-		c.otherCommands = append(c.otherCommands, o)
-	}
-	return nil
+func (service) activeTime(alone *outcome) time.Duration { return facts.HandlingTime(alone.Trace) }
+
+func (service) failureOf(o *outcome, worker int) reason {
+	return because(RequestFails, describeResponses(o.Trace, worker), describeExit(o.Trace, worker))
 }
 
-// revisitReplica sends the requests one after the other, and the last to the first replica. That replica may
-// remember data which another replica has changed in between.
-func (s *state) revisitReplica() error {
+// whyNoLock prefers a doubt, such as a request that fails, because the handler may not have got as far as the lock.
+func (w service) whyNoLock(doubt reason, sample string) reason {
+	return cmp.Or(doubt, w.withDirections(because(NoLockInHandler, sample)))
+}
+
+// calmPlans also lets each command come first, and sends all requests to one replica.
+func (w service) calmPlans(alone *facts.Facts) []plan.Plan {
+	plans := w.meetings(alone)
+	if w.workers == 1 {
+		return plans
+	}
+	for _, p := range plans[1:] {
+		for command := 1; command < w.profile.Commands; command++ {
+			p.Commands = []int{command}
+			plans = append(plans, p)
+		}
+	}
+	for _, p := range plans {
+		p.Shared = true
+		plans = append(plans, p)
+	}
+	return plans
+}
+
+// revisit is the phase that sends the requests one after the other, and the last to the first replica. That replica
+// may remember data which another replica has changed in between.
+type revisit struct {
+	*program
+	lab lab
+}
+
+func (v revisit) next() (result, error) {
 	const minWorkers = 3
-	if s.Commands == 0 {
-		return nil
+	switch {
+	case v.Workers < minWorkers:
+		return untested(NoRevisit), nil
+	case v.Shard > 1:
+		return result{}, nil
 	}
-	if s.Workers < minWorkers {
-		s.omit(NoRevisit)
-		return nil
-	}
-	turn := s.profile.Duration + arrivalGap
-	return s.runCalm(s.planner.withStop(plan.Plan{Starts: plan.Staggered(s.Workers, turn, turn), Revisits: true}))
+	turn := v.profile.Duration + arrivalGap
+	_, err := v.lab.try(v.planner.withStop(plan.Plan{Starts: plan.Staggered(v.Workers, turn, turn), Revisits: true}))
+	return result{}, err
 }
 
-// commandOf returns the request command of a worker in a run. Workers are counted from 1, and commands from 0.
-func (s *state) commandOf(o *outcome, worker int) int { return o.plan.Command(worker-1) % s.Commands }
+// commandOf returns the request command of a worker in a run, or 0 if there are none. Workers are counted from 1.
+func (n *planner) commandOf(o *outcome, worker int) int {
+	return o.plan.Command(worker-1) % max(n.profile.Commands, 1)
+}
 
 // weighRequests finds the commands that make the server neither lock nor write, as when they are
 // redirected to a login. The server's startup and background work must not pass for evidence.
-func (s *state) weighRequests(c *calmRuns) error {
+func (c *calibration) weighRequests() (r result, _ error) {
 	// offBeat keeps the request from coinciding with the server's timers, whose periods are round numbers.
 	const offBeat = 137 * time.Millisecond
-	if s.Commands == 0 || s.unproven.isSet() || len(s.findings) > 0 {
-		return nil
+	if !c.planner.workload().worksOnRequest || !c.mayPass() {
+		return r, nil
 	}
 	arrival := c.alone.LastRequest().Truncate(time.Second) + time.Second + offBeat
-	stop := arrival + s.profile.Duration + time.Second
-	late, err := s.execute(Job{Plan: plan.Plan{Starts: []time.Duration{arrival}, Stop: stop}})
+	stop := arrival + c.profile.Duration + time.Second
+	late, err := c.executor.execute(Job{Plan: plan.Plan{Starts: []time.Duration{arrival}, Stop: stop}})
 	if err != nil {
-		return err
+		return r, err
 	}
 	background := facts.BackgroundSites(late.Trace, arrival)
 	isEffective := map[int]bool{}
@@ -87,34 +100,34 @@ func (s *state) weighRequests(c *calmRuns) error {
 			e := &o.Events[i]
 			mayChange := e.Write || e.MayWrite || e.Does(trace.Lock)
 			if mayChange && !e.IsStartup() && !background[e.Site] && !o.Shared {
-				isEffective[s.commandOf(o, e.Worker)] = true
+				isEffective[c.planner.commandOf(o, e.Worker)] = true
 			}
 		}
 	}
 	if len(isEffective) == 0 {
-		s.unproven = cmp.Or(s.doubt, because(IdleRequests, describeResponses(c.alone.Trace, 1)))
-		return nil
+		r.unproven = cmp.Or(c.evidence.doubt, because(IdleRequests, describeResponses(c.alone.Trace, 1)))
+		return r, nil
 	}
-	for command := range s.Commands {
+	for command := range c.Commands {
 		if !isEffective[command] {
-			s.omit(IdleHandler, command+1, describeResponses(c.together[0].Trace, command+1))
+			r.omit(IdleHandler, command+1, describeResponses(c.together[0].Trace, command+1))
 		}
 	}
-	return nil
+	return r, nil
 }
 
 // requestsFail returns what is wrong if some request command never succeeds.
-func (s *state) requestsFail(runs []*outcome) reason {
-	for command := range s.Commands {
+func (c *calibration) requestsFail() reason {
+	for command := range c.Commands {
 		failure, succeeded := reason{}, false
-		for _, o := range runs {
+		for _, o := range c.judged() {
 			for worker := 1; worker <= o.Workers; worker++ {
-				if s.commandOf(o, worker) != command {
+				if c.planner.commandOf(o, worker) != command {
 					continue
 				}
 				succeeded = succeeded || facts.Succeeds(o.Trace, worker)
 				if !failure.isSet() {
-					failure = s.failureOf(o, worker)
+					failure = c.planner.workload().failureOf(o, worker)
 				}
 			}
 		}

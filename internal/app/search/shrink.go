@@ -7,61 +7,43 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
-// shrinker looks for a smaller plan with the same cause.
-type shrinker struct {
-	*state
-	finding *finding.Finding
-	plan    plan.Plan
-	err     error
-}
-
 // shrink returns a finding's plan without the workers and the parts of an order that it does not need.
-func (s *state) shrink(f *finding.Finding) (plan.Plan, error) {
-	k := &shrinker{state: s, finding: f, plan: f.Plan}
-	mayNeedEveryCommand := s.Commands > 1 && s.profile.Needed > 0
-	if !mayNeedEveryCommand {
-		k.dropWorkers()
-	}
-	k.dropSegments()
-	return k.plan, k.err
-}
-
-func (k *shrinker) dropWorkers() {
-	for worker := len(k.plan.Starts); worker >= 1; worker-- {
+func (c *confirmer) shrink(f *finding.Finding) (p plan.Plan, err error) {
+	const maxSegments = 8
+	p, profile := f.Plan, c.program.profile
+	mayNeedEveryCommand := profile.Commands > 1 && profile.Needed > 0
+	for worker := len(p.Starts); worker >= 1 && err == nil; worker-- {
 		// After a second fault, the last worker is there to recover.
-		recovers := len(k.plan.Faults) > 1 && !k.plan.Last().Kind.Delays() && worker == len(k.plan.Starts)
-		hasSpareWorker := len(k.plan.Starts) > max(k.profile.Needed, 1)
-		if hasSpareWorker && !k.plan.Hits(worker) && !recovers {
-			k.try(k.plan.Without(worker, k.Commands))
+		recovers := len(p.Faults) > 1 && !p.Last().Kind.Delays() && worker == len(p.Starts)
+		hasSpareWorker := len(p.Starts) > max(profile.Needed, 1) && !mayNeedEveryCommand
+		if hasSpareWorker && !p.Hits(worker) && !recovers {
+			p, err = c.prefer(p.Without(worker, profile.Commands), p, f)
 		}
 	}
+	segments := p.Order.Segments()
+	for i := len(segments) - 1; i >= max(len(segments)-maxSegments, 0) && err == nil; i-- {
+		smaller := p
+		smaller.Order = slices.Concat(p.Order[:segments[i].From], p.Order[segments[i].To:])
+		p, err = c.prefer(smaller, p, f)
+	}
+	return p, err
 }
 
-func (k *shrinker) dropSegments() {
-	const maxTries = 8
-	segments := k.plan.Order.Segments()
-	for _, segment := range slices.Backward(segments[max(len(segments)-maxTries, 0):]) {
-		smaller := k.plan
-		smaller.Order = slices.Concat(k.plan.Order[:segment.From], k.plan.Order[segment.To:])
-		k.try(smaller)
+// prefer returns the smaller of two plans if it still shows a finding, and otherwise the current plan.
+func (c *confirmer) prefer(smaller, current plan.Plan, f *finding.Finding) (plan.Plan, error) {
+	if c.budget.isSpent() {
+		return current, nil
 	}
-}
-
-func (k *shrinker) try(smaller plan.Plan) {
-	if k.err != nil || k.outOfTime() {
-		return
-	}
-	o, err := k.execute(Job{Plan: smaller, Experiment: k.finding.Experiment})
+	o, err := c.executor.experiment(Job{Plan: smaller, Experiment: f.Experiment})
 	if err != nil {
-		k.err = err
-		return
+		return current, err
 	}
-	k.countRun()
-	k.addEvidence(o)
+	c.evidence.addRun(o)
 	// Fewer requests at one replica are easier to tell apart, and may show a cause.
-	showsOtherBug := k.plan.Shared && o.kind() != "" && o.finding().IsBug()
-	namesCause := isUndetermined(k.finding.Cause()) && o.kind() == k.finding.Kind()
-	if o.cause() == k.finding.Cause() || namesCause || showsOtherBug {
-		k.plan = smaller
+	showsOtherBug := current.Shared && o.kind() != "" && o.finding().IsBug()
+	namesCause := isUndetermined(f.Cause()) && o.kind() == f.Kind()
+	if o.cause() == f.Cause() || namesCause || showsOtherBug {
+		return smaller, nil
 	}
+	return current, nil
 }

@@ -14,30 +14,40 @@ var startupRounds = []round{{plan.PauseAfter, short}, {plan.Crash, long}}
 
 func changesData(e *trace.Event) bool { return e.Works() || e.Does(trace.Lock) }
 
-// searchStartup starts the replicas of a service together, and with faults, if they write or lock while they start.
-func (s *state) searchStartup() error {
+// startup is the phase that starts the replicas of a service together, and with faults, if they write or lock while
+// they start.
+type startup struct {
+	*program
+	lab   lab
+	found *findings
+}
+
+func (s startup) next() (r result, _ error) {
 	writesAtStartup := s.alone.Any(func(e *trace.Event) bool { return e.IsStartup() && changesData(e) })
 	if !writesAtStartup || s.Workers == 1 {
-		return nil
+		return r, nil
 	}
-	known := len(s.findings)
-	err := s.runCalm(s.planner.withStop(plan.Plan{Starts: startTogether(s.Workers), ColdStart: true}))
-	if err != nil || len(s.findings) > known {
-		return err
+	coldStart := func(workers int) plan.Plan {
+		return s.planner.withStop(plan.Plan{Starts: startTogether(workers), ColdStart: true})
 	}
-	alone, err := s.observe(Job{Plan: s.planner.withStop(plan.Plan{Starts: startTogether(1), ColdStart: true})})
+	if known := len(s.found.list); s.Shard <= 1 {
+		if _, err := s.lab.try(coldStart(s.Workers)); err != nil || len(s.found.list) > known {
+			return r, err
+		}
+	}
+	alone, err := s.lab.measure(coldStart(1))
 	if err != nil {
-		return err
+		return r, err
 	}
 	last := lastStartupWrite(alone.Trace)
 	points := slices.DeleteFunc(s.planner.pointsOf(alone), func(p point) bool { return p.event > last })
 	plans := s.planner.inRounds(startupRounds, slices.Concat(splitPoints(points)))
 	if excess := len(plans) - maxStartupRuns; excess > 0 && s.Faults < 2 {
-		s.omit(MoreStartupFaults, excess)
+		r.omit(MoreStartupFaults, excess)
 		plans = plans[:maxStartupRuns]
 	}
-	s.coverage.Requests += len(points)
-	return s.runPlans(s.shard(plans))
+	r.plans, r.covered.Requests = s.shard(plans), len(points)
+	return r, nil
 }
 
 // lastStartupWrite returns the index of a replica's last write or lock before it receives a request, or -1.

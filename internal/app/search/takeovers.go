@@ -17,8 +17,6 @@ import (
 type takeovers struct {
 	// possible includes made.
 	possible, made, cutShort int
-	// refused is true if the longer runs were needed, but were not possible.
-	refused bool
 }
 
 // count adds a run, and reports whether a rival has had its chance, if it needed one.
@@ -81,48 +79,46 @@ func (p point) takeoverLease() time.Duration {
 // takeoverTime returns how long a takeover may take. A standby may ask only a few times in each lease.
 func (p point) takeoverTime() time.Duration { return p.takeoverLease() * 7 / 4 }
 
-// searchTakeovers runs the longer plans, if the invariant allows for their length and their newcomer.
-func (s *state) searchTakeovers(points []point) error {
-	if s.planner.ends() {
-		return nil
-	}
-	plans := s.shard(s.planner.takeoverPlans(points))
+// takeoverRuns is the phase of the longer plans. The invariant must allow for their length and their newcomer.
+type takeoverRuns struct {
+	*program
+	lab lab
+	// counted has the takeovers of the usual runs.
+	counted *takeovers
+}
+
+func (t takeoverRuns) next() (r result, _ error) {
+	plans := t.shard(t.planner.takeoverPlans(t.points))
 	if len(plans) == 0 {
-		return nil
+		return r, nil
 	}
-	allowed, err := s.allows(plans[0], points[0].Trace)
-	if err == nil && !allowed && s.takeovers.cutShort > 0 {
-		s.omit(NoNewcomer)
-		for i := range plans {
-			plans[i].Starts = plans[i].Starts[:s.Workers]
+	allowed, err := allows(t.lab, plans[0], t.points[0].Trace)
+	if err == nil && !allowed {
+		r.omit(NoNewcomer)
+		if t.counted.cutShort == 0 {
+			return r, nil
 		}
-		allowed, err = s.allows(plans[0], points[0].Trace)
+		for i := range plans {
+			plans[i].Starts = plans[i].Starts[:t.Workers]
+		}
+		allowed, err = allows(t.lab, plans[0], t.points[0].Trace)
 	}
-	switch {
-	case err != nil:
-		return err
-	case allowed:
-		return s.runPlans(plans)
-	case s.takeovers.cutShort > 0:
-		s.takeovers.refused = true
-		s.omit(TakeoversCutShort, text.Count(s.takeovers.cutShort, "run"))
-	default:
-		s.omit(NoNewcomer)
+	if allowed {
+		r.plans = plans
+	} else if err == nil {
+		r.omit(TakeoversCutShort, text.Count(t.counted.cutShort, "run"))
 	}
-	return nil
+	return r, err
 }
 
 // allows reports whether a plan passes without its faults. It does not if the check counts workers or rounds, or
 // if the run would be too large, judging by a usual run.
-func (s *state) allows(p plan.Plan, usual *trace.Trace) (bool, error) {
+func allows(l lab, p plan.Plan, usual *trace.Trace) (bool, error) {
 	if !fits(usual, p.Stop) || len(p.Starts) > plan.MaxWorkers {
 		return false, nil
 	}
-	if s.outOfTime() {
-		return false, errStop
-	}
-	o, err := s.runExperiment(Job{Plan: p.WithFaults()})
-	return err == nil && !o.provesNothing() && holds(o) && o.diagnosis == nil, err
+	o, err := l.experiment(Job{Plan: p.WithFaults()})
+	return err == nil && !o.provesNothing() && o.passes(), err
 }
 
 // fits reports whether a trace has room for a run like a usual one, but of another length.

@@ -33,28 +33,36 @@ func (n *planner) timeoutPlans(points []point, known timeouts) (plans []plan.Pla
 	return plans
 }
 
-// searchTimeouts runs the pauses that end just before a timeout. Shards divide the plans for the timeouts that they
-// all know. A shard that has seen a shorter timeout runs the plans for it alone.
-func (s *state) searchTimeouts(points []point) error {
-	own := s.planner.timeoutPlans(points, s.timeouts)
+// timeoutPauses is the phase of the pauses that end just before a timeout. Shards divide the plans for the timeouts
+// that they all know. A shard that has seen a shorter timeout runs the plans for it alone.
+type timeoutPauses struct {
+	*program
+	lab  lab
+	seen timeouts
+}
+
+func (s *timeoutPauses) observe(o *outcome) { s.seen.learn(o.Trace) }
+
+func (s *timeoutPauses) next() (result, error) {
+	own := s.planner.timeoutPlans(s.points, s.seen)
 	if s.Shards <= 1 {
-		return s.runPlans(own)
+		return result{plans: own}, nil
 	}
-	known, err := s.commonTimeouts(points)
+	known, err := s.commonTimeouts()
 	if err != nil {
-		return err
+		return result{}, err
 	}
-	common := s.planner.timeoutPlans(points, known)
+	common := s.planner.timeoutPlans(s.points, known)
 	own = filter(own, func(p plan.Plan) bool {
 		return !slices.ContainsFunc(common, func(other plan.Plan) bool { return other.String() == p.String() })
 	})
-	return s.runPlans(append(s.shard(common), own...))
+	return result{plans: append(s.shard(common), own...)}, nil
 }
 
 // commonTimeouts returns the timeouts that the longest slow call of each kind of request shows.
-func (s *state) commonTimeouts(points []point) (timeouts, error) {
+func (s *timeoutPauses) commonTimeouts() (timeouts, error) {
 	r, longest := round{plan.SlowCall, short}, map[trace.Kind]plan.Plan{}
-	for _, p := range points {
+	for _, p := range s.points {
 		kind := p.request().Kind
 		if s.planner.applies(r, p) && s.planner.delay(p, short) > longest[kind].Last().For {
 			longest[kind] = s.planner.plansAt(r, p)[0]
@@ -62,10 +70,7 @@ func (s *state) commonTimeouts(points []point) (timeouts, error) {
 	}
 	known := timeouts{}
 	for _, kind := range slices.Sorted(maps.Keys(longest)) {
-		if s.outOfTime() {
-			return nil, errStop
-		}
-		o, err := s.runExperiment(Job{Plan: longest[kind]})
+		o, err := s.lab.experiment(Job{Plan: longest[kind]})
 		if err != nil {
 			return nil, err
 		}

@@ -16,52 +16,54 @@ import (
 // maxPolls bounds the requests of the waiters during one pause.
 const maxPolls = trace.MaxEvents / 5
 
-// patience is what the longest pause that waiters have outlasted has shown.
-type patience struct {
-	pause time.Duration
+// waiters is the phase that pauses the holders for as long as their leases allow.
+type waiters struct {
+	*program
+	lab lab
+	// outlasted is the longest pause that waiters have outlasted.
+	outlasted time.Duration
 	// affordable is the length of a pause in which they would poll [maxPolls] times.
 	affordable time.Duration
 }
 
-// noteWaiters records a run whose waiters have outlasted its pause.
-func (s *state) noteWaiters(o *outcome) {
+func (s *waiters) observe(o *outcome) {
 	fault, f := o.plan.Last(), o.facts.InRedis()
 	isPause := len(o.plan.Faults) == 1 && fault.Kind.Pauses() && !o.Missed
-	isLongest := fault.For > max(s.patience.pause, trace.BriefPause)
-	if isPause && isLongest && s.planner.ends() && f.HasWaiterThroughPause() {
-		s.patience = patience{fault.For, min(fault.For/time.Duration(len(f.Refused)), time.Hour) * maxPolls}
+	isLongest := fault.For > max(s.outlasted, trace.BriefPause)
+	if isPause && isLongest && f.HasWaiterThroughPause() {
+		s.outlasted, s.affordable = fault.For, min(fault.For/time.Duration(len(f.Refused)), time.Hour)*maxPolls
 	}
 }
 
-// outlastWaiters pauses the holders for as long as their leases allow.
-func (s *state) outlastWaiters(points []point) error {
+func (s *waiters) next() (paused result, _ error) {
 	var plans []plan.Plan
 	isLimited := false
 	for _, r := range []round{{plan.PauseAfter, short}, {plan.PauseBefore, short}} {
-		for _, p := range points {
+		for _, p := range s.points {
 			survivable := (p.slack() - trace.NoticeableDelay).Round(time.Millisecond)
-			delay := min(survivable, s.patience.affordable.Round(time.Second))
+			delay := min(survivable, s.affordable.Round(time.Second))
 			if p.isAlone() && delay > s.planner.delay(p, short) && s.planner.applies(r, p) {
 				plans = append(plans, s.planner.withStop(s.planner.withDelay(r, p, delay)))
 				isLimited = isLimited || delay < survivable
 			}
 		}
 	}
-	if len(plans) == 0 || s.outOfTime() {
-		return nil
+	if len(plans) == 0 {
+		return paused, nil
 	}
 	longest := slices.MaxFunc(plans, func(a, b plan.Plan) int { return cmp.Compare(a.FaultTime(), b.FaultTime()) })
-	o, err := s.runExperiment(Job{Plan: longest})
+	o, err := s.lab.experiment(Job{Plan: longest})
 	if err != nil {
-		return err
+		return paused, err
 	}
 	if o.provesNothing() || o.Missed || o.facts.InRedis().HasWaiterThroughPause() {
 		if isLimited || o.provesNothing() {
-			s.omit(PatientWaiters, format.Seconds(longest.FaultTime()))
+			paused.omit(PatientWaiters, format.Seconds(longest.FaultTime()))
 		}
 		if o.diagnosis == nil {
-			return nil
+			return paused, nil
 		}
 	}
-	return s.runPlans(s.shard(plans))
+	paused.plans = s.shard(plans)
+	return paused, nil
 }

@@ -6,12 +6,59 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// workload has the parts of planning that depend on the kind of program.
-type workload interface {
+const (
+	// firstStop is how long one worker runs at first.
+	firstStop = 5 * time.Minute
+	// longestStop is how long a worker may run before it is taken for a program that never ends.
+	longestStop = 70 * time.Minute
+	// defaultFor is how long such a program then runs.
+	defaultFor = 2 * time.Minute
+)
+
+// workload answers every question that depends on the kind of program. No other file asks which kind it is.
+type workload struct {
+	behavior
+	// workTime is how long a worker needs to finish, or 0 if it never does.
+	workTime time.Duration
+	// longestPause is the longest pause for which a run has room.
+	longestPause time.Duration
+	// hasFixedStop is true if a run does not grow with its plan, and so may end before a failed holder's lease does.
+	hasFixedStop bool
+	// hasCostlyProbes is true if a probe goes on working when it has reached its goal.
+	hasCostlyProbes bool
+	// waitersGiveUp is true if a worker that waits for a lock may give up and go on without it.
+	waitersGiveUp bool
+	// worksOnRequest is true if only what a request causes counts as work.
+	worksOnRequest bool
+	// hasReplicas is true if a plan may send several workers to one process.
+	hasReplicas bool
+}
+
+// behavior has the answers that need more than a value. A job has the usual ones.
+type behavior interface {
+	soloRuns
+	meetings
+	aftermath
+	failures
+}
+
+// soloRuns is how the calibration begins.
+type soloRuns interface {
+	// firstStop returns the length of the first run, given the user's limit or 0.
+	firstStop(limit time.Duration) time.Duration
+	// objection returns why the run of one worker makes a search pointless, or no reason.
+	objection(alone *outcome) reason
+	// activeTime returns how long that worker is at work.
+	activeTime(alone *outcome) time.Duration
+}
+
+// meetings is how the workers meet.
+type meetings interface {
 	// arrivals returns the start times with which several workers meet in normal operation, given
 	// the run of one worker. It leaves out the start of all workers at once.
 	arrivals(alone *facts.Facts) [][]time.Duration
@@ -23,18 +70,65 @@ type workload interface {
 	stopOf(p plan.Plan) time.Duration
 }
 
-func (n *planner) workload() workload {
-	switch n.profile.Workload {
-	case trace.Endless:
-		return endless{n}
-	case trace.Service:
-		return service{job{n}}
-	}
-	return job{n}
+// aftermath is how the workers go on after a fault.
+type aftermath interface {
+	// withRivals completes a plan whose second fault is a round's at a point. It returns false if no worker is left
+	// to recover.
+	withRivals(second plan.Plan, r round, p point) (plan.Plan, bool)
+	// probedStarts returns the start times of a plan's workers in a run with probes.
+	probedStarts(p plan.Plan) []time.Duration
+	// sequels returns how far other workers have got after a run's fault. It returns false if a run with probes
+	// cannot repeat that fault.
+	sequels(o *outcome, struck time.Duration) ([]facts.Progress, bool)
 }
 
-// ends reports whether a worker ends by itself.
-func (n *planner) ends() bool { return n.profile.Workload != trace.Endless }
+// failures is how a report words what has gone wrong.
+type failures interface {
+	// failureOf describes how a worker fails in a calm run.
+	failureOf(o *outcome, worker int) reason
+	// whyNoLock explains that no worker has taken a lock, given any doubt and what the workers print.
+	whyNoLock(doubt reason, sample string) reason
+}
+
+func (n *planner) workload() workload {
+	w := workload{behavior: job{n}, workTime: n.profile.Duration, longestPause: trace.Forever, waitersGiveUp: true}
+	switch n.profile.Workload {
+	case trace.Endless:
+		w = workload{behavior: endless{job{n}}, longestPause: plan.MaxDelay, hasFixedStop: true, hasCostlyProbes: true}
+	case trace.Service:
+		w.behavior, w.worksOnRequest, w.hasReplicas = service{job{n}}, true, true
+	}
+	return w
+}
+
+// declareWorkload adds to a profile what the options say about the workload, and returns the number of workers.
+func declareWorkload(s Search, profile *facts.Profile) (workers int) {
+	if s.Commands > 0 {
+		profile.Workload, profile.Commands, profile.Silence = trace.Service, s.Commands, s.For
+	}
+	if s.Commands > 1 { // two workers must also run the same command
+		return min(max(s.Workers, s.Commands+1), plan.MaxWorkers)
+	}
+	return s.Workers
+}
+
+// detectWorkload finds out from the longest run of one worker whether the program ends, and sets the time for which
+// a worker runs. limit is the user's choice of that time, or 0.
+func (n *planner) detectWorkload(alone *outcome, limit time.Duration) result {
+	n.stop = alone.Stop
+	switch {
+	case !alone.Exit(1).Stopped:
+		return result{}
+	case limit > 0:
+		n.profile.Workload = trace.Endless
+		return result{}
+	case alone.LastActive(1) > alone.Stop/2:
+		n.profile.Workload, n.stop = trace.Endless, defaultFor
+		return untested(EndlessProgram, "2 minutes")
+	}
+	// A program that only forgets to close its connections is not waiting for more work.
+	return untested(EndlessProgram, format.Seconds(alone.LastActive(1)))
+}
 
 // arrivalGap is the time between the starts of workers that come one shortly after the other.
 const arrivalGap = 10 * time.Millisecond
@@ -74,6 +168,25 @@ func (n *planner) afterExpiry(alone *facts.Facts, match func(*facts.Hold) bool) 
 
 // job is a program that does its work and exits.
 type job struct{ *planner }
+
+func (job) firstStop(limit time.Duration) time.Duration { return cmp.Or(limit, firstStop) }
+
+// objection objects to a server that waits for requests, but has no request command.
+func (w job) objection(alone *outcome) reason {
+	waits := alone.Port != 0 && alone.Exit(1).Stopped && alone.LastRequest() <= time.Second
+	if !waits || facts.Examine(alone.Trace, w.profile).TakesLock() {
+		return reason{}
+	}
+	return because(IdleServer, alone.Port, format.Seconds(alone.Stop))
+}
+
+func (job) activeTime(alone *outcome) time.Duration { return alone.LastActive(1) }
+
+func (job) failureOf(o *outcome, worker int) reason {
+	return because(ProgramFails, describeExit(o.Trace, worker))
+}
+
+func (w job) whyNoLock(reason, string) reason { return w.withDirections(because(NoLock)) }
 
 // arrivals lets the workers come one after the other, during the first worker's work, and after its lease.
 func (w job) arrivals(alone *facts.Facts) [][]time.Duration {
@@ -118,8 +231,40 @@ func (w job) stopOf(p plan.Plan) time.Duration {
 	return stop
 }
 
+// withRivals lets the workers that have not started by the second fault arrive at that fault, or after the lease.
+func (w job) withRivals(second plan.Plan, r round, p point) (plan.Plan, bool) {
+	at, started := p.request().At, 0
+	for started < len(second.Starts) && second.Starts[started] <= at {
+		started++
+	}
+	arrival := max(at+trace.ReplyTime-p.lead(), second.Starts[started-1])
+	if r.length == long {
+		arrival = at + afterLease(w.profile.Lease())
+	}
+	newcomers := plan.Staggered(w.workers-started+1, arrival, arrivalGap)[1:]
+	second.Starts = slices.Concat(second.Starts[:started], newcomers)
+	second = w.withStop(second)
+	canRecover := len(newcomers) > 0 || r.kind.Delays()
+	return second, canRecover && second.Stop <= plan.MaxTime
+}
+
+func (job) probedStarts(plan.Plan) []time.Duration { return startTogether(1) }
+
+func (w job) sequels(o *outcome, struck time.Duration) (all []facts.Progress, ranAlone bool) {
+	// The requests of a worker that has met rivals have other numbers when it runs alone.
+	if fault := o.plan.Last(); fault.Worker != 1 || (fault.Request != 1 && slices.Contains(o.plan.Starts[1:], 0)) {
+		return nil, false
+	}
+	for worker := 2; worker <= o.Workers; worker++ {
+		if w.commandOf(o, worker) == w.commandOf(o, 1) {
+			all = append(all, facts.ProgressOf(o.Trace, worker, struck))
+		}
+	}
+	return all, true
+}
+
 // endless is a program that runs until it is stopped.
-type endless struct{ *planner }
+type endless struct{ job }
 
 // arrivals starts the workers one after the other during the first hold, as a deployment does, and
 // after the lease of a lock that is normally released.
@@ -133,8 +278,6 @@ func (w endless) arrivals(alone *facts.Facts) (all [][]time.Duration) {
 	}
 	return append(all, w.afterExpiry(alone, func(h *facts.Hold) bool { return alone.LockOf(h).Released })...)
 }
-
-func (w endless) calmPlans(alone *facts.Facts) []plan.Plan { return w.meetings(alone) }
 
 // faultPoints ignores the run of one worker, because a scheduler or a consumer competes with other workers
 // from the start. To the points of the simultaneous start it adds the lock requests and new user code of a
@@ -166,24 +309,14 @@ func (w endless) stopOf(p plan.Plan) time.Duration {
 	return w.stop
 }
 
-// service is a server whose workers are requests. Each request is a job.
-type service struct{ job }
+func (w endless) withRivals(second plan.Plan, _ round, p point) (plan.Plan, bool) {
+	return second, w.workers > 2 && p.request().At+w.recoveryTime() < second.Stop
+}
 
-// calmPlans also lets each command come first, and sends all requests to one replica.
-func (w service) calmPlans(alone *facts.Facts) []plan.Plan {
-	plans := w.meetings(alone)
-	if w.workers == 1 {
-		return plans
-	}
-	for _, p := range plans[1:] {
-		for command := 1; command < w.profile.Commands; command++ {
-			p.Commands = []int{command}
-			plans = append(plans, p)
-		}
-	}
-	for _, p := range plans {
-		p.Shared = true
-		plans = append(plans, p)
-	}
-	return plans
+func (w endless) probedStarts(p plan.Plan) []time.Duration {
+	return p.Starts[:min(len(p.Starts), w.workers)]
+}
+
+func (endless) sequels(o *outcome, struck time.Duration) ([]facts.Progress, bool) {
+	return []facts.Progress{facts.JointProgress(o.Trace, struck)}, true
 }

@@ -1,0 +1,232 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// driver runs phases and their plans. It is their [lab].
+type driver struct {
+	program   *program
+	budget    *budget
+	executor  *executor
+	confirmer *confirmer
+	found     *findings
+	evidence  *evidence
+
+	observers []observer
+	// disconnected is true once a run has lost a request or a reply.
+	disconnected bool
+}
+
+func newDriver(ctx context.Context, s Search, runner Runner) *driver {
+	p := newProgram(s)
+	b := &budget{ctx: ctx, deadline: s.Deadline, onRun: s.Ran, onPlanned: s.Planned}
+	found, e := newFindings(s, p.learner), newEvidence(p.Workers)
+	x := newExecutor(p, runner, b, e)
+	return &driver{
+		program: p, budget: b, executor: x, found: found, evidence: e,
+		confirmer: &confirmer{program: p, executor: x, budget: b, found: found, evidence: e},
+	}
+}
+
+func (d *driver) explore() error {
+	c := &calibration{
+		program: d.program, executor: d.executor, confirmer: d.confirmer, found: d.found, evidence: d.evidence,
+	}
+	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
+		return err
+	}
+	return d.run(d.phases())
+}
+
+// run runs a table of phases until one returns an error.
+func (d *driver) run(table []row) error {
+	table = slices.DeleteFunc(table, func(r row) bool { return r.skip })
+	for _, r := range table {
+		if o, ok := r.phase.(observer); ok && !slices.Contains(d.observers, o) {
+			d.observers = append(d.observers, o)
+		}
+	}
+	for _, r := range table {
+		d.found.isEarly = r.isEarly
+		err := d.runPhase(r.phase)
+		if r.isOptional {
+			d.budget.abandoned = d.budget.isInterrupted()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *driver) runPhase(p phase) error {
+	for {
+		r, err := p.next()
+		d.evidence.add(r)
+		if err == nil && r.suspect != nil {
+			err = d.consider(r.suspect)
+		}
+		if err == nil {
+			err = d.runPlans(r.plans)
+		}
+		if err != nil || !r.hasMore {
+			return err
+		}
+	}
+}
+
+// consider reports the failure of a run, and ends the search if the user has asked for no further finding.
+func (d *driver) consider(o *outcome) error {
+	if err := d.confirmer.consider(o); err != nil {
+		return err
+	}
+	return d.found.stopIfOver()
+}
+
+func (d *driver) try(p plan.Plan) (*outcome, error) {
+	o, err := d.measure(p)
+	if err != nil {
+		return nil, err
+	}
+	return o, d.consider(o)
+}
+
+func (d *driver) measure(p plan.Plan) (*outcome, error) {
+	return withinBudget(d.budget, d.executor.observe, Job{Plan: p})
+}
+
+func (d *driver) experiment(j Job) (*outcome, error) {
+	return withinBudget(d.budget, d.executor.experiment, j)
+}
+
+func (d *driver) goal(p plan.Plan) (*facts.Goal, error) {
+	return withinBudget(d.budget, d.executor.goal, p)
+}
+
+func withinBudget[In, Out any](b *budget, run func(In) (*Out, error), in In) (*Out, error) {
+	if b.isSpent() {
+		return nil, errStop
+	}
+	return run(in)
+}
+
+// list announces the plans with one fault.
+func (d *driver) list(plans []plan.Plan) result {
+	listed := len(filter(plans, d.isWorthRunning))
+	if d.program.Listed != nil {
+		d.program.Listed(listed)
+	}
+	d.budget.announce(listed)
+	return result{covered: judge.Coverage{Requests: len(d.program.points)}}
+}
+
+// complete follows the phases that a pass needs. It makes sure that a pass does not rest on shortcuts that change
+// the runs of some plans.
+func (d *driver) complete(plans []plan.Plan) (r result, err error) {
+	if d.evidence.problem != nil {
+		return r, nil
+	}
+	if !d.found.hasFailed() {
+		err = d.executor.verifyPass(plans)
+	}
+	r.covered.Complete = err == nil
+	return r, err
+}
+
+// A batch is judged together. Findings are taken in the order of their plans, so that they do not
+// depend on which process finishes first. The first batches are small, so that a finding comes early.
+const firstBatchSize, maxBatchSize = 4, 12
+
+func (d *driver) runPlans(plans []plan.Plan) error {
+	for size := firstBatchSize; ; size = min(size+2, maxBatchSize) {
+		plans = filter(plans, d.isWorthRunning)
+		if len(plans) == 0 {
+			return nil
+		}
+		d.budget.announce(len(plans))
+		batch := plans[:min(len(plans), size)]
+		// Some old clients spin on a closed connection, which takes long to detect. So end the batch after
+		// the first plan that breaks a connection, to pay that cost only once.
+		if i := slices.IndexFunc(batch, plan.Plan.Disconnects); i >= 0 && !d.disconnected {
+			batch, d.disconnected = batch[:i+1], true
+		}
+		if err := d.runBatch(batch); err != nil {
+			return err
+		}
+		plans = plans[len(batch):]
+	}
+}
+
+// isWorthRunning reports whether a plan can show something that is new, and that would be noticed.
+func (d *driver) isWorthRunning(p plan.Plan) bool {
+	switch {
+	case p.Disconnects():
+		return d.evidence.problem == nil
+	case p.Has(plan.Failover):
+		return !d.program.unchecked && !d.found.has(causes.Failover)
+	case p.Has(plan.ClockAhead): // the clock would be blamed for a bug that needs only the plan's pause
+		needsOnlyBriefPause := func(f *finding.Finding) bool {
+			return f.Plan.Last().For == trace.BriefPause || (f.Plan.Ordered && f.IsBug())
+		}
+		return !d.program.unchecked && !d.found.has(causes.ClockAhead) &&
+			!slices.ContainsFunc(d.found.list, needsOnlyBriefPause)
+	}
+	return true
+}
+
+func (d *driver) runBatch(plans []plan.Plan) (stop error) {
+	if d.budget.isSpent() {
+		return errStop
+	}
+	for i, t := range d.executor.runBatch(plans) {
+		if d.budget.hasCutShort(t) {
+			stop = errStop
+			continue
+		}
+		err := d.addFaultRun(d.executor.judge(plans[i], t))
+		if errors.Is(err, ErrRestart) {
+			return err
+		}
+		if d.found.isOver() {
+			return errStop
+		}
+		stop = cmp.Or(stop, err) // the rest of the batch may still have findings
+	}
+	return stop
+}
+
+func (d *driver) addFaultRun(o *outcome) error {
+	e := d.evidence
+	e.addRun(o)
+	e.addFault(o, d.program.planner.workload())
+	switch {
+	case !o.provesNothing():
+		for _, phase := range d.observers {
+			phase.observe(o)
+		}
+		if o.passes() && o.facts.InRedis().HasUnreportedWrite() {
+			e.omit(UnreportedWrite)
+		}
+		return d.confirmer.consider(o)
+	case e.problem == nil:
+		if err := d.executor.giveUp(o, Job{Plan: o.plan}); e.problem == nil || !o.plan.Disconnects() {
+			return err
+		}
+		// The search cannot pass any more, but other faults may still show a bug.
+		e.omit(MoreDisconnects)
+	case !o.plan.Disconnects():
+		return errStop
+	}
+	return nil
+}

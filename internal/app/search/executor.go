@@ -1,0 +1,203 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// budget counts the runs, and decides whether a further run may start.
+type budget struct {
+	ctx      context.Context
+	deadline time.Time
+	// onRun and onPlanned report progress, if they are set.
+	onRun     func()
+	onPlanned func(runs int)
+	// planned is the highest number of runs that has been announced.
+	runs, planned int
+	// abandoned is true if the search was interrupted or has spent its budget.
+	abandoned bool
+}
+
+func (b *budget) isInterrupted() bool { return b.ctx.Err() != nil }
+
+// isSpent reports whether no further run may start. The search then counts as abandoned.
+func (b *budget) isSpent() bool {
+	isLate := !b.deadline.IsZero() && !time.Now().Before(b.deadline)
+	b.abandoned = b.abandoned || isLate || b.isInterrupted()
+	return b.abandoned
+}
+
+// hasCutShort reports whether the deadline or an interrupt has prevented or spoiled a run of a batch. The search
+// then counts as abandoned.
+func (b *budget) hasCutShort(t *trace.Trace) bool {
+	if t == nil || (b.isInterrupted() && cmp.Or(t.Unknown, t.Error) != "") {
+		b.abandoned = true
+		return true
+	}
+	return false
+}
+
+// note returns err, and marks the search as abandoned if err is [ErrAbandoned].
+func (b *budget) note(err error) error {
+	if errors.Is(err, ErrAbandoned) {
+		b.abandoned = true
+	}
+	return err
+}
+
+// count counts a run, whether or not the search goes on to judge it.
+func (b *budget) count() {
+	b.runs++
+	if b.onRun != nil {
+		b.onRun()
+	}
+}
+
+// announce reports that at least some more runs will follow.
+func (b *budget) announce(runs int) {
+	b.planned = max(b.planned, b.runs+runs)
+	if b.onPlanned != nil {
+		b.onPlanned(b.planned)
+	}
+}
+
+// executor runs jobs, and judges their traces.
+type executor struct {
+	program   *program
+	runner    Runner
+	shortcuts Shortcuts
+	budget    *budget
+	evidence  *evidence
+	// goals has the goal of each plan with probes and without faults.
+	goals map[string]*facts.Goal
+}
+
+func newExecutor(p *program, runner Runner, b *budget, e *evidence) *executor {
+	shortcuts, ok := runner.(Shortcuts)
+	if !ok {
+		shortcuts = noShortcuts{}
+	}
+	return &executor{p, runner, shortcuts, b, e, map[string]*facts.Goal{}}
+}
+
+// judge returns a run's verdict and diagnosis, using what has been learned about the program so far.
+func (x *executor) judge(p plan.Plan, t *trace.Trace) *outcome {
+	o := &outcome{Trace: t, plan: p, facts: facts.Examine(t, x.program.profile)}
+	if t.Probed && !t.Experiment.BriefProbe {
+		o.facts = o.facts.WithGoal(x.goals[p.WithFaults().String()])
+	}
+	o.run, o.diagnosis = finding.Judge(x.program.newRun(judge.SearchPrefix+p.Scenario()), o.facts)
+	return o
+}
+
+// runBatch runs plans in parallel, and counts them.
+func (x *executor) runBatch(plans []plan.Plan) []*trace.Trace {
+	batch := Batch{Profile: x.program.profile, Deadline: x.budget.deadline, Done: x.budget.count}
+	for _, p := range plans {
+		batch.Jobs = append(batch.Jobs, Job{Plan: p})
+	}
+	return x.runner.Run(x.budget.ctx, batch)
+}
+
+// execute runs one job, and does not count it. It returns errStop if the search was interrupted.
+func (x *executor) execute(j Job) (*outcome, error) {
+	if j.Plan.Probe > 0 && !j.Plan.IsCalm() {
+		if _, err := x.goal(j.Plan); err != nil {
+			return nil, err
+		}
+	}
+	t := x.runner.Run(x.budget.ctx, Batch{Jobs: []Job{j}, Profile: x.program.profile})[0]
+	if t == nil || x.budget.isInterrupted() {
+		x.budget.abandoned = true
+		return nil, errStop
+	}
+	return x.judge(j.Plan, t), nil
+}
+
+// experiment runs a job that is no evidence for a pass.
+func (x *executor) experiment(j Job) (*outcome, error) {
+	o, err := x.execute(j)
+	if err == nil {
+		x.budget.count()
+	}
+	return o, err
+}
+
+// observe runs a job as evidence. It fails if the run proves nothing.
+func (x *executor) observe(j Job) (*outcome, error) {
+	o, err := x.experiment(j)
+	if err != nil {
+		return nil, err
+	}
+	x.evidence.addRun(o)
+	if o.provesNothing() {
+		return nil, x.giveUp(o, j)
+	}
+	return o, nil
+}
+
+// goal runs a plan with probes without its faults, unless that was done before. It returns nil if the run has
+// no verdict.
+func (x *executor) goal(p plan.Plan) (*facts.Goal, error) {
+	control := p.WithFaults()
+	if goal, isKnown := x.goals[control.String()]; isKnown {
+		return goal, nil
+	}
+	o, err := x.experiment(Job{Plan: control})
+	if err != nil {
+		return nil, err
+	}
+	var goal *facts.Goal
+	if !o.provesNothing() {
+		goal = facts.GoalOf(o.Trace)
+	}
+	x.goals[control.String()] = goal
+	return goal, nil
+}
+
+// giveUp ends the search at a run that proves nothing, unless a shortcut is to blame.
+func (x *executor) giveUp(o *outcome, j Job) error {
+	if !j.Fresh {
+		if err := x.verifyShortcuts(j.Plan); err != nil {
+			return err
+		}
+	}
+	x.setProblem(o, because(InconclusiveRun, o.result().Reason))
+	return errStop
+}
+
+// setProblem records the run that leaves the search without a verdict. An error becomes unknown if a connection was
+// refused, because most programs that need a server fail without it.
+func (x *executor) setProblem(o *outcome, why reason) {
+	if refused := x.evidence.refused; o.run.Error != "" && refused != nil {
+		o.run.Error, why = "", x.program.becauseRefused(why.text, *refused)
+	}
+	o.run.Repeat = x.program.Replay(nil)
+	if !o.plan.IsCalm() {
+		o.run.Repeat = x.program.Replay(&o.plan)
+	}
+	x.evidence.problem = &problem{o.run, why}
+}
+
+// calibrateShortcuts lets the runner choose its [Shortcuts].
+func (x *executor) calibrateShortcuts(calm plan.Plan, deadline time.Time) error {
+	return x.budget.note(x.shortcuts.Calibrate(x.budget.ctx, x.program.profile, calm, deadline))
+}
+
+// verifyShortcuts returns [ErrRestart] if a shortcut changes the run of a plan.
+func (x *executor) verifyShortcuts(p plan.Plan) error {
+	return x.budget.note(x.shortcuts.Verify(x.budget.ctx, x.program.profile, p))
+}
+
+// verifyPass returns [ErrRestart] if a shortcut changes the runs of a sample of plans.
+func (x *executor) verifyPass(plans []plan.Plan) error {
+	return x.budget.note(x.shortcuts.VerifyPass(x.budget.ctx, x.program.profile, plans, x.budget.deadline))
+}

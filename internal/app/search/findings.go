@@ -1,0 +1,155 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// findings keeps the known findings, and decides which further ones are worth a confirmation. It makes no run.
+type findings struct {
+	// accepted, fenced and first are the user's baseline and options.
+	accepted      func(judge.Finding) bool
+	fenced, first bool
+	learner       *facts.Learner
+
+	list []*finding.Finding
+	// seen has every finding of any run.
+	seen []judge.Finding
+	// attempts counts the confirmations of each kind of finding under each kind of plan.
+	attempts map[attempt]int
+	// postponed are findings that wait for later runs. isEarly is true during the likeliest plans, and isFinishing
+	// when no run is left.
+	postponed            []*finding.Finding
+	isEarly, isFinishing bool
+}
+
+func newFindings(s Search, learner *facts.Learner) *findings {
+	return &findings{
+		accepted: s.Accepted, fenced: s.Fenced, first: s.First, learner: learner, attempts: map[attempt]int{},
+	}
+}
+
+// has reports whether the search has a finding with a cause.
+func (k *findings) has(cause causes.ID) bool {
+	return slices.ContainsFunc(k.list, func(f *finding.Finding) bool { return f.Cause() == cause })
+}
+
+func isRace(f *finding.Finding) bool { return causes.Lookup(f.Kind()).NeedsOnlyDelay }
+
+// covers reports whether a finding's cause is known, or the finding is likely to be a known bug seen less clearly.
+func (k *findings) covers(entry judge.Finding) bool {
+	return slices.ContainsFunc(k.list, func(known *finding.Finding) bool {
+		return string(known.Cause()) == entry.Cause || k.obscures(known, entry)
+	})
+}
+
+// obscures reports whether a finding may be a duplicate of a known finding. A race shows under most faults, because
+// most faults also delay a worker.
+func (k *findings) obscures(known *finding.Finding, entry judge.Finding) bool {
+	cause, kind := causes.ID(entry.Cause), causes.ID(entry.Kind)
+	if k.isAcceptedByKind(known) { // the baseline does not tell causes apart
+		return kind == known.Kind() || (isUndetermined(kind) && isRace(known))
+	}
+	return (isUndetermined(cause) && kind == known.Kind()) || (causes.Lookup(cause).IsVague && isRace(known))
+}
+
+// isUndetermined reports whether a cause only says that no rule has explained the run.
+func isUndetermined(cause causes.ID) bool { return cause == causes.Race || cause == causes.Interrupted }
+
+// counts reports whether a finding is severe enough to fail the test.
+func (k *findings) counts(f *finding.Finding) bool { return k.fenced || f.IsBug() }
+
+// fails reports whether a finding counts, and no baseline accepts it.
+func (k *findings) fails(f *finding.Finding) bool { return k.counts(f) && k.acceptedKind(f) == "" }
+
+func (k *findings) hasFailed() bool { return slices.ContainsFunc(k.list, k.fails) }
+
+// isOver reports whether the search has the one finding that the user has asked for.
+func (k *findings) isOver() bool { return k.first && k.hasFailed() }
+
+func (k *findings) stopIfOver() error {
+	if k.isOver() {
+		return errStop
+	}
+	return nil
+}
+
+// settleVerdict reports whether the search needs no evidence for a pass. A finding that the baseline accepts still
+// leaves a pass to be justified, unless it occurred without a fault and so ended the search.
+func (k *findings) settleVerdict() bool {
+	return slices.ContainsFunc(k.list, func(f *finding.Finding) bool {
+		return k.fails(f) || (k.counts(f) && f.Plan.IsCalm())
+	})
+}
+
+// attempt is a cause under a kind of plan.
+type attempt struct {
+	cause    causes.ID
+	scenario string
+	ordered  bool
+	// firstOfTwo is the first fault of a plan with two.
+	firstOfTwo plan.Kind
+}
+
+// maxAttempts bounds the confirmations of each attempt.
+const maxAttempts = 2
+
+func attemptOf(f *finding.Finding) attempt {
+	a := attempt{cause: f.Cause(), scenario: f.Plan.Scenario(), ordered: f.Plan.Ordered}
+	if len(f.Plan.Faults) > 1 {
+		a.firstOfTwo = f.Plan.Faults[0].Kind
+	}
+	return a
+}
+
+// admit notes a finding, and reports whether it is to be confirmed at once.
+func (k *findings) admit(f *finding.Finding) bool {
+	if !slices.Contains(k.seen, f.Entry()) {
+		k.seen = append(k.seen, f.Entry())
+	}
+	if k.covers(f.Entry()) || k.attempts[attemptOf(f)] == maxAttempts || k.postpone(f) {
+		return false
+	}
+	k.attempts[attemptOf(f)]++
+	return true
+}
+
+// add adds a finding, in place of the findings that only show the same bug without a cause.
+func (k *findings) add(f *finding.Finding) {
+	k.list = slices.DeleteFunc(k.list, func(known *finding.Finding) bool {
+		mayBeSameBug := known.Kind() == f.Kind() || (isRace(known) && isRace(f))
+		return isUndetermined(known.Cause()) && mayBeSameBug && k.acceptedKind(known) == ""
+	})
+	k.list = append(k.list, f)
+}
+
+// unreported returns the findings that were seen and are not reported.
+func (k *findings) unreported() []judge.Finding {
+	return slices.DeleteFunc(slices.Clone(k.seen), func(entry judge.Finding) bool {
+		return slices.ContainsFunc(k.list, func(f *finding.Finding) bool { return f.Entry() == entry })
+	})
+}
+
+// mayHideBug reports whether a search that passes has dropped a finding as a probable duplicate of an accepted one.
+func (k *findings) mayHideBug() bool {
+	return !k.hasFailed() && slices.ContainsFunc(k.seen, func(entry judge.Finding) bool {
+		return !k.has(causes.ID(entry.Cause)) && k.covers(entry)
+	})
+}
+
+// name names each finding after its kind, and adds the cause if that name is taken.
+func (k *findings) name() {
+	isTaken := map[causes.ID]bool{}
+	for _, f := range k.list {
+		f.Name = string(f.Kind())
+		if isTaken[f.Kind()] {
+			f.Name += "-" + string(f.Cause())
+		}
+		isTaken[f.Kind()] = true
+	}
+}

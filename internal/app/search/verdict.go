@@ -1,0 +1,132 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
+)
+
+// evidence collects what the phases have returned and what the runs have shown.
+type evidence struct {
+	figures   map[string]float64
+	coverage  judge.Coverage
+	takeovers takeovers
+	untested  []reason
+	// unproven and doubt are the first of their kind in any [result].
+	unproven, doubt reason
+	// flaky is the last sign that equal runs have different results.
+	flaky   reason
+	problem *problem
+	// refused is the first connection of a worker that was refused, or nil.
+	refused *trace.Refusal
+}
+
+// problem is a run that could not be made or proves nothing.
+type problem struct {
+	run judge.Run
+	why reason
+}
+
+func newEvidence(workers int) *evidence {
+	coverage := judge.Coverage{Workers: workers, Faults: map[string]int{}}
+	return &evidence{figures: map[string]float64{}, coverage: coverage}
+}
+
+func (e *evidence) add(r result) {
+	for _, why := range r.untested {
+		e.leaveOut(why)
+	}
+	e.unproven, e.doubt = cmp.Or(e.unproven, r.unproven), cmp.Or(e.doubt, r.doubt)
+	c, more := &e.coverage, r.covered
+	c.Requests += more.Requests
+	c.Expiries += more.Expiries
+	c.Workers, c.Orders = cmp.Or(more.Workers, c.Workers), cmp.Or(more.Orders, c.Orders)
+	c.Complete = c.Complete || more.Complete
+}
+
+// omit notes something that the search has not tested.
+func (e *evidence) omit(code judge.Reason, args ...any) { e.leaveOut(because(code, args...)) }
+
+func (e *evidence) leaveOut(r reason) {
+	if !slices.Contains(e.untested, r) {
+		e.untested = append(e.untested, r)
+	}
+}
+
+// addRun records what any run contributes to the verdict.
+func (e *evidence) addRun(o *outcome) {
+	for name, n := range o.result().Figures {
+		e.figures[name] += n
+	}
+	for _, remark := range o.Remarks {
+		e.omit(RunRemark, remark)
+	}
+	for _, r := range o.Refusals {
+		e.omit(SideConnection, r.Address)
+		e.refused = cmp.Or(e.refused, &r)
+	}
+}
+
+// addFault counts a run with a fault.
+func (e *evidence) addFault(o *outcome, w workload) {
+	switch {
+	case o.result().Figures[finding.FigureStruck] == 0:
+		e.coverage.Missed++
+	case w.hasFixedStop && !e.takeovers.count(o.facts.InRedis()): // nobody could act on the fault
+	case o.plan.IsPair():
+		e.coverage.Pairs++
+	default:
+		e.coverage.Faults[o.plan.Scenario()]++
+	}
+}
+
+func (e *evidence) whyUnproven() reason { return cmp.Or(e.flaky, e.unproven) }
+
+// whyUnknown makes the verdict: it returns why the search has none, or else no reason.
+func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
+	planned := e.coverage.Struck() + e.coverage.Missed
+	mayBeEmptyShard := p.Shards > 1 && e.coverage.Requests > 0
+	lacksTakeover := e.takeovers.cutShort > 0 && e.takeovers.possible == 0
+	triedLongerRuns := slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == TakeoversCutShort })
+	mayExtendElsewhere := p.Shards > 1 && !triedLongerRuns
+	contended := e.figures[finding.FigureContended] > 0
+	lacksLock := e.figures[finding.FigureTaken] == 0 && (p.unchecked || !contended)
+	switch {
+	case e.problem != nil:
+		return e.problem.why
+	case b.abandoned && b.isInterrupted():
+		return because(Interrupted)
+	case b.abandoned:
+		return because(BudgetSpent, text.Count(b.runs, "run"))
+	case found.settleVerdict():
+		return reason{}
+	case e.whyUnproven().isSet():
+		return e.whyUnproven()
+	case len(p.LockKeys) > 0 && len(p.profile.Locks) == 0:
+		return because(LockKeyUnmatched)
+	case lacksLock && p.wroteKeys:
+		return because(UnrecognizedLock)
+	case lacksLock:
+		return p.planner.workload().whyNoLock(e.doubt, p.sample)
+	case e.doubt.isSet():
+		return e.doubt
+	case e.figures[finding.FigureMatched] == 0:
+		return because(OnceUnmatched, p.sample)
+	case e.figures[finding.FigureChanged] == 0 && !p.unchecked:
+		return because(DataUnchanged, p.sample)
+	case !contended:
+		return because(NoContention)
+	case p.Only == nil && planned == 0 && !mayBeEmptyShard:
+		return because(NoFaults)
+	case p.Only == nil && lacksTakeover && !mayExtendElsewhere:
+		return because(NoTakeover, format.Seconds(p.profile.Lease()))
+	case e.coverage.Missed > e.coverage.Struck():
+		return because(FaultsMissed, e.coverage.Missed, planned)
+	}
+	return reason{}
+}
