@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -17,16 +18,22 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	_ "github.com/jackc/pgx/v5/stdlib" // for the lock monitor
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
-func TestTheFixFixesCostlyPrograms(t *testing.T) {
+func TestTheFixFixes(t *testing.T) {
 	for _, a := range adviceTable {
-		if a.isQuick() || a.incident != "" {
+		if a.incident != "" {
 			continue
 		}
 		t.Run(a.name(), func(t *testing.T) {
@@ -41,6 +48,37 @@ func TestTheFixFixesCostlyPrograms(t *testing.T) {
 				a.verify(t, a.function)
 			}
 		})
+	}
+}
+
+// verify requires that the broken variant shows the cause, and that the fixed variant passes a whole search.
+// The fix of a design limit need not remove the other design limits.
+func (a advice) verify(t *testing.T, variant func(fixed bool) *runner.App) {
+	t.Helper()
+	isOtherLimit := func(f judge.Finding) bool {
+		kind := causes.ID(f.Kind)
+		return kind != a.cause && causes.Lookup(kind).Severity == checks.Limit
+	}
+	s := search.Search{Options: options.Options{Workers: 2, Orders: 2, First: true}}
+	if causes.Lookup(a.cause).Severity == checks.Limit {
+		s.Fenced, s.Accepted, s.Orders = true, isOtherLimit, 10
+	}
+	findings, report := runSearch(t, variant(false), s)
+	if !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Cause() == a.cause }) {
+		t.Errorf("the broken program does not show the cause: %s", describeSearch(findings, report))
+	}
+
+	s.First = false
+	findings, report = runSearch(t, variant(true), s)
+	report.Baseline = &judge.Baseline{}
+	for _, f := range findings {
+		if s.Fenced && isOtherLimit(f.Entry()) {
+			report.Baseline.Findings = append(report.Baseline.Findings, f.Entry())
+		}
+	}
+	report.Evaluate()
+	if report.ExitCode != judge.ExitExpected {
+		t.Errorf("the fixed program does not pass: %s", describeSearch(findings, report))
 	}
 }
 

@@ -8,14 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
-	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
-	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 )
 
 // advice is a broken program, and one way to follow the fix that holdfast prints for it. The fixed variant
@@ -25,7 +21,7 @@ type advice struct {
 	// way names the alternative, if the fix offers several.
 	way string
 
-	// costly moves a row that needs only Go to the tests with the tag integration.
+	// costly moves the check of the cause's page to the tests with the tag integration.
 	costly bool
 
 	// A row has one of the following programs. work is a Go worker, whose invariant is holds, or by
@@ -50,48 +46,48 @@ var adviceTable = []advice{
 	{cause: "clock-ahead", way: "TTL", program: "clock_ahead.py"},
 	{cause: "clock-ahead", way: "server time", program: "clock_ahead.py"},
 	{cause: "deadlock", way: "one order", work: locksInOwnOrder},
-	{cause: "deadlock", way: "release the first", work: keepsFirstLock, costly: true},
+	{cause: "deadlock", way: "release the first", work: keepsFirstLock},
 	{cause: "foreign-release", way: "after a refusal", work: deletesAfterRefusal},
-	{cause: "foreign-release", way: "after an expiry", work: deletesWithoutToken, costly: true},
-	{cause: "foreign-extension", work: extendsWithoutToken, costly: true},
-	{cause: "loss-ignored", work: ignoresFailedExtension, costly: true},
-	{cause: "renewal-stops", way: "renew after an error", work: stopsRenewingAtError, costly: true},
-	{cause: "renewal-stops", way: "renew during shutdown", work: stopsRenewingAtSIGTERM, costly: true},
-	{cause: "renewal-stops", way: "stop the work", work: outlivesRenewal, costly: true},
-	{cause: "renewal-stops", way: "longer TTL", work: dependsOnFragileRenewal, costly: true},
-	{cause: "lease-revived", work: renewsMissingKey, costly: true},
+	{cause: "foreign-release", way: "after an expiry", work: deletesWithoutToken},
+	{cause: "foreign-extension", work: extendsWithoutToken},
+	{cause: "loss-ignored", work: ignoresFailedExtension},
+	{cause: "renewal-stops", way: "renew after an error", work: stopsRenewingAtError},
+	{cause: "renewal-stops", way: "renew during shutdown", work: stopsRenewingAtSIGTERM},
+	{cause: "renewal-stops", way: "stop the work", work: outlivesRenewal},
+	{cause: "renewal-stops", way: "longer TTL", work: dependsOnFragileRenewal},
+	{cause: "lease-revived", work: renewsMissingKey},
 	{cause: "marker-expired", work: trustsMarker, holds: node.paidOnce},
 	{cause: "paused-holder", way: "conditional update", work: writesUnconditionally},
-	{cause: "paused-holder", way: "unique key", work: paysWithoutUniqueKey, holds: node.paidOnce, costly: true},
-	{cause: "paused-holder", way: "fencing token", work: writesWithoutToken, costly: true},
+	{cause: "paused-holder", way: "unique key", work: paysWithoutUniqueKey, holds: node.paidOnce},
+	{cause: "paused-holder", way: "fencing token", work: writesWithoutToken},
 	{cause: "slow-call", httpWork: callsWithoutRenewal},
 	{cause: "delayed-holder", work: backsOffBeyondLease, costly: true},
-	{cause: "renewal-fails", work: renewsWithUnloadedScript, costly: true},
+	{cause: "renewal-fails", work: renewsWithUnloadedScript},
 	{cause: "script-not-reloaded", work: loadsScriptOnce, costly: true},
 	{cause: "lease-shortened", work: extendsInWrongUnit},
-	{cause: "renewal-ends-early", work: limitsRenewals, costly: true},
-	{cause: "work-outlasts-lease", way: "renew", work: worksWithoutRenewal, costly: true},
+	{cause: "renewal-ends-early", work: limitsRenewals},
+	{cause: "work-outlasts-lease", way: "renew", work: worksWithoutRenewal},
 	{cause: "work-outlasts-lease", way: "longer TTL", work: worksWithShortTTL},
 	{cause: "lock-overwritten", work: checksThenSetsLock},
 	{cause: "lock-ends-with-statement", sqlWork: locksInAutocommitMode},
 	{cause: "waits-for-itself", way: "once", incident: "case_numbers"},
-	{cause: "waits-for-itself", way: "reentrant", work: locksWithoutReentry, holds: node.paidOnce, costly: true},
+	{cause: "waits-for-itself", way: "reentrant", work: locksWithoutReentry, holds: node.paidOnce},
 	{cause: "write-after-release", work: releasesBeforeWrite},
 	{cause: "write-without-lock", work: ignoresRefusal},
 	{cause: "shared-hold", incident: "gift_card"},
 	{cause: "different-locks", work: locksPerWorker},
 	{cause: "stale-read", way: "read under the lock", work: readsBeforeLock},
-	{cause: "stale-read", way: "check again", work: checksBeforeLock, holds: node.paidOnce, costly: true},
+	{cause: "stale-read", way: "check again", work: checksBeforeLock, holds: node.paidOnce},
 	{cause: "old-snapshot", incident: "refund_job"},
 	{cause: "rerun-after-release", way: "record the run", work: forgetsRun, holds: node.paidOnce},
 	{cause: "rerun-after-release", way: "keep the key", work: releasesAfterRun, holds: node.paidOnce},
 	{cause: "rerun-after-expiry", way: "longer TTL", work: marksTooBriefly, holds: node.paidOnce},
-	{cause: "rerun-after-expiry", way: "record the run", work: marksWithoutRecord, holds: node.paidOnce, costly: true},
+	{cause: "rerun-after-expiry", way: "record the run", work: marksWithoutRecord, holds: node.paidOnce},
 	{cause: "never-released", work: keepsLockAfterError, holds: node.bothHaveCounted},
 	{cause: "no-common-lock", work: takesNoLock},
 	{cause: "retry-meets-own-lock", work: retriesAcquire, holds: node.holderHasNotSkipped},
 	{cause: "write-resent", way: "unique key", work: resendsWithoutKey, holds: node.paidOnce},
-	{cause: "write-resent", way: "no retries", work: resendsWrite, holds: node.paidOnce, costly: true},
+	{cause: "write-resent", way: "no retries", work: resendsWrite, holds: node.paidOnce},
 	{cause: "failed-write-ignored", work: ignoresFailedClaim, holds: node.paidOnce},
 	{cause: "work-interrupted", work: paysInTwoSteps, holds: node.paidOnce},
 }
@@ -101,15 +97,6 @@ func TestEveryFixHasAProgram(t *testing.T) {
 		hasRow := slices.ContainsFunc(adviceTable, func(a advice) bool { return a.cause == c.ID })
 		if c.Fix != "" && !hasRow {
 			t.Errorf("no row of adviceTable follows the fix of %s", c.ID)
-		}
-	}
-}
-
-func TestTheFixFixes(t *testing.T) {
-	race.Never(t, sameCode)
-	for _, a := range adviceTable {
-		if a.isQuick() {
-			t.Run(a.name(), func(t *testing.T) { a.verify(t, a.function) })
 		}
 	}
 }
@@ -147,37 +134,6 @@ func (a advice) function(fixed bool) *runner.App {
 }
 
 func (a advice) name() string { return strings.TrimSpace(string(a.cause) + " " + a.way) }
-
-// verify requires that the broken variant shows the cause, and that the fixed variant passes a whole search.
-// The fix of a design limit need not remove the other design limits.
-func (a advice) verify(t *testing.T, variant func(fixed bool) *runner.App) {
-	t.Helper()
-	isOtherLimit := func(f judge.Finding) bool {
-		kind := causes.ID(f.Kind)
-		return kind != a.cause && causes.Lookup(kind).Severity == checks.Limit
-	}
-	s := search.Search{Options: options.Options{Workers: 2, Orders: 2, First: true}}
-	if causes.Lookup(a.cause).Severity == checks.Limit {
-		s.Fenced, s.Accepted, s.Orders = true, isOtherLimit, 10
-	}
-	findings, report := runSearch(t, variant(false), s)
-	if !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Cause() == a.cause }) {
-		t.Errorf("the broken program does not show the cause: %s", describeSearch(findings, report))
-	}
-
-	s.First = false
-	findings, report = runSearch(t, variant(true), s)
-	report.Baseline = &judge.Baseline{}
-	for _, f := range findings {
-		if s.Fenced && isOtherLimit(f.Entry()) {
-			report.Baseline.Findings = append(report.Baseline.Findings, f.Entry())
-		}
-	}
-	report.Evaluate()
-	if report.ExitCode != judge.ExitExpected {
-		t.Errorf("the fixed program does not pass: %s", describeSearch(findings, report))
-	}
-}
 
 func describeSearch(findings []*finding.Finding, report *judge.Report) string {
 	var text strings.Builder

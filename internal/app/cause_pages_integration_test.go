@@ -4,14 +4,16 @@ package app_test
 
 import "testing"
 
-// TestCausePagesWithServers checks the manual's pages whose example needs a server or Python.
-func TestCausePagesWithServers(t *testing.T) {
+// TestCausePagesOfCostlyExamples checks the pages whose example needs a server, Python or a long search.
+func TestCausePagesOfCostlyExamples(t *testing.T) {
 	for _, a := range pageExamples() {
-		if a.work != nil {
+		if a.isQuick() {
 			continue
 		}
 		t.Run(string(a.cause), func(t *testing.T) {
 			switch {
+			case a.work != nil:
+				a.checkPage(t, a.function(false))
 			case a.program != "":
 				a.checkPage(t, a.python(t)(false))
 			case a.httpWork != nil:

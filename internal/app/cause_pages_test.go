@@ -25,11 +25,11 @@ import (
 // packageDir is resolved at startup, because tests change the working directory.
 var packageDir, _ = filepath.Abs(".")
 
-// TestCausePages checks the manual's pages whose example needs only Go.
+// TestCausePages checks the manual's pages whose example needs only Go, and a short search.
 func TestCausePages(t *testing.T) {
 	race.Never(t, sameCode)
 	for _, a := range pageExamples() {
-		if a.work != nil {
+		if a.isQuick() {
 			t.Run(string(a.cause), func(t *testing.T) { a.checkPage(t, a.function(false)) })
 		}
 	}

@@ -32,7 +32,7 @@ func TestAnExhaustedStockIsNoFailureToRecover(t *testing.T) {
 			}
 		}, func(n node) bool { return n.do("GET", "sold") <= fmt.Sprint(stock+1) }, false)
 		findings, report := runSearch(t, a, search.Search{Options: options.Options{Orders: 2}})
-		if len(findings) > 0 {
+		if len(findings) > 0 || !hasVerdict(report) {
 			t.Errorf("a stock of %d: %s", stock+1, describeSearch(findings, report))
 		}
 	}
@@ -49,7 +49,7 @@ func TestLoadingAScriptIsNoFailureToRecover(t *testing.T) {
 	}, nil, false)
 	a.Check = nil
 	findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1}})
-	if len(findings) > 0 {
+	if len(findings) > 0 || !hasVerdict(report) {
 		t.Error(describeSearch(findings, report))
 	}
 }
@@ -164,7 +164,8 @@ func TestOnlyAFailureToRecoverIsReported(t *testing.T) {
 			a := nodeApp(c.work, func(n node) bool { return n.do("DBSIZE") != "" }, false)
 			findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1}})
 			isOmitted := c.omitted == "" || omits(report, c.omitted)
-			if len(findings) != len(c.bugs) || !slices.Equal(bugs(findings), c.bugs) || !isOmitted {
+			hasOnlyTheBugs := len(findings) == len(c.bugs) && slices.Equal(bugs(findings), c.bugs)
+			if !hasVerdict(report) || !hasOnlyTheBugs || !isOmitted {
 				t.Error(describeSearch(findings, report))
 			}
 		})
@@ -188,7 +189,7 @@ func TestAReplicaMustStartAfterACrashDuringAnotherStartup(t *testing.T) {
 	for fixed, want := range map[bool][]string{false: {"never-recovers"}, true: nil} {
 		a := nodeService(migrates, node.counted, fixed, "/count")
 		s := search.Search{Options: options.Options{Workers: 2, Orders: -1, First: true}, Commands: 1}
-		if findings, report := runSearch(t, a, s); !slices.Equal(bugs(findings), want) {
+		if findings, report := runSearch(t, a, s); !hasVerdict(report) || !slices.Equal(bugs(findings), want) {
 			t.Errorf("fixed is %v: %s", fixed, describeSearch(findings, report))
 		}
 	}

@@ -26,8 +26,9 @@ func TestSavedPlansRunFirstAndAccuseNoFixedProgram(t *testing.T) {
 	fault := found.Last()
 	fault.Request = 99
 	unreached, short := found.WithFaults(fault), plan.Plan{Starts: []time.Duration{0, 0, 0}, Stop: 500 * time.Millisecond}
-	if findings, _ := runSearch(t, shop{work: time.Second}.app(), search.Search{Only: &short, Saved: []search.SavedPlan{{Plan: short}}}); len(findings) > 0 {
-		t.Errorf("the replay accuses a program that has become slower: %q", bugs(findings))
+	replay := search.Search{Only: &short, Saved: []search.SavedPlan{{Plan: short}}}
+	if findings, r := runSearch(t, shop{work: time.Second}.app(), replay); len(findings) > 0 || !hasVerdict(r) {
+		t.Errorf("the replay of a program that has become slower: %s", describeSearch(findings, r))
 	}
 	_, fixed := runSearch(t, shop{work: time.Second}.app(), search.Search{Saved: []search.SavedPlan{{Plan: found}, {Plan: short}, {Plan: unreached, File: "old.yaml"}}})
 	namesFile := strings.Contains(fmt.Sprint(fixed.NotTested), "old.yaml")

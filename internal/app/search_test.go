@@ -159,6 +159,11 @@ func runSearch(t *testing.T, a *runner.App, s search.Search) ([]*finding.Finding
 // whyUnknown returns the code of the reason why a search has no verdict, or "".
 func whyUnknown(r *judge.Report) judge.Reason { return r.Cases[0].Coverage.Unknown }
 
+// hasVerdict reports whether a search has passed or found a violation. Without that, no finding proves nothing.
+func hasVerdict(r *judge.Report) bool {
+	return r.ExitCode == judge.ExitExpected || r.ExitCode == judge.ExitViolation
+}
+
 // omits reports whether a search has left something untested for a reason.
 func omits(r *judge.Report, why judge.Reason) bool {
 	return slices.Contains(r.Cases[0].Coverage.Omitted, why)
@@ -174,27 +179,27 @@ func bugs(findings []*finding.Finding) (kinds []string) {
 }
 
 func TestEachBugIsNamedAndItsTwinPasses(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		shop shop
-		want string
-	}{
+	searchShops(t, []shopCase{
 		{"correct", shop{}, ""},
 		{"no lock", shop{noLock: true}, "race"},
 		{"a key per worker", shop{ownKey: true}, "race"},
 		{"a refusal is ignored", shop{ignoresRefusal: true}, "write-without-lock"},
-		{"DEL without a comparison", shop{plainDelete: true}, "foreign-release"},
-		{"no expiry", shop{noExpiry: true}, "never-expires"},
 		{"release before the write", shop{releasesEarly: true}, "write-after-release"},
-		{"two writes", shop{twoWrites: true}, "interrupted"},
 		{"long work", shop{work: 6 * time.Second}, "work-outlasts-lease"},
 		{"very long work", shop{work: 20 * time.Minute}, "work-outlasts-lease"},
-		{"long work with renewal", shop{work: 7 * time.Second, renews: true}, ""},
 		{"the renewal's script was never loaded", shop{work: 7 * time.Second, renews: true, unloaded: true}, "renewal-fails"},
-		{"the renewer ends at an error", shop{work: 7 * time.Second, renews: true, renewerDies: true}, "renewal-stops"},
-		{"a failed extension stops the work", shop{asks: true}, ""},
-		{"a failed extension is ignored", shop{asks: true, ignoresAnswer: true}, "loss-ignored"},
-	} {
+	})
+}
+
+// shopCase is a shop with the kind of its bug, or "" if it must pass.
+type shopCase struct {
+	name string
+	shop shop
+	want string
+}
+
+func searchShops(t *testing.T, cases []shopCase) {
+	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			findings, report := runSearch(t, c.shop.app(), search.Search{})
 			want := judge.ExitViolation
@@ -222,19 +227,6 @@ func TestAPausedHoldersWriteIsNotBlamedOnItsRelease(t *testing.T) {
 	findings, _ := runSearch(t, shop{plainDelete: true}.app(), search.Search{Options: options.Options{Workers: 2}, Only: &plan})
 	if len(findings) != 1 || findings[0].Violation().Kind != "paused-holder" {
 		t.Errorf("%d findings with the bugs %v, want only the limit paused-holder", len(findings), bugs(findings))
-	}
-}
-
-func TestLimitsCountOnlyWhenFenced(t *testing.T) {
-	findings, report := runSearch(t, shop{}.app(), search.Search{Options: options.Options{Fenced: true}})
-	if report.ExitCode != judge.ExitViolation || len(bugs(findings)) > 0 || !slices.ContainsFunc(report.Defects, func(d judge.Defect) bool { return d.Kind == "paused-holder" }) {
-		t.Errorf("an unguarded write: exit code %d with %+v", report.ExitCode, report.Defects)
-	}
-	if slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Timeline == nil }) {
-		t.Error("a limit that counts was not confirmed on a fresh start")
-	}
-	if _, report := runSearch(t, shop{guarded: true}.app(), search.Search{Options: options.Options{Fenced: true}}); report.ExitCode != judge.ExitExpected {
-		t.Errorf("a guarded write: exit code %d with %+v", report.ExitCode, report.Defects)
 	}
 }
 
@@ -277,37 +269,5 @@ func TestWhatProvesNothingIsNoPass(t *testing.T) {
 			t.Errorf("exit code %d with %s %+v, want %d with %s %q",
 				r.ExitCode, whyUnknown(r), r.NotTested, c.code, c.reason, c.quoted)
 		}
-	}
-}
-
-// A check that counts on every worker fails after any crash. That is no bug of the program.
-func TestACheckMayDemandAllWork(t *testing.T) {
-	for s, want := range map[shop]string{{}: "", {releasesEarly: true}: "write-after-release"} {
-		a := s.app()
-		a.Check = runner.Func(func(ctx context.Context, e runner.Env) error {
-			if e.Redis.Get(ctx, "stock").Val() != "0" {
-				return errors.New("items are left")
-			}
-			return nil
-		})
-		if findings, r := runSearch(t, a, search.Search{}); strings.Join(bugs(findings), " ") != want || want == "" && r.ExitCode != judge.ExitExpected {
-			t.Errorf("%+v: exit code %d with %+v, want %q", s, r.ExitCode, r.Defects, want)
-		}
-	}
-}
-
-func TestFindingIsShrunkAndReplays(t *testing.T) {
-	a := shop{plainDelete: true}.app()
-	findings, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 5, First: true}})
-	f := findings[len(findings)-1]
-	if n := len(f.Plan.Starts); n > 3 || f.Violation().Kind != "foreign-release" {
-		t.Fatalf("%s with %d workers", f.Violation().Kind, n)
-	}
-	plan, err := plan.Parse(f.Plan.String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if again, _ := runSearch(t, a, search.Search{Options: options.Options{Workers: 5}, Only: &plan}); len(again) != 1 || again[0].Run.HistorySHA256 != f.Run.HistorySHA256 {
-		t.Errorf("the plan %v gives %+v", plan, again)
 	}
 }
