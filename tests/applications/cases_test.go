@@ -45,6 +45,7 @@ func wantVerdict(t *testing.T, c incidents.Case, r result) {
 func TestStoredVerdicts(t *testing.T) {
 	eachCase(t, func(t *testing.T, c incidents.Case) {
 		stored := readRecording(t, caseRecording(c))
+		wantSummary(t, caseRecording(c), stored)
 		wantVerdict(t, c, runWitness(t, c.Pair(), c.Command, replaying(stored.Broken)))
 	})
 }

@@ -155,6 +155,7 @@ func wantCalmRunsToPass(t *testing.T, p incidents.Pair, command []string, stored
 func TestStoredTraces(t *testing.T) {
 	eachPair(t, func(t *testing.T, p incidents.Pair) {
 		stored := readRecording(t, p.Name)
+		wantSummary(t, p.Name, stored)
 		wantCalmRunsToPass(t, p, p.Fixed, stored.Fixed)
 		if p.Missed != "" {
 			return

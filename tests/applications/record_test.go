@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -106,6 +107,10 @@ func writeRecording(t *testing.T, name string, r recording) {
 	if err := outfile.Write(recordingFile(name), encoder.EncodeAll(text, nil)); err != nil {
 		t.Fatal(err)
 	}
+	if err := outfile.Write(filepath.Join("testdata", name+".txt"), []byte(r.summary())); err != nil {
+		t.Fatal(err)
+	}
+	wantSummary(t, name, r)
 }
 
 // course lists what the runs have done, without the times and the data. These depend on the state

@@ -3,9 +3,11 @@ package applications
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/klauspost/compress/zstd"
@@ -13,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 )
 
 const recordCommand = "go test -tags long -timeout 0 ./tests/applications -record -run TestRecordings"
@@ -27,6 +30,52 @@ type storedRun struct {
 type recording struct{ Broken, Fixed []storedRun }
 
 func recordingFile(name string) string { return filepath.Join("testdata", name+".json.zst") }
+
+// maxRecordingSize bounds a compressed recording. A diff does not show that a binary file has grown.
+const maxRecordingSize = 256 << 10
+
+// summary describes each run of a recording in one line, so that a diff shows what a new recording has changed.
+func (r recording) summary() string {
+	var text strings.Builder
+	for _, program := range []struct {
+		name string
+		runs []storedRun
+	}{{"broken", r.Broken}, {"fixed", r.Fixed}} {
+		for _, run := range program.runs {
+			fmt.Fprintf(&text, "%-6s  %s\n", program.name, run.summary())
+		}
+	}
+	return text.String()
+}
+
+func (r storedRun) summary() string {
+	job, outcome := r.Job.Plan.String(), "holds"
+	if !r.Job.Experiment.IsZero() {
+		job += " (experiment)"
+	}
+	switch t := r.Trace; {
+	case t.Unknown != "", t.Error != "":
+		outcome = "has no verdict"
+	case t.Unchecked, t.Probed:
+		outcome = "is not checked"
+	case t.IsBroken():
+		outcome = "is broken"
+	}
+	return fmt.Sprintf("%.8s  %5d events  invariant %-14s  %s", r.Trace.Digest, len(r.Trace.Events), outcome, job)
+}
+
+// wantSummary compares a recording with the summary beside it, and enforces the limits of its size.
+func wantSummary(t *testing.T, name string, r recording) {
+	t.Helper()
+	golden.Check(t, name+".txt", r.summary())
+	info, err := os.Stat(recordingFile(name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if info.Size() > maxRecordingSize {
+		t.Errorf("the recording has %d bytes, more than %d: give the program less work", info.Size(), maxRecordingSize)
+	}
+}
 
 func readRecording(t *testing.T, name string) (r recording) {
 	t.Helper()
