@@ -177,7 +177,7 @@ func (f *testFlags) parseServers() (err error) {
 			return usage(tryTest, "--real %v", err)
 		case slices.ContainsFunc(f.redisAddresses, server.Is):
 			return usage(tryTest, "--real and --redis both name %s: remove one", server.Address)
-		case f.CloneDatabases && server.Protocol != wire.Postgres:
+		case f.CloneDatabases && !wire.Lookup(server.Protocol).CanClone:
 			return usage(tryTest, "--clone-databases works only with PostgreSQL, and parallel runs would share %s: remove the flag", server.Address)
 		case f.CloneDatabases && server.Database == "":
 			return usage(tryTest, "--clone-databases needs the database's name in --real, as in postgres://user@%s/db", server.Address)

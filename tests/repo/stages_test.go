@@ -17,11 +17,11 @@ const applicationTester = "internal/app"
 var stages = []struct{ name, imports string }{
 	{"format", ""},
 	{"orders", ""},
-	{"deployment", ""},
 	{"plan", "orders"},
 	{"options", "plan"},
 	{"trace", "format orders"},
 	{"wire", "trace"},
+	{"deployment", "trace wire"},
 	{"backend", "wire"},
 	{"runner", "format orders deployment plan trace wire"},
 	{"subprocess", "options plan trace wire backend runner"},

@@ -9,9 +9,13 @@ import (
 
 func TestParse(t *testing.T) {
 	for text, want := range map[string]Server{
-		"postgresql+psycopg://u:p%40@db/shop":            {wire.Postgres, "db:5432", "u", "p@", "shop", ""},
-		"jdbc:mariadb://[::1]:3307/x?user=u&password=pw": {wire.MySQL, "[::1]:3307", "u", "pw", "x", ""},
-		"http://localhost":                               {Protocol: wire.HTTP, Address: "localhost:80"},
+		"postgresql+psycopg://u:p%40@db/shop": {
+			Protocol: wire.Postgres, Address: "db:5432", User: "u", Password: "p@", Database: "shop",
+		},
+		"jdbc:mariadb://[::1]:3307/x?user=u&password=pw": {
+			Protocol: wire.MySQL, Address: "[::1]:3307", User: "u", Password: "pw", Database: "x",
+		},
+		"http://localhost": {Protocol: wire.HTTP, Address: "localhost:80"},
 	} {
 		if got, err := Parse(text); got != want || err != nil {
 			t.Errorf("%s: %+v, %v", text, got, err)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // virtualClock decides whether PostgreSQL's clock shows virtual time. That changes the text of queries, so it begins
@@ -24,26 +26,31 @@ type virtualClock struct {
 
 // clockRun is the state of the clock in one run.
 type clockRun struct {
-	sessions []*postgresFramer
+	sessions []clockedSession
 	// latest is the latest time that a session has got.
 	latest time.Time
 	// stops are the intervals in which the clock is frozen, in order and without overlap.
 	stops []interval
 }
 
+// clockedSession is a connection that can use the virtual clock.
+type clockedSession struct {
+	server Server
+	framer wire.Framer
+}
+
 type interval struct{ from, to time.Time }
 
-// attach gives a new connection the virtual clock. It returns nil if the connection keeps the real one.
-func (v *virtualClock) attach(f framer) *sessionClock {
-	session, ok := f.(*postgresFramer)
+// attach gives a new connection the virtual clock, if that is on and the protocol can use it.
+func (v *virtualClock) attach(s Server, f wire.Framer) {
+	clocked, ok := f.(wire.ClockedFramer)
 	if !ok {
-		return nil
+		return
 	}
-	v.sessions = append(v.sessions, session)
+	v.sessions = append(v.sessions, clockedSession{s, f})
 	if v.isOn {
-		session.clock = &sessionClock{shared: v}
+		clocked.UseClock(v)
 	}
-	return session.clock
 }
 
 // stop freezes the clock for a duration. It stays behind virtual time afterwards.
@@ -57,8 +64,8 @@ func (v *virtualClock) stop(from time.Time, length time.Duration) {
 	}
 }
 
-// tick returns the time of a request. No two are equal, as on a real server, because a program may use one as a token.
-func (v *virtualClock) tick(now time.Time) time.Time {
+// Tick returns the time of a request. No two are equal, as on a real server, because a program may use one as a token.
+func (v *virtualClock) Tick(now time.Time) time.Time {
 	var lag time.Duration
 	for _, s := range v.stops {
 		lag += min(max(now.Sub(s.from), 0), s.to.Sub(s.from))
@@ -71,8 +78,8 @@ func (v *virtualClock) tick(now time.Time) time.Time {
 	return now
 }
 
-// noteRealClock notes a part of a query that reads the real clock.
-func (v *virtualClock) noteRealClock(use string) {
+// NoteRealClock notes a part of a query that reads the real clock.
+func (v *virtualClock) NoteRealClock(use string) {
 	v.obstacle = cmp.Or(v.obstacle, fmt.Errorf("a query uses %s. %s", use, makeWorkDue))
 }
 
@@ -114,10 +121,10 @@ func (v *virtualClock) review(isCompared bool, in inspector) (isVirtual, hasChan
 func (v *virtualClock) databases() (all []Server) {
 	seen := map[Server]bool{}
 	for _, session := range v.sessions {
-		s, login := session.server, session.state
-		s.User = cmp.Or(s.User, login.user)
-		s.Database = cmp.Or(s.Clone, login.database, login.user)
-		if login.session != 0 && !seen[s] {
+		s, login := session.server, session.framer.Status()
+		s.User = cmp.Or(s.User, login.User)
+		s.Database = cmp.Or(s.Clone, login.Database, login.User)
+		if login.Session != 0 && !seen[s] {
 			seen[s] = true
 			all = append(all, s)
 		}

@@ -21,15 +21,15 @@ type conn struct {
 	network  *Network
 	server   Server
 	fd       int
-	framer   framer
-	login    *login
-	clock    *sessionClock // nil if the server's clock is real
+	protocol *wire.Protocol
+	framer   wire.Framer
+	login    *wire.Login
 
 	request  []byte   // the latest
 	blockers []uint32 // the sessions that it may be waiting for
 
 	// out has the incomplete reply, and what the server has yet to take.
-	out output
+	out wire.Output
 	// The framer gets bytes only while it expects some. What the server has sent before it was
 	// its turn waits in early, and so does the end of the connection: when they came is a matter
 	// of real time.
@@ -46,11 +46,11 @@ type conn struct {
 // expecting reports whether the server has more to send. After the client has closed the
 // connection that is its end, by which the server has released its locks.
 func (c *conn) expecting() bool {
-	state := c.framer.status()
-	return !c.ended && (c.closed || state.expecting && !(state.optional && c.gaveUp))
+	state := c.framer.Status()
+	return !c.ended && (c.closed || state.Expecting && !(state.Optional && c.gaveUp))
 }
 
-func (c *conn) busy() bool { return c.expecting() || !c.ended && len(c.out.toServer) > 0 }
+func (c *conn) busy() bool { return c.expecting() || !c.ended && len(c.out.ToServer) > 0 }
 
 // await sends the request and reads until the reply is complete. It reports false if the request
 // is blocked instead.
@@ -72,13 +72,13 @@ func (c *conn) await() bool {
 			c.ended = true
 		}
 	}
-	c.ended = c.ended || c.framer.status().closing
+	c.ended = c.ended || c.framer.Status().Closing
 	if c.ended {
 		_ = unix.Close(c.fd)
 		n.conns = slices.DeleteFunc(n.conns, func(o *conn) bool { return o == c })
 	}
-	c.deliver(c.out.toClient, false)
-	c.out.toClient = nil
+	c.deliver(c.out.ToClient, false)
+	c.out.ToClient = nil
 	if c.ended {
 		c.deliver(nil, true)
 	}
@@ -89,11 +89,11 @@ func (c *conn) await() bool {
 func (c *conn) exchange() bool {
 	for len(c.early) > 0 && c.expecting() {
 		var err error
-		c.early, err = c.framer.reply(c.early, &c.out)
+		c.early, err = c.framer.Reply(c.early, &c.out)
 		c.fail(err)
 	}
-	if len(c.out.toClient)+len(c.early) > maxReply {
-		c.fail(unsupported(fmt.Sprintf("a reply of more than %d MiB", maxReply>>20)))
+	if len(c.out.ToClient)+len(c.early) > maxReply {
+		c.fail(wire.Unsupported(fmt.Sprintf("a reply of more than %d MiB", maxReply>>20)))
 	}
 	c.send()
 	c.ended = c.ended || c.hungUp && c.expecting()
@@ -104,24 +104,24 @@ func (c *conn) exchange() bool {
 func (c *conn) fail(err error) {
 	if err != nil {
 		c.network.cannotFollow(c.server, err)
-		c.ended, c.out = true, output{}
+		c.ended, c.out = true, wire.Output{}
 	}
 }
 
 // send sends as much as the socket takes. To wait for room would be a deadlock with a server that
 // replies while it reads, or that waits for a lock.
 func (c *conn) send() {
-	for len(c.out.toServer) > 0 {
-		size, err := unix.SendmsgN(c.fd, c.out.toServer, nil, nil, unix.MSG_NOSIGNAL|unix.MSG_DONTWAIT)
+	for len(c.out.ToServer) > 0 {
+		size, err := unix.SendmsgN(c.fd, c.out.ToServer, nil, nil, unix.MSG_NOSIGNAL|unix.MSG_DONTWAIT)
 		switch {
 		case c.hungUp || err != nil && !errors.Is(err, unix.EAGAIN): // the next read shows it
-			size = len(c.out.toServer)
+			size = len(c.out.ToServer)
 		case err != nil:
 			return
 		}
-		c.out.toServer = c.out.toServer[size:]
+		c.out.ToServer = c.out.ToServer[size:]
 	}
-	c.out.toServer = nil
+	c.out.ToServer = nil
 	if c.closed && !c.shutDown {
 		_ = unix.Shutdown(c.fd, unix.SHUT_WR) // it fails if the server has reset the connection
 		c.shutDown = true
@@ -131,7 +131,7 @@ func (c *conn) send() {
 // poll waits for the socket and reads from it. It reports whether anything happened.
 func (c *conn) poll(wait time.Duration) bool {
 	socket := []unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLIN}}
-	if len(c.out.toServer) > 0 {
+	if len(c.out.ToServer) > 0 {
 		socket[0].Events |= unix.POLLOUT
 	}
 	if ready, err := unix.Poll(socket, int(wait.Milliseconds())); ready == 0 && err == nil {
@@ -179,20 +179,21 @@ func (c *conn) Write(b []byte) (int, error) {
 	}
 	n := c.network
 	if c.loginTimedOut() {
-		n.failure = cmp.Or(n.failure, fmt.Errorf("%s closed a connection before the login, while virtual time waited for other workers; "+
-			"raise the server's limit: SET GLOBAL connect_timeout = 600", c.server.Address))
+		n.failure = cmp.Or(n.failure, fmt.Errorf(
+			"%s closed a connection before the login, while virtual time waited for other workers; %s",
+			c.server.Address, c.protocol.LoginTimeout))
 	}
 	request, ok := c.translateRequest(b)
 	if !ok {
 		return 0, syscall.EPIPE
 	}
-	for isCancellation(c.server.Protocol, b) && len(n.queue) > 0 {
+	for c.protocol.IsCancellation(b) && len(n.queue) > 0 {
 		n.queue[0].dequeue()
 	}
 	c.dequeue()
 	c.request = slices.Clone(request)
-	if c.clock != nil {
-		c.clock.arrive(time.Now())
+	if f, ok := c.framer.(wire.ClockedFramer); ok {
+		f.Arrive(time.Now())
 	}
 	if !c.busy() && n.mustQueue(c) {
 		n.queue = append(n.queue, c)
@@ -203,10 +204,10 @@ func (c *conn) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// loginTimedOut reports whether a MySQL server has given up on a client that is about to log in.
+// loginTimedOut reports whether a server has given up on a client that is about to log in.
 // Its limit runs in real time. After the greeting it sends nothing else unasked.
 func (c *conn) loginTimedOut() bool {
-	return c.server.Protocol == wire.MySQL && c.request == nil && !c.busy() && c.spokeUnasked()
+	return c.protocol.LoginTimeout != "" && c.request == nil && !c.busy() && c.spokeUnasked()
 }
 
 // spokeUnasked reports whether the server has sent something on an idle connection, or closed it.
@@ -217,16 +218,30 @@ func (c *conn) spokeUnasked() bool {
 
 // submit sends the latest request, and waits until it is answered or blocked.
 func (c *conn) submit() {
-	if f, ok := c.framer.(*httpFramer); ok && f.idle() && c.spokeUnasked() {
+	if c.framer.Status().Replaceable && c.spokeUnasked() {
 		c.reconnect()
 	}
 	c.takeUnasked()
 	c.gaveUp = false
-	c.fail(c.framer.request(c.request, &c.out))
+	c.fail(c.framer.Request(c.request, &c.out))
 	c.await()
 }
 
-// reconnect replaces a connection that an HTTP server has closed because it was idle in real
+// takeUnasked reads what a streaming server has sent since the latest reply, so that it does not pass for the next
+// reply.
+func (c *conn) takeUnasked() {
+	f, ok := c.framer.(wire.Streamer)
+	if !ok || !f.IsStreaming() {
+		return
+	}
+	for more := true; more && !c.hungUp && len(c.early) <= maxReply; {
+		more = c.poll(0)
+	}
+	c.fail(f.Unasked(c.early, &c.out))
+	c.early = nil
+}
+
+// reconnect replaces a connection that a server has closed because it was idle in real
 // time. The client could not notice that, and would lose its request.
 func (c *conn) reconnect() {
 	if fd, err := c.network.connect(c.server); err == nil {
@@ -264,7 +279,7 @@ func (c *conn) Close() error {
 		return nil
 	}
 	// Nothing else happens at the instant of a delivery, so the client has reacted to that.
-	if c.framer.status().withheld && time.Now().Equal(c.deliveredAt) {
+	if c.framer.Status().Withheld && time.Now().Equal(c.deliveredAt) {
 		c.network.refusals = append(c.network.refusals, refusal{c.server, time.Now()})
 	}
 	c.takeUnasked()

@@ -15,6 +15,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
+const (
+	get, ok = "GET / HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
+	expect  = "PUT / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n"
+)
+
 // dialHTTP connects to a server that handles each connection with serve, and then closes it.
 func dialHTTP(t *testing.T, serve func(net.Conn, *http.Request)) net.Conn {
 	t.Helper()

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 const (
@@ -51,10 +53,10 @@ type Network struct {
 
 	clock virtualClock
 
-	keys scramKeys
+	keys wire.KeyCache
 	// resumed are the logins of this run whose clients know an old session ID. needsRealIDs is true once that has
 	// failed in any run.
-	resumed      []*login
+	resumed      []*wire.Login
 	needsRealIDs bool
 	restart      func()
 }
@@ -62,7 +64,7 @@ type Network struct {
 // NewNetwork returns a network that lasts until ctx is canceled. It must be called outside a simulation.
 func NewNetwork(ctx context.Context, servers []Server, monitor Monitor) *Network {
 	n := &Network{servers: servers, monitor: monitor, ctx: ctx, outside: make(chan func()), done: make(chan struct{}), fallback: map[string]error{}}
-	n.keys = scramKeys{}
+	n.keys = wire.KeyCache{}
 	go func() { // lives until Close: a canceled run may still need it to end
 		for work := range n.outside {
 			work()
@@ -89,9 +91,10 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 		return nil, n.servers[i].Protocol, net.ErrClosed
 	}
 	n.noteRedial(n.servers[i])
-	c := &conn{network: n, server: n.servers[i], framer: newFramer(n.servers[i]), arrived: make(chan struct{}, 1)}
-	c.login = newLogin(c.server, n.keys)
-	c.clock = n.clock.attach(c.framer)
+	c := &conn{network: n, server: n.servers[i], arrived: make(chan struct{}, 1)}
+	c.protocol = wire.Lookup(c.server.Protocol)
+	c.framer, c.login = c.protocol.NewFramer(c.server), c.protocol.NewLogin(c.server.Password, n.keys)
+	n.clock.attach(c.server, c.framer)
 	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
 	}
@@ -191,12 +194,11 @@ func (n *Network) settle() {
 	n.deliverNotifications()
 }
 
-// deliverNotifications passes on what PostgreSQL has for the sessions that listen. The server would send it unasked,
-// but at a moment of real time.
+// deliverNotifications passes on what the servers have for the sessions that listen.
 func (n *Network) deliverNotifications() {
 	for _, c := range slices.Clone(n.conns) {
-		f, ok := c.framer.(*postgresFramer)
-		if ok && !c.busy() && n.failure == nil && f.fetchNotifications(&c.out) {
+		f, ok := c.framer.(wire.Notifier)
+		if ok && !c.busy() && n.failure == nil && f.FetchNotifications(&c.out) {
 			c.await()
 		}
 	}
@@ -204,17 +206,17 @@ func (n *Network) deliverNotifications() {
 
 // waitsForLock reports whether a request that has been silent for some time is blocked.
 func (n *Network) waitsForLock(c *conn, silent time.Duration) (waiting bool) {
-	state, s := c.framer.status(), c.server
+	state, s := c.framer.Status(), c.server
 	c.blockers = nil
-	if state.session == 0 || !slices.ContainsFunc(n.conns, func(o *conn) bool { return o != c && o.server == s }) {
+	if state.Session == 0 || !slices.ContainsFunc(n.conns, func(o *conn) bool { return o != c && o.server == s }) {
 		return false
 	}
-	s.User, s.Database = cmp.Or(s.User, state.user), cmp.Or(s.Database, state.database)
+	s.User, s.Database = cmp.Or(s.User, state.User), cmp.Or(s.Database, state.Database)
 	err := n.fallback[s.Address]
 	if n.monitor == nil {
 		err = errors.New("this build has no database clients")
 	} else if err == nil {
-		n.inRealTime(func() { waiting, c.blockers, err = n.monitor(s, state.session) })
+		n.inRealTime(func() { waiting, c.blockers, err = n.monitor(s, state.Session) })
 	}
 	if err != nil {
 		if n.fallback[s.Address], waiting = err, silent >= assumeBlocked; waiting {

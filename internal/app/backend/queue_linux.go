@@ -3,8 +3,6 @@ package backend
 import (
 	"bytes"
 	"slices"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // Databases do not serve the queries that wait for one row in a fixed order. So a request that
@@ -17,7 +15,7 @@ func (n *Network) mustQueue(c *conn) (repeats bool) {
 			continue
 		}
 		// The server must see the request of a session that others may be waiting for.
-		if len(o.blockers) == 0 || slices.Contains(o.blockers, c.framer.status().session) {
+		if len(o.blockers) == 0 || slices.Contains(o.blockers, c.framer.Status().Session) {
 			return false
 		}
 		repeats = repeats || bytes.Equal(o.request, c.request)
@@ -41,14 +39,4 @@ func (c *conn) dequeue() {
 		n.queue = slices.Delete(n.queue, i, i+1)
 		c.submit()
 	}
-}
-
-// isCancellation reports whether a request asks the server to cancel another session's query.
-func isCancellation(protocol string, b []byte) bool {
-	const postgresCancel, mysqlKill = "\x04\xd2\x16\x2e", "\x03KILL "
-	b = b[min(4, len(b)):] // both follow a length
-	if protocol == wire.Postgres {
-		return bytes.HasPrefix(b, []byte(postgresCancel))
-	}
-	return protocol == wire.MySQL && bytes.EqualFold(b[:min(len(mysqlKill), len(b))], []byte(mysqlKill))
 }

@@ -1,10 +1,6 @@
 package backend
 
-import (
-	"bytes"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
-)
+import "github.com/holdfast-io/holdfast/internal/app/wire"
 
 // Login returns what [conn.Resume] needs in a later run.
 func (c *conn) Login() any { return c.login }
@@ -14,8 +10,8 @@ func (c *conn) Login() any { return c.login }
 func (c *conn) Resume(earlier any, restart func()) {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
-	if l, ok := earlier.(*login); ok && !c.network.needsRealIDs {
-		c.login.resume(l)
+	if l, ok := earlier.(*wire.Login); ok && !c.network.needsRealIDs {
+		c.login.Resume(l)
 		c.network.restart = restart
 	}
 }
@@ -24,62 +20,24 @@ func (c *conn) Resume(earlier any, restart func()) {
 // If that is impossible it restarts the run and reports false, and no login is resumed any more.
 func (c *conn) translateRequest(b []byte) (_ []byte, ok bool) {
 	n := c.network
-	if b, ok = c.login.request(b); !ok || len(n.resumed) > 0 && namesSession(c.server.Protocol, b) {
+	if b, ok = c.login.Request(b); !ok || len(n.resumed) > 0 && c.protocol.NamesSession(b) {
 		n.needsRealIDs = true
 		n.restart()
 		return nil, false
 	}
-	if c.server.Protocol == wire.Postgres && isCancellation(wire.Postgres, b) {
-		for _, l := range n.resumed {
-			shown, real := l.sessionKeys()
-			b = bytes.Replace(b, shown, real, 1)
-		}
+	if t, ok := c.framer.(wire.Translator); ok {
+		b = t.TranslateRequest(b, n.resumed)
 	}
 	return b, true
 }
 
 // translateReply puts old challenges and session IDs into a complete reply.
 func (c *conn) translateReply(b []byte) {
-	wasOver := c.login.isOver
-	c.login.reply(b)
-	if !wasOver && c.login.isOver && c.login.isResumed() {
-		c.network.resumed = append(c.network.resumed, c.login)
+	n := c.network
+	if endsResumed := c.login.Reply(b); endsResumed {
+		n.resumed = append(n.resumed, c.login)
 	}
-	if f, ok := c.framer.(*postgresFramer); ok && f.listens {
-		for message := range wire.PostgresMessages(b) {
-			c.network.translateNotification(message)
-		}
+	if t, ok := c.framer.(wire.Translator); ok {
+		t.TranslateReply(b, n.resumed)
 	}
-}
-
-// translateNotification gives a notification the process ID by which its sender knows itself.
-func (n *Network) translateNotification(message []byte) {
-	const idSize = 4
-	for _, l := range n.resumed {
-		shown, real := l.sessionKeys()
-		if message[0] == 'A' && len(real) >= idSize && bytes.HasPrefix(message[postgresHeader:], real[:idSize]) {
-			copy(message[postgresHeader:], shown[:idSize])
-			return
-		}
-	}
-}
-
-// sessionKeys returns the process ID and the secret of a PostgreSQL session, as its client and its server know
-// them. Both are empty for another protocol.
-func (l *login) sessionKeys() (shown, real []byte) {
-	latest := len(l.shown) - 1
-	if l.shown[latest][0] != 'K' {
-		return nil, nil
-	}
-	return l.shown[latest][postgresHeader:], l.real[latest][postgresHeader:]
-}
-
-// namesSession reports whether a query may act on a session by its ID.
-func namesSession(protocol string, b []byte) bool {
-	const killWithin = 32 // after the packet's header and the query's attributes
-	has := func(text []byte, word string) bool { return bytes.Contains(bytes.ToLower(text), []byte(word)) }
-	if protocol == wire.MySQL {
-		return has(b[:min(len(b), killWithin)], "kill ")
-	}
-	return protocol == wire.Postgres && (has(b, "pg_cancel_backend") || has(b, "pg_terminate_backend"))
 }

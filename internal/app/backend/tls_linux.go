@@ -3,6 +3,8 @@ package backend
 import (
 	"slices"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // refusal is a client that has hung up because it was denied TLS. Either it requires TLS, or it
@@ -27,7 +29,7 @@ func (n *Network) noteRedial(s Server) {
 // reportRefusals fails a run in which a client has required TLS.
 func (n *Network) reportRefusals() {
 	if len(n.refusals) > 0 {
-		n.cannotFollow(n.refusals[0].server, errTLS)
+		n.cannotFollow(n.refusals[0].server, wire.ErrTLS)
 	}
 	n.refusals = nil
 }

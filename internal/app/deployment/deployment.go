@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
@@ -148,7 +149,8 @@ func (d Deployment) AdviceFor(address string) string {
 	case port == "443":
 		return "TLS is not supported: point the program to a test server with plain HTTP, and name that with --real"
 	}
-	return "If that is a PostgreSQL, MySQL or HTTP server for tests, name it with --real; " + d.directions()
+	titles := wire.ListReal(func(p *wire.Protocol) string { return p.Title })
+	return "If that is a " + titles + " server for tests, name it with --real; " + d.directions()
 }
 
 // looksLikeRedis reports whether a port is near the default port of Redis, or is in a Redis URL of the environment.

@@ -13,8 +13,8 @@ type readSet struct {
 	keys   map[trace.Location]bool
 	tables []string
 	// These are true if the check has read data that its requests do not name: by listing keys, by a query
-	// without a table, in data files, or through an HTTP server.
-	anyKey, anyTable, files, http bool
+	// without a table, in data files, or by calling a server.
+	anyKey, anyTable, files, calls bool
 	// everything is true if the check has run out of the simulation's view, or may have read Go variables.
 	everything bool
 }
@@ -26,8 +26,8 @@ var listsKeys = regexp.MustCompile(`^(KEYS|SCAN|DBSIZE|RANDOMKEY|SORT.*)$`)
 func (s *readSet) add(kind trace.Kind, request wire.Request) {
 	switch {
 	case request.Text == "":
-	case kind == trace.HTTP:
-		s.http = true
+	case kind.IsCall():
+		s.calls = true
 	case kind == trace.Redis:
 		lists := func(words []string) bool { return listsKeys.MatchString(words[0]) }
 		s.anyKey = s.anyKey || slices.ContainsFunc(request.Commands, lists)
@@ -38,7 +38,7 @@ func (s *readSet) add(kind trace.Kind, request wire.Request) {
 	}
 }
 
-// covers reports whether a request may use data in the set, apart from the named keys. An HTTP server may keep
+// covers reports whether a request may use data in the set, apart from the named keys. A called server may keep
 // its data anywhere but in the simulated Redis, and a stored procedure may use any table.
 func (s *readSet) covers(e *trace.Event) bool {
 	readsSQL := s.anyTable || len(s.tables) > 0
@@ -47,14 +47,14 @@ func (s *readSet) covers(e *trace.Event) bool {
 		return true
 	case e.Kind == trace.Redis:
 		return s.anyKey
-	case e.Kind == trace.HTTP:
-		return s.http
+	case e.Kind.IsCall():
+		return s.calls
 	case e.Kind == trace.File:
-		return s.http || s.files
+		return s.calls || s.files
 	}
 	callsProcedure := len(e.Tables()) == 0 && e.Works() && !e.Does(trace.Commit|trace.Lock|trace.Unlock)
 	isRead := func(table string) bool { return slices.Contains(s.tables, table) }
-	return s.http || s.anyTable || (readsSQL && callsProcedure) || slices.ContainsFunc(e.Tables(), isRead)
+	return s.calls || s.anyTable || (readsSQL && callsProcedure) || slices.ContainsFunc(e.Tables(), isRead)
 }
 
 // markChecked sets [trace.Event.Checked] for the events that concern what the invariant has read.
@@ -70,7 +70,7 @@ func (r *run) markChecked() {
 	isIndirect := r.read.files || r.read.anyTable || len(r.read.tables) > 0
 	isIndirect = isIndirect && !r.Any(func(e *trace.Event) bool { return e.Checked && e.Kind != trace.Redis })
 	for i := range r.Events {
-		if e := &r.Events[i]; isIndirect && e.Kind == trace.HTTP {
+		if e := &r.Events[i]; isIndirect && e.Kind.IsCall() {
 			e.Checked = true
 		}
 	}

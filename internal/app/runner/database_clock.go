@@ -8,16 +8,16 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-var errMySQLClock = errors.New("the database is not PostgreSQL. Let the setup make the work due, or the lease old")
+var errRealClock = errors.New("the database is not PostgreSQL. Let the setup make the work due, or the lease old")
 
 // noteClockComparison notes that a worker's query compares a time with the clock of a database.
 func (r *run) noteClockComparison(database trace.Kind) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if database == trace.Postgres {
+	if database.HasVirtualClock() {
 		r.comparesClock = true
 	} else {
-		r.remarkRealClock(errMySQLClock)
+		r.remarkRealClock(errRealClock)
 	}
 }
 

@@ -54,16 +54,16 @@ func memoize[V any](f func(string) V) func(string) V {
 
 // decodeEvent fills in what follows from the text of a new event.
 func (d *decoder) decodeEvent(e *trace.Event, raw *rawEvent) {
-	switch e.Kind {
-	case trace.Output:
+	switch {
+	case e.Kind == trace.Output:
 		e.Shown = d.redact(raw.text)
 		e.Outcome = d.lineOutcome(raw.text)
-	case trace.File:
+	case e.Kind == trace.File:
 		access, rest, _ := strings.Cut(raw.text, " ")
 		e.Shown = access + " " + d.redact(rest)
-	case trace.Redis:
+	case e.Kind == trace.Redis:
 		e.Tokens = d.tokens(withoutFirstKey(raw.text, e.Objects))
-	case trace.Postgres, trace.MySQL:
+	case e.Kind.IsSQL():
 		e.Advisory = trace.HashOf(d.advisory(raw.text))
 	}
 	escapeObjects(&e.Op)
@@ -90,11 +90,10 @@ func (d *decoder) decodeReply(e *trace.Event, raw *rawEvent) {
 	if len(raw.reply) > 1 { // the reply may be a remaining TTL
 		e.LockRepeat = trace.HashOf(d.pattern(round))
 	}
-	switch e.Kind {
-	case trace.Redis:
-		e.Outcome, e.Rejection = wire.RedisOutcome(raw.reply)
-	case trace.Postgres, trace.MySQL:
-		e.Outcome = (e.Outcome & trace.Denied) | wire.SQLOutcome(raw.reply)
+	if protocol := wire.Lookup(string(e.Kind)); protocol != nil {
+		denied := e.Outcome & trace.Denied // the text of a reply does not show this
+		e.Outcome, e.Rejection = protocol.Outcome(raw.reply)
+		e.Outcome |= denied
 	}
 	const nearlyCut = 380 // package wire cuts texts at 400 bytes
 	isComplete := e.Kind == trace.Redis && len(raw.text) <= nearlyCut && len(raw.reply) <= nearlyCut

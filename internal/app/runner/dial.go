@@ -32,9 +32,11 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	if servers := r.realServers(); servers != nil {
 		conn, protocol, err = servers.Dial(address)
 	}
-	t := &tap{Conn: conn, client: c, kind: trace.Kind(protocol), decoder: wire.NewDecoder(protocol)}
+	var t *tap
 	if protocol == "" {
 		t, err = c.dialRedis(ctx, address)
+	} else {
+		t = &tap{Conn: conn, client: c, kind: trace.Kind(protocol), decoder: wire.NewDecoder(protocol)}
 	}
 	switch {
 	case t == nil && port != 0:
@@ -48,10 +50,12 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	t.awaiting = caller // some servers speak first
 	r.attribution.wake(caller)
 	if c.Fingerprinted {
-		t.Conn = markedConn{t.Conn, c, protocol}
+		t.Conn = markedConn{t.Conn, c, t.protocol()}
 	}
 	return t, nil
 }
+
+func (t *tap) protocol() *wire.Protocol { return wire.Lookup(string(t.kind)) }
 
 // dialRedis returns nil if no Redis server has the address.
 func (c *Client) dialRedis(ctx context.Context, address string) (*tap, error) {

@@ -62,12 +62,12 @@ func (c *Client) mark(text string) {
 type markedConn struct {
 	net.Conn
 	client   *Client
-	protocol string
+	protocol *wire.Protocol
 }
 
 func (m markedConn) Write(b []byte) (int, error) {
-	if !wire.IsSessionControl(m.protocol, b) {
-		m.client.mark(string(wire.WithoutStatementIDs(m.protocol, b)))
+	if !m.protocol.IsSessionControl(b) {
+		m.client.mark(string(m.protocol.StableRequest(b)))
 	}
 	return m.Conn.Write(b)
 }

@@ -1,7 +1,5 @@
 package runner
 
-import "github.com/holdfast-io/holdfast/internal/app/wire"
-
 // resumable is a connection to a real server whose login can be made to look like an earlier login.
 type resumable interface {
 	Login() any
@@ -33,4 +31,4 @@ func (t *tap) Resume(login any) {
 }
 
 // Comparable returns a reply without the parts that differ between runs although no program depends on them.
-func (t *tap) Comparable(reply []byte) []byte { return wire.WithoutTableIDs(string(t.kind), reply) }
+func (t *tap) Comparable(reply []byte) []byte { return t.protocol().StableReply(reply) }

@@ -76,7 +76,7 @@ func (t Transcript) Abandon(event int) { t.run.rawEvents[event].commands = nil }
 func (t Transcript) SetChecked(names []string) {
 	has := func(name string) bool { return slices.Contains(names, name) }
 	read := readSet{
-		keys: map[trace.Location]bool{}, http: has("http"), files: has("files"), everything: has("everything"),
+		keys: map[trace.Location]bool{}, calls: has("http"), files: has("files"), everything: has("everything"),
 	}
 	for _, a := range t.Accesses {
 		read.keys[a.Location] = has(a.Key.Name)

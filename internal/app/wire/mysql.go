@@ -10,8 +10,8 @@ import (
 
 // The commands and packet markers of MySQL's protocol that matter here.
 const (
-	MySQLStatistics, MySQLSendLongData, MySQLCloseStatement = 0x09, 0x18, 0x19
-	MySQLOK, MySQLError                                     = 0x00, 0xff
+	mysqlStatistics, mysqlSendLongData, mysqlCloseStatement = 0x09, 0x18, 0x19
+	mysqlOK, mysqlError                                     = 0x00, 0xff
 
 	mysqlQuit, mysqlQuery, mysqlFieldList, mysqlChangeUser  = 0x01, 0x03, 0x04, 0x11
 	mysqlPrepare, mysqlExecute, mysqlFetch, mariaDBBulkExec = 0x16, 0x17, 0x1c, 0xfa
@@ -126,10 +126,10 @@ const lastPrepared = math.MaxUint32
 func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 	c := &mysqlCommand{result: &result{query: &query{}}}
 	switch command {
-	case MySQLCloseStatement:
+	case mysqlCloseStatement:
 		delete(d.statements, f.fixed(4))
 		return
-	case mysqlQuit, MySQLSendLongData:
+	case mysqlQuit, mysqlSendLongData:
 		return
 	case mysqlChangeUser:
 		c.state = mysqlLogin
@@ -172,15 +172,15 @@ func (d *mysql) Replies(b []byte) (replies []Reply) {
 
 // receive reads a packet of a command's reply, and reports whether it is the last.
 func (d *mysql) receive(c *mysqlCommand, f mysqlFields) (last bool) {
-	if f[0] == MySQLError {
+	if f[0] == mysqlError {
 		return c.fail(f[1:])
 	}
 	switch c.state {
 	case mysqlLogin:
-		if f[0] == MySQLOK {
+		if f[0] == mysqlOK {
 			d.readStatus(f, false)
 		}
-		return f[0] == MySQLOK
+		return f[0] == mysqlOK
 	case mysqlPrepared:
 		return d.beginDefinitions(c, f[1:])
 	case mysqlDefinitions:
@@ -244,7 +244,7 @@ func (c *mysqlCommand) define(f mysqlFields, isColumn bool) {
 // beginResult reads the first packet of a result, and reports whether it ends the reply.
 func (d *mysql) beginResult(c *mysqlCommand, f mysqlFields) bool {
 	switch f[0] {
-	case MySQLOK:
+	case mysqlOK:
 		count := f[1:]
 		c.result.tag = fmt.Sprintf("OK, %d changed", count.length())
 		return !d.readStatus(f, false).has(mysqlMoreResults)

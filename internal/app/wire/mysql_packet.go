@@ -5,8 +5,8 @@ import (
 	"strconv"
 )
 
-// MySQLPacket returns the first packet in b, and reports whether it is complete.
-func MySQLPacket(b []byte) (sequence byte, payload, rest []byte, ok bool) {
+// cutMySQLPacket returns the first packet in b, and reports whether it is complete.
+func cutMySQLPacket(b []byte) (sequence byte, payload, rest []byte, ok bool) {
 	if len(b) < 4 {
 		return 0, nil, b, false
 	}
@@ -30,7 +30,7 @@ type mysqlStream struct {
 // next returns the next payload and the number of its first packet, and reports false if it is incomplete.
 func (s *mysqlStream) next() (byte, []byte, bool) {
 	for {
-		sequence, payload, rest, ok := MySQLPacket(s.data)
+		sequence, payload, rest, ok := cutMySQLPacket(s.data)
 		if !ok {
 			return 0, nil, false
 		}

@@ -205,8 +205,8 @@ func RedisOutcome(replies string) (outcome trace.Outcome, code string) {
 	return redisOutcomes[replies], code
 }
 
-// SQLOutcome returns the outcome of the replies to a request, which are joined by spaces.
-func SQLOutcome(replies string) (outcome trace.Outcome) {
+// sqlOutcome returns no rejection, because the errors of databases have no common codes.
+func sqlOutcome(replies string) (outcome trace.Outcome, rejection string) {
 	for property, applies := range map[trace.Outcome]bool{
 		trace.Changed:   changedRows.MatchString(replies),
 		trace.Unchanged: unchangedRows.MatchString(replies),
@@ -217,5 +217,5 @@ func SQLOutcome(replies string) (outcome trace.Outcome) {
 			outcome |= property
 		}
 	}
-	return outcome
+	return outcome, ""
 }

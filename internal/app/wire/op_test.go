@@ -101,7 +101,7 @@ func TestOutcomesOfReplies(t *testing.T) {
 		"ERROR: Duplicate entry":   trace.Failed | trace.Unchanged,
 		"ERROR: deadlock detected": trace.Failed | trace.Deadlock,
 	} {
-		if got := SQLOutcome(reply); got != want {
+		if got, _ := sqlOutcome(reply); got != want {
 			t.Errorf("%s has the outcome %b, want %b", reply, got, want)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
-// PostgresMessage returns the first message in b. Its kind is 0 if it is incomplete.
-func PostgresMessage(b []byte) (kind byte, body, rest []byte) {
+// cutPostgresMessage returns the first message in b. Its kind is 0 if it is incomplete.
+func cutPostgresMessage(b []byte) (kind byte, body, rest []byte) {
 	if len(b) < 5 {
 		return 0, nil, b
 	}
@@ -23,11 +23,11 @@ func PostgresMessage(b []byte) (kind byte, body, rest []byte) {
 	return b[0], b[5:size], b[size:]
 }
 
-// PostgresMessages returns the complete messages at the start of b, each with its header, as slices of b.
-func PostgresMessages(b []byte) iter.Seq[[]byte] {
+// postgresMessages returns the complete messages at the start of b, each with its header, as slices of b.
+func postgresMessages(b []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for {
-			_, _, rest := PostgresMessage(b)
+			_, _, rest := cutPostgresMessage(b)
 			if len(rest) == len(b) || !yield(b[:len(b)-len(rest)]) {
 				return
 			}
@@ -36,13 +36,13 @@ func PostgresMessages(b []byte) iter.Seq[[]byte] {
 	}
 }
 
-// IsPostgresNegotiation reports whether a connection's first message asks for TLS or GSSAPI.
-func IsPostgresNegotiation(b []byte) bool {
+// isPostgresNegotiation reports whether a connection's first message asks for TLS or GSSAPI.
+func isPostgresNegotiation(b []byte) bool {
 	return len(b) == 8 && binary.BigEndian.Uint16(b[4:]) == 1234
 }
 
-// PostgresBackslashes reports whether a backslash is an escape in ordinary strings after a ParameterStatus message.
-func PostgresBackslashes(body []byte, before bool) bool {
+// postgresBackslashes reports whether a backslash is an escape in ordinary strings after a ParameterStatus message.
+func postgresBackslashes(body []byte, before bool) bool {
 	if value, ok := bytes.CutPrefix(body, []byte("standard_conforming_strings\x00")); ok {
 		return bytes.HasPrefix(value, []byte("off"))
 	}
@@ -86,7 +86,7 @@ func newPostgres() *postgres {
 func (d *postgres) Request(b []byte) (r Request) {
 	d.sent = append(d.sent, b...)
 	for d.start() {
-		kind, body, rest := PostgresMessage(d.sent)
+		kind, body, rest := cutPostgresMessage(d.sent)
 		if len(rest) == len(d.sent) {
 			break
 		}
@@ -110,7 +110,7 @@ func (d *postgres) start() bool {
 		if size > len(d.sent) {
 			break
 		}
-		if IsPostgresNegotiation(d.sent[:size]) {
+		if isPostgresNegotiation(d.sent[:size]) {
 			d.negotiations++
 		} else {
 			d.started, d.pending = true, []postgresRequest{{kind: 'Q'}}
@@ -161,7 +161,7 @@ func (d *postgres) Replies(b []byte) (replies []Reply) {
 	d.negotiations -= skipped
 	d.received = append(d.received, b[skipped:]...)
 	for {
-		kind, body, rest := PostgresMessage(d.received)
+		kind, body, rest := cutPostgresMessage(d.received)
 		if len(rest) == len(d.received) {
 			return replies
 		}
@@ -183,7 +183,7 @@ func (d *postgres) Replies(b []byte) (replies []Reply) {
 // receive reads a message of the server, and reports whether the results are complete.
 func (d *postgres) receive(kind byte, body []byte) (complete bool) {
 	if kind == 'S' {
-		d.backslashes = PostgresBackslashes(body, d.backslashes)
+		d.backslashes = postgresBackslashes(body, d.backslashes)
 		return false
 	}
 	d.skip()

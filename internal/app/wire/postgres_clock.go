@@ -48,15 +48,15 @@ var (
 	relativeDate = regexp.MustCompile(`(?i)^\s*(now(\(\))?|today|tomorrow|yesterday)(\s+[\d:]+)?\s*$`)
 )
 
-// SetClock returns the statement that gives a PostgreSQL session the times for [ReplaceClock].
-func SetClock(transaction, statement time.Time) string {
+// setClockSQL returns the statement that gives a PostgreSQL session the times for [replaceClock].
+func setClockSQL(transaction, statement time.Time) string {
 	const layout = "2006-01-02T15:04:05.000000Z"
 	return fmt.Sprintf("SET %s = '{%s,%s}'", clockParameter, transaction.UTC().Format(layout),
 		statement.UTC().Format(layout))
 }
 
-// ClockReplacement is the result of [ReplaceClock].
-type ClockReplacement struct {
+// clockReplacement is the result of [replaceClock].
+type clockReplacement struct {
 	SQL string
 	// Remaining names the first use of the real clock that has no replacement, or is empty.
 	Remaining string
@@ -64,27 +64,27 @@ type ClockReplacement struct {
 	count int
 }
 
-// ReplaceClock returns PostgreSQL statements that read the times of [SetClock] instead of the server's clock.
+// replaceClock returns PostgreSQL statements that read the times of [setClockSQL] instead of the server's clock.
 // backslashes is true if standard_conforming_strings is off.
-func ReplaceClock(sql string, backslashes bool) ClockReplacement {
+func replaceClock(sql string, backslashes bool) clockReplacement {
 	r := clockReplacer{dialect: dialect{backslashes: backslashes}}
 	r.SQL = r.replace(sql)
-	return r.ClockReplacement
+	return r.clockReplacement
 }
 
 // RealClockIn examines a definition in PostgreSQL's catalog. isReplaceable is true if it has a use of the clock that
-// [ReplaceClock] has not seen, and remaining is as in [ClockReplacement].
+// [replaceClock] has not seen, and remaining is as in [clockReplacement].
 func RealClockIn(definition string) (isReplaceable bool, remaining string) {
 	const mentionsPerReplacement = 2
-	r := ReplaceClock(definition, false)
+	r := replaceClock(definition, false)
 	return r.count > strings.Count(definition, "'"+clockParameter+"'")/mentionsPerReplacement, r.Remaining
 }
 
-// IsRelativeDate reports whether a string or a parameter is a value such as "now".
-func IsRelativeDate(value string) bool { return relativeDate.MatchString(value) }
+// isRelativeDate reports whether a string or a parameter is a value such as "now".
+func isRelativeDate(value string) bool { return relativeDate.MatchString(value) }
 
 type clockReplacer struct {
-	ClockReplacement
+	clockReplacement
 	dialect
 	// depth counts the bodies around the current text.
 	depth int
@@ -131,7 +131,7 @@ func (r *clockReplacer) examine(tokens []token, i int) {
 	switch t := tokens[i]; {
 	case t.kind == literal:
 		content := unquote(strings.TrimLeft(t.text, "Ee"))
-		if IsRelativeDate(content) && !tokenAt(tokens, i-1).is("AS") {
+		if isRelativeDate(content) && !tokenAt(tokens, i-1).is("AS") {
 			r.remains("a string such as 'now'")
 		}
 		if mayBeExecuted := r.depth > 0 || isBody(tokens, i); mayBeExecuted && r.hasClock(content) {

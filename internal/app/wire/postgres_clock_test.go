@@ -28,20 +28,20 @@ var braces = regexp.MustCompile(`[{}]`)
 
 func TestReplaceClock(t *testing.T) {
 	for _, want := range clockStatements {
-		replaced := ReplaceClock(braces.ReplaceAllString(want, ""), false).SQL
+		replaced := replaceClock(braces.ReplaceAllString(want, ""), false).SQL
 		if got := replacement.ReplaceAllString(replaced, "{$1}"); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 	const escaped = `SELECT 'it\'s now()'`
-	if got := ReplaceClock(escaped, true).SQL; got != escaped {
+	if got := replaceClock(escaped, true).SQL; got != escaped {
 		t.Errorf("a string was changed: %s", got)
 	}
 }
 
 func TestReplaceClockInSingleQuotes(t *testing.T) {
-	want := "DO '" + strings.ReplaceAll(ReplaceClock("SELECT now(), 'a'", false).SQL, "'", "''") + "'"
-	if got := ReplaceClock("DO 'SELECT now(), ''a'''", false).SQL; got != want {
+	want := "DO '" + strings.ReplaceAll(replaceClock("SELECT now(), 'a'", false).SQL, "'", "''") + "'"
+	if got := replaceClock("DO 'SELECT now(), ''a'''", false).SQL; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
@@ -56,14 +56,14 @@ func TestReplaceClockNamesWhatRemains(t *testing.T) {
 		"SELECT xact_start FROM pg_stat_activity":                          "pg_stat_activity",
 		"SELECT now(), 'call now() or never', age /* age(s) */; RESET ALL": "",
 	} {
-		if got := ReplaceClock(sql, false).Remaining; got != want {
+		if got := replaceClock(sql, false).Remaining; got != want {
 			t.Errorf("%s: got %q, want %q", sql, got, want)
 		}
 	}
 }
 
 func TestRealClockIn(t *testing.T) {
-	replaced := ReplaceClock("SELECT now()", false).SQL
+	replaced := replaceClock("SELECT now()", false).SQL
 	for definition, want := range map[string]bool{
 		"now()":                     true,
 		replaced + ", CURRENT_DATE": true,
@@ -82,7 +82,7 @@ func FuzzReplaceClock(f *testing.F) {
 		f.Add(braces.ReplaceAllString(sql, ""), false)
 	}
 	f.Fuzz(func(t *testing.T, sql string, backslashes bool) {
-		got := replacement.ReplaceAllString(ReplaceClock(sql, backslashes).SQL, "$1")
+		got := replacement.ReplaceAllString(replaceClock(sql, backslashes).SQL, "$1")
 		if got != sql && !replacement.MatchString(sql) {
 			t.Errorf("got %q without the additions", got)
 		}

@@ -1,5 +1,6 @@
-// Package wire reads the protocols that applications speak, as far as a schedule needs them:
-// what a request says, whether it changes data, and what the reply was.
+// Package wire has all that holdfast knows about the protocols that applications speak. Each is one [Protocol] in
+// the table of protocol.go. Its [Decoder] finds what a request says, whether it changes data, and what the reply
+// was. For a real server, its [Framer] finds where a reply ends, and its [Login] lets a copied program log in again.
 //
 // Every request and reply has two descriptions. Its Text has the data as it was sent, and is for
 // comparisons only. Its Shown is for reports.
@@ -10,14 +11,6 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
-)
-
-// The protocols.
-const (
-	Redis    = "redis"
-	Postgres = "postgres"
-	MySQL    = "mysql"
-	HTTP     = "http"
 )
 
 // Effect is what a request does to data.
@@ -109,19 +102,6 @@ type Decoder interface {
 	// Replies decodes bytes from the server, and returns the replies that they complete, in the
 	// order of their requests. Handshakes, keepalives and notifications have none.
 	Replies(b []byte) []Reply
-}
-
-// NewDecoder returns a decoder for a protocol.
-func NewDecoder(protocol string) Decoder {
-	switch protocol {
-	case Postgres:
-		return newPostgres()
-	case MySQL:
-		return newMySQL()
-	case HTTP:
-		return &http1{}
-	}
-	return NewRedisDecoder(nil)
 }
 
 // stream has the bytes of one direction that are not decoded yet.

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/text"
 )
 
@@ -150,7 +152,10 @@ func (p *pace) remedies(occasion string) (all []string) {
 			all = append(all, name(option)+" "+effect)
 		}
 	}
-	isOther := func(url string) bool { return !strings.HasPrefix(url, "postgres") }
+	isOther := func(url string) bool {
+		server, err := backend.Parse(url)
+		return err != nil || !wire.Lookup(server.Protocol).CanClone
+	}
 	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess && !p.sharesFiles
 	add(occasion == isOverBudget, "budget", "with more time lets the search finish")
 	add(canClone && !o.CloneDatabases, "clone-databases", "uses all cores, whereas runs on one database are sequential")

@@ -1,17 +1,15 @@
-package backend
+package wire
 
 import (
 	"bytes"
 	"encoding/binary"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // mysqlFramer finds the end of a reply by sending COM_STATISTICS behind the request. That needs
 // no knowledge of result sets, whose form depends on a dozen capabilities, and unlike COM_PING
 // it leaves ROW_COUNT() alone.
 type mysqlFramer struct {
-	state               status
+	state               Status
 	greeted, sentLogin  bool
 	ready               bool // the client is logged in
 	sent, received      scanner
@@ -24,14 +22,14 @@ type mysqlFramer struct {
 const (
 	mysqlHeader = 4
 	// mysqlFull is the size of a packet that another one continues.
-	mysqlFull = mysqlHeader + 0xffffff
+	mysqlFull = mysqlHeader + mysqlFullPacket
 )
 
 // The capabilities that are withheld. The last is in the upper half.
 const mysqlCompress, mysqlTLS, mysqlZstd = 0x0020, 0x0800, 0x0400
 
 func mysqlSize(header []byte) int {
-	return mysqlHeader + int(binary.LittleEndian.Uint32(header)&0xffffff)
+	return mysqlHeader + int(binary.LittleEndian.Uint32(header)&mysqlFullPacket)
 }
 
 var (
@@ -39,11 +37,11 @@ var (
 	mysqlReply   = format{header: mysqlHeader, size: mysqlSize, kept: mysqlFull}
 )
 
-func (f *mysqlFramer) request(b []byte, out *output) error {
-	out.toServer = append(out.toServer, b...)
+func (f *mysqlFramer) Request(b []byte, out *Output) error {
+	out.ToServer = append(out.ToServer, b...)
 	for len(b) > 0 {
 		var packet []byte
-		f.state.withheld = false
+		f.state.Withheld = false
 		if packet, b = f.sent.scan(b, mysqlRequest); packet == nil {
 			break
 		}
@@ -61,35 +59,35 @@ func (f *mysqlFramer) request(b []byte, out *output) error {
 
 // command notes the first packet of a request.
 func (f *mysqlFramer) command(sequence byte, payload []byte) error {
-	const changeUser, binlogDump, binlogDumpGTID = 0x11, 0x12, 0x1e
+	const binlogDump, binlogDumpGTID = 0x12, 0x1e
 	login := !f.sentLogin && len(payload) >= 4
 	f.sentLogin = true
 	switch {
 	case login && binary.LittleEndian.Uint16(payload)&mysqlTLS != 0:
-		return errTLS
+		return ErrTLS
 	case login && payload[0]&mysqlCompress != 0:
-		return unsupported("compression")
+		return Unsupported("compression")
 	case !f.ready || sequence != 0 || len(payload) == 0:
-	case payload[0] == wire.MySQLSendLongData, payload[0] == wire.MySQLCloseStatement:
+	case payload[0] == mysqlSendLongData, payload[0] == mysqlCloseStatement:
 		return nil // they have no answer; that to COM_QUIT is the end of the connection
 	case payload[0] == binlogDump, payload[0] == binlogDumpGTID:
-		return unsupported("reading the binary log")
-	case payload[0] == changeUser:
+		return Unsupported("reading the binary log")
+	case payload[0] == mysqlChangeUser:
 		f.ready = false
-	case payload[0] == wire.MySQLStatistics:
+	case payload[0] == mysqlStatistics:
 		f.ownStatistics = append(f.ownStatistics, false)
 	}
 	f.unmarked = true
 	return nil
 }
 
-func (f *mysqlFramer) reply(b []byte, out *output) (rest []byte, err error) {
+func (f *mysqlFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	packet, rest := f.received.scan(b, mysqlReply)
 	if packet == nil {
 		return rest, nil
 	}
 	if f.ready && f.unmarked {
-		out.toServer = append(out.toServer, 1, 0, 0, 0, wire.MySQLStatistics)
+		out.ToServer = append(out.ToServer, 1, 0, 0, 0, mysqlStatistics)
 		f.ownStatistics, f.unmarked = append(f.ownStatistics, true), false
 	}
 	payload, continues := packet[mysqlHeader:], f.receiving
@@ -105,11 +103,11 @@ func (f *mysqlFramer) reply(b []byte, out *output) (rest []byte, err error) {
 			return rest, nil
 		}
 	case !f.ready: // "fast authentication succeeded" is followed by OK
-		f.ready, f.unmarked = len(payload) > 0 && payload[0] == wire.MySQLOK, bytes.Equal(payload, []byte{1, 3})
+		f.ready, f.unmarked = len(payload) > 0 && payload[0] == mysqlOK, bytes.Equal(payload, []byte{1, 3})
 	case f.asksForFile(payload):
-		return rest, unsupported("LOAD DATA LOCAL")
+		return rest, Unsupported("LOAD DATA LOCAL")
 	}
-	out.toClient = append(out.toClient, packet...)
+	out.ToClient = append(out.ToClient, packet...)
 	return rest, nil
 }
 
@@ -117,13 +115,13 @@ func (f *mysqlFramer) reply(b []byte, out *output) (rest []byte, err error) {
 // with NULL has the same first byte, so it follows where result sets begin and end.
 func (f *mysqlFramer) asksForFile(payload []byte) bool {
 	const file, eof, eofSize = 0xfb, 0xfe, 5
-	if len(payload) == 0 || bytes.HasPrefix(payload, []byte{wire.MySQLError, 0xff, 0xff}) { // MariaDB reports progress
+	if len(payload) == 0 || bytes.HasPrefix(payload, []byte{mysqlError, 0xff, 0xff}) { // MariaDB reports progress
 		return false
 	}
 	afterColumn := f.wasColumn
 	f.wasColumn = bytes.HasPrefix(payload, []byte("\x03def"))
 	switch first := payload[0]; {
-	case first == wire.MySQLError:
+	case first == mysqlError:
 		f.inResult = false
 	case first == eof && !f.receiving:
 		f.inResult = afterColumn && len(payload) == eofSize // the rows follow
@@ -131,7 +129,7 @@ func (f *mysqlFramer) asksForFile(payload []byte) bool {
 	case first == file:
 		return true
 	default:
-		f.inResult = first != wire.MySQLOK
+		f.inResult = first != mysqlOK
 	}
 	return false
 }
@@ -141,18 +139,18 @@ func (f *mysqlFramer) greet(payload []byte) {
 	f.greeted = true
 	const lower, upper = 13, 18 // where the capabilities are, from the connection ID
 	_, rest, _ := bytes.Cut(payload, []byte{0})
-	if len(rest) < upper+2 || payload[0] == wire.MySQLError {
+	if len(rest) < upper+2 || payload[0] == mysqlError {
 		return
 	}
 	offered := binary.LittleEndian.Uint16(rest[lower:])
-	f.state.session, f.state.withheld = binary.LittleEndian.Uint32(rest), offered&mysqlTLS != 0
+	f.state.Session, f.state.Withheld = binary.LittleEndian.Uint32(rest), offered&mysqlTLS != 0
 	binary.LittleEndian.PutUint16(rest[lower:], offered&^(mysqlCompress|mysqlTLS))
 	binary.LittleEndian.PutUint16(rest[upper:], binary.LittleEndian.Uint16(rest[upper:])&^mysqlZstd)
 }
 
-// status expects nothing in the middle of a request, where COM_STATISTICS would corrupt it.
-func (f *mysqlFramer) status() status {
+// Status expects nothing in the middle of a request, where COM_STATISTICS would corrupt it.
+func (f *mysqlFramer) Status() Status {
 	whole := f.sent.length == 0 && !f.sending
-	f.state.expecting = !f.greeted || whole && (f.unmarked || len(f.ownStatistics) > 0)
+	f.state.Expecting = !f.greeted || whole && (f.unmarked || len(f.ownStatistics) > 0)
 	return f.state
 }

@@ -1,4 +1,4 @@
-package backend
+package wire
 
 import (
 	"bytes"
@@ -11,14 +11,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // postgresHandshake follows the methods trust, password, md5 and scram-sha-256. Its challenges are whole messages.
 type postgresHandshake struct {
 	password string
-	keys     scramKeys
+	keys     KeyCache
 	user     string
 	// binding and first are the two parts of SCRAM's first message.
 	binding, first string
@@ -41,7 +39,7 @@ func authenticationOf(message []byte) byte {
 
 func (h *postgresHandshake) challenges(reply []byte) (parts [][]byte, isOver bool) {
 	random := []byte{postgresMD5, postgresSASLContinue, postgresSASLFinal}
-	for message := range wire.PostgresMessages(reply) {
+	for message := range postgresMessages(reply) {
 		if message[0] == 'K' || slices.Contains(random, authenticationOf(message)) {
 			parts = append(parts, message)
 		}
@@ -93,12 +91,12 @@ func (h *postgresHandshake) scramAnswer(challenge string) []byte {
 	return []byte(final + ",p=" + encode(xor(key, signature)))
 }
 
-// scramKeys remembers the client keys of SCRAM, which are slow to derive by design.
-type scramKeys map[[2]string][]byte
+// KeyCache remembers the client keys of SCRAM, which are slow to derive by design.
+type KeyCache map[[2]string][]byte
 
 // clientKey returns the key for parameters of the form "s=SALT,i=ITERATIONS". With malformed ones it is a key
 // that no client uses.
-func (k scramKeys) clientKey(password, parameters string) []byte {
+func (k KeyCache) clientKey(password, parameters string) []byte {
 	id := [2]string{password, parameters}
 	if k[id] == nil {
 		encoded, count, _ := strings.Cut(strings.TrimPrefix(parameters, "s="), ",i=")

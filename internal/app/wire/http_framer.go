@@ -1,4 +1,4 @@
-package backend
+package wire
 
 import (
 	"bytes"
@@ -10,7 +10,7 @@ import (
 // httpFramer follows HTTP/1.1, with interim replies and pipelining (RFC 9112).
 type httpFramer struct {
 	sent, received httpScanner
-	unanswered     []httpHead
+	unanswered     []framedHead
 	// waiting is set while the client has asked for 100 Continue, and has neither got it nor sent its body.
 	waiting bool
 	closing bool
@@ -19,21 +19,21 @@ type httpFramer struct {
 }
 
 var (
-	requestLine = regexp.MustCompile(`^(\S+) .* HTTP/1\.([01])$`)
-	statusLine  = regexp.MustCompile(`^HTTP/1\.([01]) +(\d\d\d)`)
+	anyRequestLine = regexp.MustCompile(`^(\S+) .* HTTP/1\.([01])$`)
+	anyStatusLine  = regexp.MustCompile(`^HTTP/1\.([01]) +(\d\d\d)`)
 )
 
-const errNotHTTP = unsupported("a protocol other than HTTP/1.0 and HTTP/1.1")
+const errNotHTTP = Unsupported("a protocol other than HTTP/1.0 and HTTP/1.1")
 
-func (f *httpFramer) request(b []byte, out *output) (err error) {
+func (f *httpFramer) Request(b []byte, out *Output) (err error) {
 	if f.websocket != nil {
-		return f.websocket.request(b, out)
+		return f.websocket.Request(b, out)
 	}
-	out.toServer = append(out.toServer, b...)
+	out.ToServer = append(out.ToServer, b...)
 	for s := &f.sent; len(b) > 0; {
 		const tlsHandshake = 0x16
 		if !s.begun() && b[0] == tlsHandshake {
-			return errTLS
+			return ErrTLS
 		}
 		f.waiting = false
 		if b, err = s.scan(b); err != nil {
@@ -42,7 +42,7 @@ func (f *httpFramer) request(b []byte, out *output) (err error) {
 		if s.stage != afterHead {
 			continue
 		}
-		m := requestLine.FindStringSubmatch(s.head.start)
+		m := anyRequestLine.FindStringSubmatch(s.head.start)
 		if m == nil {
 			return errNotHTTP
 		}
@@ -54,9 +54,9 @@ func (f *httpFramer) request(b []byte, out *output) (err error) {
 	return nil
 }
 
-func (f *httpFramer) reply(b []byte, out *output) (rest []byte, err error) {
+func (f *httpFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	if f.websocket != nil {
-		return f.websocket.reply(b, out)
+		return f.websocket.Reply(b, out)
 	}
 	s := &f.received
 	if len(f.unanswered) == 0 { // the client has gone in the middle of a request
@@ -64,7 +64,7 @@ func (f *httpFramer) reply(b []byte, out *output) (rest []byte, err error) {
 	}
 	hadHead := s.inBody()
 	rest, err = s.scan(b)
-	out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
+	out.ToClient = append(out.ToClient, b[:len(b)-len(rest)]...)
 	if err == nil && s.stage == afterHead {
 		hadHead, err = f.beginReply()
 	}
@@ -78,7 +78,7 @@ func (f *httpFramer) reply(b []byte, out *output) (rest []byte, err error) {
 // beginReply reads the head of a reply, and reports whether that is the final one.
 func (f *httpFramer) beginReply() (final bool, err error) {
 	s, method := &f.received, f.unanswered[0].method
-	m := statusLine.FindStringSubmatch(s.head.start)
+	m := anyStatusLine.FindStringSubmatch(s.head.start)
 	if m == nil {
 		return false, errNotHTTP
 	}
@@ -88,7 +88,7 @@ func (f *httpFramer) beginReply() (final bool, err error) {
 		f.websocket = &websocketFramer{listening: true} // the server may speak first
 		return false, nil
 	case code == "101", method == "CONNECT" && code[0] == '2':
-		return false, unsupported("a change of protocol other than to WebSocket, as for a tunnel,")
+		return false, Unsupported("a change of protocol other than to WebSocket, as for a tunnel,")
 	case code[0] == '1':
 		f.waiting = f.waiting && (code != "100" || len(f.unanswered) > 1)
 		return false, nil
@@ -98,12 +98,13 @@ func (f *httpFramer) beginReply() (final bool, err error) {
 	return true, nil
 }
 
-// idle reports whether the connection is between two exchanges. The request of an upgrade stays unanswered.
-func (f *httpFramer) idle() bool { return len(f.unanswered) == 0 && !f.sent.begun() }
+func (f *httpFramer) IsStreaming() bool { return f.websocket != nil }
 
-func (f *httpFramer) status() status {
+func (f *httpFramer) Unasked(b []byte, out *Output) error { return f.websocket.unasked(b, out) }
+
+func (f *httpFramer) Status() Status {
 	if f.websocket != nil {
-		return f.websocket.status()
+		return f.websocket.Status()
 	}
 	due := len(f.unanswered)
 	if f.sent.inBody() {
@@ -111,13 +112,16 @@ func (f *httpFramer) status() status {
 	}
 	begun := f.received.begun()
 	early := due == 0 && (f.waiting || begun)
-	return status{expecting: !f.closing && (due > 0 || early), optional: early && !begun, closing: f.closing}
+	return Status{
+		Expecting: !f.closing && (due > 0 || early), Optional: early && !begun, Closing: f.closing,
+		Replaceable: len(f.unanswered) == 0 && !f.sent.begun(),
+	}
 }
 
 // httpScanner splits a stream into messages.
 type httpScanner struct {
 	stage httpStage
-	head  httpHead
+	head  framedHead
 	line  []byte // an incomplete one
 	left  uint64 // of the body or the chunk
 }
@@ -136,8 +140,8 @@ const (
 	untilClose
 )
 
-// httpHead is what matters of the start line and the header.
-type httpHead struct {
+// framedHead is what matters of the start line and the header.
+type framedHead struct {
 	start, method             string
 	length                    uint64
 	sized, chunked            bool
@@ -146,7 +150,7 @@ type httpHead struct {
 }
 
 // closes reports whether a message with a minor version of HTTP is the last of its connection.
-func (h httpHead) closes(version string) bool { return h.close || version == "0" && !h.keepAlive }
+func (h framedHead) closes(version string) bool { return h.close || version == "0" && !h.keepAlive }
 
 const maxLine = 1 << 20
 
@@ -184,7 +188,7 @@ func (s *httpScanner) scan(b []byte) (rest []byte, err error) {
 	}
 	part, rest, whole := bytes.Cut(b, []byte("\n"))
 	if len(s.line)+len(part) > maxLine {
-		return rest, unsupported("a line of more than 1 MiB in an HTTP header")
+		return rest, Unsupported("a line of more than 1 MiB in an HTTP header")
 	}
 	s.line = append(s.line, part...)
 	if !whole {
@@ -198,7 +202,7 @@ func (s *httpScanner) scan(b []byte) (rest []byte, err error) {
 func (s *httpScanner) takeLine(line string) error {
 	switch {
 	case s.stage == atStart && line != "":
-		s.stage, s.head = inHead, httpHead{start: line}
+		s.stage, s.head = inHead, framedHead{start: line}
 	case s.stage == inHead && line != "":
 		s.head.addField(strings.ToLower(line))
 	case s.stage == inHead:
@@ -221,7 +225,7 @@ func (s *httpScanner) takeLine(line string) error {
 	return nil
 }
 
-func (h *httpHead) addField(line string) {
+func (h *framedHead) addField(line string) {
 	name, values, _ := strings.Cut(line, ":")
 	for value := range strings.SplitSeq(values, ",") {
 		switch value = strings.TrimSpace(value); name {

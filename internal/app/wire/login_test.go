@@ -1,26 +1,24 @@
-package backend
+package wire
 
 import (
 	"strings"
 	"testing"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // loginTurns is a login as a list of requests and replies in turn.
 type loginTurns []string
 
 // logIn passes the client's requests and the server's replies through a login, and returns what the other side gets.
-func logIn(l *login, client, server loginTurns) (passed loginTurns, ok bool) {
+func logIn(l *Login, client, server loginTurns) (passed loginTurns, ok bool) {
 	for i := 0; i < len(client); i += 2 {
 		var request []byte
 		if client[i] != "" {
-			if request, ok = l.request([]byte(client[i])); !ok {
+			if request, ok = l.Request([]byte(client[i])); !ok {
 				return nil, false
 			}
 		}
 		reply := []byte(server[i+1])
-		l.reply(reply)
+		l.Reply(reply)
 		passed = append(passed, string(request), string(reply))
 	}
 	return passed, true
@@ -28,8 +26,8 @@ func logIn(l *login, client, server loginTurns) (passed loginTurns, ok bool) {
 
 func md5Login(salt, answer, key string) loginTurns {
 	return loginTurns{
-		"\x00\x00\x00\x12\x00\x03\x00\x00user\x00bob\x00\x00", pgMessage('R', "\x00\x00\x00\x05"+salt),
-		pgMessage('p', "md5"+answer+"\x00"), pg("R") + pgMessage('K', key) + pg("Z"),
+		"\x00\x00\x00\x12\x00\x03\x00\x00user\x00bob\x00\x00", pg('R', "\x00\x00\x00\x05"+salt),
+		pg('p', "md5"+answer+"\x00"), pgKinds("R") + pg('K', key) + pgKinds("Z"),
 	}
 }
 
@@ -56,16 +54,17 @@ const (
 )
 
 // resumed returns a login that resumes an earlier one.
-func resumed(s Server, earlier loginTurns) *login {
-	first, second := newLogin(s, nil), newLogin(s, nil)
+func resumed(s Server, earlier loginTurns) *Login {
+	p := Lookup(s.Protocol)
+	first, second := p.NewLogin(s.Password, nil), p.NewLogin(s.Password, nil)
 	logIn(first, earlier, earlier)
-	second.resume(first)
+	second.Resume(first)
 	return second
 }
 
 func TestAResumedLoginLooksOldToTheClientAndNewToTheServer(t *testing.T) {
 	for protocol, logins := range map[string][2]loginTurns{
-		wire.Postgres: {oldMD5, newMD5}, wire.MySQL: {oldCaching, newCaching},
+		Postgres: {oldMD5, newMD5}, MySQL: {oldCaching, newCaching},
 	} {
 		old, current := logins[0], logins[1]
 		passed, _ := logIn(resumed(Server{Protocol: protocol, Password: "pw"}, old), old, current)
@@ -83,7 +82,7 @@ func TestAResumedLoginLooksOldToTheClientAndNewToTheServer(t *testing.T) {
 
 func TestAResumedLoginFailsIfTheServerWantsThePasswordEncrypted(t *testing.T) {
 	full := cachingLogin("2222", strings.Repeat("a", 20), oldCachingAnswer, packet(2, "\x01\x04"), packet(3, "\x02"), "")
-	if passed, ok := logIn(resumed(Server{Protocol: wire.MySQL, Password: "pw"}, oldCaching), full, full); ok {
+	if passed, ok := logIn(resumed(Server{Protocol: MySQL, Password: "pw"}, oldCaching), full, full); ok {
 		t.Errorf("the server has got %q", passed)
 	}
 }

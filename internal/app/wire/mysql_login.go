@@ -1,12 +1,10 @@
-package backend
+package wire
 
 import (
 	"bytes"
 	"crypto/sha1"
 	"crypto/sha256"
 	"slices"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // mysqlHandshake follows mysql_native_password, and the fast path of caching_sha2_password. Its challenges are
@@ -19,13 +17,13 @@ type mysqlHandshake struct {
 const mysqlGreeting, mysqlSwitch = 10, 0xfe
 
 func (h *mysqlHandshake) challenges(reply []byte) (parts [][]byte, isOver bool) {
-	for _, payload, rest, ok := wire.MySQLPacket(reply); ok && !isOver; _, payload, rest, ok = wire.MySQLPacket(rest) {
+	for _, payload, rest, ok := cutMySQLPacket(reply); ok && !isOver; _, payload, rest, ok = cutMySQLPacket(rest) {
 		switch {
 		case len(payload) == 0:
 		case !h.greeted && payload[0] == mysqlGreeting, payload[0] == mysqlSwitch:
 			parts, h.greeted = append(parts, payload), true
 		default:
-			isOver = payload[0] == wire.MySQLOK
+			isOver = payload[0] == mysqlOK
 		}
 	}
 	return parts, isOver
@@ -57,7 +55,7 @@ func splitScramble(challenge []byte) (scramble, rest []byte) {
 // request reports whether the answer is empty, as it is without a password.
 func (h *mysqlHandshake) request(b []byte) (isPlain bool) {
 	const userAt = 32
-	_, payload, _, ok := wire.MySQLPacket(b)
+	_, payload, _, ok := cutMySQLPacket(b)
 	if h.introduced {
 		return ok && len(payload) == 0
 	}

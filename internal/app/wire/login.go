@@ -1,10 +1,8 @@
-package backend
+package wire
 
 import (
 	"bytes"
 	"slices"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // A program that is copied after its login remembers the server's challenges and the ID of its session, which are
@@ -31,8 +29,8 @@ type handshake interface {
 	request(b []byte) (isPlain bool)
 }
 
-// login follows the login of one connection.
-type login struct {
+// Login follows the login of one connection.
+type Login struct {
 	handshake handshake
 	// shown are the challenges that the client has got, and real are the server's.
 	shown, real [][]byte
@@ -42,31 +40,29 @@ type login struct {
 	isOver, isForeign bool
 }
 
-// newLogin returns a login that is over from the start if the protocol has none.
-func newLogin(s Server, keys scramKeys) *login {
-	switch s.Protocol {
-	case wire.Postgres:
-		return &login{handshake: &postgresHandshake{password: s.Password, keys: keys}}
-	case wire.MySQL:
-		return &login{handshake: &mysqlHandshake{password: s.Password}}
+// NewLogin returns the login of a new connection. It is over from the start if the protocol has none.
+func (p *Protocol) NewLogin(password string, keys KeyCache) *Login {
+	if p.newHandshake == nil {
+		return &Login{isOver: true}
 	}
-	return &login{isOver: true}
+	return &Login{handshake: p.newHandshake(password, keys)}
 }
 
-// resume makes a new login look like an earlier one, if that is possible.
-func (l *login) resume(earlier *login) {
+// Resume makes a new login look like an earlier one, if that is possible.
+func (l *Login) Resume(earlier *Login) {
 	if earlier.isOver && !earlier.isForeign {
 		l.old = earlier.shown
 	}
 }
 
 // isResumed reports whether the client has been shown an old challenge.
-func (l *login) isResumed() bool { return !slices.EqualFunc(l.shown, l.real, bytes.Equal) }
+func (l *Login) isResumed() bool { return !slices.EqualFunc(l.shown, l.real, bytes.Equal) }
 
-// reply replaces the challenges in a complete reply.
-func (l *login) reply(b []byte) {
+// Reply replaces the challenges in a complete reply. It reports whether that reply ends a login in which the client
+// has been shown an old challenge.
+func (l *Login) Reply(b []byte) (endsResumed bool) {
 	if l.isOver {
-		return
+		return false
 	}
 	var parts [][]byte
 	parts, l.isOver = l.handshake.challenges(b)
@@ -80,11 +76,12 @@ func (l *login) reply(b []byte) {
 		}
 		l.shown = append(l.shown, bytes.Clone(part))
 	}
+	return l.isOver && l.isResumed()
 }
 
-// request returns what the server gets for a request. It reports false if that has an answer to an old
+// Request returns what the server gets for a request. It reports false if that has an answer to an old
 // challenge which cannot be replaced.
-func (l *login) request(b []byte) (_ []byte, ok bool) {
+func (l *Login) Request(b []byte) (_ []byte, ok bool) {
 	if l.isOver || l.handshake.request(b) || len(l.shown) == 0 {
 		return b, true
 	}

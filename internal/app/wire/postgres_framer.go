@@ -1,4 +1,4 @@
-package backend
+package wire
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ import (
 // one that answers it.
 type postgresFramer struct {
 	server         Server
-	state          status
+	state          Status
 	started        bool
 	sent, received scanner
 
@@ -56,12 +56,12 @@ var postgresAnswers = map[byte]string{'P': "1", 'B': "2", 'C': "3", 'D': "Tn", '
 
 func flushes(kind byte) bool { return strings.IndexByte("SQFHX", kind) >= 0 }
 
-func (f *postgresFramer) request(b []byte, out *output) error {
+func (f *postgresFramer) Request(b []byte, out *Output) error {
 	var message []byte
 	for !f.started && len(b) > 0 {
-		f.state.withheld = false
+		f.state.Withheld = false
 		if f.sent.length == 0 && b[0] != 0 { // no length is that large
-			return errTLS
+			return ErrTLS
 		}
 		if message, b = f.sent.scan(b, postgresStartup); message == nil {
 			continue
@@ -80,9 +80,9 @@ func (f *postgresFramer) request(b []byte, out *output) error {
 }
 
 // send passes bytes to the server, and notes the answers that they call for.
-func (f *postgresFramer) send(b []byte, out *output) {
+func (f *postgresFramer) send(b []byte, out *Output) {
 	var message []byte
-	out.toServer = append(out.toServer, b...)
+	out.ToServer = append(out.ToServer, b...)
 	for len(b) > 0 {
 		if message, b = f.sent.scan(b, postgresMessage); message != nil && message[0] != 'd' { // CopyData has no answer
 			f.queue = append(f.queue, message[0])
@@ -98,28 +98,28 @@ func (f *postgresFramer) send(b []byte, out *output) {
 const startupHeader = 8
 
 // start handles a connection's first message. It declines a request for encryption.
-func (f *postgresFramer) start(message []byte, out *output) error {
+func (f *postgresFramer) start(message []byte, out *Output) error {
 	const tls, gssapi = "\x04\xd2\x16\x2f", "\x04\xd2\x16\x30"
 	if body := string(message[4:]); body == tls || body == gssapi {
-		out.toClient, f.state.withheld = append(out.toClient, 'N'), body == tls
+		out.ToClient, f.state.Withheld = append(out.ToClient, 'N'), body == tls
 		return nil
 	}
 	f.started, f.current = true, 'Q'
 	for pair := range slices.Chunk(strings.Split(string(message[min(startupHeader, len(message)):]), "\x00"), 2) {
 		switch pair[0] {
 		case "user":
-			f.state.user = pair[len(pair)-1]
+			f.state.User = pair[len(pair)-1]
 		case "database":
-			f.state.database = pair[len(pair)-1]
+			f.state.Database = pair[len(pair)-1]
 		}
 	}
-	if f.server.Clone != "" && f.state.user != "" { // a request to cancel a query has no user
-		if cmp.Or(f.state.database, f.state.user) != f.server.Database {
-			return unsupported("another database than the cloned one")
+	if f.server.Clone != "" && f.state.User != "" { // a request to cancel a query has no user
+		if cmp.Or(f.state.Database, f.state.User) != f.server.Database {
+			return Unsupported("another database than the cloned one")
 		}
 		message = withDatabase(message, f.server.Clone)
 	}
-	out.toServer = append(out.toServer, message...)
+	out.ToServer = append(out.ToServer, message...)
 	return nil
 }
 
@@ -149,10 +149,10 @@ func (f *postgresFramer) advance() {
 	}
 }
 
-func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
+func (f *postgresFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	message, rest := f.received.scan(b, postgresMessage)
 	if isOwn := f.own && strings.IndexByte(ownAnswers, f.received.start[0]) >= 0; !isOwn {
-		out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
+		out.ToClient = append(out.ToClient, b[:len(b)-len(rest)]...)
 	}
 	if message == nil {
 		return rest, nil
@@ -167,11 +167,11 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 	f.listens = f.listens || message[0] == 'C' && bytes.Equal(message[5:], []byte("LISTEN\x00"))
 	switch kind, body := message[0], message[5:]; {
 	case kind == 'A' && !f.listens:
-		return rest, unsupported("LISTEN inside a function")
+		return rest, Unsupported("LISTEN inside a function")
 	case kind == 'W':
-		return rest, unsupported("streaming replication")
+		return rest, Unsupported("streaming replication")
 	case kind == 'K' && len(body) >= 4:
-		f.state.session = binary.BigEndian.Uint32(body)
+		f.state.Session = binary.BigEndian.Uint32(body)
 	case kind == 'G', kind == 'R' && len(body) >= 4 && body[3] != authenticated && body[3] != finalSASL:
 		f.clientsTurn = true
 	case kind == 'E' && !flushes(f.current):
@@ -186,19 +186,19 @@ func (f *postgresFramer) reply(b []byte, out *output) (rest []byte, err error) {
 	return rest, nil
 }
 
-// fetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
+// FetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
 // notifications of all committed transactions before it answers that.
-func (f *postgresFramer) fetchNotifications(out *output) bool {
+func (f *postgresFramer) FetchNotifications(out *Output) bool {
 	isBetweenTransactions := f.isIdle && f.transaction == outsideTransaction
 	if !f.listens || !isBetweenTransactions || f.sent.length > 0 {
 		return false
 	}
-	out.toServer = append(out.toServer, postgresMessageOf('S', "")...)
+	out.ToServer = append(out.ToServer, postgresMessageOf('S', "")...)
 	f.current, f.isIdle, f.own = 'S', false, true
 	return true
 }
 
-func (f *postgresFramer) status() status {
-	f.state.expecting = f.current != 0 && !f.clientsTurn && (flushes(f.current) || f.flushes > 0)
+func (f *postgresFramer) Status() Status {
+	f.state.Expecting = f.current != 0 && !f.clientsTurn && (flushes(f.current) || f.flushes > 0)
 	return f.state
 }

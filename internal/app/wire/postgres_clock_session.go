@@ -1,4 +1,4 @@
-package backend
+package wire
 
 import (
 	"bytes"
@@ -7,13 +7,11 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // sessionClock is the virtual clock of one PostgreSQL session.
 type sessionClock struct {
-	shared *virtualClock
+	shared Clock
 	// transaction and statement are when the latest of each has begun.
 	transaction, statement time.Time
 	// arrival is the time of the client's latest request, until a batch has used it.
@@ -22,12 +20,17 @@ type sessionClock struct {
 	// Query, or the messages up to a Sync.
 	held      []byte
 	isInBatch bool
-	// backslashes is as for [wire.ReplaceClock].
+	// backslashes is as for [replaceClock].
 	backslashes bool
 }
 
-// arrive notes the time of a request, which may be queued before it is sent.
-func (c *sessionClock) arrive(now time.Time) { c.arrival = now }
+func (f *postgresFramer) UseClock(c Clock) { f.clock = &sessionClock{shared: c} }
+
+func (f *postgresFramer) Arrive(now time.Time) {
+	if f.clock != nil {
+		f.clock.arrival = now
+	}
+}
 
 // observe follows a message of the server.
 func (c *sessionClock) observe(message []byte) {
@@ -35,7 +38,7 @@ func (c *sessionClock) observe(message []byte) {
 	mayBegin := string(body) == "BEGIN\x00" || string(body) == "COMMIT\x00" // a request may end one and begin the next
 	switch {
 	case message[0] == 'S':
-		c.backslashes = wire.PostgresBackslashes(body, c.backslashes)
+		c.backslashes = postgresBackslashes(body, c.backslashes)
 	case message[0] == 'C' && mayBegin:
 		c.transaction = c.statement
 	}
@@ -43,10 +46,10 @@ func (c *sessionClock) observe(message []byte) {
 
 // sendWithClock sends the client's complete messages with the clock replaced, and the time before each batch. A batch
 // waits until the previous one is answered, because only then is it known whether it continues a transaction.
-func (f *postgresFramer) sendWithClock(out *output) {
+func (f *postgresFramer) sendWithClock(out *Output) {
 	const batchStarts, batchEnds = "PBDECQF", "QSF"
 	c := f.clock
-	for message := range wire.PostgresMessages(c.held) {
+	for message := range postgresMessages(c.held) {
 		kind := message[0]
 		if !c.isInBatch && strings.IndexByte(batchStarts, kind) >= 0 {
 			if f.current != 0 || len(f.queue) > 0 {
@@ -63,16 +66,16 @@ func (f *postgresFramer) sendWithClock(out *output) {
 }
 
 // setClock sends the time at which a batch begins.
-func (f *postgresFramer) setClock(out *output) {
+func (f *postgresFramer) setClock(out *Output) {
 	c := f.clock
-	c.statement = c.shared.tick(cmp.Or(c.arrival, time.Now()))
+	c.statement = c.shared.Tick(cmp.Or(c.arrival, time.Now()))
 	c.arrival = time.Time{}
 	if f.transaction == outsideTransaction {
 		c.transaction = c.statement
 	}
 	if f.transaction == outsideTransaction || f.transaction == insideTransaction {
 		f.own = true
-		f.send(ownStatement(wire.SetClock(c.transaction, c.statement)), out)
+		f.send(ownStatement(setClockSQL(c.transaction, c.statement)), out)
 	}
 }
 
@@ -80,7 +83,7 @@ func (f *postgresFramer) setClock(out *output) {
 func (c *sessionClock) translate(message []byte) []byte {
 	kind, body := message[0], message[postgresHeader:]
 	if kind == 'B' && hasRelativeDate(body) {
-		c.shared.noteRealClock("a parameter such as 'now'")
+		c.shared.NoteRealClock("a parameter such as 'now'")
 	}
 	start := 0
 	if kind == 'P' { // the statement's name comes first
@@ -90,9 +93,9 @@ func (c *sessionClock) translate(message []byte) []byte {
 	if hasQuery := kind == 'Q' || kind == 'P'; !hasQuery || length < 0 {
 		return message
 	}
-	replaced := wire.ReplaceClock(string(body[start:start+length]), c.backslashes)
+	replaced := replaceClock(string(body[start:start+length]), c.backslashes)
 	if replaced.Remaining != "" {
-		c.shared.noteRealClock(replaced.Remaining)
+		c.shared.NoteRealClock(replaced.Remaining)
 	}
 	return postgresMessageOf(kind, string(body[:start])+replaced.SQL+string(body[start+length:]))
 }
@@ -106,7 +109,7 @@ func hasRelativeDate(bind []byte) bool {
 			continue
 		}
 		length, rest := int(part[0]), part[1:]
-		if length <= min(longest, len(rest)) && wire.IsRelativeDate(string(rest[:length])) {
+		if length <= min(longest, len(rest)) && isRelativeDate(string(rest[:length])) {
 			return true
 		}
 	}

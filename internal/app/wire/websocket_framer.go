@@ -1,4 +1,4 @@
-package backend
+package wire
 
 import "encoding/binary"
 
@@ -21,7 +21,7 @@ type websocketFramer struct {
 const maxUnanswered = 2
 
 // When such a message arrives is a matter of real time, so no seed could repeat the run.
-const errUnasked = unsupported("a WebSocket message that the server sends on its own")
+const errUnasked = Unsupported("a WebSocket message that the server sends on its own")
 
 // The opcodes of control frames. Those of messages are lower.
 const (
@@ -30,8 +30,8 @@ const (
 	opPong  = 10
 )
 
-func (f *websocketFramer) request(b []byte, out *output) error {
-	out.toServer = append(out.toServer, b...)
+func (f *websocketFramer) Request(b []byte, out *Output) error {
+	out.ToServer = append(out.ToServer, b...)
 	f.listening = false
 	for len(b) > 0 {
 		var complete bool
@@ -49,11 +49,11 @@ func (f *websocketFramer) request(b []byte, out *output) error {
 	return nil
 }
 
-func (f *websocketFramer) reply(b []byte, out *output) (rest []byte, err error) {
+func (f *websocketFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	s := &f.received
 	rest, complete := s.scan(b)
 	if s.opcode() != opPing {
-		out.toClient = append(out.toClient, b[:len(b)-len(rest)]...)
+		out.ToClient = append(out.ToClient, b[:len(b)-len(rest)]...)
 	}
 	switch {
 	case s.opcode() < opClose && !f.listening && !f.isDue():
@@ -71,19 +71,19 @@ func (f *websocketFramer) reply(b []byte, out *output) (rest []byte, err error) 
 	return rest, nil
 }
 
-func (f *websocketFramer) answerPing(out *output) {
+func (f *websocketFramer) answerPing(out *Output) {
 	const final, masked = 0x80, 0x80
 	if payload := f.received.control; len(f.sent.header) == 0 && !f.clientClosed {
-		out.toServer = append(out.toServer, final|opPong, masked|byte(len(payload)), 0, 0, 0, 0)
-		out.toServer = append(out.toServer, payload...)
+		out.ToServer = append(out.ToServer, final|opPong, masked|byte(len(payload)), 0, 0, 0, 0)
+		out.ToServer = append(out.ToServer, payload...)
 	}
 }
 
 // unasked takes what the server has sent since the client stopped waiting for replies.
-func (f *websocketFramer) unasked(b []byte, out *output) (err error) {
+func (f *websocketFramer) unasked(b []byte, out *Output) (err error) {
 	f.listening, f.pongs = false, 0
 	for len(b) > 0 && err == nil {
-		b, err = f.reply(b, out)
+		b, err = f.Reply(b, out)
 	}
 	return err
 }
@@ -91,11 +91,11 @@ func (f *websocketFramer) unasked(b []byte, out *output) (err error) {
 // isDue reports whether the server owes the client a control frame.
 func (f *websocketFramer) isDue() bool { return !f.serverClosed && (f.pongs > 0 || f.clientClosed) }
 
-func (f *websocketFramer) status() status {
+func (f *websocketFramer) Status() Status {
 	begun := len(f.received.header) > 0 || f.received.inMessage
-	return status{
-		expecting: f.listening || f.isDue() || begun, optional: !begun,
-		closing: f.clientClosed && f.serverClosed,
+	return Status{
+		Expecting: f.listening || f.isDue() || begun, Optional: !begun,
+		Closing: f.clientClosed && f.serverClosed,
 	}
 }
 
