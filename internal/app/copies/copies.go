@@ -124,7 +124,7 @@ func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {
 }
 
 func manualFor(w trace.Workload) string {
-	if w == trace.Service {
+	if w.Serves() {
 		return "docs/explanation/virtual-time.md#copies-of-a-service"
 	}
 	return "docs/explanation/virtual-time.md#copies-of-an-application"

@@ -7,7 +7,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // clockShift changes every field of a date and a time of day.
@@ -24,7 +23,7 @@ func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan
 	r.isCalibrated = true
 	// Services and programs that never end start at so few different times that an original for
 	// each time costs less than the probes.
-	if p.Workload != trace.Job {
+	if p.Workload.Serves() || !p.Workload.Ends() {
 		r.uncopied.LateWorkers = true
 		if r.alone.trace != nil {
 			onTime.plan, onTime.similar = r.alone.plan, r.alone.trace

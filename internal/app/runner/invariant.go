@@ -95,7 +95,7 @@ func (r *run) writeOutput() error {
 		return nil
 	}
 	lines := r.printedLines()
-	if err := r.writeLines(outputFile, lines); err != nil || !r.isService() {
+	if err := r.writeLines(outputFile, lines); err != nil || !r.setting.Workload.Serves() {
 		return err
 	}
 	isOfReplica := func(l printedLine) bool { return l.client.isWorker() }
@@ -123,7 +123,7 @@ func (r *run) noteVisibility(setupData string) {
 	defer r.mu.Unlock()
 	seesFiles := r.read.files || r.read.everything
 	r.Visible = r.InProcess || (seesFiles && r.data != setupData)
-	if r.isService() {
+	if r.setting.Workload.Serves() {
 		return
 	}
 	seen := map[int]bool{}

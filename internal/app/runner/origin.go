@@ -92,9 +92,9 @@ func (s *Setting) workerOrigin(worker int, delay time.Duration) (Origin, bool) {
 	case delay == 0:
 		return Origin{}, true
 	case s.Uncopied.LateWorkers:
-		// An original for each start time pays off only for an endless program, whose plans reuse start
-		// times.
-		return Origin{Delay: delay}, s.Workload == trace.Endless
+		// An original for each start time pays off only for a program that never ends, whose plans reuse
+		// start times.
+		return Origin{Delay: delay}, !s.Workload.Ends()
 	}
 	return Origin{Point: s.Uncopied.LatePoint}, true
 }
@@ -103,7 +103,7 @@ func (s *Setting) workerOrigin(worker int, delay time.Duration) (Origin, bool) {
 func (a *App) prepare(p plan.Plan, s *Setting) {
 	probes, _ := probeTimes(p, s)
 	setups := []time.Time{s.StartOf(Origin{IsSetup: true, Delay: s.Shift})}
-	if len(probes) > 0 && s.Workload == trace.Endless { // few runs have a second probe
+	if len(probes) > 0 && s.Workload.Loops() { // few runs have a second probe
 		setups = append(setups, s.FirstStart().Add(probes[0]-commandTimeout-time.Microsecond))
 	}
 	for _, begin := range setups {

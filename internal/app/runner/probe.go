@@ -9,20 +9,6 @@ import (
 
 // A probe is a fresh worker that starts long after the others have ended.
 
-// probe runs a probe from a start time for at most a duration. It gets the request command of a worker.
-func (r *run) probe(start, duration time.Duration, like int) {
-	c := r.addWorker()
-	if !r.isService() {
-		exit := r.work(c, start, start+duration)
-		r.locked(func() { r.Exits = append(r.Exits, exit) })
-		return
-	}
-	time.Sleep(start - r.now())
-	alone := plan.Plan{Starts: []time.Duration{0}, Stop: duration, Commands: []int{r.plan.Command(like - 1)}}
-	alone.ColdStart = r.plan.ColdStart || r.Probed // what the fault has left may keep a replica from starting
-	_ = r.serve([]*Client{c}, alone)               // the trace shows that a replica did not get to its request
-}
-
 // probeTimes returns when the probes of [plan.Plan.Probe] start, and how long they run. Each has the time to wait for
 // a lease, and then for as long as a program may watch a lock before it takes it for abandoned.
 func probeTimes(p plan.Plan, s *Setting) (starts []time.Duration, duration time.Duration) {
@@ -40,7 +26,7 @@ func (r *run) probeRecovery() {
 	starts, duration := probeTimes(r.plan, r.setting)
 	for _, start := range starts {
 		r.refill(start - commandTimeout)
-		r.probe(start, duration, 1)
+		r.workload().runProbe(r.addWorker(), start, duration, 1)
 	}
 }
 
@@ -50,7 +36,7 @@ func (r *run) probeLeftBehind() {
 	if acquire, needed := r.planProbe(); needed {
 		start := r.now() + time.Hour
 		r.refill(start-commandTimeout, acquire.Objects...)
-		r.probe(start, r.setting.Duration+10*time.Second, acquire.Worker)
+		r.workload().runProbe(r.addWorker(), start, r.setting.Duration+10*time.Second, acquire.Worker)
 	}
 }
 

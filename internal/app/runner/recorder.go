@@ -73,7 +73,7 @@ func newRecorder(r *run) *recorder {
 	rec.workers = slices.Repeat([]workerRecord{{step: -1}}, n)
 	rec.First = make([]orders.Request, n)
 	switch {
-	case r.setting.Workload == trace.Endless:
+	case !r.setting.Workload.Ends():
 		rec.Obstacle = obstacleEndless
 	case r.servers != nil:
 		rec.Obstacle = obstacleData

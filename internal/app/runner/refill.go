@@ -5,17 +5,16 @@ import (
 	"regexp"
 	"slices"
 	"time"
-
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // The workers of a program that never ends may have emptied its queue, so the setup runs again before a probe. It
 // must give the probe work, but must not remove or replace what a fault has left behind.
 
-// refill repeats the setup at a time. It spares the pools, and any further keys. If the setup fails, the probe
-// only has less to do.
+// refill waits until the given time, and runs the setup again so that the next probe finds work. The setup cannot
+// change the keys in spared or in [trace.Calibration.Pools]; see [run.spareState]. A failure of the setup is ignored,
+// because the probe then only has less to do.
 func (r *run) refill(at time.Duration, spared ...string) {
-	if r.app.Setup == nil || r.setting.Workload != trace.Endless {
+	if r.app.Setup == nil || !r.setting.Workload.Loops() {
 		return
 	}
 	time.Sleep(at - r.now())

@@ -128,12 +128,7 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 }
 
 func (a *App) newRun(p plan.Plan, s *Setting) *run {
-	s.Dir = a.Dir
-	if len(a.Requests) > 0 {
-		s.Workload = trace.Service
-	} else if s.Workload == trace.Service {
-		s.Workload = trace.Job
-	}
+	s.Dir, s.Workload = a.Dir, a.workloadOf(s.Workload)
 	injected := withoutFaults(p, s.Experiment.Omitted)
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
@@ -167,8 +162,6 @@ func (r *run) now() time.Duration { return time.Since(*r.zero.Load()) }
 
 func (r *run) setZero(zero time.Time) { r.zero.Store(&zero) }
 
-func (r *run) isService() bool { return r.setting.Workload == trace.Service }
-
 // isUnknown reports whether the run is known to prove nothing.
 func (r *run) isUnknown() bool {
 	r.mu.Lock()
@@ -200,7 +193,7 @@ func (r *run) findServer() string {
 		return "an election needs --topology sentinel or cluster"
 	}
 	sendsRequests := r.plan.Shared || r.plan.Revisits || r.plan.ColdStart || r.plan.Commands != nil
-	if sendsRequests && !r.isService() {
+	if sendsRequests && !r.setting.Workload.Serves() {
 		return "this plan sends requests to a server, so it needs --request"
 	}
 	if !d.UsesServers() {

@@ -12,7 +12,7 @@ import (
 const stopInterval = 10 * time.Millisecond
 
 // runWorkers runs the plan's workers from the next full second that is at least half a second away.
-func (r *run) runWorkers() (err error) {
+func (r *run) runWorkers() error {
 	zero := time.Now().Add(time.Second / 2).Truncate(time.Second).Add(time.Second)
 	r.setZero(zero)
 	r.locked(func() { r.Began = zero.Sub(trace.Epoch) })
@@ -20,17 +20,7 @@ func (r *run) runWorkers() (err error) {
 		r.addWorker()
 	}
 	defer r.startRenewer()()
-	if r.isService() {
-		time.Sleep(time.Until(zero))
-		r.starting.Store(!r.plan.ColdStart)
-		if r.plan.ColdStart {
-			r.startFaults()
-		}
-		err = r.serve(r.workers(), r.plan)
-	} else {
-		r.startFaults()
-		r.workAll()
-	}
+	err := r.workload().runAll(zero)
 	r.scheduler.Load().stop()
 	time.Sleep(time.Second) // lets messages in flight arrive
 	r.servers.awaitElection()
