@@ -61,9 +61,6 @@ func (f Func) Start(c *Client) Instance {
 		<-c.run.over
 		cancel()
 		_ = env.Redis.Close() // the function may have closed it
-		for _, s := range g.dialed() {
-			_ = s.far.Close() // it cannot fail
-		}
 	})
 	go func() { // nobody can wait for it, because the function may never return
 		status := 1
@@ -92,7 +89,7 @@ type goroutine struct {
 	accepted   chan net.Conn
 
 	mu      sync.Mutex
-	sockets []*socket
+	sockets int            // counts the connections to real servers
 	conns   []io.Closer    // the connections whose peers notice a kill
 	workers map[string]int // by the ID of a goroutine
 }
@@ -101,12 +98,6 @@ func (g *goroutine) closeOnKill(conn io.Closer) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.conns = append(g.conns, conn)
-}
-
-func (g *goroutine) dialed() []*socket {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.sockets
 }
 
 // Kill cannot end a goroutine: a worker is suspended in its next request until the run is over.

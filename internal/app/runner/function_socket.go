@@ -63,10 +63,16 @@ func (g *goroutine) dial(ctx context.Context, _, address string) (net.Conn, erro
 	g.closeOnKill(t)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	s.turn = time.Duration(len(g.sockets)) * 2 * time.Microsecond
-	g.sockets = append(g.sockets, s)
-	go s.relayRequests() // both end with the run
-	go s.relayReplies()
+	s.turn = time.Duration(g.sockets) * 2 * time.Microsecond
+	g.sockets++
+	r := g.client.run
+	r.background.Go(s.relayRequests)
+	r.background.Go(s.relayReplies)
+	r.background.Go(func() { // unblocks relayReplies on either side
+		<-r.over
+		_ = s.far.Close()  // it cannot fail
+		_ = t.Conn.Close() // Kill has closed it, unless the dial came at the same instant
+	})
 	return s, nil
 }
 
