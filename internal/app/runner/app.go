@@ -1,9 +1,19 @@
 // Package runner executes one plan. It starts the actors of an application against simulated
 // servers, injects the plan's faults, checks the invariant, and returns what happened as a trace.
 //
-// A worker is an [Actor]: a program (package subprocess) or a Go function. The runner decodes each
-// event once, and keeps the application's raw text to itself. It does not know what a lock is, and
-// asks [Locks] where a run depends on that.
+// The runner decodes each event once, and keeps the application's raw text to itself. It does not know what
+// a lock is, and asks [Locks] where a run depends on that.
+//
+// The package uses these terms:
+//
+//   - An actor is code of the application that a run starts: a worker, the setup, the check or a request command.
+//     It is a program (package subprocess) or a Go function. Each start of an [Actor] gets a [Client].
+//   - An original is a process that is started once and stopped during its startup. Each run continues a copy of
+//     that process, and so saves the startup. An [Origin] identifies an original.
+//   - A slot is the nanosecond of every microsecond at which only one actor, or one part of the runner, wakes up.
+//     Goroutines that woke at the same instant would race, and the seed would not reproduce the run.
+//   - A turn is one step of a plan with an order: one worker sends its request, gets the reply, and runs until its
+//     next request or its end. The requests of the other workers are held meanwhile.
 package runner
 
 import (

@@ -23,8 +23,8 @@ type socket struct {
 	tap      *tap
 	owner    *goroutine
 	address  socketAddress
-	// turn is a delay unique to this socket, so that two relays of one worker never run at the same instant.
-	turn time.Duration
+	// offset is a delay unique to this socket, so that two relays of one worker never run at the same instant.
+	offset time.Duration
 
 	mu     sync.Mutex
 	writes []socketWrite // the writes that the relay has yet to send
@@ -63,7 +63,7 @@ func (g *goroutine) dial(ctx context.Context, _, address string) (net.Conn, erro
 	g.closeOnKill(t)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	s.turn = time.Duration(g.sockets) * 2 * time.Microsecond
+	s.offset = time.Duration(g.sockets) * 2 * time.Microsecond
 	g.sockets++
 	r := g.client.run
 	r.background.Go(s.relayRequests)
@@ -127,12 +127,12 @@ func (s *socket) notify() {
 	}
 }
 
-// awaitTurn sleeps until an instant that is reserved for this relay and at which the worker is not paused.
+// awaitInstant sleeps until an instant that is reserved for this relay and at which the worker is not paused.
 // It reports false if the worker has ended.
-func (s *socket) awaitTurn(turn time.Duration) bool {
+func (s *socket) awaitInstant(offset time.Duration) bool {
 	c := s.owner.client
 	for {
-		c.sleepToSlot(turn)
+		c.sleepToSlot(offset)
 		began := time.Now()
 		c.Step()
 		if time.Since(began) == 0 {
@@ -147,7 +147,7 @@ func (s *socket) relayRequests() {
 		case <-s.wake:
 		case <-s.owner.client.killed:
 		}
-		if !s.awaitTurn(s.turn) {
+		if !s.awaitInstant(s.offset) {
 			return
 		}
 		s.mu.Lock()
@@ -174,7 +174,7 @@ func (s *socket) relayReplies() {
 		n, err := s.tap.Read(buffer)
 		alive := !c.Ended()
 		if alive && c.pausedFor() > 0 {
-			alive = s.awaitTurn(s.turn + time.Microsecond)
+			alive = s.awaitInstant(s.offset + time.Microsecond)
 		}
 		if !alive {
 			<-c.run.over // a dead worker must not go on

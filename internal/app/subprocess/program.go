@@ -1,4 +1,5 @@
-// Package subprocess makes ordinary programs the actors of an application test.
+// Package subprocess makes ordinary programs the actors of an application test: its workers, its setup, its check
+// and its request commands. Package runner defines the terms actor and original.
 package subprocess
 
 import (

@@ -1,5 +1,25 @@
 // Package trace is the record of one run of an application. It has only what happened: the runner
 // writes it, and the later stages read it. It knows neither the run's plan nor what a lock is.
+//
+// Suppose that line 10 of app.py in worker 2 takes the lock of seat 17, and that this is the worker's first request:
+//
+//	SET lock:seat:17 9f86d081884c7d65 NX PX 5000 -> OK
+//
+// The runner decodes the request into this [Event]:
+//
+//	At, Answered  1ms, 1.6ms
+//	Kind          Redis
+//	Caller        Worker 2, Line "app.py:10"
+//	Request       1
+//	Op            Verb Set, Objects ["lock:seat:17"], Outcome OK, and Write once the server reports the change
+//	Hashes        Content covers the whole text, and Shape the text without its token and its numbers.
+//	              Site covers only the command and the key without its number.
+//	Shown         the text for reports, without secrets
+//
+// A site is the class of the events that the same code causes for the same purpose. It stands in for a call site,
+// which is often unknown. If worker 1 locks seat 18 with another token, its event has the same site.
+//
+// An event is what the worker saw. What the server did to each key is an [Access], which refers to its event.
 package trace
 
 import (
