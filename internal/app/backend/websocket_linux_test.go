@@ -48,7 +48,8 @@ func TestWebSocketMessageThatNobodyAskedForIsUnsupported(t *testing.T) {
 		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLIN}}, -1)
 	}
 	wantReply(t, c, clientClose, "")
-	if _, _, err := c.network.Finish(); !errors.Is(err, errors.ErrUnsupported) || !strings.Contains(err.Error(), "on its own") {
+	_, _, err := c.network.Finish()
+	if !errors.Is(err, errors.ErrUnsupported) || !strings.Contains(err.Error(), "on its own") {
 		t.Errorf("the run ends with %v", err)
 	}
 }

@@ -52,29 +52,51 @@ type dialog struct {
 
 var dialogs = []dialog{
 	{"queries", Postgres, postgresTurns(pgKinds("Q"), pgKinds("TDCZ"), pgKinds("PBDES"), pgKinds("12nCZ")), ""},
-	{"error before Sync", Postgres, postgresTurns(pgKinds("PDH"), pgKinds("1tT"), pgKinds("BEH"), pgKinds("E"), pgKinds("BES"), pgKinds("Z")), ""},
-	{"pipeline", Postgres, postgresTurns(pgKinds("PBE"), "", pgKinds("SPBESPB"), pgKinds("1EZ12CZ"), pgKinds("ES"), pgKinds("12CZ")), ""},
-	{"COPY", Postgres, postgresTurns(pgKinds("Q"), pgKinds("G"), pgKinds("dd"), "", pgKinds("dc"), pgKinds("CG"), pgKinds("f"), pgKinds("EZ")), ""},
-	{"COPY with its data at once", Postgres, postgresTurns(pgKinds("Qddc"), pgKinds("GCZ"), pgKinds("Qd"), pgKinds("G"), pgKinds("c"), pgKinds("CZ")), ""},
-	{"COPY that is refused", Postgres, postgresTurns(pgKinds("Qd"), pgKinds("EZ"), pgKinds("dc"), "", pgKinds("Q"), pgKinds("CZ")), ""},
+	{"error before Sync", Postgres, postgresTurns(
+		pgKinds("PDH"), pgKinds("1tT"), pgKinds("BEH"), pgKinds("E"), pgKinds("BES"), pgKinds("Z"),
+	), ""},
+	{"pipeline", Postgres, postgresTurns(
+		pgKinds("PBE"), "", pgKinds("SPBESPB"), pgKinds("1EZ12CZ"), pgKinds("ES"), pgKinds("12CZ"),
+	), ""},
+	{"COPY", Postgres, postgresTurns(
+		pgKinds("Q"), pgKinds("G"), pgKinds("dd"), "", pgKinds("dc"), pgKinds("CG"), pgKinds("f"), pgKinds("EZ"),
+	), ""},
+	{"COPY with its data at once", Postgres, postgresTurns(
+		pgKinds("Qddc"), pgKinds("GCZ"), pgKinds("Qd"), pgKinds("G"), pgKinds("c"), pgKinds("CZ"),
+	), ""},
+	{"COPY that is refused", Postgres, postgresTurns(
+		pgKinds("Qd"), pgKinds("EZ"), pgKinds("dc"), "", pgKinds("Q"), pgKinds("CZ"),
+	), ""},
 	{"COPY ignores Sync", Postgres, postgresTurns(pgKinds("PBES"), pgKinds("12G"), pgKinds("dcS"), pgKinds("CZ")), ""},
 	{"COPY TO", Postgres, postgresTurns(pgKinds("Q"), pgKinds("HddcCZ")), ""},
-	{"LISTEN", Postgres, postgresTurns(pgKinds("Q"), pg('C', "LISTEN\x00")+pgKinds("Z"), pgKinds("Q"), pgKinds("CAZ")), ""},
+	{"LISTEN", Postgres, postgresTurns(
+		pgKinds("Q"), pg('C', "LISTEN\x00")+pgKinds("Z"), pgKinds("Q"), pgKinds("CAZ"),
+	), ""},
 	{"notification without LISTEN", Postgres, postgresTurns(pgKinds("Q"), pgKinds("A")), "LISTEN"},
 	{"replication", Postgres, postgresTurns(pgKinds("Q"), pgKinds("W")), "replication"},
 	{"TLS at once", Postgres, []string{"\x16\x03\x01", ""}, "TLS"},
 
 	{"query", MySQL, mysqlTurns(myQuery, packet(1, "\x00")+uptime), ""},
-	{"half a request", MySQL, mysqlTurns(myQuery+myQuery[:5], "", myQuery[5:], packet(1, "\x00")+packet(1, "\x00")+uptime), ""},
+	{"half a request", MySQL, mysqlTurns(
+		myQuery+myQuery[:5], "", myQuery[5:], packet(1, "\x00")+packet(1, "\x00")+uptime,
+	), ""},
 	{"the client's own COM_STATISTICS", MySQL, mysqlTurns(packet(0, "\x09"), uptime+uptime), ""},
-	{"rows that begin with NULL", MySQL, mysqlTurns(myQuery, columns+packet(4, "\x00")+packet(1, "\xfb")+packet(2, "\xfe")+uptime), ""},
+	{"rows that begin with NULL", MySQL, mysqlTurns(
+		myQuery, columns+packet(4, "\x00")+packet(1, "\xfb")+packet(2, "\xfe")+uptime,
+	), ""},
 	{"file", MySQL, mysqlTurns(myQuery, packet(1, "\xfba.csv")), "LOAD DATA LOCAL"},
-	{"file after rows", MySQL, mysqlTurns(myQuery, columns+packet(4, "\x011")+packet(5, "\xfe")+packet(6, "\xfba.csv")), "LOAD DATA LOCAL"},
+	{"file after rows", MySQL, mysqlTurns(
+		myQuery, columns+packet(4, "\x011")+packet(5, "\xfe")+packet(6, "\xfba.csv"),
+	), "LOAD DATA LOCAL"},
 	{"TLS that was not offered", MySQL, []string{"", packet(0, "\x0a"), packet(1, "\x00\x0a\x00\x00"), ""}, "TLS"},
 
-	{"chunks", HTTP, []string{"POST /100% HTTP/1.1\r\n" + chunkedBody[:40], "", chunkedBody[40:], "HTTP/1.1 200 OK\r\n" + chunkedBody}, ""},
+	{"chunks", HTTP, []string{
+		"POST /100% HTTP/1.1\r\n" + chunkedBody[:40], "", chunkedBody[40:], "HTTP/1.1 200 OK\r\n" + chunkedBody,
+	}, ""},
 	{"HEAD", HTTP, []string{"HEAD / HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n"}, ""},
-	{"no content", HTTP, []string{get, "HTTP/1.1 204 No\r\n\r\n", get, "HTTP/1.1 304 No\r\nContent-Length: 9\r\n\r\n"}, ""},
+	{"no content", HTTP, []string{
+		get, "HTTP/1.1 204 No\r\n\r\n", get, "HTTP/1.1 304 No\r\nContent-Length: 9\r\n\r\n",
+	}, ""},
 	{"hints", HTTP, []string{get, "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n" + ok}, ""},
 	{"Expect", HTTP, []string{expect, proceed, "x", ok, expect + "x", proceed + ok, expect, ok, "x", "", get, ok}, ""},
 	{"pipelining", HTTP, []string{get + "HEAD / HTTP/1.1\r\n\r\n" + get, ok + strings.TrimSuffix(ok, "ok") + ok}, ""},
@@ -118,7 +140,8 @@ func TestReplyIsCompleteWithItsLastByte(t *testing.T) {
 		if len(wrong) > 0 {
 			t.Errorf("%s, %s: the replies %v end elsewhere:\n%s", d.protocol, d.name, wrong, log)
 		}
-		if errors.Is(err, errors.ErrUnsupported) != (d.unsupported != "") || !strings.Contains(fmt.Sprint(err), d.unsupported) {
+		isUnsupported := errors.Is(err, errors.ErrUnsupported)
+		if isUnsupported != (d.unsupported != "") || !strings.Contains(fmt.Sprint(err), d.unsupported) {
 			t.Errorf("%s, %s: error %v, want %q", d.protocol, d.name, err, d.unsupported)
 		}
 	}
@@ -149,7 +172,8 @@ func TestFramersDoNotKeepLargeMessages(t *testing.T) {
 		{protocol: HTTP, turns: []string{get, "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n"}},
 		{protocol: HTTP, turns: []string{get, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n"}},
 	} {
-		f, out, piece := Lookup(d.protocol).NewFramer(Server{}), &Output{ToClient: make([]byte, 0, 2*size)}, make([]byte, size)
+		f := Lookup(d.protocol).NewFramer(Server{})
+		out, piece := &Output{ToClient: make([]byte, 0, 2*size)}, make([]byte, size)
 		for turn := range slices.Chunk(d.turns, 2) {
 			_ = f.Request([]byte(turn[0]), out)
 			for rest := []byte(turn[1]); len(rest) > 0; {
@@ -163,7 +187,8 @@ func TestFramersDoNotKeepLargeMessages(t *testing.T) {
 			_, _ = f.Reply(piece, out)
 		}
 		runtime.ReadMemStats(&after)
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > pieces*size/16 || len(out.ToClient) != size || !f.Status().Expecting {
+		allocated := after.TotalAlloc - before.TotalAlloc
+		if allocated > pieces*size/16 || len(out.ToClient) != size || !f.Status().Expecting {
 			t.Errorf("%q: %d bytes allocated, %d passed on, %+v", d.turns, allocated, len(out.ToClient), f.Status())
 		}
 	}

@@ -51,8 +51,10 @@ var innodbLocks = regexp.MustCompile(`(?m)^(LOCK WAIT )?[1-9]\d* lock struct.*\n
 // That does not say who waits for whom, so every other session with a lock counts as a blocker.
 func mysqlWaits(ctx context.Context, db *sql.DB, session uint32) (waiting bool, blockers []uint32, err error) {
 	var state sql.NullString
-	err = db.QueryRowContext(ctx, fmt.Sprintf("SELECT max(STATE) FROM information_schema.PROCESSLIST WHERE ID = %d", session)).Scan(&state)
-	if err != nil || state.String == "User lock" || strings.HasPrefix(state.String, "Waiting for") && strings.HasSuffix(state.String, "lock") {
+	stateQuery := fmt.Sprintf("SELECT max(STATE) FROM information_schema.PROCESSLIST WHERE ID = %d", session)
+	err = db.QueryRowContext(ctx, stateQuery).Scan(&state)
+	waitsForTable := strings.HasPrefix(state.String, "Waiting for") && strings.HasSuffix(state.String, "lock")
+	if err != nil || state.String == "User lock" || waitsForTable {
 		return err == nil, nil, err
 	}
 	var engine, name, status string
