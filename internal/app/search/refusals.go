@@ -37,27 +37,68 @@ func (s Search) becauseRefused(what string, r trace.Refusal) reason {
 
 // weighRefusals finds out whether a pass would ignore the lock or the data.
 func (c *calibration) weighRefusals() (result, error) {
-	runs := c.judged()
-	if !slices.ContainsFunc(runs, func(o *outcome) bool { return len(o.Refusals) > 0 }) {
+	if c.evidence.refused == nil {
 		return result{}, nil
 	}
 	var all []*facts.Facts
-	for _, o := range runs {
+	for _, o := range c.judged() {
 		all = append(all, facts.Examine(o.Trace, c.profile))
 	}
-	takesLock := slices.ContainsFunc(all, (*facts.Facts).TakesLock)
-	worked := slices.ContainsFunc(all, (*facts.Facts).DidWork)
+	what, matters := "no invariant shows that the work is done", func(*facts.Facts, trace.Refusal) bool { return true }
+	switch {
+	case !slices.ContainsFunc(all, (*facts.Facts).TakesLock):
+		what = "no worker took a lock"
+	case c.unchecked && slices.ContainsFunc(all, (*facts.Facts).DidWork):
+		matters = isUnderLock
+	case c.unchecked:
+	case c.profile.Needed > 0, len(c.alone.Matches) > 0: // the check demands the work, or --once has seen it
+		return result{}, nil
+	default:
+		matters = func(f *facts.Facts, r trace.Refusal) bool { return !f.Shared && !isSideConnection(all, r.Address) }
+	}
 	for _, f := range all {
-		what, keep := "no worker took a lock", func(trace.Refusal) bool { return true }
-		if takesLock {
-			what = "no invariant shows that the work is done"
-			keep = func(r trace.Refusal) bool { return f.Unchecked && (!worked || isUnderLock(f, r)) }
-		}
-		if r, ok := firstRefusal(f.Trace, keep); ok {
+		if r, ok := firstRefusal(f.Trace, func(r trace.Refusal) bool { return matters(f, r) }); ok {
 			return result{doubt: c.becauseRefused(what, r)}, nil
 		}
 	}
 	return result{}, nil
+}
+
+// isSideConnection reports whether any of the calm runs shows that an address has no part in the checked work.
+func isSideConnection(runs []*facts.Facts, address string) bool {
+	return slices.ContainsFunc(runs, func(f *facts.Facts) bool {
+		isBesideWork := func(r trace.Refusal) bool { return r.Address == address && !mayBeWork(f, r) }
+		return !f.Shared && slices.ContainsFunc(f.Refusals, isBesideWork)
+	})
+}
+
+// mayBeWork reports whether a refusal may have kept a holder from its work. What the holder changes after the
+// refusal may only be its record of the error.
+//
+//	acquire  refused  write    release    may be the work
+//	acquire  refused           release    may be the work
+//	acquire  write    refused  release    beside the work
+//	refused  acquire  write    release    beside the work
+func mayBeWork(f *facts.Facts, r trace.Refusal) bool {
+	var latest *facts.Hold
+	for _, h := range f.Holds {
+		if h.Worker == r.Worker && f.Events[h.Acquire].At < r.First {
+			latest = h
+		}
+	}
+	if latest == nil {
+		return false
+	}
+	isIdleHolder := r.First <= latest.To
+	for i, until := latest.Acquire, f.NextAcquire(latest); i < len(f.Events) && f.Events[i].At < until; i++ {
+		if e := &f.Events[i]; e.Worker == r.Worker && e.Checked && f.IsWork(i) {
+			if e.At >= r.First {
+				return true
+			}
+			isIdleHolder = false
+		}
+	}
+	return isIdleHolder
 }
 
 // missingGuards are the causes which say that nothing has kept two workers from the same work.
