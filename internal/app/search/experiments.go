@@ -27,7 +27,7 @@ func (c *confirmer) test(o *outcome, j Job) (*outcome, error) {
 		if err != nil {
 			return nil, err
 		}
-		if next == nil || next.diagnosis == nil {
+		if next == nil {
 			break
 		}
 		next.refuted = append(slices.Clone(last.refuted), last.kind())
@@ -112,7 +112,7 @@ func (c *confirmer) noteUntested(o *outcome) {
 
 // noteSuspicions remarks on the keys that would make a passing run fail if they were known to be locks.
 func (c *confirmer) noteSuspicions(o *outcome) {
-	if o.diagnosis != nil || o.provesNothing() {
+	if o.diagnosis != nil {
 		return
 	}
 	for _, remark := range causes.Suspicions(o.facts) {

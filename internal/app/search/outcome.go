@@ -53,6 +53,4 @@ func (o *outcome) finding() *finding.Finding {
 	return &finding.Finding{Run: o.run, Plan: o.plan, Experiment: o.Experiment, Refuted: o.refuted}
 }
 
-func (o *outcome) isLimit() bool {
-	return o.diagnosis != nil && o.diagnosis.Cause.Severity == checks.Limit
-}
+func (o *outcome) isLimit() bool { return causes.Lookup(o.cause()).Severity == checks.Limit }
