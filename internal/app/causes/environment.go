@@ -9,6 +9,9 @@ import (
 // These rules explain failures of the servers and clocks on which a lock depends.
 
 // lostWrites applies if a failover has promoted a replica that lagged behind.
+//
+//	w1   acquire                      write
+//	w2            key lost  acquire          write
 func lostWrites(f *facts.Facts) *Evidence {
 	if fault := f.LastFault(); fault.Is(trace.LostWrites) {
 		return at(fault.Event, "Redis lost writes that it had acknowledged.").
@@ -18,6 +21,9 @@ func lostWrites(f *facts.Facts) *Evidence {
 }
 
 // clockAhead applies if a worker's clock was wrong. It marks that worker's first takeover of a lock.
+//
+//	w1   acquire                                    deadline
+//	w2            sees the deadline past  takes over
 func clockAhead(f *facts.Facts) *Evidence {
 	for _, fault := range f.Faults {
 		if !fault.Is(trace.ClockAhead) {

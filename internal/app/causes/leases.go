@@ -127,23 +127,30 @@ func leaseEnd(h *facts.Hold) string {
 }
 
 // leaseShortened applies if a holder's own request has reduced the TTL, so that its lease ended early.
+//
+//	w1      acquire  PEXPIRE 30        write
+//	lease   |------------------|. . . . . . . .|
 func leaseShortened(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
-		endedEarly := h.Ending == facts.Expired && h.LeaseEndAt(h.To) >= h.To+trace.BriefPause
-		if h.Store != facts.RedisKey || !endedEarly || f.LapseOf(h) == nil {
+		if h.Store != facts.RedisKey || !h.ExpiredEarly() || f.LapseOf(h) == nil {
 			continue
 		}
-		for _, a := range f.Accesses {
-			isHolders := a.Key == h.Key && a.ByWorker() && f.IsDuring(h, a.Event)
-			if isHolders && a.PTTL >= 0 && a.Deadline() < h.To+trace.ReplyTime {
-				return at(a.Event, "This request left a TTL of %d ms. %s%s", a.PTTL, leaseEnd(h), whileWorking)
-			}
+		cut := slices.IndexFunc(f.Accesses, func(a trace.Access) bool {
+			isInHold := a.Location == h.Location && a.Event > h.Acquire
+			return isInHold && a.PTTL >= 0 && a.Deadline() < h.To+trace.ReplyTime
+		})
+		if cut >= 0 && f.IsDuring(h, f.Accesses[cut].Event) {
+			a := &f.Accesses[cut]
+			return at(a.Event, "This request left a TTL of %d ms. %s%s", a.PTTL, leaseEnd(h), whileWorking)
 		}
 	}
 	return nil
 }
 
 // renewalEndsEarly applies if the work has outlasted the lease of a lock that gets renewals.
+//
+//	w1   acquire  renew  (no renewal)  lease ends           write
+//	w2                                             acquire
 func renewalEndsEarly(f *facts.Facts) *Evidence {
 	l := firstLapse(f)
 	if l == nil {
@@ -163,6 +170,8 @@ func renewalEndsEarly(f *facts.Facts) *Evidence {
 
 // renewalAbandoned applies if a holder stops renewing after one lost request, lost reply or SIGTERM, and
 // goes on working when its lease has ended. A program with fencing may do so if the invariant holds.
+//
+//	w1   acquire  renew  renewal lost  (no renewal)  lease ends  write
 func renewalAbandoned(f *facts.Facts) *Evidence {
 	fault := f.LastFault()
 	isFencedOff := f.Profile.Fenced && !f.IsBroken()
@@ -201,6 +210,8 @@ func triesToRenew(f *facts.Facts, h *facts.Hold, fault, work int) bool {
 // needs the lock. A background renewer's requests do not count, because the writing thread may never see
 // their result. A run without thread IDs and source lines cannot make that distinction, so the match is
 // tentative until the confirming run, which has them.
+//
+//	w1   acquire  lease ends  extend -> 0  write
 func lossIgnored(f *facts.Facts) *Evidence {
 	isLocated := f.Any(func(e *trace.Event) bool { return e.Thread != "" })
 	for _, h := range f.Holds {
@@ -257,6 +268,9 @@ func splitUpdates(f *facts.Facts) (all []splitUpdate) {
 
 // writeUnderLaterLease applies if a worker whose lease has ended acquires the lock again, and then
 // overwrites what another holder has written since it read the data.
+//
+//	w1   acquire  read  lease ends                           acquire  write
+//	w2                              acquire  write  release
 func writeUnderLaterLease(f *facts.Facts) *Evidence {
 	for _, u := range splitUpdates(f) {
 		if f.LapseOf(u.atRead) != nil {
@@ -270,6 +284,9 @@ func writeUnderLaterLease(f *facts.Facts) *Evidence {
 
 // leaseRevived applies if a holder gets its lost lock back by a request that is no acquire, and
 // then overwrites what another holder has written in between.
+//
+//	w1   acquire  read  lease ends                           renew  write
+//	w2                              acquire  write  release
 func leaseRevived(f *facts.Facts) *Evidence {
 	if holdersAreUncertain(f) {
 		return nil

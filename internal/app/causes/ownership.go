@@ -18,50 +18,64 @@ func holdersAreUncertain(f *facts.Facts) bool {
 }
 
 // foreignRelease applies if a worker deletes the lock of a living holder, or makes it expire early.
+//
+//	w1   acquire                            write
+//	w2            refused  delete
+//	w3                             acquire         write
 func foreignRelease(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
-		var evidence *Evidence
-		switch {
-		case !f.Outlives(h) || f.LockOf(h).HandedOver:
-			continue
-		case h.Ending == facts.Deleted:
-			evidence = deletion(f, h)
-		case h.Ending == facts.Expired && len(h.ShortenedBy) > 0:
-			cut := h.ShortenedBy[0]
-			evidence = at(cut, "w%d made %s expire early while w%d held it.", f.Events[cut].Worker, h.Key, h.Worker)
-		default:
-			continue
+		if request := removal(h); request >= 0 && f.Outlives(h) && !f.LockOf(h).HandedOver {
+			withoutIt := trace.Experiment{Deletes: []trace.Hash{f.Events[request].Shape}}
+			return describeRemoval(f, h, request).testedBy(withoutIt)
 		}
-		return evidence.testedBy(trace.Experiment{Deletes: []trace.Hash{f.Events[evidence.Culprit].Shape}})
 	}
 	return nil
 }
 
-func deletion(f *facts.Facts, h *facts.Hold) *Evidence {
-	return at(h.End, "w%d deleted %s while w%d held it.", f.Events[h.End].Worker, h.Key, h.Worker)
+// removal returns the request with which another worker has deleted a hold's key or made it expire early, or -1.
+func removal(h *facts.Hold) int {
+	switch {
+	case h.Ending == facts.Deleted:
+		return h.End
+	case h.WasCutShort():
+		return h.ShortenedBy[0]
+	}
+	return -1
 }
 
-// deletedInUse applies if a worker that competes for a lock deletes it while its holder relies on
+func describeRemoval(f *facts.Facts, h *facts.Hold, request int) *Evidence {
+	if h.Ending == facts.Expired {
+		return at(request, "w%d made %s expire early while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
+	}
+	return at(request, "w%d deleted %s while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
+}
+
+// deletedInUse applies if a worker that competes for a lock removes it while its holder relies on
 // it. Taking over from a holder that was held up is allowed.
+//
+//	w1   acquire                   release -> 0
+//	w2            refused  delete
 func deletedInUse(f *facts.Facts) *Evidence {
 	if holdersAreUncertain(f) {
 		return nil
 	}
 	for _, h := range f.Holds {
 		lock := f.LockOf(h)
-		isLate := isReleasedLate(f, h)
-		wasDeleted := h.Ending == facts.Deleted || isLate
-		if !wasDeleted || lock.HandedOver || !lock.Exclusive || !f.ReliesOn(h) {
+		request, isLate := removal(h), isReleasedLate(f, h)
+		if isLate {
+			request = h.End
+		}
+		if request < 0 || lock.HandedOver || !lock.Exclusive || !f.ReliesOn(h) {
 			continue
 		}
-		deleter := f.Events[h.End].Worker
+		deleter := f.Events[request].Worker
 		takesOver := f.AnyHold(func(next *facts.Hold) bool {
-			return next.SameLock(h) && next.Worker == deleter && next.Acquire > h.End
+			return next.SameLock(h) && next.Worker == deleter && next.Acquire > request
 		})
-		competes := isLate || triedToAcquire(f, deleter, h)
+		competes := isLate || triedToAcquire(f, h, request)
 		breaksStaleLock := takesOver && wasEverDelayed(f, h)
 		if competes && !breaksStaleLock {
-			return deletion(f, h)
+			return describeRemoval(f, h, request)
 		}
 	}
 	return nil
@@ -72,16 +86,20 @@ func wasEverDelayed(f *facts.Facts, h *facts.Hold) bool {
 	return f.DelayOf(h.Worker, trace.AnyEffect, 0, h.To) > 0
 }
 
-// triedToAcquire reports whether a worker has asked for the lock of a hold before that hold ended.
-func triedToAcquire(f *facts.Facts, worker int, h *facts.Hold) bool {
+// triedToAcquire reports whether the worker of a request has asked for the lock of a hold before that request.
+func triedToAcquire(f *facts.Facts, h *facts.Hold, request int) bool {
+	worker := f.Events[request].Worker
 	return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
-		isEarlier := a.ByWorker() && a.Event < h.End
+		isEarlier := a.ByWorker() && a.Event < request
 		return isEarlier && a.Key == h.Key && f.Events[a.Event].Worker == worker && f.SameShape(a.Event, h.Acquire)
 	})
 }
 
 // isReleasedLate reports whether a lock without a TTL is deleted by its previous holder, which lost the lock
 // to a takeover while paused and releases it on resuming.
+//
+//	w1   acquire  paused ..............  delete
+//	w2                     takes over
 func isReleasedLate(f *facts.Facts, h *facts.Hold) bool {
 	if h.Ending != facts.TakenOver || !f.Events[h.End].Does(trace.Delete) || wasEverDelayed(f, h) {
 		return false
@@ -93,6 +111,9 @@ func isReleasedLate(f *facts.Facts, h *facts.Hold) bool {
 }
 
 // foreignExtension applies if a worker prolongs a lock that has another worker's token.
+//
+//	w1   acquire  lease ends           PEXPIRE
+//	w2                        acquire
 func foreignExtension(all *facts.Facts) *Evidence {
 	f := all.InRedis()
 	if holdersAreUncertain(f) {
@@ -117,6 +138,9 @@ func foreignExtension(all *facts.Facts) *Evidence {
 }
 
 // overwritten applies if a worker replaces the token in a lock whose lease has not ended.
+//
+//	w1   GET -> nil              SET
+//	w2               GET -> nil       SET
 func overwritten(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		if h.Ending == facts.TakenOver && isTakenWrongly(f, h) {
@@ -144,11 +168,33 @@ func overwritten(f *facts.Facts) *Evidence {
 func isTakenWrongly(f *facts.Facts, h *facts.Hold) bool {
 	lock := f.LockOf(h)
 	isExclusiveLease := f.IsKnownLock(h) && lock.IsLease() && !lock.Shared
-	if !isExclusiveLease || holdersAreUncertain(f) || !f.Outlives(h) {
+	if !isExclusiveLease || holdersAreUncertain(f) || !f.Outlives(h) || !f.WasTakenEarly(h) {
 		return false
 	}
-	isGuardedWork := func(i int) bool { return f.IsWork(i) && f.Profile.Guarded[f.Events[i].Site] }
-	matters := f.IsBroken() || f.AfterEnd(h, isGuardedWork) >= 0
-	wasTakenAtOnce := f.Calm && h.To-h.From < trace.BriefPause
-	return matters && (wasTakenAtOnce || f.WasTakenEarly(h))
+	goesOn := f.AfterEnd(h, func(i int) bool { return isGuardedWork(f, i) }) >= 0
+	return f.IsBroken() || (goesOn && !staysOut(f, h.End))
+}
+
+func isGuardedWork(f *facts.Facts, event int) bool {
+	return f.IsWork(event) && f.Profile.Guarded[f.Events[event].Site]
+}
+
+// staysOut reports whether a worker makes no use of the hold that a request has given it. A waiter whose GETSET comes
+// second replaces the token too, but learns from the reply that it has lost.
+func staysOut(f *facts.Facts, acquire int) bool {
+	taker := f.FindHold(func(h *facts.Hold) bool { return h.Acquire == acquire })
+	if taker == nil {
+		return false
+	}
+	until := f.NextAcquire(taker)
+	for i := acquire + 1; i < len(f.Events) && f.Events[i].At < until; i++ {
+		switch {
+		case f.Events[i].Worker != taker.Worker:
+		case f.SameShape(i, acquire):
+			return true
+		case isGuardedWork(f, i):
+			return false
+		}
+	}
+	return true
 }

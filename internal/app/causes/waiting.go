@@ -40,6 +40,9 @@ func waitsForever(f *facts.Facts) *Evidence {
 
 // deadlock applies if holders wait for each other's locks until a lease or the run ends. Workers
 // that give up in time, and release what they have, are not deadlocked.
+//
+//	w1   acquire A             ask for B ...  ask for B  lease ends
+//	w2              acquire B  ask for A ...  ask for A
 func deadlock(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		var evidence *Evidence

@@ -177,7 +177,7 @@ func (h *Hold) observeExpiry(a *trace.Access, worker int) {
 	case worker == h.Worker || !hasLease || !a.Verb.Has(trace.Expire):
 	case gain > trace.BriefPause/2:
 		h.ExtendedBy = append(h.ExtendedBy, a.Event)
-	case gain < -trace.BriefPause && a.PTTL >= 0:
+	case gain < -trace.BriefPause:
 		h.ShortenedBy = append(h.ShortenedBy, a.Event)
 	}
 	h.Persists = a.PTTL == trace.Persistent

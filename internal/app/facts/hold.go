@@ -102,6 +102,15 @@ func (h *Hold) LeaseEndAt(at time.Duration) (end time.Duration) {
 	return end
 }
 
+// ExpiredEarly reports whether the key has expired well before the end of the holder's longest lease, so that
+// some request must have reduced its TTL.
+func (h *Hold) ExpiredEarly() bool {
+	return h.Ending == Expired && h.LeaseEndAt(h.To) >= h.To+trace.BriefPause
+}
+
+// WasCutShort reports whether another worker has made the key expire early.
+func (h *Hold) WasCutShort() bool { return h.ExpiredEarly() && len(h.ShortenedBy) > 0 }
+
 // Slack returns how long the holder could be suspended at a time without losing its lease.
 func (h *Hold) Slack(at time.Duration) time.Duration {
 	slack := h.TTL

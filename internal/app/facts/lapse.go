@@ -34,8 +34,12 @@ type Lapse struct {
 }
 
 // LapseOf returns the lapse with which a hold has ended, or nil.
+//
+//	holder   acquire  paused, waiting or working ......  work
+//	lease    |-------------------------|
+//	rival                                 acquire
 func (f *Facts) LapseOf(h *Hold) *Lapse {
-	leaseEnded := h.Ending == Expired || (h.Ending == TakenOver && !f.WasTakenEarly(h))
+	leaseEnded := (h.Ending == Expired && !h.WasCutShort()) || (h.Ending == TakenOver && !f.WasTakenEarly(h))
 	if !leaseEnded || f.isMeantToExpire(h) || f.isHarmless(h) {
 		return nil
 	}
@@ -95,7 +99,7 @@ func (f *Facts) mayHaveBeenHeldUp(h *Hold) bool {
 func (f *Facts) MinimumDelay(l *Lapse) time.Duration {
 	end := f.LeaseEnd(l.Hold)
 	rest := f.DelayOf(l.Worker, trace.Delayed, l.From, end)
-	if l.Event < 0 || f.LockOf(l.Hold).Renewed {
+	if hasNoLateWork := l.Event <= l.Acquire; hasNoLateWork || f.LockOf(l.Hold).Renewed {
 		return rest
 	}
 	late := f.Events[l.Event].At
@@ -154,6 +158,7 @@ func (f *Facts) IsBackground(h *Hold, event int) bool {
 	return !f.IsChecked(event) && first < h.Acquire
 }
 
+// lapseWithoutDelay returns the lapse of a holder that nothing has held up, or nil.
 func (f *Facts) lapseWithoutDelay(h *Hold, active int) *Lapse {
 	switch {
 	case h.Ending == TakenOver:
@@ -164,6 +169,8 @@ func (f *Facts) lapseWithoutDelay(h *Hold, active int) *Lapse {
 	return &Lapse{h, WorkTooLong, active}
 }
 
+// lapseAfterFault returns the lapse of a holder that a fault may have held up. A renewer is expected to survive one
+// failure, and an outage that leaves it half a lease.
 func (f *Facts) lapseAfterFault(h *Hold, active, certain int) *Lapse {
 	fault := f.LastFault()
 	hadNoTimeToRenew := f.Restored > h.To-h.TTL/2
@@ -216,17 +223,45 @@ func (f *Facts) LapseOfOtherKey() *Lapse {
 // WasPaused reports whether a holder was paused during its hold, or had to wait for its turn.
 func (f *Facts) WasPaused(h *Hold) bool { return f.delayDuring(h, trace.Paused) > 0 }
 
-// WasTakenEarly reports whether another worker took a lock over although its lease cannot have ended: the deadline
-// in its value lay ahead, or its holder was running undisturbed.
+// WasTakenEarly reports whether the lease of a hold that was [TakenOver] cannot have ended by then. An early
+// takeover is a bug, and any other is at worst a limit.
+//
+//	early   acquire  takeover                          no lease is that short
+//	early   acquire  paused ......  takeover  deadline
+//	early   acquire  running .....  takeover           the value has no deadline
+//	due     acquire  paused ......  takeover           the value has no deadline
+//	due     acquire  running .....  deadline  takeover
 func (f *Facts) WasTakenEarly(h *Hold) bool {
-	if h.Ending != TakenOver || f.Calm {
+	end := f.LeaseEnd(h)
+	deadlineHasPassed := end > h.From+trace.BriefPause && end <= h.To
+	mayBeOutdated := f.DelayOf(h.Worker, trace.Delayed, 0, h.From) > trace.BriefPause
+	wasTakenAtOnce := h.To-h.From < trace.BriefPause && !mayBeOutdated
+	switch {
+	case deadlineHasPassed:
+		return false
+	case wasTakenAtOnce, f.wasTakenUnseen(h):
+		return true
+	case f.Calm:
 		return false
 	}
 	wasHeldUp := f.delayDuring(h, trace.Delayed) > 0 || f.mayHaveBeenHeldUp(h)
 	times := f.Events[h.stored].Times
 	deadlineLayAhead := len(times) > 0 && time.UnixMilli(slices.Min(times)).After(f.TimeOfDay(h.To))
-	hasEnded := !f.Outlives(h) && len(times) > 0
-	return deadlineLayAhead || !(wasHeldUp || hasEnded)
+	isAbandoned := !f.Outlives(h) && len(times) > 0
+	return deadlineLayAhead || !(wasHeldUp || isAbandoned)
+}
+
+// wasTakenUnseen reports whether a plain command has ended a hold, and its worker had last looked at the lock before
+// that hold began.
+//
+//	holder        acquire
+//	rival    GET           SET
+func (f *Facts) wasTakenUnseen(h *Hold) bool {
+	look := f.PreviousRequest(h.End)
+	if look == nil || !f.Events[h.End].Does(trace.Set|trace.Delete) {
+		return false
+	}
+	return look.At < h.From && slices.Contains(look.Objects, h.Key.Name)
 }
 
 // Rejection returns the error code of the holder's last request about its lock before the hold

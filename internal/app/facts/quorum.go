@@ -214,19 +214,33 @@ func (f *Facts) IsAcknowledged(h *Hold) bool {
 // rest cannot form a majority.
 func (f *Facts) ProvesLoss(h *Hold, question int) bool {
 	if h.Store != RedisQuorum {
-		return !f.Events[question].Got(trace.True) // a plain EXPIRE succeeds on the next holder's key
+		return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
+			return a.Event == question && f.denies(h, &a)
+		})
 	}
 	known := f.Events[question].Answered
 	denied := map[string]bool{}
-	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At <= known; i++ {
-		e := &f.Events[i]
-		asks := e.Worker == h.Worker && e.At > h.To && f.AsksAbout(h, i)
+	for _, a := range f.Accesses {
+		if !a.ByWorker() || a.At <= h.To {
+			continue
+		}
+		e := &f.Events[a.Event]
+		asks := e.Worker == h.Worker && f.AsksAbout(h, a.Event)
 		isAnswered := e.Answered > 0 && e.Answered <= known
-		isGranted := slices.ContainsFunc(h.grants, func(g *Hold) bool { return g.Server == e.Server && g.To > e.At })
-		if asks && isAnswered && !isGranted {
-			denied[e.Server] = true
+		isGranted := slices.ContainsFunc(h.grants, func(g *Hold) bool { return g.Server == a.Server && g.To > e.At })
+		if asks && isAnswered && !isGranted && f.denies(h, &a) {
+			denied[a.Server] = true
 		}
 	}
 	quorum := f.Profile.QuorumOf(h.Key)
 	return len(quorum.Servers)-len(denied) < quorum.Majority()
+}
+
+// denies reports whether an access shows a former holder that the key is not its own. The next holder's key can pass
+// for its own: an EXPIRE succeeds on it, it has a TTL, and all workers may store the same value.
+func (f *Facts) denies(h *Hold, a *trace.Access) bool {
+	succeeds := f.Events[a.Event].Got(trace.True | trace.OK)
+	seesTTL := a.Verb.Has(trace.TTL) && a.Exists()
+	seesOwnValue := a.Verb.Has(trace.Get) && slices.Contains(a.Tokens, h.Token)
+	return a.Key == h.Key && !succeeds && !seesTTL && !seesOwnValue
 }

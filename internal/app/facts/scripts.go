@@ -1,6 +1,11 @@
 package facts
 
-import "github.com/holdfast-io/holdfast/internal/app/trace"
+import (
+	"maps"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
 
 // MissingScript returns the first and the last of a worker's successive calls of one script that Redis lacks. Both
 // are -1 unless the worker has never run that script again.
@@ -15,12 +20,11 @@ func (f *Facts) MissingScript(worker int) (first, last int) {
 			delete(failures, e.Script)
 		}
 	}
-	first, last = -1, -1
-	for _, calls := range failures {
-		from, to := calls[0], calls[len(calls)-1]
-		if f.Events[to].At >= f.Events[from].Answered && (first < 0 || from < first) {
-			first, last = from, to
+	for _, calls := range slices.SortedFunc(maps.Values(failures), slices.Compare) {
+		first, last = calls[0], calls[len(calls)-1]
+		if knewAnswer := f.Events[last].At >= f.Events[first].Answered; knewAnswer {
+			return first, last
 		}
 	}
-	return first, last
+	return -1, -1
 }
