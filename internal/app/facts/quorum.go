@@ -175,7 +175,7 @@ func (q Quorum) leases(h *Hold) (leases []Lease) {
 	var times []time.Duration
 	for _, grant := range h.grants {
 		for _, lease := range grant.Leases {
-			if lease.From >= h.From && lease.From < h.To {
+			if lease.From < h.To {
 				times = append(times, lease.From)
 			}
 		}

@@ -13,7 +13,7 @@ func (f *Facts) MissingScript(worker int) (first, last int) {
 	failures := map[trace.Hash][]int{}
 	for i := range f.Events {
 		switch e := &f.Events[i]; {
-		case e.Worker != worker || e.Script == 0 || e.Answered == 0:
+		case e.Worker != worker || e.Answered == 0:
 		case e.Got(trace.NoScript):
 			failures[e.Script] = append(failures[e.Script], i)
 		default:

@@ -77,7 +77,7 @@ func (f *Facts) HasWaiterThroughPause() bool {
 		if e.Worker == fault.Worker || e.Worker == 0 {
 			continue
 		}
-		if e.Kind == trace.Response || (e.IsRequest() && f.NeedsLock(i)) || f.Exit(e.Worker).At < end {
+		if e.Kind == trace.Response || f.NeedsLock(i) || f.Exit(e.Worker).At < end {
 			return false
 		}
 		waits = waits || f.IsRefused(i)
