@@ -26,7 +26,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	},
 	{
 		"a step has the line of its worker's acquire", "facts/lines.go",
-		"cmp.Or(f.LineOf(event), f.Events[h.Acquire].Line)", "cmp.Or(f.Events[h.Acquire].Line, f.LineOf(event))",
+		"cmp.Or(line, f.Events[h.Acquire].Line)", "cmp.Or(f.Events[h.Acquire].Line, line)",
 		"the answer has changed",
 	},
 	{

@@ -30,25 +30,32 @@ func afterRelease(f *facts.Facts, noun string, match func(h, next *facts.Hold, e
 
 // writeAfterRelease applies if a worker releases its lock, another worker acquires it, and the first worker
 // then commits a write from its hold or writes a key that it read during its hold.
+//
+//	w1   acquire  read  release           write
+//	w2                           acquire
 func writeAfterRelease(f *facts.Facts) *Evidence {
 	return afterRelease(f, "write", func(h, next *facts.Hold, i int) bool {
-		e := &f.Events[i]
-		if e.At <= next.From || !e.Write || f.TouchesLock(i) || f.IsBrokerTraffic(i) {
-			return false
+		if f.Events[i].Does(trace.Commit) {
+			return commitsLate(f, h, next, i)
 		}
-		if e.Does(trace.Commit) {
-			return commitsWriteOf(f, h, i)
-		}
-		return writesKeyReadIn(f, h, i)
+		isDataWrite := writesAfter(f, next, i) && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
+		return isDataWrite && writesKeyReadIn(f, h, i) && belongsTo(f, h, i)
 	})
+}
+
+// writesAfter reports whether an event is a write that comes after the start of a hold.
+func writesAfter(f *facts.Facts, h *facts.Hold, event int) bool {
+	return f.Events[event].Write && f.Events[event].At > h.From
 }
 
 // commitAfterRelease applies if a holder commits after its release, and the next holder uses a table that
 // the transaction has written. That is a bug even without an invariant.
+//
+//	w1   acquire  write  release                 commit
+//	w2                            acquire  read
 func commitAfterRelease(f *facts.Facts) *Evidence {
 	return afterRelease(f, "write", func(h, next *facts.Hold, i int) bool {
-		e := &f.Events[i]
-		isLateCommit := e.Does(trace.Commit) && e.Write && e.At > next.From && commitsWriteOf(f, h, i)
+		isLateCommit := f.Events[i].Does(trace.Commit) && commitsLate(f, h, next, i)
 		return isLateCommit && f.IsKnownLock(h) && readsWriteOf(f, next, h)
 	})
 }
@@ -63,24 +70,19 @@ func readsWriteOf(f *facts.Facts, reader, writer *facts.Hold) bool {
 }
 
 // workAfterRelease applies if a fault makes a worker release its lock before the end of its work.
+//
+//	w1   acquire  SIGTERM  release           work
+//	w2                              acquire
 func workAfterRelease(f *facts.Facts) *Evidence {
 	return afterRelease(f, "work", func(h, next *facts.Hold, i int) bool {
-		return h.End > f.LastFault().Event && i > next.Acquire && f.NeedsLock(i)
+		return h.End > f.LastFault().Event && i > next.Acquire && f.NeedsLock(i) && belongsTo(f, h, i)
 	})
 }
 
-// commitsWriteOf reports whether a commit's transaction has a write from within a hold.
-func commitsWriteOf(f *facts.Facts, h *facts.Hold, commit int) bool {
-	for i := commit - 1; i > h.Acquire; i-- {
-		switch e := &f.Events[i]; {
-		case e.Worker != h.Worker || e.Kind != f.Events[commit].Kind:
-		case e.Does(trace.Commit):
-			return false
-		case e.Write && e.At < h.To:
-			return true
-		}
-	}
-	return false
+// commitsLate reports whether a transaction has a write from within a hold, and commits after the start of the next.
+func commitsLate(f *facts.Facts, h, next *facts.Hold, commit int) bool {
+	isDuringHold := func(write int) bool { return f.IsDuring(h, write) }
+	return writesAfter(f, next, commit) && slices.ContainsFunc(committedBy(f, commit), isDuringHold)
 }
 
 // writesKeyReadIn reports whether a request uses a key that its worker has read during a hold.
@@ -95,6 +97,9 @@ func writesKeyReadIn(f *facts.Facts, h *facts.Hold, write int) bool {
 
 // overwriteAfterRelease applies if a worker reads under a lock, releases it, and then overwrites
 // what another worker has written. The other worker need not have taken the lock.
+//
+//	w1   acquire  read  release         write
+//	w2                           write
 func overwriteAfterRelease(f *facts.Facts) *Evidence {
 	for _, x := range f.Interleavings() {
 		held := f.HeldAt(x.Read.Event)

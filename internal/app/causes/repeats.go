@@ -94,25 +94,26 @@ func writeResent(f *facts.Facts) *Evidence {
 // alike, also that of a transaction which compensates for the first.
 func repeatsTransaction(f *facts.Facts, first, second int) bool {
 	earlier := committedBy(f, first)
-	isRepeated := func(site trace.Hash) bool { return slices.Contains(earlier, site) }
+	isRepeated := func(write int) bool {
+		return slices.ContainsFunc(earlier, func(i int) bool { return f.Events[i].Site == f.Events[write].Site })
+	}
 	return len(earlier) == 0 || slices.ContainsFunc(committedBy(f, second), isRepeated)
 }
 
-// committedBy returns the sites of the writes that precede a request in its transaction.
-func committedBy(f *facts.Facts, commit int) (sites []trace.Hash) {
+// committedBy returns the writes that precede a request in its transaction. The accesses to an SQLite file show only
+// where a transaction ends.
+func committedBy(f *facts.Facts, commit int) (writes []int) {
 	last := &f.Events[commit]
-	for _, e := range slices.Backward(f.Events[last.Connection:commit]) {
-		if e.Kind != last.Kind || e.Connection != last.Connection {
-			continue
-		}
-		if !e.InTransaction {
-			break
-		}
-		if e.Write {
-			sites = append(sites, e.Site)
+	for i := commit - 1; i >= last.Connection; i-- {
+		switch e := &f.Events[i]; {
+		case e.Worker != last.Worker || e.Kind != last.Kind || e.Connection != last.Connection:
+		case e.Does(trace.Commit) || !(e.InTransaction || last.Does(trace.Embedded)):
+			return writes
+		case e.Write:
+			writes = append(writes, i)
 		}
 	}
-	return sites
+	return writes
 }
 
 // workInterrupted applies if a worker had begun its work when a fault struck that is more than a delay.

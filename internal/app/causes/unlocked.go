@@ -3,6 +3,7 @@ package causes
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -12,92 +13,122 @@ import (
 
 // writeWithoutLock applies if a worker that was refused, or that found no server, makes a write
 // that needs the lock.
+//
+//	w1   acquire                 write  release
+//	w2      acquire fails  write
 func writeWithoutLock(f *facts.Facts) *Evidence {
-	const madeWrite = "and made a write that it otherwise makes under the lock."
 	// A write that passing runs also make without the lock proves nothing if it may be background work, or
 	// if a retry explains the damage.
 	mayBeHarmless := f.Profile.Workload.Loops() || writeResent(f) != nil
-	fault, unrelated := f.LastFault(), f.UnrelatedRequests()
+	unrelated := f.UnrelatedRequests()
 	for i := range f.Events {
 		e := &f.Events[i]
 		isExcused := unrelated[i] || (mayBeHarmless && f.Profile.Unguarded[e.Site])
 		// The keys of a lock and of its data may be so alike that their requests have one site.
 		onlyAsksForLock := f.TouchesLock(i) && len(e.Objects) == 1 && !e.Does(trace.Script)
-		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || onlyAsksForLock || f.HasAcquired(e.Worker, i) {
+		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || onlyAsksForLock {
 			continue
 		}
-		if minority := minorityBefore(f, i); minority != "" {
-			return at(i, neverAcquired, e.Worker, minority, "", madeWrite)
-		}
-		if refusal, where := refusalBefore(f, i); refusal != "" {
-			return at(i, neverAcquired, e.Worker, refusal, where, madeWrite)
-		}
-		switch {
-		case i <= fault.Event:
-		case fault.Is(trace.NoPrimary):
-			return at(i, "w%d acquired no lock after the primary had crashed, %s", e.Worker, madeWrite)
-		case fault.Is(trace.ServerDown):
-			return at(i, "w%d acquired no lock after a server had gone down, %s", e.Worker, madeWrite)
+		if evidence := afterFailedAttempt(f, i, "made a write that it otherwise makes"); evidence != nil {
+			return evidence
 		}
 	}
 	return nil
-}
-
-// neverAcquired has the worker, how it has failed to get a lock and at which line, and what it did then.
-const neverAcquired = "w%d %s%s, never acquired it, %s"
-
-// minorityBefore describes a grant without a majority that a worker had got before one of its
-// events, or returns "".
-func minorityBefore(f *facts.Facts, event int) string {
-	for _, grant := range f.Minority {
-		if grant.Worker == f.Events[event].Worker && grant.Acquire < event {
-			quorum := f.Profile.QuorumOf(grant.Key)
-			return fmt.Sprintf("had %s on fewer than %d of %d servers",
-				grant.Key, quorum.Majority(), len(quorum.Servers))
-		}
-	}
-	return ""
-}
-
-// refusalBefore describes how a worker had last failed to get a lock before one of its events, or returns "".
-func refusalBefore(f *facts.Facts, event int) (text string, _ citation) {
-	e := &f.Events[event]
-	for _, i := range slices.Backward(f.Refused) {
-		request := &f.Events[i]
-		if i >= event || request.Worker != e.Worker {
-			continue
-		}
-		// The requests at one replica may have one owner ID, and the lock then admits them all.
-		sharesOwner := func(h *facts.Hold) bool { return f.Events[h.Acquire].Content == request.Content }
-		if f.Shared && f.AnyHold(sharesOwner) {
-			return "", citation{}
-		}
-		if request.Answered != 0 && request.Answered <= e.At { // the time is negative during a service's startup
-			return fmt.Sprintf("found %s taken", f.LockAt(i)), place(f, i)
-		}
-		text = fmt.Sprintf("had no reply to its request for %s", f.LockAt(i))
-	}
-	return text, citation{}
 }
 
 // duplicateWithoutLock is like writeWithoutLock, but examines the two events of [facts.Facts.Duplicate],
 // which may be printed lines.
 func duplicateWithoutLock(f *facts.Facts) *Evidence {
-	const didWork = "and did work that it otherwise does under the lock."
+	const didWork = "did work that it otherwise does"
 	first, second := f.Duplicate()
 	for _, i := range []int{first, second} {
 		if i < 0 || !f.NeedsLock(i) {
 			continue
 		}
-		worker := f.Events[i].Worker
-		if refusal, where := refusalBefore(f, i); refusal != "" && !f.HasAcquired(worker, i) {
-			return at(i, neverAcquired, worker, refusal, where, didWork)
+		if evidence := afterFailedAttempt(f, i, didWork); evidence != nil {
+			return evidence
 		}
 		if h := unacknowledgedHold(f, i); h != nil {
-			return at(i, "w%d had no reply to its request for %s, did not ask again, %s", worker, h.Key, didWork)
+			return at(i, "w%d had no reply to its request for %s, did not ask again, and %s under the lock.",
+				h.Worker, h.Key, didWork)
 		}
 	}
 	return nil
+}
+
+// afterFailedAttempt applies if a worker has failed to get a lock before one of its events, and has had none since.
+// action describes the event.
+func afterFailedAttempt(f *facts.Facts, event int, action string) *Evidence {
+	since, ok := unlockedSince(f, event)
+	if !ok {
+		return nil
+	}
+	worker := f.Events[event].Worker
+	failure := minorityBefore(f, since, event)
+	if failure.key.IsZero() {
+		failure = refusalBefore(f, since, event)
+	}
+	if !failure.key.IsZero() {
+		result := "never acquired it"
+		if f.AnyHold(func(h *facts.Hold) bool { return h.Worker == worker && h.Key == failure.key && h.To <= since }) {
+			result = "did not acquire it again"
+		}
+		return at(event, "w%d %s%s, %s, and %s under the lock.", worker, failure.text, failure.place, result, action)
+	}
+	if loss := unavailableBefore(f, since, event); loss != "" {
+		return at(event, "w%d acquired no lock after %s, and %s under the lock.", worker, loss, action)
+	}
+	return nil
+}
+
+// failedAttempt describes how a worker has failed to get a lock. The zero value stands for no attempt.
+type failedAttempt struct {
+	key   trace.Key
+	text  string
+	place citation
+}
+
+// minorityBefore returns a grant without a majority that a worker has got between a time and one of its events.
+func minorityBefore(f *facts.Facts, since time.Duration, event int) failedAttempt {
+	for _, grant := range f.Minority {
+		if grant.Worker == f.Events[event].Worker && grant.From > since && grant.Acquire < event {
+			quorum := f.Profile.QuorumOf(grant.Key)
+			text := fmt.Sprintf("had %s on fewer than %d of %d servers",
+				grant.Key, quorum.Majority(), len(quorum.Servers))
+			return failedAttempt{key: grant.Key, text: text}
+		}
+	}
+	return failedAttempt{}
+}
+
+// refusalBefore returns a worker's last refusal between a time and one of its events, or else a request for a lock
+// to which it had no reply by then.
+func refusalBefore(f *facts.Facts, since time.Duration, event int) (failure failedAttempt) {
+	e := &f.Events[event]
+	for i := event - 1; i >= 0 && f.Events[i].At > since; i-- {
+		request := &f.Events[i]
+		if request.Worker != e.Worker {
+			continue
+		}
+		var key trace.Key
+		if f.IsRefused(i) {
+			key = f.LockAt(i)
+		} else if request.Answered == 0 { // it may never have arrived
+			key = askedFor(f, i)
+		}
+		// The requests at one replica may have one owner ID, and the lock then admits them all.
+		sharesOwner := func(h *facts.Hold) bool { return f.Events[h.Acquire].Content == request.Content }
+		switch {
+		case key.IsZero():
+		case f.Shared && f.AnyHold(sharesOwner):
+			return failedAttempt{}
+		case request.Answered != 0 && request.Answered <= e.At: // the time is negative during a service's startup
+			return failedAttempt{key, fmt.Sprintf("found %s taken", key), place(f, i)}
+		default:
+			failure = failedAttempt{key: key, text: fmt.Sprintf("had no reply to its request for %s", key)}
+		}
+	}
+	return failure
 }
 
 // unacknowledgedHold returns the hold that a worker never learned of: its last lock request before the event

@@ -1,0 +1,91 @@
+package causes
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A worker may take a lock many times. What it does after a hold belongs to that hold until it asks for a lock again,
+// and then to the new attempt:
+//
+//	acquire  read  release  write                                 a write after the release
+//	acquire  read  write  release  acquire fails  read  write     a write without the lock
+
+// askedFor returns the lock that a request tries to acquire, or the zero key. The request need not have arrived.
+func askedFor(f *facts.Facts, request int) trace.Key {
+	e := &f.Events[request]
+	for _, h := range f.Holds {
+		// All scripts may have one site, and two commands with binary tokens have different shapes.
+		isAlike := e.Site == f.Events[h.Acquire].Site && (!e.Does(trace.Script) || f.SameShape(request, h.Acquire))
+		if isAlike && f.Mentions(request, h.Key) {
+			return h.Key
+		}
+	}
+	return trace.Key{}
+}
+
+// belongsTo reports whether an event after a hold is still a part of the work for which the lock was acquired. An
+// update that has begun during the hold always is: it may not have been awaited, and so overlap the next attempt.
+func belongsTo(f *facts.Facts, h *facts.Hold, event int) bool {
+	return !hasAskedAgain(f, h, event) || completesUpdate(f, h, event)
+}
+
+// hasAskedAgain reports whether the thread of an event has asked for a lock since the end of a hold. A request
+// leaves no event if its server is unavailable, so work that needs the lock then stands for an attempt.
+func hasAskedAgain(f *facts.Facts, h *facts.Hold, event int) bool {
+	if unavailableBefore(f, h.To, event) != "" && f.NeedsLock(event) {
+		return true
+	}
+	thread := f.Events[event].Thread // a printed line has none
+	for i := h.Acquire + 1; i < event; i++ {
+		e := &f.Events[i]
+		isSameCaller := e.Worker == h.Worker && (thread == "" || e.Thread == thread)
+		if isSameCaller && e.At > h.To && !askedFor(f, i).IsZero() {
+			return true
+		}
+	}
+	return false
+}
+
+// completesUpdate reports whether an event is a worker's first use of some data since it read the data during a hold.
+func completesUpdate(f *facts.Facts, h *facts.Hold, event int) bool {
+	return slices.ContainsFunc(f.Data(), func(uses facts.Data) bool {
+		position := slices.IndexFunc(uses, func(u facts.Use) bool { return u.Event == event })
+		for _, use := range slices.Backward(uses[:max(position, 0)]) {
+			if f.Events[use.Event].Worker == h.Worker {
+				return use.Reads && f.IsDuring(h, use.Event)
+			}
+		}
+		return false
+	})
+}
+
+// unlockedSince returns the end of a worker's last hold before one of its events, or a time before the run if it has
+// had none. ok is false if the worker has a lock, may believe that it has one, or is finishing the work of that hold.
+func unlockedSince(f *facts.Facts, event int) (since time.Duration, ok bool) {
+	if f.IsLocked(event) {
+		return 0, false
+	}
+	for _, h := range slices.Backward(f.Holds) {
+		if h.Worker == f.Events[event].Worker && h.Acquire < event {
+			// Without threads, a holder that has lost its lease looks like another task that has been refused.
+			isGivenUp := h.Ending == facts.Released || !f.LockOf(h).IsLease()
+			return h.To, isGivenUp && !belongsTo(f, h, event)
+		}
+	}
+	return -trace.Forever, true
+}
+
+// unavailableBefore describes the loss of a server between a time and an event, or returns "".
+func unavailableBefore(f *facts.Facts, since time.Duration, event int) string {
+	switch fault := f.LastFault(); {
+	case !fault.Is(trace.Unavailable), event <= fault.Event, f.Events[fault.Event].At < since:
+		return ""
+	case fault.Is(trace.NoPrimary):
+		return "the primary had crashed"
+	}
+	return "a server had gone down"
+}
