@@ -85,6 +85,9 @@ func lockName(h *facts.Hold) string { return format.OnServer(h.Server, h.Key.Str
 
 // updateUnderDifferentLocks applies if a holder reads and then writes some data, and the holder of
 // another lock writes it in between.
+//
+//	w1   acquire A  read                    write
+//	w2                    acquire B  write
 func updateUnderDifferentLocks(f *facts.Facts) *Evidence {
 	for _, uses := range f.Data() {
 		for _, h := range f.Holds {
@@ -149,6 +152,9 @@ func useSameData(f *facts.Facts, a, b *facts.Hold, uses facts.Data) bool {
 }
 
 // duplicateUnderDifferentLocks applies if the holders of different locks do the same work at the same time.
+//
+//	w1   acquire A  work             release A
+//	w2                    acquire B             work
 func duplicateUnderDifferentLocks(f *facts.Facts) *Evidence {
 	first, second := f.Duplicate()
 	if first < 0 || f.Profile.Workload.Loops() {

@@ -11,6 +11,9 @@ import (
 
 // rerunAfterRelease applies if two holders do the same job one after the other, and the second has
 // no way to know: it reads nothing that the first has written.
+//
+//	w1   acquire  work  release
+//	w2                           acquire  work
 func rerunAfterRelease(f *facts.Facts) *Evidence {
 	first, second := f.Duplicate()
 	if first < 0 || f.Profile.Needed > 1 {
@@ -30,6 +33,9 @@ func rerunAfterRelease(f *facts.Facts) *Evidence {
 
 // rerunAfterExpiry applies if only a key that is left to expire keeps a job from running twice, and that key
 // has expired between two runs of the job.
+//
+//	w1   set key  work  (key expires)
+//	w2                                 set key  work
 func rerunAfterExpiry(f *facts.Facts) *Evidence {
 	first, second := f.Duplicate()
 	isOtherLock := func(h *facts.Hold) bool { return h.Key.Pattern != f.Holds[0].Key.Pattern }
@@ -63,6 +69,8 @@ func mayHaveChecked(f *facts.Facts, other *facts.Hold, event int) bool {
 }
 
 // writeResent applies if the write whose reply was lost is executed a second time for the same worker.
+//
+//	w1   write  (reply is lost)  same write
 func writeResent(f *facts.Facts) *Evidence {
 	fault := f.LastFault()
 	if !fault.Is(trace.LostReply) || f.TouchesLock(fault.Event) {
@@ -131,6 +139,8 @@ func workInterrupted(f *facts.Facts) *Evidence {
 
 // failedWriteIgnored applies if a worker's write was lost, and the worker went on to work that the invariant reads
 // without sending that write again.
+//
+//	w1   write (never arrives)  next write
 func failedWriteIgnored(f *facts.Facts) *Evidence {
 	fault := f.LastFault()
 	if !fault.Is(trace.LostRequest) {

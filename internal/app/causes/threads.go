@@ -21,6 +21,9 @@ func holdAfterRead(f *facts.Facts, x facts.Interleaving) *facts.Hold {
 }
 
 // staleReadOfThread is [staleRead] for two threads of one worker.
+//
+//	thread 1   acquire  write  release
+//	thread 2      read                  acquire  write
 func staleReadOfThread(f *facts.Facts) *Evidence {
 	for _, x := range f.ThreadInterleavings() {
 		if h := holdAfterRead(f, x); h != nil {
@@ -34,6 +37,9 @@ func staleReadOfThread(f *facts.Facts) *Evidence {
 
 // sharedHold applies if one thread writes between another's read and write, and two of these requests are made
 // during one hold.
+//
+//	thread 1   acquire  read        write         release
+//	thread 2                  read         write
 func sharedHold(f *facts.Facts) *Evidence {
 	for _, x := range f.ThreadInterleavings() {
 		for _, h := range f.HeldAt(x.Between.Event) {
@@ -50,6 +56,9 @@ func sharedHold(f *facts.Facts) *Evidence {
 
 // sharedGrant applies if one line of a worker's code is granted a lock twice with one token, and the work then
 // follows twice. Two threads that share a lock or a semaphore object do that.
+//
+//	thread 1   acquire t1              work
+//	thread 2               acquire t1        work
 func sharedGrant(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		if second := secondGrant(f, h); second >= 0 && worksTwice(f, h) {

@@ -70,8 +70,8 @@ func afterFailedAttempt(f *facts.Facts, event int, action string) *Evidence {
 	}
 	if !failure.key.IsZero() {
 		result := "never acquired it"
-		if f.AnyHold(func(h *facts.Hold) bool { return h.Worker == worker && h.Key == failure.key && h.To <= since }) {
-			result = "did not acquire it again"
+		if f.AnyHold(func(h *facts.Hold) bool { return h.Worker == worker && h.Key == failure.key }) {
+			result = "did not get it this time"
 		}
 		return at(event, "w%d %s%s, %s, and %s under the lock.", worker, failure.text, failure.place, result, action)
 	}
@@ -133,6 +133,9 @@ func refusalBefore(f *facts.Facts, since time.Duration, event int) (failure fail
 
 // unacknowledgedHold returns the hold that a worker never learned of: its last lock request before the event
 // acquired the lock, the reply was lost, and the hold has ended since. Otherwise it returns nil.
+//
+//	w1   acquire (reply is lost)  (lease ends)           work
+//	w2                                          acquire        work
 func unacknowledgedHold(f *facts.Facts, event int) *facts.Hold {
 	e := &f.Events[event]
 	for i := event - 1; i >= 0; i-- {
@@ -146,6 +149,9 @@ func unacknowledgedHold(f *facts.Facts, event int) *facts.Hold {
 
 // updateWithoutLock applies if workers or threads update some data at the same time, and none holds a lock or has
 // made a request that could have taken one.
+//
+//	w1   read         write
+//	w2         write
 func updateWithoutLock(f *facts.Facts) *Evidence {
 	if len(f.Refused) > 0 && f.Profile.GuardsChecked() {
 		return nil

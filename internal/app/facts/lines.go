@@ -63,7 +63,7 @@ func (f *Facts) NearestLine(event int) string {
 func (f *Facts) lineOfEqualRequests(event int) (line string) {
 	for i := range f.Events {
 		e := &f.Events[i]
-		if e.Line == "" || !e.IsRequest() || !e.Equals(&f.Events[event]) {
+		if e.Line == "" || !e.Equals(&f.Events[event]) {
 			continue
 		}
 		if line != "" && line != e.Line {
