@@ -53,7 +53,7 @@ func leftWithoutTTL(f *facts.Facts) *Evidence {
 			continue
 		}
 		if blocks(f, h) || isOnlyChange(f, h) {
-			return at(h.Acquire, "w%d left %s without a TTL, so no later worker can get it.", h.Worker, h.Key)
+			return at(h.Acquire, "w%d left %s without a TTL, and nobody released it.", h.Worker, h.Key)
 		}
 	}
 	return nil
@@ -63,7 +63,7 @@ func leftWithoutTTL(f *facts.Facts) *Evidence {
 func neverReleased(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		if f.Calm && blocks(f, h) {
-			return at(h.Acquire, "w%d ended without releasing %s, and no later worker could get it.", h.Worker, h.Key)
+			return at(h.Acquire, "w%d ended without releasing %s, and no later worker got it.", h.Worker, h.Key)
 		}
 	}
 	return nil

@@ -12,6 +12,9 @@ import (
 
 // endsWithStatement applies if a lock for a transaction is taken outside a transaction, and two
 // workers write as if they had it at the same time.
+//
+//	w1   lock          write
+//	w2          lock           write
 func endsWithStatement(f *facts.Facts) *Evidence {
 	for _, h := range f.HoldsIn(facts.DatabaseLock) {
 		if h.End != h.Acquire || f.Events[h.Acquire].Write {
@@ -20,12 +23,12 @@ func endsWithStatement(f *facts.Facts) *Evidence {
 		write := f.Find(func(e *trace.Event) bool {
 			return e.Worker == h.Worker && e.At >= h.From && e.Write && e.Kind != trace.Redis
 		})
-		if write < 0 {
+		if write < 0 || slices.ContainsFunc(f.HeldAt(write), h.SameLock) {
 			continue
 		}
 		rival := f.FindHold(func(other *facts.Hold) bool {
 			isInBetween := other.From >= h.From && other.From < f.Events[write].At
-			return other.SameLock(h) && other.Worker != h.Worker && isInBetween
+			return other.Worker != h.Worker && isInBetween && isCertainlySameLock(f, h, other)
 		})
 		if rival != nil {
 			return at(h.Acquire,
@@ -34,6 +37,13 @@ func endsWithStatement(f *facts.Facts) *Evidence {
 		}
 	}
 	return nil
+}
+
+// isCertainlySameLock reports whether two holds in a database exclude each other. The key of a row lock has only its
+// table, so both must have been taken with the same query and the same parameters.
+func isCertainlySameLock(f *facts.Facts, a, b *facts.Hold) bool {
+	first, second := &f.Events[a.Acquire], &f.Events[b.Acquire]
+	return a.SameLock(b) && (!first.Does(trace.LockRows) || first.Equals(second))
 }
 
 // databaseDeadlock applies if a database has aborted a transaction to end a deadlock.
@@ -99,7 +109,10 @@ func describeTakeover(former, next *facts.Hold) *Evidence {
 }
 
 // oldSnapshot applies if a holder reads in a transaction that it began before it had the lock, and
-// gets the same answer as the previous holder, which has changed the table since.
+// gets the same answer as another worker, which has changed the table since.
+//
+//	w1   acquire  read          write  release
+//	w2            begin  query                  acquire  read
 func oldSnapshot(f *facts.Facts) *Evidence {
 	for _, uses := range f.Data() {
 		for k, use := range uses {
@@ -109,19 +122,32 @@ func oldSnapshot(f *facts.Facts) *Evidence {
 			}
 			h := f.HeldAt(use.Event)[0]
 			snapshot := firstReadInTransaction(f, use.Event)
-			same := slices.IndexFunc(uses[:k], func(other facts.Use) bool {
-				e := &f.Events[other.Event]
-				return e.Worker != read.Worker && e.Equals(read) && e.Reply == read.Reply
-			})
-			changesSince := func(other facts.Use) bool { return other.Writes && other.Event > snapshot }
-			if snapshot < h.Acquire && same >= 0 && slices.ContainsFunc(uses[same:k], changesSince) {
-				return at(use.Event, "w%d's transaction had made a query%s before it acquired %s. "+
-					"This one does not show what w%d has written since.",
-					read.Worker, place(f, snapshot), h.Key, f.Events[uses[same].Event].Worker)
+			if write := missedWrite(f, uses[:k], read, snapshot); snapshot < h.Acquire && write >= 0 {
+				evidence := at(use.Event, "w%d's transaction had made a query%s before it acquired %s. "+
+					"This one cannot show what w%d has written since.",
+					read.Worker, place(f, snapshot), h.Key, f.Events[write].Worker)
+				evidence.Related = []int{write}
+				return evidence
 			}
 		}
 	}
 	return nil
+}
+
+// missedWrite returns a write that another worker has made after a snapshot, and after a rival got the same answer
+// to the same query as a read gets. It returns -1 if the earlier uses of the table have none.
+func missedWrite(f *facts.Facts, earlier facts.Data, read *trace.Event, snapshot int) int {
+	hadSameAnswer := false
+	for _, use := range earlier {
+		switch e := &f.Events[use.Event]; {
+		case e.Worker == read.Worker:
+		case e.Equals(read) && e.Reply == read.Reply:
+			hadSameAnswer = true
+		case hadSameAnswer && use.Writes && use.Event > snapshot:
+			return use.Event
+		}
+	}
+	return -1
 }
 
 // keepsSnapshot reports whether a query is known to see what the first query of its transaction

@@ -22,7 +22,7 @@ func staleRead(f *facts.Facts) *Evidence {
 			action := firstAction(f, h, uses, duplicate)
 			before := slices.DeleteFunc(slices.Clone(uses), func(u facts.Use) bool { return u.Event >= action })
 			read, write := outdatedRead(f, h, before)
-			if write < 0 {
+			if write < 0 || mayReadUnseen(f, h.Acquire, action) {
 				continue
 			}
 			evidence := at(action, "w%d read the data at %.3fs%s, before it acquired %s. "+

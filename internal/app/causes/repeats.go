@@ -63,7 +63,7 @@ func mayHaveChecked(f *facts.Facts, other *facts.Hold, event int) bool {
 		return f.Events[u.Event].Worker == other.Worker && u.Event >= other.Acquire && !u.Reads
 	}
 	workerReads := func(u facts.Use) bool { return f.Events[u.Event].Worker == worker && u.Event < event && !u.Writes }
-	return slices.ContainsFunc(f.Data(), func(uses facts.Data) bool {
+	return mayReadUnseen(f, other.Acquire, event) || slices.ContainsFunc(f.Data(), func(uses facts.Data) bool {
 		return slices.ContainsFunc(uses, otherWrites) && slices.ContainsFunc(uses, workerReads)
 	})
 }
@@ -87,6 +87,9 @@ func writeResent(f *facts.Facts) *Evidence {
 			continue
 		}
 		if e.Equals(lost) && repeatsTransaction(f, fault.Event, i) {
+			if e.Got(trace.Failed | trace.Unchanged) {
+				return at(i, "w%d sent this write twice, and the database refused the second.", e.Worker)
+			}
 			return at(i, "w%d sent this write twice, and it was executed both times.", e.Worker)
 		}
 		// A commit is repeated with its whole transaction, so other writes come first.

@@ -14,36 +14,26 @@ import (
 // as a race: two workers hold the same key on different servers, as after a fallback to another server.
 func unexplainedAfterFault(f *facts.Facts) *Evidence {
 	onlyDelayed := !f.Had(^trace.Delayed) && f.Timeout() == 0
-	if a, _ := overlappingHolds(f, true); a != nil || onlyDelayed {
+	if a, _ := overlappingHolds(f, isSplit); a != nil || onlyDelayed {
 		return nil
 	}
 	return withConflict(f, f.LastFault().Event, describeExclusion(f))
 }
 
-// unexplained applies to any run.
+// unexplained applies to any run. After a fault that did more than delay a worker, it marks that fault.
 func unexplained(f *facts.Facts) *Evidence {
-	onlySplitLocks := f.Had(^trace.Delayed)
-	a, b := overlappingHolds(f, onlySplitLocks)
-	if a == nil {
-		return withConflict(f, f.Repeated, describeExclusion(f))
+	if a, b := overlappingHolds(f, isSplit); a != nil && f.Had(^trace.Delayed) {
+		return withConflict(f, f.LastFault().Event, describeOverlap(a, b))
 	}
-	culprit := f.Repeated
-	if onlySplitLocks {
-		culprit = f.LastFault().Event
-	}
-	summary := fmt.Sprintf("w%d held %s while w%d held %s.", a.Worker, lockName(a), b.Worker, lockName(b))
-	return withConflict(f, culprit, summary)
+	return withConflict(f, f.Repeated, describeExclusion(f))
 }
 
-// overlappingHolds returns the first holds in Redis that two workers have at the same time, or nil.
-// With onlySplit they must be holds of one key on different servers.
-func overlappingHolds(f *facts.Facts, onlySplit bool) (a, b *facts.Hold) {
-	holds := f.InRedis().Holds
-	for _, a := range holds {
-		for _, b := range holds {
+// overlappingHolds returns the first holds that two workers have at the same time and that match, or nil.
+func overlappingHolds(f *facts.Facts, match func(a, b *facts.Hold) bool) (a, b *facts.Hold) {
+	for _, a := range f.Holds {
+		for _, b := range f.Holds {
 			overlap := a.Worker != b.Worker && a.From <= b.From && b.From < min(a.To, f.Exit(a.Worker).At)
-			isSplit := a.Key == b.Key && !a.SameLock(b)
-			if overlap && (isSplit || !onlySplit) {
+			if overlap && match(a, b) {
 				return a, b
 			}
 		}
@@ -51,15 +41,34 @@ func overlappingHolds(f *facts.Facts, onlySplit bool) (a, b *facts.Hold) {
 	return nil, nil
 }
 
-func describeExclusion(f *facts.Facts) string {
-	switch {
-	case len(f.Holds) == 0 && len(f.Minority) == 0:
-		return "No lock was recognized."
-	case f.Shared:
-		return "" // the threads of one replica may have been inside one hold
-	}
-	return "No two workers held a lock at the same time."
+// isSplit reports whether two holds are of one key on different servers.
+func isSplit(a, b *facts.Hold) bool { return a.Key == b.Key && !a.SameLock(b) }
+
+func describeOverlap(a, b *facts.Hold) string {
+	return fmt.Sprintf("w%d held %s while w%d held %s.", a.Worker, lockName(a), b.Worker, lockName(b))
 }
+
+// describeExclusion states whether the recognized locks have kept the workers apart, or returns "" if that is not
+// known.
+func describeExclusion(f *facts.Facts) string {
+	if a, b := overlappingHolds(f.InRedis(), anyHolds); a != nil {
+		return describeOverlap(a, b)
+	}
+	all := f.Unfocused()
+	if len(all.Holds) == 0 && len(all.Minority) == 0 && len(all.Refused) == 0 {
+		return "No lock was recognized."
+	}
+	// Holds in a database do not show their rows. The threads of one replica may have been inside one hold.
+	if a, _ := overlappingHolds(f, anyHolds); a != nil || f.Shared {
+		return ""
+	}
+	if a, _ := overlappingHolds(all, anyHolds); a != nil {
+		return "Apart from unrelated locks, no two workers held a recognized lock at the same time."
+	}
+	return "No two workers held a recognized lock at the same time."
+}
+
+func anyHolds(_, _ *facts.Hold) bool { return true }
 
 // withConflict returns evidence that also lists the requests which best explain a race.
 func withConflict(f *facts.Facts, culprit int, summary string) *Evidence {

@@ -163,15 +163,21 @@ func updateWithoutLock(f *facts.Facts) *Evidence {
 		if !mayOverwrite || f.IsLocked(x.Read.Event) {
 			continue
 		}
-		if mayHaveLocked(f, x.Write.Event) || mayHaveLocked(f, x.Between.Event) {
+		writes := []int{x.Write.Event, x.Between.Event}
+		mayBeLocked := func(write int) bool { return mayHaveLocked(f, write) || mayLockUnseen(f, x.Read.Event, write) }
+		if slices.ContainsFunc(writes, mayBeLocked) {
 			continue
 		}
 		worker, rival := f.Who(x.Write.Event), f.Who(x.Between.Event)
 		if rival == worker {
 			rival = "another of its threads or tasks"
 		}
-		return at(x.Write.Event, "%s read the data%s and wrote it, and %s wrote it in between. "+
-			"Neither had asked Redis or a database for a lock on it.", worker, place(f, x.Read.Event), rival).showing(x)
+		evidence := at(x.Write.Event, "%s read the data%s and wrote it, and %s wrote it in between.",
+			worker, place(f, x.Read.Event), rival)
+		if askedForNoLock(f, x.Write.Event) && askedForNoLock(f, x.Between.Event) {
+			evidence.Summary += " Neither had asked Redis or a database for a lock on it."
+		}
+		return evidence.showing(x)
 	}
 	return nil
 }

@@ -56,6 +56,7 @@ const (
 	Intervene // notes what an experiment has changed
 
 	Directory // lists a directory, or renames or removes a file
+	Define    // creates, alters or drops a part of a schema
 )
 
 // Has reports whether the set has any of these verbs.

@@ -1,0 +1,9 @@
+package causes_test
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/textcase"
+)
+
+func TestReports(t *testing.T) { textcase.Check(t, "testdata/reports", nil) }

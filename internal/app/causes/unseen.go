@@ -1,0 +1,81 @@
+package causes
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A trace does not show all that a request does. A rule that rests on what a worker has not done must rule out the
+// requests which may have done it unseen.
+
+// callsFunction reports whether a request is an SQL statement of unknown effect, such as the call of a stored
+// function. It may read any table, and take any lock.
+func callsFunction(e *trace.Event) bool { return mayChangeData(e) && !e.Write }
+
+func mayChangeData(e *trace.Event) bool { return e.Works() && !e.Does(trace.Commit|trace.Define) }
+
+// mayReadUnseen reports whether the worker of an event has called a stored function since an earlier event.
+func mayReadUnseen(f *facts.Facts, since, event int) bool {
+	return slices.ContainsFunc(f.Events[min(since, event):event], func(e trace.Event) bool {
+		return e.Worker == f.Events[event].Worker && callsFunction(&e)
+	})
+}
+
+// mayLockUnseen reports whether the worker of a write may have taken a lock in a form that is not recognized: by a
+// stored function, by a claim before the read of the interleaving, or by a change that it undoes after the write.
+//
+//	UPDATE leases   read                 write
+//	                read   UPDATE flag   write   UPDATE flag
+func mayLockUnseen(f *facts.Facts, read, write int) bool {
+	work := &f.Events[write]
+	for i := range write + 1 {
+		e := &f.Events[i]
+		if e.Worker != work.Worker || !mayClaim(f, i) {
+			continue
+		}
+		mayBeOtherData := e.Site != work.Site || e.Does(trace.Embedded)
+		if callsFunction(e) || (i < read && mayBeOtherData) || isChangedAfter(f, e, write) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayClaim reports whether a request may leave a claim whose meaning the trace does not show. The plain commands of
+// Redis show their effect, and so does a script that leaves no key behind.
+func mayClaim(f *facts.Facts, event int) bool {
+	e := &f.Events[event]
+	if e.Kind != trace.Redis {
+		return mayChangeData(e)
+	}
+	leavesKey := func(a trace.Access) bool { return a.Event == event && a.Exists() }
+	return e.Does(trace.Script) && !f.TouchesLock(event) && slices.ContainsFunc(f.Accesses, leavesKey)
+}
+
+// isChangedAfter reports whether other code of a claim's worker changes the claim's first object after an event.
+func isChangedAfter(f *facts.Facts, claim *trace.Event, event int) bool {
+	target := func(e *trace.Event) []string { return e.Objects[:min(len(e.Objects), 1)] }
+	return slices.ContainsFunc(f.Events[event+1:], func(e trace.Event) bool {
+		isOtherWrite := e.Worker == claim.Worker && mayChangeData(&e) && e.Site != claim.Site
+		return isOtherWrite && e.Kind == claim.Kind && slices.Equal(target(&e), target(claim))
+	})
+}
+
+// askedForNoLock reports whether the worker of a write has certainly asked no server for a lock: up to that write, it
+// has only read data and overwritten this data. A script or a database may attach a condition to any write.
+func askedForNoLock(f *facts.Facts, write int) bool {
+	work := &f.Events[write]
+	if work.Kind.IsSQL() || work.Does(trace.Script|trace.Embedded) {
+		return false
+	}
+	for i := range write {
+		e := &f.Events[i]
+		mayAsk := e.Write || e.MayWrite || f.TouchesLock(i)
+		if e.Worker == work.Worker && e.Site != work.Site && mayAsk {
+			return false
+		}
+	}
+	return true
+}
