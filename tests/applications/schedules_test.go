@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/view"
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
@@ -27,27 +29,34 @@ var (
 func TestSchedulesShowWhatTheyExplain(t *testing.T) {
 	eachPair(t, func(t *testing.T, p incidents.Pair) {
 		if p.Missed == "" {
-			wantExplained(t, runWitness(t, p, p.Broken, replaying(readRecording(t, p.Name).Broken)).findings)
+			stored := readRecording(t, p.Name).Broken
+			wantExplained(t, runWitness(t, p, p.Broken, replaying(stored)).findings, stored)
 		}
 	})
 	eachCase(t, func(t *testing.T, c incidents.Case) {
 		if c.Cause != "" {
-			stored := readRecording(t, caseRecording(c))
-			wantExplained(t, runWitness(t, c.Pair(), c.Command, replaying(stored.Broken)).findings)
+			stored := readRecording(t, caseRecording(c)).Broken
+			wantExplained(t, runWitness(t, c.Pair(), c.Command, replaying(stored)).findings, stored)
 		}
 	})
 }
 
-func wantExplained(t *testing.T, findings []*finding.Finding) {
+func wantExplained(t *testing.T, findings []*finding.Finding, stored []storedRun) {
 	t.Helper()
 	v, diagram := findings[0].Violation(), findings[0].Stored().Schedule
 	var drawn []checker.Step
 	for _, e := range diagram.Events {
 		drawn = append(drawn, e.Step)
 	}
+	isFindings := func(run storedRun) bool { return run.Trace.Digest == findings[0].Run.HistorySHA256 }
+	damage := damageOf(stored[slices.IndexFunc(stored, isFindings)].Trace)
 	for form, steps := range map[string][]checker.Step{"text": v.Schedule, "diagram": drawn} {
 		for _, missing := range missingSteps(v.Summary, steps) {
 			t.Errorf("the %s lacks %q of: %s\n%+v", form, missing, v.Summary, steps)
+		}
+		isDamage := func(s checker.Step) bool { return s.T == int64(damage.At) }
+		if damage != nil && !slices.ContainsFunc(steps, isDamage) {
+			t.Errorf("the %s lacks the damage, %q at %v:\n%+v", form, damage.Shown, damage.At, steps)
 		}
 		if i := slices.IndexFunc(steps, func(s checker.Step) bool { return accessLog.MatchString(s.What) }); i >= 0 {
 			t.Errorf("the %s has an access log: %s", form, steps[i].What)
@@ -57,6 +66,23 @@ func wantExplained(t *testing.T, findings []*finding.Finding) {
 	if hasTwoSteps && !slices.ContainsFunc(diagram.Events, func(e view.Event) bool { return e.Mark == view.Conflict }) {
 		t.Errorf("only one step of the conflict is marked: %s\n%+v", v.Summary, diagram.Events)
 	}
+}
+
+// damageOf returns the second printed match, or else the last write of the checked data. It returns nil if the
+// invariant holds, or if there is no such write.
+func damageOf(run *trace.Trace) *trace.Event {
+	if run.PrintedTwice() {
+		return &run.Events[run.Repeated]
+	}
+	f := facts.Examine(run, facts.NewProfile(nil, nil))
+	for i := range slices.Backward(run.Events) {
+		e := &run.Events[i]
+		changesData := e.Write && !e.Got(trace.Unchanged|trace.Failed) && !f.TouchesLock(i)
+		if run.IsBroken() && e.Checked && changesData && !e.IsStartup() {
+			return e
+		}
+	}
+	return nil
 }
 
 // missingSteps returns the phrases of an explanation that name a step which is not among the steps.

@@ -25,10 +25,12 @@ type Diagrams struct {
 // Diagrams returns the diagrams of a finding's page.
 func (r Run) Diagrams() Diagrams {
 	timeline := r.timeline()
-	shown := min(len(timeline), maxTimelineRows)
+	first := min(len(timeline), maxTimelineRows)
+	isUnnamed := func(s step) bool { return s.weight != named }
+	shown := slices.Concat(timeline[:first], slices.DeleteFunc(timeline[first:], isUnnamed))
 	return Diagrams{
 		Schedule: r.diagram(r.mainSteps(maxScheduleRows)),
-		Timeline: r.diagram(timeline[:shown], len(timeline)-shown),
+		Timeline: r.diagram(shown, len(timeline)-len(shown)),
 	}
 }
 

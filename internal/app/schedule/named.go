@@ -6,13 +6,13 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 )
 
-// namedEvents returns the events that the explanation of a finding is about, and among them the events with which
-// the marked step conflicts.
+// namedEvents returns the events that the explanation of a finding is about, and those that have done the damage. It
+// also returns the events among them with which the marked step conflicts.
 func (r Run) namedEvents() (all, conflicting []int) {
 	isRelated := func(event int) bool { return slices.Contains(r.Evidence.Related, event) }
 	cited := slices.DeleteFunc(slices.Clone(r.Evidence.Cited), isRelated)
 	conflicting = r.conflicting(cited)
-	all = slices.Concat(r.Evidence.Related, cited, conflicting)
+	all = slices.Concat(r.Evidence.Related, cited, conflicting, r.damage())
 	if culprit := r.Evidence.Culprit; culprit >= 0 {
 		all = append(append(all, culprit), r.handover(culprit)...)
 	}

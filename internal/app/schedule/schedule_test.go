@@ -26,6 +26,21 @@ func TestTimelineOfAServiceBeginsWithARequest(t *testing.T) {
 	}
 }
 
+func TestATimelineThatIsCutReachesTheDamage(t *testing.T) {
+	recorded := &trace.Trace{Exits: []trace.Exit{{}}}
+	for i := range maxTimelineRows + 10 {
+		poll := trace.Event{At: time.Duration(i), Caller: w1, Kind: trace.Postgres, Request: i + 1, Shown: "SELECT"}
+		recorded.Events = append(recorded.Events, poll)
+	}
+	recorded.Invariant = trace.Invariant{Broken: "paid twice", Repeated: -1}
+	damage := &recorded.Events[len(recorded.Events)-2]
+	damage.Write, damage.Checked, damage.Shown = true, true, "INSERT"
+	diagram := Run{facts.Examine(recorded, &facts.Profile{}), causes.Evidence{Culprit: -1}}.Diagrams().Timeline
+	if last := diagram.Events[len(diagram.Events)-1]; last.What != "INSERT" || diagram.Omitted != 9 {
+		t.Errorf("the timeline ends with %+v, and omits %d steps", last, diagram.Omitted)
+	}
+}
+
 func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
 	// w2 sends its acquire before w1 sends its release, but the acquire arrives later.
 	recorded := &trace.Trace{Events: []trace.Event{{At: 10, Caller: w1}, {At: 20, Caller: w2}, {At: 21, Caller: w1}}}

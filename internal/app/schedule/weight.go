@@ -10,7 +10,7 @@ const (
 	background
 	relevant
 	essential
-	// named steps are part of the explanation, and are never dropped.
+	// named steps are part of the explanation or of the damage, and are never dropped.
 	named
 )
 
@@ -46,16 +46,21 @@ func (r Run) weighWait(note int) weight {
 
 func (r Run) weighOutput(event int) weight {
 	e := &r.Events[event]
-	isCrashDump := r.Exit(e.Worker).Status != 0 && !e.Got(trace.ErrorMessage)
-	isErrorPage := r.Profile.Workload.Serves() && e.Got(trace.Markup)
 	isBanner := !r.HasAcquired(e.Worker, event)
 	switch {
 	case e.Got(trace.Duplicate):
 		return essential
-	case e.Got(trace.Detail | trace.AccessLog), isCrashDump, isErrorPage, isBanner:
+	case r.isClutter(e), isBanner:
 		return incidental
 	}
 	return background
+}
+
+// isClutter reports whether a line is a part of a stack trace, an access log, a crash dump or an error page.
+func (r Run) isClutter(line *trace.Event) bool {
+	isCrashDump := r.Exit(line.Worker).Status != 0 && !line.Got(trace.ErrorMessage)
+	isErrorPage := r.Profile.Workload.Serves() && line.Got(trace.Markup)
+	return line.Got(trace.Detail|trace.AccessLog) || isCrashDump || isErrorPage
 }
 
 func (r Run) weighRequest(event int) weight {
