@@ -20,6 +20,9 @@ type Cause struct {
 	ID         ID
 	Severity   checks.Severity
 	Title, Fix string
+	// FixIn replaces the fix for the programs that use a certain store. Fix names the means of a store only if the
+	// cause occurs in no other.
+	FixIn map[Store]string
 	// Kind is the kind of a finding with this cause, if that differs from the ID.
 	Kind ID
 	// FormerKinds are the kinds that earlier releases may have given to such a finding.
@@ -92,7 +95,7 @@ type Evidence struct {
 	Culprit int
 	// Related are further events that a schedule must show.
 	Related []int
-	// Cited are the other events whose source lines the summary quotes.
+	// Cited are the events whose source lines the summary quotes.
 	Cited []int
 	// Conflicting are the events with which the culprit conflicts, such as the read before a write. A schedule
 	// shows and marks them.
@@ -121,7 +124,7 @@ func (e *Evidence) testedBy(x trace.Experiment) *Evidence {
 func at(culprit int, format string, args ...any) *Evidence {
 	e := &Evidence{Culprit: culprit, Summary: fmt.Sprintf(format, args...)}
 	for _, arg := range args {
-		if c, ok := arg.(citation); ok && c.line != "" && c.event != culprit {
+		if c, ok := arg.(citation); ok && c.line != "" {
 			e.Cited = append(e.Cited, c.event)
 		}
 	}

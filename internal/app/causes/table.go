@@ -26,8 +26,10 @@ const (
 const (
 	fence = "Make the data refuse a stale write: a conditional update, a unique key, " +
 		"or a fencing token that the holder presents before it reads."
-	recordWork   = "Record in the data that the work is done, in one atomic step with the check and the work."
-	renewalTitle = "the lease is no longer renewed while the work goes on"
+	recordWork    = "Record in the data that the work is done, in one atomic step with the check and the work."
+	notRemembered = "A lock does not remember that the job has run. "
+	notInMemory   = " A lock in memory keeps out only the threads of its own process."
+	renewalTitle  = "the lease is no longer renewed while the work goes on"
 )
 
 // table has all causes. If several match a run, the first wins, so a root cause must come before the causes
@@ -70,7 +72,12 @@ var table = []Cause{
 	{
 		ID: ClockAhead, Severity: checks.Limit,
 		Title: "a worker whose clock is ahead breaks the invariant",
-		Fix:   "Let the server decide when a lease ends: use a TTL, or its own time.",
+		Fix:   "Let one clock decide when a lease ends, and not the clock of each worker.",
+		FixIn: map[Store]string{
+			Redis:    "Let the server decide when a lease ends: use a TTL, or its own time.",
+			Database: "Let the database decide when a lease ends: set and compare the deadline with its now().",
+			Files:    "Use a lock that ends with its process, such as flock, in place of a deadline.",
+		},
 		rules: []rule{when(broken, inRedis(clockAhead))},
 	},
 	{
@@ -183,7 +190,8 @@ var table = []Cause{
 	{
 		ID: WorkOutlastsLease, Severity: checks.Bug,
 		Title: "the work takes longer than the lease",
-		Fix:   "Renew the lease while working, or make the TTL longer than the work.",
+		Fix:   "Renew the lease while working, or make it longer than the work.",
+		FixIn: map[Store]string{Redis: "Renew the lease while working, or make the TTL longer than the work."},
 		rules: []rule{
 			when(always, lapse(facts.WorkTooLong)), when(intact, sharedLeaseRow),
 			refines(WorkOutlastsLease, writeUnderLaterLease), refines(Race, sharedLeaseRow),
@@ -224,6 +232,9 @@ var table = []Cause{
 		ID: "shared-hold", Severity: checks.Bug,
 		Title: "two threads of a worker are inside the lock at once",
 		Fix:   "Let each thread or request acquire the lock, with a lock object and an owner ID of its own.",
+		FixIn: map[Store]string{
+			Database: "Let each thread or request acquire the lock, on a connection and with an owner ID of its own.",
+		},
 		rules: []rule{refines(Race, sharedHold), refines(Race, sharedGrant)},
 	},
 	{
@@ -247,8 +258,11 @@ var table = []Cause{
 	{
 		ID: "rerun-after-release", Severity: checks.Bug,
 		Title: "a job runs again after its lock was released",
-		Fix: "A lock does not remember that the job has run. " +
-			"Keep the key until it expires, or check and record that in one atomic step with the work.",
+		Fix:   notRemembered + "Check and record that in one atomic step with the work.",
+		FixIn: map[Store]string{
+			Redis: notRemembered +
+				"Keep the key until it expires, or check and record that in one atomic step with the work.",
+		},
 		rules: []rule{refines(Race, rerunAfterRelease)},
 	},
 	{
@@ -266,8 +280,13 @@ var table = []Cause{
 	{
 		ID: "no-common-lock", Severity: checks.Bug,
 		Title: "workers change the same data without a common lock",
-		Fix: "Make sure that this path takes the lock, and that the lock is in Redis. " +
-			"One in memory keeps out only the threads of its own process.",
+		Fix:   "Make sure that this path takes a lock that all workers share." + notInMemory,
+		FixIn: map[Store]string{
+			Redis: "Make sure that this path takes the lock, and that the lock is in Redis." + notInMemory,
+			Database: "Read and write in one transaction that first takes a lock of the database: " +
+				"SELECT FOR UPDATE if the row exists, or else an advisory lock." + notInMemory,
+			Files: "Before the read, lock a file that all workers share, as flock does." + notInMemory,
+		},
 		rules: []rule{refines(Race, updateWithoutLock)},
 	},
 	{

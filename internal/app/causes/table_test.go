@@ -2,7 +2,9 @@ package causes
 
 import (
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +18,9 @@ func TestWording(t *testing.T) {
 	var text strings.Builder
 	for _, c := range table {
 		fmt.Fprintf(&text, "%s (%s)\n  title: %s\n  fix: %q\n", c.ID, c.Severity, c.Title, c.Fix)
+		for _, store := range slices.Sorted(maps.Keys(c.FixIn)) {
+			fmt.Fprintf(&text, "  fix in %s: %q\n", store, c.FixIn[store])
+		}
 	}
 	golden.Check(t, "causes.txt", text.String())
 }

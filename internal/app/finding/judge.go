@@ -75,7 +75,7 @@ func figures(f *facts.Facts) map[string]float64 {
 func violation(f *facts.Facts, d *causes.Diagnosis) checker.Found {
 	v := checker.Found{
 		Kind: string(d.Kind), Cause: string(d.Cause.ID), Needs: d.Needs,
-		Severity: d.Cause.Severity, Title: d.Cause.Title, Fix: d.Cause.Fix,
+		Severity: d.Cause.Severity, Title: d.Cause.Title, Fix: d.FixFor(f),
 		Summary: d.Summary, Ops: []int{}, Schedule: schedule.Run{Facts: f, Evidence: d.Evidence}.Schedule(),
 	}
 	if d.Needs != "" {
@@ -89,8 +89,8 @@ func violation(f *facts.Facts, d *causes.Diagnosis) checker.Found {
 		v.Summary = strings.TrimSpace(v.Summary + fmt.Sprintf(revisit, f.Workers))
 	}
 	if f.Unattributed {
-		v.Summary = strings.ReplaceAll(v.Summary, "w1", facts.AnyWorker) +
-			" Its steps could not be told apart by request, and are shown as " + facts.AnyWorker + "."
+		v.Summary += " Its steps could not be told apart by request, so w1 means the whole replica, " +
+			"which the schedule shows as " + facts.AnyWorker + "."
 	}
 	if d.Culprit >= 0 {
 		v.Ops = []int{d.Culprit}

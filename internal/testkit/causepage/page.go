@@ -6,8 +6,10 @@ import (
 	"cmp"
 	_ "embed" // the prose
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,6 +62,12 @@ func Check(t *testing.T, root string, id causes.ID, example Example) {
 	}
 	if c.Fix != "" {
 		fmt.Fprintf(&page, "\n## Fix\n\n%s\n", c.Fix)
+	}
+	if len(c.FixIn) > 0 {
+		page.WriteString("\n| With a lock or data in | the report advises |\n|---|---|\n")
+		for _, store := range slices.Sorted(maps.Keys(c.FixIn)) {
+			fmt.Fprintf(&page, "| %s | %s |\n", store, c.FixIn[store])
+		}
 	}
 	for _, fix := range example.Fixes {
 		if fix.Caption != "" {

@@ -16,7 +16,7 @@ const root = "../../.."
 const introduction = `# Causes
 
 Every [finding in an application](../reference/application-findings.md) has one of these causes, and links to its page.
-If several fit a run, the first is reported. The schedules are from real runs, and tests verify the fixes.
+If several fit a run, the first is reported. The schedules are from real runs, and tests verify the fixed code.
 
 In the Go examples, ~do~ sends a Redis command and ends the worker after an error, and ~try~ returns the error.
 ~tryLock~ is ~SET NX~ with a TTL of 2 s, ~acquire~ repeats that until it succeeds, and ~unlock~ compares the token and

@@ -1,0 +1,54 @@
+package causes
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Store is where a program keeps its lock or its data. Its value is its name in the manual.
+type Store string
+
+// The stores for which a cause may have a fix of its own.
+const (
+	Redis    Store = "Redis"
+	Database Store = "PostgreSQL or MySQL"
+	Files    Store = "files"
+)
+
+// FixFor returns the fix that fits the program of a failing run.
+func (d *Diagnosis) FixFor(f *facts.Facts) string {
+	return cmp.Or(d.Cause.FixIn[storeOf(f.Focused(), d.Culprit)], d.Cause.Fix)
+}
+
+// storeOf returns the store of the last lock that was acquired up to the culprit, or else of any lock. Without a lock,
+// it returns the store of the culprit, of the checked data, or of any data. It returns "" if the run uses no store.
+func storeOf(f *facts.Facts, culprit int) Store {
+	acquire := -1
+	for _, h := range f.Holds {
+		if h.Acquire <= culprit {
+			acquire = max(acquire, h.Acquire)
+		}
+	}
+	candidates := []int{acquire}
+	for _, h := range f.Holds {
+		candidates = append(candidates, h.Acquire)
+	}
+	candidates = append(candidates, culprit)
+	for _, uses := range f.Data() {
+		candidates = append(candidates, uses[0].Event)
+	}
+	for _, event := range slices.DeleteFunc(candidates, func(event int) bool { return event < 0 }) {
+		switch kind := f.Events[event].Kind; {
+		case kind == trace.Redis:
+			return Redis
+		case kind.IsSQL():
+			return Database
+		case kind == trace.File:
+			return Files
+		}
+	}
+	return ""
+}
