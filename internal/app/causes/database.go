@@ -28,22 +28,26 @@ func endsWithStatement(f *facts.Facts) *Evidence {
 		}
 		rival := f.FindHold(func(other *facts.Hold) bool {
 			isInBetween := other.From >= h.From && other.From < f.Events[write].At
-			return other.Worker != h.Worker && isInBetween && isCertainlySameLock(f, h, other)
+			return other.SameLock(h) && other.Worker != h.Worker && isInBetween
 		})
-		if rival != nil {
-			return at(h.Acquire,
-				"w%d took %s outside a transaction, so it ended at once. w%d got it before w%d's write%s.",
-				h.Worker, h.Key, rival.Worker, h.Worker, place(f, write))
+		const summary = "w%d took %s outside a transaction, so it ended at once. w%d %s before w%d's write%s."
+		switch {
+		case rival == nil:
+		case !mayLockOtherRows(f, h, rival):
+			return at(h.Acquire, summary, h.Worker, h.Key, rival.Worker, "got it", h.Worker, place(f, write))
+		case f.IsBroken():
+			return at(h.Acquire, summary,
+				h.Worker, h.Key, rival.Worker, "locked a row of the same table", h.Worker, place(f, write))
 		}
 	}
 	return nil
 }
 
-// isCertainlySameLock reports whether two holds in a database exclude each other. The key of a row lock has only its
-// table, so both must have been taken with the same query and the same parameters.
-func isCertainlySameLock(f *facts.Facts, a, b *facts.Hold) bool {
-	first, second := &f.Events[a.Acquire], &f.Events[b.Acquire]
-	return a.SameLock(b) && (!first.Does(trace.LockRows) || first.Equals(second))
+// mayLockOtherRows reports whether two holds with the same key may not exclude each other. The key of a row lock has
+// only its table, so only equal queries are known to lock the same rows.
+func mayLockOtherRows(f *facts.Facts, a, b *facts.Hold) bool {
+	first := &f.Events[a.Acquire]
+	return first.Does(trace.LockRows) && !first.Equals(&f.Events[b.Acquire])
 }
 
 // databaseDeadlock applies if a database has aborted a transaction to end a deadlock.

@@ -7,3 +7,5 @@ import (
 )
 
 func TestReports(t *testing.T) { textcase.Check(t, "testdata/reports", nil) }
+
+func TestLeasesInDatabases(t *testing.T) { textcase.Check(t, "testdata/databases", nil) }

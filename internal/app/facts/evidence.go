@@ -99,7 +99,7 @@ func (f *Facts) pathsDiffer() bool {
 		paths[i] = map[trace.Hash]bool{}
 	}
 	for i := range f.Events {
-		if e := &f.Events[i]; e.Worker >= 1 && e.Worker <= f.Workers && e.Kind != trace.Note {
+		if e := &f.Events[i]; e.Kind != trace.Note && e.Worker <= f.Workers {
 			paths[e.Worker-1][e.Site] = true
 		}
 	}
@@ -144,9 +144,10 @@ func (f *Facts) isHandedOutByQueue(h *Hold) bool {
 	if next == nil {
 		return false
 	}
-	for i := h.Acquire + 1; i < next.Acquire && f.Events[i].At < h.To; i++ {
+	for i := h.Acquire + 1; i < next.Acquire; i++ {
 		e := &f.Events[i]
-		if e.Worker == next.Worker && e.Does(trace.Script) && !f.TouchesLock(i) && f.SameShape(i, next.Acquire) {
+		isSameScript := e.Does(trace.Script) && f.SameShape(i, next.Acquire)
+		if e.Worker == next.Worker && e.At < h.To && isSameScript && !f.TouchesLock(i) {
 			return true
 		}
 	}
