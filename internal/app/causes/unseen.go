@@ -59,7 +59,7 @@ func isChangedAfter(f *facts.Facts, claim *trace.Event, event int) bool {
 	target := func(e *trace.Event) []string { return e.Objects[:min(len(e.Objects), 1)] }
 	return slices.ContainsFunc(f.Events[event+1:], func(e trace.Event) bool {
 		isOtherWrite := e.Worker == claim.Worker && mayChangeData(&e) && e.Site != claim.Site
-		return isOtherWrite && e.Kind == claim.Kind && slices.Equal(target(&e), target(claim))
+		return isOtherWrite && slices.Equal(target(&e), target(claim))
 	})
 }
 
