@@ -137,6 +137,8 @@ type Diagnosis struct {
 	// Kind identifies the finding in reports and baselines.
 	Kind ID
 	Evidence
+	// rule is the index of the cause's rule that has matched.
+	rule int
 }
 
 // Diagnose returns why a run has failed, or nil if it has not. It takes the first cause of the table
@@ -190,12 +192,12 @@ func situationOf(f *facts.Facts) situation {
 func firstMatch(f *facts.Facts, applies func(rule) bool) *Diagnosis {
 	for i := range table {
 		cause := &table[i]
-		for _, r := range cause.rules {
+		for k, r := range cause.rules {
 			if !applies(r) {
 				continue
 			}
 			if evidence := r.match(f); evidence != nil {
-				return &Diagnosis{Cause: cause, Kind: cause.kind(), Evidence: *evidence}
+				return &Diagnosis{Cause: cause, Kind: cause.kind(), Evidence: *evidence, rule: k}
 			}
 		}
 	}
