@@ -110,12 +110,43 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 		l.Releases++
 		l.HandedOver = true
 	case Deleted:
-		if !f.IsBroken() && f.Exit(h.Worker).At < h.To {
-			l.HandedOver = true
-		}
+		l.HandedOver = l.HandedOver || f.handsOver(h)
 	case StillHeld:
 		l.Persists = l.Persists || h.Persists
 	}
+}
+
+// handsOver reports whether a key that another worker has deleted in a run without faults was meant for that worker.
+// A holder that is robbed of its lock comes back to renew or release it, and the robber competes for the lock.
+//
+//	handed over                        foreign release
+//	w1  SET job                        w1  SET lock NX -> OK
+//	w2  GET job, works, DEL job        w2  SET lock NX -> nil, DEL lock
+//	                                   w1  DEL lock
+func (f *Facts) handsOver(h *Hold) bool {
+	if h.Ending != Deleted || f.IsBroken() {
+		return false
+	}
+	competes := f.Any(func(e *trace.Event) bool {
+		return e.Worker == f.Events[h.End].Worker && e.Shape == f.Events[h.Acquire].Shape
+	})
+	return !f.Outlives(h) || (!f.AsksAfterLoss(h) && (!competes || f.isConsumed(h)))
+}
+
+// isConsumed reports whether the worker that has ended a hold has read the key's value, and has then done some work.
+func (f *Facts) isConsumed(h *Hold) bool {
+	hasRead := false
+	for i := h.Acquire + 1; i < h.End; i++ {
+		e := &f.Events[i]
+		if e.Worker != f.Events[h.End].Worker {
+			continue
+		}
+		if hasRead && f.IsWork(i) {
+			return true
+		}
+		hasRead = hasRead || (e.Does(trace.Get) && f.Mentions(i, h.Key))
+	}
+	return false
 }
 
 // recurs reports whether a key is set again after a hold: by the same worker, or by any worker of an endless

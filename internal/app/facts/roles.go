@@ -21,6 +21,7 @@ const (
 	RoleIdle      Role = "housekeeping" // it is released at once, and guards no work
 	RoleStatus    Role = "status"       // it is set without a condition and deleted, beside a real lock
 	RoleData      Role = "data"         // it is created with NX and no TTL, and then changed but never deleted
+	RolePayload   Role = "payload"      // one worker creates it, and another reads it, works and deletes it
 )
 
 // keyUsage counts how the runs without faults use the keys of one pattern.
@@ -37,6 +38,8 @@ type keyUsage struct {
 	changed bool
 	// removed is true if a key has ceased to exist.
 	removed bool
+	// consumed is true if a key was handed over to a worker that has read it.
+	consumed bool
 }
 
 // count adds the uses of keys in a run.
@@ -77,6 +80,7 @@ func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
 	if f.fillsCache(h) {
 		u.filled++
 	}
+	u.consumed = u.consumed || (f.handsOver(h) && f.isConsumed(h))
 	u.exclusive = u.exclusive || withNX
 	acquire := &f.Events[h.Acquire]
 	countsAsLock := acquire.Does(trace.Increment) && f.LockOf(h).Proven
@@ -157,6 +161,8 @@ func (l *Learner) roleAlone(pattern string) Role {
 	alwaysFillsCache := u.filled > 0 && u.filled == u.holds
 	isAlwaysLockedAndReleased := u.exclusive && u.released == u.holds
 	switch {
+	case u.consumed && !u.wanted:
+		return RolePayload
 	case u.exclusive && u.changed && !u.removed && lock.TTL == 0:
 		return RoleData
 	case alwaysFillsCache && !isAlwaysLockedAndReleased:
@@ -199,6 +205,8 @@ func (l *Learner) others() map[string]Other {
 			isOther = hasLease && !u.exclusive
 		case RoleIdle, RoleCache, RoleData:
 			isOther = hasLease || l.hasBetter(pattern, RoleMarker, RoleThrottle)
+		case RolePayload:
+			isOther = true
 		}
 		if isOther {
 			others[pattern] = Other{role, u.exclusive}

@@ -90,6 +90,7 @@ func (r *run) linkToRequest(a *trace.Access, worker int, s *history.Server) {
 		a.Zero = a.Zero || value == "0"
 		a.Exclusive = slices.ContainsFunc(options, func(word string) bool { return strings.EqualFold(word, "NX") })
 	}
+	a.Exclusive = a.Exclusive || r.createsUnderWatch(a)
 }
 
 // requestOf returns the worker's oldest unanswered request with a command on the key, or else its
