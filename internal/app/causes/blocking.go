@@ -1,6 +1,7 @@
 package causes
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -15,8 +16,11 @@ func refusesProbe(f *facts.Facts) *Evidence {
 	if h == nil || !f.IsKnownLock(h) {
 		return nil
 	}
-	return at(h.Acquire, "w%d left %s without a TTL, and a worker that started an hour later could not get it.",
-		h.Worker, h.Key)
+	probes := "a worker that started an hour later"
+	if n := len(f.Exits) - f.Workers; n > 1 {
+		probes = fmt.Sprintf("%d workers that started an hour or more later", n)
+	}
+	return at(h.Acquire, "w%d left %s without a TTL, and %s could not get it.", h.Worker, h.Key, probes)
 }
 
 // blocks reports whether a hold may explain missing work: it is the lock's last hold, was never released,

@@ -43,7 +43,7 @@ func recoversLate(f *facts.Facts) *Evidence {
 	return blockedProbe(f, first, "w%d did, over a day later.")
 }
 
-// blockedProbe describes the first probe. sequel is the format of a sentence about the second.
+// blockedProbe describes the first probe. sequel is the format of a sentence about the later probe.
 func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
 	probe := f.Workers + 1
 	goal := "end without an error"
@@ -51,7 +51,7 @@ func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
 		goal = `get to "` + s.Step + `"`
 	}
 	evidence := at(f.LastFault().Event, "w%d started when all leases had ended, and did not %s, "+
-		"as it does without the fault. %s", probe, goal, fmt.Sprintf(sequel, probe+1))
+		"as it does without the fault. %s", probe, goal, fmt.Sprintf(sequel, f.LaterProbe()))
 	for i := range slices.Backward(f.Events) {
 		if e := &f.Events[i]; e.Worker == probe && e.IsRequest() {
 			evidence.Related = []int{i}

@@ -186,13 +186,24 @@ func (g *Goal) missing(wanted, got map[trace.Hash]bool) (steps []*trace.Event) {
 // WithGoal returns the facts of a run with probes, together with the goal for the probes.
 func (f *Facts) WithGoal(g *Goal) *Facts { return f.derive(func(d *Facts) { d.goal = g }) }
 
-// Shortfalls returns how each of the two probes misses its goal, or nil.
+// LaterProbe returns the first probe after the first that reaches the goal, or else the last probe. There are more than
+// two probes if a lock that was left behind counts its refusals.
+func (f *Facts) LaterProbe() int {
+	probe := f.Workers + 2
+	for probe < len(f.Exits) && f.goal.Shortfall(ProgressOf(f.Trace, probe, 0)) != nil {
+		probe++
+	}
+	return probe
+}
+
+// Shortfalls returns how the first probe and [Facts.LaterProbe] miss their goal, or nil for a probe that reaches it.
 func (f *Facts) Shortfalls() (first, second *Shortfall) {
 	if f.goal == nil || len(f.Faults) == 0 {
 		return nil, nil
 	}
 	first = f.goal.Shortfall(ProgressOf(f.Trace, f.Workers+1, 0))
-	second = f.goal.Shortfall(ProgressOf(f.Trace, f.Workers+2, 0))
+	later := f.LaterProbe()
+	second = f.goal.Shortfall(ProgressOf(f.Trace, later, 0))
 	isLostWork := func(site trace.Hash) bool {
 		isWork := f.Profile.Checked[site] || (f.Profile.Guarded[site] && !f.Profile.Unguarded[site])
 		return isWork && slices.Contains(second.missing, site)
@@ -201,7 +212,7 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 	if f.excuses(first, f.Workers+1, bothLoseWork) {
 		first = nil
 	}
-	if f.excuses(second, f.Workers+2, bothLoseWork) {
+	if f.excuses(second, later, bothLoseWork) {
 		second = nil
 	}
 	return first, second

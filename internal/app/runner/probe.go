@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -8,6 +10,9 @@ import (
 )
 
 // A probe is a fresh worker that starts long after the others have ended.
+
+// maxProbes bounds the probes of a run.
+const maxProbes = 10
 
 // probeTimes returns when the probes of [plan.Plan.Probe] start, and how long they run. Each has the time to wait for
 // a lease, and then for as long as a program may watch a lock before it takes it for abandoned.
@@ -24,33 +29,93 @@ func probeTimes(p plan.Plan, s *Setting) (starts []time.Duration, duration time.
 
 func (r *run) probeRecovery() {
 	starts, duration := probeTimes(r.plan, r.setting)
-	for _, start := range starts {
+	for i, start := range starts {
 		r.refill(start - commandTimeout)
-		r.workload().runProbe(r.addWorker(), start, duration, 1)
+		if i == 0 {
+			r.workload().runProbe(r.addWorker(), start, duration, 1)
+		} else {
+			r.probeWhileDataChanges(start, duration, 1, func() bool { return true })
+		}
 	}
 }
 
 // probeLeftBehind runs a probe an hour later if a lock without a TTL was left held. Some locks store their
 // expiry in the value, so a lock is proven stuck only if it refuses the probe.
 func (r *run) probeLeftBehind() {
-	if acquire, needed := r.planProbe(); needed {
-		start := r.now() + time.Hour
-		r.refill(start-commandTimeout, acquire.Objects...)
-		r.workload().runProbe(r.addWorker(), start, r.setting.Duration+10*time.Second, acquire.Worker)
+	acquire, lock := r.leftBehind()
+	if acquire < 0 {
+		return
+	}
+	r.locked(func() { r.Probe = trace.Probe{Worker: len(r.clients) + 1, Acquire: acquire} })
+	isStillHeld := func() bool {
+		held, _ := r.leftBehind()
+		return held == acquire
+	}
+	start := r.now() + time.Hour
+	r.refill(start-commandTimeout, lock.Objects...)
+	r.probeWhileDataChanges(start, r.setting.Duration+10*time.Second, lock.Worker, isStillHeld)
+}
+
+// probeWhileDataChanges runs a probe that gets the request command of a worker. A program may count its refusals, and
+// take a lock for abandoned after some of them. So if the probe asks for a lock that was left behind and changes any
+// data, another probe follows, provided that it is needed. The gaps double, to suit both a counter that expires and
+// a program that watches the lock for some time.
+//
+//	w1  acquires, crashes
+//	w2  an hour later      refused, counts 1
+//	w3  a minute later     refused, counts 2
+//	w4  two minutes later  takes the lock over
+func (r *run) probeWhileDataChanges(start, duration time.Duration, like int, isNeeded func() bool) {
+	for gap := time.Minute; ; gap *= 2 {
+		_, lock := r.leftBehind()
+		before, c := r.contents(), r.addWorker()
+		r.workload().runProbe(c, start, duration, like)
+		if !r.mayMakeProgress(c.Worker, lock, before) || !isNeeded() {
+			return
+		}
+		start = r.now() + gap
+		r.refill(start-commandTimeout, lock.Objects...)
 	}
 }
 
-// planProbe sets [trace.Trace.Probe] if a probe is needed, and returns the request that has taken the lock.
-func (r *run) planProbe() (_ trace.Event, needed bool) {
+// mayMakeProgress reports whether a probe has asked for a lock and has changed data, and the run has room for
+// another probe.
+func (r *run) mayMakeProgress(probe int, lock trace.Event, before map[keyID]string) bool {
+	after := r.contents()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	hasRoom := probe < r.Workers+maxProbes && probe <= plan.MaxWorkers && len(r.Events) < trace.MaxEvents/2
+	isLock := func(name string) bool { return slices.Contains(lock.Objects, name) }
+	asks := r.Any(func(e *trace.Event) bool { return e.Worker == probe && slices.ContainsFunc(e.Objects, isLock) })
+	writesElsewhere := r.Any(func(e *trace.Event) bool { return e.Worker == probe && e.Write && e.Kind != trace.Redis })
+	// A key that has only expired is no change.
+	maps.DeleteFunc(before, func(id keyID, _ string) bool { return after[id] == "" && !isLock(id.name) })
+	return hasRoom && asks && (writesElsewhere || !maps.Equal(before, after))
+}
+
+// contents returns what the keys of the simulated servers hold.
+func (r *run) contents() map[keyID]string {
+	all := map[keyID]string{}
+	for _, m := range r.models {
+		contents, _ := m.Contents() // a stream counts only by its existence
+		for name, content := range contents {
+			all[keyID{m.address, name}] = content
+		}
+	}
+	return all
+}
+
+// leftBehind returns the request that has acquired a lock which may stay held for ever, with its index. The index is
+// -1 if there is none, or if the run proves nothing.
+func (r *run) leftBehind() (int, trace.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.Unknown != "" {
-		return trace.Event{}, false
+		return -1, trace.Event{}
 	}
 	acquire, ok := r.setting.Locks.LeftBehind(&r.Trace)
 	if !ok {
-		return trace.Event{}, false
+		return -1, trace.Event{}
 	}
-	r.Probe = trace.Probe{Worker: len(r.clients) + 1, Acquire: acquire}
-	return r.Events[acquire], true
+	return acquire, r.Events[acquire]
 }
