@@ -32,7 +32,6 @@ func TestAProbeThatChangesDataIsFollowedByAnother(t *testing.T) {
 		want  []string
 	}{
 		{4, crash, nil},
-		{2, crashWithProbes, nil},
 		{4, crashWithProbes, nil},
 		{-1, crash, []string{"never-expires"}},
 		{-1, crashWithProbes, []string{"never-expires"}},

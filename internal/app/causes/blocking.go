@@ -11,6 +11,9 @@ import (
 // These rules explain work that is not done, because a lock keeps everybody out.
 
 // refusesProbe applies if a lock that was left behind has refused a worker an hour later.
+//
+//	w1  SETNX lock -> 1, crashes before EXPIRE
+//	w2  an hour later                           SETNX lock -> 0
 func refusesProbe(f *facts.Facts) *Evidence {
 	h := f.Stuck()
 	if h == nil || !f.IsKnownLock(h) {
@@ -94,6 +97,9 @@ func hasGuardedWork(f *facts.Facts, h *facts.Hold) bool {
 }
 
 // retryMeetsOwnLock applies if an acquire is sent again after a lost reply, and the worker then does no work.
+//
+//	w1  SET lock NX -> (the reply is lost)
+//	w1  SET lock NX -> nil, gives up
 func retryMeetsOwnLock(f *facts.Facts) *Evidence {
 	fault := f.LastFault()
 	for _, h := range f.Holds {
@@ -111,6 +117,10 @@ func retryMeetsOwnLock(f *facts.Facts) *Evidence {
 }
 
 // waitsForItself applies if a thread waits for a lock that it holds, until the lease ends.
+//
+//	w1  outer function  acquires
+//	w1  inner function  is refused, is refused, ...
+//	                    the lease ends
 func waitsForItself(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		if !f.Calm || h.Ending != facts.Expired || !f.LockOf(h).Released {

@@ -12,6 +12,11 @@ import (
 // These rules find work that does not go on after a fault. Most compare the probes of a run with the probes of
 // the same run without its fault.
 
+// neverRecovers applies if no probe gets as far as it does without the fault.
+//
+//	w1  takes a permit, crashes
+//	w2  when all leases have ended  finds no permit
+//	w3  over a day later            finds no permit
 func neverRecovers(f *facts.Facts) *Evidence {
 	first, second := f.Shortfalls()
 	if first == nil || second == nil || f.ProbesAreEarly() {
@@ -22,16 +27,20 @@ func neverRecovers(f *facts.Facts) *Evidence {
 
 // keepsProbesOut names the lock that is to blame if the program never recovers.
 func keepsProbesOut(f *facts.Facts) *Evidence {
-	h := f.LeftBehind()
-	refusesProbe := func(i int) bool { return f.Events[i].Worker > f.Workers && f.LockAt(i) == h.Key }
-	if h == nil || neverRecovers(f) == nil || !slices.ContainsFunc(f.Refused, refusesProbe) {
+	h := f.Stuck()
+	if h == nil || neverRecovers(f) == nil {
 		return nil
 	}
 	return at(h.Acquire, "w%d left %s without a TTL, and workers that started days later could not get it.",
 		h.Worker, h.Key)
 }
 
-// recoversLate ignores a missing line, because the first probe may report other figures than usual.
+// recoversLate applies if only a later probe gets through. It ignores a missing line, because the first probe may
+// report other figures than usual.
+//
+//	w1  sets a flag, crashes
+//	w2  when all leases have ended  clears the flag, exits
+//	w3  over a day later            does the work
 func recoversLate(f *facts.Facts) *Evidence {
 	first, second := f.Shortfalls()
 	if first == nil || second != nil || f.ProbesAreEarly() {

@@ -78,7 +78,7 @@ func (p *Profile) learnLocks(t *trace.Trace) {
 		p.Locks[h.Key.Pattern] = lock
 	}
 	for _, a := range t.Accesses {
-		if lock, isKnown := p.Locks[a.Key.Pattern]; isKnown && a.Exclusive && a.ByWorker() {
+		if lock, isKnown := p.Locks[a.Key.Pattern]; isKnown && a.Exclusive {
 			lock.Conditional = true
 			p.Locks[a.Key.Pattern] = lock
 		}

@@ -28,11 +28,11 @@ type effort struct {
 
 func effortOf(t *trace.Trace, worker int) effort {
 	x := effort{requests: map[trace.Hash]bool{}}
-	first := t.Find(func(e *trace.Event) bool { return e.Worker == worker && e.IsRequest() })
+	end := t.LastActive(worker)
 	for i := range t.Events {
 		if e := &t.Events[i]; e.Worker == worker && e.IsRequest() && !e.Got(trace.NoScript) {
 			x.requests[stepOf(e)] = true
-			x.duration = t.LastActive(worker) - t.Events[first].At
+			x.duration = max(x.duration, end-e.At)
 		}
 	}
 	return x

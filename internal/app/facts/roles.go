@@ -241,8 +241,7 @@ func (l *Learner) DescribeKeys() (locks, others []string) {
 		name := l.candidates.Locks[pattern].Example
 		role := l.role(pattern)
 		_, isLock := l.profile.Locks[pattern]
-		showsRole := role == RoleMarker || role == RoleThrottle || (!isLock && role != RoleLease)
-		if showsRole {
+		if role == RoleMarker || role == RoleThrottle || !isLock {
 			name = fmt.Sprintf("%s (%s)", name, role)
 		}
 		if isLock {

@@ -13,15 +13,15 @@ func (f *Facts) LeftBehind() *Hold {
 	})
 }
 
-// Stuck returns the hold that was left behind, if it has also refused the run's probe. Some locks
-// keep their expiry in the value, so only that refusal proves that the lock stays taken.
+// Stuck returns the hold that was left behind, if it has also refused a probe. Some locks keep their expiry in the
+// value, so only that refusal proves that the lock stays taken.
 func (f *Facts) Stuck() *Hold {
-	if f.Probe.Worker == 0 {
+	h := f.LeftBehind()
+	if h == nil || (!f.Probed && h.Acquire != f.Probe.Acquire) { // the probe has taken the lock over
 		return nil
 	}
-	h := f.LeftBehind()
-	refusedProbe := slices.ContainsFunc(f.Refused, func(i int) bool { return f.Events[i].Worker == f.Probe.Worker })
-	if h == nil || h.Acquire != f.Probe.Acquire || !refusedProbe {
+	refusesProbe := func(i int) bool { return f.Events[i].Worker > f.Workers && f.Mentions(i, h.Key) }
+	if !slices.ContainsFunc(f.Refused, refusesProbe) {
 		return nil
 	}
 	return h

@@ -145,7 +145,7 @@ func (p *Program) applyProperties(profile *facts.Profile) {
 // program's last run with probes sets the goal for a run with probes.
 func (p *Program) Examine(t *trace.Trace) *facts.Facts {
 	profile, _ := p.Learn(t)
-	if !t.Probed && len(t.Exits) > t.Workers {
+	if !t.Probed && len(t.Exits) > t.Workers && t.Probe.Worker == 0 {
 		acquire, _ := facts.NewWatcher(profile).LeftBehind(t)
 		t.Probe = trace.Probe{Worker: t.Workers + 1, Acquire: acquire}
 	}
