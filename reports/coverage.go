@@ -8,24 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
 )
-
-// faultNouns has the singular and the plural for the names that faults have in plans and in JSON.
-var faultNouns = map[string][2]string{
-	"clock-ahead":  {"wrong clock", "wrong clocks"},
-	"crash":        {"crash", "crashes"},
-	"election":     {"election of a new primary", "elections of a new primary"},
-	"failover":     {"Redis failover", "Redis failovers"},
-	"lose-reply":   {"lost reply", "lost replies"},
-	"lose-request": {"lost request", "lost requests"},
-	"outage":       {"Redis outage", "Redis outages"},
-	"pause":        {"pause", "pauses"},
-	"restart":      {"Redis restart", "Redis restarts"},
-	"sigterm":      {"SIGTERM", "SIGTERMs"},
-	"slow-call":    {"slow reply", "slow replies"},
-}
 
 // keyRoles describes the roles of keys whose names do not explain themselves.
 var keyRoles = strings.NewReplacer(
@@ -36,14 +22,14 @@ var keyRoles = strings.NewReplacer(
 )
 
 func countFaults(n int, name string) string {
-	nouns, known := faultNouns[name]
+	noun, known := plan.NounOf(name)
 	switch {
 	case !known:
 		return fmt.Sprintf("%d of the kind %s", n, clip(name))
 	case n == 1:
-		return "1 " + nouns[0]
+		return "1 " + noun.Singular
 	}
-	return fmt.Sprintf("%d %s", n, nouns[1])
+	return fmt.Sprintf("%d %s", n, noun.Plural)
 }
 
 // coverage returns what the passing search of an application has tested, or "".

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 )
 
 func TestCoverageIsInPlainWords(t *testing.T) {
 	everyFault := map[string]int{}
-	for name := range faultNouns {
+	for _, name := range plan.Scenarios() {
 		everyFault[name] = 2
 	}
 	var all strings.Builder

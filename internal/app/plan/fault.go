@@ -1,6 +1,10 @@
 package plan
 
-import "time"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // Kind is a kind of fault. Its value is its name in the syntax of plans.
 type Kind string
@@ -33,41 +37,71 @@ const (
 	ClockAhead Kind = "clock-ahead"
 )
 
-// traits are the properties that several kinds of faults share.
-type traits struct {
-	// onWorker is true if the fault strikes a worker's request and leaves the servers alone.
-	onWorker bool
-	// pauses is true if the whole worker is suspended, and delays if the fault only costs time.
-	pauses, delays bool
-	// disconnects is true if the worker loses a connection.
-	disconnects bool
-	// timed is true if a plan may give a time instead of a request.
-	timed bool
+// Noun is what reports call a kind of fault.
+type Noun struct{ Singular, Plural string }
+
+// trait is a set of the properties that several kinds of faults share.
+type trait int
+
+const (
+	onWorker    trait = 1 << iota // it strikes a worker's request, and leaves the servers alone
+	pauses                        // it suspends the whole worker
+	delays                        // it only costs time
+	disconnects                   // a worker loses a connection
+	timed                         // a plan may give a time instead of a request
+)
+
+// kinds has a row for each kind of fault. Package search has a row that plans it, and package runner a row that
+// injects it.
+var kinds = map[Kind]struct {
+	noun   Noun
+	traits trait
+}{
+	PauseBefore: {Noun{"pause", "pauses"}, onWorker | pauses | delays | timed},
+	PauseAfter:  {Noun{"pause", "pauses"}, onWorker | pauses | delays},
+	LoseRequest: {Noun{"lost request", "lost requests"}, onWorker | disconnects},
+	LoseReply:   {Noun{"lost reply", "lost replies"}, onWorker | disconnects},
+	SlowCall:    {Noun{"slow reply", "slow replies"}, onWorker | delays},
+	Crash:       {Noun{"crash", "crashes"}, onWorker | timed},
+	Terminate:   {Noun{"SIGTERM", "SIGTERMs"}, onWorker | timed},
+	Failover:    {Noun{"Redis failover", "Redis failovers"}, 0},
+	Election:    {Noun{"election of a new primary", "elections of a new primary"}, 0},
+	Outage:      {Noun{"Redis outage", "Redis outages"}, 0},
+	Restart:     {Noun{"Redis restart", "Redis restarts"}, disconnects},
+	ClockAhead:  {Noun{"wrong clock", "wrong clocks"}, timed},
 }
 
-var kinds = map[Kind]traits{
-	PauseBefore: {onWorker: true, pauses: true, delays: true, timed: true},
-	PauseAfter:  {onWorker: true, pauses: true, delays: true},
-	LoseRequest: {onWorker: true, disconnects: true},
-	LoseReply:   {onWorker: true, disconnects: true},
-	SlowCall:    {onWorker: true, delays: true},
-	Crash:       {onWorker: true, timed: true},
-	Terminate:   {onWorker: true, timed: true},
-	Failover:    {},
-	Election:    {},
-	Outage:      {},
-	Restart:     {disconnects: true},
-	ClockAhead:  {timed: true},
+// Kinds returns all kinds of faults, sorted by name.
+func Kinds() []Kind { return slices.Sorted(maps.Keys(kinds)) }
+
+// NounOf returns what reports call the fault of a [Plan.Scenario], and whether that scenario exists.
+func NounOf(scenario string) (_ Noun, ok bool) {
+	for _, kind := range Kinds() {
+		if kind.scenario() == scenario {
+			return kinds[kind].noun, true
+		}
+	}
+	return Noun{}, false
 }
+
+// scenario returns the name of the kind in reports and baselines.
+func (k Kind) scenario() string {
+	if k.Pauses() {
+		return "pause"
+	}
+	return string(k)
+}
+
+func (k Kind) has(t trait) bool { return kinds[k].traits&t != 0 }
 
 // HitsWorker reports whether the fault strikes a worker's request and leaves the servers alone.
-func (k Kind) HitsWorker() bool { return kinds[k].onWorker }
+func (k Kind) HitsWorker() bool { return k.has(onWorker) }
 
 // Pauses reports whether the fault suspends the whole worker.
-func (k Kind) Pauses() bool { return kinds[k].pauses }
+func (k Kind) Pauses() bool { return k.has(pauses) }
 
 // Delays reports whether the fault only costs time.
-func (k Kind) Delays() bool { return kinds[k].delays }
+func (k Kind) Delays() bool { return k.has(delays) }
 
 // Fault is a fault to inject, with the request or the time at which to inject it.
 type Fault struct {

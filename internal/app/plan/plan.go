@@ -95,7 +95,7 @@ func (p Plan) IsPair() bool { return len(p.Faults) > 1 && !p.Has(ClockAhead) }
 
 // Disconnects reports whether a worker loses a connection.
 func (p Plan) Disconnects() bool {
-	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return kinds[f.Kind].disconnects })
+	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Kind.has(disconnects) })
 }
 
 // FaultTime returns the sum of [Fault.For] over all faults.
@@ -147,16 +147,16 @@ func (p Plan) Scenario() string {
 		return "no-fault"
 	case p.Has(ClockAhead):
 		return string(ClockAhead)
-	case p.Ordered, p.Last().Kind.Pauses():
-		return "pause"
+	case p.Ordered:
+		return PauseAfter.scenario()
 	}
-	return string(p.Last().Kind)
+	return p.Last().Kind.scenario()
 }
 
 // Scenarios returns the values of [Plan.Scenario] for the plans with faults.
 func Scenarios() (names []string) {
 	for kind := range kinds {
-		names = append(names, Plan{}.WithFaults(Fault{Kind: kind}).Scenario())
+		names = append(names, kind.scenario())
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -124,13 +124,13 @@ func (p *parser) addStart(text string) {
 }
 
 func (p *parser) addFault(worker string, kind Kind, where, length string) {
-	traits, known := kinds[kind]
+	_, known := kinds[kind]
 	p.require(known)
 	f := Fault{Kind: kind, For: p.duration(length)}
 	f.Worker, _ = strconv.Atoi(worker[1:]) // the syntax allows only digits
 	p.require(f.Worker >= 1 && f.Worker <= len(p.Starts))
 	f.Request, _ = strconv.Atoi(where) // an error leaves 0, which means a time
-	if f.Request == 0 && traits.timed {
+	if f.Request == 0 && kind.has(timed) {
 		f.At = p.duration(where)
 	} else {
 		p.require(f.Request >= 1)

@@ -16,7 +16,7 @@ import (
 
 // withoutFaults returns a plan without the faults that have one of these effects.
 func withoutFaults(p plan.Plan, effects trace.Effect) plan.Plan {
-	isOmitted := func(f plan.Fault) bool { return faultKinds[f.Kind].effect&effects != 0 }
+	isOmitted := func(f plan.Fault) bool { return injections[f.Kind].effect&effects != 0 }
 	return p.WithFaults(slices.DeleteFunc(slices.Clone(p.Faults), isOmitted)...)
 }
 

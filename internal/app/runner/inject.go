@@ -13,31 +13,112 @@ import (
 type moment int
 
 const (
-	// outsideRequest is for the faults that take effect before a request is recorded, or without one.
-	outsideRequest moment = iota
+	atStart         moment = iota + 1 // before any request
+	beforeRecording                   // the request gets its time and its place in the trace after the fault
 	beforeSending
 	afterSending
 	beforeReply
 )
 
-// faultKinds has the effect of each kind of fault, and its moment. [Client.inject] has its action.
-var faultKinds = map[plan.Kind]struct {
+// injection is how a kind of fault is injected.
+type injection struct {
+	// effect is what the trace records of the fault.
 	effect trace.Effect
 	moment moment
-}{
-	plan.ClockAhead:  {trace.ClockAhead, outsideRequest},
-	plan.PauseBefore: {trace.Paused, outsideRequest},
-	plan.LoseRequest: {trace.LostRequest, beforeSending},
-	plan.PauseAfter:  {trace.Paused, afterSending},
-	plan.Crash:       {trace.Crashed, afterSending},
-	plan.Terminate:   {trace.Terminated, afterSending},
-	plan.Failover:    {trace.LostWrites, afterSending},
-	plan.Election:    {trace.NoPrimary, afterSending},
-	plan.Outage:      {trace.ServerDown, afterSending},
-	plan.LoseReply:   {trace.LostReply, beforeReply},
-	plan.SlowCall:    {trace.SlowReply, beforeReply},
-	plan.Restart:     {trace.Restarted, beforeReply},
+	// action applies the fault to the worker or its servers, and adds a note to the trace.
+	action func(*Client, plan.Fault, target)
 }
+
+// injections has a row for each kind of fault.
+var injections = map[plan.Kind]injection{
+	plan.ClockAhead:  {trace.ClockAhead, atStart, (*Client).noteClock},
+	plan.PauseBefore: {trace.Paused, beforeRecording, (*Client).pause},
+	plan.LoseRequest: {trace.LostRequest, beforeSending, (*Client).loseRequest},
+	plan.PauseAfter:  {trace.Paused, afterSending, (*Client).pause},
+	plan.Crash:       {trace.Crashed, afterSending, (*Client).crash},
+	plan.Terminate:   {trace.Terminated, afterSending, (*Client).terminate},
+	plan.Failover:    {trace.LostWrites, afterSending, (*Client).failOver},
+	plan.Election:    {trace.NoPrimary, afterSending, (*Client).forceElection},
+	plan.Outage:      {trace.ServerDown, afterSending, (*Client).stopRedis},
+	plan.LoseReply:   {trace.LostReply, beforeReply, (*Client).loseReply},
+	plan.SlowCall:    {trace.SlowReply, beforeReply, (*Client).delayReply},
+	plan.Restart:     {trace.Restarted, beforeReply, (*Client).restartRedis},
+}
+
+// noteClock adds a note with the time 0. [Client.ClockOffset] does the rest.
+func (c *Client) noteClock(f plan.Fault, _ target) {
+	o := faultNote(c.Worker, "has a clock that is "+format.Seconds(f.For)+" ahead")
+	c.run.locked(func() { c.run.appendEvent(o) })
+}
+
+func (c *Client) pause(f plan.Fault, _ target) {
+	c.resume.Store(instant(c.slot(), f.For).UnixNano())
+	o := faultNote(c.Worker, "is paused for "+format.Seconds(f.For))
+	o.Pause = f.For
+	c.run.record(o)
+	c.run.stopDatabaseClock(f.For)
+}
+
+func (c *Client) loseRequest(_ plan.Fault, at target) {
+	c.run.noteFault(c.Worker, "loses its connection before this request arrives")
+	c.run.update(at.event, func(e *trace.Event, raw *rawEvent) {
+		e.Write, e.MayWrite = false, false
+		raw.commands = nil
+	})
+}
+
+func (c *Client) loseReply(_ plan.Fault, at target) {
+	c.run.noteFault(c.Worker, "loses its connection before the reply arrives")
+	c.run.update(at.event, func(e *trace.Event, raw *rawEvent) {
+		e.InTransaction = at.inTransaction
+		raw.commands = nil // what Redis executes next is a retry
+	})
+}
+
+func (c *Client) delayReply(f plan.Fault, at target) {
+	c.run.noteFault(at.worker, "waits %s for this reply", format.Seconds(f.For))
+	c.run.stopDatabaseClock(f.For)
+	at.tap.wasSlow.Store(true)
+	at.tap.stalled.Store(true)
+	c.sleepToSlot(f.For)
+	at.tap.stalled.Store(false)
+}
+
+func (c *Client) crash(plan.Fault, target) {
+	c.run.noteFault(c.Worker, "crashes")
+	c.end(trace.Exit{Killed: true})
+}
+
+// terminate sends SIGTERM to the worker, and kills the worker if it outlives the grace period.
+func (c *Client) terminate(f plan.Fault, _ target) {
+	grace := cmp.Or(f.For, plan.DefaultGrace)
+	c.run.noteFault(c.Worker, "receives SIGTERM")
+	c.running().Terminate()
+	c.run.background.Go(func() {
+		if c.survives(grace) {
+			c.run.noteFault(c.Worker, "is killed, %s after SIGTERM", format.Seconds(grace))
+			c.end(trace.Exit{Killed: true})
+		}
+	})
+}
+
+// failOver replaces the primary after the request has arrived.
+func (c *Client) failOver(_ plan.Fault, at target) {
+	c.inBackgroundAfter(2*time.Millisecond, func() { c.run.failover(at.server()) })
+}
+
+// forceElection replaces the primary before the request arrives.
+func (c *Client) forceElection(_ plan.Fault, at target) {
+	c.inBackgroundAfter(0, func() { c.run.failover(at.server()) })
+}
+
+// stopRedis stops the server before the request arrives.
+func (c *Client) stopRedis(f plan.Fault, at target) {
+	c.inBackgroundAfter(0, func() { c.run.outage(at.server(), f.For) })
+}
+
+// restartRedis restarts the server, which the reply has already left.
+func (c *Client) restartRedis(_ plan.Fault, at target) { c.run.restartServer(at.tap) }
 
 // target is the request at which a fault is injected. It is the zero value for a file access, and for a
 // fault that is not tied to a request.
@@ -56,60 +137,26 @@ func (t target) server() string {
 	return t.tap.server
 }
 
-// injectAt injects f if its kind takes effect at this moment of a request. f may be the zero value.
-func (c *Client) injectAt(now moment, f plan.Fault, at target) (broken bool) {
-	return faultKinds[f.Kind].moment == now && c.inject(f, at)
+// injectAt injects f if its kind takes effect at this moment of a request. f may be the zero value. injectAt
+// reports whether the request or its reply is lost, so that the caller must break the connection.
+func (c *Client) injectAt(now moment, f plan.Fault, at target) (isLost bool) {
+	row := injections[f.Kind]
+	if row.moment != now {
+		return false
+	}
+	row.action(c, f, at)
+	return row.effect&(trace.LostRequest|trace.LostReply) != 0
 }
 
-// inject applies a fault to the worker or its servers. It reports whether the caller must break the connection.
-func (c *Client) inject(f plan.Fault, at target) (broken bool) {
-	switch r := c.run; f.Kind {
-	case plan.ClockAhead: // the note has the time 0, and [Client.ClockOffset] does the rest
-		o := faultNote(c.Worker, "has a clock that is "+format.Seconds(f.For)+" ahead")
-		r.locked(func() { r.appendEvent(o) })
-	case plan.PauseBefore, plan.PauseAfter:
-		c.resume.Store(instant(c.slot(), f.For).UnixNano())
-		o := faultNote(c.Worker, "is paused for "+format.Seconds(f.For))
-		o.Pause = f.For
-		r.record(o)
-		r.stopDatabaseClock(f.For)
-	case plan.LoseRequest:
-		r.noteFault(c.Worker, "loses its connection before this request arrives")
-		r.update(at.event, func(e *trace.Event, raw *rawEvent) {
-			e.Write, e.MayWrite = false, false
-			raw.commands = nil
-		})
-		return true
-	case plan.LoseReply:
-		r.noteFault(c.Worker, "loses its connection before the reply arrives")
-		r.update(at.event, func(e *trace.Event, raw *rawEvent) {
-			e.InTransaction = at.inTransaction
-			raw.commands = nil // what Redis executes next is a retry
-		})
-		return true
-	case plan.SlowCall:
-		r.noteFault(at.worker, "waits %s for this reply", format.Seconds(f.For))
-		r.stopDatabaseClock(f.For)
-		at.tap.wasSlow.Store(true)
-		at.tap.stalled.Store(true)
-		c.sleepToSlot(f.For)
-		at.tap.stalled.Store(false)
-	case plan.Crash:
-		r.noteFault(c.Worker, "crashes")
-		c.end(trace.Exit{Killed: true})
-	case plan.Terminate:
-		c.terminate(cmp.Or(f.For, plan.DefaultGrace))
-	case plan.Failover: // after the request has arrived
-		c.inBackgroundAfter(2*time.Millisecond, func() { r.failover(at.server()) })
-	case plan.Election: // before the request arrives
-		c.inBackgroundAfter(0, func() { r.failover(at.server()) })
-	case plan.Outage:
-		c.inBackgroundAfter(0, func() { r.outage(at.server(), f.For) })
-	case plan.Restart: // the reply has already left the server
-		r.restartRedis(at.tap)
+// inject injects a fault that needs no connection. f may be the zero value.
+func (c *Client) inject(f plan.Fault) {
+	if row, ok := injections[f.Kind]; ok {
+		row.action(c, f, target{})
 	}
-	return false
 }
+
+// strikesAt reports whether a fault takes effect at a moment.
+func strikesAt(now moment, f plan.Fault) bool { return injections[f.Kind].moment == now }
 
 // nextNote, as the event of [run.strike], means the note that the fault is about to add to the trace.
 const nextNote = -1
@@ -128,7 +175,7 @@ func (r *run) strike(event int, isDue func(plan.Fault) bool) plan.Fault {
 	f := r.pending[0]
 	r.pending = r.pending[1:]
 	r.Missed = len(r.pending) > 0
-	struck := trace.Fault{Effect: faultKinds[f.Kind].effect, Worker: f.Worker, Event: event, For: f.For}
+	struck := trace.Fault{Effect: injections[f.Kind].effect, Worker: f.Worker, Event: event, For: f.For}
 	r.Faults = append(r.Faults, struck)
 	return f
 }
@@ -143,11 +190,11 @@ func (o *observation) isTarget(f plan.Fault) bool {
 func (r *run) startFaults() {
 	r.startScheduler()
 	workers := r.workers()
-	if f := r.strike(nextNote, func(f plan.Fault) bool { return f.Kind == plan.ClockAhead }); f.Kind != "" {
-		workers[f.Worker-1].inject(f, target{})
+	if f := r.strike(nextNote, func(f plan.Fault) bool { return strikesAt(atStart, f) }); f.Kind != "" {
+		workers[f.Worker-1].inject(f)
 	}
 	for _, f := range r.plan.Faults {
-		if endsWorker := f.Kind == plan.Terminate || f.Kind == plan.Crash; endsWorker && f.Request == 0 {
+		if f.Request == 0 && strikesAt(afterSending, f) { // a pause at a time begins in [Client.Step]
 			r.background.Go(func() { workers[f.Worker-1].injectOnTime(f) })
 		}
 	}
@@ -156,7 +203,7 @@ func (r *run) startFaults() {
 // injectOnTime injects a fault at its time, if the worker is running then.
 func (c *Client) injectOnTime(f plan.Fault) {
 	if c.survives(f.At-c.run.now()) && c.running() != nil {
-		c.inject(c.run.strike(nextNote, func(next plan.Fault) bool { return next == f }), target{})
+		c.inject(c.run.strike(nextNote, func(next plan.Fault) bool { return next == f }))
 	}
 }
 
@@ -203,7 +250,7 @@ func (c *Client) pauseIfDue(isDue func(plan.Fault) bool) (paused bool) {
 	if f.Kind == "" {
 		return false
 	}
-	c.inject(f, target{})
+	c.inject(f)
 	c.sleep(c.pausedFor())
 	return true
 }
@@ -211,16 +258,4 @@ func (c *Client) pauseIfDue(isDue func(plan.Fault) bool) (paused bool) {
 // pausedFor returns how long the worker's pause still lasts. The result is not positive without a pause.
 func (c *Client) pausedFor() time.Duration {
 	return time.Duration(c.resume.Load() - time.Now().UnixNano())
-}
-
-// terminate sends SIGTERM to the worker, and kills the worker if it outlives the grace period.
-func (c *Client) terminate(grace time.Duration) {
-	c.run.noteFault(c.Worker, "receives SIGTERM")
-	c.running().Terminate()
-	c.run.background.Go(func() {
-		if c.survives(grace) {
-			c.run.noteFault(c.Worker, "is killed, %s after SIGTERM", format.Seconds(grace))
-			c.end(trace.Exit{Killed: true})
-		}
-	})
 }

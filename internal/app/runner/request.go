@@ -84,7 +84,7 @@ func (c *Client) File(verb trace.Verb, name, location string) {
 	if event, _ := c.admit(o); event >= 0 {
 		r.update(event, complete)
 		needsNoConnection := func(f plan.Fault) bool {
-			return o.isTarget(f) && faultKinds[f.Kind].moment == afterSending
+			return o.isTarget(f) && strikesAt(afterSending, f)
 		}
 		c.injectAt(afterSending, r.strike(event, needsNoConnection), target{})
 	}

@@ -77,7 +77,7 @@ func (t *tap) Write(b []byte) (int, error) {
 		return t.forward(0, b)
 	}
 	o := t.observe(request, location)
-	paused := c.pauseIfDue(func(f plan.Fault) bool { return f.Kind == plan.PauseBefore && o.isTarget(f) })
+	paused := c.pauseIfDue(func(f plan.Fault) bool { return strikesAt(beforeRecording, f) && o.isTarget(f) })
 	if c.Ended() {
 		return 0, net.ErrClosed
 	}
@@ -93,7 +93,7 @@ func (t *tap) Write(b []byte) (int, error) {
 	t.noteConnection(event)
 	fault := c.run.strike(event, o.isTarget)
 	at := target{tap: t, worker: o.Worker, event: event}
-	if broken := c.injectAt(beforeSending, fault, at); broken {
+	if isLost := c.injectAt(beforeSending, fault, at); isLost {
 		return len(b), t.Conn.Close()
 	}
 	t.expect(pendingRequest{event: event, worker: o.Worker, replies: request.Replies, fault: fault})
@@ -192,7 +192,7 @@ func (t *tap) Read(b []byte) (int, error) {
 	}
 	for _, a := range answers {
 		at := target{tap: t, worker: a.worker, event: a.event, inTransaction: a.InTransaction}
-		if broken := c.injectAt(beforeReply, a.fault, at); broken { // all replies in these bytes are lost
+		if isLost := c.injectAt(beforeReply, a.fault, at); isLost { // all replies in these bytes are lost
 			_ = t.Conn.Close() // the reader gets an error anyway
 			return 0, io.EOF
 		}

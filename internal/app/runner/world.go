@@ -83,8 +83,8 @@ func (r *run) failover(server string) {
 	}
 }
 
-// restartRedis stops the server of a connection and starts it again at once, with its data.
-func (r *run) restartRedis(t *tap) {
+// restartServer stops the server of a connection and starts it again at once, with its data.
+func (r *run) restartServer(t *tap) {
 	if t.kind != trace.Redis || r.setting.Elects() {
 		r.setUnknown("the plan's restart is not at a request to a Redis without sentinels or a cluster. " +
 			"If the program has changed, search again without --plan")

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -44,7 +43,8 @@ func (n *planner) singleFaults(points []point) (likely, rest []plan.Plan) {
 	}
 	atLocks := slices.DeleteFunc(slices.Clone(points), func(p point) bool { return !p.mayTouchLock() })
 	likely = filter(slices.Concat(n.inRounds(lockRounds, atLocks), n.inRounds(holderRounds, points)), isNew)
-	rest = slices.Concat(n.inRounds(delayRounds, points), n.sharedPlans(points), n.inRounds(laterRounds, points))
+	later := n.inRounds(slices.Concat(laterRounds, lastRounds()), points)
+	rest = slices.Concat(n.inRounds(delayRounds, points), n.sharedPlans(points), later)
 	return likely, filter(rest, isNew)
 }
 
@@ -123,20 +123,8 @@ func (n *planner) plansAt(r round, p point) (plans []plan.Plan) {
 	if r.length == long && p.isAlone() && n.profile.Commands > 1 {
 		plans = append(plans, n.withRetry(plans[0]))
 	}
-	if r == (round{plan.Terminate, short}) {
-		plans = append(plans, n.signalsBeforeWrite(p, fault)...)
-	}
-	hasRivalsInTime := r.length == long || !p.isAlone()
-	if r.kind != plan.Terminate || !hasRivalsInTime || !p.renews() {
-		return plans
-	}
-	// Also send SIGTERM just before a renewal, when the lease has the least time left.
-	const signalLead = 10 * time.Millisecond
-	last := plans[len(plans)-1]
-	grace := cmp.Or(n.grace, plan.DefaultGrace)
-	for _, renewal := range []time.Duration{p.request().At, p.renewalWithin(grace - signalLead)} {
-		fault.Request, fault.At = 0, (renewal - signalLead).Truncate(time.Microsecond)
-		plans = append(plans, last.WithFaults(fault))
+	if refine := rowOf(r.kind).refine; refine != nil {
+		return refine(n, p, r.length, plans)
 	}
 	return plans
 }
@@ -156,38 +144,14 @@ func (n *planner) withRetry(p plan.Plan) plan.Plan {
 	return n.withStop(p)
 }
 
-// signalsBeforeWrite returns the plan with SIGTERM shortly before a holder's write, if the write follows a long
-// step. After a signal at the start of that step, the holder would be killed before it writes.
-func (n *planner) signalsBeforeWrite(p point, fault plan.Fault) []plan.Plan {
-	lead := cmp.Or(n.grace, plan.DefaultGrace) / 2
-	e, previous := p.request(), p.PreviousRequest(p.event)
-	if previous == nil || e.At-previous.At <= lead || !p.IsWork(p.event) || p.hold() == nil {
-		return nil
-	}
-	fault.Request, fault.At = 0, (e.At - lead).Truncate(time.Microsecond)
-	starts := p.plan.Starts
-	if p.isAlone() {
-		starts = plan.Staggered(n.workers, fault.At+trace.ReplyTime-p.lead(), arrivalGap)
-	}
-	return []plan.Plan{n.planAt(p, starts, fault)}
-}
-
+// faultAt returns the fault of a round at a point.
 func (n *planner) faultAt(r round, p point) plan.Fault {
-	e := p.request()
-	fault := plan.Fault{Kind: r.kind, Worker: e.Worker, Request: e.Request}
-	// A worker that wakes to access a file and then makes a request can only be paused at the request.
-	previous := p.PreviousRequest(p.event)
-	followsFile := previous != nil && previous.Kind == trace.File && e.At-previous.At <= time.Millisecond
-	if r.kind == plan.PauseBefore && !followsFile {
-		fault.Request, fault.At = 0, e.At.Truncate(time.Microsecond)
+	row, fault := rowOf(r.kind), p.fault(r.kind)
+	if row.aim != nil {
+		fault = row.aim(p)
 	}
-	switch {
-	case r.kind.Delays():
-		fault.For = n.delay(p, r.length)
-	case r.kind == plan.Outage:
-		fault.For = n.outage(p)
-	case r.kind == plan.Terminate:
-		fault.For = n.grace
+	if row.duration != nil {
+		fault.For = row.duration(n, p, r.length)
 	}
 	return fault
 }
@@ -195,43 +159,24 @@ func (n *planner) faultAt(r round, p point) plan.Fault {
 // arrivalsFor returns the sets of worker start times to try with a fault. If the point is from a run of one
 // worker, the other workers are timed to arrive at the fault, or when the lease has ended.
 func (n *planner) arrivalsFor(r round, p point, fault plan.Fault) [][]time.Duration {
-	switch {
-	case !p.isAlone():
+	if !p.isAlone() {
 		return [][]time.Duration{p.plan.Starts}
-	case r.length == long:
-		return n.arrivalsAfterLease(p, fault)
 	}
-	e := p.request()
-	all := [][]time.Duration{plan.Staggered(n.workers, e.At+trace.ReplyTime-p.lead(), arrivalGap)}
-	if r.kind == plan.Failover && n.deployment.Elects() && e.Server == "" {
-		// Workers that come during the election may give up.
-		all = append(all, plan.Staggered(n.workers, e.At+trace.ElectionTime-p.lead(), arrivalGap))
+	row := rowOf(r.kind)
+	all := [][]time.Duration{n.arrivingAt(p, p.request().At+trace.ReplyTime)}
+	if r.length == long {
+		all[0] = plan.Staggered(n.takeoverWorkers(), p.takeoverStart(row.endsRenewals), arrivalGap)
+	}
+	if row.arrivals != nil {
+		all = append(all, row.arrivals(n, p, r.length, fault)...)
 	}
 	return all
 }
 
-func (n *planner) arrivalsAfterLease(p point, fault plan.Fault) [][]time.Duration {
-	e, h := p.request(), p.hold()
-	arrival := e.At + afterLease(p.lease())
-	mayEndRenewals := slices.Contains([]plan.Kind{plan.LoseRequest, plan.Terminate, plan.Restart}, fault.Kind)
-	if mayEndRenewals && h != nil && h.LeaseEndAt(e.At) > 0 {
-		arrival = max(h.LeaseEndAt(e.At)-p.lead(), e.At) + 5*time.Millisecond
-	}
-	all := [][]time.Duration{plan.Staggered(n.takeoverWorkers(), arrival, arrivalGap)}
-	if !fault.Kind.Pauses() || h.Ending != facts.Released {
-		return all
-	}
-	if extension := p.plainExtension(fault.Kind); extension != nil && n.workers > 1 {
-		// The paused worker extends the lock while the second worker holds it.
-		all = append(all, plan.Staggered(n.takeoverWorkers(), extension.At+fault.For-(h.From+h.To)/2, arrivalGap))
-	}
-	if n.workers > 2 || (n.workers == 2 && p.hasFinished(h)) {
-		// The paused worker releases while the second worker holds the lock, and then the third asks.
-		release := h.To + fault.For
-		second, third := release-(h.From+h.To)/2, release+time.Millisecond-h.From
-		all = append(all, plan.Staggered(n.workers, second, third-second))
-	}
-	return all
+// arrivingAt returns the start times with which the second worker makes its first request at a time, and the
+// others soon after.
+func (n *planner) arrivingAt(p point, at time.Duration) []time.Duration {
+	return plan.Staggered(n.workers, at-p.lead(), arrivalGap)
 }
 
 // takeoverWorkers returns how many workers a run needs in which one takes over from another.

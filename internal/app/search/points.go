@@ -27,6 +27,11 @@ func (p point) at(event int) point { return point{Facts: p.Facts, plan: p.plan, 
 
 func (p point) request() *trace.Event { return &p.Events[p.event] }
 
+// fault returns a fault at the point's request.
+func (p point) fault(kind plan.Kind) plan.Fault {
+	return plan.Fault{Kind: kind, Worker: p.request().Worker, Request: p.request().Request}
+}
+
 // isAlone reports whether the point is from a run of one worker, so that a plan can choose when
 // the other workers come.
 func (p point) isAlone() bool { return p.Workers == 1 }
@@ -182,6 +187,16 @@ func (p point) hasParallelWork() bool {
 
 // afterLease returns a time that is safely longer than a lease.
 func afterLease(lease time.Duration) time.Duration { return lease * 21 / 20 }
+
+// takeoverStart returns when a worker must start to find the lease over after a fault at the point. If the fault
+// ends the renewals while the holder goes on, the worker comes as early as it can.
+func (p point) takeoverStart(endsRenewals bool) time.Duration {
+	at, h := p.request().At, p.hold()
+	if endsRenewals && h != nil && h.LeaseEndAt(at) > 0 {
+		return max(h.LeaseEndAt(at)-p.lead(), at) + 5*time.Millisecond
+	}
+	return at + afterLease(p.lease())
+}
 
 // hasFinished reports whether a holder makes no further write before its release.
 func (p point) hasFinished(h *facts.Hold) bool {

@@ -42,9 +42,21 @@ var (
 		{plan.LoseReply, short}, {plan.LoseRequest, short}, {plan.SlowCall, short}, {plan.Restart, long},
 		{plan.Restart, short}, {plan.Crash, short}, {plan.Crash, long}, {plan.LoseReply, long},
 		{plan.LoseRequest, long}, {plan.Terminate, long}, {plan.PauseBefore, long}, {plan.SlowCall, long},
-		{plan.Outage, short}, {plan.Election, short}, {plan.Failover, short},
 	}
 )
+
+// lastRounds returns the rounds of [faultTable] that the lists above lack, in the order of the table.
+func lastRounds() (rounds []round) {
+	listed := slices.Concat(holderRounds, delayRounds, laterRounds)
+	for _, row := range faultTable {
+		for _, l := range row.rounds {
+			if r := (round{row.kind, l}); !slices.Contains(listed, r) {
+				rounds = append(rounds, r)
+			}
+		}
+	}
+	return rounds
+}
 
 // handOvers are the rounds in which a lock passes to another worker. A point with repeated set gets only
 // these rounds.
@@ -55,91 +67,7 @@ func (n *planner) applies(r round, p point) bool {
 	if p.repeated && !slices.Contains(handOvers, r) {
 		return false
 	}
-	if r.kind.Delays() && !n.delayApplies(r, p) {
-		return false
-	}
-	e, isHeld, isLong := p.request(), p.IsLocked(p.event), r.length == long
-	concernsRedis := e.Kind == trace.Redis && (isHeld || e.Write)
-	switch r.kind {
-	case plan.PauseBefore:
-		// A file is accessed after its request is recorded, so PauseAfter already pauses before the access.
-		return e.Kind != trace.File && !p.followsReply()
-	case plan.SlowCall:
-		if r.length == brief { // a pause would stop the other threads too
-			return e.Kind != trace.File && p.hasParallelWork()
-		}
-		wouldOnlyTimeOut := e.Kind == trace.Redis && isLong
-		return e.Kind != trace.File && isHeld && !wouldOnlyTimeOut
-	case plan.LoseRequest, plan.LoseReply:
-		return lossApplies(r, p)
-	case plan.Crash:
-		waitersMustTakeOver := n.profile.Needed == 1 && p.isAlone()
-		return (e.Works() || isHeld) && (isLong || waitersMustTakeOver)
-	case plan.Terminate:
-		return n.handlesSIGTERM && terminationApplies(r, p)
-	case plan.Failover:
-		return e.Kind == trace.Redis && e.Write && (isHeld || len(n.profile.Locks) == 0)
-	case plan.Election:
-		return concernsRedis && e.Server == "" && n.deployment.Elects()
-	case plan.Restart:
-		return e.Kind == trace.Redis && !n.deployment.Elects() && restartApplies(r, p)
-	case plan.Outage:
-		return concernsRedis && n.deployment.MayStop(e.Server)
-	}
-	return true
-}
-
-func (n *planner) delayApplies(r round, p point) bool {
-	delay := n.delay(p, r.length)
-	switch {
-	case delay <= 0:
-		return false
-	case r.length == long:
-		fitsRun := delay <= n.workload().longestPause
-		return p.IsLocked(p.event) && fitsRun
-	case r.length == brief:
-		onlyDelaysStart := r.kind == plan.PauseBefore && p.PreviousRequest(p.event) == nil
-		return !p.IsRefused(p.event) && !p.IsFromFramework(p.event) && !onlyDelaysStart
-	}
-	return true
-}
-
-// lossApplies reports whether losing the request or its reply is worth a run at a point. For a read only the
-// request is lost, because losing the reply would have the same effect.
-func lossApplies(r round, p point) bool {
-	e := p.request()
-	switch {
-	case e.Kind == trace.File, r.length == long && !p.isAlone():
-		return false
-	case r.kind == plan.LoseReply:
-		return e.Write || e.MayWrite
-	}
-	return e.Works() || r.length != long
-}
-
-// restartApplies reports whether a restart of Redis can do more at a point than a lost request does. It can if the
-// worker next runs a script; the others then come late, because their startup would load that script again. It also
-// can if the worker may rely on a subscription: as a waiter, or for a lock that is not recognized.
-func restartApplies(r round, p point) bool {
-	next := p.nextInRedis()
-	switch {
-	case next == nil:
-		return false
-	case r.length == long:
-		return next.Does(trace.Script)
-	}
-	return p.isWaiting() || len(p.Profile.Locks) == 0
-}
-
-func terminationApplies(r round, p point) bool {
-	h := p.hold()
-	switch {
-	case h == nil: // a waiter may clean up a lock that is not its own
-		return r.length != long && p.IsRefused(p.event)
-	case r.length == long:
-		return len(h.Leases) > 1 && p.isAlone()
-	}
-	return true
+	return rowOf(r.kind).applies(n, p, r.length)
 }
 
 // minLongPause is the length to which a pause within a long lease is shortened at most.
@@ -165,13 +93,4 @@ func (n *planner) delay(p point, l length) time.Duration {
 		return trace.BriefPause
 	}
 	return 0
-}
-
-// outage returns how long a server is down. For a server of a quorum lock that is longer than the lease,
-// because such a lock must tolerate the loss of a server.
-func (n *planner) outage(p point) time.Duration {
-	if p.IsVote(p.event) {
-		return min(n.delay(p, long), plan.MaxDelay)
-	}
-	return max(n.delay(p, short), 10*time.Millisecond)
 }

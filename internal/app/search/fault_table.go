@@ -1,0 +1,247 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// faultRow is how the search plans a kind of fault. Only kind, rounds and applies are required.
+type faultRow struct {
+	kind plan.Kind
+	// rounds has the length of each round.
+	rounds []length
+	// applies reports whether the fault is worth a run at a point.
+	applies func(*planner, point, length) bool
+	// aim returns the fault for a point, if it does not strike at the point's request.
+	aim func(point) plan.Fault
+	// duration returns [plan.Fault.For].
+	duration func(*planner, point, length) time.Duration
+	// arrivals returns the start times to try beside those that the length selects. It is called only for a point
+	// from a run of one worker.
+	arrivals func(*planner, point, length, plan.Fault) [][]time.Duration
+	// refine gets the plans for a point, and returns the plans to run.
+	refine func(*planner, point, length, []plan.Plan) []plan.Plan
+	// endsRenewals is true if a holder may stop renewing its lease after the fault, and go on with its work.
+	endsRenewals bool
+}
+
+// faultTable has a row for each kind of fault.
+var faultTable = []faultRow{
+	{
+		kind: plan.PauseBefore, rounds: []length{brief, short, long}, applies: pauseBeforeApplies,
+		aim: beforeRequest, duration: (*planner).delay, arrivals: arrivalsAtResume,
+	},
+	{
+		kind: plan.PauseAfter, rounds: []length{brief, short, long}, applies: delayApplies,
+		duration: (*planner).delay, arrivals: arrivalsAtResume,
+	},
+	{kind: plan.SlowCall, rounds: []length{brief, short, long}, applies: slowCallApplies, duration: (*planner).delay},
+	{kind: plan.LoseRequest, rounds: []length{short, long}, applies: lostRequestApplies, endsRenewals: true},
+	{kind: plan.LoseReply, rounds: []length{short, long}, applies: lostReplyApplies},
+	{kind: plan.Crash, rounds: []length{short, long}, applies: crashApplies},
+	{
+		kind: plan.Terminate, rounds: []length{short, long}, applies: terminationApplies,
+		duration: gracePeriod, refine: withTimedSignals, endsRenewals: true,
+	},
+	{kind: plan.Restart, rounds: []length{long, short}, applies: restartApplies, endsRenewals: true},
+	{kind: plan.Outage, rounds: []length{short}, applies: outageApplies, duration: outageDuration},
+	{kind: plan.Election, rounds: []length{short}, applies: electionApplies},
+	{kind: plan.Failover, rounds: []length{short}, applies: failoverApplies, arrivals: arrivalsAfterElection},
+	{kind: plan.ClockAhead}, // it strikes at no request; see [planner.clockPlans]
+}
+
+// rowOf returns the row of a kind, or the zero value.
+func rowOf(kind plan.Kind) faultRow {
+	if i := slices.IndexFunc(faultTable, func(row faultRow) bool { return row.kind == kind }); i >= 0 {
+		return faultTable[i]
+	}
+	return faultRow{}
+}
+
+func delayApplies(n *planner, p point, l length) bool {
+	delay := n.delay(p, l)
+	switch {
+	case delay <= 0:
+		return false
+	case l == long:
+		fitsRun := delay <= n.workload().longestPause
+		return p.IsLocked(p.event) && fitsRun
+	case l == brief:
+		return !p.IsRefused(p.event) && !p.IsFromFramework(p.event)
+	}
+	return true
+}
+
+// pauseBeforeApplies leaves out the pauses that [plan.PauseAfter] makes too: right after a reply, and before a
+// file access, which is made after its request is recorded.
+func pauseBeforeApplies(n *planner, p point, l length) bool {
+	onlyDelaysStart := l == brief && p.PreviousRequest(p.event) == nil
+	return p.request().Kind != trace.File && !p.followsReply() && !onlyDelaysStart && delayApplies(n, p, l)
+}
+
+// beforeRequest aims a pause at the time of a request, so that it begins before the client starts its timeout. A
+// worker that wakes to access a file and then makes a request can only be paused at the request.
+func beforeRequest(p point) plan.Fault {
+	e, previous := p.request(), p.PreviousRequest(p.event)
+	if previous != nil && previous.Kind == trace.File && e.At-previous.At <= time.Millisecond {
+		return p.fault(plan.PauseBefore)
+	}
+	return plan.Fault{Kind: plan.PauseBefore, Worker: e.Worker, At: e.At.Truncate(time.Microsecond)}
+}
+
+// arrivalsAtResume lets another worker hold the lock when a holder that was paused beyond its lease goes on.
+func arrivalsAtResume(n *planner, p point, l length, pause plan.Fault) (all [][]time.Duration) {
+	h := p.hold()
+	if l != long || h.Ending != facts.Released {
+		return nil
+	}
+	middle := (h.From + h.To) / 2
+	if extension := p.plainExtension(pause.Kind); extension != nil && n.workers > 1 {
+		// The paused worker extends the lock while the second worker holds it.
+		all = append(all, plan.Staggered(n.takeoverWorkers(), extension.At+pause.For-middle, arrivalGap))
+	}
+	if n.workers > 2 || (n.workers == 2 && p.hasFinished(h)) {
+		// The paused worker releases while the second worker holds the lock, and then the third asks.
+		release := h.To + pause.For
+		second, third := release-middle, release+time.Millisecond-h.From
+		all = append(all, plan.Staggered(n.workers, second, third-second))
+	}
+	return all
+}
+
+func slowCallApplies(n *planner, p point, l length) bool {
+	e := p.request()
+	switch {
+	case e.Kind == trace.File || !delayApplies(n, p, l):
+		return false
+	case l == brief: // a pause would stop the other threads too
+		return p.hasParallelWork()
+	}
+	wouldOnlyTimeOut := e.Kind == trace.Redis && l == long
+	return p.IsLocked(p.event) && !wouldOnlyTimeOut
+}
+
+// mayDisconnect reports whether a broken connection is possible at a point, with the arrivals of a length.
+func mayDisconnect(p point, l length) bool {
+	return p.request().Kind != trace.File && (l != long || p.isAlone())
+}
+
+func lostRequestApplies(_ *planner, p point, l length) bool {
+	return mayDisconnect(p, l) && (p.request().Works() || l != long)
+}
+
+// lostReplyApplies leaves out reads, whose lost reply has the same effect as a lost request.
+func lostReplyApplies(_ *planner, p point, l length) bool {
+	return mayDisconnect(p, l) && (p.request().Write || p.request().MayWrite)
+}
+
+func crashApplies(n *planner, p point, l length) bool {
+	waitersMustTakeOver := n.profile.Needed == 1 && p.isAlone()
+	return (p.request().Works() || p.IsLocked(p.event)) && (l == long || waitersMustTakeOver)
+}
+
+func terminationApplies(n *planner, p point, l length) bool {
+	h := p.hold()
+	switch {
+	case !n.handlesSIGTERM:
+		return false
+	case h == nil: // a waiter may clean up a lock that is not its own
+		return l != long && p.IsRefused(p.event)
+	case l == long:
+		return len(h.Leases) > 1 && p.isAlone()
+	}
+	return true
+}
+
+func gracePeriod(n *planner, _ point, _ length) time.Duration { return n.grace }
+
+// withTimedSignals adds the plans in which SIGTERM comes shortly before a request. Just before a renewal, the lease
+// has the least time left.
+func withTimedSignals(n *planner, p point, l length, plans []plan.Plan) []plan.Plan {
+	const signalLead = 10 * time.Millisecond
+	signal, grace := plans[0].Last(), cmp.Or(n.grace, plan.DefaultGrace)
+	if l == short {
+		plans = append(plans, n.signalsBeforeWrite(p, signal, grace/2)...)
+	}
+	hasRivalsInTime := l == long || !p.isAlone()
+	if !hasRivalsInTime || !p.renews() {
+		return plans
+	}
+	last := plans[len(plans)-1]
+	for _, renewal := range []time.Duration{p.request().At, p.renewalWithin(grace - signalLead)} {
+		signal.Request, signal.At = 0, (renewal - signalLead).Truncate(time.Microsecond)
+		plans = append(plans, last.WithFaults(signal))
+	}
+	return plans
+}
+
+// signalsBeforeWrite returns the plan with SIGTERM some time before a holder's write, if the write follows a longer
+// step. After a signal at the start of that step, the holder would be killed before it writes.
+func (n *planner) signalsBeforeWrite(p point, signal plan.Fault, lead time.Duration) []plan.Plan {
+	e, previous := p.request(), p.PreviousRequest(p.event)
+	if previous == nil || e.At-previous.At <= lead || !p.IsWork(p.event) || p.hold() == nil {
+		return nil
+	}
+	signal.Request, signal.At = 0, (e.At - lead).Truncate(time.Microsecond)
+	starts := p.plan.Starts
+	if p.isAlone() {
+		starts = n.arrivingAt(p, signal.At+trace.ReplyTime)
+	}
+	return []plan.Plan{n.planAt(p, starts, signal)}
+}
+
+// restartApplies reports whether a restart of Redis can do more at a point than a lost request does. It can if the
+// worker next runs a script; the others then come late, because their startup would load that script again. It also
+// can if the worker may rely on a subscription: as a waiter, or for a lock that is not recognized.
+func restartApplies(n *planner, p point, l length) bool {
+	next := p.nextInRedis()
+	switch {
+	case p.request().Kind != trace.Redis || n.deployment.Elects() || next == nil:
+		return false
+	case l == long:
+		return next.Does(trace.Script)
+	}
+	return p.isWaiting() || len(p.Profile.Locks) == 0
+}
+
+// needsRedis reports whether the request is a write to Redis, or a holder's read.
+func needsRedis(p point) bool {
+	return p.request().Kind == trace.Redis && (p.request().Write || p.IsLocked(p.event))
+}
+
+func outageApplies(n *planner, p point, _ length) bool {
+	return needsRedis(p) && n.deployment.MayStop(p.request().Server)
+}
+
+// outageDuration is longer than the lease for a server of a quorum lock, because such a lock must tolerate the loss
+// of a server.
+func outageDuration(n *planner, p point, _ length) time.Duration {
+	if p.IsVote(p.event) {
+		return min(n.delay(p, long), plan.MaxDelay)
+	}
+	return max(n.delay(p, short), 10*time.Millisecond)
+}
+
+// elects reports whether the server of a point's request is replaced by an election.
+func (n *planner) elects(p point) bool { return n.deployment.Elects() && p.request().Server == "" }
+
+func electionApplies(n *planner, p point, _ length) bool { return needsRedis(p) && n.elects(p) }
+
+func failoverApplies(n *planner, p point, _ length) bool {
+	e := p.request()
+	return e.Kind == trace.Redis && e.Write && (p.IsLocked(p.event) || len(n.profile.Locks) == 0)
+}
+
+// arrivalsAfterElection lets the other workers come when there is a new primary. Workers that come during the
+// election may give up.
+func arrivalsAfterElection(n *planner, p point, _ length, _ plan.Fault) [][]time.Duration {
+	if !n.elects(p) {
+		return nil
+	}
+	return [][]time.Duration{n.arrivingAt(p, p.request().At+trace.ElectionTime)}
+}
