@@ -129,8 +129,11 @@ func (s ticketServer) variants(t *testing.T, work func(node, session)) func(fixe
 	return func(fixed bool) *runner.App {
 		actor := func(work func(node, session)) runner.Func {
 			return func(ctx context.Context, e runner.Env) error {
-				withRedis := nodeApp(func(n node) { work(n, s.connect(e)) }, nil, fixed).Worker.(runner.Func)
-				return withRedis(ctx, e)
+				withServer := func(n node) {
+					n.connect = func() session { return s.connect(e) }
+					work(n, n.connect())
+				}
+				return nodeApp(withServer, nil, fixed).Worker.(runner.Func)(ctx, e)
 			}
 		}
 		return &runner.App{Setup: actor(setup), Worker: actor(work), Check: actor(check), Servers: network}
@@ -165,7 +168,7 @@ func ticketDatabase(t *testing.T) ticketServer {
 	}
 	return ticketServer{
 		url: url, connect: connect,
-		reset:      "CREATE TABLE IF NOT EXISTS tickets (number int); DELETE FROM tickets",
+		reset:      "CREATE TABLE IF NOT EXISTS tickets (number int, unique_number int UNIQUE); DELETE FROM tickets",
 		duplicates: "SELECT count(*) - count(DISTINCT number) FROM tickets",
 	}
 }

@@ -48,3 +48,28 @@ func locksInAutocommitMode(n node, sql session) {
 		sql("COMMIT")
 	}
 }
+
+func locksOnSecondConnection(n node, sql session) {
+	guard := n.connect()
+	guard("SELECT pg_advisory_lock(1)")
+	if n.fixed {
+		sql = guard
+	}
+	number := sql("SELECT count(*) + 1 FROM tickets")
+	time.Sleep(shortWork)
+	sql("INSERT INTO tickets VALUES (" + number + ")")
+	guard("SELECT pg_advisory_unlock(1)")
+}
+
+func insertsBesideLock(n node, sql session) {
+	guard := n.connect()
+	guard("BEGIN")
+	guard("SELECT pg_advisory_xact_lock(1)")
+	number := sql("SELECT count(*) + 1 FROM tickets")
+	if n.fixed {
+		sql("INSERT INTO tickets VALUES (" + number + ", " + number + ") ON CONFLICT (unique_number) DO NOTHING")
+	} else {
+		sql("INSERT INTO tickets VALUES (" + number + ")")
+	}
+	guard("COMMIT")
+}

@@ -45,6 +45,8 @@ var adviceTable = []advice{
 	{cause: "failover", httpWork: numbersTicketsInRedis},
 	{cause: "clock-ahead", way: "TTL", program: "clock_ahead.py"},
 	{cause: "clock-ahead", way: "server time", program: "clock_ahead.py"},
+	{cause: "lock-connection-lost", way: "one connection", sqlWork: locksOnSecondConnection},
+	{cause: "lock-connection-lost", way: "unique key", sqlWork: insertsBesideLock},
 	{cause: "deadlock", way: "one order", work: locksInOwnOrder},
 	{cause: "deadlock", way: "release the first", work: keepsFirstLock},
 	{cause: "foreign-release", way: "after a refusal", work: deletesAfterRefusal},

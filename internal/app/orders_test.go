@@ -22,6 +22,8 @@ type node struct {
 	fixed  bool
 	// stop is closed by SIGTERM.
 	stop <-chan struct{}
+	// connect opens a further session, if the worker has a real server.
+	connect func() session
 }
 
 func (n node) try(args ...any) (string, error) {
@@ -68,7 +70,7 @@ func nodeApp(work func(node), holds func(node) bool, fixed bool) *runner.App {
 			options.MaxRetries = -1
 			client := redis.NewClient(options)
 			defer client.Close()
-			f(node{client, e.Worker, fixed, ctx.Done()})
+			f(node{client: client, id: e.Worker, fixed: fixed, stop: ctx.Done()})
 			return nil
 		}
 	}

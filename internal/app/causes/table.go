@@ -13,6 +13,7 @@ const (
 	WaitsForever      ID = "waits-forever"
 	Failover          ID = "failover"
 	ClockAhead        ID = "clock-ahead"
+	ConnectionLost    ID = "lock-connection-lost"
 	LossIgnored       ID = "loss-ignored"
 	PausedHolder      ID = "paused-holder"
 	DelayedHolder     ID = "delayed-holder"
@@ -79,6 +80,13 @@ var table = []Cause{
 			Files:    "Use a lock that ends with its process, such as flock, in place of a deadline.",
 		},
 		rules: []rule{when(broken, inRedis(clockAhead))},
+	},
+	{
+		ID: ConnectionLost, Severity: checks.Limit,
+		Title: "a holder that loses the connection of its lock breaks the invariant",
+		Fix: "Do the work on the connection that holds the lock, and do not reconnect before the work is done. " +
+			"Or make the data refuse a stale write, with a conditional update or a unique key.",
+		rules: []rule{when(broken, worksAfterDrop)},
 	},
 	{
 		ID: "deadlock", Severity: checks.Bug, FormerKinds: []ID{WorkOutlastsLease, Race}, IsSymptom: true,
@@ -224,6 +232,7 @@ var table = []Cause{
 		Title: "a worker writes although it did not get the lock",
 		Fix:   "Do the work only if the acquire succeeded.",
 		rules: []rule{
+			when(broken, inRedis(failsOpen)),
 			when(broken, inRedis(writeWithoutLock)), refines(Race, writeWithoutLock),
 			refines(Race, duplicateWithoutLock), refines(Interrupted, duplicateWithoutLock),
 		},

@@ -42,15 +42,18 @@ func (d Deployment) Elects() bool {
 	return d.Topology == cluster.Sentinel || d.Topology == cluster.RedisCluster
 }
 
+// ElectsAt is [Deployment.Elects] for one server. Only the default server, which is "", has a topology.
+func (d Deployment) ElectsAt(server string) bool { return server == "" && d.Elects() }
+
 // UsesServers reports whether real servers in virtual time replace the built-in model.
 func (d Deployment) UsesServers() bool { return d.Server != "" || d.Elects() }
 
-// MayStop reports whether an outage may be injected at a server. The server must be a single node of the
-// built-in model, and must not be the only server. The default server is "".
-func (d Deployment) MayStop(server string) bool {
+// IsOneOfSeveral reports whether a server is a single node of the built-in model, and not the only server. The
+// default server is "".
+func (d Deployment) IsOneOfSeveral(server string) bool {
 	topology, _ := d.Layout(false)
-	defaultMayStop := len(d.Redis) > 0 && topology == cluster.Single && !d.UsesServers()
-	return server != "" || defaultMayStop
+	defaultIsOne := len(d.Redis) > 0 && topology == cluster.Single && !d.UsesServers()
+	return server != "" || defaultIsOne
 }
 
 // Layout returns the topology and the number of nodes for a run. A run with a failover needs a replica.

@@ -59,6 +59,7 @@ func (f *Facts) databaseLocks() (holds []*Hold) {
 			return !later.InTransaction
 		}))
 	}
+	f.endDroppedHolds(holds)
 	return holds
 }
 

@@ -31,6 +31,7 @@ const (
 	Deleted           // by another worker, although the key had a TTL
 	Lost              // in a failover
 	HandedBack        // by another worker that has got the holder's token
+	Dropped           // with the idle connection that held it
 )
 
 // Hold is one worker's possession of a lock, according to the lock's store.

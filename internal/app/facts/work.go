@@ -85,6 +85,9 @@ func (f *Facts) TotalWork() (total int) {
 // after the fault and did not do the work either.
 func (f *Facts) IsOnlyUndone() bool {
 	p := f.Profile
+	if f.outageOnlyPreventsWork() {
+		return true
+	}
 	if !f.IsBroken() || f.PrintedTwice() || p.Needed == 0 || (f.Calm && f.Experiment.IsZero()) {
 		return false
 	}

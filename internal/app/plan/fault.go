@@ -31,6 +31,10 @@ const (
 	Election Kind = "election"
 	// Outage stops one of several servers before the request arrives. The server comes back with its data.
 	Outage Kind = "outage"
+	// LongOutage stops the only server of a lock before the request arrives, for longer than clients retry.
+	LongOutage Kind = "long-outage"
+	// DropIdle breaks a connection to a database after the reply, so that its session loses its locks.
+	DropIdle Kind = "drop-idle"
 	// Restart restarts Redis when it has answered the request. It keeps its data, but no connection and no script.
 	Restart Kind = "restart"
 	// ClockAhead sets the worker's time of day ahead from its start.
@@ -49,6 +53,9 @@ const (
 	delays                        // it only costs time
 	disconnects                   // a worker loses a connection
 	timed                         // a plan may give a time instead of a request
+	// leadsPause marks a fault that may come with a pause, which only makes the workers meet. The plan is named
+	// after the fault, and is no pair.
+	leadsPause
 )
 
 // kinds has a row for each kind of fault. Package search has a row that plans it, and package runner a row that
@@ -67,8 +74,10 @@ var kinds = map[Kind]struct {
 	Failover:    {Noun{"Redis failover", "Redis failovers"}, 0},
 	Election:    {Noun{"election of a new primary", "elections of a new primary"}, 0},
 	Outage:      {Noun{"Redis outage", "Redis outages"}, 0},
+	LongOutage:  {Noun{"long Redis outage", "long Redis outages"}, disconnects | leadsPause},
+	DropIdle:    {Noun{"lost idle connection", "lost idle connections"}, disconnects | leadsPause},
 	Restart:     {Noun{"Redis restart", "Redis restarts"}, disconnects},
-	ClockAhead:  {Noun{"wrong clock", "wrong clocks"}, timed},
+	ClockAhead:  {Noun{"wrong clock", "wrong clocks"}, timed | leadsPause},
 }
 
 // Kinds returns all kinds of faults, sorted by name.

@@ -89,9 +89,16 @@ func (p Plan) Hits(worker int) bool {
 	return slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Worker == worker })
 }
 
-// IsPair reports whether the plan combines two faults. A [ClockAhead] fault always comes with a pause that
-// only makes the workers contend for the lock, so that combination is no pair.
-func (p Plan) IsPair() bool { return len(p.Faults) > 1 && !p.Has(ClockAhead) }
+// IsPair reports whether the plan combines two faults. A pause that only makes the workers meet does not count.
+func (p Plan) IsPair() bool { return len(p.Faults) > 1 && !p.Faults[0].Kind.has(leadsPause) }
+
+// Kind returns the kind of the fault that the plan tests, or "". In a pair that is the second fault.
+func (p Plan) Kind() Kind {
+	if len(p.Faults) > 1 && !p.IsPair() {
+		return p.Faults[0].Kind
+	}
+	return p.Last().Kind
+}
 
 // Disconnects reports whether a worker loses a connection.
 func (p Plan) Disconnects() bool {
@@ -145,12 +152,10 @@ func (p Plan) Scenario() string {
 	switch {
 	case p.IsCalm():
 		return "no-fault"
-	case p.Has(ClockAhead):
-		return string(ClockAhead)
 	case p.Ordered:
 		return PauseAfter.scenario()
 	}
-	return p.Last().Kind.scenario()
+	return p.Kind().scenario()
 }
 
 // Scenarios returns the values of [Plan.Scenario] for the plans with faults.

@@ -152,7 +152,7 @@ func (p Plan) isPossible() bool {
 		return !p.Shared && slices.Max(p.Starts) < p.Stop
 	case len(p.Faults) > 1:
 		first := p.Faults[0].Kind
-		mayComeFirst := first.HitsWorker() || first == ClockAhead
+		mayComeFirst := first.HitsWorker() || first.has(leadsPause)
 		return mayComeFirst && last.HitsWorker() && !p.Shared
 	}
 	return !p.Shared || p.IsCalm() || last == SlowCall

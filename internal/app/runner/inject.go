@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
@@ -40,6 +41,8 @@ var injections = map[plan.Kind]injection{
 	plan.Failover:    {trace.LostWrites, afterSending, (*Client).failOver},
 	plan.Election:    {trace.NoPrimary, afterSending, (*Client).forceElection},
 	plan.Outage:      {trace.ServerDown, afterSending, (*Client).stopRedis},
+	plan.LongOutage:  {trace.ServerDown | trace.LockDown, afterSending, (*Client).stopRedis},
+	plan.DropIdle:    {trace.LostSession, beforeReply, (*Client).dropConnection},
 	plan.LoseReply:   {trace.LostReply, beforeReply, (*Client).loseReply},
 	plan.SlowCall:    {trace.SlowReply, beforeReply, (*Client).delayReply},
 	plan.Restart:     {trace.Restarted, beforeReply, (*Client).restartRedis},
@@ -73,6 +76,16 @@ func (c *Client) loseReply(_ plan.Fault, at target) {
 		e.InTransaction = at.inTransaction
 		raw.commands = nil // what Redis executes next is a retry
 	})
+}
+
+// dropConnection closes the connection, whose reply has already arrived.
+func (c *Client) dropConnection(_ plan.Fault, at target) {
+	if !at.tap.kind.IsSQL() {
+		c.run.rejectFault(plan.DropIdle, "a database")
+		return
+	}
+	c.run.noteFault(c.Worker, "loses this connection after the reply, while it is idle")
+	_ = at.tap.Conn.Close() // the worker notices that when it next uses the connection
 }
 
 func (c *Client) delayReply(f plan.Fault, at target) {
@@ -114,11 +127,23 @@ func (c *Client) forceElection(_ plan.Fault, at target) {
 
 // stopRedis stops the server before the request arrives.
 func (c *Client) stopRedis(f plan.Fault, at target) {
-	c.inBackgroundAfter(0, func() { c.run.outage(at.server(), f.For) })
+	if c.run.acceptsNodeFault(f.Kind, at) {
+		c.inBackgroundAfter(0, func() { c.run.outage(at.tap.address, f.For) })
+	}
 }
 
 // restartRedis restarts the server, which the reply has already left.
-func (c *Client) restartRedis(_ plan.Fault, at target) { c.run.restartServer(at.tap) }
+func (c *Client) restartRedis(f plan.Fault, at target) {
+	if c.run.acceptsNodeFault(f.Kind, at) {
+		c.run.restartServer(at.tap.address)
+	}
+}
+
+// rejectFault makes the run unknown, because its plan has a fault at a request that does not go to this server.
+func (r *run) rejectFault(kind plan.Kind, server string) {
+	r.setUnknown(fmt.Sprintf("the plan's %s is not at a request to %s. "+
+		"If the program has changed, search again without --plan", kind, server))
+}
 
 // target is the request at which a fault is injected. It is the zero value for a file access, and for a
 // fault that is not tied to a request.

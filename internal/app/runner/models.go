@@ -5,15 +5,11 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"time"
 
-	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
-	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // The node names of a model. The replica exists only in a run that needs replication.
@@ -105,40 +101,5 @@ func (m *model) fail(err error) {
 	defer m.run.mu.Unlock()
 	if err != nil {
 		m.run.Error = err.Error()
-	}
-}
-
-// outage stops the server of the request that the fault has struck, and restarts it after a time.
-func (r *run) outage(server string, length time.Duration) {
-	m := r.modelAt(server)
-	r.mu.Lock()
-	if m == nil || r.Events[r.LastFault().Event].Kind != trace.Redis {
-		r.Unknown = "the plan's outage is not at a request to a simulated Redis. " +
-			"If the program has changed, search again without --plan"
-		r.mu.Unlock()
-		return
-	}
-	r.down = m
-	r.mu.Unlock()
-	r.noteFault(0, "%s is down for %s", serverName(server), format.Seconds(length))
-	m.fail(m.Kill(context.Background(), primaryNode))
-	select {
-	case <-time.After(untilSlot(serverSlot, length)):
-		r.endOutage()
-	case <-r.over:
-	}
-}
-
-// endOutage restarts the server that is down, if there is one.
-func (r *run) endOutage() {
-	r.mu.Lock()
-	m := r.down
-	if m != nil {
-		r.down, r.Restored = nil, r.now()
-	}
-	r.mu.Unlock()
-	if m != nil {
-		r.record(note(0, 0, serverName(m.address)+" is back with all its data"))
-		m.fail(m.Restart(context.Background(), primaryNode, cluster.Keep))
 	}
 }

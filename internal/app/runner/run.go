@@ -90,8 +90,8 @@ type run struct {
 	owners map[int]int
 	// comparesClock is true if a worker has compared a time with PostgreSQL's clock.
 	comparesClock bool
-	// down is the server that is in an outage, or nil.
-	down *model
+	// down is the address of the server that is in an outage, or nil.
+	down *string
 	// deadlines has the time at which each key expires.
 	deadlines map[trace.Location]time.Duration
 	expiring  map[trace.Location]*expiringKey

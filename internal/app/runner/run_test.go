@@ -180,6 +180,7 @@ func TestEachFaultIsRecordedWithItsNote(t *testing.T) {
 		"crash/1/0s":        {trace.Crashed, "crashes"},
 		"sigterm/1/0s":      {trace.Terminated, "receives SIGTERM"},
 		"outage/1/2s":       {trace.ServerDown, "Redis is down for 2s"},
+		"long-outage/1/2s":  {trace.ServerDown | trace.LockDown, "Redis is down for 2s"},
 		"failover/1/0s":     {trace.LostWrites, "Redis fails over to a replica that lacks the last 100ms of writes"},
 	} {
 		got := execute(t, runner.App{Worker: actor(increment)}, "0s/1m/w1/"+fault, noLocks{})

@@ -24,7 +24,7 @@ func (r *run) runWorkers() error {
 	r.scheduler.Load().stop()
 	time.Sleep(time.Second) // lets messages in flight arrive
 	r.servers.awaitElection()
-	r.endOutage()
+	r.endOutage(", as the workers have ended")
 	return err
 }
 

@@ -83,22 +83,65 @@ func (r *run) failover(server string) {
 	}
 }
 
-// restartServer stops the server of a connection and starts it again at once, with its data.
-func (r *run) restartServer(t *tap) {
-	if t.kind != trace.Redis || r.setting.Elects() {
-		r.setUnknown("the plan's restart is not at a request to a Redis without sentinels or a cluster. " +
-			"If the program has changed, search again without --plan")
-		return
+// redisServer is a Redis whose primary a fault can stop and start: a model, or real servers.
+type redisServer interface {
+	Kill(ctx context.Context, node string) error
+	Restart(ctx context.Context, node string, data cluster.Data) error
+	fail(error)
+}
+
+// redisAt returns the Redis with an address, which is "" for the default server.
+func (r *run) redisAt(address string) redisServer {
+	if m := r.modelAt(address); m != nil {
+		return m
 	}
-	r.noteFault(0, "%s restarts with its data, but without connections and scripts", serverName(t.address))
-	restart := func(s cluster.Servers) error {
-		ctx := context.Background()
-		return errors.Join(s.Kill(ctx, primaryNode), s.Restart(ctx, primaryNode, cluster.Keep))
+	return r.servers
+}
+
+// acceptsNodeFault reports whether a request goes to a Redis whose primary stays the same when it stops. If not,
+// the run becomes unknown.
+func (r *run) acceptsNodeFault(kind plan.Kind, at target) bool {
+	if at.tap != nil && at.tap.kind == trace.Redis && !r.setting.ElectsAt(at.tap.address) {
+		return true
 	}
-	if m := r.modelAt(t.server); m != nil {
-		m.fail(restart(m))
-	} else {
-		r.servers.fail(restart(r.servers))
+	r.rejectFault(kind, "a Redis without sentinels or a cluster")
+	return false
+}
+
+// restartServer stops a server and starts it again at once, with its data.
+func (r *run) restartServer(address string) {
+	r.noteFault(0, "%s restarts with its data, but without connections and scripts", serverName(address))
+	s, ctx := r.redisAt(address), context.Background()
+	s.fail(errors.Join(s.Kill(ctx, primaryNode), s.Restart(ctx, primaryNode, cluster.Keep)))
+}
+
+// outage stops a server, and restarts it after a time.
+func (r *run) outage(address string, length time.Duration) {
+	r.locked(func() { r.down = &address })
+	r.noteFault(0, "%s is down for %s", serverName(address), format.Seconds(length))
+	s := r.redisAt(address)
+	s.fail(s.Kill(context.Background(), primaryNode))
+	select {
+	case <-time.After(untilSlot(serverSlot, length)):
+		r.endOutage("")
+	case <-r.over:
+	}
+}
+
+// endOutage restarts the server that is down, if there is one. remark explains an early end in reports.
+func (r *run) endOutage(remark string) {
+	r.mu.Lock()
+	address := r.down
+	if address != nil {
+		r.down, r.Restored = nil, r.now()
+	}
+	r.mu.Unlock()
+	if address != nil {
+		back := note(0, 0, serverName(*address)+" is back with all its data")
+		back.Shown += remark
+		r.record(back)
+		s := r.redisAt(*address)
+		s.fail(s.Restart(context.Background(), primaryNode, cluster.Keep))
 	}
 }
 

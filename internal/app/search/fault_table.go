@@ -26,6 +26,8 @@ type faultRow struct {
 	arrivals func(*planner, point, length, plan.Fault) [][]time.Duration
 	// refine gets the plans for a point, and returns the plans to run.
 	refine func(*planner, point, length, []plan.Plan) []plan.Plan
+	// sequels returns the plans that follow from a run in which this fault alone has done no damage.
+	sequels func(*planner, *outcome) []plan.Plan
 	// endsRenewals is true if a holder may stop renewing its lease after the fault, and go on with its work.
 	endsRenewals bool
 }
@@ -52,6 +54,11 @@ var faultTable = []faultRow{
 	{kind: plan.Outage, rounds: []length{short}, applies: outageApplies, duration: outageDuration},
 	{kind: plan.Election, rounds: []length{short}, applies: electionApplies},
 	{kind: plan.Failover, rounds: []length{short}, applies: failoverApplies, arrivals: arrivalsAfterElection},
+	{
+		kind: plan.LongOutage, rounds: []length{short}, applies: longOutageApplies,
+		duration: longOutageDuration, sequels: overtakeUnlockedWork,
+	},
+	{kind: plan.DropIdle, rounds: []length{short}, applies: dropApplies, refine: dropWhenIdle},
 	{kind: plan.ClockAhead}, // it strikes at no request; see [planner.clockPlans]
 }
 
@@ -215,7 +222,7 @@ func needsRedis(p point) bool {
 }
 
 func outageApplies(n *planner, p point, _ length) bool {
-	return needsRedis(p) && n.deployment.MayStop(p.request().Server)
+	return needsRedis(p) && n.deployment.IsOneOfSeveral(p.request().Server)
 }
 
 // outageDuration is longer than the lease for a server of a quorum lock, because such a lock must tolerate the loss
@@ -227,10 +234,9 @@ func outageDuration(n *planner, p point, _ length) time.Duration {
 	return max(n.delay(p, short), 10*time.Millisecond)
 }
 
-// elects reports whether the server of a point's request is replaced by an election.
-func (n *planner) elects(p point) bool { return n.deployment.Elects() && p.request().Server == "" }
-
-func electionApplies(n *planner, p point, _ length) bool { return needsRedis(p) && n.elects(p) }
+func electionApplies(n *planner, p point, _ length) bool {
+	return needsRedis(p) && n.deployment.ElectsAt(p.request().Server)
+}
 
 func failoverApplies(n *planner, p point, _ length) bool {
 	e := p.request()
@@ -240,8 +246,80 @@ func failoverApplies(n *planner, p point, _ length) bool {
 // arrivalsAfterElection lets the other workers come when there is a new primary. Workers that come during the
 // election may give up.
 func arrivalsAfterElection(n *planner, p point, _ length, _ plan.Fault) [][]time.Duration {
-	if !n.elects(p) {
+	if !n.deployment.ElectsAt(p.request().Server) {
 		return nil
 	}
 	return [][]time.Duration{n.arrivingAt(p, p.request().At+trace.ElectionTime)}
+}
+
+// longOutage is longer than clients wait for Redis with their default settings. The most patient one, Lettuce, gives
+// up after a minute.
+const longOutage = 90 * time.Second
+
+// longOutageApplies selects the acquires of the locks that guard the invariant, and that depend on one server.
+func longOutageApplies(n *planner, p point, _ length) bool {
+	if p.Unchecked || p.IsVote(p.event) || n.deployment.ElectsAt(p.request().Server) {
+		return false
+	}
+	return p.Focused().AnyHold(func(h *facts.Hold) bool { return h.Acquire == p.event })
+}
+
+func longOutageDuration(*planner, point, length) time.Duration { return longOutage }
+
+// overtakeUnlockedWork follows a run in which a worker went on without its lock, and met nobody: its rivals gave up
+// at other times, or could not start. They now come when Redis is back, and the worker waits before its work.
+func overtakeUnlockedWork(n *planner, o *outcome) []plan.Plan {
+	run := point{Facts: o.facts.InRedis(), plan: o.plan}
+	work := run.WorkWithoutLock()
+	if work < 0 || run.Events[work].Worker != o.plan.Last().Worker {
+		return nil
+	}
+	sequel, wait := o.plan, longOutage+n.workload().workTime.Round(time.Second)+time.Second
+	if !n.workload().hasFixedStop {
+		sequel.Starts = slices.Clone(sequel.Starts)
+		for i, start := range sequel.Starts {
+			if start > 0 {
+				sequel.Starts[i] += longOutage + trace.BriefPause
+			}
+		}
+	}
+	return []plan.Plan{n.withStop(withPauseBefore(sequel, run.at(work), wait))}
+}
+
+// withPauseBefore adds to a plan with one fault a pause before an event. A printed line needs none, because the
+// order of two lines does not matter to the invariant.
+func withPauseBefore(first plan.Plan, p point, length time.Duration) plan.Plan {
+	if p.request().Kind == trace.Output {
+		return first
+	}
+	pause := p.fault(plan.PauseBefore)
+	pause.For = length
+	return first.WithFaults(first.Last(), pause)
+}
+
+// dropApplies selects the acquires of a database's locks whose connection is idle before some of their work.
+func dropApplies(_ *planner, p point, _ length) bool {
+	if p.Unchecked || !p.request().Does(trace.Lock) {
+		return false
+	}
+	_, ok := facts.Examine(p.Trace, p.Profile).IdleLock(p.event)
+	return ok
+}
+
+// dropWhenIdle moves the fault from the acquire to the request after which the connection is idle. The other workers
+// come then. If they would be too late to read the data before the holder's work, the holder waits for them.
+func dropWhenIdle(n *planner, p point, _ length, _ []plan.Plan) []plan.Plan {
+	idle, _ := facts.Examine(p.Trace, p.Profile).IdleLock(p.event)
+	last, work := p.at(idle.After), p.at(idle.Work)
+	arrival, starts := last.request().End()+trace.ReplyTime, p.plan.Starts
+	if p.isAlone() {
+		starts = n.arrivingAt(p, arrival)
+	}
+	dropped := n.planAt(p, starts, last.fault(plan.DropIdle))
+	rivalHasRead := arrival - p.lead() + p.PreviousRequest(work.event).End()
+	if lag := rivalHasRead + trace.NoticeableDelay - work.request().At; lag > 0 {
+		wait := min(max(lag.Round(time.Millisecond), trace.BriefPause), plan.MaxDelay)
+		dropped = n.withStop(withPauseBefore(dropped, work, wait))
+	}
+	return []plan.Plan{dropped}
 }

@@ -135,7 +135,7 @@ func newSingleFaults(p *program) singleFaults {
 	all := slices.Concat(likely, rest, far)
 	likely, rest, far = p.shard(likely), p.shard(rest), p.shard(far)
 	showsOnlyLimit := func(q plan.Plan) bool { return q.Has(plan.Failover) && !p.Fenced }
-	isDelay := func(q plan.Plan) bool { return q.Last().Kind.Delays() && q.Last().For < p.profile.Lease() }
+	isDelay := func(q plan.Plan) bool { return q.Kind().Delays() && q.Last().For < p.profile.Lease() }
 	return singleFaults{
 		all: all, own: slices.Concat(likely, rest, far), near: slices.Concat(likely, rest),
 		likely: likely,

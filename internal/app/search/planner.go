@@ -144,6 +144,15 @@ func (n *planner) withRetry(p plan.Plan) plan.Plan {
 	return n.withStop(p)
 }
 
+// sequelsOf returns the plans that follow from a run, if it has one fault and passes.
+func (n *planner) sequelsOf(o *outcome) []plan.Plan {
+	sequels := rowOf(o.plan.Kind()).sequels
+	if sequels == nil || len(o.plan.Faults) > 1 || !o.passes() {
+		return nil
+	}
+	return sequels(n, o)
+}
+
 // faultAt returns the fault of a round at a point.
 func (n *planner) faultAt(r round, p point) plan.Fault {
 	row, fault := rowOf(r.kind), p.fault(r.kind)

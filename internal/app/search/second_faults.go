@@ -78,6 +78,7 @@ func newSecondFaults(p *program) *secondFaults {
 
 // observe adds the plans that follow from a run, if it has passed.
 func (c *secondFaults) observe(o *outcome) {
+	c.recovery = append(c.recovery, c.planner.sequelsOf(o)...)
 	fault := o.plan.Last()
 	hasOneFault := len(o.plan.Faults) == 1 && fault.Kind.HitsWorker() && !o.Missed
 	if !o.passes() || !hasOneFault || o.Shared || o.plan.ColdStart {

@@ -53,7 +53,7 @@ func turnsOf(f *facts.Facts) (turns []orders.Turn) {
 			if t.Writes {
 				uncommitted[e.Worker] = append(uncommitted[e.Worker], e.Tables()...)
 			}
-		case t.Writes || e.Kind == trace.HTTP:
+		case t.Writes || e.Kind.IsCall():
 			t.Data = []string{string(e.Kind)}
 		}
 		for _, h := range f.HeldAt(i) {

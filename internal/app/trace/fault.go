@@ -19,9 +19,11 @@ const (
 	Terminated                     // a worker received SIGTERM
 	LostWrites                     // a replica that lacked the last writes became the primary
 	NoPrimary                      // the servers had to elect a primary, and lost no data
-	ServerDown                     // one of several servers was down, and lost no data
+	ServerDown                     // a server was down, and lost no data
 	ClockAhead                     // a worker's time of day was ahead
 	Restarted                      // a server lost its connections and its scripts, but no data
+	LockDown                       // the server that was down was a lock's only server, and clients gave up on it
+	LostSession                    // an idle connection to a database broke, and its session lost its locks
 )
 
 // Groups of effects.
@@ -65,10 +67,16 @@ func (t *Trace) LastFault() Fault {
 	return t.Faults[len(t.Faults)-1]
 }
 
-// Had reports whether any fault has had one of these effects.
-func (t *Trace) Had(effects Effect) bool {
-	return slices.ContainsFunc(t.Faults, func(f Fault) bool { return f.Is(effects) })
+// FaultWith returns the first fault that has had one of these effects, or nil.
+func (t *Trace) FaultWith(effects Effect) *Fault {
+	if i := slices.IndexFunc(t.Faults, func(f Fault) bool { return f.Is(effects) }); i >= 0 {
+		return &t.Faults[i]
+	}
+	return nil
 }
+
+// Had reports whether any fault has had one of these effects.
+func (t *Trace) Had(effects Effect) bool { return t.FaultWith(effects) != nil }
 
 // Suffered reports whether a fault at a worker has had one of these effects.
 func (t *Trace) Suffered(worker int, effects Effect) bool {
@@ -101,8 +109,9 @@ func (t *Trace) WasInterrupted(worker int) bool {
 	return t.Suffered(worker, ^Delayed) || (t.LastFault().Worker == worker && t.Timeout() > 0)
 }
 
-// HadPair reports whether two faults have struck. A wrong clock does not count.
-func (t *Trace) HadPair() bool { return len(t.Faults) > 1 && !t.Had(ClockAhead) }
+// HadPair reports whether two faults have struck. A pause that only makes the workers meet after another fault
+// does not count.
+func (t *Trace) HadPair() bool { return len(t.Faults) > 1 && !t.Had(ClockAhead|LockDown|LostSession) }
 
 // delaysOf returns the intervals in which a fault with one of these effects held a worker up. A wait for a turn
 // counts as a pause, and a server that is unavailable holds up all workers.

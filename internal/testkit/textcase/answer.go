@@ -28,6 +28,7 @@ var defaultViews = []string{"holds", "cause"}
 var endings = map[facts.Ending]string{
 	facts.StillHeld: "still held", facts.Released: "released", facts.Expired: "expired",
 	facts.TakenOver: "taken over", facts.Deleted: "deleted", facts.Lost: "lost", facts.HandedBack: "handed back",
+	facts.Dropped: "dropped",
 }
 
 // Time returns a time of a run as a case writes it.

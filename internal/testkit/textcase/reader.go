@@ -19,6 +19,7 @@ var effectNames = map[string]trace.Effect{
 	"lost-reply": trace.LostReply, "crashed": trace.Crashed, "terminated": trace.Terminated,
 	"lost-writes": trace.LostWrites, "no-primary": trace.NoPrimary, "server-down": trace.ServerDown,
 	"clock-ahead": trace.ClockAhead, "restarted": trace.Restarted,
+	"lock-down": trace.ServerDown | trace.LockDown, "lost-session": trace.LostSession,
 }
 
 // onServer are the effects whose note belongs to no worker.

@@ -1,0 +1,41 @@
+package causes
+
+import (
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// These rules explain work that goes on when the store of a lock cannot be reached.
+
+// failsOpen applies if a worker takes the failure of its acquire for a permission.
+//
+//	w1  SET lock NX -> no reply   gives up   work
+//	w2                            cannot connect   work
+//	    Redis is down ...................................
+func failsOpen(f *facts.Facts) *Evidence {
+	work := f.WorkWithoutLock()
+	if work < 0 {
+		return nil
+	}
+	return at(work, "w%d acquired no lock after Redis had gone down, "+
+		"and did work that it otherwise does under the lock.", f.Events[work].Worker)
+}
+
+// worksAfterDrop applies if a database has ended a lock with its connection, and the holder goes on beside the next.
+//
+//	w1  lock   connection breaks   read          write
+//	w2                             lock   read         write
+func worksAfterDrop(f *facts.Facts) *Evidence {
+	for _, h := range f.Holds {
+		work := f.WorkAfterDrop(h)
+		if work < 0 {
+			continue
+		}
+		next := f.Successor(h)
+		evidence := at(work, "w%d lost %s with its idle connection at %.3fs. "+
+			"w%d then got the lock, and w%d went on with its work.", h.Worker, h.Key, h.To.Seconds(), next.Worker, h.Worker)
+		evidence.Related = []int{h.Acquire, next.Acquire}
+		return evidence.testedBy(trace.Experiment{Omitted: trace.LostSession})
+	}
+	return nil
+}
