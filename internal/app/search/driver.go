@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -170,19 +169,19 @@ func (d *driver) runPlans(plans []plan.Plan) error {
 
 // isWorthRunning reports whether a plan can show something that is new, and that would be noticed.
 func (d *driver) isWorthRunning(p plan.Plan) bool {
-	switch {
-	case p.Disconnects():
-		return d.evidence.problem == nil
-	case p.Has(plan.Failover):
-		return !d.program.unchecked && !d.found.has(causes.Failover)
-	case p.Has(plan.ClockAhead): // the clock would be blamed for a bug that needs only the plan's pause
-		needsOnlyBriefPause := func(f *finding.Finding) bool {
-			return f.Plan.Last().For == trace.BriefPause || (f.Plan.Ordered && f.IsBug())
-		}
-		return !d.program.unchecked && !d.found.has(causes.ClockAhead) &&
-			!slices.ContainsFunc(d.found.list, needsOnlyBriefPause)
+	limit := rowOf(p.Kind()).limit
+	needsOnlyBriefPause := func(f *finding.Finding) bool {
+		return f.Plan.Last().For == trace.BriefPause || (f.Plan.Ordered && f.IsBug())
 	}
-	return true
+	switch {
+	case p.Disconnects() && d.evidence.problem != nil:
+		return false
+	case limit == "":
+		return true
+	case p.Last().Kind.Pauses() && slices.ContainsFunc(d.found.list, needsOnlyBriefPause):
+		return false // the fault would be blamed for a bug that needs only the plan's pause
+	}
+	return !d.program.unchecked && !d.found.has(limit)
 }
 
 func (d *driver) runBatch(plans []plan.Plan) (stop error) {
@@ -208,6 +207,10 @@ func (d *driver) runBatch(plans []plan.Plan) (stop error) {
 
 func (d *driver) addFaultRun(o *outcome) error {
 	e := d.evidence
+	if o.Unknown != "" && rowOf(o.plan.Kind()).isOptional {
+		e.omit(UnjudgedFault, d.program.Replay(&o.plan), o.Unknown)
+		return nil
+	}
 	e.addRun(o)
 	e.addFault(o, d.program.planner.workload())
 	switch {

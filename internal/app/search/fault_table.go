@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -30,6 +31,18 @@ type faultRow struct {
 	sequels func(*planner, *outcome) []plan.Plan
 	// endsRenewals is true if a holder may stop renewing its lease after the fault, and go on with its work.
 	endsRenewals bool
+	// leavesState is true if the fault may leave something behind that keeps later workers out, so that their
+	// recovery is checked.
+	leavesState bool
+	// limit is the design limit that the fault is meant to show, if it is not meant to show a bug. Such a fault comes
+	// late, and only until that limit is found.
+	limit causes.ID
+	// pairRank orders the plans with two faults by their first, the highest rank first. Few programs behave
+	// differently after a delay, so delays have none.
+	pairRank int
+	// isOptional is true if a run without a verdict is only listed as not tested. A correct program may fill a
+	// trace with errors while such a fault lasts.
+	isOptional bool
 }
 
 // faultTable has a row for each kind of fault.
@@ -43,23 +56,32 @@ var faultTable = []faultRow{
 		duration: (*planner).delay, arrivals: arrivalsAtResume,
 	},
 	{kind: plan.SlowCall, rounds: []length{brief, short, long}, applies: slowCallApplies, duration: (*planner).delay},
-	{kind: plan.LoseRequest, rounds: []length{short, long}, applies: lostRequestApplies, endsRenewals: true},
-	{kind: plan.LoseReply, rounds: []length{short, long}, applies: lostReplyApplies},
-	{kind: plan.Crash, rounds: []length{short, long}, applies: crashApplies},
+	{
+		kind: plan.LoseRequest, rounds: []length{short, long}, applies: lostRequestApplies,
+		endsRenewals: true, leavesState: true, pairRank: 2,
+	},
+	{kind: plan.LoseReply, rounds: []length{short, long}, applies: lostReplyApplies, leavesState: true, pairRank: 3},
+	{kind: plan.Crash, rounds: []length{short, long}, applies: crashApplies, leavesState: true, pairRank: 4},
 	{
 		kind: plan.Terminate, rounds: []length{short, long}, applies: terminationApplies,
-		duration: gracePeriod, refine: withTimedSignals, endsRenewals: true,
+		duration: gracePeriod, refine: withTimedSignals, endsRenewals: true, leavesState: true, pairRank: 1,
 	},
-	{kind: plan.Restart, rounds: []length{long, short}, applies: restartApplies, endsRenewals: true},
+	{kind: plan.Restart, rounds: []length{long, short}, applies: restartApplies, endsRenewals: true, leavesState: true},
 	{kind: plan.Outage, rounds: []length{short}, applies: outageApplies, duration: outageDuration},
 	{kind: plan.Election, rounds: []length{short}, applies: electionApplies},
-	{kind: plan.Failover, rounds: []length{short}, applies: failoverApplies, arrivals: arrivalsAfterElection},
+	{
+		kind: plan.Failover, rounds: []length{short}, applies: failoverApplies,
+		arrivals: arrivalsAfterElection, limit: causes.Failover,
+	},
 	{
 		kind: plan.LongOutage, rounds: []length{short}, applies: longOutageApplies,
-		duration: longOutageDuration, sequels: overtakeUnlockedWork,
+		duration: longOutageDuration, sequels: overtakeUnlockedWork, isOptional: true,
 	},
-	{kind: plan.DropIdle, rounds: []length{short}, applies: dropApplies, refine: dropWhenIdle},
-	{kind: plan.ClockAhead}, // it strikes at no request; see [planner.clockPlans]
+	{
+		kind: plan.DropIdle, rounds: []length{short}, applies: dropApplies,
+		refine: dropWhenIdle, limit: causes.ConnectionLost,
+	},
+	{kind: plan.ClockAhead, limit: causes.ClockAhead}, // it strikes at no request; see [planner.clockPlans]
 }
 
 // rowOf returns the row of a kind, or the zero value.
@@ -299,7 +321,7 @@ func withPauseBefore(first plan.Plan, p point, length time.Duration) plan.Plan {
 
 // dropApplies selects the acquires of a database's locks whose connection is idle before some of their work.
 func dropApplies(_ *planner, p point, _ length) bool {
-	if p.Unchecked || !p.request().Does(trace.Lock) {
+	if !p.request().Does(trace.Lock) {
 		return false
 	}
 	_, ok := facts.Examine(p.Trace, p.Profile).IdleLock(p.event)

@@ -134,7 +134,7 @@ func newSingleFaults(p *program) singleFaults {
 	far := slices.Concat(p.planner.singleFaults(farPoints))
 	all := slices.Concat(likely, rest, far)
 	likely, rest, far = p.shard(likely), p.shard(rest), p.shard(far)
-	showsOnlyLimit := func(q plan.Plan) bool { return q.Has(plan.Failover) && !p.Fenced }
+	showsOnlyLimit := func(q plan.Plan) bool { return rowOf(q.Kind()).limit != "" && !p.Fenced }
 	isDelay := func(q plan.Plan) bool { return q.Kind().Delays() && q.Last().For < p.profile.Lease() }
 	return singleFaults{
 		all: all, own: slices.Concat(likely, rest, far), near: slices.Concat(likely, rest),

@@ -58,6 +58,7 @@ const (
 	MoreExpiryOrders    judge.Reason = "more-expiry-orders"
 	NoExpiryOrders      judge.Reason = "no-expiry-orders"
 	MoreDisconnects     judge.Reason = "more-disconnects"
+	UnjudgedFault       judge.Reason = "unjudged-fault"
 	MoreSecondFaults    judge.Reason = "more-second-faults"
 	UnconfirmedLimit    judge.Reason = "unconfirmed-limit"
 	BehindLimit         judge.Reason = "behind-limit"
@@ -163,6 +164,7 @@ var wording = map[judge.Reason]string{
 	NoExpiryOrders: "the orders of the old and the new holder after a lease has ended: " +
 		"the run is too short for that, so set a longer --for",
 	MoreDisconnects:  "further lost requests and replies, after one that had no verdict",
+	UnjudgedFault:    "the fault in %s, whose run had no verdict: %s",
 	MoreSecondFaults: "%d further faults in code that only a fault reaches: --faults 2 tries them",
 	UnconfirmedLimit: "a design limit that was not confirmed: a failure did not occur again in %s",
 	BehindLimit: "whether a bug hides behind a design limit: " +

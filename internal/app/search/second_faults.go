@@ -178,11 +178,8 @@ func (c *secondFaults) next() (r result, _ error) {
 // pairPlans returns any two faults. The report claims nothing about them.
 func (c *secondFaults) pairPlans() (result, error) {
 	plans := c.pairs
-	// Few programs behave differently after a delay, so delays come last.
-	promise := func(p plan.Plan) int {
-		return slices.Index([]plan.Kind{plan.Terminate, plan.LoseRequest, plan.LoseReply, plan.Crash}, p.Faults[0].Kind)
-	}
-	slices.SortStableFunc(plans, func(a, b plan.Plan) int { return cmp.Compare(promise(b), promise(a)) })
+	rank := func(p plan.Plan) int { return rowOf(p.Faults[0].Kind).pairRank }
+	slices.SortStableFunc(plans, func(a, b plan.Plan) int { return cmp.Compare(rank(b), rank(a)) })
 	if !c.hasDeadline {
 		plans = plans[:min(len(plans), maxPairRuns)]
 	}
