@@ -88,6 +88,11 @@ func (d *driver) phases() []row {
 	}
 	single, second := newSingleFaults(p), newSecondFaults(p)
 	recovery := &recovery{program: p, lab: d, found: d.found}
+	if len(p.Kinds) > 0 {
+		isChosen := func(q plan.Plan) bool { return slices.Contains(p.Kinds, q.Kind()) }
+		chosen := filter(slices.Concat(single.own, p.planner.clockPlans(p.points)), isChosen)
+		return []row{{phase: result{plans: chosen}}, {phase: recovery}, {phase: second}}
+	}
 	return []row{
 		// A baseline lists a bug under the fault with which the search first finds it, and a saved plan could expose
 		// the same bug under another fault. So with a baseline the saved plans come last.

@@ -36,6 +36,8 @@ type Search struct {
 	Only *plan.Plan
 	// Saved are run beside the search's own plans. If Only is set too, it is a saved plan.
 	Saved []SavedPlan
+	// Kinds, if not empty, limits the search to the plans with these faults, and to what follows from their runs.
+	Kinds []plan.Kind
 	// Shard and Shards select every nth plan with a fault. Shard is counted from 1.
 	Shard, Shards int
 	// Deadline, if set, is when no further run starts.
