@@ -213,7 +213,7 @@ func withTimedSignals(n *planner, p point, l length, plans []plan.Plan) []plan.P
 // step. After a signal at the start of that step, the holder would be killed before it writes.
 func (n *planner) signalsBeforeWrite(p point, signal plan.Fault, lead time.Duration) []plan.Plan {
 	e, previous := p.request(), p.PreviousRequest(p.event)
-	if previous == nil || e.At-previous.At <= lead || !p.IsWork(p.event) || p.hold() == nil {
+	if previous == nil || e.At-previous.At <= lead || !p.IsWork(p.event) {
 		return nil
 	}
 	signal.Request, signal.At = 0, (e.At - lead).Truncate(time.Microsecond)
@@ -293,14 +293,14 @@ func longOutageDuration(*planner, point, length) time.Duration { return longOuta
 func overtakeUnlockedWork(n *planner, o *outcome) []plan.Plan {
 	run := point{Facts: o.facts.InRedis(), plan: o.plan}
 	work := run.WorkWithoutLock()
-	if work < 0 || run.Events[work].Worker != o.plan.Last().Worker {
+	if work < 0 {
 		return nil
 	}
 	sequel, wait := o.plan, longOutage+n.workload().workTime.Round(time.Second)+time.Second
 	if !n.workload().hasFixedStop {
 		sequel.Starts = slices.Clone(sequel.Starts)
 		for i, start := range sequel.Starts {
-			if start > 0 {
+			if isRival := i+1 != run.Events[work].Worker; isRival && start > 0 {
 				sequel.Starts[i] += longOutage + trace.BriefPause
 			}
 		}

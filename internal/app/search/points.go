@@ -218,7 +218,8 @@ func (p point) renews() bool {
 }
 
 // plainExtension returns the first request after a pause at the point, if that request extends the lease without
-// a script, and so without comparing the token in the same step. Otherwise it returns nil.
+// a script, and so without comparing the token in the same step. Otherwise it returns nil. The point must be
+// from a run of one worker.
 func (p point) plainExtension(pause plan.Kind) *trace.Event {
 	h, next := p.hold(), p.event
 	if pause == plan.PauseAfter {
@@ -226,7 +227,7 @@ func (p point) plainExtension(pause plan.Kind) *trace.Event {
 	}
 	for ; next < h.End; next++ {
 		e := &p.Events[next]
-		if !e.IsRequest() || e.Worker != h.Worker {
+		if !e.IsRequest() {
 			continue
 		}
 		isAfterAcquire := e.At > p.Events[h.Acquire].Answered
