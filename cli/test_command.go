@@ -34,8 +34,8 @@ func newTest(io streams) *cobra.Command {
 		Short: "Test an application that uses a lock",
 		Long: `Runs several copies of an unmodified Python, node, Java or Go program in virtual time,
 against a simulated Redis at $REDIS_URL or localhost:6379. Each run injects one fault at
-one request: a pause, a lost request or reply, a slow call, a crash, SIGTERM or a failover.
-Further runs try the orders of requests, and faults in recovery code.
+one request: a pause, a lost message or connection, a slow call, a crash, SIGTERM, an outage
+or a failover. Further runs try the orders of requests, and faults in recovery code.
 
 Your invariant judges each run: the exit code of --check, or text matching --once that is
 printed twice. A broken invariant is a bug, unless no lock could have prevented it. That is
