@@ -81,8 +81,8 @@ func unlockedSince(f *facts.Facts, event int) (since time.Duration, ok bool) {
 
 // unavailableBefore describes the loss of a server between a time and an event, or returns "".
 func unavailableBefore(f *facts.Facts, since time.Duration, event int) string {
-	switch fault := f.LastFault(); {
-	case !fault.Is(trace.Unavailable), event <= fault.Event, f.Events[fault.Event].At < since:
+	switch fault := f.FaultWith(trace.Unavailable); {
+	case fault == nil, event <= fault.Event, f.Events[fault.Event].At < since:
 		return ""
 	case fault.Is(trace.NoPrimary):
 		return "the primary had crashed"
