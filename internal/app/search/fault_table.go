@@ -305,15 +305,28 @@ func overtakeUnlockedWork(n *planner, o *outcome) []plan.Plan {
 			}
 		}
 	}
-	return []plan.Plan{n.withStop(withPauseBefore(sequel, run.at(work), wait))}
+	if write, ok := run.at(work).closingWrite(o.LastFault().Event); ok {
+		sequel = withPauseBefore(sequel, write, wait)
+	}
+	return []plan.Plan{n.withStop(sequel)}
 }
 
-// withPauseBefore adds to a plan with one fault a pause before an event. A printed line needs none, because the
-// order of two lines does not matter to the invariant.
-func withPauseBefore(first plan.Plan, p point, length time.Duration) plan.Plan {
-	if p.request().Kind == trace.Output {
-		return first
+// closingWrite returns the write before which a rival must read to repeat the work at a point. That is the work
+// itself. For a printed line it is the worker's first write after an event, which may record that the work is done.
+func (p point) closingWrite(after int) (_ point, ok bool) {
+	if p.request().IsRequest() {
+		return p, true
 	}
+	for i := after + 1; i < len(p.Events); i++ {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && e.Write && !p.TouchesLock(i) {
+			return p.at(i), true
+		}
+	}
+	return point{}, false
+}
+
+// withPauseBefore adds to a plan with one fault a pause before a request.
+func withPauseBefore(first plan.Plan, p point, length time.Duration) plan.Plan {
 	pause := p.fault(plan.PauseBefore)
 	pause.For = length
 	return first.WithFaults(first.Last(), pause)
@@ -332,16 +345,20 @@ func dropApplies(_ *planner, p point, _ length) bool {
 // come then. If they would be too late to read the data before the holder's work, the holder waits for them.
 func dropWhenIdle(n *planner, p point, _ length, _ []plan.Plan) []plan.Plan {
 	idle, _ := facts.Examine(p.Trace, p.Profile).IdleLock(p.event)
-	last, work := p.at(idle.After), p.at(idle.Work)
+	last := p.at(idle.After)
 	arrival, starts := last.request().End()+trace.ReplyTime, p.plan.Starts
 	if p.isAlone() {
 		starts = n.arrivingAt(p, arrival)
 	}
 	dropped := n.planAt(p, starts, last.fault(plan.DropIdle))
-	rivalHasRead := arrival - p.lead() + p.PreviousRequest(work.event).End()
-	if lag := rivalHasRead + trace.NoticeableDelay - work.request().At; lag > 0 {
+	write, ok := p.at(idle.Work).closingWrite(idle.After)
+	if !ok {
+		return []plan.Plan{dropped}
+	}
+	rivalHasRead := arrival - p.lead() + p.PreviousRequest(write.event).End()
+	if lag := rivalHasRead + trace.NoticeableDelay - write.request().At; lag > 0 {
 		wait := min(max(lag.Round(time.Millisecond), trace.BriefPause), plan.MaxDelay)
-		dropped = n.withStop(withPauseBefore(dropped, work, wait))
+		dropped = n.withStop(withPauseBefore(dropped, write, wait))
 	}
 	return []plan.Plan{dropped}
 }
