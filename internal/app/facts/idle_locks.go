@@ -21,7 +21,7 @@ type Idle struct {
 //	other connection                             SELECT    INSERT
 //	                   After                               Work
 func (f *Facts) IdleLock(acquire int) (_ Idle, ok bool) {
-	h := f.FindHold(func(h *Hold) bool { return h.Store == DatabaseLock && h.Acquire == acquire })
+	h := f.FindHold(func(h *Hold) bool { return h.Acquire == acquire })
 	if h == nil {
 		return Idle{}, false
 	}
