@@ -5,11 +5,8 @@ GO ?= go
 export GOGC ?= 400
 # A program with the race detector sleeps for a second before it exits, and tests start hundreds.
 export GORACE ?= atexit_sleep_ms=20
-# Without the paths of this directory in them, packages that another clone has built are
-# found in the cache.
-export GOFLAGS ?= -trimpath
-# As in a release. No C compiler is needed, and all targets share one build.
-export CGO_ENABLED ?= 0
+# Nothing here changes how packages are compiled, as -trimpath or CGO_ENABLED would. So the tests find
+# the packages that a plain "go run" or "go install" has built in the cache.
 
 # The packages to test.
 PACKAGES ?= ./...
@@ -26,14 +23,14 @@ ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
 WITH_DOCKER = ./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@"' sh
 endif
 
-.PHONY: test integration race realtime long compile check vet lint api bench bench-searches mutants screenshots site
-.PHONY: docs install-test-tools image build packages release clean help
+.PHONY: test integration race realtime long compile check vet lint api check-tools bench bench-searches mutants
+.PHONY: screenshots site docs install-test-tools image build packages release clean help
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
 
 test: ## the quick tests, which need only Go
-	@GO=$(GO) $(IN_MODULES) '"$$scripts/go-test.sh" -vet=off $$packages'
+	@GO=$(GO) ./scripts/test-quick.sh '$(PACKAGES)'
 
 integration: install-test-tools ## searches, and tests with servers and other languages in virtual time
 	@GO=$(GO) $(IN_MODULES) '"$$scripts/test-tier.sh" integration "$$packages"'
@@ -48,9 +45,9 @@ long: install-test-tools ## every test, with every sweep in full; takes hours, o
 	$(WITH_DOCKER) $(IN_MODULES) '$(GO) test -tags $(ALL_TAGS) -vet=off -count=1 -p=1 -timeout=4h $$packages'
 
 compile: ## fill the build cache with the packages and their tests
-	@$(IN_MODULES) '$(GO) list -export -test -deps $$packages' >/dev/null
+	@$(IN_MODULES) '$(GO) list -tags small -export -test -deps $$packages' >/dev/null
 
-check: vet lint api ## all static checks
+check: vet lint api check-tools ## all static checks, and the quick tests of the development tools
 
 vet: ## go vet and staticcheck
 	$(GO) vet -tags $(ALL_TAGS) ./...
@@ -64,6 +61,9 @@ lint: ## gofmt, and the linters and type checkers of the other languages
 
 api: ## fail if the public API is incompatible with the last release
 	@$(GO) run -C tools ./internal/cmd/apicheck -C ..
+
+check-tools: ## the quick tests of the module ./tools, which take long to compile
+	@cd tools && GO=$(GO) ../scripts/go-test.sh -vet=off ./...
 
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...

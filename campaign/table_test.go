@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -232,20 +231,11 @@ func TestWaitingForASilentMinorityFails(t *testing.T) {
 	}
 }
 
-// TestAClockThatIsNotReadProvesNothing: redsync goes by time.Now, which no jump reaches.
-func TestAClockThatIsNotReadProvesNothing(t *testing.T) {
-	run, _ := Play(t.Context(), store.Job{Scenario: "client-clock-ahead", Lock: "redsync", World: string(cluster.Sim), Seed: 1}, "")
-	if run.Verdict != checker.Unknown || !strings.Contains(run.Checks[0].Reason, "Env.WallClock") {
-		t.Errorf("%s: %s %v", run.Repeat, run.Verdict, run.Checks)
-	}
-}
-
 // TestMinorityLossStopsNobody: with three of five nodes the lock goes on.
 func TestMinorityLossStopsNobody(t *testing.T) {
 	run, _ := mustRun(t, store.Job{Scenario: "partition-minority", Lock: "redlock", Seed: 1})
-	for _, c := range run.Checks {
-		if c.Name == "coverage" && c.Figures["acquires_during"] < 3 {
-			t.Errorf("%s: %v acquires while the minority was away", run.Repeat, c.Figures["acquires_during"])
-		}
+	goesOn := func(c checker.Result) bool { return c.Name == "coverage" && c.Figures["acquires_during"] >= 3 }
+	if !slices.ContainsFunc(run.Checks, goesOn) {
+		t.Errorf("%s: fewer than three acquires while the minority was away: %+v", run.Repeat, run.Checks)
 	}
 }

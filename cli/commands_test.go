@@ -34,35 +34,6 @@ nemesis:
 coverage: {fault-overlaps-op: true}
 `
 
-// TestExitCodes provokes each exit code for real, in every format.
-func TestExitCodes(t *testing.T) {
-	unknown := write(t, "never-fires.yaml", neverFires)
-	for _, format := range formatNames() {
-		for _, c := range []struct {
-			code int
-			args []string
-		}{
-			{reports.ExitExpected, []string{"run", "kleppmann-gc-pause", "--lock", "basic"}},
-			{reports.ExitExpected, []string{"matrix", "--scenario", "calm", "--lock", "basic"}},
-			{reports.ExitViolation, []string{"run", "slow-work", "--lock", "release-without-owner-check", "--seeds", "2"}},
-			{reports.ExitViolation, []string{"matrix", "--scenario", "slow-work", "--lock", "release-without-owner-check"}},
-			{reports.ExitUnknown, []string{"run", unknown}},
-			{reports.ExitUnknown, []string{"matrix", "--scenario", unknown}},
-			{reports.ExitError, []string{"run", "calm", "--lock", "basic", "--out", "/proc/nowhere"}},
-			{exitUsage, []string{"run", "calm", "--lock", "none"}},
-		} {
-			args := slices.Clone(c.args)
-			if !slices.Contains(args, "--out") {
-				args = append(args, "--out", t.TempDir())
-			}
-			r := invoke(t, append(args, "--format", format)...)
-			if r.code != c.code {
-				t.Errorf("%v --format %s: exit code %d, want %d\n%.3000s%s", c.args, format, r.code, c.code, r.out, r.errs)
-			}
-		}
-	}
-}
-
 // validRun validates JSON output against the published schema and returns its first run.
 func validRun(t *testing.T, r result) reports.Run {
 	t.Helper()

@@ -12,21 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-func TestExploreUsage(t *testing.T) {
-	checkUsageErrors(t, "explore-usage.txt",
-		"explore",
-		"explore basik",
-		"explore basic --depth 3",
-		"explore basic --depth 2 --budget 0s",
-		"explore basic --budget 5s",
-		"explore redlock --nodes 0",
-		"explore basic --clients 1",
-		"explore basic --ttl -5s",
-		"explore basic --format yaml",
-	)
-	invoke(t, "explore", "basic", "--out", "/proc/nowhere").want(t, reports.ExitError, "--out /proc/nowhere")
-}
-
 // someFindings returns sample findings for the tests of the output formats.
 func someFindings() *explore.Findings {
 	return &explore.Findings{

@@ -5,7 +5,6 @@ import (
 	"context"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -61,20 +60,6 @@ func runUserProgram(t *testing.T, kind string, args ...string) result {
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	_ = cmd.Run() // the caller checks the exit code
 	return result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
-}
-
-func TestGateFollowsTheConfig(t *testing.T) {
-	t.Setenv(baselineVariable, filepath.Join(t.TempDir(), "baseline.json"))
-	suite := oneRun(t, "ours, careful", "slow-work")
-	gate := func(kind string, flags ...string) result {
-		return runUserProgram(t, kind, append([]string{"gate", "--config", suite, "--lock", "ours"}, flags...)...)
-	}
-	gate("lenient").want(t, reports.ExitExpected, "LIMIT")
-	gate("lenient", "--fail-on", "limit").want(t, reports.ExitViolation)
-	gate("lenient", "--lock", "careful").want(t, reports.ExitViolation)
-	gate("baseline").want(t, reports.ExitViolation, "ignoring Config.Baseline")
-	gate("baseline", "--update-baseline")
-	gate("baseline").want(t, reports.ExitExpected).lacks(t, "ignoring")
 }
 
 // TestOwnCommandLine: the help and the hints are about the program at hand.

@@ -4,6 +4,8 @@ package cli
 
 import (
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -11,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // The server is reachable, so each hint must address the actual problem.
@@ -56,5 +59,36 @@ func TestResourceErrorsHaveHints(t *testing.T) {
 		if strings.Contains(r.errs, "start the server") {
 			t.Errorf("advice for another mistake: %s", r.errs)
 		}
+	}
+}
+
+// replaced changes a text in a file.
+func replaced(t *testing.T, path, old, text string) {
+	t.Helper()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(b), old) {
+		t.Fatalf("%s has no %q", path, old)
+	}
+	if err := os.WriteFile(path, []byte(strings.Replace(string(b), old, text, 1)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Unknown fields and invalid values in a stored run are errors.
+func TestStoredRunsAreReadStrictly(t *testing.T) {
+	for _, c := range []struct{ verb, file, old, text, say string }{
+		{"replay", store.RunFile, `"seed": 1`, `"seed": 1, "ttl": "-5s"`, `unknown field "ttl"`},
+		{"replay", store.RunFile, `"seed": 1`, `"seed": 1, "ttl_ns": -5`, "must be positive"},
+		{"check", store.HistoryFile, `"nodes":1`, `"nodes":9999999999`, "9999999999 nodes: must be between 0 and"},
+		{"check", store.HistoryFile, `"topology":"single"`, `"topology":"x"`, `unknown topology "x"`},
+		{"check", store.HistoryFile, `"clients":5`, `"clients":-3`, "-3 clients: must be between 0 and"},
+	} {
+		_, _, stored := results(t)
+		invoke(t, c.verb, stored).want(t, 0)
+		replaced(t, filepath.Join(stored, c.file), c.old, c.text)
+		invoke(t, c.verb, stored).want(t, reports.ExitError, c.say)
 	}
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,86 +11,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
-	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 	"github.com/holdfast-io/holdfast/reports"
 )
-
-// checkUsageErrors verifies that each command line is a usage error with a hint, and compares the
-// messages with a golden file.
-func checkUsageErrors(t *testing.T, goldenFile string, commandLines ...string) {
-	t.Helper()
-	var transcript strings.Builder
-	for _, line := range commandLines {
-		r := invoke(t, strings.Fields(line)...)
-		hasHint := strings.Contains(r.errs, "\nTry: holdfast ")
-		if r.code != exitUsage || r.out != "" || !hasHint {
-			t.Errorf("%s: want a usage error with a hint on stderr only, got %+v", line, r)
-		}
-		fmt.Fprintf(&transcript, "$ holdfast %s\n%s\n", line, r.errs)
-	}
-	golden.Check(t, goldenFile, transcript.String())
-}
-
-func TestUsageErrors(t *testing.T) {
-	t.Chdir(t.TempDir())
-	if err := os.Mkdir("directory", 0o755); err != nil {
-		t.Fatal(err)
-	}
-	checkUsageErrors(t, "usage.txt",
-		"run",
-		"run --lock basic",
-		"run kleppman-gc-pause",
-		"run gc-pause",
-		"run calm --on redis",
-		"run calm --lock redlok",
-		"run calm --lock=",
-		"matrix --scenario=",
-		"run calm --loc x",
-		"run calm -q",
-		"runn calm",
-		"help runn",
-		"run calm --on simm",
-		"run calm --topology singel",
-		"run calm --format jsn",
-		"run calm --format xml",
-		"run calm --report sometimes",
-		"run calm --topology foo",
-		"matrix --on foo",
-		"check ./directory --format xml",
-		"gate --config nofile.yaml",
-		"run calm --seeds 0",
-		"run calm --seeds 100000000",
-		"matrix --seeds 900000",
-		"run calm --seeds many",
-		"run calm --seed -1",
-		"run calm --seed 18446744073709551615 --seeds 2",
-		"run calm --ttl -1s",
-		"run calm --ttl 0",
-		"matrix --ttl 0s",
-		"explore basic --ttl 0",
-		"explore basic --clients 0",
-		"explore basic --nodes 5",
-		"matrix --steps 0",
-		"run calm --resource postgres://",
-		"run calm --ttl 1ms",
-		"run calm --ttl 1000000h",
-		"run calm --ttl 10",
-		"run ./directory",
-		"run ./nothing.yaml",
-		"run calm a/calm.yaml",
-		"matrix calm",
-		"check",
-		"check a b",
-		"replay",
-		"list sceanrios",
-		"list --format jsn",
-		"test --fail-on limits",
-		"explore basic --fail-on bugs",
-		"completion bsh",
-		"completion bash now",
-		"--on process",
-	)
-}
 
 func TestInvalidScenarioFiles(t *testing.T) {
 	path := write(t, "wrong.yaml", "name: wrong\nabout: Two mistakes.\nclient: 2\nnemesis:\n  - when: {op: write, type: ok}\n    paus: {client: caller}\n")

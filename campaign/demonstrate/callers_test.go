@@ -14,10 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/pubsub"
 	"github.com/holdfast-io/holdfast/impl/signal"
-	"github.com/holdfast-io/holdfast/impl/thirdparty/rueidislock"
 	"github.com/holdfast-io/holdfast/impl/watchdog"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -42,18 +39,6 @@ func load(t *testing.T, scenario string) *scenarios.Scenario {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s
-}
-
-// uncontended loads a scenario with a single client, for rueidislock. The library's goroutines race after
-// every refused attempt, so only its runs without contention are reproducible.
-func uncontended(t *testing.T, scenario string) *scenarios.Scenario {
-	t.Helper()
-	if race.Enabled {
-		needs.NotApplicable(t, "the race detector randomizes the order of a library's goroutines")
-	}
-	s := load(t, scenario)
-	s.Clients = 1
 	return s
 }
 
@@ -98,33 +83,35 @@ func TestCommandsAreNamedAtTheirLines(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		build impl.New
-		load  func(*testing.T, string) *scenarios.Scenario
 		want  map[string][]string
 	}{
-		{"basic", basic.New, load, map[string][]string{
+		{"basic", basic.New, map[string][]string{
 			"SET":           {`(*Lock).set: if err := l.client.Process(ctx, set); err != nil || set.Val() { < (*Lock).Acquire: return l.granted(l.set(ctx))`},
 			"EVALSHA":       {release},
 			history.Expired: {""},
 		}},
-		{"in a pipeline", newPiped, load, map[string][]string{
+		{"in a pipeline", newPiped, map[string][]string{
 			"SET":     {"(*piped).Acquire: _, err := pipe.Exec(ctx)"},
 			"GET":     {"(*piped).Acquire: _, err := pipe.Exec(ctx)"},
 			"EVALSHA": {"pipedLease.Release: return deleteIfMine.Run(ctx, s.client, []string{s.key}, s.id).Err()"},
 		}},
-		{"on a library's own goroutine", rueidislock.New, uncontended, map[string][]string{"EVALSHA": {""}}},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			h, all, err := runScenario(t, c.load(t, "slow-work"), c.build)
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := places(t, h, all)
-			for cmd, want := range c.want {
-				if !slices.Equal(got[cmd], want) {
-					t.Errorf("%s: %q, want %q", cmd, got[cmd], want)
-				}
-			}
-		})
+		t.Run(c.name, func(t *testing.T) { checkPlaces(t, load(t, "slow-work"), c.build, c.want) })
+	}
+}
+
+// checkPlaces compares the call stacks of some commands with those of a run.
+func checkPlaces(t *testing.T, s *scenarios.Scenario, build impl.New, commands map[string][]string) {
+	t.Helper()
+	h, all, err := runScenario(t, s, build)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := places(t, h, all)
+	for cmd, want := range commands {
+		if !slices.Equal(got[cmd], want) {
+			t.Errorf("%s: %q, want %q", cmd, got[cmd], want)
+		}
 	}
 }
 
@@ -165,35 +152,32 @@ func TestDivergentReplayIsReported(t *testing.T) {
 func TestTheHistoryStaysAsItIs(t *testing.T) {
 	for _, scenario := range []string{"pause-during-acquire", "partition-holder"} {
 		for name, build := range map[string]impl.New{
-			"basic": basic.New, "watchdog": watchdog.New, "signal": signal.New, "pubsub": pubsub.New, "rueidislock": rueidislock.New,
+			"basic": basic.New, "watchdog": watchdog.New, "signal": signal.New, "pubsub": pubsub.New,
 		} {
-			if name == "rueidislock" && scenario == "partition-holder" {
-				continue // no two runs are alike: its pause before a retry is drawn from math/rand/v2
-			}
 			t.Run(scenario+"/"+name, func(t *testing.T) {
-				loadFor := load
-				if name == "rueidislock" {
-					loadFor = uncontended
-				}
-				s, lock := loadFor(t, scenario), impl.Spec{Name: name, New: build}
-				var sums []string
-				for _, noted := range []bool{false, true} {
-					cfg, err := runs.Kit{}.Configure(s, lock, store.Job{Seed: 3}, "")
-					if err != nil {
-						t.Fatal(err)
-					}
-					cfg.Callers = noted
-					r := play.Play(t.Context(), cfg)
-					if r.Err != nil || (len(r.Callers) > 0) != noted {
-						t.Fatalf("%v, and %d callers", r.Err, len(r.Callers))
-					}
-					sums = append(sums, r.History.SHA256())
-				}
-				if sums[0] != sums[1] {
-					t.Error("the history is another")
-				}
+				checkHistoryStays(t, load(t, scenario), impl.Spec{Name: name, New: build})
 			})
 		}
+	}
+}
+
+func checkHistoryStays(t *testing.T, s *scenarios.Scenario, lock impl.Spec) {
+	t.Helper()
+	var sums []string
+	for _, noted := range []bool{false, true} {
+		cfg, err := runs.Kit{}.Configure(s, lock, store.Job{Seed: 3}, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg.Callers = noted
+		r := play.Play(t.Context(), cfg)
+		if r.Err != nil || (len(r.Callers) > 0) != noted {
+			t.Fatalf("%v, and %d callers", r.Err, len(r.Callers))
+		}
+		sums = append(sums, r.History.SHA256())
+	}
+	if sums[0] != sums[1] {
+		t.Error("the history is another")
 	}
 }
 

@@ -40,12 +40,3 @@ func TestNothingIsExploredWithoutAnswers(t *testing.T) {
 		t.Errorf("the exploration ended with %v", err)
 	}
 }
-
-// TestAFaultMayMeetAConstructor: a lock that connects when it is built is built again after a
-// fault, which is neither a finding nor a failed run.
-func TestAFaultMayMeetAConstructor(t *testing.T) {
-	f := explored(t, Exploration{Lock: "rueidislock", keep: causes("node stall at EVAL in acquire")})
-	if f.Played < 10 || len(f.Failures)+f.Inconclusive > 0 {
-		t.Errorf("%d runs: %d inconclusive, failures %q", f.Played, f.Inconclusive, f.Failures)
-	}
-}

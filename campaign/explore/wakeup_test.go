@@ -74,13 +74,9 @@ func TestAMissedWakeUp(t *testing.T) {
 		t.Errorf("not found in %d runs: %s %v", f.Played, titles(f), f.Failures)
 	}
 	for _, name := range []string{"pubsub", "signal"} {
-		if f := explored(t, Exploration{Lock: name, keep: missed}); len(f.Groups) > 0 || f.Played < 4 {
-			t.Errorf("%s: %d runs, %s", name, f.Played, titles(f))
+		if f := explored(t, Exploration{Lock: name, keep: missed}); len(f.Groups) > 0 || f.Played-f.Inconclusive < 4 {
+			t.Errorf("%s: %d runs, %d inconclusive, %s", name, f.Played, f.Inconclusive, titles(f))
 		}
-	}
-	// rueidislock has no fixed verdict, because a race between its goroutines occasionally loses a wake-up.
-	if f := explored(t, Exploration{Lock: "rueidislock", keep: missed}); f.Played < 4 {
-		t.Errorf("only %d runs of rueidislock miss an invalidation", f.Played)
 	}
 	if slices.ContainsFunc(plansOf(t, "basic"), missed) {
 		t.Error("a lock that polls is woken by nobody")

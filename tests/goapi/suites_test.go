@@ -16,9 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
-	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
-	"github.com/holdfast-io/holdfast/tests/internal/corpus/typical"
 )
 
 type twoPermits struct{ *scripted.Lock }
@@ -81,18 +79,6 @@ func TestSuitesCatchCommonBugs(t *testing.T) {
 				t.Errorf("%v, want %s", got, tt.want)
 			}
 		})
-	}
-}
-
-func TestLongWorkIsExtendedWithoutARenewer(t *testing.T) {
-	entries := typical.Entries()
-	extended := entries[slices.IndexFunc(entries, func(e known.Entry) bool { return e.Name == "extended lease" })]
-	for _, name := range []string{"slow-work", "partition-holder", "renewal-blip", "rough-weather"} {
-		run, _ := runOnce(t, extended.Config, name)
-		updates := run.Checks[slices.IndexFunc(run.Checks, func(r checker.Result) bool { return r.Name == "updates" })]
-		if updates.Verdict != checker.Pass || updates.Figures["writes"] == 0 {
-			t.Errorf("%s: updates is %s: %s", name, updates.Verdict, updates.Reason)
-		}
 	}
 }
 

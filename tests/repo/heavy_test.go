@@ -1,3 +1,5 @@
+//go:build integration
+
 package repo
 
 import (
@@ -7,31 +9,46 @@ import (
 	"testing"
 )
 
+// quickTests returns the dependencies of each test binary of make test, by the directory of its package.
+func quickTests(t *testing.T) map[string][]string {
+	t.Helper()
+	enterRoot(t)
+	const format = `{{if eq .Name "main"}}{{.ImportPath}} {{join .Deps " "}}{{end}}`
+	out, err := exec.Command("go", "list", "-tags", "small", "-test", "-f", format, "./...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	tests := map[string][]string{}
+	for line := range strings.Lines(string(out)) {
+		binary, dependencies, _ := strings.Cut(line, " ")
+		if pkg, isTest := strings.CutSuffix(binary, ".test"); isTest {
+			tests[strings.TrimPrefix(pkg, module+"/")] = strings.Fields(dependencies)
+		}
+	}
+	if !slices.Contains(tests["cli"], module+"/harness") {
+		t.Fatal("the tests of cli do not link package harness: the go command was asked for something else")
+	}
+	return tests
+}
+
 // TestFewQuickTestsAreHeavy limits the untagged test binaries that link package harness, and with it
 // every built-in lock and every real server. Linking one takes ten times as long as linking a small one.
 func TestFewQuickTestsAreHeavy(t *testing.T) {
 	allowed := []string{"campaign", "cli", "harness", "tests/verdicts"}
-	enterRoot(t)
-	const format = `{{if eq .Name "main"}}{{.ImportPath}} {{join .Deps " "}}{{end}}`
-	out, err := exec.Command("go", "list", "-test", "-f", format, "./...").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var heavy []string
-	for line := range strings.Lines(string(out)) {
-		binary, dependencies, _ := strings.Cut(line, " ")
-		pkg, isTest := strings.CutSuffix(binary, ".test")
-		if isTest && slices.Contains(strings.Fields(dependencies), module+"/harness") {
-			heavy = append(heavy, strings.TrimPrefix(pkg, module+"/"))
-		}
-	}
-	if !slices.Contains(heavy, "cli") {
-		t.Fatalf("cli is not among the heavy packages %q: the go command was asked for something else", heavy)
-	}
-	for _, pkg := range heavy {
-		if !slices.Contains(allowed, pkg) {
+	for pkg, dependencies := range quickTests(t) {
+		if slices.Contains(dependencies, module+"/harness") && !slices.Contains(allowed, pkg) {
 			t.Errorf("the quick tests of %s link package harness: import campaign/runs and impl/own instead, "+
 				"or give the files the build tag of their tier", pkg)
+		}
+	}
+}
+
+// The small program does without these modules, and each takes tens of seconds to compile.
+func TestQuickTestsCompileNoLargeModule(t *testing.T) {
+	large := slices.Concat(containerModules, []string{"github.com/redis/rueidis", "github.com/ncruces/", "go.etcd.io/"})
+	for pkg, dependencies := range quickTests(t) {
+		if found := withPrefixes(dependencies, large); len(found) > 0 {
+			t.Errorf("the quick tests of %s import %s: give those files the build constraint !small", pkg, found[0])
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -37,6 +38,18 @@ func notOurs(dir string) bool {
 func sources(t *testing.T) []source {
 	t.Helper()
 	t.Chdir(root)
+	all, err := parseSources()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(all) < 50 {
+		t.Fatalf("only %d Go files found: the test looks in the wrong place", len(all))
+	}
+	return all
+}
+
+// parseSources parses the files under the working directory, once for all tests.
+var parseSources = sync.OnceValues(func() ([]source, error) {
 	var out []source
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
 		switch {
@@ -48,21 +61,15 @@ func sources(t *testing.T) []source {
 			return nil
 		}
 		fset := token.NewFileSet()
-		f, err := parser.ParseFile(fset, p, nil, parser.ParseComments)
+		f, err := parser.ParseFile(fset, p, nil, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
 		out = append(out, source{path: filepath.ToSlash(p), file: f, fset: fset})
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(out) < 50 {
-		t.Fatalf("only %d Go files found: the test looks in the wrong place", len(out))
-	}
-	return out
-}
+	return out, err
+})
 
 // The maximum lengths of a function and a file, in lines.
 const (

@@ -1,7 +1,7 @@
 // Package verdicts runs the corpus of known answers in three tiers:
 //
-//	no tag       the witness of each lock in Go, and the same run of its twin
-//	integration  the short Go tests, the witness of every program, and the whole search for a sample
+//	no tag       the witnesses of a sample of the locks in Go, and the same runs of their twins
+//	integration  every other witness, the short Go tests, and the whole search for a sample
 //	long         the whole search for every entry
 //
 // With -update, a search records the witness of each bug that it finds.
@@ -92,7 +92,14 @@ func (all table) each(t *testing.T, test func(*testing.T, known.Entry)) {
 	}
 }
 
-// TestCorpus runs the witness of each lock in Go. In a child process it is the test of one entry,
+// quickSample are the locks whose witnesses the quick tests run. They are cheap, and differ in their kind of bug.
+var quickSample = []string{
+	"lock/release without an owner check", "lock/SET and then PEXPIRE", "lock/acquire leaves its key behind",
+	"lock/renewer is never started", "lock/renewal dies quietly", "lock/released by the clock",
+	"lock/subscribes too late", "lock/calls that are joined", "builtin/rwlock",
+}
+
+// TestCorpus runs the witnesses of quickSample. In a child process it is the test of one entry,
 // as that entry's author would write it.
 func TestCorpus(t *testing.T) {
 	if id := os.Getenv(entryVariable); id != "" {
@@ -108,7 +115,16 @@ func TestCorpus(t *testing.T) {
 	for _, name := range goTestSample {
 		all.withWitness().find(t, known.Entry{Kind: known.GoLock, Name: name}.ID())
 	}
-	for _, e := range all.of(known.GoLock, known.BuiltIn).withWitness() {
+	var sample table
+	for _, id := range quickSample {
+		sample = append(sample, all.find(t, id))
+	}
+	all.testGoWitnesses(t, sample)
+}
+
+// testGoWitnesses runs the witnesses of some locks in Go.
+func (all table) testGoWitnesses(t *testing.T, entries table) {
+	for _, e := range entries {
 		t.Run(e.ID(), func(t *testing.T) {
 			if !replaysInProcess(e) {
 				t.Parallel()
@@ -147,8 +163,13 @@ func TestTableIsConsistent(t *testing.T) {
 			t.Errorf("%s has no twin", e.ID())
 		}
 	}
-	if n := len(all.of(known.Application)); n < 180 {
-		t.Errorf("only %d applications were found", n)
+	// The other tests loop over these lists, and would pass if one were empty.
+	for kind, least := range map[known.Kind]int{
+		known.Application: 180, known.Mutant: 90, known.GoLock: 50, known.GoTest: 10, known.BuiltIn: 4, known.Adapter: 4,
+	} {
+		if n := len(all.of(kind)); n < least {
+			t.Errorf("only %d entries of the kind %v were found, want at least %d", n, kind, least)
+		}
 	}
 	plans, err := os.ReadDir(filepath.Join(root, corpus.PlanDir))
 	if err != nil {

@@ -24,7 +24,13 @@ var printMutants = flag.Bool("print-mutants", false, "print the table of "+mutan
 
 const mutantsPage = "docs/explanation/mutants.md"
 
-func TestMutantWitnesses(t *testing.T) { testMutants(t, 1) }
+func TestFirstMutantOfEachGroup(t *testing.T) {
+	isSameGroup := func(a, b known.Entry) bool { return a.Group == b.Group }
+	cache := runCache{}
+	for _, e := range slices.CompactFunc(load(t).of(known.Mutant), isSameGroup) {
+		t.Run(e.Name, func(t *testing.T) { cache.testMutant(t, e, 1) })
+	}
+}
 
 // testMutants verifies that each mutant's witness shows its bug, and that the documentation lists it.
 // Its original and the reference lock must be clear with the witness's seed and those up to seeds.

@@ -1,13 +1,44 @@
+//go:build !small
+
 package harness
 
 import (
+	"errors"
+	"net"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
+
+// The error names the store's address and the reason.
+func TestCheckStore(t *testing.T) {
+	for _, text := range []string{"", "sqlite"} {
+		p, err := value.ParsePlace(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := CheckStore(t.Context(), p); err != nil {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ln.Close()
+	p, err := value.ParsePlace("redis://" + ln.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := CheckStore(t.Context(), p); !errors.Is(err, value.ErrStore) || !strings.Contains(err.Error(), ln.Addr().String()+": connect: ") {
+		t.Errorf("nobody is there: %v", err)
+	}
+}
 
 // A non-Redis lock runs on its own store, whatever the scenario's topology, with a TTL that the store
 // supports.
@@ -42,5 +73,25 @@ func TestDefaultsOfStores(t *testing.T) {
 	}
 	if why := c.Missing(cluster.Topologies(), nil); why != "the lock basic needs Redis, which the topology etcd does not have" {
 		t.Errorf("basic on etcd: %q", why)
+	}
+}
+
+// A lock on a store that the world does not have is not run, and not passed.
+func TestNoStoreNoRun(t *testing.T) {
+	s, err := scenarios.Load("calm")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(catalogue.Baselines()) == 0 {
+		t.Fatal("there is no lock on another store")
+	}
+	for _, e := range catalogue.Baselines() {
+		if e.Store == catalogue.StoreZooKeeper {
+			continue // it runs in virtual time
+		}
+		r := Run(t.Context(), Config{Scenario: s, Lock: e, World: cluster.Sim, Seed: 1})
+		if want := "the sim world has no " + e.Store + ": use --on process"; r.Skipped != want || r.History != nil || r.Err != nil {
+			t.Errorf("%s: skipped %q, want %q; history %v, error %v", e.Name, r.Skipped, want, r.History != nil, r.Err)
+		}
 	}
 }

@@ -1,0 +1,34 @@
+//go:build !small
+
+package demonstrate
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/thirdparty/rueidislock"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/race"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+// uncontended loads a scenario with a single client, for rueidislock. The library's goroutines race after
+// every refused attempt, so only its runs without contention are reproducible.
+func uncontended(t *testing.T, scenario string) *scenarios.Scenario {
+	t.Helper()
+	if race.Enabled {
+		needs.NotApplicable(t, "the race detector randomizes the order of a library's goroutines")
+	}
+	s := load(t, scenario)
+	s.Clients = 1
+	return s
+}
+
+func TestCommandsOnALibrarysOwnGoroutineHaveNoLine(t *testing.T) {
+	checkPlaces(t, uncontended(t, "slow-work"), rueidislock.New, map[string][]string{"EVALSHA": {""}})
+}
+
+// In partition-holder no two runs are alike: the library draws its pause before a retry from math/rand/v2.
+func TestTheHistoryOfALibraryStaysAsItIs(t *testing.T) {
+	checkHistoryStays(t, uncontended(t, "pause-during-acquire"), impl.Spec{Name: "rueidislock", New: rueidislock.New})
+}
