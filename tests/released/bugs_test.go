@@ -132,7 +132,7 @@ var bugs = []bug{
 		name: "redlock-py", software: "redlock-py 1.0.8", report: github + "SPSCommerce/redlock-py/pull/27",
 		what:     "With one of five nodes down, `lock` raises an error although it has a quorum",
 		scenario: "findings/one-node-down.yaml", lock: "python/redlock-py.yaml", violation: "liveness: no-grant",
-		onRealServer: true, needsHelp: true,
+		onRealServer: true,
 	},
 	{
 		name: "redis-py", software: "redis-py 8.2.1", report: github + "aio-libs-abandoned/aioredis-py/issues/1040",

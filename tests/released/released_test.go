@@ -22,6 +22,7 @@ import (
 func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
 
 // TestReleasedBugs shows each bug with the holdfast command, and logs the command with its report.
+// A bug that counts as found must also show in a search.
 func TestReleasedBugs(t *testing.T) {
 	needs.Programs(t, "cc", "python3", "node", "npm", "java", "redis-server")
 	program := filepath.Join(t.TempDir(), "holdfast")
@@ -33,8 +34,20 @@ func TestReleasedBugs(t *testing.T) {
 			if b.onRealServer {
 				b.verify(t, program, "--server", "redis-server")
 			}
+			if b.isFound() {
+				b.withoutHelp().verify(t, program)
+			}
 		})
 	}
+}
+
+// withoutHelp returns the bug without its plan or scenario, so that only a search can show it.
+func (b bug) withoutHelp() bug {
+	b.plan, b.scenario = "", ""
+	if b.lock == "" {
+		b.args = append([]string{"--first"}, b.args...)
+	}
+	return b
 }
 
 func (b bug) verify(t *testing.T, program string, flags ...string) {
@@ -56,8 +69,11 @@ func (b bug) verify(t *testing.T, program string, flags ...string) {
 // command returns the command that shows the bug, and the text by which its report names the bug.
 func (b bug) command(t *testing.T, program string, flags []string) (cmd *exec.Cmd, want string) {
 	if b.lock != "" {
-		args := append([]string{"run", b.scenario, "--lock", b.lock}, flags...)
-		cmd = exec.CommandContext(t.Context(), program, args...)
+		verb := []string{"run", b.scenario}
+		if b.scenario == "" {
+			verb = []string{"gate", "--suite", "auto"}
+		}
+		cmd = exec.CommandContext(t.Context(), program, slices.Concat(verb, []string{"--lock", b.lock}, flags)...)
 		cmd.Dir = filepath.Join(root, "adapters")
 		return cmd, b.violation
 	}
