@@ -181,8 +181,8 @@ func TestTrialsFindAdapterBugs(t *testing.T) {
 func TestProtocolCausesNoViolation(t *testing.T) {
 	needLibraries(t)
 	for _, name := range []string{"testdata/busy-at-release.yaml", "testdata/tiny-extend.yaml"} {
-		if r, _ := runIn(t, "sim", scenario(t, name), load(t, redisPy)); len(violations(r)) > 0 {
-			t.Errorf("%s: %v", name, violations(r))
+		if r, _ := runIn(t, "sim", scenario(t, name), load(t, redisPy)); r.Verdict != checker.Pass {
+			t.Errorf("%s: %s %q %q", name, r.Verdict, violations(r), r.Mismatches)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
@@ -64,7 +65,7 @@ func TestRedisPyRetriesOnlyWithItsConstructor(t *testing.T) {
 // sends must not be attributed to an earlier hold.
 func TestTimedOutCallIsNotALeftover(t *testing.T) {
 	needLibraries(t)
-	if found := violations(run(t, "python/python-redis-lock.yaml", "slow-work", 1)); len(found) > 0 {
-		t.Errorf("it is accused of %q", found)
+	if r := run(t, "python/python-redis-lock.yaml", "slow-work", 1); r.Verdict != checker.Pass {
+		t.Errorf("%s %q %q", r.Verdict, violations(r), r.Mismatches)
 	}
 }

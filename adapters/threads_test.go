@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -50,8 +51,8 @@ func TestCancellationReachesTheLibrary(t *testing.T) {
 		if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && strings.Contains(e.Op.Error, want) }) {
 			t.Errorf("%s: no call failed with %s", file, want)
 		}
-		if found := violations(r); len(found) > 0 {
-			t.Errorf("%s: %q", file, found)
+		if r.Verdict != checker.Pass {
+			t.Errorf("%s: %s %q %q", file, r.Verdict, violations(r), r.Mismatches)
 		}
 	}
 }

@@ -5,6 +5,7 @@ package campaign
 import (
 	"testing"
 
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -23,7 +24,7 @@ func TestTheLargestWorldRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	run, _ := unconfirmed().PlayScenario(t.Context(), s, lock, store.Job{World: string(cluster.Sim), Topology: string(cluster.Independent), Seed: 1})
-	if run.Error != "" {
-		t.Error(run.Error)
+	if run.Verdict != checker.Pass {
+		t.Errorf("%s: %s%q", run.Verdict, run.Error, run.Mismatches)
 	}
 }

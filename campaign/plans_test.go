@@ -200,6 +200,9 @@ func TestReferenceBreaksOnlyByItsFaults(t *testing.T) {
 			t.Fatal("twenty are enough")
 		}
 	}
+	if len(tally) == 0 {
+		t.Error("no plan has caused a violation, so none had to be explained")
+	}
 	t.Logf("%d plans, %d ops, faults %v", plans(), ops, faults)
 	for _, class := range slices.Sorted(maps.Keys(tally)) {
 		t.Logf("%6d  %s", tally[class], class)

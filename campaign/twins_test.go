@@ -30,7 +30,7 @@ func TestTwinsUnderRandomPlans(t *testing.T) {
 			if lock == "redlock" {
 				topology = cluster.Independent
 			}
-			tally := map[string]int{}
+			tally, judged := map[string]int{}, 0
 			for seed := range uint64(max(5, plans()/20)) {
 				s, run, h := runPlan(t, lock, topology, seed)
 				if op := opWhilePaused(h); op != "" {
@@ -39,12 +39,18 @@ func TestTwinsUnderRandomPlans(t *testing.T) {
 				if run.Verdict == checker.Error || run.Error != "" || len(run.Leaks) > 0 {
 					t.Errorf("%s%s", planOf(s), sentences(run))
 				}
+				if run.Verdict != checker.Unknown {
+					judged++
+				}
 				for _, f := range findings(run, h) {
 					tally[f.check+" "+f.Kind]++
 					if len(f.causes) == 0 && slices.Contains(onlyByFault, f.check+" "+f.Kind) {
 						t.Errorf("%s  nothing in the plan explains: %s", planOf(s), f.Summary)
 					}
 				}
+			}
+			if judged == 0 {
+				t.Error("no run has a verdict")
 			}
 			for _, class := range slices.Sorted(maps.Keys(tally)) {
 				t.Logf("%6d  %s", tally[class], class)

@@ -223,8 +223,8 @@ func TestCorrectLock(t *testing.T) {
 			t.Fatalf("seed %d: malformed: %v", seed, p)
 		}
 		f := gathered(h)
-		if r := linearizability(f); r.Verdict == Violation || r.Verdict == Error {
-			t.Fatalf("seed %d: %+v\n%v", seed, r.Violations, h.Events)
+		if r := linearizability(f); r.Verdict != Pass {
+			t.Fatalf("seed %d: %s %s%+v\n%v", seed, r.Verdict, r.Reason, r.Violations, h.Events)
 		}
 		r := exclusion(f)
 		if r.Kind == Broken {

@@ -167,16 +167,22 @@ func TestPagesNameWhatIsThere(t *testing.T) {
 	for _, text := range sources(t, ".go") {
 		code.WriteString(text)
 	}
+	tests, files := 0, 0
 	for name, text := range manual(t) {
 		for _, m := range ofATest.FindAllStringSubmatch(prose(text), -1) {
+			tests++
 			if !strings.Contains(code.String()+text, "func "+m[1]+"(") {
 				t.Errorf("%s: there is no function %s", name, m[1])
 			}
 		}
 		for _, m := range inCode.FindAllStringSubmatch(prose(text), -1) {
+			files++
 			if _, err := os.Stat("../" + m[1]); err != nil {
 				t.Errorf("%s: there is no file %s", name, m[1])
 			}
 		}
+	}
+	if tests == 0 || files == 0 {
+		t.Errorf("the patterns match %d tests and %d files", tests, files)
 	}
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,10 +35,9 @@ func TestConfirmationCommandReproduces(t *testing.T) {
 			t.Fatalf("the violation names no command: %+v", shown)
 		}
 		again := onlyRun(t, reports.ExitViolation, append(strings.Fields(shown.Repeat)[1:], "--out", "")...)
-		for _, r := range again.Checks {
-			if r.Name == shown.Check && r.Verdict != checker.Violation {
-				t.Errorf("%s: %s is %s", shown.Repeat, r.Name, r.Verdict)
-			}
+		showsHarm := func(r checker.Result) bool { return r.Name == shown.Check && r.Verdict == checker.Violation }
+		if !slices.ContainsFunc(again.Checks, showsHarm) {
+			t.Errorf("%s does not violate %s: %s", shown.Repeat, shown.Check, again.Outcome)
 		}
 		return
 	}

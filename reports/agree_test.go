@@ -15,6 +15,7 @@ func TestFixturesAgreeWithTheChecks(t *testing.T) {
 		for _, r := range run.Checks {
 			byHand[r.Name] = r
 		}
+		compared := 0
 		for _, r := range checker.Judge(h) {
 			want, reported := byHand[r.Name]
 			if r.Name != "exclusion" && r.Name != "updates" || !reported || !r.Applies {
@@ -23,10 +24,14 @@ func TestFixturesAgreeWithTheChecks(t *testing.T) {
 			if r.Verdict == checker.Unknown {
 				continue // this fixture has no writes
 			}
+			compared++
 			if r.Verdict != want.Verdict || r.Kind != want.Kind || found(r) != found(want) {
 				t.Errorf("%s: %s is %s %s (%d), the story says %s %s (%d)", name, r.Name,
 					r.Verdict, r.Kind, found(r), want.Verdict, want.Kind, found(want))
 			}
+		}
+		if compared == 0 {
+			t.Errorf("%s: no check has a verdict to compare", name)
 		}
 	}
 }

@@ -51,10 +51,10 @@ func TestBusyTimes(t *testing.T) {
 // The label of a stall is not cut mid-word by a stall that follows closely.
 func TestStallLabelsAreNotCut(t *testing.T) {
 	h := busyRun(waited(sec1, "c1", 2*sec1, 2*sec1, 2*sec1), waited(sec1, "n1", 2*sec1, 2*sec1, 2*sec1), waited(4*sec1, "c2", 5*sec1, 5*sec1, 5*sec1))
-	for _, line := range Diagram(h, nil, 100, false) {
-		if strings.HasPrefix(line, "machine") && (strings.Contains(line, "the ") || !strings.Contains(line, " c2 stalled, 5s ")) {
-			t.Errorf("got %q", line)
-		}
+	lines := Diagram(h, nil, 100, false)
+	i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "machine") })
+	if i < 0 || strings.Contains(lines[i], "the ") || !strings.Contains(lines[i], " c2 stalled, 5s ") {
+		t.Errorf("got\n%s", strings.Join(lines, "\n"))
 	}
 }
 

@@ -53,7 +53,8 @@ func TestRunsOfALockNamedTestAreNoFindings(t *testing.T) {
 	if err := os.CopyFS(root, fstest.MapFS{"calm/test/sim-1/run.json": empty, "calm/test/sim-1/verdict.json": empty}); err != nil {
 		t.Fatal(err)
 	}
-	if _, index, _ := get(t, serving(t, root), "/", ""); strings.Contains(index, "Findings in applications") {
-		t.Error("the run's files are listed as findings")
+	_, index, _ := get(t, serving(t, root), "/", "")
+	if !strings.Contains(index, "calm") || strings.Contains(index, "Findings in applications") {
+		t.Errorf("the run is missing, or its files are listed as findings:\n%s", index)
 	}
 }

@@ -15,6 +15,7 @@ import (
 func TestClassesLoseNoBug(t *testing.T) {
 	k := kit
 	k.Settle = demonstrate.Settle
+	withBug := 0
 	for _, lock := range []string{"basic", "watchdog", "redlock", "redsync-single", "redislock", "release-get-then-del", "extend-as-set-nx"} {
 		hasBug := func(perClass int) bool {
 			f, err := Exploration{Kit: k, Lock: lock, Seed: 1, PerClass: perClass}.Run(t.Context())
@@ -23,8 +24,15 @@ func TestClassesLoseNoBug(t *testing.T) {
 			}
 			return slices.ContainsFunc(f.Defects, func(d judge.Defect) bool { return d.Severity == checks.Bug })
 		}
-		if hasBug(0) && !hasBug(1) {
+		if !hasBug(0) {
+			continue
+		}
+		withBug++
+		if !hasBug(1) {
 			t.Errorf("%s: its bug needs more than one plan of each class", lock)
 		}
+	}
+	if withBug < 2 {
+		t.Errorf("all plans show a bug in only %d locks, although two are mutants", withBug)
 	}
 }

@@ -82,6 +82,9 @@ func TestDrawnPlansAccuseNoCorrectLock(t *testing.T) {
 		if len(f.New()) > 0 || len(f.Failures) > 0 || f.Drawn != plans {
 			t.Errorf("%s: %d drawn plans, failures %q, findings:\n%s", lock, f.Drawn, f.Failures, titles(f))
 		}
+		if f.DrawnUnknown > plans/2 {
+			t.Errorf("%s: %d of %d drawn plans could not be judged", lock, f.DrawnUnknown, plans)
+		}
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // grant was attributed to the token of its earlier attempt, whose reply was lost.
 func TestAnAbandonedTokenIsNotTheHolders(t *testing.T) {
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: "testdata/abandoned-token.yaml", Lock: "signal", World: string(cluster.Sim), Seed: 11}, runs.Keep{})
-	if run.Error != "" || faultUntriggered(run) || slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Name == checks.Validity && r.Verdict != checker.Pass }) {
+	if run.Error != "" || faultUntriggered(run) || !slices.ContainsFunc(run.Checks, passes(checks.Validity)) {
 		t.Errorf("%s %s", run.Error, run.Outcome)
 	}
 }
@@ -24,7 +24,11 @@ func TestAnAbandonedTokenIsNotTheHolders(t *testing.T) {
 // next before either has its reply.
 func TestGrantsInFlightKeepTheirTokens(t *testing.T) {
 	run, _ := kit.Play(t.Context(), store.Job{Scenario: "testdata/two-grants-at-once.yaml", Lock: "reference", World: string(cluster.Sim), Seed: 1}, runs.Keep{})
-	if run.Error != "" || faultUntriggered(run) || slices.ContainsFunc(run.Checks, func(r checker.Result) bool { return r.Name == checks.Continuity && r.Verdict != checker.Pass }) {
+	if run.Error != "" || faultUntriggered(run) || !slices.ContainsFunc(run.Checks, passes(checks.Continuity)) {
 		t.Errorf("%s %s", run.Error, run.Outcome)
 	}
+}
+
+func passes(check string) func(checker.Result) bool {
+	return func(r checker.Result) bool { return r.Name == check && r.Verdict == checker.Pass }
 }

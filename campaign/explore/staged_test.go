@@ -69,8 +69,8 @@ func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds [
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Played <= len(runVariants) || f.Unstruck > 0 || len(f.Failures) > 0 {
-		t.Errorf("%s: %d runs, %d not struck: %v", lock, f.Played, f.Unstruck, f.Failures)
+	if f.Played-f.Inconclusive <= len(runVariants) || f.Unstruck > 0 || len(f.Failures) > 0 {
+		t.Errorf("%s: %d runs, %d inconclusive, %d not struck: %v", lock, f.Played, f.Inconclusive, f.Unstruck, f.Failures)
 	}
 	for _, x := range f.New() {
 		kinds = append(kinds, x.Kind)

@@ -255,6 +255,9 @@ func TestContradictionsAreMinimal(t *testing.T) {
 				}
 			}
 			t.Log(judged)
+			if judged == 0 {
+				t.Error("no history has such a violation")
+			}
 		})
 	}
 }
@@ -284,6 +287,9 @@ func TestWindowsAreEnough(t *testing.T) {
 					t.Fatalf("seed %d: %v in windows, %v in all\n%s", seed, one.Verdict, two.Verdict, timeline(rules, ops))
 				}
 				count[one.Verdict.String()]++
+				if one.Verdict != Undecided && one.Verdict == two.Verdict {
+					count["compared"]++
+				}
 				if one.Searched {
 					count["searched"]++
 				}
@@ -295,6 +301,9 @@ func TestWindowsAreEnough(t *testing.T) {
 				}
 			}
 			t.Log(count)
+			if count["compared"] < rounds(t)/16 {
+				t.Errorf("under half of the histories were decided both ways: %v", count)
+			}
 		})
 	}
 }
@@ -331,6 +340,9 @@ func TestRefusalsThatAreNeeded(t *testing.T) {
 				}
 			}
 			t.Log(judged)
+			if judged == 0 {
+				t.Error("no history has such a violation")
+			}
 		})
 	}
 }

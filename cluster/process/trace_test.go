@@ -88,6 +88,9 @@ func TestTraceIsStampedInsideItsCall(t *testing.T) {
 		after = append(after, Monotonic())
 	}
 	must(t, w.SyncTrace(t.Context()))
+	if len(r.at) != len(before) {
+		t.Fatalf("%d events for %d calls", len(r.at), len(before))
+	}
 	outside := 0
 	for i, at := range r.at {
 		if at < before[i]-50_000 || at > after[i] {
@@ -171,7 +174,8 @@ func traceNamesTheHolder(t *testing.T, on func(*Config)) {
 
 // TestTraceOfAnyBytes: keys and values may hold whatever they like.
 func TestTraceOfAnyBytes(t *testing.T) {
-	w := start(t, cluster.Single, 1, 1, func(cfg *Config) { cfg.OnServer = new(record).add })
+	r := new(record)
+	w := start(t, cluster.Single, 1, 1, func(cfg *Config) { cfg.OnServer = r.add })
 	c1 := as(t, w, "c1", "n1")
 	rng := rand.New(rand.NewPCG(1, 0))
 	const bytes = "\x00\x01\t\n\r\a\b\x7f\x80\xff\\\"'] [x1n"
@@ -186,6 +190,9 @@ func TestTraceOfAnyBytes(t *testing.T) {
 		must(t, c1.Set(t.Context(), "lock"+odd(), odd(), 0).Err())
 	}
 	must(t, w.SyncTrace(t.Context()))
+	if len(r.events) < 500 {
+		t.Errorf("%d of 500 commands were traced", len(r.events))
+	}
 	for _, difference := range traceDiffs(t, w, false) {
 		t.Error(difference)
 	}

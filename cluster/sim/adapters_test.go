@@ -27,6 +27,9 @@ func TestAdaptersGetTheSameReplies(t *testing.T) {
 	for language, installed := range map[string]string{"python": "lib", "node": "node_modules", "java": "target/classes", "ruby": "../python/lib", "rust": "target"} {
 		dir := filepath.Join("../../adapters", language)
 		files, _ := filepath.Glob(dir + "/*.yaml") // the pattern is well formed
+		if len(files) == 0 {
+			t.Errorf("there is no lock in %s", dir)
+		}
 		for _, path := range files {
 			if language == "java" && !needs.Long() && !slices.Contains(daily, filepath.Base(path)) {
 				continue

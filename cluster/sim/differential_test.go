@@ -223,6 +223,9 @@ func TestNoLockSendsWhatIsRefused(t *testing.T) {
 			t.Errorf("%s is refused", name)
 		}
 	}
+	if len(refused) == 0 || len(generated) == 0 {
+		t.Fatalf("%d commands are refused and %d generated, so nothing was compared", len(refused), len(generated))
+	}
 	slices.Sort(refused)
 	t.Logf("%d of %d commands are refused by name: %s", len(refused), len(commandSpecs), strings.Join(refused, " "))
 }

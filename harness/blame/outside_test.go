@@ -46,7 +46,11 @@ func TestStandard(t *testing.T) {
 
 // TestOwnStack checks real frames, however this binary was built.
 func TestOwnStack(t *testing.T) {
-	for _, f := range framesOf(string(debug.Stack())) {
+	frames := framesOf(string(debug.Stack()))
+	if len(frames) < 2 {
+		t.Fatalf("the frames are %+v, want this function and its caller", frames)
+	}
+	for _, f := range frames {
 		if got, want := f.owner() == harness, strings.HasPrefix(f.function, Module); got != want || f.isLocks() {
 			t.Errorf("%+v: owner %d", f, f.owner())
 		}

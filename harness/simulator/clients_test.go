@@ -85,6 +85,9 @@ func TestFaultDuringConstruction(t *testing.T) {
 				}
 			}
 			for _, result := range checker.Judge(r.History) {
+				if result.Name == checks.Exclusion && result.Verdict != checker.Pass {
+					t.Errorf("exclusion is %s: %s", result.Verdict, result.Reason)
+				}
 				if result.Verdict == checker.Violation && result.Name != checks.Fencing { // the spec does not declare its fences
 					t.Errorf("%s: %s", result.Name, result.Kind)
 				}

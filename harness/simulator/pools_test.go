@@ -74,5 +74,8 @@ func TestASmallPoolSharesNoTimers(t *testing.T) {
 		if r := play.Play(t.Context(), play.Config{Scenario: calm, Lock: lock, World: World{}, Seed: seed + 1}); r.Err != nil {
 			t.Errorf("seed %d: %v", seed+1, r.Err)
 		}
+		if !pools.used {
+			t.Errorf("seed %d: nobody waited for a connection", seed+1)
+		}
 	}
 }

@@ -3,10 +3,12 @@
 package simulator
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/rueidislock"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -25,6 +27,10 @@ func TestALibraryThatSpinsInADeadClient(t *testing.T) {
 		r := play.Play(t.Context(), play.Config{Scenario: s, Lock: lock, World: World{}, Seed: seed + 1, WallLimit: 2 * time.Minute})
 		if r.Err != nil {
 			t.Fatalf("seed %d: %v", seed+1, r.Err)
+		}
+		isCrash := func(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fault == "crash" }
+		if !slices.ContainsFunc(r.History.Events, isCrash) {
+			t.Errorf("seed %d: no client has crashed", seed+1)
 		}
 	}
 }

@@ -36,6 +36,9 @@ func TestNoiseChangesNoVerdict(t *testing.T) {
 	pairs := slices.DeleteFunc(loadPairs(t), func(p incidents.Pair) bool {
 		return p.Missed != "" || !(needs.Long() || slices.Contains(noiseSample, p.Name))
 	})
+	if len(pairs) < len(noiseSample) {
+		t.Fatalf("only %d of the pairs %q exist", len(pairs), noiseSample)
+	}
 	eachOf(t, pairs, func(t *testing.T, p incidents.Pair) {
 		name := fnv.New32a()
 		_, _ = name.Write([]byte(p.Name))
@@ -71,7 +74,8 @@ func firstBug(t *testing.T, p incidents.Pair, env ...string) string {
 			return fmt.Sprint(d.Violation.Cause, " at ", strings.Join(d.Violation.Calls, " "))
 		}
 	}
-	return fmt.Sprintf("exit code %d: %+v", r.report.ExitCode, r.report.NotTested)
+	t.Fatalf("no bug is found with %q: exit code %d: %+v", env, r.report.ExitCode, r.report.NotTested)
+	return ""
 }
 
 // noisy is a worker that also makes requests which have nothing to do with its work. They come from the test, so

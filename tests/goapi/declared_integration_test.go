@@ -31,7 +31,7 @@ func TestUndeclaredFixedTTLIsNoBug(t *testing.T) {
 		t.Fatal(err)
 	}
 	found, err := explore.Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, PerClass: 1, Auto: true}.Run(t.Context())
-	if err != nil || found.Inconclusive == 0 {
+	if err != nil || found.Inconclusive == 0 || found.Played < 2*found.Inconclusive {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	for _, g := range found.Groups {
@@ -82,8 +82,9 @@ func TestLockThatIsASubscription(t *testing.T) {
 		return subscription{redis.NewClient(env.Nodes[0].Options()), env.Name}, nil
 	}}
 	for scenario, want := range map[string]holdfast.Severity{"calm": "", "holder-dies": "", "renewal-blip": holdfast.SeverityLimit} {
-		if run, _ := runOnce(t, c, scenario); run.Severity != want || run.Error != "" {
-			t.Errorf("%s: got %q %s, want %q: %q", scenario, run.Severity, run.Error, want, run.Mismatches)
+		run, _ := runOnce(t, c, scenario)
+		if run.Severity != want || run.Error != "" || run.Verdict == checker.Unknown {
+			t.Errorf("%s: got %s %q %s, want %q: %q", scenario, run.Verdict, run.Severity, run.Error, want, run.Mismatches)
 		}
 	}
 }

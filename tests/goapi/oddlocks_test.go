@@ -118,7 +118,8 @@ func (all oddLeases) Release(ctx context.Context) error {
 }
 
 func number() string { return fmt.Sprint(10_000_000_000 + rand.Int64N(1_000_000_000)) }
-func word() string   { return fmt.Sprintf("token-%x", rand.Int64()) }
+
+func word() string { return fmt.Sprintf("token-%x", rand.Int64()) }
 
 // local does not use Redis at all.
 type local struct{ held *sync.Mutex }
@@ -193,9 +194,13 @@ func TestFiveLocksAsOne(t *testing.T) {
 	}
 }
 
+// violations runs the first scenario of a configuration, which must have a verdict.
 func violations(t *testing.T, config holdfast.Config) []string {
 	t.Helper()
 	run, _ := runOnce(t, config, config.Scenarios[0])
+	if run.Verdict != checker.Pass && run.Verdict != checker.Violation {
+		t.Errorf("%s has no verdict: %s %s%q", run.Scenario, run.Verdict, run.Error, run.Mismatches)
+	}
 	var out []string
 	for _, c := range run.Checks {
 		if c.Verdict == checker.Violation {

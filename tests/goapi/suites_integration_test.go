@@ -18,13 +18,28 @@ import (
 )
 
 // TestNotifyingLocksAreNotAccused verifies that locks with transactions, blocking pops and messages run
-// unmodified, and are not accused.
+// unmodified, and pass every scenario that can test them.
 func TestNotifyingLocksAreNotAccused(t *testing.T) {
-	for name, build := range map[string]impl.New{"transaction": transaction.New, "signal": signal.New, "pubsub": pubsub.New} {
+	// These locks neither extend a lease nor read the time of day.
+	untestable := []string{"extend-too-late", "client-clock-ahead", "client-clock-back"}
+	for name, c := range map[string]struct {
+		build   impl.New
+		unknown []string
+	}{
+		// No acquire of this lock returns after its lease has ended, which the scenario needs.
+		"transaction": {transaction.New, slices.Concat(untestable, []string{"pause-during-acquire"})},
+		"signal":      {signal.New, untestable},
+		"pubsub":      {pubsub.New, untestable},
+	} {
 		for _, scenario := range scenarios.LeaseSuite() {
 			t.Run(name+"/"+scenario, func(t *testing.T) {
-				if got := violations(t, holdfast.Config{Scenarios: []string{scenario}, New: build}); len(got) != 0 {
-					t.Errorf("accused of %v", got)
+				want := checker.Pass
+				if slices.Contains(c.unknown, scenario) {
+					want = checker.Unknown
+				}
+				run, _ := runOnce(t, holdfast.Config{Scenarios: []string{scenario}, New: c.build}, scenario)
+				if run.Verdict != want {
+					t.Errorf("got %s, want %s: %s%q", run.Verdict, want, run.Error, run.Mismatches)
 				}
 			})
 		}

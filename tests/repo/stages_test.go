@@ -70,6 +70,16 @@ func TestStagesImportInOneDirection(t *testing.T) {
 	}
 }
 
+// The other tests would pass if a stage had moved out of their sight.
+func TestEveryStageHasSources(t *testing.T) {
+	for _, stage := range stages {
+		dir := path.Join(applicationTester, stage.name)
+		if !slices.ContainsFunc(sources(t), func(s source) bool { return path.Dir(s.path) == dir }) {
+			t.Errorf("no Go file was read in %s", dir)
+		}
+	}
+}
+
 // The runner decodes each event once. A rule that read the text for reports would depend on how
 // secrets are hidden.
 func TestRulesReadNoText(t *testing.T) {

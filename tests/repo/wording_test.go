@@ -26,6 +26,7 @@ func TestEveryWordingHasItsTest(t *testing.T) {
 			}
 		}
 	}
+	entries := 0
 	for dir, exists := range functions {
 		file := path.Join(dir, "testdata", golden.WordingFile)
 		text, err := os.ReadFile(file)
@@ -33,9 +34,13 @@ func TestEveryWordingHasItsTest(t *testing.T) {
 			t.Fatal(err)
 		}
 		for key := range golden.Entries(string(text)) {
+			entries++
 			if test, _, _ := strings.Cut(strings.Fields(key)[0], "/"); !exists[test] {
 				t.Errorf("%s: delete the entry %q, whose test does not exist", file, key)
 			}
 		}
+	}
+	if entries == 0 {
+		t.Error("no entry was found: the test looks in the wrong place")
 	}
 }

@@ -95,13 +95,19 @@ func (c runCache) testMutant(t *testing.T, e known.Entry, seeds uint64) string {
 	if got := answers(caught); !slices.Contains(got, e.Want.Finding) {
 		t.Errorf("%s: %q, want %q", caught.Repeat, got, e.Want.Finding)
 	}
+	check, _, _ := strings.Cut(e.Want.Finding, ":")
+	isCleared := false
 	for seed := range max(seeds, w.Seed) {
 		twin := c.run(t, mutantJob(w, mutant.TwinOf, seed+1))
 		if got := answers(twin); twin.HistorySHA256 == "" || slices.Contains(got, e.Want.Finding) {
 			t.Errorf("the original was not run, or has the finding too: %s: %q", twin.Repeat, got)
 		}
+		isCleared = isCleared || !slices.Contains(answers(twin), check+": "+string(checker.Unknown))
 		checkExpected(t, twin)
 		checkExpected(t, c.run(t, mutantJob(w, "reference", seed+1))) // not run if the scenario needs another kind of lock
+	}
+	if !isCleared {
+		t.Errorf("the check %s has no verdict on the original", check)
 	}
 	bug := mutant.About
 	if e.Source != "" {

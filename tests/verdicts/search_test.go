@@ -114,6 +114,10 @@ func testGoEntry(t *testing.T, e known.Entry, short bool, env ...string) outcome
 	if !strings.Contains(string(readFile(t, log)), e.Want.Logs) {
 		errs = append(errs, fmt.Errorf("%q is not in the log for go test", e.Want.Logs))
 	}
+	// Some suites skip an inconclusive run, so a test also passes if none has a verdict.
+	if e.Kind == known.GoLock && e.Sound() && len(o.subtests(subtestPassed)) == 0 {
+		errs = append(errs, errors.New("no subtest has passed"))
+	}
 	for _, name := range o.subtests(subtestSkipped) {
 		// A plan that the search has shrunk to one finding need not exercise the other checks.
 		shrunk := strings.HasPrefix(name, "search/")

@@ -8,7 +8,7 @@ about: The lock is released after a waiter was refused and before it listens.
 source: https://github.com/ionelmc/python-redis-lock/issues/71
 topology: single
 clients: 2
-workload: {hold: 0.3ttl, stagger: 0.27ttl, think: 4ttl, acquire-timeout: 4ttl}
+workload: {hold: 0.3ttl, stagger: 0.27ttl, think: 0.5ttl, acquire-timeout: 4ttl}
 length: 0.5ttl
 nemesis:
   - when: {at: 0}

@@ -181,10 +181,18 @@ for i in range(50):
   print('hung up' if poll.poll()[0][1] & select.POLLHUP else 'connected')
  time.sleep(0.01)`)})
 	recorded := run(t, a, "0s/1m", runner.Setting{Seed: 1})
+	connected := 0
 	for _, e := range recorded.Events {
-		if e.Kind == trace.Output && e.Shown != "connected" {
+		if e.Kind != trace.Output {
+			continue
+		}
+		if e.Shown != "connected" {
 			t.Fatalf("at %v: %s", e.At, e.Shown)
 		}
+		connected++
+	}
+	if connected != 50 {
+		t.Errorf("%d of 50 connections were made", connected)
 	}
 }
 

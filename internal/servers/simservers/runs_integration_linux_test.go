@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/history"
@@ -135,6 +136,9 @@ func TestAReplicatedKeySurvivesThePromotion(t *testing.T) {
 	server(t)
 	_, h := run(t, store.Job{Scenario: "sentinel-failover-renewal", Lock: "basic", Seed: 1})
 	for _, c := range checker.Judge(h) {
+		if c.Name == checks.Exclusion && c.Verdict != checker.Pass {
+			t.Errorf("exclusion is %s: %s", c.Verdict, c.Reason)
+		}
 		if len(c.Violations) > 0 {
 			t.Errorf("%s suspects: %s", c.Name, c.Violations[0].Summary)
 		}

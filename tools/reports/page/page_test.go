@@ -214,6 +214,9 @@ func TestLabels(t *testing.T) {
 			t.Error("the page does not say its language")
 		}
 	}
+	if len(ids) == 0 {
+		t.Fatal("no element has an id: the page is empty")
+	}
 	for _, used := range regexp.MustCompile(`(?:aria-labelledby|aria-describedby)="([^"]+)"`).FindAllStringSubmatch(text, -1) {
 		if !ids[used[1]] {
 			t.Errorf("there is no element %s, which a label refers to", used[1])

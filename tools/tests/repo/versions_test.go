@@ -34,5 +34,8 @@ func requirements(t *testing.T, path string) map[string]string {
 	for _, r := range file.Require {
 		versions[r.Mod.Path] = r.Mod.Version
 	}
+	if len(versions) == 0 {
+		t.Fatalf("%s requires nothing", path)
+	}
 	return versions
 }
