@@ -126,7 +126,6 @@ var bugs = []bug{
 		report:   github + "mike-marcacci/node-redlock/issues/296",
 		what:     "After many retries, `acquire` returns a lock whose `expiration` has passed",
 		scenario: "findings/long-wait.yaml", lock: "node/node-redlock-5.yaml", violation: "validity: over-at-grant",
-		needsHelp: true,
 	},
 	{
 		name: "redlock-py", software: "redlock-py 1.0.8", report: github + "SPSCommerce/redlock-py/pull/27",
