@@ -132,7 +132,8 @@ func TestALockThatHangsIsNotWarmedUp(t *testing.T) {
 	if err := os.WriteFile(path, []byte("command: sh adapter.sh\nwarm_up: true\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := runCalm(t, path); r.Error != "" || r.Ops == 0 {
-		t.Errorf("the error is %q after %d calls", r.Error, r.Ops)
+	r := runCalm(t, path)
+	if r.Error != "" || !strings.Contains(fmt.Sprint(r.Mismatches), "it has not answered the previous call") {
+		t.Errorf("the error is %q, and the run reports %q", r.Error, r.Mismatches)
 	}
 }

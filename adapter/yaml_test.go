@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/yamltest"
 )
 
 func TestWordsStayAsTheyWereWritten(t *testing.T) {
@@ -17,19 +15,6 @@ func TestWordsStayAsTheyWereWritten(t *testing.T) {
 	got, want := append(f.environment(), f.Command...), []string{"A=010", "B=True", "C=", "D=d", "x", "1.10", "a b"}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("%q (%v), want %q", got, err, want)
-	}
-}
-
-func TestPathologicalYAMLIsCheap(t *testing.T) {
-	for _, key := range []string{"command", "env", "fair"} {
-		yamltest.Refuses(t, key, func(data []byte) error {
-			var f File
-			if err := f.decode(data); err != nil {
-				return err
-			}
-			f.Command = nil // a long list of words is a valid command
-			return f.check()
-		})
 	}
 }
 

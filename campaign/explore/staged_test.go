@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"io"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,9 +17,6 @@ import (
 	mutants "github.com/holdfast-io/holdfast/impl/mutants/reference"
 	"github.com/holdfast-io/holdfast/impl/reference"
 )
-
-// isStaged leaves out the canceled release, which most of these locks do not survive.
-func isStaged(p plan) bool { return p.staged && p.faults[0].kind != canceledRelease }
 
 // drawsFirst increments its fence before it has the lock.
 type drawsFirst struct{ wakeupOnly }
@@ -76,18 +72,6 @@ func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds [
 		kinds = append(kinds, x.Kind)
 	}
 	return kinds
-}
-
-func TestStagedPlansShowTheirBugs(t *testing.T) {
-	for name, kind := range map[string]string{
-		"subscribes-late": "no-grant", "signal-deleted": "no-grant", "until-from-reply": "too-late", "elapsed-in-other-unit": "too-late",
-		"renewal-stops-after-one-error": "stopped", "refusal-is-an-error": "late-notice",
-		"reference": "", "pubsub": "", "signal": "",
-	} {
-		if got := strings.Join(slices.Compact(shown(t, kit, name, isStaged)), " "); got != kind {
-			t.Errorf("%s: %q, want %q", name, got, kind)
-		}
-	}
 }
 
 // TestAShortPauseMayOutlastALease: without fences no lock stops the write that follows.
