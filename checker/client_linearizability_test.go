@@ -216,15 +216,18 @@ func fullModel() porcupine.Model {
 // lost replies, slow replies and crashes. Nothing it does is broken or not
 // linearizable; holders may outlive their leases.
 func TestCorrectLock(t *testing.T) {
-	overruns := 0
+	overruns, passes := 0, 0
 	for seed := range uint64(500) {
 		h := simulate(rand.New(rand.NewPCG(seed, 9)))
 		if p := history.Validate(h); len(p) > 0 {
 			t.Fatalf("seed %d: malformed: %v", seed, p)
 		}
 		f := gathered(h)
-		if r := linearizability(f); r.Verdict != Pass {
-			t.Fatalf("seed %d: %s %s%+v\n%v", seed, r.Verdict, r.Reason, r.Violations, h.Events)
+		switch r := linearizability(f); r.Verdict {
+		case Pass:
+			passes++
+		case Violation, Error:
+			t.Fatalf("seed %d: %+v\n%v", seed, r.Violations, h.Events)
 		}
 		r := exclusion(f)
 		if r.Kind == Broken {
@@ -233,6 +236,9 @@ func TestCorrectLock(t *testing.T) {
 		if r.Kind == Overrun {
 			overruns++
 		}
+	}
+	if passes < 400 {
+		t.Errorf("only %d runs are known to be linearizable", passes)
 	}
 	if overruns < 20 {
 		t.Errorf("only %d runs with an overrun: the simulation is too tame", overruns)

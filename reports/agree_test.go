@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/history"
 )
 
 // The fixtures have fixed verdicts, so that a report can be tested without the checks. The verdicts must
@@ -31,7 +32,7 @@ func TestFixturesAgreeWithTheChecks(t *testing.T) {
 			}
 		}
 		if compared == 0 {
-			t.Errorf("%s: no check has a verdict to compare", name)
+			t.Errorf("%s: no check has a verdict to compare: %v", name, history.Validate(h))
 		}
 	}
 }

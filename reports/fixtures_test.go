@@ -45,7 +45,9 @@ func (s *script) write(t float64, client string, acq int, seen, before int64) in
 }
 
 func (s *script) read(t float64, client string, acq int, version int64) {
-	s.at(t, history.Event{Resource: &history.Resource{Client: client, Acq: acq, F: history.Read, Version: version}})
+	s.at(t, history.Event{Resource: &history.Resource{
+		Client: client, Acq: acq, F: history.Read, Before: version, Version: version,
+	}})
 }
 
 func (s *script) fault(t float64, id int, phase, kind, what string, on ...string) {

@@ -321,14 +321,20 @@ func TestRefusalsThatAreNeeded(t *testing.T) {
 				rules.StrictBusy = true
 				ops, _ := draw(r, rules)
 				got := Check(rules, ops)
-				if got.Verdict != Illegal || !got.Searched {
+				if got.Verdict != Illegal {
 					continue
 				}
-				judged++
 				for _, leave := range ops {
 					if leave.Outcome != Busy || leave.Kind == Release || leave.Kind == RRelease || !slices.Contains(got.Ops, leave.ID) {
 						continue
 					}
+					isOwnCall := func(o Op) bool {
+						return o.Hold == leave.Hold && o.ID != leave.ID && slices.Contains(got.Ops, o.ID)
+					}
+					if !got.Searched && slices.ContainsFunc(ops, isOwnCall) {
+						continue // such as a release that succeeds after the refusal
+					}
+					judged++
 					// Others that are not named may be contradictions of their own.
 					less := pick(ops, func(o Op) bool {
 						refused := o.Outcome == Busy && (o.Kind == Acquire || o.Kind == RAcquire)
