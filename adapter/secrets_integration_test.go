@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/adapter/trial"
+	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -68,6 +69,17 @@ func TestSecretsInErrorsAboutTheLockFile(t *testing.T) {
 		}
 		if got == "" || strings.Contains(got, "hunter2") {
 			t.Errorf("%q: %s", text, got)
+		}
+	}
+}
+
+func TestTruncationDoesNotExposeSecrets(t *testing.T) {
+	const line = "redis://app:hunter2@db\n"
+	for shift := range len(line) {
+		var w virtual.LastWords
+		fmt.Fprint(&w, strings.Repeat(line, 1000), strings.Repeat(".", shift))
+		if got := w.String(); strings.Contains(got, "2@") || len(got) < 16<<10 {
+			t.Errorf("shifted by %d: %d bytes: %.80s", shift, len(got), got)
 		}
 	}
 }

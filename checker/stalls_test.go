@@ -199,7 +199,8 @@ func TestStallsChangeNoPass(t *testing.T) {
 	calm := able(basicHistory(join(taken(1, "c1", 1, "c1#1"), given(3, "c1", 1), taken(4, "c2", 2, "c2#1"), given(6, "c2", 2), final(20), taken(21, "c1", 3, "c1#2"), given(22, "c1", 3))...), "lost", "fair")
 	disturbed := beside(calm, stood(2, "c1", 5), stood(2, history.Harness, 5), stall(0, "n1", 22, 11, 0.02))
 	before := Judge(calm)
-	if passed := slices.DeleteFunc(slices.Clone(before), func(r Result) bool { return r.Verdict != Pass }); len(passed) < 8 {
+	passed := slices.DeleteFunc(slices.Clone(before), func(r Result) bool { return r.Verdict != Pass })
+	if len(passed) < 8 {
 		t.Fatalf("only %d checks pass without stalls", len(passed))
 	}
 	for i, r := range Judge(disturbed) {

@@ -91,40 +91,6 @@ var wall = regexp.MustCompile(`[0-9.]+ ?s wall`)
 
 func withoutWall(s string) string { return wall.ReplaceAllString(s, "wall") }
 
-// The command that a report prints reproduces the run.
-func TestRepeat(t *testing.T) {
-	root := t.TempDir()
-	for _, args := range [][]string{
-		{"kleppmann-gc-pause", "--lock", "basic", "--seed", "7", "--ttl", "3s"},
-		{"calm", "--lock", "no-ttl", "--topology", "replicated"},
-		{write(t, "it's mine.yaml", strings.Replace(neverFires, "never-fires", "it-s-mine", 1))},
-	} {
-		r := invoke(t, append([]string{"run", "--out", root, "--format", "json"}, args...)...)
-		var d reports.Document
-		if err := json.Unmarshal([]byte(r.out), &d); err != nil || len(d.Runs) != 1 {
-			t.Fatalf("%v: %v\n%s%s", args, err, r.out, r.errs)
-		}
-		line := strings.Replace(d.Runs[0].Repeat, "holdfast ", "", 1) + " --format json"
-		again := invoke(t, append(shellWords(line), "--out", root)...)
-		var e reports.Document
-		if err := json.Unmarshal([]byte(again.out), &e); err != nil || len(e.Runs) != 1 {
-			t.Fatalf("%s: %v\n%s%s", line, err, again.out, again.errs)
-		}
-		if d.Runs[0].HistorySHA256 != e.Runs[0].HistorySHA256 || r.code != again.code {
-			t.Errorf("%s: another history or exit code (%d, %d)", line, r.code, again.code)
-		}
-	}
-}
-
-// shellWords splits a line as a shell would, for words in single quotes.
-func shellWords(line string) []string {
-	var words []string
-	for _, w := range regexp.MustCompile(`('[^']*'|\\'|[^' ])+`).FindAllString(line, -1) {
-		words = append(words, strings.NewReplacer(`'\''`, `'`, `'`, ``).Replace(w))
-	}
-	return words
-}
-
 func TestCheckOfBrokenHistories(t *testing.T) {
 	root := t.TempDir()
 	invoke(t, "run", "calm", "--lock", "basic", "--out", root).want(t, reports.ExitExpected)

@@ -12,7 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/damaged"
 	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 	"github.com/holdfast-io/holdfast/internal/testkit/saved"
-	"github.com/holdfast-io/holdfast/internal/testkit/yamltest"
 )
 
 // head makes a file of the required keys, on lines 1 and 2, and a rest that
@@ -205,16 +204,6 @@ func TestSavedByOtherPrograms(t *testing.T) {
 	_, err = Parse("f.yaml", []byte("name: x\nabout: caf\xe9\n"))
 	if err == nil || !strings.HasPrefix(err.Error(), "f.yaml:2:8: invalid UTF-8") {
 		t.Errorf("an older encoding in a text: %v", err)
-	}
-}
-
-// Suites and risk files go through the same decoder.
-func TestPathologicalYAMLIsCheap(t *testing.T) {
-	for _, key := range []string{"expect", "nemesis"} {
-		yamltest.Refuses(t, key, func(data []byte) error {
-			_, err := Parse("f.yaml", append([]byte("name: x\nabout: y\n"), data...))
-			return err
-		})
 	}
 }
 

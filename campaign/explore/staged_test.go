@@ -66,7 +66,8 @@ func shown(t *testing.T, k runs.Kit, lock string, keep func(plan) bool) (kinds [
 		t.Fatal(err)
 	}
 	if f.Played-f.Inconclusive <= len(runVariants) || f.Unstruck > 0 || len(f.Failures) > 0 {
-		t.Errorf("%s: %d runs, %d inconclusive, %d not struck: %v", lock, f.Played, f.Inconclusive, f.Unstruck, f.Failures)
+		t.Errorf("%s: %d runs, %d inconclusive, %d not struck: %v",
+			lock, f.Played, f.Inconclusive, f.Unstruck, f.Failures)
 	}
 	for _, x := range f.New() {
 		kinds = append(kinds, x.Kind)

@@ -119,7 +119,8 @@ func TestEvictingAMissingKeyIsNoFault(t *testing.T) {
 	if r.Err != nil || slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Phase == history.Start }) {
 		t.Errorf("error %v, or the fault is recorded as injected", r.Err)
 	}
-	if !slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Op != nil && e.Op.Type == history.OK }) {
+	succeeds := func(e history.Event) bool { return e.Op != nil && e.Op.Type == history.OK }
+	if !slices.ContainsFunc(r.History.Events, succeeds) {
 		t.Error("no call has succeeded, so the fault was never due")
 	}
 }

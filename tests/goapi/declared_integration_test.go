@@ -84,7 +84,8 @@ func TestLockThatIsASubscription(t *testing.T) {
 	for scenario, want := range map[string]holdfast.Severity{"calm": "", "holder-dies": "", "renewal-blip": holdfast.SeverityLimit} {
 		run, _ := runOnce(t, c, scenario)
 		if run.Severity != want || run.Error != "" || run.Verdict == checker.Unknown {
-			t.Errorf("%s: got %s %q %s, want %q: %q", scenario, run.Verdict, run.Severity, run.Error, want, run.Mismatches)
+			t.Errorf("%s: got %s %q %s, want %q: %q",
+				scenario, run.Verdict, run.Severity, run.Error, want, run.Mismatches)
 		}
 	}
 }

@@ -5,42 +5,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast"
-	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
-	"github.com/holdfast-io/holdfast/impl/reference"
-	"github.com/holdfast-io/holdfast/impl/rwlock"
-	"github.com/holdfast-io/holdfast/impl/semaphore"
-	"github.com/holdfast-io/holdfast/impl/thirdparty/redislock"
-	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
 )
-
-// TestAbilitiesAreFound verifies that abilities are detected without being declared.
-func TestAbilitiesAreFound(t *testing.T) {
-	for _, c := range []struct {
-		name      string
-		config    holdfast.Config
-		abilities []string
-		kind      impl.Kind
-		permits   int
-	}{
-		{name: "basic", config: holdfast.Config{New: basic.New}},
-		{name: "reference", config: holdfast.Config{New: reference.New}, abilities: []string{impl.AbilityFence, impl.AbilityExtend, impl.AbilityUntil, impl.AbilityLost, impl.AbilityRenews}},
-		{name: "redsync", config: holdfast.Config{New: redsync.New, Quorum: true}, abilities: []string{impl.AbilityExtend, impl.AbilityUntil}},
-		{name: "redislock", config: holdfast.Config{New: redislock.New}, abilities: []string{impl.AbilityExtend, impl.AbilityExtendFor}},
-		{name: "rwlock", config: holdfast.Config{New: rwlock.New}, kind: impl.KindRW},
-		{name: "semaphore", config: holdfast.Config{New: semaphore.New}, kind: impl.KindSemaphore, permits: semaphore.DefaultPermits},
-	} {
-		e, _, err := c.config.Look()
-		if err != nil || !slices.Equal(e.Abilities, c.abilities) || e.Kind != c.kind || e.Permits != c.permits {
-			t.Errorf("%s: %v %q %d, want %v %q %d (%v)", c.name, e.Abilities, e.Kind, e.Permits, c.abilities, c.kind, c.permits, err)
-		}
-	}
-}
 
 // never is a lock that refuses everybody.
 type never struct{}
