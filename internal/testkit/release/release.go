@@ -10,7 +10,7 @@ import (
 )
 
 // Latest is the latest commit that users had before the first tag.
-const Latest = "f008573299b5217bb2297d222410aa9cb359b053"
+const Latest = "c4b24ad1944011ed5857eb496a6ef618ba2187cd"
 
 // Extract copies a revision of the repository in dir into a directory.
 func Extract(dir, revision, into string) error {
