@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -139,7 +140,7 @@ func (r *reader) setExits(workload trace.Workload) {
 	r.expire(end + time.Second) // a run goes on for that long
 }
 
-func (r *reader) readStep(index int) error {
+func (r *reader) readStep(index int) (err error) {
 	s := r.steps[index]
 	verb, rest, _ := strings.Cut(s.what, " ")
 	if s.worker == 0 {
@@ -157,7 +158,9 @@ func (r *reader) readStep(index int) error {
 	case "starts":
 		r.Record(s.worker, trace.Note, verb).Verb = trace.Start
 	case "exits":
-		r.exits[s.worker] = trace.Exit{At: s.at, Status: number(rest)}
+		exit := trace.Exit{At: s.at}
+		exit.Status, err = strconv.Atoi(cmp.Or(rest, "0"))
+		r.exits[s.worker] = exit
 	case "is":
 		return r.end(s, rest)
 	case "waited":
@@ -174,7 +177,7 @@ func (r *reader) readStep(index int) error {
 		}
 		return r.request(index)
 	}
-	return nil
+	return err
 }
 
 // readServerStep reads a command of the setup, the loss of keys in a failover, or a note.
