@@ -33,13 +33,13 @@ const (
 	// checks without progress, which is within a second.
 	checkInterval = 200 * time.Millisecond
 	maxIdleChecks = 4
-	// maxCPUPerRun limits the CPU time of a run. It is checked every questionsPerCheck questions,
-	// which is prime so that every process of an application has its turn.
-	maxCPUPerRun, questionsPerCheck = 2 * time.Minute, 1999
+	// A program that is never silent is checked every questionsPerCheck questions, which is prime so that every
+	// process of an application has its turn.
+	questionsPerCheck = 1999
 )
 
-// maxCPUPerStep limits the CPU time between two waits. A JVM takes two seconds to start. Tests lower it.
-var maxCPUPerStep = 30 * time.Second
+// These limit the CPU time between two waits, and in a whole run. A JVM takes two seconds to start. Tests lower them.
+var maxCPUPerStep, maxCPUPerRun = 30 * time.Second, 2 * time.Minute
 
 // errBusy is wrapped by the error for a program that has exceeded that limit.
 var errBusy = errors.New("probably in a busy loop")
@@ -52,10 +52,7 @@ func (w *watchdog) begin() error {
 	if w.questions%questionsPerCheck != 0 {
 		return nil
 	}
-	if err := w.check(); err != nil || w.spent <= maxCPUPerRun {
-		return err
-	}
-	return fmt.Errorf("it used more than %v of CPU time in one run, probably in a busy loop", maxCPUPerRun)
+	return w.check()
 }
 
 // check returns an error if the program is stuck or was stopped.
@@ -96,6 +93,9 @@ func (w *watchdog) check() error {
 		return unable("it is blocked on something that virtual time does not see, such as a terminal, a pipe, a signal or a raw system call")
 	case used-w.start > maxCPUPerStep:
 		return fmt.Errorf("it used %v of CPU time without waiting for anything, %w", maxCPUPerStep, errBusy)
+	case used > maxCPUPerRun:
+		return fmt.Errorf("it used more than %v of CPU time in one run, probably in a busy loop that polls the clock "+
+			"or a server without sleeping", maxCPUPerRun)
 	}
 	return nil
 }

@@ -102,6 +102,7 @@ pid_t fork(void) {
 	NEXT(fork);
 	if (!controlled()) return real();
 	touch(BY_FORK);
+	note_poll(RUNS_CHILD);
 	pid_t child = real();
 	if (child > 0) tell(SPAWNED, child, 0, -1);
 	return child;
@@ -116,6 +117,7 @@ pid_t vfork(void) { return fork(); }
 		NEXT(name); \
 		if (!controlled()) return real(child, path, actions, how, args, env); \
 		touch(BY_FORK); \
+		note_poll(RUNS_CHILD); \
 		pid_t pid; \
 		int error = spawn_program(real, searches, &pid, path, actions, how, args, env); \
 		if (!error) tell(SPAWNED, pid, 0, -1); \

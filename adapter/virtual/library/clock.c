@@ -6,7 +6,10 @@
 
 int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (!virtual() || is_cpu_time(clock)) return told(KERNEL(SYS_clock_gettime, clock, t));
-	if (turns()) spins(AT_MEMORY);
+	if (turns()) {
+		spins(AT_MEMORY);
+		note_poll(is_wall(clock) ? READS_TIME_OF_DAY : READS_MONOTONIC);
+	}
 	if (is_wall(clock)) touch_clock();
 	*t = timespec_of(is_wall(clock) ? now + ahead : now);
 	return 0;

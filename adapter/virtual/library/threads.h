@@ -8,6 +8,15 @@
 // What a thread that is parked is woken for.
 enum { PARKED, RUN, FREEZE, THAWING, SCHEDULE, KEEP_FOR_OTHER };
 
+// polling is what polling.c knows of a thread since it last slept.
+struct polling {
+	int64_t instant; // of its latest look or step
+	int weight;      // of its free looks
+	int64_t inputs, owed, paid;
+	int first_steps;
+	int has_polled; // it has used up an allowance, also before that sleep
+};
+
 struct thread {
 	_Atomic int turn;  // a futex
 	int ended, joined; // joined counts those that wait for its end
@@ -25,6 +34,7 @@ struct thread {
 	const void *on;
 	int woken;
 	int64_t since;
+	struct polling polling;
 	// In a copy of the program: what makes it a thread again, until it is one, and then its
 	// number there.
 	struct frozen *_Atomic frozen;
@@ -41,6 +51,9 @@ void rouse(struct thread *, int why);
 
 // lend_turn runs a thread that has been woken until it waits again. No third thread runs, and no time passes.
 void lend_turn(struct thread *);
+
+// pass_time is a sleep after which the thread still counts as polling.
+void pass_time(int64_t span);
 
 // freeze stops the calling thread for good. It returns in each copy that calls thaw.
 void freeze(void), thaw(struct thread *);

@@ -8,12 +8,23 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
+
+// useQueues changes from the directory of the test programs to that of the queues.
+func useQueues(t testing.TB, libraries string) {
+	t.Helper()
+	t.Chdir("../queues")
+	lib, _ := filepath.Abs(libraries)
+	_, err := os.Stat(lib)
+	needs.Met(t, err)
+	t.Setenv("PYTHONPATH", lib)
+}
 
 // Two workers, started with their library's own command, run two jobs on the built-in model.
 func TestJobQueuesNeedNoServer(t *testing.T) {
@@ -27,11 +38,7 @@ func TestJobQueuesNeedNoServer(t *testing.T) {
 	} {
 		t.Run(queue.name, func(t *testing.T) {
 			a := build(t, Options{Command: strings.Fields(queue.worker), Setup: queue.setup, Once: `drew \d+`})
-			t.Chdir("../queues")
-			lib, _ := filepath.Abs(queue.libraries)
-			_, err := os.Stat(lib)
-			needs.Met(t, err)
-			t.Setenv("PYTHONPATH", lib)
+			useQueues(t, queue.libraries)
 			recorded := run(t, a, "0s,0s/20s", runner.Setting{Seed: 1, Fresh: true})
 			var drawn []string
 			for _, e := range recorded.Events {
@@ -52,6 +59,28 @@ func TestJobQueuesNeedNoServer(t *testing.T) {
 				t.Errorf("drew %q, sent %s: %v\n%s", drawn, queue.sends, sent, events(recorded))
 			}
 		})
+	}
+}
+
+// Two schedulers without a lock both send the task, when it is due.
+func TestCeleryBeat(t *testing.T) {
+	const beat = "python3 -m celery -A with_beat beat --loglevel info --schedule $HOLDFAST_DIR/beat$HOLDFAST_WORKER"
+	a := build(t, Options{Command: []string{"sh", "-c", beat}, Once: `Sending due task report`})
+	useQueues(t, "lib")
+	const planned, due = "0s,0s/25s", 20 * time.Second
+	fresh := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true, Compared: true, Fingerprinted: true})
+	var sent []time.Duration
+	for _, e := range fresh.Events {
+		if strings.Contains(e.Shown, "Sending due task") {
+			sent = append(sent, e.At.Truncate(100*time.Millisecond))
+		}
+	}
+	if !fresh.IsBroken() || !slices.Equal(sent, []time.Duration{due, due}) {
+		t.Errorf("the task was sent at %v:\n%s", sent, events(fresh))
+	}
+	copied := run(t, a, planned, runner.Setting{Seed: 1, Compared: true, Fingerprinted: true})
+	if !copied.Copied || !slices.Equal(copied.Outline, fresh.Outline) {
+		t.Errorf("copied: %v\n%s\nfresh:\n%s", copied.Copied, events(copied), events(fresh))
 	}
 }
 

@@ -1,0 +1,75 @@
+// Threads that wait without sleeping. Computation takes no virtual time, so a loop that polls the clock would never
+// end. A thread that has looked very often at one instant therefore pays for each further look, until it next sleeps.
+//
+// Such a thread may also be computing, and must not lose a lease for that. So the price of a look is about what it
+// takes in real time, and does not grow. Only the steps do in which it is paid, because each needs the simulator.
+#include "threads.h"
+#include <unistd.h>
+
+enum { MICROSECOND = 1000, MILLISECOND = 1000 * MICROSECOND };
+
+// A look uses up its weight of the allowance. That of the monotonic clock is small, because runtimes read it for their
+// own statistics. A thread that has polled once gets a smaller allowance, since it will do so again.
+enum { FIRST_ALLOWANCE = 800000, LATER_ALLOWANCE = FIRST_ALLOWANCE / 20 };
+static const struct {
+	int weight, price;
+} looks[] = {
+	[READS_MONOTONIC] = {1, MICROSECOND},
+	[READS_TIME_OF_DAY] = {40, MICROSECOND},
+	[WAITS_NO_TIME] = {40, MICROSECOND},
+	[RUNS_CHILD] = {800, MILLISECOND}, // as a shell does with date
+};
+
+// Most loops wait only for a few microseconds, as the JDK's do for the end of a timeout. So the first steps take one
+// microsecond each, and renew the allowance.
+enum { FIRST_STEPS = 8 };
+
+// A later step is a part of the time that the thread has polled, which bounds how late it sees its deadline.
+enum { SHORTEST_STEP = 100 * MICROSECOND, LONGEST_STEP = 10 * MILLISECOND, STEP_DIVISOR = 16 };
+
+static int64_t step_after(int64_t paid) {
+	int64_t step = paid / STEP_DIVISOR;
+	return step < SHORTEST_STEP ? SHORTEST_STEP : step > LONGEST_STEP ? LONGEST_STEP : step;
+}
+
+static struct polling *since_last_sleep(void) {
+	struct polling *p = &threads[self].polling;
+	if (p->instant != now) *p = (struct polling){.instant = now, .has_polled = p->has_polled};
+	return p;
+}
+
+// Input renews the allowance, because a thread that loads classes or rows may read the clock for each. The limit is for
+// a loop that reads the same file again and again. The shortest inputs only wake an event loop.
+enum { SHORTEST_INPUT = 64, MAX_INPUTS = 200000 };
+
+long note_input(long size) {
+	if (size >= SHORTEST_INPUT && turns() && since_last_sleep()->inputs++ < MAX_INPUTS) threads[self].polling.weight = 0;
+	return size;
+}
+
+// Java's FileChannel reads so.
+ssize_t pread(int fd, void *to, size_t n, off_t at) { return told(note_input(KERNEL(SYS_pread64, fd, to, n, at))); }
+ssize_t pread64(int fd, void *to, size_t n, off64_t at) { return pread(fd, to, n, at); }
+
+void note_poll(enum poll_kind kind) {
+	// A signal handler cannot wait, nor can a thread with a lent turn.
+	if (threads[self].waits || threads[self].compiles) return;
+	struct polling *p = since_last_sleep();
+	if (p->weight < (p->has_polled ? LATER_ALLOWANCE : FIRST_ALLOWANCE)) {
+		p->weight += looks[kind].weight;
+		return;
+	}
+	p->has_polled = 1;
+	if (p->first_steps < FIRST_STEPS) {
+		p->first_steps++;
+		p->weight = 0;
+		pass_time(MICROSECOND);
+		return;
+	}
+	p->owed += looks[kind].price;
+	if (p->owed < step_after(p->paid)) return;
+	int64_t step = p->owed;
+	p->paid += step;
+	p->owed = 0;
+	pass_time(step);
+}
