@@ -24,6 +24,11 @@ type Application struct {
 	ErrorLine func(string)
 	// File is called before the program accesses a data file.
 	File func(access Access, path, location string)
+	// IsLog, if not nil, is called before each use of a data file outside HOLDFAST_DIR whose name is in HOLDFAST_FILES.
+	// If it returns true, the program may be copied after that use, even with the file open for appending. File is
+	// called all the same, also in a replay, but a replay does not append again. So the result may be true only for
+	// [ToAppend] and [ToStat], and copies are valid only while it stays true.
+	IsLog func(way Way, path string) bool
 	// Examined, if not nil, is called when a process first looks at a data file without a call of File.
 	Examined func()
 	// Seeks, if not nil, is called when a process asks whether the process with an ID exists. A copy has the ID of its
@@ -110,6 +115,16 @@ const (
 	ListDirectory Access = useList   // lists the directory that has it
 	RemoveFile    Access = useRemove // removes it
 	RenameFile    Access = useRename // renames it; the new name may then get a [WriteFile]
+)
+
+// Way is as much of a use of a file as distinguishes a log from data.
+type Way int
+
+// The ways.
+const (
+	ToAppend Way = wayToAppend // opens it so that it can only be appended to
+	ToStat   Way = wayToStat   // asks whether it exists, or for its size and times
+	AsData   Way = wayAsData   // does anything else, which includes locking it
 )
 
 // Locatable is a connection that receives the source location of each write, where the

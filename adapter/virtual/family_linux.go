@@ -263,6 +263,10 @@ func (p *Process) serveText(m *member, q question) error {
 		p.files = append(p.files, fileRequest{Access(q.a), text, p.fileLocation})
 		p.fileLocation = ""
 		return nil
+	case questionIsLog:
+		if p.Application.IsLog != nil && p.Application.IsLog(Way(q.a), text) {
+			value = 1
+		}
 	case questionNextPort:
 		p.ephemeralPorts++
 		value = p.ephemeralPorts

@@ -43,6 +43,7 @@ const (
 	questionReadsClock   = 73 // READS_CLOCK
 	questionWillShare    = 74 // WILL_SHARE
 	questionSeeksProcess = 75 // SEEKS_PROCESS
+	questionIsLog        = 76 // IS_LOG
 )
 
 // From library/turns.h.
@@ -86,6 +87,14 @@ const (
 	touchBySharing = 1 // BY_SHARING
 	touchByNetwork = 2 // BY_NETWORK
 	touchByMemory  = 3 // BY_MEMORY
+	touchByLog     = 4 // BY_LOG
+)
+
+// From library/application.h.
+const (
+	wayToAppend = 0 // TO_APPEND
+	wayToStat   = 1 // TO_STAT
+	wayAsData   = 2 // AS_DATA
 )
 
 // From library/application.h.

@@ -41,7 +41,7 @@ func (p *Process) obstacle() (string, error) {
 		return obstacle, nil
 	}
 	for _, m := range p.members {
-		obstacle, err := askObstacle(m.channel, p.orderFor(m, orderProbe))
+		obstacle, err := p.askObstacle(m.channel, p.orderFor(m, orderProbe))
 		if err == nil {
 			_, err = receiveNumber(m.channel) // it repeats its question
 		}
@@ -63,7 +63,7 @@ func (p *Process) orderFor(m *member, order int64) answer {
 // freezeMembers makes each process an original. They must have no obstacle.
 func (p *Process) freezeMembers() error {
 	for _, m := range p.members {
-		if obstacle, err := askObstacle(m.channel, p.orderFor(m, orderKeep)); err != nil {
+		if obstacle, err := p.askObstacle(m.channel, p.orderFor(m, orderKeep)); err != nil {
 			return err
 		} else if obstacle != "" {
 			return errors.New(obstacle)

@@ -3,13 +3,14 @@
 #ifndef HOLDFAST_APPLICATION_H
 #define HOLDFAST_APPLICATION_H
 #include "turns.h"
+#include <limits.h>
 #include <sys/socket.h>
 #pragma GCC visibility push(hidden)
 
 // The questions of this file. "go generate" copies the numbers to ../protocol_numbers.go.
 enum {
 	EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT, READS_CLOCK, WILL_SHARE,
-	SEEKS_PROCESS,
+	SEEKS_PROCESS, IS_LOG,
 };
 
 // application reports whether this process belongs to an application in virtual time.
@@ -35,11 +36,20 @@ int64_t ask_text(int64_t what, int64_t a, const char *text);
 
 // touch is called before the process first uses something that it shares with others. Up to
 // there, all runs are the same, and can start from a copy.
-enum touch { BY_FORK, BY_SHARING, BY_NETWORK, BY_MEMORY };
+enum touch { BY_FORK, BY_SHARING, BY_NETWORK, BY_MEMORY, BY_LOG };
 void touch(enum touch);
 
-// touch_data is touch for a data file. A service reports each such file, because a checkpoint may follow some.
-void touch_data(const char *path);
+// touch_data is touch for a data file, unless the simulator takes that for a log, which it decides by the ways in
+// which the file is used. A service reports each data file, because a checkpoint may follow some.
+enum way { TO_APPEND, TO_STAT, AS_DATA };
+void touch_data(const char *path, enum way);
+
+// may_be_log reports whether workers write a file, and it is not in the run's directory.
+int may_be_log(const char *path);
+
+// appended_file returns the path of a descriptor that can only append to such a file, or null. descriptor_path returns
+// that of any descriptor.
+const char *appended_file(int fd, char path[PATH_MAX]), *descriptor_path(int fd, char path[PATH_MAX]);
 
 // ask_touch lets the simulator copy the process. Like any question it restarts the count of spins, unless
 // keeps_spins is set.
@@ -102,8 +112,8 @@ int is_private(const char *path);
 void seek_process(int id), seek_in_proc(const char *path);
 
 // examine is called before a process looks at a path or changes it, without opening it. It reports
-// whether the path is shared.
-int examine(int dir, const char *path);
+// whether the path is shared. examine_status is for the calls that learn no more than stat does.
+int examine(int dir, const char *path), examine_status(int dir, const char *path);
 
 // examine_directory is called before a process lists a directory.
 void examine_directory(const char *path);
@@ -149,7 +159,7 @@ int64_t unlinked_key(uint64_t inode);
 int list_memory(void);
 void renew_memory(void);
 
-// renew_scratch gives a copy the empty directory that owns_files has excused.
+// renew_scratch gives a copy the empty directory that owned_file has excused.
 void renew_scratch(void);
 
 // receive_descriptor receives one that is sent with a single byte.

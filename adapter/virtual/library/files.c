@@ -33,6 +33,24 @@ static int is_listed(const char *path) {
 
 int is_shared(const char *path) { return has_prefix(path, getenv("HOLDFAST_DIR")) || is_listed(path); }
 
+int may_be_log(const char *path) { return is_listed(path) && !has_prefix(path, getenv("HOLDFAST_DIR")); }
+
+static int only_appends(int flags) {
+	return (flags & (O_ACCMODE | O_APPEND | O_TRUNC | O_EXCL)) == (O_WRONLY | O_APPEND);
+}
+
+const char *descriptor_path(int fd, char path[PATH_MAX]) {
+	char link[32];
+	snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+	long n = KERNEL(SYS_readlinkat, AT_FDCWD, link, path, PATH_MAX - 1);
+	path[n < 0 ? 0 : n] = 0;
+	return path;
+}
+
+const char *appended_file(int fd, char path[PATH_MAX]) {
+	return only_appends(KERNEL(SYS_fcntl, fd, F_GETFL)) && may_be_log(descriptor_path(fd, path)) ? path : 0;
+}
+
 int is_private(const char *path) { return has_prefix(path, getenv("HOLDFAST_PRIVATE")); }
 
 // is_data reports whether a file holds data: it is in the run's directory, is being written, or
@@ -47,14 +65,16 @@ static int is_data(const char *path, int flags) {
 	return strcmp(path, temporary) != 0;
 }
 
-// request lets time pass before an access. The simulator sees it when the process waits.
-static void request(enum use use, const char *path) {
-	touch_data(path);
+// request_for lets time pass before an access. The simulator sees it when the process waits.
+static void request_for(enum way way, enum use use, const char *path) {
+	touch_data(path, way);
 	locate(-1);
 	tell_text(FILE_ACCESS, use, path);
 	int64_t until = now + (use >= LIST ? DIRECTORY_TIME : ACCESS_TIME);
 	while (now < until) await(until, ready_never, 0);
 }
+
+static void request(enum use use, const char *path) { request_for(AS_DATA, use, path); }
 
 // resolve returns a path that is relative to a directory's descriptor as an absolute path.
 static const char *resolve(int dir, const char *path, char resolved[PATH_MAX]) {
@@ -100,7 +120,8 @@ long open_file(int dir, const char *path, int flags, int mode) {
 	// SQLite opens its files for reading and writing, whatever it does with them.
 	int writes = (flags & O_ACCMODE) == O_WRONLY || flags & (O_TRUNC | O_APPEND | O_EXCL);
 	int data = is_data(path, flags);
-	if (data) request(writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ, path);
+	enum use use = writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ;
+	if (data) request_for(only_appends(flags) ? TO_APPEND : AS_DATA, use, path);
 	if (data && writes) snprintf(last_written, sizeof last_written, "%s", path);
 	long fd = KERNEL(SYS_openat, dir, path, flags, mode);
 	if (fd >= 0) file_opened = 1;
@@ -112,6 +133,7 @@ long open_file(int dir, const char *path, int flags, int mode) {
 int rename(const char *from, const char *to) {
 	NEXT(rename);
 	if (from && strcmp(from, last_written)) before_renaming(AT_FDCWD, from);
+	else if (from && controlled() && may_be_log(from)) ask_text(IS_LOG, AS_DATA, from);
 	if (controlled() && is_data(to, O_WRONLY)) {
 		stamp(AT_FDCWD, from);
 		request(WRITE, to);
@@ -124,11 +146,10 @@ int rename(const char *from, const char *to) {
 enum { PENDING_BYTE = 0x40000000, RESERVED_BYTE, WAL_WRITE_LOCK = 120, WAL_READ_LOCK = 123, WAL_END = 128 };
 
 static void note_transaction(int fd, const struct flock *l) {
-	char link[32], path[PATH_MAX] = {0};
+	char path[PATH_MAX];
 	if (l->l_len != 1 || l->l_type == F_UNLCK) return;
 	int writes = l->l_type == F_WRLCK;
-	snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
-	KERNEL(SYS_readlinkat, AT_FDCWD, link, path, sizeof path - 1);
+	descriptor_path(fd, path);
 	if (!has_suffix(path, "-shm")) {
 		if (l->l_start == PENDING_BYTE) request(writes ? COMMIT : BEGIN, path);
 		if (l->l_start == RESERVED_BYTE && writes) request(MODIFY, path);
@@ -137,6 +158,16 @@ static void note_transaction(int fd, const struct flock *l) {
 	path[strlen(path) - strlen("-shm")] = 0;
 	if (l->l_start == WAL_WRITE_LOCK && writes) request(MODIFY, path);
 	if (l->l_start >= WAL_READ_LOCK && l->l_start < WAL_END && !writes) request(BEGIN, path);
+}
+
+// Programs open a lock file for appending so as not to empty it. The lock shows that it is no log.
+static void before_locking(int fd) {
+	char path[PATH_MAX];
+	if (controlled() && appended_file(fd, path)) ask_text(IS_LOG, AS_DATA, path);
+}
+
+static int takes_lock(int command) {
+	return command == F_SETLK || command == F_SETLKW || command == F_OFD_SETLK || command == F_OFD_SETLKW;
 }
 
 // A file lock may be held by another worker, which needs virtual time to release it.
@@ -154,6 +185,7 @@ static long poll_lock(long call, int fd, long how, void *arg) {
 		va_start(l, command); \
 		void *arg = va_arg(l, void *); \
 		va_end(l); \
+		if (takes_lock(command)) before_locking(fd); \
 		if (controlled() && command == F_SETLK) note_transaction(fd, arg); \
 		if (controlled() && command == F_SETLKW) return told(poll_lock(SYS_fcntl, fd, F_SETLK, arg)); \
 		return real(fd, command, arg); \
@@ -162,6 +194,7 @@ FCNTL(fcntl)
 FCNTL(fcntl64)
 
 int flock(int fd, int how) {
+	before_locking(fd);
 	return told(controlled() && !(how & LOCK_NB) ? poll_lock(SYS_flock, fd, how | LOCK_NB, 0) : KERNEL(SYS_flock, fd, how));
 }
 

@@ -133,7 +133,7 @@ long forward_call(long number, const long a[6]) {
 		break;
 	case SYS_faccessat:
 	case FACCESSAT2:
-		examine(a[0], (char *)a[1]);
+		examine_status(a[0], (char *)a[1]);
 		break;
 	case SYS_socket: // Go listens with Multipath TCP where the kernel has it
 		if (a[2] == MULTIPATH_TCP) return -EPROTONOSUPPORT;

@@ -72,6 +72,8 @@ static int is_owned(int fd) {
 	if (KERNEL(SYS_fstat, fd, &s) || !(S_ISREG(s.st_mode) || S_ISDIR(s.st_mode)) || is_random(fd)) return 0;
 	if (is_inherited(fd)) return 0;
 	if (!s.st_nlink) return is_locked(fd); // each copy gets a new one
+	char path[PATH_MAX];
+	if (appended_file(fd, path) && ask_text(IS_LOG, TO_APPEND, path)) return is_locked(fd);
 	return (KERNEL(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY || is_locked(fd) || has_duplicate(fd, s.st_ino);
 }
 
@@ -98,12 +100,13 @@ void renew_scratch(void) {
 	KERNEL(SYS_close, dir);
 }
 
-int owns_files(void) {
+const char *owned_file(void) {
+	static char path[PATH_MAX];
 	*scratch = 0;
 	for (int i = 0; i < MAX_CREATED; i++)
-		if (exists(created[i]) && !is_scratch(created[i])) return 1;
+		if (exists(created[i]) && !is_scratch(created[i])) return created[i];
 	const char *line = strstr(slurp("/proc/self/status"), "FDSize:");
 	for (int fd = 0, size = line ? parse_number(line + strlen("FDSize:"), 10) : 0; fd < size; fd++)
-		if (is_owned(fd)) return 1;
-	return overflowed;
+		if (is_owned(fd)) return descriptor_path(fd, path);
+	return overflowed ? "many files" : 0;
 }

@@ -17,16 +17,20 @@ static void note_examined(void) {
 	noted_by = process;
 }
 
-int examine(int dir, const char *path) {
+static int examine_for(enum way way, int dir, const char *path) {
 	if (!controlled() || !path) return 0;
 	seek_in_proc(path);
 	stamp_open_files();
 	if (!is_shared(path)) return 0;
-	touch_data(path);
+	touch_data(path, way);
 	note_examined();
 	stamp(dir, path);
 	return 1;
 }
+
+int examine(int dir, const char *path) { return examine_for(AS_DATA, dir, path); }
+
+int examine_status(int dir, const char *path) { return examine_for(TO_STAT, dir, path); }
 
 // A directory anywhere may have the data files that the workers write outside the run's own.
 void examine_directory(const char *path) {
@@ -42,9 +46,10 @@ void examine_directory(const char *path) {
 		before; \
 		return real(__VA_ARGS__); \
 	}
-WRAP(int, access, (const char *path, int mode), examine(AT_FDCWD, path), path, mode)
-WRAP(int, faccessat, (int dir, const char *path, int mode, int flags), examine(dir, path), dir, path, mode, flags)
-WRAP(int, euidaccess, (const char *path, int mode), examine(AT_FDCWD, path), path, mode)
+WRAP(int, access, (const char *path, int mode), examine_status(AT_FDCWD, path), path, mode)
+WRAP(int, faccessat, (int dir, const char *path, int mode, int flags), examine_status(dir, path),
+     dir, path, mode, flags)
+WRAP(int, euidaccess, (const char *path, int mode), examine_status(AT_FDCWD, path), path, mode)
 WRAP(int, chdir, (const char *path), examine(AT_FDCWD, path), path)
 WRAP(int, unlink, (const char *path), before_removing(AT_FDCWD, path), path)
 WRAP(int, unlinkat, (int dir, const char *path, int flags), before_removing(dir, path), dir, path, flags)
@@ -54,7 +59,7 @@ WRAP(int, renameat, (int dir, const char *path, int to_dir, const char *to), bef
      dir, path, to_dir, to)
 WRAP(int, renameat2, (int dir, const char *path, int to_dir, const char *to, unsigned flags),
      before_renaming(dir, path), dir, path, to_dir, to, flags)
-WRAP(ssize_t, readlink, (const char *path, char *to, size_t n), examine(AT_FDCWD, path), path, to, n)
+WRAP(ssize_t, readlink, (const char *path, char *to, size_t n), examine_status(AT_FDCWD, path), path, to, n)
 WRAP(FILE *, fopen, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
 WRAP(FILE *, fopen64, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
 WRAP(DIR *, opendir, (const char *path), before_listing(AT_FDCWD, path), path)
@@ -72,7 +77,7 @@ SCANDIR(scandir64, dirent64)
 		static int (*real) parameters; \
 		if (!real) real = dlsym(RTLD_NEXT, #name); \
 		if (!real) return told(-ENOSYS); \
-		int data = examine(dir, path), failed = real(__VA_ARGS__); \
+		int data = examine_status(dir, path), failed = real(__VA_ARGS__); \
 		if (data && !failed) s->st_ctim = s->st_mtim; \
 		return failed; \
 	}
@@ -89,7 +94,7 @@ STAT(__lxstat, (int version, const char *path, struct stat *s), AT_FDCWD, versio
 STAT(__lxstat64, (int version, const char *path, struct stat64 *s), AT_FDCWD, version, path, s)
 
 long stat_extended(int dir, const char *path, int flags, unsigned mask, struct statx *s) {
-	int data = examine(dir, path);
+	int data = examine_status(dir, path);
 	long r = KERNEL(SYS_statx, dir, path, flags, mask, s);
 	if (data && !r) s->stx_btime = s->stx_ctime = s->stx_mtime;
 	return r;

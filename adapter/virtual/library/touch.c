@@ -14,21 +14,25 @@ static void wait_before_data(void) {
 	while (now < until) await(until, ready_never, 0);
 }
 
-// shared is set once the process has used something that it shares with others.
-static int shared;
+// shared is set once the process has used something that it shares with others. prepared is also set by a log: a run
+// must be the same whether or not its file is taken for one.
+static int shared, prepared;
 
 void touch(enum touch kind) {
 	if (!controlled()) return;
-	if (!shared && kind == BY_NETWORK) prepare_classes(); // another thread may get here meanwhile
+	if (!prepared && kind == BY_NETWORK) prepare_classes(); // another thread may get here meanwhile
 	if (!shared) {
-		if ((shared = kind != BY_FORK)) prepare_runtime();
+		shared = kind != BY_FORK && kind != BY_LOG;
+		if (kind != BY_FORK && !prepared++) prepare_runtime();
 		if (!service()) ask_touch(shared, 0);
 	}
-	if (service() && (kind == BY_SHARING || kind == BY_MEMORY)) wait_before_data();
+	if (service() && kind != BY_FORK && kind != BY_NETWORK) wait_before_data();
 }
 
-void touch_data(const char *path) {
-	touch(BY_SHARING);
+void touch_data(const char *path, enum way way) {
+	int is_log = may_be_log(path) && ask_text(IS_LOG, way, path);
+	touch(is_log ? BY_LOG : BY_SHARING);
+	if (is_log) return;
 	static int reported_by;
 	if (reported_by == process && !service()) return;
 	reported_by = process;

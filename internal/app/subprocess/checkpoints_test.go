@@ -46,15 +46,22 @@ const loadsCode = "while time.process_time() < 0.15: pass\n"
 // wantSameAsFresh runs each plan with copies, and then compares it with a fresh run. It returns the count in between.
 func wantSameAsFresh(t *testing.T, a *runner.App, c counter, plans ...string) (count int) {
 	t.Helper()
+	return wantSameAsFreshIn(t, runner.Setting{Seed: 1}, a, c, plans...)
+}
+
+// wantSameAsFreshIn is wantSameAsFresh with a setting.
+func wantSameAsFreshIn(t *testing.T, s runner.Setting, a *runner.App, c counter, plans ...string) (count int) {
+	t.Helper()
 	var digests []string
 	for _, planned := range plans {
-		digests = append(digests, run(t, a, planned, runner.Setting{Seed: 1}).Digest)
+		digests = append(digests, run(t, a, planned, s).Digest)
 	}
 	count = c.most(t)
+	s.Fresh = true
 	fresh := map[string]string{}
 	for i, planned := range plans {
 		if fresh[planned] == "" {
-			fresh[planned] = run(t, a, planned, runner.Setting{Seed: 1, Fresh: true}).Digest
+			fresh[planned] = run(t, a, planned, s).Digest
 		}
 		if digests[i] != fresh[planned] {
 			t.Errorf("run %d, of %s, differs from a fresh run", i+1, planned)

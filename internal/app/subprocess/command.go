@@ -65,10 +65,16 @@ func (m *Command) Start(c *runner.Client) runner.Instance {
 		c.Unable("the setup or the check needs real time, and could not run there: " + err.Error())
 	default:
 		m.mode = realTime
-		c.Examined(true)
+		m.noteUnobserved(c)
 		c.Exit(status)
 	}
 	return &instance{}
+}
+
+// noteUnobserved notes that the command may have looked at anything.
+func (m *Command) noteUnobserved(c *runner.Client) {
+	c.Examined(true)
+	m.hooks.logs.noteUnobserved(c)
 }
 
 // UseRealTime implements [runner.RealTimer].
@@ -93,7 +99,7 @@ func (m *Command) ended(c *runner.Client, err error) {
 		c.Restart()
 	case exited:
 		if exit.Bypassed {
-			c.Examined(true)
+			m.noteUnobserved(c)
 		}
 		m.connected = m.connected || c.Requests() > 0
 		c.Exit(exit.Status)

@@ -17,6 +17,7 @@ type Hooks struct {
 	dir      string
 	classes  classList
 	goBuilds goBuilds
+	logs     logFiles
 }
 
 // InstallHooks writes them into a new directory.

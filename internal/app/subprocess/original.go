@@ -30,15 +30,26 @@ type original struct {
 	origin   runner.Origin
 	took     time.Duration
 	effects  []effect
+	// passedLog is true if the program has gone on after a use of a log. requests counts how often it has opened one.
+	passedLog bool
+	requests  int
+	// beforeLog stands before the first such use, for the runs that interfere with those requests. It is started once
+	// a run has set needsBeforeLog.
+	beforeLog      *original
+	needsBeforeLog bool
 }
 
 func (o *original) close() {
 	if o.Original != nil {
 		o.Close()
 	}
+	if o.beforeLog != nil {
+		o.beforeLog.close()
+	}
 }
 
-// effect is a line that an original has printed, or a Unix socket that it was refused. Each run repeats it.
+// effect is a line that an original has printed, a Unix socket that it was refused, or its request to open a log. Each
+// run repeats it.
 type effect struct {
 	at     time.Duration
 	repeat func(*virtual.Program)
@@ -54,37 +65,57 @@ func (p *Program) Close() {
 
 // Prepare implements [runner.Actor].
 func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
-	if began := s.FirstStart(); !slices.Equal(p.files, s.Files) || !began.Equal(p.began) {
+	began, revision := s.FirstStart(), p.hooks.logs.currentRevision()
+	if !slices.Equal(p.files, s.Files) || revision != p.revision || !began.Equal(p.began) {
 		p.Close()
-		p.files, p.began = slices.Clone(s.Files), began
+		p.files, p.revision, p.began = slices.Clone(s.Files), revision, began
 	}
-	// The setup may delete or create such files in ways that no copy would repeat.
-	if worker == 0 && len(s.Files) > 0 {
+	// The setup may delete or create data files in ways that no copy would repeat.
+	if worker == 0 && !p.hooks.logs.areLogs(s.Files) {
 		return
 	}
 	if o := p.originals[slotOf(worker, origin)]; o != nil {
-		if o.origin == origin && (o.Original == nil || !o.Spent()) {
+		if o.origin == origin && !o.isSpent() {
+			if o.needsBeforeLog && (o.beforeLog == nil || o.beforeLog.isSpent()) {
+				o.beforeLog = p.newOriginal(worker, origin, s, false)
+			}
 			return
 		}
 		o.close()
 	}
-	o, err := p.startOriginal(worker, s, s.StartOf(origin), cmp.Or(origin.Point, virtual.FirstSharing))
-	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
-		o, err = p.startOriginal(worker, s, s.StartOf(origin), late.Point)
+	o := p.newOriginal(worker, origin, s, true)
+	if o.passedLog && o.Original == nil { // it has ended, or has met an obstacle after the log
+		o = p.newOriginal(worker, origin, s, false)
 	}
-	if err != nil { // a run that starts the program anew reports any error
-		o = &original{}
-	}
-	o.origin = origin
 	p.originals[slotOf(worker, origin)] = o
+}
+
+func (o *original) isSpent() bool { return o.Original != nil && o.Spent() }
+
+// newOriginal starts an original, which goes on after the uses of logs if passesLogs is true. It drops any error,
+// because a run that starts the program anew reports that.
+func (p *Program) newOriginal(worker int, origin runner.Origin, s *runner.Setting, passesLogs bool) *original {
+	o := &original{origin: origin}
+	err := p.startOriginal(o, worker, s, cmp.Or(origin.Point, virtual.FirstSharing), passesLogs)
+	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
+		o = &original{origin: origin}
+		_ = p.startOriginal(o, worker, s, late.Point, passesLogs)
+	}
+	return o
 }
 
 // originalFor returns the original of an actor that starts at begin, or nil.
 func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	origin, ok := c.Origin(begin.Add(c.ClockOffset()))
 	o := p.originals[slotOf(c.Worker, origin)]
-	if !ok || o == nil || o.origin != origin {
+	if !ok || o == nil || o.origin != origin || p.revision != p.hooks.logs.currentRevision() {
 		return nil
+	}
+	if o.requests > 0 && c.MayInterfere(o.requests, o.took) {
+		o.needsBeforeLog = true
+		if o = o.beforeLog; o == nil {
+			return nil
+		}
 	}
 	if o.obstacle != "" && c.Worker > 0 {
 		c.Slow("each run repeats the program's startup, because " + o.obstacle)
@@ -98,8 +129,9 @@ func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 // startupLimit is the virtual time in which a program must reach the point of its copy.
 const startupLimit = 10 * time.Minute
 
-func (p *Program) startOriginal(worker int, s *runner.Setting, began time.Time, stopAt int) (_ *original, err error) {
-	o, v := &original{}, p.describe(worker, s, false)
+// startOriginal fills in o, whose Original stays nil if the program cannot be copied.
+func (p *Program) startOriginal(o *original, worker int, s *runner.Setting, stopAt int, passesLogs bool) (err error) {
+	began, v := s.StartOf(o.origin), p.describe(worker, s, false)
 	v.Env = append(v.Env, originalVariable+"=1")
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(began))
@@ -114,9 +146,18 @@ func (p *Program) startOriginal(worker int, s *runner.Setting, began time.Time, 
 		v.Dial = func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
 		v.Ended = func(error) {}
 		v.Application = &virtual.Application{
-			StopAt: stopAt, File: func(virtual.Access, string, string) {}, GoRun: p.hooks.goBuilds.runner(s.Context),
+			StopAt: stopAt, GoRun: p.hooks.goBuilds.runner(s.Context),
 			ErrorLine: func(text string) { keep(func(run *virtual.Program) { run.Application.ErrorLine(text) }) },
 			Refused:   func(path string) { keep(func(run *virtual.Program) { run.Application.Refused(path) }) },
+			IsLog: func(way virtual.Way, path string) bool {
+				passes := p.hooks.logs.use(worker, way, path) && passesLogs
+				o.passedLog = o.passedLog || passes
+				return passes
+			},
+			File: func(a virtual.Access, path, location string) {
+				o.requests++
+				keep(func(run *virtual.Program) { run.Application.File(a, path, location) })
+			},
 		}
 		var process *virtual.Process
 		if process, err = v.Start(); err != nil {
@@ -126,12 +167,10 @@ func (p *Program) startOriginal(worker int, s *runner.Setting, began time.Time, 
 		o.Original, err = process.Original()
 		o.took = time.Since(began)
 	})
-	if err = errors.Join(err, bubble); err != nil {
-		return nil, err
-	}
-	if o.Obstacle != "" {
+	err = errors.Join(err, bubble)
+	if o.Original != nil && (err != nil || o.Obstacle != "") {
 		o.Close()
-		return &original{obstacle: o.Obstacle}, nil
+		o.obstacle, o.Original = o.Obstacle, nil
 	}
-	return o, nil
+	return err
 }

@@ -26,9 +26,10 @@ type Program struct {
 	args      []string
 	hooks     *Hooks
 	originals map[slot]*original
-	// files and began are what the originals were started for.
-	files []string
-	began time.Time
+	// The originals were started for these files, this revision of the logs among them, and this time.
+	files    []string
+	revision int
+	began    time.Time
 }
 
 // New returns the actor of a command. It must be closed.
@@ -145,6 +146,7 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 		Seeks:      c.SeeksProcess,
 		GoRun:      p.hooks.goBuilds.runner(c.Context),
 		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
+		IsLog:      func(way virtual.Way, path string) bool { return p.hooks.logs.useIn(c, way, path) },
 		Refused: func(path string) {
 			if !isSystemSocket(path) {
 				c.Refused(path)

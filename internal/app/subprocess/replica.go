@@ -20,8 +20,9 @@ type Service struct {
 
 	mu       sync.Mutex
 	replicas map[int]*virtual.Original
-	// files are what the replicas were started for.
-	files []string
+	// The replicas were started for these files, and this revision of the logs among them.
+	files    []string
+	revision int
 }
 
 // NewService returns the actor of a server's command. It must be closed.
@@ -44,9 +45,9 @@ func (*Service) Prepare(int, runner.Origin, *runner.Setting) {}
 func (s *Service) originalFor(c *runner.Client) *virtual.Original {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !slices.Equal(s.files, c.Files) {
+	if revision := s.program.hooks.logs.currentRevision(); !slices.Equal(s.files, c.Files) || revision != s.revision {
 		s.Close()
-		s.files = slices.Clone(c.Files)
+		s.files, s.revision = slices.Clone(c.Files), revision
 	}
 	if s.replicas[c.Worker] == nil {
 		s.replicas[c.Worker] = virtual.Unstarted()

@@ -38,6 +38,7 @@ var processProtocol = []enum{
 	{"library/turns.h", "NONE", "obstacle"},
 	{"library/turns.h", "LINES", "library"},
 	{"library/application.h", "BY_FORK", "touch"},
+	{"library/application.h", "TO_APPEND", "way"},
 	{"library/application.h", "MAX_SERVICE_PROCESSES", ""},
 	{"library/files.c", "READ", "use"},
 	{"library/guest_parts.h", "HOST_ARGUMENTS", ""},
