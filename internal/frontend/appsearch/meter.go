@@ -2,6 +2,8 @@ package appsearch
 
 import (
 	"context"
+	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -23,7 +26,7 @@ func Test(
 ) ([]*finding.Finding, []judge.Case) {
 	m := &meter{explain: explain, began: time.Now()}
 	m.options, m.copiesOff = s.Options, e.Copies.Disabled
-	m.shards = s.Shards
+	m.shards, m.secrets = s.Shards, secret.NewRedactor(slices.Concat(s.Command, s.Real), os.Environ())
 	m.observe(&s, &e)
 	timer := time.AfterFunc(slowAfter, m.explainSlow)
 	findings, cases := s.Run(ctx, m.wrap(e.Runner(&s)))
@@ -36,6 +39,7 @@ func Test(
 type meter struct {
 	explain func(string)
 	began   time.Time
+	secrets secret.Redactor
 
 	mu sync.Mutex
 	pace
@@ -79,6 +83,7 @@ func (m *meter) listed(plans int) {
 	defer m.mu.Unlock()
 	isNews := m.explained && m.expected == 0
 	m.expected = m.runs + plans
+	m.listedAfter, m.runsBefore = time.Since(m.began), m.runs
 	if isNews {
 		m.explain(m.describe(isSlow, time.Since(m.began)))
 	}
@@ -124,21 +129,31 @@ type meteredRunner struct {
 // Run implements [search.Runner].
 func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	traces := r.shortcutRunner.Run(ctx, b)
-	m := r.meter
+	r.meter.add(b, traces)
+	return traces
+}
+
+// add notes the runs of a batch.
+func (m *meter) add(b search.Batch, traces []*trace.Trace) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.endless, m.sharesFiles = !b.Profile.Workload.Ends(), len(b.Profile.Files) > 0
+	m.endless, m.files = !b.Profile.Workload.Ends(), nil
+	for _, name := range b.Profile.Files {
+		m.files = append(m.files, m.secrets.Redact(name))
+	}
 	for i, t := range traces {
-		if t == nil {
+		// A run without workers only tries the check, and one that locates requests has slow hooks.
+		if t == nil || t.Workers == 0 || b.Jobs[i].Locate {
 			continue
 		}
 		m.inProcess = t.InProcess
-		if t.Copied {
-			m.copied = append(m.copied, timing{t.WallTime, t.Workers})
+		took := timing{t.WallTime, t.Workers, t.Stop}
+		// Copied is also true for a copy of the setup or of a database. Only a server's copy has no point.
+		if t.CopyPoint > 0 || t.Copied && b.Profile.Workload.Serves() {
+			m.copied = append(m.copied, took)
 			continue
 		}
-		m.fresh = append(m.fresh, timing{t.WallTime, t.Workers})
-		m.uncopied = m.uncopied || (!b.Jobs[i].Fresh && t.Workers > 0)
+		m.fresh = append(m.fresh, took)
+		m.uncopied = m.uncopied || !b.Jobs[i].Fresh
 	}
-	return traces
 }

@@ -21,7 +21,10 @@ type pace struct {
 
 	// runs have ended. expected includes them, and is 0 until the search has planned its faults.
 	runs, expected int
-	// fresh has the runs in which all programs have started afresh, and copied has the others.
+	// listedAfter and runsBefore are the time and the runs that the search took to plan its faults.
+	listedAfter time.Duration
+	runsBefore  int
+	// fresh has the runs in which the workers have started afresh, and copied has those with copies of them.
 	fresh, copied cost
 	// uncopied is true if a run has started afresh although it was allowed to use copies.
 	uncopied bool
@@ -29,26 +32,42 @@ type pace struct {
 	obstacles []string
 	// inProcess is true if the workers are Go functions, and endless if they never end.
 	inProcess, endless bool
-	// sharesFiles is true if runs are sequential in any case, because they write the same files.
-	sharesFiles bool
+	// files are what the workers write outside the run's directory. Runs are then sequential in any case.
+	files []string
 }
 
-// timing is the real time of a run with some workers.
+// timing is the real time of a run with some workers, which are stopped at a virtual time.
 type timing struct {
 	elapsed time.Duration
 	workers int
+	stop    time.Duration
 }
 
 // perWorker makes runs comparable. The only fresh run of a search may have a single worker.
-func (t timing) perWorker() time.Duration { return t.elapsed / time.Duration(max(t.workers, 1)) }
+func (t timing) perWorker() time.Duration { return t.elapsed / time.Duration(t.workers) }
 
 // cost has the timings of some runs.
 type cost []timing
+
+// minSample is how many runs show their usual cost. The first ones start the originals.
+const minSample = 8
 
 // median ignores the few runs that also start an original.
 func (c cost) median() timing {
 	byTime := func(a, b timing) int { return cmp.Compare(a.elapsed, b.elapsed) }
 	return slices.SortedFunc(slices.Values(c), byTime)[(len(c)-1)/2]
+}
+
+// usual returns the cost of the runs that are most like those which a search repeats: they have the most workers.
+func (p *pace) usual(c cost) timing {
+	most := slices.MaxFunc(c, func(a, b timing) int { return a.workers - b.workers }).workers
+	c = slices.DeleteFunc(slices.Clone(c), func(t timing) bool { return t.workers < most })
+	if p.endless { // the first runs are far longer, to find out that the workers do not end
+		const maxFactor = 4
+		shortest := slices.MinFunc(c, func(a, b timing) int { return cmp.Compare(a.stop, b.stop) }).stop
+		c = slices.DeleteFunc(c, func(t timing) bool { return t.stop > maxFactor*shortest })
+	}
+	return c.median()
 }
 
 // The occasions for an explanation.
@@ -70,6 +89,9 @@ func (p *pace) describe(occasion string, spent time.Duration) string {
 	for _, line := range p.describeCopies() {
 		lines = append(lines, "copies: "+line)
 	}
+	if len(p.files) > 0 {
+		lines = append(lines, "files:  "+p.describeFiles())
+	}
 	for _, line := range p.remedies(occasion) {
 		lines = append(lines, "try:    "+line)
 	}
@@ -88,19 +110,22 @@ func round(d time.Duration) time.Duration {
 }
 
 func (p *pace) describeCost() string {
+	describe := func(t timing) string {
+		return fmt.Sprintf("a run of %s takes %s", text.Count(t.workers, "worker"), round(t.elapsed))
+	}
 	switch {
-	case len(p.fresh) == 0:
-		return "unknown, because no run has ended; the first one includes any build, as by go run"
+	case len(p.fresh)+len(p.copied) == 0:
+		return "unknown, because no run of a worker has ended; the first one includes any build, as by go run"
 	case len(p.copied) == 0:
-		return fmt.Sprintf("a run takes %s", round(p.fresh.median().elapsed))
+		return describe(p.usual(p.fresh))
+	case len(p.fresh) == 0:
+		return describe(p.usual(p.copied)) + " with copies"
 	}
-	copied, fresh := p.copied.median(), p.fresh.median()
-	both := fmt.Sprintf("a run takes %s with copies, and %s from a fresh start",
-		round(copied.elapsed), round(fresh.elapsed))
-	if fresh.workers < copied.workers {
-		return fmt.Sprintf("%s with only %d of its %d workers", both, fresh.workers, copied.workers)
+	copied, fresh := p.usual(p.copied), p.usual(p.fresh)
+	if fresh.workers == copied.workers {
+		return fmt.Sprintf("%s with copies, and %s from a fresh start", describe(copied), round(fresh.elapsed))
 	}
-	return both
+	return fmt.Sprintf("%s with copies, and %s from a fresh start", describe(copied), describe(fresh))
 }
 
 // describeRest estimates from the rate so far, which includes parallel runs and the comparisons of copies.
@@ -114,8 +139,11 @@ func (p *pace) describeRest(spent time.Duration) string {
 		return "the planned faults have run, but not all of " + further
 	}
 	each := spent / time.Duration(p.runs)
-	if len(p.copied) > 0 { // the fresh starts of the calibration do not recur
-		each = min(each, p.copied.median().elapsed)
+	// The fresh starts of the calibration do not recur, and a run with a fault may take far longer than one without.
+	if faulted := p.runs - p.runsBefore; faulted >= minSample {
+		each = (spent - p.listedAfter) / time.Duration(faulted)
+	} else if len(p.copied) > 0 {
+		each = min(each, p.usual(p.copied).elapsed)
 	}
 	rest := each * time.Duration(left)
 	return fmt.Sprintf("about %s, or %s at this rate, and then %s", text.Count(left, "run"), round(rest), further)
@@ -123,7 +151,6 @@ func (p *pace) describeRest(spent time.Duration) string {
 
 // describeCopies returns why runs repeat the startup of the workers.
 func (p *pace) describeCopies() []string {
-	const minSample = 8 // the first runs start the originals
 	switch {
 	case p.inProcess:
 		return nil
@@ -134,11 +161,26 @@ func (p *pace) describeCopies() []string {
 	case p.uncopied && len(p.copied) == 0:
 		return []string{"the workers start afresh in every run, because they cannot be copied or their copies " +
 			"behave differently; see docs/explanation/virtual-time.md#copies-of-an-application"}
-	case len(p.copied) >= minSample && p.copied.median().perWorker() > p.fresh.median().perWorker()/2:
-		return []string{"they save little, because most of a run's work follows the program's first connection, " +
-			"as when it polls or loads more code"}
+	case len(p.copied) >= minSample && p.savesLittle():
+		return []string{"they save little, because most of a run's work follows the program's first use of a " +
+			"connection or a data file, as when it polls or loads more code"}
 	}
 	return nil
+}
+
+func (p *pace) savesLittle() bool {
+	return len(p.fresh) > 0 && p.usual(p.copied).perWorker() > p.usual(p.fresh).perWorker()/2
+}
+
+// describeFiles returns why the runs use only one core.
+func (p *pace) describeFiles() string {
+	const maxNamed = 3
+	names := strings.Join(p.files[:min(len(p.files), maxNamed)], ", ")
+	if more := len(p.files) - maxNamed; more > 0 {
+		names += " and " + text.Count(more, "more file")
+	}
+	return "runs are sequential, because the workers write " + names +
+		". Keep data in $HOLDFAST_DIR, and log to standard output"
 }
 
 // remedies returns the options that would shorten this search.
@@ -156,7 +198,7 @@ func (p *pace) remedies(occasion string) (all []string) {
 		server, err := backend.Parse(url)
 		return err != nil || !wire.Lookup(server.Protocol).CanClone
 	}
-	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess && !p.sharesFiles
+	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess && len(p.files) == 0
 	add(occasion == isOverBudget, "budget", "with more time lets the search finish")
 	add(canClone && !o.CloneDatabases, "clone-databases", "uses all cores, whereas runs on one database are sequential")
 	add(p.endless, "for", "with a shorter time shortens every run")
