@@ -100,3 +100,16 @@ func TestMissingCommandNamesServer(t *testing.T) {
 		})
 	}
 }
+
+// BenchmarkCelery runs two Celery workers for a minute. With -cpuprofile it shows holdfast's own work for their
+// requests. As in a search, each run has other times in its messages.
+func BenchmarkCelery(b *testing.B) {
+	worker := strings.Fields("python3 -m celery -A with_celery worker --concurrency 1 --loglevel info")
+	a := build(b, Options{Command: worker, Setup: "python3 with_celery.py", Once: `drew \d+`})
+	useQueues(b, "lib")
+	pause := time.Second
+	for b.Loop() {
+		pause += 37 * time.Millisecond
+		run(b, a, "0s,0s/1m/w1/pause-before/3s/"+pause.String(), runner.Setting{Seed: 1})
+	}
+}

@@ -24,24 +24,70 @@ const (
 )
 
 // patterns match text that contains a secret. Each group that matches is one.
-var patterns = []*regexp.Regexp{
+var patterns = []struct {
+	mayMatch filter
+	*regexp.Regexp
+}{
 	// scheme://user:secret@host, also with escaped slashes. A password may contain "@" and "/".
-	regexp.MustCompile(`(?i)[a-z]:(?://|\\/\\/)(?:[^\s:/@]*:(\S+)|([^\s:/@]+))@`),
+	{
+		hasAny("://", `:\/\/`),
+		regexp.MustCompile(`(?i)[a-z]:(?://|\\/\\/)(?:[^\s:/@]*:(\S+)|([^\s:/@]+))@`),
+	},
 	// user:secret@host:port and user:secret@tcp(host)
-	regexp.MustCompile(`(?:^|[\s"'=(,])[\w.-]*:([^\s/]+)@[\w.-]+(?::\d|\()`),
-	regexp.MustCompile(`(?i)` + secretName + `\\?["']?[ \t]*(?:=>|[:=])[ \t]*` + value),
-	regexp.MustCompile(`(?i)["'][\w-]*(?:token|authorization|session[_-]?id|\bpwd)\\?["'][ \t]*:[ \t]*(?:` + quoted + `)`), // a string in JSON
-	regexp.MustCompile(`(?i)(?:--[\w-]*` + secretName + `|\b(?:requirepass|masterauth|bearer)|authorization\W+basic|(?:redis|valkey)-cli\b[^\n]*? -a)["',]*? +` + value),
-	regexp.MustCompile(`\b(?:mysql|mariadb)[\w-]* (?:[^\n]*? )?-p` + value),
-	regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-[sSfLkiv]*u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
-	regexp.MustCompile(`(?i)(?:^|[<>] |\| |set-)cookie: *[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`), // as curl -i and -v print it
+	{
+		hostAfterAt.MatchString,
+		regexp.MustCompile(`(?:^|[\s"'=(,])[\w.-]*:([^\s/]+)@[\w.-]+(?::\d|\()`),
+	},
+	{
+		hasAny(secretNameHints...),
+		regexp.MustCompile(`(?i)` + secretName + `\\?["']?[ \t]*(?:=>|[:=])[ \t]*` + value),
+	},
+	// A string in JSON
+	{
+		hasAny("token", "authorization", "session", "pwd"),
+		regexp.MustCompile(`(?i)["'][\w-]*(?:token|authorization|session[_-]?id|\bpwd)\\?["'][ \t]*:[ \t]*` +
+			`(?:` + quoted + `)`),
+	},
+	{
+		hasAny(slices.Concat(secretNameHints, []string{"bearer", "-cli"})...),
+		regexp.MustCompile(`(?i)(?:--[\w-]*` + secretName + `|\b(?:requirepass|masterauth|bearer)` +
+			`|authorization\W+basic|(?:redis|valkey)-cli\b[^\n]*? -a)["',]*? +` + value),
+	},
+	{
+		hasAny("mysql", "mariadb"),
+		regexp.MustCompile(`\b(?:mysql|mariadb)[\w-]* (?:[^\n]*? )?-p` + value),
+	},
+	{
+		hasAny("curl"),
+		regexp.MustCompile(`\bcurl (?:[^\n]*? )?(?:-[sSfLkiv]*u ?|--user )["']?[^\s:"']*:([^\s"']+)`),
+	},
+	// A cookie as curl -i and -v print it
+	{
+		hasAny("cookie"),
+		regexp.MustCompile(`(?i)(?:^|[<>] |\| |set-)cookie: *[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`),
+	},
 	// The headers and cookies of an HTTP client's command line
-	regexp.MustCompile(headerFlag + secretHeader + `: *(?:[A-Za-z][\w-]* +)?([^\s"'\\]+)\\?["']`),
-	regexp.MustCompile(headerFlag + secretHeader + `:([^\s"'\\]+)`),
-	regexp.MustCompile(`(?:` + headerFlag + `(?i:cookie): *|\bcurl (?:(?:[^\n]|\\\n)*? )?(?:-[sSfLkiv]*b ?|--cookie )["']?)[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`),
+	{
+		hasAny(secretHeaderHints...),
+		regexp.MustCompile(headerFlag + secretHeader + `: *(?:[A-Za-z][\w-]* +)?([^\s"'\\]+)\\?["']`),
+	},
+	{
+		hasAny(secretHeaderHints...),
+		regexp.MustCompile(headerFlag + secretHeader + `:([^\s"'\\]+)`),
+	},
+	{
+		hasAny("cookie", "curl"),
+		regexp.MustCompile(`(?:` + headerFlag + `(?i:cookie): *|\bcurl (?:(?:[^\n]|\\\n)*? )?` +
+			`(?:-[sSfLkiv]*b ?|--cookie )["']?)[\w.-]+=((?:; +[\w.-]+=|[^\s"'\\])+)`),
+	},
+	// The arguments of AUTH, alone or within HELLO
+	{
+		hasAny("auth"),
+		regexp.MustCompile(`(?i)(?:^|\\n|[^\w./-])auth2?` + separator + argument + `(?:` + separator + argument + `)?`),
+	},
 }
 
-// issuedToken matches the credentials that show their issuer, wherever they stand. Each has one of tokenHints.
+// issuedToken matches the credentials that show their issuer, wherever they stand.
 var issuedToken = regexp.MustCompile(`(?:^|[^A-Za-z0-9]|\\[nrt]|%[0-9A-Fa-f]{2})(` + strings.Join([]string{
 	`(?:[sr]k_(?:live|test)|whsec)_[A-Za-z0-9]{10,}`, // Stripe
 	`gh[pousr]_[A-Za-z0-9]{20,}|github_pat_\w{20,}`,  // GitHub
@@ -52,11 +98,6 @@ var issuedToken = regexp.MustCompile(`(?:^|[^A-Za-z0-9]|\\[nrt]|%[0-9A-Fa-f]{2})
 	`sk-(?:(?:proj|svcacct|ant)-[\w-]{20,}|[A-Za-z0-9]{32,})`, // OpenAI, Anthropic
 	`eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*(?:\.[\w-]+\.[\w-]+)?`,    // JWT
 }, "|") + `)`)
-
-var tokenHints = []string{"k_live_", "k_test_", "whsec_", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "AKIA", "ASIA", "AIza", "sk-", "eyJ"}
-
-// authCommand matches the arguments of AUTH, alone or within HELLO.
-var authCommand = regexp.MustCompile(`(?i)(?:^|\\n|[^\w./-])auth2?` + separator + argument + `(?:` + separator + argument + `)?`)
 
 // notASecret matches what follows a keyword in an ordinary sentence, or stands for no value.
 var notASecret = regexp.MustCompile(`(?i)^(?:failed|failure|error|err|command|required|is|was|not|to|for|with|called|wrongpass|noauth|<password>|` +
@@ -76,26 +117,31 @@ type Span struct{ Start, End int }
 // For redis-cli it is a password.
 var databaseScheme = regexp.MustCompile(`\b(?:postgres|mysql|mariadb)[\w+]*://$`)
 
-func containsAny(text string, parts []string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+// find returns where text has secrets, judging by their form and their surroundings.
+func find(text string) []Span {
+	folded := fold(text)
+	return findFiltered(text, func(f filter) bool { return f(folded) })
 }
 
-// find returns where text has secrets, judging by their form and their surroundings.
-func find(text string) (found []Span) {
-	if containsAny(text, tokenHints) {
+// findFiltered is find with only the patterns whose filters the text passes.
+func findFiltered(text string, passes func(filter) bool) (found []Span) {
+	if passes(mayHaveToken) {
 		for _, match := range issuedToken.FindAllStringSubmatchIndex(text, -1) {
 			found = append(found, Span{match[2], match[3]})
 		}
 	}
 	lower := strings.ToLower(text)
 	hasHint := containsAny(lower, hints)
-	if hasHint || containsAny(lower, shortCodeHints) {
+	if (hasHint || containsAny(lower, shortCodeHints)) && passes(mayHaveName) {
 		found = append(found, findFields(text)...)
 	}
 	if !hasHint {
 		return found
 	}
-	for _, pattern := range append(patterns[:len(patterns):len(patterns)], authCommand) {
+	for _, pattern := range patterns {
+		if !passes(pattern.mayMatch) {
+			continue
+		}
 		for _, match := range pattern.FindAllStringSubmatchIndex(text, -1) {
 			for i := 2; i < len(match); i += 2 {
 				if match[i] < 0 {
@@ -110,7 +156,10 @@ func find(text string) (found []Span) {
 			}
 		}
 	}
-	return append(found, findBasic(text)...)
+	if passes(mayHaveBasic) {
+		found = append(found, findBasic(text)...)
+	}
+	return found
 }
 
 // Redact replaces everything in text that looks like a secret with [Word]: credentials in
