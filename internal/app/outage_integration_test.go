@@ -118,7 +118,9 @@ func (p errorPolicy) counter() *runner.App {
 		return func(_ context.Context, e runner.Env) error {
 			o := e.Options()
 			o.MaxRetries = -1
-			o.Dialer = func(ctx context.Context, _, _ string) (net.Conn, error) { return e.Dial(ctx, "tcp", dataServer) }
+			o.Dialer = func(ctx context.Context, _, _ string) (net.Conn, error) {
+				return e.Dial(ctx, "tcp", dataServer)
+			}
 			data := redis.NewClient(o)
 			defer data.Close()
 			return work(e, node{client: data})
@@ -152,10 +154,13 @@ func TestALockThatFailsOpenIsFound(t *testing.T) {
 		app    func(errorPolicy) *runner.App
 		search search.Search
 	}{
-		"job":       {app: errorPolicy.job},
-		"scheduler": {app: errorPolicy.scheduler, search: search.Search{Options: options.Options{For: 2 * time.Minute}}},
-		"service":   {app: errorPolicy.service, search: search.Search{Commands: 1}},
-		"counter":   {app: errorPolicy.counter},
+		"job": {app: errorPolicy.job},
+		"scheduler": {
+			app:    errorPolicy.scheduler,
+			search: search.Search{Options: options.Options{For: 2 * time.Minute}},
+		},
+		"service": {app: errorPolicy.service, search: search.Search{Commands: 1}},
+		"counter": {app: errorPolicy.counter},
 	} {
 		for _, policy := range []errorPolicy{failsOpen, failsClosed, waits} {
 			t.Run(name+" "+string(policy), func(t *testing.T) {
@@ -165,7 +170,8 @@ func TestALockThatFailsOpenIsFound(t *testing.T) {
 					s.Deployment.Redis = []string{dataServer}
 				}
 				findings, report := runSearch(t, c.app(policy), s)
-				isRight := report.ExitCode == judge.ExitExpected && report.Coverage().Faults[string(plan.LongOutage)] > 0
+				outages := report.Coverage().Faults[string(plan.LongOutage)]
+				isRight := report.ExitCode == judge.ExitExpected && outages > 0
 				if policy == failsOpen {
 					isRight = len(bugs(findings)) == 1 && slices.ContainsFunc(findings, isFailOpen)
 				}

@@ -165,7 +165,8 @@ func TestTableIsConsistent(t *testing.T) {
 	}
 	// The other tests loop over these lists, and would pass if one were empty.
 	for kind, least := range map[known.Kind]int{
-		known.Application: 180, known.Mutant: 90, known.GoLock: 50, known.GoTest: 10, known.BuiltIn: 4, known.Adapter: 4,
+		known.Application: 180, known.Mutant: 90, known.GoLock: 50,
+		known.GoTest: 10, known.BuiltIn: 4, known.Adapter: 4,
 	} {
 		if n := len(all.of(kind)); n < least {
 			t.Errorf("only %d entries of the kind %v were found, want at least %d", n, kind, least)

@@ -43,7 +43,8 @@ static struct polling *since_last_sleep(void) {
 enum { SHORTEST_INPUT = 64, MAX_INPUTS = 200000 };
 
 long note_input(long size) {
-	if (size >= SHORTEST_INPUT && turns() && since_last_sleep()->inputs++ < MAX_INPUTS) threads[self].polling.weight = 0;
+	if (size < SHORTEST_INPUT || !turns()) return size;
+	if (since_last_sleep()->inputs++ < MAX_INPUTS) threads[self].polling.weight = 0;
 	return size;
 }
 

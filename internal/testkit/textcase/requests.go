@@ -50,7 +50,8 @@ type connection struct {
 }
 
 func connectionOf(s step, kind trace.Kind) connectionID {
-	return connectionID{s.worker, kind, s.attributes["server"], cmp.Or(s.attributes["conn"], s.attributes["thread"], "1")}
+	name := cmp.Or(s.attributes["conn"], s.attributes["thread"], "1")
+	return connectionID{s.worker, kind, s.attributes["server"], name}
 }
 
 func (r *reader) dial(id connectionID) *connection {
