@@ -23,6 +23,11 @@ inputs:
       Additional arguments for holdfast gate. Start with --suite auto, which fails only on bugs.
       Without --suite, the gate runs holdfast.yaml or the standard suite, and fails on every new finding.
     default: ""
+  quick:
+    description: >-
+      true makes the tests of applications in "run" quick searches. Set it to github.event_name == 'pull_request',
+      and schedule the workflow at night for the full search.
+    default: ""
   artifact:
     description: The name of the artifact that contains the reports
     default: holdfast
@@ -47,6 +52,7 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         RUN: ${{ inputs.run }}
+        HOLDFAST_QUICK: ${{ inputs.quick || env.HOLDFAST_QUICK }}
         PROGRAM: ${{ inputs.program }}
         ARGS: ${{ inputs.args }}
       run: |

@@ -53,6 +53,9 @@ type App struct {
 	DataKeys []string
 	// ShowLimits also prints the schedule of each design limit.
 	ShowLimits bool
+	// Quick runs only the plans that find nearly all bugs, about 80 runs at most. With a Budget, further plans
+	// follow until it is spent, and the test still passes. HOLDFAST_QUICK=1 sets it for all tests.
+	Quick bool
 	// First stops the search at the first finding that fails the test.
 	First bool
 	// Budget is the real time after which no further run starts. A search that it cuts short fails
@@ -93,7 +96,7 @@ func Check(t *testing.T, a App) {
 		Options: options.Options{
 			Real: a.Real, Workers: a.Workers, For: a.For, Fenced: a.Fenced, Baseline: a.Baseline,
 			Orders: a.Orders, Faults: a.Faults, Grace: a.Grace, LockKeys: a.LockKeys, Limits: a.ShowLimits,
-			DataKeys: a.DataKeys, First: a.First, Budget: a.Budget,
+			DataKeys: a.DataKeys, Quick: a.Quick, First: a.First, Budget: a.Budget,
 		},
 	}
 	if a.Handler != nil {

@@ -51,6 +51,9 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	if only != nil {
 		add("plan", runs.Quote(only.String()), true)
 	} else { // these only choose plans
+		if f.Quick {
+			words = append(words, "--quick")
+		}
 		add("orders", strconv.Itoa(max(f.Orders, 0)), f.Orders != options.DefaultOrders)
 		add("faults", strconv.Itoa(f.Faults), f.Faults > options.DefaultFaults)
 		add("grace", runs.Quote(f.Grace.String()), f.Grace != 0)

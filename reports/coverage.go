@@ -63,6 +63,9 @@ func (g *Gate) coverage() string {
 	if c.Orders != nil {
 		parts = append(parts, orderCoverage(c.Orders))
 	}
+	if c.Quick {
+		parts[0] = "a quick search with " + parts[0]
+	}
 	return strings.Join(parts, "; ")
 }
 

@@ -18,6 +18,7 @@ func TestCoverageIsInPlainWords(t *testing.T) {
 	for _, c := range []judge.Coverage{
 		{Workers: 3, Requests: 2, Faults: map[string]int{"crash": 2, "lose-reply": 3, "sigterm": 1}},
 		{Workers: 2, Requests: 1, Faults: map[string]int{"crash": 1}},
+		{Workers: 2, Requests: 1, Faults: map[string]int{"crash": 1}, Quick: true},
 		{Workers: 2, Requests: 4, Faults: everyFault},
 		{Faults: map[string]int{"from-a-later-version": 2}},
 		{Missed: 2},

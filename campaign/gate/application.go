@@ -27,6 +27,7 @@ type Application struct {
 	// FailOn is the least severity that fails the test. Fenced means "limit".
 	FailOn         string
 	CloneDatabases bool
+	Quick          bool
 
 	_ struct{} // named fields only
 }
@@ -47,7 +48,7 @@ func ReadApplication(path string) (*Application, error) {
 		Setup: o.Setup, Check: o.Check, Once: o.Once,
 		Real: o.Real, CloneDatabases: o.CloneDatabases, Redis: o.Redis, Topology: o.Topology, Server: o.Server,
 		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
-		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn,
+		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn, Quick: o.Quick,
 	}
 	if o.Orders != unset {
 		a.Orders = &o.Orders

@@ -1,6 +1,12 @@
 # For tests that use the Python, npm or Maven package. Copy .holdfast and the job for your
 # language into .gitlab-ci.yml. The package's files are in vendor/ (docs/how-to/install.md#packages).
+# Each push gets quick searches. Add a pipeline schedule for the full search at night.
 .holdfast:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+    - if: $CI_PIPELINE_SOURCE != "merge_request_event" # its branch has a pipeline already
+      variables:
+        HOLDFAST_QUICK: "1"
   artifacts:
     when: always # especially when a test has failed
     paths:

@@ -3,6 +3,13 @@
 // your language's tools, and Jenkins needs the JUnit plugin.
 pipeline {
   agent any
+  // A pull request gets quick searches. A branch gets the full search, also every night.
+  triggers {
+    cron(env.CHANGE_ID ? '' : 'H 2 * * *')
+  }
+  environment {
+    HOLDFAST_QUICK = "${env.CHANGE_ID ? 1 : 0}"
+  }
   stages {
     stage('holdfast-python') {
       steps {

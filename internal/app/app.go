@@ -36,6 +36,7 @@ type Execution struct {
 
 // Runner returns the runner for a search.
 func (e Execution) Runner(s *search.Search) search.Runner {
+	e.Copies.Quick = s.IsQuick()
 	return copies.New(executor{e, s}, e.Copies)
 }
 

@@ -50,6 +50,10 @@ func TestJob(t *testing.T) {
 			a.Budget = time.Nanosecond
 		case "patient":
 			a.Budget = time.Hour
+		case "quick":
+			a.Quick = true
+		case "quick-by-variable":
+			t.Setenv("HOLDFAST_QUICK", "1")
 		case "three-workers":
 			a.Workers = 3
 		case "after-a-job":
@@ -125,6 +129,16 @@ func TestCheckStopsAtTheFirstFinding(t *testing.T) {
 func TestCheckFailsIfItsBudgetIsSpent(t *testing.T) {
 	jobRun{dir: t.TempDir(), variant: "fixed hurried"}.fails(t, "UNKNOWN", "the budget was spent")
 	jobRun{dir: t.TempDir(), variant: "fixed patient"}.passes(t, "PASSED")
+}
+
+func TestCheckCanBeQuick(t *testing.T) {
+	full := runsOf(t, jobRun{dir: t.TempDir(), variant: "fixed"}.passes(t, "PASSED"))
+	for _, variant := range []string{"fixed quick", "fixed quick-by-variable"} {
+		out := jobRun{dir: t.TempDir(), variant: variant}.passes(t, "PASSED", "a search without App.Quick")
+		if quick := runsOf(t, out); quick >= full {
+			t.Errorf("%s: %d runs, and %d in a full search", variant, quick, full)
+		}
+	}
 }
 
 const savedName = `Replay: HOLDFAST_SEED=1 go test (?:-tags \S+ )?-run '\^TestJob\$/\^saved-(\S+)\$'`

@@ -21,7 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
-var base = flag.String("base", release.Latest, "revision to compare with")
+var base = flag.String("base", "c4b24ad1", "revision to compare with")
 
 var root, _ = filepath.Abs("../..")
 
@@ -31,6 +31,8 @@ type search struct {
 	args      []string
 	// codes are the exit codes of a search that has done its work.
 	codes []int
+	// isQuick is true if only the current commit runs the search. Its baseline is the full pass before it.
+	isQuick bool
 }
 
 // BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
@@ -46,11 +48,15 @@ func BenchmarkSearches(b *testing.B) {
 		b.Run(s.name, func(b *testing.B) {
 			var earlier, current totals
 			for b.Loop() {
-				earlier.add(b, s, before)
+				if !s.isQuick {
+					earlier.add(b, s, before)
+				}
 				current.add(b, s, now)
 			}
 			b.ReportMetric(0, "ns/op")
-			earlier.report(b, "base-")
+			if !s.isQuick {
+				earlier.report(b, "base-")
+			}
 			current.report(b, "")
 		})
 	}
@@ -107,14 +113,15 @@ func invoices(mode string, flags ...string) known.App {
 	}
 }
 
-// application returns the searches to the first finding and to a pass.
+// application returns the searches to the first finding, to a pass and to a quick pass.
 func application(name string, broken, fixed known.App) []search {
 	args := func(a known.App, flags ...string) []string {
 		return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
 	}
 	return []search{
-		{name + "/finding", broken.Dir, args(broken, "--first"), []int{reports.ExitViolation}},
-		{name + "/pass", fixed.Dir, args(fixed), []int{reports.ExitExpected}},
+		{name + "/finding", broken.Dir, args(broken, "--first"), []int{reports.ExitViolation}, false},
+		{name + "/pass", fixed.Dir, args(fixed), []int{reports.ExitExpected}, false},
+		{name + "/quick-pass", fixed.Dir, args(fixed, "--quick"), []int{reports.ExitExpected}, true},
 	}
 }
 

@@ -23,6 +23,16 @@ func TestWorkflowPassesActionlint(t *testing.T) {
 	}
 }
 
+func TestWorkflowOfPackagesPassesActionlint(t *testing.T) {
+	text, err := os.ReadFile("testdata/holdfast-tests.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range lint(t, string(text)) {
+		t.Error(e)
+	}
+}
+
 func lint(t *testing.T, workflow string) []*actionlint.Error {
 	t.Helper()
 	linter, err := actionlint.NewLinter(io.Discard, &actionlint.LinterOptions{})

@@ -42,6 +42,7 @@ type Runner struct {
 	uncopied runner.Uncopied
 	// disabled is true if the user has turned all copies off.
 	disabled bool
+	isQuick  bool
 	stale    staleRuns
 	slow     func(reason string)
 	// alone is the latest fresh run before the calibration, which can stand in for a run of a comparison.
@@ -63,13 +64,15 @@ type Config struct {
 	Disabled bool
 	// Cloned is true if each worker process has clones of the real databases.
 	Cloned bool
+	// Quick repeats only a sample of the runs with stale copies.
+	Quick bool
 	// Slow, if set, is called with each reason why the runs are slower than they could be.
 	Slow func(reason string)
 }
 
 // New returns a runner that copies as much as the configuration allows.
 func New(executor Executor, c Config) *Runner {
-	r := &Runner{executor: executor, disabled: c.Disabled, slow: c.Slow}
+	r := &Runner{executor: executor, disabled: c.Disabled, isQuick: c.Quick, slow: c.Slow}
 	r.uncopied.Databases = !c.Cloned
 	if c.Disabled {
 		r.uncopied = runner.NoCopies

@@ -28,6 +28,8 @@ type staleRuns struct {
 	// late has one run for each situation and each lateness of a worker.
 	seenLate map[lateSituation]bool
 	late     []staleRun
+	// all has every run with a stale copy.
+	all []staleRun
 	// hasWorker is true once a worker has been stale.
 	hasWorker bool
 }
@@ -35,6 +37,9 @@ type staleRuns struct {
 type staleRun struct {
 	plan   plan.Plan
 	course [sha256.Size]byte
+	// met has the run's situations, and magnitude is as in [lateSituation].
+	met       []situation
+	magnitude int
 }
 
 // situation is a state that a stale copy has observed: a reply to a request, or a worker's writes so far.
@@ -71,17 +76,19 @@ func (s *staleRuns) collect(p plan.Plan, t *trace.Trace) {
 	}
 	s.hasWorker = s.hasWorker || len(t.StaleWorkers) > 0
 	known, knownLate, magnitude := len(s.seen), len(s.seenLate), latenessOf(t)
-	for _, met := range situations(t) {
+	run := staleRun{p, courseOf(t), situations(t), magnitude}
+	s.all = append(s.all, run)
+	for _, met := range run.met {
 		s.seen[met] = true
 		if magnitude > 0 && !met.byCheck {
 			s.seenLate[lateSituation{met, magnitude}] = true
 		}
 	}
 	if len(s.seen) > known {
-		s.runs = append(s.runs, staleRun{p, courseOf(t)})
+		s.runs = append(s.runs, run)
 	}
 	if len(s.seenLate) > knownLate {
-		s.late = append(s.late, staleRun{p, courseOf(t)})
+		s.late = append(s.late, run)
 	}
 }
 
@@ -132,7 +139,11 @@ func courseOf(t *trace.Trace) [sha256.Size]byte {
 // verifyStaleRuns returns [search.ErrRestart] if an old clock may have decided a run.
 func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline time.Time) error {
 	batch := Batch{Profile: p, Deadline: deadline}
-	differing, err := r.repeat(ctx, batch, r.stale.runs, func(stale plan.Plan) Task {
+	runs, late := r.stale.runs, r.stale.late
+	if r.isQuick {
+		runs, late = r.stale.sample()
+	}
+	differing, err := r.repeat(ctx, batch, runs, func(stale plan.Plan) Task {
 		return r.clockProbe(p, stale, -clockShift).task(false, r.uncopied)
 	})
 	if err != nil {
@@ -149,7 +160,7 @@ func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline
 	}
 	onTime := r.uncopied
 	onTime.LateWorkers = true
-	differing, err = r.repeat(ctx, batch, r.stale.late, func(stale plan.Plan) Task {
+	differing, err = r.repeat(ctx, batch, late, func(stale plan.Plan) Task {
 		return r.task(search.Job{Plan: stale}, onTime)
 	})
 	for _, suspect := range differing {

@@ -83,6 +83,37 @@ func TestCopiesThatDifferAreGivenUp(t *testing.T) {
 	}
 }
 
+func TestASampleHasEachSituationAtItsGreatestLateness(t *testing.T) {
+	var stale staleRuns
+	for i, run := range []struct {
+		start time.Duration
+		sites []trace.Hash
+	}{
+		{0, []trace.Hash{1}}, {time.Second, []trace.Hash{1, 2}}, {0, []trace.Hash{1, 2, 3}},
+		{time.Minute, []trace.Hash{1}}, {0, []trace.Hash{4}},
+	} {
+		recorded := &trace.Trace{Copies: trace.Copies{StaleWorkers: []int{1}}}
+		var e trace.Event
+		e.Worker, e.At, e.Kind, e.Verb = 1, run.start, trace.Note, trace.Start
+		recorded.Events = append(recorded.Events, e)
+		for _, e.Site = range run.sites {
+			e.Kind, e.Verb, e.Request = trace.Redis, 0, len(recorded.Events)
+			recorded.Events = append(recorded.Events, e)
+		}
+		stale.collect(plan.Plan{Stop: time.Duration(i)}, recorded)
+	}
+	indices := func(runs []staleRun) (all []int) {
+		for _, run := range runs {
+			all = append(all, int(run.plan.Stop))
+		}
+		return all
+	}
+	runs, late := stale.sample()
+	if !slices.Equal(indices(runs), []int{2, 4}) || !slices.Equal(indices(late), []int{1, 3}) {
+		t.Errorf("the sample has the runs %v, and the late runs %v", indices(runs), indices(late))
+	}
+}
+
 func TestOpaqueIDsCountOnlyIfAClockMayBeOutdated(t *testing.T) {
 	withID := func(id string, stale ...int) *trace.Trace {
 		return &trace.Trace{Copies: trace.Copies{

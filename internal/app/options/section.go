@@ -20,6 +20,7 @@ type Section[D ~int64] struct {
 	Fenced         bool     `yaml:"fenced"`
 	Orders         int      `yaml:"orders"`
 	Faults         int      `yaml:"faults"`
+	Quick          bool     `yaml:"quick"`
 	Grace          D        `yaml:"grace"`
 	LockKeys       []string `yaml:"lock-key"`
 	DataKeys       []string `yaml:"data-key"`

@@ -18,6 +18,8 @@ type program struct {
 	planner *planner
 	calmRuns
 	points []point
+	// otherMeetings are the calm plans for which a quick calibration has no room.
+	otherMeetings []plan.Plan
 	// control is a calm plan in which the invariant holds, or nil.
 	control *plan.Plan
 	// unchecked is true if the user has stated no invariant, and wroteKeys if a worker has changed a key.
@@ -29,6 +31,7 @@ type program struct {
 func newProgram(s Search) *program {
 	profile := facts.NewProfile(s.LockKeys, s.DataKeys)
 	profile.Fenced = s.Fenced
+	s.Quick = s.IsQuick()
 	s.Workers = declareWorkload(s, profile)
 	return &program{
 		Search: s, profile: profile, learner: facts.NewLearner(profile),
@@ -189,7 +192,11 @@ func (c *calibration) runOtherCommands() (result, error) {
 }
 
 func (c *calibration) runTogether() (result, error) {
-	for _, p := range c.planner.workload().calmPlans(c.examine(c.alone)) {
+	plans := c.planner.workload().calmPlans(c.examine(c.alone))
+	if c.Quick {
+		plans, c.otherMeetings = quickMeetings(plans)
+	}
+	for _, p := range plans {
 		o, err := c.learn(Job{Plan: p})
 		if err != nil {
 			return result{}, err

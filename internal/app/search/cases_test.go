@@ -100,6 +100,9 @@ func describeResult(verdict string, found []*finding.Finding, c judge.Case) []st
 	for _, f := range found {
 		lines = append(lines, fmt.Sprintf("finding: %s (%s) in %s", f.Cause(), f.Violation().Severity, f.Plan))
 	}
+	if c.Coverage.Quick && c.Coverage.Complete {
+		lines = append(lines, "quick, but complete")
+	}
 	for _, code := range c.Coverage.Omitted {
 		lines = append(lines, "not tested: "+string(code))
 	}
@@ -115,6 +118,7 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 	flags.IntVar(&s.Shard, "shard", 0, "")
 	flags.IntVar(&s.Shards, "shards", 0, "")
 	flags.DurationVar(&s.For, "for", 0, "")
+	flags.BoolVar(&s.Quick, "quick", false, "")
 	flags.BoolVar(&s.First, "first", false, "")
 	flags.BoolVar(&s.Fenced, "fenced", false, "")
 	flags.BoolVar(&s.Limits, "show-limits", false, "")

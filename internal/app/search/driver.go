@@ -23,6 +23,10 @@ type driver struct {
 	evidence  *evidence
 
 	observers []observer
+	// hasRun has the names of the plans that phases have returned, and that were run.
+	hasRun map[string]bool
+	// isPastQuick is true once a quick search has all that a pass needs.
+	isPastQuick bool
 	// disconnected is true once a run has lost a request or a reply.
 	disconnected bool
 }
@@ -33,7 +37,7 @@ func newDriver(ctx context.Context, s Search, runner Runner) *driver {
 	found, e := newFindings(s, p.learner), newEvidence(p.Workers)
 	x := newExecutor(p, runner, b, e)
 	return &driver{
-		program: p, budget: b, executor: x, found: found, evidence: e,
+		program: p, budget: b, executor: x, found: found, evidence: e, hasRun: map[string]bool{},
 		confirmer: &confirmer{program: p, executor: x, budget: b, found: found, evidence: e},
 	}
 }
@@ -59,7 +63,7 @@ func (d *driver) run(table []row) error {
 	for _, r := range table {
 		d.found.isEarly = r.isEarly
 		err := d.runPhase(r.phase)
-		if r.isOptional {
+		if r.isOptional || d.mayStop() {
 			d.budget.abandoned = d.budget.isInterrupted()
 		}
 		if err != nil {
@@ -71,6 +75,9 @@ func (d *driver) run(table []row) error {
 
 func (d *driver) runPhase(p phase) error {
 	for {
+		if d.isDone() {
+			return errStop
+		}
 		r, err := p.next()
 		d.evidence.add(r)
 		if err == nil && r.suspect != nil {
@@ -143,6 +150,21 @@ func (d *driver) complete(plans []plan.Plan) (r result, err error) {
 	return r, err
 }
 
+// endQuickSearch follows the phases that a quick pass needs. The shortcuts are tested at once, so that further plans
+// can use up the budget.
+func (d *driver) endQuickSearch(plans []plan.Plan) (result, error) {
+	_, err := d.complete(plans)
+	d.isPastQuick = err == nil
+	return result{}, err
+}
+
+// mayStop reports whether a quick search has its verdict. It has not while a finding waits for later plans. The
+// search then goes on as the full search does, so that both give a bug the same entry in a baseline.
+func (d *driver) mayStop() bool { return d.isPastQuick && !d.found.isWaiting() }
+
+// isDone reports whether a quick search has its verdict, and no budget to spend on further plans.
+func (d *driver) isDone() bool { return d.mayStop() && d.budget.deadline.IsZero() }
+
 // A batch is judged together. Findings are taken in the order of their plans, so that they do not
 // depend on which process finishes first. The first batches are small, so that a finding comes early.
 const firstBatchSize, maxBatchSize = 4, 12
@@ -150,7 +172,7 @@ const firstBatchSize, maxBatchSize = 4, 12
 func (d *driver) runPlans(plans []plan.Plan) error {
 	for size := firstBatchSize; ; size = min(size+2, maxBatchSize) {
 		plans = filter(plans, d.isWorthRunning)
-		if len(plans) == 0 {
+		if len(plans) == 0 || d.isDone() {
 			return nil
 		}
 		d.budget.announce(len(plans))
@@ -174,7 +196,7 @@ func (d *driver) isWorthRunning(p plan.Plan) bool {
 		return f.Plan.Last().For == trace.BriefPause || (f.Plan.Ordered && f.IsBug())
 	}
 	switch {
-	case p.Disconnects() && d.evidence.problem != nil:
+	case d.hasRun[p.String()], p.Disconnects() && d.evidence.problem != nil:
 		return false
 	case limit == "":
 		return true
@@ -193,6 +215,7 @@ func (d *driver) runBatch(plans []plan.Plan) (stop error) {
 			stop = errStop
 			continue
 		}
+		d.hasRun[plans[i].String()] = true
 		err := d.addFaultRun(d.executor.judge(plans[i], t))
 		if errors.Is(err, ErrRestart) {
 			return err

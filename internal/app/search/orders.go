@@ -22,6 +22,8 @@ type orderRuns struct {
 	found  *findings
 	// limit is 0 if the search leaves the orders out.
 	used, limit int
+	// gap is why the limit is lower than the user's, or "".
+	gap string
 	// hasFinding is true once an order has shown a finding that counts. Most other orders would repeat it.
 	hasFinding bool
 	err        error
@@ -33,6 +35,13 @@ func newOrderRuns(p *program, l lab, b *budget, found *findings) *orderRuns {
 		r.limit = max(cmp.Or(p.Orders, options.DefaultOrders), 0)
 	}
 	return r
+}
+
+// shorten lowers the limit for a quick search.
+func (r *orderRuns) shorten() {
+	if r.limit > maxQuickOrders {
+		r.limit, r.gap = maxQuickOrders, "the search is quick"
+	}
 }
 
 // run returns nil if the search of orders is over.
@@ -98,10 +107,14 @@ func (r calmOrders) next() (result, error) {
 		})
 		coverage.All, coverage.Gap = predicted.Orders, predicted.Gap
 		if predicted.Orders == 0 {
+			coverage.Gap = cmp.Or(coverage.Gap, r.gap)
 			r.limit = r.used + reversals
 			root := orders.Run{Turns: turnsOf(first.facts.InRedis())}
 			coverage.Conflicts = r.reverse([]orders.Run{root}, []plan.Plan{together}, r.profile.Lease()/2)
 		}
+	}
+	if r.budget.abandoned { // a quick search keeps the coverage of its own orders
+		return result{}, r.err
 	}
 	if r.hasFinding {
 		coverage.Gap = "one shows a known finding"

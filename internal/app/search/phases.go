@@ -72,9 +72,9 @@ type row struct {
 	isOptional bool
 }
 
-// phases returns what follows the calibration. The phases that are likeliest to show a bug come first.
+// phases returns what follows the calibration.
 func (d *driver) phases() []row {
-	p, w := d.program, d.program.planner.workload()
+	p := d.program
 	saved := &savedPlans{program: p, lab: d, executor: d.executor, evidence: d.evidence}
 	switch {
 	case p.Only != nil:
@@ -93,34 +93,84 @@ func (d *driver) phases() []row {
 		chosen := filter(slices.Concat(single.own, p.planner.clockPlans(p.points)), isChosen)
 		return []row{{phase: result{plans: chosen}}, {phase: recovery}, {phase: second}}
 	}
+	t := tables{d, single, second, recovery, saved}
+	if p.Quick {
+		probes := limited{recovery, d.budget, new(maxQuickProbes)}
+		return slices.Concat(t.opening(single.quick(single.own), probes), t.quickEnding(probes), t.remainder())
+	}
+	return slices.Concat(t.opening(single.own, recovery), t.remainder())
+}
+
+// tables has the parts of the table of phases, and the phases that they share. The phases that are likeliest to show
+// a bug come first. The driver runs no plan twice, so a row may have the plans of an earlier one.
+type tables struct {
+	*driver
+	single   singleFaults
+	second   *secondFaults
+	recovery *recovery
+	saved    *savedPlans
+}
+
+// opening is how every search begins. It announces the plans in listed.
+func (t tables) opening(listed []plan.Plan, probes phase) []row {
+	p, single := t.program, t.single
 	return []row{
 		// A baseline lists a bug under the fault with which the search first finds it, and a saved plan could expose
 		// the same bug under another fault. So with a baseline the saved plans come last.
-		{phase: saved, skip: p.Accepted != nil},
-		{phase: phaseFunc(func() (result, error) { return d.list(single.own), nil })},
-		{phase: result{plans: single.likely}, isEarly: true},
+		{phase: t.saved, skip: p.Accepted != nil},
+		{phase: phaseFunc(func() (result, error) { return t.list(listed), nil })},
+		{phase: result{plans: single.quick(single.likely)}, isEarly: true},
 		// Costly probes wait for the takeovers, which may show the recovery without a further run.
-		{phase: recovery, isEarly: true, skip: w.hasCostlyProbes},
+		{phase: probes, isEarly: true, skip: p.planner.workload().hasCostlyProbes},
+		{phase: result{plans: single.quick(single.delays)}},
+		{phase: result{plans: single.quick(single.others)}, isEarly: true},
+	}
+}
+
+// quickEnding has the rest of what a quick pass needs.
+func (t tables) quickEnding(probes phase) []row {
+	d, p, w := t.driver, t.program, t.program.planner.workload()
+	orders := newOrderRuns(p, d, d.budget, d.found)
+	orders.shorten()
+	takeovers := takeoverRuns{p, d, &d.evidence.takeovers, quickTakeovers(p.points)}
+	return []row{
+		{phase: &sequels{planner: p.planner}, isEarly: true},
+		{phase: revisit{p, d}, skip: !w.hasReplicas},
+		{phase: takeovers, skip: !w.hasFixedStop, isEarly: true},
+		{phase: probes, isEarly: true},
+		{phase: calmOrders{orders}},
+		{phase: startup{program: p, lab: d, found: d.found, isCalm: true}},
+		{phase: t.saved, skip: p.Accepted == nil},
+		{phase: phaseFunc(func() (result, error) { return d.endQuickSearch(t.single.quick(t.single.near)) })},
+	}
+}
+
+// remainder is what a full search adds. A quick search runs it only as far as [driver.isDone] allows.
+func (t tables) remainder() []row {
+	d, p, w, single := t.driver, t.program, t.program.planner.workload(), t.single
+	return []row{
+		{phase: &calmMeetings{p.otherMeetings, d}},
+		{phase: result{plans: single.likely}, isEarly: true},
 		{phase: result{plans: single.delays}},
 		{phase: phaseFunc(func() (result, error) { return result{}, d.confirmer.resume() })},
 		{phase: result{plans: single.others}},
 		{phase: &timeoutPauses{p, d, timeouts{}}},
-		{phase: revisit{p, d}, skip: !w.hasReplicas},
-		{phase: takeoverRuns{p, d, &d.evidence.takeovers}, skip: !w.hasFixedStop},
-		{phase: recovery},
+		{phase: revisit{p, d}, skip: !w.hasReplicas || p.Quick},
+		{phase: takeoverRuns{p, d, &d.evidence.takeovers, p.points}, skip: !w.hasFixedStop},
+		{phase: t.recovery},
 		{phase: &waiters{program: p, lab: d}, skip: !w.waitersGiveUp},
 		{phase: calmOrders{newOrderRuns(p, d, d.budget, d.found)}},
 		{phase: &expiryOrders{orderRuns: newOrderRuns(p, d, d.budget, d.found)}, skip: !p.Fenced},
-		{phase: startup{p, d, d.found}},
+		{phase: startup{program: p, lab: d, found: d.found}},
 		{phase: result{plans: single.far}},
-		{phase: recovery},
-		{phase: second},
+		{phase: t.recovery},
+		{phase: t.second},
 		{phase: result{plans: single.limits}},
 		{phase: result{plans: p.shard(p.planner.clockPlans(p.points))}},
 		{phase: otherShards{single.all, d, d.confirmer, d.found}, skip: p.Shards <= 1},
 		{phase: phaseFunc(func() (result, error) { return d.complete(single.near) })},
-		{phase: phaseFunc(second.pairPlans), isOptional: true},
-		{phase: saved, skip: p.Accepted == nil},
+		{phase: phaseFunc(t.second.pairPlans), isOptional: true},
+		{phase: t.saved, skip: p.Accepted == nil},
 	}
 }
 
@@ -130,6 +180,13 @@ type singleFaults struct {
 	all, own, near []plan.Plan
 	// These divide own. The plans in limits can show nothing but a design limit.
 	likely, delays, others, far, limits []plan.Plan
+	// isQuick has the names of the quick plans of all shards.
+	isQuick map[string]bool
+}
+
+// quick returns the quick plans in a group.
+func (s singleFaults) quick(group []plan.Plan) []plan.Plan {
+	return filter(group, func(p plan.Plan) bool { return s.isQuick[p.String()] })
 }
 
 // newSingleFaults also sorts the program's points, so that every phase begins with those near locks.
@@ -143,10 +200,11 @@ func newSingleFaults(p *program) singleFaults {
 	isDelay := func(q plan.Plan) bool { return q.Kind().Delays() && q.Last().For < p.profile.Lease() }
 	return singleFaults{
 		all: all, own: slices.Concat(likely, rest, far), near: slices.Concat(likely, rest),
-		likely: likely,
-		delays: filter(rest, isDelay),
-		others: slices.DeleteFunc(slices.DeleteFunc(slices.Clone(rest), isDelay), showsOnlyLimit),
-		far:    slices.DeleteFunc(slices.Clone(far), showsOnlyLimit),
-		limits: filter(slices.Concat(rest, far), showsOnlyLimit),
+		isQuick: p.planner.quickPlans(nearPoints),
+		likely:  likely,
+		delays:  filter(rest, isDelay),
+		others:  slices.DeleteFunc(slices.DeleteFunc(slices.Clone(rest), isDelay), showsOnlyLimit),
+		far:     slices.DeleteFunc(slices.Clone(far), showsOnlyLimit),
+		limits:  filter(slices.Concat(rest, far), showsOnlyLimit),
 	}
 }

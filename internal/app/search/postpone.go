@@ -18,10 +18,21 @@ func (k *findings) postpone(f *finding.Finding) (postponed bool) {
 	if k.isFinishing || !(k.mayBeClearer(f) || k.mayBeInBaseline(f)) {
 		return false
 	}
-	if !slices.ContainsFunc(k.postponed, func(other *finding.Finding) bool { return other.Cause() == f.Cause() }) {
+	i := slices.IndexFunc(k.postponed, func(other *finding.Finding) bool { return other.Cause() == f.Cause() })
+	switch {
+	case i < 0:
 		k.postponed = append(k.postponed, f)
+	case k.fails(k.postponed[i]) && !k.fails(f): // the baseline has the bug under the later fault
+		k.postponed[i] = f
 	}
 	return true
+}
+
+// isWaiting reports whether a postponed finding may yet change the verdict or the baseline.
+func (k *findings) isWaiting() bool {
+	return slices.ContainsFunc(k.postponed, func(f *finding.Finding) bool {
+		return k.counts(f) && !k.covers(f.Entry())
+	})
 }
 
 // mayBeClearer reports whether a finding may be a race that a mild delay will show with its cause.

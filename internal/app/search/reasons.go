@@ -65,6 +65,7 @@ const (
 	BehindKnownBug      judge.Reason = "behind-known-bug"
 	LeaseRowExpiry      judge.Reason = "lease-row-expiry"
 	OtherPlans          judge.Reason = "other-plans"
+	QuickSearch         judge.Reason = "quick-search"
 	StalePlan           judge.Reason = "stale-plan"
 	TakeoversCutShort   judge.Reason = "takeovers-cut-short"
 	NoNewcomer          judge.Reason = "no-newcomer"
@@ -175,7 +176,9 @@ var wording = map[judge.Reason]string{
 	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
 		"the length of such a lease is not known, so the pauses may be shorter",
 	OtherPlans: "any other fault or order: --plan runs only this one. Leave it out for a search",
-	StalePlan:  "the saved plan %s: it no longer fits the program, so it can be deleted",
+	QuickSearch: "what a search without --quick adds: every fault at every point, failovers, second faults, " +
+		"and more orders and probes",
+	StalePlan: "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
 		"and a longer run is too large or fails without a fault. " + extensionAdvice,
 	NoNewcomer: "a worker that starts after a crash: a longer run with one more worker is too large, " +

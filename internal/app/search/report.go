@@ -41,6 +41,10 @@ func (d *driver) cases() []judge.Case {
 	if d.found.mayHideBug() {
 		d.evidence.omit(BehindKnownBug)
 	}
+	d.evidence.coverage.Quick = d.program.Quick
+	if d.isPastQuick && !d.evidence.coverage.Complete {
+		d.evidence.omit(QuickSearch)
+	}
 	d.found.adoptAcceptedKinds()
 	d.found.name()
 	whole := searchCase(d.program, d.evidence, d.budget, whyUnknown(d.program, d.evidence, d.budget, d.found))

@@ -74,6 +74,9 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 	}
 }
 
+// IsQuick reports whether the search leaves out plans. The replay of one plan does not.
+func (s Search) IsQuick() bool { return s.Quick && s.Only == nil }
+
 // shard returns the plans that are this search's to run.
 func (s Search) shard(all []plan.Plan) (plans []plan.Plan) {
 	for i, p := range all {

@@ -20,6 +20,8 @@ type startup struct {
 	*program
 	lab   lab
 	found *findings
+	// isCalm leaves out the faults.
+	isCalm bool
 }
 
 func (s startup) next() (r result, _ error) {
@@ -34,6 +36,9 @@ func (s startup) next() (r result, _ error) {
 		if _, err := s.lab.try(coldStart(s.Workers)); err != nil || len(s.found.list) > known {
 			return r, err
 		}
+	}
+	if s.isCalm {
+		return r, nil
 	}
 	alone, err := s.lab.measure(coldStart(1))
 	if err != nil {

@@ -85,10 +85,12 @@ type takeoverRuns struct {
 	lab lab
 	// counted has the takeovers of the usual runs.
 	counted *takeovers
+	// targets are the points at which a holder fails.
+	targets []point
 }
 
 func (t takeoverRuns) next() (r result, _ error) {
-	plans := t.shard(t.planner.takeoverPlans(t.points))
+	plans := t.shard(t.planner.takeoverPlans(t.targets))
 	if len(plans) == 0 {
 		return r, nil
 	}

@@ -133,6 +133,8 @@ func (p *pace) describeRest(spent time.Duration) string {
 	const further = "the runs that follow from their results, such as takeovers and orders"
 	left := p.expected - p.runs
 	switch {
+	case p.expected == 0 && p.options.Quick:
+		return "unknown until the runs without faults have ended; a quick pass takes about 80 runs at most"
 	case p.expected == 0 || p.runs == 0:
 		return "unknown until the runs without faults have ended; a pass usually takes 100 runs or more"
 	case left <= 0:
@@ -200,6 +202,7 @@ func (p *pace) remedies(occasion string) (all []string) {
 	}
 	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess && len(p.files) == 0
 	add(occasion == isOverBudget, "budget", "with more time lets the search finish")
+	add(!o.Quick, "quick", "runs only the plans that find nearly all bugs")
 	add(canClone && !o.CloneDatabases, "clone-databases", "uses all cores, whereas runs on one database are sequential")
 	add(p.endless, "for", "with a shorter time shortens every run")
 	add(o.Faults > 1, "faults", "1 leaves out the pairs of faults")

@@ -89,7 +89,7 @@ func (a App) search() search.Search {
 // fieldNames translates advice for the command line.
 var fieldNames = func() *strings.Replacer {
 	pairs := []string{"REDIS_URL", "AppEnv.Redis", "without --plan", "without the subtest of the saved plan"}
-	for _, option := range []string{"real", "for", "request", "orders", "faults", "lock-key"} {
+	for _, option := range []string{"real", "for", "request", "orders", "faults", "lock-key", "quick"} {
 		pairs = append(pairs, options.CommandLine.Name(option), options.Go.Name(option))
 	}
 	return strings.NewReplacer(pairs...)
@@ -109,6 +109,9 @@ func adviseFields(search *judge.Run) {
 	}
 }
 
+// quickVariable makes every search quick, so that CI can choose without a change of the tests.
+const quickVariable = "HOLDFAST_QUICK"
+
 // oneApp serializes parallel tests, since a run owns the process's random source.
 var oneApp sync.Mutex
 
@@ -127,6 +130,7 @@ func Check(t *testing.T, a App) {
 	seeds, err := Config{Seeds: 1}.seeds()
 	must(t, err)
 	a.Name, a.Seed = t.Name(), seeds[0]
+	a.Quick = a.Quick || enabled(quickVariable)
 	servers, err := newAppServers(t.Context(), a.Real)
 	must(t, err)
 	defer func() { must(t, servers.close()) }()

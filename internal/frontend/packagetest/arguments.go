@@ -19,6 +19,9 @@ import (
 func (t *test) arguments() ([]string, error) {
 	flags := append(t.planFlags(), t.flags()...)
 	if t.App != nil {
+		if enabled(quickVariable) {
+			flags = append(flags, "--quick")
+		}
 		return t.appArguments(flags)
 	}
 	var err error

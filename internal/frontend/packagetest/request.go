@@ -81,6 +81,7 @@ const (
 
 	testdataVariable = "HOLDFAST_TESTDATA"
 	acceptVariable   = "HOLDFAST_ACCEPT"
+	quickVariable    = "HOLDFAST_QUICK"
 	reportsVariable  = "HOLDFAST_REPORTS"
 	engineVariable   = "HOLDFAST_ENGINE"
 	imageVariable    = "HOLDFAST_IMAGE"

@@ -36,7 +36,9 @@ func setUp(t *testing.T, system, program string) (Runner, Request, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, variable := range []string{engineVariable, imageVariable, reportsVariable, acceptVariable, testdataVariable, ReplayVariable} {
+	for _, variable := range []string{
+		engineVariable, imageVariable, reportsVariable, acceptVariable, testdataVariable, ReplayVariable, quickVariable,
+	} {
 		t.Setenv(variable, "")
 	}
 	t.Setenv("PATH", filepath.Join(root, "path"))
@@ -131,6 +133,8 @@ func TestArgumentsForPlans(t *testing.T) {
 		{ReplayVariable, "calm:1", "<--runner-replay=calm:1><--runner-failing=testdata/holdfast/stock-", "baseline"},
 		{testdataVariable, "off", "<--runner-command=pytest 'a.py::b[hunter2xyz]'><--first=true>", "failing"},
 		{acceptVariable, "1", "--update-baseline", "--first"},
+		{quickVariable, "1", "<--quick>", "--update-baseline"},
+		{quickVariable, "false", "<--first=true>", "<--quick>"},
 		{"DB_PASSWORD", "hunter2xyz", "--runner-recent", "hunter2"},
 	} {
 		r, request, _ := setUp(t, "linux", writesResult+`; printf '<%s>' "$@"`)

@@ -25,6 +25,8 @@ type Coverage struct {
 	// orders of two holders, after the lease of one has ended.
 	Orders   *Orders `json:"orders,omitempty"`
 	Expiries int     `json:"expiries,omitempty"`
+	// Quick is true if the user has asked for a quick search.
+	Quick bool `json:"quick,omitempty"`
 	// Complete is true if all plans of the search, or of its shard, were run.
 	Complete bool `json:"complete"`
 	// Unreported are the findings that runs showed and the report leaves out, because they
@@ -77,6 +79,7 @@ func (r *Report) Coverage() *Coverage {
 		if sum == nil {
 			sum = &Coverage{Workers: c.Workers, Locks: c.Locks, OtherKeys: c.OtherKeys, Requests: c.Requests, Faults: map[string]int{}}
 		}
+		sum.Quick = sum.Quick || c.Quick
 		sum.Missed += c.Missed
 		sum.Pairs += c.Pairs
 		sum.Takeovers += c.Takeovers

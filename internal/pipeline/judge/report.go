@@ -221,7 +221,8 @@ func (r *Report) Narrowed(entry Finding) (entries []Finding) {
 	}
 	// The runs that were not made may show further causes.
 	unfinished := len(r.Shards.Missing()) + r.Counts[CaseSkipped] + r.Counts[CaseUnknown] + r.Counts[CaseError]
-	if len(entries) == 0 || unfinished > 0 {
+	isPartial := slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Coverage != nil && c.Coverage.Quick })
+	if len(entries) == 0 || unfinished > 0 || isPartial {
 		return []Finding{entry}
 	}
 	return entries

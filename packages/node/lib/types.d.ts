@@ -111,6 +111,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   topology?: 'replicated' | 'sentinel' | 'cluster'
   /** The same as failOn: 'limit'. */
   fenced?: boolean
+  /** Runs only the plans that find nearly all bugs. With a budget, further plans follow until it is spent. */
+  quick?: boolean
   /** The limit of the runs that search the orders of requests. Default: 60. */
   orders?: number
   /** 2 also tries pairs of faults. */

@@ -101,6 +101,11 @@ public final class App extends Options<App> {
         return flag("fenced", true);
     }
 
+    /** Runs only the plans that find nearly all bugs. With a budget, further plans follow until it is spent. */
+    public App quick() {
+        return flag("quick", true);
+    }
+
     /** Limits the runs that search the orders of requests; 0 turns them off. */
     public App orders(int runs) {
         return flag("orders", runs);

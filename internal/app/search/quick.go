@@ -1,0 +1,198 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+)
+
+// A quick search is the beginning of the full search. Its faults are the ones that have exposed the bugs of the
+// corpus, and each of its phases has a limit, so that a pass takes about 80 runs at most.
+const (
+	maxQuickCalmPlans = 12
+	maxQuickFaults    = 34
+	maxQuickSequels   = 2
+	maxQuickProbes    = 6
+	maxQuickOrders    = 6
+)
+
+// quickRound is a round at the points where it is likeliest to show a bug.
+type quickRound struct {
+	round
+	at func(point) bool
+}
+
+// quickRounds has a round more than once if it is meant for several kinds of points.
+var quickRounds = []quickRound{
+	{round{plan.PauseAfter, brief}, point.changesHold},
+	{round{plan.LoseReply, short}, point.mayTouchLock},
+	{round{plan.LoseReply, short}, point.writesData},
+	{round{plan.Crash, long}, point.acquires},
+	{round{plan.Crash, long}, point.writesData},
+	{round{plan.LoseRequest, long}, point.tendsLock},
+	{round{plan.LoseRequest, short}, point.writesData},
+	{round{plan.LoseRequest, short}, point.precedesRelease},
+	{round{plan.PauseAfter, long}, point.leavesWork},
+	{round{plan.PauseAfter, short}, point.acquires},
+	{round{plan.PauseAfter, short}, point.releasesEarly},
+	{round{plan.PauseAfter, short}, point.isUnlocked},
+	{round{plan.PauseBefore, short}, point.acquires},
+	{round{plan.Terminate, short}, point.leavesWork},
+	{round{plan.Terminate, short}, point.writesData},
+	{round{plan.Restart, long}, point.precedesRelease},
+	{round{plan.LongOutage, short}, point.acquires},
+	{round{plan.Outage, short}, point.acquires},
+	{round{plan.Election, short}, point.acquires},
+}
+
+// fencedRounds can show only design limits, so a quick search has them only if those fail the test.
+var fencedRounds = []quickRound{
+	{round{plan.Failover, short}, point.acquires},
+	{round{plan.DropIdle, short}, point.isUnlocked},
+}
+
+func (p point) acquires() bool {
+	h := p.hold()
+	return h != nil && h.Acquire == p.event
+}
+
+func (p point) releases() bool {
+	h := p.hold()
+	return h != nil && h.End == p.event
+}
+
+func (p point) changesHold() bool { return p.acquires() || p.releases() }
+
+// releasesEarly reports whether the request is a release after which the worker still changes data.
+func (p point) releasesEarly() bool {
+	if !p.releases() {
+		return false
+	}
+	for i := p.event + 1; i < len(p.Events); i++ {
+		if p.Events[i].Worker == p.request().Worker && p.at(i).writesData() {
+			return true
+		}
+	}
+	return false
+}
+
+// tendsLock reports whether the request checks, renews or releases a lock, or asks for it in vain.
+func (p point) tendsLock() bool { return p.TouchesLock(p.event) && !p.acquires() }
+
+func (p point) writesData() bool { return p.request().Works() && !p.TouchesLock(p.event) }
+
+// leavesWork reports whether a holder has yet to act on the request's reply.
+func (p point) leavesWork() bool { return !p.releases() && !p.writesData() }
+
+func (p point) isUnlocked() bool { return p.hold() == nil }
+
+func (p point) precedesRelease() bool {
+	h := p.hold()
+	return h != nil && h.End >= 0 && p.nextInRedis() == &p.Events[h.End]
+}
+
+// isBookkeeping reports whether a request belongs to the loop around the work of a program that never ends.
+func (n *planner) isBookkeeping(p point) bool {
+	isUnrelated := p.remoteness() != aroundLock && !p.IsChecked(p.event)
+	return n.workload().hasFixedStop && isUnrelated && len(n.profile.Locks) > 0
+}
+
+// quickPlans returns the names of the plans with one fault that a quick search runs. If there are too many, the rounds
+// take turns, so that a large program gets every kind of fault at the points nearest to its locks.
+func (n *planner) quickPlans(points []point) map[string]bool {
+	rounds := quickRounds
+	if n.profile.Fenced {
+		rounds = slices.Concat(rounds, fencedRounds)
+	}
+	points = slices.DeleteFunc(slices.Clone(points), n.isBookkeeping)
+	var queues [][]plan.Plan
+	for _, r := range rounds {
+		chosen := slices.DeleteFunc(slices.Clone(points), func(p point) bool { return !r.at(p) })
+		queues = append(queues, n.inRounds([]round{r.round}, chosen))
+	}
+	names := map[string]bool{}
+	for turn := range maxQuickFaults {
+		for _, queue := range queues {
+			if turn < len(queue) && len(names) < maxQuickFaults {
+				names[queue[turn].String()] = true
+			}
+		}
+	}
+	return names
+}
+
+// quickTakeovers returns the points at which a quick search lets a holder fail in a longer run: its first request,
+// its first write and its first renewal.
+func quickTakeovers(points []point) (chosen []point) {
+	held := slices.DeleteFunc(slices.Clone(points), point.isUnlocked)
+	firstWrite, firstRenewal := slices.IndexFunc(held, point.writesData), slices.IndexFunc(held, point.renews)
+	for i, p := range held {
+		if slices.Contains([]int{0, firstWrite, firstRenewal}, i) {
+			chosen = append(chosen, p)
+		}
+	}
+	return chosen
+}
+
+// quickMeetings divides the calm plans into those of a quick search and the rest. It takes the first plans, which every
+// workload has, and a sample of their variants at even distances.
+func quickMeetings(plans []plan.Plan) (chosen, rest []plan.Plan) {
+	const usual = 3
+	if len(plans) <= maxQuickCalmPlans {
+		return plans, nil
+	}
+	chosen, variants := slices.Clone(plans[:usual]), plans[usual:]
+	for i, p := range variants {
+		if usual+i*(maxQuickCalmPlans-usual)/len(variants) == len(chosen) {
+			chosen = append(chosen, p)
+		} else {
+			rest = append(rest, p)
+		}
+	}
+	return chosen, rest
+}
+
+// limited is a phase that works in steps, and takes no further step when it has made some runs.
+type limited struct {
+	phase  phase
+	budget *budget
+	// left is shared by the rows of one phase.
+	left *int
+}
+
+func (l limited) next() (result, error) {
+	if *l.left <= 0 {
+		return result{}, nil
+	}
+	before := l.budget.runs
+	r, err := l.phase.next()
+	*l.left -= l.budget.runs - before
+	return r, err
+}
+
+// sequels is the phase that runs the first plans that follow from the runs with one fault; see [faultRow].
+type sequels struct {
+	planner *planner
+	plans   []plan.Plan
+}
+
+func (s *sequels) observe(o *outcome) { s.plans = append(s.plans, s.planner.sequelsOf(o)...) }
+
+func (s *sequels) next() (result, error) {
+	return result{plans: s.plans[:min(len(s.plans), maxQuickSequels)]}, nil
+}
+
+// calmMeetings is the phase of the plans without faults that the calibration of a quick search has left out.
+type calmMeetings struct {
+	plans []plan.Plan
+	lab   lab
+}
+
+func (c *calmMeetings) next() (result, error) {
+	if len(c.plans) == 0 {
+		return result{}, nil
+	}
+	_, err := c.lab.try(c.plans[0])
+	c.plans = c.plans[1:]
+	return result{hasMore: true}, err
+}
