@@ -125,8 +125,7 @@ func (c *calibration) runFirst() (r result, err error) {
 		return r, err
 	}
 	c.alone = c.first
-	mayRunLonger := c.For == 0 && len(c.first.Events)*int(longestStop/firstStop) < trace.MaxEvents/2
-	if c.first.Exit(1).Stopped && mayRunLonger {
+	if c.first.Exit(1).Stopped && c.For == 0 && needsLongerRun(facts.Examine(c.first.Trace, c.profile)) {
 		p.Stop = longestStop
 		if c.alone, err = c.learn(Job{Plan: p, Fresh: true}); err != nil {
 			return r, err

@@ -49,9 +49,23 @@ func splitRuns(input string) (head string, runs map[string]string) {
 	runs = map[string]string{}
 	for _, part := range parts[1:] {
 		name, text, _ := strings.Cut(part, "\n")
-		runs[name] = text
+		runs[name] = repeatedStep.ReplaceAllStringFunc(text, repeat)
 	}
 	return parts[0], runs
+}
+
+var repeatedStep = regexp.MustCompile(`(?m)^(\d+)\.\.(\d+)/([\d.]+) (.*)$`)
+
+// repeat writes out a line that matches [repeatedStep].
+func repeat(line string) string {
+	parts := repeatedStep.FindStringSubmatch(line)
+	var from, to, interval float64
+	fmt.Sscan(strings.Join(parts[1:4], " "), &from, &to, &interval)
+	var lines []string
+	for at := from; at <= to; at += interval {
+		lines = append(lines, fmt.Sprintf("%.3f %s", at, parts[4]))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // program has the text of each run by its name, and the traces that have been read by their text.

@@ -1,0 +1,47 @@
+package search
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Only a longer run can prove that a worker is no long job. That run is made unless it is costly, and the first run
+// already shows a daemon that has done its work and waits for more.
+
+// costlyEvents is the size of a first run from which a run until [longestStop] takes many seconds.
+const costlyEvents = 600
+
+// needsLongerRun reports whether a worker that was stopped in its first run is to run until [longestStop].
+func needsLongerRun(first *facts.Facts) bool {
+	fitsTrace := len(first.Events)*int(longestStop/firstStop) < trace.MaxEvents/2
+	isCostly := len(first.Events) >= costlyEvents
+	return fitsTrace && !(isCostly && isIdleDaemon(first))
+}
+
+// isIdleDaemon reports whether a worker handles SIGTERM, has worked, and has then only polled for half of its run. A
+// long job shows its progress in that time, or has yet to begin, or keeps its lock while it waits.
+func isIdleDaemon(f *facts.Facts) bool {
+	idleFrom := f.Stop / 2
+	hasWorked, polls := false, 0
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case isProgress(f, i) && e.At >= idleFrom:
+			return false
+		case isProgress(f, i):
+			hasWorked = true
+		case e.At >= idleFrom:
+			polls++
+		}
+	}
+	const longHold = time.Minute
+	keepsLock := slices.ContainsFunc(f.Holds, func(h *facts.Hold) bool { return h.To-max(h.From, idleFrom) > longHold })
+	return f.HandlesSIGTERM && hasWorked && polls >= costlyEvents/4 && !keepsLock
+}
+
+// isProgress reports whether an event is a line or a write of the user's code. A framework's heartbeat is neither.
+func isProgress(f *facts.Facts, event int) bool {
+	return f.IsCertainWork(event) && !f.IsFromFramework(event)
+}
