@@ -77,6 +77,7 @@ func (p *Process) spawnFamily() error {
 	if err != nil {
 		return err
 	}
+	proc.Starts.Add(1)
 	first, err := startChild(func(far [socketCount]int) (int, error) { return p.spawn(files, far) })
 	if err != nil {
 		return err
@@ -122,6 +123,7 @@ func (p *Process) supervise() error {
 func (p *Process) settle(w *watchdog) error {
 	for idle := 0; idle < len(p.members); p.turns++ {
 		m := p.members[p.turns%len(p.members)]
+		proc.HandOvers.Add(1)
 		ran, err := p.turn(m, w)
 		if err != nil || p.kept || p.ctx.Err() != nil {
 			return err

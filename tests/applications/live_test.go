@@ -24,6 +24,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
+	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
@@ -36,7 +37,8 @@ func TestMain(m *testing.M) {
 	var err error
 	if os.Getenv(workerVariable) != "" {
 		builder := subprocess.Builder{Monitor: backend.NewMonitor()}
-		err = engine.Serve(context.Background(), app.Subject{Build: withNoise(builder.Build)}, os.Stdin, os.Stdout)
+		subject := counted{app.Subject{Build: withNoise(builder.Build)}, os.Getenv(tallyVariable)}
+		err = engine.Serve(context.Background(), subject, os.Stdin, os.Stdout)
 		builder.Close()
 	} else {
 		code = m.Run()
@@ -47,6 +49,27 @@ func TestMain(m *testing.M) {
 		code = 1
 	}
 	os.Exit(code)
+}
+
+// tallyVariable names a directory in which each worker process keeps its counts.
+const tallyVariable = "APPLICATIONS_TALLY"
+
+// counted is a subject that writes the counts of its process after each run, if it has a directory for them.
+type counted struct {
+	app.Subject
+	dir string
+}
+
+func (c counted) Execute(ctx context.Context, r engine.Request) engine.Result {
+	result := c.Subject.Execute(ctx, r)
+	if c.dir == "" {
+		return result
+	}
+	text := fmt.Appendln(nil, child.HandOvers.Load(), child.Starts.Load())
+	if err := os.WriteFile(filepath.Join(c.dir, strconv.Itoa(os.Getpid())), text, 0o644); err != nil {
+		return engine.Result{Run: c.Crashed(r, err)}
+	}
+	return result
 }
 
 type buildFunc = func(context.Context, json.RawMessage) (*runner.App, error)
