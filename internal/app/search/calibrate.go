@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -131,7 +132,27 @@ func (c *calibration) runFirst() (r result, err error) {
 			return r, err
 		}
 	}
-	return c.planner.detectWorkload(c.alone, c.For), nil
+	r = c.planner.detectWorkload(c.alone, c.For)
+	if c.For == 0 && c.planner.workload().hasFixedStop && isCostly(c.first.Trace) {
+		return c.meetBriefly(r)
+	}
+	return r, nil
+}
+
+// meetBriefly lets costly workers that never end meet for a moment. If they already do some work twice, then all runs
+// can be as short, because no longer run would undo that. Otherwise it returns the usual result.
+func (c *calibration) meetBriefly(usual result) (result, error) {
+	const briefFor = 10 * time.Second
+	if len(c.first.Matches) == 0 {
+		return usual, nil
+	}
+	meeting := Job{Plan: plan.Plan{Starts: startTogether(c.Workers), Stop: briefFor}, Fresh: true}
+	o, err := withinBudget(c.executor.budget, c.executor.experiment, meeting)
+	if err != nil || !o.PrintedTwice() {
+		return usual, err
+	}
+	c.planner.stop = briefFor
+	return untested(EndlessProgram, format.Seconds(briefFor)), nil
 }
 
 // runAlone runs one worker until its run is the same every time.

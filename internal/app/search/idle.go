@@ -14,11 +14,12 @@ import (
 // costlyEvents is the size of a first run from which a run until [longestStop] takes many seconds.
 const costlyEvents = 600
 
+func isCostly(first *trace.Trace) bool { return len(first.Events) >= costlyEvents }
+
 // needsLongerRun reports whether a worker that was stopped in its first run is to run until [longestStop].
 func needsLongerRun(first *facts.Facts) bool {
 	fitsTrace := len(first.Events)*int(longestStop/firstStop) < trace.MaxEvents/2
-	isCostly := len(first.Events) >= costlyEvents
-	return fitsTrace && !(isCostly && isIdleDaemon(first))
+	return fitsTrace && !(isCostly(first.Trace) && isIdleDaemon(first))
 }
 
 // isIdleDaemon reports whether a worker handles SIGTERM, has worked, and has then only polled for half of its run. A
