@@ -18,7 +18,7 @@ import (
 var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	{
 		"a foreign release is marked at the victim's acquire", "causes/ownership.go",
-		`at(h.End, "w%d deleted`, `at(h.Acquire, "w%d deleted`, "is not stored", // the experiment follows the mark
+		`at(request, "w%d deleted`, `at(h.Acquire, "w%d deleted`, "the answer has changed",
 	},
 	{
 		"a stale read is marked at the read", "causes/races.go",
@@ -56,7 +56,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	},
 	{
 		"a scheduler that never ends waits for ever", "causes/waiting.go",
-		"return f.Profile.Workload != trace.Endless", "return true", "is accused",
+		"return f.Profile.Workload.Ends()", "return true", "is accused",
 	},
 }
 

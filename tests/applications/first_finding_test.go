@@ -37,9 +37,7 @@ func TestQuickSearches(t *testing.T) {
 			if r.report.ExitCode != judge.ExitViolation {
 				t.Errorf("MISSED in %d runs: exit code %d, %+v", r.runs(), r.report.ExitCode, r.report.NotTested)
 			} else {
-				found := r.findings[len(r.findings)-1]
-				t.Logf("found in %d runs: %s (the witness has %s) in %v",
-					r.runs(), found.Cause(), p.Answer.Cause, found.Plan)
+				logFinding(t, p, r)
 				bugs.add(r)
 			}
 		}
@@ -57,6 +55,14 @@ func TestQuickSearches(t *testing.T) {
 			t.Errorf("UNKNOWN in %d runs: %s, %+v", r.runs(), r.report.Cases[0].Coverage.Unknown, r.report.NotTested)
 		}
 	})
+}
+
+// logFinding prints the finding that ended a search beside the pair's answer, which may come from another plan.
+func logFinding(t *testing.T, p incidents.Pair, r result) {
+	t.Helper()
+	found := r.findings[len(r.findings)-1]
+	t.Logf("found in %d runs: %s at %v (the witness has %s at %s) in %v",
+		r.runs(), found.Cause(), found.Violation().Calls, p.Answer.Cause, p.Answer.Line, found.Plan)
 }
 
 func (r result) runs() int { return r.report.Cases[0].Searched }
@@ -96,7 +102,7 @@ func TestRunsToTheFirstFinding(t *testing.T) {
 		if r.report.ExitCode != judge.ExitViolation {
 			t.Fatalf("the bug is missed: exit code %d with %+v", r.report.ExitCode, r.report.NotTested)
 		}
-		t.Logf("%d runs, %v", r.runs(), r.findings[len(r.findings)-1].Plan)
+		logFinding(t, p, r)
 		bugs.add(r)
 	})
 }
