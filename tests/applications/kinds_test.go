@@ -69,7 +69,7 @@ func TestKinds(t *testing.T) {
 		case r.report.ExitCode == judge.ExitViolation:
 			last := r.findings[len(r.findings)-1]
 			t.Errorf("accused under %v: %+v", last.Plan, last.Violation())
-		case c.Unknown != "" && !lacksOnlyOtherFaults, slices.Contains(c.Omitted, search.UnjudgedFault):
+		case c.Unknown != "" && !lacksOnlyOtherFaults:
 			t.Errorf("no verdict: %+v", r.report.NotTested)
 		}
 	}

@@ -45,6 +45,7 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 		c.Refused(address)
 		return nil, fmt.Errorf("connect to %s: %w", address, syscall.ECONNREFUSED)
 	case err != nil:
+		r.countFailedDial()
 		return nil, err
 	}
 	t.awaiting = caller // some servers speak first
@@ -53,6 +54,16 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 		t.Conn = markedConn{t.Conn, c, t.protocol()}
 	}
 	return t, nil
+}
+
+// countFailedDial limits a loop that connects to a server which is down. Such a loop adds no events.
+func (r *run) countFailedDial() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.failedDials++
+	if r.failedDials >= trace.MaxEvents {
+		r.abortAtLimit()
+	}
 }
 
 func (t *tap) protocol() *wire.Protocol { return wire.Lookup(string(t.kind)) }

@@ -52,3 +52,23 @@ func TestAnExperimentEndsOnlyIfItSpins(t *testing.T) {
 		equal(t, "a verdict with sleeps of "+sleep.String(), got.Unknown == "", wantVerdict)
 	}
 }
+
+func TestALoopThatConnectsDuringAnOutageEnds(t *testing.T) {
+	dials := 0
+	app := runner.App{Redact: func(text string) string { return text }}
+	app.Worker = actor(func(ctx context.Context, env runner.Env, c *runner.Client) {
+		env.Redis.Get(ctx, "lock")
+		for ; !c.Ended() && dials < 2*trace.MaxEvents; dials++ {
+			if conn, err := c.Dial(ctx, runner.RedisAddress); err == nil {
+				conn.Close()
+			}
+		}
+	})
+	outage, err := plan.Parse("0s/2h/w1/long-outage/1/1h")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := app.Run(outage, runner.Setting{Context: context.Background(), Locks: noLocks{}, Fresh: true})
+	equal(t, "the loop has ended at the limit", dials <= trace.MaxEvents, true)
+	equal(t, "the reason names the outage", strings.Contains(got.Unknown, "while Redis was down"), true)
+}

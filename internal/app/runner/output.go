@@ -131,7 +131,7 @@ func (c *Client) print(l printedLine, show bool) {
 	defer r.mu.Unlock()
 	r.printed = append(r.printed, l)
 	if len(r.printed) >= maxLines {
-		r.abort(tooManyEvents)
+		r.abortAtLimit()
 	}
 }
 

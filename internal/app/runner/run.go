@@ -92,6 +92,8 @@ type run struct {
 	comparesClock bool
 	// down is the address of the server that is in an outage, or nil.
 	down *string
+	// failedDials counts the connections that a known server has not accepted.
+	failedDials int
 	// deadlines has the time at which each key expires.
 	deadlines map[trace.Location]time.Duration
 	expiring  map[trace.Location]*expiringKey

@@ -230,8 +230,8 @@ func (d *driver) runBatch(plans []plan.Plan) (stop error) {
 
 func (d *driver) addFaultRun(o *outcome) error {
 	e := d.evidence
-	if o.Unknown != "" && rowOf(o.plan.Kind()).isOptional {
-		e.omit(UnjudgedFault, d.program.Replay(&o.plan), o.Unknown)
+	if o.Unknown != "" && rowOf(o.plan.Kind()).mayFillTrace {
+		e.doubt = cmp.Or(e.doubt, because(UnjudgedFault, o.Unknown, d.program.Replay(&o.plan)))
 		return nil
 	}
 	e.addRun(o)

@@ -40,9 +40,9 @@ type faultRow struct {
 	// pairRank orders the plans with two faults by their first, the highest rank first. Few programs behave
 	// differently after a delay, so delays have none.
 	pairRank int
-	// isOptional is true if a run without a verdict is only listed as not tested. A correct program may fill a
-	// trace with errors while such a fault lasts.
-	isOptional bool
+	// mayFillTrace is true if the errors of a program may reach a run's limits while the fault lasts. The search
+	// cannot pass then, but the other faults are not affected and may still show a bug.
+	mayFillTrace bool
 }
 
 // faultTable has a row for each kind of fault.
@@ -75,7 +75,7 @@ var faultTable = []faultRow{
 	},
 	{
 		kind: plan.LongOutage, rounds: []length{short}, applies: longOutageApplies,
-		duration: longOutageDuration, sequels: overtakeUnlockedWork, isOptional: true,
+		duration: longOutageDuration, sequels: overtakeUnlockedWork, mayFillTrace: true,
 	},
 	{
 		kind: plan.DropIdle, rounds: []length{short}, applies: dropApplies,

@@ -34,6 +34,7 @@ const (
 	NoFaults         judge.Reason = "no-faults"
 	FaultsMissed     judge.Reason = "faults-missed"
 	NoTakeover       judge.Reason = "no-takeover"
+	UnjudgedFault    judge.Reason = "unjudged-fault"
 	UnnamedServer    judge.Reason = "unnamed-server"
 	PlanStopsEarly   judge.Reason = "plan-stops-early"
 	PlanStartsLate   judge.Reason = "plan-starts-late"
@@ -58,7 +59,6 @@ const (
 	MoreExpiryOrders    judge.Reason = "more-expiry-orders"
 	NoExpiryOrders      judge.Reason = "no-expiry-orders"
 	MoreDisconnects     judge.Reason = "more-disconnects"
-	UnjudgedFault       judge.Reason = "unjudged-fault"
 	MoreSecondFaults    judge.Reason = "more-second-faults"
 	UnconfirmedLimit    judge.Reason = "unconfirmed-limit"
 	BehindLimit         judge.Reason = "behind-limit"
@@ -135,6 +135,7 @@ var wording = map[judge.Reason]string{
 		"that they had made before. Check that the setup resets all data",
 	NoTakeover: "no other worker had the chance to take over from a failed holder, whose lease is %s. " +
 		"Use at least two workers. " + extensionAdvice,
+	UnjudgedFault: "%s. The run is %s",
 	UnnamedServer: "%s. The program connects to %s, which was refused and may have its lock or its data. " +
 		"If it does not need that server, turn the connection off. %s",
 	PlanStopsEarly: "the plan stops the workers after %s, and one alone needs %s. Search again without --plan",
@@ -165,7 +166,6 @@ var wording = map[judge.Reason]string{
 	NoExpiryOrders: "the orders of the old and the new holder after a lease has ended: " +
 		"the run is too short for that, so set a longer --for",
 	MoreDisconnects:  "further lost requests and replies, after one that had no verdict",
-	UnjudgedFault:    "the fault in %s, whose run had no verdict: %s",
 	MoreSecondFaults: "%d further faults in code that only a fault reaches: --faults 2 tries them",
 	UnconfirmedLimit: "a design limit that was not confirmed: a failure did not occur again in %s",
 	BehindLimit: "whether a bug hides behind a design limit: " +

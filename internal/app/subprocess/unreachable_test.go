@@ -47,7 +47,7 @@ if first: print('sent')`
 		},
 		"fails closed":    {worker: after("raise"), once: "sent", holds: hadFault(plan.LongOutage)},
 		"waits":           {worker: after("continue"), once: "sent", holds: hadFault(plan.LongOutage)},
-		"fills the trace": {worker: spins, once: "sent", omits: search.UnjudgedFault},
+		"fills the trace": {worker: spins, once: "sent", code: judge.ExitUnknown, unknown: search.UnjudgedFault},
 	})
 }
 
