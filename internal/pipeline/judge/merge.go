@@ -53,7 +53,8 @@ func mergeable(a, b *Report) error {
 	case a.RunID != b.RunID:
 		return fmt.Errorf("%w: it is from %s, the first is from %s", ErrAnotherRun, RunName(b.RunID), RunName(a.RunID))
 	case a.Suite.Fingerprint != b.Suite.Fingerprint || a.Suite.Runs != b.Suite.Runs || a.Mode != b.Mode:
-		return errors.New("it is from another suite, or another version of its scenarios")
+		return errors.New("it is from another suite, another version of its scenarios, " +
+			"or a search with other options, such as --quick")
 	case a.Shards.Of != b.Shards.Of:
 		return fmt.Errorf("it is one of %d shards, the first is one of %d", b.Shards.Of, a.Shards.Of)
 	case (a.Baseline == nil) != (b.Baseline == nil) || !slices.Equal(a.accepted(), b.accepted()):
