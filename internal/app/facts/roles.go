@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,7 +20,7 @@ const (
 	RoleCache     Role = "cache entry"  // it is set after a miss and a read of something else
 	RoleHeartbeat Role = "heartbeat"    // one worker keeps it alive, and no other worker asks for it
 	RoleIdle      Role = "housekeeping" // it is released at once, and guards no work
-	RoleStatus    Role = "status"       // it is set without a condition and deleted, beside a real lock
+	RoleStatus    Role = "status"       // it is set without a condition and deleted, beside a real lock or unread
 	RoleData      Role = "data"         // it is created with NX and no TTL, and then changed but never deleted
 	RolePayload   Role = "payload"      // one worker creates it, and another reads it, works and deletes it
 )
@@ -40,7 +41,15 @@ type keyUsage struct {
 	removed bool
 	// consumed is true if a key was handed over to a worker that has read it.
 	consumed bool
+	// several is true if two workers of one run have each held a key.
+	several bool
+	// consulted is true if a request may have learned the state of a key, or if two workers have used one key.
+	consulted bool
 }
+
+// isPrivate reports whether each worker has a key of its own that nobody looks at. Such a key keeps nobody out,
+// however close it comes to the invariant.
+func (u *keyUsage) isPrivate() bool { return u.several && !u.consulted }
 
 // count adds the uses of keys in a run.
 func (l *Learner) count(all *Facts) {
@@ -64,6 +73,7 @@ func (l *Learner) count(all *Facts) {
 		}
 	}
 	l.countChanges(f)
+	l.countConsultations(f)
 }
 
 func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
@@ -81,6 +91,9 @@ func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
 		u.filled++
 	}
 	u.consumed = u.consumed || (f.handsOver(h) && f.isConsumed(h))
+	u.several = u.several || f.AnyHold(func(other *Hold) bool {
+		return other.Key.Pattern == h.Key.Pattern && other.Worker != h.Worker
+	})
 	u.exclusive = u.exclusive || withNX
 	acquire := &f.Events[h.Acquire]
 	countsAsLock := acquire.Does(trace.Increment) && f.LockOf(h).Proven
@@ -100,6 +113,22 @@ func (l *Learner) countChanges(f *Facts) {
 		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script)
 		u.changed = u.changed || (isPlainWrite && a.PTTL == trace.Persistent)
 		u.removed = u.removed || !a.Exists()
+	}
+}
+
+// countConsultations finds the keys whose state may matter to a worker. Only a plain SET and a delete are blind to it.
+func (l *Learner) countConsultations(f *Facts) {
+	users := map[trace.Key]int{}
+	for _, a := range f.Accesses {
+		u := l.usage[a.Key.Pattern]
+		if u == nil || !a.ByWorker() {
+			continue
+		}
+		e := &f.Events[a.Event]
+		isBlind := a.Verb.Has(trace.Delete) || (a.Verb.Has(trace.Set) && e.Does(trace.Idempotent))
+		isShared := cmp.Or(users[a.Key], e.Worker) != e.Worker
+		u.consulted = u.consulted || !isBlind || isShared
+		users[a.Key] = e.Worker
 	}
 }
 
@@ -171,6 +200,8 @@ func (l *Learner) roleAlone(pattern string) Role {
 		return RoleIdle
 	case lock.Renewed && !u.wanted && !u.exclusive && u.released == 0:
 		return RoleHeartbeat
+	case u.isPrivate() && lock.IsLease() && len(l.profile.Declared) == 0:
+		return RoleStatus
 	case lock.IsLease():
 		return RoleLease
 	case lock.IsThrottle():
@@ -199,13 +230,13 @@ func (l *Learner) others() map[string]Other {
 		role := l.role(pattern)
 		var isOther bool
 		switch role {
-		case RoleThrottle, RoleHeartbeat, RoleStatus:
+		case RoleThrottle, RoleHeartbeat:
 			isOther = hasLease
 		case RoleMarker:
 			isOther = hasLease && !u.exclusive
 		case RoleIdle, RoleCache, RoleData:
 			isOther = hasLease || l.hasBetter(pattern, RoleMarker, RoleThrottle)
-		case RolePayload:
+		case RolePayload, RoleStatus:
 			isOther = true
 		}
 		if isOther {
