@@ -26,7 +26,7 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 		isExcused := unrelated[i] || (mayBeHarmless && f.Profile.Unguarded[e.Site])
 		// The keys of a lock and of its data may be so alike that their requests have one site.
 		onlyAsksForLock := f.TouchesLock(i) && len(e.Objects) == 1 && !e.Does(trace.Script)
-		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || onlyAsksForLock {
+		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || onlyAsksForLock || isPreamble(f, i) {
 			continue
 		}
 		if evidence := afterFailedAttempt(f, i, "made a write that it otherwise makes"); evidence != nil {
@@ -34,6 +34,25 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 		}
 	}
 	return nil
+}
+
+// isPreamble reports whether the invariant does not read a write, and its worker has made the same write before it
+// first asked for a lock. Such a write needs no lock, even if a holder makes it too, as in a test of each connection.
+func isPreamble(f *facts.Facts, write int) bool {
+	if f.IsChecked(write) {
+		return false
+	}
+	e := &f.Events[write]
+	for i := range write {
+		switch earlier := &f.Events[i]; {
+		case earlier.Worker != e.Worker:
+		case f.TouchesLock(i):
+			return false
+		case earlier.Equals(e):
+			return true
+		}
+	}
+	return false
 }
 
 // duplicateWithoutLock is like writeWithoutLock, but examines the two events of [facts.Facts.Duplicate],
