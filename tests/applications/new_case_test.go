@@ -26,8 +26,8 @@ var (
 	caseStored = flag.String("stored", "", "for TestNewCase, the recording to convert instead of a program")
 )
 
-// TestNewCase prints a real run as a text case. The arguments after the test's own flags are those of holdfast test.
-// Without any, it converts a program of the corpus.
+// TestNewCase prints a real run as a text case. After the test's own flags come those of holdfast test that
+// [incidents.Pair.Options] knows. Without any, it converts a program of the corpus.
 func TestNewCase(t *testing.T) {
 	var text string
 	var err error
