@@ -33,6 +33,8 @@ type keyUsage struct {
 	// exclusive is true if a key was set with NX, and conditional also if it was set in a script, or by
 	// an increment whose result keeps rivals out.
 	exclusive, conditional bool
+	// counts is true if an increment has created a key.
+	counts bool
 	// wanted is true if a second worker tried to set a key.
 	wanted bool
 	// changed is true if a plain command has changed a key that had no TTL.
@@ -96,6 +98,7 @@ func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
 	})
 	u.exclusive = u.exclusive || withNX
 	acquire := &f.Events[h.Acquire]
+	u.counts = u.counts || acquire.Does(trace.Increment)
 	countsAsLock := acquire.Does(trace.Increment) && f.LockOf(h).Proven
 	u.conditional = u.conditional || withNX || acquire.Does(trace.Script) || countsAsLock
 }
@@ -171,11 +174,21 @@ func (l *Learner) role(pattern string) Role {
 		return role
 	}
 	for other, u := range l.usage {
-		if u.conditional && l.roleAlone(other) == RoleLease && l.mayReplace(other, pattern) {
+		if u.conditional && l.supersedes(other, pattern) {
 			return RoleStatus
 		}
 	}
 	return role
+}
+
+// supersedes reports whether a key that is set with a condition is the real lock, and not one that is set without.
+// Beside a marker, a plain SET may be a lock that lacks NX, but a count that keeps nobody out is none.
+func (l *Learner) supersedes(conditional, plain string) bool {
+	if l.roleAlone(conditional) == RoleMarker {
+		locks := l.candidates.Locks
+		return l.usage[plain].counts && locks[conditional].Guard >= locks[plain].Guard
+	}
+	return l.roleAlone(conditional) == RoleLease && l.mayReplace(conditional, plain)
 }
 
 // mayReplace reports whether one key can be the real lock in place of another: it must come at least as close to
