@@ -25,7 +25,7 @@ type Transcript struct {
 // Transcribe returns the trace that write describes. It judges the output by [App.Once], and starts no actor.
 func (a *App) Transcribe(workers int, write func(Transcript) error) (_ *trace.Trace, err error) {
 	r := a.newRun(plan.Plan{Starts: make([]time.Duration, workers)}, &Setting{})
-	failed := sim.Bubble(func() { // time stands still in it
+	failed := sim.Bubble(func() { // virtual time does not advance in the bubble
 		for range workers {
 			r.addWorker()
 		}

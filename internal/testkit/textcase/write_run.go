@@ -247,7 +247,7 @@ func effectName(effect trace.Effect) string {
 	return fmt.Sprint(effect)
 }
 
-// printVerb tells the output of a request command from the output of its replica, by whether it follows a response.
+// printVerb distinguishes the output of a request command, which follows a response, from the output of its replica.
 func (w *writer) printVerb(index int) string {
 	line := &w.Events[index]
 	for i := index - 1; i >= 0 && !line.Got(trace.AccessLog); i-- {
