@@ -95,6 +95,10 @@ type Event struct {
 	Answered time.Duration `json:",omitempty"`
 	// InTransaction is true if an SQL transaction is open after the reply.
 	InTransaction bool `json:",omitempty"`
+	// Rows are the first rows that the request has changed, even if a fault has kept the reply from the worker. AllRows
+	// is true if it has changed no others. That is never known for a server of the user's, or without a reply.
+	Rows    []Row `json:",omitempty"`
+	AllRows bool  `json:",omitempty"`
 	// Rejection is the error code with which a healthy Redis has refused an invalid request, or "".
 	Rejection string `json:",omitempty"`
 	// Status is the HTTP status of a response.
