@@ -53,7 +53,8 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 // canRestore reports whether the environment has every secret that was taken out of the arguments.
 func (f *testFlags) canRestore(arguments string) bool {
 	words, err := unquoteWords(arguments)
-	given := slices.Concat([]string{f.Setup, f.Check, f.Once}, f.Requests, f.Real, f.LockKeys, f.DataKeys, f.Command)
+	texts := []string{f.Migrate, f.Setup, f.Check, f.Once}
+	given := slices.Concat(texts, f.Requests, f.Real, f.LockKeys, f.DataKeys, f.Command)
 	return err == nil && !slices.ContainsFunc(given, func(word string) bool { return word != "" && !slices.Contains(words, word) })
 }
 

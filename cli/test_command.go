@@ -17,7 +17,9 @@ import (
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/internal/app"
 	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
@@ -54,9 +56,13 @@ With --topology sentinel or cluster, real servers run in virtual time and elect 
 primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER,
 or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
 
-The workers, the setup and the check reach only the servers that --real names. These are
-written to in every run: name test servers only, and reset them in --setup. Runs are then
-sequential, unless --clone-databases gives each core a copy of a PostgreSQL database.
+With --postgres or --migrate, holdfast starts the installed PostgreSQL with a virtual clock.
+Programs find it at $DATABASE_URL and at port 5432 of any host, with any user, password and
+database name. --migrate runs once, and each run starts from a copy of its result.
+
+The programs reach no other server, unless --real names it. Such a server is written to in
+every run: name test servers only, and reset them in --setup. Runs are then sequential,
+unless --clone-databases gives each core a copy of a PostgreSQL database.
 $HOLDFAST_DIR is a directory that is empty at the start of each run, and $HOLDFAST_WORKER
 counts from 1.
 It needs Linux. See docs/how-to/applications.md.
@@ -65,6 +71,7 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 		Example: `  holdfast test --setup 'python3 seed.py' --check 'python3 check.py' -- python3 worker.py
   holdfast test -- python3 worker.py
   holdfast test --once 'sent report \d+' --for 2m -- node scheduler.js
+  holdfast test --migrate 'python3 manage.py migrate' --check ./check.sh -- python3 worker.py
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
   holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start
   holdfast test --redis r1:6379 --redis r2:6379 --redis r3:6379 --check ./check.sh -- node redlock.js
@@ -145,6 +152,17 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 			return nil, fmt.Errorf("%w. Correct that, or run without --clone-databases", failed)
 		}
 		defer func() { err = errors.Join(err, drop()) }()
+	}
+	if s.Postgres {
+		if s.Migrate != "" && !f.quiet {
+			fmt.Fprintln(io.err, "holdfast: running the migration")
+		}
+		setting := runner.Setting{Context: ctx, Deployment: s.Deployment, Locks: facts.NewWatcher(&facts.Profile{})}
+		remove, failed := program.CreateDatabase(setting)
+		if failed != nil {
+			return nil, failed
+		}
+		defer func() { err = errors.Join(err, remove()) }()
 	}
 	if execution.BuildOptions, err = json.Marshal(program); err != nil {
 		return nil, err

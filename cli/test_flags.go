@@ -55,6 +55,10 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.Check, "check", "", "shell command that exits with 0 if the invariant holds after a run")
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
 	fl.DurationVar(&f.For, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
+	fl.BoolVar(&f.Postgres, "postgres", false,
+		"start PostgreSQL with a virtual clock, at $DATABASE_URL and at port 5432 of any host")
+	fl.StringVar(&f.Migrate, "migrate", "",
+		"shell command that creates the schema and the data from which each run starts; implies --postgres")
 	fl.StringArrayVar(&f.Real, "real", nil, "URL of a test server that the programs may reach: postgres://, mysql:// or http:// (repeatable)")
 	fl.BoolVar(&f.CloneDatabases, "clone-databases", false,
 		"run on all cores, each with a temporary copy of the PostgreSQL database of --real")
@@ -90,7 +94,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	f.outputs.flags(cmd)
 	f.runner.add(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
-	annotateFlags(cmd, redacted, "real", "setup", "check", "request", "redis")
+	annotateFlags(cmd, redacted, "real", "migrate", "setup", "check", "request", "redis")
 }
 
 // readConfig fills in the options that no flag has set.
@@ -120,7 +124,9 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
-	if err := cmp.Or(notEmpty(cmd, "setup", "check", "once", "real", "redis", "plan", "config", "name", "baseline", "shard", "format", "run-id"),
+	if err := cmp.Or(
+		notEmpty(cmd, "migrate", "setup", "check", "once", "real", "redis"),
+		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id"),
 		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.FailOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
 		return err
 	}
@@ -167,6 +173,9 @@ func (f *testFlags) parseServers() (err error) {
 	if f.redisAddresses, err = deployment.ParseRedis(f.Redis); err != nil {
 		return usage(tryTest, "--redis %v", err)
 	}
+	if f.CloneDatabases && f.Postgres {
+		return usage(tryTest, "--clone-databases is for --real; with --postgres, runs use all cores: remove the flag")
+	}
 	if f.CloneDatabases && len(f.Real) == 0 {
 		return usage(tryTest, "--clone-databases needs a database: name it with --real postgres://user@127.0.0.1:5432/db")
 	}
@@ -179,6 +188,9 @@ func (f *testFlags) parseServers() (err error) {
 			return usage(tryTest, "--real %v", err)
 		case slices.ContainsFunc(f.redisAddresses, server.Is):
 			return usage(tryTest, "--real and --redis both name %s: remove one", server.Address)
+		case f.Postgres && server.Protocol == wire.Postgres:
+			return usage(tryTest, "--postgres and --migrate start a PostgreSQL in place of %s: remove that from --real",
+				server.Address)
 		case f.CloneDatabases && !wire.Lookup(server.Protocol).CanClone:
 			return usage(tryTest, "--clone-databases works only with PostgreSQL, and parallel runs would share %s: remove the flag", server.Address)
 		case f.CloneDatabases && server.Database == "":
@@ -195,8 +207,10 @@ func (f *testFlags) secrets() secret.Redactor { return subprocess.NewOptions(f.O
 func (f *testFlags) search() (search.Search, error) {
 	s := search.Search{
 		Options: f.Options, Commands: len(f.Requests),
-		Deployment: deployment.Deployment{Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses},
-		Replay:     func(p *plan.Plan) string { return importPaths() + f.replay(p) },
+		Deployment: deployment.Deployment{
+			Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses, Postgres: f.Postgres,
+		},
+		Replay: func(p *plan.Plan) string { return importPaths() + f.replay(p) },
 	}
 	s.Name = f.applicationName()
 	shard, err := gate.ParseShard(f.shard)

@@ -22,6 +22,10 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	}
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
 	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers)
+	if f.Postgres && f.Migrate == "" {
+		words = append(words, "--postgres")
+	}
+	add("migrate", hide(f.Migrate), f.Migrate != "")
 	add("setup", hide(f.Setup), f.Setup != "")
 	for _, command := range f.Requests {
 		add("request", hide(command), true)

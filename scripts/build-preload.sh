@@ -29,8 +29,12 @@ for arch; do
 	"$cc" -o "$into/$arch.so" ./*.c $(cat flags)
 	# shellcheck disable=SC2046 # lists of words
 	"$cc" -o "$into/$arch-server.so" $(cat server/sources flags)
-	"$scripts/check-glibc.sh" "$into/$arch.so"
-	"$scripts/check-glibc.sh" "$into/$arch-server.so"
-	printf '{"Replace": {"%s": "%s", "%s": "%s"}}\n' \
-		"$PWD/released.so" "$into/$arch.so" "$PWD/released-server.so" "$into/$arch-server.so" >"$into/$arch.json"
+	# shellcheck disable=SC2046 # a list of words
+	"$cc" -o "$into/$arch-postgres.so" postgres/postgres.c $(cat flags)
+	files=
+	for kind in "" -server -postgres; do
+		"$scripts/check-glibc.sh" "$into/$arch$kind.so"
+		files="$files, \"$PWD/released$kind.so\": \"$into/$arch$kind.so\""
+	done
+	printf '{"Replace": {%s}}\n' "${files#, }" >"$into/$arch.json"
 done

@@ -41,8 +41,9 @@ type build struct {
 }
 
 var (
-	programBuild = build{cache: "virtual", released: "released.so"}
-	serverBuild  = build{cache: "virtual-server", released: "released-server.so", sources: serverSources}
+	programBuild  = build{cache: "virtual", released: "released.so"}
+	serverBuild   = build{cache: "virtual-server", released: "released-server.so", sources: serverSources}
+	postgresBuild = build{cache: "virtual-postgres", released: "released-postgres.so", sources: "postgres/postgres.c"}
 )
 
 // cacheKey identifies a build of the library: its sources, and the contents of the files that

@@ -31,6 +31,12 @@ func PrepareServers() error {
 	return err
 }
 
+// PostgresLibrary builds the preload library of the PostgreSQL server that holdfast test starts, and returns its path.
+func PostgresLibrary() (string, error) {
+	files, err := findBuild(postgresBuild)
+	return files.library, err
+}
+
 // serverTimeout is how long a server may take for one turn.
 const serverTimeout = 20 * time.Second
 

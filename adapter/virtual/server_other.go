@@ -8,6 +8,9 @@ type Server struct{ Waiting func() error }
 // PrepareServers always fails on this platform.
 func PrepareServers() error { return errPlatform() }
 
+// PostgresLibrary always fails on this platform.
+func PostgresLibrary() (string, error) { return "", errPlatform() }
+
 // StartServer always fails on this platform.
 func StartServer([]string, string) (*Server, error) { return nil, errPlatform() }
 

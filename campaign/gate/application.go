@@ -28,6 +28,9 @@ type Application struct {
 	FailOn         string
 	CloneDatabases bool
 	Quick          bool
+	// Postgres makes holdfast start PostgreSQL. Migrate implies it.
+	Postgres bool
+	Migrate  string
 
 	_ struct{} // named fields only
 }
@@ -49,6 +52,7 @@ func ReadApplication(path string) (*Application, error) {
 		Real: o.Real, CloneDatabases: o.CloneDatabases, Redis: o.Redis, Topology: o.Topology, Server: o.Server,
 		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
 		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn, Quick: o.Quick,
+		Postgres: o.Postgres, Migrate: o.Migrate,
 	}
 	if o.Orders != unset {
 		a.Orders = &o.Orders

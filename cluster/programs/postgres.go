@@ -8,9 +8,9 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"syscall"
+
+	"github.com/holdfast-io/holdfast/internal/system/pginstall"
 )
 
 // Postgres is one PostgreSQL server.
@@ -29,22 +29,11 @@ type Postgres struct {
 // loopback address only.
 const PostgresUser = "postgres"
 
-// FindPostgres returns the directory of postgres and initdb: that of the newest version under
-// /usr/lib/postgresql, or else the one on the search path.
+// FindPostgres returns the directory of postgres and initdb: that of the newest version that a system
+// package has installed, as under /usr/lib/postgresql, or else the one on the search path.
 func FindPostgres() (string, error) {
-	dirs, err := filepath.Glob("/usr/lib/postgresql/*/bin")
-	if err != nil {
-		return "", fmt.Errorf("postgres: %w", err)
-	}
-	version := func(dir string) int {
-		n, _ := strconv.Atoi(filepath.Base(filepath.Dir(dir))) // 0 if it is not a number
-		return n
-	}
-	slices.SortFunc(dirs, func(a, b string) int { return version(b) - version(a) })
-	for _, dir := range dirs {
-		if _, err := exec.LookPath(filepath.Join(dir, "postgres")); err == nil {
-			return dir, nil
-		}
+	if dirs := pginstall.Packaged(); len(dirs) > 0 {
+		return dirs[0], nil
 	}
 	path, err := exec.LookPath("postgres")
 	if err != nil {

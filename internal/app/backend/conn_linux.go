@@ -57,6 +57,9 @@ func (c *conn) busy() bool { return c.expecting() || !c.ended && len(c.out.ToSer
 func (c *conn) await() bool {
 	n := c.network
 	for silent := time.Duration(0); c.exchange(); {
+		if c.isParked() {
+			return false
+		}
 		wait := min(time.Millisecond+silent/2, 50*time.Millisecond)
 		if c.poll(wait) {
 			continue
@@ -67,10 +70,11 @@ func (c *conn) await() bool {
 		}
 		c.gaveUp = silent >= optionalTimeout
 		if silent > replyTimeout || n.ctx.Err() != nil {
-			n.failure = cmp.Or(n.failure, fmt.Errorf("%s has not replied within %v of real time, or its reply is a stream that does not end",
-				c.server.Address, silent.Round(time.Second)))
-			c.ended = true
+			c.failSilent(silent)
 		}
+	}
+	if n.failure == nil {
+		c.awaitRest() // a session may release locks after its last message
 	}
 	c.ended = c.ended || c.framer.Status().Closing
 	if c.ended {
@@ -83,6 +87,13 @@ func (c *conn) await() bool {
 		c.deliver(nil, true)
 	}
 	return true
+}
+
+// failSilent fails the run because the server has been silent for too long.
+func (c *conn) failSilent(silent time.Duration) {
+	const format = "%s has not replied within %v of real time, or its reply is a stream that does not end"
+	c.network.failure = cmp.Or(c.network.failure, fmt.Errorf(format, c.server.Address, silent.Round(time.Second)))
+	c.ended = true
 }
 
 // exchange does what needs no waiting, and reports whether the connection is still busy.
@@ -224,6 +235,9 @@ func (c *conn) submit() {
 	c.takeUnasked()
 	c.gaveUp = false
 	c.fail(c.framer.Request(c.request, &c.out))
+	if c.server.Managed {
+		c.prepareManaged()
+	}
 	c.await()
 }
 
@@ -283,6 +297,9 @@ func (c *conn) Close() error {
 		c.network.refusals = append(c.network.refusals, refusal{c.server, time.Now()})
 	}
 	c.takeUnasked()
+	if c.server.Managed {
+		c.network.setManagedClock()
+	}
 	c.await()
 	c.network.settle()
 	return nil

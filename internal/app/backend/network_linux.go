@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -51,7 +52,8 @@ type Network struct {
 	failure  error
 	fallback map[string]error // by address: why the monitor does not work
 
-	clock virtualClock
+	clock   virtualClock
+	managed managed
 
 	keys wire.KeyCache
 	// resumed are the logins of this run whose clients know an old session ID. needsRealIDs is true once that has
@@ -94,7 +96,9 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	c := &conn{network: n, server: n.servers[i], arrived: make(chan struct{}, 1)}
 	c.protocol = wire.Lookup(c.server.Protocol)
 	c.framer, c.login = c.protocol.NewFramer(c.server), c.protocol.NewLogin(c.server.Password, n.keys)
-	n.clock.attach(c.server, c.framer)
+	if !c.server.Managed {
+		n.clock.attach(c.server, c.framer)
+	}
 	if c.fd, err = n.connect(c.server); err != nil {
 		return nil, c.server.Protocol, err
 	}
@@ -110,7 +114,13 @@ func (n *Network) cannotFollow(s Server, err error) {
 
 // connect fails the run if it fails.
 func (n *Network) connect(s Server) (fd int, err error) {
-	n.inRealTime(func() { fd, err = dial(s.Address) })
+	if s.Managed {
+		now := time.Now()
+		n.inRealTime(func() { fd, err = n.dialManaged(now) })
+		n.failure = cmp.Or(n.failure, err)
+		return fd, err
+	}
+	n.inRealTime(func() { fd, err = dial("tcp", s.Address) })
 	if err != nil {
 		n.failure = cmp.Or(n.failure, fmt.Errorf("connect to the server that --real names: %w", err))
 	}
@@ -118,13 +128,13 @@ func (n *Network) connect(s Server) (fd int, err error) {
 }
 
 // dial returns a blocking descriptor, which the Go runtime's poller knows nothing of.
-func dial(address string) (fd int, err error) {
-	c, err := net.DialTimeout("tcp", address, 10*time.Second)
+func dial(network, address string) (fd int, err error) {
+	c, err := net.DialTimeout(network, address, 10*time.Second)
 	if err != nil {
 		return -1, err
 	}
 	defer c.Close()
-	raw, err := c.(*net.TCPConn).SyscallConn()
+	raw, err := c.(syscall.Conn).SyscallConn()
 	if err != nil {
 		return -1, err
 	}
@@ -142,6 +152,7 @@ func (n *Network) Finish() (blocked bool, assumed, err error) {
 	defer n.mu.Unlock()
 	n.disconnect()
 	n.reportRefusals()
+	n.finishManaged()
 	blocked, assumed, err = n.blocked, n.guessed, n.failure
 	n.last, n.blocked, n.guessed, n.failure = time.Time{}, false, nil, nil
 	return blocked, assumed, err
@@ -153,6 +164,10 @@ func (n *Network) Finish() (blocked bool, assumed, err error) {
 func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.managed.server != nil {
+		n.clock.clockRun = clockRun{}
+		return true, false, nil
+	}
 	return n.clock.review(isCompared, postgresInspector{n.ctx})
 }
 
@@ -185,13 +200,14 @@ func (n *Network) settle() {
 	for again := true; again; {
 		again = false
 		for _, c := range slices.Clone(n.conns) {
-			if c.busy() && n.failure == nil && c.await() {
+			if c.busy() && n.failure == nil && c.resume() {
 				again = true
 			}
 		}
-		again = again || n.dequeueNext()
+		again = again || n.dequeueNext() || n.endTerminated()
 	}
 	n.deliverNotifications()
+	n.scheduleTimer()
 }
 
 // deliverNotifications passes on what the servers have for the sessions that listen.
@@ -208,7 +224,7 @@ func (n *Network) deliverNotifications() {
 func (n *Network) waitsForLock(c *conn, silent time.Duration) (waiting bool) {
 	state, s := c.framer.Status(), c.server
 	c.blockers = nil
-	if state.Session == 0 || !slices.ContainsFunc(n.conns, func(o *conn) bool { return o != c && o.server == s }) {
+	if s.Managed || state.Session == 0 || !slices.ContainsFunc(n.conns, func(o *conn) bool { return o != c && o.server == s }) {
 		return false
 	}
 	s.User, s.Database = cmp.Or(s.User, state.User), cmp.Or(s.Database, state.Database)

@@ -6,6 +6,8 @@ import (
 	"context"
 	"net"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/postgres"
 )
 
 // Network reaches no server on this platform, where no program runs in virtual time.
@@ -13,6 +15,9 @@ type Network struct{}
 
 // NewNetwork returns an empty network.
 func NewNetwork(context.Context, []Server, Monitor) *Network { return &Network{} }
+
+// Manage does nothing.
+func (*Network) Manage(*postgres.Server) {}
 
 // Dial knows no address.
 func (*Network) Dial(string) (net.Conn, string, error) { return nil, "", nil }

@@ -1,4 +1,4 @@
-// Package deployment describes the Redis servers that an application runs against, and explains
+// Package deployment describes the servers that holdfast supplies to an application, and explains
 // to the author of a program how to reach them.
 package deployment
 
@@ -25,6 +25,8 @@ type Deployment struct {
 	Server string `json:",omitempty"`
 	// Redis has the addresses of further servers of the built-in model, from [ParseRedis].
 	Redis []string `json:",omitempty"`
+	// Postgres is true if holdfast supplies PostgreSQL.
+	Postgres bool `json:",omitempty"`
 }
 
 // The environment variables that lead a program to Sentinel or Redis Cluster.
@@ -141,6 +143,8 @@ func (d Deployment) WithDirections(failure string) string {
 func (d Deployment) AdviceFor(address string) string {
 	_, port, err := net.SplitHostPort(address)
 	switch {
+	case d.Postgres && strings.Contains(address, "PGSQL"):
+		return "PostgreSQL's Unix socket is not supported: connect to localhost, or leave the host empty"
 	case err != nil:
 		return "Unix sockets are not supported: connect by TCP, and name a database with --real; " + d.directions()
 	case port == sentinelPort && d.Topology != cluster.Sentinel:
@@ -149,8 +153,14 @@ func (d Deployment) AdviceFor(address string) string {
 		return "If that is a node of a Redis Cluster, use --topology cluster"
 	case looksLikeRedis(port):
 		return "If that is a further Redis server, simulate it with --redis " + address + "; " + d.directions()
+	case !d.Postgres && port == wire.Lookup(wire.Postgres).Port:
+		return "If that is PostgreSQL, let holdfast start it with --postgres, or name a test server with --real"
 	case port == "443":
 		return "TLS is not supported: point the program to a test server with plain HTTP, and name that with --real"
+	}
+	if d.Postgres {
+		return "If that is PostgreSQL, use $DATABASE_URL or port 5432; name another server for tests with --real; " +
+			d.directions()
 	}
 	titles := wire.ListReal(func(p *wire.Protocol) string { return p.Title })
 	return "If that is a " + titles + " server for tests, name it with --real; " + d.directions()

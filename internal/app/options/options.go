@@ -39,6 +39,10 @@ type Options struct {
 	// Once is a regular expression for text that the workers must not print twice.
 	Once string `option:"once"`
 
+	// Postgres makes holdfast start PostgreSQL. [Options.Resolve] sets it if there is a Migrate, the shell command
+	// that runs once and leaves the data from which each run starts.
+	Postgres bool   `option:"postgres"`
+	Migrate  string `option:"migrate"`
 	// Real has the URLs of real servers.
 	Real []string `option:"real"`
 	// CloneDatabases gives each core a copy of the databases in Real.

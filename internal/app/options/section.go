@@ -15,6 +15,8 @@ type Section[D ~int64] struct {
 	Check          string   `yaml:"check"`
 	Once           string   `yaml:"once"`
 	For            D        `yaml:"for"`
+	Postgres       bool     `yaml:"postgres"`
+	Migrate        string   `yaml:"migrate"`
 	Real           []string `yaml:"real"`
 	Redis          []string `yaml:"redis"`
 	Fenced         bool     `yaml:"fenced"`

@@ -44,6 +44,7 @@ func (o *Options) Resolve(f FrontEnd) error {
 		return o.checkNumbers(f)
 	}
 	o.Fenced = o.Fenced || o.FailOn == string(checks.Limit)
+	o.Postgres = o.Postgres || o.Migrate != ""
 	if err := cmp.Or(o.checkProgram(f), o.checkNumbers(f)); err != nil {
 		return err
 	}

@@ -41,6 +41,8 @@ type App struct {
 	// Servers, if not nil, connects to the real servers that the user has named. Clones connects to this
 	// process's private clones of their databases.
 	Servers, Clones Servers
+	// Migrated is the virtual time that the database's migration has taken. Every run begins after it.
+	Migrated time.Duration
 	// Dir, if not empty, is emptied before each run.
 	Dir string
 	// Redact, if not nil, removes secrets from a text.
@@ -148,4 +150,6 @@ type Setting struct {
 
 	// identity is set by [Client.RunID]. A run that is restarted keeps its setting.
 	identity *byte
+	// migrates is true if the run consists of the setup, which is a migration.
+	migrates bool
 }

@@ -123,7 +123,7 @@ func (c *Client) Refused(address string) {
 	}
 	role := "the program"
 	if c.Worker == 0 {
-		role = "the setup or the check"
+		role = c.CommandName()
 	}
 	c.Unknown(fmt.Sprintf("%s connects to %s, which was refused. %s", role, address, c.AdviceFor(address)))
 }

@@ -269,7 +269,7 @@ func (r *run) finishRealServers(err error) error {
 
 // simulate starts the simulated servers, runs all actors, and stops the servers.
 func (r *run) simulate() (err error) {
-	time.Sleep(time.Until(trace.Epoch.Add(r.setting.Shift)))
+	time.Sleep(time.Until(trace.Epoch.Add(r.app.Migrated + r.setting.Shift)))
 	if err := r.startWorld(); err != nil {
 		return err
 	}
@@ -285,6 +285,9 @@ func (r *run) simulate() (err error) {
 
 // runActors runs the setup, the workers, the check, and a probe if one is needed.
 func (r *run) runActors() error {
+	if r.setting.migrates {
+		return r.runMigration()
+	}
 	if err := r.runSetup(); err != nil {
 		return err
 	}
@@ -326,7 +329,11 @@ func (r *run) runSetup() error {
 		return nil
 	}
 	message := r.setting.WithDirections(format.OneLine(format.Excerpt(result.output)))
-	return fmt.Errorf("the setup failed with exit status %d: %s", result.status, message)
+	name := "the setup"
+	if r.setting.migrates {
+		name = r.setting.CommandName()
+	}
+	return fmt.Errorf("%s failed with exit status %d: %s", name, result.status, message)
 }
 
 // commandTimeout is the virtual time that the setup and the check may take.
@@ -356,7 +363,7 @@ func (r *run) command(kind commandKind) commandResult {
 	instance := c.start(actor)
 	c.sleep(commandTimeout)
 	if !c.Ended() {
-		c.Unable("the setup or the check has not ended after 10 minutes of virtual time; " +
+		c.Unable(c.CommandName() + " has not ended after 10 minutes of virtual time; " +
 			"it must close its connections and exit")
 	}
 	instance.Kill()

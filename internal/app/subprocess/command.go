@@ -62,7 +62,7 @@ func (m *Command) Start(c *runner.Client) runner.Instance {
 	case c.Cloned:
 		c.Unable("the setup or the check needs real time, where it does not reach the clone of a database")
 	case err != nil:
-		c.Unable("the setup or the check needs real time, and could not run there: " + err.Error())
+		c.Unable(c.CommandName() + " needs real time, and could not run there: " + err.Error())
 	default:
 		m.mode = realTime
 		m.noteUnobserved(c)

@@ -44,9 +44,9 @@ func newGuard(servers []backend.Server) *guard {
 const dnsPort = 53
 
 // answer allows or refuses the connection that a process waits for. redis is the address of the
-// simulated Redis. bypassed is true if the process would lack the preload library in virtual time:
-// it is statically linked, or its environment was cleared.
-func (g *guard) answer(c *runner.Client, redis netip.AddrPort) (bypassed bool, err error) {
+// simulated Redis, and socketDir has PostgreSQL's socket unless it is empty. bypassed is true if the process would
+// lack the preload library in virtual time: it is statically linked, or its environment was cleared.
+func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string) (bypassed bool, err error) {
 	call, ok := g.thread.receive()
 	if !ok {
 		return false, nil
@@ -59,6 +59,8 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort) (bypassed bool, e
 	allowed := false
 	switch {
 	case err != nil:
+	case socketDir != "" && path == postgresSocket(socketDir):
+		allowed = true
 	case !ip.IsValid():
 		if path != "" && !isSystemSocket(path) {
 			refuse(c, path)
@@ -78,8 +80,12 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort) (bypassed bool, e
 }
 
 func refuse(c *runner.Client, address string) {
-	c.Unknown(fmt.Sprintf("the setup or the check connects to %s, which was refused. If that is a test server, name its TCP address with --real; "+
-		"a command that runs in real time finds Redis only at REDIS_URL", address))
+	reason := fmt.Sprintf("%s connects to %s, which was refused. If that is a test server, name its TCP address with "+
+		"--real; a command that runs in real time finds Redis only at REDIS_URL", c.CommandName(), address)
+	if c.Postgres {
+		reason += ", and PostgreSQL only at DATABASE_URL or PGHOST"
+	}
+	c.Unknown(reason)
 }
 
 // isOtherLoopback reports whether a client is trying the addresses of localhost in turn, on its

@@ -8,23 +8,31 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
 
 // Options describe an application that consists of programs.
 type Options struct {
 	Command []string
-	// Setup and Check are shell commands, and Once is a regular expression. Each may be empty.
-	Setup, Check, Once string
+	// Migrate, Setup and Check are shell commands, and Once is a regular expression. Each may be empty.
+	Migrate, Setup, Check, Once string
 	// Requests are shell commands that run against each worker, a server, with $PORT set.
 	Requests []string
 	// Real has the URLs of real servers.
 	Real []string
 	// Clones has, for each worker process, the name of a clone of each database in Real.
 	Clones [][]string
+	// Postgres is the data of holdfast's own PostgreSQL, or nil. Migrated is [runner.App.Migrated], and Seed
+	// determines the server's random numbers.
+	Postgres *postgres.Template
+	Migrated time.Duration
+	Seed     uint64
 	// Redis has the addresses of further simulated servers as the user wrote them, with any passwords.
 	Redis []string
 	// Scratch is a directory that is removed after the test.
@@ -35,7 +43,7 @@ type Options struct {
 func NewOptions(o options.Options) Options {
 	return Options{
 		Command: o.Command, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
-		Real: o.Real, Redis: o.Redis,
+		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, Seed: o.Seed,
 	}
 }
 
@@ -60,6 +68,8 @@ type Builder struct {
 	programs []program
 	// claim reserves this process's clones.
 	claim *os.File
+	// database is this process's PostgreSQL server, or nil.
+	database *postgres.Server
 }
 
 // program is an actor that keeps processes between runs.
@@ -119,7 +129,14 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 			return nil, err
 		}
 	}
-	if len(servers) > 0 {
+	if o.Postgres != nil {
+		if b.database, err = o.Postgres.NewServer(o.Seed); err != nil {
+			return nil, err
+		}
+		network := backend.NewNetwork(ctx, append(servers, deployment.PostgresServers()...), b.Monitor)
+		network.Manage(b.database)
+		a.Servers, a.Migrated = network, o.Migrated
+	} else if len(servers) > 0 {
 		a.Servers = backend.NewNetwork(ctx, servers, b.Monitor)
 	}
 	if len(o.Clones) > 0 {
@@ -138,6 +155,9 @@ func (b *Builder) Close() {
 	}
 	if b.claim != nil {
 		_ = b.claim.Close() // it is empty
+	}
+	if b.database != nil {
+		_ = b.database.Close() // the search removes the directories of all servers
 	}
 	*b = Builder{Monitor: b.Monitor}
 }

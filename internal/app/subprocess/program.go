@@ -15,6 +15,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -92,6 +93,9 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	}
 	if worker > 0 && userPort() == 0 && slices.ContainsFunc(p.args, usesPort.MatchString) { // so that it starts, and is recognized as a server
 		env = append(env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
+	}
+	if s.Postgres {
+		env = append(env, deployment.PostgresEnvironment("")...)
 	}
 	seed := int64(s.Seed%(1<<32))<<8 + int64(worker) + 1
 	if s.Reseeded && worker > 0 {

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
@@ -23,19 +24,30 @@ import (
 const (
 	// pollMillis is how long to wait for a command in real time, and maxPolls how often.
 	pollMillis, maxPolls = 5, 24_000
-	// exchange is the virtual time that Redis gets for each request.
+	// exchange is the virtual time that a server gets for each request.
 	exchange = 5 * time.Millisecond
 )
 
 // runInRealTime runs the command as an ordinary process, whose REDIS_URL is a port that leads
-// to the simulated Redis. Virtual time advances only while Redis answers. bypassed is true if a
-// program that would lack the preload library has tried to connect to anything.
+// to the simulated Redis, and whose DATABASE_URL is a socket that leads to holdfast's own PostgreSQL. Virtual time
+// advances only while those answer. bypassed is true if a program that would lack the preload library has tried to
+// connect to anything.
 func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, err error) {
 	listener, address, err := listenOnLoopback()
 	if err != nil {
 		return 0, false, err
 	}
 	defer unix.Close(listener)
+	relays, socketDir := []relay{{listener, runner.RedisAddress}}, ""
+	if c.Postgres {
+		socketDir = m.hooks.dir
+		database, err := listenAt(postgresSocket(socketDir))
+		if err != nil {
+			return 0, false, err
+		}
+		defer unix.Close(database)
+		relays = append(relays, relay{database, deployment.PostgresAddress})
+	}
 	output, err := os.Create(filepath.Join(m.hooks.dir, "output"))
 	if err != nil {
 		return 0, false, err
@@ -45,7 +57,7 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 	thread.Lock()
 	defer thread.Unlock()
 	pid, err := thread.forkExec(m.args, &syscall.ProcAttr{
-		Env: realTimeEnvironment(c, address),
+		Env: realTimeEnvironment(c, address, socketDir),
 		// A descriptor that is not open stands for an empty input.
 		Files: []uintptr{^uintptr(0), output.Fd(), output.Fd()},
 		Sys:   &syscall.SysProcAttr{Setpgid: true},
@@ -54,8 +66,8 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 		return 0, false, err
 	}
 	defer child.Tie(pid)()
-	status, err = forward(c, pid, listener, thread.listener, func() error {
-		bypasses, err := m.guard.answer(c, address)
+	status, err = forward(c, pid, relays, thread.listener, func() error {
+		bypasses, err := m.guard.answer(c, address, socketDir)
 		bypassed = bypassed || bypasses
 		return err
 	})
@@ -66,9 +78,12 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 	return status, bypassed, errors.Join(err, failed)
 }
 
-func realTimeEnvironment(c *runner.Client, redis netip.AddrPort) []string {
+func realTimeEnvironment(c *runner.Client, redis netip.AddrPort, socketDir string) []string {
 	env := []string{fmt.Sprint(redisVariable, "=redis://", redis), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
 	env = append(env, c.Environment()...) // these lead nowhere in real time, but the user's own might
+	if c.Postgres {
+		env = append(env, deployment.PostgresEnvironment(socketDir)...)
+	}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
 		if !slices.ContainsFunc(env, func(ours string) bool { return strings.HasPrefix(ours, name+"=") }) {
@@ -91,11 +106,37 @@ func listenOnLoopback() (fd int, address netip.AddrPort, err error) {
 	return fd, netip.AddrPortFrom(netip.AddrFrom4(loopback), uint16(bound.(*unix.SockaddrInet4).Port)), nil
 }
 
-// forward connects what arrives at the listener to Redis until the process exits. It calls answer
-// whenever notifications is readable.
-func forward(c *runner.Client, pid, listener, notifications int, answer func() error) (status int, err error) {
-	const firstConn = 2
-	fds := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}, {Fd: int32(notifications), Events: unix.POLLIN}}
+// postgresSocket returns the path at which clients expect PostgreSQL's socket in a directory. Unlike a port, a socket
+// in the scratch directory lets no other user in.
+func postgresSocket(dir string) string { return filepath.Join(dir, ".s.PGSQL.5432") }
+
+func listenAt(path string) (int, error) {
+	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return -1, err
+	}
+	_ = os.Remove(path) // there may be none
+	if err := errors.Join(unix.Bind(fd, &unix.SockaddrUnix{Name: path}), unix.Listen(fd, unix.SOMAXCONN)); err != nil {
+		_ = unix.Close(fd) // it has no data
+		return -1, fmt.Errorf("listen at %s; set TMPDIR to a shorter path: %w", path, err)
+	}
+	return fd, nil
+}
+
+// relay is a listener whose connections lead to an address in the simulation.
+type relay struct {
+	listener int
+	address  string
+}
+
+// forward connects what arrives at the relays until the process exits. It calls answer whenever notifications is
+// readable.
+func forward(c *runner.Client, pid int, relays []relay, notifications int, answer func() error) (int, error) {
+	fds := []unix.PollFd{{Fd: int32(notifications), Events: unix.POLLIN}}
+	for _, r := range relays {
+		fds = append(fds, unix.PollFd{Fd: int32(r.listener), Events: unix.POLLIN})
+	}
+	firstConn := len(fds)
 	conns, buffer := make([]net.Conn, firstConn), make([]byte, 64<<10)
 	var copying sync.WaitGroup
 	defer func() {
@@ -116,7 +157,7 @@ func forward(c *runner.Client, pid, listener, notifications int, answer func() e
 			}
 			continue
 		}
-		if fds[1].Revents&unix.POLLIN != 0 {
+		if fds[0].Revents&unix.POLLIN != 0 {
 			if err := answer(); err != nil {
 				return 0, err
 			}
@@ -129,14 +170,19 @@ func forward(c *runner.Client, pid, listener, notifications int, answer func() e
 				_, _ = conns[i].Write(buffer[:n]) // its reader sees any error
 			} else if !errors.Is(err, unix.EINTR) {
 				fds[i].Fd = -1
+				_ = conns[i].Close() // a database then ends the session, and releases its locks
 			}
 		}
-		if fds[0].Revents != 0 {
-			fd, _, err := unix.Accept4(listener, unix.SOCK_CLOEXEC)
+		for i, r := range relays {
+			if fds[1+i].Revents == 0 {
+				continue
+			}
+			fd, _, err := unix.Accept4(r.listener, unix.SOCK_CLOEXEC)
 			if err != nil {
 				return 0, err
 			}
-			conn, err := c.Dial(context.Background(), runner.RedisAddress) // waiting for a context from outside would stop virtual time
+			// Waiting for a context from outside would stop virtual time.
+			conn, err := c.Dial(context.Background(), r.address)
 			if err != nil {
 				return 0, errors.Join(err, unix.Close(fd))
 			}
@@ -156,7 +202,7 @@ func shellStatus(state unix.WaitStatus) int {
 	return state.ExitStatus()
 }
 
-// copyReplies writes what Redis sends to a descriptor, which it closes at the end.
+// copyReplies writes what a server sends to a descriptor, which it closes at the end.
 func copyReplies(fd int, from net.Conn) {
 	defer unix.Close(fd)
 	for buffer := make([]byte, 64<<10); ; {

@@ -11,7 +11,7 @@ import (
 
 // Secrets returns the secrets of the options and the environment.
 func (o Options) Secrets() secret.Redactor {
-	scripts := strings.Join(append([]string{o.Setup, o.Check}, o.Requests...), " ")
+	scripts := strings.Join(append([]string{o.Migrate, o.Setup, o.Check}, o.Requests...), " ")
 	return secret.NewRedactor(slices.Concat(o.Command, o.Real, o.Redis, strings.Fields(scripts)), os.Environ())
 }
 

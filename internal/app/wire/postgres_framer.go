@@ -113,7 +113,11 @@ func (f *postgresFramer) start(message []byte, out *Output) error {
 			f.state.Database = pair[len(pair)-1]
 		}
 	}
-	if f.server.Clone != "" && f.state.User != "" { // a request to cancel a query has no user
+	switch {
+	case f.state.User == "": // a request to cancel a query
+	case f.server.Managed:
+		message = withDatabase(message, ManagedName)
+	case f.server.Clone != "":
 		if cmp.Or(f.state.Database, f.state.User) != f.server.Database {
 			return Unsupported("another database than the cloned one")
 		}

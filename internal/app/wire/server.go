@@ -19,10 +19,23 @@ type Server struct {
 	User, Password, Database string
 	// Clone, if set, is the database that programs reach in the place of Database.
 	Clone string
+	// Managed is true for holdfast's own PostgreSQL, which answers at the port of Address on every host. Programs
+	// reach its one database under any name.
+	Managed bool
 }
 
+// ManagedName is the name of the managed server's database, and of its superuser.
+const ManagedName = "postgres"
+
 // Is reports whether a program's connection to address is meant for this server.
-func (s Server) Is(address string) bool { return canonical(s.Address) == canonical(address) }
+func (s Server) Is(address string) bool {
+	if s.Managed {
+		return portOf(s.Address) == portOf(address)
+	}
+	return canonical(s.Address) == canonical(address)
+}
+
+func portOf(address string) string { return address[strings.LastIndexByte(address, ':')+1:] }
 
 func canonical(address string) string {
 	host, port, _ := net.SplitHostPort(strings.ToLower(address))

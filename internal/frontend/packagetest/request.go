@@ -48,9 +48,10 @@ type App struct {
 	Name      string `json:"name"`
 	DefinedIn string `json:"definedIn"`
 
-	Worker *Command `json:"worker"`
-	Setup  *Command `json:"setup"`
-	Check  *Command `json:"check"`
+	Worker  *Command `json:"worker"`
+	Migrate *Command `json:"migrate"`
+	Setup   *Command `json:"setup"`
+	Check   *Command `json:"check"`
 	// Requests, if any, are sent to the worker, which is then a server.
 	Requests []Command `json:"requests"`
 }

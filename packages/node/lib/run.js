@@ -55,7 +55,7 @@ async function runLock (test, lock, options) {
  * @param {App} app
  */
 async function runApp (test, app) {
-  const { worker, request = [], setup, check, once, workers, duration, real, cloneDatabases, redis, topology, failOn, fenced, quick, first, orders, faults, grace, lockKey, dataKey, showLimits, budget, seed, ...common } = app
+  const { worker, request = [], postgres, migrate, setup, check, once, workers, duration, real, cloneDatabases, redis, topology, failOn, fenced, quick, first, orders, faults, grace, lockKey, dataKey, showLimits, budget, seed, ...common } = app
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   /** @type {(role: string, step: App['setup']) => object | undefined} */
   const command = (role, step) => {
@@ -63,10 +63,10 @@ async function runApp (test, app) {
     if (typeof step === 'string') return { shell: step }
     return { args: typeof step === 'function' ? childCommand(test, role, common) : step }
   }
-  const commands = Object.entries({ worker, setup, check }).map(([role, step]) => [role, command(role, step)])
+  const commands = Object.entries({ worker, migrate, setup, check }).map(([role, step]) => [role, command(role, step)])
   const requests = [request].flat().map((step, i) => command(`request-${i}`, step))
   const search = { 'fail-on': failOn, quick, first, orders, faults, grace: time(grace), 'lock-key': lockKey, 'data-key': dataKey, 'show-limits': showLimits }
-  const options = { once, workers, real, 'clone-databases': cloneDatabases, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
+  const options = { once, workers, postgres, real, 'clone-databases': cloneDatabases, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
   return run(test, { app: { name: test.name, requests, ...Object.fromEntries(commands) }, options }, common)
 }
 

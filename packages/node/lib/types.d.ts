@@ -103,6 +103,10 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   workers?: number
   /** How long workers that never end run, in virtual time (--for). */
   duration?: number
+  /** Starts PostgreSQL with a virtual clock. Programs find it in DATABASE_URL, and at port 5432 of any host. */
+  postgres?: boolean
+  /** Runs once, and leaves the schema and the data from which each run starts. It implies postgres. */
+  migrate?: Step
   /** The URLs of real servers that workers may reach. They are written to many times. */
   real?: string[]
   /** The addresses of further simulated Redis servers: host:port or redis:// URLs. */

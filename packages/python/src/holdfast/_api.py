@@ -131,6 +131,8 @@ class Holdfast:
         once: str | None = None,
         workers: int | None = None,
         duration: float | None = None,
+        postgres: bool = False,
+        migrate: Command | None = None,
         real: Sequence[str] = (),
         clone_databases: bool = False,
         redis: Sequence[str] = (),
@@ -159,7 +161,7 @@ class Holdfast:
         With one request or a list of them, worker is the start command of a server.
         """
         __tracebackhide__ = True
-        commands = {"worker": worker, "setup": setup, "check": check}
+        commands = {"worker": worker, "migrate": migrate, "setup": setup, "check": check}
         app: dict[str, object] = {role: self._command(role, command) for role, command in commands.items() if command is not None}
         requests = [request] if callable(request) or isinstance(request, str) else request
         app["requests"] = [self._command("request", command) for command in requests]
@@ -167,6 +169,7 @@ class Holdfast:
             "once": once,
             "workers": workers,
             "for": _seconds(duration),
+            "postgres": postgres,
             "real": _many(real),
             "clone-databases": clone_databases,
             "redis": _many(redis),

@@ -1,6 +1,6 @@
 """Runs a class or function of a test module in a process that holdfast starts.
 
-python -m holdfast._child lock|worker|request|setup|check FILE MODULE NAME
+python -m holdfast._child lock|worker|request|migrate|setup|check FILE MODULE NAME
 """
 
 import functools

@@ -46,6 +46,21 @@ public final class App extends Options<App> {
         return this;
     }
 
+    /** Starts PostgreSQL with a virtual clock. Programs find it in JDBC_DATABASE_URL, and at port 5432 of any host. */
+    public App postgres() {
+        return flag("postgres", true);
+    }
+
+    /** Starts PostgreSQL, and runs a step once. Each run starts from the schema and the data that it leaves. */
+    public App migrate(Step migration) {
+        return step("migrate", migration);
+    }
+
+    /** Starts PostgreSQL, and runs a shell command once. Each run starts from what it leaves. */
+    public App migrate(String command) {
+        return step("migrate", command);
+    }
+
     /** Runs before each run. */
     public App setup(Step setup) {
         return step("setup", setup);

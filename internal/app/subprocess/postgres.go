@@ -1,0 +1,69 @@
+package subprocess
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// CreateDatabase sets [Options.Postgres] to a new database, after the migration if there is one. The returned function
+// removes it, and must be called after the worker processes have exited. The setting needs its context, its
+// deployment and its locks.
+func (o *Options) CreateDatabase(s runner.Setting) (remove func() error, err error) {
+	installation, err := postgres.Find()
+	if err != nil {
+		return nil, err
+	}
+	if o.Postgres, remove, err = postgres.NewTemplate(s.Context, installation); err != nil {
+		return nil, err
+	}
+	if err := o.migrate(s); err != nil {
+		return nil, errors.Join(err, remove())
+	}
+	return remove, nil
+}
+
+// migrate replaces the empty template with the migrated one. The migration runs as a setup does, in a simulation of
+// its own.
+func (o *Options) migrate(s runner.Setting) error {
+	migration := *o
+	migration.Setup, migration.Check, migration.Clones = o.Migrate, "", nil
+	migration.Seed = ^o.Seed // or a run would draw the UUIDs that the migration has stored
+	var b Builder
+	defer b.Close()
+	a, err := b.build(s.Context, migration)
+	if err != nil {
+		return err
+	}
+	if s.Seed = migration.Seed; o.Migrate != "" {
+		if o.Migrated, err = a.Migrate(s); err != nil {
+			return err
+		}
+	}
+	saved, err := saveDatabase(s.Context, b.database, o.Migrate != "")
+	o.Postgres = saved
+	return err
+}
+
+func saveDatabase(ctx context.Context, server *postgres.Server, isMigrated bool) (*postgres.Template, error) {
+	switch {
+	case server.IsStarted():
+	case isMigrated:
+		return nil, errors.New("the migration has not connected to PostgreSQL. " +
+			"Let it use $DATABASE_URL, the PG* environment variables, or any host at port 5432")
+	default:
+		if err := server.Reset(ctx, trace.Epoch.Add(-time.Second)); err != nil {
+			return nil, err
+		}
+	}
+	if err := server.Exec(ctx, wire.ReportRowsSQL); err != nil {
+		return nil, fmt.Errorf("make PostgreSQL report changed rows: %w", err)
+	}
+	return server.Save(ctx)
+}
