@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -24,6 +25,15 @@ func needApplications(t *testing.T) []string {
 	python, err := exec.Command("python3", "-c", "import sys; print(sys.executable, end='')").Output()
 	needs.Met(t, err)
 	return []string{"PYTHONPATH=" + lib, "PATH=" + filepath.Dir(string(python)) + ":" + os.Getenv("PATH"), "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY="}
+}
+
+// needPostgres is [needApplications] for programs that use holdfast's own PostgreSQL.
+func needPostgres(t *testing.T) []string {
+	t.Helper()
+	needs.Programs(t, "psql")
+	_, err := postgres.Find()
+	needs.Met(t, err)
+	return needApplications(t)
 }
 
 func testIn(t *testing.T, dir string, env []string, args ...string) result {

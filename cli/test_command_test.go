@@ -94,7 +94,7 @@ func inShell(t *testing.T, dir string, env []string, command string) result {
 func TestExampleApplications(t *testing.T) {
 	env := needApplications(t)
 	needs.Programs(t, "curl")
-	env = append(env, "DATABASE_URL="+storetest.Postgres(t), "BANK_URL="+storetest.PythonService(t, "../examples/payment", "bank.py"))
+	env = append(env, "BANK_URL="+storetest.PythonService(t, "../examples/payment", "bank.py"))
 	for name, want := range map[string][]string{
 		"coupons":      {titleOf(t, "write-without-lock"), "at broken.py:18", "receives POST /coupons/SPRING"},
 		"daily-report": {`"sent the report of 2026-01-01"`, "broken.py:13"},

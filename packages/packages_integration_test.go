@@ -15,6 +15,7 @@ func TestLockExamples(t *testing.T) {
 			p := newProject(t, e.page)
 			checkLockExample(p, e, true)
 			failure := checkOptions(p, e)
+			checkPostgres(p, e)
 			switch e.name {
 			case "python":
 				checkPythonFailures(p)

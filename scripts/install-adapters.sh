@@ -3,7 +3,7 @@
 # version that its folder names, and compiles what needs it. Arguments are languages; without
 # any, all. Ruby's gem is the system's: apt-get install ruby-redis.
 # "programs", "clients", "services", "queues", "queues/arq", "libraries/oldest", "libraries/newest" and "incidents"
-# are the applications in internal/app/testdata.
+# are the applications in internal/app/testdata. So is "frameworks", which the test that needs it installs.
 set -u
 cd "$(dirname "$0")/../adapters" || exit
 
@@ -42,7 +42,7 @@ install() {
 	node) node_libraries ;;
 	services | queues) python_libraries && node_libraries ;;
 	clients) all_libraries ;;
-	incidents) all_libraries && compile ./*/*.java ;;
+	incidents | frameworks) all_libraries && compile ./*/*.java ;;
 	libraries/*) all_libraries && compile ./*.java ../*.java ;;
 	java)
 		libraries pom.xml target/dependency mvn -q -B dependency:copy-dependencies -DincludeScope=runtime &&

@@ -7,6 +7,8 @@
     - if: $CI_PIPELINE_SOURCE != "merge_request_event" # its branch has a pipeline already
       variables:
         HOLDFAST_QUICK: "1"
+  before_script: # for tests with postgres or migrate
+    - apt-get update -q && apt-get install -qy --no-install-recommends postgresql
   artifacts:
     when: always # especially when a test has failed
     paths:

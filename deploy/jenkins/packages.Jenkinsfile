@@ -1,6 +1,7 @@
 // For tests that use the Python, npm or Maven package. Keep the stage for your language. The
 // package's files are in vendor/ (docs/how-to/install.md#packages). The agent needs Linux and
-// your language's tools, and Jenkins needs the JUnit plugin.
+// your language's tools, and Jenkins needs the JUnit plugin. Tests with postgres or migrate also
+// need PostgreSQL on the agent: apt-get install postgresql.
 pipeline {
   agent any
   // A pull request gets quick searches. A branch gets the full search, also every night.
