@@ -37,6 +37,7 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 		t, err = c.dialRedis(ctx, address)
 	} else {
 		t = &tap{Conn: conn, client: c, kind: trace.Kind(protocol), decoder: wire.NewDecoder(protocol)}
+		t.followRows()
 	}
 	switch {
 	case t == nil && port != 0:

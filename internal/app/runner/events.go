@@ -17,6 +17,8 @@ type rawEvent struct {
 	// address is what the connection has dialed, and database is the database of Redis that it has selected.
 	address  string
 	database int
+	// mayHaveEffect and omitsRows collect what the replies of a pipeline show about changed data.
+	mayHaveEffect, omitsRows bool
 }
 
 // observation is an event that has not been recorded yet.

@@ -75,6 +75,7 @@ func (t *tap) Close() error {
 		r.locked(func() { r.HungUp = r.now() })
 	}
 	if !t.isSequenced() {
+		defer t.recordUnread()
 		return t.Conn.Close()
 	}
 	t.client.run.sequencer.enqueue(0, func() { _ = t.Conn.Close() }) // nobody waits for the result

@@ -29,6 +29,8 @@ type tap struct {
 
 	mu      sync.Mutex
 	decoder wire.Decoder
+	// rows is nil unless the server reports rows.
+	rows *rowReader
 	// location has the source location of the next Write. If that Write combines several writes of the
 	// program, there is one line for each.
 	location string
@@ -170,7 +172,8 @@ func (t *tap) expect(p pendingRequest) {
 	}
 }
 
-func (t *tap) Read(b []byte) (int, error) {
+// receive reads from the server, and records the replies.
+func (t *tap) receive(b []byte) (int, error) {
 	c := t.client
 	if t.wasSlow.Swap(false) && c.run.Shared { // the replies for other workers have queued up behind the slow one
 		c.sleepToSlot(2 * sameWake)
@@ -187,6 +190,7 @@ func (t *tap) Read(b []byte) (int, error) {
 		c.noteReply(b[:n])
 	}
 	answers, awaiting := t.match(b[:n])
+	t.recordChanges(answers)
 	if len(answers) == 0 {
 		c.run.attribution.wake(awaiting)
 	}

@@ -100,19 +100,25 @@ type TranscriptConn struct {
 // cannedConn discards what is written to it, and reads from a buffer.
 type cannedConn struct {
 	net.Conn
-	replies *bytes.Buffer
+	replies     *bytes.Buffer
+	reportsRows bool
 }
 
+func (cannedConn) Close() error                 { return nil }
+func (c cannedConn) ReportsRows() bool          { return c.reportsRows }
+func (c cannedConn) Unread() []byte             { return c.replies.Bytes() }
 func (cannedConn) Write(b []byte) (int, error)  { return len(b), nil }
 func (c cannedConn) Read(b []byte) (int, error) { return c.replies.Read(b) }
 
 // Dial returns a new connection whose bytes are in a protocol. kind and server are as in [trace.Event].
 func (t Transcript) Dial(worker int, kind, protocol trace.Kind, server string) TranscriptConn {
 	replies := new(bytes.Buffer)
+	canned := cannedConn{replies: replies, reportsRows: t.ReportsRows && kind == trace.Postgres}
 	conn := &tap{
-		Conn: cannedConn{replies: replies}, client: t.Worker(worker), kind: kind, address: server,
+		Conn: canned, client: t.Worker(worker), kind: kind, address: server,
 		decoder: wire.NewDecoder(string(protocol)),
 	}
+	conn.followRows()
 	return TranscriptConn{conn, replies}
 }
 
@@ -126,4 +132,10 @@ func (c TranscriptConn) Send(request []byte, location string) {
 func (c TranscriptConn) Receive(reply []byte) {
 	c.replies.Write(reply)
 	_, _ = c.tap.Read(make([]byte, len(reply))) // the buffer has that many bytes
+}
+
+// Close ends the connection before the worker has read a reply.
+func (c TranscriptConn) Close(unread []byte) {
+	c.replies.Write(unread)
+	_ = c.tap.Close() // a canned connection cannot fail
 }

@@ -95,6 +95,10 @@ type Event struct {
 	Answered time.Duration `json:",omitempty"`
 	// InTransaction is true if an SQL transaction is open after the reply.
 	InTransaction bool `json:",omitempty"`
+	// Written are the tables in which the request has changed rows, as far as the server has reported that by command
+	// tags or by rows. NoEffect is true if the server has reported that the request itself changed no data.
+	Written  []string `json:",omitempty"`
+	NoEffect bool     `json:",omitempty"`
 	// Rows are the first rows that the request has changed, even if a fault has kept the reply from the worker. AllRows
 	// is true if it has changed no others. That is never known for a server of the user's, or without a reply.
 	Rows    []Row `json:",omitempty"`

@@ -246,13 +246,14 @@ func (d *mysql) beginResult(c *mysqlCommand, f mysqlFields) bool {
 	switch f[0] {
 	case mysqlOK:
 		count := f[1:]
-		c.result.tag = fmt.Sprintf("OK, %d changed", count.length())
+		c.result.complete(fmt.Sprintf("OK, %d changed", count.length()))
 		return !d.readStatus(f, false).has(mysqlMoreResults)
 	case mysqlLocalFile:
 		d.uploading = true
 		return false
 	}
-	c.result.tag, c.left = "no rows", f.length()
+	c.result.complete("no rows")
+	c.left = f.length()
 	if d.has(mysqlOptionalMetadata|mariaDBCacheMetadata) && len(f) > 0 && f[0] == 0 { // the client knows the columns
 		c.left = 0
 	} else if c.statement != nil {

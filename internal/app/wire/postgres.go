@@ -159,17 +159,26 @@ func cString(b []byte) (text string, rest []byte) {
 func (d *postgres) Replies(b []byte) (replies []Reply) {
 	skipped := min(d.negotiations, len(b))
 	d.negotiations -= skipped
+	d.reported.pass(b[:skipped])
 	d.received = append(d.received, b[skipped:]...)
 	for {
 		kind, body, rest := cutPostgresMessage(d.received)
 		if len(rest) == len(d.received) {
 			return replies
 		}
+		message := d.received[:len(d.received)-len(rest)]
 		d.received = rest
+		if kind == 'N' && d.takeNotice(body) {
+			continue
+		}
+		d.reported.pass(message)
 		if !d.receive(kind, body) {
 			continue
 		}
 		d.inTransaction = kind != 'Z' || string(body) != "I" // an implicit one lasts until Sync
+		if !d.inTransaction {
+			d.reported.idle()
+		}
 		for i, res := range d.results {
 			if res.tag == "BEGIN" && (i+1 < len(d.results) || len(d.pending) > 0) { // what follows says more
 				res.tag = ""
@@ -204,7 +213,9 @@ func (d *postgres) receive(kind byte, body []byte) (complete bool) {
 	case 'D':
 		res.addRow(func() []string { return postgresRow(body) })
 	case 'C':
-		res.tag, _ = cString(body)
+		tag, _ := cString(body)
+		d.reported.complete(res, tag)
+		res.complete(tag)
 	}
 	if strings.IndexByte(postgresEnds[request.kind], kind) < 0 {
 		return false
@@ -230,13 +241,20 @@ func (d *postgres) skip() {
 	}
 }
 
-// fail gives an error to the query that caused it, and reports whether the results are complete.
-func (d *postgres) fail(body []byte) (complete bool) {
+// postgresFields returns the fields of an error or a notice by their codes.
+func postgresFields(body []byte) map[byte]string {
 	fields := map[byte]string{}
 	for len(body) > 1 {
 		code := body[0]
 		fields[code], body = cString(body[1:])
 	}
+	return fields
+}
+
+// fail gives an error to the query that caused it, and reports whether the results are complete.
+func (d *postgres) fail(body []byte) (complete bool) {
+	fields := postgresFields(body)
+	d.reported.abort(fields['V'] == "FATAL")
 	request := d.pending[0]
 	res := request.result
 	for i := 1; res == nil && i < len(d.pending) && d.pending[i-1].kind != 'S' && d.pending[i-1].kind != 'Q'; i++ {

@@ -17,6 +17,10 @@ type query struct {
 	shown    Phrase
 	verdicts []verdict
 	tables   []string
+	// statements has an element for each command tag that it gets.
+	statements []plannedStatement
+	// defines is true if it changes the schema.
+	defines bool
 	// verbs are the verbs that the text shows.
 	verbs trace.Verb
 	// recorded is false if it only sets up or probes the connection.
@@ -38,6 +42,8 @@ type session struct {
 	began bool
 	// inTransaction is what the server has last said about that.
 	inTransaction bool
+	// reported is nil unless the server reports rows.
+	reported *transaction
 }
 
 // sqlHousekeeping matches the start of what drivers send by themselves. It decides the numbers of
@@ -125,6 +131,7 @@ func (s *session) judge(q *query, st *statement) {
 	}
 	q.recorded = q.recorded || readsData(st)
 	q.verdicts = append(q.verdicts, verdicts...)
+	q.statements, q.defines = append(q.statements, st.plan(verdicts)), q.defines || definitions[st.verb]
 	q.tables = addObjects(q.tables, st.tables, maxTables)
 }
 

@@ -21,6 +21,14 @@ type result struct {
 	tag  string
 	row  []string // the first
 	rows int
+
+	// completed counts the statements that have ended. written and mayHaveWritten follow from their tags.
+	completed      int
+	written        []string
+	mayHaveWritten bool
+	// changed are the first reported rows, and omitsRows is true if there may be others.
+	changed   []*Row
+	omitsRows bool
 }
 
 // fail records an error, unless there is an earlier one.
@@ -44,7 +52,7 @@ func (r *result) appendReply(replies []Reply) []Reply {
 		return replies
 	}
 	reply := r.summary()
-	reply.InTransaction = r.session.inTransaction
+	reply.InTransaction, reply.Changes = r.session.inTransaction, r.changes()
 	return append(replies, reply)
 }
 

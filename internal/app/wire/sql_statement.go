@@ -30,17 +30,25 @@ type statement struct {
 	// tables are the first that it names, without their schema. inTable is true within such a name.
 	tables  []string
 	inTable bool
+	// targets are the indices of the tables that it inserts into, updates or deletes from.
+	targets []int
 }
 
 const maxTables = 16
 
 func (s *statement) addTable(t token) {
-	previous := s.recent[0]
-	begins := previous.is("FROM") || previous.is("JOIN") || previous.is("INTO") || previous.is("UPDATE") && len(s.opening) == 2
+	previous, before := s.recent[0], s.recent[1]
+	// Elsewhere the word belongs to a lock, an upsert, a trigger or a privilege.
+	isNested := s.verb == "WITH" && (before.is("(") || before.is(")"))
+	isUpdated := previous.is("UPDATE") && (len(s.opening) == 2 || isNested)
+	begins := previous.is("FROM") || previous.is("JOIN") || previous.is("INTO") || isUpdated
 	switch {
 	case s.inTable && t.isName() && (previous.is(".") || previous.is("ONLY")):
 		s.tables[len(s.tables)-1] = strings.ToUpper(t.key)
 	case begins && t.isName() && len(s.tables) < maxTables:
+		if isUpdated || previous.is("INTO") || previous.is("FROM") && before.is("DELETE") {
+			s.targets = append(s.targets, len(s.tables))
+		}
 		s.tables, s.inTable = append(s.tables, strings.ToUpper(t.key)), true
 	default:
 		s.inTable = s.inTable && t.is(".")

@@ -86,6 +86,7 @@ type Reply struct {
 	Denied bool
 	// InTransaction is true if a transaction is open afterwards.
 	InTransaction bool
+	Changes
 }
 
 // plainReply returns a reply that has none of the application's data.

@@ -97,8 +97,29 @@ var (
 	transactionControl = regexp.MustCompile(`(?i)(?:^|; )(?:(BEGIN|START TRANSACTION)|COMMIT|ROLLBACK(?:;|$))`)
 )
 
-// encodePostgresReply encodes an error, a command tag, or the columns of one row.
-func encodePostgresReply(reply string) []byte {
+// tagOf returns the command tag of a statement without its number of rows.
+func tagOf(statement string) string {
+	switch verb, _, _ := strings.Cut(strings.ToUpper(statement), " "); verb {
+	case "INSERT":
+		return "INSERT 0"
+	case "UPDATE", "DELETE":
+		return verb
+	}
+	return "SELECT"
+}
+
+// encodePostgresReply encodes an error, a command tag, or the columns of one row. The reply belongs to the last
+// statement of the request. Each earlier statement succeeds.
+func encodePostgresReply(x exchange) (encoded []byte) {
+	statements := strings.Split(x.request, "; ")
+	last := len(statements) - 1
+	for _, statement := range statements[:last] {
+		encoded = append(encoded, postgresMessage('C', tagOf(statement)+" 1\x00")...)
+	}
+	return append(encoded, encodeResult(statements[last], x.reply)...)
+}
+
+func encodeResult(statement, reply string) []byte {
 	if message, isError := strings.CutPrefix(reply, "ERROR: "); isError {
 		code := "XX000"
 		if lockIsTaken.MatchString(message) {
@@ -114,7 +135,7 @@ func encodePostgresReply(reply string) []byte {
 	for _, column := range columns {
 		row = append(binary.BigEndian.AppendUint32(row, uint32(len(column))), column...)
 	}
-	return append(postgresMessage('D', string(row)), postgresMessage('C', "SELECT 1\x00")...)
+	return append(postgresMessage('D', string(row)), postgresMessage('C', tagOf(statement)+" 1\x00")...)
 }
 
 // leavesTransactionOpen reports whether a transaction is open after some statements.

@@ -31,6 +31,7 @@ type reader struct {
 	runner.Transcript
 	steps       []step
 	keys        keyspace
+	tables      tables
 	connections map[connectionID]*connection
 	// exits has the exits that the run states, and checked the events whose step has that attribute.
 	exits   map[int]trace.Exit
@@ -44,7 +45,7 @@ func (p *Program) read(run section) (*trace.Trace, error) {
 		workers = max(workers, s.worker)
 	}
 	r := &reader{
-		steps: run.steps, keys: keyspace{}, connections: map[connectionID]*connection{},
+		steps: run.steps, keys: keyspace{}, tables: tables{}, connections: map[connectionID]*connection{},
 		exits: map[int]trace.Exit{}, checked: map[int]bool{},
 	}
 	t, err := p.app().Transcribe(workers, func(t runner.Transcript) error {
@@ -81,7 +82,9 @@ func (r *reader) setConditions(workload trace.Workload, properties []property) e
 	if workload != trace.Endless {
 		r.Stop = max(2*r.Stop, 5*time.Minute)
 	}
+	r.ReportsRows = slices.ContainsFunc(r.steps, func(s step) bool { return len(s.rows) > 0 })
 	err := setAll(r.Trace, properties)
+	r.VirtualDatabaseClock = r.ReportsRows
 	isFault := func(s step) bool { return strings.HasPrefix(s.what, "FAULT ") }
 	r.Calm = !slices.ContainsFunc(r.steps, isFault) && !r.Ordered && !r.Experiment.Reverses()
 	return errors.Join(err, setAll(r.Trace, properties))
@@ -186,6 +189,9 @@ func (r *reader) readServerStep(s step, verb, rest string) error {
 	switch {
 	case verb == "note":
 		r.Record(0, trace.Note, rest)
+		return nil
+	case verb == "sql":
+		r.reportRows(s)
 		return nil
 	case verb == "loses":
 		commands, s.effects = [][]string{{history.Lostkeys}}, []effect{{name: rest, state: "gone"}}

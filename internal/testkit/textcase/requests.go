@@ -76,7 +76,14 @@ func (r *reader) request(index int) error {
 	x := parseExchange(r.expandTimes(s.what))
 	id, event := connectionOf(s, x.kind), len(r.Events)
 	conn := r.dial(id)
+	if x.kind.IsSQL() && len(s.effects) > 0 {
+		return fmt.Errorf("want a row such as %q", "=> update jobs(7) state=done")
+	}
+	if !x.isAnswered && len(s.rows) > 0 { // the server has replied
+		x.reply = fmt.Sprint(tagOf(x.request), " ", len(s.rows))
+	}
 	request, reply := conn.encode(x, s)
+	reply = append(r.reportRows(s), reply...)
 	conn.Send(request, s.location())
 	if len(r.Events) == event {
 		return errors.New("holdfast does not record this request")
@@ -93,6 +100,9 @@ func (r *reader) request(index int) error {
 	if !x.isAnswered {
 		r.Events[event].InTransaction = conn.inTransaction && struck == trace.LostReply
 		r.Abandon(event)
+		if x.reply != "" {
+			conn.Close(reply)
+		}
 		delete(r.connections, id)
 		return nil
 	}
@@ -126,7 +136,7 @@ func (c *connection) encode(x exchange, s step) (request, reply []byte) {
 		if stated, ok := s.attributes["transaction"]; ok {
 			c.inTransaction = stated == "true"
 		}
-		reply = append(encodePostgresReply(x.reply), postgresReady(c.inTransaction)...)
+		reply = append(encodePostgresReply(x), postgresReady(c.inTransaction)...)
 		return postgresMessage('Q', x.request+"\x00"), reply
 	case x.kind == trace.HTTP:
 		return []byte(x.request + " HTTP/1.1\r\n\r\n"), []byte("HTTP/1.1 " + x.reply + "\r\nContent-Length: 0\r\n\r\n")

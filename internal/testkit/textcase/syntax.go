@@ -23,6 +23,7 @@ type step struct {
 	// line is the source line.
 	line       string
 	effects    []effect
+	rows       []rowChange
 	attributes map[string]string
 }
 
@@ -87,6 +88,8 @@ func parseStep(line string) (s step, err error) {
 		switch {
 		case strings.HasPrefix(column, "# "):
 			return s, nil
+		case rowColumn.MatchString(column):
+			s.rows = append(s.rows, parseRowChange(column))
 		case strings.HasPrefix(column, "=> "):
 			e, err := parseEffect(column)
 			if err != nil {

@@ -17,7 +17,7 @@ import (
 // runProperties are the fields of a trace that its steps do not show.
 var runProperties = []string{
 	"ordered", "shared", "unattributed", "revisited", "probed", "blocked", "virtual-database-clock", "in-process",
-	"commands", "restored", "hung-up", "experiment", "visible", "unknown",
+	"reports-rows", "commands", "restored", "hung-up", "experiment", "visible", "unknown",
 }
 
 // writer turns a trace into steps. It follows the keys as a reader will, and states an effect only where the reader
@@ -279,7 +279,7 @@ func (w *writer) request(index int) {
 		what = string(e.Kind) + " " + what
 	}
 	if e.Kind.IsSQL() {
-		more = append(more, w.sqlAttributes(e, thread)...)
+		more = slices.Concat(w.rowColumns(e), more, w.sqlAttributes(e, thread))
 	}
 	if e.Thread == "" {
 		more = append(more, "thread=")

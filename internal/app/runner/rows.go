@@ -1,0 +1,179 @@
+package runner
+
+import (
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// reportingConn is a connection to a real server that may report the rows which its requests change.
+type reportingConn interface {
+	ReportsRows() bool
+	// Unread returns what the server has sent and the client has not read.
+	Unread() []byte
+}
+
+// rowReader is the part of a [tap] that follows a server which reports rows. The tap's mutex guards it.
+type rowReader struct {
+	conn    reportingConn
+	decoder wire.RowDecoder
+	// unread is what the client has yet to get, and isClosed is true once it gets nothing more.
+	unread   []byte
+	isClosed bool
+	// unsettled are the recorded rows whose fate is not known, and latest is the request that was answered last.
+	unsettled []recordedRow
+	latest    int
+}
+
+// recordedRow is a row with its place in the trace.
+type recordedRow struct {
+	*wire.Row
+	event, index int
+}
+
+// followRows makes a new tap read the rows that its server reports, if the server does.
+func (t *tap) followRows() {
+	conn, ok := t.Conn.(reportingConn)
+	if !ok || !conn.ReportsRows() {
+		return
+	}
+	t.rows = &rowReader{conn: conn, decoder: wire.NewRowDecoder()}
+	t.decoder = t.rows.decoder
+	t.client.run.locked(func() { t.client.run.ReportsRows = true })
+}
+
+// Read returns the server's bytes without its reports of rows.
+func (t *tap) Read(b []byte) (int, error) {
+	if t.rows == nil {
+		return t.receive(b)
+	}
+	for {
+		if n, err := t.takeUnread(b); n > 0 || err != nil || len(b) == 0 {
+			return n, err
+		}
+		if _, err := t.receive(b); err != nil {
+			return 0, err
+		}
+		t.mu.Lock()
+		t.rows.unread = t.rows.decoder.TakeForClient()
+		t.mu.Unlock()
+	}
+}
+
+func (t *tap) takeUnread(b []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.rows.isClosed {
+		return 0, net.ErrClosed
+	}
+	n := copy(b, t.rows.unread)
+	t.rows.unread = t.rows.unread[n:]
+	return n, nil
+}
+
+// recordUnread records the rows of the replies that a closed connection has not delivered, as after a crash.
+func (t *tap) recordUnread() {
+	if t.rows == nil {
+		return
+	}
+	t.mu.Lock()
+	wasClosed := t.rows.isClosed
+	t.rows.isClosed = true
+	t.mu.Unlock()
+	if !wasClosed && t.client.isWorker() {
+		answers, _ := t.match(t.rows.conn.Unread())
+		t.recordChanges(answers)
+	}
+}
+
+// recordChanges adds to their requests what some replies show about changed data. That has happened even if the worker
+// never gets the replies.
+func (t *tap) recordChanges(answers []answer) {
+	if !t.kind.IsSQL() {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, a := range answers {
+		t.client.run.update(a.event, func(e *trace.Event, raw *rawEvent) {
+			raw.addChanges(e, a)
+			if t.rows != nil {
+				t.rows.record(t.client, e, a)
+			}
+		})
+	}
+	if t.rows != nil {
+		t.client.run.locked(func() { t.rows.settle(t.client.run.Events) })
+	}
+}
+
+// addChanges adds one reply to an event. What is true of all its replies is set at the last one.
+func (raw *rawEvent) addChanges(e *trace.Event, a answer) {
+	for _, table := range a.Written {
+		table = trace.Escape(table)
+		e.Written, e.Objects = appendNew(e.Written, table), appendNew(e.Objects, table)
+		e.Write, e.MayWrite = true, true
+	}
+	raw.mayHaveEffect = raw.mayHaveEffect || !a.NoEffect
+	raw.omitsRows = raw.omitsRows || !a.AllRows || len(e.Rows)+len(a.Rows) > trace.MaxRows
+	if a.replies == 1 {
+		e.AllRows, e.NoEffect = !raw.omitsRows, !raw.mayHaveEffect
+	}
+}
+
+func appendNew(names []string, name string) []string {
+	if slices.Contains(names, name) {
+		return names
+	}
+	return append(names, name)
+}
+
+// record adds the rows of a reply to its event. The caller holds the run's mutex.
+func (r *rowReader) record(c *Client, e *trace.Event, a answer) {
+	r.latest = a.event
+	for _, row := range a.Rows[:min(len(a.Rows), trace.MaxRows-len(e.Rows))] {
+		r.unsettled = append(r.unsettled, recordedRow{row, a.event, len(e.Rows)})
+		e.Rows = append(e.Rows, c.decodeRow(row))
+	}
+}
+
+// settle records the fates that the decoder has learned.
+func (r *rowReader) settle(events []trace.Event) {
+	r.unsettled = slices.DeleteFunc(r.unsettled, func(row recordedRow) bool {
+		if row.Fate == trace.Uncommitted {
+			return false
+		}
+		recorded := &events[row.event].Rows[row.index]
+		recorded.Fate, recorded.Settled = row.Fate, r.latest
+		return true
+	})
+}
+
+// decodeRow returns a row without the application's data. The caller holds the run's mutex.
+func (c *Client) decodeRow(row *wire.Row) trace.Row {
+	redact := c.run.decoder.redact
+	var key strings.Builder
+	for _, value := range row.Key {
+		key.WriteString(value.Text + "\x00")
+	}
+	decoded := trace.Row{
+		RowID: trace.RowID{Table: trace.Escape(row.Table), Key: trace.HashOf(c.normalizeLocked(key.String()))},
+		Shown: c.normalizeLocked(row.Shown.Render(redact)), Change: row.Change,
+	}
+	decodeValue := func(v wire.Value) trace.Value {
+		shown := v.Shown
+		text := c.normalizeLocked(v.Text)
+		if text != v.Text || redact(shown) != shown { // it is a process ID or a secret
+			shown = ""
+		}
+		return trace.Value{Hash: trace.HashOf(text), Time: v.Time, Shown: shown}
+	}
+	for _, column := range row.Columns {
+		decoded.Columns = append(decoded.Columns,
+			trace.Column{Name: column.Name, Old: decodeValue(column.Old), New: decodeValue(column.New)})
+	}
+	return decoded
+}
