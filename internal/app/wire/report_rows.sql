@@ -1,15 +1,9 @@
 -- Makes a database of PostgreSQL 14 or later report each changed row as a notice, on the connection and during the
--- statement that changes it. postgres_rows.go reads the notices.
+-- statement that changes it. postgres_rows.go reads the notices. Their level is INFO, which no setting suppresses.
+-- Their text is JSON in Base64, because the client's encoding may lack a character. Any other text means unknown rows.
 --
 -- Programs must not notice any of this. So the functions are in pg_catalog, which nobody drops or compares with a
 -- model; the triggers are internal, like those of foreign keys; and pg_dump takes the rest for a part of PL/pgSQL.
-
--- The notice is in Base64, because the client's encoding may lack a character.
-CREATE FUNCTION pg_catalog.holdfast_notify(report json) RETURNS void LANGUAGE plpgsql
-SET client_min_messages = notice AS $$
-BEGIN
-  RAISE NOTICE USING ERRCODE = 'HF001', MESSAGE = encode(convert_to(report::text, 'UTF8'), 'base64');
-END $$;
 
 -- Replaces each long value of a row with a hash.
 CREATE FUNCTION pg_catalog.holdfast_shorten(columns json) RETURNS json LANGUAGE plpgsql STRICT AS $$
@@ -37,13 +31,14 @@ BEGIN
     old_columns := holdfast_shorten(old_columns);
     new_columns := holdfast_shorten(new_columns);
   END IF;
-  PERFORM holdfast_notify(json_build_object(
+  RAISE INFO USING ERRCODE = 'HF001', MESSAGE = encode(convert_to(json_build_object(
     'table', (pg_identify_object_as_address('pg_class'::regclass, root, 0)).object_names[2],
     'change', TG_OP, 'key', TG_ARGV, 'old', old_columns, 'new', new_columns,
-    'incomplete', nullif(current_setting('holdfast.rows_' || TG_RELID, true), '')::int >= 200));
+    'incomplete', nullif(current_setting('holdfast.rows_' || TG_RELID, true), '')::int >= 200
+  )::text, 'UTF8'), 'base64');
   RETURN NULL;
 EXCEPTION WHEN OTHERS THEN -- A value may have no form in JSON, which must not fail the program's statement.
-  PERFORM holdfast_notify('{"incomplete": true}');
+  RAISE INFO USING ERRCODE = 'HF001', MESSAGE = 'unknown rows';
   RETURN NULL;
 END $$;
 
@@ -111,7 +106,7 @@ BEGIN
   END LOOP;
   PERFORM set_config('holdfast.watching', '', true);
   IF TG_TAG IN ('CREATE TABLE AS', 'SELECT INTO') THEN -- The rows are older than the triggers.
-    PERFORM holdfast_notify('{"incomplete": true}');
+    RAISE INFO USING ERRCODE = 'HF001', MESSAGE = 'unknown rows';
   END IF;
 END $$;
 
@@ -127,4 +122,4 @@ ALTER EVENT TRIGGER holdfast_watch ENABLE ALWAYS;
 ALTER EXTENSION plpgsql ADD EVENT TRIGGER holdfast_watch;
 
 -- A migration may have revoked this by default.
-GRANT EXECUTE ON FUNCTION pg_catalog.holdfast_notify, pg_catalog.holdfast_shorten TO PUBLIC;
+GRANT EXECUTE ON FUNCTION pg_catalog.holdfast_shorten TO PUBLIC;
