@@ -20,19 +20,60 @@ func staleRead(f *facts.Facts) *Evidence {
 	for _, uses := range f.Data() {
 		for _, h := range f.Holds {
 			action := firstAction(f, h, uses, duplicate)
-			before := slices.DeleteFunc(slices.Clone(uses), func(u facts.Use) bool { return u.Event >= action })
+			before := slices.DeleteFunc(slices.Clone(uses), func(u facts.Use) bool {
+				return u.Event >= action || (u.Event == h.Acquire && u.Reads)
+			})
 			read, write := outdatedRead(f, h, before)
 			if write < 0 || mayReadUnseen(f, h.Acquire, action) {
 				continue
 			}
+			ending := "without reading it again"
+			if useAt(uses, h.Acquire).Reads {
+				if !ignoresLockedRow(f, h, useAt(uses, write), useAt(uses, action)) {
+					continue
+				}
+				ending = "with the old values, although it had locked the row"
+			}
 			evidence := at(action, "w%d read the data at %.3fs%s, before it acquired %s. "+
-				"w%d changed it in between, and w%d went on without reading it again.",
-				h.Worker, f.Events[read].At.Seconds(), place(f, read), h.Key, f.Events[write].Worker, h.Worker)
+				"w%d changed it in between, and w%d went on %s.",
+				h.Worker, f.Events[read].At.Seconds(), place(f, read), h.Key, f.Events[write].Worker, h.Worker, ending)
 			evidence.Related, evidence.Conflicting = []int{read, write}, []int{read}
 			return evidence.testedBy(reversing(f, read, write))
 		}
 	}
 	return nil
+}
+
+// useAt returns the use of some data by an event, or the zero value.
+func useAt(uses facts.Data, event int) facts.Use {
+	if i := slices.IndexFunc(uses, func(u facts.Use) bool { return u.Event == event }); i >= 0 {
+		return uses[i]
+	}
+	return facts.Use{}
+}
+
+// ignoresLockedRow reports whether the query that locks a row has not brought its worker up to date with a rival's
+// write. Either its reply does not show that write, or the holder's own write only repeats the rival's.
+func ignoresLockedRow(f *facts.Facts, h *facts.Hold, rival, own facts.Use) bool {
+	if !own.Writes || f.ChangeOtherRows(rival, own) {
+		return false
+	}
+	locking := &f.Events[h.Acquire]
+	hadSameReply := slices.ContainsFunc(f.HeldAt(rival.Event), func(other *facts.Hold) bool {
+		return f.Events[other.Acquire].Equals(locking) && f.Events[other.Acquire].Reply == locking.Reply
+	})
+	first, second := &f.Events[rival.Event], &f.Events[own.Event]
+	repeats := first.Equals(second)
+	if second.AllRows {
+		repeats = first.Site == second.Site && !slices.ContainsFunc(f.RowsOf(own), changesValue)
+	}
+	return hadSameReply || repeats
+}
+
+// changesValue reports whether a change does more than give a row a new time.
+func changesValue(row trace.Row) bool {
+	isNewValue := func(c trace.Column) bool { return c.Changed() && !c.New.IsTime() }
+	return row.Change != trace.Updated || slices.ContainsFunc(row.Columns, isNewValue)
 }
 
 // firstAction returns the event at which a holder writes some data or does duplicate work, if it
@@ -138,15 +179,16 @@ func lostUpdate(f *facts.Facts, h *facts.Hold, uses facts.Data) (x facts.Interle
 
 // useSameData reports whether the holders of a and b have certainly used the same item. uses is about one
 // key, file or table. A key or a plain file is a single item, but a table has many rows, so both holders
-// must have sent the same query with the same parameters. For an SQLite file the result is false, because
-// file accesses do not reveal the rows.
+// must have changed the same row, or have sent the same query with the same parameters. For an SQLite file the
+// result is false, because file accesses do not reveal the rows.
 func useSameData(f *facts.Facts, a, b *facts.Hold, uses facts.Data) bool {
 	if e := &f.Events[uses[0].Event]; len(e.Tables()) == 0 {
 		return !e.Does(trace.Embedded)
 	}
 	return slices.ContainsFunc(uses, func(x facts.Use) bool {
-		return x.Reads && f.IsDuring(a, x.Event) && slices.ContainsFunc(uses, func(y facts.Use) bool {
-			return f.IsDuring(b, y.Event) && f.Events[x.Event].Equals(&f.Events[y.Event])
+		return f.IsDuring(a, x.Event) && slices.ContainsFunc(uses, func(y facts.Use) bool {
+			isSameQuery := x.Reads && f.Events[x.Event].Equals(&f.Events[y.Event])
+			return f.IsDuring(b, y.Event) && (isSameQuery || f.ChangeSameRow(x, y))
 		})
 	})
 }

@@ -94,6 +94,7 @@ var table = []Cause{
 		Fix:   "Take the locks in one order, or release the first if another worker has the second.",
 		rules: []rule{
 			when(always, withAllLocks(deadlock)), refines(WaitsForever, deadlock), refines(Race, databaseDeadlock),
+			when(notBroken, databaseDeadlock),
 		},
 	},
 	{

@@ -78,6 +78,8 @@ func withConflict(f *facts.Facts, culprit int, summary string) *Evidence {
 		verb := "wrote"
 		if use.Reads {
 			verb = "read"
+		} else if use.Futile {
+			verb = "tried to write"
 		}
 		when := f.Events[use.Event].At.Seconds()
 		steps = append(steps, fmt.Sprintf("%s %s it at %.3fs%s", f.Who(use.Event), verb, when, place(f, use.Event)))

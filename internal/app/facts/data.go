@@ -14,12 +14,19 @@ type Use struct {
 	Reads, Writes bool
 	// Conditional is true for a write with NX, which cannot overwrite anything.
 	Conditional bool
+	// Futile is true for an attempt to write that has changed nothing, as UPDATE 0, or that was rolled back.
+	Futile bool
+	// Table is empty unless the data is a table.
+	Table string
 }
+
+// MayWrite reports whether a use is not known to leave the data as it was.
+func (u Use) MayWrite() bool { return !u.Reads && !u.Futile }
 
 // Data lists, in order, the uses of one table, one file, one field of a hash, or one other key that is no lock.
 type Data []Use
 
-func (d Data) isWritten() bool { return slices.ContainsFunc(d, func(u Use) bool { return !u.Reads }) }
+func (d Data) isWritten() bool { return slices.ContainsFunc(d, Use.MayWrite) }
 
 func (f *Facts) workerOf(u Use) int { return f.Events[u.Event].Worker }
 
@@ -56,6 +63,7 @@ func (f *Facts) Data() []Data {
 		f.data[index[id]] = append(f.data[index[id]], use)
 	}
 	f.eachUseOfKeys(add)
+	addTables := f.useOfTables(add)
 	for i := range f.Events {
 		e := &f.Events[i]
 		switch {
@@ -67,11 +75,8 @@ func (f *Facts) Data() []Data {
 			for _, name := range f.FilesOf(i) {
 				add(dataID{kind: e.Kind, name: name}, use)
 			}
-		default:
-			for k, table := range e.Tables() {
-				isTarget := k == 0 && e.Write && e.Got(trace.Changed)
-				add(dataID{kind: e.Kind, name: table}, Use{Event: i, Reads: !e.MayWrite, Writes: isTarget})
-			}
+		case e.Kind.IsSQL():
+			addTables(i)
 		}
 	}
 	unchecked := slices.DeleteFunc(slices.Clone(f.data), f.isCheckedData)
@@ -172,19 +177,22 @@ func (f *Facts) beginsWrite(event int) bool {
 // Interleaving is a worker's read and write of some data, with another worker's write in between.
 type Interleaving struct{ Read, Between, Write Use }
 
-// Interleavings returns the interleavings of all data.
+// Interleavings returns the interleavings of all data. Of the writes in between, it prefers one of the same row.
 func (f *Facts) Interleavings() (all []Interleaving) {
-	mayWrite := func(u Use) bool { return !u.Reads }
 	for _, uses := range f.Data() {
 		previous := map[int]int{} // by worker, the index of its previous use
 		for i, use := range uses {
 			worker := f.workerOf(use)
 			read, ok := previous[worker]
 			previous[worker] = i
-			if !ok || !uses[read].Reads || use.Reads {
+			if !ok || !uses[read].Reads || !use.MayWrite() {
 				continue
 			}
-			if between := slices.IndexFunc(uses[read:i], mayWrite); between >= 0 {
+			between := slices.IndexFunc(uses[read:i], func(u Use) bool { return u.Writes && f.ChangeSameRow(u, use) })
+			if between < 0 {
+				between = slices.IndexFunc(uses[read:i], Use.MayWrite)
+			}
+			if between >= 0 {
 				all = append(all, Interleaving{uses[read], uses[read+between], use})
 			}
 		}
@@ -241,7 +249,7 @@ func (f *Facts) Duplicate() (first, second int) {
 	seen := map[request]int{}
 	for i := range f.Events {
 		e := &f.Events[i]
-		adds := e.Write && e.Does(trace.Add) && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
+		adds := e.Write && e.Does(trace.Add) && !e.NoEffect && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
 		if !adds || f.Profile.Repeatable[e.Site] || !f.IsChecked(i) {
 			continue
 		}

@@ -55,6 +55,8 @@ func describeUses(f *facts.Facts, uses ...facts.Use) string {
 			verb = "reads"
 		} else if use.Writes {
 			verb = "writes"
+		} else if use.Futile {
+			verb = "writes in vain"
 		}
 		e := &f.Events[use.Event]
 		texts = append(texts, fmt.Sprintf("%s w%d %s", textcase.Time(e.At), e.Worker, verb))

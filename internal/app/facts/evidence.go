@@ -13,8 +13,10 @@ import (
 func (f *Facts) ChangesChecked() bool {
 	for i := range f.Events {
 		e := &f.Events[i]
-		changes := e.Kind == trace.Output || e.Kind.IsCall() || e.Works()
-		if e.Checked && changes && !e.IsStartup() && e.Worker <= f.Workers {
+		if !e.Checked || e.IsStartup() || e.Worker > f.Workers {
+			continue
+		}
+		if e.Kind == trace.Output || e.Kind.IsCall() || f.mayLeaveChange(i) {
 			return true
 		}
 	}
@@ -72,7 +74,7 @@ func (f *Facts) isContended(uses Data) bool {
 	case e.Kind == trace.File: // the file of a database does not show its rows, so any lock must show the contention
 		return !e.Does(trace.Embedded) || len(f.Holds) == 0
 	}
-	return f.Blocked || f.concernSameItem(uses)
+	return f.Blocked || f.sharesRow(uses) || f.concernSameItem(uses)
 }
 
 // concernSameItem reports whether two workers have used the same row of a table or the same resource of a server:
@@ -114,7 +116,7 @@ func (f *Facts) contendsForLock() bool {
 	}
 	isContendedRow := len(f.HoldsIn(LeaseRow)) > 0 // a lease row is only detected if it is contended
 	waitsInDatabase := func(e *trace.Event) bool { return e.Does(trace.Lock) && (f.Blocked || isDenied(e)) }
-	return isContendedRow || f.Any(waitsInDatabase) || f.skipsClaimedRow()
+	return isContendedRow || f.Any(waitsInDatabase) || f.skipsClaimedRow() || f.skipsLockedRow()
 }
 
 // skipsClaimedRow reports whether a statement that has locked and changed a row then finds none for another worker.
@@ -131,6 +133,23 @@ func (f *Facts) skipsClaimedRow() bool {
 		}
 	}
 	return false
+}
+
+// skipsLockedRow reports whether a query that has locked a row finds none for another worker during that hold. If both
+// have the same parameters, it may also find another row.
+func (f *Facts) skipsLockedRow() bool {
+	return slices.ContainsFunc(f.HoldsIn(DatabaseLock), func(h *Hold) bool {
+		locking := &f.Events[h.Acquire]
+		for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At < h.To; i++ {
+			e := &f.Events[i]
+			isRival := e.Worker != h.Worker && e.Site == locking.Site && e.Does(trace.LockRows)
+			findsOther := e.Equals(locking) && e.Reply != locking.Reply && e.Answered != 0 && !e.Got(trace.Failed)
+			if isRival && (e.Got(trace.Unchanged) || findsOther) {
+				return true
+			}
+		}
+		return false
+	})
 }
 
 // isHandedOutByQueue reports whether another worker ran a script in vain during a hold, and got the lock

@@ -91,9 +91,9 @@ func (d *decoder) decodeReply(e *trace.Event, raw *rawEvent) {
 		e.LockRepeat = trace.HashOf(d.pattern(round))
 	}
 	if protocol := wire.Lookup(string(e.Kind)); protocol != nil {
-		denied := e.Outcome & trace.Denied // the text of a reply does not show this
+		known := e.Outcome & (trace.Denied | trace.Deadlock) // the text of a reply does not prove these
 		e.Outcome, e.Rejection = protocol.Outcome(raw.reply)
-		e.Outcome |= denied
+		e.Outcome |= known
 	}
 	const nearlyCut = 380 // package wire cuts texts at 400 bytes
 	isComplete := e.Kind == trace.Redis && len(raw.text) <= nearlyCut && len(raw.reply) <= nearlyCut

@@ -115,7 +115,7 @@ func (raw *rawEvent) addChanges(e *trace.Event, a answer) {
 	for _, table := range a.Written {
 		table = trace.Escape(table)
 		e.Written, e.Objects = appendNew(e.Written, table), appendNew(e.Objects, table)
-		e.Write, e.MayWrite = true, true
+		e.MayWrite = true
 	}
 	raw.mayHaveEffect = raw.mayHaveEffect || !a.NoEffect
 	raw.omitsRows = raw.omitsRows || !a.AllRows || len(e.Rows)+len(a.Rows) > trace.MaxRows

@@ -247,6 +247,9 @@ func (t *tap) recordAnswer(a answer, isLast bool) {
 		if a.Denied {
 			e.Outcome |= trace.Denied
 		}
+		if a.Deadlock {
+			e.Outcome |= trace.Deadlock
+		}
 		if len(e.Parts) > 0 {
 			part := &e.Parts[len(e.Parts)-a.replies]
 			part.ShownReply = shown

@@ -57,6 +57,7 @@ const (
 
 	Directory // lists a directory, or renames or removes a file
 	Define    // creates, alters or drops a part of a schema
+	Rollback  // rolls a whole transaction back
 )
 
 // Has reports whether the set has any of these verbs.

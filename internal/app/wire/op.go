@@ -188,7 +188,7 @@ var httpVerbs = []verbPattern{
 
 var (
 	changedRows   = regexp.MustCompile(`^(UPDATE|DELETE|INSERT 0|OK,) [1-9]`)
-	unchangedRows = regexp.MustCompile(`(?i)^(UPDATE|INSERT 0|SELECT|OK,) 0\b|^ERROR: duplicate`)
+	unchangedRows = regexp.MustCompile(`(?i)^(UPDATE|INSERT 0|SELECT|OK,) 0\b|^no rows|^ERROR: duplicate`)
 	// rejection matches the errors with which a healthy Redis answers a faulty call.
 	rejection = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|ERR)\b`)
 )
@@ -212,7 +212,6 @@ func sqlOutcome(replies string) (outcome trace.Outcome, rejection string) {
 		trace.Changed:   changedRows.MatchString(replies),
 		trace.Unchanged: unchangedRows.MatchString(replies),
 		trace.Failed:    strings.HasPrefix(replies, "ERROR"),
-		trace.Deadlock:  strings.HasPrefix(strings.ToLower(replies), "error: deadlock"),
 	} {
 		if applies {
 			outcome |= property

@@ -99,7 +99,7 @@ func TestOutcomesOfReplies(t *testing.T) {
 	for reply, want := range map[string]trace.Outcome{
 		"UPDATE 2": trace.Changed, "INSERT 0 0": trace.Unchanged, "t": 0,
 		"ERROR: Duplicate entry":   trace.Failed | trace.Unchanged,
-		"ERROR: deadlock detected": trace.Failed | trace.Deadlock,
+		"ERROR: deadlock detected": trace.Failed, "no rows": trace.Unchanged,
 	} {
 		if got, _ := sqlOutcome(reply); got != want {
 			t.Errorf("%s has the outcome %b, want %b", reply, got, want)

@@ -187,6 +187,9 @@ func (s *session) execute(r *Request, q *query) *result {
 		if v.commits && !s.began {
 			verbs |= trace.Commit
 		}
+		if v.rollsBack {
+			verbs |= trace.Rollback
+		}
 		if v.locks {
 			verbs |= trace.Lock
 		}

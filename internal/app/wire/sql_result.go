@@ -60,7 +60,8 @@ func (r *result) appendReply(replies []Reply) []Reply {
 func (r *result) summary() Reply {
 	switch {
 	case r.failure != "":
-		return Reply{Text: printable(r.failure), Shown: showFailure(r.failure), Denied: r.busy}
+		isDeadlock := strings.HasPrefix(strings.ToLower(r.failure), "error: deadlock")
+		return Reply{Text: printable(r.failure), Shown: showFailure(r.failure), Denied: r.busy, Deadlock: isDeadlock}
 	case r.rows == 0:
 		return plainReply(r.tag)
 	}

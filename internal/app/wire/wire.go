@@ -84,6 +84,8 @@ type Reply struct {
 	Shown Phrase
 	// Denied is true if a database has refused a lock that another session holds.
 	Denied bool
+	// Deadlock is true if a database has aborted the transaction to end a deadlock.
+	Deadlock bool
 	// InTransaction is true if a transaction is open afterwards.
 	InTransaction bool
 	Changes

@@ -91,7 +91,7 @@ func postgresReady(inTransaction bool) []byte {
 }
 
 var (
-	commandTag  = regexp.MustCompile(`^([A-Z]{2,}( [A-Z]+)*( \d+)*|OK, .*|)$`)
+	commandTag  = regexp.MustCompile(`^([A-Z]{2,}( [A-Z]+)*( \d+)*|OK, .*|no rows|)$`)
 	lockIsTaken = regexp.MustCompile(`(?i)could not obtain lock|lock timeout|lock wait timeout`)
 	// transactionControl has a group that is not empty if the statement begins a transaction.
 	transactionControl = regexp.MustCompile(`(?i)(?:^|; )(?:(BEGIN|START TRANSACTION)|COMMIT|ROLLBACK(?:;|$))`)
