@@ -37,6 +37,7 @@ type conn struct {
 	hungUp, shutDown bool // the server has closed its side, and this one has
 	gaveUp           bool // on an optional reply
 
+	inTransit           []byte // not delivered yet, or never if the client has gone
 	inbox               []byte // delivered
 	deliveredAt         time.Time
 	arrived             chan struct{}
@@ -158,6 +159,7 @@ func (c *conn) poll(wait time.Duration) bool {
 // deliver schedules bytes, or the end of the connection, for an instant of their own.
 func (c *conn) deliver(b []byte, end bool) {
 	n := c.network
+	c.inTransit = append(c.inTransit, b...)
 	if c.closed || len(b) == 0 && !end {
 		return
 	}
@@ -170,6 +172,7 @@ func (c *conn) deliver(b []byte, end bool) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		c.translateReply(b)
+		c.inTransit = c.inTransit[len(b):]
 		c.inbox, c.over, c.deliveredAt = append(c.inbox, b...), c.over || end, time.Now()
 		c.notify()
 	})

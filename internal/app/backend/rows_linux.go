@@ -1,0 +1,13 @@
+package backend
+
+import "slices"
+
+// ReportsRows reports whether the server has run [wire.ReportRowsSQL].
+func (c *conn) ReportsRows() bool { return c.server.Managed }
+
+// Unread returns the complete replies that the client has not read, including those that have yet to arrive.
+func (c *conn) Unread() []byte {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	return slices.Concat(c.inbox, c.inTransit)
+}
