@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
@@ -16,8 +17,10 @@ type virtualClock struct {
 	isOn bool
 	// isInspected is true once the databases are known to have no real time in their schema and their data.
 	isInspected bool
-	// hasReadSchema is true once it is known whether the schema itself compares a time with the clock.
-	hasReadSchema, schemaCompares bool
+	// schemas is nil until a run has used a database. areSchemasOutdated is true after a change of the clock, because
+	// the setup then makes other definitions.
+	schemas            *schemas
+	areSchemasOutdated bool
 	// obstacle is why the clock must be real, or nil.
 	obstacle error
 
@@ -33,7 +36,7 @@ type clockRun struct {
 	stops []interval
 }
 
-// clockedSession is a connection that can use the virtual clock.
+// clockedSession is a connection to a database, which has a clock.
 type clockedSession struct {
 	server Server
 	framer wire.Framer
@@ -43,12 +46,10 @@ type interval struct{ from, to time.Time }
 
 // attach gives a new connection the virtual clock, if that is on and the protocol can use it.
 func (v *virtualClock) attach(s Server, f wire.Framer) {
-	clocked, ok := f.(wire.ClockedFramer)
-	if !ok {
-		return
+	if trace.Kind(s.Protocol).IsSQL() {
+		v.sessions = append(v.sessions, clockedSession{s, f})
 	}
-	v.sessions = append(v.sessions, clockedSession{s, f})
-	if v.isOn {
+	if clocked, ok := f.(wire.ClockedFramer); ok && v.isOn {
 		clocked.UseClock(v)
 	}
 }
@@ -80,37 +81,43 @@ func (v *virtualClock) Tick(now time.Time) time.Time {
 
 // NoteRealClock notes a part of a query that reads the real clock.
 func (v *virtualClock) NoteRealClock(use string) {
-	v.obstacle = cmp.Or(v.obstacle, fmt.Errorf("a query uses %s. %s", use, makeWorkDue))
+	v.obstacle = cmp.Or(v.obstacle, fmt.Errorf("a query uses %s", use))
 }
-
-// makeWorkDue is the advice where the clock cannot be virtual.
-const makeWorkDue = "Let the setup make the work due, or the lease old"
 
 // inspector looks into a database.
 type inspector interface {
 	// findRealTime returns an error if the database has the real time anywhere. It gets the virtual time.
 	findRealTime(database Server, now time.Time) error
-	// comparesClock reports whether a function, a view or the like compares a time with the clock.
-	comparesClock(database Server) bool
+	// definitions returns nothing if the database cannot be asked, because most programs never need the answer.
+	definitions(database Server) []definition
+}
+
+// readSchemas reads the definitions in the run's databases, unless they are known.
+func (v *virtualClock) readSchemas(in inspector) {
+	databases := v.databases()
+	if len(databases) == 0 || (v.schemas != nil && !v.areSchemasOutdated) {
+		return
+	}
+	v.schemas, v.areSchemasOutdated = &schemas{}, false
+	for _, database := range databases {
+		v.schemas.add(database.Protocol, in.definitions(database))
+	}
 }
 
 // review ends a run, and chooses the clock of the next one.
 func (v *virtualClock) review(isCompared bool, in inspector) (isVirtual, hasChanged bool, obstacle error) {
-	databases := v.databases()
-	if len(databases) > 0 && !v.hasReadSchema {
-		v.hasReadSchema = true
-		v.schemaCompares = slices.ContainsFunc(databases, in.comparesClock)
-	}
+	v.readSchemas(in)
 	if v.isOn && !v.isInspected && v.obstacle == nil {
-		for _, database := range databases {
+		isOther := func(s Server) bool { return s.Protocol != wire.Postgres }
+		for _, database := range slices.DeleteFunc(v.databases(), isOther) {
 			v.isInspected = true
 			v.obstacle = cmp.Or(v.obstacle, in.findRealTime(database, v.latest))
 		}
 	}
-	isNeeded := isCompared || v.schemaCompares
+	isNeeded := isCompared || (v.schemas != nil && v.schemas.compares)
 	isVirtual = v.isOn
 	v.isOn = (isVirtual || isNeeded) && v.obstacle == nil
-	v.clockRun = clockRun{}
+	v.clockRun, v.areSchemasOutdated = clockRun{}, v.areSchemasOutdated || v.isOn != isVirtual
 	if isNeeded {
 		obstacle = v.obstacle
 	}
@@ -123,7 +130,7 @@ func (v *virtualClock) databases() (all []Server) {
 	for _, session := range v.sessions {
 		s, login := session.server, session.framer.Status()
 		s.User = cmp.Or(s.User, login.User)
-		s.Database = cmp.Or(s.Clone, login.Database, login.User)
+		s.Database = cmp.Or(s.Clone, login.Database, login.User, s.Database) // MySQL's framer does not know the login
 		if login.Session != 0 && !seen[s] {
 			seen[s] = true
 			all = append(all, s)

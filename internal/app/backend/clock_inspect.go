@@ -4,26 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
-
-// storedExpressions lists the name and the definition of every object that evaluates an expression. The objects of
-// PostgreSQL itself have OIDs below 16384.
-const storedExpressions = `
-SELECT pg_describe_object(tableoid, oid, 0), definition FROM (
-	SELECT tableoid, oid, pg_get_expr(adbin, adrelid) AS definition FROM pg_attrdef
-	UNION ALL SELECT tableoid, oid, pg_get_functiondef(oid) FROM pg_proc WHERE prokind IN ('f', 'p')
-	UNION ALL SELECT tableoid, oid, pg_get_ruledef(oid) FROM pg_rewrite
-	UNION ALL SELECT tableoid, oid, pg_get_constraintdef(oid) FROM pg_constraint
-	UNION ALL SELECT tableoid, oid, pg_get_triggerdef(oid) FROM pg_trigger
-	UNION ALL SELECT tableoid, oid, typdefault FROM pg_type
-	UNION ALL SELECT tableoid, oid, concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid))
-		FROM pg_policy
-) objects WHERE oid >= 16384 AND definition IS NOT NULL ORDER BY 1`
 
 // timeColumns lists the quoted names of each table and column that may have dates: by itself, or in a range, an array,
 // a record or JSON.
@@ -47,11 +32,11 @@ const (
 	never = "2100-01-01"
 )
 
-// postgresInspector is the [inspector] of real servers.
-type postgresInspector struct{ ctx context.Context }
+// sqlInspector is the [inspector] of real servers.
+type sqlInspector struct{ ctx context.Context }
 
 // inspect calls f with a connection to a database.
-func (in postgresInspector) inspect(s Server, f func(context.Context, *sql.DB) error) error {
+func (in sqlInspector) inspect(s Server, f func(context.Context, *sql.DB) error) error {
 	db, err := openDatabase(s)
 	if err != nil {
 		return inspectionFailed(secret.Error(err, s.Password))
@@ -62,19 +47,17 @@ func (in postgresInspector) inspect(s Server, f func(context.Context, *sql.DB) e
 	return secret.Error(f(ctx, db), s.Password)
 }
 
-// comparesClock reports false if the database cannot be asked, because most programs never need the answer.
-func (in postgresInspector) comparesClock(s Server) bool {
-	var objects [][2]string
+func (in sqlInspector) definitions(s Server) (all []definition) {
 	_ = in.inspect(s, func(ctx context.Context, db *sql.DB) (err error) {
-		objects, err = queryPairs(ctx, db, storedExpressions)
+		all, err = queryDefinitions(ctx, db, s)
 		return err
 	})
-	return slices.ContainsFunc(objects, func(object [2]string) bool { return wire.DefinitionComparesClock(object[1]) })
+	return all
 }
 
-func (in postgresInspector) findRealTime(s Server, now time.Time) error {
+func (in sqlInspector) findRealTime(s Server, now time.Time) error {
 	return in.inspect(s, func(ctx context.Context, db *sql.DB) error {
-		if err := findRealClock(ctx, db); err != nil {
+		if err := findRealClock(ctx, db, s); err != nil {
 			return err
 		}
 		return findLaterDate(ctx, db, now.Add(plannedAhead))
@@ -82,23 +65,22 @@ func (in postgresInspector) findRealTime(s Server, now time.Time) error {
 }
 
 func inspectionFailed(err error) error {
-	return fmt.Errorf("the database could not be inspected (%w). Give --real a user that can read all tables", err)
+	return fmt.Errorf("the user of --real could not inspect all tables (%w)", err)
 }
 
 // findRealClock returns an error if an object reads the server's clock.
-func findRealClock(ctx context.Context, db *sql.DB) error {
-	objects, err := queryPairs(ctx, db, storedExpressions)
+func findRealClock(ctx context.Context, db *sql.DB, s Server) error {
+	objects, err := queryDefinitions(ctx, db, s)
 	if err != nil {
 		return inspectionFailed(err)
 	}
 	for _, object := range objects {
-		name, definition := object[0], object[1]
-		isReplaceable, remaining := wire.RealClockIn(definition)
+		isReplaceable, remaining := wire.RealClockIn(object.text)
 		if remaining != "" {
-			return fmt.Errorf("the %s uses %s. %s", name, remaining, makeWorkDue)
+			return fmt.Errorf("the %s uses %s", object.description, remaining)
 		}
 		if isReplaceable {
-			return fmt.Errorf("the %s reads the real time. Let the setup drop it and create it again", name)
+			return fmt.Errorf("the %s reads the real time", object.description)
 		}
 	}
 	return nil
@@ -119,8 +101,7 @@ func findLaterDate(ctx context.Context, db *sql.DB, limit time.Time) error {
 			return inspectionFailed(err)
 		}
 		if exists {
-			return fmt.Errorf("%s.%s has a date after %s, which may be the real time. Let the setup delete old rows",
-				table, column, after)
+			return fmt.Errorf("%s.%s has a date after %s, which may be the real time", table, column, after)
 		}
 	}
 	return nil

@@ -25,7 +25,12 @@ type fakeInspector struct {
 	count          int
 }
 
-func (f *fakeInspector) comparesClock(Server) bool { return f.schemaCompares }
+func (f *fakeInspector) definitions(Server) []definition {
+	if !f.schemaCompares {
+		return nil
+	}
+	return []definition{{name: "DUE", text: "SELECT FROM jobs WHERE run_at < now()"}}
+}
 
 func (f *fakeInspector) findRealTime(Server, time.Time) error {
 	f.count++
@@ -46,7 +51,7 @@ func TestClockIsVirtualFromAComparisonToAnObstacle(t *testing.T) {
 		var got []bool
 		for run := range c.want {
 			var session fakeSession
-			clock.attach(Server{}, &session)
+			clock.attach(Server{Protocol: wire.Postgres}, &session)
 			hasClock := session.clock != nil
 			got = append(got, hasClock)
 			isVirtual, hasChanged, _ := clock.review(run == 1, &c.inspector)

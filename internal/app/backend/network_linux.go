@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
@@ -165,10 +166,22 @@ func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obst
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.managed.server != nil {
+		n.clock.readSchemas(sqlInspector{n.ctx})
 		n.clock.clockRun = clockRun{}
 		return true, false, nil
 	}
-	return n.clock.review(isCompared, postgresInspector{n.ctx})
+	return n.clock.review(isCompared, sqlInspector{n.ctx})
+}
+
+// Schemas returns how the definitions in the user's databases use their clocks, or nil if no run has used such a
+// database. rewritten describes the definitions in which holdfast has replaced the clock.
+func (n *Network) Schemas() (clock *trace.RealClock, rewritten []string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.clock.schemas == nil {
+		return nil, nil
+	}
+	return &n.clock.schemas.RealClock, n.clock.schemas.rewritten
 }
 
 // StopClock freezes PostgreSQL's virtual clock for a duration.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // Network reaches no server on this platform, where no program runs in virtual time.
@@ -29,6 +30,9 @@ func (*Network) Finish() (blocked bool, assumed, err error) { return false, nil,
 func (*Network) ReviewClock(bool) (isVirtual, hasChanged bool, obstacle error) {
 	return false, false, nil
 }
+
+// Schemas knows no database.
+func (*Network) Schemas() (clock *trace.RealClock, rewritten []string) { return nil, nil }
 
 // StopClock does nothing.
 func (*Network) StopClock(time.Duration) {}

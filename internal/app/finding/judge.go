@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/schedule"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -31,7 +32,7 @@ func Judge(run judge.Run, f *facts.Facts) (_ judge.Run, d *causes.Diagnosis) {
 		Name: judge.InvariantCheck, Verdict: checker.Pass, Applies: true,
 		Reason: strings.Join(f.Remarks, "\n"), Figures: figures(f),
 	}
-	if reason := cmp.Or(f.Unknown, f.Error); reason != "" {
+	if reason := cmp.Or(f.Unknown, f.Error, describeClocks(f)); reason != "" {
 		result.Verdict, result.Reason = checker.Unknown, reason
 	} else if d = causes.Diagnose(f); d != nil {
 		result.Verdict, result.Kind, result.Reason = checker.Violation, string(d.Kind), f.Broken
@@ -50,6 +51,22 @@ func Judge(run judge.Run, f *facts.Facts) (_ judge.Run, d *causes.Diagnosis) {
 	run = judge.Conclude(run)
 	run.WallSeconds = f.WallTime.Seconds()
 	return run, d
+}
+
+// describeClocks returns why a database's real time leaves a run without a verdict, or "".
+func describeClocks(f *facts.Facts) string {
+	event := f.ClocksMeet()
+	if event < 0 {
+		return ""
+	}
+	e := &f.Events[event]
+	advice := "Use --postgres or --migrate in place of --real, which starts a server with a virtual clock"
+	if !e.Kind.HasVirtualClock() {
+		advice = "Let the program send all times itself, or test it on PostgreSQL with --postgres"
+	}
+	query := strings.TrimSpace(format.Shorten(e.Shown, format.RequestLength) + " " + e.Line)
+	return fmt.Sprintf("the database has the real time and the program has virtual time, "+
+		"so a lease or a due time means nothing in this query: %s. %s", query, advice)
 }
 
 func figures(f *facts.Facts) map[string]float64 {

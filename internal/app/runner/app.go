@@ -101,6 +101,7 @@ type Servers interface {
 	Dial(address string) (c net.Conn, protocol string, err error)
 	Finish() (blocked bool, assumed, err error)
 	ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error)
+	Schemas() (clock *trace.RealClock, rewritten []string)
 	StopClock(length time.Duration)
 }
 

@@ -3,12 +3,15 @@ package runner
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
-var errRealClock = errors.New("the database is not PostgreSQL. Let the setup make the work due, or the lease old")
+var errRealClock = errors.New("the database is not PostgreSQL")
 
 // noteClockComparison notes that a worker's query compares a time with the clock of a database.
 func (r *run) noteClockComparison(database trace.Kind) {
@@ -30,8 +33,28 @@ func (r *run) reviewClock(servers Servers) {
 	if r.changedClock {
 		r.restart.Store(true)
 	} else if obstacle != nil {
-		r.remarkRealClock(obstacle)
+		r.remarkRealClock(fmt.Errorf("%w. With --postgres in place of --real, it does", obstacle))
 	}
+	clock, rewritten := servers.Schemas()
+	if clock != nil {
+		stamped := wire.AddColumns(slices.Clone(clock.Stamped), r.stamped...)
+		r.RealClock = &trace.RealClock{Stamped: stamped, Comparing: clock.Comparing}
+	}
+	if len(rewritten) > 0 {
+		r.remark(r.app.redact(describeRewriting(rewritten)))
+	}
+}
+
+// describeRewriting returns the remark about the definitions in which holdfast has replaced the clock.
+func describeRewriting(definitions []string) string {
+	const maxNamed = 3
+	named := strings.Join(definitions[:min(len(definitions), maxNamed)], "; ")
+	if more := len(definitions) - maxNamed; more > 0 {
+		named += fmt.Sprintf("; and %d more", more)
+	}
+	return fmt.Sprintf("the schema as it was written: holdfast has changed definitions in your database to read "+
+		"the parameter holdfast.clock in place of the clock (%s). They stay, and give the real time outside a run. "+
+		"With --postgres in place of --real, no definition is changed", named)
 }
 
 // stopDatabaseClock keeps a delay from ending a lease in PostgreSQL, if that is the run's experiment.

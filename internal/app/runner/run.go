@@ -90,6 +90,8 @@ type run struct {
 	owners map[int]int
 	// comparesClock is true if a worker has compared a time with PostgreSQL's clock.
 	comparesClock bool
+	// stamped are the columns into which the setup has stored the clock of a database.
+	stamped []trace.ColumnName
 	// down is the address of the server that is in an outage, or nil.
 	down *string
 	// failedDials counts the connections that a known server has not accepted.

@@ -107,12 +107,16 @@ func (t *tap) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// noteRead notes the data that a request of the setup or the check reads.
+// noteRead notes the data that a request of the setup or the check reads, and where it stores a database's clock.
 func (t *tap) noteRead(b []byte) {
 	t.mu.Lock()
 	request := t.decoder.Request(b)
 	t.mu.Unlock()
-	t.client.run.locked(func() { t.client.log.read.add(t.kind, request) })
+	r := t.client.run
+	r.locked(func() {
+		t.client.log.read.add(t.kind, request)
+		r.stamped = wire.AddColumns(r.stamped, request.Clock.Stamped...)
+	})
 }
 
 func (t *tap) decodeRequest(b []byte) (request wire.Request, location string) {
@@ -127,7 +131,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	c := t.client
 	locations := strings.Split(location, "\n")
 	o := c.request(t.kind, request.Op, request.Text, c.locate(locations[len(locations)-1]))
-	o.Shown, o.Server = c.show(request.Shown), t.address
+	o.Shown, o.Server, o.Clock = c.show(request.Shown), t.address, request.Clock
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
 	if request.ComparesClock {

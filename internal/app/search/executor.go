@@ -170,7 +170,11 @@ func (x *executor) giveUp(o *outcome, j Job) error {
 			return err
 		}
 	}
-	x.setProblem(o, because(InconclusiveRun, o.result().Reason))
+	code := InconclusiveRun
+	if cmp.Or(o.Unknown, o.Error) == "" && o.facts.ClocksMeet() >= 0 {
+		code = TwoClocks
+	}
+	x.setProblem(o, because(code, o.result().Reason))
 	return errStop
 }
 

@@ -36,6 +36,7 @@ const (
 	NoTakeover       judge.Reason = "no-takeover"
 	UnjudgedFault    judge.Reason = "unjudged-fault"
 	UnnamedServer    judge.Reason = "unnamed-server"
+	TwoClocks        judge.Reason = "two-clocks"
 	PlanStopsEarly   judge.Reason = "plan-stops-early"
 	PlanStartsLate   judge.Reason = "plan-starts-late"
 	PlanFaultMissed  judge.Reason = "plan-fault-missed"
@@ -92,6 +93,7 @@ var wording = map[judge.Reason]string{
 	Interrupted:     "it was interrupted",
 	BudgetSpent:     "the budget was spent after %s; allow more time, or set no budget",
 	InconclusiveRun: "%s",
+	TwoClocks:       "%s",
 	ProgramFails:    "the program fails without any fault%s",
 	RequestFails:    "the request fails without any fault: %s%s",
 	RequestHangs: "one request alone has not finished after %s of virtual time (%s). " +

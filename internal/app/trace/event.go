@@ -111,6 +111,8 @@ type Event struct {
 	Pause time.Duration `json:",omitempty"`
 	// Times are the times of day that the request carries, as Unix times in milliseconds.
 	Times []int64 `json:",omitempty"`
+	// Clock is how an SQL request uses the clock of a database that the user has named.
+	Clock ClockUse `json:",omitzero"`
 	// Checked is true if the invariant has read this line, or may have read data that this request uses.
 	Checked bool `json:",omitempty"`
 	// Opaque is true if the request or its reply may carry data that the hashes do not cover.

@@ -16,7 +16,7 @@ type Op struct {
 
 // Verb is a set of actions. A pipeline has the verbs of all its commands. Stored traces contain
 // these numbers, so new verbs go at the end.
-type Verb uint32
+type Verb uint64
 
 // The verbs.
 const (
@@ -55,9 +55,10 @@ const (
 	Elect     // notes that the servers have a new primary
 	Intervene // notes what an experiment has changed
 
-	Directory // lists a directory, or renames or removes a file
-	Define    // creates, alters or drops a part of a schema
-	Rollback  // rolls a whole transaction back
+	Directory  // lists a directory, or renames or removes a file
+	Define     // creates, alters or drops a part of a schema
+	Rollback   // rolls a whole transaction back
+	DeleteRows // is a DELETE statement
 )
 
 // Has reports whether the set has any of these verbs.

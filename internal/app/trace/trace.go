@@ -95,6 +95,8 @@ type Conditions struct {
 	Revisited bool `json:",omitempty"`
 	// VirtualDatabaseClock is true if PostgreSQL's clock followed virtual time.
 	VirtualDatabaseClock bool `json:",omitempty"`
+	// RealClock is nil if the run has used no database that the user has named.
+	RealClock *RealClock `json:",omitempty"`
 	// ReportsRows is true if PostgreSQL has reported the rows that each request has changed.
 	ReportsRows bool `json:",omitempty"`
 	// Probed is true if two fresh workers ran after the others, in place of the check.

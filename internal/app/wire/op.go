@@ -154,6 +154,7 @@ var advisoryCall = regexp.MustCompile(`(?i)\b(?:pg_(?:try_)?advisory_(xact_)?loc
 var sqlVerbs = []verbPattern{
 	{trace.Add, regexp.MustCompile(`(?i)(^|; )INSERT `)},
 	{trace.Select, regexp.MustCompile(`(?i)^\s*SELECT\b`)},
+	{trace.DeleteRows, regexp.MustCompile(`(?i)^\s*DELETE\b[^;]*;?$`)},
 	{trace.Define, regexp.MustCompile(`(?i)^\s*(CREATE|ALTER|DROP)\b`)},
 	{trace.Snapshot, regexp.MustCompile(`(?i)REPEATABLE READ|SERIALIZABLE`)},
 	{trace.LockRows, regexp.MustCompile(`(?i)\bFOR (NO KEY )?UPDATE\b`)},

@@ -27,8 +27,9 @@ type query struct {
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
 	secret bool
-	// comparesClock is as in [Request].
+	// comparesClock and clock are as in [Request].
 	comparesClock bool
+	clock         trace.ClockUse
 }
 
 // session is the state of a database connection, as far as it decides what a statement does.
@@ -55,6 +56,10 @@ func (s *session) parse(text string) *query {
 	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text)), comparesClock: s.comparesClock(text)}
 	for t := range s.tokens(text) {
 		q.secret = q.secret || t.isName() && secret.IsName(t.key)
+	}
+	if s.reported == nil { // a server that reports rows has a virtual clock
+		q.clock = s.clockUse(text)
+		q.clock.Compares = q.clock.Compares || q.comparesClock
 	}
 	var plain Phrase
 	var current statement
@@ -210,6 +215,7 @@ func (s *session) execute(r *Request, q *query) *result {
 	}
 	r.Op.Verb |= verbs
 	r.ComparesClock = r.ComparesClock || q.comparesClock
+	r.addClockUse(q.clock)
 	r.Op.Objects = addObjects(r.Op.Objects, q.tables, maxTables)
 	r.Replies++
 	return res

@@ -9,7 +9,7 @@ var (
 
 	// conditionStarts precede a condition, and valueStarts any other expression.
 	conditionStarts = set("WHERE AND OR ON WHEN HAVING")
-	valueStarts     = set(", ; SELECT SET VALUES RETURNING THEN ELSE ORDER AS")
+	valueStarts     = set(", ; SELECT SET UPDATE VALUES RETURNING THEN ELSE ORDER AS")
 )
 
 // readsClock reports whether a token of a text reads the database's clock.
@@ -30,7 +30,7 @@ func isCalled(t token, text string) bool {
 // DefinitionComparesClock is like [Request.ComparesClock], for a definition in PostgreSQL's catalog.
 func DefinitionComparesClock(definition string) bool { return dialect{}.comparesClock(definition) }
 
-// comparesClock reports whether the clock is part of a condition or a comparison. To only store it is harmless.
+// comparesClock reports whether the clock is part of a condition or a comparison.
 func (d dialect) comparesClock(text string) bool {
 	return d.hasClockComparison(text, func(body string) bool {
 		return d.hasClockComparison(body, func(string) bool { return false })

@@ -34,8 +34,9 @@ type Request struct {
 	// Op is what the request does. Its objects are the first keys that it names, or the first
 	// tables in upper case. It has no outcome.
 	Op trace.Op
-	// ComparesClock is true if a query compares a time with the database's clock. To only store that is harmless.
+	// ComparesClock is true if a query compares a time with the database's clock. Clock has all its uses of that clock.
 	ComparesClock bool
+	Clock         trace.ClockUse
 	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
 	// Parts has each command or statement, up to one more than [MaxParts].

@@ -60,6 +60,9 @@ func showHolds(f *facts.Facts) (lines []string) {
 func showCause(f *facts.Facts) (lines []string) {
 	run, d := finding.Judge(judge.Run{}, f)
 	if d == nil {
+		if event := f.ClocksMeet(); event >= 0 {
+			return []string{"unknown: the clocks meet at " + Event(f, event)}
+		}
 		lines = []string{"cause: none"}
 		for _, remark := range causes.Suspicions(f) {
 			lines = append(lines, wrap("not tested: "+remark)...)

@@ -17,7 +17,7 @@ import (
 // runProperties are the fields of a trace that its steps do not show.
 var runProperties = []string{
 	"ordered", "shared", "unattributed", "revisited", "probed", "blocked", "virtual-database-clock", "in-process",
-	"reports-rows", "commands", "restored", "hung-up", "experiment", "visible", "unknown",
+	"real-clock", "reports-rows", "commands", "restored", "hung-up", "experiment", "visible", "unknown",
 }
 
 // writer turns a trace into steps. It follows the keys as a reader will, and states an effect only where the reader
