@@ -8,6 +8,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +69,8 @@ func testDatabaseClock(t *testing.T) {
 	t.Run("columns", func(t *testing.T) { testClockKeepsColumns(t, l) })
 	t.Run("unique", func(t *testing.T) { testClockIsUnique(t, l) })
 	t.Run("real", func(t *testing.T) { testRealClock(t, l) })
+	t.Run("two clocks", func(t *testing.T) { testClocksMeet(t, l) })
+	t.Run("two clocks in MySQL", func(t *testing.T) { testClocksMeet(t, ledger(storetest.MariaDB(t))) })
 	t.Run("shifted", func(t *testing.T) { testClockInAShiftedRun(t, l) })
 	t.Run("leases", func(t *testing.T) { testLeasesByTheDatabaseClock(t, l) })
 }
@@ -114,8 +117,9 @@ func testVirtualClock(t *testing.T, l ledger) {
 			t.Errorf("step %d, %s: got %v, want %v", i+1, step.query, got[i], want)
 		}
 	}
-	if len(result.Remarks) > 0 {
-		t.Errorf("remarks: %q", result.Remarks)
+	const changed = "(default value for column at of table jobs; function stored())"
+	if len(result.Remarks) != 1 || !strings.Contains(result.Remarks[0], changed) {
+		t.Errorf("got the remarks %q, want one about %s", result.Remarks, changed)
 	}
 	var isReal bool
 	const later = "INSERT INTO jobs DEFAULT VALUES RETURNING at = now()::timestamptz(3) AND stored() = now()"
@@ -206,6 +210,43 @@ func testRealClock(t *testing.T, l ledger) {
 			}
 			if remarks := strings.Join(result.Remarks, "\n"); !strings.Contains(remarks, c.want) {
 				t.Errorf("got the remarks %q, want %q", remarks, c.want)
+			}
+		})
+	}
+}
+
+// testClocksMeet verifies that a run finds the real time that a schema or the setup has stored.
+func testClocksMeet(t *testing.T, l ledger) {
+	const (
+		table   = "CREATE TABLE jobs (due timestamp NULL, made timestamp DEFAULT CURRENT_TIMESTAMP)"
+		view    = "CREATE VIEW late AS SELECT due FROM jobs WHERE due < now()"
+		wrapper = "CREATE VIEW wrapper AS SELECT due FROM late"
+		claim   = "UPDATE jobs SET due = NULL WHERE %s < '2026-01-01'"
+	)
+	for name, c := range map[string]struct {
+		views        []string
+		setup, query string
+		want         bool
+	}{
+		"default":      {nil, "SELECT 1", fmt.Sprintf(claim, "made"), true},
+		"other column": {nil, "SELECT 1", fmt.Sprintf(claim, "due"), false},
+		"setup":        {nil, "INSERT INTO jobs (due) VALUES (now())", fmt.Sprintf(claim, "due"), true},
+		"view":         {[]string{view, wrapper}, "SELECT 1", "SELECT due FROM wrapper", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			db, err := l.open(holdfast.AppEnv{Dial: new(net.Dialer).DialContext})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer db.Close()
+			defer execute(t, db, "DROP TABLE jobs")
+			defer execute(t, db, "DROP VIEW IF EXISTS wrapper, late")
+			for _, statement := range append([]string{table}, c.views...) {
+				execute(t, db, statement)
+			}
+			result := runWorkers(t, l, 1, c.setup, runSteps(c.query))
+			if got := facts.Examine(result, facts.NewProfile(nil, nil)).ClocksMeet() >= 0; got != c.want {
+				t.Errorf("the clocks meet: %t, with %+v", got, result.RealClock)
 			}
 		})
 	}
