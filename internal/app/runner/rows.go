@@ -20,9 +20,9 @@ type reportingConn interface {
 type rowReader struct {
 	conn    reportingConn
 	decoder wire.RowDecoder
-	// unread is what the client has yet to get, and isClosed is true once it gets nothing more.
-	unread   []byte
-	isClosed bool
+	// unread is what the client has yet to get, and isDrained is true once it gets nothing more.
+	unread    []byte
+	isDrained bool
 	// unsettled are the recorded rows whose fate is not known, and latest is the request that was answered last.
 	unsettled []recordedRow
 	latest    int
@@ -42,7 +42,8 @@ func (t *tap) followRows() {
 	}
 	t.rows = &rowReader{conn: conn, decoder: wire.NewRowDecoder()}
 	t.decoder = t.rows.decoder
-	t.client.run.locked(func() { t.client.run.ReportsRows = true })
+	r := t.client.run
+	r.locked(func() { r.ReportsRows, r.rowTaps = true, append(r.rowTaps, t) })
 }
 
 // Read returns the server's bytes without its reports of rows.
@@ -66,7 +67,7 @@ func (t *tap) Read(b []byte) (int, error) {
 func (t *tap) takeUnread(b []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.rows.isClosed {
+	if t.rows.isDrained {
 		return 0, net.ErrClosed
 	}
 	n := copy(b, t.rows.unread)
@@ -74,18 +75,23 @@ func (t *tap) takeUnread(b []byte) (int, error) {
 	return n, nil
 }
 
-// recordUnread records the rows of the replies that a closed connection has not delivered, as after a crash.
-func (t *tap) recordUnread() {
-	if t.rows == nil {
-		return
-	}
-	t.mu.Lock()
-	wasClosed := t.rows.isClosed
-	t.rows.isClosed = true
-	t.mu.Unlock()
-	if !wasClosed && t.client.isWorker() {
-		answers, _ := t.match(t.rows.conn.Unread())
-		t.recordChanges(answers)
+// recordUnreadRows records the rows of the replies that closed connections have not delivered, as after a crash.
+// [tap.Close] cannot do that, because a process closes its connections with a mutex that normalizing a text needs.
+func (r *run) recordUnreadRows() {
+	var taps []*tap
+	r.locked(func() { taps = slices.Clip(r.rowTaps) })
+	for _, t := range taps {
+		if !t.isClosed.Load() || !t.client.isWorker() {
+			continue
+		}
+		t.mu.Lock()
+		wasDrained := t.rows.isDrained
+		t.rows.isDrained = true
+		t.mu.Unlock()
+		if !wasDrained {
+			answers, _ := t.match(t.rows.conn.Unread())
+			t.recordChanges(answers)
+		}
 	}
 }
 

@@ -90,6 +90,8 @@ type run struct {
 	owners map[int]int
 	// comparesClock is true if a worker has compared a time with PostgreSQL's clock.
 	comparesClock bool
+	// rowTaps are the connections whose server reports rows.
+	rowTaps []*tap
 	// stamped are the columns into which the setup has stored the clock of a database.
 	stamped []trace.ColumnName
 	// down is the address of the server that is in an outage, or nil.
@@ -300,6 +302,7 @@ func (r *run) runActors() error {
 	if err := r.runWorkers(); err != nil {
 		return err
 	}
+	r.recordUnreadRows()
 	if r.Probed {
 		r.probeRecovery()
 		return r.setting.Context.Err()

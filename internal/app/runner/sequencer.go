@@ -71,11 +71,11 @@ func (t *tap) forward(worker int, b []byte) (int, error) {
 
 // Close takes effect after the writes that wait in the sequencer.
 func (t *tap) Close() error {
+	t.isClosed.Store(true)
 	if r := t.client.run; t.stalled.Swap(false) {
 		r.locked(func() { r.HungUp = r.now() })
 	}
 	if !t.isSequenced() {
-		defer t.recordUnread()
 		return t.Conn.Close()
 	}
 	t.client.run.sequencer.enqueue(0, func() { _ = t.Conn.Close() }) // nobody waits for the result

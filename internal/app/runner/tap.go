@@ -26,6 +26,7 @@ type tap struct {
 	dialed string
 	// stalled is true during a slow call, and wasSlow from then until the next read.
 	stalled, wasSlow atomic.Bool
+	isClosed         atomic.Bool
 
 	mu      sync.Mutex
 	decoder wire.Decoder

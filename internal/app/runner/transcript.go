@@ -138,4 +138,5 @@ func (c TranscriptConn) Receive(reply []byte) {
 func (c TranscriptConn) Close(unread []byte) {
 	c.replies.Write(unread)
 	_ = c.tap.Close() // a canned connection cannot fail
+	c.tap.client.run.recordUnreadRows()
 }
