@@ -71,6 +71,7 @@ func (t *tap) forward(worker int, b []byte) (int, error) {
 
 // Close takes effect after the writes that wait in the sequencer.
 func (t *tap) Close() error {
+	t.isClosed.Store(true)
 	if r := t.client.run; t.stalled.Swap(false) {
 		r.locked(func() { r.HungUp = r.now() })
 	}

@@ -26,9 +26,12 @@ type tap struct {
 	dialed string
 	// stalled is true during a slow call, and wasSlow from then until the next read.
 	stalled, wasSlow atomic.Bool
+	isClosed         atomic.Bool
 
 	mu      sync.Mutex
 	decoder wire.Decoder
+	// rows is nil unless the server reports rows.
+	rows *rowReader
 	// location has the source location of the next Write. If that Write combines several writes of the
 	// program, there is one line for each.
 	location string
@@ -105,12 +108,16 @@ func (t *tap) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// noteRead notes the data that a request of the setup or the check reads.
+// noteRead notes the data that a request of the setup or the check reads, and where it stores a database's clock.
 func (t *tap) noteRead(b []byte) {
 	t.mu.Lock()
 	request := t.decoder.Request(b)
 	t.mu.Unlock()
-	t.client.run.locked(func() { t.client.log.read.add(t.kind, request) })
+	r := t.client.run
+	r.locked(func() {
+		t.client.log.read.add(t.kind, request)
+		r.stamped = wire.AddColumns(r.stamped, request.Clock.Stamped...)
+	})
 }
 
 func (t *tap) decodeRequest(b []byte) (request wire.Request, location string) {
@@ -125,7 +132,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	c := t.client
 	locations := strings.Split(location, "\n")
 	o := c.request(t.kind, request.Op, request.Text, c.locate(locations[len(locations)-1]))
-	o.Shown, o.Server = c.show(request.Shown), t.address
+	o.Shown, o.Server, o.Clock = c.show(request.Shown), t.address, request.Clock
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
 	if request.ComparesClock {
@@ -170,7 +177,8 @@ func (t *tap) expect(p pendingRequest) {
 	}
 }
 
-func (t *tap) Read(b []byte) (int, error) {
+// receive reads from the server, and records the replies.
+func (t *tap) receive(b []byte) (int, error) {
 	c := t.client
 	if t.wasSlow.Swap(false) && c.run.Shared { // the replies for other workers have queued up behind the slow one
 		c.sleepToSlot(2 * sameWake)
@@ -187,6 +195,7 @@ func (t *tap) Read(b []byte) (int, error) {
 		c.noteReply(b[:n])
 	}
 	answers, awaiting := t.match(b[:n])
+	t.recordChanges(answers)
 	if len(answers) == 0 {
 		c.run.attribution.wake(awaiting)
 	}
@@ -242,6 +251,9 @@ func (t *tap) recordAnswer(a answer, isLast bool) {
 		e.Answered, e.InTransaction = r.now(), a.InTransaction
 		if a.Denied {
 			e.Outcome |= trace.Denied
+		}
+		if a.Deadlock {
+			e.Outcome |= trace.Deadlock
 		}
 		if len(e.Parts) > 0 {
 			part := &e.Parts[len(e.Parts)-a.replies]

@@ -95,6 +95,10 @@ type Event struct {
 	Answered time.Duration `json:",omitempty"`
 	// InTransaction is true if an SQL transaction is open after the reply.
 	InTransaction bool `json:",omitempty"`
+	// Written are the tables in which the request has changed rows, as far as the server has reported that by command
+	// tags or by rows. NoEffect is true if the server has reported that the request itself changed no data.
+	Written  []string `json:",omitempty"`
+	NoEffect bool     `json:",omitempty"`
 	// Rows are the first rows that the request has changed, even if a fault has kept the reply from the worker. AllRows
 	// is true if it has changed no others. That is never known for a server of the user's, or without a reply.
 	Rows    []Row `json:",omitempty"`
@@ -107,6 +111,8 @@ type Event struct {
 	Pause time.Duration `json:",omitempty"`
 	// Times are the times of day that the request carries, as Unix times in milliseconds.
 	Times []int64 `json:",omitempty"`
+	// Clock is how an SQL request uses the clock of a database that the user has named.
+	Clock ClockUse `json:",omitzero"`
 	// Checked is true if the invariant has read this line, or may have read data that this request uses.
 	Checked bool `json:",omitempty"`
 	// Opaque is true if the request or its reply may carry data that the hashes do not cover.

@@ -154,6 +154,7 @@ var advisoryCall = regexp.MustCompile(`(?i)\b(?:pg_(?:try_)?advisory_(xact_)?loc
 var sqlVerbs = []verbPattern{
 	{trace.Add, regexp.MustCompile(`(?i)(^|; )INSERT `)},
 	{trace.Select, regexp.MustCompile(`(?i)^\s*SELECT\b`)},
+	{trace.DeleteRows, regexp.MustCompile(`(?i)^\s*DELETE\b[^;]*;?$`)},
 	{trace.Define, regexp.MustCompile(`(?i)^\s*(CREATE|ALTER|DROP)\b`)},
 	{trace.Snapshot, regexp.MustCompile(`(?i)REPEATABLE READ|SERIALIZABLE`)},
 	{trace.LockRows, regexp.MustCompile(`(?i)\bFOR (NO KEY )?UPDATE\b`)},
@@ -188,7 +189,7 @@ var httpVerbs = []verbPattern{
 
 var (
 	changedRows   = regexp.MustCompile(`^(UPDATE|DELETE|INSERT 0|OK,) [1-9]`)
-	unchangedRows = regexp.MustCompile(`(?i)^(UPDATE|INSERT 0|SELECT|OK,) 0\b|^ERROR: duplicate`)
+	unchangedRows = regexp.MustCompile(`(?i)^(UPDATE|INSERT 0|SELECT|OK,) 0\b|^no rows|^ERROR: duplicate`)
 	// rejection matches the errors with which a healthy Redis answers a faulty call.
 	rejection = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|ERR)\b`)
 )
@@ -212,7 +213,6 @@ func sqlOutcome(replies string) (outcome trace.Outcome, rejection string) {
 		trace.Changed:   changedRows.MatchString(replies),
 		trace.Unchanged: unchangedRows.MatchString(replies),
 		trace.Failed:    strings.HasPrefix(replies, "ERROR"),
-		trace.Deadlock:  strings.HasPrefix(strings.ToLower(replies), "error: deadlock"),
 	} {
 		if applies {
 			outcome |= property

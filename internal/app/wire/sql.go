@@ -17,14 +17,19 @@ type query struct {
 	shown    Phrase
 	verdicts []verdict
 	tables   []string
+	// statements has an element for each command tag that it gets.
+	statements []plannedStatement
+	// defines is true if it changes the schema.
+	defines bool
 	// verbs are the verbs that the text shows.
 	verbs trace.Verb
 	// recorded is false if it only sets up or probes the connection.
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
 	secret bool
-	// comparesClock is as in [Request].
+	// comparesClock and clock are as in [Request].
 	comparesClock bool
+	clock         trace.ClockUse
 }
 
 // session is the state of a database connection, as far as it decides what a statement does.
@@ -38,6 +43,8 @@ type session struct {
 	began bool
 	// inTransaction is what the server has last said about that.
 	inTransaction bool
+	// reported is nil unless the server reports rows.
+	reported *transaction
 }
 
 // sqlHousekeeping matches the start of what drivers send by themselves. It decides the numbers of
@@ -49,6 +56,10 @@ func (s *session) parse(text string) *query {
 	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text)), comparesClock: s.comparesClock(text)}
 	for t := range s.tokens(text) {
 		q.secret = q.secret || t.isName() && secret.IsName(t.key)
+	}
+	if s.reported == nil { // a server that reports rows has a virtual clock
+		q.clock = s.clockUse(text)
+		q.clock.Compares = q.clock.Compares || q.comparesClock
 	}
 	var plain Phrase
 	var current statement
@@ -125,6 +136,7 @@ func (s *session) judge(q *query, st *statement) {
 	}
 	q.recorded = q.recorded || readsData(st)
 	q.verdicts = append(q.verdicts, verdicts...)
+	q.statements, q.defines = append(q.statements, st.plan(verdicts)), q.defines || definitions[st.verb]
 	q.tables = addObjects(q.tables, st.tables, maxTables)
 }
 
@@ -180,6 +192,9 @@ func (s *session) execute(r *Request, q *query) *result {
 		if v.commits && !s.began {
 			verbs |= trace.Commit
 		}
+		if v.rollsBack {
+			verbs |= trace.Rollback
+		}
 		if v.locks {
 			verbs |= trace.Lock
 		}
@@ -200,6 +215,7 @@ func (s *session) execute(r *Request, q *query) *result {
 	}
 	r.Op.Verb |= verbs
 	r.ComparesClock = r.ComparesClock || q.comparesClock
+	r.addClockUse(q.clock)
 	r.Op.Objects = addObjects(r.Op.Objects, q.tables, maxTables)
 	r.Replies++
 	return res

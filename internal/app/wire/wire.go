@@ -34,8 +34,9 @@ type Request struct {
 	// Op is what the request does. Its objects are the first keys that it names, or the first
 	// tables in upper case. It has no outcome.
 	Op trace.Op
-	// ComparesClock is true if a query compares a time with the database's clock. To only store that is harmless.
+	// ComparesClock is true if a query compares a time with the database's clock. Clock has all its uses of that clock.
 	ComparesClock bool
+	Clock         trace.ClockUse
 	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
 	// Parts has each command or statement, up to one more than [MaxParts].
@@ -84,8 +85,11 @@ type Reply struct {
 	Shown Phrase
 	// Denied is true if a database has refused a lock that another session holds.
 	Denied bool
+	// Deadlock is true if a database has aborted the transaction to end a deadlock.
+	Deadlock bool
 	// InTransaction is true if a transaction is open afterwards.
 	InTransaction bool
+	Changes
 }
 
 // plainReply returns a reply that has none of the application's data.
