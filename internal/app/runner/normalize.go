@@ -65,12 +65,17 @@ func findNumbers(text string) [][]int {
 	return slices.DeleteFunc(number.FindAllStringIndex(text, -1), isInWord)
 }
 
+var uuid = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+
+// replaceNumbers leaves UUIDs as they are. A group of one often has only digits, and may equal a process ID by chance.
 func replaceNumbers(text string, names map[string]string) string {
 	if len(names) == 0 {
 		return text
 	}
 	for _, at := range slices.Backward(findNumbers(text)) {
-		if name := names[text[at[0]:at[1]]]; name != "" {
+		contains := func(span []int) bool { return span[0] <= at[0] && at[1] <= span[1] }
+		name := names[text[at[0]:at[1]]]
+		if name != "" && !slices.ContainsFunc(uuid.FindAllStringIndex(text, -1), contains) {
 			text = text[:at[0]] + name + text[at[1]:]
 		}
 	}
