@@ -31,6 +31,8 @@ type setback struct {
 	plan plan.Plan
 	// sequels are what the other workers of any run have done after this fault.
 	sequels []facts.Progress
+	// remains are from the first run that shows them.
+	remains remains
 }
 
 // observe adds a run's fault to the setbacks, if it may have left something behind.
@@ -48,6 +50,7 @@ func (r *recovery) observe(o *outcome) {
 		i, r.setbacks = len(r.setbacks), append(r.setbacks, setback{plan: probed})
 	}
 	r.setbacks[i].sequels = append(r.setbacks[i].sequels, sequels...)
+	r.setbacks[i].remains = cmp.Or(r.setbacks[i].remains, r.planner.workload().remains(o))
 }
 
 // probePlan returns the plan with the fault of another plan, and with probes. Its times do not depend on the
@@ -80,6 +83,9 @@ func (r *recovery) next() (result, error) {
 	r.checked++
 	if slices.ContainsFunc(slices.Concat(r.found.list, r.found.postponed), keepsWorkersOut) {
 		return result{}, nil
+	}
+	if r.isRepetition(r.checked - 1) {
+		return result{hasMore: true}, nil
 	}
 	probed, err := r.probe(r.setbacks[r.checked-1])
 	probed.hasMore = true

@@ -80,6 +80,8 @@ type aftermath interface {
 	// sequels returns how far other workers have got after a run's fault. It returns false if a run with probes
 	// cannot repeat that fault.
 	sequels(o *outcome, struck time.Duration) ([]facts.Progress, bool)
+	// remains identifies what a run leaves for the probes that follow its fault.
+	remains(o *outcome) remains
 }
 
 // failures is how a report words what has gone wrong.
