@@ -35,15 +35,29 @@ func plannedFaults(t *testing.T, s search.Search, stored []storedRun) (plans []p
 	return plans
 }
 
-func quickSearch(t *testing.T, p incidents.Pair, command []string) search.Search {
-	s := newSearch(t, p, command, "")
-	s.Quick = true
-	return s
+func TestQuickPlansHaveTheWitnesses(t *testing.T) {
+	golden.Check(t, "quick/lacking.txt", lackingWitnesses(t, true))
 }
 
-// TestQuickPlansHaveTheWitnesses lists the witnesses whose fault a quick search lacks. Another fault may still show
-// such a bug; see TestQuickSearches. Shrinking renumbers the workers, so they are not compared.
-func TestQuickPlansHaveTheWitnesses(t *testing.T) {
+// The full search has every fault of a witness, whatever it prunes. No update of a file can excuse one.
+func TestFullPlansHaveTheWitnesses(t *testing.T) {
+	if lacking := lackingWitnesses(t, false); strings.Contains(lacking, noFault) {
+		t.Error(lacking)
+	}
+}
+
+// The ways in which a search can lack a witness.
+const (
+	noFault = "lacks the fault:"
+	// otherStarts is expected of a witness whose start times were rounded.
+	otherStarts = "has other start times:"
+	// failsCalmly is expected if the bug also shows without a fault.
+	failsCalmly = "ends before any fault:"
+)
+
+// lackingWitnesses lists the witnesses that are not among the plans of a search. Another plan may still show such a
+// bug; see TestQuickSearches. Shrinking renumbers the workers, so they are not compared.
+func lackingWitnesses(t *testing.T, isQuick bool) string {
 	var lacking strings.Builder
 	witnesses := 0
 	compare := func(p incidents.Pair, recording string) {
@@ -52,18 +66,21 @@ func TestQuickPlansHaveTheWitnesses(t *testing.T) {
 			return
 		}
 		witnesses++
-		want := witness.Last()
-		quick := plannedFaults(t, quickSearch(t, p, p.Broken), readRecording(t, recording).Broken)
-		if !slices.ContainsFunc(quick, func(q plan.Plan) bool {
-			got := q.Last()
-			got.Worker = want.Worker
-			isElsewhere := func(start time.Duration) bool {
-				isNear := func(other time.Duration) bool { return (other - start).Abs() < 10*time.Microsecond }
-				return !slices.ContainsFunc(q.Starts, isNear)
-			}
-			return got == want && !slices.ContainsFunc(witness.Starts, isElsewhere)
-		}) {
-			fmt.Fprintln(&lacking, recording, witness)
+		s := newSearch(t, p, p.Broken, "")
+		s.Quick = isQuick
+		all := plannedFaults(t, s, readRecording(t, recording).Broken)
+		plans := slices.DeleteFunc(slices.Clone(all), func(q plan.Plan) bool {
+			fault := q.Last()
+			fault.Worker = witness.Last().Worker
+			return fault != witness.Last()
+		})
+		switch {
+		case len(all) == 0:
+			fmt.Fprintln(&lacking, failsCalmly, recording, witness)
+		case len(plans) == 0:
+			fmt.Fprintln(&lacking, noFault, recording, witness)
+		case !slices.ContainsFunc(plans, func(q plan.Plan) bool { return hasStarts(q, witness.Starts) }):
+			fmt.Fprintln(&lacking, otherStarts, recording, witness)
 		}
 	}
 	for _, p := range loadPairs(t) {
@@ -78,7 +95,18 @@ func TestQuickPlansHaveTheWitnesses(t *testing.T) {
 			compare(c.Pair(), caseRecording(c))
 		}
 	}
-	golden.Check(t, "quick/lacking.txt", fmt.Sprintf("of %d witnesses with a fault:\n%s", witnesses, &lacking))
+	if witnesses == 0 {
+		t.Fatal("no witness has a fault")
+	}
+	return fmt.Sprintf("of %d witnesses with a fault:\n%s", witnesses, &lacking)
+}
+
+// hasStarts reports whether a plan starts a worker at about each of some times.
+func hasStarts(p plan.Plan, starts []time.Duration) bool {
+	return !slices.ContainsFunc(starts, func(start time.Duration) bool {
+		isNear := func(other time.Duration) bool { return (other - start).Abs() < 10*time.Microsecond }
+		return !slices.ContainsFunc(p.Starts, isNear)
+	})
 }
 
 func names(plans []plan.Plan) (all []string) {

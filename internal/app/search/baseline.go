@@ -39,10 +39,28 @@ func (k *findings) acceptedKind(f *finding.Finding) causes.ID {
 	if k.accepted(entry) {
 		return f.Kind()
 	}
+	if kind := k.kindOfCause(f); kind != "" {
+		return kind
+	}
 	for _, kind := range k.formerKinds(f) {
 		entry.Kind = string(kind)
 		isTaken := slices.ContainsFunc(k.list, func(other *finding.Finding) bool { return other.Kind() == kind })
 		if k.accepted(entry) && !isTaken {
+			return kind
+		}
+	}
+	return ""
+}
+
+// kindOfCause returns the kind of the baseline's entry that names a finding's fault and cause, or "". One cause can
+// have several kinds, because a run with fewer workers may show it only as a closer description of a vague finding.
+func (k *findings) kindOfCause(f *finding.Finding) causes.ID {
+	for _, kind := range []causes.ID{f.Cause(), causes.Race, causes.Interrupted} {
+		named := f.Entry()
+		named.Kind = string(kind)
+		unnamed := named
+		unnamed.Cause = ""
+		if k.accepted(named) && !k.accepted(unnamed) {
 			return kind
 		}
 	}

@@ -283,6 +283,6 @@ func (c *calibration) findPoints() (result, error) {
 	c.planner.usesDirectories = slices.ContainsFunc(c.all(), func(o *outcome) bool {
 		return o.Any(func(e *trace.Event) bool { return e.Does(trace.Directory) })
 	})
-	c.points = c.planner.workload().faultPoints(&c.calmRuns)
+	c.points = c.planner.findPoints(&c.calmRuns)
 	return result{}, nil
 }

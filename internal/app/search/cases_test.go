@@ -193,7 +193,8 @@ func (r *runner) read(s *search.Search, line string) (err error) {
 		s.Saved = append(s.Saved, search.SavedPlan{Plan: p})
 	case "baseline":
 		s.Accepted = func(f judge.Finding) bool {
-			return value == strings.TrimPrefix(f.Scenario, judge.SearchPrefix)+" "+f.Kind
+			entry := strings.TrimPrefix(f.Scenario, judge.SearchPrefix) + " " + f.Kind
+			return value == entry || value == entry+" "+f.Cause
 		}
 	default:
 		err = fmt.Errorf("%q is neither a rule nor a property of a search", line)

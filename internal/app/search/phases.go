@@ -148,12 +148,14 @@ func (t tables) quickEnding(probes phase) []row {
 // remainder is what a full search adds. A quick search runs it only as far as [driver.isDone] allows.
 func (t tables) remainder() []row {
 	d, p, w, single := t.driver, t.program, t.program.planner.workload(), t.single
+	late, others := newLatePauses(p.planner, p.points, single.others)
 	return []row{
 		{phase: &calmMeetings{p.otherMeetings, d}},
 		{phase: result{plans: single.likely}, isEarly: true},
-		{phase: result{plans: single.delays}},
+		{phase: newHiddenPauses(p, single.delays)},
 		{phase: phaseFunc(func() (result, error) { return result{}, d.confirmer.resume() })},
-		{phase: result{plans: single.others}},
+		{phase: result{plans: others}},
+		{phase: late},
 		{phase: &timeoutPauses{p, d, timeouts{}}},
 		{phase: revisit{p, d}, skip: !w.hasReplicas || p.Quick},
 		{phase: takeoverRuns{p, d, &d.evidence.takeovers, p.points}, skip: !w.hasFixedStop},

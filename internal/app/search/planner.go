@@ -51,7 +51,7 @@ func (n *planner) singleFaults(points []point) (likely, rest []plan.Plan) {
 func (n *planner) inRounds(rounds []round, points []point) (plans []plan.Plan) {
 	for _, r := range rounds {
 		for _, p := range points {
-			if n.applies(r, p) {
+			if n.applies(r, p) && !p.isRedundant(r) {
 				plans = append(plans, n.plansAt(r, p)...)
 			}
 		}

@@ -68,7 +68,7 @@ func newPlanningCase(t *testing.T, p *textcase.Program, d *datadriven.TestData) 
 		runs = append(runs, &outcome{Trace: run.Trace, plan: plan.Plan{Starts: starts, Stop: run.Stop}})
 	}
 	calm := &calmRuns{alone: runs[0], together: runs[min(1, len(runs)-1):]}
-	return planningCase{n, p, n.workload().faultPoints(calm)}
+	return planningCase{n, p, n.findPoints(calm)}
 }
 
 func (c planningCase) answer(t *testing.T, d *datadriven.TestData) (lines []string, _ error) {
@@ -83,6 +83,8 @@ func (c planningCase) answer(t *testing.T, d *datadriven.TestData) (lines []stri
 		return describePlans("", likely), nil
 	case "shared":
 		return describePlans("", c.sharedPlans(c.points)), nil
+	case "takeovers":
+		return describePlans("", c.takeoverPlans(c.points)), nil
 	case "clocks":
 		return describePlans("", c.clockPlans(c.points)), nil
 	}

@@ -20,6 +20,7 @@ type point struct {
 	event int
 	// repeated is true if a point of the same class from another run already gets all faults.
 	repeated bool
+	redundancy
 }
 
 // at returns another point of the same run.

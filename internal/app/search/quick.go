@@ -10,7 +10,7 @@ import (
 // corpus, and each of its phases has a limit, so that a pass takes about 80 runs at most.
 const (
 	maxQuickCalmPlans = 12
-	maxQuickFaults    = 34
+	maxQuickFaults    = 36
 	maxQuickSequels   = 2
 	maxQuickProbes    = 6
 	maxQuickOrders    = 6
@@ -34,6 +34,7 @@ var quickRounds = []quickRound{
 	{round{plan.LoseRequest, short}, point.precedesRelease},
 	{round{plan.PauseAfter, long}, point.leavesWork},
 	{round{plan.PauseAfter, short}, point.acquires},
+	{round{plan.PauseAfter, short}, point.readsForWrite},
 	{round{plan.PauseAfter, short}, point.releasesEarly},
 	{round{plan.PauseAfter, short}, point.isUnlocked},
 	{round{plan.PauseBefore, short}, point.acquires},
@@ -71,6 +72,20 @@ func (p point) releasesEarly() bool {
 	for i := p.event + 1; i < len(p.Events); i++ {
 		if p.Events[i].Worker == p.request().Worker && p.at(i).writesData() {
 			return true
+		}
+	}
+	return false
+}
+
+// readsForWrite reports whether the request is a holder's last read before it changes data.
+func (p point) readsForWrite() bool {
+	if p.isUnlocked() || p.TouchesLock(p.event) || p.writesData() {
+		return false
+	}
+	for i := p.event + 1; i < len(p.Events) && p.Events[i].At <= p.hold().To; i++ {
+		next := p.at(i)
+		if next.request().Worker == p.request().Worker && next.isTarget() && !p.TouchesLock(i) && !p.IsBrokersOwn(i) {
+			return next.writesData()
 		}
 	}
 	return false

@@ -41,7 +41,11 @@ func (n *planner) takeoverPlans(points []point) (plans []plan.Plan) {
 	add := func(p point, at time.Duration, fault plan.Fault) {
 		arrival = max(arrival, (at + afterLease(p.takeoverLease())).Round(time.Millisecond))
 		stop = max(stop, at+p.takeoverTime(), arrival+n.stop)
-		plans = append(plans, n.planAt(p, p.plan.Starts, fault))
+		// A holder that fails at its broker's request leaves its rivals what it leaves at the user's previous request.
+		isRedundant := p.onlyServesBroker(long) || p.isRedundant(round{fault.Kind, long})
+		if !isRedundant {
+			plans = append(plans, n.planAt(p, p.plan.Starts, fault))
+		}
 	}
 	for _, p := range points {
 		h, at := p.hold(), p.request().At

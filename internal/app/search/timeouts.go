@@ -26,7 +26,8 @@ func (known timeouts) learn(t *trace.Trace) {
 func (n *planner) timeoutPlans(points []point, known timeouts) (plans []plan.Plan) {
 	r := round{plan.PauseAfter, short}
 	for _, p := range points {
-		if timeout := known[p.request().Kind]; timeout > 0 && timeout < n.delay(p, short) && n.applies(r, p) {
+		timeout := known[p.request().Kind]
+		if timeout > 0 && timeout < n.delay(p, short) && n.applies(r, p) && !p.isRedundant(r) {
 			plans = append(plans, n.withDelay(r, p, (timeout*9/10).Round(time.Millisecond)))
 		}
 	}
