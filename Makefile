@@ -17,6 +17,8 @@ RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./har
 	./cluster/process/proxies ./internal/app ./internal/app/runner ./internal/app/backend ./serve
 # How often bench-searches runs each search.
 ROUNDS ?= 1
+# The searches that it runs, as regular expressions for PROGRAM/SEARCH, such as (python|node)/(quick|full).
+SEARCHES ?= .
 ALL_TAGS = integration,realtime,long
 
 ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
@@ -69,7 +71,7 @@ bench: ## the figures of docs/explanation/speed.md, on one core (the program set
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
 bench-searches: ## quick and full searches beside those of c4b24ad1; a round takes half an hour
-	$(GO) test -tags long -run '^$$' -bench Searches -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
+	$(GO) test -tags long -run '^$$' -bench 'Searches/$(SEARCHES)' -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused
 	@$(GO) test -C tests/verdicts -tags long -run 'MutantsWithAllSeeds|EveryMutant' -print-mutants

@@ -24,9 +24,7 @@ func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
 // TestReleasedBugs shows each bug with the holdfast command, and logs the command with its report.
 // A bug that counts as found must also show in a search.
 func TestReleasedBugs(t *testing.T) {
-	needs.Programs(t, "cc", "python3", "node", "npm", "java", "redis-server")
-	program := filepath.Join(t.TempDir(), "holdfast")
-	mustRun(t, root, "go", "build", "-tags", "small", "-o", program, "./cmd/holdfast")
+	program := build(t)
 	for _, b := range bugs {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
@@ -41,6 +39,41 @@ func TestReleasedBugs(t *testing.T) {
 	}
 }
 
+// TestQuickSearches measures which of the applications' bugs --quick finds, among those that a full search finds. It
+// prints their number and each miss, and fails only for a search that cannot run.
+func TestQuickSearches(t *testing.T) {
+	program := build(t)
+	var found, missed []string
+	for _, b := range bugs {
+		if b.lock != "" || !b.isFound() {
+			continue
+		}
+		t.Run(b.name, func(t *testing.T) {
+			switch code, isNamed := b.withoutHelp().run(t, program, "--quick"); {
+			case code == judge.ExitViolation && isNamed:
+				found = append(found, b.name)
+			case code == judge.ExitViolation:
+				missed = append(missed, b.name+" (another cause comes first)")
+			case code == judge.ExitExpected, code == judge.ExitUnknown:
+				missed = append(missed, b.name)
+			default:
+				t.Errorf("the exit code is %d", code)
+			}
+		})
+	}
+	if len(found) == 0 {
+		t.Error("no bug was found")
+	}
+	t.Logf("%d of %d bugs found; missed: %q", len(found), len(found)+len(missed), missed)
+}
+
+func build(t *testing.T) (program string) {
+	needs.Programs(t, "cc", "python3", "node", "npm", "java", "redis-server")
+	program = filepath.Join(t.TempDir(), "holdfast")
+	mustRun(t, root, "go", "build", "-tags", "small", "-o", program, "./cmd/holdfast")
+	return program
+}
+
 // withoutHelp returns the bug without its plan or scenario, so that only a search can show it.
 func (b bug) withoutHelp() bug {
 	b.plan, b.scenario = "", ""
@@ -51,6 +84,16 @@ func (b bug) withoutHelp() bug {
 }
 
 func (b bug) verify(t *testing.T, program string, flags ...string) {
+	switch code, isNamed := b.run(t, program, flags...); {
+	case b.missed != "" && code != judge.ExitExpected && code != judge.ExitUnknown:
+		t.Errorf("the track record says that this bug is missed, but the exit code is %d", code)
+	case b.missed == "" && (code != judge.ExitViolation || !isNamed):
+		t.Errorf("got exit code %d, want %d and %s%s", code, judge.ExitViolation, b.cause, b.violation)
+	}
+}
+
+// run logs the bug's command with its report, and reports whether that names the bug.
+func (b bug) run(t *testing.T, program string, flags ...string) (exitCode int, isNamed bool) {
 	cmd, want := b.command(t, program, append(flags, "--quiet", "--out", ""))
 	output, err := cmd.CombinedOutput()
 	var exit *exec.ExitError
@@ -58,12 +101,7 @@ func (b bug) verify(t *testing.T, program string, flags ...string) {
 		t.Fatal(err)
 	}
 	t.Logf("in %s: holdfast %q\n%s", cmd.Dir, cmd.Args[1:], output)
-	switch code := cmd.ProcessState.ExitCode(); {
-	case b.missed != "" && code != judge.ExitExpected && code != judge.ExitUnknown:
-		t.Errorf("the track record says that this bug is missed, but the exit code is %d", code)
-	case b.missed == "" && (code != judge.ExitViolation || !strings.Contains(string(output), want)):
-		t.Errorf("got exit code %d, want %d and %q", code, judge.ExitViolation, want)
-	}
+	return cmd.ProcessState.ExitCode(), strings.Contains(string(output), want)
 }
 
 // command returns the command that shows the bug, and the text by which its report names the bug.

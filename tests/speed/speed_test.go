@@ -31,12 +31,13 @@ type search struct {
 	args      []string
 	// codes are the exit codes of a search that has done its work.
 	codes []int
-	// isQuick is true if only the current commit runs the search. Its baseline is the full pass before it.
+	// isQuick is true if only the current commit runs the search. Its baseline is the full pass.
 	isQuick bool
 }
 
 // BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
-// speed affects both. An iteration is one round.
+// speed affects both. An iteration is one round. The names are PROGRAM/finding, PROGRAM/full and PROGRAM/quick, and
+// PROGRAM/explore for a lock.
 func BenchmarkSearches(b *testing.B) {
 	install(b)
 	sources := b.TempDir()
@@ -63,7 +64,7 @@ func BenchmarkSearches(b *testing.B) {
 }
 
 func install(b *testing.B) {
-	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "java", "queues", "incidents")
+	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "java", "queues", "incidents", "services")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
@@ -102,8 +103,17 @@ func searches(b *testing.B) (all []search) {
 	for _, pair := range [][2]string{{"python", "catalog_sync"}, {"node", "price_list"}, {"celery", "feed_import"}, {"spring-boot", "newsletter_job"}} {
 		all = append(all, application(pair[0], incident(pair[1]), incident(pair[1]+"-fixed"))...)
 	}
+	all = append(all, application("flask", coupons("broken"), coupons("fixed"))...)
 	all = append(all, application("bullmq", invoices("broken", "--fenced"), invoices("fixed"))...)
 	return append(all, lock("redis-py", "python"), lock("redisson", "java"))
+}
+
+func coupons(module string) known.App {
+	libraries := "PYTHONPATH=" + filepath.Join(root, "internal/app/testdata/services/lib")
+	return known.App{
+		Dir: "examples/coupons", Command: []string{"env", libraries, "python3", "-m", "gunicorn", module + ":app"},
+		Flags: []string{"--request", "curl -s -X POST localhost:$PORT/coupons/7", "--once", "redeemed 7"},
+	}
 }
 
 func invoices(mode string, flags ...string) known.App {
@@ -120,15 +130,15 @@ func application(name string, broken, fixed known.App) []search {
 	}
 	return []search{
 		{name + "/finding", broken.Dir, args(broken, "--first"), []int{reports.ExitViolation}, false},
-		{name + "/pass", fixed.Dir, args(fixed), []int{reports.ExitExpected}, false},
-		{name + "/quick-pass", fixed.Dir, args(fixed, "--quick"), []int{reports.ExitExpected}, true},
+		{name + "/full", fixed.Dir, args(fixed), []int{reports.ExitExpected}, false},
+		{name + "/quick", fixed.Dir, args(fixed, "--quick"), []int{reports.ExitExpected}, true},
 	}
 }
 
 // lock returns the search of a library's lock, which runs to its end whatever it finds.
 func lock(name, language string) search {
 	return search{
-		name: name + "/whole", dir: "adapters/" + language, args: []string{"explore", name + ".yaml", "--quiet", "--out", ""},
+		name: name + "/explore", dir: "adapters/" + language, args: []string{"explore", name + ".yaml", "--quiet", "--out", ""},
 		codes: []int{reports.ExitExpected, reports.ExitViolation},
 	}
 }
