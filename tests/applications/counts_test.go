@@ -1,10 +1,11 @@
-//go:build linux && long
+//go:build linux && (integration || long)
 
 package applications
 
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -37,6 +38,8 @@ type countedPass struct {
 	// shards, if not 0, limits a costly search to its first shard, with two workers and without orders.
 	shards int
 	env    []string
+	// maxQuickRuns bounds a quick pass, whatever the table says.
+	maxQuickRuns int64
 }
 
 func (c countedPass) label() string {
@@ -57,11 +60,11 @@ func countedPasses(t *testing.T) (all []countedPass) {
 	}
 	withFlask := []string{"PYTHONPATH=" + filepath.Join(root, "internal/app/testdata/services/lib")}
 	for _, c := range []countedPass{
-		{program: "python", pair: incident("catalog_sync")},
-		{program: "leader", pair: incident("standby_scheduler")},
-		{program: "flask", pair: coupons.In("examples/coupons"), env: withFlask},
-		{program: "node", pair: incident("price_list")},
-		{program: "celery", pair: incident("feed_import"), shards: 40},
+		{program: "python", pair: incident("catalog_sync"), maxQuickRuns: 40},
+		{program: "leader", pair: incident("standby_scheduler"), maxQuickRuns: 40},
+		{program: "flask", pair: coupons.In("examples/coupons"), env: withFlask, maxQuickRuns: 40},
+		{program: "node", pair: incident("price_list"), maxQuickRuns: 50},
+		{program: "celery", pair: incident("feed_import"), shards: 40, maxQuickRuns: 50},
 	} {
 		quick := c
 		quick.isQuick, quick.shards = true, c.shards/5
@@ -70,8 +73,23 @@ func countedPasses(t *testing.T) (all []countedPass) {
 	return all
 }
 
+// printsOwnPath has the arguments with which each runtime prints the path of its executable.
+var printsOwnPath = map[string][]string{
+	"python3": {"-c", "import sys; print(sys.executable)"},
+	"node":    {"-p", "process.execPath"},
+}
+
+// withoutShim returns a command that starts its runtime directly. The shim of a version manager would add hand-overs.
+func withoutShim(t *testing.T, command []string) []string {
+	path, err := exec.Command(command[0], printsOwnPath[command[0]]...).Output()
+	if err != nil {
+		t.Fatalf("%s: %v", command[0], err)
+	}
+	return slices.Concat([]string{strings.TrimSpace(string(path))}, command[1:])
+}
+
 func (c countedPass) measure(t *testing.T) (got counts) {
-	s := newSearch(t, c.pair, c.pair.Fixed, "")
+	s := newSearch(t, c.pair, withoutShim(t, c.pair.Fixed), "")
 	s.Quick = c.isQuick
 	if c.shards > 0 {
 		s.Shard, s.Shards, s.Workers, s.Orders = 1, c.shards, 2, options.NoOrders
@@ -94,7 +112,18 @@ func (c countedPass) measure(t *testing.T) (got counts) {
 	if slices.Contains(got[:], 0) {
 		t.Fatalf("nothing was counted: %v", got)
 	}
+	if c.isQuick && got[0] > c.maxQuickRuns {
+		t.Errorf("a quick pass has %d runs, want at most %d", got[0], c.maxQuickRuns)
+	}
 	return got
+}
+
+func TestAWholeQuickPassOfCelery(t *testing.T) {
+	needs.LongOnly(t, "the table has a shard of it")
+	passes := countedPasses(t)
+	c := passes[slices.IndexFunc(passes, func(c countedPass) bool { return c.program == "celery" && c.isQuick })]
+	c.shards = 0
+	t.Log(countNames, c.measure(t))
 }
 
 // TestCounts fails if a pass has become more costly by a tenth. The versions of runtimes change the counts a little.
