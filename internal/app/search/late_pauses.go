@@ -59,7 +59,8 @@ func (l *latePauses) pair(later, earlier []plan.Plan, request *trace.Event) {
 		for k, q := range earlier {
 			hasSameRivals := slices.Equal(p.Starts, q.Starts) && slices.Equal(p.Commands, q.Commands)
 			if (i == 0 && k == 0) || hasSameRivals {
-				l.twins[p.String()] = twin{q.String(), resumption{request.Site, request.Line, request.At + p.Last().For}}
+				want := resumption{request.Site, request.Line, request.At + p.Last().For}
+				l.twins[p.String()] = twin{q.String(), want}
 			}
 		}
 	}
