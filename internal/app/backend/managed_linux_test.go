@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	_ "github.com/jackc/pgx/v5/stdlib" // for the managed server's own statements
 
+	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -137,7 +138,9 @@ func managedNetwork(t testing.TB, migration string) *Network {
 			t.Fatal(err)
 		}
 	}
-	template, remove, err := postgres.NewTemplate(t.Context(), installation)
+	library, err := virtual.PostgresLibrary()
+	needs.Met(t, err)
+	template, remove, err := postgres.NewTemplate(t.Context(), installation, library)
 	check(err)
 	t.Cleanup(func() { check(remove()) })
 	migrator, err := template.NewServer(2)

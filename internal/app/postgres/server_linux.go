@@ -17,7 +17,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
@@ -60,7 +59,7 @@ func (t *Template) NewServer(seed uint64) (_ *Server, err error) {
 	if s.dir, err = os.MkdirTemp(t.Root, ""); err != nil {
 		return nil, err
 	}
-	if s.library, err = openLibrary(); err != nil {
+	if s.library, err = t.openLibrary(); err != nil {
 		return nil, err
 	}
 	if s.memory, s.shared, err = mapShared(); err != nil {
@@ -70,12 +69,8 @@ func (t *Template) NewServer(seed uint64) (_ *Server, err error) {
 }
 
 // openLibrary returns a copy of the library in memory, which any user can load whatever the mount options are.
-func openLibrary() (*os.File, error) {
-	path, err := virtual.PostgresLibrary()
-	if err != nil {
-		return nil, err
-	}
-	content, err := os.ReadFile(path)
+func (t *Template) openLibrary() (*os.File, error) {
+	content, err := os.ReadFile(t.Library)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ var errPlatform = errors.New("PostgreSQL runs in virtual time only on Linux")
 type Server struct{}
 
 // NewTemplate always fails on this platform.
-func NewTemplate(context.Context, Installation) (*Template, func() error, error) {
+func NewTemplate(context.Context, Installation, string) (*Template, func() error, error) {
 	return nil, nil, errPlatform
 }
 

@@ -8,6 +8,8 @@ const superuser = wire.ManagedName
 // Template is the data from which each run starts. Worker processes get it as JSON.
 type Template struct {
 	Installation
+	// Library is the path of the servers' preload library.
+	Library string
 	// Root is a private directory that has the template and the directories of all servers. Data is the template.
 	Root, Data string
 	// UID is the user that runs the servers, or 0 for the current user.

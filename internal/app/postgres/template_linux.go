@@ -20,11 +20,11 @@ import (
 
 // NewTemplate returns a template with an empty database, and a function that removes it with the directories of
 // its servers.
-func NewTemplate(ctx context.Context, i Installation) (_ *Template, remove func() error, err error) {
+func NewTemplate(ctx context.Context, i Installation, library string) (_ *Template, remove func() error, err error) {
 	if !slices.Contains(sql.Drivers(), driver) {
 		return nil, nil, errors.New("this build of holdfast has no PostgreSQL client: set Servers to servers.Real()")
 	}
-	t := &Template{Installation: i, UID: unprivilegedUser()}
+	t := &Template{Installation: i, Library: library, UID: unprivilegedUser()}
 	if remove, err = t.createRoot(); err != nil {
 		return nil, nil, fmt.Errorf("create a directory for PostgreSQL: %w", err)
 	}
@@ -117,7 +117,7 @@ func (t *Template) chown(path string) error {
 }
 
 func (t *Template) initialize(ctx context.Context) error {
-	library, err := openLibrary()
+	library, err := t.openLibrary()
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -20,7 +21,11 @@ func (o *Options) CreateDatabase(s runner.Setting) (remove func() error, err err
 	if err != nil {
 		return nil, err
 	}
-	if o.Postgres, remove, err = postgres.NewTemplate(s.Context, installation); err != nil {
+	library, err := virtual.PostgresLibrary()
+	if err != nil {
+		return nil, err
+	}
+	if o.Postgres, remove, err = postgres.NewTemplate(s.Context, installation, library); err != nil {
 		return nil, err
 	}
 	if err := o.migrate(s); err != nil {
@@ -41,7 +46,8 @@ func (o *Options) migrate(s runner.Setting) error {
 	if err != nil {
 		return err
 	}
-	if s.Seed = migration.Seed; o.Migrate != "" {
+	if o.Migrate != "" {
+		s.Seed = migration.Seed
 		if o.Migrated, err = a.Migrate(s); err != nil {
 			return err
 		}
