@@ -25,7 +25,7 @@ func showRows(f *facts.Facts) (lines []string) {
 				line += fmt.Sprintf(" %s=%s>%s", c.Name, describeValue(f, c.Old), describeValue(f, c.New))
 			}
 			if row.Fate != trace.Uncommitted {
-				line += fmt.Sprintf(", %s at %s", row.Fate, textcase.Time(f.Events[row.Settled].At))
+				line += fmt.Sprintf(", %s at %s", row.Fate, textcase.Time(f.Events[row.EndedBy].At))
 			}
 			lines = append(lines, line)
 		}

@@ -23,9 +23,9 @@ type rowReader struct {
 	// unread is what the client has yet to get, and isDrained is true once it gets nothing more.
 	unread    []byte
 	isDrained bool
-	// unsettled are the recorded rows whose fate is not known, and latest is the request that was answered last.
-	unsettled []recordedRow
-	latest    int
+	// pending are the recorded rows whose fate is not known, and latest is the request that was answered last.
+	pending []recordedRow
+	latest  int
 }
 
 // recordedRow is a row with its place in the trace.
@@ -112,7 +112,7 @@ func (t *tap) recordChanges(answers []answer) {
 		})
 	}
 	if t.rows != nil {
-		t.client.run.locked(func() { t.rows.settle(t.client.run.Events) })
+		t.client.run.locked(func() { t.rows.resolve(t.client.run.Events) })
 	}
 }
 
@@ -141,19 +141,19 @@ func appendNew(names []string, name string) []string {
 func (r *rowReader) record(c *Client, e *trace.Event, a answer) {
 	r.latest = a.event
 	for _, row := range a.Rows[:min(len(a.Rows), trace.MaxRows-len(e.Rows))] {
-		r.unsettled = append(r.unsettled, recordedRow{row, a.event, len(e.Rows)})
+		r.pending = append(r.pending, recordedRow{row, a.event, len(e.Rows)})
 		e.Rows = append(e.Rows, c.decodeRow(row))
 	}
 }
 
-// settle records the fates that the decoder has learned.
-func (r *rowReader) settle(events []trace.Event) {
-	r.unsettled = slices.DeleteFunc(r.unsettled, func(row recordedRow) bool {
+// resolve records the fates that the decoder has learned.
+func (r *rowReader) resolve(events []trace.Event) {
+	r.pending = slices.DeleteFunc(r.pending, func(row recordedRow) bool {
 		if row.Fate == trace.Uncommitted {
 			return false
 		}
 		recorded := &events[row.event].Rows[row.index]
-		recorded.Fate, recorded.Settled = row.Fate, r.latest
+		recorded.Fate, recorded.EndedBy = row.Fate, r.latest
 		return true
 	})
 }

@@ -17,10 +17,10 @@ type Row struct {
 	Change Change
 	// Columns are in the table's order. They omit the key, unless it has changed, and what is null before and after.
 	Columns []Column `json:",omitempty"`
-	// Fate is what became of the change, and Settled is the index of the request that decided it. That is the row's own
-	// event outside a transaction. Settled has no meaning while the fate is [Uncommitted].
+	// Fate is what became of the change, and EndedBy is the index of the request that decided it. That is the row's own
+	// event outside a transaction. EndedBy has no meaning while the fate is [Uncommitted].
 	Fate    Fate `json:",omitempty"`
-	Settled int  `json:",omitempty"`
+	EndedBy int  `json:",omitempty"`
 }
 
 // RowID identifies a row, also across runs.

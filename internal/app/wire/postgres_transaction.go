@@ -140,16 +140,16 @@ func (t *transaction) rollBackToSavepoint() {
 	if n := len(t.savepoints); n > 0 {
 		kept = t.savepoints[n-1].rows
 	}
-	settle(t.rows[kept:], trace.RolledBack)
+	setFate(t.rows[kept:], trace.RolledBack)
 	t.rows = slices.Delete(t.rows, kept, len(t.rows))
 }
 
 func (t *transaction) end(fate trace.Fate) {
-	settle(t.rows, fate)
+	setFate(t.rows, fate)
 	*t = transaction{forClient: t.forClient}
 }
 
-func settle(rows []*Row, fate trace.Fate) {
+func setFate(rows []*Row, fate trace.Fate) {
 	for _, row := range rows {
 		row.Fate = fate
 	}
