@@ -71,7 +71,8 @@ func TestTimesOfValues(t *testing.T) {
 			t.Errorf("%s: got %d, want %d", value, got, want)
 		}
 	}
-	if parseValue("a", []byte(`"2026-01-01T01:00:00+01:00"`)) != parseValue("a", []byte(`"2026-01-01T00:00:00+00:00"`)) {
+	east, utc := []byte(`"2026-01-01T01:00:00+01:00"`), []byte(`"2026-01-01T00:00:00+00:00"`)
+	if parseValue("a", east) != parseValue("a", utc) {
 		t.Error("the session's time zone changes a value")
 	}
 }
