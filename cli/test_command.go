@@ -143,6 +143,7 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 		Engine: engine.Engine{Subject: app.Subject{}, Command: testWorker, Workers: &engine.Workers{}},
 		Copies: copies.Config{
 			Disabled: strings.EqualFold(os.Getenv(adapter.CopiesVariable), "off"),
+			Exact:    strings.EqualFold(os.Getenv(copies.FastForwardVariable), "off"),
 			Cloned:   s.CloneDatabases && s.Only == nil,
 		},
 	}

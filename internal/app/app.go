@@ -3,6 +3,7 @@
 //
 //	plan      what to do in one run: start times, faults, an order
 //	trace     what happened in a run
+//	idle      decides when workers that only poll may be delayed
 //	runner    executes a plan, and records its trace
 //	facts     derives holds, lapses and uses of data from a trace
 //	causes    decides whether a run has failed, and why

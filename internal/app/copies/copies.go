@@ -1,7 +1,7 @@
 // Package copies avoids repeating a program's startup in most runs. The program is started once, and each
 // run continues a copy of that process, which is called the original. The package compares such runs with
 // fresh runs, in which every program starts from scratch, and stops copying the programs and databases whose
-// copies change a run.
+// copies change a run. It also fast-forwards idle time, wherever exact runs vouch for that; see package idle.
 package copies
 
 import (
@@ -45,6 +45,8 @@ type Runner struct {
 	isQuick  bool
 	stale    staleRuns
 	slow     func(reason string)
+	// fastForward is the other shortcut.
+	fastForward fastForward
 	// alone is the latest fresh run before the calibration, which can stand in for a run of a comparison.
 	alone struct {
 		plan  plan.Plan
@@ -62,6 +64,8 @@ var _ search.Shortcuts = (*Runner)(nil)
 type Config struct {
 	// Disabled makes every program start afresh in every run.
 	Disabled bool
+	// Exact fast-forwards no run.
+	Exact bool
 	// Cloned is true if each worker process has clones of the real databases.
 	Cloned bool
 	// Quick repeats only a sample of the runs with stale copies.
@@ -73,7 +77,7 @@ type Config struct {
 // New returns a runner that copies as much as the configuration allows.
 func New(executor Executor, c Config) *Runner {
 	r := &Runner{executor: executor, disabled: c.Disabled, isQuick: c.Quick, slow: c.Slow}
-	r.uncopied.Databases = !c.Cloned
+	r.uncopied.Databases, r.fastForward.disabled = !c.Cloned, c.Exact
 	if c.Disabled {
 		r.uncopied = runner.NoCopies
 	}
@@ -87,19 +91,22 @@ func New(executor Executor, c Config) *Runner {
 func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	batch := Batch{Profile: b.Profile, Deadline: b.Deadline, Done: b.Done}
 	for _, j := range b.Jobs {
-		batch.Tasks = append(batch.Tasks, r.task(j, r.uncopied))
+		task := r.task(j, r.uncopied)
+		task.Setting.FastForward = r.fastForward.rules(j, b.Profile)
+		batch.Tasks = append(batch.Tasks, task)
 	}
 	isKept := !r.isCalibrated && !r.disabled && b.Jobs[0].Fresh
 	if isKept {
 		batch.Tasks[0].Setting.Fingerprinted, batch.Tasks[0].Setting.Compared = true, true
 	}
 	traces := r.execute(ctx, batch)
+	r.vouch(ctx, b.Jobs, batch, traces)
 	if isKept {
 		r.alone.plan, r.alone.trace = b.Jobs[0].Plan, traces[0]
 	}
 	for i, t := range traces {
 		if t != nil && t.Unknown == "" && t.Error == "" && t.Experiment.IsZero() {
-			r.stale.collect(b.Jobs[i].Plan, t)
+			r.stale.collect(batch.Tasks[i], t)
 		}
 	}
 	return traces

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/idle"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -37,6 +38,8 @@ type staleRuns struct {
 type staleRun struct {
 	plan   plan.Plan
 	course [sha256.Size]byte
+	// fastForward has the run's rules, without which a repetition would take another course.
+	fastForward *idle.Rules
 	// met has the run's situations, and magnitude is as in [lateSituation].
 	met       []situation
 	magnitude int
@@ -67,7 +70,7 @@ func latenessOf(t *trace.Trace) (magnitude int) {
 	return magnitude
 }
 
-func (s *staleRuns) collect(p plan.Plan, t *trace.Trace) {
+func (s *staleRuns) collect(task Task, t *trace.Trace) {
 	if !t.StaleCheck && len(t.StaleWorkers) == 0 {
 		return
 	}
@@ -76,7 +79,7 @@ func (s *staleRuns) collect(p plan.Plan, t *trace.Trace) {
 	}
 	s.hasWorker = s.hasWorker || len(t.StaleWorkers) > 0
 	known, knownLate, magnitude := len(s.seen), len(s.seenLate), latenessOf(t)
-	run := staleRun{p, courseOf(t), situations(t), magnitude}
+	run := staleRun{task.Plan, courseOf(t), task.Setting.FastForward, situations(t), magnitude}
 	s.all = append(s.all, run)
 	for _, met := range run.met {
 		s.seen[met] = true
@@ -176,7 +179,9 @@ func (r *Runner) repeat(
 	ctx context.Context, b Batch, runs []staleRun, taskFor func(plan.Plan) Task,
 ) (differing []plan.Plan, _ error) {
 	for _, run := range runs {
-		b.Tasks = append(b.Tasks, taskFor(run.plan))
+		task := taskFor(run.plan)
+		task.Setting.FastForward = run.fastForward
+		b.Tasks = append(b.Tasks, task)
 	}
 	for i, t := range r.executor.Execute(ctx, b) {
 		if t == nil {

@@ -82,6 +82,9 @@ func (r *Runner) verify(ctx context.Context, c *comparison) error {
 // copy's old clock may have mattered. A signal tests the most of a copy: its handlers, its children and its exit.
 // The longest pause makes a worker start the latest, so it is compared too if a worker was stale.
 func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.Plan, deadline time.Time) error {
+	if err := r.verifyFastForward(ctx, p, deadline); err != nil {
+		return err
+	}
 	samples := []*plan.Plan{longest(plans, func(k plan.Kind) bool { return k == plan.Terminate })}
 	if samples[0] == nil || r.stale.hasWorker {
 		samples = append(samples, longest(plans, plan.Kind.Pauses))

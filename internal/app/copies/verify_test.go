@@ -100,7 +100,7 @@ func TestASampleHasEachSituationAtItsGreatestLateness(t *testing.T) {
 			e.Kind, e.Verb, e.Request = trace.Redis, 0, len(recorded.Events)
 			recorded.Events = append(recorded.Events, e)
 		}
-		stale.collect(plan.Plan{Stop: time.Duration(i)}, recorded)
+		stale.collect(Task{Plan: plan.Plan{Stop: time.Duration(i)}}, recorded)
 	}
 	indices := func(runs []staleRun) (all []int) {
 		for _, run := range runs {

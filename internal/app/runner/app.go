@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/idle"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
@@ -141,6 +142,8 @@ type Setting struct {
 	Reseeded bool `json:",omitempty"`
 	// Experiment changes the run of the plan.
 	Experiment trace.Experiment `json:",omitzero"`
+	// FastForward, if not nil, lets the run delay the workers that only poll.
+	FastForward *idle.Rules `json:",omitempty"`
 	// Fingerprinted asks for [trace.Copies.Fingerprint].
 	Fingerprinted bool
 	// Compared is true for the runs of a comparison. A fresh start then lays out its memory as a copy does.

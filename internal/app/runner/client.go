@@ -128,6 +128,7 @@ func (c *Client) endLocked(exit trace.Exit) {
 		close(c.killed)
 		c.exit <- exit
 		c.run.scheduler.Load().notify()
+		c.run.fastForward.noteExit(exit.At)
 	}
 }
 
@@ -173,6 +174,7 @@ func (c *Client) Requests() int { return int(c.requests.Load()) }
 // planned for a time begins here, before the actor sends a request and so starts its timeout.
 func (c *Client) Step() {
 	r := c.run
+	c.delayIfIdle()
 	c.pauseIfDue(func(f plan.Fault) bool {
 		return f.Request == 0 && f.Worker == c.Worker && c.isWorker() && r.now() >= f.At
 	})

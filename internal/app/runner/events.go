@@ -66,6 +66,7 @@ func (r *run) appendEvent(o observation) (index int) {
 	r.Events, r.rawEvents = append(r.Events, o.Event), append(r.rawEvents, o.raw)
 	index = len(r.Events) - 1
 	r.decoder.decodeEvent(&r.Events[index], &r.rawEvents[index])
+	r.fastForward.observe(index)
 	if len(r.Events) >= trace.MaxEvents {
 		r.abortAtLimit()
 	}

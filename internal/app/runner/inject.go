@@ -214,6 +214,7 @@ func (o *observation) isTarget(f plan.Fault) bool {
 // been called.
 func (r *run) startFaults() {
 	r.startScheduler()
+	r.startFastForward()
 	workers := r.workers()
 	if f := r.strike(nextNote, func(f plan.Fault) bool { return strikesAt(atStart, f) }); f.Kind != "" {
 		workers[f.Worker-1].inject(f)

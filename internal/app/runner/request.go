@@ -75,14 +75,19 @@ func (c *Client) File(verb trace.Verb, name, location string) {
 	op := trace.Op{Verb: verb, Write: verb.Has(trace.Overwrite | trace.Commit)}
 	o := c.request(trace.File, op, prefix+name, c.locate(location))
 	o.Objects = []string{strings.TrimPrefix(o.raw.text, prefix)}
-	complete := func(e *trace.Event, _ *rawEvent) { e.Answered = e.At }
+	complete := func(event int) {
+		r.update(event, func(e *trace.Event, _ *rawEvent) {
+			e.Answered = e.At
+			r.fastForward.observe(event)
+		})
+	}
 	if !r.isNumbered(verb) {
-		r.update(r.record(o), complete)
+		complete(r.record(o))
 		return
 	}
 	c.pauseIfDue(o.isTarget) // the access is made after the pause
 	if event, _ := c.admit(o); event >= 0 {
-		r.update(event, complete)
+		complete(event)
 		needsNoConnection := func(f plan.Fault) bool {
 			return o.isTarget(f) && strikesAt(afterSending, f)
 		}

@@ -78,6 +78,8 @@ type run struct {
 	clients []*Client
 	printed []printedLine
 	marks   []mark
+	// fastForward is nil in an exact run.
+	fastForward *fastForward
 	// pending are the faults that have yet to strike.
 	pending []plan.Fault
 	// arrival is the time of the latest arrival on a loopback connection.

@@ -110,6 +110,7 @@ func (r *run) serve(workers []*Client, p plan.Plan) error {
 func (r *run) send(request Actor, worker, replica *Client, start, stop time.Duration) trace.Exit {
 	c := r.newClient(worker.Worker, commandNumber)
 	c.replica = replica
+	r.expect(start, stop)
 	c.sleepToSlot(start - r.now())
 	if c.Inconclusive() {
 		return trace.Exit{Killed: true}

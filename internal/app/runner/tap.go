@@ -264,6 +264,7 @@ func (t *tap) recordAnswer(a answer, isLast bool) {
 		}
 		if isLast {
 			r.decoder.decodeReply(e, raw)
+			r.fastForward.observe(a.event)
 		}
 	})
 }

@@ -52,6 +52,7 @@ func (r *run) workAll() {
 
 // work runs a worker from its start to its end.
 func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
+	r.expect(start, stop)
 	c.sleepToSlot(start - r.now())
 	if r.isUnknown() || c.Ended() {
 		return trace.Exit{Killed: true}

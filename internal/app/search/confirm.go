@@ -21,7 +21,7 @@ func (c *confirmer) consider(o *outcome) (err error) {
 		return nil
 	}
 	if o.isLimit() || !c.found.covers(o.finding().Entry()) { // each run that a limit excuses may hide a bug
-		if o, err = c.test(o, Job{Plan: o.plan}); err != nil {
+		if o, err = c.test(o, Job{Plan: o.plan, Exact: !c.found.covers(o.finding().Entry())}); err != nil {
 			return err
 		}
 	}
@@ -131,7 +131,7 @@ func (c *confirmer) checkIsSteady(f *finding.Finding, o *outcome) (bool, error) 
 	if !checkHasFailed || !c.found.counts(f) {
 		return true, nil
 	}
-	again, err := c.executor.observe(Job{Plan: f.Plan, Experiment: f.Experiment})
+	again, err := c.executor.observe(Job{Plan: f.Plan, Experiment: f.Experiment, Exact: true})
 	if err != nil {
 		return false, err
 	}

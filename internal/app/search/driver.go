@@ -35,7 +35,7 @@ func newDriver(ctx context.Context, s Search, runner Runner) *driver {
 	p := newProgram(s)
 	b := &budget{ctx: ctx, deadline: s.Deadline, onRun: s.Ran, onPlanned: s.Planned}
 	found, e := newFindings(s, p.learner), newEvidence(p.Workers)
-	x := newExecutor(p, runner, b, e)
+	x := newExecutor(p, runner, b, e, found)
 	return &driver{
 		program: p, budget: b, executor: x, found: found, evidence: e, hasRun: map[string]bool{},
 		confirmer: &confirmer{program: p, executor: x, budget: b, found: found, evidence: e},
@@ -216,7 +216,10 @@ func (d *driver) runBatch(plans []plan.Plan) (stop error) {
 			continue
 		}
 		d.hasRun[plans[i].String()] = true
-		err := d.addFaultRun(d.executor.judge(plans[i], t))
+		o, err := d.exactIfNeeded(d.executor.judge(plans[i], t))
+		if err == nil {
+			err = d.addFaultRun(o)
+		}
 		if errors.Is(err, ErrRestart) {
 			return err
 		}

@@ -76,16 +76,17 @@ type executor struct {
 	shortcuts Shortcuts
 	budget    *budget
 	evidence  *evidence
+	found     *findings
 	// goals has the goal of each plan with probes and without faults.
 	goals map[string]*facts.Goal
 }
 
-func newExecutor(p *program, runner Runner, b *budget, e *evidence) *executor {
+func newExecutor(p *program, runner Runner, b *budget, e *evidence, found *findings) *executor {
 	shortcuts, ok := runner.(Shortcuts)
 	if !ok {
 		shortcuts = noShortcuts{}
 	}
-	return &executor{p, runner, shortcuts, b, e, map[string]*facts.Goal{}}
+	return &executor{p, runner, shortcuts, b, e, found, map[string]*facts.Goal{}}
 }
 
 // judge returns a run's verdict and diagnosis, using what has been learned about the program so far.
@@ -119,7 +120,12 @@ func (x *executor) execute(j Job) (*outcome, error) {
 		x.budget.abandoned = true
 		return nil, errStop
 	}
-	return x.judge(j.Plan, t), nil
+	o := x.judge(j.Plan, t)
+	if x.needsExactRun(o) {
+		j.Exact = true
+		return x.execute(j)
+	}
+	return o, nil
 }
 
 // experiment runs a job that is no evidence for a pass.

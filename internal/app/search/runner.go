@@ -15,6 +15,8 @@ type Job struct {
 	Plan plan.Plan
 	// Fresh forbids all shortcuts.
 	Fresh bool `json:",omitempty"`
+	// Exact forbids only the fast-forwarding of idle time; see [trace.Disturbances.FastForwards].
+	Exact bool `json:",omitempty"`
 	// Locate asks for source lines even where they are costly.
 	Locate bool `json:",omitempty"`
 	// Reseeded changes the workers' random numbers. The setup's random numbers stay the same.

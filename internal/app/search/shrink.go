@@ -34,7 +34,7 @@ func (c *confirmer) prefer(smaller, current plan.Plan, f *finding.Finding) (plan
 	if c.budget.isSpent() {
 		return current, nil
 	}
-	o, err := c.executor.experiment(Job{Plan: smaller, Experiment: f.Experiment})
+	o, err := c.executor.experiment(Job{Plan: smaller, Experiment: f.Experiment, Exact: true})
 	if err != nil {
 		return current, err
 	}

@@ -30,7 +30,7 @@ func (s *waiters) observe(o *outcome) {
 	fault, f := o.plan.Last(), o.facts.InRedis()
 	isPause := len(o.plan.Faults) == 1 && fault.Kind.Pauses() && !o.Missed
 	isLongest := fault.For > max(s.outlasted, trace.BriefPause)
-	if isPause && isLongest && f.HasWaiterThroughPause() {
+	if isPause && isLongest && !o.isFastForwarded() && f.HasWaiterThroughPause() {
 		s.outlasted, s.affordable = fault.For, min(fault.For/time.Duration(len(f.Refused)), time.Hour)*maxPolls
 	}
 }

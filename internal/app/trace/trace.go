@@ -118,6 +118,8 @@ type Disturbances struct {
 	Turns   []int          `json:",omitempty"`
 	Delays  []Delay        `json:",omitempty"`
 	Record  *orders.Record `json:",omitempty"`
+	// FastForwards are the times for which idle workers were delayed to save their polls. A run without any is exact.
+	FastForwards []Delay `json:",omitempty"`
 }
 
 // Program is what a run shows about the program as a whole.
