@@ -49,23 +49,9 @@ func splitRuns(input string) (head string, runs map[string]string) {
 	runs = map[string]string{}
 	for _, part := range parts[1:] {
 		name, text, _ := strings.Cut(part, "\n")
-		runs[name] = repeatedStep.ReplaceAllStringFunc(text, repeat)
+		runs[name] = textcase.Expand(text)
 	}
 	return parts[0], runs
-}
-
-var repeatedStep = regexp.MustCompile(`(?m)^(\d+)\.\.(\d+)/([\d.]+) (.*)$`)
-
-// repeat writes out a line that matches [repeatedStep].
-func repeat(line string) string {
-	parts := repeatedStep.FindStringSubmatch(line)
-	var from, to, interval float64
-	fmt.Sscan(strings.Join(parts[1:4], " "), &from, &to, &interval)
-	var lines []string
-	for at := from; at <= to; at += interval {
-		lines = append(lines, fmt.Sprintf("%.3f %s", at, parts[4]))
-	}
-	return strings.Join(lines, "\n")
 }
 
 // program has the text of each run by its name, and the traces that have been read by their text.
@@ -249,6 +235,12 @@ func (r *runner) answer(j search.Job) (*trace.Trace, error) {
 	words := r.match(describeJob(j))
 	if words == nil {
 		words = []string{usualRun(j.Plan)}
+	}
+	if exact, ok := strings.CutPrefix(words[len(words)-1], "fast-forwarded from "); ok {
+		words = append(slices.Clone(words[:len(words)-1]), `fast-forwards: [{"Worker": 2, "From": 1, "To": 2}]`)
+		if j.Exact || j.Fresh {
+			words = []string{exact}
+		}
 	}
 	text := cmp.Or(r.runs[words[0]], r.program.runs[words[0]])
 	switch {

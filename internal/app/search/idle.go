@@ -22,16 +22,19 @@ func needsLongerRun(first *facts.Facts) bool {
 	return fitsTrace && !(isCostly(first.Trace) && isIdleDaemon(first))
 }
 
-// isIdleDaemon reports whether a worker handles SIGTERM, has worked, and has then only polled for half of its run. A
-// long job shows its progress in that time, or has yet to begin, or keeps its lock while it waits.
+// isIdleDaemon reports whether a worker handles SIGTERM or consumes a queue, has worked, and has then only polled for
+// half of its run. A long job shows its progress in that time, or has yet to begin, or keeps its lock while it waits.
 func isIdleDaemon(f *facts.Facts) bool {
 	idleFrom := f.Stop / 2
-	hasWorked, polls := false, 0
+	hasWorked, polls, requests := false, 0, f.Polls()
+	isProgress := func(i int) bool { // a framework's heartbeat is none
+		return f.IsCertainWork(i) && !f.IsFromFramework(i) && !requests.ChangesNothing(i)
+	}
 	for i := range f.Events {
 		switch e := &f.Events[i]; {
-		case isProgress(f, i) && e.At >= idleFrom:
+		case isProgress(i) && e.At >= idleFrom:
 			return false
-		case isProgress(f, i):
+		case isProgress(i):
 			hasWorked = true
 		case e.At >= idleFrom:
 			polls++
@@ -39,10 +42,20 @@ func isIdleDaemon(f *facts.Facts) bool {
 	}
 	const longHold = time.Minute
 	keepsLock := slices.ContainsFunc(f.Holds, func(h *facts.Hold) bool { return h.To-max(h.From, idleFrom) > longHold })
-	return f.HandlesSIGTERM && hasWorked && polls >= costlyEvents/4 && !keepsLock
+	return (f.HandlesSIGTERM || asksForMore(f, idleFrom)) && hasWorked && polls >= costlyEvents/4 && !keepsLock
 }
 
-// isProgress reports whether an event is a line or a write of the user's code. A framework's heartbeat is neither.
-func isProgress(f *facts.Facts, event int) bool {
-	return f.IsCertainWork(event) && !f.IsFromFramework(event)
+// asksForMore reports whether a worker finds nothing, from a time on, with a request by which it has found work before.
+func asksForMore(f *facts.Facts, from time.Duration) bool {
+	foundWork := map[trace.Hash]bool{}
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case e.Answered <= 0 || f.TouchesLock(i):
+		case !e.Got(trace.False | trace.Unchanged):
+			foundWork[e.Site] = true
+		case e.At >= from && foundWork[e.Site]:
+			return true
+		}
+	}
+	return false
 }
