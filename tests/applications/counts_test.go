@@ -100,15 +100,7 @@ func (c countedPass) measure(t *testing.T) (got counts) {
 		t.Fatalf("exit code %d with %v: %+v", r.report.ExitCode, r.findings, r.report.NotTested)
 	}
 	got[0] = int64(r.report.Cases[0].Searched)
-	files, _ := filepath.Glob(filepath.Join(dir, "*"))
-	for _, file := range files {
-		var handOvers, starts int64
-		text, _ := os.ReadFile(file)
-		if _, err := fmt.Sscan(string(text), &handOvers, &starts); err != nil {
-			t.Fatalf("%s: %v", file, err)
-		}
-		got[1], got[2] = got[1]+handOvers, got[2]+starts
-	}
+	got[1], got[2] = readTally(t, dir)
 	if slices.Contains(got[:], 0) {
 		t.Fatalf("nothing was counted: %v", got)
 	}
@@ -124,6 +116,20 @@ func TestAWholeQuickPassOfCelery(t *testing.T) {
 	c := passes[slices.IndexFunc(passes, func(c countedPass) bool { return c.program == "celery" && c.isQuick })]
 	c.shards = 0
 	t.Log(countNames, c.measure(t))
+}
+
+// readTally returns the sums of the counts of all worker processes.
+func readTally(t *testing.T, dir string) (allHandOvers, allStarts int64) {
+	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	for _, file := range files {
+		var handOvers, starts int64
+		text, _ := os.ReadFile(file)
+		if _, err := fmt.Sscan(string(text), &handOvers, &starts); err != nil {
+			t.Fatalf("%s: %v", file, err)
+		}
+		allHandOvers, allStarts = allHandOvers+handOvers, allStarts+starts
+	}
+	return allHandOvers, allStarts
 }
 
 // TestCounts fails if a pass has become more costly by a tenth. The versions of runtimes change the counts a little.

@@ -27,7 +27,7 @@ func (p Polls) ChangesNothing(event int) bool {
 	case p.facts.IsRefused(event):
 		return true
 	case e.Kind.IsSQL():
-		return !e.Got(trace.Changed|trace.Failed) && !e.Does(trace.Define) && len(e.Rows) == 0
+		return !e.Got(trace.Changed|trace.Failed) && !e.Does(trace.Define) && len(e.Written) == 0
 	case e.Kind == trace.Redis && e.Got(trace.False): // HSET also answers 0 if it overwrites a field
 		return !e.Write || !p.findsKey[event] || e.Verb == trace.Set
 	default:

@@ -2,6 +2,7 @@ package idle
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -32,12 +33,14 @@ func (d *deadlines) addEvent(t *trace.Trace, event int) {
 			d.add(at)
 		}
 	}
+	times := e.Times
 	for _, fault := range t.Faults {
 		if e.Does(trace.Inject) && fault.Event <= event && fault.Worker == e.Worker {
 			addFuture(e.At + fault.For)
+			times = slices.Concat(times, t.Events[fault.Event].Times) // that request may never be answered
 		}
 	}
-	for _, unixMilli := range e.Times {
+	for _, unixMilli := range times {
 		addFuture(t.TimeOf(trace.Value{Time: unixMilli}))
 	}
 	for _, row := range e.Rows {

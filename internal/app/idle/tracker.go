@@ -60,7 +60,7 @@ func (k *Tracker) Observe(event int) (isNews bool) {
 	if e.Kind.IsSQL() {
 		w.inTransaction = e.InTransaction
 	}
-	if role := k.rules.Polls[kind]; role != 0 && len(e.Rows) == 0 {
+	if role := k.rules.Polls[kind]; role != 0 && len(e.Written) == 0 {
 		if role == KeepsHouse {
 			kind = 0
 		}

@@ -42,16 +42,17 @@ func isIdleDaemon(f *facts.Facts) bool {
 	}
 	const longHold = time.Minute
 	keepsLock := slices.ContainsFunc(f.Holds, func(h *facts.Hold) bool { return h.To-max(h.From, idleFrom) > longHold })
-	return (f.HandlesSIGTERM || asksForMore(f, idleFrom)) && hasWorked && polls >= costlyEvents/4 && !keepsLock
+	return (f.HandlesSIGTERM || asksForMore(f, requests, idleFrom)) && hasWorked && polls >= costlyEvents/4 && !keepsLock
 }
 
 // asksForMore reports whether a worker finds nothing, from a time on, with a request by which it has found work before.
-func asksForMore(f *facts.Facts, from time.Duration) bool {
+func asksForMore(f *facts.Facts, requests facts.Polls, from time.Duration) bool {
 	foundWork := map[trace.Hash]bool{}
 	for i := range f.Events {
-		switch e := &f.Events[i]; {
+		e := &f.Events[i]
+		switch findsNothing := e.Got(trace.False|trace.Unchanged) || (e.Write && requests.ChangesNothing(i)); {
 		case e.Answered <= 0 || f.TouchesLock(i):
-		case !e.Got(trace.False | trace.Unchanged):
+		case !findsNothing:
 			foundWork[e.Site] = true
 		case e.At >= from && foundWork[e.Site]:
 			return true

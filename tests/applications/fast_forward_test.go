@@ -1,0 +1,53 @@
+//go:build linux && long
+
+package applications
+
+import (
+	"context"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
+)
+
+// takeoverSpy is a runner that remembers the last batch that begins with a takeover.
+type takeoverSpy struct {
+	*copies.Runner
+	batch search.Batch
+}
+
+func (s *takeoverSpy) Run(ctx context.Context, b search.Batch) []*trace.Trace {
+	if p := b.Jobs[0].Plan; !p.IsCalm() && p.Stop > 10*time.Minute {
+		s.batch = search.Batch{Jobs: b.Jobs[:1], Profile: b.Profile}
+	}
+	return s.Runner.Run(ctx, b)
+}
+
+func TestATakeoverOfCeleryIsCheap(t *testing.T) {
+	const maxHandOvers = 9000
+	needs.Programs(t, "cc", "python3", "redis-cli", "sqlite3")
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // each worker process would start originals of its own
+	pairs, dir := loadPairs(t), t.TempDir()
+	pair := pairs[slices.IndexFunc(pairs, func(p incidents.Pair) bool { return p.Name == "feed_import" })]
+	s := newSearch(t, pair, pair.Fixed, "")
+	s.Shard, s.Shards, s.Orders = 1, 40, options.NoOrders
+	spy := &takeoverSpy{Runner: newRunner(t, pair, &s, copies.Config{}, tallyVariable+"="+dir).(*copies.Runner)}
+	if r := run(t, s, spy); r.report.ExitCode != judge.ExitExpected || spy.batch.Jobs == nil {
+		t.Fatalf("exit code %d with %v, and the takeovers %v", r.report.ExitCode, r.findings, spy.batch.Jobs)
+	}
+	before, _ := readTally(t, dir)
+	spy.Run(t.Context(), spy.batch)
+	after, _ := readTally(t, dir)
+	t.Logf("%d hand-overs in %v", after-before, spy.batch.Jobs[0].Plan)
+	if after == before || after-before > maxHandOvers {
+		t.Errorf("want 1 to %d hand-overs", maxHandOvers)
+	}
+}
