@@ -38,12 +38,15 @@ func (p point) fault(kind plan.Kind) plan.Fault {
 func (p point) isAlone() bool { return p.Workers == 1 }
 
 // pointsOf returns the injection points of some runs: the first request of each class, and also the last if
-// the same worker repeats a write.
+// the same worker repeats a write. Of the writes that find an empty queue in a row, only the first counts.
 func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 	seen := map[class]bool{}
 	for _, o := range runs {
 		run := point{Facts: facts.Examine(o.Trace, n.profile).InRedis(), plan: o.plan}
-		first, last := map[class]int{}, map[class]int{}
+		first, last, polls := map[class]int{}, map[class]int{}, run.Polls()
+		isEmptyPoll := func(i int) bool {
+			return n.profile.Workload.Loops() && run.Events[i].Write && !run.TouchesLock(i) && polls.ChangesNothing(i)
+		}
 		for i := range run.Events {
 			p := run.at(i)
 			if !p.isTarget() {
@@ -54,7 +57,9 @@ func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 				seen[c] = true
 				first[c] = i
 			} else if k, ok := first[c]; ok && run.Events[k].Worker == e.Worker && e.Works() && !run.IsRefused(i) {
-				last[c] = i
+				if previous, ok := last[c]; !ok || !isEmptyPoll(previous) || !isEmptyPoll(i) {
+					last[c] = i
+				}
 			}
 		}
 		events := slices.AppendSeq(slices.Collect(maps.Values(first)), maps.Values(last))
