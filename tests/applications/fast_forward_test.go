@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -32,7 +33,8 @@ func (s *takeoverSpy) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 }
 
 func TestATakeoverOfCeleryIsCheap(t *testing.T) {
-	const maxHandOvers = 9000
+	// A paused holder comes back, so its run has one more worker to the end.
+	limits := map[plan.Kind]int64{plan.Crash: 9000, plan.PauseAfter: 10_500}
 	needs.Programs(t, "cc", "python3", "redis-cli", "sqlite3")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // each worker process would start originals of its own
 	pairs, dir := loadPairs(t), t.TempDir()
@@ -43,11 +45,22 @@ func TestATakeoverOfCeleryIsCheap(t *testing.T) {
 	if r := run(t, s, spy); r.report.ExitCode != judge.ExitExpected || spy.batch.Jobs == nil {
 		t.Fatalf("exit code %d with %v, and the takeovers %v", r.report.ExitCode, r.findings, spy.batch.Jobs)
 	}
-	before, _ := readTally(t, dir)
-	spy.Run(t.Context(), spy.batch)
-	after, _ := readTally(t, dir)
-	t.Logf("%d hand-overs in %v", after-before, spy.batch.Jobs[0].Plan)
-	if after == before || after-before > maxHandOvers {
-		t.Errorf("want 1 to %d hand-overs", maxHandOvers)
+	handOvers := func(p plan.Plan) int64 {
+		before, _ := readTally(t, dir)
+		spy.Run(t.Context(), search.Batch{Jobs: []search.Job{{Plan: p}}, Profile: spy.batch.Profile})
+		after, _ := readTally(t, dir)
+		return after - before
+	}
+	crashed := spy.batch.Jobs[0].Plan
+	pause := crashed.Last()
+	pause.Kind, pause.For = plan.PauseAfter, 12*time.Minute
+	paused := crashed.WithFaults(pause)
+	handOvers(paused) // an exact run may have to vouch for its waits first
+	for _, p := range []plan.Plan{crashed, paused} {
+		n := handOvers(p)
+		t.Logf("%d hand-overs in %v", n, p)
+		if limit := limits[p.Last().Kind]; n == 0 || n > limit {
+			t.Errorf("want 1 to %d hand-overs", limit)
+		}
 	}
 }

@@ -47,13 +47,13 @@ const (
 const (
 	// minPolls is the number of polls in a wait before its first delay.
 	minPolls = 10
-	// minSavedPolls is how many polls must be left until the next deadline for a first delay. A smaller saving is not
-	// worth the exact run that may have to vouch for it.
+	// minSavedPolls is how many polls must be left until the next deadline for a run's first delay. A smaller saving
+	// is not worth the exact run that may have to vouch for it.
 	minSavedPolls = 100
 	// minDelay is the shortest delay that saves anything.
 	minDelay = 200 * time.Millisecond
-	// maxDelay is below the timeouts of watchdogs: gunicorn allows 30 s, of which a worker sleeps 15.
-	maxDelay = 10 * time.Second
+	// maxDelay is below the timeouts of watchdogs. Celery warns of a heartbeat that is 16 s late.
+	maxDelay = 15 * time.Second
 	// maxInterval separates polls from scheduled jobs that have found nothing to do.
 	maxInterval = 6 * time.Second
 )

@@ -17,7 +17,8 @@ type Tracker struct {
 	prompt  time.Duration
 	workers map[int]*worker
 	// waits are the waits that have ended, and had any poll.
-	waits []*wait
+	waits      []*wait
+	hasDelayed bool
 }
 
 type worker struct {
@@ -96,7 +97,7 @@ func (k *Tracker) Delay(worker int, now time.Duration) time.Duration {
 	}
 	k.advance(now)
 	margin, left := k.rules.margin(), k.deadlines.next()-now
-	isWorthwhile := w.isDelayed() || left > minSavedPolls*w.pace
+	isWorthwhile := k.hasDelayed || left > minSavedPolls*w.pace
 	if now-k.prompt < margin || !isWorthwhile {
 		return 0
 	}
@@ -108,7 +109,10 @@ func (k *Tracker) Delay(worker int, now time.Duration) time.Duration {
 }
 
 // Delayed notes that a worker has been delayed.
-func (k *Tracker) Delayed(d trace.Delay) { k.worker(d.Worker).addDelay(d.From, d.To) }
+func (k *Tracker) Delayed(d trace.Delay) {
+	k.worker(d.Worker).addDelay(d.From, d.To)
+	k.hasDelayed = true
+}
 
 // waitsOf returns the waits of a finished run.
 func waitsOf(t *trace.Trace, r *Rules) []*wait {

@@ -8,6 +8,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
+// maxReplicaDelay suits gunicorn, which kills a process after 30 s without a heartbeat. The process sleeps 15 of them.
+const maxReplicaDelay = 10 * time.Second
+
 // fastForward delays the workers that only poll; see package idle. A run without [Setting.FastForward] has a nil
 // fastForward, which its methods accept. The run's mutex guards it.
 type fastForward struct {
@@ -100,7 +103,7 @@ func (c *Client) idleDelay() (time.Duration, <-chan struct{}) {
 	}
 	delay := f.tracker.Delay(c.Worker, now)
 	if c.Workload.Serves() { // the run would end if a replica seemed to be silent
-		delay = min(delay, cmp.Or(c.Silence, trace.DefaultSilence)/4)
+		delay = min(delay, cmp.Or(c.Silence, trace.DefaultSilence)/4, maxReplicaDelay)
 	}
 	return delay, f.news
 }
