@@ -95,7 +95,7 @@ func withNoise(build buildFunc) buildFunc {
 func live(t *testing.T, p incidents.Pair, command []string) runnerFunc {
 	t.Helper()
 	s := newSearch(t, p, command, "")
-	executor := newRunner(t, p, &s, copies.Config{Disabled: true})
+	executor := newRunner(t, p, &s, copies.Config{Disabled: true, Exact: true})
 	return func(ctx context.Context, j search.Job, b search.Batch) *trace.Trace {
 		b.Jobs = []search.Job{j}
 		return executor.Run(ctx, b)[0]

@@ -69,7 +69,7 @@ func describedProgram(t *testing.T) incidents.Pair {
 func liveTextCase(t *testing.T, p incidents.Pair) (string, error) {
 	s := newSearch(t, p, p.Broken, p.Answer.Plan)
 	s.First = true
-	executor := newRunner(t, p, &s, copies.Config{Disabled: true})
+	executor := newRunner(t, p, &s, copies.Config{Disabled: true, Exact: true})
 	return textCaseOf(t, s, executor)
 }
 

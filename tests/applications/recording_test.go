@@ -110,6 +110,7 @@ func (run runnerFunc) Run(ctx context.Context, b search.Batch) (traces []*trace.
 func sameJob(a, b search.Job) bool {
 	samePlan := a.Plan.String() == b.Plan.String()
 	a.Plan, b.Plan = plan.Plan{}, plan.Plan{}
+	a.Exact = b.Exact // every stored run is exact
 	return samePlan && reflect.DeepEqual(a, b)
 }
 
