@@ -40,7 +40,8 @@ func (c *secondFaults) targetsShiftedRequest(o *outcome) bool {
 	trial.tried, trial.planned, trial.recovery, trial.pairs = maps.Clone(c.tried), maps.Clone(c.planned), nil, nil
 	trial.observe(o)
 	return slices.ContainsFunc(slices.Concat(trial.recovery, trial.pairs), func(p plan.Plan) bool {
-		target := o.Find(func(e *trace.Event) bool { return e.Worker == p.Last().Worker && e.Request == p.Last().Request })
+		fault := p.Last()
+		target := o.Find(func(e *trace.Event) bool { return e.Worker == fault.Worker && e.Request == fault.Request })
 		return target >= 0 && slices.ContainsFunc(o.FastForwards, func(d trace.Delay) bool {
 			return d.From < o.Events[target].At
 		})

@@ -42,7 +42,8 @@ func isIdleDaemon(f *facts.Facts) bool {
 	}
 	const longHold = time.Minute
 	keepsLock := slices.ContainsFunc(f.Holds, func(h *facts.Hold) bool { return h.To-max(h.From, idleFrom) > longHold })
-	return (f.HandlesSIGTERM || asksForMore(f, requests, idleFrom)) && hasWorked && polls >= costlyEvents/4 && !keepsLock
+	isDaemon := f.HandlesSIGTERM || asksForMore(f, requests, idleFrom)
+	return isDaemon && hasWorked && polls >= costlyEvents/4 && !keepsLock
 }
 
 // asksForMore reports whether a worker finds nothing, from a time on, with a request by which it has found work before.
