@@ -113,6 +113,8 @@ type Event struct {
 	Times []int64 `json:",omitempty"`
 	// Clock is how an SQL request uses the clock of a database that the user has named.
 	Clock ClockUse `json:",omitzero"`
+	// Moments are the times that an SQL request names, including those in its parameters.
+	Moments []Moment `json:",omitempty"`
 	// Checked is true if the invariant has read this line, or may have read data that this request uses.
 	Checked bool `json:",omitempty"`
 	// Opaque is true if the request or its reply may carry data that the hashes do not cover.

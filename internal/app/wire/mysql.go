@@ -59,6 +59,8 @@ type mysqlStatement struct {
 	query  *query
 	kinds  []byte
 	secret bool
+	// parameterKinds are the types that the client has last declared.
+	parameterKinds []byte
 }
 
 type mysql struct {
@@ -140,6 +142,7 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 			f.skipAttributes()
 		}
 		c.state, c.result = mysqlResult, d.execute(r, d.parse(string(f)))
+		r.addMoments(c.result.query, nil)
 	case mysqlPrepare:
 		c.state, c.statement = mysqlPrepared, &mysqlStatement{query: d.parse(string(f))}
 		d.statements[lastPrepared] = c.statement
@@ -150,6 +153,9 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 			c.statement = &mysqlStatement{query: d.unknownQuery("")}
 		}
 		c.state, c.result = mysqlResult, d.execute(r, c.statement.query)
+		if command == mysqlExecute {
+			r.addMoments(c.statement.query, func() []string { return d.parameters(c.statement, f) })
+		}
 	}
 	d.pending = append(d.pending, c)
 }

@@ -125,7 +125,9 @@ func (d *postgres) send(r *Request, kind byte, body []byte) *result {
 	first, body := cString(body)
 	switch kind {
 	case 'Q':
-		return d.execute(r, d.parse(first))
+		q := d.parse(first)
+		r.addMoments(q, nil)
+		return d.execute(r, q)
 	case 'F':
 		return d.execute(r, d.parse("CALL function_by_oid"))
 	case 'P':
@@ -139,6 +141,7 @@ func (d *postgres) send(r *Request, kind byte, body []byte) *result {
 		if q == nil { // PREPARE has made it
 			q = d.unknownQuery(name)
 		}
+		r.addMoments(q, func() []string { return postgresParameters(values) })
 		d.portals[first] = d.execute(r, q)
 		return d.portals[first]
 	case 'E':

@@ -23,6 +23,8 @@ type query struct {
 	defines bool
 	// verbs are the verbs that the text shows.
 	verbs trace.Verb
+	// timed is nil if the query can name no time.
+	timed *timedText
 	// recorded is false if it only sets up or probes the connection.
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
@@ -78,6 +80,7 @@ func (s *session) parse(text string) *query {
 	}
 	s.judge(q, &current)
 	q.text = plain.Render(nil)
+	q.timed = s.timedText(text)
 	q.verbs = sqlVerb(q.text)
 	return q
 }
