@@ -59,38 +59,14 @@ func databaseDeadlock(f *facts.Facts) *Evidence {
 	return at(i, "The database found a deadlock, and aborted the transaction of w%d.", f.Events[i].Worker)
 }
 
-// sharedLeaseRow applies if a [facts.LeaseRow] is taken over without any fault. If the invariant holds, that counts
-// only if the former holder writes, and then fails before the invariant can learn of its work.
-func sharedLeaseRow(f *facts.Facts) *Evidence {
-	former, next := f.LeaseRowTakeover()
-	if !f.Calm || former == nil {
-		return nil
-	}
-	isUnseen := !f.Profile.Fenced && f.FailsUnreported(former.Worker) && f.WritesAfterTakeover(former, next)
-	if situationOf(f) != broken && !isUnseen {
-		return nil
-	}
-	return describeTakeover(former, next)
-}
-
-// leaseRowLostBy returns a matcher for the runs in which a [facts.LeaseRow] is taken over after a delay of its holder.
-func leaseRowLostBy(delay trace.Effect) matcher {
-	return func(f *facts.Facts) *Evidence {
-		former, next := f.LeaseRowTakeover()
-		if former == nil || f.DelayOf(former.Worker, delay, former.From, next.From) <= trace.BriefPause {
-			return nil
-		}
-		return describeTakeover(former, next)
-	}
-}
-
 // databaseTimePasses returns a matcher for the runs in which another worker uses PostgreSQL while a fault delays one,
-// and the database's clock goes on. A lease by that clock has too many forms to recognize, so the experiment decides.
+// and the database's clock goes on. That may end a lease in a form that is not recognized. The experiment decides.
 func databaseTimePasses(delay trace.Effect) matcher {
 	return func(f *facts.Facts) *Evidence {
 		fault := f.LastFault()
 		isLong := fault.Is(delay) && fault.For > trace.BriefPause
-		if !isLong || !f.VirtualDatabaseClock || f.Experiment.StopsDatabaseClock {
+		hasKnownLease := len(f.HoldsIn(facts.LeaseRow)) > 0
+		if !isLong || !f.VirtualDatabaseClock || f.Experiment.StopsDatabaseClock || hasKnownLease {
 			return nil
 		}
 		from := f.Events[fault.Event].At
@@ -105,11 +81,6 @@ func databaseTimePasses(delay trace.Effect) matcher {
 		evidence.Related = []int{rival}
 		return evidence.testedBy(trace.Experiment{StopsDatabaseClock: true})
 	}
-}
-
-func describeTakeover(former, next *facts.Hold) *Evidence {
-	return at(next.Acquire, "w%d took over %s that w%d had held for %s, and had not released.",
-		next.Worker, former.Key, former.Worker, format.Seconds(next.From-former.From))
 }
 
 // oldSnapshot applies if a holder reads in a transaction that it began before it had the lock, and

@@ -33,11 +33,23 @@ func decisiveLapse(f *facts.Facts) *facts.Lapse {
 	case unchecked:
 		return firstOverlap(f)
 	}
-	if !f.Unmatched || f.Profile.Fenced {
+	if f.Profile.Fenced {
 		return nil
 	}
-	if l := firstOverlap(f); l != nil && f.FailsUnreported(l.Worker) {
+	if l := firstOverlap(f); f.Unmatched && l != nil && f.FailsUnreported(l.Worker) {
 		return l
+	}
+	return unreportedOverlap(f)
+}
+
+// unreportedOverlap returns the lapse of a claim in a calm run, if the former holder changes data that needs the claim,
+// and then fails before the invariant can learn of its work.
+func unreportedOverlap(f *facts.Facts) *facts.Lapse {
+	changesData := func(i int) bool { return len(f.Events[i].Written) > 0 && isGuardedWork(f, i) }
+	for _, h := range f.HoldsIn(facts.LeaseRow) {
+		if l := f.LapseOf(h); l != nil && f.Calm && f.FailsUnreported(h.Worker) && f.AfterEnd(h, changesData) >= 0 {
+			return l
+		}
 	}
 	return nil
 }
@@ -101,8 +113,8 @@ func describeLapse(f *facts.Facts, l *facts.Lapse) *Evidence {
 	return evidence.testedBy(renewing(l.Hold))
 }
 
-// renewing returns the experiment in which the lease of a hold does not end. Only a TTL can be renewed: a deadline
-// in a value or in a sorted set is the program's own data.
+// renewing returns the experiment in which the lease of a hold does not end. There is none for a deadline in the
+// value of a key.
 func renewing(h *facts.Hold) trace.Experiment {
 	if h.Ending != facts.Expired {
 		return trace.Experiment{}

@@ -25,6 +25,9 @@ func holdersAreUncertain(f *facts.Facts) bool {
 func foreignRelease(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
 		if request := removal(h); request >= 0 && f.Outlives(h) && !f.LockOf(h).HandedOver {
+			if h.IsClaim() { // no decoy can stand in for a row or a member
+				return describeRemoval(f, h, request)
+			}
 			withoutIt := trace.Experiment{Deletes: []trace.Hash{f.Events[request].Shape}}
 			return describeRemoval(f, h, request).testedBy(withoutIt)
 		}
@@ -46,6 +49,9 @@ func removal(h *facts.Hold) int {
 func describeRemoval(f *facts.Facts, h *facts.Hold, request int) *Evidence {
 	if h.Ending == facts.Expired {
 		return at(request, "w%d made %s expire early while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
+	}
+	if h.IsClaim() {
+		return at(request, "w%d released %s while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
 	}
 	return at(request, "w%d deleted %s while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
 }
@@ -89,6 +95,11 @@ func wasEverDelayed(f *facts.Facts, h *facts.Hold) bool {
 // triedToAcquire reports whether the worker of a request has asked for the lock of a hold before that request.
 func triedToAcquire(f *facts.Facts, h *facts.Hold, request int) bool {
 	worker := f.Events[request].Worker
+	if h.IsClaim() { // a job that is taken back only runs again, which its queue may allow
+		hasHeld := func(former *facts.Hold) bool { return former.Worker == worker && h.Follows(former) }
+		wasRefused := func(i int) bool { return i < request && f.Events[i].Worker == worker && f.LockAt(i) == h.Key }
+		return f.ClaimOf(h).IsReusable && (f.AnyHold(hasHeld) || slices.ContainsFunc(f.Refused, wasRefused))
+	}
 	return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
 		isEarlier := a.ByWorker() && a.Event < request
 		return isEarlier && a.Key == h.Key && f.Events[a.Event].Worker == worker && f.SameShape(a.Event, h.Acquire)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -23,6 +24,24 @@ func neverRecovers(f *facts.Facts) *Evidence {
 		return nil
 	}
 	return blockedProbe(f, first, "Neither did w%d, over a day later.")
+}
+
+// staysUnfinished applies if a job that is done only once stays in a state that its worker would have replaced.
+//
+//	w1  sets the status to running, crashes
+//	w2  when all leases have ended  reads the status, exits
+//	w3  over a day later            reads the status, exits
+func staysUnfinished(f *facts.Facts) *Evidence {
+	job, first, second := f.Unfinished(), f.Workers+1, f.Workers+2
+	if job == nil || job.HasEffect || !f.IsSeenBy(job, first) || !f.IsSeenBy(job, second) || f.ProbesAreEarly() {
+		return nil
+	}
+	const summary = `w%d left the state that it had set%s, and did not get to "%s". ` +
+		"w%d started when all leases had ended, and w%d over a day later. Both found that state, and left it as it was."
+	evidence := at(job.Write, summary, f.Events[job.Write].Worker, place(f, job.Write),
+		format.Shorten(job.Last, format.RequestLength), first, second)
+	evidence.Related = lastRequestOf(f, first)
+	return evidence
 }
 
 // keepsProbesOut names the lock that is to blame if the program never recovers.
@@ -61,13 +80,18 @@ func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
 	}
 	evidence := at(f.LastFault().Event, "w%d started when all leases had ended, and did not %s, "+
 		"as it does without the fault. %s", probe, goal, fmt.Sprintf(sequel, f.LaterProbe()))
+	evidence.Related = lastRequestOf(f, probe)
+	return evidence
+}
+
+// lastRequestOf returns a list with a worker's last request, or nil.
+func lastRequestOf(f *facts.Facts, worker int) []int {
 	for i := range slices.Backward(f.Events) {
-		if e := &f.Events[i]; e.Worker == probe && e.IsRequest() {
-			evidence.Related = []int{i}
-			break
+		if e := &f.Events[i]; e.Worker == worker && e.IsRequest() {
+			return []int{i}
 		}
 	}
-	return evidence
+	return nil
 }
 
 // scriptsKeepFailing applies if a worker goes on although Redis lacks its script, and never sends it. A fresh

@@ -50,7 +50,7 @@ var table = []Cause{
 		Title: "no later worker gets through after a fault",
 		Fix: "Give whatever a worker takes, such as a permit or a claim, an expiry in the same atomic step, " +
 			"so that it returns without that worker.",
-		rules: []rule{when(probed, neverRecovers)},
+		rules: []rule{when(probed, neverRecovers), when(probed, staysUnfinished)},
 	},
 	{
 		ID: "recovers-late", Severity: checks.Availability,
@@ -101,6 +101,9 @@ var table = []Cause{
 		ID: "foreign-release", Severity: checks.Bug, IsSymptom: true,
 		Title: "a worker deletes another worker's lock",
 		Fix:   "Release only a lock that was acquired, by comparing a unique token and deleting in one script.",
+		FixIn: map[Store]string{
+			Database: "Store a token that is unique to each claim, and release the row only WHERE it has that token.",
+		},
 		rules: []rule{when(broken, inRedis(foreignRelease)), when(notBroken, inRedis(deletedInUse))},
 	},
 	{
@@ -114,7 +117,7 @@ var table = []Cause{
 	},
 	{
 		ID: LossIgnored, Severity: checks.Bug,
-		Title: "a worker goes on writing after Redis has answered that its lock is gone",
+		Title: "a worker goes on writing after the server has answered that its lock is gone",
 		Fix:   "Stop the work when an extension or an ownership check fails.",
 		rules: []rule{when(broken, inRedis(lossIgnored))},
 	},
@@ -145,8 +148,7 @@ var table = []Cause{
 		Title: "a holder that is paused beyond its lease breaks the invariant",
 		Fix:   fence,
 		rules: []rule{
-			when(broken, lapse(facts.HolderPaused)), when(broken, leaseRowLostBy(trace.Paused)),
-			refines(Race, databaseTimePasses(trace.Paused)),
+			when(broken, lapse(facts.HolderPaused)), refines(Race, databaseTimePasses(trace.Paused)),
 		},
 	},
 	{
@@ -154,8 +156,7 @@ var table = []Cause{
 		Title: "a call that takes longer than the lease breaks the invariant",
 		Fix:   "Renew the lease while waiting. " + fence,
 		rules: []rule{
-			when(broken, lapse(facts.ReplyDelayed)), when(broken, leaseRowLostBy(trace.SlowReply)),
-			refines(Race, databaseTimePasses(trace.SlowReply)),
+			when(broken, lapse(facts.ReplyDelayed)), refines(Race, databaseTimePasses(trace.SlowReply)),
 		},
 	},
 	{
@@ -202,14 +203,16 @@ var table = []Cause{
 		Fix:   "Renew the lease while working, or make it longer than the work.",
 		FixIn: map[Store]string{Redis: "Renew the lease while working, or make the TTL longer than the work."},
 		rules: []rule{
-			when(always, lapse(facts.WorkTooLong)), when(intact, sharedLeaseRow),
-			refines(WorkOutlastsLease, writeUnderLaterLease), refines(Race, sharedLeaseRow),
+			when(always, lapse(facts.WorkTooLong)), refines(WorkOutlastsLease, writeUnderLaterLease),
 		},
 	},
 	{
 		ID: "lock-overwritten", Kind: Race, Severity: checks.Bug,
 		Title: "a worker takes a lock that another worker holds",
 		Fix:   "Take the lock in one atomic step that fails if it is held, such as SET with NX.",
+		FixIn: map[Store]string{
+			Database: "Claim the row with one UPDATE whose WHERE demands that it is free, and check the count of rows.",
+		},
 		rules: []rule{when(unchecked, inRedis(overwritten)), refines(Race, overwritten)},
 	},
 	{

@@ -223,7 +223,9 @@ func mayHaveLocked(f *facts.Facts, write int) bool {
 	for i := range write {
 		e := &f.Events[i]
 		isKeyless := e.Kind == trace.Redis && !hasKey[i] && !e.Got(trace.NoScript)
-		if e.Worker == worker && (e.Does(trace.Lock) || isKeyless) {
+		locksOwnRows := len(e.Rows) > 0 && e.Does(trace.LockRows) && !e.InTransaction && keepsNobodyOut(f, i)
+		asksDatabase := e.Does(trace.Lock) && !locksOwnRows && !(e.AllRows && e.Write && e.NoEffect)
+		if e.Worker == worker && (asksDatabase || isKeyless) {
 			return true
 		}
 	}

@@ -32,7 +32,7 @@ func mayLockUnseen(f *facts.Facts, read, write int) bool {
 	work := &f.Events[write]
 	for i := range write + 1 {
 		e := &f.Events[i]
-		if e.Worker != work.Worker || !mayClaim(f, i) {
+		if e.Worker != work.Worker || !mayClaim(f, i) || keepsNobodyOut(f, i) {
 			continue
 		}
 		mayBeOtherData := e.Site != work.Site || e.Does(trace.Embedded)
@@ -52,6 +52,19 @@ func mayClaim(f *facts.Facts, event int) bool {
 	}
 	leavesKey := func(a trace.Access) bool { return a.Event == event && a.Exists() }
 	return e.Does(trace.Script) && !f.TouchesLock(event) && slices.ContainsFunc(f.Accesses, leavesKey)
+}
+
+// keepsNobodyOut reports whether a statement has changed only rows that no other worker changes, as the claim of
+// a job does. It cannot have taken a lock that two workers have had.
+func keepsNobodyOut(f *facts.Facts, event int) bool {
+	e := &f.Events[event]
+	isOwn := func(row trace.Row) bool {
+		return row.Key != 0 && !f.Any(func(other *trace.Event) bool {
+			isSame := func(changed trace.Row) bool { return changed.Overlaps(row.RowID) }
+			return other.Worker != e.Worker && slices.ContainsFunc(other.Rows, isSame)
+		})
+	}
+	return e.AllRows && e.Write && !slices.ContainsFunc(e.Rows, func(row trace.Row) bool { return !isOwn(row) })
 }
 
 // isChangedAfter reports whether other code of a claim's worker changes the claim's first object after an event.

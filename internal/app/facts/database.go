@@ -8,9 +8,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// withDatabaseLocks adds the locks of databases to the facts about Redis.
+// withDatabaseLocks adds the locks of databases to the facts about keys and claims.
 func (f *Facts) withDatabaseLocks() *Facts {
-	holds := slices.Concat(f.databaseLocks(), f.leaseRows())
+	holds := f.databaseLocks()
 	if len(holds) == 0 && !f.Any(isDenied) {
 		return f
 	}
@@ -23,12 +23,6 @@ func (f *Facts) withDatabaseLocks() *Facts {
 		if e := &f.Events[i]; isDenied(e) {
 			all.locks[i] = databaseKey(e)
 			all.Refused = append(all.Refused, i)
-		}
-	}
-	for _, h := range holds {
-		if h.Store == LeaseRow { // the row is a lock, and no data
-			all.locks[h.Acquire] = h.Key
-			all.locks[h.End] = h.Key
 		}
 	}
 	return all
@@ -49,7 +43,7 @@ func (f *Facts) databaseLocks() (holds []*Hold) {
 		if !isGranted || databaseKey(e).IsZero() {
 			continue
 		}
-		holds = append(holds, f.holdUntil(i, DatabaseLock, databaseKey(e), func(later *trace.Event) bool {
+		holds = append(holds, f.holdUntil(i, func(later *trace.Event) bool {
 			if later.Connection != e.Connection {
 				return false
 			}
@@ -82,10 +76,10 @@ func namedKey(shown string, identity ...any) trace.Key {
 
 // holdUntil returns the hold that begins with the request acquire. The hold ends at the worker's first
 // request for which ends is true, which may be acquire itself.
-func (f *Facts) holdUntil(acquire int, store Store, key trace.Key, ends func(*trace.Event) bool) *Hold {
+func (f *Facts) holdUntil(acquire int, ends func(*trace.Event) bool) *Hold {
 	e := &f.Events[acquire]
 	h := &Hold{
-		Store: store, Location: trace.Location{Key: key}, Worker: e.Worker,
+		Store: DatabaseLock, Location: trace.Location{Key: databaseKey(e)}, Worker: e.Worker,
 		Acquire: acquire, End: -1, From: e.Answered, To: f.Exit(e.Worker).At,
 	}
 	for i := acquire; i < len(f.Events); i++ {

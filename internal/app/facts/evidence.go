@@ -114,9 +114,8 @@ func (f *Facts) contendsForLock() bool {
 	if len(redis.Refused) > 0 || redis.AnyHold(redis.isHandedOutByQueue) {
 		return true
 	}
-	isContendedRow := len(f.HoldsIn(LeaseRow)) > 0 // a lease row is only detected if it is contended
 	waitsInDatabase := func(e *trace.Event) bool { return e.Does(trace.Lock) && (f.Blocked || isDenied(e)) }
-	return isContendedRow || f.Any(waitsInDatabase) || f.skipsClaimedRow() || f.skipsLockedRow()
+	return f.competesForClaim() || f.Any(waitsInDatabase) || f.skipsClaimedRow() || f.skipsLockedRow()
 }
 
 // skipsClaimedRow reports whether a statement that has locked and changed a row then finds none for another worker.

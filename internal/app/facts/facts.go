@@ -76,12 +76,14 @@ func (f *Facts) derive(change func(*Facts)) *Facts {
 	return &derived
 }
 
-// findRedisLocks returns the facts about the locks in Redis.
+// findRedisLocks returns the facts about the locks in Redis, and about claims.
 func findRedisLocks(t *trace.Trace, p *Profile) *Facts {
 	keys := lockKeys(t, p)
-	maps.DeleteFunc(keys, func(l trace.Location, _ bool) bool { return p.isOther(l.Key) })
-	f := findGrants(t, p, keys)
+	locks := maps.Clone(keys)
+	maps.DeleteFunc(locks, func(l trace.Location, _ bool) bool { return p.isOther(l.Key) })
+	f := findGrants(t, p, locks)
 	f.joinQuorums()
+	f.addClaims(keys)
 	return f
 }
 

@@ -16,7 +16,8 @@ const (
 	RedisKey     Store = iota // a key on one Redis server
 	RedisQuorum               // a key on a majority of several Redis servers
 	DatabaseLock              // an advisory lock or a row lock
-	LeaseRow                  // a row of a table that workers claim with a conditional write
+	LeaseRow                  // a row of a table; see [Claim]
+	SetMember                 // a member of a sorted set; see [Claim]
 )
 
 // Ending is how a hold ended.
@@ -26,7 +27,7 @@ type Ending int
 const (
 	StillHeld  Ending = iota
 	Released          // by its holder
-	Expired           // by the key's TTL
+	Expired           // by the key's TTL, or by the time in a claim
 	TakenOver         // by another worker, as with locks that keep their expiry in the value
 	Deleted           // by another worker, although the key had a TTL
 	Lost              // in a failover
@@ -37,7 +38,7 @@ const (
 // Hold is one worker's possession of a lock, according to the lock's store.
 type Hold struct {
 	Store Store
-	// The location's server is empty unless the store is [RedisKey].
+	// The location's server is empty unless the lock is on one Redis server.
 	trace.Location
 	Worker int
 	// Acquire and End are indices of events. End is -1 unless a request ended the hold.
@@ -65,6 +66,14 @@ type Hold struct {
 	shared bool
 	// grants are the holds on individual servers that make up a hold of a quorum lock.
 	grants []*Hold
+
+	// claim is the change that has made a claim, and stands is when the claim was removed or replaced.
+	claim  *change
+	stands time.Duration
+	// wasTaken is true if another worker has ended the claim.
+	wasTaken bool
+	// isVague is true for a claim of an unknown row, which may be the row of any other hold in its table.
+	isVague bool
 }
 
 // Lease is a grant or a renewal.
@@ -81,9 +90,13 @@ func (h *Hold) IsFollowed(holds []*Hold) bool {
 	return slices.ContainsFunc(holds, func(next *Hold) bool { return next.Follows(h) })
 }
 
-// ShareALock reports whether two lists of holds have a lock in common.
+// ShareALock reports whether two lists of holds may have a lock in common.
 func ShareALock(a, b []*Hold) bool {
-	return slices.ContainsFunc(a, func(h *Hold) bool { return slices.ContainsFunc(b, h.SameLock) })
+	return slices.ContainsFunc(a, func(h *Hold) bool { return slices.ContainsFunc(b, h.mayBeSameLock) })
+}
+
+func (h *Hold) mayBeSameLock(other *Hold) bool {
+	return h.SameLock(other) || (h.isVague && h.Key.Pattern == other.Key.Pattern)
 }
 
 // LastLease returns the grant or the latest renewal. The hold must have a lease.

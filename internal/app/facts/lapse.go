@@ -40,7 +40,7 @@ type Lapse struct {
 //	rival                                 acquire
 func (f *Facts) LapseOf(h *Hold) *Lapse {
 	leaseEnded := (h.Ending == Expired && !h.WasCutShort()) || (h.Ending == TakenOver && !f.WasTakenEarly(h))
-	if !leaseEnded || f.isMeantToExpire(h) || f.isHarmless(h) {
+	if !leaseEnded || f.isMeantToExpire(h) || f.isHarmless(h) || f.isHarmlessClaim(h) {
 		return nil
 	}
 	isFollowed := h.IsFollowed(f.Holds)
@@ -71,12 +71,29 @@ func (f *Facts) isHarmless(h *Hold) bool {
 	return isAfterDamage || slices.Contains(f.Experiment.Cleared, h.Key.Pattern)
 }
 
+// isHarmlessClaim reports whether the end of a claim explains nothing: nobody has taken it, or its holder was not
+// delayed and loses it without a fault too, and without harm.
+func (f *Facts) isHarmlessClaim(h *Hold) bool {
+	isUsual := f.LockOf(h).Overruns && !f.Calm && !f.Suffered(h.Worker, ^trace.SlowReply)
+	return h.IsClaim() && (!h.wasTaken || (isUsual && !f.waitsForOwnWork(h)))
+}
+
+// waitsForOwnWork reports whether a holder has waited for a slow reply during its hold, other than in a [Sweep].
+func (f *Facts) waitsForOwnWork(h *Hold) bool {
+	isSlowSweep := func(s Sweep) bool { return s.Read == f.LastFault().Event }
+	return f.delayDuring(h, trace.SlowReply) > 0 && !slices.ContainsFunc(f.Sweeps(), isSlowSweep)
+}
+
 // delayDuring returns how long a holder was held up during its hold, in one of these ways. A deadline in a value
-// is computed before the acquire, so a delay up to the acquire also counts for a lock that was taken over.
+// is computed before the acquire, so a delay up to the acquire also counts for a lock that was taken over,
+// and for a claim that has lost some of its time.
 func (f *Facts) delayDuring(h *Hold, effects trace.Effect) time.Duration {
 	from := h.From
 	if h.Ending == TakenOver {
 		from -= 2 * trace.ReplyTime
+	}
+	if h.IsClaim() && len(h.Leases) > 0 && h.TTL < f.LockOf(h).TTL-stampPrecision {
+		from = min(from, f.Events[h.Acquire].At) - 2*trace.ReplyTime
 	}
 	return f.DelayOf(h.Worker, effects, from, h.To)
 }
@@ -112,6 +129,9 @@ func (f *Facts) MinimumDelay(l *Lapse) time.Duration {
 func (f *Facts) LeaseEnd(h *Hold) time.Duration {
 	if h.Ending == Expired {
 		return h.To
+	}
+	if h.IsClaim() {
+		return max(h.LeaseEndAt(h.To), h.From)
 	}
 	latest := slices.Max(append([]int64{0}, f.Events[h.stored].Times...))
 	return max(time.UnixMilli(latest).Sub(f.TimeOfDay(0)), h.From)
@@ -239,7 +259,7 @@ func (f *Facts) WasTakenEarly(h *Hold) bool {
 	switch {
 	case deadlineHasPassed:
 		return false
-	case wasTakenAtOnce, f.wasTakenUnseen(h):
+	case wasTakenAtOnce, f.wasTakenUnseen(h), h.IsClaim():
 		return true
 	case f.Calm:
 		return false

@@ -28,8 +28,11 @@ func NewLearner(p *Profile) *Learner {
 	return &Learner{profile: p, candidates: candidates, usage: map[string]*keyUsage{}}
 }
 
-// UsesDatabaseLock reports whether the program takes a lock of a database.
-func (l *Learner) UsesDatabaseLock() bool { return l.inDatabase }
+// UsesDatabaseLock reports whether the program takes a lock of a database, or claims a row.
+func (l *Learner) UsesDatabaseLock() bool { return l.inDatabase || l.profile.hasClaimIn(LeaseRow) }
+
+// HasClaims reports whether the program keeps a lock in a row or in a sorted set.
+func (l *Learner) HasClaims() bool { return len(l.profile.Claims) > 0 }
 
 // Learn adds a run without faults.
 func (l *Learner) Learn(t *trace.Trace) {
@@ -56,13 +59,51 @@ func (l *Learner) Learn(t *trace.Trace) {
 	l.candidates.learnLocks(t)
 	l.count(Examine(t, l.candidates))
 
+	p.Claims = learnClaims(l.runs, l.candidates)
 	p.Others = l.others()
+	l.chooseBetweenKeysAndSets()
 	p.Locks = maps.Clone(l.candidates.Locks)
 	maps.DeleteFunc(p.Locks, func(pattern string, _ Lock) bool { return p.Others[pattern].Role != "" })
+	p.learnClaimLocks(l.runs)
+	p.learnCourses(t)
 	clear(p.Guarded)
 	clear(p.Unguarded)
 	for _, run := range l.runs {
 		p.learnGuarded(run)
+	}
+}
+
+// chooseBetweenKeysAndSets keeps the claims in sorted sets only if the workers compete for no lock in a key, because the
+// queue that delivers a job is then not what protects its data. Beside such a claim, the other keys only show a status.
+func (l *Learner) chooseBetweenKeysAndSets() {
+	p := l.profile
+	hasKey := len(p.Declared) > 0
+	for pattern, u := range l.usage {
+		hasKey = hasKey || (p.Others[pattern].Role == "" && (u.wanted || u.exclusive))
+	}
+	maps.DeleteFunc(p.Claims, func(_ string, c Claim) bool { return c.Store == SetMember && hasKey })
+	for pattern := range l.usage {
+		if p.hasClaimIn(SetMember) && p.Others[pattern].Role == "" && l.role(pattern) == RoleLease {
+			p.Others[pattern] = Other{Role: RoleStatus}
+		}
+	}
+}
+
+// learnClaimLocks adds how the runs without faults use each claim.
+func (p *Profile) learnClaimLocks(runs []*trace.Trace) {
+	if len(p.Claims) == 0 {
+		return
+	}
+	for _, t := range runs {
+		f := findRedisLocks(t, p)
+		for _, h := range f.HoldsIn(LeaseRow, SetMember) {
+			lock := f.LockOf(h)
+			lock.learn(f, h)
+			lock.Overruns = lock.Overruns || (h.wasTaken && f.Outlives(h) && !f.IsBroken())
+			// Only a claim that is renewed or released is recognized at all.
+			lock.Released, lock.Recurrences = lock.Released || !lock.Renewed, 0
+			p.Locks[h.Key.Pattern] = lock
+		}
 	}
 }
 
@@ -94,7 +135,7 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	l.Guard = max(l.Guard, f.guardOf(h))
 	l.Proof.learn(f, h)
 	l.Exclusive = l.Exclusive || slices.ContainsFunc(f.Refused, func(i int) bool {
-		return f.LockAt(i) == h.Key && f.Events[i].Write
+		return f.LockAt(i) == h.Key && (f.Events[i].Write || h.IsClaim())
 	})
 	if h.IsRenewed() && h.Ending != Expired {
 		l.Renewed = true

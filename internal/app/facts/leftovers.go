@@ -13,8 +13,8 @@ import (
 // ProbesAreEarly reports whether a lease may have outlasted the start of the probes.
 func (f *Facts) ProbesAreEarly() bool { return f.ProbesUseRealClock() || f.LateExpiry() > 0 }
 
-// LateExpiry returns the latest expiry among the keys that the first probe uses, and that only the fault has left
-// with time to live. It returns 0 if there is no such key.
+// LateExpiry returns the latest expiry among the keys and tables that the first probe uses, and that only the fault has
+// left with time to live. It returns 0 if there is none.
 func (f *Facts) LateExpiry() (latest time.Duration) {
 	pending := pendingAtProbe(f.Trace)
 	for _, a := range f.Accesses {
@@ -22,11 +22,19 @@ func (f *Facts) LateExpiry() (latest time.Duration) {
 			latest = max(latest, pending[a.Location])
 		}
 	}
+	for i := range f.Events {
+		for _, table := range f.Events[i].Tables() {
+			rows := trace.Location{Key: tableKey(table)}
+			if f.Events[i].Worker == f.Workers+1 && f.goal.pending[rows] == 0 {
+				latest = max(latest, pending[rows])
+			}
+		}
+	}
 	return latest
 }
 
 // pendingAtProbe returns the deadlines that keys still have when the first probe starts. A deadline is a TTL, or a
-// time that a worker has sent with its last write of the key.
+// time that a worker has sent with its last write of the key. A table has the latest time in any changed row.
 func pendingAtProbe(t *trace.Trace) map[trace.Location]time.Duration {
 	deadlines := map[trace.Location]time.Duration{}
 	probe := t.Find(func(e *trace.Event) bool { return e.Worker > t.Workers })
@@ -47,26 +55,62 @@ func pendingAtProbe(t *trace.Trace) map[trace.Location]time.Duration {
 			}
 		}
 	}
+	latest := map[trace.Location]*change{}
+	for _, c := range rowChanges(t) {
+		if c.event < probe {
+			latest[c.item] = c
+		}
+	}
+	for _, c := range latest {
+		rows := trace.Location{Key: tableKey(c.object)}
+		for _, stored := range c.times {
+			deadlines[rows] = max(deadlines[rows], stored.at)
+		}
+	}
 	maps.DeleteFunc(deadlines, func(_ trace.Location, at time.Duration) bool { return at <= t.Events[probe].At })
 	return deadlines
 }
 
-// ProbesUseRealClock reports whether a probe has asked a real server. Hardly any time has passed there, so a lease
-// that the server keeps has not ended.
+// ProbesUseRealClock reports whether a probe has asked a real server whose clock has hardly moved, so that a lease
+// which the server keeps has not ended. The refusal of a flag depends on no clock.
 func (f *Facts) ProbesUseRealClock() bool {
-	return f.Any(func(e *trace.Event) bool {
-		return e.Worker > f.Workers && e.IsRequest() && e.Kind != trace.Redis && e.Kind != trace.File
+	for i := range f.Events {
+		e := &f.Events[i]
+		isVirtual := e.Kind == trace.Redis || e.Kind == trace.File || hasVirtualClock(f.Trace, e)
+		if e.Worker > f.Workers && e.IsRequest() && !isVirtual && !f.isRefusedByFlag(i) {
+			return true
+		}
+	}
+	return false
+}
+
+// isRefusedByFlag reports whether a plain write has found a flag set, and no statement about its table names a time.
+func (f *Facts) isRefusedByFlag(event int) bool {
+	e := &f.Events[event]
+	claim, isClaim := f.Profile.Claims[f.LockAt(event).Pattern]
+	isRefused := isClaim && claim.Timing == Flag && e.Write && isRefusedWrite(e)
+	return isRefused && !f.Any(func(other *trace.Event) bool {
+		return len(other.Moments) > 0 && slices.Contains(other.Objects, e.Objects[0])
 	})
 }
 
-// LongestLease returns the longest time for which a run has set any key, or has sent a deadline.
+// LongestLease returns the longest time for which a run has set any key, has sent a deadline, or has looked back
+// for old rows.
 func LongestLease(t *trace.Trace) (longest time.Duration) {
 	for _, a := range t.Accesses {
 		longest = max(longest, time.Duration(a.PTTL)*time.Millisecond)
 	}
 	for i := range t.Events {
-		for _, deadline := range t.Events[i].Times {
-			longest = max(longest, time.UnixMilli(deadline).Sub(t.TimeOfDay(t.Events[i].At)))
+		e := &t.Events[i]
+		for _, deadline := range e.Times {
+			longest = max(longest, time.UnixMilli(deadline).Sub(t.TimeOfDay(e.At)))
+		}
+		for _, m := range e.Moments {
+			if distance := t.When(e, m) - e.At; m.IsCutoff {
+				longest = max(longest, -distance)
+			} else {
+				longest = max(longest, distance)
+			}
 		}
 	}
 	return longest

@@ -20,8 +20,11 @@ type Profile struct {
 	// Commands is the number of a service's request commands.
 	Commands int `json:",omitempty"`
 
-	// Locks has the locks in Redis by the pattern of their key.
-	Locks map[string]Lock
+	// Locks has the locks in Redis and the claims, by the pattern of their key. Claims has more about the claims.
+	Locks  map[string]Lock
+	Claims map[string]Claim `json:",omitempty"`
+	// Courses has the states that one worker alone gives each kind of key, field or row.
+	Courses map[string][]Course `json:",omitempty"`
 	// Others has the keys that are set like locks but serve another purpose, by their pattern.
 	Others map[string]Other `json:",omitempty"`
 
@@ -79,6 +82,8 @@ type Lock struct {
 	Guard Guard
 	// Persists is true if the key is left behind without a TTL.
 	Persists bool
+	// Overruns is true if a claim has been taken from a living holder, and that has done no harm.
+	Overruns bool `json:",omitempty"`
 	// Servers have granted the lock. They are named as in [trace.Event].
 	Servers []string `json:",omitempty"`
 	Quorum  Quorum

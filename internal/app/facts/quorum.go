@@ -213,6 +213,9 @@ func (f *Facts) IsAcknowledged(h *Hold) bool {
 // holder know that the lock is lost. For a quorum lock, so many servers must have denied the hold that the
 // rest cannot form a majority.
 func (f *Facts) ProvesLoss(h *Hold, question int) bool {
+	if e := &f.Events[question]; h.Store == LeaseRow {
+		return h.wasTaken && isRefusedWrite(e) && e.End() >= h.stands
+	}
 	if h.Store != RedisQuorum {
 		return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
 			return a.Event == question && f.denies(h, &a)

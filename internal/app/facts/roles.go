@@ -55,7 +55,7 @@ func (u *keyUsage) isPrivate() bool { return u.several && !u.consulted }
 
 // count adds the uses of keys in a run.
 func (l *Learner) count(all *Facts) {
-	l.inDatabase = l.inDatabase || len(all.HoldsIn(DatabaseLock, LeaseRow)) > 0
+	l.inDatabase = l.inDatabase || len(all.HoldsIn(DatabaseLock)) > 0
 	f := all.InRedis()
 	setWithNX := map[int][]trace.Key{}
 	for _, a := range f.Accesses {
@@ -239,7 +239,7 @@ func (l *Learner) others() map[string]Other {
 		return others
 	}
 	for pattern, u := range l.usage {
-		hasLease := l.inDatabase || l.hasBetter(pattern, RoleLease)
+		hasLease := l.UsesDatabaseLock() || l.hasBetter(pattern, RoleLease)
 		role := l.role(pattern)
 		var isOther bool
 		switch role {
@@ -283,7 +283,7 @@ func (l *Learner) HasExpiringKeys() bool {
 func (l *Learner) DescribeKeys() (locks, others []string) {
 	for _, pattern := range slices.Sorted(maps.Keys(l.usage)) {
 		name := l.candidates.Locks[pattern].Example
-		role := l.role(pattern)
+		role := cmp.Or(l.profile.Others[pattern].Role, l.role(pattern))
 		_, isLock := l.profile.Locks[pattern]
 		if role == RoleMarker || role == RoleThrottle || !isLock {
 			name = fmt.Sprintf("%s (%s)", name, role)
@@ -293,6 +293,9 @@ func (l *Learner) DescribeKeys() (locks, others []string) {
 		} else {
 			others = append(others, name)
 		}
+	}
+	for _, pattern := range slices.Sorted(maps.Keys(l.profile.Claims)) {
+		locks = append(locks, l.profile.Locks[pattern].Example)
 	}
 	if l.inDatabase {
 		locks = append(locks, "a lock in the database")

@@ -63,15 +63,15 @@ func (f *Facts) mayLeaveChange(event int) bool {
 	case !e.InTransaction:
 		return true
 	}
-	end := f.endOfTransaction(event)
+	end := endOfTransaction(f.Trace, event)
 	return end < 0 || !f.Events[end].Does(trace.Rollback)
 }
 
 // endOfTransaction returns the request after whose reply the transaction of a request is over, or -1.
-func (f *Facts) endOfTransaction(event int) int {
-	e := &f.Events[event]
-	for i := event; i < len(f.Events); i++ {
-		if later := &f.Events[i]; later.Kind == e.Kind && later.Connection == e.Connection && !later.InTransaction {
+func endOfTransaction(t *trace.Trace, event int) int {
+	e := &t.Events[event]
+	for i := event; i < len(t.Events); i++ {
+		if later := &t.Events[i]; later.Kind == e.Kind && later.Connection == e.Connection && !later.InTransaction {
 			return i
 		}
 	}

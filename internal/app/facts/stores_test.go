@@ -2,6 +2,8 @@ package facts_test
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -18,15 +20,24 @@ var storeViews = textcase.Views{
 		}
 		return lines
 	},
-	"takeover": func(f *facts.Facts) []string {
-		former, next := f.LeaseRowTakeover()
-		if former == nil {
-			return []string{"takeover: none"}
+	"claims": func(f *facts.Facts) (lines []string) {
+		for _, pattern := range slices.Sorted(maps.Keys(f.Profile.Claims)) {
+			claim, lock := f.Profile.Claims[pattern], f.Profile.Locks[pattern]
+			timing := map[facts.Timing]string{facts.Flag: "flag", facts.Stamp: "stamp", facts.Deadline: "deadline"}
+			lines = append(lines, fmt.Sprintf("claim: %s, %s, lease %s, renewed %t, reusable %t",
+				lock.Example, timing[claim.Timing], lock.TTL, lock.Renewed, claim.IsReusable))
 		}
-		return []string{
-			fmt.Sprintf("takeover: by w%d from w%d at %s", next.Worker, former.Worker, textcase.Time(next.From)),
-			fmt.Sprint("the former holder writes afterwards: ", f.WritesAfterTakeover(former, next)),
+		if lines == nil {
+			return []string{"claim: none"}
 		}
+		return lines
+	},
+	"sweeps": func(f *facts.Facts) []string {
+		lines := []string{fmt.Sprint("sweeps: ", len(f.Sweeps()))}
+		for _, s := range f.Sweeps() {
+			lines = append(lines, "  reads at "+textcase.Event(f, s.Read), "  writes at "+textcase.Event(f, s.Write))
+		}
+		return lines
 	},
 	"evidence": func(f *facts.Facts) []string {
 		return []string{fmt.Sprintf("takes a lock: %t, changes what is checked: %t, competes: %t",

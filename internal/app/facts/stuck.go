@@ -3,13 +3,14 @@ package facts
 import "slices"
 
 // LeftBehind returns a hold that will never expire and that its worker has left behind, although
-// its lock is normally released or has a TTL. It returns nil if there is none.
+// its lock is normally released or has a TTL. It returns nil if there is none. A claim is left to the
+// recovery check, because it may end in ways that the trace does not show.
 func (f *Facts) LeftBehind() *Hold {
 	return f.FindHold(func(h *Hold) bool {
 		lock := f.LockOf(h)
 		isUnreleased := h.TTL == 0 && lock.Released
 		lacksUsualTTL := h.Persists && lock.TTL > 0 && !lock.Persists && !f.Calm
-		return h.Ending == StillHeld && !f.Exit(h.Worker).Stopped && (isUnreleased || lacksUsualTTL)
+		return h.Ending == StillHeld && !h.IsClaim() && !f.Exit(h.Worker).Stopped && (isUnreleased || lacksUsualTTL)
 	})
 }
 

@@ -26,12 +26,12 @@ func (f *Facts) Takeover() Takeover {
 	}
 	at, result := f.Events[fault.Event].At, NoTakeoverNeeded
 	for _, h := range f.Holds {
-		isHeld := h.Worker == fault.Worker && h.Acquire <= fault.Event && h.To > at && h.Ending != Released
+		isHeld := h.Worker == fault.Worker && h.Acquire <= fault.Event && h.To > at
+		free, hasRunOut := h.RanOutAt()
 		outlastsLease := fault.Is(trace.Crashed) || (h.TTL > 0 && fault.For > h.TTL)
-		if !isHeld || !outlastsLease || !f.LockOf(h).IsLease() {
+		if !isHeld || (h.Ending == Released && !hasRunOut) || !outlastsLease || !f.LockOf(h).IsLease() {
 			continue
 		}
-		free := h.To
 		if h.TTL == 0 {
 			free = at
 		}
@@ -49,7 +49,10 @@ func (f *Facts) Takeover() Takeover {
 // rivalHadChance reports whether another worker was running when a lock became free. If workers poll for the lock,
 // one of them must also have asked again.
 func (f *Facts) rivalHadChance(h *Hold, free time.Duration) bool {
-	isOnLock := func(i int) bool { return f.LockAt(i) == h.Key && f.Events[i].Worker != h.Worker }
+	isOnLock := func(i int) bool {
+		asksForAny := h.IsClaim() && f.LockAt(i).Pattern == h.Key.Pattern
+		return (f.LockAt(i) == h.Key || asksForAny) && f.Events[i].Worker != h.Worker
+	}
 	if !slices.ContainsFunc(f.Refused, isOnLock) {
 		for i, exit := range f.Exits {
 			if i+1 != h.Worker && exit.At > free {

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -9,8 +10,8 @@ import (
 // Watcher answers the runner's questions about locks while a run is in progress.
 type Watcher struct {
 	*Profile
-	// facts caches the last result, because the runner asks every 10 ms. size is the number of events and
-	// accesses that the trace had then.
+	// facts caches the last result, because the runner asks every 10 ms. size is the number of events, accesses
+	// and replies that the trace had then.
 	facts *Facts
 	size  int
 }
@@ -20,6 +21,9 @@ func NewWatcher(p *Profile) *Watcher { return &Watcher{Profile: p} }
 
 func (w *Watcher) examine(t *trace.Trace) *Facts {
 	size := len(t.Events) + len(t.Accesses)
+	for i := 0; i < len(t.Events) && len(w.Claims) > 0; i++ { // only a reply shows the change of a row
+		size += count(t.Events[i].Answered != 0)
+	}
 	if w.facts == nil || w.facts.Trace != t || w.size != size {
 		w.facts, w.size = findRedisLocks(t, w.Profile), size
 	}
@@ -55,6 +59,21 @@ func (w *Watcher) LeftBehind(t *trace.Trace) (acquire int, ok bool) {
 		return h.Acquire, true
 	}
 	return 0, false
+}
+
+// Endangers reports whether a request may take a claim whose time is up from another worker that still lives. Only the
+// claims of [trace.Experiment.Leases] count.
+func (w *Watcher) Endangers(t *trace.Trace, e *trace.Event, now time.Duration, lives func(worker int) bool) bool {
+	f := w.examine(t)
+	return f.AnyHold(func(h *Hold) bool {
+		if !h.IsClaim() || h.stands != trace.Forever || !slices.Contains(t.Experiment.Leases, h.Key.Pattern) {
+			return false
+		}
+		claim := f.ClaimOf(h)
+		mayTake := claim.asks(e) || (slices.Contains(e.Objects, h.claim.object) && !slices.Contains(claim.Updates, stepOf(e)))
+		mayBeDue := len(h.Leases) == 0 || h.isOverdue(now+stampPrecision)
+		return h.Worker != e.Worker && mayTake && mayBeDue && lives(h.Worker)
+	})
 }
 
 // IsLock reports whether a key is a known lock.

@@ -112,6 +112,8 @@ type Locks interface {
 	CanStop(t *trace.Trace, worker int, now time.Duration) bool
 	// LeftBehind returns the index of the request that acquired a lock which may stay held forever.
 	LeftBehind(t *trace.Trace) (acquire int, ok bool)
+	// Endangers reports whether a request may take over a lease in a row or a sorted set that the experiment keeps.
+	Endangers(t *trace.Trace, e *trace.Event, now time.Duration, lives func(worker int) bool) bool
 	// IsLock reports whether a key is known to be a lock.
 	IsLock(key trace.Key) bool
 	// Lease returns the longest time for which a worker may have to wait for a lock.

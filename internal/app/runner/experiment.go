@@ -20,18 +20,39 @@ func withoutFaults(p plan.Plan, effects trace.Effect) plan.Plan {
 	return p.WithFaults(slices.DeleteFunc(slices.Clone(p.Faults), isOmitted)...)
 }
 
-// holdBack delays the request of the experiment's reversal, and reports whether it has done so.
+// holdBack delays a request if the experiment demands that, and reports whether it has done so. The rivals of a holder
+// wait if its lease is in a row or a sorted set, because that is the program's own data, and cannot be renewed.
 func (c *Client) holdBack(o *observation) bool {
+	const interval = 100 * time.Millisecond
 	r, reversal := c.run, c.Experiment.Reversal
-	from := r.now()
+	from, isHeld := r.now(), false
 	isTarget := o.Worker == reversal.Worker && o.Request == reversal.Request && !r.starting.Load()
-	if !isTarget || from >= reversal.Until {
+	if isTarget && from < reversal.Until {
+		c.sleepToSlot(reversal.Until - from)
+		isHeld = true
+	}
+	for ; r.endangersLease(o) && !c.Ended(); isHeld = true {
+		c.sleepToSlot(max(interval, (r.now()-from)/20))
+	}
+	if !isHeld {
 		return false
 	}
-	c.sleepToSlot(reversal.Until - from)
 	r.locked(func() { r.Delays = append(r.Delays, trace.Delay{Worker: o.Worker, From: from, To: r.now()}) })
 	r.record(note(o.Worker, trace.Intervene, "was delayed for "+format.Seconds(r.now()-from)))
 	return true
+}
+
+// endangersLease reports whether a request may take over a claim that the experiment keeps.
+func (r *run) endangersLease(o *observation) bool {
+	if len(r.setting.Experiment.Leases) == 0 || r.starting.Load() {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	request := *o
+	r.decoder.decodeEvent(&request.Event, &request.raw)
+	lives := func(worker int) bool { return !r.clients[worker-1].Ended() }
+	return r.setting.Locks.Endangers(&r.Trace, &request.Event, r.now(), lives)
 }
 
 // decoySuffix ends the name of a key that never exists.

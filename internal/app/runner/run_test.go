@@ -26,6 +26,10 @@ func (l noLocks) LeftBehind(*trace.Trace) (int, bool)         { return 0, l.leak
 func (noLocks) IsLock(trace.Key) bool                         { return false }
 func (noLocks) Lease() time.Duration                          { return time.Second }
 
+func (noLocks) Endangers(*trace.Trace, *trace.Event, time.Duration, func(int) bool) bool {
+	return false
+}
+
 // actor is a Go function that can also print lines and use files, as a program does.
 type actor func(context.Context, runner.Env, *runner.Client)
 

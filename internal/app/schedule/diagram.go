@@ -46,7 +46,7 @@ func (r Run) diagram(steps []step, omitted int) view.Diagram {
 		case s.conflicts:
 			e.Mark = view.Conflict
 		}
-		if s.Who == redisLane {
+		if s.Who == redisLane || s.Who == databaseLane {
 			e.Who = view.Servers
 		}
 		e.What = format.ShortenTokens(e.What)

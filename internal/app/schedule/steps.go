@@ -21,6 +21,8 @@ const (
 	replyLength = 24
 	// redisLane is the name shown for steps that belong to no worker.
 	redisLane = "redis"
+	// databaseLane is the name shown for the end of a lease in a row.
+	databaseLane = "db"
 	// faultPrefix begins the step of a fault.
 	faultPrefix = "FAULT: "
 )
@@ -130,7 +132,7 @@ func (r Run) action(event int) string {
 	return ""
 }
 
-// leaseEnd returns the step at which Redis ends a hold, if that is before the last event.
+// leaseEnd returns the step at which a hold expires or is lost, if that is before the last event.
 func (r Run) leaseEnd(h *facts.Hold) (step, bool) {
 	verb, byRedis := map[facts.Ending]string{facts.Expired: "expires", facts.Lost: "is lost"}[h.Ending]
 	if !byRedis || h.To >= r.Events[len(r.Events)-1].At {
@@ -138,6 +140,12 @@ func (r Run) leaseEnd(h *facts.Hold) (step, bool) {
 	}
 	what := fmt.Sprintf("%s's %s %s", r.Who(h.Acquire), h.Key, verb)
 	s := step{Step: checker.Step{T: int64(h.To), Who: redisLane, What: what}, weight: essential, event: -1, ends: h}
+	if h.IsClaim() {
+		s.What = fmt.Sprintf("%s's lease of %s runs out", r.Who(h.Acquire), h.Key)
+	}
+	if h.Store == facts.LeaseRow {
+		s.Who = databaseLane
+	}
 	if r.LockOf(h).IsThrottle() && h.Acquire != r.Evidence.Culprit {
 		s.weight = relevant
 	}

@@ -18,6 +18,9 @@ func (k *findings) formerKinds(f *finding.Finding) []causes.ID {
 	if f.Kind() == causes.Race && k.learner.HasExpiringKeys() { // earlier releases mistook such keys for leases
 		kinds = append(kinds, causes.WorkOutlastsLease)
 	}
+	if k.learner.HasClaims() && f.IsBug() { // earlier releases recognized few claims, and named no cause
+		kinds = append(kinds, causes.Race, causes.Interrupted)
+	}
 	return kinds
 }
 

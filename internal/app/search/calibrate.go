@@ -74,9 +74,9 @@ type calibration struct {
 
 func (c *calibration) steps() (table []row) {
 	for _, step := range []phaseFunc{
-		c.runFirst, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.requireReset,
-		c.measureDemands, c.requireWorkingProgram, c.weighWork, c.weighRefusals, c.judgeCalmRuns, c.weighRequests,
-		c.weighMatches, c.tryExtension, c.findPoints,
+		c.runFirst, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
+		c.requireReset, c.measureDemands, c.requireWorkingProgram, c.weighWork, c.weighRefusals, c.judgeCalmRuns,
+		c.weighRequests, c.weighMatches, c.tryExtension, c.findPoints,
 	} {
 		table = append(table, row{phase: step})
 	}
@@ -223,6 +223,25 @@ func (c *calibration) runTogether() (result, error) {
 		}
 		c.together = append(c.together, o)
 	}
+	return result{}, nil
+}
+
+// meetAtClaims adds the meetings that follow from a claim, which may show only when workers have competed for it.
+func (c *calibration) meetAtClaims() (result, error) {
+	if len(c.profile.Claims) == 0 {
+		return result{}, nil
+	}
+	for _, p := range c.planner.meetings(c.examine(c.alone)) {
+		if slices.ContainsFunc(c.together, func(o *outcome) bool { return slices.Equal(o.plan.Starts, p.Starts) }) {
+			continue
+		}
+		o, err := c.learn(Job{Plan: p})
+		if err != nil {
+			return result{}, err
+		}
+		c.together = append(c.together, o)
+	}
+	c.profile.Work = c.examine(c.alone).WorkOf(1)
 	return result{}, nil
 }
 

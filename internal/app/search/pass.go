@@ -90,7 +90,7 @@ func (c *calibration) weighWork() (r result, _ error) {
 	case alone.Unchecked:
 		r.omit(NoInvariant)
 	}
-	if slices.ContainsFunc(runs, c.mayHaveLeaseRow) {
+	if slices.ContainsFunc(runs, c.mayHaveUntimedLease) {
 		r.omit(LeaseRowExpiry)
 	}
 	c.sample = sampleOutput(runs)
@@ -100,9 +100,14 @@ func (c *calibration) weighWork() (r result, _ error) {
 	return r, nil
 }
 
-// mayHaveLeaseRow also counts a run that compares times with the database's clock, as such a lease does.
-func (c *calibration) mayHaveLeaseRow(o *outcome) bool {
-	return o.VirtualDatabaseClock || len(facts.Examine(o.Trace, c.profile).HoldsIn(facts.LeaseRow)) > 0
+// mayHaveUntimedLease reports whether a row may have a lease of unknown length. A write that replaces an old time by a
+// new one may take a lease in a form that is not recognized.
+func (c *calibration) mayHaveUntimedLease(o *outcome) bool {
+	replacesTime := func(e *trace.Event) bool {
+		isCutoff := func(m trace.Moment) bool { return m.IsCutoff }
+		return e.Write && slices.ContainsFunc(e.Moments, isCutoff) && len(e.Moments) > 1
+	}
+	return c.profile.HasUntimedLease() || (len(c.profile.Claims) == 0 && o.Any(replacesTime))
 }
 
 // sampleOutput describes what the workers print, by the last lines of the first run that has any.

@@ -93,7 +93,7 @@ func (d *driver) phases() []row {
 		chosen := filter(slices.Concat(single.own, p.planner.clockPlans(p.points)), isChosen)
 		return []row{{phase: result{plans: chosen}}, {phase: recovery}, {phase: second}}
 	}
-	t := tables{d, single, second, recovery, saved}
+	t := tables{d, single, second, recovery, newSweeps(p, d), saved}
 	if p.Quick {
 		probes := limited{recovery, d.budget, new(maxQuickProbes)}
 		return slices.Concat(t.opening(single.quick(single.own), probes), t.quickEnding(probes), t.remainder())
@@ -108,6 +108,7 @@ type tables struct {
 	single   singleFaults
 	second   *secondFaults
 	recovery *recovery
+	sweeps   *sweeps
 	saved    *savedPlans
 }
 
@@ -120,8 +121,10 @@ func (t tables) opening(listed []plan.Plan, probes phase) []row {
 		{phase: t.saved, skip: p.Accepted != nil},
 		{phase: phaseFunc(func() (result, error) { return t.list(listed), nil })},
 		{phase: result{plans: single.quick(single.likely)}, isEarly: true},
-		// Costly probes wait for the takeovers, which may show the recovery without a further run.
-		{phase: probes, isEarly: true, skip: p.planner.workload().hasCostlyProbes},
+		{phase: t.sweeps},
+		// Costly probes wait for the takeovers, which may show the recovery without a further run. A flag in a row
+		// stays after any crash, which must not hide a broken invariant from a search that ends at its first finding.
+		{phase: probes, isEarly: true, skip: p.planner.workload().hasCostlyProbes || p.learner.HasClaims()},
 		{phase: result{plans: single.quick(single.delays)}},
 		{phase: result{plans: single.quick(single.others)}, isEarly: true},
 	}
@@ -137,6 +140,7 @@ func (t tables) quickEnding(probes phase) []row {
 		{phase: &sequels{planner: p.planner}, isEarly: true},
 		{phase: revisit{p, d}, skip: !w.hasReplicas},
 		{phase: takeovers, skip: !w.hasFixedStop, isEarly: true},
+		{phase: t.sweeps},
 		{phase: probes, isEarly: true},
 		{phase: calmOrders{orders}},
 		{phase: startup{program: p, lab: d, found: d.found, isCalm: true}},
@@ -159,6 +163,7 @@ func (t tables) remainder() []row {
 		{phase: &timeoutPauses{p, d, timeouts{}}},
 		{phase: revisit{p, d}, skip: !w.hasReplicas || p.Quick},
 		{phase: takeoverRuns{p, d, &d.evidence.takeovers, p.points}, skip: !w.hasFixedStop},
+		{phase: t.sweeps},
 		{phase: t.recovery},
 		{phase: &waiters{program: p, lab: d}, skip: !w.waitersGiveUp},
 		{phase: calmOrders{newOrderRuns(p, d, d.budget, d.found)}},

@@ -93,7 +93,7 @@ func (n *planner) clockPlans(points []point) (plans []plan.Plan) {
 	r, lockIsInRedis := round{plan.PauseAfter, brief}, len(n.profile.Locks) > 0
 	sendsTime := func(p point) bool {
 		mayBeLock := p.TouchesLock(p.event) || !lockIsInRedis
-		return mayBeLock && len(p.request().Times) > 0
+		return mayBeLock && (len(p.request().Times) > 0 || (p.TouchesLock(p.event) && p.request().SendsTime()))
 	}
 	if n.workers == 1 || points[0].InProcess || !slices.ContainsFunc(points, sendsTime) {
 		return nil

@@ -23,6 +23,8 @@ type recovery struct {
 	// checked counts the setbacks that need no further look.
 	setbacks []setback
 	checked  int
+	// probedStates has the writes that have left a job unfinished, and whose job has had its probes.
+	probedStates []trace.Hash
 }
 
 // setback is a fault that has ended or disconnected a worker.
@@ -33,6 +35,8 @@ type setback struct {
 	sequels []facts.Progress
 	// remains are from the first run that shows them.
 	remains remains
+	// unfinished is the write after which every run with this fault has left a job unfinished, or 0.
+	unfinished trace.Hash
 }
 
 // observe adds a run's fault to the setbacks, if it may have left something behind.
@@ -46,8 +50,15 @@ func (r *recovery) observe(o *outcome) {
 	}
 	probed := r.probePlan(o.plan)
 	i := slices.IndexFunc(r.setbacks, func(b setback) bool { return b.plan.String() == probed.String() })
+	var unfinished trace.Hash
+	if job := o.facts.Unfinished(); job != nil && !job.HasEffect {
+		unfinished = o.Events[job.Write].Shape
+	}
 	if i < 0 {
-		i, r.setbacks = len(r.setbacks), append(r.setbacks, setback{plan: probed})
+		i, r.setbacks = len(r.setbacks), append(r.setbacks, setback{plan: probed, unfinished: unfinished})
+	}
+	if unfinished == 0 {
+		r.setbacks[i].unfinished = 0
 	}
 	r.setbacks[i].sequels = append(r.setbacks[i].sequels, sequels...)
 	r.setbacks[i].remains = cmp.Or(r.setbacks[i].remains, r.planner.workload().remains(o))
@@ -104,6 +115,8 @@ func (r *recovery) probe(b setback) (result, error) {
 		return result{}, err
 	case goal == nil:
 		return untested(RecoveryUnjudged), nil
+	case b.unfinished != 0 && !slices.Contains(r.probedStates, b.unfinished):
+		r.probedStates = append(r.probedStates, b.unfinished)
 	case slices.ContainsFunc(b.sequels, func(p facts.Progress) bool { return goal.Shortfall(p) == nil }):
 		return result{}, nil
 	case r.planner.workload().hasCostlyProbes: // most probes reach the goal at once

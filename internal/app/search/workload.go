@@ -160,12 +160,14 @@ func (n *planner) withStop(p plan.Plan) plan.Plan {
 // active. It returns nil if no hold that matches ends in this way.
 func (n *planner) afterExpiry(alone *facts.Facts, match func(*facts.Hold) bool) [][]time.Duration {
 	h := alone.FindHold(func(h *facts.Hold) bool {
-		return h.From >= 0 && h.Ending == facts.Expired && h.To < n.profile.Duration && match(h)
+		end, hasRunOut := h.RanOutAt()
+		return h.From >= 0 && hasRunOut && end < n.profile.Duration && match(h)
 	})
 	if h == nil {
 		return nil
 	}
-	return [][]time.Duration{plan.Staggered(n.workers, h.To-h.From+5*time.Millisecond, arrivalGap)}
+	end, _ := h.RanOutAt()
+	return [][]time.Duration{plan.Staggered(n.workers, end-h.From+5*time.Millisecond, arrivalGap)}
 }
 
 // job is a program that does its work and exits.

@@ -1,0 +1,258 @@
+package facts
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// change is what a request has done for good to a row, or to a member of a sorted set.
+type change struct {
+	*trace.Event
+	// event is the request's index, and commit is the index of the request that has committed it.
+	event, commit int
+	// at is when it took effect. A statement may have waited for another transaction.
+	at    time.Duration
+	store Store
+	// item has one pattern for a whole table or set, whose name is object.
+	item   trace.Location
+	object string
+	// isVague is true if it is not known which rows or members have changed. The item then stands for all.
+	isVague bool
+	// row is nil unless the database has reported it.
+	row              *trace.Row
+	creates, removes bool
+	// times are the times that it may have stored.
+	times []storedTime
+}
+
+// storedTime is a time of the run. Its column is "" if that is not known.
+type storedTime struct {
+	column string
+	at     time.Duration
+	// isReal is true if the time comes from a clock that does not follow the run.
+	isReal bool
+}
+
+// stampPrecision is how old a time may be and still mean the present. Many programs count whole seconds.
+const stampPrecision = 2 * time.Second
+
+// deadline returns the earliest time ahead that the change stores.
+func (c *change) deadline() (earliest storedTime, ok bool) {
+	for _, t := range c.times {
+		if t.at > c.at+trace.BriefPause && !t.isReal && (!ok || t.at < earliest.at) {
+			earliest, ok = t, true
+		}
+	}
+	return earliest, ok
+}
+
+// stamps reports whether the change may store the present time, or any time by a real clock.
+func (c *change) stamps() bool {
+	return (c.isVague && c.hasCutoff()) || slices.ContainsFunc(c.times, func(t storedTime) bool {
+		return t.isReal || (t.at > c.at-stampPrecision && t.at <= c.at+trace.BriefPause)
+	})
+}
+
+// hasCutoff reports whether the change's statement looks for rows with an old time.
+func (c *change) hasCutoff() bool {
+	return slices.ContainsFunc(c.Moments, func(m trace.Moment) bool { return m.IsCutoff })
+}
+
+// undoes reports whether the change removes what another has claimed, or gives a column its former value back.
+func (c *change) undoes(claim *change) bool { return c.removes || c.restoredColumn(claim) != "" }
+
+func (c *change) restoredColumn(claim *change) string {
+	if c.row == nil || claim.row == nil {
+		return ""
+	}
+	for _, column := range c.row.Columns {
+		claimed := claim.row.Column(column.Name)
+		if column.Changed() && claimed.Changed() && column.New.Hash == claimed.Old.Hash {
+			return column.Name
+		}
+	}
+	return ""
+}
+
+// overwrites reports whether the change may have replaced anything that another change has written.
+func (c *change) overwrites(claim *change) bool {
+	return c.row == nil || c.removes || slices.ContainsFunc(c.row.Columns, func(column trace.Column) bool {
+		return column.Changed() && claim.row.Column(column.Name).Changed()
+	})
+}
+
+// changesOf returns the changes of a run in the order of their effect. It leaves out the keys that are locks.
+func changesOf(t *trace.Trace, locks map[trace.Location]bool) []*change {
+	all := slices.Concat(rowChanges(t), memberChanges(t, locks))
+	slices.SortStableFunc(all, func(a, b *change) int { return cmp.Compare(a.at, b.at) })
+	return all
+}
+
+// reportsRows reports whether the server of a request reports the rows that it changes.
+func reportsRows(t *trace.Trace, e *trace.Event) bool {
+	return len(e.Rows) > 0 || e.AllRows || (t.ReportsRows && e.Kind.HasVirtualClock())
+}
+
+// hasVirtualClock reports whether the clock of a request's database follows the run.
+func hasVirtualClock(t *trace.Trace, e *trace.Event) bool {
+	return reportsRows(t, e) || (t.VirtualDatabaseClock && e.Kind.HasVirtualClock())
+}
+
+// tableKey returns the key that stands for all rows of a table.
+func tableKey(table string) trace.Key {
+	pattern := "rows of " + table
+	return trace.Key{Name: pattern, Pattern: pattern, Shown: "a table row"}
+}
+
+func rowChanges(t *trace.Trace) (all []*change) {
+	names := rowNames{}
+	for i := range t.Events {
+		e := &t.Events[i]
+		if !e.Kind.IsSQL() {
+			continue
+		}
+		base := change{Event: e, event: i, at: e.End(), store: LeaseRow}
+		if slices.ContainsFunc(t.Faults, func(f trace.Fault) bool { return f.Event == i && f.Is(trace.SlowReply) }) {
+			base.at = e.At
+		}
+		for k := range e.Rows {
+			if row := &e.Rows[k]; row.Fate == trace.Committed && row.Change != trace.Truncated {
+				all = append(all, base.ofRow(t, row, names.of(row)))
+			}
+		}
+		if len(e.Written) == 0 || reportsRows(t, e) {
+			continue
+		}
+		if base.commit = commitOf(t, i); base.commit >= 0 {
+			all = append(all, base.ofTable(t))
+		}
+	}
+	return all
+}
+
+func (c change) ofRow(t *trace.Trace, row *trace.Row, name string) *change {
+	c.row, c.commit, c.object = row, row.EndedBy, row.Table
+	c.creates, c.removes = row.Change == trace.Inserted, row.Change == trace.Deleted
+	c.item.Key = tableKey(row.Table)
+	c.item.Key.Name, c.item.Key.Shown = c.item.Key.Name+name, "row "+row.Shown
+	for _, column := range row.Columns {
+		if column.Changed() && column.New.IsTime() {
+			c.times = append(c.times, storedTime{column: column.Name, at: t.TimeOf(column.New)})
+		}
+	}
+	return &c
+}
+
+func (c change) ofTable(t *trace.Trace) *change {
+	c.object, c.isVague = c.Written[0], true
+	c.item.Key, c.creates = tableKey(c.object), c.Does(trace.Add)
+	for _, m := range c.Moments {
+		if !m.IsCutoff {
+			isReal := m.UsesDatabaseClock() && !hasVirtualClock(t, c.Event)
+			c.times = append(c.times, storedTime{at: t.When(c.Event, m), isReal: isReal})
+		}
+	}
+	return &c
+}
+
+// commitOf returns the request that has committed a statement, or -1.
+func commitOf(t *trace.Trace, statement int) int {
+	end := endOfTransaction(t, statement)
+	if end < 0 || t.Events[end].Answered == 0 || t.Events[end].Does(trace.Rollback) || t.Events[end].Got(trace.Failed) {
+		return -1
+	}
+	return end
+}
+
+// rowNames follows the rows of tables without a key through their changes. It maps the present values of such a row to
+// the row's name.
+type rowNames map[string]string
+
+func (names rowNames) of(row *trace.Row) string {
+	if row.Key != 0 {
+		return fmt.Sprint(" ", row.Key)
+	}
+	before, after := row.Table, row.Table
+	for _, column := range row.Columns {
+		if !column.Old.IsNull() {
+			before += fmt.Sprint(" ", column.Name, column.Old.Hash)
+		}
+		if !column.New.IsNull() {
+			after += fmt.Sprint(" ", column.Name, column.New.Hash)
+		}
+	}
+	name := cmp.Or(names[before], before)
+	if row.Change == trace.Inserted {
+		name = after
+	}
+	if row.Change != trace.Deleted {
+		names[after] = name
+	}
+	return name
+}
+
+// memberKey returns the key of a member of a sorted set. Without a token it stands for all members.
+func memberKey(set trace.Key, token string) trace.Key {
+	return trace.Key{
+		Name: set.Name + "\x00" + token, Database: set.Database,
+		Pattern: "members of " + set.Pattern, Shown: set.Shown + "[member]",
+	}
+}
+
+// memberChanges returns the changes of sorted sets. The trace has no scores, so the request's times stand for them.
+// It does not have the types of keys either, so any key in which a script leaves tokens may be a set.
+func memberChanges(t *trace.Trace, locks map[trace.Location]bool) (all []*change) {
+	members := map[trace.Location][]string{}
+	for i := range t.Accesses {
+		a := &t.Accesses[i]
+		before := members[a.Location]
+		members[a.Location] = a.Tokens
+		mayBeSet := a.Verb.Has(trace.SortedSet|trace.Script) && len(before)+len(a.Tokens) > 0
+		if !a.ByWorker() || !mayBeSet || a.Verb.Has(trace.Read) || locks[a.Location] {
+			continue
+		}
+		base := change{Event: &t.Events[a.Event], event: a.Event, commit: a.Event, at: a.At, store: SetMember}
+		base.object = a.Key.Name
+		for _, stamp := range base.Times {
+			if stamp != 0 {
+				base.times = append(base.times, storedTime{at: t.TimeOf(trace.Value{Time: stamp})})
+			}
+		}
+		add := func(token string, creates, removes bool) {
+			c := base
+			c.item = trace.Location{Server: a.Server, Key: memberKey(a.Key, token)}
+			c.creates, c.removes, c.isVague = creates, removes, !creates && !removes
+			all = append(all, &c)
+		}
+		removed, added := difference(before, a.Tokens)
+		for _, token := range removed {
+			add(token, false, true)
+		}
+		for _, token := range added {
+			add(token, true, false)
+		}
+		if len(removed)+len(added) == 0 && len(base.times) > 0 {
+			add("", false, false)
+		}
+	}
+	return all
+}
+
+// difference returns the tokens that only one of two lists has.
+func difference(before, after []string) (removed, added []string) {
+	if slices.Equal(before, after) {
+		return nil, nil
+	}
+	only := func(tokens, others []string) []string {
+		isOther := make(map[string]bool, len(others))
+		for _, token := range others {
+			isOther[token] = true
+		}
+		return slices.DeleteFunc(slices.Clone(tokens), func(token string) bool { return isOther[token] })
+	}
+	return only(before, after), only(after, before)
+}

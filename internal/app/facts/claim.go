@@ -1,0 +1,96 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A claim is a lock that a program keeps as data: in a row of a table, or as a member of a sorted set. No server ends
+// it. When its time is up, a rival may take it, and until then its holder may still renew or release it.
+
+// Timing is how a claim records its time.
+type Timing int
+
+// The timings.
+const (
+	Flag     Timing = iota // it has no time, and lasts until it is released
+	Stamp                  // it has the time at which it was made or renewed
+	Deadline               // it has the time at which it ends
+)
+
+// Claim describes how the workers claim the rows of a table, or the members of a sorted set. It names requests by
+// their [stepOf].
+type Claim struct {
+	Store Store
+	// Key stands for all rows or members.
+	Key    trace.Key
+	Timing Timing
+	// Timeout is the age at which rivals take a [Stamp] for abandoned, or 0 if that is not known.
+	Timeout time.Duration `json:",omitempty"`
+	// Column has the deadline or the flag, if the rows are reported. Free is the flag's value without a holder.
+	Column string     `json:",omitempty"`
+	Free   trace.Hash `json:",omitempty"`
+	// Acquires make a claim, and Queries decide before them whether a worker may.
+	Acquires, Queries []trace.Hash
+	// Updates are a holder's later changes. They include the Releases.
+	Updates, Releases []trace.Hash
+	// IsSingle is true if the rows are not reported, but the table behaves as one lock.
+	IsSingle bool `json:",omitempty"`
+	// IsReusable is true if a release makes way for the next holder, and does not only finish a job.
+	IsReusable bool `json:",omitempty"`
+}
+
+// IsClaim reports whether the lock is kept as data.
+func (h *Hold) IsClaim() bool { return h.Store == LeaseRow || h.Store == SetMember }
+
+// ClaimOf returns how the lock of a hold is claimed, or the zero value if the hold is no claim.
+func (f *Facts) ClaimOf(h *Hold) Claim { return f.Profile.Claims[h.Key.Pattern] }
+
+func (p *Profile) hasClaimIn(store Store) bool {
+	for _, claim := range p.Claims {
+		if claim.Store == store {
+			return true
+		}
+	}
+	return false
+}
+
+// HasUntimedLease reports whether any claim has a time, but no known length.
+func (p *Profile) HasUntimedLease() bool {
+	for _, claim := range p.Claims {
+		if claim.Timing == Stamp && claim.Timeout == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// RanOutAt returns when the lease of a hold ran out, and whether it did. A claim may last beyond that time, if nobody
+// takes it.
+func (h *Hold) RanOutAt() (_ time.Duration, ok bool) {
+	if h.IsClaim() && h.Ending == Released && len(h.Leases) > 0 {
+		return h.LastLease().To, h.LastLease().To < h.To
+	}
+	return h.To, h.Ending == Expired
+}
+
+// isOverdue reports whether a claim still stands at a time, although its lease has run out.
+func (h *Hold) isOverdue(at time.Duration) bool {
+	end := h.LeaseEndAt(at)
+	return h.IsClaim() && end != 0 && end <= at && at < h.stands
+}
+
+// competesForClaim reports whether two workers have asked for a claim that some worker has got.
+func (f *Facts) competesForClaim() bool {
+	return f.AnyHold(func(h *Hold) bool {
+		claim := f.ClaimOf(h)
+		return h.IsClaim() && f.Any(func(e *trace.Event) bool { return e.Worker != h.Worker && claim.asks(e) })
+	})
+}
+
+// asks reports whether a request is an attempt to make the claim.
+func (c *Claim) asks(e *trace.Event) bool {
+	return slices.Contains(c.Acquires, stepOf(e)) || slices.Contains(c.Queries, stepOf(e))
+}

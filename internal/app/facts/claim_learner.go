@@ -1,0 +1,287 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Most rows with a time or a state are no locks. The runs without faults must show that a worker makes a change only if
+// it finds the row free, and that the same worker later renews or ends that change in another transaction.
+
+// episode is a change that may be a claim, with the later changes of the same item by the same worker.
+type episode struct {
+	run     *trace.Trace
+	first   *change
+	updates []*change
+	// end is the change that has certainly ended it, or nil.
+	end *change
+	// intruders are the episodes that other workers have begun on the item meanwhile.
+	intruders []*episode
+	// follows is the previous episode of the item, or nil.
+	follows *episode
+}
+
+// until returns the index of the episode's last request.
+func (x *episode) until() int {
+	if len(x.updates) == 0 {
+		return len(x.run.Events)
+	}
+	return x.updates[len(x.updates)-1].commit
+}
+
+// claimLearner finds the claims of a program in its runs without faults.
+type claimLearner struct {
+	runs []*trace.Trace
+	// refused has the steps that have changed no row in some run. sequels has, for each query, the steps with which
+	// its worker has gone on in the same table, and 0 if it has not.
+	refused map[trace.Hash]bool
+	sequels map[trace.Hash]map[trace.Hash]bool
+	// episodes are listed by the pattern of their item.
+	episodes map[string][]*episode
+	// foreign has the steps with which workers change the items of others.
+	foreign map[trace.Hash]bool
+}
+
+// learnClaims returns the claims by their pattern. It leaves out the keys that a profile has for locks or for data.
+func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
+	l := &claimLearner{
+		runs: runs, refused: map[trace.Hash]bool{}, sequels: map[trace.Hash]map[trace.Hash]bool{},
+		episodes: map[string][]*episode{}, foreign: map[trace.Hash]bool{},
+	}
+	for _, t := range runs {
+		l.addRefusals(t)
+	}
+	for _, t := range runs {
+		known := lockKeys(t, p)
+		if len(p.DataKeys) > 0 {
+			for key, isData := range declaredKeys(t, p.DataKeys) {
+				known[key] = known[key] || isData
+			}
+		}
+		l.addEpisodes(t, changesOf(t, known))
+	}
+	claims := map[string]Claim{}
+	for pattern, episodes := range l.episodes {
+		if claim, ok := l.claimOf(episodes); ok {
+			claims[pattern] = claim
+		}
+	}
+	return claims
+}
+
+func isRefusedWrite(e *trace.Event) bool {
+	return e.Kind.IsSQL() && e.Works() && e.Answered != 0 && (e.NoEffect || e.Got(trace.Unchanged))
+}
+
+func (l *claimLearner) addRefusals(t *trace.Trace) {
+	for i := range t.Events {
+		switch e := &t.Events[i]; {
+		case isRefusedWrite(e):
+			l.refused[e.Site] = true
+		case len(e.Tables()) > 0 && !e.Works() && e.Answered != 0:
+			if l.sequels[e.Site] == nil {
+				l.sequels[e.Site] = map[trace.Hash]bool{}
+			}
+			l.sequels[e.Site][stepAt(t, neighbor(t, i, e.Objects[0], +1))] = true
+		}
+	}
+}
+
+// neighbor returns the next or the previous request that the worker of an event makes about an object, or -1.
+func neighbor(t *trace.Trace, event int, object string, direction int) int {
+	for i := event + direction; i >= 0 && i < len(t.Events) && (i-event)*direction <= trace.MaxLookback; i += direction {
+		if e := &t.Events[i]; e.Worker == t.Events[event].Worker && slices.Contains(e.Objects, object) {
+			return i
+		}
+	}
+	return -1
+}
+
+func stepAt(t *trace.Trace, event int) trace.Hash {
+	if event < 0 {
+		return 0
+	}
+	return stepOf(&t.Events[event])
+}
+
+// decidingQuery returns the step of the query on which a change depends, or 0. Such a query comes right before the
+// change, and locks the row or does not always lead to the change.
+func (l *claimLearner) decidingQuery(t *trace.Trace, c *change) trace.Hash {
+	i := neighbor(t, c.event, c.object, -1)
+	if i < 0 || c.store != LeaseRow || l.refused[c.Site] {
+		return 0
+	}
+	query := &t.Events[i]
+	decides := query.Does(trace.Lock) || len(l.sequels[query.Site]) > 1
+	if query.Works() || !decides || c.At-query.End() > trace.BriefPause {
+		return 0
+	}
+	return query.Site
+}
+
+// mayAcquire reports whether a change is one that a worker makes only if it finds the item free.
+func (l *claimLearner) mayAcquire(t *trace.Trace, c *change) bool {
+	if c.store == SetMember {
+		return c.creates && len(c.times) > 0
+	}
+	if deadline, ok := c.deadline(); ok && c.row != nil {
+		if old := c.row.Column(deadline.column).Old; old.IsTime() && t.TimeOf(old) > c.at+trace.BriefPause {
+			return false // it only extends a time, as each use of a session does
+		}
+	}
+	return !c.removes && (l.refused[c.Site] || c.hasCutoff() || c.Does(trace.Lock) || l.decidingQuery(t, c) != 0)
+}
+
+func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
+	open, latest := map[trace.Location][]*episode{}, map[trace.Location]*episode{}
+	for _, c := range changes {
+		if c.store == SetMember && c.isVague {
+			l.addRenewal(t, c)
+			continue
+		}
+		others := open[c.item]
+		i := slices.IndexFunc(others, func(x *episode) bool { return x.first.Worker == c.Worker })
+		if i >= 0 {
+			own := others[i]
+			if own.add(c) {
+				continue
+			}
+			others = slices.Delete(others, i, i+1)
+			if open[c.item] = others; own.end == c {
+				continue
+			}
+		}
+		if !l.mayAcquire(t, c) {
+			l.foreign[stepOf(c.Event)] = l.foreign[stepOf(c.Event)] || (len(others) > 0 && !c.isVague)
+			continue
+		}
+		x := &episode{run: t, first: c, follows: latest[c.item]}
+		for _, other := range others {
+			other.intruders = append(other.intruders, x)
+		}
+		open[c.item], latest[c.item] = append(others, x), x
+		l.episodes[c.item.Key.Pattern] = append(l.episodes[c.item.Key.Pattern], x)
+	}
+}
+
+// addRenewal adds a request that sends a new score to the open episodes of its worker in a sorted set.
+func (l *claimLearner) addRenewal(t *trace.Trace, c *change) {
+	for _, x := range l.episodes[c.item.Key.Pattern] {
+		isOpen := x.run == t && x.end == nil && x.first.Worker == c.Worker && x.first.object == c.object
+		if isOpen && c.mayRescore(x.first) {
+			x.updates = append(x.updates, c)
+		}
+	}
+}
+
+// mayRescore reports whether a request that adds no member to a sorted set may renew a claim. The script that has made
+// the claim only polls, and any script may need the present time.
+func (c *change) mayRescore(claim *change) bool {
+	_, hasDeadline := c.deadline()
+	if c.Does(trace.Script) {
+		return hasDeadline && stepOf(c.Event) != stepOf(claim.Event)
+	}
+	return hasDeadline || (c.stamps() && len(c.times) == 1)
+}
+
+// add adds a change by the episode's worker, and reports whether the episode goes on.
+func (x *episode) add(c *change) bool {
+	isRepeated := stepOf(c.Event) == stepOf(x.first.Event)
+	isEnd := c.undoes(x.first) || x.expires(c)
+	switch {
+	case c.commit == x.first.commit:
+		return !isEnd
+	case isRepeated && !isEnd && (c.isVague || !x.isTimely(c)):
+		return false
+	}
+	x.updates = append(x.updates, c)
+	if isEnd {
+		x.end = c
+	}
+	return !isEnd
+}
+
+// expires reports whether a change sets the episode's deadline to a time that has come.
+func (x *episode) expires(c *change) bool {
+	deadline, ok := x.first.deadline()
+	return ok && c.row != nil && c.clears(deadline.column)
+}
+
+func (c *change) clears(column string) bool {
+	return c.row.Column(column).Changed() && !slices.ContainsFunc(c.times, func(t storedTime) bool {
+		return t.column == column && t.at > c.at+trace.BriefPause
+	})
+}
+
+// isTimely reports whether a change comes before the latest deadline of the episode, or replaces its stamp.
+func (x *episode) isTimely(c *change) bool {
+	for _, earlier := range slices.Backward(slices.Concat([]*change{x.first}, x.updates)) {
+		if deadline, ok := earlier.deadline(); ok {
+			return c.at < deadline.at
+		}
+	}
+	return c.stamps()
+}
+
+// claimOf returns the claim that the episodes of one table or set show, if they show any. A table may have other
+// conditional writes, so the steps with a deadline are tried first, then those with a stamp, and then the others.
+func (l *claimLearner) claimOf(episodes []*episode) (_ Claim, ok bool) {
+	for _, timing := range []Timing{Deadline, Stamp, Flag} {
+		e := claimEvidence{claimLearner: l, Claim: Claim{Timing: timing}}
+		e.episodes = slices.DeleteFunc(slices.Clone(episodes), func(x *episode) bool { return x.first.timing() != timing })
+		if len(e.episodes) > 0 && e.weigh() {
+			return e.Claim, true
+		}
+	}
+	return Claim{}, false
+}
+
+func (c *change) timing() Timing {
+	if _, ok := c.deadline(); ok {
+		return Deadline
+	}
+	if c.stamps() {
+		return Stamp
+	}
+	return Flag
+}
+
+// maxTimeout is the age from which a cutoff is taken for the end of a retention period, and not of a lease.
+const maxTimeout = 12 * time.Hour
+
+// timeoutOf returns the least age at which any request looks for old items like a claim's, or 0. A DELETE counts only
+// if the claim is an INSERT, because otherwise it clears away finished work.
+func (l *claimLearner) timeoutOf(claim *change) (least time.Duration) {
+	for _, t := range l.runs {
+		for i := range t.Events {
+			e := &t.Events[i]
+			if !slices.Contains(e.Objects, claim.object) {
+				continue
+			}
+			for _, age := range cutoffAges(t, e, claim.creates) {
+				if least == 0 || age < least {
+					least = age
+				}
+			}
+		}
+	}
+	return least.Round(10 * time.Millisecond)
+}
+
+// cutoffAges returns the ages from which a request may take a claim for abandoned.
+func cutoffAges(t *trace.Trace, e *trace.Event, withDeletes bool) (ages []time.Duration) {
+	for _, m := range e.Moments {
+		isVirtual := !m.UsesDatabaseClock() || hasVirtualClock(t, e)
+		if m.IsCutoff && isVirtual && (withDeletes || !e.Does(trace.DeleteRows)) {
+			ages = append(ages, e.At-t.When(e, m))
+		}
+	}
+	for _, stamp := range e.Times {
+		if e.Kind == trace.Redis {
+			ages = append(ages, e.At-t.TimeOf(trace.Value{Time: stamp}))
+		}
+	}
+	return slices.DeleteFunc(ages, func(age time.Duration) bool { return age < stampPrecision || age >= maxTimeout })
+}

@@ -1,0 +1,161 @@
+package facts
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Work that is done only once sets no goal for a probe. But a job often goes through states, and a fault may leave it
+// in one that keeps every later worker away:
+//
+//	w1  HGET job status -> pending   HSET job status running   crashes   (HSET job status done)
+//	w2                                                                    HGET job status -> running, exits
+
+// Course is a sequence of states through which one worker takes a key, a field or a row.
+type Course struct {
+	// Writes have the [trace.Hashes.Shape] of each write.
+	Writes []trace.Hash
+	// Last describes the last write.
+	Last string
+	// HasEffect is true if work that must not be repeated comes between the first write and the last. A later worker
+	// cannot know whether that work was done, so the program may stop on purpose.
+	HasEffect bool `json:",omitempty"`
+}
+
+// status is a key, a field or a row, with its writes in a run.
+type status struct {
+	// kind is equal for the same field or table of all jobs, and object is the key's or the table's name.
+	kind, object string
+	writes       []int
+	// commit is the request that has committed the last write.
+	commit int
+	// isPlain is true if all writes overwrite it, and leave it without a TTL.
+	isPlain bool
+}
+
+func statusesOf(t *trace.Trace) (all []*status) {
+	byName := map[string]*status{}
+	add := func(kind, name, object string, event, commit int, isPlain bool) {
+		s := byName[kind+name]
+		if s == nil {
+			s = &status{kind: kind, object: object, commit: -1, isPlain: true}
+			byName[kind+name], all = s, append(all, s)
+		}
+		if commit != s.commit {
+			s.writes = append(s.writes, event)
+		}
+		s.commit, s.isPlain = commit, s.isPlain && isPlain
+	}
+	for _, a := range t.Accesses {
+		if !a.ByWorker() || a.Verb.Has(trace.Read) || (a.Exclusive && t.Events[a.Event].Got(trace.False)) {
+			continue
+		}
+		overwrites := (a.Verb.Has(trace.Set) || a.Fields != nil) && !a.Verb.Has(trace.Increment|trace.Add)
+		isPlain := overwrites && a.PTTL == trace.Persistent
+		for _, field := range append(slices.Clip(a.Fields), 0) {
+			if field != 0 || a.Fields == nil {
+				add(fmt.Sprint(a.Server, a.Key.Pattern, field), a.Key.Name, a.Key.Name, a.Event, a.Event, isPlain)
+			}
+		}
+	}
+	for _, c := range rowChanges(t) {
+		if !c.isVague {
+			add(c.item.Key.Pattern, c.item.Key.Name, c.object, c.event, c.commit, true)
+		}
+	}
+	return all
+}
+
+func (s *status) shapes(t *trace.Trace) (shapes []trace.Hash) {
+	for _, write := range s.writes {
+		shapes = append(shapes, t.Events[write].Shape)
+	}
+	return shapes
+}
+
+// learnCourses adds the courses of a run in which one worker does its work and ends. A program that never ends has
+// none, because its setup runs again before each probe, and may replace any row unseen.
+func (p *Profile) learnCourses(t *trace.Trace) {
+	if t.Workers != 1 || !p.Workload.Ends() || t.Exit(1).Status != 0 {
+		return
+	}
+	for _, s := range statusesOf(t) {
+		first, last := s.writes[0], s.writes[len(s.writes)-1]
+		course := Course{Writes: s.shapes(t), Last: t.Events[last].Shown, HasEffect: hasEffect(t, first, last)}
+		isKnown := slices.ContainsFunc(p.Courses[s.kind], func(c Course) bool { return slices.Equal(c.Writes, course.Writes) })
+		if !isKnown && (len(s.writes) == 1 || s.isPlain) && !t.Events[first].IsStartup() {
+			if p.Courses == nil {
+				p.Courses = map[string][]Course{}
+			}
+			p.Courses[s.kind] = append(p.Courses[s.kind], course)
+		}
+	}
+}
+
+// hasEffect reports whether a worker calls a server, or does work that the invariant reads, between two writes and
+// outside the transaction of the second.
+func hasEffect(t *trace.Trace, first, last int) bool {
+	end := &t.Events[last]
+	for i := first + 1; i < last; i++ {
+		e := &t.Events[i]
+		isWithLast := e.InTransaction && e.Connection == end.Connection && commitOf(t, i) >= last
+		isChecked := e.Checked && (e.Kind == trace.Output || (e.Write && !e.Does(trace.Commit)))
+		if (isChecked && !isWithLast) || (e.Kind.IsCall() && e.Write) {
+			return true
+		}
+	}
+	return false
+}
+
+// Unfinished is a job that a run has left partway through its [Course].
+type Unfinished struct {
+	Course
+	// Write is the last write that was made.
+	Write  int
+	object string
+}
+
+// Unfinished returns the first job that the run has left partway through a course, or nil. It returns nil if any worker
+// has finished a job of that kind since, because the program may then have given up the old job for a new one.
+func (f *Facts) Unfinished() *Unfinished {
+	if len(f.Profile.Courses) == 0 || len(f.Faults) == 0 {
+		return nil
+	}
+	statuses := statusesOf(f.Trace)
+	for _, s := range statuses {
+		shapes, last := s.shapes(f.Trace), s.writes[len(s.writes)-1]
+		courses := f.Profile.Courses[s.kind]
+		begun := slices.IndexFunc(courses, func(c Course) bool {
+			return len(shapes) < len(c.Writes) && slices.Equal(c.Writes[:len(shapes)], shapes)
+		})
+		isComplete := slices.ContainsFunc(courses, func(c Course) bool { return slices.Equal(c.Writes, shapes) })
+		if begun < 0 || isComplete || !s.isPlain || f.Events[last].Worker != f.LastFault().Worker {
+			continue
+		}
+		isReplaced := slices.ContainsFunc(statuses, func(other *status) bool {
+			return other.kind == s.kind && f.Events[other.writes[0]].Worker > f.Workers
+		})
+		if !isReplaced {
+			return &Unfinished{courses[begun], last, s.object}
+		}
+	}
+	return nil
+}
+
+// IsSeenBy reports whether a worker has looked at an unfinished job since its last write, and has changed nothing but
+// locks and what the probes of a run without faults change too.
+func (f *Facts) IsSeenBy(u *Unfinished, worker int) (looks bool) {
+	for i := u.Write + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		if e.Worker != worker {
+			continue
+		}
+		looks = looks || slices.Contains(e.Objects, u.object)
+		if f.goal != nil && e.Works() && !f.goal.known[stepOf(e)] {
+			return false
+		}
+	}
+	return looks
+}
