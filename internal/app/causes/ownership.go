@@ -24,10 +24,14 @@ func holdersAreUncertain(f *facts.Facts) bool {
 //	w3                             acquire         write
 func foreignRelease(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
-		if request := removal(h); request >= 0 && f.Outlives(h) && !f.LockOf(h).HandedOver {
-			if h.IsClaim() { // no decoy can stand in for a row or a member
+		request := removal(h)
+		switch {
+		case request < 0 || !f.Outlives(h) || f.LockOf(h).HandedOver:
+		case h.IsClaim(): // no experiment tests this, so the release must have let somebody in
+			if h.IsFollowed(f.Holds) {
 				return describeRemoval(f, h, request)
 			}
+		default:
 			withoutIt := trace.Experiment{Deletes: []trace.Hash{f.Events[request].Shape}}
 			return describeRemoval(f, h, request).testedBy(withoutIt)
 		}

@@ -71,17 +71,14 @@ func (f *Facts) isHarmless(h *Hold) bool {
 	return isAfterDamage || slices.Contains(f.Experiment.Cleared, h.Key.Pattern)
 }
 
-// isHarmlessClaim reports whether the end of a claim explains nothing: nobody has taken it, or its holder was not
-// delayed and loses it without a fault too, and without harm.
+// isHarmlessClaim reports whether the end of a claim explains nothing: nobody has taken it, or it is also lost without a
+// fault and without harm, and no fault has hit its holder's work.
 func (f *Facts) isHarmlessClaim(h *Hold) bool {
-	isUsual := f.LockOf(h).Overruns && !f.Calm && !f.Suffered(h.Worker, ^trace.SlowReply)
-	return h.IsClaim() && (!h.wasTaken || (isUsual && !f.waitsForOwnWork(h)))
-}
-
-// waitsForOwnWork reports whether a holder has waited for a slow reply during its hold, other than in a [Sweep].
-func (f *Facts) waitsForOwnWork(h *Hold) bool {
-	isSlowSweep := func(s Sweep) bool { return s.Read == f.LastFault().Event }
-	return f.delayDuring(h, trace.SlowReply) > 0 && !slices.ContainsFunc(f.Sweeps(), isSlowSweep)
+	if !h.wasTaken || !f.LockOf(h).Overruns || f.Calm {
+		return h.IsClaim() && !h.wasTaken
+	}
+	onlyWaitsInSweep := !f.Suffered(h.Worker, ^trace.SlowReply) && f.DelayedSweep() != nil
+	return onlyWaitsInSweep || !f.Suffered(h.Worker, trace.AnyEffect)
 }
 
 // delayDuring returns how long a holder was held up during its hold, in one of these ways. A deadline in a value

@@ -45,14 +45,32 @@ func (f *Facts) Sweeps() (sweeps []Sweep) {
 	return sweeps
 }
 
+// DelayedSweep returns the sweep that the run's last fault has held up between its two requests, or nil.
+func (f *Facts) DelayedSweep() *Sweep {
+	fault := f.LastFault()
+	for _, s := range f.Sweeps() {
+		isBetween := s.Read <= fault.Event && fault.Event <= s.Write
+		if fault.Is(trace.Delayed) && isBetween && fault.Worker == f.Events[s.Write].Worker {
+			return &s
+		}
+	}
+	return nil
+}
+
 // queryBefore returns the request about the same table or set whose reply has led to a change, or -1. Other threads
 // of the worker may poll at the same time, so a request with a cutoff is preferred.
 func (f *Facts) queryBefore(c *change) (query int) {
+	if slow := f.FaultWith(trace.SlowReply); slow != nil && slow.Worker == c.Worker {
+		e := &f.Events[slow.Event]
+		if slices.Contains(e.Objects, c.object) && c.At >= e.End() && c.At-e.End() <= trace.NoticeableDelay {
+			return slow.Event
+		}
+	}
 	query = -1
 	for i := neighbor(f.Trace, c.event, c.object, -1); i >= 0; i = neighbor(f.Trace, i, c.object, -1) {
 		e := &f.Events[i]
 		switch {
-		case c.At-e.At > trace.NoticeableDelay:
+		case c.At-e.At-f.DelayOf(c.Worker, trace.Paused, e.At, c.At) > trace.NoticeableDelay:
 			return query
 		case e.Answered == 0 || e.Answered > c.At || e.Got(trace.NoScript|trace.Unchanged|trace.False):
 		case e.Does(trace.Lock) && e.InTransaction: // the rows cannot change before the write
