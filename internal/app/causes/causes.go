@@ -79,7 +79,7 @@ func despiteLimit(match matcher) rule {
 	return rule{match: match, replaces: func(c *Cause) bool { return c.Severity == checks.Limit }}
 }
 
-// inRedis restricts a matcher to the locks in Redis.
+// inRedis restricts a matcher to the locks in Redis and the claims.
 func inRedis(match matcher) matcher {
 	return func(f *facts.Facts) *Evidence { return match(f.InRedis()) }
 }

@@ -59,9 +59,6 @@ func (e *claimEvidence) addSteps() {
 		e.addColumn(x)
 		for i, c := range x.updates {
 			step := stepOf(c.Event)
-			if e.foreign[step] && c != x.end {
-				continue
-			}
 			addStep(&e.Updates, step)
 			isLast, mayBeBatch := i == len(x.updates)-1, c.isVague && x.first.Does(trace.Lock)
 			switch {

@@ -40,15 +40,15 @@ type claimLearner struct {
 	sequels map[trace.Hash]map[trace.Hash]bool
 	// episodes are listed by the pattern of their item.
 	episodes map[string][]*episode
-	// foreign has the steps with which workers change the items of others.
-	foreign map[trace.Hash]bool
+	// polls has the steps that have found no row for a worker that had not changed their table.
+	polls map[trace.Hash]bool
 }
 
 // learnClaims returns the claims by their pattern. It leaves out the keys that a profile has for locks or for data.
 func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
 	l := &claimLearner{
 		runs: runs, refused: map[trace.Hash]bool{}, sequels: map[trace.Hash]map[trace.Hash]bool{},
-		episodes: map[string][]*episode{}, foreign: map[trace.Hash]bool{},
+		episodes: map[string][]*episode{}, polls: map[trace.Hash]bool{},
 	}
 	for _, t := range runs {
 		l.addRefusals(t)
@@ -76,8 +76,21 @@ func isRefusedWrite(e *trace.Event) bool {
 }
 
 func (l *claimLearner) addRefusals(t *trace.Trace) {
+	type writer struct {
+		worker int
+		table  string
+	}
+	hasWritten := map[writer]bool{}
 	for i := range t.Events {
-		switch e := &t.Events[i]; {
+		e := &t.Events[i]
+		for _, table := range e.Written {
+			hasWritten[writer{e.Worker, table}] = true
+		}
+		isInvolved := slices.ContainsFunc(e.Tables(), func(table string) bool { return hasWritten[writer{e.Worker, table}] })
+		if !isInvolved && (isRefusedWrite(e) || e.Got(trace.Unchanged)) {
+			l.polls[e.Site] = true
+		}
+		switch {
 		case isRefusedWrite(e):
 			l.refused[e.Site] = true
 		case len(e.Tables()) > 0 && !e.Works() && e.Answered != 0:
@@ -145,7 +158,7 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 		i := slices.IndexFunc(others, func(x *episode) bool { return x.first.Worker == c.Worker })
 		if i >= 0 {
 			own := others[i]
-			if own.add(c) {
+			if !l.startsAnew(own, c) && own.add(c) {
 				continue
 			}
 			others = slices.Delete(others, i, i+1)
@@ -154,7 +167,6 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 			}
 		}
 		if !l.mayAcquire(t, c) {
-			l.foreign[stepOf(c.Event)] = l.foreign[stepOf(c.Event)] || (len(others) > 0 && !c.isVague)
 			continue
 		}
 		x := &episode{run: t, first: c, follows: latest[c.item]}
@@ -164,6 +176,16 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 		open[c.item], latest[c.item] = append(others, x), x
 		l.episodes[c.item.Key.Pattern] = append(l.episodes[c.item.Key.Pattern], x)
 	}
+}
+
+// startsAnew reports whether a worker's change has nothing to do with its earlier episode, because any worker polls for
+// it. A worker may claim a job that it has enqueued or rescued, or a row that it has released.
+func (l *claimLearner) startsAnew(x *episode, c *change) bool {
+	looksForWork := l.polls[c.Site] && (c.hasCutoff() || c.Does(trace.Lock) || c.timing() == Deadline)
+	isPolled := looksForWork || l.polls[l.decidingQuery(x.run, c)]
+	mayBeReleased := slices.ContainsFunc(x.updates, func(update *change) bool { return !update.onlyRenews(x.first) })
+	renews := x.first.timing() == Deadline && c.onlyRenews(x.first) && x.isTimely(c) && !mayBeReleased
+	return isPolled && c.Site != x.first.Site && c.commit != x.first.commit && !c.undoes(x.first) && !renews
 }
 
 // addRenewal adds a request that sends a new score to the open episodes of its worker in a sorted set.
@@ -226,8 +248,15 @@ func (x *episode) isTimely(c *change) bool {
 }
 
 // claimOf returns the claim that the episodes of one table or set show, if they show any. A table may have other
-// conditional writes, so the steps with a deadline are tried first, then those with a stamp, and then the others.
+// conditional writes. Those that their worker never comes back to are left out. The steps with a deadline are tried
+// first, then those with a stamp, and then the others.
 func (l *claimLearner) claimOf(episodes []*episode) (_ Claim, ok bool) {
+	isTended := map[trace.Hash]bool{}
+	for _, x := range episodes {
+		repeats := x.follows != nil && x.first.isVague && x.follows.first.Site == x.first.Site
+		isTended[stepOf(x.first.Event)] = isTended[stepOf(x.first.Event)] || len(x.updates) > 0 || repeats
+	}
+	episodes = slices.DeleteFunc(episodes, func(x *episode) bool { return !isTended[stepOf(x.first.Event)] })
 	for _, timing := range []Timing{Deadline, Stamp, Flag} {
 		e := claimEvidence{claimLearner: l, Claim: Claim{Timing: timing}}
 		e.episodes = slices.DeleteFunc(slices.Clone(episodes), func(x *episode) bool { return x.first.timing() != timing })

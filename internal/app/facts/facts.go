@@ -56,8 +56,8 @@ type Facts struct {
 // Examine returns the facts of a trace.
 func Examine(t *trace.Trace, p *Profile) *Facts { return findRedisLocks(t, p).withDatabaseLocks() }
 
-// InRedis returns the same facts without the locks of databases. Only locks in Redis have a lease
-// that a fault can outlast.
+// InRedis returns the same facts without the locks that a database manages itself. Only the locks in Redis and the
+// claims, which include those in rows, have a lease that a fault can outlast.
 func (f *Facts) InRedis() *Facts {
 	if f.inRedis == nil {
 		return f

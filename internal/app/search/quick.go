@@ -137,12 +137,12 @@ func (n *planner) quickPlans(points []point) map[string]bool {
 }
 
 // quickTakeovers returns the points at which a quick search lets a holder fail in a longer run: its first request,
-// its first write and its first renewal.
+// its first write, its first renewal, and its first release of a claim.
 func quickTakeovers(points []point) (chosen []point) {
 	held := slices.DeleteFunc(slices.Clone(points), point.isUnlocked)
 	firstWrite, firstRenewal := slices.IndexFunc(held, point.writesData), slices.IndexFunc(held, point.renews)
 	for i, p := range held {
-		if slices.Contains([]int{0, firstWrite, firstRenewal}, i) {
+		if slices.Contains([]int{0, firstWrite, firstRenewal, slices.IndexFunc(held, point.releasesClaim)}, i) {
 			chosen = append(chosen, p)
 		}
 	}

@@ -53,6 +53,9 @@ func (n *planner) takeoverPlans(points []point) (plans []plan.Plan) {
 			continue
 		}
 		add(p, at, n.faultAt(round{plan.Crash, long}, p))
+		if p.releasesClaim() { // a job whose work is done then returns to its queue
+			add(p, at, p.fault(plan.LoseRequest))
+		}
 		if !p.LockOf(h).IsLease() || h.TTL == 0 {
 			continue
 		}
@@ -71,6 +74,8 @@ func (n *planner) takeoverPlans(points []point) (plans []plan.Plan) {
 	}
 	return plans
 }
+
+func (p point) releasesClaim() bool { return p.releases() && p.hold().IsClaim() }
 
 // takeoverLease returns how long the point's hold keeps rivals out. Nobody waits for a marker to expire.
 func (p point) takeoverLease() time.Duration {

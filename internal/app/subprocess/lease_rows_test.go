@@ -34,7 +34,7 @@ func TestALeaseRowThatIsTakenOver(t *testing.T) {
 		plan, check string
 		want        searchCase
 	}{
-		"by nobody":        {30, calm, "", searchCase{code: judge.ExitExpected, omits: search.LeaseRowExpiry}},
+		"by nobody":        {30, calm, "", searchCase{code: judge.ExitExpected, notOmits: search.LeaseRowExpiry}},
 		"in a pause":       {30, paused, check, searchCase{code: judge.ExitExpected, cause: causes.PausedHolder}},
 		"during the work":  {1, calm, check, searchCase{code: judge.ExitViolation, cause: causes.WorkOutlastsLease}},
 		"unseen by --once": {1, calm, "", searchCase{code: judge.ExitViolation, cause: causes.WorkOutlastsLease}},
