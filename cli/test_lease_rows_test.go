@@ -21,7 +21,7 @@ func TestLeaseInARow(t *testing.T) {
 		code                int
 		want                string
 	}{
-		{"a pause beyond the lease", "correct", pausedInWork, reports.ExitExpected, "paused-holder"},
+		{"a pause beyond the lease", "correct", pausedInWork, reports.ExitExpected, "a pause of"},
 		{"a bug behind that limit", "reads-early", pausedAtClaim, reports.ExitViolation, "stale-read"},
 		{"a release without a token", "releases-any", releasesLate, reports.ExitViolation, "foreign-release"},
 		{"its fix", "correct", releasesLate, reports.ExitExpected, "row leases(1)"},

@@ -40,6 +40,9 @@ type storedTime struct {
 // stampPrecision is how old a time may be and still mean the present. Many programs count whole seconds.
 const stampPrecision = 2 * time.Second
 
+// isCertain reports whether anything is known to have changed. The trace does not show a new score.
+func (c *change) isCertain() bool { return c.store == LeaseRow || !c.isVague }
+
 // deadline returns the earliest time ahead that the change stores.
 func (c *change) deadline() (earliest storedTime, ok bool) {
 	for _, t := range c.times {

@@ -85,7 +85,7 @@ func (e *claimEvidence) addColumn(x *episode) {
 // onlyRenews reports whether a change stores a new time for a claim, and is not known to change anything else.
 func (c *change) onlyRenews(claim *change) bool {
 	if c.row == nil {
-		return c.timing() == Deadline || (c.store == SetMember && c.isVague)
+		return c.timing() == Deadline || !c.isCertain()
 	}
 	return len(c.times) > 0 && !slices.ContainsFunc(c.row.Columns, func(column trace.Column) bool {
 		return column.Changed() && !(column.New.IsTime() && claim.row.Column(column.Name).Changed())

@@ -91,7 +91,7 @@ func (n *claimFinder) apply(claim *Claim, index int) {
 	})
 	own := slices.IndexFunc(affected, func(h *Hold) bool { return h.Worker == c.Worker })
 	switch {
-	case c.store == SetMember && c.isVague:
+	case !c.isCertain():
 		n.rescore(claim, c, affected)
 	case own >= 0 && (isKnownItem || !claim.acquires(c)):
 		n.update(claim, affected[own], index)
@@ -107,7 +107,7 @@ func (n *claimFinder) apply(claim *Claim, index int) {
 	}
 }
 
-// begin adds a hold. A row that is not reported is known to be another hold's only if the claim returns the same values.
+// begin adds a hold. A row that is not reported is known only by the value that its claim returns.
 func (n *claimFinder) begin(claim *Claim, c *change, item trace.Location) {
 	h := &Hold{
 		Store: c.store, Location: item, Worker: c.Worker, Acquire: c.event, stored: c.event, End: -1,
@@ -217,8 +217,8 @@ func (n *claimFinder) interfere(claim *Claim, h *Hold, c *change) {
 	}
 }
 
-// mayBeAbandoned reports whether a stamp may be too old at a change, although it is not known to be. Neither its timeout
-// nor its column is certain, so a rival that nothing has held up gets the benefit of the doubt.
+// mayBeAbandoned reports whether a stamp may be too old at a change, although it is not known to be. Neither its
+// timeout nor its column is certain, so a rival that nothing has held up gets the benefit of the doubt.
 func (n *claimFinder) mayBeAbandoned(claim *Claim, h *Hold, c *change) bool {
 	isPrompt := n.DelayOf(c.Worker, trace.Delayed, h.From, c.at) == 0
 	if claim.Timing != Stamp || !isPrompt || c.at-h.From <= trace.BriefPause {

@@ -86,8 +86,8 @@ func (l *claimLearner) addRefusals(t *trace.Trace) {
 		for _, table := range e.Written {
 			hasWritten[writer{e.Worker, table}] = true
 		}
-		isInvolved := slices.ContainsFunc(e.Tables(), func(table string) bool { return hasWritten[writer{e.Worker, table}] })
-		if !isInvolved && (isRefusedWrite(e) || e.Got(trace.Unchanged)) {
+		isWritten := func(table string) bool { return hasWritten[writer{e.Worker, table}] }
+		if !slices.ContainsFunc(e.Tables(), isWritten) && (isRefusedWrite(e) || e.Got(trace.Unchanged)) {
 			l.polls[e.Site] = true
 		}
 		switch {
@@ -104,7 +104,8 @@ func (l *claimLearner) addRefusals(t *trace.Trace) {
 
 // neighbor returns the next or the previous request that the worker of an event makes about an object, or -1.
 func neighbor(t *trace.Trace, event int, object string, direction int) int {
-	for i := event + direction; i >= 0 && i < len(t.Events) && (i-event)*direction <= trace.MaxLookback; i += direction {
+	first, last := max(event-trace.MaxLookback, 0), min(event+trace.MaxLookback, len(t.Events)-1)
+	for i := event + direction; i >= first && i <= last; i += direction {
 		if e := &t.Events[i]; e.Worker == t.Events[event].Worker && slices.Contains(e.Objects, object) {
 			return i
 		}
@@ -150,7 +151,7 @@ func (l *claimLearner) mayAcquire(t *trace.Trace, c *change) bool {
 func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 	open, latest := map[trace.Location][]*episode{}, map[trace.Location]*episode{}
 	for _, c := range changes {
-		if c.store == SetMember && c.isVague {
+		if !c.isCertain() {
 			l.addRenewal(t, c)
 			continue
 		}
@@ -162,7 +163,8 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 				continue
 			}
 			others = slices.Delete(others, i, i+1)
-			if open[c.item] = others; own.end == c {
+			open[c.item] = others
+			if own.end == c {
 				continue
 			}
 		}
@@ -259,7 +261,8 @@ func (l *claimLearner) claimOf(episodes []*episode) (_ Claim, ok bool) {
 	episodes = slices.DeleteFunc(episodes, func(x *episode) bool { return !isTended[stepOf(x.first.Event)] })
 	for _, timing := range []Timing{Deadline, Stamp, Flag} {
 		e := claimEvidence{claimLearner: l, Claim: Claim{Timing: timing}}
-		e.episodes = slices.DeleteFunc(slices.Clone(episodes), func(x *episode) bool { return x.first.timing() != timing })
+		hasOtherTiming := func(x *episode) bool { return x.first.timing() != timing }
+		e.episodes = slices.DeleteFunc(slices.Clone(episodes), hasOtherTiming)
 		if len(e.episodes) > 0 && e.weigh() {
 			return e.Claim, true
 		}

@@ -71,8 +71,8 @@ func (f *Facts) isHarmless(h *Hold) bool {
 	return isAfterDamage || slices.Contains(f.Experiment.Cleared, h.Key.Pattern)
 }
 
-// isHarmlessClaim reports whether the end of a claim explains nothing: nobody has taken it, or it is also lost without a
-// fault and without harm, and no fault has hit its holder's work.
+// isHarmlessClaim reports whether the end of a claim explains nothing: nobody has taken it, or it is also lost
+// without a fault and without harm, and no fault has hit its holder's work.
 func (f *Facts) isHarmlessClaim(h *Hold) bool {
 	if !h.wasTaken || !f.LockOf(h).Overruns || f.Calm {
 		return h.IsClaim() && !h.wasTaken

@@ -73,8 +73,8 @@ func (l *Learner) Learn(t *trace.Trace) {
 	}
 }
 
-// chooseBetweenKeysAndSets keeps the claims in sorted sets only if the workers compete for no lock in a key, because the
-// queue that delivers a job is then not what protects its data. Beside such a claim, the other keys only show a status.
+// chooseBetweenKeysAndSets keeps the claims in sorted sets only if the workers compete for no lock in a key. If they
+// do, the queue that delivers a job is not what protects its data. Beside such a claim, other keys only show a status.
 func (l *Learner) chooseBetweenKeysAndSets() {
 	p := l.profile
 	hasKey := len(p.Declared) > 0

@@ -32,7 +32,7 @@ func (f *Facts) Sweeps() (sweeps []Sweep) {
 			continue
 		}
 		read := f.queryBefore(c)
-		isChange := func(other *change) bool { return other.event == read && (other.store == LeaseRow || !other.isVague) }
+		isChange := func(other *change) bool { return other.event == read && other.isCertain() }
 		if read < 0 || slices.ContainsFunc(changes, isChange) || !f.findsAbandoned(read, c, &claim) {
 			continue
 		}
@@ -107,7 +107,7 @@ func (f *Facts) ChangesDuring(s Sweep) (delays []time.Duration) {
 	from, seen := f.Events[fault.Event].At, map[trace.Hash]bool{}
 	for _, c := range changesOf(f.Trace, nil) {
 		isDuring := c.object == s.object && c.At > from && c.at < from+fault.For
-		if isDuring && (c.store == LeaseRow || !c.isVague) && !seen[stepOf(c.Event)] {
+		if isDuring && c.isCertain() && !seen[stepOf(c.Event)] {
 			seen[stepOf(c.Event)] = true
 			delays = append(delays, f.Events[c.commit].End()-from)
 		}

@@ -78,20 +78,26 @@ func (s *status) shapes(t *trace.Trace) (shapes []trace.Hash) {
 // learnCourses adds the courses of a run in which one worker does its work and ends. A program that never ends has
 // none, because its setup runs again before each probe, and may replace any row unseen.
 func (p *Profile) learnCourses(t *trace.Trace) {
+	const maxStates = 8 // more writes keep a count or a position
 	if t.Workers != 1 || !p.Workload.Ends() || t.Exit(1).Status != 0 {
 		return
 	}
 	for _, s := range statusesOf(t) {
 		first, last := s.writes[0], s.writes[len(s.writes)-1]
 		course := Course{Writes: s.shapes(t), Last: t.Events[last].Shown, HasEffect: hasEffect(t, first, last)}
-		isKnown := slices.ContainsFunc(p.Courses[s.kind], func(c Course) bool { return slices.Equal(c.Writes, course.Writes) })
-		if !isKnown && (len(s.writes) == 1 || s.isPlain) && !t.Events[first].IsStartup() {
+		isCourse := len(s.writes) == 1 || (s.isPlain && len(s.writes) <= maxStates)
+		if isCourse && !p.isComplete(s.kind, course.Writes) && !t.Events[first].IsStartup() {
 			if p.Courses == nil {
 				p.Courses = map[string][]Course{}
 			}
 			p.Courses[s.kind] = append(p.Courses[s.kind], course)
 		}
 	}
+}
+
+// isComplete reports whether some writes are a whole course.
+func (p *Profile) isComplete(kind string, writes []trace.Hash) bool {
+	return slices.ContainsFunc(p.Courses[kind], func(c Course) bool { return slices.Equal(c.Writes, writes) })
 }
 
 // hasEffect reports whether a worker calls a server, or does work that the invariant reads, between two writes and
@@ -117,8 +123,8 @@ type Unfinished struct {
 	object string
 }
 
-// Unfinished returns the first job that the run has left partway through a course, or nil. It returns nil if any worker
-// has finished a job of that kind since, because the program may then have given up the old job for a new one.
+// Unfinished returns the first job that the run has left partway through a course, or nil. It returns nil if a probe
+// has begun a job of that kind, because the program may then have given up the old job for a new one.
 func (f *Facts) Unfinished() *Unfinished {
 	if len(f.Profile.Courses) == 0 || len(f.Faults) == 0 {
 		return nil
@@ -130,8 +136,8 @@ func (f *Facts) Unfinished() *Unfinished {
 		begun := slices.IndexFunc(courses, func(c Course) bool {
 			return len(shapes) < len(c.Writes) && slices.Equal(c.Writes[:len(shapes)], shapes)
 		})
-		isComplete := slices.ContainsFunc(courses, func(c Course) bool { return slices.Equal(c.Writes, shapes) })
-		if begun < 0 || isComplete || !s.isPlain || f.Events[last].Worker != f.LastFault().Worker {
+		wasHit := f.Events[last].Worker == f.LastFault().Worker
+		if begun < 0 || f.Profile.isComplete(s.kind, shapes) || !s.isPlain || !wasHit {
 			continue
 		}
 		isReplaced := slices.ContainsFunc(statuses, func(other *status) bool {
@@ -144,8 +150,8 @@ func (f *Facts) Unfinished() *Unfinished {
 	return nil
 }
 
-// IsSeenBy reports whether a worker has looked at an unfinished job since its last write, and has changed nothing but
-// locks and what the probes of a run without faults change too.
+// IsSeenBy reports whether a worker has looked at an unfinished job since its last write, and has made only writes
+// that the probes of a run without faults make too.
 func (f *Facts) IsSeenBy(u *Unfinished, worker int) (looks bool) {
 	for i := u.Write + 1; i < len(f.Events); i++ {
 		e := &f.Events[i]

@@ -70,7 +70,8 @@ func (w *Watcher) Endangers(t *trace.Trace, e *trace.Event, now time.Duration, l
 			return false
 		}
 		claim := f.ClaimOf(h)
-		mayTake := claim.asks(e) || (slices.Contains(e.Objects, h.claim.object) && !slices.Contains(claim.Updates, stepOf(e)))
+		isUpdate := slices.Contains(claim.Updates, stepOf(e))
+		mayTake := claim.asks(e) || (slices.Contains(e.Objects, h.claim.object) && !isUpdate)
 		mayBeDue := len(h.Leases) == 0 || h.isOverdue(now+stampPrecision)
 		return h.Worker != e.Worker && mayTake && mayBeDue && lives(h.Worker)
 	})

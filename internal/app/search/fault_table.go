@@ -280,7 +280,8 @@ const longOutage = 90 * time.Second
 
 // longOutageApplies selects the acquires of the locks that guard the invariant, and that depend on one server.
 func longOutageApplies(n *planner, p point, _ length) bool {
-	if p.request().Kind != trace.Redis || p.Unchecked || p.IsVote(p.event) || n.deployment.ElectsAt(p.request().Server) {
+	e := p.request()
+	if e.Kind != trace.Redis || p.Unchecked || p.IsVote(p.event) || n.deployment.ElectsAt(e.Server) {
 		return false
 	}
 	return p.Focused().AnyHold(func(h *facts.Hold) bool { return h.Acquire == p.event })
