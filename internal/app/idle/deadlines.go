@@ -43,6 +43,9 @@ func (d *deadlines) addEvent(t *trace.Trace, event int) {
 	for _, unixMilli := range times {
 		addFuture(t.TimeOf(trace.Value{Time: unixMilli}))
 	}
+	for _, m := range e.Moments {
+		addFuture(t.When(e, m))
+	}
 	for _, row := range e.Rows {
 		for _, column := range row.Columns {
 			addFuture(t.TimeOf(column.New))
