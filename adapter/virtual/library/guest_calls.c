@@ -16,6 +16,7 @@
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/uio.h>
+#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -38,7 +39,7 @@ static const struct {
 	INT(timerfd_create), INT(timerfd_settime), INT(timerfd_gettime), LONG(getrandom),
 	INT(openat), INT(statx), [SYS_newfstatat] = {fstatat}, INT(utimensat),
 	INT(fcntl), INT(flock), INT(fsync), INT(fdatasync), INT(chdir),
-	INT(getpid), INT(getppid), INT(kill), INT(wait4), INT(waitid), LONG(mmap), INT(madvise),
+	INT(getpid), INT(getppid), INT(kill), INT(wait4), INT(waitid), LONG(mmap), INT(madvise), INT(uname),
 #if defined(__x86_64__)
 	INT(poll), INT(select), INT(epoll_wait), INT(pause), INT(alarm), LONG(time),
 	INT(stat), INT(lstat), INT(access), INT(rename), INT(mkdir), INT(unlink),

@@ -28,6 +28,9 @@ var localHosts = sync.OnceValue(func() []string {
 	return hosts
 })
 
+// HostName returns the name of a worker's machine. Worker 0 means the setup and the check.
+func (*Setting) HostName(worker int) string { return fmt.Sprint("worker-", worker) }
+
 // ownPort returns the port of an address at which the actor has listened, or 0.
 func (c *Client) ownPort(address string) int {
 	host, text, _ := net.SplitHostPort(address)
@@ -37,7 +40,7 @@ func (c *Client) ownPort(address string) int {
 	if !slices.Contains(c.ports, port) {
 		return 0
 	}
-	if net.ParseIP(host).IsLoopback() || slices.Contains(localHosts(), host) {
+	if net.ParseIP(host).IsLoopback() || host == c.HostName(c.Worker) || slices.Contains(localHosts(), host) {
 		return port
 	}
 	return 0

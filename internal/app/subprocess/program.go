@@ -89,7 +89,7 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 		redisVariable + "=redis://" + runner.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
 		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1", originalVariable + "=0",
 		"npm_config_update_notifier=false", "npm_config_logs_max=0", // npm would ask its registry, and write a new file in each run
-		p.hooks.classes.variable(worker, s),
+		p.hooks.classes.variable(worker, s), "HOLDFAST_HOST=" + s.HostName(worker), "HOSTNAME=" + s.HostName(worker),
 	}
 	if worker > 0 && userPort() == 0 && slices.ContainsFunc(p.args, usesPort.MatchString) { // so that it starts, and is recognized as a server
 		env = append(env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
