@@ -49,6 +49,10 @@ locking is judged.
 With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
 port, the command runs against it with $PORT set. Its output counts as the worker's.
 
+--procfile, or "programs" in holdfast.yaml, runs several programs together in place of one
+command: servers, queue workers, jobs and a scheduler. Each gets faults, and is restarted
+after a crash. See docs/how-to/several-programs.md.
+
 --redis simulates a further server at an address that the program uses: a cache, a broker,
 or a node of Redlock. The servers then also go down, one at a time.
 
@@ -74,6 +78,7 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
   holdfast test --migrate 'python3 manage.py migrate' --check ./check.sh -- python3 worker.py
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
   holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start
+  holdfast test --procfile Procfile --scale worker=3 --request ./pay.sh --once 'sent receipt \d+'
   holdfast test --redis r1:6379 --redis r2:6379 --redis r3:6379 --check ./check.sh -- node redlock.js
   holdfast test --topology sentinel --check 'python3 check.py' -- python3 worker.py
   holdfast test --config holdfast.yaml --junit holdfast.xml`,

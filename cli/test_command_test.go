@@ -126,6 +126,20 @@ func TestExampleApplications(t *testing.T) {
 	}
 }
 
+func TestExampleOfSeveralPrograms(t *testing.T) {
+	t.Parallel()
+	env := append(needApplications(t), "PYTHONPATH=../../internal/app/testdata/services/lib")
+	needs.Programs(t, "curl")
+	dir, command := "../examples/receipts", exampleCommand(t, "receipts")
+	r := inShell(t, dir, env, command+" --first")
+	r.want(t, reports.ExitViolation, titleOf(t, "stale-read"), "at broken.py:15", "clock.1", "clock.py:12", "web.py:14")
+	if needs.Long() {
+		_, replay, _ := strings.Cut(r.out, "  Replay: ")
+		inShell(t, dir, env, strings.SplitN(replay, "\n", 2)[0]).want(t, reports.ExitViolation, "1 bug")
+		inShell(t, dir, env, strings.Replace(command, "broken", "fixed", 1)).want(t, reports.ExitExpected, "PASSED")
+	}
+}
+
 func TestApplicationWithForkedWorkers(t *testing.T) {
 	t.Parallel()
 	env := needApplications(t)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -40,6 +39,7 @@ type testFlags struct {
 	// redisAddresses are the addresses in Redis, without passwords.
 	redisAddresses []string
 	config, out    string
+	programs       string // the value of programsFlag
 	plan, shard    string
 	update, quiet  bool
 	outputs        gateOutputs
@@ -91,6 +91,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 		"stop searching after this much real time; a failure is still confirmed (default: no limit)")
 	fl.StringVar(&f.out, "out", "runs", `directory for the HTML timelines; "" writes none`)
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
+	f.addProgramFlags(cmd)
 	f.outputs.flags(cmd)
 	f.runner.add(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
@@ -99,15 +100,16 @@ func (f *testFlags) add(cmd *cobra.Command) {
 
 // readConfig fills in the options that no flag has set.
 func (f *testFlags) readConfig(cmd *cobra.Command) error {
-	if f.config == "" && (len(f.Command) > 0 || !isFile(gate.FileName)) {
+	if f.config == "" && (f.namesPrograms() || !isFile(gate.FileName)) {
 		return nil
 	}
 	path := cmp.Or(f.config, gate.FileName)
-	given := cmd.Flags().Changed
+	f.config = path
+	given, namesPrograms := cmd.Flags().Changed, f.namesPrograms()
 	found, err := gate.ReadOptions(path, &f.Options, func(option string) bool {
 		switch option {
-		case "command":
-			return len(f.Command) > 0
+		case "command", "programs", "procfile":
+			return namesPrograms
 		case "fenced", "fail-on": // two spellings of one option
 			return given("fenced") || given("fail-on")
 		}
@@ -126,8 +128,11 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(
 		notEmpty(cmd, "migrate", "setup", "check", "once", "real", "redis"),
-		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id"),
+		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id", "procfile", "scale"),
 		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.FailOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
+		return err
+	}
+	if err := f.readPrograms(cmd); err != nil {
 		return err
 	}
 	if err := f.Resolve(options.CommandLine); err != nil {
@@ -143,8 +148,8 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := checkDeployment(cmd, f.Topology, &f.Server, string(cluster.Sim)); err != nil {
 		return err
 	}
-	if _, err := exec.LookPath(f.Command[0]); err != nil {
-		return usage(tryTest, "cannot run the program: %v%s", err, adviseOnProgram(f.Command[0]))
+	if err := f.checkCommands(); err != nil {
+		return err
 	}
 	if _, err := regexp.Compile(f.Once); err != nil {
 		return usage(tryTest, "--once: %v", err)
@@ -152,7 +157,7 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := f.parseServers(); err != nil {
 		return err
 	}
-	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.Baseline}, f.Command...)...)
+	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.Baseline, f.Procfile}, f.Command...)...)
 }
 
 // adviseOnProgram returns what to do about a program that cannot be executed, or "".

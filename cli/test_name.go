@@ -9,10 +9,18 @@ import (
 )
 
 // applicationName identifies the application in reports and baselines.
-func (f *testFlags) applicationName() string { return f.nameOr(appname.Of(".", f.Command)) }
+func (f *testFlags) applicationName() string {
+	if len(f.Programs) > 0 {
+		return cmp.Or(f.Name, f.nameOfPrograms())
+	}
+	return f.nameOr(appname.Of(".", f.Command))
+}
 
 // nameIn returns the name under which a baseline knows the application.
 func (f *testFlags) nameIn(baseline *reports.GateBaseline) string {
+	if len(f.Programs) > 0 {
+		return f.applicationName()
+	}
 	legacy := f.nameOr(appname.Legacy(f.Command))
 	if slices.ContainsFunc(baseline.Findings, func(known reports.Finding) bool { return known.Lock == legacy }) {
 		return legacy

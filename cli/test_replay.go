@@ -21,7 +21,7 @@ func (f *testFlags) replay(only *plan.Plan) string {
 		}
 	}
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
-	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers)
+	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers && len(f.Programs) == 0)
 	if f.Postgres && f.Migrate == "" {
 		words = append(words, "--postgres")
 	}
@@ -62,5 +62,10 @@ func (f *testFlags) replay(only *plan.Plan) string {
 		add("faults", strconv.Itoa(f.Faults), f.Faults > options.DefaultFaults)
 		add("grace", runs.Quote(f.Grace.String()), f.Grace != 0)
 	}
-	return reports.Program() + " " + strings.Join(slices.Concat(words, []string{"--"}, quoteCommand(f.Command, secrets)), " ")
+	if len(f.Programs) > 0 {
+		words = slices.Insert(words, 1, f.programWords(hide)...)
+	} else {
+		words = slices.Concat(words, []string{"--"}, quoteCommand(f.Command, secrets))
+	}
+	return reports.Program() + " " + strings.Join(words, " ")
 }

@@ -39,6 +39,9 @@ func (g *Gate) coverage() string {
 		return ""
 	}
 	parts := []string{text.Count(c.Workers, "worker")}
+	if c.Programs != "" {
+		parts[0] = fmt.Sprintf("%s (%s)", text.Count(c.Workers, "replica"), strings.ReplaceAll(c.Programs, ",", ", "))
+	}
 	if struck := c.Struck(); struck > 0 {
 		var faults []string
 		for _, name := range slices.Sorted(maps.Keys(c.Faults)) {

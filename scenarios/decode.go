@@ -137,6 +137,11 @@ func (d *decoder) decode(path string, n ast.Node, v reflect.Value) {
 		d.decodeStruct(path, n, v)
 	case reflect.Slice:
 		d.decodeSlice(path, n, v)
+	case reflect.Map:
+		d.decodeMap(path, n, v)
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		d.decode(path, n, v.Elem())
 	case reflect.String:
 		s, ok := text(n)
 		if !ok {
@@ -229,6 +234,25 @@ func (d *decoder) decodeSlice(path string, n ast.Node, v reflect.Value) {
 		d.decode(fmt.Sprintf("%s/%d", path, i), item, out.Index(i))
 	}
 	v.Set(out)
+}
+
+// decodeMap reads a mapping with any keys. A number or a truth value may stand for a string, as in PORT: 8000.
+func (d *decoder) decodeMap(path string, n ast.Node, v reflect.Value) {
+	pairs, ok := d.pairs(path, n)
+	if !ok {
+		return
+	}
+	v.Set(reflect.MakeMap(v.Type()))
+	for _, p := range pairs {
+		value := reflect.New(v.Type().Elem()).Elem()
+		isLiteral := slices.Contains([]ast.NodeType{ast.IntegerType, ast.FloatType, ast.BoolType}, p.value.Type())
+		if isLiteral && value.Kind() == reflect.String {
+			value.SetString(p.value.GetToken().Value)
+		} else {
+			d.decode(path+"/"+p.key, p.value, value)
+		}
+		v.SetMapIndex(reflect.ValueOf(p.key), value)
+	}
 }
 
 // keyOf returns a field's key in the file. Types of package history have JSON tags only, whose

@@ -77,7 +77,9 @@ func (p *Process) beginRecording(base *checkpoint) {
 	if p.Application.Checkpoints == nil || base.isReady {
 		return
 	}
-	if base.attempts < maxAttempts {
+	if p.isCalled() {
+		base.repeats = cmp.Or(base.repeats, repeatsAfterCall)
+	} else if base.attempts < maxAttempts {
 		base.attempts++
 		p.recording = &recording{base: base, next: step{input: p.inputDigest()}, began: p.now()}
 	} else {
@@ -149,12 +151,16 @@ func (p *Process) finishStep(until int64) error {
 	return nil
 }
 
+// isCalled reports whether a connection or a signal is about to be delivered, which no replay could repeat.
+func (p *Process) isCalled() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.incoming)+len(p.signals) > 0
+}
+
 // considerCheckpoint is called at the end of a wait, before the program gets its input.
 func (p *Process) considerCheckpoint() error {
-	r, isReady := p.recording, p.startupEnded.Load()
-	p.mu.Lock()
-	isCalled := len(p.incoming)+len(p.signals) > 0 // no replay could repeat that
-	p.mu.Unlock()
+	r, isReady, isCalled := p.recording, p.startupEnded.Load(), p.isCalled()
 	isLast := isReady || isCalled || len(r.steps) == maxRecordedSteps
 	if p.stopsWhenReady() {
 		p.kept = isLast || r.willShare || len(r.steps) == p.Application.StopAt

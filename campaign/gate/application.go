@@ -85,6 +85,18 @@ func ReadOptions(path string, o *options.Options, overridden func(option string)
 	if strings.Contains(doc.Test.Server, "/") { // a bare name is looked up in the search path
 		doc.Test.Server = relativeTo(path, doc.Test.Server)
 	}
+	if doc.Test.Procfile != "" {
+		doc.Test.Procfile = relativeTo(path, doc.Test.Procfile)
+	}
+	for name, p := range doc.Test.Programs {
+		if isList := inSection("programs/" + name + "/command/0"); len(p.Command) == 1 && !isList {
+			p.Command = []string{"sh", "-c", p.Command[0]}
+		}
+		if p.Directory != "" {
+			p.Directory = relativeTo(path, p.Directory)
+		}
+		doc.Test.Programs[name] = p
+	}
 	doc.Test.Apply(o, func(key string) bool { return inSection(key) && !overridden(key) })
 	if !overridden("name") {
 		o.Name = doc.Name

@@ -42,7 +42,7 @@ func (f *Facts) Competes() bool {
 			return true
 		}
 	}
-	return f.scriptsShareCheckedKey() || f.Focused().contendsForLock()
+	return f.scriptsShareCheckedKey() || f.Focused().contendsForLock() || f.Focused().passesLockOn()
 }
 
 // scriptsShareCheckedKey reports whether the scripts of two workers use one key that is no lock, together with

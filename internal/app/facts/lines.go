@@ -2,7 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -17,7 +16,7 @@ func (f *Facts) Who(event int) string {
 	if f.Unattributed && e.Kind != trace.Received && e.Kind != trace.Response {
 		return AnyWorker
 	}
-	return fmt.Sprint("w", e.Worker)
+	return f.Name(e.Worker)
 }
 
 // LineOf returns the source line of an event. A library makes some requests by itself, without a line of

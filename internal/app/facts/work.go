@@ -100,6 +100,9 @@ func (f *Facts) IsOnlyUndone() bool {
 		}
 		hadChance = hadChance || f.outlastsFault(worker)
 	}
+	if p.Workload.IsMixed() {
+		finished = f.arrivalsDone()
+	}
 	if p.Needed > 1 {
 		return finished < p.Needed || slices.ContainsFunc(f.Exits, func(e trace.Exit) bool { return e.Status != 0 })
 	}

@@ -109,6 +109,7 @@ func violation(f *facts.Facts, d *causes.Diagnosis) checker.Found {
 		v.Summary += " Its steps could not be told apart by request, so w1 means the whole replica, " +
 			"which the schedule shows as " + facts.AnyWorker + "."
 	}
+	v.Summary = f.WithNames(v.Summary)
 	if d.Culprit >= 0 {
 		v.Ops = []int{d.Culprit}
 		line := f.NearestLine(d.Culprit)

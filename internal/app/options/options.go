@@ -31,6 +31,11 @@ type Options struct {
 
 	// Command is the program and its arguments. A Go test has functions instead of these commands.
 	Command []string `option:"command"`
+	// Programs are several named programs in the place of Command. The front end reads those of a Procfile.
+	Programs map[string]Program `option:"programs"`
+	Procfile string             `option:"procfile"`
+	// Scale has entries such as "worker=2", which [Options.Resolve] applies to Programs.
+	Scale []string `option:"scale"`
 	// Requests are shell commands that send requests to the program, which is then a server.
 	Requests []string `option:"request"`
 	// Setup and Check are shell commands that run before and after each run.

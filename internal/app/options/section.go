@@ -30,6 +30,10 @@ type Section[D ~int64] struct {
 	Topology       string   `yaml:"topology" words:"replicated,sentinel,cluster"`
 	Server         string   `yaml:"server"`
 	FailOn         string   `yaml:"fail-on" words:"bug,availability,limit"`
+
+	Programs map[string]Program `yaml:"programs"`
+	Procfile string             `yaml:"procfile"`
+	Scale    []string           `yaml:"scale"`
 }
 
 // Validate returns the errors that the file's JSON Schema cannot express, by key. The function has

@@ -45,7 +45,7 @@ func (o *Options) Resolve(f FrontEnd) error {
 	}
 	o.Fenced = o.Fenced || o.FailOn == string(checks.Limit)
 	o.Postgres = o.Postgres || o.Migrate != ""
-	if err := cmp.Or(o.checkProgram(f), o.checkNumbers(f)); err != nil {
+	if err := cmp.Or(o.resolvePrograms(f), o.checkProgram(f), o.checkNumbers(f)); err != nil {
 		return err
 	}
 	o.Orders = cmp.Or(o.Orders, NoOrders)
@@ -61,7 +61,7 @@ func (o *Options) checkProgram(f FrontEnd) error {
 	switch {
 	case o.Fenced && toleratesLimits:
 		return fmt.Errorf("%s means %s limit, and contradicts %[2]s %s: remove one", f.Name("fenced"), failOn, o.FailOn)
-	case len(o.Command) == 0:
+	case len(o.Command) == 0 && len(o.Programs) == 0:
 		return errors.New("name the program to test after --, as in: " +
 			"holdfast test --check ./check.sh -- python3 worker.py")
 	case o.Fenced && !hasInvariant:

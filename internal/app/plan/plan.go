@@ -30,6 +30,8 @@ type Plan struct {
 	Starts []time.Duration
 	// Stop is when workers that are still running are stopped.
 	Stop time.Duration
+	// Programs is set if the application has several. Starts then has their arrivals.
+	Programs Programs `json:",omitempty"`
 	// Shared sends all requests of a service to the replica of the first worker.
 	Shared bool `json:",omitempty"`
 	// Revisits sends the last worker's request to the replica of the first worker.

@@ -49,6 +49,7 @@ func FuzzParse(f *testing.F) {
 		"0s/1m0s", "0s,3ms,13ms/50s/w1/pause-after/1/4.317s", "0s,1us/5s/w2/pause-before/1.5ms/2s",
 		"0s/1s/w2/crash/1/0s", "/", "0s,0s/1m/order/1x3.2.0x11", "0s,1s/9s/w1/crash/2/0s/w2/sigterm/3s/1m",
 		"0s,0s/9s/w2/clock-ahead/0s/6s/w1/pause-after/1/50ms", "0s,1s,2s=1/9s", "0s/9s/w1/crash/2/0s/probe/1h",
+		"0s,1s/9s/web=2,mail=1/web.2/crash/2/0s/w4/pause-after/1/1s",
 	} {
 		f.Add(seed)
 	}
@@ -58,7 +59,7 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		again, err := Parse(p.String())
-		if err != nil || again.String() != p.String() || p.Last().Worker > len(p.Starts) {
+		if err != nil || again.String() != p.String() || len(p.Faults) == 1 && p.Last().Worker > p.Workers() {
 			t.Errorf("%q is %v, and then %v: %v", text, p, again, err)
 		}
 	})

@@ -13,7 +13,8 @@ import (
 
 // String returns the plan in the form that [Parse] reads, such as "0s,20ms/1m0s/w1/pause-after/3/4s"
 // or "0s,0s/1m0s/order/1x3.2". Requests to one replica are joined by "+", "0s@2" uses the second
-// command, and a last start such as "2s=1" goes to the first replica.
+// command, and a last start such as "2s=1" goes to the first replica. Several programs follow the stop, and name
+// the workers: "0s/1m0s/web=2,mail=2/mail.2/crash/3/0s".
 func (p Plan) String() string {
 	var starts []string
 	for _, s := range p.Starts {
@@ -26,6 +27,9 @@ func (p Plan) String() string {
 		starts[len(starts)-1] += revisit
 	}
 	text := strings.Join(starts, p.separator()) + "/" + p.Stop.String()
+	if p.Programs != nil {
+		text += "/" + p.Programs.String()
+	}
 	if p.ColdStart {
 		text += "/cold"
 	}
@@ -40,7 +44,7 @@ func (p Plan) String() string {
 		if f.Request == 0 {
 			where = f.At.String()
 		}
-		text += fmt.Sprintf("/w%d/%s/%s/%v", f.Worker, f.Kind, where, f.For)
+		text += fmt.Sprintf("/%s/%s/%s/%v", p.Name(f.Worker), f.Kind, where, f.For)
 	}
 	if p.Probe > 0 {
 		text += "/probe/" + p.Probe.String()
@@ -57,9 +61,9 @@ func (p Plan) separator() string {
 	return ","
 }
 
-// syntax has the groups starts, stop, cold, dirs, order, faults and probe.
-var syntax = regexp.MustCompile(`^([^/]+)/([^/]+)(/cold)?(/dirs)?` +
-	`(?:/order/([^/]+)|((?:/w\d{1,2}/[a-z-]+/[^/]+/[^/]+){0,2})(?:/probe/([^/]+))?)$`)
+// syntax has the groups starts, stop, programs, cold, dirs, order, faults and probe.
+var syntax = regexp.MustCompile(`^([^/]+)/([^/]+)(?:/(` + programsPattern + `))?(/cold)?(/dirs)?` +
+	`(?:/order/([^/]+)|((?:/` + workerPattern + `/[a-z-]+/[^/]+/[^/]+){0,2})(?:/probe/([^/]+))?)$`)
 
 // Parse reads what [Plan.String] writes.
 func Parse(text string) (Plan, error) {
@@ -83,8 +87,11 @@ func (p *parser) parse(text string) bool {
 	if m == nil {
 		return false
 	}
-	starts, stop, order, faults, probe := m[1], m[2], m[5], m[6], m[7]
-	p.ColdStart, p.Directories = m[3] != "", m[4] != ""
+	starts, stop, programs, order, faults, probe := m[1], m[2], m[3], m[6], m[7], m[8]
+	p.ColdStart, p.Directories = m[4] != "", m[5] != ""
+	for program := range strings.FieldsFuncSeq(programs, func(r rune) bool { return r == ',' }) {
+		p.addProgram(program)
+	}
 	starts, p.Revisits = strings.CutSuffix(starts, revisit)
 	p.Shared = strings.LastIndex(starts, "+") > 0 && !strings.Contains(starts, ",")
 	for start := range strings.SplitSeq(starts, p.separator()) {
@@ -95,7 +102,7 @@ func (p *parser) parse(text string) bool {
 		p.addFault(fields[0], Kind(fields[1]), fields[2], fields[3])
 	}
 	if order != "" {
-		p.Order, p.Ordered = orders.Parse(order, len(p.Starts))
+		p.Order, p.Ordered = orders.Parse(order, p.Workers())
 		p.require(p.Ordered)
 	}
 	if probe != "" {
@@ -126,11 +133,9 @@ func (p *parser) addStart(text string) {
 func (p *parser) addFault(worker string, kind Kind, where, length string) {
 	_, known := kinds[kind]
 	p.require(known)
-	f := Fault{Kind: kind, For: p.duration(length)}
-	f.Worker, _ = strconv.Atoi(worker[1:]) // the syntax allows only digits
-	p.require(f.Worker >= 1 && f.Worker <= len(p.Starts))
+	f := Fault{Kind: kind, Worker: p.worker(worker), For: p.duration(length)}
 	f.Request, _ = strconv.Atoi(where) // an error leaves 0, which means a time
-	if f.Request == 0 && kind.has(timed) {
+	if f.Request == 0 && kind.has(timed) && f.Worker <= p.Workers() {
 		f.At = p.duration(where)
 	} else {
 		p.require(f.Request >= 1)
@@ -143,6 +148,8 @@ func (p Plan) isPossible() bool {
 	last := p.Last().Kind
 	switch {
 	case len(p.Starts) > MaxWorkers, last == ClockAhead:
+		return false
+	case p.Programs != nil && (p.Shared || p.Revisits || p.ColdStart || p.Probe > 0):
 		return false
 	case p.ColdStart && (p.Shared || p.Revisits || p.Ordered):
 		return false

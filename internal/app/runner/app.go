@@ -33,6 +33,8 @@ import (
 type App struct {
 	// Setup and Check may be nil.
 	Setup, Worker, Check Actor
+	// Programs are the names of the programs whose replicas Worker starts. A single command has none.
+	Programs []string
 	// Requests, if any, make the worker a [Server] that should listen on Port, or on [DefaultPort].
 	Requests []Actor
 	Port     int
@@ -149,6 +151,8 @@ type Setting struct {
 	// service from its first run on, whatever the calibration's workload is.
 	trace.Calibration
 
+	// replicas is set for each run.
+	replicas *roster
 	// identity is set by [Client.RunID]. A run that is restarted keeps its setting.
 	identity *byte
 	// migrates is true if the run consists of the setup, which is a migration.

@@ -22,6 +22,8 @@ type Client struct {
 	run *run
 	// replica is where a request command sends its requests. It is nil for other actors.
 	replica *Client
+	// arrival numbers the request commands from 1. In a service it equals Worker.
+	arrival int
 	isSetup bool
 	// When the actor ends, killed is closed and exit gets one value.
 	exit   chan trace.Exit

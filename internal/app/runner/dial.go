@@ -43,6 +43,9 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	case t == nil && port != 0:
 		return c.dialLocal(c, port)
 	case t == nil:
+		if conn, isKnown, err := c.dialWorker(address); isKnown {
+			return conn, err
+		}
 		c.Refused(address)
 		return nil, fmt.Errorf("connect to %s: %w", address, syscall.ECONNREFUSED)
 	case err != nil:

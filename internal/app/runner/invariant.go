@@ -95,7 +95,7 @@ func (r *run) writeOutput() error {
 		return nil
 	}
 	lines := r.printedLines()
-	if err := r.writeLines(outputFile, lines); err != nil || !r.setting.Workload.Serves() {
+	if err := r.writeLines(outputFile, lines); err != nil || len(r.app.Requests) == 0 {
 		return err
 	}
 	isOfReplica := func(l printedLine) bool { return l.client.isWorker() }

@@ -28,30 +28,31 @@ var localHosts = sync.OnceValue(func() []string {
 	return hosts
 })
 
-// HostName returns the name of a worker's machine. Worker 0 means the setup and the check.
-func (*Setting) HostName(worker int) string { return fmt.Sprint("worker-", worker) }
+// isLocal reports whether a host is this machine.
+func isLocal(host string) bool {
+	return net.ParseIP(host).IsLoopback() || slices.Contains(localHosts(), host)
+}
 
 // ownPort returns the port of an address at which the actor has listened, or 0.
 func (c *Client) ownPort(address string) int {
 	host, text, _ := net.SplitHostPort(address)
 	port, _ := strconv.Atoi(text)
-	c.run.mu.Lock()
-	defer c.run.mu.Unlock()
-	if !slices.Contains(c.ports, port) {
-		return 0
-	}
-	if net.ParseIP(host).IsLoopback() || host == c.HostName(c.Worker) || slices.Contains(localHosts(), host) {
+	if c.listensOn(port) && (isLocal(host) || host == c.HostName(c.Worker)) {
 		return port
 	}
 	return 0
 }
 
-// dialLocal connects to a port of the actor itself, or of a request's replica.
+// dialLocal connects to a port of the actor itself, of a request's replica, or of another worker.
 func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 	r := c.run
 	near, far := newLoopback(c, to)
-	if to != c {
+	switch {
+	case to == c:
+	case to == c.replica: // a shared replica works for the request's own worker
 		observeRequests(c.Worker, near, far)
+	default:
+		observeRequests(to.Worker, near, far)
 	}
 	// Delay the server's first write or close until the dial has returned. If both happened at the same
 	// instant, goroutine scheduling would decide whether a close looks like a refused connection.
@@ -67,7 +68,11 @@ func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 	if !ok || to.Ended() || !server.Accept(port, far) {
 		return nil, fmt.Errorf("connect to port %d: %w", port, syscall.ECONNREFUSED)
 	}
-	time.Sleep(untilSlot(arrivalSlot+c.Worker+1, loopbackLatency))
+	resumes := arrivalSlot + c.Worker + 1
+	if c.replica != nil && r.plan.Programs != nil { // its replica may dial too, and may get several requests
+		resumes = c.slot()
+	}
+	time.Sleep(untilSlot(resumes, loopbackLatency))
 	return near, nil
 }
 

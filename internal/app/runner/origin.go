@@ -115,8 +115,10 @@ func (a *App) prepare(p plan.Plan, s *Setting) {
 		a.Check.Prepare(0, origin, s)
 	}
 	for i, start := range slices.Concat(p.Starts, probes) {
-		if origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond)); ok && a.Worker != nil {
+		origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond))
+		if ok && a.Worker != nil && start != never {
 			a.Worker.Prepare(i+1, origin, s)
 		}
 	}
+	a.prepareRestart(p, s)
 }

@@ -24,7 +24,9 @@ type run struct {
 	app     *App
 	plan    plan.Plan
 	setting *Setting
-	world   world
+	// arrivals are the plan's own starts. For several programs, the field plan has the start of each worker instead.
+	arrivals []time.Duration
+	world    world
 	// servers is nil if the world is the built-in model.
 	servers *realRedis
 	models  []*model
@@ -109,7 +111,7 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 	if r.Unknown = r.findServer(); r.Unknown != "" {
 		return r.finish()
 	}
-	a.prepare(p, &s)
+	a.prepare(withWorkerStarts(p, s.Jobs), &s)
 	_ = globalrand.Seed(s.Seed) // the front ends warn if this has no effect
 	err := r.finishRealServers(r.execute())
 	if r.needsFreshWorkers.Load() {
@@ -134,19 +136,21 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 }
 
 func (a *App) newRun(p plan.Plan, s *Setting) *run {
-	s.Dir, s.Workload = a.Dir, a.workloadOf(s.Workload)
+	s.Dir, s.Workload, s.replicas = a.Dir, a.workloadOf(p, s.Workload), a.newRoster(p)
+	arrivals, p := p.Starts, withWorkerStarts(p, s.Jobs)
 	injected := withoutFaults(p, s.Experiment.Omitted)
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
 		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
 		expiring: map[trace.Location]*expiringKey{},
 	}
+	r.arrivals = arrivals
 	r.zero.Store(&time.Time{})
 	r.Conditions = trace.Conditions{
 		Workers: len(p.Starts), Stop: p.Stop, Calm: p.IsCalm() && !s.Experiment.Reverses(),
 		Experiment: s.Experiment, Shared: p.Shared, Revisited: p.Revisits, Probed: p.Probe > 0,
 	}
-	for worker := 0; worker < r.Workers && len(a.Requests) > 1; worker++ {
+	for worker := 0; worker < r.Workers && len(a.Requests) > 1 && p.Programs == nil; worker++ {
 		r.Commands = append(r.Commands, p.Command(worker)%len(a.Requests))
 	}
 	r.Disturbances = trace.Disturbances{Missed: len(r.pending) > 0, Ordered: p.Ordered}
@@ -198,8 +202,11 @@ func (r *run) findServer() string {
 	if r.plan.Has(plan.Election) && !d.Elects() {
 		return "an election needs --topology sentinel or cluster"
 	}
+	if misfit := r.app.misfit(r.plan); misfit != "" {
+		return misfit
+	}
 	sendsRequests := r.plan.Shared || r.plan.Revisits || r.plan.ColdStart || r.plan.Commands != nil
-	if sendsRequests && !r.setting.Workload.Serves() {
+	if sendsRequests && len(r.app.Requests) == 0 {
 		return "this plan sends requests to a server, so it needs --request"
 	}
 	if !d.UsesServers() {

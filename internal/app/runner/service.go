@@ -59,6 +59,9 @@ func (c *Client) Port() int {
 	return port
 }
 
+// Arrival returns the number of a request command, counted from 1.
+func (c *Client) Arrival() int { return c.arrival }
+
 // Late reports whether a replica starts at another time than in most runs.
 func (c *Client) Late() bool { return !c.run.starting.Load() }
 
@@ -92,7 +95,7 @@ func (r *run) serve(workers []*Client, p plan.Plan) error {
 				exits[i] = trace.Exit{Stopped: true}
 				return
 			}
-			exits[i] = r.send(request, c, replica, start, stop)
+			exits[i] = r.send(request, c.Worker, c.Worker, replica, start, stop)
 		})
 	}
 	senders.Wait()
@@ -106,10 +109,11 @@ func (r *run) serve(workers []*Client, p plan.Plan) error {
 	return nil
 }
 
-// send runs a worker's request command. It suffers no faults, and goes on while its replica is paused.
-func (r *run) send(request Actor, worker, replica *Client, start, stop time.Duration) trace.Exit {
-	c := r.newClient(worker.Worker, commandNumber)
-	c.replica = replica
+// send runs the request command of an arrival for a worker. It suffers no faults, and goes on while its replica is
+// paused.
+func (r *run) send(request Actor, arrival, worker int, replica *Client, start, stop time.Duration) trace.Exit {
+	c := r.newClient(worker, commandNumber)
+	c.replica, c.arrival = replica, arrival
 	c.sleepToSlot(start - r.now())
 	if c.Inconclusive() {
 		return trace.Exit{Killed: true}

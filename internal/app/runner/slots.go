@@ -37,7 +37,7 @@ func untilSlot(slot int, delay time.Duration) time.Duration { return time.Until(
 
 func (c *Client) slot() int {
 	if c.replica != nil {
-		return requestSlot + c.Worker
+		return requestSlot + c.arrival
 	}
 	return c.Worker
 }

@@ -28,6 +28,7 @@ func (r *run) startReplicas(servers *replicas, workers []*Client, p plan.Plan) e
 	for _, c := range workers {
 		servers.clients = append(servers.clients, c)
 		if !c.Inconclusive() && !servers.start(c, r.now()+listenTimeout) && !c.Ended() {
+			r.locked(func() { r.Deaf = c.Worker })
 			c.Unable(fmt.Sprintf("the program did not listen on a TCP port within %s of virtual time, "+
 				"so it got no request. Start it on $PORT, or leave out --request if it is no server",
 				listenTimeout))
@@ -97,6 +98,9 @@ func (c *Client) startupError() error {
 		return nil
 	}
 	status := (<-c.exit).Status
+	if status == 0 {
+		c.run.locked(func() { c.run.Deaf = c.Worker })
+	}
 	output := cmp.Or(format.OneLine(format.Excerpt(c.run.rawLines(c.Worker))), "it printed nothing")
 	return fmt.Errorf("the server exited with status %d before it got a request: %s", status, c.WithDirections(output))
 }

@@ -21,6 +21,7 @@ func (r *run) runWorkers() error {
 	}
 	defer r.startRenewer()()
 	err := r.workload().runAll(zero)
+	r.forgetEarlyCalls()
 	r.scheduler.Load().stop()
 	time.Sleep(time.Second) // lets messages in flight arrive
 	r.servers.awaitElection()
@@ -34,6 +35,7 @@ func (r *run) addWorker() *Client {
 	worker := len(r.clients) + 1
 	c := r.newClient(worker, worker)
 	r.clients = append(r.clients, c)
+	r.noteReplica(worker)
 	return c
 }
 

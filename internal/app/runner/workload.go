@@ -17,6 +17,9 @@ type workload interface {
 }
 
 func (r *run) workload() workload {
+	if r.plan.Programs != nil {
+		return programs{r}
+	}
 	if r.setting.Workload.Serves() {
 		return service{r}
 	}
@@ -25,8 +28,10 @@ func (r *run) workload() workload {
 
 // workloadOf returns the workload of a run. The request commands decide whether the application is a service,
 // because its first runs have no calibration.
-func (a *App) workloadOf(calibrated trace.Workload) trace.Workload {
+func (a *App) workloadOf(p plan.Plan, calibrated trace.Workload) trace.Workload {
 	switch hasRequests := len(a.Requests) > 0; {
+	case p.Programs != nil, calibrated.IsMixed():
+		return trace.Mixed
 	case hasRequests == calibrated.Serves():
 		return calibrated
 	case hasRequests:

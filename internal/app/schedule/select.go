@@ -93,6 +93,7 @@ func (r Run) withoutUnrelated(steps []step) []step {
 			return unrelated[s.ends.Acquire] && s.weight != named
 		}
 		showsWrongClock := r.Had(trace.ClockAhead) && len(r.Events[s.event].Times) > 0
-		return unrelated[s.event] && s.weight < essential && !showsWrongClock
+		mayCallProgram := r.Profile.Workload.IsMixed() && r.Events[s.event].Kind.IsCall()
+		return unrelated[s.event] && s.weight < essential && !showsWrongClock && !mayCallProgram
 	})
 }

@@ -123,7 +123,7 @@ func (r Run) action(event int) string {
 	case facts.Releases:
 		return " (releases)"
 	case facts.Removes:
-		return fmt.Sprintf(" (removes w%d's lock)", h.Worker)
+		return fmt.Sprintf(" (removes %s's lock)", r.Name(h.Worker))
 	case facts.GainsAMinority:
 		return " (no majority)"
 	}

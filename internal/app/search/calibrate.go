@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -33,10 +34,13 @@ func newProgram(s Search) *program {
 	profile := facts.NewProfile(s.LockKeys, s.DataKeys)
 	profile.Fenced = s.Fenced
 	s.Quick = s.IsQuick()
+	programSet := newProgramSet(s)
 	s.Workers = declareWorkload(s, profile)
 	return &program{
 		Search: s, profile: profile, learner: facts.NewLearner(profile),
-		planner: &planner{profile: profile, deployment: s.Deployment, workers: s.Workers, grace: s.Grace},
+		planner: &planner{
+			profile: profile, deployment: s.Deployment, workers: s.Workers, grace: s.Grace, programSet: programSet,
+		},
 	}
 }
 
@@ -76,7 +80,7 @@ func (c *calibration) steps() (table []row) {
 	for _, step := range []phaseFunc{
 		c.runFirst, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.requireReset,
 		c.measureDemands, c.requireWorkingProgram, c.weighWork, c.weighRefusals, c.judgeCalmRuns, c.weighRequests,
-		c.weighMatches, c.tryExtension, c.findPoints,
+		c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm,
 	} {
 		table = append(table, row{phase: step})
 	}
@@ -114,13 +118,16 @@ func (c *calibration) learnAlone(j Job) (o *outcome, r result, err error) {
 		return nil, r, err
 	}
 	if r.unproven = c.planner.workload().objection(o); r.unproven.isSet() {
-		return nil, r, errStop
+		return nil, r, cmp.Or(c.lookForCallers(o, r.unproven), errStop)
 	}
 	return o, r, nil
 }
 
 // runFirst runs one worker, and finds out whether it ends.
 func (c *calibration) runFirst() (r result, err error) {
+	if c.planner.programSet != nil {
+		return c.runFirstOfPrograms()
+	}
 	p := plan.Plan{Starts: startTogether(1), Stop: c.planner.workload().firstStop(c.For)}
 	if c.first, r, err = c.learnAlone(Job{Plan: p, Fresh: true}); err != nil {
 		return r, err
@@ -267,7 +274,7 @@ func (c *calibration) judgeCalmRuns() (result, error) {
 // tryExtension finds out whether runs with a fixed stop may be extended, to give the program time to recover from a
 // fault. They may not if the longer run fails the check, as when the check counts how often a scheduled job ran.
 func (c *calibration) tryExtension() (result, error) {
-	if !c.planner.workload().hasFixedStop || len(c.found.list) > 0 {
+	if !c.planner.workload().hasFixedStop || c.planner.programSet != nil || len(c.found.list) > 0 {
 		return result{}, nil
 	}
 	longer := plan.Plan{Starts: startTogether(c.Workers), Stop: c.planner.stop + c.planner.recoveryTime()}

@@ -49,7 +49,7 @@ func (d *driver) explore() error {
 	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
 		return err
 	}
-	return d.run(d.phases())
+	return d.run(d.forPrograms(d.phases()))
 }
 
 // run runs a table of phases until one returns an error.

@@ -109,6 +109,7 @@ func (x *executor) runBatch(plans []plan.Plan) []*trace.Trace {
 
 // execute runs one job, and does not count it. It returns errStop if the search was interrupted.
 func (x *executor) execute(j Job) (*outcome, error) {
+	j.Plan = x.program.planner.programSet.castCalm(j.Plan)
 	if j.Plan.Probe > 0 && !j.Plan.IsCalm() {
 		if _, err := x.goal(j.Plan); err != nil {
 			return nil, err
@@ -119,7 +120,8 @@ func (x *executor) execute(j Job) (*outcome, error) {
 		x.budget.abandoned = true
 		return nil, errStop
 	}
-	return x.judge(j.Plan, t), nil
+	o := x.judge(j.Plan, t)
+	return o, x.program.checkRoles(o)
 }
 
 // experiment runs a job that is no evidence for a pass.

@@ -26,6 +26,8 @@ type planner struct {
 	extends bool
 	// startup is how long one replica of a service takes to get ready.
 	startup time.Duration
+	// programSet is nil unless the application has several programs.
+	programSet *programSet
 }
 
 // recoveryTime is the time that a program needs to recover from any fault.
@@ -107,8 +109,7 @@ func (n *planner) clockPlans(points []point) (plans []plan.Plan) {
 		}
 		paused := n.plansAt(r, p)[0]
 		offset := min(max(n.profile.Lease(), p.storedLease())*12/10, plan.MaxTime).Round(time.Second)
-		rival := paused.Last().Worker%len(paused.Starts) + 1
-		clock := plan.Fault{Kind: plan.ClockAhead, Worker: rival, For: max(offset, time.Second)}
+		clock := plan.Fault{Kind: plan.ClockAhead, Worker: rivalOf(paused), For: max(offset, time.Second)}
 		plans = append(plans, paused.WithFaults(clock, paused.Last()))
 	}
 	return plans

@@ -35,7 +35,7 @@ func (p point) fault(kind plan.Kind) plan.Fault {
 
 // isAlone reports whether the point is from a run of one worker, so that a plan can choose when
 // the other workers come.
-func (p point) isAlone() bool { return p.Workers == 1 }
+func (p point) isAlone() bool { return p.Workers == 1 || p.isOnlyArrival() }
 
 // pointsOf returns the injection points of some runs: the first request of each class, and also the last if
 // the same worker repeats a write.
@@ -279,6 +279,9 @@ func (p point) isWaiting() bool {
 
 // lead returns how long a worker takes from its start to its first request.
 func (p point) lead() time.Duration {
+	if p.plan.Programs != nil {
+		return p.leadOfProgram()
+	}
 	return p.Events[p.Find(func(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() })].At
 }
 

@@ -41,6 +41,12 @@ const (
 	PlanStartsLate   judge.Reason = "plan-starts-late"
 	PlanFaultMissed  judge.Reason = "plan-fault-missed"
 	PlanPairMissed   judge.Reason = "plan-pair-missed"
+
+	ReplicaFails      judge.Reason = "replica-fails"
+	SilentScheduler   judge.Reason = "silent-scheduler"
+	SlowRedelivery    judge.Reason = "slow-redelivery"
+	NoRoomForTakeover judge.Reason = "no-room-for-takeover"
+	LockLeftBehind    judge.Reason = "lock-left-behind"
 )
 
 // The reasons why a search has left something untested.
@@ -78,6 +84,8 @@ const (
 	RecoveryAfterExpiry judge.Reason = "recovery-after-expiry"
 	RecoveryUnjudged    judge.Reason = "recovery-unjudged"
 	SideConnection      judge.Reason = "side-connection"
+	NoRedelivery        judge.Reason = "no-redelivery"
+	ProbesOfPrograms    judge.Reason = "probes-of-programs"
 )
 
 const (
@@ -143,8 +151,21 @@ var wording = map[judge.Reason]string{
 	PlanStopsEarly: "the plan stops the workers after %s, and one alone needs %s. Search again without --plan",
 	PlanStartsLate: "the plan stops the workers before the last one starts. " +
 		"Copy it from the Replay line of a finding",
-	PlanFaultMissed: "the plan's fault was never injected, because w%d did not get that far. " + searchAgain,
+	PlanFaultMissed: "the plan's fault was never injected, because %s did not get that far. " + searchAgain,
 	PlanPairMissed:  "one of the plan's faults was never injected. " + searchAgain,
+
+	ReplicaFails: "%s fails without any fault%s",
+	SilentScheduler: "the scheduler %[1]s has not done anything twice in %[2]s, so no run is known to outlast its " +
+		"next round. Shorten its schedule for the test, set a longer --for, or leave it out with --scale %[1]s=0",
+	SlowRedelivery: "after a crash of %s, its work is taken up again only %s later, which is too long for every run. " +
+		"Shorten the queue's visibility timeout or the sweeper's delay for the test",
+	NoRoomForTakeover: "a takeover may need %s, and a run can last only %s: a longer one is too large, " +
+		"or fails without a fault. " + extensionAdvice,
+	LockLeftBehind: "%s can leave %s without a TTL, and no later replica got that lock, so it may stay taken " +
+		"for ever. Give it a TTL, or declare it with --lock-key or --data-key. The run is %s",
+	NoRedelivery: "a redelivery of the work of %s: no other replica took it up within %s of a crash",
+	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
+		"holder: only the search of a single program has them",
 
 	FailsWithoutFault: "faults: none was injected, because the %s breaks without one. Fix that first",
 	NoInvariant: "whether the data stays correct: only the locking was judged, " +

@@ -30,7 +30,7 @@ func (y replay) next() (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.covered.Workers = len(p.Starts)
+	r.covered.Workers = p.Workers()
 	switch {
 	case f != nil:
 		if ok, err := y.confirmer.checkIsSteady(f, o); !ok {
@@ -44,7 +44,7 @@ func (y replay) next() (r result, err error) {
 	case o.Missed && p.IsPair():
 		r.unproven = because(PlanPairMissed)
 	case o.Missed:
-		r.unproven = because(PlanFaultMissed, p.Last().Worker)
+		r.unproven = because(PlanFaultMissed, p.Name(p.Last().Worker))
 	}
 	if !y.confirmer.found.hasFailed() && !r.unproven.isSet() && !isSaved {
 		r.omit(OtherPlans)

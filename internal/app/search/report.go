@@ -61,6 +61,7 @@ func (d *driver) cases() []judge.Case {
 // searchCase returns the case that has the search's coverage, and the reason if it has no verdict.
 func searchCase(p *program, e *evidence, b *budget, unknown reason) judge.Case {
 	e.coverage.Takeovers = e.takeovers.made
+	e.coverage.Programs = p.Scales().String()
 	e.coverage.Locks, e.coverage.OtherKeys = p.learner.DescribeKeys()
 	if n := e.figures[finding.FigureUndone]; n > 0 {
 		e.omit(WorkUndone, text.Count(int(n), "run"))

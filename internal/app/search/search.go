@@ -51,6 +51,9 @@ type Search struct {
 	Found   func(*finding.Finding)
 	// Listed, if set, gets the number of plans with one fault before the first of them runs.
 	Listed func(plans int)
+
+	// hasRoles is true once the workers of one command have turned out to be different programs.
+	hasRoles bool
 }
 
 // errStop ends a search early. The evidence or the budget has the reason.
@@ -63,6 +66,9 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 		d := newDriver(ctx, s, runner)
 		d.budget.runs = runs
 		err := d.explore()
+		if errors.Is(err, errRoles) {
+			s.hasRoles, err = true, ErrRestart
+		}
 		if !errors.Is(err, ErrRestart) {
 			d.found.isFinishing = true
 			err = d.confirmer.resume()

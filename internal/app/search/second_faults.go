@@ -118,10 +118,11 @@ func (c *secondFaults) isRecovery(p point) bool {
 	return !c.knownCode[code{e.Line, e.Site}] && !isUsualLocking
 }
 
-// rounds returns the second faults. The end of a lease is worth a run only if the data is fenced.
+// rounds returns the second faults. The end of a lease is worth a run only if the data is fenced, or if
+// other programs may bring the work to a rival.
 func (c *secondFaults) rounds() []round {
 	all := []round{{plan.Crash, long}, {plan.LoseReply, long}, {plan.PauseBefore, short}}
-	if c.planner.profile.Fenced {
+	if c.planner.profile.Fenced || c.planner.programSet != nil {
 		all = append(all, round{plan.PauseBefore, long})
 	}
 	return all

@@ -15,7 +15,7 @@ func (c *confirmer) shrink(f *finding.Finding) (p plan.Plan, err error) {
 	for worker := len(p.Starts); worker >= 1 && err == nil; worker-- {
 		// After a second fault, the last worker is there to recover.
 		recovers := len(p.Faults) > 1 && !p.Last().Kind.Delays() && worker == len(p.Starts)
-		hasSpareWorker := len(p.Starts) > max(profile.Needed, 1) && !mayNeedEveryCommand
+		hasSpareWorker := len(p.Starts) > max(profile.Needed, 1) && !mayNeedEveryCommand && p.Programs == nil
 		if hasSpareWorker && !p.Hits(worker) && !recovers {
 			p, err = c.prefer(p.Without(worker, profile.Commands), p, f)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -99,6 +100,8 @@ func (n *planner) workload() workload {
 		w = workload{behavior: endless{job{n}}, longestPause: plan.MaxDelay, hasFixedStop: true, hasCostlyProbes: true}
 	case trace.Service:
 		w.behavior, w.worksOnRequest, w.hasReplicas = service{job{n}}, true, true
+	case trace.Mixed:
+		w = mixed{job{n}}.traits()
 	}
 	return w
 }
@@ -107,6 +110,9 @@ func (n *planner) workload() workload {
 func declareWorkload(s Search, profile *facts.Profile) (workers int) {
 	if s.Commands > 0 {
 		profile.Workload, profile.Commands, profile.Silence = trace.Service, s.Commands, s.For
+	}
+	if s.programs() != nil { // the workers are then the arrivals
+		profile.Workload, s.Workers = trace.Mixed, options.DefaultWorkers
 	}
 	if s.Commands > 1 { // two workers must also run the same command
 		return min(max(s.Workers, s.Commands+1), plan.MaxWorkers)
@@ -153,7 +159,7 @@ func (n *planner) meetings(alone *facts.Facts) (plans []plan.Plan) {
 // withStop returns a plan with the time at which its workers are stopped.
 func (n *planner) withStop(p plan.Plan) plan.Plan {
 	p.Stop = n.workload().stopOf(p)
-	return p
+	return n.programSet.cast(p)
 }
 
 // afterExpiry lets the other workers come when the first worker's lease has ended while it is still

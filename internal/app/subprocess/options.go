@@ -5,9 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/backend"
@@ -19,7 +21,9 @@ import (
 
 // Options describe an application that consists of programs.
 type Options struct {
-	Command []string
+	// Command is the only program, unless there are named Programs.
+	Command  []string
+	Programs map[string]options.Program `json:",omitempty"`
 	// Migrate, Setup and Check are shell commands, and Once is a regular expression. Each may be empty.
 	Migrate, Setup, Check, Once string
 	// Requests are shell commands that run against each worker, a server, with $PORT set.
@@ -41,8 +45,12 @@ type Options struct {
 
 // NewOptions returns the part of a test's options that describes the programs.
 func NewOptions(o options.Options) Options {
+	programs := map[string]options.Program{}
+	for _, s := range o.Scales() {
+		programs[s.Program] = o.Programs[s.Program]
+	}
 	return Options{
-		Command: o.Command, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
+		Command: o.Command, Programs: programs, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
 		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, Seed: o.Seed,
 	}
 }
@@ -108,13 +116,10 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 	if err != nil {
 		return nil, err
 	}
-	var worker program = New(o.Command, hooks)
-	if len(o.Requests) > 0 {
-		worker = NewService(o.Command, hooks)
-	}
+	worker := newGroup(o, hooks)
 	a = &runner.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: cached(o.Redactor())}
 	b.programs = []program{worker}
-	a.Port = userPort()
+	a.Port, a.Programs = userPort(), slices.Sorted(maps.Keys(o.Programs))
 	for _, text := range o.Requests {
 		a.Requests = append(a.Requests, NewRequest(text, hooks))
 	}

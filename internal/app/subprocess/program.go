@@ -24,9 +24,13 @@ import (
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
 // gets a copy of it from just before it first uses a connection or a data file, or from a later checkpoint.
 type Program struct {
-	args      []string
-	hooks     *Hooks
-	originals map[slot]*original
+	args  []string
+	hooks *Hooks
+	// dir and env are those of a named program. keepsBeatFile is true if it gets a [beatVariable].
+	dir           string
+	env           []string
+	keepsBeatFile bool
+	originals     map[slot]*original
 	// The originals were started for these files, this revision of the logs among them, and this time.
 	files    []string
 	revision int
@@ -58,7 +62,8 @@ func isSimple(command string) bool {
 }
 
 const (
-	redisVariable = "REDIS_URL"
+	redisVariable  = "REDIS_URL"
+	workerVariable = "HOLDFAST_WORKER"
 	// originalVariable is 1 for a program that is to be copied, whose hooks may take shortcuts. With 2,
 	// they take none but allocate the same memory: Celery orders its startup by the addresses of objects.
 	originalVariable = "HOLDFAST_ORIGINAL"
@@ -86,7 +91,8 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 		names = append(names, filepath.Base(file))
 	}
 	env := []string{
-		redisVariable + "=redis://" + runner.RedisAddress, "HOLDFAST_DIR=" + s.Dir, fmt.Sprint("HOLDFAST_WORKER=", worker),
+		redisVariable + "=redis://" + runner.RedisAddress, "HOLDFAST_DIR=" + s.Dir,
+		fmt.Sprint(workerVariable, "=", s.Identity(worker)),
 		"HOLDFAST_FILES=/" + strings.Join(names, "/") + "/", "PYTHONUNBUFFERED=1", originalVariable + "=0",
 		"npm_config_update_notifier=false", "npm_config_logs_max=0", // npm would ask its registry, and write a new file in each run
 		p.hooks.classes.variable(worker, s), "HOLDFAST_HOST=" + s.HostName(worker), "HOSTNAME=" + s.HostName(worker),
@@ -97,13 +103,17 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	if s.Postgres {
 		env = append(env, deployment.PostgresEnvironment("")...)
 	}
+	if p.keepsBeatFile {
+		env = append(env, beatVariable+"="+filepath.Join(s.Dir, "celerybeat-"+s.HostName(worker)))
+	}
 	seed := int64(s.Seed%(1<<32))<<8 + int64(worker) + 1
 	if s.Reseeded && worker > 0 {
 		seed += plan.MaxWorkers
 	}
 	return virtual.Program{
 		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
-		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate)),
+		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate), p.env),
+		Dir:  p.dir,
 		Seed: seed, Slot: runner.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}

@@ -1,6 +1,7 @@
 package subprocess
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -12,7 +13,12 @@ import (
 // Secrets returns the secrets of the options and the environment.
 func (o Options) Secrets() secret.Redactor {
 	scripts := strings.Join(append([]string{o.Migrate, o.Setup, o.Check}, o.Requests...), " ")
-	return secret.NewRedactor(slices.Concat(o.Command, o.Real, o.Redis, strings.Fields(scripts)), os.Environ())
+	words, env := slices.Concat(o.Command, o.Real, o.Redis, strings.Fields(scripts)), os.Environ()
+	for _, name := range slices.Sorted(maps.Keys(o.Programs)) {
+		p := o.Programs[name]
+		words, env = append(words, strings.Fields(strings.Join(p.Command, " "))...), append(env, p.Variables()...)
+	}
+	return secret.NewRedactor(words, env)
 }
 
 // Redactor returns a function that removes those secrets from a text.

@@ -25,9 +25,9 @@ type Service struct {
 	revision int
 }
 
-// NewService returns the actor of a server's command. It must be closed.
-func NewService(args []string, hooks *Hooks) *Service {
-	return &Service{program: New(args, hooks), replicas: map[int]*virtual.Original{}}
+// newService returns the actor of a server's program. It must be closed.
+func newService(p *Program) *Service {
+	return &Service{program: p, replicas: map[int]*virtual.Original{}}
 }
 
 // Close ends the originals.

@@ -33,8 +33,9 @@ func (r Request) Start(c *runner.Client) runner.Instance {
 		reportEnd(c, err)
 	})
 	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()), "no_proxy=*", "NO_PROXY=*")
+	v.Env = append(v.Env, fmt.Sprint(workerVariable, "=", c.Arrival()))
 	v.Slot = c.Slot()
-	v.Seed += 4 * plan.MaxWorkers // other random numbers than its replica's
+	v.Seed += int64(4*plan.MaxWorkers + c.Arrival() - c.Worker) // other random numbers than any replica's
 	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
 	return i.start(v)
 }

@@ -32,7 +32,7 @@ var testPrograms, _ = filepath.Abs("../testdata/programs")
 // build returns an application that runs in the directory of the test programs.
 func build(t testing.TB, o Options) *runner.App {
 	t.Helper()
-	needs.Programs(t, "cc", o.Command[0])
+	needs.Programs(t, "cc", append(o.Command, "python3")[0]) // named programs are in Python
 	t.Chdir(testPrograms)
 	lib, _ := filepath.Abs("lib")
 	_, err := os.Stat(lib)

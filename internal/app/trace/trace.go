@@ -45,6 +45,8 @@ type Trace struct {
 	Accesses []Access
 	// Exits has one entry for each worker, including the probes.
 	Exits []Exit
+	// Senders has the exit of each request command that was sent to several programs.
+	Senders []Exit `json:",omitempty"`
 	Disturbances
 	Invariant
 	Program
@@ -71,6 +73,9 @@ func Failure(reason string) *Trace { return &Trace{Error: reason, Invariant: Inv
 type Conditions struct {
 	// Workers is the number of workers, without the probes.
 	Workers int
+	// Replicas has the name of each worker, such as "web.2", if the programs have names. A replica that is restarted
+	// is a further worker with the same name.
+	Replicas []string `json:",omitempty"`
 	// Stop is when the workers that were still running were stopped.
 	Stop time.Duration
 	// Began is the time from [Epoch] to the first worker's start. Startup is how long the replicas
@@ -84,7 +89,8 @@ type Conditions struct {
 	Calm bool `json:",omitempty"`
 	// Experiment is what was changed about the plan's run.
 	Experiment Experiment `json:",omitzero"`
-	// Commands has the request command of each worker, counted from 0, if a service has several.
+	// Commands has the request command of each worker, counted from 0, if a service has several. Among several
+	// programs it has the index of each worker's program.
 	Commands []int `json:",omitempty"`
 	// Shared is true if all requests of a service went to one replica. Unattributed is true if that
 	// replica's events could not be attributed to individual requests, and were all assigned to worker 1.
@@ -128,6 +134,8 @@ type Program struct {
 	HandlesSIGTERM bool `json:",omitempty"`
 	// Port is the first port on which a worker listened, or 0.
 	Port int `json:",omitempty"`
+	// Deaf is the replica of a service that has not listened, or 0.
+	Deaf int `json:",omitempty"`
 	// Blocked is true if a request waited for a lock of a database.
 	Blocked bool `json:",omitempty"`
 	// Files are the data files that were written outside the run's directory.

@@ -13,13 +13,16 @@ const (
 	Endless
 	// Service listens on a port, and works when a request command calls it.
 	Service
+	// Mixed is several programs, each of which may be of any of the other kinds.
+	Mixed
 )
 
 // workloads has the traits of each workload. The methods of the same names define them.
-var workloads = [...]struct{ ends, loops, serves bool }{
+var workloads = [...]struct{ ends, loops, serves, isMixed bool }{
 	Job:     {ends: true},
 	Endless: {loops: true},
 	Service: {ends: true, serves: true},
+	Mixed:   {loops: true, isMixed: true},
 }
 
 // Ends reports whether a worker ends by itself, so that a worker which keeps running is stuck.
@@ -32,9 +35,14 @@ func (w Workload) Loops() bool { return workloads[w].loops }
 // Serves reports whether a worker is a request command together with a replica's work on that request.
 func (w Workload) Serves() bool { return workloads[w].serves }
 
+// IsMixed reports whether the workers are replicas of different programs.
+func (w Workload) IsMixed() bool { return workloads[w].isMixed }
+
 // Calibration is what the runner needs to know about a program from its runs without faults.
 type Calibration struct {
 	Workload Workload
+	// Jobs are those of several programs that exit when they have done their work.
+	Jobs []string `json:",omitempty"`
 	// Files are the data files that the program writes outside the run's directory.
 	Files []string `json:",omitempty"`
 	// Constants are numbers that the program uses. They are not mistaken for an equal process ID.

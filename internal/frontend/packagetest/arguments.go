@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 )
 
@@ -56,7 +57,12 @@ func (t *test) appArguments(flags []string) ([]string, error) {
 	for _, request := range t.App.Requests {
 		args = append(args, "--request", t.script(request))
 	}
+	if len(t.App.Programs) > 0 {
+		args = append(args, "--runner-programs", t.programs())
+	}
 	switch w := t.App.Worker; {
+	case w == nil && (len(t.App.Programs) > 0 || t.Options["procfile"] != nil):
+		return args, nil
 	case w.isEmpty():
 		return nil, errors.New("the worker's command is empty")
 	case compound.MatchString(w.Shell):
@@ -66,6 +72,23 @@ func (t *test) appArguments(flags []string) ([]string, error) {
 	default:
 		return slices.Concat(args, []string{"--"}, t.command(w.Args)), nil
 	}
+}
+
+// programs returns the named programs as the command line takes them.
+func (t *test) programs() string {
+	all := map[string]options.Program{}
+	for name, p := range t.App.Programs {
+		described := options.Program{Command: t.command(p.Args), Replicas: p.Replicas, Environment: p.Environment}
+		if p.Shell != "" {
+			described.Command = []string{"sh", "-c", p.Shell}
+		}
+		if p.Directory != "" {
+			described.Directory = t.path(t.absolute(p.Directory))
+		}
+		all[name] = described
+	}
+	text, _ := json.Marshal(all) // it has only plain fields
+	return string(text)
 }
 
 // compound matches a shell command that "exec" would break or cut short, such as "./migrate && npm start".
@@ -85,6 +108,9 @@ func (t *test) flags() []string {
 			values = []any{t.Options[name]}
 		}
 		for _, v := range values {
+			if path, ok := v.(string); ok && name == "procfile" {
+				v = t.path(t.absolute(path))
+			}
 			if v != nil && v != false {
 				flags = append(flags, fmt.Sprintf("--%s=%v", name, v))
 			}

@@ -34,6 +34,8 @@ func (t *test) subjectName() string {
 		return fileName(infile.BaseName(t.Lock.File))
 	case t.App == nil:
 		return fileName(t.Lock.Name)
+	case t.App.Name == "" && t.App.Worker == nil:
+		return "programs"
 	case t.App.Name != "" || t.App.DefinedIn != "" || t.App.Worker.isEmpty():
 		return fileName(cmp.Or(t.App.Name, t.App.DefinedIn))
 	}

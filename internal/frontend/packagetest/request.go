@@ -48,12 +48,23 @@ type App struct {
 	Name      string `json:"name"`
 	DefinedIn string `json:"definedIn"`
 
+	// Programs, or the option "procfile", take the place of Worker.
+	Programs map[string]Program `json:"programs"`
+
 	Worker  *Command `json:"worker"`
 	Migrate *Command `json:"migrate"`
 	Setup   *Command `json:"setup"`
 	Check   *Command `json:"check"`
 	// Requests, if any, are sent to the worker, which is then a server.
 	Requests []Command `json:"requests"`
+}
+
+// Program is one of several named programs.
+type Program struct {
+	Command
+	Replicas    *int              `json:"replicas"`
+	Environment map[string]string `json:"environment"`
+	Directory   string            `json:"directory"`
 }
 
 // Command is a shell command, or a program with its arguments.

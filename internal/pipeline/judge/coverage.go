@@ -8,6 +8,8 @@ import (
 // Coverage is what the search of an application has tested.
 type Coverage struct {
 	Workers int `json:"workers"`
+	// Programs has the number of replicas of each named program, as in "web=2,beat=1".
+	Programs string `json:"programs,omitempty"`
 	// Locks has an example of each kind of key that was taken for a lock, and OtherKeys of those that are only set like one.
 	Locks     []string `json:"locks,omitempty"`
 	OtherKeys []string `json:"other_keys,omitempty"`
@@ -79,6 +81,7 @@ func (r *Report) Coverage() *Coverage {
 		if sum == nil {
 			sum = &Coverage{Workers: c.Workers, Locks: c.Locks, OtherKeys: c.OtherKeys, Requests: c.Requests, Faults: map[string]int{}}
 		}
+		sum.Programs = c.Programs
 		sum.Quick = sum.Quick || c.Quick
 		sum.Missed += c.Missed
 		sum.Pairs += c.Pairs

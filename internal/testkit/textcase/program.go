@@ -14,7 +14,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-var workloadNames = map[string]trace.Workload{"job": trace.Job, "endless": trace.Endless, "service": trace.Service}
+var workloadNames = map[string]trace.Workload{
+	"job": trace.Job, "endless": trace.Endless, "service": trace.Service, "mixed": trace.Mixed,
+}
 
 // Program is what a search knows about an application: the user's options, and the runs without faults.
 type Program struct {

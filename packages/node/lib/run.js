@@ -19,6 +19,9 @@ const CHILD_FLAG = '--holdfast'
 
 const time = (/** @type {number | undefined} */ ms) => ms === undefined ? undefined : `${ms}ms`
 
+const asStrings = (/** @type {Record<string, unknown>} */ values) =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]))
+
 class Failure extends Error {
   /** @param {Result} result */
   constructor (result) {
@@ -55,7 +58,7 @@ async function runLock (test, lock, options) {
  * @param {App} app
  */
 async function runApp (test, app) {
-  const { worker, request = [], postgres, migrate, setup, check, once, workers, duration, real, cloneDatabases, redis, topology, failOn, fenced, quick, first, orders, faults, grace, lockKey, dataKey, showLimits, budget, seed, ...common } = app
+  const { worker, procfile, programs = {}, scale = {}, request = [], postgres, migrate, setup, check, once, workers, duration, real, cloneDatabases, redis, topology, failOn, fenced, quick, first, orders, faults, grace, lockKey, dataKey, showLimits, budget, seed, ...common } = app
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   /** @type {(role: string, step: App['setup']) => object | undefined} */
   const command = (role, step) => {
@@ -65,9 +68,16 @@ async function runApp (test, app) {
   }
   const commands = Object.entries({ worker, migrate, setup, check }).map(([role, step]) => [role, command(role, step)])
   const requests = [request].flat().map((step, i) => command(`request-${i}`, step))
+  const named = Object.entries(programs).map(([name, program]) => {
+    const { command: step, environment = {}, ...rest } =
+      typeof program === 'string' || Array.isArray(program) ? { command: program } : program
+    return [name, { ...command(name, step), ...rest, environment: asStrings(environment) }]
+  })
+  const replicas = Object.entries(scale).map(([name, count]) => `${name}=${count}`)
   const search = { 'fail-on': failOn, quick, first, orders, faults, grace: time(grace), 'lock-key': lockKey, 'data-key': dataKey, 'show-limits': showLimits }
-  const options = { once, workers, postgres, real, 'clone-databases': cloneDatabases, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
-  return run(test, { app: { name: test.name, requests, ...Object.fromEntries(commands) }, options }, common)
+  const options = { procfile, scale: replicas, once, workers, postgres, real, 'clone-databases': cloneDatabases, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
+  const described = { name: test.name, requests, programs: Object.fromEntries(named), ...Object.fromEntries(commands) }
+  return run(test, { app: described, options }, common)
 }
 
 /**
@@ -103,7 +113,7 @@ function run (test, subject, options) {
     executable: process.execPath,
     path: [...modules, path.dirname(__dirname), path.dirname(test.file ?? __filename)],
     baseline,
-    env: Object.fromEntries(Object.entries(env ?? {}).map(([name, value]) => [name, String(value)]))
+    env: asStrings(env ?? {})
   }
   // Under node --test, NODE_TEST_CONTEXT would make the test file write a binary format.
   const program = spawn(findProgram(), ['package-test'], { env: { ...process.env, NODE_TEST_CONTEXT: undefined } })

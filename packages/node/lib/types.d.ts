@@ -91,7 +91,13 @@ export type Command = string | string[]
 /** An application. The options are the flags of `holdfast test`. Times are in milliseconds. */
 export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   /** Runs in several copies, which find Redis in the environment variable REDIS_URL. */
-  worker: Step
+  worker?: Step
+  /** In place of worker: a Procfile whose programs run together. */
+  procfile?: string
+  /** In place of worker: several programs by their names. */
+  programs?: Record<string, Command | Program>
+  /** The number of replicas of some programs. Default: 2, and 1 for a scheduler. */
+  scale?: Record<string, number>
   /** One request or a list of them. Each calls the worker, a server, at the port in the environment variable PORT. */
   request?: Exclude<Step, string[]> | Step[]
   /** Runs before each run. */
@@ -150,3 +156,11 @@ export type TestLock = (name: string, lock: LockClass | string, options?: LockOp
 
 /** Defines a test of an application. */
 export type TestApp = (name: string, app: App) => void
+
+/** One of several named programs. */
+export interface Program {
+  command: Command
+  replicas?: number
+  environment?: Record<string, string>
+  directory?: string
+}

@@ -10,7 +10,7 @@ import sysconfig
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any, Literal, TypedDict
 
 from holdfast import _program
 
@@ -21,6 +21,16 @@ Command = Callable[[], object] | str | Sequence[StrPath]
 
 Request = Callable[[], object] | str
 """A module-level function or a shell command that calls a server at the port in the environment variable PORT."""
+
+
+class Program(TypedDict, total=False):
+    """One of several named programs. Only its command is required."""
+
+    command: Command
+    replicas: int
+    environment: Mapping[str, str]
+    directory: StrPath
+
 
 _ABILITIES = {"extend": "extend", "fence": "fence", "remaining": "until"}
 
@@ -123,8 +133,11 @@ class Holdfast:
 
     def check_app(
         self,
-        worker: Command,
+        worker: Command | None = None,
         *,
+        procfile: StrPath | None = None,
+        programs: Mapping[str, Command | Program] | None = None,
+        scale: Mapping[str, int] | None = None,
         request: Request | Sequence[Request] = (),
         setup: Command | None = None,
         check: Command | None = None,
@@ -159,13 +172,18 @@ class Holdfast:
         Times are in seconds.
 
         With one request or a list of them, worker is the start command of a server.
+        In place of worker, procfile or programs name several programs, and scale sets their replicas.
         """
         __tracebackhide__ = True
         commands = {"worker": worker, "migrate": migrate, "setup": setup, "check": check}
         app: dict[str, object] = {role: self._command(role, command) for role, command in commands.items() if command is not None}
         requests = [request] if callable(request) or isinstance(request, str) else request
         app["requests"] = [self._command("request", command) for command in requests]
+        counts = [f"{name}={replicas}" for name, replicas in (scale or {}).items()]
+        app["programs"] = {name: self._named(program) for name, program in (programs or {}).items()}
         options = {
+            "procfile": procfile and os.fspath(procfile),
+            "scale": counts,
             "once": once,
             "workers": workers,
             "for": _seconds(duration),
@@ -188,6 +206,17 @@ class Holdfast:
             "seed": seed,
         }
         return self._run({"app": app | {"name": getattr(worker, "__name__", "")}, "options": options}, baseline, env)
+
+    def _named(self, program: Command | Program) -> dict[str, object]:
+        if not isinstance(program, Mapping):
+            return self._command("worker", program)
+        if unknown := set(program) - set(Program.__annotations__):
+            raise TypeError(f"a program has no key {', '.join(sorted(unknown))}")
+        return self._command("worker", program["command"]) | {
+            "replicas": program.get("replicas"),
+            "environment": {name: str(value) for name, value in program.get("environment", {}).items()},
+            "directory": os.fspath(program.get("directory", "")),
+        }
 
     def _command(self, role: str, command: Command) -> dict[str, object]:
         if callable(command):

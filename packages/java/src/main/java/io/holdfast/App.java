@@ -22,7 +22,30 @@ public final class App extends Options<App> {
     /** The steps and shell commands that call a server. */
     final List<Object> requests = new ArrayList<>();
 
+    /** The shell commands of several programs, by their names. */
+    final Map<String, String> programs = new HashMap<>();
+
+    private final List<String> replicas = new ArrayList<>();
+
     private App() {}
+
+    /** Starts with the programs of a Procfile, which run together. */
+    public static App procfile(String path) {
+        return new App().flag("procfile", path);
+    }
+
+    /** Starts with several programs that run together: shell commands by their names. */
+    public static App programs(Map<String, String> commands) {
+        App app = new App();
+        app.programs.putAll(commands);
+        return app;
+    }
+
+    /** Sets the number of a program's replicas. The default is 2, and 1 for a scheduler. */
+    public App scale(String program, int count) {
+        replicas.add(program + "=" + count);
+        return flag("scale", List.copyOf(replicas));
+    }
 
     /** Starts with the worker. Its copies find Redis in the environment variable REDIS_URL. */
     public static App worker(Step worker) {

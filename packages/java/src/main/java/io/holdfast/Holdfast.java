@@ -86,6 +86,9 @@ public final class Holdfast {
             }
         }
         app.steps.forEach((role, step) -> described.put(role, command(app, role, step)));
+        Map<String, Object> programs = new HashMap<>();
+        app.programs.forEach((name, line) -> programs.put(name, command(app, "worker", line)));
+        described.put("programs", programs);
         described.put("requests", app.requests.stream().map(step -> command(app, "request", step)).toList());
         return run("app", described, app);
     }

@@ -1,0 +1,125 @@
+package facts
+
+import (
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// isEffect reports whether an event is work that the invariant sees. Without an invariant, taking a lock stands for it.
+func (f *Facts) isEffect(event int) bool {
+	if f.Unchecked {
+		action, _ := f.ActionAt(event)
+		return action == Acquires && !f.IsBrokersOwn(event)
+	}
+	return f.IsChecked(event) && f.IsCertainWork(event)
+}
+
+// FirstWorkOf returns the first event from a time on in which a program does work that the invariant sees. If the
+// program works only earlier, it returns the first of those events, and otherwise -1.
+func (f *Facts) FirstWorkOf(program string, from time.Duration) int {
+	first := -1
+	for i := range f.Events {
+		switch e := &f.Events[i]; {
+		case f.ProgramOf(e.Worker) != program || !f.isEffect(i):
+		case e.At >= from:
+			return i
+		case first < 0:
+			first = i
+		}
+	}
+	return first
+}
+
+// EndOfWork returns when the work that the invariant sees is done, and reports whether it is done by the middle of the
+// run. If not, the time is that of the last kind of work to begin.
+func (f *Facts) EndOfWork() (end time.Duration, isDone bool) {
+	var lastNew time.Duration
+	seen := map[trace.Hash]bool{}
+	for i := range f.Events {
+		e := &f.Events[i]
+		if e.Worker > f.Workers || !f.isEffect(i) {
+			continue
+		}
+		if end = e.End(); !seen[e.Site] {
+			seen[e.Site], lastNew = true, end
+		}
+	}
+	if len(seen) == 0 || end > f.Stop/2 {
+		return lastNew, false
+	}
+	return end, true
+}
+
+// PeriodOf returns the longest time after which a worker repeats a request until the run ends, or 0, and when it last
+// does. The requests of a framework count only for a scheduler. Those of other workers are heartbeats.
+func (f *Facts) PeriodOf(worker int, isScheduler bool) (period, last time.Duration) {
+	// Requests that follow each other within a round are no new round.
+	const round = time.Second / 10
+	type code struct {
+		line string
+		site trace.Hash
+	}
+	type series struct{ last, gap time.Duration }
+	all := map[code]series{}
+	for i := range f.Events {
+		e := &f.Events[i]
+		isHeartbeat := !isScheduler && e.IsRequest() && (f.IsFromFramework(i) || f.IsBrokersOwn(i))
+		if e.Worker != worker || !e.IsRequest() || isHeartbeat {
+			continue
+		}
+		s, isKnown := all[code{e.Line, e.Site}]
+		if gap := e.At - s.last; isKnown && gap >= round {
+			s.gap = max(s.gap, gap.Round(round))
+		}
+		s.last = e.At
+		all[code{e.Line, e.Site}] = s
+	}
+	for _, s := range all {
+		goesOn := s.last+s.gap+s.gap/2 >= f.Stop
+		if goesOn && (s.gap > period || (s.gap == period && s.last < last)) {
+			period, last = s.gap, s.last
+		}
+	}
+	return period, last
+}
+
+// UsersLease returns the longest lease that a worker has taken, apart from the locks of a broker.
+func (f *Facts) UsersLease() (lease time.Duration) {
+	for _, h := range f.Holds {
+		if f.LockOf(h).IsLease() && !f.IsBrokersOwn(h.Acquire) {
+			lease = max(lease, h.TTL)
+		}
+	}
+	return lease
+}
+
+// Redelivery returns how long after the run's crash another worker has taken up the work, or 0. It has if it does that
+// work, or makes the crashed request although the run without faults has it only once. claim is that request there.
+func (f *Facts) Redelivery(calm *Facts, claim int) time.Duration {
+	crashed := &calm.Events[claim]
+	work := calm.Events[calm.FirstWorkOf(calm.ProgramOf(crashed.Worker), crashed.At)].Site
+	isClaim := func(e *trace.Event) bool { return e.IsRequest() && e.Site == crashed.Site && e.Line == crashed.Line }
+	recurs := calm.Any(func(e *trace.Event) bool { return isClaim(e) && e.At > crashed.At+time.Second })
+	fault := f.LastFault()
+	for i := fault.Event + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		isRival := e.Worker != fault.Worker && e.Worker <= f.Workers
+		repeatsWork := e.Site == work && f.isEffect(i)
+		if isRival && (repeatsWork || (!recurs && isClaim(e) && !f.IsRefused(i))) {
+			return max(e.At-f.Events[fault.Event].At, time.Millisecond)
+		}
+	}
+	return 0
+}
+
+// passesLockOn reports whether one of several programs has got a lock that another worker has had. A queue gives each
+// job to one worker, so its consumers may never ask for a lock at the same time.
+func (f *Facts) passesLockOn() bool {
+	return f.Profile.Workload.IsMixed() && f.AnyHold(func(h *Hold) bool {
+		return f.Successor(h) != nil && !f.IsBrokersOwn(h.Acquire)
+	})
+}
+
+// arrivalsDone returns how often several programs together have done the work of one arrival.
+func (f *Facts) arrivalsDone() int { return f.TotalWork() / max(f.Profile.Work, 1) }

@@ -1,0 +1,25 @@
+package facts_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/testkit/textcase"
+)
+
+func TestRhythm(t *testing.T) {
+	textcase.Check(t, "testdata/rhythm", textcase.Views{"rhythm": showRhythm})
+}
+
+func showRhythm(f *facts.Facts) (lines []string) {
+	for worker := 1; worker <= f.Workers; worker++ {
+		if period, last := f.PeriodOf(worker, false); period > 0 {
+			lines = append(lines, fmt.Sprintf("%s: every %s, last at %s", f.Name(worker), period, last))
+		}
+	}
+	end, isDone := f.EndOfWork()
+	return append(lines,
+		fmt.Sprintf("work until %s; done: %t", end, isDone),
+		fmt.Sprintf("lease: %s; competes: %t", f.UsersLease(), f.Competes()))
+}

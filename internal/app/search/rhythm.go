@@ -1,0 +1,196 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A queue gives each job to one worker. A rival gets the same job only when a sweeper queues it again, or when the
+// queue redelivers it, so a pause or a run that ends earlier shows nothing.
+//
+//	worker.1  reads the order, is paused ............................ locks, sends the receipt
+//	beat.1                                 queues the order again
+//	worker.2                                                    locks, sends the receipt
+
+const (
+	// finishTime is what workers get to finish after a takeover or a pause.
+	finishTime = 5 * time.Second
+	// slowestRhythm bounds the wait for a sweep or a redelivery, because every run with a fault pays for it.
+	slowestRhythm = 10 * time.Minute
+)
+
+// rhythm is how long it takes until work that a worker has dropped reaches another worker.
+type rhythm struct {
+	// lease is the longest lease of the user's locks, and period the longest time between two rounds of a loop.
+	lease, period time.Duration
+	// round is a time at which that loop does its work.
+	round time.Duration
+	// redelivery is the longest time that was seen to pass between a crash and the takeover of its work.
+	redelivery time.Duration
+	// workEnd is when the work of one arrival is done, and longest is the length of the longest run that fits a trace.
+	workEnd, longest time.Duration
+}
+
+// resend returns how long after the end of a lease its work may come again, or 0 if nothing has recurred.
+func (r rhythm) resend() time.Duration {
+	if wait := max(r.period, r.redelivery-r.lease); wait > 0 {
+		return (wait + finishTime).Round(time.Second)
+	}
+	return 0
+}
+
+// takeoverTime returns how long after a fault another worker has surely taken over, if any does.
+func (r rhythm) takeoverTime() time.Duration {
+	return (afterLease(r.lease) + cmp.Or(r.resend(), 2*finishTime)).Round(time.Second)
+}
+
+// extendedStop returns the length of a run that has room for a pause and a takeover.
+func (n *planner) extendedStop() time.Duration {
+	return (n.stop + 2*n.programSet.takeoverTime() + n.profile.Duration).Round(time.Second)
+}
+
+// silentScheduler returns a scheduler that has not been seen to do anything twice, or "".
+func (e *programSet) silentScheduler(f *facts.Facts) string {
+	for worker := 1; worker <= f.Workers; worker++ {
+		program := f.ProgramOf(worker)
+		if !slices.Contains(e.schedulers, program) || !f.Exit(worker).Stopped {
+			continue
+		}
+		if period, _ := f.PeriodOf(worker, true); period == 0 {
+			return program
+		}
+	}
+	return ""
+}
+
+// needsMoreTime reports whether a run has ended before the work did, or before a scheduler's second round.
+func (e *programSet) needsMoreTime(f *facts.Facts) bool {
+	_, isDone := f.EndOfWork()
+	return !f.PrintedTwice() && (!isDone || f.IsBroken() || e.silentScheduler(f) != "")
+}
+
+// showsMore reports whether a longer run has shown what the first run has lacked the time for.
+func (e *programSet) showsMore(longer, first *facts.Facts) bool {
+	_, wasDone := first.EndOfWork()
+	_, isDone := longer.EndOfWork()
+	hasNewPeriod := e.silentScheduler(first) != "" && e.silentScheduler(longer) == ""
+	return (isDone && !wasDone) || (first.IsBroken() && !longer.IsBroken()) || hasNewPeriod
+}
+
+// learnRhythm learns from a run without faults, and returns why the rhythm is not known, or no reason.
+func (e *programSet) learnRhythm(f *facts.Facts) reason {
+	e.lease, e.longest = f.UsersLease(), longestStop+longestStop/2
+	e.workEnd, _ = f.EndOfWork()
+	replicas, workers := time.Duration(len(e.programs.Replicas())), time.Duration(f.Workers)
+	for e.longest > f.Stop && !fits(f.Trace, e.longest*replicas/workers) {
+		e.longest = (e.longest * 4 / 5).Round(time.Second)
+	}
+	for worker := 1; worker <= f.Workers; worker++ {
+		if period, last := f.PeriodOf(worker, slices.Contains(e.schedulers, f.ProgramOf(worker))); period > e.period {
+			e.period, e.round = period, last
+		}
+	}
+	if program := e.silentScheduler(f); program != "" {
+		return because(SilentScheduler, program, format.Seconds(f.Stop))
+	}
+	return reason{}
+}
+
+// followRhythm measures the redelivery, and finds out whether the runs have room for a takeover.
+func (c *calibration) followRhythm() (r result, err error) {
+	n, e := c.planner, c.planner.programSet
+	if e == nil {
+		return r, nil
+	}
+	c.profile.Work = c.examine(c.alone).TotalWork()
+	if len(c.found.list) > 0 || c.Only != nil || c.evidence.whyUnproven().isSet() {
+		return r, nil
+	}
+	for _, o := range c.together {
+		e.lease = max(e.lease, c.examine(o).UsersLease())
+	}
+	for _, p := range c.claims() {
+		delay, waited, err := c.measureRedelivery(p)
+		switch program := p.ProgramOf(p.request().Worker); {
+		case err != nil:
+			return r, err
+		case delay > slowestRhythm+e.lease:
+			r.doubt = because(SlowRedelivery, program, format.Seconds(delay.Round(time.Second)))
+		case delay == 0 && waited > 0:
+			r.omit(NoRedelivery, program, format.Seconds(waited))
+		default:
+			e.redelivery = max(e.redelivery, delay)
+		}
+	}
+	if e.hasCheck {
+		longer := plan.Plan{Starts: startTogether(c.Workers), Stop: n.extendedStop()}
+		if n.extends, err = allows(c, e.cast(longer), c.together[0].Trace); err != nil {
+			return r, err
+		}
+	}
+	room, needed := e.longest, e.workEnd+e.takeoverTime()+finishTime
+	if e.hasCheck && !n.extends {
+		room = n.stop
+	}
+	if needed > room {
+		r.doubt = cmp.Or(r.doubt, because(NoRoomForTakeover, format.Seconds(e.takeoverTime()), format.Seconds(room)))
+	}
+	return r, nil
+}
+
+func (c *calibration) experiment(j Job) (*outcome, error) {
+	return withinBudget(c.executor.budget, c.executor.experiment, j)
+}
+
+// claims returns, for each program that takes its work from others, the point at which it begins that work.
+func (c *calibration) claims() (claims []point) {
+	for _, scale := range c.planner.programSet.programs {
+		var best *point
+		for _, p := range c.points {
+			worker := p.request().Worker
+			work := p.FirstWorkOf(scale.Program, c.planner.programSet.warmup())
+			if work < 0 || worker != p.Events[work].Worker || p.event >= work || p.Facts != c.points[0].Facts {
+				continue
+			}
+			isCalled := p.Any(func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Received })
+			isBetter := best == nil || p.acquires() || (!best.acquires() && p.event > best.event)
+			if isBetter && !isCalled && !slices.Contains(c.profile.Jobs, scale.Program) {
+				best = &p
+			}
+		}
+		if best != nil {
+			claims = append(claims, *best)
+		}
+	}
+	return claims
+}
+
+// measureRedelivery crashes a worker at a point, and returns how long it takes until another takes up its work, or 0
+// if none has in the time that it has waited.
+func (c *calibration) measureRedelivery(p point) (delay, waited time.Duration, _ error) {
+	e, at := c.planner.programSet, p.request().At
+	crash := p.plan.WithFaults(p.fault(plan.Crash))
+	for _, wait := range []time.Duration{e.takeoverTime(), 4 * time.Minute, longestStop} {
+		if wait = min(wait, e.longest-at).Round(time.Second); wait <= waited {
+			continue
+		}
+		crash.Stop = (at + wait).Round(time.Second)
+		o, err := c.experiment(Job{Plan: crash})
+		if err != nil {
+			return 0, waited, err
+		}
+		if o.provesNothing() || o.Missed || o.facts.InRedis().LeftBehind() != nil { // other runs report that
+			break
+		}
+		if delay, waited = o.facts.InRedis().Redelivery(p.Facts, p.event), wait; delay > 0 {
+			break
+		}
+	}
+	return delay, waited, nil
+}

@@ -1,0 +1,96 @@
+package search
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+)
+
+// maxQuickRhythmPauses bounds each of these phases in a quick search.
+const maxQuickRhythmPauses = 5
+
+// limit returns the plans of one of these phases that this search runs.
+func (g *program) limit(plans []plan.Plan) result {
+	if g.Quick {
+		plans = plans[:min(len(plans), maxQuickRhythmPauses)]
+	}
+	return result{plans: g.shard(plans)}
+}
+
+// pauseAt returns the plan of a point's run with a pause after its request.
+func (n *planner) pauseAt(p point, length time.Duration) plan.Plan {
+	n.programSet.noteTime(p)
+	pause := p.fault(plan.PauseAfter)
+	pause.For = length
+	return n.planAt(p, p.plan.Starts, pause)
+}
+
+// pausesAcrossSweep returns the pauses outside locks that outlast a sweep or a redelivery. The usual rounds have long
+// pauses only for holders. The last requests before some work come first, because their replies then go out of date.
+func (g *program) pausesAcrossSweep() (result, error) {
+	e, n := g.planner.programSet, g.planner
+	if e.resend() == 0 {
+		return result{}, nil
+	}
+	var points []point
+	for _, scale := range e.programs {
+		points = append(points, g.points[0].beforeWork(scale.Program, e.warmup())...)
+	}
+	for _, p := range g.points {
+		isKnown := slices.ContainsFunc(points, func(q point) bool { return q.Facts == p.Facts && q.event == p.event })
+		if !isKnown && !p.IsRefused(p.event) && !p.IsBrokersOwn(p.event) {
+			points = append(points, p)
+		}
+	}
+	var plans []plan.Plan
+	for _, p := range points {
+		if !n.applies(round{plan.PauseAfter, long}, p) {
+			plans = append(plans, n.pauseAt(p, min(e.takeoverTime(), e.longest/2)))
+		}
+	}
+	return g.limit(plans), nil
+}
+
+// beforeWork returns the last requests without a lock that a program makes before it first works, the latest first.
+// They count even if they seem to come from a framework, because a helper function of the user's looks the same.
+func (p point) beforeWork(program string, from time.Duration) (points []point) {
+	const count = 2
+	work := p.FirstWorkOf(program, from)
+	for i := work - 1; i >= 0 && len(points) < count; i-- {
+		e := &p.Events[i]
+		if e.Worker == p.Events[work].Worker && isTurn(e) && !p.IsLocked(i) && !p.TouchesLock(i) {
+			points = append(points, p.at(i))
+		}
+	}
+	return points
+}
+
+// sweepDuringHold is the phase in which the work arrives just before a sweep. A pause within the lease then makes a
+// rival ask for a lock that is taken.
+type sweepDuringHold struct {
+	*program
+	lab lab
+}
+
+func (s sweepDuringHold) next() (result, error) {
+	const lead = 200 * time.Millisecond
+	n, e := s.planner, s.planner.programSet
+	if e.period == 0 || e.lease == 0 || !(mixed{job{n}}).hasArrivals() {
+		return result{}, nil
+	}
+	arrival := ((e.round-e.workEnd-lead)%e.period + e.period) % e.period
+	o, err := s.lab.try(n.withStop(plan.Plan{Starts: []time.Duration{arrival.Round(time.Millisecond)}}))
+	if err != nil || !o.passes() {
+		return result{}, err
+	}
+	var plans []plan.Plan
+	for _, p := range n.pointsOf(o) {
+		p = p.towardsWork(arrival + e.warmup())
+		keepsLock := !p.isUnlocked() && !p.releases() && !p.IsBrokersOwn(p.event)
+		if length := n.delay(p, short); keepsLock && length > lead {
+			plans = append(plans, n.pauseAt(p, length))
+		}
+	}
+	return s.limit(plans), nil
+}

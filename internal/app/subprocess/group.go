@@ -1,0 +1,88 @@
+package subprocess
+
+import (
+	"fmt"
+	"os"
+	"sync"
+
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+)
+
+// group is the actor of all workers. It passes each worker to the actor of its replica.
+type group struct {
+	// programs has the commands by their names. A single command has no name, and serves for any.
+	programs map[string]options.Program
+	hooks    *Hooks
+	// hasRequests is true if the application has request commands.
+	hasRequests bool
+
+	mu     sync.Mutex
+	actors map[plan.Replica]program
+}
+
+func newGroup(o Options, hooks *Hooks) *group {
+	g := &group{programs: o.Programs, hooks: hooks, hasRequests: len(o.Requests) > 0}
+	if len(o.Programs) == 0 {
+		g.programs = map[string]options.Program{"": {Command: o.Command}}
+	}
+	g.actors = map[plan.Replica]program{}
+	return g
+}
+
+// actorOf returns the actor of a worker. The replicas of one program share an actor. Among several programs each
+// replica has its own, because a restart gives the same worker number to different replicas.
+func (g *group) actorOf(worker int, s *runner.Setting) program {
+	replica := s.Replica(worker)
+	if !s.Workload.IsMixed() {
+		replica.Number = 0
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.actors[replica] == nil {
+		g.actors[replica] = g.newActor(replica.Program, s)
+	}
+	return g.actors[replica]
+}
+
+func (g *group) newActor(name string, s *runner.Setting) program {
+	described, isNamed := g.programs[name]
+	if !isNamed {
+		described = g.programs[""]
+	}
+	p := New(described.Command, g.hooks)
+	p.dir = described.Directory
+	if name != "" && userPort() == 0 && !s.Workload.Serves() {
+		p.env = append(p.env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
+	}
+	if name != "" && os.Getenv(beatVariable) == "" {
+		p.keepsBeatFile = true
+	}
+	p.env = append(p.env, described.Variables()...)
+	if g.hasRequests && !s.Workload.IsMixed() {
+		return newService(p)
+	}
+	return p
+}
+
+// Prepare implements [runner.Actor].
+func (g *group) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
+	g.actorOf(worker, s).Prepare(worker, origin, s)
+}
+
+// Start implements [runner.Actor].
+func (g *group) Start(c *runner.Client) runner.Instance {
+	return g.actorOf(c.Worker, c.Setting).Start(c)
+}
+
+// Close ends the originals.
+func (g *group) Close() {
+	for _, a := range g.actors {
+		a.Close()
+	}
+}
+
+// beatVariable names the file in which Celery beat remembers when its tasks have run. In the working directory that
+// file would outlive the run, and keep the tasks of the next run from being due.
+const beatVariable = "CELERY_BEAT_SCHEDULE"

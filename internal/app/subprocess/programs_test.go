@@ -1,0 +1,189 @@
+//go:build integration && linux
+
+package subprocess
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// A shop: the server queues a job once, the consumers do it, and the sweeper queues it again until it is done.
+var shopServer = handler("if call('SADD', 'paid', 7) == '1': call('RPUSH', 'jobs', 7)\nrespond('paid')")
+
+const (
+	sweeper   = "while True:\n time.sleep(30)\n if not call('GET', 'done'): call('RPUSH', 'jobs', 7)"
+	takesJobs = "while True:\n time.sleep(2)\n if not call('LPOP', 'jobs'): continue\n"
+	doesJob   = "call('SET', 'done', 1); print('did job 7')\n  release()"
+	// checksEarly shows its bug only if it is paused until the next sweep.
+	checksEarly = takesJobs + " done = call('GET', 'done')\n if acquire():\n  if not done: " + doesJob
+	checksLate  = takesJobs + " if acquire():\n  if not call('GET', 'done'): " + doesJob
+)
+
+// named returns programs that are Python scripts, from pairs of a name and a source.
+func named(pairs ...string) map[string]options.Program {
+	programs := map[string]options.Program{}
+	for pair := range slices.Chunk(pairs, 2) {
+		programs[pair[0]] = options.Program{Command: script(pair[1])}
+	}
+	return programs
+}
+
+// redelivering returns a consumer without a sweeper. Its queue hides a job for some seconds, and never forgets the
+// job of a consumer that crashes after its work.
+func redelivering(seconds int) string {
+	return fmt.Sprintf(`
+CLAIM = """if redis.call('llen', KEYS[1]) == 0 or tonumber(redis.call('hget', KEYS[2], 'at') or 0) > tonumber(ARGV[1])
+then return false end return redis.call('hset', KEYS[2], 'at', ARGV[1] + %d)"""
+while True:
+ time.sleep(10)
+ if call('EVAL', CLAIM, 2, 'jobs', 'hidden', int(time.time()) %% 86400):
+  call('GET', 'address')
+  print('did job 7')
+  call('DEL', 'jobs')`, seconds)
+}
+
+func TestSearchOfSeveralPrograms(t *testing.T) {
+	ignoresLock := strings.Replace(checksLate, "acquire()", "acquire() or True", 1)
+	noTTL := strings.Replace(checksLate, "acquire()", "call('SET', 'lock', WORKER, 'NX')", 1)
+	for name, c := range map[string]struct {
+		programs map[string]options.Program
+		searchCase
+	}{
+		"a pause outlasts the sweep, whatever --for says": {
+			named("web", shopServer, "worker", checksEarly, "clock", sweeper),
+			searchCase{stop: 65 * time.Second, code: judge.ExitViolation, cause: "stale-read", has: []string{"clock.1"}},
+		},
+		"a sweep finds the lock taken": {
+			named("web", shopServer, "worker", ignoresLock, "clock", sweeper),
+			searchCase{code: judge.ExitViolation, has: []string{"-> nil"}},
+		},
+		"the fix of both passes": {
+			named("web", shopServer, "worker", checksLate, "clock", sweeper),
+			searchCase{has: []string{"5 replicas (web=2, clock=1, worker=2)", "takeover"}, notOmits: search.NoRedelivery},
+		},
+		"a pause outlasts the redelivery": {
+			named("web", shopServer, "worker", redelivering(100)),
+			searchCase{code: judge.ExitViolation, holds: printedTwice("did job 7")},
+		},
+		"a redelivery after an hour": {
+			named("web", shopServer, "worker", redelivering(3600)),
+			searchCase{code: judge.ExitUnknown, has: []string{"after a crash of worker"}},
+		},
+		"a lock without a TTL": {
+			named("web", shopServer, "worker", noTTL, "clock", sweeper),
+			searchCase{code: judge.ExitUnknown, has: []string{"can leave lock without a TTL"}},
+		},
+		"a daily scheduler": {
+			named("web", shopServer, "worker", checksEarly, "clock", strings.Replace(sweeper, "30", "86400", 1)),
+			searchCase{code: judge.ExitUnknown, has: []string{"--scale clock=0"}},
+		},
+		"a program that fails at its start": {
+			named("web", shopServer, "worker", "import missing"),
+			searchCase{code: judge.ExitUnknown, unknown: search.ReplicaFails, has: []string{"worker.1", "'missing'"}},
+		},
+		"a server that fails at its start": {
+			named("web", "import missing", "worker", checksLate),
+			searchCase{code: judge.ExitUnknown, has: []string{"web.1 exited with status 1", "'missing'"}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := options.Options{Programs: c.programs, Requests: []string{post}, Once: `did job \d+`, For: c.stop, Quick: true}
+			s := search.Search{Options: o, Commands: 1}
+			report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
+			c.verify(t, &report)
+		})
+	}
+}
+
+func TestWorkersOfOneCommandMayBeDifferentPrograms(t *testing.T) {
+	const source = "exec(%q if WORKER == '1' else %q)"
+	command := script(fmt.Sprintf(source, shopServer, "time.sleep(7)\nprint('did job', call('LINDEX', 'jobs', 0))\n"+
+		"print('did job', call('LPOP', 'jobs'))"))
+	o := options.Options{Command: command, Requests: []string{post}, Once: `did job \d+`}
+	report := searchWithTwoWorkers(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, copies.Config{})
+	searchCase{code: judge.ExitViolation, has: []string{"/w1=1,w2=1"}}.verify(t, &report)
+}
+
+// stepsOf returns the events of a run that are not requests to Redis.
+func stepsOf(recorded *trace.Trace) (steps []string) {
+	for _, e := range recorded.Events {
+		if e.Kind != trace.Redis {
+			steps = append(steps, strings.TrimSpace(recorded.Name(e.Worker)+" "+e.Shown+" "+e.ShownReply))
+		}
+	}
+	return steps
+}
+
+func TestProgramsCallEachOther(t *testing.T) {
+	const calls = `
+import _socket, os, time
+time.sleep(1)
+for host in 'api', 'localhost', 'api-2':
+ s = _socket.socket()
+ s.connect((host, 8765))
+ s.sendall(f'GET /{host} HTTP/1.1\r\nHost: a\r\n\r\n'.encode())
+ print(_socket.gethostname(), os.environ['ROLE'], os.path.basename(os.getcwd()), 'got', len(s.recv(99)))
+time.sleep(99)`
+	const server = "from web import *\nimport web\ndef handle(path):\n call('GET', 'a')\n" +
+		" web._request.connection.sendall(b'HTTP/1.1 204 -\\r\\n\\r\\n')\nserve(handle)"
+	programs := named("api", server)
+	programs["mail"] = options.Program{
+		Command:   []string{"python3", "-S", "-c", calls},
+		Directory: "lib", Environment: map[string]string{"ROLE": "sender"},
+	}
+	a := build(t, Options{Programs: programs})
+	const printed = "mail.1 mail-1 sender lib got 18"
+	for fault, want := range map[string][]string{
+		"":                        {"api.1 receives GET /api", "api.1 receives GET /localhost", "api.2 receives GET /api-2", printed},
+		"/mail.1/lose-reply/1/0s": {"mail.1 loses its connection before the reply arrives", "mail.1 mail-1 sender lib got 0"},
+		"/mail.1/crash/2/0s":      {"mail.1 crashes", "mail.1 starts", printed},
+		"/api.1/crash/1/0s":       {"api.1 crashes", "api.2 receives GET /localhost", "api.1 starts"},
+	} {
+		t.Run(cmp.Or(fault, "no fault"), func(t *testing.T) {
+			planned := "0s/15s/api=2,mail=1" + fault
+			first := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true})
+			steps := stepsOf(first)
+			for _, step := range want {
+				i := slices.Index(steps, step)
+				if i < 0 {
+					t.Fatalf("%q is missing or out of order in\n%s", step, strings.Join(stepsOf(first), "\n"))
+				}
+				steps = steps[i+1:]
+			}
+			for range 4 {
+				wantSameTrace(t, first, run(t, a, planned, runner.Setting{Seed: 1}))
+			}
+		})
+	}
+}
+
+func TestAServerMayCallItselfWhileItStarts(t *testing.T) {
+	const source = `
+import _socket, _thread
+from web import *
+listener = listen()
+call('PING')
+_thread.start_new_thread(serve, (lambda path: respond(path), listener))
+itself = _socket.socket()
+itself.connect(('127.0.0.1', int(os.environ['PORT'])))
+itself.sendall(b'GET /health HTTP/1.0\r\n\r\n')
+itself.recv(99)
+time.sleep(999)`
+	a := build(t, Options{Command: script(source), Requests: []string{post}})
+	for range 4 { // later runs continue from the checkpoints of earlier ones
+		if recorded := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}); len(recorded.Refusals) > 0 {
+			t.Fatalf("got the refusals %v", recorded.Refusals)
+		}
+	}
+}
