@@ -35,6 +35,8 @@ type App struct {
 	Setup, Worker, Check Actor
 	// Programs are the names of the programs whose replicas Worker starts. A single command has none.
 	Programs []string
+	// SourceLine, if not nil, turns a line that a program has reported into a path from holdfast's own directory.
+	SourceLine func(program, line string) string
 	// Requests, if any, make the worker a [Server] that should listen on Port, or on [DefaultPort].
 	Requests []Actor
 	Port     int

@@ -54,6 +54,14 @@ func (s *Setting) HostName(worker int) string {
 	return fmt.Sprint(strings.ReplaceAll(cmp.Or(replica.Program, "worker"), "_", "-"), "-", replica.Number)
 }
 
+// sourceLine returns a line of the worker's program as reports show it.
+func (c *Client) sourceLine(line string) string {
+	if line == "" || c.run.app.SourceLine == nil {
+		return line
+	}
+	return c.run.app.SourceLine(c.Replica(c.Worker).Program, line)
+}
+
 // roster has the replica of each worker of several programs, or else the name of the only program.
 type roster struct {
 	program string

@@ -13,6 +13,7 @@ func (c *Client) request(kind trace.Kind, op trace.Op, text, location string) ob
 	r := c.run
 	o := observation{Event: trace.Event{Kind: kind, Op: op}, raw: rawEvent{text: c.normalize(text)}}
 	o.Thread, o.Line, _ = strings.Cut(location, "\t")
+	o.Line = c.sourceLine(o.Line)
 	caller := c.caller(&o)
 	o.Worker, o.Request = caller.Worker, max(caller.Requests(), 1)
 	if r.isNumbered(op.Verb) {

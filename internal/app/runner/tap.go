@@ -145,7 +145,8 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	for i, part := range request.Parts {
 		o.Parts = append(o.Parts, trace.Part{Op: part.Op, Shown: c.show(part.Shown)})
 		if len(locations) == n {
-			_, o.Parts[i].Line, _ = strings.Cut(locations[i], "\t")
+			_, line, _ := strings.Cut(locations[i], "\t")
+			o.Parts[i].Line = c.sourceLine(line)
 		}
 	}
 	return o

@@ -3,6 +3,8 @@ package subprocess
 import (
 	"fmt"
 	"os"
+	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/holdfast-io/holdfast/internal/app/options"
@@ -20,6 +22,8 @@ type group struct {
 
 	mu     sync.Mutex
 	actors map[plan.Replica]program
+	// exists says of each path that [group.sourceLine] has tried whether it is there.
+	exists map[string]bool
 }
 
 func newGroup(o Options, hooks *Hooks) *group {
@@ -27,7 +31,7 @@ func newGroup(o Options, hooks *Hooks) *group {
 	if len(o.Programs) == 0 {
 		g.programs = map[string]options.Program{"": {Command: o.Command}}
 	}
-	g.actors = map[plan.Replica]program{}
+	g.actors, g.exists = map[plan.Replica]program{}, map[string]bool{}
 	return g
 }
 
@@ -64,6 +68,26 @@ func (g *group) newActor(name string, s *runner.Setting) program {
 		return newService(p)
 	}
 	return p
+}
+
+// sourceLine puts a program's directory before a line such as "tasks.py:7", if the file is there.
+func (g *group) sourceLine(program, line string) string {
+	dir := g.programs[program].Directory
+	if dir == "" {
+		return line
+	}
+	file, _, _ := strings.Cut(line, ":")
+	path := filepath.Join(dir, file)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if _, isKnown := g.exists[path]; !isKnown {
+		_, err := os.Stat(path)
+		g.exists[path] = err == nil
+	}
+	if g.exists[path] {
+		return path + line[len(file):]
+	}
+	return line
 }
 
 // Prepare implements [runner.Actor].
