@@ -94,8 +94,8 @@ func (f *Facts) UsersLease() (lease time.Duration) {
 	return lease
 }
 
-// Redelivery returns how long after the run's crash another worker has taken up the work, or 0. It has if it does that
-// work, or makes the crashed request although the run without faults has it only once. claim is that request there.
+// Redelivery returns how long after the run's fault another worker has taken up the work, or 0. It has if it does that
+// work, or makes the same claim although the run without faults has it only once. claim is that request.
 func (f *Facts) Redelivery(calm *Facts, claim int) time.Duration {
 	crashed := &calm.Events[claim]
 	work := calm.Events[calm.FirstWorkOf(calm.ProgramOf(crashed.Worker), crashed.At)].Site

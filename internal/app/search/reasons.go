@@ -157,13 +157,13 @@ var wording = map[judge.Reason]string{
 	ReplicaFails: "%s fails without any fault%s",
 	SilentScheduler: "the scheduler %[1]s has not done anything twice in %[2]s, so no run is known to outlast its " +
 		"next round. Shorten its schedule for the test, set a longer --for, or leave it out with --scale %[1]s=0",
-	SlowRedelivery: "after a crash of %s, its work is taken up again only %s later, which is too long for every run. " +
+	SlowRedelivery: "the work of a failed replica of %s is taken up only %s later, which is too long for every run. " +
 		"Shorten the queue's visibility timeout or the sweeper's delay for the test",
 	NoRoomForTakeover: "a takeover may need %s, and a run can last only %s: a longer one is too large, " +
 		"or fails without a fault. " + extensionAdvice,
 	LockLeftBehind: "%s can leave %s without a TTL, and no later replica got that lock, so it may stay taken " +
 		"for ever. Give it a TTL, or declare it with --lock-key or --data-key. The run is %s",
-	NoRedelivery: "a redelivery of the work of %s: no other replica took it up within %s of a crash",
+	NoRedelivery: "a redelivery of the work of %s: no other replica took it up within %s of a fault",
 	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
 		"holder: only the search of a single program has them",
 

@@ -21,6 +21,8 @@ import (
 const (
 	// finishTime is what workers get to finish after a takeover or a pause.
 	finishTime = 5 * time.Second
+	// restartTime is what a replica needs to be restarted and to get ready.
+	restartTime = 20 * time.Second
 	// slowestRhythm bounds the wait for a sweep or a redelivery, because every run with a fault pays for it.
 	slowestRhythm = 10 * time.Minute
 )
@@ -31,7 +33,7 @@ type rhythm struct {
 	lease, period time.Duration
 	// round is a time at which that loop does its work.
 	round time.Duration
-	// redelivery is the longest time that was seen to pass between a crash and the takeover of its work.
+	// redelivery is the longest time that was seen to pass between a fault and the takeover of its work.
 	redelivery time.Duration
 	// workEnd is when the work of one arrival is done, and longest is the length of the longest run that fits a trace.
 	workEnd, longest time.Duration
@@ -39,15 +41,19 @@ type rhythm struct {
 
 // resend returns how long after the end of a lease its work may come again, or 0 if nothing has recurred.
 func (r rhythm) resend() time.Duration {
-	if wait := max(r.period, r.redelivery-r.lease); wait > 0 {
-		return (wait + finishTime).Round(time.Second)
+	wait := r.period
+	if r.redelivery > r.lease+r.period { // it takes several rounds, and one more after a fault at another time
+		wait += r.redelivery - r.lease
 	}
-	return 0
+	if wait == 0 {
+		return 0
+	}
+	return (wait + finishTime).Round(time.Second)
 }
 
 // takeoverTime returns how long after a fault another worker has surely taken over, if any does.
 func (r rhythm) takeoverTime() time.Duration {
-	return (afterLease(r.lease) + cmp.Or(r.resend(), 2*finishTime)).Round(time.Second)
+	return (afterLease(r.lease) + max(r.resend(), restartTime)).Round(time.Second)
 }
 
 // extendedStop returns the length of a run that has room for a pause and a takeover.
@@ -171,17 +177,23 @@ func (c *calibration) claims() (claims []point) {
 	return claims
 }
 
-// measureRedelivery crashes a worker at a point, and returns how long it takes until another takes up its work, or 0
-// if none has in the time that it has waited.
+// measureRedelivery takes a worker away at a point, and returns how long it takes until another takes up its work,
+// or 0 if none has in the time that it has waited. A pause is the slower case, because no restart helps. Without a
+// rival, only the restart after a crash can take the work up.
 func (c *calibration) measureRedelivery(p point) (delay, waited time.Duration, _ error) {
 	e, at := c.planner.programSet, p.request().At
-	crash := p.plan.WithFaults(p.fault(plan.Crash))
+	isRival := func(name string) bool { return name == p.ProgramOf(p.request().Worker)+".2" }
+	fault := p.fault(plan.Crash)
 	for _, wait := range []time.Duration{e.takeoverTime(), 4 * time.Minute, longestStop} {
 		if wait = min(wait, e.longest-at).Round(time.Second); wait <= waited {
 			continue
 		}
-		crash.Stop = (at + wait).Round(time.Second)
-		o, err := c.experiment(Job{Plan: crash})
+		if slices.ContainsFunc(p.Replicas, isRival) || len(c.Programs) == 0 {
+			fault.Kind, fault.For = plan.PauseAfter, wait
+		}
+		without := p.plan.WithFaults(fault)
+		without.Stop = (at + wait).Round(time.Second)
+		o, err := c.experiment(Job{Plan: without})
 		if err != nil {
 			return 0, waited, err
 		}

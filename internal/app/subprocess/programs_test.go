@@ -78,7 +78,7 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 		},
 		"a redelivery after an hour": {
 			named("web", shopServer, "worker", redelivering(3600)),
-			searchCase{code: judge.ExitUnknown, has: []string{"after a crash of worker"}},
+			searchCase{code: judge.ExitUnknown, has: []string{"replica of worker is taken up only"}},
 		},
 		"a lock without a TTL": {
 			named("web", shopServer, "worker", noTTL, "clock", sweeper),
