@@ -118,9 +118,9 @@ func withWorkerStarts(p plan.Plan, jobs []string) plan.Plan {
 	return p
 }
 
-// prepareRestart lets the actor start an original for the restart of a replica that the plan ends.
+// prepareRestart lets the actor start an original for the restart of a replica that the plan may end.
 func (a *App) prepareRestart(p plan.Plan, s *Setting) {
-	i := slices.IndexFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == plan.Crash || f.Kind == plan.Terminate })
+	i := slices.IndexFunc(p.Faults, func(f plan.Fault) bool { return f.Kind.HitsWorker() && !f.Kind.Delays() })
 	if p.Programs == nil || i < 0 || p.Faults[i].Worker > len(p.Starts) {
 		return
 	}
