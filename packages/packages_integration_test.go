@@ -16,6 +16,7 @@ func TestLockExamples(t *testing.T) {
 			checkLockExample(p, e, true)
 			failure := checkOptions(p, e)
 			checkPostgres(p, e)
+			checkPrograms(p, e)
 			switch e.name {
 			case "python":
 				checkPythonFailures(p)

@@ -19,6 +19,8 @@ func (r Run) weigh(event int) weight {
 	switch {
 	case event == r.LastFault().Event, e.Does(trace.Inject | trace.Elect | trace.Intervene):
 		return essential
+	case e.Does(trace.Start) && r.IsRestart(e.Worker):
+		return essential
 	case e.Does(trace.Wait):
 		return r.weighWait(event)
 	case e.IsStartup() && !r.ChangesHold(event), e.Does(trace.Start):

@@ -3,6 +3,7 @@ package trace
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -22,6 +23,11 @@ func (t *Trace) ProgramOf(worker int) string {
 	}
 	program, _, _ := strings.Cut(t.Replicas[worker-1], ".")
 	return program
+}
+
+// IsRestart reports whether a worker is a replica that has run before.
+func (t *Trace) IsRestart(worker int) bool {
+	return worker >= 1 && worker <= len(t.Replicas) && slices.Contains(t.Replicas[:worker-1], t.Replicas[worker-1])
 }
 
 // numberedWorker matches "w2" at the beginning of a word. Elsewhere it may be a part of a key.
