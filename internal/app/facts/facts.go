@@ -56,8 +56,8 @@ type Facts struct {
 // Examine returns the facts of a trace.
 func Examine(t *trace.Trace, p *Profile) *Facts { return findRedisLocks(t, p).withDatabaseLocks() }
 
-// InRedis returns the same facts without the locks of databases. Only locks in Redis have a lease
-// that a fault can outlast.
+// InRedis returns the same facts without the locks that a database manages itself. Only the locks in Redis and the
+// claims, which include those in rows, have a lease that a fault can outlast.
 func (f *Facts) InRedis() *Facts {
 	if f.inRedis == nil {
 		return f
@@ -76,12 +76,14 @@ func (f *Facts) derive(change func(*Facts)) *Facts {
 	return &derived
 }
 
-// findRedisLocks returns the facts about the locks in Redis.
+// findRedisLocks returns the facts about the locks in Redis, and about claims.
 func findRedisLocks(t *trace.Trace, p *Profile) *Facts {
 	keys := lockKeys(t, p)
-	maps.DeleteFunc(keys, func(l trace.Location, _ bool) bool { return p.isOther(l.Key) })
-	f := findGrants(t, p, keys)
+	locks := maps.Clone(keys)
+	maps.DeleteFunc(locks, func(l trace.Location, _ bool) bool { return p.isOther(l.Key) })
+	f := findGrants(t, p, locks)
 	f.joinQuorums()
+	f.addClaims(keys)
 	return f
 }
 

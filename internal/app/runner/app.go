@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/idle"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
@@ -116,6 +117,8 @@ type Locks interface {
 	CanStop(t *trace.Trace, worker int, now time.Duration) bool
 	// LeftBehind returns the index of the request that acquired a lock which may stay held forever.
 	LeftBehind(t *trace.Trace) (acquire int, ok bool)
+	// Endangers reports whether a request may take over a lease in a row or a sorted set that the experiment keeps.
+	Endangers(t *trace.Trace, e *trace.Event, now time.Duration, lives func(worker int) bool) bool
 	// IsLock reports whether a key is known to be a lock.
 	IsLock(key trace.Key) bool
 	// Lease returns the longest time for which a worker may have to wait for a lock.
@@ -145,6 +148,8 @@ type Setting struct {
 	Reseeded bool `json:",omitempty"`
 	// Experiment changes the run of the plan.
 	Experiment trace.Experiment `json:",omitzero"`
+	// FastForward, if not nil, lets the run delay the workers that only poll.
+	FastForward *idle.Rules `json:",omitempty"`
 	// Fingerprinted asks for [trace.Copies.Fingerprint].
 	Fingerprinted bool
 	// Compared is true for the runs of a comparison. A fresh start then lays out its memory as a copy does.

@@ -253,6 +253,7 @@ func (g programs) awaitListener(n int, at, stop time.Duration) *Client {
 	if at >= stop {
 		return nil
 	}
+	g.expect(at, stop)
 	runs := func(c *Client) bool { return !c.Ended() && !c.Inconclusive() }
 	for ; at < stop && slices.ContainsFunc(g.workers(), runs); at += time.Second {
 		time.Sleep(untilSlot(requestSlot+n, at-g.now()))

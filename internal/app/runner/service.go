@@ -114,6 +114,7 @@ func (r *run) serve(workers []*Client, p plan.Plan) error {
 func (r *run) send(request Actor, arrival, worker int, replica *Client, start, stop time.Duration) trace.Exit {
 	c := r.newClient(worker, commandNumber)
 	c.replica, c.arrival = replica, arrival
+	r.expect(start, stop)
 	c.sleepToSlot(start - r.now())
 	if c.Inconclusive() {
 		return trace.Exit{Killed: true}

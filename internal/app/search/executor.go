@@ -76,16 +76,17 @@ type executor struct {
 	shortcuts Shortcuts
 	budget    *budget
 	evidence  *evidence
+	found     *findings
 	// goals has the goal of each plan with probes and without faults.
 	goals map[string]*facts.Goal
 }
 
-func newExecutor(p *program, runner Runner, b *budget, e *evidence) *executor {
+func newExecutor(p *program, runner Runner, b *budget, e *evidence, found *findings) *executor {
 	shortcuts, ok := runner.(Shortcuts)
 	if !ok {
 		shortcuts = noShortcuts{}
 	}
-	return &executor{p, runner, shortcuts, b, e, map[string]*facts.Goal{}}
+	return &executor{p, runner, shortcuts, b, e, found, map[string]*facts.Goal{}}
 }
 
 // judge returns a run's verdict and diagnosis, using what has been learned about the program so far.
@@ -121,6 +122,10 @@ func (x *executor) execute(j Job) (*outcome, error) {
 		return nil, errStop
 	}
 	o := x.judge(j.Plan, t)
+	if x.needsExactRun(o) {
+		j.Exact = true
+		return x.execute(j)
+	}
 	return o, x.program.checkRoles(o)
 }
 

@@ -193,7 +193,7 @@ func (c *calibration) measureRedelivery(p point) (delay, waited time.Duration, _
 		}
 		without := p.plan.WithFaults(fault)
 		without.Stop = (at + wait).Round(time.Second)
-		o, err := c.experiment(Job{Plan: without})
+		o, err := c.experiment(Job{Plan: without, Exact: true})
 		if err != nil {
 			return 0, waited, err
 		}
