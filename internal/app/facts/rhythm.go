@@ -41,7 +41,8 @@ func (f *Facts) EndOfWork() (end time.Duration, isDone bool) {
 		if e.Worker > f.Workers || !f.isEffect(i) {
 			continue
 		}
-		if end = e.End(); !seen[e.Site] {
+		end = e.End()
+		if !seen[e.Site] {
 			seen[e.Site], lastNew = true, end
 		}
 	}

@@ -93,7 +93,13 @@ func (r Run) withoutUnrelated(steps []step) []step {
 			return unrelated[s.ends.Acquire] && s.weight != named
 		}
 		showsWrongClock := r.Had(trace.ClockAhead) && len(r.Events[s.event].Times) > 0
-		mayCallProgram := r.Profile.Workload.IsMixed() && r.Events[s.event].Kind.IsCall()
-		return unrelated[s.event] && s.weight < essential && !showsWrongClock && !mayCallProgram
+		return unrelated[s.event] && s.weight < essential && !showsWrongClock && !r.mayReachProgram(s.event)
 	})
+}
+
+// mayReachProgram reports whether a request may pass work to another of several programs, by a call or by a queue.
+func (r Run) mayReachProgram(event int) bool {
+	e := &r.Events[event]
+	isUsersWrite := e.Write && !r.IsFromFramework(event) && !r.IsBrokersOwn(event)
+	return r.Profile.Workload.IsMixed() && (e.Kind.IsCall() || isUsersWrite)
 }
