@@ -34,6 +34,10 @@ import (
 type App struct {
 	// Setup and Check may be nil.
 	Setup, Worker, Check Actor
+	// Programs are the names of the programs whose replicas Worker starts. A single command has none.
+	Programs []string
+	// SourceLine, if not nil, turns a line that a program has reported into a path from holdfast's own directory.
+	SourceLine func(program, line string) string
 	// Requests, if any, make the worker a [Server] that should listen on Port, or on [DefaultPort].
 	Requests []Actor
 	Port     int
@@ -154,6 +158,8 @@ type Setting struct {
 	// service from its first run on, whatever the calibration's workload is.
 	trace.Calibration
 
+	// replicas is set for each run.
+	replicas *roster
 	// identity is set by [Client.RunID]. A run that is restarted keeps its setting.
 	identity *byte
 	// migrates is true if the run consists of the setup, which is a migration.
