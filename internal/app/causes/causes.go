@@ -79,14 +79,14 @@ func despiteLimit(match matcher) rule {
 	return rule{match: match, replaces: func(c *Cause) bool { return c.Severity == checks.Limit }}
 }
 
-// inRedis restricts a matcher to the locks in Redis and the claims.
-func inRedis(match matcher) matcher {
-	return func(f *facts.Facts) *Evidence { return match(f.InRedis()) }
+// stored restricts a matcher to the locks in Redis and the claims.
+func stored(match matcher) matcher {
+	return func(f *facts.Facts) *Evidence { return match(f.Stored()) }
 }
 
 // withAllLocks lets a matcher see the locks in Redis that seem unrelated to the invariant too.
 func withAllLocks(match matcher) matcher {
-	return func(f *facts.Facts) *Evidence { return match(f.InRedis().Unfocused()) }
+	return func(f *facts.Facts) *Evidence { return match(f.Stored().Unfocused()) }
 }
 
 // Evidence is what a trace proves about a cause.

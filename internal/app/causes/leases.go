@@ -15,7 +15,7 @@ import (
 // lapse returns a matcher for the runs in which a lease ended too early (a [facts.Lapse]) for one of these
 // reasons. Only the lapse that [decisiveLapse] selects counts.
 func lapse(reasons ...facts.Reason) matcher {
-	return inRedis(func(f *facts.Facts) *Evidence {
+	return stored(func(f *facts.Facts) *Evidence {
 		l := decisiveLapse(f)
 		if l == nil || !slices.Contains(reasons, l.Reason) {
 			return nil

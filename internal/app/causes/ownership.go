@@ -130,7 +130,7 @@ func isReleasedLate(f *facts.Facts, h *facts.Hold) bool {
 //	w1   acquire  lease ends           PEXPIRE
 //	w2                        acquire
 func foreignExtension(all *facts.Facts) *Evidence {
-	f := all.InRedis()
+	f := all.Stored()
 	if holdersAreUncertain(f) {
 		return nil
 	}

@@ -41,7 +41,7 @@ var table = []Cause{
 		Title: "a lock without an expiry stays taken for ever",
 		Fix:   "Set the TTL in the command that takes the lock.",
 		rules: []rule{
-			when(always, withAllLocks(refusesProbe)), when(probed, inRedis(keepsProbesOut)),
+			when(always, withAllLocks(refusesProbe)), when(probed, stored(keepsProbesOut)),
 			refines(Interrupted, leftWithoutTTL),
 		},
 	},
@@ -79,7 +79,7 @@ var table = []Cause{
 			Database: "Let the database decide when a lease ends: set and compare the deadline with its now().",
 			Files:    "Use a lock that ends with its process, such as flock, in place of a deadline.",
 		},
-		rules: []rule{when(broken, inRedis(clockAhead))},
+		rules: []rule{when(broken, stored(clockAhead))},
 	},
 	{
 		ID: ConnectionLost, Severity: checks.Limit,
@@ -104,7 +104,7 @@ var table = []Cause{
 		FixIn: map[Store]string{
 			Database: "Store a token that is unique to each claim, and release the row only WHERE it has that token.",
 		},
-		rules: []rule{when(broken, inRedis(foreignRelease)), when(notBroken, inRedis(deletedInUse))},
+		rules: []rule{when(broken, stored(foreignRelease)), when(notBroken, stored(deletedInUse))},
 	},
 	{
 		ID: "foreign-extension", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired}, IsSymptom: true,
@@ -119,7 +119,7 @@ var table = []Cause{
 		ID: LossIgnored, Severity: checks.Bug,
 		Title: "a worker goes on writing after the server has answered that its lock is gone",
 		Fix:   "Stop the work when an extension or an ownership check fails.",
-		rules: []rule{when(broken, inRedis(lossIgnored))},
+		rules: []rule{when(broken, stored(lossIgnored))},
 	},
 	{
 		ID: "renewal-stops", Severity: checks.Bug, FormerKinds: []ID{MarkerExpired, DelayedHolder}, IsSymptom: true,
@@ -128,14 +128,14 @@ var table = []Cause{
 			"If your library cannot, make the TTL longer than the work.",
 		rules: []rule{
 			when(broken, lapse(facts.RenewalStopped)),
-			when(notBroken, inRedis(renewalAbandoned)), despiteLimit(inRedis(renewalAbandoned)),
+			when(notBroken, stored(renewalAbandoned)), despiteLimit(stored(renewalAbandoned)),
 		},
 	},
 	{
 		ID: "lease-revived", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired},
 		Title: "a renewal takes the lock again after another worker has had it",
 		Fix:   "Let the renewal fail if the key is gone, and stop the work.",
-		rules: []rule{despiteLimit(inRedis(leaseRevived))},
+		rules: []rule{despiteLimit(stored(leaseRevived))},
 	},
 	{
 		ID: MarkerExpired, Severity: checks.Limit,
@@ -213,7 +213,7 @@ var table = []Cause{
 		FixIn: map[Store]string{
 			Database: "Claim the row with one UPDATE whose WHERE demands that it is free, and check the count of rows.",
 		},
-		rules: []rule{when(unchecked, inRedis(overwritten)), refines(Race, overwritten)},
+		rules: []rule{when(unchecked, stored(overwritten)), refines(Race, overwritten)},
 	},
 	{
 		ID: "lock-ends-with-statement", Kind: Race, Severity: checks.Bug,
@@ -226,7 +226,7 @@ var table = []Cause{
 		Title: "a write is completed after the lock was released",
 		Fix:   "Commit or await the write before releasing the lock.",
 		rules: []rule{
-			when(broken, inRedis(writeAfterRelease)), when(unchecked, inRedis(commitAfterRelease)),
+			when(broken, stored(writeAfterRelease)), when(unchecked, stored(commitAfterRelease)),
 			refines(Race, writeAfterRelease), refines(Race, overwriteAfterRelease),
 			refines(Interrupted, workAfterRelease),
 		},
@@ -236,8 +236,8 @@ var table = []Cause{
 		Title: "a worker writes although it did not get the lock",
 		Fix:   "Do the work only if the acquire succeeded.",
 		rules: []rule{
-			when(broken, inRedis(failsOpen)),
-			when(broken, inRedis(writeWithoutLock)), refines(Race, writeWithoutLock),
+			when(broken, stored(failsOpen)),
+			when(broken, stored(writeWithoutLock)), refines(Race, writeWithoutLock),
 			refines(Race, duplicateWithoutLock), refines(Interrupted, duplicateWithoutLock),
 		},
 	},

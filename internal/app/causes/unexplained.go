@@ -58,7 +58,7 @@ func describeOverlap(a, b *facts.Hold) string {
 // describeExclusion states whether the recognized locks have kept the workers apart, or returns "" if that is not
 // known.
 func describeExclusion(f *facts.Facts) string {
-	if a, b := overlappingHolds(f.InRedis(), anyHolds); a != nil {
+	if a, b := overlappingHolds(f.Stored(), anyHolds); a != nil {
 		return describeOverlap(a, b)
 	}
 	all := f.Unfocused()

@@ -15,7 +15,7 @@ func (f *Facts) withDatabaseLocks() *Facts {
 		return f
 	}
 	all := &Facts{
-		Trace: f.Trace, Profile: f.Profile, inRedis: f,
+		Trace: f.Trace, Profile: f.Profile, stored: f,
 		Holds: slices.Concat(f.Holds, holds), Minority: f.Minority,
 		Refused: slices.Clone(f.Refused), locks: maps.Clone(f.locks),
 	}

@@ -110,7 +110,7 @@ func (f *Facts) pathsDiffer() bool {
 
 // contendsForLock reports whether a lock was wanted while it was held.
 func (f *Facts) contendsForLock() bool {
-	redis := f.InRedis()
+	redis := f.Stored()
 	if len(redis.Refused) > 0 || redis.AnyHold(redis.isHandedOutByQueue) {
 		return true
 	}

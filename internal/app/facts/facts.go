@@ -37,8 +37,8 @@ type Facts struct {
 	// locks has the key of each request that touches a lock.
 	locks map[int]trace.Key
 
-	// inRedis is nil if the facts have no lock of a database.
-	inRedis *Facts
+	// stored is nil if the facts have no lock of a database.
+	stored *Facts
 	// all is set by [Facts.Focused], and assumed by [Facts.Assuming].
 	all     *Facts
 	assumed string
@@ -54,30 +54,30 @@ type Facts struct {
 }
 
 // Examine returns the facts of a trace.
-func Examine(t *trace.Trace, p *Profile) *Facts { return findRedisLocks(t, p).withDatabaseLocks() }
+func Examine(t *trace.Trace, p *Profile) *Facts { return findStoredLocks(t, p).withDatabaseLocks() }
 
-// InRedis returns the same facts without the locks that a database manages itself. Only the locks in Redis and the
-// claims, which include those in rows, have a lease that a fault can outlast.
-func (f *Facts) InRedis() *Facts {
-	if f.inRedis == nil {
+// Stored returns the same facts with only the locks that are stored in keys and rows, and not those that a database
+// manages itself. Only a stored lock has a lease that a fault can outlast.
+func (f *Facts) Stored() *Facts {
+	if f.stored == nil {
 		return f
 	}
-	return f.inRedis
+	return f.stored
 }
 
-// derive returns a copy of the facts with a change, which also applies to [Facts.InRedis].
+// derive returns a copy of the facts with a change, which also applies to [Facts.Stored].
 func (f *Facts) derive(change func(*Facts)) *Facts {
 	derived := *f
 	derived.refusedSet = nil
 	change(&derived)
-	if f.inRedis != nil {
-		derived.inRedis = f.inRedis.derive(change)
+	if f.stored != nil {
+		derived.stored = f.stored.derive(change)
 	}
 	return &derived
 }
 
-// findRedisLocks returns the facts about the locks in Redis, and about claims.
-func findRedisLocks(t *trace.Trace, p *Profile) *Facts {
+// findStoredLocks returns the facts about the locks in Redis, and about claims.
+func findStoredLocks(t *trace.Trace, p *Profile) *Facts {
 	keys := lockKeys(t, p)
 	locks := maps.Clone(keys)
 	maps.DeleteFunc(locks, func(l trace.Location, _ bool) bool { return p.isOther(l.Key) })

@@ -95,7 +95,7 @@ func (p *Profile) learnClaimLocks(runs []*trace.Trace) {
 		return
 	}
 	for _, t := range runs {
-		f := findRedisLocks(t, p)
+		f := findStoredLocks(t, p)
 		for _, h := range f.HoldsIn(LeaseRow, SetMember) {
 			lock := f.LockOf(h)
 			lock.learn(f, h)
@@ -112,7 +112,7 @@ func (p *Profile) learnLocks(t *trace.Trace) {
 	if slices.ContainsFunc(t.Accesses, func(a trace.Access) bool { return a.Server != "" }) {
 		p.learnServers(t)
 	}
-	f := findRedisLocks(t, p)
+	f := findStoredLocks(t, p)
 	for _, h := range f.Holds {
 		lock := f.LockOf(h)
 		lock.learn(f, h)

@@ -39,7 +39,7 @@ func (f *Facts) Assuming(key trace.Key) *Facts {
 
 // LikelyLocks returns one key for each lock that is likely to be a lock, but is not known to be one.
 func (f *Facts) LikelyLocks() (keys []trace.Key) {
-	for _, h := range f.InRedis().Holds {
+	for _, h := range f.Stored().Holds {
 		isListed := slices.ContainsFunc(keys, func(k trace.Key) bool { return k.Pattern == h.Key.Pattern })
 		if !isListed && !f.IsKnownLock(h) && f.LockOf(h).isLikely() {
 			keys = append(keys, h.Key)

@@ -56,7 +56,7 @@ func (u *keyUsage) isPrivate() bool { return u.several && !u.consulted }
 // count adds the uses of keys in a run.
 func (l *Learner) count(all *Facts) {
 	l.inDatabase = l.inDatabase || len(all.HoldsIn(DatabaseLock)) > 0
-	f := all.InRedis()
+	f := all.Stored()
 	setWithNX := map[int][]trace.Key{}
 	for _, a := range f.Accesses {
 		if a.Exclusive {

@@ -25,7 +25,7 @@ func (w *Watcher) examine(t *trace.Trace) *Facts {
 		size += count(t.Events[i].Answered != 0)
 	}
 	if w.facts == nil || w.facts.Trace != t || w.size != size {
-		w.facts, w.size = findRedisLocks(t, w.Profile), size
+		w.facts, w.size = findStoredLocks(t, w.Profile), size
 	}
 	return w.facts
 }
@@ -55,7 +55,7 @@ func (w *Watcher) CanStop(t *trace.Trace, worker int, now time.Duration) bool {
 
 // LeftBehind returns the request that acquired the hold of [Facts.LeftBehind], if there is one.
 func (w *Watcher) LeftBehind(t *trace.Trace) (acquire int, ok bool) {
-	if h := findRedisLocks(t, w.Profile).LeftBehind(); h != nil {
+	if h := findStoredLocks(t, w.Profile).LeftBehind(); h != nil {
 		return h.Acquire, true
 	}
 	return 0, false

@@ -65,7 +65,7 @@ func (f *Facts) DidWork() bool {
 
 // IsDamaged reports whether the invariant fails for more than missing work.
 func (f *Facts) IsDamaged() bool {
-	redis := f.InRedis()
+	redis := f.Stored()
 	if redis.damaged == nil {
 		redis.damaged = new(redis.IsBroken() && !redis.IsOnlyUndone())
 	}

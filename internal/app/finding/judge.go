@@ -77,7 +77,7 @@ func figures(f *facts.Facts) map[string]float64 {
 		FigureTaken:     f.TakesLock(),
 		FigureChanged:   f.ChangesChecked(),
 		FigureContended: wasAtMostPaused && f.Competes(),
-		FigureUndone:    f.Error == "" && f.InRedis().IsOnlyUndone(),
+		FigureUndone:    f.Error == "" && f.Stored().IsOnlyUndone(),
 		FigureMatched:   !f.Unmatched,
 		FigureStruck:    len(f.Faults) > 0 && !f.Missed,
 	} {

@@ -46,7 +46,7 @@ func newProgram(s Search) *program {
 
 // examine returns the facts about a run's locks in Redis by the present profile.
 func (p *program) examine(o *outcome) *facts.Facts {
-	return facts.Examine(o.Trace, p.profile).InRedis()
+	return facts.Examine(o.Trace, p.profile).Stored()
 }
 
 // calmRuns are the runs without faults and without a forced order.

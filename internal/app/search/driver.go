@@ -244,7 +244,7 @@ func (d *driver) addFaultRun(o *outcome) error {
 		for _, phase := range d.observers {
 			phase.observe(o)
 		}
-		if o.passes() && o.facts.InRedis().HasUnreportedWrite() {
+		if o.passes() && o.facts.Stored().HasUnreportedWrite() {
 			e.omit(UnreportedWrite)
 		}
 		return d.confirmer.consider(o)

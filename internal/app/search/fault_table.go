@@ -292,7 +292,7 @@ func longOutageDuration(*planner, point, length) time.Duration { return longOuta
 // overtakeUnlockedWork follows a run in which a worker went on without its lock, and met nobody: its rivals gave up
 // at other times, or could not start. They now come when Redis is back, and the worker waits before its work.
 func overtakeUnlockedWork(n *planner, o *outcome) []plan.Plan {
-	run := point{Facts: o.facts.InRedis(), plan: o.plan}
+	run := point{Facts: o.facts.Stored(), plan: o.plan}
 	work := run.WorkWithoutLock()
 	if work < 0 {
 		return nil

@@ -43,7 +43,7 @@ func newHiddenPauses(p *program, delays []plan.Plan) *hiddenPauses {
 }
 
 func (s *hiddenPauses) observe(o *outcome) {
-	fault, f := o.LastFault(), o.facts.InRedis()
+	fault, f := o.LastFault(), o.facts.Stored()
 	if len(o.Faults) != 1 || !fault.Is(trace.Paused) || fault.For != trace.BriefPause {
 		return
 	}

@@ -71,7 +71,7 @@ func (r *orderRuns) reverse(roots []orders.Run, plans []plan.Plan, window time.D
 		if o == nil {
 			return nil, false
 		}
-		return turnsOf(o.facts.InRedis()), true
+		return turnsOf(o.facts.Stored()), true
 	})
 }
 
@@ -109,7 +109,7 @@ func (r calmOrders) next() (result, error) {
 		if predicted.Orders == 0 {
 			coverage.Gap = cmp.Or(coverage.Gap, r.gap)
 			r.limit = r.used + reversals
-			root := orders.Run{Turns: turnsOf(first.facts.InRedis())}
+			root := orders.Run{Turns: turnsOf(first.facts.Stored())}
 			coverage.Conflicts = r.reverse([]orders.Run{root}, []plan.Plan{together}, r.profile.Lease()/2)
 		}
 	}
@@ -145,7 +145,7 @@ func (r *expiryOrders) next() (searched result, _ error) {
 	for _, p := range r.shard(r.takeovers) {
 		if o := r.run(p, p.Order); o != nil {
 			roots = append(roots, orders.Run{
-				Root: len(plans), Order: p.Order, Turns: turnsOf(o.facts.InRedis()),
+				Root: len(plans), Order: p.Order, Turns: turnsOf(o.facts.Stored()),
 				Fixed: len(p.Order), Overlapping: true,
 			})
 			plans = append(plans, p)

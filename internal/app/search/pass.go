@@ -53,7 +53,7 @@ func (c *calibration) checkNeverPasses() bool {
 		return false
 	}
 	alone := facts.Examine(c.alone.Trace, c.profile)
-	return causes.Diagnose(alone).Kind == causes.Race && !takesLockForData(alone.InRedis())
+	return causes.Diagnose(alone).Kind == causes.Race && !takesLockForData(alone.Stored())
 }
 
 // takesLockForData reports whether the program seems to mistake its lock's key for data: a holder calls

@@ -42,7 +42,7 @@ func (p point) isAlone() bool { return p.Workers == 1 || p.isOnlyArrival() }
 func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 	seen := map[class]bool{}
 	for _, o := range runs {
-		run := point{Facts: facts.Examine(o.Trace, n.profile).InRedis(), plan: o.plan}
+		run := point{Facts: facts.Examine(o.Trace, n.profile).Stored(), plan: o.plan}
 		first, last, polls := map[class]int{}, map[class]int{}, run.Polls()
 		isEmptyPoll := func(i int) bool {
 			return n.profile.Workload.Loops() && run.Events[i].Write && !run.TouchesLock(i) && polls.ChangesNothing(i)

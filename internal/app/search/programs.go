@@ -153,7 +153,7 @@ func (mixed) failureOf(o *outcome, worker int) reason {
 
 // activeTime returns how long the work takes that one arrival causes.
 func (w mixed) activeTime(alone *outcome) time.Duration {
-	end, _ := facts.Examine(alone.Trace, w.profile).InRedis().EndOfWork()
+	end, _ := facts.Examine(alone.Trace, w.profile).Stored().EndOfWork()
 	return max(end-w.programSet.warmup(), 0)
 }
 
@@ -318,7 +318,7 @@ type leftLocks struct {
 func (leftLocks) next() (result, error) { return untested(ProbesOfPrograms), nil }
 
 func (l leftLocks) observe(o *outcome) {
-	f := o.facts.InRedis()
+	f := o.facts.Stored()
 	if h := f.LeftBehind(); h != nil && o.passes() && f.Successor(h) == nil {
 		l.evidence.add(result{doubt: because(LockLeftBehind, o.Name(h.Worker), h.Key, l.Replay(&o.plan))})
 	}

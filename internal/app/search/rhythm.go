@@ -197,10 +197,10 @@ func (c *calibration) measureRedelivery(p point) (delay, waited time.Duration, _
 		if err != nil {
 			return 0, waited, err
 		}
-		if o.provesNothing() || o.Missed || o.facts.InRedis().LeftBehind() != nil { // other runs report that
+		if o.provesNothing() || o.Missed || o.facts.Stored().LeftBehind() != nil { // other runs report that
 			break
 		}
-		if delay, waited = o.facts.InRedis().Redelivery(p.Facts, p.event), wait; delay > 0 {
+		if delay, waited = o.facts.Stored().Redelivery(p.Facts, p.event), wait; delay > 0 {
 			break
 		}
 	}

@@ -84,7 +84,7 @@ func (c *secondFaults) observe(o *outcome) {
 	if !o.passes() || !hasOneFault || o.Shared || o.plan.ColdStart {
 		return
 	}
-	run := point{Facts: o.facts.InRedis(), plan: o.plan}
+	run := point{Facts: o.facts.Stored(), plan: o.plan}
 	struck := o.LastFault().Event
 	first, wasRetried := &o.Events[struck], false
 	for i := struck + 1; i < len(o.Events); i++ {

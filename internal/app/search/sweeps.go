@@ -48,7 +48,7 @@ func newSweeps(p *program, l lab) *sweeps {
 // observe adds the sweeps that follow a crash. After a delay the holder comes back, and that is tested as a limit.
 func (s *sweeps) observe(o *outcome) {
 	if len(o.plan.Faults) == 1 && o.plan.Kind() == plan.Crash && !o.Missed && o.passes() {
-		s.add(point{Facts: o.facts.InRedis(), plan: o.plan})
+		s.add(point{Facts: o.facts.Stored(), plan: o.plan})
 	}
 }
 
@@ -78,7 +78,7 @@ func (s *sweeps) next() (result, error) {
 		return result{hasMore: true}, err
 	}
 	r := result{suspect: scout, hasMore: true}
-	delays := scout.facts.InRedis().ChangesDuring(sweep.Sweep)
+	delays := scout.facts.Stored().ChangesDuring(sweep.Sweep)
 	for _, delay := range delays[:min(len(delays), maxSweepDelays)] {
 		r.plans = append(r.plans, s.delayed(base, sweep, (delay+trace.BriefPause).Round(time.Millisecond)))
 	}

@@ -77,7 +77,7 @@ func (e *evidence) addFault(o *outcome, w workload) {
 	switch {
 	case o.result().Figures[finding.FigureStruck] == 0:
 		e.coverage.Missed++
-	case w.hasFixedStop && !e.takeovers.count(o.facts.InRedis()): // nobody could act on the fault
+	case w.hasFixedStop && !e.takeovers.count(o.facts.Stored()): // nobody could act on the fault
 	case o.plan.IsPair():
 		e.coverage.Pairs++
 	default:

@@ -27,7 +27,7 @@ type waiters struct {
 }
 
 func (s *waiters) observe(o *outcome) {
-	fault, f := o.plan.Last(), o.facts.InRedis()
+	fault, f := o.plan.Last(), o.facts.Stored()
 	isPause := len(o.plan.Faults) == 1 && fault.Kind.Pauses() && !o.Missed
 	isLongest := fault.For > max(s.outlasted, trace.BriefPause)
 	if isPause && isLongest && !o.isFastForwarded() && f.HasWaiterThroughPause() {
@@ -56,7 +56,7 @@ func (s *waiters) next() (paused result, _ error) {
 	if err != nil {
 		return paused, err
 	}
-	if o.provesNothing() || o.Missed || o.facts.InRedis().HasWaiterThroughPause() {
+	if o.provesNothing() || o.Missed || o.facts.Stored().HasWaiterThroughPause() {
 		if isLimited || o.provesNothing() {
 			paused.omit(PatientWaiters, format.Seconds(longest.FaultTime()))
 		}

@@ -130,7 +130,7 @@ func (p *Program) Learn(more ...*trace.Trace) (*facts.Profile, *facts.Learner) {
 		}
 		learner.Learn(t)
 		if i == 0 && t.Workers > 0 {
-			profile.Work, profile.Duration = facts.Examine(t, profile).InRedis().WorkOf(1), t.LastActive(1)
+			profile.Work, profile.Duration = facts.Examine(t, profile).Stored().WorkOf(1), t.LastActive(1)
 		}
 	}
 	p.applyProperties(profile)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -31,7 +32,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	query, n := "SELECT n FROM counter WHERE id = 1", 0
-	if os.Getenv("FIXED") != "" {
+	if slices.Contains(os.Environ(), "FIXED=1") {
 		query += " FOR UPDATE"
 	}
 	err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
