@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -29,6 +30,8 @@ type driver struct {
 	isPastQuick bool
 	// disconnected is true once a run has lost a request or a reply.
 	disconnected bool
+	// extraRuns do not count for the limit of a quick search: saved plans, and the runs before it has begun again.
+	extraRuns int
 }
 
 func newDriver(ctx context.Context, s Search, runner Runner) *driver {
@@ -62,7 +65,11 @@ func (d *driver) run(table []row) error {
 	}
 	for _, r := range table {
 		d.found.isEarly = r.isEarly
-		err := d.runPhase(r.phase)
+		before := d.budget.runs
+		err := d.runPhase(r)
+		if r.isWhole {
+			d.extraRuns += d.budget.runs - before
+		}
 		if r.isOptional || d.mayStop() {
 			d.budget.abandoned = d.budget.isInterrupted()
 		}
@@ -73,12 +80,12 @@ func (d *driver) run(table []row) error {
 	return nil
 }
 
-func (d *driver) runPhase(p phase) error {
+func (d *driver) runPhase(p row) error {
 	for {
 		if d.isDone() {
 			return errStop
 		}
-		r, err := p.next()
+		r, err := p.phase.next()
 		d.evidence.add(r)
 		if err == nil && r.suspect != nil {
 			err = d.consider(r.suspect)
@@ -86,7 +93,7 @@ func (d *driver) runPhase(p phase) error {
 		if err == nil {
 			err = d.runPlans(r.plans)
 		}
-		if err != nil || !r.hasMore {
+		if err != nil || !r.hasMore || (d.runsLeft() <= 0 && !p.isWhole) {
 			return err
 		}
 	}
@@ -165,6 +172,15 @@ func (d *driver) mayStop() bool { return d.isPastQuick && !d.found.isWaiting() }
 // isDone reports whether a quick search has its verdict, and no budget to spend on further plans.
 func (d *driver) isDone() bool { return d.mayStop() && d.budget.deadline.IsZero() }
 
+// runsLeft returns how many runs remain until each further phase of a quick search gets only a sample. The limits of
+// the phases do not suffice, because a design limit costs an experiment in each run that shows it.
+func (d *driver) runsLeft() int {
+	if !d.program.Quick || d.isPastQuick {
+		return math.MaxInt
+	}
+	return maxUnsampledRuns - (d.budget.runs - d.extraRuns)
+}
+
 // A batch is judged together. Findings are taken in the order of their plans, so that they do not
 // depend on which process finishes first. The first batches are small, so that a finding comes early.
 const firstBatchSize, maxBatchSize = 4, 12
@@ -172,11 +188,12 @@ const firstBatchSize, maxBatchSize = 4, 12
 func (d *driver) runPlans(plans []plan.Plan) error {
 	for size := firstBatchSize; ; size = min(size+2, maxBatchSize) {
 		plans = filter(plans, d.isWorthRunning)
-		if len(plans) == 0 || d.isDone() {
+		hasHadSample := size > firstBatchSize && d.runsLeft() <= 0
+		if len(plans) == 0 || d.isDone() || hasHadSample {
 			return nil
 		}
 		d.budget.announce(len(plans))
-		batch := plans[:min(len(plans), size)]
+		batch := plans[:min(len(plans), size, max(d.runsLeft(), quickSampleSize))]
 		// Some old clients spin on a closed connection, which takes long to detect. So end the batch after
 		// the first plan that breaks a connection, to pay that cost only once.
 		if i := slices.IndexFunc(batch, plan.Plan.Disconnects); i >= 0 && !d.disconnected {

@@ -70,6 +70,8 @@ type row struct {
 	isEarly bool
 	// isOptional is true if a pass does not need the phase to end.
 	isOptional bool
+	// isWhole is true if the limit of a quick search neither counts the phase nor shortens it.
+	isWhole bool
 }
 
 // phases returns what follows the calibration.
@@ -118,7 +120,7 @@ func (t tables) opening(listed []plan.Plan, probes phase) []row {
 	return []row{
 		// A baseline lists a bug under the fault with which the search first finds it, and a saved plan could expose
 		// the same bug under another fault. So with a baseline the saved plans come last.
-		{phase: t.saved, skip: p.Accepted != nil},
+		{phase: t.saved, skip: p.Accepted != nil, isWhole: true},
 		{phase: phaseFunc(func() (result, error) { return t.list(listed), nil })},
 		{phase: result{plans: single.quick(single.likely)}, isEarly: true},
 		{phase: t.sweeps},
@@ -144,7 +146,7 @@ func (t tables) quickEnding(probes phase) []row {
 		{phase: probes, isEarly: true},
 		{phase: calmOrders{orders}},
 		{phase: startup{program: p, lab: d, found: d.found, isCalm: true}},
-		{phase: t.saved, skip: p.Accepted == nil},
+		{phase: t.saved, skip: p.Accepted == nil, isWhole: true},
 		{phase: phaseFunc(func() (result, error) { return d.endQuickSearch(t.single.quick(t.single.near)) })},
 	}
 }

@@ -14,6 +14,9 @@ const (
 	maxQuickSequels   = 2
 	maxQuickProbes    = 6
 	maxQuickOrders    = 6
+	// After maxUnsampledRuns, each further phase takes one step, with at most quickSampleSize plans.
+	maxUnsampledRuns = 56
+	quickSampleSize  = 2
 )
 
 // quickRound is a round at the points where it is likeliest to show a bug.

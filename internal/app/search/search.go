@@ -64,7 +64,7 @@ var errStop = errors.New("stop")
 func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []judge.Case) {
 	for runs := 0; ; {
 		d := newDriver(ctx, s, runner)
-		d.budget.runs = runs
+		d.budget.runs, d.extraRuns = runs, runs
 		err := d.explore()
 		if errors.Is(err, errRoles) {
 			s.hasRoles, err = true, ErrRestart
