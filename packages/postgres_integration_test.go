@@ -2,6 +2,11 @@
 
 package packages_test
 
+import (
+	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
 // postgresTests has, for each package, a test whose migration creates the counter of draw.sh.
 var postgresTests = map[string]struct{ file, command, source string }{
 	"python": {"test_postgres.py", "pytest test_postgres.py", `import subprocess
@@ -28,9 +33,13 @@ class Tickets {
 }
 
 func checkPostgres(p *project, e ecosystem) {
+	// The project's search path has no psql. The program itself, unlike Debian's wrapper, needs nothing else there.
+	installation, err := postgres.Find()
+	needs.Met(p, err)
 	test := postgresTests[e.name]
 	p.write("schema.sql", "CREATE TABLE counter AS SELECT 7 AS n")
 	p.write("draw.sh", `psql -qAt -c "SELECT 'drew ' || n FROM counter" -c "UPDATE counter SET n = n + 1"`)
 	p.write(test.file, test.source)
-	p.fails("HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "+test.command, `"drew 7" was printed twice`)
+	env := "PATH=\"$PATH\":'" + installation.Bin + "' HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "
+	p.fails(env+test.command, `"drew 7" was printed twice`)
 }

@@ -33,7 +33,7 @@ func neverRecovers(f *facts.Facts) *Evidence {
 //	w3  over a day later            reads the status, exits
 func staysUnfinished(f *facts.Facts) *Evidence {
 	job, first, second := f.Unfinished(), f.Workers+1, f.Workers+2
-	if job == nil || job.HasEffect || !f.IsSeenBy(job, first) || !f.IsSeenBy(job, second) || f.ProbesAreEarly() {
+	if job == nil || job.HasEffect || !f.KeepsAway(job, first) || !f.KeepsAway(job, second) || f.ProbesAreEarly() {
 		return nil
 	}
 	const summary = `w%d left the state that it had set%s, and did not get to "%s". ` +

@@ -150,18 +150,20 @@ func (f *Facts) Unfinished() *Unfinished {
 	return nil
 }
 
-// IsSeenBy reports whether a worker has looked at an unfinished job since its last write, and has made only writes
-// that the probes of a run without faults make too.
-func (f *Facts) IsSeenBy(u *Unfinished, worker int) (looks bool) {
+// KeepsAway reports whether a worker has looked at an unfinished job since its last write, and has then neither taken a
+// lock nor written what the invariant reads. Its other writes must be those of the probes in a run without faults.
+func (f *Facts) KeepsAway(u *Unfinished, worker int) (staysAway bool) {
 	for i := u.Write + 1; i < len(f.Events); i++ {
 		e := &f.Events[i]
 		if e.Worker != worker {
 			continue
 		}
-		looks = looks || slices.Contains(e.Objects, u.object)
+		action, _ := f.ActionAt(i)
+		goesOn := action == Acquires || (e.Checked && e.Write && !e.NoEffect && !f.TouchesLock(i))
+		staysAway = slices.Contains(e.Objects, u.object) || (staysAway && !goesOn)
 		if f.goal != nil && e.Works() && !f.goal.known[stepOf(e)] {
 			return false
 		}
 	}
-	return looks
+	return staysAway
 }
