@@ -33,6 +33,12 @@ func TestOwnPostgres(t *testing.T) {
 			want(t, reports.ExitViolation, "no-common-lock", "--migrate 'python3 rows.py setup'")
 		search(t, migrate, "--quick", "--", "python3", "rows.py", "locked").want(t, reports.ExitExpected)
 	})
+	t.Run("a waiter that gives up and goes on", func(t *testing.T) {
+		const ignoresTimeout = `psql -qAtX -c "SET lock_timeout = '30s'" -c "SELECT pg_advisory_lock(1)" ` +
+			`-c "SELECT 'drew ' || n FROM counter" -c "UPDATE counter SET n = n + 1" -c "SELECT pg_advisory_unlock(1)"`
+		search(t, createCounter, "--quick", "--first", "--", "sh", "-c", ignoresTimeout).
+			want(t, reports.ExitViolation, "write-without-lock")
+	})
 	t.Run("the program's own settings lead to the same database", func(t *testing.T) {
 		const own = "export PGHOST=production.invalid PGPORT=6543 PGUSER=admin PGDATABASE=shop; "
 		search(t, createCounter, onePlan, "--", "sh", "-c", own+drawTicket).want(t, reports.ExitViolation, "drew 0")

@@ -70,10 +70,15 @@ func databaseTimePasses(delay trace.Effect) matcher {
 			return nil
 		}
 		from := f.Events[fault.Event].At
-		rival := f.Find(func(e *trace.Event) bool {
-			return e.Kind.HasVirtualClock() && e.Worker != fault.Worker && e.At > from && e.At < from+fault.For
-		})
-		if rival < 0 {
+		isRival := func(e *trace.Event) bool {
+			return e.Kind.HasVirtualClock() && e.Worker != fault.Worker && e.End() > from && e.At < from+fault.For
+		}
+		// The experiment also stops a waiter's timeout, and so would excuse a waiter that gives up and goes on.
+		timesOut := func(e *trace.Event) bool {
+			return isRival(e) && e.Got(trace.Failed) && e.End()-e.At > trace.NoticeableDelay
+		}
+		rival := f.Find(isRival)
+		if rival < 0 || f.Any(timesOut) {
 			return nil
 		}
 		const summary = "While w%d was delayed for %s, the database's clock went on, and w%d used the database."

@@ -129,6 +129,7 @@ func (t tables) opening(listed []plan.Plan, probes phase) []row {
 		{phase: probes, isEarly: true, skip: p.planner.workload().hasCostlyProbes || p.learner.HasClaims()},
 		{phase: result{plans: single.quick(single.delays)}},
 		{phase: result{plans: single.quick(single.others)}, isEarly: true},
+		{phase: phaseFunc(p.outlastDatabaseWaiters)},
 	}
 }
 
