@@ -281,7 +281,7 @@ func testLeasesByTheDatabaseClock(t *testing.T, l ledger) {
 	ordered := calm
 	ordered.Ordered, ordered.Order = true, orders.Order{}.Then(1, 2).Then(2, 10)
 	late := pauseAfter(2)
-	late.Starts = []time.Duration{0, 4 * time.Second} // the rival is never refused, so the row is not known as a lock
+	late.Starts = []time.Duration{0, 4 * time.Second} // the rival is never refused
 	for name, c := range map[string]struct {
 		steps string
 		plan  plan.Plan
@@ -302,10 +302,14 @@ func testLeasesByTheDatabaseClock(t *testing.T, l ledger) {
 				Setup: l.actor(runSteps(setup)), Worker: l.actor(runSteps(claimLease + "; " + c.steps)),
 				Check: l.actor(auditStock), Servers: l.network(t),
 			}
+			profile := facts.NewProfile(nil, nil)
+			learner := facts.NewLearner(profile)
+			learner.Learn(subject.Run(plan.Plan{Starts: calm.Starts[:1], Stop: calm.Stop}, settingOf(t)))
+			learner.Learn(subject.Run(calm, settingOf(t)))
 			diagnose := func(x trace.Experiment) *causes.Diagnosis {
 				setting := settingOf(t)
 				setting.Experiment = x
-				return causes.Diagnose(facts.Examine(subject.Run(c.plan, setting), facts.NewProfile(nil, nil)))
+				return causes.Diagnose(facts.Examine(subject.Run(c.plan, setting), profile))
 			}
 			got := diagnose(trace.Experiment{})
 			if got != nil && got.Experiment.StopsDatabaseClock {

@@ -99,6 +99,7 @@ func (c *conn) awaitRest() postgres.State {
 
 // resume lets a parked session continue, and reports whether that has changed anything.
 func (c *conn) resume() (hasProgressed bool) {
+	c.awaitRest() // a barrier may have woken the session
 	session := c.session()
 	waits := session.Waits()
 	session.Resume()

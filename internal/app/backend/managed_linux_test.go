@@ -209,6 +209,13 @@ func TestManagedServer(t *testing.T) {
 			wantResults(t, sessions, runManaged(t, n, anyLogin, sessions))
 		}
 	})
+	t.Run("a parked session lets another drop a database", func(t *testing.T) {
+		sessions := [][]step{
+			{{0, "SELECT 1 FROM pg_sleep(5)", "5s 1"}},
+			{{1, "CREATE DATABASE other", "1s"}, {0, "DROP DATABASE other", "1s"}},
+		}
+		wantResults(t, sessions, runManaged(t, n, anyLogin, sessions))
+	})
 	t.Run("a role keeps its privileges", func(t *testing.T) {
 		sessions := [][]step{{{0, "SELECT current_user", "0s reader"}, {0, "DELETE FROM seats", "0s 42501"}}}
 		wantResults(t, sessions, runManaged(t, n, "postgres://reader@localhost/x", sessions))

@@ -127,7 +127,7 @@ var wording = map[judge.Reason]string{
 	LockKeyUnmatched: "no worker set a key that matches --lock-key. The pattern must match the whole key, " +
 		"with any prefix that a library adds, as in '*lock:*'",
 	NoLock: "no worker took a lock. Check that the program uses the Redis in REDIS_URL, " +
-		"and that it has work to do; a scheduler may need a longer --for",
+		"or a database of --postgres or --real, and that it has work to do; a scheduler may need a longer --for",
 	NoLockInHandler: "no request made the server take a lock. " +
 		"Check that it uses the Redis in REDIS_URL, and that the request reaches the handler; %s",
 	UnrecognizedLock: "no worker took a lock: the workers wrote to Redis, but used no key as a lock, " +

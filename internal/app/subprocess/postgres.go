@@ -17,6 +17,11 @@ import (
 // removes it, and must be called after the worker processes have exited. The setting needs its context, its
 // deployment and its locks.
 func (o *Options) CreateDatabase(s runner.Setting) (remove func() error, err error) {
+	defer func() {
+		if err != nil && s.Context.Err() != nil {
+			err = errors.New("interrupted while the database was being prepared")
+		}
+	}()
 	installation, err := postgres.Find()
 	if err != nil {
 		return nil, err

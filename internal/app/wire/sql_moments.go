@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,6 +83,8 @@ func (r *Request) addMoments(q *query, parameters func() []string) {
 		if m.Time == 0 && !slices.Contains(x.clocks, i) {
 			continue
 		}
+		number, _ := strconv.ParseFloat(valueOf(t, x.values), 64) // any other value has no unit
+		x.unit = cmp.Or(unitOfUnixTime(number), time.Second)
 		m.Offset, m.IsCutoff = x.useOf(i)
 		if len(r.Moments) < maxMoments && !slices.Contains(r.Moments, m) {
 			r.Moments = append(r.Moments, m)
@@ -93,6 +96,8 @@ func (r *Request) addMoments(q *query, parameters func() []string) {
 type boundText struct {
 	*timedText
 	values []string
+	// unit is that of a plain number which is added to the time at hand: the time's own if it is a Unix time.
+	unit time.Duration
 }
 
 // at returns a token, or the zero value beyond either end.
@@ -218,9 +223,8 @@ func (x boundText) intervalFrom(first int) (_ time.Duration, end int) {
 var intervalWords = set("( ) , : * | = > INTERVAL MAKE_INTERVAL CAST")
 
 // interval returns the product of the numbers and the unit in some tokens, or 0 if they have anything else.
-// A number without a unit counts seconds.
 func (x boundText) interval(first, end int) time.Duration {
-	factor, unit, isKnown := 1.0, time.Second, false
+	factor, unit, isKnown := 1.0, x.unit, false
 	for i := first; i < end; i++ {
 		t := x.at(i)
 		value := strings.TrimSpace(valueOf(t, x.values))

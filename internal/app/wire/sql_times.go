@@ -33,16 +33,21 @@ func parseTime(value string) int64 {
 		return 0
 	}
 	if n, err := strconv.ParseFloat(value, 64); err == nil {
-		for _, perSecond := range []float64{1, 1e3, 1e6, 1e9} {
-			if math.Abs(n/perSecond-float64(trace.Epoch.Unix())) <= maxDistance.Seconds() {
-				return int64(math.Round(n / perSecond * 1e3))
-			}
-		}
-		return 0
+		return int64(math.Round(n * float64(unitOfUnixTime(n)) / float64(time.Millisecond)))
 	}
 	for _, layout := range dateLayouts {
 		if t, err := time.Parse(layout, strings.Replace(value, "T", " ", 1)); err == nil && isNearEpoch(t) {
 			return t.UnixMilli()
+		}
+	}
+	return 0
+}
+
+// unitOfUnixTime returns the unit in which a number is a Unix time near [trace.Epoch], or 0.
+func unitOfUnixTime(n float64) time.Duration {
+	for _, unit := range []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond} {
+		if math.Abs(n*unit.Seconds()-float64(trace.Epoch.Unix())) <= maxDistance.Seconds() {
+			return unit
 		}
 	}
 	return 0

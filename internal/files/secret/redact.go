@@ -42,6 +42,11 @@ var patterns = []struct {
 		hasAny(secretNameHints...),
 		regexp.MustCompile(`(?i)` + secretName + `\\?["']?[ \t]*(?:=>|[:=])[ \t]*` + value),
 	},
+	// CREATE USER in PostgreSQL and MySQL
+	{
+		hasAny("password", "identified"),
+		regexp.MustCompile(`(?i)\b(?:password|identified(?: with \w+)? by) +E?(?:\\|'\\'|'"'")?'((?:[^'\\\n]|'')+)`),
+	},
 	// A string in JSON
 	{
 		hasAny("token", "authorization", "session", "pwd"),
@@ -107,7 +112,7 @@ var notASecret = regexp.MustCompile(`(?i)^(?:failed|failure|error|err|command|re
 // redacted thousands of times in a run.
 var hints = []string{
 	"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "basic", "-cli", "mysql", "mariadb", "curl",
-	"api", "access", "private", "encryption", "key=", "sig", "--header", "cookie", "session",
+	"api", "access", "private", "encryption", "key=", "sig", "--header", "cookie", "session", "identified",
 }
 
 // Span is the position of a secret in a text.

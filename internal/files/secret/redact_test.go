@@ -20,6 +20,7 @@ var shapes = []string{
 	"ERR unknown command 'AUTH', with args beginning with: 'hunter2'",
 	"curl -H 'Authorization: Token hunter2' h", `curl -sH "authorization: hunter2" h`, "curl -H X-Token:hunter2 h", "wget --header='X-CSRF-Token: hunter2' h",
 	"curl -H 'Cookie: a=b; sid=hunter2' h", "curl -s -b sid=hunter2 h", "curl -H 'X-Api-Key: hunter2' h",
+	"CREATE ROLE a PASSWORD 'hun''ter2'", "create user a identified by 'hunter2'", `password '\''hunter2'\''`,
 	"curl -su bob:hunter2 h", "Set-Cookie: sid=hunter2; Path=/", "> Cookie: a=b; sid=hunter2", `{"session_id":"hunter2"}`,
 }
 

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -118,12 +119,16 @@ static int fire_alarm(void) {
 	return 1;
 }
 
-// park returns when holdfast resumes the session.
+// DROP DATABASE waits until every session has seen a barrier.
+extern volatile sig_atomic_t ProcSignalBarrierPending __attribute__((weak));
+
+// park returns when holdfast resumes the session, or when the session must see a barrier.
 static void park(enum state state) {
 	pid_t postmaster = getppid();
 	for (publish(self, state); self->state == state;) {
 		syscall(SYS_futex, &self->state, FUTEX_WAIT, state, &(struct timespec){1, 0});
 		if (getppid() != postmaster) _exit(1);
+		if (&ProcSignalBarrierPending && ProcSignalBarrierPending) self->state = RUNNING;
 	}
 }
 
@@ -212,6 +217,16 @@ pid_t waitpid(pid_t which, int *status, int options) {
 		return id;
 	}
 	return pid;
+}
+
+// A System V segment would outlive a killed server. One that is marked for removal goes with its last process.
+void *shmat(int id, const void *address, int flags) {
+	void *(*real)(int, const void *, int) = dlsym(RTLD_NEXT, "shmat");
+	void *memory = real(id, address, flags);
+	struct shmid_ds segment;
+	int is_ours = memory != (void *)-1 && shmctl(id, IPC_STAT, &segment) == 0 && segment.shm_cpid == getpid();
+	if (is_ours) shmctl(id, IPC_RMID, NULL);
+	return memory;
 }
 
 // mix is the output function of SplitMix64.
