@@ -287,14 +287,14 @@ func testLeasesByTheDatabaseClock(t *testing.T, l ledger) {
 		plan  plan.Plan
 		want  causes.ID
 	}{
-		"long work":  {"read; sleep; sleep; sleep; sleep; write; " + release, calm, causes.WorkOutlastsLease},
-		"pause":      {"read; write; " + release, pauseAfter(2), causes.PausedHolder},
-		"order":      {"read; write; " + release, ordered, causes.PausedHolder},
-		"renewal":    {renew + "; read; write; " + release, pauseAfter(3), causes.PausedHolder},
-		"late rival": {"read; write; " + release, late, causes.PausedHolder},
-		"early release": {
-			"read; " + release + "; write; UPDATE leases SET until = until", pauseAfter(3), "write-after-release",
-		},
+		"long work":     {"read; sleep; sleep; sleep; sleep; write; " + release, calm, causes.WorkOutlastsLease},
+		"pause":         {"read; write; " + release, pauseAfter(2), causes.PausedHolder},
+		"order":         {"read; write; " + release, ordered, causes.PausedHolder},
+		"renewal":       {renew + "; read; write; " + release, pauseAfter(3), causes.PausedHolder},
+		"late rival":    {"read; write; " + release, late, causes.PausedHolder},
+		"early release": {"read; " + release + "; write", pauseAfter(3), "write-after-release"},
+		// The user's server does not report rows, so either update may be the release. The pause is still no excuse.
+		"unclear release": {"read; " + release + "; write; UPDATE leases SET until = until", pauseAfter(3), "race"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			openDirectly(t, l)

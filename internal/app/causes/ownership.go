@@ -183,7 +183,8 @@ func overwritten(f *facts.Facts) *Evidence {
 func isTakenWrongly(f *facts.Facts, h *facts.Hold) bool {
 	lock := f.LockOf(h)
 	isExclusiveLease := f.IsKnownLock(h) && lock.IsLease() && !lock.Shared
-	if !isExclusiveLease || holdersAreUncertain(f) || !f.Outlives(h) || !f.WasTakenEarly(h) {
+	isUncertain := holdersAreUncertain(f) || h.MayBeReleased()
+	if !isExclusiveLease || isUncertain || !f.Outlives(h) || !f.WasTakenEarly(h) {
 		return false
 	}
 	goesOn := f.AfterEnd(h, func(i int) bool { return isGuardedWork(f, i) }) >= 0

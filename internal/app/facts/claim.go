@@ -45,6 +45,9 @@ type Claim struct {
 // IsClaim reports whether the lock is kept as data.
 func (h *Hold) IsClaim() bool { return h.Store == LeaseRow || h.Store == SetMember }
 
+// MayBeReleased reports whether an update by the holder may have released a claim that seems to stand.
+func (h *Hold) MayBeReleased() bool { return h.mayBeFree }
+
 // ClaimOf returns how the lock of a hold is claimed, or the zero value if the hold is no claim.
 func (f *Facts) ClaimOf(h *Hold) Claim { return f.Profile.Claims[h.Key.Pattern] }
 

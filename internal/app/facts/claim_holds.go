@@ -158,6 +158,7 @@ func (n *claimFinder) update(claim *Claim, h *Hold, index int) {
 		n.end(h, c, Released)
 	default:
 		h.renew(claim, c)
+		h.mayBeFree = c.isVague && c.timing() == Flag
 	}
 }
 

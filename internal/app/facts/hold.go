@@ -74,6 +74,8 @@ type Hold struct {
 	wasTaken bool
 	// isVague is true for a claim of an unknown row, which may be the row of any other hold in its table.
 	isVague bool
+	// mayBeFree is true if the holder's latest update of an unreported row stored no time, as a release does.
+	mayBeFree bool
 }
 
 // Lease is a grant or a renewal.
