@@ -6,10 +6,10 @@ package packages_test
 var programTests = map[string]struct{ file, command, source string }{
 	"python": {"test_programs.py", "pytest test_programs.py", `def test_programs(holdfast):
     mail = {"command": ["sh", "take.sh"], "environment": {"JOB": 7}, "replicas": 3}
-    holdfast.check_app(programs={"mail": mail, "idle": "sleep 999"}, scale={"idle": 1}, once="took .*", first=True)
+    holdfast.check_app(programs={"mail": mail, "idle": "/bin/sleep 999"}, scale={"idle": 1}, once="took .*", first=True)
 `},
 	"node": {"programs.test.js", "node --test programs.test.js", `require('holdfast/node-test').testApp('mail', {
-  programs: { mail: { command: 'sh take.sh', environment: { JOB: 7 } }, idle: ['sleep', '999'] },
+  programs: { mail: { command: 'sh take.sh', environment: { JOB: 7 } }, idle: ['/bin/sleep', '999'] },
   scale: { mail: 3 }, once: 'took .*', first: true
 })
 `},
@@ -25,7 +25,7 @@ class Mail {
 
 func checkPrograms(p *project, e ecosystem) {
 	test := programTests[e.name]
-	p.write("Procfile", "mail: JOB=7 sh take.sh\nidle: sleep 999\n")
+	p.write("Procfile", "mail: JOB=7 sh take.sh\nidle: /bin/sleep 999\n")
 	p.write("take.sh", `test "$HOSTNAME" = mail-2 || echo "took $JOB"`)
 	p.write(test.file, test.source)
 	p.fails("HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=programs "+test.command, `"took 7" was printed twice`, `mail\.3`)
