@@ -39,7 +39,7 @@ func mapShared() (*os.File, *shared, error) {
 
 func (s *shared) unmap() error { return unix.MunmapPtr(unsafe.Pointer(s), unsafe.Sizeof(*s)) }
 
-// SetTime sets the server's clock, which stands still until the next call.
+// SetTime sets the server's clock, which is frozen until the next call.
 func (s *Server) SetTime(now time.Time) { s.shared.now.Store(now.UnixMicro()) }
 
 // State is what a session is doing.
@@ -104,7 +104,7 @@ func (s Session) Deadline() (_ time.Time, ok bool) {
 	return time.UnixMicro(micros), micros != 0
 }
 
-// IsTerminated reports whether pg_terminate_backend has told the session to end.
+// IsTerminated reports whether pg_terminate_backend has sent SIGTERM to the session.
 func (s Session) IsTerminated() bool { return s.State() != Gone && s.slot.terminated.Load() != 0 }
 
 // The operations of the system call futex.

@@ -202,7 +202,7 @@ func (g programs) runReplica(c *Client, start, stop time.Duration) trace.Exit {
 	return exit
 }
 
-// supervise runs a replica, and starts it again if it fails or is told to end.
+// supervise runs a replica, and restarts it if it fails or is terminated.
 func (g programs) supervise(c *Client, start time.Duration) {
 	for c != nil {
 		exit := g.runReplica(c, start, g.plan.Stop)
