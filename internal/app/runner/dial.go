@@ -23,6 +23,7 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	if c.Ended() {
 		return nil, net.ErrClosed
 	}
+	c.leaveSharedSlot()
 	server := cmp.Or(c.replica, c)
 	port := server.ownPort(address)
 	if port != 0 && c.replica != nil {

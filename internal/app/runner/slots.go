@@ -12,7 +12,8 @@ import (
 const (
 	// serverSlot is for what happens to the servers, and for the setup and the check.
 	serverSlot = 0
-	// requestSlot and arrivalSlot are the first slots of request commands and of loopback connections.
+	// requestSlot and arrivalSlot are the first slots of request commands and of loopback connections. All
+	// actors share arrivalSlot and most later slots.
 	requestSlot   = 4 * plan.MaxWorkers
 	arrivalSlot   = 6 * plan.MaxWorkers
 	sequencerSlot = 8 * plan.MaxWorkers
@@ -55,6 +56,16 @@ func (c *Client) sleep(d time.Duration) {
 	select {
 	case <-t.C:
 	case <-c.killed:
+	}
+}
+
+// leaveSharedSlot moves a dial into the actor's own slot. A program dials its further connections whole microseconds
+// after it has woken. If a slot that serves all actors has woken it, as that of a real server's replies does, the dial
+// would race with whatever that slot delivers to another actor.
+func (c *Client) leaveSharedSlot() {
+	offset := time.Duration(time.Now().Nanosecond()) % time.Microsecond
+	if offset >= StartOffset(arrivalSlot) {
+		c.sleepToSlot(0)
 	}
 }
 

@@ -5,6 +5,7 @@ package subprocess
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -68,5 +69,31 @@ func TestQueuedQueriesBlockNeitherTheHolderNorACancellation(t *testing.T) {
 	}
 	if want := []string{"1s w3 canceled", "4s w1 done", "8s w2 done"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The replies to two workers arrive a microsecond apart, which is also the delay of a worker's second connection.
+func TestAFurtherConnectionSharesNoInstantWithAnotherWorker(t *testing.T) {
+	const source = `
+import _socket
+def connect():
+ s = _socket.socket()
+ s.connect(('127.0.0.1', %s))
+ return s
+def ask(s): s.sendall(b'GET /status/204 HTTP/1.1\r\nHost: a\r\n\r\n')
+first = connect()
+ask(first); first.recv(999)
+ask(first)
+second = connect()
+ask(second); first.recv(999); second.recv(999)`
+	server := webServer(t)
+	command := []string{"python3", "-c", fmt.Sprintf(source, server[strings.LastIndex(server, ":")+1:])}
+	recorded := run(t, build(t, Options{Command: command, Real: []string{server}}), "0s,0s/1m", runner.Setting{})
+	workerAt := map[time.Duration]int{}
+	for _, e := range recorded.Events {
+		if other, isTaken := workerAt[e.At]; isTaken && other != e.Worker {
+			t.Fatalf("two workers race at %v:\n%s", e.At, events(recorded))
+		}
+		workerAt[e.At] = e.Worker
 	}
 }
