@@ -65,9 +65,11 @@ func findNumbers(text string) [][]int {
 	return slices.DeleteFunc(number.FindAllStringIndex(text, -1), isInWord)
 }
 
-var uuid = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+// hasNoProcessID matches a UUID, a Unix time with a fraction, and the length of a value in a request to Redis. Their
+// numbers may equal a process ID by chance.
+var hasNoProcessID = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b\d{10}\.\d+|\n\$\d+\r`)
 
-// replaceNumbers leaves UUIDs as they are. A group of one often has only digits, and may equal a process ID by chance.
+// replaceNumbers replaces the numbers that have a name.
 func replaceNumbers(text string, names map[string]string) string {
 	if len(names) == 0 {
 		return text
@@ -75,7 +77,7 @@ func replaceNumbers(text string, names map[string]string) string {
 	for _, at := range slices.Backward(findNumbers(text)) {
 		contains := func(span []int) bool { return span[0] <= at[0] && at[1] <= span[1] }
 		name := names[text[at[0]:at[1]]]
-		if name != "" && !slices.ContainsFunc(uuid.FindAllStringIndex(text, -1), contains) {
+		if name != "" && !slices.ContainsFunc(hasNoProcessID.FindAllStringIndex(text, -1), contains) {
 			text = text[:at[0]] + name + text[at[1]:]
 		}
 	}

@@ -9,3 +9,11 @@ func TestAGroupOfAUUIDIsNoProcessID(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestALengthOrAFractionOfASecondIsNoProcessID(t *testing.T) {
+	const request = "*1\r\n$3074\r\n1767225601.3074 worker-1."
+	got := replaceNumbers(request+"3074", map[string]string{"3074": "<pid>"})
+	if want := request + "<pid>"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
