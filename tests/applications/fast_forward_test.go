@@ -33,8 +33,7 @@ func (s *takeoverSpy) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 }
 
 func TestATakeoverOfCeleryIsCheap(t *testing.T) {
-	// A paused holder comes back, so its run has one more worker to the end.
-	limits := map[plan.Kind]int64{plan.Crash: 9000, plan.PauseAfter: 10_500}
+	const limit = 9000
 	needs.Programs(t, "cc", "python3", "redis-cli", "sqlite3")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // each worker process would start originals of its own
 	pairs, dir := loadPairs(t), t.TempDir()
@@ -59,7 +58,7 @@ func TestATakeoverOfCeleryIsCheap(t *testing.T) {
 	for _, p := range []plan.Plan{crashed, paused} {
 		n := handOvers(p)
 		t.Logf("%d hand-overs in %v", n, p)
-		if limit := limits[p.Last().Kind]; n == 0 || n > limit {
+		if n == 0 || n > limit {
 			t.Errorf("want 1 to %d hand-overs", limit)
 		}
 	}
